@@ -11,7 +11,7 @@ export interface MeasuredColumn {
 }
 
 export const GAP = 2;
-/** Times and ids stay whole; longer words are broken. */
+/** A column is wide enough for times and ids. A longer word, such as a hash, may get a line of its own. */
 const LONGEST_WORD = 32;
 /** A narrower column would hold only one word on each line. */
 const MIN_COLUMN_WIDTH = 24;
@@ -42,52 +42,4 @@ export function fitColumns(columns: readonly MeasuredColumn[], limit: number): r
     widest.width -= 1;
   }
   return all.map((column) => (kept.includes(column) ? column.width : null));
-}
-
-/** The longest prefix of the text that fits the width. */
-export function truncateToWidth(text: string, width: number): string {
-  let end = 0;
-  let taken = 0;
-  for (const character of text) {
-    taken += widthOf(character);
-    if (taken > width) break;
-    end += character.length;
-  }
-  return text.slice(0, end);
-}
-
-/**
- * Wraps at spaces, or anywhere in a text without spaces, such as Japanese.
- * @param width at least 2
- */
-export function wrapText(text: string, width: number): readonly string[] {
-  const lines: string[] = [];
-  for (let rest = text; ;) {
-    const most = truncateToWidth(rest, width);
-    if (most === rest) return [...lines, rest];
-    const space = rest.lastIndexOf(' ', most.length);
-    const line = space > 0 ? rest.slice(0, space) : most;
-    lines.push(line);
-    rest = rest.slice(line.length).trimStart();
-  }
-}
-
-/** A word in ASCII or any other character, with the punctuation that must stay on its line. */
-const UNBREAKABLE = / *[（「『]*(?:[!-~\p{Script=Latin}±−µ‘’]+|[^ ])[\p{M}、。，．）」』ー]*/gu;
-
-/**
- * Wraps at spaces, and between Japanese characters. Unlike {@link wrapText} it never splits a word, so that a hash or a path that is
- * wider than the line can still be copied in one piece.
- */
-export function wrapProse(text: string, width: number): readonly string[] {
-  const lines: string[] = [];
-  let line = '';
-  for (const [piece] of text.matchAll(UNBREAKABLE)) {
-    if (line === '' || widthOf(line + piece) <= width) line += piece;
-    else {
-      lines.push(line);
-      line = piece.trimStart();
-    }
-  }
-  return [...lines, line];
 }

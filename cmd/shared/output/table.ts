@@ -2,7 +2,8 @@
 
 import { safeText as printable } from '#base/safe-text.js';
 import type { Json } from './output.js';
-import { truncateToWidth, fitColumns, GAP, minimumWidth, wrapProse, wrapText } from './table-fit.js';
+import { fitColumns, GAP, minimumWidth } from './table-fit.js';
+import { wrapAdvice, wrapProse } from './prose.js';
 import { widthOf } from './text-width.js';
 
 export { printable, widthOf };
@@ -16,21 +17,20 @@ export interface TableColumn<Row> {
   readonly short?: (row: Row) => string;
   /** Marks a column that is dropped first when the table is too wide. */
   readonly detail?: boolean;
-  /** Truncates the value instead of wrapping it, so that a row stays on one line. */
-  readonly cut?: boolean;
 }
 
 /** The maximum width of the tables that are being rendered. */
 let limit = Infinity;
+let isTerminal = false;
 
 /** Limits the width of every table that `render` makes, so that the code that defines a table need not know the terminal. */
-export function withMaxWidth(columns: number, render: () => string): string {
-  const before = limit;
-  limit = columns;
+export function withMaxWidth(columns: number, render: () => string, forTerminal = false): string {
+  const before = [limit, isTerminal] as const;
+  [limit, isTerminal] = [columns, forTerminal];
   try {
     return render();
   } finally {
-    limit = before;
+    [limit, isTerminal] = before;
   }
 }
 
@@ -54,48 +54,62 @@ export function renderTable<Row>(columns: readonly TableColumn<Row>[], rows: rea
   );
   const shown = filled.flatMap((column, i) => (widths[i] == null ? [] : [{ ...column, width: widths[i] }]));
   const lines = Array.from({ length: rows.length + 1 }, (_, row) => linesOfRow(shown, row)).flat();
-  const missing = [
-    ...filled.filter((_, i) => widths[i] === null).map(({ title }) => title),
-    ...shown.filter(({ cut, cells, width }) => cut && widest(cells) > width).map(() => 'whole lines'),
-  ];
+  const missing = filled.filter((_, i) => widths[i] === null).map(({ title }) => title);
   const hint =
-    missing.length === 0 || rows.length === 0 ? [] : wrapText(`(-o wide: ${missing.join(', ')})`, limit);
-  return [...lines, ...hint].map((line) => `${line}\n`).join('');
+    missing.length === 0 || rows.length === 0 ? [] : wrapProse(`(-o wide: ${missing.join(', ')})`, limit);
+  const none = isTerminal && rows.length === 0 ? ['(none)'] : [];
+  return [...lines, ...none, ...hint].map((line) => `${line}\n`).join('');
 }
 
-type Shown = Pick<TableColumn<never>, 'right' | 'cut'> & {
+type Shown = Pick<TableColumn<never>, 'right'> & {
   readonly cells: readonly string[];
   readonly width: number;
 };
 
+/** A word that is wider than its column stays whole, on a line of its own. */
 function linesOfRow(columns: readonly Shown[], row: number): readonly string[] {
-  const parts = columns.map(({ cells, width, cut }) => {
+  const parts = columns.map(({ cells, width }) => {
     const cell = cells[row] ?? '';
-    if (widthOf(cell) <= width) return [cell];
-    return cut === true ? [`${truncateToWidth(cell, width - 1)}…`] : wrapText(cell, width);
+    return widthOf(cell) <= width ? [cell] : wrapProse(cell, width);
   });
-  return Array.from({ length: Math.max(...parts.map(({ length }) => length)) }, (_, line) =>
-    columns
-      .map(({ width, right }, i) => pad(parts[i]?.[line] ?? '', width, right === true))
+  const total = columns.reduce((sum, { width }) => sum + width + GAP, -GAP);
+  return Array.from({ length: Math.max(...parts.map(({ length }) => length)) }).flatMap((_, line) => {
+    const cells = columns.map((column, i) => ({ ...column, text: parts[i]?.[line] ?? '' }));
+    const tooLong = cells.filter(({ text, width }) => widthOf(text) > width);
+    const others = cells
+      .map((cell) => pad(tooLong.includes(cell) ? '' : cell.text, cell.width, cell.right === true))
       .join(' '.repeat(GAP))
-      .trimEnd(),
-  );
+      .trimEnd();
+    const [before, after] = [
+      tooLong.filter((cell) => cell === cells[0]),
+      tooLong.filter((cell) => cell !== cells[0]),
+    ];
+    return [
+      ...before.map(({ text }) => text),
+      ...(others === '' && tooLong.length > 0 ? [] : [others]),
+      ...after.map(({ text }) => pad(text, total, true)),
+    ];
+  });
 }
 
 /** Renders one name and value on each line. A value that does not fit into `columns` continues below itself. */
 export function renderFields(
   fields: readonly (readonly [name: string, value: string])[],
-  columns = Infinity,
+  columns = isTerminal ? limit : Infinity,
 ): string {
   const lines = fields.map(([name, value]) => [printable(name), printable(value)] as const);
   const width = widest(lines.map(([name]) => name));
   const room = Math.max(columns - width - GAP, MIN_VALUE_WIDTH);
   return lines
     .flatMap(([name, value]) =>
-      (widthOf(value) <= room ? [value] : wrapProse(value, room)).map(
-        (part, i) => `${pad(i === 0 ? name : '', width + GAP, false)}${part}`.trimEnd() + '\n',
-      ),
+      wrapAdvice(value, room).flatMap((part, i) => {
+        const head = i === 0 ? name : '';
+        if (widthOf(part) <= room || widthOf(part) > columns) return pad(head, width + GAP, false) + part;
+        // A hash that does not fit beside the names still fits into a line.
+        return [...(head === '' ? [] : [head]), pad(part, columns, true)];
+      }),
     )
+    .map((line) => `${line.trimEnd()}\n`)
     .join('');
 }
 

@@ -15,6 +15,8 @@ const wide: readonly (readonly [number, number])[] = [
   [0x1f300, 0x1faff],
   [0x20000, 0x3fffd],
 ];
+/** The two letters of a flag take one column each. */
+const emoji = /(?!\p{Regional_Indicator})\p{Emoji_Presentation}/u;
 const combining = /\p{Mn}|\p{Me}|\p{Cf}/u;
 
 /** Columns that a text takes in a terminal. */
@@ -24,7 +26,7 @@ export function widthOf(text: string): number {
   for (const character of text) {
     const point = character.codePointAt(0) ?? 0;
     if (combining.test(character)) continue;
-    width += wide.some(([low, high]) => point >= low && point <= high) ? 2 : 1;
+    width += emoji.test(character) || wide.some(([low, high]) => point >= low && point <= high) ? 2 : 1;
   }
   return width;
 }

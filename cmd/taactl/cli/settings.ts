@@ -22,7 +22,8 @@ import {
   type Sink,
 } from '../../shared/output/output.js';
 import { requireForSubscribers } from './subscriber-role.js';
-import { renderFields, withMaxWidth } from '../../shared/output/table.js';
+import { renderFitted } from '../../shared/output/layout.js';
+import { renderFields } from '../../shared/output/table.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { requiredString, optionalString } from '../../shared/options.js';
 import { readsLocally } from './local-reads.js';
@@ -101,21 +102,13 @@ export function globalOptions(cli: Argv): Argv<GlobalFlags> {
       alias: 'o',
       choices: outputFormats,
       default: defaultOutput,
-      describe: 'output format: table fits 100 columns, wide cuts nothing, json and yaml have stable keys',
+      describe: 'output format: table fits the terminal, wide cuts nothing, json and yaml have stable keys',
     });
-}
-
-const COLUMNS = 100;
-
-function columnsFor({ environment }: ProcessContext, { output }: GlobalFlags): number {
-  const asked = Number(environment['TAACTL_COLUMNS']);
-  if (output === 'wide') return Infinity;
-  return Number.isInteger(asked) && asked >= 40 ? asked : COLUMNS;
 }
 
 export function print(session: Session, flags: GlobalFlags, value: Json, table: () => string): void {
   const { stdout, watching } = session;
-  const fitted = (): string => withMaxWidth(columnsFor(session, flags), table);
+  const fitted = (): string => renderFitted(session, flags.output, table);
   if (watching === undefined) printDocument(stdout, flags.output, value, fitted);
   else if (flags.output === 'json' || flags.output === 'yaml')
     printStreamed(stdout, flags.output, value, fitted);

@@ -48,10 +48,12 @@ export async function watch(run: Run, processContext: ProcessContext, pauseMs = 
 async function captureFrame(run: Run, processContext: Omit<Session, 'exitCode'>): Promise<Frame> {
   let out = '';
   let err = '';
+  // Read for each frame, because the window may have been resized.
+  const { isTTY = false, columns = 0 } = processContext.stdout;
   const code = await run({
     ...processContext,
-    stdout: { write: (text) => (out += text) },
-    stderr: { write: (text) => (err += text) },
+    stdout: { isTTY, columns, write: (text) => (out += text) },
+    stderr: { isTTY, columns, write: (text) => (err += text) },
   });
   return { code, out, err };
 }

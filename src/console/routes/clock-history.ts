@@ -110,7 +110,13 @@ function eventOf(fact: ClockHistoryFact): readonly ClockEvent[] {
     case 'anomaly': {
       const detail = fact.detail.includes(fact.source) ? fact.detail : `${fact.source}: ${fact.detail}`;
       return [
-        { ...when, kind: recoveries.includes(fact.code) ? 'recovery' : 'anomaly', code: fact.code, detail },
+        {
+          ...when,
+          kind: recoveries.includes(fact.code) ? 'recovery' : 'anomaly',
+          code: fact.code,
+          source: fact.source,
+          detail,
+        },
       ];
     }
     default:

@@ -1,8 +1,6 @@
 /** The server side of the Log page: record search and inclusion proofs. Subscribers get only their own devices' records. */
 
 import { proveLeaf } from '#operations/auditor/evidence/leaf-proof.js';
-import { viewRecord, type RecordJson } from '#operations/auditor/record-view.js';
-import { recordCatalogue } from '#state-machine/records.js';
 import { toBase64 } from '#base/base64.js';
 import { bytesOf } from '#base/bytes.js';
 import { readSpan } from '#platform/files/written-instant.js';
@@ -24,42 +22,9 @@ import {
   type FilterOptions,
   type LogRecord,
 } from '../view/log/api.js';
-import { label } from './instants.js';
+import { catalogue, recordOf } from '../record-text.js';
 
 const PAGE = 25;
-
-/** Longer hexadecimal values are shortened; a hash still fits. */
-const MAX_HEX = 64;
-
-/** Matches the end of a catalogue description that lists a record's contents rather than what happened. */
-const CONTENTS_SUFFIX = /; (the signed order|its signed statement|[^;]*detached body)\.$/;
-
-const catalogue = new Map<string, (typeof recordCatalogue)[number]>(
-  recordCatalogue.map((entry) => [entry.type, entry]),
-);
-
-function flatten(value: RecordJson, path: readonly string[]): readonly (readonly [string, string])[] {
-  if (typeof value === 'object' && value !== null)
-    return Object.entries(value).flatMap(([key, inner]) => flatten(inner, [...path, key]));
-  const text = String(value);
-  const isHex = text.length > MAX_HEX && /^([0-9a-f]{2})+$/.test(text);
-  // A signed order is nested CBOR.
-  const order = isHex && path.join() === 'statement' ? viewRecord(Buffer.from(text, 'hex')) : null;
-  if (order !== null) return flatten(order, path);
-  return [[path.join('.'), isHex ? `${text.slice(0, 32)}… (${text.length / 2} B)` : text]];
-}
-
-export function recordOf(leaf: number, bytes: Uint8Array): LogRecord {
-  const fields = Object.fromEntries(flatten(viewRecord(bytes) ?? {}, []));
-  const { type = '', time = '0' } = fields;
-  return {
-    leaf,
-    type,
-    says: catalogue.get(type)?.says.replace(CONTENTS_SUFFIX, '.') ?? '',
-    time: /^[1-9]\d*$/.test(time) ? label(BigInt(time)) : null,
-    fields,
-  };
-}
 
 async function readFilterOptions(connection: Connection): Promise<FilterOptions> {
   const { clients } = (await connection.call('ListClients', {})).value;

@@ -19,9 +19,11 @@ export const joinSentences = (...parts: readonly (Bilingual | null)[]): Bilingua
   return bilingual(given.map(({ en }) => en).join(' '), given.map(({ ja }) => ja).join(''));
 };
 
-/** Joins clauses that have no final stop into one such clause. */
-export const joinClauses = (...clauses: readonly Bilingual[]): Bilingual =>
-  bilingual(clauses.map(({ en }) => en).join('; '), clauses.map(({ ja }) => ja).join('。'));
+/** Joins clauses that have no final stop into one such clause. A clause that several stamps of a document give is said once. */
+export function joinClauses(...clauses: readonly Bilingual[]): Bilingual {
+  const distinct = [...new Map(clauses.map((clause) => [clause.en, clause])).values()];
+  return bilingual(distinct.map(({ en }) => en).join('; '), distinct.map(({ ja }) => ja).join('。'));
+}
 
 export type Tone = 'good' | 'doubt' | 'bad' | 'plain';
 

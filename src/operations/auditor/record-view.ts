@@ -5,7 +5,6 @@
 
 import { orNull } from '#base/cbor-reader.js';
 import { decode, type CborValue } from '#base/cbor.js';
-import { formatMs } from '#base/time/duration-text.js';
 
 export type RecordJson =
   | string
@@ -42,30 +41,6 @@ export function summaryOf(view: RecordView): string {
     .filter(([key]) => !common.includes(key))
     .map(([key, value]) => `${key}=${short(value)}`)
     .join(' ');
-}
-
-/**
- * Like `summaryOf`, for a column that may be cut: the device comes first, and then the result of an audit.
- * @param names of the devices, by their ids
- */
-export function headlineOf(view: RecordView, names: ReadonlyMap<string, string>): string {
-  const { device, ...rest } = view;
-  return typeof device === 'string'
-    ? `${names.get(device) ?? device}: ${auditText(view) ?? summaryOf(rest)}`
-    : summaryOf(view);
-}
-
-function auditText({ type, sequence = null, judgement, reason = '' }: RecordView): string | null {
-  const audit = `audit ${short(sequence)}`;
-  if (type === 'confirmation') return `${audit} confirmed`;
-  if (type === 'certificate') return `${audit} certified`;
-  if (type === 'voided') return `${audit} voided, ${short(reason)}`;
-  if (type !== 'measurement') return null;
-  const { verdict = null, reason: why = '', low, high } = (judgement ?? {}) as RecordView;
-  const bounds = [low, high].flatMap((ns) =>
-    typeof ns === 'string' && /^-?\d+$/.test(ns) ? [formatMs(BigInt(ns), true)] : [],
-  );
-  return [short(verdict), audit, short(why), bounds.join(' to ')].filter((part) => part !== '').join(', ');
 }
 
 function short(value: RecordJson): string {

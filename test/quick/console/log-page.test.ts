@@ -4,7 +4,7 @@ import test from 'ava';
 import { recordCatalogue } from '#state-machine/records.js';
 import { toBase64 } from '#base/base64.js';
 import { encode } from '#base/cbor.js';
-import { recordOf } from '#console/routes/log.js';
+import { recordOf, recordText } from '#console/record-text.js';
 import { textOf } from '#console/view/html.js';
 import type { Language } from '#console/view/language.js';
 import type { LogRecord, Proof } from '#console/view/log/api.js';
@@ -58,6 +58,18 @@ test('a record about a doubt names it, and the release of a hold its devices', (
     said(recordOf(9, encode({ type: 'holdRelease', devices: [tsa.device, 'd-2'] })), 'en'),
     /about tsa-1, d-2\./,
   );
+});
+
+test('a record about a silent clock names both the node that asked and the silent one', (t) => {
+  const bytes = encode({
+    type: 'clockAnomaly',
+    code: 'peerSilent',
+    node: 'osaka',
+    source: 'fukuoka',
+    detail: 'no answer',
+  });
+  t.is(recordText(9, bytes, []), 'osaka gets no answer from the clock of fukuoka.');
+  t.is(said(recordOf(9, bytes), 'ja'), 'osaka からの問い合わせに、fukuoka の時計が応答しません。');
 });
 
 test('a record of a later program, or bytes that are no record, still get a sentence', (t) => {

@@ -2,7 +2,15 @@
 
 import test from 'ava';
 import { withPlainNumbers } from '../../../cmd/shared/output/plain-numbers.js';
-import { renderTable, widthOf, withMaxWidth, type TableColumn } from '../../../cmd/shared/output/table.js';
+import { renderFitted } from '../../../cmd/shared/output/layout.js';
+import { fitLines } from '../../../cmd/shared/output/prose.js';
+import {
+  renderFields,
+  renderTable,
+  widthOf,
+  withMaxWidth,
+  type TableColumn,
+} from '../../../cmd/shared/output/table.js';
 import { taactl } from '../../support/taactl/run.js';
 
 type Row = readonly string[];
@@ -52,11 +60,10 @@ test('times stay whole: another column is left out instead', (t) => {
   t.deepEqual(lines.slice(1), [`${time}  ${time}  ${'x'.repeat(20)}`, '(-o wide: c2)']);
 });
 
-test('short forms and truncation keep a row on one line', (t) => {
-  const columns = [column(0, { short: () => 'tsa-1' }), column(1, { cut: true })];
-  t.deepEqual(within(40, columns, ['taa://taa.example/client/tsa-1', '時'.repeat(40)]).slice(1), [
-    `tsa-1  ${'時'.repeat(16)}…`,
-    '(-o wide: whole lines)',
+test('short forms keep a row on one line', (t) => {
+  const columns = [column(0, { short: () => 'tsa-1' }), column(1)];
+  t.deepEqual(within(40, columns, ['taa://taa.example/client/tsa-1', '時'.repeat(16)]).slice(1), [
+    `tsa-1  ${'時'.repeat(16)}`,
   ]);
 });
 
@@ -68,6 +75,41 @@ test('a command keeps to 100 columns, unless it is asked for more', async (t) =>
   t.true((await widest('')) <= 100);
   t.true((await widest('70')) <= 70);
   t.true((await widest('', '-o', 'wide')) > 100);
+});
+
+test('a hash that is wider than its column stays whole, and inside the width', (t) => {
+  const hash = 'ab'.repeat(32);
+  const table = within(80, [column(0), column(1), column(2)], ['a'.repeat(20), hash, 'last']);
+  const fields = renderFields([['the hash of the genesis', hash]], 80).split('\n');
+  for (const lines of [table, fields]) {
+    t.true(lines.some((line) => line.trim() === hash));
+    t.true(lines.every((line) => line.length <= 80));
+  }
+});
+
+test('sentences fit a terminal, TAACTL_COLUMNS wins, and a pipe gets whole lines', (t) => {
+  const widest = (terminal: object, TAACTL_COLUMNS = ''): number => {
+    const session = { stdout: { ...terminal, write: () => 0 }, environment: { TAACTL_COLUMNS } };
+    const text = renderFitted(session, 'table', () => '時'.repeat(200));
+    return Math.max(...text.split('\n').map(widthOf));
+  };
+  t.is(widest({ isTTY: true, columns: 72 }), 72);
+  t.is(widest({ isTTY: true, columns: 160 }), 160);
+  t.is(widest({ isTTY: true, columns: 72 }, '50'), 50);
+  t.is(widest({ isTTY: true, columns: 0 }), 400);
+  t.is(widest({}), 400);
+});
+
+test('a command at the end of wrapped advice can be pasted into a shell', (t) => {
+  t.deepEqual(
+    fitLines("Lift the stop: taactl client release tsa-1 --reason 'the clock is right'", 40).split('\n'),
+    ['Lift the stop:', '  taactl client release tsa-1 \\', "    --reason 'the clock is right'"],
+  );
+  t.notRegex(fitLines('It ends. taactl expiry lists all that ends soon with the next step.', 40), /\\/);
+});
+
+test('an emoji takes two columns', (t) => {
+  t.deepEqual(['✅', '🇯🇵', '©'].map(widthOf), [2, 2, 1]);
 });
 
 test('plain numbers stand beside the exact strings, and what people wrote stays text', (t) => {

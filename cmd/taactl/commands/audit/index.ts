@@ -5,13 +5,8 @@ import { builtinLeapTable } from '#base/time/leap-table.js';
 import { taiNs } from '#base/time/types.js';
 import { formatJst } from '#base/time/utc-label.js';
 import type { DirectoryLog } from '#operations/auditor/offline/log.js';
-import {
-  bodyFields,
-  headlineOf,
-  summaryOf,
-  viewRecord,
-  type RecordView,
-} from '#operations/auditor/record-view.js';
+import { bodyFields, summaryOf, viewRecord, type RecordView } from '#operations/auditor/record-view.js';
+import { recordText } from '#console/record-text.js';
 import { recordTypes } from '#state-machine/records.js';
 import { refusalReasons } from '#state-machine/refusals.js';
 import { hexOf } from '#base/bytes.js';
@@ -19,10 +14,17 @@ import { csvOf } from '#base/csv.js';
 import { isErrorReason, reasonInfo } from '#platform/wire/reasons.js';
 import { verifyCommand } from './verify.js';
 import { warnOfStaleLeapTable } from '../clock/answers.js';
+import { renderFitted } from '../../../shared/output/layout.js';
 import { followLog } from '../../cli/follow.js';
-import { printStreamed, replaceFile, type Json } from '../../../shared/output/output.js';
+import { printDocument, printStreamed, replaceFile, type Json } from '../../../shared/output/output.js';
 import { print, resolveFlags, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
-import { flattenFields, renderFields, renderTable, type TableColumn } from '../../../shared/output/table.js';
+import {
+  flattenFields,
+  printable,
+  renderFields,
+  renderTable,
+  type TableColumn,
+} from '../../../shared/output/table.js';
 import { readGenesisFile } from '#operations/operator/trust.js';
 import { command, group } from '../../cli/options.js';
 import { lookUpDevice, nameOf, selectDevice } from '#operations/cluster-client/device-lookup.js';
@@ -111,11 +113,11 @@ export const dataDir = optionalString(
   'read an archive, a backup or a copied data directory instead of a node',
 );
 
-/** By the ids, which are all that the log has. */
-type DeviceNames = ReadonlyMap<string, string>;
+/** The log has only the ids. */
+type DeviceNames = readonly { readonly id: string; readonly name: string }[];
 
 const namesOf = (devices: readonly { readonly device: string; readonly identity: string }[]): DeviceNames =>
-  new Map(devices.map((each) => [each.device, nameOf(each) || each.device]));
+  devices.map((each) => ({ id: each.device, name: nameOf(each) || each.device }));
 
 const fetchNames = async (connection: Connection): Promise<DeviceNames> =>
   namesOf((await connection.call('ListClients', { device: '' })).value.clients);
@@ -262,49 +264,58 @@ async function follow(
     const names = await fetchNames(connection);
     await followLog(connection, beginning(size), session.interrupted(), (record) =>
       printStreamed(session.stdout, flags.output, recordJson(decodeLeaf(record)), () =>
-        lineOf(decodeLeaf(record), names),
+        renderFitted(session, flags.output, () => lineOf(decodeLeaf(record), names)),
       ),
     );
   });
 }
 
-const recordColumns: readonly TableColumn<DecodedRecord>[] = [
-  { title: 'leaf', value: ({ index }) => String(index), right: true },
-  { title: 'cluster time (UTC)', value: ({ view }) => timeOf(view) },
-  { title: 'type', value: ({ view }) => textOf(view, 'type') || 'unreadable' },
-  { title: 'node', value: ({ view }) => textOf(view, 'node') },
-];
+type Column = TableColumn<DecodedRecord>;
 
-const saysColumn = (names: DeviceNames): TableColumn<DecodedRecord> => ({
-  title: 'says',
-  cut: true,
-  value: ({ view }) => (view === null ? '' : headlineOf(view, names).slice(0, 120)),
+const toTheSecond = (label: string): string => label.slice(0, 19);
+
+const timeColumn = (zone: string, label = utc): Column => ({
+  title: `cluster time (${zone})`,
+  value: ({ view }) => timeOf(view, 'time', label),
+  short: ({ view }) => toTheSecond(timeOf(view, 'time', label)),
 });
 
-const recordTable = (records: readonly DecodedRecord[], names: DeviceNames): string =>
-  renderTable([...recordColumns, saysColumn(names)], records);
+const leafColumn: Column = { title: 'leaf', value: ({ index }) => String(index), right: true };
 
-const datedColumns: readonly TableColumn<DecodedRecord>[] = [
-  // UTC is a detail column, because two times would crowd out the summary.
-  ...recordColumns.slice(0, 2).map((column, n) => ({ ...column, detail: n === 1 })),
-  {
-    title: 'cluster time (JST)',
-    value: ({ view }) => timeOf(view, 'time', (tai) => formatJst(tai, builtinLeapTable)),
-  },
-  ...recordColumns.slice(2),
+/** The sentence says both, where they matter. */
+const originColumns: readonly Column[] = [
+  { title: 'type', detail: true, value: ({ view }) => textOf(view, 'type') || 'unreadable' },
+  { title: 'node', detail: true, value: ({ view }) => textOf(view, 'node') },
+];
+
+const saysColumn = (names: DeviceNames): Column => ({
+  title: 'says',
+  value: ({ index, leaf }) => recordText(index, leaf, names),
+});
+
+const fieldsColumn: Column = {
+  title: 'fields',
+  detail: true,
+  value: ({ view }) => (view === null ? '' : summaryOf(view)),
+};
+
+const recordTable = (records: readonly DecodedRecord[], names: DeviceNames): string =>
+  renderTable([leafColumn, timeColumn('UTC'), ...originColumns, saysColumn(names), fieldsColumn], records);
+
+const datedColumns: readonly Column[] = [
+  leafColumn,
+  // UTC is a detail column, because two times would crowd out the sentence.
+  { ...timeColumn('UTC'), detail: true },
+  timeColumn('JST', (tai) => formatJst(tai, builtinLeapTable)),
+  ...originColumns,
 ];
 
 /** The table of search results. It adds JST, in which people know the time of an event. */
-export const searchResultTable = (
-  records: readonly DecodedRecord[],
-  names: DeviceNames = new Map(),
-): string => renderTable([...datedColumns, saysColumn(names)], records);
+export const searchResultTable = (records: readonly DecodedRecord[], names: DeviceNames = []): string =>
+  renderTable([...datedColumns, saysColumn(names), fieldsColumn], records);
 
-/** CSV has the summary in full. */
-const csvColumns: readonly TableColumn<DecodedRecord>[] = [
-  ...datedColumns,
-  { title: 'says', cut: true, value: ({ view }) => (view === null ? '' : summaryOf(view)) },
-];
+/** CSV has the fields instead of the sentence. */
+const csvColumns: readonly Column[] = [...datedColumns, { ...fieldsColumn, title: 'says' }];
 
 const recordCsv = (records: readonly DecodedRecord[]): string =>
   csvOf([
@@ -312,8 +323,8 @@ const recordCsv = (records: readonly DecodedRecord[]): string =>
     ...records.map((record) => csvColumns.map(({ value }) => value(record))),
   ]);
 
-const lineOf = (record: DecodedRecord, names: DeviceNames): string =>
-  recordTable([record], names).split('\n').slice(1).join('\n');
+const lineOf = ({ index, leaf, view }: DecodedRecord, names: DeviceNames): string =>
+  `${index}  ${timeOf(view).replace(/\.\d+/, '')}  ${printable(`${textOf(view, 'type')}  ${recordText(index, leaf, names)}`)}\n`;
 
 const get = command(
   'get <leaf>',
@@ -391,7 +402,8 @@ const prove = command(
         proof: proven.text,
         quorumVerified: proven.isQuorumVerified,
       };
-      print(session, flags, document, () => proven.text);
+      // A proof that was wrapped to the terminal would not verify.
+      printDocument(session.stdout, flags.output, document, () => proven.text);
     });
   },
 );

@@ -24,7 +24,8 @@ import { jsonOf } from '../../cli/answers.js';
 import type { Json } from '../../../shared/output/output.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
-import { wrapProse } from '../../../shared/output/table-fit.js';
+import { columnsOf, isSized } from '../../../shared/output/layout.js';
+import { wrapProse } from '../../../shared/output/prose.js';
 import { formatNs } from '#base/time/duration-text.js';
 import { subjectOf } from '#platform/files/certificate-chain.js';
 import { closingJson } from '#operations/operator/closing-text.js';
@@ -52,8 +53,10 @@ export const withNamesIn = (language: Language | undefined, fields: Fields): Fie
 const colours = { good: 32, doubt: 33, bad: 31 } as const;
 
 /** The width to wrap at, or null if lines stay whole: programs that read a pipe expect one field on each line. */
-const terminalWidth = ({ isTTY, columns = 0 }: Session['stdout'], { output }: GlobalFlags): number | null =>
-  isTTY === true && output !== 'wide' && columns > 0 ? columns : null;
+const terminalWidth = (
+  { stdout, environment }: Pick<Session, 'stdout' | 'environment'>,
+  { output }: GlobalFlags,
+): number | null => (isSized(stdout) && output !== 'wide' ? columnsOf(stdout, environment) : null);
 
 /** Writes the answer before the rest of the output, except in JSON and YAML. */
 export function printFirstLine(
@@ -63,7 +66,7 @@ export function printFirstLine(
 ): void {
   if (flags.output === 'json' || flags.output === 'yaml') return;
   const hasColour = stdout.isTTY === true && !environment['NO_COLOR'] && environment['TERM'] !== 'dumb';
-  const width = terminalWidth(stdout, flags);
+  const width = terminalWidth({ stdout, environment }, flags);
   const text = firstLine(words, flags.language);
   const line = width === null ? text : wrapProse(text, width).join('\n');
   stdout.write(hasColour ? `\x1b[1;${colours[words.tone]}m${line}\x1b[0m\n\n` : `${line}\n\n`);
@@ -80,7 +83,7 @@ export function printAnswer(
   fields: Fields,
 ): void {
   printFirstLine(session, flags, words);
-  const width = terminalWidth(session.stdout, flags);
+  const width = terminalWidth(session, flags);
   const { language } = flags;
   const [reasons, details] = [lineFields(words.lines, language), withNamesIn(language, fields)];
   const heading = language === 'ja' ? '詳細 ---' : 'Details ';

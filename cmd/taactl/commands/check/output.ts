@@ -13,8 +13,6 @@ import type { TaiNs } from '#base/time/types.js';
 import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
 import { csvOfCheck, isCsvOfCheck } from '#verifier/documents/csv.js';
 import {
-  byName,
-  hasSeveralTaas,
   laboratoryLine,
   noteLines,
   periodLines,
@@ -25,14 +23,7 @@ import {
 } from '#verifier/documents/record.js';
 import { overallResult } from '#verifier/documents/rows.js';
 import { withOpenFile } from '#verifier/documents/source.js';
-import {
-  cellText,
-  documentCells,
-  documentTitles,
-  isExpired,
-  notJudgedNote,
-  timeText,
-} from '#verifier/documents/table.js';
+import { isExpired, notJudgedNote, timeText } from '#verifier/documents/table.js';
 import {
   printDocument,
   replaceFile,
@@ -40,7 +31,8 @@ import {
   type Json,
   type OutputFormat,
 } from '../../../shared/output/output.js';
-import { renderTable } from '../../../shared/output/table.js';
+import { columnsOf, renderFitted } from '../../../shared/output/layout.js';
+import { documentCard, documentTable } from './text.js';
 import type { Session } from '../../cli/settings.js';
 import type { SavedProof } from './proofs.js';
 import { closingJson } from '#operations/operator/closing-text.js';
@@ -52,11 +44,12 @@ export interface CheckReport extends CheckRecord {
 }
 
 export function printReport(
-  { stdout, stderr }: Pick<Session, 'stdout' | 'stderr'>,
+  session: Pick<Session, 'stdout' | 'stderr' | 'environment'>,
   format: OutputFormat | 'csv',
   language: Language,
   report: CheckReport,
 ): void {
+  const { stdout, stderr, environment } = session;
   const summary = summaryOf(report)
     .map((line) => `${safeText(line[language])}\n`)
     .join('');
@@ -66,16 +59,12 @@ export function printReport(
     stdout.write(csvOfCheck(report, language));
     stderr.write(summary);
   } else {
-    // The table is not fitted to a width, because that would drop the column of an answer.
-    const withTaa = hasSeveralTaas(report);
-    const columns = documentTitles(withTaa).map((title, i) => ({
-      title: title[language],
-      value: (cells: readonly string[]) => cells[i] ?? '',
-    }));
-    const lines = report.documents
-      .toSorted(byName)
-      .map((result) => documentCells(result, language, report.checkedAt, withTaa).map(cellText));
-    stdout.write(renderTable(columns, lines) + summary);
+    const [first, second] = report.documents;
+    const width = format === 'wide' ? Infinity : columnsOf(stdout, environment);
+    const isCard = stdout.isTTY === true && format !== 'wide' && first !== undefined && second === undefined;
+    const documents = (): string =>
+      isCard ? documentCard(first, report, language) : documentTable(report, language, width);
+    stdout.write(renderFitted(session, format, () => documents() + summary));
   }
 }
 

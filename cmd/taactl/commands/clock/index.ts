@@ -86,8 +86,16 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
   const clocks = renderTable<ClockAnswer>(
     [
       { title: 'node', value: ({ node }) => node },
-      { title: 'state', value: answerCell(({ state }) => enumLabel(state) ?? '') },
-      { title: 'utc', value: answerCell(utcOf), short: answerCell((clock) => utcOf(clock).slice(0, 19)) },
+      {
+        title: 'state',
+        value: (answer) => ('value' in answer ? (enumLabel(answer.value.state) ?? '') : answer.error.reason),
+      },
+      {
+        title: 'utc',
+        detail: true,
+        value: answerCell(utcOf),
+        short: answerCell((clock) => utcOf(clock).slice(0, 19)),
+      },
       {
         title: 'bound',
         value: answerCell((clock) => {

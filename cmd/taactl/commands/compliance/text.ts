@@ -66,7 +66,11 @@ export function overviewOf(table: Table, language: Language): string {
         title: site ?? 'TAA',
         value: (row: JudgedRow) => colourText(colourAt(row, site)),
       })),
-      { title: 'basis', value: ({ basis }) => (basis === null ? '-' : basisMessages[basis].name[language]) },
+      {
+        title: 'basis',
+        detail: true,
+        value: ({ basis }) => (basis === null ? '-' : basisMessages[basis].name[language]),
+      },
       { title: 'evidence', detail: true, value: firstEvidence },
     ],
     rowsOf(table),

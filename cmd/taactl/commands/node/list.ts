@@ -110,7 +110,7 @@ function nodeTable(nodes: readonly MemberRow[], leader: string | null): string {
       { title: 'durable', detail: true, value: (row) => row.matchIndex ?? UNKNOWN, right: true },
       { title: 'lag', value: (row) => row.lag ?? UNKNOWN, right: true },
       { title: 'cosigned', detail: true, value: (row) => row.cosignedSize, right: true },
-      { title: 'program', value: programOf },
+      { title: 'program', value: programOf, short: (row) => row.programVersion || '-' },
       { title: 'directory', detail: true, value: (row) => incarnationOf(row).slice(0, 8) || '-' },
     ],
     nodes,

@@ -10,6 +10,7 @@ import { kindNamed, columnNames } from '#state-machine/register/entry-list.js';
 import { unmetDemandsOf, lastDay, entryStatusOf } from '#state-machine/register/entry-status.js';
 import { taiNs } from '#base/time/types.js';
 import { documentMaker, entryOptions, plainFields } from './entry-options.js';
+import { describeIncidents } from './incident-titles.js';
 import { incidentCommand } from './incident.js';
 import { submitOrder } from '../../order/submit.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
@@ -155,16 +156,27 @@ const list = command(
       const rank = (entry: EntryWithTexts): number =>
         urgency.indexOf(entryStatusOf(entry, today(), drillDays));
       const sorted = [...entries].sort((a, b) => rank(a) - rank(b) || a.number - b.number);
+      const isTable = flags.output === 'table' || flags.output === 'wide';
+      const incidents = await describeIncidents(connected.connection, isTable ? sorted : []);
+      const title = {
+        title: 'title',
+        value: (entry: EntryWithTexts) => incidents.get(entry.number) ?? titleOf(entry),
+      };
       print(session, flags, { entries: sorted.map((entry) => documentOf(entry, drillDays)) }, () =>
         renderTable<EntryWithTexts>(
           [
             { title: 'no.', value: (entry) => String(entry.number), right: true },
-            { title: 'kind', value: (entry) => entry.kind },
-            { title: 'title', value: titleOf },
+            { title: 'kind', detail: kind !== null, value: (entry) => entry.kind },
+            title,
             { title: 'site', detail: true, value: ({ sites }) => sites.join(', ') || '-' },
             { title: 'responsible', detail: true, value: (entry) => responsibleFor(entry) ?? '-' },
-            { title: 'valid until', value: (entry) => day(lastDay(entry, drillDays)) },
-            { title: 'due', value: ({ due }) => day(due) },
+            kind === 'incident'
+              ? {
+                  title: 'since (UTC)',
+                  value: ({ since }) => (since === null ? '-' : utc(taiNs(since)).slice(0, 16)),
+                }
+              : { title: 'valid until', value: (entry) => day(lastDay(entry, drillDays)) },
+            { title: 'due', detail: sorted.every(({ due }) => due === null), value: ({ due }) => day(due) },
             { title: 'stage', detail: true, value: ({ stage }) => stage },
             { title: 'standing', value: (entry) => statusText(entry, drillDays) },
           ],

@@ -51,7 +51,12 @@ export type ClockEvent = {
   readonly label: string;
 } & (
   | { readonly kind: 'transition'; readonly to: string; readonly code: string; readonly detail: string }
-  | { readonly kind: 'anomaly' | 'recovery'; readonly code: string; readonly detail: string }
+  | {
+      readonly kind: 'anomaly' | 'recovery';
+      readonly code: string;
+      readonly source: string;
+      readonly detail: string;
+    }
   | { readonly kind: 'started' }
 );
 

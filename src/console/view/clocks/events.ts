@@ -178,6 +178,26 @@ export const anomalies = {
   hostClockInOrder: ['The clock of the host is in order.', 'ホストの時計は正常です。'],
 } as const satisfies Sentences;
 
+/** The anomalies that one node observes in another, with both names. */
+export const peerAnomalies = (node: string, peer: string): Sentences => ({
+  peerSilent: [
+    `${node} gets no answer from the clock of ${peer}.`,
+    `${node} からの問い合わせに、${peer} の時計が応答しません。`,
+  ],
+  peerBack: [
+    `${node} gets answers from the clock of ${peer} again.`,
+    `${node} からの問い合わせに、${peer} の時計が再び応答しました。`,
+  ],
+  peerDisagrees: [
+    `${node} finds that the clock of ${peer} contradicts its own.`,
+    `${node} が、${peer} の時計との食い違いを検出しました。`,
+  ],
+  peerAgrees: [
+    `${node} finds that the clock of ${peer} agrees again.`,
+    `${node} が、${peer} の時計と再び一致したことを確認しました。`,
+  ],
+});
+
 /** A code that only a later program knows is shown as it is. */
 export const eventText = (sentences: Sentences, code: string, language: Language): string =>
   translate(

@@ -16,7 +16,7 @@ import {
   type Clocks,
   type ClockSourceView,
 } from './api.js';
-import { anomalies, detailText, eventText, transitionReasons } from './events.js';
+import { anomalies, detailText, eventText, peerAnomalies, transitionReasons } from './events.js';
 import { messages } from './messages.js';
 
 export function open(visit: Visit): void {
@@ -219,7 +219,13 @@ export function eventTable({ events, hasMoreEvents }: ClockHistory, language: La
   const why = (event: ClockEvent): Child =>
     event.kind !== 'started' && [
       untrustedText(
-        eventText(event.kind === 'transition' ? transitionReasons : anomalies, event.code, language),
+        eventText(
+          event.kind === 'transition'
+            ? transitionReasons
+            : { ...anomalies, ...(event.source !== '' && peerAnomalies(event.node, event.source)) },
+          event.code,
+          language,
+        ),
       ),
       event.detail !== '' &&
         h('div', { class: 'muted', lang: 'en' }, untrustedText(detailText(event.detail))),

@@ -35,6 +35,14 @@ export const messages = bilingual({
       device,
       '.',
     ],
+    confirmed: (node: Child, device: Child, audit: string): Child => [
+      'The clock of ',
+      node,
+      ` was confirmed for audit ${audit} of `,
+      device,
+      '.',
+    ],
+    observedBy: (node: Child): Child => [node, ' observed this.'],
     compared: (node: Child, source: Child, offset: string, uncertainty: string): Child => [
       ...[
         'The clock of ',
@@ -121,6 +129,13 @@ export const messages = bilingual({
       device,
       ` の監査 ${audit} の時刻差証明書を発行しました。`,
     ],
+    confirmed: (node, device, audit) => [
+      device,
+      ` の監査 ${audit} に使った `,
+      node,
+      ' の時計が正しいと確認されました。',
+    ],
+    observedBy: (node) => ['検出したノードは ', node, ' です。'],
     compared: (node, source, offset, uncertainty) => [
       node,
       ' の時計と ',

@@ -1,7 +1,7 @@
-/** Describes a log record in readable sentences. */
+/** Describes a log record in readable sentences, for the Log page and for `taactl audit tail`. */
 
 import { stateText } from '../clock-state.js';
-import { anomalies, detailText, eventText, transitionReasons } from '../clocks/events.js';
+import { anomalies, detailText, eventText, peerAnomalies, transitionReasons } from '../clocks/events.js';
 import { foundText } from '../devices.js';
 import { length, signed, time } from '../format.js';
 import { untrustedText, type Child } from '../html.js';
@@ -28,7 +28,7 @@ const references = [
 ];
 
 /** Fields that distinguish the cases within a record type. */
-const particulars = ['kind', 'cause', 'change', 'name', 'month', 'detail'];
+const particulars = ['kind', 'cause', 'change', 'name', 'month', 'failure', 'detail'];
 
 const spaced = (sentences: readonly Child[], language: Language): Child =>
   sentences.filter((one) => one !== false).map((one, at) => [at > 0 && language === 'en' && ' ', one]);
@@ -36,7 +36,7 @@ const spaced = (sentences: readonly Child[], language: Language): Child =>
 /** What happened, to whom, by whom and why. */
 export function describeRecord(
   { type, says, fields }: LogRecord,
-  { devices }: FilterOptions,
+  { devices }: Pick<FilterOptions, 'devices'>,
   language: Language,
 ): Child {
   const say = messages[language];
@@ -51,7 +51,8 @@ export function describeRecord(
     return say.measured(untrustedText(node), device, found, sequence, outcome);
   }
   if (type === 'certificate') return say.certified(untrustedText(node), device, sequence);
-  const { source = '', from = '', to = '' } = fields;
+  if (type === 'confirmation') return say.confirmed(untrustedText(node), device, sequence);
+  const { source = '', from = '', to = '', code: anomaly = '' } = fields;
   if (type === 'clockComparison')
     return say.compared(
       untrustedText(node),
@@ -61,13 +62,15 @@ export function describeRecord(
     );
   const detail =
     (fields['detail'] ?? '') !== '' && say.closer(untrustedText(detailText(fields['detail'] ?? '')));
+  const ofPeers = peerAnomalies(node, source);
+  if (type === 'clockAnomaly' && source !== '' && Object.hasOwn(ofPeers, anomaly))
+    return spaced(
+      [untrustedText(eventText(ofPeers, anomaly, language)), anomaly === 'peerDisagrees' && detail],
+      language,
+    );
   if (type === 'clockAnomaly')
     return spaced(
-      [
-        untrustedText(eventText(anomalies, fields['code'] ?? '', language)),
-        say.atNode(untrustedText(node)),
-        detail,
-      ],
+      [untrustedText(eventText(anomalies, anomaly, language)), say.observedBy(untrustedText(node)), detail],
       language,
     );
   if (type === 'clockTransition') {

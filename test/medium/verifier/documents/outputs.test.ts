@@ -128,7 +128,11 @@ function model({ stamps, event }: History): readonly [keyof typeof words, number
 function printed(report: CheckReport, format: 'table' | 'csv' | 'json'): string {
   let text = '';
   printReport(
-    { stdout: { write: (part) => void (text += part) }, stderr: { write: () => undefined } },
+    {
+      environment: { TAACTL_COLUMNS: '1000' },
+      stdout: { write: (part) => void (text += part) },
+      stderr: { write: () => undefined },
+    },
     format,
     'en',
     report,

@@ -433,7 +433,12 @@ test('table, CSV, JSON and report show a warning, the banner counts it, and the 
   const printed = (format: 'table' | 'csv' | 'json'): string => {
     let text = '';
     const stdout = { write: (part: string) => void (text += part) };
-    printReport({ stdout, stderr: { write: () => undefined } }, format, 'en', report);
+    printReport(
+      { environment: { TAACTL_COLUMNS: '1000' }, stdout, stderr: { write: () => undefined } },
+      format,
+      'en',
+      report,
+    );
     return text;
   };
   const text = `a later time-stamp draws on a page, and may cover text; compare with the version of 2026-04-01 00:00:00 UTC, which is the first ${invoice.length} bytes of the file`;

@@ -81,11 +81,13 @@ test('check finds the token of a named document, and the document of a named tok
 
 test('check prints one line for each document, and CSV in Japanese with the totals apart', async (t) => {
   const folder = folderWith(t, { 'a,\n\x1b.pdf': pdf });
-  const table = await taactl(['check', folder], { TAACTL_COLUMNS: '60' });
+  const table = await taactl(['check', folder, '-o', 'wide'], { TAACTL_COLUMNS: '60' });
   t.regex(
     table.out,
     /^FILE +DOCUMENT +CLOCK RIGHT\? +TSA +CERTIFICATE ENDS +REASON\n.*a, \ufffd\.pdf +Matches its stamp, which claims [-\d]+ [:\d]+ UTC +No evidence +tsa\.example .*\n1 document: 1 No evidence\.(\nWarning: .*)?\nNot judged: .*\n$/,
   );
+  const narrow = await taactl(['check', folder], { TAACTL_COLUMNS: '' });
+  t.regex(narrow.out, /\.pdf +Matches its stamp.* No evidence\n  TSA: tsa\.example; /);
   const csv = await taactl(['check', folder, '--csv', '--language', 'ja']);
   t.regex(
     csv.out,
