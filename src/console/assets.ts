@@ -29,7 +29,13 @@ export function readAssets(): ReadonlyMap<string, Asset> {
       assets.set(name === 'index.html' ? '/' : `/${folder}/${name.replaceAll(sep, '/')}`, { type, bytes });
     }
   // The only modules outside the console that the views import.
-  for (const path of ['/base/safe-text.js', '/base/thrown.js', '/state-machine/audits/conditions.js']) {
+  for (const path of [
+    '/base/safe-text.js',
+    '/base/thrown.js',
+    '/state-machine/audits/conditions.js',
+    '/operations/cluster-client/device-troubles.js',
+    '/reporting/diagnosis/verdicts.js',
+  ]) {
     const bytes = readFileSync(join(import.meta.dirname, '..', path));
     assets.set(path, { type: 'text/javascript; charset=utf-8', bytes });
   }

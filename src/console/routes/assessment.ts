@@ -1,11 +1,18 @@
 /** Makes the overview from the diagnosis of `taactl doctor`, the states of the TSAs, and what the log holds open. */
 
-import { evidenceGaps } from '#state-machine/audits/conditions.js';
 import type { Device } from '#operations/cluster-client/device-summary.js';
+import {
+  kindsOf,
+  tallyOf,
+  troublesOf,
+  type DeviceTrouble,
+} from '#operations/cluster-client/device-troubles.js';
 import type { Finding } from '#operations/operator/doctor/finding.js';
-import { diagnose, linkStateOf } from '#operations/operator/doctor/findings.js';
+import type { Cause } from '#operations/operator/doctor/folding.js';
+import { leaderOf, summarise, type Summary } from '#operations/operator/doctor/summary.js';
+import { MOST_NAMED } from '#operations/operator/doctor/tsa-names.js';
+import { linkStateOf } from '#operations/operator/doctor/findings.js';
 import type { ClockLimits } from '../view/clock-state.js';
-import { alertStates, gapToTell, kindsOf, stateToTell } from '../view/devices.js';
 import type { Matter } from '../view/matters.js';
 import type { ExpiryWarning } from '#state-machine/expiry/texts.js';
 import type {
@@ -22,7 +29,7 @@ import type {
 } from '../view/overview/api.js';
 import { clockNowOf } from './clock-state.js';
 import { label } from './instants.js';
-import { nodeNames, servesTime, type SurveyedNode, type Survey } from '#operations/cluster-client/survey.js';
+import { nodeNames, type SurveyedNode, type Survey } from '#operations/cluster-client/survey.js';
 
 /** The facts that only TAA staff can see. */
 export interface StaffOverviewFacts {
@@ -57,9 +64,6 @@ export interface SubscriberOverviewFacts {
   readonly onlyDoubts: boolean;
 }
 
-/** The most devices, incidents or doubts that one concern names. */
-export const MOST_NAMED = 5;
-
 export function assess(
   survey: Survey,
   devices: readonly Device[],
@@ -70,79 +74,48 @@ export function assess(
   const members = membersOf(survey);
   const leader = leaderOf(survey);
   const links = staff && linksOf(members, survey.seen);
-  const findings = staff === null ? [] : findingsOf(survey, staff);
+  const summary = staff && summaryOf(survey, devices, staff);
+  const causes =
+    summary?.causes.filter(({ message }) => staff?.restatedWarnings.includes(message) !== true) ?? [];
   const groups = (state: Finding['state']): readonly FindingGroup[] =>
-    grouped(findings.filter((each) => each.state === state));
+    grouped(causes.filter((each) => each.state === state));
   const concerns: readonly Concern[] = [
     ...[...groups('problem'), ...groups('notChecked')].map(
       (group) => ({ kind: 'finding', ...group }) as const,
     ),
     ...(staff?.interruptions.map(({ reason }) => ({ kind: 'interrupted', reason }) as const) ??
       survey.silent.map(({ node }) => ({ kind: 'silent', node }) as const)),
-    ...deviceConcerns(devices, own?.matters ?? []),
+    ...(summary?.troubles ?? ownTroubles(devices, own?.matters ?? [])).map(deviceConcern),
     ...(staff === null || staff.waitingOrders === 0
       ? []
       : [{ kind: 'orders', count: staff.waitingOrders } as const]),
     ...('matters' in known ? ownConcerns(known) : recordedConcerns(known)),
   ];
-  const byToken = devices.filter((device) => device.byToken).length;
-  const inState = (wanted: Device['state']): number => devices.filter(({ state }) => state === wanted).length;
+  const { interlocked, byToken } = tallyOf(devices);
   return {
     ...{ leader, members, links, concerns, notes: groups('note') },
     now: now === 0n ? null : label(now),
     laboratory: best.laboratory,
-    verdict:
-      'matters' in known
-        ? ownVerdictOf(concerns, known)
-        : verdictOf(survey, leader, findings, concerns, known),
+    verdict: summary === null ? ownVerdictOf(concerns, own?.onlyDoubts) : verdictOf(summary, concerns),
     otherMatters: own?.matters?.filter(({ status }) => status !== 'open') ?? [],
     limits: staff?.limits ?? null,
-    devices: { all: devices.length - byToken - inState('audited'), issuing: inState('certified') },
-    leases: staff && best.service && { expected: best.service.expected, leased: best.service.leased },
-    byToken: { all: byToken, passing: inState('withoutInterlock') },
+    devices: interlocked,
+    byToken,
     records: Number(best.logSize),
   };
 }
 
-function ownVerdictOf(concerns: readonly Concern[], { onlyDoubts }: SubscriberOverviewFacts): Verdict {
+function ownVerdictOf(concerns: readonly Concern[], onlyDoubts = false): Verdict {
   if (concerns.length === 0) return 'ownWell';
   if (concerns.every(({ kind }) => kind === 'untold')) return 'ownUnknown';
   return onlyDoubts && concerns.every(({ kind }) => kind === 'matter') ? 'ownDoubts' : 'ownAttention';
 }
 
-/** A node goes on naming a leader for a while after that leader has stepped down, or has lost its majority. */
-function leaderOf({ best, seen }: Survey): string | null {
-  const views = [best, ...seen.map(({ status }) => status)];
-  const hasNone = (name: string): boolean => views.some(({ node, leader }) => node === name && leader === '');
-  const voters = best.nodes.filter(({ kind, inForce }) => inForce && kind !== 'standby');
-  if (voters.length > 0 && 2 * voters.filter(({ node }) => hasNone(node)).length >= voters.length)
-    return null;
-  return views.find(({ leader }) => leader !== '' && !hasNone(leader))?.leader ?? null;
-}
-
-function verdictOf(
-  { seen, best, isImpaired }: Survey,
-  leader: string | null,
-  findings: readonly Finding[],
-  concerns: readonly Concern[],
-  staff: StaffOverviewFacts,
-): Verdict {
-  const has = (wanted: string): boolean => findings.some(({ code }) => code === wanted);
-  if (leader === null) return 'noMajority';
-  if (!seen.some(({ clock }) => servesTime(clock))) return 'noTime';
-  if (staff.interruptions.some(({ scope }) => scope === 'all')) return 'interrupted';
-  // The nodes report a loss only after a delay, and only while they have a leader. A silent TSA may be switched off.
-  const hasLapsed = concerns.some((each) => each.kind === 'devices' && each.state === 'expired');
-  const isNoneLeased = best.service?.leased === 0 && best.service.expected > 0;
-  if (has('SERVICE_LOST') || (hasLapsed && isNoneLeased)) return 'notServed';
-  if (isImpaired) return 'impaired';
-  if (!seen.some(({ clock }) => clock.state === 'CLOCK_STATE_SYNCHRONISED')) return 'holdover';
-  // Also as a note, because "all is well" promises that any site may fail.
-  if (has('criticalSites')) return 'fragile';
-  if (concerns.length === 0) return 'well';
-  if (concerns.every((each) => each.kind === 'finding' && each.state === 'notChecked')) return 'unchecked';
+/** Only the console reads what the log holds open, and adds that to the verdict about a sound service. */
+function verdictOf({ verdict }: Summary, concerns: readonly Concern[]): Verdict {
+  if (verdict !== 'well' || concerns.length === 0) return verdict;
   // A doubt can stay for years, and must not hide that something new needs a person.
-  return !staff.doubts.isLasting && concerns.every(({ kind }) => kind === 'doubts') ? 'doubts' : 'attention';
+  return concerns.every((each) => each.kind === 'doubts' && !each.isLasting) ? 'doubts' : 'openMatters';
 }
 
 function membersOf(survey: Survey): readonly Member[] {
@@ -166,27 +139,31 @@ function linksOf(members: readonly Member[], seen: readonly SurveyedNode[]): rea
   );
 }
 
-/** A node that is down is told once, and not again for each of its links and for all that it leaves unchecked. */
-function findingsOf({ seen, silent }: Survey, staff: StaffOverviewFacts): readonly Finding[] {
-  const statuses = [...seen.map(({ node, status }) => ({ node, value: status })), ...silent];
-  const clocks = seen.map(({ node, clock }) => ({ node, value: clock }));
-  const followsFromSilence = ({ state, area, names }: Finding): boolean =>
-    (state === 'notChecked' || area === 'links') && silent.some(({ node }) => names.includes(node));
-  return diagnose({ statuses, clocks, expiry: staff.expiries }).filter(
-    (finding) => !followsFromSilence(finding) && !staff.restatedWarnings.includes(finding.message),
-  );
-}
+const summaryOf = (
+  { seen, silent }: Survey,
+  devices: readonly Device[],
+  staff: StaffOverviewFacts,
+): Summary =>
+  summarise({
+    statuses: [...seen.map(({ node, status }) => ({ node, value: status })), ...silent],
+    clocks: seen.map(({ node, clock }) => ({ node, value: clock })),
+    ...{ devices, expiry: staff.expiries, interruptions: staff.interruptions },
+  });
 
 const distinct = (texts: readonly string[]): readonly string[] => [...new Set(texts)];
 
-const grouped = (findings: readonly Finding[]): readonly FindingGroup[] =>
-  groupsOf(findings, ({ title }) => title.en).map((group) => {
+const grouped = (causes: readonly Cause[]): readonly FindingGroup[] =>
+  groupsOf(causes, ({ title }) => title.en).map((group) => {
     const [{ state, title, remedy, declared }] = group;
     const told = group.filter(({ detail }) => detail !== '');
     return {
       ...{ state, title, remedy, isOfClocks: declared.area === 'clocks' },
       codes: distinct(group.map(({ code }) => code)),
       names: distinct(group.flatMap(({ names }) => names)),
+      consequences: groupsOf(
+        group.flatMap(({ consequences }) => consequences),
+        (one) => one.title.en,
+      ).map(([first]) => first.title),
       details: groupsOf(told, ({ detail }) => detail).map((same) => ({
         nodes: distinct(same.flatMap(({ node }) => node ?? [])),
         says: same[0].detail,
@@ -253,15 +230,15 @@ const isToldBy = (matters: readonly Matter[], { id, state }: Device): boolean =>
       status === 'open' && deviceState === state && devices.some((one) => one.id === id),
   );
 
-const deviceConcerns = (devices: readonly Device[], matters: readonly Matter[]): readonly Concern[] =>
-  [
-    ...alertStates.map((state) => {
-      const inState = devices.filter((one) => stateToTell(one) === state && !isToldBy(matters, one));
-      return { kind: 'devices' as const, state, kinds: kindsOf(inState), ...named(inState) };
-    }),
-    ...evidenceGaps.map((gap) => ({
-      kind: 'evidenceGap' as const,
-      gap,
-      ...named(devices.filter((one) => gapToTell(one) === gap)),
-    })),
-  ].filter(({ count }) => count > 0);
+const ownTroubles = (all: readonly Device[], matters: readonly Matter[]): readonly DeviceTrouble[] =>
+  troublesOf(all)
+    .map((trouble) => ({
+      ...trouble,
+      devices: trouble.devices.filter((one) => 'gap' in trouble || !isToldBy(matters, one)),
+    }))
+    .filter(({ devices }) => devices.length > 0);
+
+const deviceConcern = (trouble: DeviceTrouble): Concern =>
+  'gap' in trouble
+    ? { kind: 'evidenceGap', gap: trouble.gap, ...named(trouble.devices) }
+    : { kind: 'devices', state: trouble.state, kinds: kindsOf(trouble.devices), ...named(trouble.devices) };

@@ -8,7 +8,7 @@ import { EVERYBODY } from '#state-machine/register/entry.js';
 import { endOfPeriod, type Doubt } from '#evidence/doubts/doubt.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { Concern__Output } from '#platform/wire/gen/taa/v1/Concern.js';
-import type { AlertState } from '../view/devices.js';
+import type { AlertState } from '#operations/cluster-client/device-troubles.js';
 import type { Bilingual } from '../view/language.js';
 import type { Matter } from '../view/matters.js';
 import { label } from './instants.js';

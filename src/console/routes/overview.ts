@@ -16,12 +16,12 @@ import type { RegisterEntry__Output } from '#platform/wire/gen/taa/v1/RegisterEn
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { jsonHandler, type ConsolePage } from '../route.js';
 import { jumpIn } from '../view/clocks/events.js';
+import { MOST_NAMED } from '#operations/operator/doctor/tsa-names.js';
 import { fetchExpiryWarnings } from '#operations/operator/renewal/list.js';
 import type { Matter } from '../view/matters.js';
 import { overview, type Matters } from '../view/overview/api.js';
 import {
   assess,
-  MOST_NAMED,
   type Disruption,
   type StaffOverviewFacts,
   type SubscriberOverviewFacts,
@@ -91,7 +91,11 @@ async function readStaffFacts(
     limits,
     waitingOrders: orders?.value.orders.length ?? 0,
     expiries: await fetchExpiryWarnings(connection),
-    interruptions: interruptions?.value.interruptions.filter((each) => each.inForce) ?? [],
+    // The end of one TSA's or one subscriber's service needs nobody.
+    interruptions:
+      interruptions?.value.interruptions.filter(
+        ({ inForce, final, scope }) => inForce && !(final && ['device', 'subscriber'].includes(scope)),
+      ) ?? [],
     incidents: others && (await mattersOfIncidents(connection, others, names).catch(nullIfUnable)),
     ...doubtFactsOf(doubts, asking, names),
     disruptions: await disruptionsOf(connection, now, logSize).catch(nullIfUnable),

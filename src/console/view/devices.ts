@@ -6,35 +6,17 @@ import {
   type EvidenceGap,
 } from '../../state-machine/audits/conditions.js';
 import type { Device } from '../../operations/cluster-client/device-summary.js';
+import {
+  alertStates,
+  commandFor,
+  gapToTell,
+  type AlertState,
+  type DeviceKinds,
+} from '../../operations/cluster-client/device-troubles.js';
 import { length, signed } from './format.js';
 import type { Child, Tag } from './html.js';
 import { bilingual, type Language } from './language.js';
 import { badge, code, type Tone } from './components.js';
-
-/** States in which a TSA cannot issue, or may not be able to, and somebody has to act. The worst first. */
-export const alertStates = [
-  /** All of the TSA's keys were reported as stolen. */
-  'compromised',
-  'failed',
-  /** Its last audit by token was answered with a key that is not registered. */
-  'wrongSigner',
-  /** Held after a recovery of the cluster. */
-  'held',
-  /** It has not been audited for several intervals. */
-  'silent',
-  /** It got no certificate in time, and nothing shows that it is away. */
-  'expired',
-  /** Its last audit by token got no usable token. */
-  'noToken',
-  /** It is audited by token, and has had no certificate for three intervals. */
-  'uncertified',
-  'stopped',
-  /** It has no usable key, but one that can be restored. */
-  'suspended',
-  /** The last known lease has ended, but the nodes that answer may have missed a newer one. */
-  'outdated',
-] as const;
-export type AlertState = (typeof alertStates)[number];
 
 /** The worst first. `unknown`: the node is too old to tell of leases. */
 export const deviceStates = [
@@ -44,11 +26,11 @@ export const deviceStates = [
   'certified',
   'audited',
   'withoutInterlock',
+  'retired',
 ] as const;
-export type DeviceState = DeviceCondition;
+export type DeviceState = DeviceCondition | 'retired';
 
-export const isAlertState = (state: DeviceState): state is AlertState =>
-  alertStates.some((troubled) => troubled === state);
+export const shownState = ({ retired, state }: Device): DeviceState => (retired ? 'retired' : state);
 
 export const deviceTones: Readonly<Record<DeviceState, Tone>> = {
   compromised: 'bad',
@@ -63,6 +45,7 @@ export const deviceTones: Readonly<Record<DeviceState, Tone>> = {
   suspended: 'warn',
   outdated: 'quiet',
   new: 'quiet',
+  retired: 'quiet',
   unknown: 'quiet',
   certified: 'good',
   audited: 'good',
@@ -79,6 +62,7 @@ export const deviceMessages = bilingual<Readonly<Record<DeviceState, string>>>({
     stopped: 'Stopped',
     suspended: 'Key suspended',
     outdated: 'Not known',
+    retired: 'Retired',
     new: 'Not audited yet',
     unknown: 'Passed last audit',
     certified: 'May issue',
@@ -97,6 +81,7 @@ export const deviceMessages = bilingual<Readonly<Record<DeviceState, string>>>({
     stopped: '停止中',
     suspended: '鍵の一時停止',
     outdated: '不明',
+    retired: '廃止済み',
     new: '未監査',
     unknown: '前回の監査に合格',
     certified: '発行可',
@@ -115,7 +100,10 @@ const advice = bilingual<Readonly<Record<AlertState, readonly [text: string, ...
       'Every key of the TSA was reported as stolen and is refused for ever, so a release does not help. Its owner makes a new key, and the TAA registers it.',
       'taactl client add-key CERTIFICATE',
     ],
-    failed: ['Its clock is outside the limit, and its owner must correct it.'],
+    failed: [
+      'Its clock is outside the limit, and its owner must correct it.',
+      'taactl client history DEVICE',
+    ],
     wrongSigner: [
       'The TSA answered with a key that is not registered for it. Its owner says whether the unit is new; only then does the TAA register it.',
       'taactl client add-unit DEVICE CERTIFICATE',
@@ -134,7 +122,8 @@ const advice = bilingual<Readonly<Record<AlertState, readonly [text: string, ...
       'taactl recovery release DEVICE --confirm CODE --reason TEXT',
     ],
     silent: [
-      'No audit has taken place for several intervals. Its owner checks that the TSA runs and can reach a node.',
+      'No audit has taken place for several intervals. Its owner checks that the TSA runs and can reach a node. If the TSA is gone for good, the TAA retires it.',
+      'taactl client retire DEVICE --now --reason TEXT',
     ],
     expired: [
       'It got no certificate in time. Its history shows why; if recent audits are missing there, the TAA checks its own nodes first.',
@@ -157,7 +146,10 @@ const advice = bilingual<Readonly<Record<AlertState, readonly [text: string, ...
       'この TSA の鍵はすべて危殆化が報告され、二度と使えません。停止を解除しても再開できません。所有者が新しい鍵を作成し、TAA が登録します。',
       'taactl client add-key CERTIFICATE',
     ],
-    failed: ['時計の時刻差が規格値を超えているため、所有者が時計を合わせる必要があります。'],
+    failed: [
+      '時計の時刻差が規格値を超えているため、所有者が時計を合わせる必要があります。',
+      'taactl client history DEVICE',
+    ],
     wrongSigner: [
       'TSA が、登録されていない鍵で署名して応答しました。新しいユニットであることを所有者に確認できた場合に限り、TAA が登録します。',
       'taactl client add-unit DEVICE CERTIFICATE',
@@ -176,7 +168,8 @@ const advice = bilingual<Readonly<Record<AlertState, readonly [text: string, ...
       'taactl recovery release DEVICE --confirm CODE --reason TEXT',
     ],
     silent: [
-      '監査間隔の数回分を過ぎても監査が行われていません。TSA が稼働し、ノードに接続できるかを所有者が確認してください。',
+      '監査間隔の数回分を過ぎても監査が行われていません。TSA が稼働し、ノードに接続できるかを所有者が確認してください。TSA が戻らない場合は、TAA が廃止します。',
+      'taactl client retire DEVICE --now --reason TEXT',
     ],
     expired: [
       'リースが切れるまでに証明書が発行されませんでした。理由は履歴で確認できます。直近の監査が履歴にない場合は、まず TAA が自身のノードを点検します。',
@@ -196,14 +189,6 @@ const advice = bilingual<Readonly<Record<AlertState, readonly [text: string, ...
   },
 });
 
-/** The kinds among some devices. */
-export type DeviceKinds = readonly ('interlock' | 'byToken')[];
-
-export const kindsOf = (devices: readonly Device[]): DeviceKinds =>
-  (['interlock', 'byToken'] as const).filter((kind) =>
-    devices.some(({ byToken }) => byToken === (kind === 'byToken')),
-  );
-
 const afterFailure = bilingual({
   en: {
     interlock: ' An interlock stops the TSA until it passes an audit.',
@@ -215,47 +200,26 @@ const afterFailure = bilingual({
   },
 });
 
+export interface AdviceFor {
+  readonly isOfSubscriber: boolean;
+  /** The TSA that the commands name: the first, if the advice is about several. */
+  readonly name: string;
+}
+
 /** @param kinds of the devices that are in this state */
 export function deviceAdvice(
   state: AlertState,
   kinds: DeviceKinds,
   language: Language,
-  isOfSubscriber: boolean,
+  { isOfSubscriber, name }: AdviceFor,
 ): Child {
   const [text, ...commands] = advice[language][state];
   return [
     text,
     state === 'failed' && kinds.map((kind) => afterFailure[language][kind]),
-    !isOfSubscriber && commands.map((command, i) => [i === 0 ? ' ' : ' → ', code(command)]),
+    !isOfSubscriber && commands.map((command, i) => [i === 0 ? ' ' : ' → ', code(commandFor(command, name))]),
   ];
 }
-
-/** In these states an interlock is closed for a reason of its own. */
-const closedStates: readonly DeviceState[] = [
-  'compromised',
-  'failed',
-  'held',
-  'silent',
-  'stopped',
-  'suspended',
-];
-
-/** The gap to warn about. A TSA that may not issue has no new tokens, so its gap is told once it may issue again. */
-export const gapToTell = ({ evidenceGap, state, byToken }: Device): EvidenceGap | null =>
-  !byToken && closedStates.includes(state) ? null : evidenceGap;
-
-const statesCausedBy: Readonly<Partial<Record<EvidenceGap, readonly DeviceState[]>>> = {
-  noUnit: ['uncertified'],
-  noValidUnit: ['uncertified'],
-  notRecording: ['expired'],
-  inconclusive: ['expired', 'uncertified'],
-};
-
-/** The state to give advice on. If the state only follows from a gap, the advice on the gap names the cause. */
-export const stateToTell = ({ evidenceGap, state }: Device): AlertState | null =>
-  isAlertState(state) && !(evidenceGap !== null && statesCausedBy[evidenceGap]?.includes(state) === true)
-    ? state
-    : null;
 
 export const gapMessages = bilingual({
   en: { badge: 'No evidence', title: 'Tokens issued now would not get a Yes' },
@@ -269,9 +233,16 @@ const gapCommands: Partial<Record<EvidenceGap, string>> = {
   inconclusive: 'taactl client history DEVICE',
 };
 
-export const gapAdvice = (gap: EvidenceGap, language: Language, isOfSubscriber: boolean): Child => [
+export const gapAdvice = (
+  gap: EvidenceGap,
+  language: Language,
+  { isOfSubscriber, name }: AdviceFor,
+): Child => [
   evidenceGapTexts[language][gap],
-  !isOfSubscriber && [' ', code(gapCommands[gap] ?? 'taactl client add-unit DEVICE CERTIFICATE')],
+  !isOfSubscriber && [
+    ' ',
+    code(commandFor(gapCommands[gap] ?? 'taactl client add-unit DEVICE CERTIFICATE', name)),
+  ],
 ];
 
 export const gapBadge = (device: Device, language: Language): Child =>
@@ -283,7 +254,8 @@ export const noInterlockMessage = bilingual({
 });
 
 /** The advice after a failed audit says this already. */
-export const needsNoInterlockMessage = ({ byToken, state }: Device): boolean => byToken && state !== 'failed';
+export const needsNoInterlockMessage = ({ byToken, state, retired }: Device): boolean =>
+  byToken && !retired && state !== 'failed';
 
 export const deviceBadge = (state: DeviceState, language: Language): Tag =>
   badge(deviceTones[state], deviceMessages[language][state]);

@@ -1,6 +1,6 @@
 /** Restrictions, compromises, doubts and incidents, as the overview, a TSA's page and the register list them. */
 
-import type { AlertState } from './devices.js';
+import type { AlertState } from '../../operations/cluster-client/device-troubles.js';
 import { time } from './format.js';
 import { h, untrustedText, type Child, type Tag } from './html.js';
 import { bilingual, type Bilingual, type Language } from './language.js';

@@ -270,7 +270,11 @@ export function warningsOf(list: readonly Expiry[], now: PosixSeconds): readonly
         ? countTexts(first)
         : { problem: endText(entries, now), ...remedies[remedyOf(first, now)] };
     // The file of last year's renewal may still be there.
-    const commands = texts.commands.map((line) => line.replace('{today}', dateOf(now)));
+    const commands = texts.commands.map((line) =>
+      line
+        .replace('{today}', dateOf(now))
+        .replace('DEVICE', /^client\/([\w.-]+)$/.exec(first.name)?.[1] ?? 'DEVICE'),
+    );
     return { topic, urgency, entries, ...texts, commands };
   }).sort((a, b) => rankOf(b) - rankOf(a));
 }

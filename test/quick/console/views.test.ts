@@ -7,7 +7,7 @@ import type { AnomalyCode } from '#clock/core/events.js';
 import type { TransitionReason } from '#clock/core/machine.js';
 import { assess, type StaffOverviewFacts } from '#console/routes/assessment.js';
 import { deviceOf } from '#operations/cluster-client/devices.js';
-import { surveyOf, type Clock, type SurveyedNode, type Status } from '#operations/cluster-client/survey.js';
+import { surveyOf, type SurveyedNode } from '#operations/cluster-client/survey.js';
 import { anomalies, transitionReasons } from '#console/view/clocks/events.js';
 import { clockNowOf } from '#console/routes/clock-state.js';
 import { clockPlot, clocksView, eventTable } from '#console/view/clocks/page.js';
@@ -22,17 +22,13 @@ import { listView } from '#console/view/tsas/list.js';
 import { moveWindow, SECOND, parseWindow, YEAR, zoomWindow } from '#console/view/window.js';
 import { serviceDefinition } from '#platform/wire/descriptor.js';
 import type { Client } from '#platform/wire/gen/taa/v1/Client.js';
-import type { GetClockResponse } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import type { GetStatusResponse } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 import { catalogue } from '#reporting/diagnosis/catalogue.js';
-import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import type { Overview } from '#console/view/overview/api.js';
+import { linkFrom, names, NOW, seen, silent } from '../../support/console/surveyed.js';
 import { contradiction } from '../../support/console/world.js';
 
-const { GetStatus, GetClock, ListClients } = serviceDefinition('taa.v1.AdminService');
-const NOW = 1_800_000_000_000_000_000n;
-const names = ['fukuoka', 'osaka', 'tokyo'];
+const { ListClients } = serviceDefinition('taa.v1.AdminService');
 const inside: StaffOverviewFacts = {
   limits: { alarm: 1e7, stop: 5e7 },
   waitingOrders: 0,
@@ -45,34 +41,6 @@ const inside: StaffOverviewFacts = {
   disruptions: [],
 };
 
-const OK = 'LINK_CHECK_OK';
-const linkFrom = (peer: string) => ({ peer, connection: OK, largeMessages: OK, clockDatagrams: OK }) as const;
-
-/** A healthy member under the leader tokyo, but for what is given. */
-function seen(node: string, status: GetStatusResponse = {}, clock: GetClockResponse = {}): SurveyedNode {
-  const role = node === 'tokyo' ? 'RAFT_ROLE_LEADER' : 'RAFT_ROLE_FOLLOWER';
-  const nodes = names.map((name) => ({ node: name, site: name, recentlyActive: true, inForce: true }));
-  const now = {
-    earliestTaiNs: String(NOW - 1000n),
-    bestTaiNs: String(NOW),
-    latestTaiNs: String(NOW + 1000n),
-  };
-  const own: Status = GetStatus.responseDeserialize(
-    GetStatus.responseSerialize({
-      ...{ node, role, leader: 'tokyo', nodes, supportsVersion: SUPPORTED_VERSION, diskSizeBytes: '1' },
-      links: names.filter((name) => name !== node).map(linkFrom),
-      backups: [{ kind: 'local', ageSeconds: '60' }],
-      service: {},
-      ...status,
-    }),
-  );
-  const time: Clock = GetClock.responseDeserialize(
-    GetClock.responseSerialize({ now, state: 'CLOCK_STATE_SYNCHRONISED', ...clock }),
-  );
-  return { node, status: own, clock: time };
-}
-
-const silent = (node: string) => ({ node, error: new RpcError('UNREACHABLE') });
 const [fukuoka, osaka, tokyo] = [seen('fukuoka'), seen('osaka'), seen('tokyo')];
 
 /** What needs a person, by the codes of doctor or else by kind. */
@@ -106,23 +74,8 @@ for (const [story, survey, verdict, kinds] of [
   [
     'one site is critical by design',
     everyNode({ criticalSites: ['tokyo'], criticalSitesByDesign: ['tokyo'] }),
-    'fragile',
+    'fragileByDesign',
     [],
-  ],
-  [
-    'one is down',
-    surveyOf(
-      [seen('osaka', deafTo('fukuoka', 'tokyo')), seen('tokyo', { criticalSites: ['osaka', 'tokyo'] })],
-      [silent('fukuoka')],
-    ),
-    'fragile',
-    ['UNREACHABLE', 'criticalSites'],
-  ],
-  [
-    'two are down',
-    surveyOf([seen('osaka', { leader: '', impairments: ['NO_QUORUM'] })], ['fukuoka', 'tokyo'].map(silent)),
-    'noMajority',
-    ['NO_QUORUM', 'UNREACHABLE', 'noLeaderAnswer'],
   ],
   [
     'two followers do not hear each other',
@@ -139,7 +92,7 @@ for (const [story, survey, verdict, kinds] of [
       [],
     ),
     'noTime',
-    ['CLOCK_QUARANTINED,clockState'],
+    ['CLOCK_QUARANTINED'],
   ],
 ] as const)
   test(`the overview is right when ${story}`, (t) => {
@@ -169,6 +122,28 @@ test('no warning of a node leaves the overview at "All is well", and each has it
   t.regex(
     textOf(overviewView(assess(failed, [], inside), 'ja')),
     /バックアップが失敗したか.*sudo systemctl start taad-backup.*it is full/s,
+  );
+});
+
+test('the Japanese overview names the TSA in the heading, and folds the English message', (t) => {
+  const warnings = ['DEVICE_FILLS_LEDGER: taa://taa.example/client/tsa-1 causes many records'];
+  const view = overviewView(
+    assess(everyNode({ warnings, warningSubjects: ['DEVICE_FILLS_LEDGER'] }), [], inside),
+    'ja',
+  );
+  const textIn = (tag: string): string => textOf(tagsIn(view).filter(({ name }) => name === tag));
+  t.regex(textIn('strong'), /発生させ続けています：tsa-1/);
+  t.regex(textIn('details'), / tsa-1 causes many records/);
+  t.notRegex(textOf(view), /taa:\/\/|causes.*causes/);
+});
+
+test('a retired TSA is neither counted nor a concern, and advice about another has its name', (t) => {
+  const stopped = { stopped: true, identity: '/tsa-1' };
+  const nodes = [fukuoka, osaka, tokyo];
+  t.regex(overviewText(nodes, [deviceWith({ ...stopped, retired: true })]), /All is well.*0 of 0/);
+  t.regex(
+    overviewText(nodes, [deviceWith(stopped)]),
+    /not every TSA.*0 of 1.*taactl client release tsa-1 --reason/,
   );
 });
 
@@ -296,7 +271,7 @@ test('the overview does not say that all is well while doubts, incidents or disr
     { doubts: { ...inside.doubts, known: 'notKept' } },
     { doubts: { ...inside.doubts, known: 'notEntered' } },
   ] as const)
-    t.is(assess(all, [], { ...inside, ...unknown }).verdict, 'attention');
+    t.is(assess(all, [], { ...inside, ...unknown }).verdict, 'openMatters');
   t.is(assess(all, [], { matters: null, onlyDoubts: false }).verdict, 'ownUnknown');
 });
 
@@ -413,17 +388,14 @@ test('the overview shows a certificate that ends, with the command that renews i
   t.regex(textOf(overviewView(shown, 'ja')), /admin\/ada の証明書は 1970-01-02 に期限が切れます/);
 });
 
-test('the overview counts the leases, and says first that the TSAs are not served', (t) => {
+test('the overview says first that the TSAs are not served', (t) => {
   const lost = seen('tokyo', {
     service: { expected: 12, leased: 1 },
     warnings: ['SERVICE_LOST: 11 of 12 TSAs have lost their leases together'],
     warningSubjects: ['SERVICE_LOST'],
   });
   const shown = assess(surveyOf([fukuoka, osaka, lost], []), [], inside);
-  t.regex(
-    textOf(overviewView(shown, 'en')),
-    /The TSAs are not served.*with a lease\s*1 of 12.*11 of 12 TSAs/s,
-  );
+  t.regex(textOf(overviewView(shown, 'en')), /The TSAs are not served.*11 of 12 TSAs/s);
 });
 
 test('the overview says that the service runs only with a majority, a ready node and a lease', (t) => {
@@ -437,7 +409,7 @@ test('the overview says that the service runs only with a majority, a ready node
   t.is(verdictWith(everyNode({ impairments: ['NO_ISSUING_KEY'] }).seen), 'impaired');
   const unleased = everyNode({ service: { expected: 1, leased: 0 } }).seen;
   t.is(verdictWith(unleased, deviceWith({ ...quietFor(DAY), connected: true })), 'notServed');
-  t.is(verdictWith(unleased, deviceWith(quietFor(DAY))), 'attention', 'the only TSA is switched off');
+  t.is(verdictWith(unleased, deviceWith(quietFor(DAY))), 'tsas', 'the only TSA is switched off');
   t.is(verdictWith(unleased, deviceWith({ lastSequence: 0 })), 'well', 'the first TSA has not started yet');
 });
 

@@ -1,27 +1,19 @@
 /** `taactl client list` and `show`: the audited devices as the cluster knows them. */
 
-import { evidenceGaps } from '#state-machine/audits/conditions.js';
 import type { Device } from '#operations/cluster-client/device-summary.js';
 import type { AuditPolicy__Output } from '#platform/wire/gen/taa/v1/AuditPolicy.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { deviceOf } from '#operations/cluster-client/devices.js';
 import { survey } from '#operations/cluster-client/survey.js';
 import {
-  deviceAdvice,
   deviceMessages,
-  gapAdvice,
-  gapMessages,
-  isAlertState,
-  gapToTell,
-  kindsOf,
   needsNoInterlockMessage,
   noInterlockMessage,
-  stateToTell,
-  alertStates,
   foundText,
 } from '#console/view/devices.js';
 import { span, count } from '#console/view/format.js';
-import { textOf } from '#console/view/html.js';
+import { isAlertState, troublesOf } from '#operations/cluster-client/device-troubles.js';
+import { troubleLine } from '../doctor/lines.js';
 import { jsonOf } from '../../cli/answers.js';
 import { nameOf, lookUpDevice } from '#operations/cluster-client/device-lookup.js';
 import type { Json } from '../../../shared/output/output.js';
@@ -30,7 +22,8 @@ import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { formatNs } from '#base/time/duration-text.js';
-import { formatSpan } from '#operations/operator/time-text.js';
+import { taiNs } from '#base/time/types.js';
+import { formatSpan, utc } from '#operations/operator/time-text.js';
 import { fingerprintOf, enumLabel, fetchClients } from '#operations/cluster-client/answers.js';
 import { fetchUnits, describeUnit } from '#operations/operator/units.js';
 import { isRecordingKey, unitKeysOf } from '#operations/operator/recording-units.js';
@@ -175,7 +168,8 @@ const documentOf = ({
   })),
 });
 
-function stateOf({ judged: { state, byToken }, stopAcknowledged }: ClientWithState): string {
+function stateOf({ judged: { state, byToken, retired }, stopAcknowledged }: ClientWithState): string {
+  if (retired) return 'retired';
   if (state === 'audited') return 'active, no lease';
   if (!isAlertState(state)) return byToken ? 'active, no interlock' : 'active';
   return state === 'stopped' && !stopAcknowledged ? 'stop ordered' : deviceMessages.en[state].toLowerCase();
@@ -188,16 +182,11 @@ function auditAge({ judged: { auditAgeS }, lastSequence }: ClientWithState): str
 
 /** One paragraph of advice for each state in the list that needs attention. */
 const adviceFor = (clients: readonly ClientWithState[], { connection }: ClusterAccess): string =>
-  alertStates
-    .flatMap((state) => {
-      const kinds = kindsOf(clients.map(({ judged }) => judged).filter((one) => stateToTell(one) === state));
-      const advice = textOf(deviceAdvice(state, kinds, 'en', connection.isOfSubscriber));
-      return kinds.length === 0 ? [] : `\n${deviceMessages.en[state]}: ${advice}\n`;
-    })
+  troublesOf(clients.map(({ judged }) => judged))
+    .map((trouble) => `\n${troubleLine(trouble, connection.isOfSubscriber)}\n`)
     .concat(clients.map(noTokenNote))
     .concat(clients.filter(({ announcedUnits }) => announcedUnits.length > 0).map(announcementNote))
     .concat(clients.map(accuracyNote))
-    .concat(gapParagraphs(clients, connection.isOfSubscriber))
     .concat(
       clients.some(({ judged }) => needsNoInterlockMessage(judged)) ? `\n${noInterlockMessage.en}\n` : [],
     )
@@ -216,13 +205,6 @@ const accuracyNote = (client: ClientWithState): string =>
 /** It omits the fingerprint, which the approver must get from the TSA's owner and not from the device. */
 const announcementNote = ({ judged: { name }, recordingKeys }: ClientWithState): string =>
   `\n${name} has announced a time-stamping unit. The TAA approves it with the SHA-256 that its owner states: taactl client approve-unit ${name} SHA256${recordingKeys.length > 0 ? ' --record-tokens' : ''}\n`;
-
-const gapParagraphs = (clients: readonly ClientWithState[], isOfSubscriber: boolean): string[] =>
-  evidenceGaps.flatMap((gap) => {
-    const names = clients.filter(({ judged }) => gapToTell(judged) === gap).map(nameOf);
-    const advice = textOf(gapAdvice(gap, 'en', isOfSubscriber));
-    return names.length === 0 ? [] : [`\n${gapMessages.en.title}: ${names.join(', ')}. ${advice}\n`];
-  });
 
 const connectedTo = (client: ListedClient): string =>
   client.tokenAudit == null ? client.connectedTo.join(', ') || '-' : 'by token';
@@ -269,6 +251,9 @@ function clientFields(client: ClientWithState, units: readonly ReturnType<typeof
     ['subscriber', client.subscriber],
     ['identity', client.identity],
     ['state', stateOf(client)],
+    ...(client.serviceEndTaiNs === '0'
+      ? []
+      : [['service ends', utc(taiNs(BigInt(client.serviceEndTaiNs)))] as const]),
     ...(client.stopped ? ([['stop order', `leaf ${client.stopOrder}: ${client.stopReason}`]] as const) : []),
     ...(client.tokenAudit == null
       ? [['connected to', connectedTo(client)] as const]

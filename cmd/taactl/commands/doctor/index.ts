@@ -4,7 +4,8 @@ import { supportBundle } from '#operations/operator/doctor/bundle.js';
 import { dismissFindings } from '#operations/operator/doctor/dismiss.js';
 import { areas } from '#reporting/diagnosis/declaration.js';
 import { stateOf } from '#operations/operator/doctor/finding.js';
-import { diagnose, valuesOf } from '#operations/operator/doctor/findings.js';
+import { summarise } from '#operations/operator/doctor/summary.js';
+import { valuesOf } from '#operations/operator/doctor/findings.js';
 import { observe } from '#operations/operator/doctor/observe.js';
 import { CliError, exitCodes } from '#operations/cluster-client/errors.js';
 import { refuseExisting, writeTogether } from '#operations/operator/new-files.js';
@@ -68,7 +69,8 @@ export const doctorCommand = command(
       const dismissed = dismiss === null ? [] : await dismissFindings(connection, dismiss, reason);
       const observations = await observe(connection);
       const { statuses } = observations;
-      const findings = diagnose(observations);
+      const summary = summarise(observations);
+      const { findings } = summary;
       if (bundle !== null) {
         const contents = {
           v: 1,
@@ -101,7 +103,12 @@ export const doctorCommand = command(
         ...(dismiss === null ? {} : { dismissed: [...dismissed] }),
       };
       const head = dismiss === null ? '' : `${dismiss} is dismissed at ${dismissed.join(', ')}\n\n`;
-      print(session, flags, document, () => head + doctorText(statuses, findings));
+      print(
+        session,
+        flags,
+        document,
+        () => head + doctorText(observations, summary, flags.output === 'wide'),
+      );
       // If no node has answered, the error decides the exit code, as with every other command.
       const [first] = statuses;
       if (valuesOf(statuses).length === 0 && first !== undefined && 'error' in first) throw first.error;

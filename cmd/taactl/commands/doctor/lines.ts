@@ -1,21 +1,79 @@
-/** The findings as `taactl doctor` and `taactl status` print them. */
+/** The messages that `taactl doctor` and `taactl status` print below their tables. */
 
 import { safeText } from '#base/safe-text.js';
-import type { Area } from '#reporting/diagnosis/declaration.js';
+import { deviceAdvice, gapAdvice, gapMessages } from '#console/view/devices.js';
+import { textOf } from '#console/view/html.js';
+import { messages } from '#console/view/overview/messages.js';
+import { kindsOf, type DeviceTrouble } from '#operations/cluster-client/device-troubles.js';
 import type { Finding } from '#operations/operator/doctor/finding.js';
+import type { Cause } from '#operations/operator/doctor/folding.js';
+import type { Summary } from '#operations/operator/doctor/summary.js';
+import { someNames } from '#operations/operator/doctor/tsa-names.js';
+import { areas, type Area } from '#reporting/diagnosis/declaration.js';
+
+type Shown = Finding & Pick<Cause, 'absence'>;
 
 const prefixes = { problem: '', notChecked: 'not checked: ', note: 'note: ' } as const;
 
-/** The problems first. Each line is there once, with the areas that it concerns. */
-export function findingLines(findings: readonly Finding[]): ReadonlyMap<string, readonly Area[]> {
+const paragraph = (...lines: readonly string[]): string => lines.map(safeText).join('\n  ');
+
+/** What several nodes say alike is one line. */
+function lineOf({ state, message, absence, title, remedy, detail }: Shown, all: readonly Shown[]): string {
+  if (absence !== undefined)
+    return paragraph(
+      `${title.en}.`,
+      ...(absence === 'hidden' ? [detail] : []),
+      ...remedy.en.replaceAll('`', '').split('\n'),
+    );
+  const names = new Set(
+    all.filter((other) => other.message === message).map(({ node }) => node ?? 'cluster'),
+  );
+  return paragraph(`${[...names].join(', ')}: ${prefixes[state]}${message}`);
+}
+
+/** Each line is there once, with the areas that it concerns. */
+export function findingLines(findings: readonly Shown[]): ReadonlyMap<string, readonly Area[]> {
   const lines = new Map<string, readonly Area[]>();
-  for (const [wanted, prefix] of Object.entries(prefixes))
-    for (const { area, node, message, detail } of findings.filter(({ state }) => state === wanted)) {
-      // General advice is the same for every node, and for the cluster.
-      const alike = detail === '' ? findings.filter((other) => other.message === message) : [{ node }];
-      const names = new Set(alike.map((each) => each.node ?? 'cluster'));
-      const line = safeText(`${[...names].join(', ')}: ${prefix}${message}`);
-      lines.set(line, [...new Set([...(lines.get(line) ?? []), area])]);
-    }
+  for (const finding of findings) {
+    const line = lineOf(finding, findings);
+    lines.set(line, [...new Set([...(lines.get(line) ?? []), finding.area])]);
+  }
   return lines;
+}
+
+export function troubleLine(trouble: DeviceTrouble, isOfSubscriber = false): string {
+  const names = trouble.devices.map(({ name }) => name);
+  const reader = { isOfSubscriber, name: names[0] ?? '' };
+  const [title, advice] =
+    'gap' in trouble
+      ? [gapMessages.en.title, gapAdvice(trouble.gap, 'en', reader)]
+      : [
+          messages.en.devices[trouble.state](names.length),
+          deviceAdvice(trouble.state, kindsOf(trouble.devices), 'en', reader),
+        ];
+  return paragraph(`${title}: ${someNames(names)}.`, textOf(advice));
+}
+
+/** The problems first. `status` leaves out the areas, and advice about the set-up. */
+export function messageText(
+  { findings, causes, troubles }: Summary,
+  command: 'status' | 'doctor',
+  isWide: boolean,
+): string {
+  const shown = (isWide ? findings : causes).filter(
+    ({ declared }) => command === 'doctor' || declared.lifetime.kind !== 'setUp',
+  );
+  const inState = (wanted: Finding['state']) => findingLines(shown.filter(({ state }) => state === wanted));
+  const lines = [
+    ...inState('problem'),
+    ...troubles.map((trouble) => [troubleLine(trouble), ['tsas']] as const),
+    ...inState('notChecked'),
+    ...inState('note'),
+  ].map(([line, where]) =>
+    command === 'status' ? line : `[${where.length === areas.length ? 'all' : where.join(', ')}] ${line}`,
+  );
+  // The table of doctor shows problems in areas that no message names.
+  if (command === 'doctor' && !isWide && causes.some(({ consequences }) => consequences.length > 0))
+    lines.push('(-o wide: the findings that follow from these)');
+  return lines.length === 0 ? '' : `\n${lines.join('\n')}\n`;
 }

@@ -1,26 +1,28 @@
-/** The output of `taactl doctor` for people: a line for each area, and below them every cause with its remedy. */
+/** The output of `taactl doctor` for people: the verdict, a line for each area, and below them every cause with its remedy. */
 
-import { bestView, type StatusAnswer } from '#operations/cluster-client/answers.js';
+import { bestView } from '#operations/cluster-client/answers.js';
 import { backupAges } from '#operations/operator/backup-ages.js';
 import { areas, type Area } from '#reporting/diagnosis/declaration.js';
-import { stateOf, type Finding } from '#operations/operator/doctor/finding.js';
+import { stateOf } from '#operations/operator/doctor/finding.js';
 import { valuesOf } from '#operations/operator/doctor/findings.js';
-import { leaseSummary } from '#operations/operator/doctor/tsas.js';
+import type { Situation, Summary } from '#operations/operator/doctor/summary.js';
+import { verdictTexts } from '#reporting/diagnosis/verdicts.js';
+import { tsaSummary } from '#operations/operator/doctor/tsas.js';
 import { renderTable } from '../../../shared/output/table.js';
-import { findingLines } from './lines.js';
+import { messageText } from './lines.js';
 import { stateMachine } from '../node/list.js';
 
 const stateTexts = { ok: 'ok', problem: 'PROBLEM', notChecked: 'not checked' } as const;
 
 /** What each area covers, with the figures that the nodes have reported. */
-function subjectsOf(statuses: readonly StatusAnswer[]): Readonly<Record<Area, string>> {
+function subjectsOf({ statuses, devices }: Situation): Readonly<Record<Area, string>> {
   const best = bestView(statuses);
   const free = valuesOf(statuses)
     .filter(({ diskSizeBytes }) => diskSizeBytes !== '0')
     .map(({ node, diskFreeBytes }) => `${node} ${(Number(diskFreeBytes) / 2 ** 30).toFixed(1)} GiB`);
   const ages = (kind: string): string => backupAges(statuses, kind) ?? 'none reported';
   return {
-    tsas: (best && leaseSummary(best)) ?? '',
+    tsas: tsaSummary(devices),
     cluster: 'leader, members, and whether one site may fail',
     links: 'TCP, large messages and UDP between all members',
     clocks: 'clocks and their time sources',
@@ -33,8 +35,9 @@ function subjectsOf(statuses: readonly StatusAnswer[]): Readonly<Record<Area, st
   };
 }
 
-export function doctorText(statuses: readonly StatusAnswer[], findings: readonly Finding[]): string {
-  const subjects = subjectsOf(statuses);
+export function doctorText(situation: Situation, summary: Summary, isWide: boolean): string {
+  const { verdict, findings } = summary;
+  const subjects = subjectsOf(situation);
   const table = renderTable<Area>(
     [
       { title: 'area', value: (area) => area },
@@ -43,8 +46,5 @@ export function doctorText(statuses: readonly StatusAnswer[], findings: readonly
     ],
     areas,
   );
-  const below = [...findingLines(findings)].map(
-    ([line, where]) => `[${where.length === areas.length ? 'all' : where.join(', ')}] ${line}\n`,
-  );
-  return below.length === 0 ? table : `${table}\n${below.join('')}`;
+  return `${verdictTexts.en[verdict]}\n\n${table}${messageText(summary, 'doctor', isWide)}`;
 }

@@ -6,14 +6,15 @@ import { jsonOf } from '../../cli/answers.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { warningLine } from '#state-machine/expiry/texts.js';
-import type { Finding } from '#operations/operator/doctor/finding.js';
-import { diagnose, valuesOf } from '#operations/operator/doctor/findings.js';
+import { summarise, type Situation } from '#operations/operator/doctor/summary.js';
+import { verdictTexts } from '#reporting/diagnosis/verdicts.js';
+import { valuesOf } from '#operations/operator/doctor/findings.js';
 import { observe } from '#operations/operator/doctor/observe.js';
-import { findingLines } from '../doctor/lines.js';
+import { messageText } from '../doctor/lines.js';
 import { fetchExpiryWarnings } from '#operations/operator/renewal/list.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { backupAges } from '#operations/operator/backup-ages.js';
-import { leaseSummary } from '#operations/operator/doctor/tsas.js';
+import { tsaSummary } from '#operations/operator/doctor/tsas.js';
 import { command } from '../../cli/options.js';
 import { exitCodes } from '#operations/cluster-client/errors.js';
 import {
@@ -68,9 +69,11 @@ export const statusCommand = command(
         expiry: expiry?.map(warningLine) ?? (await expiryLines(connection)),
         nodes: answers.map(answerJson),
       };
-      print(session, flags, document, () => statusTable(document, answers, diagnose(observations)));
-      // Only some of the nodes answered.
-      if (valuesOf(answers).length < answers.length) session.exitCode = exitCodes.notFullyChecked;
+      print(session, flags, document, () => statusText(document, observations, flags.output === 'wide'));
+      const views = valuesOf(answers);
+      if (views.every(({ impairments }) => impairments.includes('NO_QUORUM')))
+        session.exitCode = exitCodes.notReachable;
+      else if (views.length < answers.length) session.exitCode = exitCodes.notFullyChecked;
     }),
 );
 
@@ -100,22 +103,22 @@ const backupFields = (answers: readonly StatusAnswer[]): readonly (readonly [str
     return ages === null ? [] : [[title, ages] as const];
   });
 
-function statusTable(
+function statusText(
   document: {
     readonly cluster: string;
     readonly leader: string | null;
     readonly laboratory: boolean | null;
     readonly waitingOrders?: number | null;
   },
-  answers: readonly StatusAnswer[],
-  findings: readonly Finding[],
+  situation: Situation,
+  isWide: boolean,
 ): string {
-  const best = bestView(answers);
-  const leases = best === undefined ? null : leaseSummary(best);
+  const { statuses: answers, devices } = situation;
+  const [best, summary] = [bestView(answers), summarise(situation)];
   const head = renderFields([
     ['cluster', `${document.cluster}${document.laboratory === true ? ' (laboratory: not UTC(NICT))' : ''}`],
     ['leader', document.leader ?? 'none: nothing can be committed'],
-    ...(leases === null ? [] : [['TSAs', leases] as const]),
+    ['TSAs', tsaSummary(devices)],
     ...(best === undefined ? [] : preferenceOf(best)),
     ...waitingFields(document.waitingOrders ?? 0),
     ...backupFields(answers),
@@ -123,7 +126,13 @@ function statusTable(
   const table = renderTable<StatusAnswer>(
     [
       { title: 'node', value: ({ node }) => node },
-      { title: 'site', value: answerCell(({ site }) => site) },
+      {
+        title: 'site',
+        value: (answer) =>
+          'value' in answer
+            ? answer.value.site
+            : (best?.nodes.find(({ node }) => node === answer.node)?.site ?? '-'),
+      },
       { title: 'role', value: answerCell(({ role }) => enumLabel(role) ?? '') },
       { title: 'term', detail: true, value: answerCell(({ term }) => term), right: true },
       { title: 'applied', detail: true, value: answerCell(({ appliedIndex }) => appliedIndex), right: true },
@@ -139,17 +148,12 @@ function statusTable(
       {
         title: 'state',
         value: (answer) =>
-          'error' in answer
-            ? `${answer.error.reason}: ${answer.error.detail}`
-            : answer.value.impairments.join(' ') || 'ok',
+          'error' in answer ? answer.error.reason : answer.value.impairments.join(' ') || 'ok',
       },
     ],
     answers,
   );
-  const below = [
-    ...findingLines(findings.filter(({ declared }) => declared.lifetime.kind !== 'setUp')).keys(),
-  ];
-  return [head, table, ...(below.length === 0 ? [] : [`${below.join('\n')}\n`])].join('\n');
+  return `${verdictTexts.en[summary.verdict]}\n\n${head}\n${table}${messageText(summary, 'status', isWide)}`;
 }
 
 /** A table cell, '-' for a node that did not answer. */

@@ -1,8 +1,9 @@
 import type { EvidenceGap } from '../../../state-machine/audits/conditions.js';
 import type { Severity } from '../../../reporting/diagnosis/declaration.js';
+import type { ServiceVerdict } from '../../../reporting/diagnosis/verdicts.js';
 import { route, type EmptyQuery } from '../api.js';
 import type { ClockLimits, ClockNow } from '../clock-state.js';
-import type { AlertState, DeviceKinds } from '../devices.js';
+import type { AlertState, DeviceKinds } from '../../../operations/cluster-client/device-troubles.js';
 import type { Bilingual } from '../language.js';
 import type { Matter } from '../matters.js';
 
@@ -26,9 +27,11 @@ export interface FindingGroup {
   readonly title: Bilingual<string>;
   /** Commands and keys stand between backticks. */
   readonly remedy: Bilingual<string>;
-  /** The nodes or sites that they are about. */
+  /** The nodes, sites or TSAs that they are about. */
   readonly names: readonly string[];
   readonly isOfClocks: boolean;
+  /** The titles of the findings that follow from these. */
+  readonly consequences: readonly Bilingual<string>[];
   /** What was found, in English, each with the nodes that say it. */
   readonly details: readonly { readonly nodes: readonly string[]; readonly says: string }[];
 }
@@ -81,17 +84,9 @@ export interface NamedDevices {
 
 /** The `own…` verdicts are for subscribers, who see only their own devices. */
 export type Verdict =
-  | 'noMajority'
-  | 'noTime'
-  | 'interrupted'
-  | 'notServed'
-  | 'impaired'
-  | 'holdover'
-  | 'fragile'
-  | 'attention'
-  | 'unchecked'
+  | ServiceVerdict
+  | 'openMatters'
   | 'doubts'
-  | 'well'
   | 'ownAttention'
   | 'ownDoubts'
   | 'ownUnknown'
@@ -109,8 +104,6 @@ export interface Overview {
   readonly limits: ClockLimits | null;
   /** Those with an interlock. */
   readonly devices: { readonly all: number; readonly issuing: number };
-  /** Of the devices that should have a lease. Null for a subscriber, and if the node does not say. */
-  readonly leases: { readonly expected: number; readonly leased: number } | null;
   readonly byToken: { readonly all: number; readonly passing: number };
   readonly records: number;
   /** The most serious first. */

@@ -44,6 +44,11 @@ const verdictTones: Readonly<Record<Verdict, Tone>> = {
   well: 'good',
   ownWell: 'good',
   attention: 'warn',
+  openMatters: 'warn',
+  tsas: 'warn',
+  partlySeen: 'warn',
+  fragileByDesign: 'warn',
+  closed: 'quiet',
   ownAttention: 'warn',
   doubts: 'warn',
   ownDoubts: 'warn',
@@ -55,12 +60,14 @@ const verdictTones: Readonly<Record<Verdict, Tone>> = {
   notServed: 'bad',
   impaired: 'bad',
   noTime: 'bad',
+  noAnswer: 'bad',
+  minority: 'bad',
   noMajority: 'bad',
 };
 
 export function overviewView(shown: Overview, language: Language): Child {
   const say = messages[language];
-  const { verdict, members, links, devices, leases, byToken, concerns, notes, otherMatters } = shown;
+  const { verdict, members, links, devices, byToken, concerns, notes, otherMatters } = shown;
   const answering = members.filter(({ clock }) => clock !== null);
   const bounds = answering.flatMap(({ clock }) => clock?.bound ?? []);
   const item = (concern: Concern): Tag =>
@@ -71,9 +78,7 @@ export function overviewView(shown: Overview, language: Language): Child {
     heading(say.title, [shown.now !== null && time(shown.now), shown.laboratory && [' · ', say.laboratory]]),
     h('div', { role: 'status' }, banner(verdictTones[verdict], say.verdicts[verdict])),
     figures([
-      leases === null
-        ? { name: say.issuing, value: say.of(count(devices.issuing), count(devices.all)) }
-        : { name: say.leased, value: say.of(count(leases.leased), count(leases.expected)) },
+      { name: say.issuing, value: say.of(count(devices.issuing), count(devices.all)) },
       ...(byToken.all === 0
         ? []
         : [{ name: say.byToken, value: say.of(count(byToken.passing), count(byToken.all)) }]),
@@ -162,13 +167,22 @@ const findingTones = { problem: 'bad', notChecked: 'warn', note: 'quiet' } as co
 
 /** How many of the nodes' messages about one finding are shown before the list is expanded. */
 const FIRST_DETAILS = 3;
+const FIRST_NAMES = 7;
 
 function findingItem(finding: FindingGroup, language: Language): Tag {
-  const { state, codes, title, remedy, names, isOfClocks, details } = finding;
+  const { state, codes, title, remedy, names, isOfClocks, details, consequences } = finding;
   const say = messages[language];
-  const about = isOfClocks ? clockLinks(names, language) : listed(names.map(untrustedText), say.comma);
-  // A message names its node, which may only be the one that reports the finding.
-  const isNamed = names.length > 0 && (isOfClocks || details.every(({ nodes }) => nodes.length === 0));
+  const about = isOfClocks
+    ? clockLinks(names, language)
+    : [
+        listed(names.slice(0, FIRST_NAMES).map(untrustedText), say.comma),
+        names.length > FIRST_NAMES && say.more(names.length - FIRST_NAMES),
+      ];
+  // Nodes speak English, and the title of a missing node has said it all.
+  const shown = language === 'en' && !codes.includes('UNREACHABLE') ? FIRST_DETAILS : 0;
+  // A message that is shown names its node itself.
+  const isNamed =
+    names.length > 0 && (isOfClocks || shown === 0 || details.every(({ nodes }) => nodes.length === 0));
   const lines = details.map(({ nodes, says }) =>
     h(
       'p',
@@ -177,6 +191,10 @@ function findingItem(finding: FindingGroup, language: Language): Tag {
       h('span', { lang: 'en' }, untrustedText(says)),
     ),
   );
+  const folded = [
+    ...lines.slice(shown),
+    ...consequences.map((each) => h('p', { class: 'matter' }, say.consequence, each[language])),
+  ];
   return h(
     'li',
     { class: 'concern' },
@@ -196,9 +214,8 @@ function findingItem(finding: FindingGroup, language: Language): Tag {
         {},
         remedy[language].split('`').map((part, i) => (i % 2 === 1 ? code(part) : part)),
       ),
-    lines.slice(0, FIRST_DETAILS),
-    lines.length > FIRST_DETAILS &&
-      h('details', {}, h('summary', {}, say.otherNodes), lines.slice(FIRST_DETAILS)),
+    lines.slice(0, shown),
+    folded.length > 0 && h('details', {}, h('summary', {}, say.details), folded),
   );
 }
 
@@ -214,6 +231,7 @@ function concernText(
   isOfSubscriber: boolean,
 ): readonly [what: Child, remedy: Child] {
   const say = messages[language];
+  const about = ([device]: NamedDevices['first']) => ({ isOfSubscriber, name: device?.name ?? '' });
   switch (concern.kind) {
     case 'silent':
       return say.silentNode(untrustedText(concern.node));
@@ -227,13 +245,13 @@ function concernText(
       const { state, count, kinds } = concern;
       return [
         [say.devices[state](count), deviceLinks(concern, language, { state })],
-        deviceAdvice(state, kinds, language, isOfSubscriber),
+        deviceAdvice(state, kinds, language, about(concern.first)),
       ];
     }
     case 'evidenceGap':
       return [
         [gapMessages[language].title, deviceLinks(concern, language, {})],
-        gapAdvice(concern.gap, language, isOfSubscriber),
+        gapAdvice(concern.gap, language, about(concern.first)),
       ];
     case 'interrupted':
       return say.interrupted(untrustedText(concern.reason));
@@ -257,7 +275,7 @@ function concernText(
       const { matter } = concern;
       const advice = matter.deviceState && [
         h('br'),
-        deviceAdvice(matter.deviceState, [], language, isOfSubscriber),
+        deviceAdvice(matter.deviceState, [], language, about(matter.devices)),
       ];
       return [matterTitle(matter, language), [matterFacts(matter, language), advice ?? null]];
     }

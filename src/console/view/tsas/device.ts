@@ -3,17 +3,16 @@
 import {
   deviceAdvice,
   deviceBadge,
+  shownState,
   gapAdvice,
   gapMessages,
   deviceTones,
   deviceMessages,
   foundText,
-  gapToTell,
-  kindsOf,
   needsNoInterlockMessage,
-  stateToTell,
   noInterlockMessage,
 } from '../devices.js';
+import { gapToTell, kindsOf, stateToTell } from '../../../operations/cluster-client/device-troubles.js';
 import { count, length, momentText, signed, span, time, timeLeft } from '../format.js';
 import { address, h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
@@ -98,10 +97,10 @@ export function openDevice(visit: Visit, device: string): void {
 
 function orderButton(
   visit: Visit,
-  { id, name, stop, isHeld, byToken }: api.DeviceDetails,
+  { id, name, stop, isHeld, byToken, retired }: api.DeviceDetails,
   onDone: () => void,
 ): Child {
-  if (isHeld && stop !== null) return null;
+  if (retired || (isHeld && stop !== null)) return null;
   const say = messages[visit.language];
   const [command, route, { action, title, explanation }] =
     stop === null
@@ -133,10 +132,11 @@ export function deviceStatus(details: api.DeviceDetails, language: Language, isO
       banner(
         deviceTones[state],
         deviceMessages[language][state],
-        h('p', {}, deviceAdvice(alert, kindsOf([details]), language, isOfSubscriber)),
+        h('p', {}, deviceAdvice(alert, kindsOf([details]), language, { isOfSubscriber, name: details.name })),
       ),
     stop !== null &&
       !isHeld &&
+      !details.retired &&
       banner(
         'warn',
         say.stoppedFor(untrustedText(stop.reason)),
@@ -146,11 +146,11 @@ export function deviceStatus(details: api.DeviceDetails, language: Language, isO
       banner(
         'warn',
         gapMessages[language].title,
-        h('p', {}, gapAdvice(evidenceGap, language, isOfSubscriber)),
+        h('p', {}, gapAdvice(evidenceGap, language, { isOfSubscriber, name: details.name })),
       ),
     needsNoInterlockMessage(details) && note(noInterlockMessage[language]),
     figures([
-      { name: say.state, value: deviceBadge(state, language) },
+      { name: say.state, value: deviceBadge(shownState(details), language) },
       { name: say.found(details.laboratory), value: foundText(found) },
       { name: say.lastAudit, value: auditAgeText(details, language) },
       {

@@ -1,7 +1,7 @@
 /** The searchable list of TSAs, with those that need attention first. */
 
 import type { Device } from '../../../operations/cluster-client/device-summary.js';
-import { deviceBadge, gapBadge, deviceStates, deviceMessages, foundText } from '../devices.js';
+import { deviceBadge, gapBadge, deviceStates, deviceMessages, foundText, shownState } from '../devices.js';
 import { count, span } from '../format.js';
 import { h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
@@ -42,11 +42,12 @@ const plain = (text: string): string => text.normalize('NFKC').trim().toLowerCas
 function matching(all: readonly Device[], { text, state }: Filter): readonly Device[] {
   const wanted = plain(text);
   return all
-    .filter((device) => state === '' || device.state === state)
+    .filter((device) => state === '' || shownState(device) === state)
     .filter(({ id, name, subscriber }) => [id, name, subscriber].some((each) => plain(each).includes(wanted)))
     .sort(
       (a, b) =>
-        deviceStates.indexOf(a.state) - deviceStates.indexOf(b.state) || byName.compare(a.name, b.name),
+        deviceStates.indexOf(shownState(a)) - deviceStates.indexOf(shownState(b)) ||
+        byName.compare(a.name, b.name),
     );
 }
 
@@ -62,7 +63,7 @@ export function listView(
   const page = Math.max(0, Math.min(filter.page, pages - 1));
   const rows = found.slice(page * PAGE, (page + 1) * PAGE);
   const states = deviceStates.flatMap((state) => {
-    const { length } = all.filter((device) => device.state === state);
+    const { length } = all.filter((device) => shownState(device) === state);
     return length > 0 || state === filter.state
       ? [[state, `${deviceMessages[language][state]} ${count(length)}`] as const]
       : [];
@@ -130,7 +131,10 @@ function columnsIn(language: Language, laboratory?: boolean): readonly TableColu
       cell: ({ id, name }) => link(h('strong', {}, untrustedText(name)), 'tsas', { device: id }),
     },
     { title: say.subscriber, cell: ({ subscriber }) => untrustedText(subscriber) },
-    { title: say.state, cell: (device) => [deviceBadge(device.state, language), gapBadge(device, language)] },
+    {
+      title: say.state,
+      cell: (device) => [deviceBadge(shownState(device), language), gapBadge(device, language)],
+    },
     { title: say.found(laboratory), number: true, cell: ({ found }) => foundText(found) },
     { title: say.lastAudit, number: true, cell: (device) => auditAgeText(device, language) },
     {

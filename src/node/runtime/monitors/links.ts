@@ -176,12 +176,13 @@ export class LinkMonitor {
         connection: checkOf(!peer.isConnected, true),
         largeMessages: checkOf(reception === 'small', peer.hasSentLarge && peer.report !== null),
         clockDatagrams: checkOf(isClockSilent, (clock?.answered ?? 0) > 0),
+        // A peer that has crashed twice looks like a slow link, but a slow link still passes the datagrams of the clock.
         problem:
-          reception !== 'all'
-            ? this.describe(fault)
-            : isClockSilent
-              ? (this.#cloneProblem(from, to) ?? clockProblem)
-              : '',
+          isClockSilent && reception !== 'small'
+            ? (this.#cloneProblem(from, to) ?? (reception === 'none' ? describeFault(fault) : clockProblem))
+            : reception === 'all'
+              ? ''
+              : this.describe(fault),
       };
     });
   }

@@ -17,7 +17,7 @@ export interface Finding {
   readonly remedy: Bilingual;
   /** What the message says beyond title and remedy; empty if nothing. */
   readonly detail: string;
-  /** The nodes or sites that it is about. */
+  /** The nodes, sites or TSAs that it is about. */
   readonly names: readonly string[];
 }
 

@@ -72,7 +72,9 @@ const declaredAs = (subject: string): Declaration =>
 function fromNode(node: string, subject: string, message: string, state: Severity): Finding {
   const general = declaredAs(subject);
   const exact = declarationOf(codeIn(message) ?? '') ?? general;
-  return { ...reported(exact, node, message), area: general.area, code: general.code, state };
+  const peer = /^(?:nothing is heard|the link) from ([^\s:]+)/.exec(message)?.[1];
+  const names = peer === undefined ? [node] : [node, peer];
+  return { ...reported(exact, node, message), area: general.area, code: general.code, state, names };
 }
 
 function impairmentFindings({ node, impairments, impairmentDetails }: Status): readonly Finding[] {

@@ -1,12 +1,14 @@
 /** Asks the nodes for everything that the diagnosis needs. A node that does not answer is part of the result. */
 
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { warningsOf } from '#state-machine/expiry/texts.js';
 import { bestView } from '../../cluster-client/answers.js';
 import type { Connection } from '../../cluster-client/connection.js';
+import { devicesOf, listClients } from '../../cluster-client/devices.js';
 import { expiriesFromProto } from '../renewal/list.js';
-import type { Observations } from './findings.js';
+import { surveyIn, type Situation } from './summary.js';
 
-export async function observe(connection: Connection): Promise<Observations> {
+export async function observe(connection: Connection): Promise<Situation> {
   const [statuses, clocks, answers] = await Promise.all([
     connection.callAll('GetStatus', {}),
     connection.callAll('GetClock', {}),
@@ -17,5 +19,24 @@ export async function observe(connection: Connection): Promise<Observations> {
   const list = lists.find(({ node }) => node === bestView(statuses)?.node) ?? lists[0];
   const expiry =
     list === undefined ? null : warningsOf(expiriesFromProto(list.value.expiries), Date.now() / 1000);
-  return { statuses, clocks, expiry };
+  const observations = { statuses, clocks, expiry };
+  const survey = surveyIn(observations);
+  if (survey === null) return { ...observations, devices: null, interruptions: [] };
+  connection.preferNode(survey.bestNode);
+  const [devices, planned] = await Promise.all([
+    listClients(connection, survey)
+      .then((clients) => devicesOf(connection, clients, survey))
+      .catch(nullIfUnanswered),
+    connection.call('ListInterruptions', {}).catch(nullIfUnanswered),
+  ]);
+  return {
+    ...observations,
+    devices,
+    interruptions: planned?.value.interruptions.filter(({ inForce }) => inForce) ?? [],
+  };
+}
+
+function nullIfUnanswered(error: unknown): null {
+  if (error instanceof RpcError) return null;
+  throw error;
 }

@@ -1,15 +1,26 @@
 /** The first question of `taactl doctor`: are the TSAs served, and could each site take them over? The nodes report a loss of service. */
 
 import { isLeader } from '../../cluster-client/answers.js';
+import type { Device } from '../../cluster-client/device-summary.js';
+import { tallyOf } from '../../cluster-client/device-troubles.js';
 import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { isUnreachable } from '#platform/wire/reach-tally.js';
 import { found, type Finding } from './finding.js';
 
 type Status = GetStatusResponse__Output;
 
-/** For example, `11 of 12 have a lease`. Null if the node's program does not say. */
-export const leaseSummary = ({ service }: Status): string | null =>
-  service && `${service.leased} of ${service.expected} ${service.leased === 1 ? 'has' : 'have'} a lease`;
+/** For example, `11 of 12 may issue`. */
+export function tsaSummary(devices: readonly Device[] | null): string {
+  if (devices === null) return 'not known';
+  const { interlocked, byToken, auditedOnly, unknown } = tallyOf(devices);
+  const parts = [
+    interlocked.all > 0 && `${interlocked.issuing} of ${interlocked.all} may issue`,
+    byToken.all > 0 && `${byToken.passing} of ${byToken.all} passed by token`,
+    auditedOnly > 0 && `${auditedOnly} audited without a lease`,
+    unknown > 0 && `${unknown} not known from here`,
+  ];
+  return parts.filter(Boolean).join('; ') || 'none in service';
+}
 
 /** The nodes that no connected TSA has reached, although too few have failed to call them unreachable. */
 export const untriedNodes = ({ service }: Status): readonly string[] =>

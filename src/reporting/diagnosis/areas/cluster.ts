@@ -26,7 +26,7 @@ const forged: Texts = {
 };
 const changeWaits: Texts = {
   en: 'An ordered change of the members cannot take effect. Remove the named cause; `taactl node list` shows the progress.',
-  ja: '指示された構成の変更を実施できません。表示された原因を取り除いてください。進み具合は `taactl node list` で確認できます。',
+  ja: '指示された構成の変更を実施できません。追加するノードと、変更後の投票ノードの過半数が稼働していることを確かめてください。進み具合は `taactl node list` で確認できます。',
 };
 
 export const cluster = inArea('cluster', {
@@ -53,7 +53,7 @@ export const cluster = inArea('cluster', {
   NOT_PUBLISHED: problem(status, {
     alerts: ['TaaNotPublished'],
     en: 'Too few nodes cosign, so no audit can finish. Bring back the nodes that the message names, or wait for their clocks to synchronise.',
-    ja: '連署するノードが足りず、監査が完了しません。メッセージに示されたノードを復帰させるか、その時計が同期するのを待ってください。',
+    ja: '連署するノードが足りず、監査が完了しません。停止しているノードを復帰させるか、時計が同期するのを待ってください。待ち時間は `taactl clock status` で確認できます。',
   }),
   WORK_STALLED: problem(check, {
     alerts: ['TaaNodeStalled'],
@@ -62,7 +62,7 @@ export const cluster = inArea('cluster', {
   }),
   CATCHING_UP: problem(status, {
     en: 'A node is fetching what it missed. Wait, and stop no other node. If this lasts, look for lost packets, often the large ones (MTU). If the message says that no other node has all records, [Node was changed everywhere at once](upgrading.md#from-node-20-to-a-newer-node).',
-    ja: 'ノードが未取得の記録を取得しています。ほかのノードを止めずに待ってください。続く場合は、パケットの損失（多くは大きなパケット。MTU）を調べます。全記録を持つノードがないと表示されたら、[全ノードの Node を一度に変更した場合](upgrading.md#node-20-から新しい-node-への移行)の対処をします。',
+    ja: 'ノードが未取得の記録を取得しています。ほかのノードを止めずに待ってください。続く場合は、パケットの損失（多くは大きなパケット。MTU）を調べます。すべてのノードがこの状態なら、[全ノードの Node を一度に変更した場合](upgrading.md#node-20-から新しい-node-への移行)の対処をします。',
   }),
   FETCHING_HISTORY: note(status, {
     en: 'A node lacks old records, and fetches them in the background. If no member gives them, [bring the history back](recovery.md#when-no-member-has-the-history).',
@@ -114,7 +114,7 @@ export const cluster = inArea('cluster', {
   }),
   START_BLOCKED: problem(check, {
     en: 'A node runs, but would not start again. Correct the named file before you restart the node. The node checks within a minute of a change, and at once after `sudo systemctl reload taad`.',
-    ja: 'ノードは動いていますが、再起動できない状態です。再起動の前に、示されたファイルを直してください。ノードは変更から 1 分以内に、`sudo systemctl reload taad` の後はすぐに検査します。',
+    ja: 'ノードは動いていますが、再起動できない状態です。再起動の前に、最近変更した設定、鍵、証明書のファイルを直してください。ノードは変更から 1 分以内に、`sudo systemctl reload taad` の後はすぐに検査します。',
   }),
   ACCEPT_FAILED: problem(hours(1), {
     en: 'A node cannot accept connections. Stop the program that uses up the files or the memory of its host.',
@@ -122,11 +122,11 @@ export const cluster = inArea('cluster', {
   }),
   NODE_REPORT: problem(check, {
     en: 'A node cannot make its daily report. Remove the named cause; the node tries again every minute.',
-    ja: 'ノードが日次の報告を作成できません。表示された原因を取り除いてください。ノードは 1 分ごとに再試行します。',
+    ja: 'ノードが日次の報告を作成できません。プログラムと設定のファイルをノードが読めることを確かめてください。ノードは 1 分ごとに再試行します。',
   }),
   warning: problem(status, {
     en: 'A node reports something that this program does not know. Follow the message of the node.',
-    ja: 'このプログラムが知らない事項をノードが報告しています。ノードのメッセージに従ってください。',
+    ja: 'このプログラムが知らない事項をノードが報告しています。この端末の `taactl` をノードと同じバージョンに更新すると、対処方法が表示されます。',
   }),
   noAnswer: notChecked(status, {
     en: 'A question was not answered. Ask again when the node answers.',

@@ -5,7 +5,7 @@ import { check, inArea, note, problem, setUp, status, type Texts } from '../decl
 const cannotSign: Texts = {
   alerts: ['TaaSignerUnavailable'],
   en: 'A key of a node does not sign. Remove [the cause](hsm.md#when-a-token-is-slow-or-absent) that the message names. The node then comes back by itself.',
-  ja: 'ノードの鍵で署名できません。メッセージが示す[原因](hsm.md#トークンが遅いとき応答しないとき)を取り除いてください。ノードは自動的に復帰します。',
+  ja: 'ノードの鍵で署名できません。HSM の電源、接続、PIN と、鍵があることを確かめて、[原因](hsm.md#トークンが遅いとき応答しないとき)を取り除いてください。ノードは自動的に復帰します。',
 };
 
 export const signers = inArea('signers', {
@@ -13,11 +13,11 @@ export const signers = inArea('signers', {
   SIGNING_FAILED: problem(check, cannotSign),
   NO_ISSUING_KEY: problem(status, {
     en: 'A node has no usable issuing key. Follow the message, or give the node a [new issuing key](certificates.md#a-new-issuing-key).',
-    ja: '使用できる発行鍵のないノードがあります。メッセージに従うか、[新しい発行鍵](certificates.md#新しい発行鍵)を配置してください。',
+    ja: '使用できる発行鍵のないノードがあります。有効な発行鍵を鍵のディレクトリに戻してください。危殆化や紛失の場合は、[新しい発行鍵](certificates.md#新しい発行鍵)を配置してください。',
   }),
   ISSUING_KEY_NOT_REPLACED: problem(check, {
     en: 'A node cannot complete the change of its issuing key. Follow the message of the node.',
-    ja: 'ノードが発行鍵の切り替えを完了できません。ノードのメッセージに従ってください。',
+    ja: 'ノードが発行鍵の切り替えを完了できません。古い鍵を破棄し、`issuing.next.key` の名前を `issuing.key` に変えてください。設定に `keys.issuing` があれば、その行を消して再起動します。古い鍵の HSM を失った場合は、`taactl key lost` で記録します。',
   }),
   ISSUING_CERTIFICATE_EXPIRED: problem(status, {
     en: 'The issuing certificate of a node has expired. [Renew the certificate](certificates.md); `taactl expiry` gives the next step.',
@@ -53,7 +53,7 @@ export const expiry = inArea('expiry', {
   CERTIFICATE_ENDS: problem(status, certificateEnds),
   CERTIFICATE_NOT_RENEWED: problem(check, {
     en: 'A node cannot load, fetch or record a renewed certificate. Remove the named cause; the node goes on with the certificate that it has.',
-    ja: 'ノードが、更新された証明書を読み込み、取得、または記録できません。表示された原因を取り除いてください。ノードは現在の証明書で動作を続けます。',
+    ja: 'ノードが、更新された証明書を読み込み、取得、または記録できません。証明書がノードの鍵と名前に合っていることと、ファイルの権限を確認してください。ノードは現在の証明書で動作を続けます。',
   }),
   root: problem(status, distrusted),
   ROOT_DISTRUSTED: problem(status, distrusted),

@@ -9,12 +9,12 @@ export const tsas = inArea('tsas', {
     ja: '大半の TSA が同時にリースを失いました。ほかの問題を先に直してください。次に、TSA が動いていて、各拠点の `listen.clients` に接続できることを確認します。',
   }),
   SERVICE_LOSS_DISMISSED: note(kept, {
-    en: 'A loss of service was dismissed, and those TSAs still have no lease. Stop the devices that are gone for good.',
-    ja: 'サービス喪失の検出事項は解除されましたが、TSA にはまだリースがありません。戻らない TSA は、機器を停止してください。',
+    en: 'A loss of service was dismissed, and those TSAs still have no lease. Retire each TSA that is gone for good: `taactl client retire DEVICE --now --reason TEXT`',
+    ja: 'サービス喪失の検出事項は解除されましたが、TSA にはまだリースがありません。戻らない TSA は、`taactl client retire DEVICE --now --reason TEXT` で廃止してください。',
   }),
   TSA_SHUT_DOWN: note(kept, {
-    en: 'A TSA was shut down by its owner. If the TSA is gone for good, stop the device.',
-    ja: '加入者が TSA を終了させました。その TSA が戻らない場合は、機器を停止してください。',
+    en: 'A TSA was shut down by its owner. Retire a TSA that is gone for good: `taactl client retire DEVICE --now --reason TEXT`',
+    ja: '加入者が TSA を終了させました。その TSA が戻らない場合は、`taactl client retire DEVICE --now --reason TEXT` で廃止してください。',
   }),
   DEVICE_FILLS_LEDGER: problem(check, {
     alerts: ['TaaDeviceFillsLedger'],

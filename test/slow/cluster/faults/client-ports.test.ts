@@ -44,11 +44,11 @@ test('closed client ports make the last site critical, and then are a loss of se
   t.teardown(() => tsa.close());
   tsa.on('error', () => undefined);
   await tsa.permitted(TIMEOUT_MS);
-  await shows(/^tsas +ok +1 of 1 has a lease$/m, 'doctor');
+  await shows(/^tsas +ok +1 of 1 may issue$/m, 'doctor');
 
   for (const node of [TOKYO, OSAKA]) ports.get(node)?.cut();
   await shows(/one site may fail +no: the loss of fukuoka stops/, 'node', 'list');
-  await shows(/^\[tsas\] osaka: note: 1 of 1 connected TSAs cannot reach this node/m, 'doctor');
+  await shows(/^\[tsas\] [^:]*osaka[^:]*: note: 1 of 1 connected TSAs cannot reach this node/m, 'doctor');
 
   ports.get(FUKUOKA)?.cut();
   const isLost = /^taa_node_findings\{code="SERVICE_LOST",level="problem"\} 1$/m;
@@ -56,11 +56,8 @@ test('closed client ports make the last site critical, and then are a loss of se
     await until(`${node} has the finding`, async () => isLost.test(await page(node, '/metrics')));
   const doctor = await taactl('doctor');
   t.is(doctor.code, 1);
-  t.regex(
-    doctor.out,
-    /^tsas +PROBLEM +0 of 1 have a lease$[^]*SERVICE_LOST: the only TSA has lost its lease/m,
-  );
-  t.regex((await taactl('status')).out, /^TSAs +0 of 1 have a lease$/m);
+  t.regex(doctor.out, /^tsas +PROBLEM +0 of 1 may issue$[^]*SERVICE_LOST: the only TSA has lost its lease/m);
+  t.regex((await taactl('status')).out, /^TSAs +0 of 1 may issue$/m);
   t.regex(await page(TOKYO, '/metrics'), /^taa_audit_leases 0$/m);
   for (const node of LAB_SITES)
     await until(`${node} is ready`, async () => (await page(node, '/readyz')).trim() === 'ok');
@@ -70,10 +67,9 @@ test('closed client ports make the last site critical, and then are a loss of se
   t.regex(await page(OSAKA, '/metrics'), isLost);
 
   for (const proxy of ports.values()) proxy.heal();
-  await shows(/^tsas +ok +1 of 1 has a lease$/m, 'doctor');
+  await shows(/^tsas +ok +1 of 1 may issue$/m, 'doctor');
   await shows(/one site may fail +yes, any/, 'node', 'list');
 
   await tsa.close();
-  for (const node of LAB_SITES)
-    await shows(new RegExp(`^\\[tsas\\] ${node}: note: TSA_SHUT_DOWN: \\S+tsa was shut down`, 'm'), 'doctor');
+  await shows(/^\[tsas\] \w+, \w+, \w+: note: TSA_SHUT_DOWN: \S+tsa was shut down/m, 'doctor', '-o', 'wide');
 });

@@ -93,7 +93,7 @@ test('broken links are named, and no node is ready whose records cannot commit',
   await until('tokyo is not ready', async () => /not large ones/.test(await page(TOKYO, '/readyz')));
   await listShows(/tokyo to osaka: large messages are lost/);
   await until('status names the link', async () =>
-    /link from tokyo to osaka passes small/.test((await taactl('status')).out),
+    /link from tokyo to osaka passes small/.test((await taactl('status', '-o', 'wide')).out),
   );
   await until('an alarm', async () =>
     /alarm_age_seconds\{code="LINK_BROKEN"/.test(await page(OSAKA, '/metrics')),

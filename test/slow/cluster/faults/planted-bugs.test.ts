@@ -110,7 +110,7 @@ test.serial(
       );
     const { out } = await admin('doctor');
     t.notRegex(JSON.stringify(logged('INTERNAL_ERROR')), /TimeService\/Session/, 'one finding for a session');
-    t.regex(out, new RegExp(`\\[service\\] \\w+: INTERNAL_ERROR: .*${unlucky.device}`));
+    t.regex(out, new RegExp(`\\[service\\] [\\w, ]+: INTERNAL_ERROR: .*${unlucky.device}`));
 
     await nextCertificate(other.tsa);
     t.deepEqual([logged('FATAL'), refusals], [[], []]);

@@ -60,13 +60,10 @@ test('doctor names only the TSA that fills the ledger, and another TSA keeps its
   );
   const { code, out } = await admin('doctor');
   t.not(code, 0);
-  t.regex(
-    out,
-    /client\/noisy causes about \d+ records an hour, where its policy implies 180\. .* GB on every node/,
-  );
+  t.regex(out, / noisy causes about \d+ records an hour, where its policy implies 180\. .* GB on every node/);
   t.regex(
     (await admin('audit', 'tail', '--device', 'noisy', '-n', '100')).out,
-    /measurement +\w+ +noisy: \w+, audit \d+/,
+    /measurement +\w+ +\w+ found the clock of noisy .* Audit \d+/,
   );
   t.deepEqual([...refusals], []);
 });

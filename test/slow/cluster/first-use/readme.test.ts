@@ -44,6 +44,12 @@ test.after.always(async () => {
 const run = (script: string): ScriptResult =>
   runInShell(`${/export TAACTL_.*/.exec(printed)?.[0] ?? ''}\n${script}`, directory);
 
+function runOnTerminal(script: string): ScriptResult {
+  const program = `'${process.execPath}' '${join(root, 'dist/cmd/taactl.js')}'`;
+  const ran = run(`taactl() { script -qec "stty cols 80; ${program} $*" /dev/null </dev/null; }\n${script}`);
+  return { ...ran, out: ran.out.replaceAll('\r', '') };
+}
+
 async function callConsole<Query extends Readonly<Record<string, string>>, Answer>(
   { name }: Route<Query, Answer>,
   query: Query,
@@ -90,7 +96,7 @@ scene('the three commands of the README lead to the answer that it shows', async
       [change, 4],
     ] as const
   ).entries()) {
-    const { code, out, err } = run(script);
+    const { code, out, err } = runOnTerminal(script);
     t.is(code, exitCode, out + err);
     t.true(withoutTimes(out).includes(withoutTimes(shown[i] ?? 'no output in the README')), out);
   }
@@ -100,7 +106,7 @@ scene('the sample PDF of the laboratory is vouched for', async (t) => {
   await until('the sample', () => printed.includes('taactl check '));
   await waitForNextAudit();
   const { code, out, err } = run(`${/taactl check .*/.exec(printed)?.[0] ?? ''} --final`);
-  t.regex(out, /sample-invoice\.pdf .* Provisional /, err);
+  t.regex(out, /sample-invoice\.pdf .* Provisional\s/, err);
   t.is(code, 6);
 });
 
@@ -121,8 +127,8 @@ scene(
     t.regex(told, /Nobody knows of the theft yet.*“Not shown”/);
     const { code, out, err } = run(/taactl check .*/.exec(told)?.[0] ?? '');
     t.is(code, 6, err);
-    t.regex(out, /genuine-invoice\.pdf +Unchanged since .* Provisional .* on record since/);
-    t.regex(out, /forged-invoice\.pdf +Matches its stamp.* In doubt /);
+    t.regex(out, /genuine-invoice\.pdf +Unchanged since .* Provisional\n.*\n.* on record since/);
+    t.regex(out, /forged-invoice\.pdf +Matches its stamp.* In doubt\s/);
   },
 );
 
@@ -144,18 +150,18 @@ scene(
   },
 );
 
-/** The lines of `taactl status` about the TSAs and the nodes, without the roles, which an election decides. */
+/** The lines of `taactl status` about the TSAs and the nodes, without the roles and counters, which differ from run to run. */
 const statesIn = (output: string): string =>
-  (output.match(/^TSAs .*|^tokyo +- .*?UNREACHABLE|^(osaka|fukuoka) +\1 .*/gm) ?? [])
+  (output.match(/^(?:The service|TSAs|tokyo) .*|^(osaka|fukuoka) +\1 .*/gm) ?? [])
     .join('\n')
-    .replaceAll(/ +(?:(?:leader|follower) +)?/g, ' ');
+    .replaceAll(/ +(?:(?:leader|follower|-)(?: +[-\d]+)* +)?/g, ' ');
 
 scene('with Tokyo stopped, the other sites go on certifying, as the README shows', async (t) => {
   const [reason = 'no reason in the README'] = /The certificates go on because .*?\./.exec(readme) ?? [];
   const told = await pull(t, 'stop-node');
   t.true(told.includes(reason), told);
   const shown = statesIn(readme);
-  t.is(shown.split('\n').length, 4);
-  await until('the status that the README shows', () => statesIn(run(status).out) === shown);
+  t.is(shown.split('\n').length, 6);
+  await until('the status that the README shows', () => statesIn(runOnTerminal(status).out) === shown);
   await waitForNextAudit();
 });

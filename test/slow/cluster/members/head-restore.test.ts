@@ -127,7 +127,7 @@ withRestic(
     // Whatever needs the history says so, and promises no end.
     await until(
       'the lack of a source',
-      async () => (await attempt('status')).out.match(/no running member gives/g)?.length === 2,
+      async () => (await attempt('status', '-o', 'json')).out.match(/no running member gives/g)?.length === 2,
     );
     const { out: doctor } = await attempt('doctor');
     t.regex(doctor, /no token can be checked, not even a new one, and no report, archive or backup/);

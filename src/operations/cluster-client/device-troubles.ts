@@ -1,0 +1,109 @@
+/** Which TSAs need a person, for `taactl` and the console. The browser loads this file too, so its imports are relative. */
+
+import {
+  evidenceGaps,
+  type DeviceCondition,
+  type EvidenceGap,
+} from '../../state-machine/audits/conditions.js';
+import type { Device } from './device-summary.js';
+
+/** States in which a TSA cannot issue, or may not be able to, and somebody has to act. The worst first. */
+export const alertStates = [
+  /** All of the TSA's keys were reported as stolen. */
+  'compromised',
+  'failed',
+  /** Its last audit by token was answered with a key that is not registered. */
+  'wrongSigner',
+  /** Held after a recovery of the cluster. */
+  'held',
+  /** It has not been audited for several intervals. */
+  'silent',
+  /** It got no certificate in time, and nothing shows that it is away. */
+  'expired',
+  /** Its last audit by token got no usable token. */
+  'noToken',
+  /** It is audited by token, and has had no certificate for three intervals. */
+  'uncertified',
+  'stopped',
+  /** It has no usable key, but one that can be restored. */
+  'suspended',
+  /** The last known lease has ended, but the nodes that answer may have missed a newer one. */
+  'outdated',
+] as const;
+export type AlertState = (typeof alertStates)[number];
+
+export const isAlertState = (state: DeviceCondition): state is AlertState =>
+  alertStates.some((troubled) => troubled === state);
+
+/** The kinds among some devices. */
+export type DeviceKinds = readonly ('interlock' | 'byToken')[];
+
+export const kindsOf = (devices: readonly Device[]): DeviceKinds =>
+  (['interlock', 'byToken'] as const).filter((kind) =>
+    devices.some(({ byToken }) => byToken === (kind === 'byToken')),
+  );
+
+/** In these states an interlock is closed for a reason of its own. */
+const closedStates: readonly DeviceCondition[] = [
+  'compromised',
+  'failed',
+  'held',
+  'silent',
+  'stopped',
+  'suspended',
+];
+
+/** The gap to warn about. A TSA that may not issue has no new tokens, so its gap is told once it may issue again. */
+export const gapToTell = ({ evidenceGap, state, byToken }: Device): EvidenceGap | null =>
+  !byToken && closedStates.includes(state) ? null : evidenceGap;
+
+const statesCausedBy: Readonly<Partial<Record<EvidenceGap, readonly DeviceCondition[]>>> = {
+  noUnit: ['uncertified'],
+  noValidUnit: ['uncertified'],
+  notRecording: ['expired'],
+  inconclusive: ['expired', 'uncertified'],
+};
+
+/** The state to give advice on. If the state only follows from a gap, the advice on the gap names the cause. */
+export const stateToTell = ({ evidenceGap, state, retired }: Device): AlertState | null =>
+  !retired &&
+  isAlertState(state) &&
+  !(evidenceGap !== null && statesCausedBy[evidenceGap]?.includes(state) === true)
+    ? state
+    : null;
+
+export type DeviceTrouble = { readonly devices: readonly Device[] } & (
+  | { readonly state: AlertState }
+  | { readonly gap: EvidenceGap }
+);
+
+/** The worst first. */
+export const troublesOf = (all: readonly Device[]): readonly DeviceTrouble[] =>
+  [
+    ...alertStates.map((state) => ({ state, devices: all.filter((one) => stateToTell(one) === state) })),
+    ...evidenceGaps.map((gap) => ({ gap, devices: all.filter((one) => gapToTell(one) === gap) })),
+  ].filter(({ devices }) => devices.length > 0);
+
+export interface DeviceTally {
+  readonly interlocked: { readonly all: number; readonly issuing: number };
+  readonly byToken: { readonly all: number; readonly passing: number };
+  readonly auditedOnly: number;
+  /** Those among the others whose lease the answering nodes do not know. */
+  readonly unknown: number;
+}
+
+export function tallyOf(all: readonly Device[]): DeviceTally {
+  const devices = all.filter(({ retired }) => !retired);
+  const byToken = devices.filter((device) => device.byToken).length;
+  const inState = (wanted: DeviceCondition): number => devices.filter(({ state }) => state === wanted).length;
+  return {
+    interlocked: { all: devices.length - byToken - inState('audited'), issuing: inState('certified') },
+    byToken: { all: byToken, passing: inState('withoutInterlock') },
+    auditedOnly: inState('audited'),
+    unknown: inState('outdated'),
+  };
+}
+
+/** Puts the name into advice, unless a shell would read it as more than a word. */
+export const commandFor = (advice: string, name: string): string =>
+  /^\w[\w.-]*$/.test(name) ? advice.replaceAll(/\bDEVICE\b/g, name) : advice;

@@ -1,0 +1,33 @@
+/** Tells a node that is down from one that is cut off from its peers, or only from the person who asks. */
+
+import type { Absence } from '#reporting/diagnosis/absences.js';
+import type { StatusAnswer } from '../../cluster-client/answers.js';
+import type { Status } from '../../cluster-client/survey.js';
+import { valuesOf } from './findings.js';
+
+/** Null if the node does not report on that peer. A firewall that passes only TCP or only UDP still shows that the peer runs. */
+function hears({ links }: Status, peer: string): boolean | null {
+  const link = links.find((each) => each.peer === peer);
+  if (link === undefined) return null;
+  return link.connection === 'LINK_CHECK_OK' || link.clockDatagrams === 'LINK_CHECK_OK';
+}
+
+export const isFailedHandshake = (detail: string): boolean => /certificate|handshake|\bSSL\b/i.test(detail);
+
+/** Null if the node is there, if it has refused the caller, or if no peer can tell. */
+export function absenceOf(answer: StatusAnswer, statuses: readonly StatusAnswer[]): Absence | null {
+  const peers = valuesOf(statuses).filter((view) => hears(view, answer.node) !== null);
+  if (peers.length === 0) return null;
+  const isHeard = peers.some((view) => hears(view, answer.node));
+  if ('value' in answer) {
+    const hasPeer = (view: Status): boolean => view.links.some(({ peer }) => hears(view, peer));
+    // If the others are alone too, nothing points to this site.
+    return !isHeard && !hasPeer(answer.value) && peers.some(hasPeer) ? 'cutOff' : null;
+  }
+  const { reason, detail } = answer.error;
+  if (reason !== 'UNREACHABLE' && reason !== 'DEADLINE_EXCEEDED') return null;
+  if (isHeard) return 'hidden';
+  // A node whose handshake fails is running.
+  if (isFailedHandshake(detail)) return null;
+  return detail.includes('ECONNREFUSED') ? 'refuses' : 'silent';
+}

@@ -1,0 +1,179 @@
+/**
+ * Folds each finding under the finding that explains it, so that one cause gives one message. A finding stays on its own unless a rule
+ * here names it, and a problem is never folded under a note.
+ */
+
+import { reasonInfo } from '#platform/wire/reasons.js';
+import { absenceTexts, withoutMajority, type Absence } from '#reporting/diagnosis/absences.js';
+import { catalogue, type FindingName } from '#reporting/diagnosis/catalogue.js';
+import { bestView } from '../../cluster-client/answers.js';
+import type { Status } from '../../cluster-client/survey.js';
+import { absenceOf, isFailedHandshake } from './absences.js';
+import { found, type Finding } from './finding.js';
+import { valuesOf, type Observations } from './findings.js';
+
+export interface Cause extends Finding {
+  /** Set if a whole node is missing. Title and remedy then name that node. */
+  readonly absence?: Absence;
+  readonly consequences: readonly Finding[];
+}
+
+type Candidate = Omit<Cause, 'consequences'>;
+type Rule = (effect: Finding, cause: Candidate, seen: Observations) => boolean;
+
+export const isOneOf = ({ declared }: Finding, ...kinds: readonly FindingName[]): boolean =>
+  kinds.some((kind) => catalogue[kind] === declared);
+
+export const votersIn = (view: Status | undefined): readonly string[] =>
+  view?.nodes.flatMap(({ node, kind, inForce }) => (inForce && kind !== 'standby' ? node : [])) ?? [];
+
+/** The node that is missing in the cluster, and not only from here. */
+export const lostNode = ({ absence, node }: Candidate): string | null =>
+  absence === undefined || absence === 'hidden' ? null : node;
+
+/** Why a peer refuses a node, as for its certificate, is said in this finding alone. */
+const isRefusalByPeer = ({ message }: Finding): boolean =>
+  /^nothing is heard from \S+ (?!UNREACHABLE|DEADLINE_EXCEEDED|SHUTTING_DOWN|CANCELLED)/.test(message) ||
+  isFailedHandshake(message.replace(reasonInfo('UNREACHABLE').remedy, ''));
+
+const ofSilence: Rule = (effect, cause, { statuses }) =>
+  isOneOf(cause, 'UNREACHABLE') &&
+  (isOneOf(effect, 'noAnswer')
+    ? effect.node === cause.node
+    : isOneOf(effect, 'noLeaderAnswer') && bestView(statuses)?.leader === cause.node);
+
+const ofLostNode: Rule = (effect, cause, { statuses }) => {
+  const node = lostNode(cause);
+  if (node === null) return false;
+  if (isOneOf(effect, 'link', 'linkUntried')) return effect.names.includes(node) && !isRefusalByPeer(effect);
+  // The TSAs use another port, which a cut between the peers leaves open.
+  if (isOneOf(effect, 'unreachable', 'nodeUntried'))
+    return effect.node === node && cause.absence !== 'cutOff';
+  if (!isOneOf(effect, 'NO_QUORUM')) return false;
+  const voters = votersIn(bestView(statuses));
+  const lost = statuses.filter(
+    (answer) => voters.includes(answer.node) && ![null, 'hidden'].includes(absenceOf(answer, statuses)),
+  );
+  return effect.node === node || (voters.includes(node) && 2 * lost.length >= voters.length);
+};
+
+/** The verdict says that no further site may fail; what the reader needs is the part that has failed. */
+const ofWeakVoter: Rule = (effect, cause, { statuses }) =>
+  isOneOf(effect, 'criticalSites') &&
+  votersIn(bestView(statuses)).includes(cause.node ?? '') &&
+  (lostNode(cause) !== null ||
+    isOneOf(cause, 'link') ||
+    valuesOf(statuses).some(
+      ({ node, impairments }) => node === cause.node && impairments.includes(cause.code),
+    ));
+
+/** The link monitor's sentence without its two nodes; null for any other finding. */
+const faultOf = (finding: Finding): string | null =>
+  isOneOf(finding, 'link') ? (/^the link from \S+ to \S+ ([^:;]+)/.exec(finding.message)?.[1] ?? null) : null;
+
+const isReverseOf = (effect: Finding, cause: Finding): boolean =>
+  faultOf(cause) !== null &&
+  faultOf(cause) === faultOf(effect) &&
+  effect.node !== cause.node &&
+  effect.names.toReversed().join() === cause.names.join();
+
+const ofBrokenLink: Rule = (effect, cause) =>
+  isReverseOf(effect, cause) ||
+  (isOneOf(effect, 'LINK_BROKEN') &&
+    faultOf(cause) !== null &&
+    effect.node === cause.node &&
+    effect.message.startsWith('LINK_BROKEN')) ||
+  (faultOf(cause) !== null &&
+    effect.message.startsWith('nothing is heard') &&
+    !isRefusalByPeer(effect) &&
+    effect.names.join() === cause.names.join());
+
+const clockRefusals = [
+  ...(['CLOCK_NOT_SYNCHRONISED', 'CLOCK_OUT_OF_TOLERANCE', 'CLOCK_DISRUPTED'] as const),
+  ...(['CLOCK_QUARANTINED', 'CLOCK_DISPUTED'] as const),
+];
+
+const atOneNode: readonly (readonly [causes: readonly FindingName[], effects: readonly FindingName[]])[] = [
+  [['NO_QUORUM'], ['noLeaderAnswer', 'NOT_PUBLISHED', 'WORK_STALLED']],
+  [['DISK_STALLED'], ['DISK_SLOW', 'NOT_PUBLISHED', 'WORK_STALLED']],
+  [clockRefusals, ['clockState', 'quarantined', 'CLOCK_STATE']],
+  [['CLOCK_REFERENCE_JUMPED'], ['longHoldover']],
+];
+
+const ofSameNode: Rule = (effect, cause) =>
+  effect.node === cause.node &&
+  atOneNode.some(([causes, effects]) => isOneOf(cause, ...causes) && isOneOf(effect, ...effects));
+
+/** Only a link from a node that runs explains a lost quorum here: one missing node of three does not. */
+const ofLastLink: Rule = (effect, cause, { statuses }) =>
+  isOneOf(effect, 'NO_QUORUM') &&
+  faultOf(cause) !== null &&
+  [null, cause.node].includes(effect.node) &&
+  cause.names.every((name) => valuesOf(statuses).some(({ node, leader }) => node === name && leader === ''));
+
+/** The finding about the holdover leads, because it says both that the reference is silent and how much time is left. */
+const ofOutage: Rule = (effect, cause, { clocks }) =>
+  isOneOf(cause, 'longHoldover') &&
+  isOneOf(effect, 'sourceUnusable') &&
+  effect.node === cause.node &&
+  valuesOf(clocks.filter(({ node }) => node === cause.node))
+    .flatMap(({ sources }) => sources)
+    .some(({ name, role }) => role === 'reference' && effect.detail.startsWith(`the source ${name} gave `));
+
+/** The first rule that finds a cause wins. */
+const rules = [ofSilence, ofLostNode, ofBrokenLink, ofLastLink, ofSameNode, ofOutage, ofWeakVoter];
+
+/** A missing node comes first, in the place of its `UNREACHABLE`. */
+function withAbsences(findings: readonly Finding[], { statuses }: Observations): readonly Candidate[] {
+  const absent = statuses.flatMap((answer): readonly Candidate[] => {
+    const { node } = answer;
+    const absence = absenceOf(answer, statuses);
+    if (absence === null) return [];
+    const finding =
+      'error' in answer
+        ? { ...found('UNREACHABLE', node, answer.error.detail), code: answer.error.reason }
+        : found('PEER_UNREACHABLE', node);
+    return [{ ...finding, ...absenceTexts(node)[absence], absence, names: [] }];
+  });
+  const isReplaced = (one: Finding): boolean =>
+    isOneOf(one, 'UNREACHABLE') && absent.some(({ node }) => node === one.node);
+  return [...absent, ...findings.filter((one) => !isReplaced(one))];
+}
+
+export function fold(findings: readonly Finding[], seen: Observations): readonly Cause[] {
+  const all = withAbsences(findings, seen);
+  const problems = all.filter(({ state }) => state === 'problem');
+  const parents = new Map<Candidate, Candidate>();
+  const rootOf = (one: Candidate): Candidate => {
+    const parent = parents.get(one);
+    return parent === undefined ? one : rootOf(parent);
+  };
+  for (const effect of all.toReversed()) {
+    // The two directions of a link explain each other, and one of them must remain.
+    const [cause] = rules.flatMap((rule) =>
+      problems.filter((one) => rule(effect, one, seen) && rootOf(one) !== effect),
+    );
+    if (cause !== undefined) parents.set(effect, cause);
+  }
+  return all
+    .filter((one) => !parents.has(one))
+    .map((cause) =>
+      completed({ ...cause, consequences: all.filter((one) => one !== cause && rootOf(one) === cause) }),
+    );
+}
+
+/** Adds what the reader would otherwise learn only from a consequence. */
+function completed(cause: Cause): Cause {
+  const { consequences, remedy } = cause;
+  if (
+    cause.absence !== undefined &&
+    consequences.some((one) => isOneOf(one, 'NO_QUORUM') && one.node === null)
+  )
+    return {
+      ...cause,
+      remedy: { en: `${remedy.en}\n${withoutMajority.en}`, ja: remedy.ja + withoutMajority.ja },
+    };
+  if (!consequences.some((one) => isReverseOf(one, cause))) return cause;
+  const message = `${cause.message}. The other direction has the same fault`;
+  return { ...cause, message, detail: message };
+}

@@ -1,0 +1,58 @@
+/** Nodes speak of a TSA by its identity or its id. People know its name, and paste that into a command. */
+
+import { catalogue } from '#reporting/diagnosis/catalogue.js';
+import type { Device } from '../../cluster-client/device-summary.js';
+import { commandFor } from '../../cluster-client/device-troubles.js';
+import { found, type Finding } from './finding.js';
+import { isOneOf, type Cause } from './folding.js';
+
+const IDENTITY = /taa:\/\/[^/\s]+\/client\/([\w.-]*[\w-])/g;
+
+/** The most TSAs, incidents or doubts that one message names. */
+export const MOST_NAMED = 5;
+
+export const someNames = (names: readonly string[]): string =>
+  names.slice(0, MOST_NAMED).join(', ') +
+  (names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : '');
+
+const namesIn = ({ message }: Finding): readonly string[] =>
+  [...message.matchAll(IDENTITY)].map(([, name = '']) => name);
+
+const isShutDown = (finding: Finding): boolean =>
+  isOneOf(finding, 'TSA_SHUT_DOWN') && finding.state === 'note';
+
+export const shutDownTsas = (findings: readonly Finding[]): readonly string[] =>
+  [...new Set(findings.filter(isShutDown).flatMap(namesIn))].sort();
+
+function named(cause: Cause, names: readonly string[]): Cause {
+  const [first] = names;
+  if (first === undefined) return cause;
+  const worded = (text: string): string => commandFor(text.replace(IDENTITY, '$1'), first);
+  const { message, detail, remedy } = cause;
+  return {
+    ...cause,
+    names,
+    message: worded(message),
+    detail: worded(detail),
+    remedy: { en: worded(remedy.en), ja: worded(remedy.ja) },
+  };
+}
+
+/** Every node notes every TSA that was shut down. Those notes become one. */
+export function withTsaNames(causes: readonly Cause[], devices: readonly Device[]): readonly Cause[] {
+  const shutDown = shutDownTsas(causes);
+  const others = causes
+    .filter((cause) => shutDown.length === 0 || !isShutDown(cause))
+    .map((cause) =>
+      named(cause, [
+        ...namesIn(cause),
+        ...devices.flatMap(({ id, name }) => (id !== '' && cause.message.includes(id) ? name : [])),
+      ]),
+    );
+  if (shutDown.length === 0) return others;
+  const detail = `TSA_SHUT_DOWN: ${someNames(shutDown)} ${shutDown.length === 1 ? 'was shut down by its owner' : 'were shut down by their owners'}`;
+  return [
+    ...others,
+    named({ ...found(catalogue.TSA_SHUT_DOWN, null, detail), detail: '', consequences: [] }, shutDown),
+  ];
+}

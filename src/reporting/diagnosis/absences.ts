@@ -1,0 +1,56 @@
+/** The ways in which a whole node is missing. No node reports these: they follow from what the operator and all peers hear of it. */
+
+import type { Bilingual } from './catalogue.js';
+
+export type Absence = 'refuses' | 'silent' | 'hidden' | 'cutOff';
+
+export const absenceTexts = (
+  node: string,
+): Readonly<Record<Absence, { title: Bilingual; remedy: Bilingual }>> => ({
+  refuses: {
+    title: {
+      en: `${node} is down: it refuses connections, and no peer hears it`,
+      ja: `${node} が停止しています。接続を受け付けず、ほかのノードとも通信していません`,
+    },
+    remedy: {
+      en: `On ${node}, run: \`systemctl status taad\``,
+      ja: `${node} で \`systemctl status taad\` を実行して、原因を調べてください。`,
+    },
+  },
+  silent: {
+    title: {
+      en: `${node} is down or cut off: it does not answer, and no peer hears it`,
+      ja: `${node} が停止しているか、孤立しています。応答がなく、ほかのノードとも通信していません`,
+    },
+    remedy: {
+      en: `Check its power and its network. Then, on ${node}, run: \`systemctl status taad\``,
+      ja: `電源とネットワークを確認してから、${node} で \`systemctl status taad\` を実行してください。`,
+    },
+  },
+  hidden: {
+    title: {
+      en: `${node} does not answer from here, although a peer hears it`,
+      ja: `${node} はほかのノードと通信していますが、この端末には応答しません`,
+    },
+    remedy: {
+      en: 'Check the address of its `listen.administration`, the firewalls on the way, and its TLS certificate.',
+      ja: '`listen.administration` のアドレス、経路上のファイアウォール、ノードの TLS 証明書を確認してください。',
+    },
+  },
+  cutOff: {
+    title: {
+      en: `${node} is cut off: it runs, but hears no peer, and no peer hears it`,
+      ja: `${node} が孤立しています。動作していますが、どのノードとも通信できません`,
+    },
+    remedy: {
+      en: 'Check the network of its site, and open `listen.peers` in both directions, for TCP and UDP.',
+      ja: 'その拠点のネットワークを点検し、`listen.peers` の TCP と UDP を双方向に開けてください。',
+    },
+  },
+});
+
+/** Follows the remedy if the missing nodes have cost the quorum. */
+export const withoutMajority: Bilingual = {
+  en: 'If too few nodes can come back, follow "The majority is lost" in docs/guides/troubleshooting.md.',
+  ja: '過半数のノードを復帰できない場合は、docs/ja/troubleshooting.md の「過半数の喪失」に従ってください。',
+};

@@ -1,0 +1,46 @@
+/** The answers of three nodes, as a survey collects them. */
+
+import type { Clock, Status, SurveyedNode } from '#operations/cluster-client/survey.js';
+import { serviceDefinition } from '#platform/wire/descriptor.js';
+import type { GetClockResponse } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
+import type { GetStatusResponse } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
+
+const { GetStatus, GetClock } = serviceDefinition('taa.v1.AdminService');
+export const NOW = 1_800_000_000_000_000_000n;
+export const names = ['fukuoka', 'osaka', 'tokyo'];
+
+const OK = 'LINK_CHECK_OK';
+export const linkFrom = (peer: string) =>
+  ({ peer, connection: OK, largeMessages: OK, clockDatagrams: OK }) as const;
+
+/** A healthy member under the leader tokyo, but for what is given. */
+export function seen(
+  node: string,
+  status: GetStatusResponse = {},
+  clock: GetClockResponse = {},
+): SurveyedNode {
+  const role = node === 'tokyo' ? 'RAFT_ROLE_LEADER' : 'RAFT_ROLE_FOLLOWER';
+  const nodes = names.map((name) => ({ node: name, site: name, recentlyActive: true, inForce: true }));
+  const now = {
+    earliestTaiNs: String(NOW - 1000n),
+    bestTaiNs: String(NOW),
+    latestTaiNs: String(NOW + 1000n),
+  };
+  const own: Status = GetStatus.responseDeserialize(
+    GetStatus.responseSerialize({
+      ...{ node, role, leader: 'tokyo', nodes, supportsVersion: SUPPORTED_VERSION, diskSizeBytes: '1' },
+      links: names.filter((name) => name !== node).map(linkFrom),
+      backups: [{ kind: 'local', ageSeconds: '60' }],
+      service: {},
+      ...status,
+    }),
+  );
+  const time: Clock = GetClock.responseDeserialize(
+    GetClock.responseSerialize({ now, state: 'CLOCK_STATE_SYNCHRONISED', ...clock }),
+  );
+  return { node, status: own, clock: time };
+}
+
+export const silent = (node: string) => ({ node, error: new RpcError('UNREACHABLE') });
