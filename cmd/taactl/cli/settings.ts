@@ -21,6 +21,7 @@ import {
   type OutputFormat,
   type Sink,
 } from '../../shared/output/output.js';
+import { rememberNames } from './known-names.js';
 import { requireForSubscribers } from './subscriber-role.js';
 import { renderFitted } from '../../shared/output/layout.js';
 import { renderFields } from '../../shared/output/table.js';
@@ -336,6 +337,12 @@ export async function withConnection<T>(
     if (learnt !== null) await memory?.keep(learnt);
     if (watching !== undefined && learnt !== null) watching.learnt = learnt;
     const connection = connect(learnt ?? endpoints);
+    rememberNames(session.environment, {
+      cluster: connection.cluster,
+      kind: 'node',
+      names: (learnt ?? endpoints).map(({ node }) => node),
+      isComplete: learnt !== null,
+    });
     if (!credentials.isKeyEncrypted && !(await connection.call('GetStatus', {})).value.laboratory)
       throw new CliError(exitCodes.usage, 'KEY_NOT_ENCRYPTED', notEncrypted(files.key));
     // The console runs for months.

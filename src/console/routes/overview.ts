@@ -12,6 +12,7 @@ import {
   openDoubtsAdvice,
   proposedDoubtsText,
 } from '#platform/wire/doubts.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { RegisterEntry__Output } from '#platform/wire/gen/taa/v1/RegisterEntry.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { jsonHandler, type ConsolePage } from '../route.js';
@@ -51,8 +52,9 @@ export const overviewPage: ConsolePage = {
     jsonHandler(overview, async (_query, { connection }) => {
       const found = await survey(connection);
       const clients = await listClients(connection, found);
-      const read = connection.isOfSubscriber ? readSubscriberFacts : readStaffFacts;
-      const known = await read(connection, deviceNames(clients), found.now, Number(found.best.logSize));
+      const known = connection.isOfSubscriber
+        ? await readSubscriberFacts(connection, clients, found.now)
+        : await readStaffFacts(connection, deviceNames(clients), found.now, Number(found.best.logSize));
       return assess(found, await devicesOf(connection, clients, found), known);
     }),
   ],
@@ -60,13 +62,21 @@ export const overviewPage: ConsolePage = {
 
 async function readSubscriberFacts(
   connection: Connection,
-  names: DeviceNames,
+  clients: readonly Client__Output[],
   now: bigint,
 ): Promise<SubscriberOverviewFacts> {
   const listed = await connection.call('ListConcerns', {}).catch(nullIfUnable);
-  const concerns = listed?.value.concerns.toReversed();
+  const retired = new Set(clients.flatMap((client) => (client.retired ? client.device : [])));
+  // What keeps a retired TSA out of service lasts for ever, and needs nobody.
+  const concerns = listed?.value.concerns
+    .toReversed()
+    .map((concern) =>
+      retired.has(concern.device) && ['stop', 'keySuspended', 'termination'].includes(concern.kind)
+        ? { ...concern, open: false }
+        : concern,
+    );
   return {
-    matters: concerns === undefined ? null : mattersOfConcerns(concerns, names, now),
+    matters: concerns === undefined ? null : mattersOfConcerns(concerns, deviceNames(clients), now),
     onlyDoubts: concerns?.every(({ kind, open }) => !open || kind === 'doubt') ?? false,
   };
 }

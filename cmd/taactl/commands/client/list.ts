@@ -13,6 +13,7 @@ import {
 } from '#console/view/devices.js';
 import { span, count } from '#console/view/format.js';
 import { isAlertState, troublesOf } from '#operations/cluster-client/device-troubles.js';
+import { rememberNames } from '../../cli/known-names.js';
 import { troubleLine } from '../doctor/lines.js';
 import { jsonOf } from '../../cli/answers.js';
 import { nameOf, lookUpDevice } from '#operations/cluster-client/device-lookup.js';
@@ -73,6 +74,12 @@ async function fetchClientsWithState(
     survey(connected.connection),
     fetchClientsWithSessions(connected, typed),
   ]);
+  rememberNames(session.environment, {
+    cluster: connected.connection.cluster,
+    kind: 'device',
+    names: clients.map(nameOf),
+    isComplete: typed === '',
+  });
   const accuracies: (bigint | null)[] = [];
   try {
     for (const client of clients) accuracies.push(await fetchDisprovedAccuracy(connected.connection, client));
