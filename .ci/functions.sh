@@ -64,7 +64,7 @@ install_test_programs() {
   # Of off-site backups.
   packages+=(restic)
   # Of the servers below.
-  packages+=(libdb5.3 libglib2.0-0 libgnutls-dane0 libidn12 liblua5.3-0 libnsl2 libopentracing-c-wrapper0 libpcre2-8-0 libtss2-sys1 zlib1g)
+  packages+=(libdb5.3 libglib2.0-0 libgnutls-dane0 libidn12 liblua5.3-0 libnsl2 libopentracing-c-wrapper0 libpcre2-8-0 libtss2-sys1 libwrap0 zlib1g)
   install_packages "${packages[@]}" || return 1
   unpack promtool prometheus usr/bin && unpack nginx nginx usr/sbin && unpack exim4 exim4-daemon-light usr/sbin &&
     unpack haproxy haproxy usr/sbin && unpack tpm2-abrmd tpm2-abrmd usr/sbin || return 1

@@ -31,13 +31,13 @@ import {
   retype,
   unplugMedia,
 } from './support/differences.js';
+import { addMember, enrolMember } from './support/enrolment.js';
 import { block, commandsOf, inlineCommand, section } from './support/guides.js';
 import { filled, order } from './support/installation.js';
 import type { Machine } from './support/machine.js';
 import { AFTER_OTHER_PROGRAM } from './support/nict.js';
 import { Reader } from './support/reader.js';
 import {
-  bringPassphrase,
   collectReceipts,
   keepPassphrase,
   loseEverySite,
@@ -368,23 +368,10 @@ test.serial(
   },
 );
 
-/** Follows members.md up to its order, with the settings from the safe of the site's former node. @returns the command `taad up` */
+/** @returns the command `taad up` */
 async function prepareMember(site: Machine, node: string, former: string): Promise<string> {
-  const step = (words: string, values: Readonly<Record<string, string>>): string =>
-    filled(block('members.md', words), values);
-  await site.run(
-    step('--site osaka', {
-      '--site osaka': `--site ${site.name}`,
-      'osaka-2': node,
-      '198.51.100.2': site.address,
-    }),
-  );
-  await site.carry('.', `${node}.csr`, authority, '.');
-  await authority.run(step('ca enrol', { nagoya: node }));
-  for (const machine of [office, site]) await authority.carry('.', `answers/${node}.*`, machine, '.');
-  await bringPassphrase(site);
   await nameRepository(site, node);
-  return step('taad up', { $HASH: await publishedHash(), 'site.yaml': `/mnt/safe/${former}` }).trim();
+  return enrolMember(site, node, former);
 }
 
 test.serial('the TSA is audited every two seconds from now on, so that the log gets a history', async (t) => {
@@ -482,9 +469,6 @@ test.serial(
   },
 );
 
-const addMember = (node: string): Promise<string> =>
-  order(filled(block('members.md', 'node add'), { nagoya: node }));
-
 test.serial('an empty second member joins, and the TSA is certified again', async (t) => {
   const before = await sizeOfReceipts();
   const up = await prepareMember(osaka, 'osaka-2', 'osaka');
@@ -547,6 +531,7 @@ test.serial('every block of the four guides was typed, except those for other si
     '--also-from', // a damaged backup
     'ca renew spare.crt', // this and the next: lost keys, as in test/slow/cluster/first-use/spares.test.ts
     '"$NUMBER" --config spare',
+    'ssh-keyscan', // SFTP, as in ./sftp.test.ts
     'restic forget', // storage that only appends
     'chown -R taa-agent:', // a restored agent, whose store test/slow/agent/lost-records.test.ts restores
     '--authority lab-data', // a laboratory

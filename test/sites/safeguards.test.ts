@@ -12,13 +12,13 @@ import {
   TIME_SOURCE,
   install,
   outputOf,
-  publishHash,
   publishedHash,
   untilOutput,
   untilReady,
   untilSuccess,
   writeYaml,
 } from './support/cluster.js';
+import { enrol } from './support/enrolment.js';
 import { block } from './support/guides.js';
 import { joinTsa, order } from './support/installation.js';
 import type { Machine } from './support/machine.js';
@@ -59,31 +59,6 @@ const untilFinding = (site: Machine, words: string): Promise<void> =>
     'taactl doctor',
     new RegExp(`^\\[backups\\] ${site.name}: ${words}`.replaceAll(' ', '\\s+'), 'm'),
   );
-
-/** Steps 1 to 5 of operator.md. */
-async function enrol(): Promise<void> {
-  const people = Object.entries(administrators);
-  await Promise.all([
-    operator.type(authority, 'ca init'),
-    operator.type(secondAuthority, '--out ca2'),
-    operator.type(keeper, '--name spare'),
-    ...sites.map((site) => operator.type(site, 'taad request', { SITE: site.name, ADDRESS: site.address })),
-    ...people.map(([NAME, machine]) => operator.type(machine, 'person request', { NAME })),
-  ]);
-  for (const machine of [keeper, ...sites, ...Object.values(administrators)])
-    await machine.carry('.', '*.csr', authority, 'requests');
-  await secondAuthority.carry('.', 'ca2/ca.crt', authority, '.');
-  const HASH = await publishHash(await operator.type(authority, 'ca enrol'));
-  await authority.carry('.', 'answers', office, '.');
-  for (const [, machine] of people) {
-    if (machine !== office) await office.carry('.', 'answers', machine, '.');
-    await operator.type(machine, 'person enrol', { HASH });
-  }
-  await office.carry('.', 'answers', keeper, '.');
-  await operator.type(keeper, 'answers --directory spare', { HASH });
-  await office.carry('.config/taactl', 'genesis', authority, '.');
-  for (const site of sites) await office.carry('.', 'answers', site, '.');
-}
 
 async function changePassword(site: Machine): Promise<void> {
   await site.run(
@@ -135,7 +110,7 @@ test.serial(
         });
       }),
     ]);
-    await enrol();
+    await enrol(operator);
     await fukuoka.run('echo secret | sudo -u taad tee /etc/taad/restic.pass');
     const files = (): Promise<string> =>
       fukuoka.run('sudo find /etc /mnt/nas /mnt/safe /var/lib/taad -printf "%p %s\\n" | sort | sha256sum');

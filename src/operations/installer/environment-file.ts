@@ -1,8 +1,8 @@
 /** Reads a file of variables exactly as systemd's `EnvironmentFile=` does (systemd.exec(5)), which is not how a shell reads it. */
 
-/** A value is any number of quoted parts, and then the rest of its line. */
+/** A value is any number of quoted parts, and then the rest of its line. A backslash continues a comment, as in Debian 12's systemd. */
 const ENTRY =
-  /[#;][^\r\n]*|(?<name>[^\s=][^=\r\n]*)=(?<quoted>(?:[ \t]*(?:'[^']*'?|"(?:\\[^]|[^"\\])*"?))*)[ \t]*(?<rest>(?:\\[^]|[^\\\r\n])*)|\S[^\r\n]*/g;
+  /[#;](?:\\[^]|[^\\\r\n])*|(?<name>[^ \t\r\n=][^=\r\n]*)=(?<quoted>(?:[ \t]*(?:'[^']*'?|"(?:\\[^]|[^"\\])*"?))*)[ \t]*(?<rest>(?:\\[^]|[^\\\r\n])*)|[^ \t\r\n][^\r\n]*/g;
 const QUOTED_PART = /'([^']*)'?|"((?:\\[^]|[^"\\])*)"?/g;
 
 const unquoted = (parts: string): string =>
@@ -23,6 +23,31 @@ export const assignmentsOf = (text: string): readonly Assignment[] =>
     const value = unquoted(quoted) + rest.replaceAll(/\\(?:[\r\n]|([^]))|[ \t]+$/g, '$1');
     return /^[A-Za-z_]\w*[ \t]*$/.test(name) ? { name: name.trimEnd(), value, quoted, rest } : [];
   });
+
+export const variablesOf = (environment: string): ReadonlyMap<string, string> =>
+  new Map(assignmentsOf(environment).map(({ name, value }) => [name, value]));
+
+/** The text as its author has meant it, in the form that every version of systemd reads alike. */
+export const tidied = (text: string): string =>
+  text
+    .trimEnd()
+    .split(/\r\n?|\n/)
+    .map((line) => line.trim().replace(/^(?:export\s+)?(\w+)\s*=\s*/, '$1='))
+    .map((line) => `${/^[#;]/.test(line) ? line.replace(/[\\\s]+$/, '') : line}\n`)
+    .join('');
+
+/** A warning for each variable with an assignment that people see, and systemd does not. */
+export function ignoredAssignments(file: string, text: string): readonly string[] {
+  const [read, meant] = [assignmentsOf(text), assignmentsOf(tidied(text))];
+  const count = (all: readonly Assignment[], wanted: string): number =>
+    all.filter(({ name }) => name === wanted).length;
+  return [...new Set(meant.map(({ name }) => name))]
+    .filter((name) => count(read, name) < count(meant, name))
+    .map(
+      (name) =>
+        `systemd may ignore ${name} in ${file}; remove any "export", byte-order mark or full-width space beside the name, and any backslash at the end of the comment above`,
+    );
+}
 
 /** What the author probably meant otherwise, as a phrase that follows the variable's name. It never repeats the value. */
 export function surpriseIn({ quoted, rest }: Assignment): string | null {

@@ -20,6 +20,8 @@ export const SITE_PATHS = {
   offsiteDropIn: '/etc/systemd/system/taad-offsite.service.d/repository.conf',
   /** The access to a repository from which a backup is fetched. No unit reads it, so nothing writes to that repository. */
   restore: '/etc/taad-restore.env',
+  /** A folder for the files of each access that was taken from a safe. */
+  accesses: '/etc/taad-restore',
 };
 
 export interface SiteOutput {

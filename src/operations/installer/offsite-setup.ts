@@ -5,7 +5,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir, rm, rmdir } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { dirname, isAbsolute, join, relative } from 'node:path';
 import { bytesOf } from '#base/bytes.js';
@@ -14,10 +14,11 @@ import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import { fileKinds, readNamedText } from '#platform/files/named-file.js';
 import { backupUnits } from '#node/runtime/backup/last-runs.js';
 import { directoryOf, pathsIn, repositoryOf } from '#node/runtime/backup/offsite-access.js';
-import { isKeepDays, resticCause, type ResticKey } from '#node/runtime/backup/offsite.js';
+import { isKeepDays, type ResticKey } from '#node/runtime/backup/offsite.js';
+import { LOCK_REMEDY, remedyFor, resticCause } from '#node/runtime/backup/restic/messages.js';
 import { isOnOwnDisk } from '#node/runtime/backup/volumes.js';
 import { staysInDirectory } from './configuration.js';
-import { assignmentsOf, surpriseIn } from './environment-file.js';
+import { assignmentsOf, ignoredAssignments, surpriseIn, tidied, variablesOf } from './environment-file.js';
 import { SiteError } from './errors.js';
 import { contentsOf } from './installed-files.js';
 import {
@@ -29,31 +30,22 @@ import {
   type Machine,
   type ProgramResult,
 } from './machine.js';
-import { attemptRestic } from './restic.js';
+import { ASKING_SECONDS, attemptRestic, causeOf } from './restic.js';
 
 const PASSWORD = 'RESTIC_PASSWORD';
 const UNIT = backupUnits.offsite;
-/** From version 0.17 on, restic tries a storage that does not answer for a quarter of an hour. */
-const ASKING_SECONDS = 30;
 /** Over SFTP, `restic init` makes 256 directories one by one. */
 const CREATING_SECONDS = 300;
 
-export const variablesOf = (environment: string): ReadonlyMap<string, string> =>
-  new Map(assignmentsOf(environment).map(({ name, value }) => [name, value]));
-
 /** @returns the file in the form that systemd reads, which knows no `export` @throws ConfigError, NamedFileError */
 export function readOffsiteAccess(file: string): string {
-  const lines = readNamedText(file, fileKinds.configuration)
-    .trimEnd()
-    .split(/\r\n?|\n/)
-    .map((line) => line.trim().replace(/^export\s+/, ''));
+  const text = tidied(readNamedText(file, fileKinds.configuration));
   // The line is not repeated, because it may hold a password.
-  const wrong = lines.findIndex((line) => !/^($|[#;]|\w+\s*=(?!\s*"?\$[({]))/.test(line));
+  const wrong = text.split('\n').findIndex((line) => !/^($|[#;]|\w+\s*=(?!\s*"?\$[({]))/.test(line));
   if (wrong >= 0)
     throw new ConfigError(
       `${file}:${wrong + 1}: write NAME=VALUE with the value itself, because no shell reads this file`,
     );
-  const text = `${lines.join('\n')}\n`;
   // The password that is added below an open quotation would become a part of that value.
   if (assignmentsOf(`${text}END=\n`).at(-1)?.name !== 'END')
     throw new ConfigError(
@@ -88,6 +80,7 @@ export async function checkOffsite(machine: Machine, given: string | null): Prom
     if (isFatal && present === undefined) throw new ConfigError(`${name} in ${file} ${problem}`);
     machine.warn(`${name} in ${file} ${problem}`);
   };
+  for (const warning of ignoredAssignments(file, environment)) machine.warn(warning);
   const hidden = await hiddenPaths(machine);
   for (const assignment of assignmentsOf(environment)) {
     const { name, value } = assignment;
@@ -175,6 +168,7 @@ export async function prepareOffsite(machine: Machine, given: string | null): Pr
     await change(machine, `check that the repository of ${file} is new`, async () => {
       requireOtherDisk(machine, present);
       await requireNewRepository(machine, file);
+      await requireLocking(machine, file);
     });
     return;
   }
@@ -201,12 +195,23 @@ async function createRepository(machine: Machine, given: string): Promise<void> 
   await writeFileAtomically(passwordFile, password);
   await writeFileAtomically(draft, environment);
   const directory = directoryIn(given);
-  if (directory !== null && !existsSync(directory)) await giveDirectory(machine, directory);
+  if (directory !== null && !existsSync(directory)) await offerDirectory(machine, directory);
   if ((await requireNewRepository(machine, draft)) === 'existed')
     await requireUnclaimed(machine, draft, isRepetition);
+  await requireLocking(machine, draft);
   await writeDropIn(machine, directory);
   await writeFileAtomically(offsite, environment);
   for (const file of [draft, passwordFile]) await rm(file);
+}
+
+/** Many mounts forbid chown, and still let the account write. restic then makes the directory itself, or says why it cannot. */
+async function offerDirectory(machine: Machine, directory: string): Promise<void> {
+  try {
+    await giveDirectory(machine, directory);
+  } catch (error) {
+    if (!(error instanceof SiteError)) throw error;
+    if (existsSync(directory)) await rmdir(directory);
+  }
 }
 
 /** Lets the unit write the directory, and wait for its mount after a boot. That of an earlier repository must not hold the unit up. */
@@ -237,10 +242,24 @@ async function restic(
   );
 }
 
-/** A restic that systemd has ended leaves its last attempt, or nothing. */
-const causeOf = (errorText: string): string =>
-  resticCause(errorText.replaceAll(/^.*(signal \w+ received|context canceled).*$/gm, '')) ||
-  'its storage did not answer in time';
+/** Every command of a run takes a lock, and the next one would wait for a lock that cannot be deleted. restic exits with 0 all the same. */
+async function requireLocking(machine: Machine, environmentFile: string): Promise<void> {
+  const ask = (...args: readonly string[]): Promise<ProgramResult> =>
+    restic(machine, environmentFile, ASKING_SECONDS, '--quiet', ...args);
+  const before = await ask('list', 'locks');
+  const locking = await ask('--no-lock=false', 'snapshots');
+  const after = await ask('list', 'locks');
+  if (before.isOk && after.stdout.split('\n').some((lock) => !before.stdout.includes(lock)))
+    throw new SiteError(
+      'OFFSITE_FAILED',
+      `restic cannot delete its lock (${resticCause(locking.stderr) || 'the storage still lists that lock'}); ${LOCK_REMEDY}`,
+    );
+  const failed = [before, locking, after].find(({ isOk }) => !isOk);
+  if (failed !== undefined) throw resticFailed('restic cannot lock the repository', failed);
+}
+
+const resticFailed = (what: string, { stderr }: ProgramResult): SiteError =>
+  new SiteError('OFFSITE_FAILED', `${what} (${causeOf(stderr)}); ${remedyFor(causeOf(stderr))}`);
 
 /** Initialises the repository if there is none. `restic init` changes nothing in one that exists. */
 async function requireNewRepository(
@@ -271,12 +290,9 @@ async function requireNewRepository(
   // restic also keeps trying a bucket that only `init` creates.
   if (!listed.stderr.includes('Is there a repository'))
     machine.say(`the storage shows no repository (${causeOf(listed.stderr)}); try restic init`);
-  const { isOk, stderr } = await restic(machine, environmentFile, CREATING_SECONDS, 'init');
-  if (isOk) return 'created';
-  throw new SiteError(
-    'OFFSITE_FAILED',
-    `restic init failed (${causeOf(stderr)}); check RESTIC_REPOSITORY and the credentials of its storage`,
-  );
+  const creation = await restic(machine, environmentFile, CREATING_SECONDS, 'init');
+  if (creation.isOk) return 'created';
+  throw resticFailed('restic init failed', creation);
 }
 
 /** Sites are set up before any has a snapshot, so only its key tells that an empty repository is that of another site. */

@@ -7,6 +7,9 @@ import { RELEASES, type Release } from '../../support/cluster/released-program.j
 import { bash, run } from './shell.js';
 
 export const CACHE = process.env['TAA_SITES_CACHE'] ?? '/var/cache/taa-sites';
+/** With TAA_SITES_PREBUILT=1, the packages bring Node 20, whose RocksDB needs no compilation. */
+const isPrebuilt = process.env['TAA_SITES_PREBUILT'] === '1';
+const VARIANT = isPrebuilt ? '-prebuilt' : '';
 const checkout = findPackageRoot();
 
 /** A folder that exists only once `make` has filled it. */
@@ -27,10 +30,18 @@ export const rootFileSystem = (): Promise<string> =>
   );
 
 /** npm has the official binaries of Node as packages. */
-async function node24(): Promise<string> {
+async function packagedNode(): Promise<string> {
   const name = `node-linux-${process.arch}`;
-  const folder = await cached('node', (prefix) =>
-    run(['npm', 'install', '--prefix', prefix, '--ignore-scripts', '--no-audit', `${name}@24`]),
+  const folder = await cached(`node${VARIANT}`, (prefix) =>
+    run([
+      'npm',
+      'install',
+      '--prefix',
+      prefix,
+      '--ignore-scripts',
+      '--no-audit',
+      `${name}@${isPrebuilt ? 20 : 24}`,
+    ]),
   );
   return join(folder, 'node_modules', name);
 }
@@ -45,7 +56,8 @@ async function pack(source: string, folder: string, ...flags: readonly string[])
     script,
     '--deb',
     '--node',
-    await node24(),
+    await packagedNode(),
+    ...(isPrebuilt ? ['--prebuilt-rocksdb'] : []),
     ...flags,
     folder,
   ]);
@@ -55,7 +67,7 @@ const packageIn = (folder: string): string =>
   join(folder, readdirSync(folder).find((name) => name.endsWith('.deb')) ?? 'no package');
 
 export async function releasedPackage(release: Release = RELEASES[9]): Promise<string> {
-  const folder = await cached(release, async (destination) => {
+  const folder = await cached(release + VARIANT, async (destination) => {
     const source = join(destination, 'source');
     const unpack = 'mkdir "$3" && git -C "$1" archive "$2" | tar -x -C "$3" && cp -a "$1/node_modules" "$3"';
     await run(bash(unpack, checkout, release, source));

@@ -37,6 +37,8 @@ export interface UsedAccess extends AccessHashes {
   readonly usedMs: number;
   /** When restic made the key that the password opens. */
   readonly keyMadeMs: number;
+  /** The key that an SFTP server has shown, if `~taad/.ssh` has that key (./restic/host-key.ts). */
+  readonly hostKey?: string | undefined;
   /** When a run first had these hashes instead of others; 0 if none had others. */
   readonly changedMs: number;
 }

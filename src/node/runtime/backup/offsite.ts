@@ -4,15 +4,11 @@
  * its unit, which has a network, can be kept away from the node's keys.
  */
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { safeText } from '#base/safe-text.js';
-import { messageOf } from '#base/thrown.js';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import {
   backupDamaged,
@@ -24,11 +20,14 @@ import {
 import { layoutOf, readGenesis, readIdentity, requireComplete } from '../../store/directory-files.js';
 import { requireOwnership, withLock } from '../../store/directory-lock.js';
 import { Backup } from '../../store/index.js';
-import { DAY_S, taiNs } from '#base/time/types.js';
+import { DAY_S, HOUR_MS, taiNs } from '#base/time/types.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { formatUpTo, type BackupOutput } from './index.js';
 import { lastBackupsFile, withOutcome, type GoodRun } from './last-runs.js';
 import { directoryOf, hashAccess, noteUsedAccess, readAccess, repositoryOf } from './offsite-access.js';
+import { NEW_REPOSITORY, resticCommands, type CommandOptions, type Restic } from './restic/commands.js';
+import { askHostKey, publicKeysIn } from './restic/host-key.js';
+import { DELETION_REMEDY } from './restic/messages.js';
 import { openVerifiedBackup } from './restore.js';
 import { BackupError } from './source.js';
 import { isOnOwnDisk, rememberMount, requireMounted } from './volumes.js';
@@ -40,17 +39,8 @@ const PRUNE_GRACE_DAYS = 2;
 /** Daily runs are at most 27 hours apart. */
 const SHARED_WITHIN_DAYS = 2;
 const DAY_MS = DAY_S * 1000;
-/** What restic says of data that is not what it wrote. */
-const DAMAGE =
-  /repository contains errors|ciphertext verification failed|invalid data returned|hash does not match/i;
-/** What restic says of another process's lock, with the holder's process, host and user. */
-const LOCKED = /repository is already locked.*/;
-/** Six hours leave a large prune time to finish, and the run time to end before its unit's limit. */
-const LOCK_WAIT: LockWait = { pauseMs: 60_000, pauses: 360 };
 /** Copies of keys belong into a safe, and the lock holds no data. */
 const LEFT_OUT = ['keys', 'lock'];
-/** How many characters of restic's error output are kept. */
-const MAX_ERROR_TEXT = 65_536;
 
 export const isKeepDays = (text: string): boolean => /^[1-9]\d{0,3}$/.test(text);
 
@@ -62,29 +52,19 @@ export interface ResticKey {
   readonly created: string;
 }
 
-/** How long a whole run waits for locks. restic itself can wait only from version 0.16 on. */
-interface LockWait {
-  readonly pauseMs: number;
-  readonly pauses: number;
-}
-
-export interface OffsiteOptions {
+export interface OffsiteOptions extends CommandOptions {
   readonly dataDirectory: string;
   readonly from: string;
   /** Snapshots that are this much older than the newest one are removed. */
   readonly keepDays: number;
   /** The storage lets this node delete nothing, and another machine removes the snapshots. */
   readonly appendOnly?: boolean | undefined;
-  readonly environment: NodeJS.ProcessEnv;
   /** POSIX milliseconds; by default those of the system clock. */
   readonly nowMs?: number;
-  readonly lockWait?: LockWait;
 }
 
-/** @returns the standard output */
-type Restic = (...args: readonly string[]) => Promise<string>;
-
 interface Snapshot {
+  readonly id: string;
   readonly time: string;
   /** The name of the node that made it. */
   readonly hostname: string;
@@ -114,27 +94,24 @@ export async function copyOffsite(options: OffsiteOptions, output: Pick<BackupOu
       const named = directoryOf(repositoryOf(access));
       const directory = named === null ? null : resolve(path, named);
       if (directory !== null) await requireRepository(dataDirectory, directory);
-      const restic = waitingForLocks(
-        (...args) => runRestic(args, path, options.environment),
-        options,
-        output,
-      );
+      const restic = resticCommands(path, options, output.say);
       // It removes only the locks of processes that have ended, such as a run that was killed.
       await restic('unlock');
+      const hostKey = await askHostKey(repositoryOf(access), options.environment);
       // Only now, so that a mistyped password sends nobody to the safe.
       await noteUsedAccess(dataDirectory, {
         ...hashes,
         usedMs: Date.now(),
         keyMadeMs: await keyMadeMs(restic),
+        hostKey: publicKeysIn(access.ssh).find((known) => known === hostKey),
       });
       const names = (await listDirectory(path)).filter(
         (name) => !LEFT_OUT.includes(name) && !isSystemEntry(name),
       );
       const tag = `taa:${identity.clusterId}`;
-      await restic('backup', '--tag', tag, '--host', identity.nodeId, '--', ...names);
+      const snapshots = await addSnapshot(restic, tag, identity.nodeId, names);
       await checkDueParts(restic, options);
       output.say(`the repository holds ${state.snapshot.size} records ${formatUpTo(state)}`);
-      const snapshots = JSON.parse(await restic('snapshots', '--json', '--tag', tag)) as readonly Snapshot[];
       output.say(
         options.appendOnly === true
           ? requirePruned(snapshots, tag, options)
@@ -146,9 +123,6 @@ export async function copyOffsite(options: OffsiteOptions, output: Pick<BackupOu
     });
   });
 }
-
-const NEW_REPOSITORY =
-  'move /etc/taad-offsite.env away, and give taad up a new RESTIC_REPOSITORY with --offsite (docs/guides/backup.md)';
 
 const onOwnDisk = (directory: string): BackupError =>
   new BackupError(
@@ -166,10 +140,30 @@ async function requireRepository(dataDirectory: string, directory: string): Prom
   await rememberMount(dataDirectory, directory);
 }
 
-/** `restic key passwd` makes a new key. restic prints the time without a zone, which `runRestic` sets to UTC for this command. */
+/** `restic key passwd` makes a new key. restic prints the time without a zone, which `resticCommands` sets to UTC for this command. */
 async function keyMadeMs(restic: Restic): Promise<number> {
   const keys = JSON.parse(await restic('key', 'list', '--json')) as readonly ResticKey[];
   return Date.parse(`${keys.find(({ current }) => current)?.created.replace(' ', 'T')}Z`) || 0;
+}
+
+const listSnapshots = async (restic: Restic, tag: string): Promise<readonly Snapshot[]> =>
+  (JSON.parse(await restic('snapshots', '--json', '--tag', tag)) as readonly Snapshot[] | null) ?? [];
+
+/** @returns the cluster's snapshots, with the new one */
+async function addSnapshot(
+  restic: Restic,
+  tag: string,
+  node: string,
+  names: readonly string[],
+): Promise<readonly Snapshot[]> {
+  const earlier = await restic('list', 'snapshots', '--no-lock');
+  await restic('backup', '--tag', tag, '--host', node, '--', ...names);
+  const snapshots = await listSnapshots(restic, tag);
+  if (snapshots.some(({ id, hostname }) => hostname === node && !earlier.includes(id))) return snapshots;
+  throw new BackupError(
+    'OFFSITE_FAILED',
+    'the repository does not list the snapshot that restic has just sent; check the storage',
+  );
 }
 
 /** A node that this one has replaced wrote only before it. */
@@ -181,41 +175,6 @@ function sharingOf(snapshots: readonly Snapshot[], node: string): string | undef
     other &&
     `${safeText(other.hostname)} writes to the off-site repository of ${node} too, so one loss or one stolen node destroys both backups; at one of the sites, ${NEW_REPOSITORY}`
   );
-}
-
-/** Repeats a command while another process has locked the repository, such as the prune on another machine. */
-function waitingForLocks(
-  restic: Restic,
-  { lockWait = LOCK_WAIT }: OffsiteOptions,
-  output: Pick<BackupOutput, 'say'>,
-): Restic {
-  let pausesLeft = lockWait.pauses;
-  return async (...args) => {
-    for (let isFirst = true; ; isFirst = false) {
-      try {
-        return await restic(...args);
-      } catch (error) {
-        if (!(error instanceof RepositoryLocked) || pausesLeft === 0) throw error;
-        if (isFirst) output.say(`restic ${args[0]} waits: ${error.lock}`);
-      }
-      pausesLeft -= 1;
-      await sleep(lockWait.pauseMs);
-      // The holder may have been killed meanwhile.
-      await restic('unlock');
-    }
-  };
-}
-
-class RepositoryLocked extends BackupError {
-  readonly lock: string;
-
-  constructor(command: string, lock: string) {
-    super(
-      'OFFSITE_FAILED',
-      `restic ${command} has waited in vain for a lock (${lock}); let that process finish or end it, and run systemctl start taad-offsite`,
-    );
-    this.lock = lock;
-  }
 }
 
 /**
@@ -245,53 +204,39 @@ async function prune(restic: Restic, tag: string, { keepDays }: OffsiteOptions):
   await restic('forget', '--tag', tag, '--group-by', '', '--keep-within', `${keepDays}d`);
   // Apart from `forget`, which would not repeat an interrupted prune. By default 5 % of unused data may stay, and erased data with it.
   await restic('prune', '--max-unused', '0');
-  return `snapshots older than ${keepDays} days were removed, with their data`;
+  // Where the storage denies a deletion, both commands may still exit with 0.
+  const ageMs = oldestAgeMs(await listSnapshots(restic, tag));
+  // restic counts calendar days, of which one has 25 hours where summer time ends.
+  if (ageMs > keepDays * DAY_MS + HOUR_MS)
+    throw notPruned(`a snapshot is still there after ${Math.floor(ageMs / DAY_MS)} days`, DELETION_REMEDY);
+  const plan = await restic('prune', '--max-unused', '0', '--dry-run');
+  const unused = /^total prune:.*\/ (.+)/m.exec(plan)?.[1];
+  const removed = `snapshots older than ${keepDays} days were removed`;
+  if (unused === undefined) return `${removed}; this restic does not say whether their data is gone`;
+  if (unused === '0 B') return `${removed}, with their data`;
+  throw notPruned(`${safeText(unused)} of removed snapshots are still there`, DELETION_REMEDY);
 }
+
+/** Like restic, it counts from the newest snapshot that is not dated in the future. */
+function oldestAgeMs(snapshots: readonly Snapshot[]): number {
+  const times = snapshots.map(({ time }) => Date.parse(time)).filter((time) => time <= Date.now());
+  return Math.max(0, Math.max(...times) - Math.min(...times));
+}
+
+const notPruned = (what: string, remedy: string): BackupError =>
+  new BackupError(
+    'OFFSITE_NOT_PRUNED',
+    `the backup is stored, but ${what}, so erasures do not reach the repository; ${remedy}`,
+  );
 
 /** Nobody else would notice that the other machine has stopped, and that erased data stays. */
 function requirePruned(snapshots: readonly Snapshot[], tag: string, { keepDays }: OffsiteOptions): string {
-  const times = snapshots.map(({ time }) => Date.parse(time));
-  const days = Math.floor((Math.max(...times) - Math.min(...times)) / DAY_MS);
+  const days = Math.floor(oldestAgeMs(snapshots) / DAY_MS);
   if (days <= keepDays + PRUNE_GRACE_DAYS)
     return `nothing was removed; the oldest snapshot is ${days} days old`;
-  throw new BackupError(
-    'OFFSITE_NOT_PRUNED',
-    `the backup is stored, but a snapshot is ${days} days old, so erasures do not reach the repository; on the machine that may delete there, run ` +
+  throw notPruned(
+    `a snapshot is ${days} days old`,
+    'on the machine that may delete there, run ' +
       `restic forget --tag ${tag} --group-by '' --keep-within ${keepDays}d && restic prune --max-unused 0`,
-  );
-}
-
-/** restic's message without the user names, passwords and query strings of URLs, because every member of staff can read the status. */
-export function resticCause(errorText: string): string {
-  const lines = errorText.split('\n').filter((line) => line.trim() !== '');
-  const cause = lines.find((line) => line.startsWith('Fatal:')) ?? lines.at(-1) ?? '';
-  return safeText(cause.replace(/:\/\/\S*@/g, '://').replace(/\?[^\s"]+/g, '')).slice(0, 500);
-}
-
-async function runRestic(args: readonly string[], cwd: string, given: NodeJS.ProcessEnv): Promise<string> {
-  const env = args[0] === 'key' ? { ...given, TZ: 'UTC' } : given;
-  const child = spawn('restic', ['--quiet', ...args], { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
-  let output = '';
-  child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text));
-  let errorText = '';
-  child.stderr.setEncoding('utf8').on('data', (text: string) => {
-    errorText = (errorText + text).slice(-MAX_ERROR_TEXT);
-  });
-  const [code, signal] = (await once(child, 'close').catch((error: unknown) => {
-    throw new BackupError('OFFSITE_FAILED', `restic cannot be started (${messageOf(error)}); install it`);
-  })) as [number | null, string | null];
-  if (code === 0) return output;
-  const lock = LOCKED.exec(errorText);
-  if (lock !== null) throw new RepositoryLocked(args[0] ?? '', resticCause(lock[0]));
-  const cause = resticCause(errorText) || `it ended with ${signal ?? `exit code ${code}`}`;
-  if (DAMAGE.test(errorText))
-    throw new BackupError(
-      'OFFSITE_DAMAGED',
-      `restic ${args[0]} cannot read back what was stored (${cause}), so a restore may fail; check the storage. ` +
-        'If the next run fails too, name a new RESTIC_REPOSITORY, run restic init, and delete the old repository after a good run',
-    );
-  throw new BackupError(
-    'OFFSITE_FAILED',
-    `restic ${args[0]} failed (${cause}); check RESTIC_REPOSITORY, its password and its storage, and that restic init was run`,
   );
 }

@@ -22,6 +22,14 @@ export interface CopiedKeys {
   readonly publicKeys?: Readonly<Partial<Record<KeyName, string>>>;
 }
 
+/** Whether the contents of a safe alone have opened the off-site repository. */
+export type AccessTrial =
+  | { readonly outcome: 'opened' }
+  | { readonly outcome: 'failed' | 'notTried'; readonly cause: string };
+
+export const cannotOpen = (cause: string): string =>
+  `the safe alone cannot open the off-site backup (${cause}). A safe holds only the files directly in ~taad/.ssh, and those that /etc/taad-offsite.env names, as with RCLONE_CONFIG=FILE; put what is missing there`;
+
 export interface FilledSafe extends CopiedKeys {
   readonly node: string;
   /** False if the log key is on a token without a spare. */
@@ -34,6 +42,10 @@ export interface FilledSafe extends CopiedKeys {
     readonly hasOutsidePassword: boolean;
     /** `usedMs` of the last run before the filling. That run may have had an earlier access. */
     readonly lastRunMs: number | null;
+    /** Absent without an access or its password, and in a note of release 0.9.0. */
+    readonly trial?: AccessTrial | undefined;
+    /** `publicKeysIn` the safe's files for ssh. Absent in a note of release 0.9.0. */
+    readonly sshKeys?: readonly string[] | undefined;
   };
 }
 
@@ -141,5 +153,7 @@ export function lackedAccessOfRun({ offsite, filledMs }: SafeNote, run: UsedAcce
     return Math.max(run.keyMadeMs, run.changedMs) > filledMs ? NEW_CREDENTIALS : null;
   if (run.usedMs === offsite.lastRunMs) return null;
   const hasNewPassword = offsite.hasOutsidePassword && run.keyMadeMs > filledMs;
-  return lackedAccess(offsite.hashes, run) ?? (hasNewPassword ? NEW_CREDENTIALS : null);
+  const lacked = lackedAccess(offsite.hashes, run) ?? (hasNewPassword ? NEW_CREDENTIALS : null);
+  const hasNewHostKey = run.hostKey !== undefined && offsite.sshKeys?.includes(run.hostKey) === false;
+  return lacked ?? (hasNewHostKey ? 'the present host key of the SFTP server' : null);
 }

@@ -4,15 +4,19 @@
  */
 
 import { existsSync, readdirSync, readFileSync, realpathSync, statfsSync, statSync } from 'node:fs';
-import { dirname, join, resolve, sep } from 'node:path';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import { bytesOf } from '#base/bytes.js';
 import { deviceNumberOf } from '../monitors/volume.js';
 import { lastBackupsFile, writeLastBackupsFile } from './last-runs.js';
 import { BackupError } from './source.js';
 
+const BLOCK_DEVICES = '/sys/class/block';
+const BTRFS = '/sys/fs/btrfs';
+/** It stands for a disk. */
+const MEMORY = 'memory';
 const SYSTEM_DIRECTORIES = ['/', '/home', '/tmp', '/var'];
-/** statfs(2) */
-const TMPFS_MAGIC = 0x01021994;
+/** tmpfs and ramfs, by statfs(2). */
+const MEMORY_MAGICS = [0x01021994, 0x858458f6];
 /** NFS, SMB in its two forms, and Ceph. */
 const NETWORK_MAGICS = [0x6969, 0xff534d42, 0xfe534d42, 0x00c36400];
 
@@ -20,19 +24,63 @@ const NETWORK_MAGICS = [0x6969, 0xff534d42, 0xfe534d42, 0x00c36400];
 const nearestExisting = (path: string): string =>
   existsSync(path) ? realpathSync(path) : nearestExisting(dirname(resolve(path)));
 
+const namesIn = (directory: string): readonly string[] =>
+  existsSync(directory) ? readdirSync(directory) : [];
+const textIn = (file: string): string => (existsSync(file) ? readFileSync(file, 'utf8').trim() : '');
+
 /** The whole disks beneath a block device in /sys, through partitions, logical volumes, encryption and RAID. */
 export function disksBeneath(link: string): readonly string[] {
   const device = realpathSync(link);
   if (existsSync(join(device, 'partition'))) return disksBeneath(dirname(device));
   const slaves = join(device, 'slaves');
-  const beneath = existsSync(slaves) ? readdirSync(slaves) : [];
+  const beneath = namesIn(slaves);
   return beneath.length === 0 ? [device] : beneath.flatMap((name) => disksBeneath(join(slaves, name)));
 }
 
-/** Btrfs, ZFS and overlays have no block device, so their number stands for their disk. */
-function disksOf(directory: string): readonly string[] {
-  const device = join('/sys/dev/block', deviceNumberOf(directory));
-  return existsSync(device) ? disksBeneath(device) : [device];
+/** The mount that holds a directory. @param table as in /proc/self/mounts, where a later line covers the earlier ones */
+export function mountOf(
+  directory: string,
+  table: string,
+): { readonly source: string; readonly type: string } {
+  const unescaped = (field: string): string =>
+    field.replaceAll(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
+  const [source = '', , type = ''] =
+    table
+      .split('\n')
+      .map((line) => line.split(' ').map(unescaped))
+      .filter(([, point]) => point !== undefined && join(directory, sep).startsWith(join(point, sep)))
+      .toSorted(([, a = ''], [, b = '']) => a.length - b.length)
+      .at(-1) ?? [];
+  return { source, type };
+}
+
+/** The devices in /sys of a mount's source, with the others of the same Btrfs. A unit's sandbox has no such devices in /dev. */
+function devicesOf(source: string): readonly string[] {
+  const wanted = basename(existsSync(source) ? realpathSync(source) : source);
+  const name = namesIn(BLOCK_DEVICES).find(
+    (each) => each === wanted || textIn(join(BLOCK_DEVICES, each, 'dm/name')) === wanted,
+  );
+  if (name === undefined) return [];
+  const pools = namesIn(BTRFS).map((id) => namesIn(join(BTRFS, id, 'devices')));
+  return (pools.find((pool) => pool.includes(name)) ?? [name]).map((each) => join(BLOCK_DEVICES, each));
+}
+
+/** Each subvolume of Btrfs and each dataset of ZFS has a number of its own and no block device, so there the mount's source decides. */
+function disksOf(path: string): readonly string[] {
+  if (MEMORY_MAGICS.includes(statfsSync(path).type)) return [MEMORY];
+  const numbered = join('/sys/dev/block', deviceNumberOf(path));
+  if (existsSync(numbered)) return disksBeneath(numbered).flatMap(withBackingDisks);
+  const { source, type } = mountOf(realpathSync(path), textIn('/proc/self/mounts'));
+  if (type === 'zfs') return [`zfs:${source.replace(/\/.*/, '')}`];
+  if (!source.startsWith('/dev/') || source === '/dev/fuse') return [numbered];
+  return [source, ...devicesOf(source).flatMap(disksBeneath).flatMap(withBackingDisks)];
+}
+
+/** A loop device is lost with the disk that holds its file. */
+function withBackingDisks(disk: string): readonly string[] {
+  const file = textIn(join(disk, 'loop/backing_file'));
+  const isElsewhere = !existsSync(file) || NETWORK_MAGICS.includes(statfsSync(file).type);
+  return isElsewhere ? [disk] : [disk, ...disksOf(file)];
 }
 
 /** Whether the directory is, or would be, in memory or on a disk of the system or of one of the node's directories. */
@@ -42,7 +90,7 @@ export function isOnOwnDisk(path: string, nodeDirectories: readonly string[]): b
   // A server outlives this machine, also if it holds /home or the local backup.
   if (NETWORK_MAGICS.includes(type)) return false;
   const own = [...SYSTEM_DIRECTORIES, ...nodeDirectories].filter((each) => existsSync(each)).flatMap(disksOf);
-  return type === TMPFS_MAGIC || disksOf(directory).some((disk) => own.includes(disk));
+  return disksOf(directory).some((disk) => disk === MEMORY || own.includes(disk));
 }
 
 function mountPointOf(path: string): string {

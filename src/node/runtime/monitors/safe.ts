@@ -8,6 +8,7 @@ import { CheckAlarm } from '../../core/health/check-alarm.js';
 import { readUsedAccess } from '../backup/offsite-access.js';
 import {
   accessFileWrittenMs,
+  cannotOpen,
   lackedAccessOfRun,
   readKeysInBackup,
   readSafeNote,
@@ -33,6 +34,8 @@ export class SafeMonitor {
   readonly #timer = setInterval(() => this.check(), CHECK_MS);
   readonly #stale: CheckAlarm;
   readonly #unchecked: CheckAlarm;
+  readonly #cannotOpen: CheckAlarm;
+  readonly #notTried: CheckAlarm;
   #note: SafeNote | null = null;
   #notes: readonly string[] = [];
 
@@ -40,6 +43,8 @@ export class SafeMonitor {
     this.#options = options;
     this.#stale = new CheckAlarm('SAFE_STALE', options.logger, 'warning');
     this.#unchecked = new CheckAlarm('SAFE_UNCHECKED', options.logger, 'note');
+    this.#cannotOpen = new CheckAlarm('SAFE_CANNOT_OPEN', options.logger, 'warning');
+    this.#notTried = new CheckAlarm('SAFE_NOT_TRIED', options.logger, 'note');
     this.check();
   }
 
@@ -73,7 +78,8 @@ export class SafeMonitor {
         `the safe lacks ${access}, so it could not open the backup. The safe takes the access from /etc/taad-offsite.env; ${FILL}`,
       'off-site',
     );
-    const isCurrent = safe !== null && keys.length === 0 && access === null;
+    const hasFailed = this.#checkTrial(safe);
+    const isCurrent = safe !== null && !hasFailed && keys.length === 0 && access === null;
     const mayBeStale =
       isCurrent && safe.offsite === undefined && (accessFileWrittenMs(configFile) ?? 0) > safe.filledMs;
     this.#unchecked.update(
@@ -85,6 +91,18 @@ export class SafeMonitor {
       isCurrent && safe.changedFiles.length > 0
         ? [`SAFE_BEHIND: the safe has an earlier ${safe.changedFiles.join(', ')}; when convenient, ${FILL}`]
         : [];
+  }
+
+  /** @returns whether the safe has failed its trial. That no longer matters once the off-site backup is given up. */
+  #checkTrial(safe: SafeNote | null): boolean {
+    const trial = accessFileWrittenMs(this.#options.configFile) === null ? undefined : safe?.offsite?.trial;
+    this.#cannotOpen.update(trial?.outcome === 'failed' ? `${cannotOpen(trial.cause)}, and ${FILL}` : null);
+    this.#notTried.update(
+      trial?.outcome === 'notTried'
+        ? `the safe was not tried, because the site itself could not open the off-site backup (${trial.cause}); when that backup works, ${FILL}`
+        : null,
+    );
+    return trial?.outcome === 'failed';
   }
 
   close(): void {

@@ -1,7 +1,7 @@
 /** Everything that the commands of a site do with the node's files. Arguments and results must survive a structured clone. */
 
 import { existsSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { codeOf, messageOf } from '#base/thrown.js';
@@ -20,7 +20,7 @@ import { RunningNode } from '#node/store/index.js';
 import { requireRecovered } from '#node/store/restored-directory.js';
 import { readValues } from '../configuration.js';
 import { SiteError } from '../errors.js';
-import { InstalledFiles } from '../installed-files.js';
+import { contentsOf, InstalledFiles } from '../installed-files.js';
 import { collectSafe, readAccessFiles } from '../safe/collect.js';
 import type { Files, Safe } from '../safe/format.js';
 import { installSafe, type SafeInstallation } from '../safe/install.js';
@@ -100,10 +100,19 @@ function tasksIn({ node: directory, data: home }: NodePaths) {
     noteSafe: (filled: FilledSafe) => writeSafeNote(configFile, filled),
     collectSafe: (passphrase: Uint8Array, spareLogKey: string | null) =>
       collectSafe(configFile, passphrase, spareLogKey),
-    readAccessFiles: (paths: readonly string[]) => readAccessFiles(configFile, paths, join(home, '.ssh')),
+    readAccessFiles: (paths: readonly string[], root: string) =>
+      readAccessFiles(configFile, paths, home, root),
     installSafe: (safe: Safe, options: SafeInstallation) => installSafe(directory, safe, options),
+    /** @returns the files that exist with other contents, and are kept */
     async installSshFiles(files: Files) {
-      for (const [name, bytes] of files) await installed.writeUnlessEdited(join(home, '.ssh', name), bytes);
+      const kept: string[] = [];
+      for (const [name, bytes] of files) {
+        const file = join(home, '.ssh', basename(name));
+        const present = contentsOf(file);
+        if (present === null) await installed.write(file, bytes);
+        else if (!present.equals(bytes)) kept.push(file);
+      }
+      return kept;
     },
   };
 }

@@ -69,13 +69,18 @@ async function plainNtpKeys({
   }
 }
 
-/** @param paths values of restic's variables, of which those that name files are read */
+/**
+ * @param paths values of restic's variables, of which those that name files are read
+ * @param root comes before every path (./access-tree.ts)
+ */
 export function readAccessFiles(
   configFile: string,
   paths: readonly string[],
-  sshDirectory: string,
+  home: string,
+  root: string,
 ): Omit<OffsiteAccess, 'environment'> {
   const config = readConfig(configFile);
+  const sshDirectory = join(root, home, '.ssh');
   const read = (directory: string, names: readonly string[]): Map<string, Uint8Array> => {
     const files = names.filter(
       (name) => existsSync(join(directory, name)) && statSync(join(directory, name)).isFile(),
@@ -83,7 +88,7 @@ export function readAccessFiles(
     return new Map(files.map((name) => [name, readForSafe(config, join(directory, name))]));
   };
   return {
-    files: read('/', paths),
+    files: read(join('/', root), paths),
     ssh: read(sshDirectory, existsSync(sshDirectory) ? readdirSync(sshDirectory) : []),
   };
 }

@@ -12,24 +12,22 @@ import { makeDirectory, writeFileAtomically } from '#platform/files/atomic-file.
 import { checksumOf, CHECKSUMS, encodeChecksums, verifyChecksums } from '#platform/files/checksums.js';
 import { isDiskFull } from '#platform/files/disk-full.js';
 import { copyKeys } from '#node/runtime/backup/keys.js';
-import {
-  hashAccess,
-  hasOutsidePassword,
-  pathsIn,
-  type AccessHashes,
-} from '#node/runtime/backup/offsite-access.js';
-import { lackedAccess, replacedKeys } from '#node/runtime/backup/safe-note.js';
+import { hashAccess, hasOutsidePassword, type AccessHashes } from '#node/runtime/backup/offsite-access.js';
+import { publicKeysIn } from '#node/runtime/backup/restic/host-key.js';
+import { cannotOpen, lackedAccess, replacedKeys, type AccessTrial } from '#node/runtime/backup/safe-note.js';
 import { isOnOwnDisk } from '#node/runtime/backup/volumes.js';
 import { ensurePassphrase } from '../../operator/enrolment/own-files.js';
 import { openKey } from '#platform/pki/key-protection.js';
 import { passphraseWeakness } from '#platform/pki/passphrase.js';
 import { isBackup } from '#node/store/index.js';
 import { staysInDirectory } from '../configuration.js';
+import { ignoredAssignments, variablesOf } from '../environment-file.js';
 import { SiteError } from '../errors.js';
 import { contentsOf } from '../installed-files.js';
 import { change, type Machine } from '../machine.js';
-import { variablesOf } from '../offsite-setup.js';
 import { giveToOperator } from '../this-machine.js';
+import { accessIn } from './access-tree.js';
+import { tryAtSite } from './access-trial.js';
 import {
   CONTENTS_FILE,
   encodeContents,
@@ -154,6 +152,8 @@ export async function fillSafe(machine: Machine, node: string, options: SafeOpti
     if (/^\s*(server|pool)\s.*\skey\s/m.test(chrony ?? ''))
       machine.warn(`${machine.paths.chrony} uses a key; put chronyd's keyfile into the safe yourself`);
     const present = await accessIn(machine, machine.paths.offsite);
+    for (const warning of ignoredAssignments(machine.paths.offsite, present?.environment ?? ''))
+      machine.warn(warning);
     const lacksPassword = hasOutsidePassword(variablesOf(present?.environment ?? ''));
     if (lacksPassword)
       machine.warn(
@@ -167,7 +167,13 @@ export async function fillSafe(machine: Machine, node: string, options: SafeOpti
     const hasLogKey = existsSync(join(folder, 'keys', node, 'log.key'));
     await machine.asNode('noteSafe', {
       ...{ node, hasLogKey, ...copied },
-      offsite: { hashes: await hashesOf(machine, present), hasOutsidePassword: lacksPassword, lastRunMs },
+      offsite: {
+        hashes: await hashesOf(machine, present),
+        hasOutsidePassword: lacksPassword,
+        lastRunMs,
+        trial: present === null || lacksPassword ? undefined : await tryAccess(machine, present),
+        sshKeys: publicKeysIn(present?.ssh ?? new Map()),
+      },
     });
     if (!hasLogKey)
       machine.warn(
@@ -189,6 +195,8 @@ export async function reportSafe(machine: Machine, node: string): Promise<void> 
   const hashes = note.offsite && (await hashesOf(machine, await accessIn(machine, file)));
   if (note.offsite && hashes) lacked.push(...[lackedAccess(note.offsite.hashes, hashes) ?? []].flat());
   if (lacked.length > 0) machine.warn(`the safe lacks ${lacked.join(', and ')}; run taad fill-safe`);
+  else if (hashes && note.offsite?.trial?.outcome === 'failed')
+    machine.warn(`${cannotOpen(note.offsite.trial.cause)}, and run taad fill-safe`);
   else if (note.offsite === undefined && existsSync(file) && statSync(file).mtimeMs > note.filledMs)
     machine.warn(`the safe may be stale, because ${file} is newer; run taad fill-safe once`);
   else if (note.changedFiles.length === 0) machine.say('the safe was filled earlier');
@@ -198,10 +206,17 @@ export async function reportSafe(machine: Machine, node: string): Promise<void> 
     );
 }
 
-async function accessIn(machine: Machine, file: string): Promise<OffsiteAccess | null> {
-  const environment = contentsOf(file)?.toString();
-  if (environment === undefined) return null;
-  return { environment, ...(await machine.asNode('readAccessFiles', pathsIn(variablesOf(environment)))) };
+async function tryAccess(machine: Machine, access: OffsiteAccess): Promise<AccessTrial> {
+  machine.say('open the off-site backup with the contents of the safe alone');
+  const trial = await tryAtSite(machine, access);
+  if (trial.outcome === 'opened') machine.say('the safe opens the off-site backup');
+  else if (trial.outcome === 'failed')
+    machine.warn(`the keys are copied, but ${cannotOpen(trial.cause)}, and repeat this command`);
+  else
+    machine.warn(
+      `the safe was not tried, because this site cannot open the off-site backup either (${trial.cause}); when that backup works, repeat this command`,
+    );
+  return trial;
 }
 
 async function hashesOf(machine: Machine, access: OffsiteAccess | null): Promise<AccessHashes | null> {

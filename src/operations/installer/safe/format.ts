@@ -95,7 +95,8 @@ const decodeContents = (bytes: Uint8Array): SafeContents =>
       ntpKeys: reader.has('ntpKeys') ? reader.bytes('ntpKeys') : null,
       chrony: reader.has('chrony') ? textOf(reader.bytes('chrony')) : null,
       offsite: reader.maps('offsite', (access) => ({
-        environment: textOf(access.bytes('environment')),
+        // With its byte-order mark, which changes what systemd reads.
+        environment: Buffer.from(access.bytes('environment')).toString(),
         files: readFiles(access, 'files'),
         ssh: readFiles(access, 'ssh'),
       })),

@@ -4,16 +4,15 @@
  * and leaves it empty until another site has fetched the history from the old one.
  */
 
-import { existsSync } from 'node:fs';
-import { mkdir, rename, rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { bytesOf, equalBytes } from '#base/bytes.js';
+import { join } from 'node:path';
+import { bytesOf } from '#base/bytes.js';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
-import { resticCause } from '#node/runtime/backup/offsite.js';
+import { checksumOf } from '#platform/files/checksums.js';
+import { variablesOf } from '../environment-file.js';
 import { contentsOf, InstalledFiles } from '../installed-files.js';
-import { ACCOUNT, run, type Machine } from '../machine.js';
-import { variablesOf } from '../offsite-setup.js';
-import { attemptRestic } from '../restic.js';
+import type { Machine } from '../machine.js';
+import { attemptResticWith, causeOf } from '../restic.js';
+import { giveFile, installAccess, rootOf } from './access-tree.js';
 import type { OffsiteAccess } from './format.js';
 
 /** A repository in a directory belongs to the uid that the account had on the lost machine. This lets restic read it, but not write it. */
@@ -36,19 +35,40 @@ export async function installRestoreAccess(
   stored: readonly OffsiteAccess[],
 ): Promise<void> {
   const { paths } = machine;
-  const accesses = stored.map((access, at) => withOwnFiles(access, stored.slice(0, at)));
-  for (const access of accesses) await installNamedFiles(machine, access);
-  await machine.asNode('installSshFiles', new Map(accesses.toReversed().flatMap(({ ssh }) => [...ssh])));
-
-  const { chosen, listing } = await firstWithBackup(machine, node, accesses);
-  const ordered = [...accesses.slice(chosen), ...accesses.slice(0, chosen)];
+  const environments: string[] = [];
+  for (const access of stored) {
+    const root = join(paths.accesses, `${node}-${nameOf(access)}`);
+    environments.push(await installAccess(machine, access, { root, isTrial: false }));
+  }
+  const { chosen, listing } = await firstWithBackup(machine, node, environments);
+  const [first = '', ...others] = [...environments.slice(chosen), ...environments.slice(0, chosen)];
   const installed = new InstalledFiles(paths.state);
-  for (const [at, { environment }] of ordered.entries()) {
-    const file = at === 0 ? paths.restore : `${paths.restore}.${at}`;
-    if (!(await installed.writeUnlessEdited(file, bytesOf(environment))))
-      machine.warn(`${file} differs from the safe, and is kept. To have it replaced, move it away`);
-    else if (at === 0) describe(machine, `${file} is the access to the backup of ${node}`, listing);
-    else machine.say(`${file} opens another repository of ${node}`);
+  const earlier = contentsOf(paths.restore);
+  if (earlier !== null && installed.compare(paths.restore, bytesOf(first)) === 'replaceable')
+    machine.say(`${await keepNumbered(machine, earlier)} keeps the access that was unpacked before`);
+  if (await installed.writeUnlessEdited(paths.restore, bytesOf(first)))
+    describe(machine, `${paths.restore} is the access to the backup of ${node}`, listing, rootOf(first));
+  else machine.warn(differs(paths.restore));
+  for (const other of others)
+    machine.say(`${await keepNumbered(machine, bytesOf(other))} opens another repository of ${node}`);
+}
+
+const differs = (file: string): string =>
+  `${file} differs from the safe, and is kept. To have it replaced, move it away`;
+
+/** By the contents, because two safes of one node may differ too. */
+function nameOf({ environment, files, ssh }: OffsiteAccess): string {
+  const checksums = [...files, ...ssh].map(([name, bytes]) => [name, checksumOf(bytes)]);
+  return checksumOf(bytesOf(JSON.stringify([environment, checksums]))).slice(0, 8);
+}
+
+/** @returns the first numbered file that had these variables already, or was free */
+async function keepNumbered({ paths }: Machine, environment: Uint8Array): Promise<string> {
+  for (let number = 1; ; number++) {
+    const file = `${paths.restore}.${number}`;
+    if (contentsOf(file)?.equals(environment) === false) continue;
+    await writeFileAtomically(file, environment);
+    return file;
   }
 }
 
@@ -56,9 +76,9 @@ export async function installRestoreAccess(
 async function firstWithBackup(
   machine: Machine,
   node: string,
-  accesses: readonly OffsiteAccess[],
+  environments: readonly string[],
 ): Promise<{ readonly chosen: number; readonly listing: Listing }> {
-  for (const [chosen, { environment }] of accesses.entries()) {
+  for (const [chosen, environment] of environments.entries()) {
     machine.say(`look for snapshots in ${chosen === 0 ? 'the last' : 'an earlier'} repository of ${node}`);
     const listing = await listSnapshots(machine, environment);
     if (typeof listing === 'string' || listing.length > 0) return { chosen, listing };
@@ -68,24 +88,20 @@ async function firstWithBackup(
 
 async function listSnapshots(machine: Machine, environment: string): Promise<Listing> {
   if (!(await machine.attempt('restic', 'version')).isOk) return 'restic is not installed';
-  const draft = join(machine.paths.state, 'restore.env');
-  await writeFileAtomically(draft, bytesOf(environment));
-  const unit = [`EnvironmentFile=${draft}`, `RuntimeMaxSec=${LISTING_SECONDS}`, READ_ANY_OWNER];
-  const endMs = machine.uptimeMs() + LISTING_SECONDS * 1000;
-  const { isOk, stdout, stderr } = await attemptRestic(machine, unit, 'snapshots', '--json');
-  await rm(draft);
-  if (!isOk) return machine.uptimeMs() < endMs ? resticCause(stderr) : `no answer in ${LISTING_SECONDS} s`;
+  const unit = [`RuntimeMaxSec=${LISTING_SECONDS}`, READ_ANY_OWNER];
+  const { isOk, stdout, stderr } = await attemptResticWith(machine, environment, unit, 'snapshots', '--json');
+  if (!isOk) return causeOf(stderr);
   const snapshots = (JSON.parse(stdout) as readonly Snapshot[] | null) ?? [];
   return snapshots.toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
 }
 
 const snapshotText = ({ short_id: id, time }: Snapshot): string => `${id} of ${time.replace(/\.\d+/, '')}`;
 
-function describe(machine: Machine, access: string, listing: Listing): void {
+function describe(machine: Machine, access: string, listing: Listing, root: string): void {
   if (typeof listing === 'string') {
     const remedy = listing.includes('wrong password')
       ? 'the password has changed since the safe was filled, so write the present one into that file, or take the safe of another site'
-      : 'mount or reach its storage, and repeat this command';
+      : `mount or reach its storage${root && `, or correct the keys and known hosts below ${root}`}, and repeat this command`;
     machine.warn(`${access}, but its repository cannot be read (${listing}); ${remedy}`);
     return;
   }
@@ -105,36 +121,18 @@ function describe(machine: Machine, access: string, listing: Listing): void {
     );
 }
 
-/** Two accesses may name the same file, such as that of the password, which had other contents at the time of each. */
-function withOwnFiles(access: OffsiteAccess, later: readonly OffsiteAccess[]): OffsiteAccess {
-  let { environment } = access;
-  const files = new Map<string, Uint8Array>();
-  for (const [path, bytes] of access.files) {
-    const holder = later.map((other) => other.files.get(path)).find((other) => other !== undefined);
-    const own = holder === undefined || equalBytes(holder, bytes) ? path : `${path}.${later.length}`;
-    files.set(own, bytes);
-    environment = environment
-      .split('\n')
-      .map((line) => ([...variablesOf(line).values()].includes(path) ? line.replace(path, () => own) : line))
-      .join('\n');
-  }
-  return { ...access, environment, files };
-}
-
-/** The paths come from the variables, which only root could write on the lost machine. */
-async function installNamedFiles(machine: Machine, { environment, files }: OffsiteAccess): Promise<void> {
+/** On the machine that takes the place of the lost node, puts the files of its access back, for the new repository on the same storage. */
+export async function installOwnAccess(
+  machine: Machine,
+  { environment, files, ssh }: OffsiteAccess,
+): Promise<void> {
+  // The paths come from the variables, which only root could write on the lost machine.
   for (const path of variablesOf(environment).values()) {
     const bytes = files.get(path);
-    if (bytes === undefined || contentsOf(path)?.equals(bytes) === true) continue;
-    if (existsSync(path))
-      machine.warn(`${path} differs from the safe, and is kept. To have it replaced, move it away`);
-    else {
-      // The file gets its name only when restic can read it.
-      const draft = `${path}.unpacked`;
-      await mkdir(dirname(path), { recursive: true });
-      await writeFileAtomically(draft, bytes);
-      await run(machine, 'chown', '--no-dereference', ACCOUNT, draft);
-      await rename(draft, path);
-    }
+    if (bytes === undefined) continue;
+    const present = contentsOf(path);
+    if (present === null) await giveFile(machine, path, bytes);
+    else if (!present.equals(bytes)) machine.warn(differs(path));
   }
+  for (const file of await machine.asNode('installSshFiles', ssh)) machine.warn(differs(file));
 }

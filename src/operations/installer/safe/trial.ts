@@ -1,13 +1,15 @@
-/** The restore drill's test of a safe: unpacks it as `taad unpack-safe` does, and opens the result as a node would. */
+/** The restore drill's test of a safe: unpacks it as `taad unpack-safe` does, opens the result as a node would, and opens its repository. */
 
 import { join } from 'node:path';
 import { hexOf } from '#base/bytes.js';
+import type { AccessTrial } from '#node/runtime/backup/safe-note.js';
 import { readConfig } from '#node/runtime/config/index.js';
 import { openKeys } from '#node/runtime/keys/credentials.js';
 import { readLogKey } from '../../operator/recovery-file.js';
 import type { SynchronousSigner } from '#platform/pki/signer.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { SiteError } from '../errors.js';
+import { tryElsewhere } from './access-trial.js';
 import { readSafe } from './format.js';
 import { installSafe, lackingFiles } from './install.js';
 
@@ -39,12 +41,21 @@ export async function trySafe({
   for (const [name, { spki }] of Object.entries({ TLS: keys.signer('tls'), issuing: keys.source('issuing') }))
     if (spki !== null && isRetired(spki)) throw lacks(`the present ${name} key`);
   const { files, offsite } = safe.contents;
-  const access =
-    offsite.length > 0
-      ? 'its access to the off-site backup was not tried'
-      : 'it has NO access to an off-site backup';
+  const trial = offsite[0] && (await tryElsewhere(offsite[0], join(scratch, 'off-site')));
+  if (trial?.outcome === 'failed')
+    throw new SiteError(
+      'SAFE_INCOMPLETE',
+      `${folder} cannot open its off-site backup (${trial.cause}); run taad fill-safe at ${safe.node}. If the storage admits only certain machines, hold the drill on one of them`,
+    );
   return {
     logKey: readLogKey(config.keys.directory, config.keys.passphraseFile),
-    summary: `the safe of ${safe.node} was unpacked: keys, genesis, configuration and ${files.size} named files; ${access}`,
+    summary: `the safe of ${safe.node} was unpacked: keys, genesis, configuration and ${files.size} named files; ${accessText(trial)}`,
   };
+}
+
+function accessText(trial: AccessTrial | undefined): string {
+  if (trial === undefined) return 'it has NO access to an off-site backup';
+  return trial.outcome === 'opened'
+    ? 'it opens its off-site backup'
+    : `its access to the off-site backup was not tried (${trial.cause})`;
 }

@@ -5,7 +5,7 @@ import { prepareHost, requirePackages } from '../host-setup.js';
 import { giveVolume, type Machine } from '../machine.js';
 import { readSafe } from './format.js';
 import { readSafePassphrase } from './passphrase.js';
-import { installRestoreAccess } from './restore-access.js';
+import { installOwnAccess, installRestoreAccess } from './restore-access.js';
 
 export interface UnpackOptions {
   readonly folder: string;
@@ -37,6 +37,7 @@ export async function unpackSafe(machine: Machine, options: UnpackOptions): Prom
     await prepareHost(machine, chrony);
   }
   machine.step('off-site');
+  if (!options.isOffsiteOnly && offsite[0] !== undefined) await installOwnAccess(machine, offsite[0]);
   if (offsite.length === 0) machine.say(noAccess);
   else await installRestoreAccess(machine, safe.node, offsite);
 }

@@ -3,7 +3,8 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { checkOffsite, readOffsiteAccess, variablesOf } from '#operations/installer/offsite-setup.js';
+import { variablesOf } from '#operations/installer/environment-file.js';
+import { checkOffsite, readOffsiteAccess } from '#operations/installer/offsite-setup.js';
 import { ENVIRONMENT_LINES } from '../../../support/operations/installer/environment-lines.js';
 import { FakeMachine, put } from '../../../support/operations/installer/machine.js';
 
@@ -75,4 +76,20 @@ test('an access file that is in use gets warnings, and is never refused', async 
   put(fake.paths.offsite, `RESTIC_REPOSITORY=${fake.root}/$HOSTNAME\n`);
   put(join(fake.paths.data, 'last-backups/offsite'), '{}');
   t.regex(await check(REMOTE), /^warning: RESTIC_REPOSITORY in \S+taad-offsite\.env has a \$NAME/);
+});
+
+test('an assignment that systemd would ignore is mended in a new file, and named in the installed one', async (t) => {
+  for (const line of [
+    '\ufeffKEEP_DAYS=7',
+    '\u3000KEEP_DAYS=7',
+    'KEEP_DAYS\u3000=7',
+    '# C:\\\nKEEP_DAYS=7',
+    'export KEEP_DAYS=7',
+  ]) {
+    const { fake, check } = newMachine(t);
+    const text = `${line}\n${REMOTE}`;
+    t.is(await check(text), '', line);
+    t.is(variablesOf(readOffsiteAccess(put(fake.paths.offsite, text))).get('KEEP_DAYS'), '7', line);
+    t.regex(await check(REMOTE), /^warning: systemd may ignore KEEP_DAYS in [^\n]*\n$/, line);
+  }
 });

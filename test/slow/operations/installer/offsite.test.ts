@@ -15,7 +15,8 @@ const test = hasRestic ? anyTest.serial : anyTest.serial.skip;
 test(`the password of a new repository survives every interruption${WITHOUT_RESTIC}`, async (t) => {
   const machine = new FakeMachine(t);
   const given = `RESTIC_REPOSITORY=${(await serveRepository(join(machine.root, 'repository'))).address}\n`;
-  for (let programs = 1; !existsSync(machine.paths.offsite); programs++) {
+  // Each call of restic takes five programs.
+  for (let programs = 1; !existsSync(machine.paths.offsite); programs += programs < 15 ? 1 : 5) {
     machine.programsLeft = programs;
     await prepareOffsite(machine, given).catch((error: Error) => t.is(error.message, 'interrupted'));
   }
@@ -95,4 +96,15 @@ test(`storage that does not answer is named after half a minute at most${WITHOUT
   );
   t.notRegex(fake.output, /secret/);
   t.true(silence <= 30);
+});
+
+test(`a lock that the storage does not delete is found before the first run${WITHOUT_RESTIC}`, async (t) => {
+  const machine = new FakeMachine(t);
+  const { environment } = await resticRepository(join(machine.root, 'repository'));
+  const { address, fault } = await serveRepository(join(machine.root, 'repository'));
+  const access = `RESTIC_REPOSITORY=${address}\nRESTIC_PASSWORD=${environment['RESTIC_PASSWORD']}\n`;
+  Object.assign(fault, { requests: /^DELETE/, status: 200 });
+  await t.throwsAsync(prepareOffsite(machine, access), { message: /cannot delete its lock/ });
+  fault.status = null;
+  await t.notThrowsAsync(prepareOffsite(machine, access), 'the lock of the first attempt is no obstacle');
 });

@@ -184,14 +184,12 @@ test.serial(
     const { listen, notices } = readConfig(join(next.paths.node, 'taad.yaml'));
     t.deepEqual([listen.clients.host, listen.metrics?.host], ['192.0.2.50', '127.0.0.1']);
     t.deepEqual(
-      [
-        notices.smtp?.accountFile ?? '',
-        next.paths.restore,
-        at('srv/restic'),
-        join(next.paths.data, '.ssh/id_ed25519'),
-      ].map((file) => textAt(file)),
-      ['name\nmail-password\n', access, 'restic-password', 'ssh-password'],
+      [notices.smtp?.accountFile ?? '', at('srv/restic'), join(next.paths.data, '.ssh/id_ed25519')].map(
+        (file) => textAt(file),
+      ),
+      ['name\nmail-password\n', 'restic-password', 'ssh-password'],
     );
+    t.true(textAt(next.paths.restore).startsWith(access));
     t.deepEqual(await readNtpKeys(ntpFile(next)), ntpKeys);
     t.not(textAt(next.paths.node, 'keys.pass'), textAt(safe.passphraseFile));
     t.false(existsSync(next.paths.offsite));

@@ -3,13 +3,18 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
-import { copyOffsite } from '#node/runtime/backup/offsite.js';
+import { copyOffsite, type OffsiteOptions } from '#node/runtime/backup/offsite.js';
 import { BackupMonitor } from '#node/runtime/monitors/backups.js';
 import { SafeMonitor } from '#node/runtime/monitors/safe.js';
-import { variablesOf } from '#operations/installer/offsite-setup.js';
+import { variablesOf } from '#operations/installer/environment-file.js';
 import { fillSafe } from '#operations/installer/safe/fill.js';
-import { openKeyDirectory } from '#platform/pki/key-store.js';
+import { readContents } from '#operations/installer/safe/format.js';
+import { trySafe } from '#operations/installer/safe/trial.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { openKeyDirectory, readPassphrase } from '#platform/pki/key-store.js';
 import { DAY_S, NS_PER_S, taiNs } from '#base/time/types.js';
+import { directoryFor } from '../../directory-for.js';
 import type { Computed, WatchingNode } from '../../safeguards.js';
 import { FakeMachine, put, textAt } from '../../operations/installer/machine.js';
 import { backupStage } from './backup-stage.js';
@@ -54,27 +59,41 @@ export async function guardedSite(t: ExecutionContext, { logger }: Pick<Watching
   });
   for (const monitor of [backups, safe]) monitor.close();
 
-  const sendOffsite = (): Promise<void> => {
+  const journal: string[] = [];
+  const sendOffsite = (options: Partial<OffsiteOptions> = {}): Promise<void> => {
     const environment = {
-      PATH: process.env['PATH'],
+      ...machine.unitEnvironment,
       RESTIC_CACHE_DIR: stage.at('cache'),
       ...Object.fromEntries(variablesOf(textAt(offsite))),
     };
     return copyOffsite(
-      { dataDirectory, from: stage.to, keepDays: 28, environment },
-      { say: () => undefined },
+      { dataDirectory, from: stage.to, keepDays: 28, environment, ...options },
+      { say: (line) => void journal.push(line) },
     );
   };
 
   return {
-    ...{ stage, machine, repository, storage, backupVolume, keyDirectory, assign, sendOffsite },
+    ...{ stage, machine, repository, storage, backupVolume, keyDirectory, assign, sendOffsite, journal },
+    accessesInSafe: async () =>
+      (await readContents(join(medium, 'tokyo'), readPassphrase(passphraseFile))).offsite,
+    /** @returns what the restore drill says of the safe */
+    async drill(): Promise<string> {
+      const { summary } = await trySafe({
+        folder: join(medium, 'tokyo'),
+        passphrase: readPassphrase(passphraseFile),
+        genesis: verifyGenesis(stage.files.genesis, nodeVerifier),
+        scratch: directoryFor(t),
+        isRetired: () => false,
+      });
+      return summary;
+    },
     fill: () =>
       fillSafe(machine, 'tokyo', { medium, passphraseFile, spareLogKey: null, allowsUnmounted: true }),
     /** What the timer starts. Nobody reads the exit codes. */
     night: (): Promise<unknown> =>
       stage
         .backUp()
-        .then(sendOffsite)
+        .then(() => sendOffsite())
         .catch(() => undefined),
     /** @param isConnected whether the node gets the records of these days */
     async passDays(days: number, isConnected = true): Promise<void> {

@@ -6,6 +6,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { basename, dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 function listOf(directory: string): Buffer {
   const names = existsSync(directory) ? readdirSync(directory, { recursive: true, encoding: 'utf8' }) : [];
@@ -16,15 +17,26 @@ function listOf(directory: string): Buffer {
   return Buffer.from(JSON.stringify(files));
 }
 
+export interface Fault {
+  /** The answer, such as 401, to a request that is then not carried out. With `drop`, the connection ends instead. */
+  status: number | 'drop' | null;
+  delayMs: number;
+  /** Which requests are affected, matched against lines such as `DELETE /data/3f…`. */
+  requests: RegExp;
+}
+
 export async function serveRepository(directory: string) {
   const sent = { bytes: 0 };
-  /** While this is a status, such as 401, it is the answer to every request. */
-  const fault: { status: number | null } = { status: null };
+  const fault: Fault = { status: null, requests: /^/, delayMs: 0 };
 
   async function answer(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
     const { url = '', method, headers } = request;
     const received = await buffer(request);
-    if (fault.status !== null) return response.writeHead(fault.status).end();
+    if (fault.requests.test(`${method} ${url}`)) {
+      if (fault.delayMs > 0) await sleep(fault.delayMs);
+      if (fault.status === 'drop') return response.destroy();
+      if (fault.status !== null) return response.writeHead(fault.status).end();
+    }
     if (url.includes('?create')) return response.end();
     // On disk, packs are sorted into folders by their first two digits.
     const path = join(directory, url.replace(/^\/data\/(..)/, '/data/$1/$1'));

@@ -19,5 +19,12 @@ export const ENVIRONMENT_LINES: readonly (readonly [text: string, value: string 
   ["W='\nV=a\n'", undefined],
   ["# it's V=a\n; V=b\nV=合言葉", '合言葉'],
   ['export V=a', undefined],
+  ['\ufeffV=a', undefined],
+  ['\u3000V=a', undefined],
+  ['V\u3000=a', undefined],
+  ['V=\u3000a', '\u3000a'],
+  ['# C:\\\nV=a', undefined],
+  ['# C:\\\\\nV=a', 'a'],
+  ['# C:\\\r\nV=a', 'a'],
   ['V\nW=a', undefined],
 ];

@@ -3,8 +3,8 @@
 import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { parseEnv } from 'node:util';
 import type { ExecutionContext } from 'ava';
+import { variablesOf } from '#operations/installer/environment-file.js';
 import { SITE_PATHS, type Machine, type ProgramResult } from '#operations/installer/machine.js';
 import { nodeAccountIn, type NodeAccount } from '#operations/installer/node-account/tasks.js';
 import { directoryFor } from '../../directory-for.js';
@@ -41,6 +41,11 @@ export class FakeMachine implements Machine {
     this.asNode = nodeAccountIn(this.paths);
   }
 
+  /** What a unit of the node's account gets. A test may put programs into `bin`. */
+  get unitEnvironment(): NodeJS.ProcessEnv {
+    return { PATH: `${join(this.root, 'bin')}:${process.env['PATH']}`, HOME: this.paths.data };
+  }
+
   readonly step = (): void => undefined;
   readonly say = (line: string): void => void (this.output += `${line}\n`);
   readonly warn = (line: string): void => this.say(`warning: ${line}`);
@@ -50,7 +55,10 @@ export class FakeMachine implements Machine {
   attempt = async (program: string, ...args: readonly string[]): Promise<ProgramResult> => {
     if (program === 'install') mkdirSync(args.at(-1) ?? '', { recursive: true });
     const stdout = program === 'systemctl' ? this.#systemctl(args) : '';
-    const result = program === 'systemd-run' ? await realRestic(args) : { isOk: true, stdout, stderr: '' };
+    const result =
+      program === 'systemd-run'
+        ? await realRestic(args, this.unitEnvironment)
+        : { isOk: true, stdout, stderr: '' };
     if (--this.programsLeft === 0) throw new Error('interrupted');
     return result;
   };
@@ -69,11 +77,11 @@ export class FakeMachine implements Machine {
   }
 }
 
-function realRestic(args: readonly string[]): Promise<ProgramResult> {
+function realRestic(args: readonly string[], environment: NodeJS.ProcessEnv): Promise<ProgramResult> {
   const property = (name: string): string =>
     args.find((each) => each.includes(`${name}=`))?.split('=')[2] ?? '';
   const options = {
-    env: { PATH: process.env['PATH'], ...parseEnv(textAt(property('EnvironmentFile'))) },
+    env: { ...environment, ...Object.fromEntries(variablesOf(textAt(property('EnvironmentFile')))) },
     timeout: 1000 * Number(property('RuntimeMaxSec')),
   };
   return new Promise((resolve) => {

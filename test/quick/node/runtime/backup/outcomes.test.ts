@@ -2,7 +2,6 @@ import { mkdirSync, readdirSync, renameSync, rmSync, utimesSync, writeFileSync }
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { withOutcome } from '#node/runtime/backup/last-runs.js';
-import { resticCause } from '#node/runtime/backup/offsite.js';
 import { BackupMonitor } from '#node/runtime/monitors/backups.js';
 import { layoutOf } from '#node/store/directory-files.js';
 import { taiFromDate } from '#base/time/leap-table.js';
@@ -106,10 +105,4 @@ test('an outcome of a backup that cannot be read counts as a failure', async (t)
     writeFileSync(file('local'), contents);
     t.regex(await warnings(), /^BACKUP_FAILED: .*cannot be read/, contents);
   }
-});
-
-test('the cause that restic names is kept without the credentials in its URLs', (t) => {
-  const text =
-    'retrying\nFatal: Head "https://osaka:p@ss@store.example/a?sig=abc": refused\nIs there a repository?\n';
-  t.is(resticCause(text), 'Fatal: Head "https://store.example/a": refused');
 });

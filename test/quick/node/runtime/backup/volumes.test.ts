@@ -2,7 +2,13 @@ import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import test from 'ava';
 import { directoryOf } from '#node/runtime/backup/offsite-access.js';
-import { disksBeneath, isOnOwnDisk, rememberMount, requireMounted } from '#node/runtime/backup/volumes.js';
+import {
+  disksBeneath,
+  isOnOwnDisk,
+  mountOf,
+  rememberMount,
+  requireMounted,
+} from '#node/runtime/backup/volumes.js';
 import { layoutOf } from '#node/store/directory-files.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { mountedAt } from '../../../../support/node/runtime/mounts.js';
@@ -61,4 +67,18 @@ test('only a repository without the prefix of a storage is a directory', (t) => 
     '',
   ];
   t.deepEqual(addresses.map(directoryOf), ['/mnt/a:b', '/mnt/a', '../a', null, null, null, null]);
+});
+
+test('a directory belongs to the deepest and latest mount above it', (t) => {
+  const table = [
+    '/dev/sda1 / btrfs',
+    'systemd-1 /mnt/my\\040nas autofs',
+    'tank/taa /mnt/my\\040nas zfs',
+    '/dev/sdb /mnt ext4',
+    '',
+  ].join('\n');
+  t.deepEqual(
+    ['/var', '/mnt/my nas/osaka', '/mnt/my nas2'].map((directory) => mountOf(directory, table).source),
+    ['/dev/sda1', 'tank/taa', '/dev/sdb'],
+  );
 });
