@@ -156,7 +156,7 @@ test.serial('another node leads when large packets do not reach the leader', asy
   t.not(await leader(), first);
   await until('the former leader not to be ready', async () => (await readyz(first)) !== 'ok');
   await untilOutput(
-    'taactl doctor',
+    'taactl doctor -o wide',
     new RegExp(`^\\[links\\] .*link from ${first.name} .* not large ones`, 'm'),
   );
   await probing(1);
@@ -166,7 +166,10 @@ test.serial('another node leads when large packets do not reach the leader', asy
 test.serial('a broken link between the followers is named, and no longer may any site fail', async (t) => {
   await untilOutput('taactl node list', /one site may fail +yes, any/);
   const [one, other] = othersThan(await separateFollowers()) as [Machine, Machine];
-  await untilOutput('taactl doctor', new RegExp(`link from ${one.name} to ${other.name} passes nothing`));
+  await untilOutput(
+    'taactl doctor -o wide',
+    new RegExp(`link from ${one.name} to ${other.name} passes nothing`),
+  );
   await untilOutput('taactl node list', /one site may fail +no/);
   t.regex(await metrics(one), /^taa_link_broken.* 1$/m);
   await untilCertified();
@@ -194,7 +197,7 @@ test.serial('a silent site delays no exit of taactl, and leaves few sockets', as
   const { code, output } = await office.attempt('timeout 60 taactl status');
   t.not(code, 124);
   t.regex(output, new RegExp(`^${silent.name} .*DEADLINE_EXCEEDED`, 'm'));
-  await untilOutput('taactl doctor', new RegExp(`link from ${silent.name} to \\w+ passes nothing`));
+  await untilOutput('taactl doctor', new RegExp(`${silent.name} is down or cut off`));
   for (const site of othersThan(silent)) {
     const sockets = await site.run(
       `ss --no-header --tcp --numeric state syn-sent dst ${silent.address} | wc -l`,
@@ -287,7 +290,7 @@ test.serial('a cluster that lost every site and a token goes on from the safes',
     t.is(await tokyo.run(`systemctl is-enabled ${unit}`), 'enabled\n');
   await addSecondMember(tokyo, osaka);
   await replaceLostIssuingKey(tokyo);
-  t.regex(await office.run('taactl audit tail --type keyLost'), /keyLost/);
+  t.regex(await office.run('taactl audit tail --type keyLost -o wide'), /keyLost/);
   await releaseDevices();
   await untilReady([tokyo, osaka]);
   await untilCertified();

@@ -87,7 +87,7 @@ test.serial('tokens, a witness and a keyed time source work behind the firewall'
   await untilCertified();
   await untilOutput(
     'taactl doctor',
-    /^links +ok[^]*^clocks +ok[^]*tokyo: the log key is lost with its token/m,
+    /^links +ok[^]*^clocks +ok[^]*tokyo[\w, ]*: the log key is lost with its token/m,
   );
   t.is(changesOf(await playbook()), 0);
 

@@ -294,7 +294,7 @@ test.serial('agent.md: the TSA announces its next unit, and the operator approve
   t.regex(await office.run('taactl client show tsa-1'), /unit-2/);
 });
 
-const GOOD_ANSWER = /document\.pdf .*Unchanged since .* (Provisional|Yes|Yes, by audits) /;
+const GOOD_ANSWER = /document\.pdf .*Unchanged since .* (Provisional|Yes|Yes, by audits)\s/;
 
 test.serial('the stamped document gets Provisional or Yes', async (t) => {
   t.regex(await untilSuccess(office, joining.read('taactl check').trim()), GOOD_ANSWER);

@@ -57,7 +57,7 @@ const untilSound = (): Promise<string> => untilSuccess(office, 'taactl doctor', 
 const untilFinding = (site: Machine, words: string): Promise<void> =>
   untilOutput(
     'taactl doctor',
-    new RegExp(`^\\[backups\\] ${site.name}: ${words}`.replaceAll(' ', '\\s+'), 'm'),
+    new RegExp(`^\\[backups\\] [^:]*${site.name}[^:]*: ${words}`.replaceAll(' ', '\\s+'), 'm'),
   );
 
 async function changePassword(site: Machine): Promise<void> {

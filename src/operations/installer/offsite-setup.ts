@@ -46,6 +46,9 @@ export function readOffsiteAccess(file: string): string {
     throw new ConfigError(
       `${file}:${wrong + 1}: write NAME=VALUE with the value itself, because no shell reads this file`,
     );
+  const garbled = text.split('\n').findIndex((line) => /^\w.*\ufffd/.test(line));
+  if (garbled >= 0)
+    throw new ConfigError(`${file}:${garbled + 1}: the text is not in UTF-8; save the file as UTF-8`);
   // The password that is added below an open quotation would become a part of that value.
   if (assignmentsOf(`${text}END=\n`).at(-1)?.name !== 'END')
     throw new ConfigError(

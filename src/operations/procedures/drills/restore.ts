@@ -3,6 +3,7 @@
 import { join, resolve } from 'node:path';
 import { DirectoryAuditor } from '../../auditor/offline/auditor.js';
 import { withScratch } from '../../auditor/offline/scratch.js';
+import { throttleProgress, type Progress } from '../../auditor/progress.js';
 import { readStateFile, type StateFile } from '../../auditor/state/file.js';
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
@@ -36,6 +37,7 @@ export interface RestoreDrillOptions {
   readonly passphraseFiles: readonly string[];
   /** The file of `taactl audit verify --state`. */
   readonly stateFile?: string | undefined;
+  readonly onProgress?: (progress: Progress, what: string) => void;
 }
 
 type State = Awaited<ReturnType<typeof openVerifiedBackup>>['state'];
@@ -66,7 +68,7 @@ export async function restoreDrill(
       state.stateMachine.membership().current,
       await openLogKeys(context, state, genesis, given),
     );
-    await restoreAndVerify(context, backup, state, genesis, verified);
+    await restoreAndVerify(context, backup, state, genesis, verified, given.onProgress);
   };
   return { kind: 'drill-restore', title: 'Restore from a backup', sites: [], hold };
 }
@@ -147,6 +149,7 @@ export async function restoreAndVerify(
   state: State,
   genesis: VerifiedGenesis,
   verified?: StateFile,
+  onProgress?: RestoreDrillOptions['onProgress'],
 ): Promise<void> {
   const lacking = state.stateMachine.register().documents.size - backup.head.documents.length;
   if (lacking > 0) throw drillFailed(`the backup lacks ${lacking} documents`);
@@ -162,9 +165,14 @@ export async function restoreAndVerify(
     const took = stopwatch();
     const { clusterId } = genesis.genesis;
     const place = { path, clusterId, nodeId: backup.head.node, engine, awaitsRecovery: true };
-    await restoreInto(place, backup, state, () => undefined);
+    await restoreInto(
+      place,
+      backup,
+      state,
+      throttleProgress((progress) => onProgress?.(progress, 'leaves restored')),
+    );
     note(`restored in ${took()}, with ${backup.head.documents.length} documents`);
-    const auditor = new DirectoryAuditor();
+    const auditor = new DirectoryAuditor((progress) => onProgress?.(progress, 'leaves verified'));
     const {
       verdict,
       findings,

@@ -58,11 +58,11 @@ export const disks = inArea('disks', {
   SCRUB_FAILED: problem(check, {
     alerts: ['TaaScrubOverdue'],
     en: 'The monthly reading of the ledger, or a repair, has failed. Remove the named cause, such as a full disk.',
-    ja: '記録データベースの毎月の点検、または修復に失敗しました。ディスクの容量不足など、表示された原因を取り除いてください。',
+    ja: '記録データベースの毎月の点検、または修復に失敗しました。その拠点で、ディスクの空き容量（`df`）と入出力エラー（`journalctl -k`）を確認してください。',
   }),
   LOG_SUSPECT: problem(status, {
     en: 'A part of the consensus log is damaged. Wait if the message says "is fetched again". Otherwise keep a copy of the data directory, and [replace the node](#replace-a-node).',
-    ja: '合意ログの一部が壊れています。メッセージに is fetched again とあれば、待ってください。それ以外の場合は、データディレクトリのコピーを保存して、[ノードを交換](#ノードの交換)します。',
+    ja: '合意ログの一部が壊れています。ノードが自動的に取得し直せる場合は、待てば解消します。解消しない場合は、データディレクトリのコピーを保存して、[ノードを交換](#ノードの交換)します。',
   }),
   LEDGER_DIVERGED: problem(check, {
     en: 'The ledger of a node differs from the published log. Keep a copy of the data directory, and [replace the node](#replace-a-node).',

@@ -93,3 +93,11 @@ test('an assignment that systemd would ignore is mended in a new file, and named
     t.regex(await check(REMOTE), /^warning: systemd may ignore KEEP_DAYS in [^\n]*\n$/, line);
   }
 });
+
+test('Shift_JIS is refused in a value, and does no harm in a comment', (t) => {
+  const file = join(new FakeMachine(t).root, 'offsite.env');
+  const read = (start: string): string =>
+    readOffsiteAccess(put(file, Buffer.from(`${start}\x95\x5c\n${REMOTE}`, 'latin1')));
+  t.throws(() => read('RESTIC_PASSWORD='), { message: /:1: the text is not in UTF-8/ });
+  t.true(variablesOf(read('# ')).has('RESTIC_REPOSITORY'));
+});
