@@ -82,7 +82,7 @@ test('a Yes names the theft of its key, from a bracket and from a statement, unt
       poolOf(scene, ...files).judge(scene.read),
     );
   scene.reportStolenUnit();
-  const [{ id = 0, reported = 0n } = {}] = tsa.cluster.stateMachine.doubts().doubts;
+  const { id, reported } = tsa.cluster.stateMachine.doubts().doubts[0] ?? t.fail();
   for (const verdict of await verdicts()) t.like(verdict, { answer: 'yes', theftReportedAt: reported });
   tsa.order({ command: 'withdrawDoubt', doubt: id, reason: 'found' });
   for (const verdict of await verdicts()) t.like(verdict, { answer: 'yes', theftReportedAt: undefined });

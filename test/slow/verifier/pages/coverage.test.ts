@@ -131,6 +131,15 @@ test.serial(
   },
 );
 
+test.serial('the laboratory serves its published page as a file, until that is outdated', async (t) => {
+  t.timeout(TIMEOUT_MS);
+  const served = async (): Promise<string> => (await fetch(lab.site.url)).text();
+  writeFileSync((await lab.site.publish())?.page ?? '', 'as published');
+  t.is(await served(), 'as published');
+  lab.site.outdate();
+  await until('a new page', async () => (await served()).includes('data-evidence='));
+});
+
 test.serial('opting out removes the files, and opting in says what becomes public', async (t) => {
   t.timeout(TIMEOUT_MS);
   t.is((await run('coverage', 'disable', 'tsa-honest', '--reason', 'test')).code, 0);

@@ -2,11 +2,14 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import test from 'ava';
 import { checkHostClock } from '#clock/index.js';
 import type { ClockService } from '#clock/index.js';
+import { freePorts } from '#lab/ports.js';
 import type { NodeCore } from '#node/core/node.js';
 import type { ClockConfig } from '#node/runtime/config/clock.js';
 import { HostClockMonitor } from '#node/runtime/timekeeping/host-clock.js';
+import { builtinLeapTable } from '#base/time/leap-table.js';
 import { HOUR_MS } from '#base/time/types.js';
 import {
   chronydClient,
@@ -72,4 +75,28 @@ chronyTest('a chronyd without a source is a note for three hours, and then a war
   t.regex(host.sentences().warnings.join(), /^\S+ lets chronyd slew/);
   const later = host.sentences(performance.now() + 3 * HOUR_MS);
   t.deepEqual([later.notes.length, later.warnings.length], [0, 2]);
+});
+
+test("a host clock far from the TAA clock raises an alarm, but not under a laboratory's own calendar", async (t) => {
+  const reading = { state: 'synchronised', mono: 0n, earliest: 0n, best: 0n, latest: 0n };
+  const isAlarmed = async (hostClock: ClockConfig['hostClock']): Promise<boolean> => {
+    let isCompared = false;
+    const host = new HostClockMonitor(
+      {
+        nodeCommands: { clockAnomaly: () => undefined, clockComparison: () => (isCompared = true) },
+      } as unknown as NodeCore,
+      { reading: () => reading, leapTable: builtinLeapTable } as unknown as ClockService,
+      { hostClock, rhoFloorPpb: 15_000 } as unknown as ClockConfig,
+      { notify: () => undefined },
+    );
+    t.teardown(() => host.close());
+    await until('a comparison', () => isCompared);
+    return host.findings.some(({ code }) => code === 'hostClockWrong');
+  };
+  const [port = 0] = await freePorts(1);
+  const inService = {
+    chronyd: { host: '127.0.0.1', port },
+    configuration: join(directoryFor(t), 'chrony.conf'),
+  };
+  t.deepEqual(await Promise.all([inService, null].map(isAlarmed)), [true, false]);
 });
