@@ -11,7 +11,10 @@ const SHELL_WORD = / *(?:--\S+ (?!-))?(?:'[^']*'|"[^"]*"|\S)+/g;
 
 /** A command that stands alone or follows a colon, and that no further clause follows. */
 const FINAL_COMMAND =
-  /(?<=^|[:.→] |  )(?:taactl|taad|taa-agent|sudo|systemctl|journalctl) (?!.*(?:[.,;:→] |\.$)).+$/;
+  /(?<=^|[:.→] | {2})(?:taactl|taad|taa-agent|sudo|systemctl|journalctl) (?!.*(?:[.,;:→] |\.$)).+$/;
+
+/** The indentation of a line, with a short label such as `amber  ` if the line has one. */
+const MARGIN = /^ *\w{1,8} {2,}|^ +/;
 
 const INDENT = '  ';
 const CONTINUATION = ' \\';
@@ -55,5 +58,5 @@ export function wrapAdvice(text: string, width: number, hanging = ''): readonly 
 export const fitLines = (text: string, width: number): string =>
   text
     .split('\n')
-    .flatMap((line) => wrapAdvice(line, width, /^ +/.exec(line)?.[0] ?? INDENT))
+    .flatMap((line) => wrapAdvice(line, width, ' '.repeat(MARGIN.exec(line)?.[0].length ?? INDENT.length)))
     .join('\n');

@@ -1,10 +1,6 @@
-/** Which TSAs need a person, for `taactl` and the console. The browser loads this file too, so its imports are relative. */
+/** Which TSAs need a person, for `taactl` and the console. The browser loads this file too, so it imports only types. */
 
-import {
-  evidenceGaps,
-  type DeviceCondition,
-  type EvidenceGap,
-} from '../../state-machine/audits/conditions.js';
+import type { DeviceCondition, EvidenceGap } from '#state-machine/audits/conditions.js';
 import type { Device } from './device-summary.js';
 
 /** States in which a TSA cannot issue, or may not be able to, and somebody has to act. The worst first. */
@@ -81,7 +77,10 @@ export type DeviceTrouble = { readonly devices: readonly Device[] } & (
 export const troublesOf = (all: readonly Device[]): readonly DeviceTrouble[] =>
   [
     ...alertStates.map((state) => ({ state, devices: all.filter((one) => stateToTell(one) === state) })),
-    ...evidenceGaps.map((gap) => ({ gap, devices: all.filter((one) => gapToTell(one) === gap) })),
+    ...[...new Set(all.flatMap((one) => gapToTell(one) ?? []))].map((gap) => ({
+      gap,
+      devices: all.filter((one) => gapToTell(one) === gap),
+    })),
   ].filter(({ devices }) => devices.length > 0);
 
 export interface DeviceTally {

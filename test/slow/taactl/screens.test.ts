@@ -87,7 +87,7 @@ test('every screen says its answer, and fits a terminal of 80 columns', async (t
   await shows(
     'check-folder',
     'check invoices',
-    /^invoices\/april.pdf +Unchanged since .* Provisional\n  TSA: /m,
+    /^invoices\/april.pdf +Unchanged since .* Provisional\n {2}TSA: /m,
   );
 
   const wrong = cluster.connectTsa(await cluster.register('tsa-wrong'), {
@@ -109,7 +109,7 @@ test('every screen says its answer, and fits a terminal of 80 columns', async (t
   await shows(
     'two-faults-status',
     'status',
-    /\n\ntokyo is down: .*\n  .*\nOne TSA failed .*\n(  .*\n)+\[exit code 6/,
+    /\n\ntokyo is down: .*\n {2}.*\nOne TSA failed .*\n( {2}.*\n)+\[exit code 6/,
   );
   await shows(
     'site-down-doctor',

@@ -186,7 +186,11 @@ export const factTable = (facts: readonly ClockHistoryFact[]): string =>
   renderTable<ClockHistoryFact>(
     [
       { title: 'leaf', value: ({ leaf }) => String(leaf), right: true },
-      { title: 'time (UTC)', value: ({ time }) => utcOrNull(time)?.slice(0, 23) ?? 'not known' },
+      {
+        title: 'time (UTC)',
+        value: ({ time }) => utcOrNull(time)?.slice(0, 23) ?? 'not known',
+        short: ({ time }) => utcOrNull(time)?.slice(0, 19) ?? 'not known',
+      },
       { title: 'node', value: ({ node }) => node },
       { title: 'what', value: factLabel },
       { title: 'says', value: (fact) => `${formatDurationsInText(describeFact(fact))}${delayText(fact)}` },

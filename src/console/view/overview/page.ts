@@ -208,12 +208,15 @@ function findingItem(finding: FindingGroup, language: Language): Tag {
         h('span', { class: 'aside' }, codes.join(', ')),
       ),
     ),
-    remedy[language] !== '' &&
-      h(
-        'p',
-        {},
-        remedy[language].split('`').map((part, i) => (i % 2 === 1 ? code(part) : part)),
-      ),
+    remedy[language].split('\n').map(
+      (line) =>
+        line !== '' &&
+        h(
+          'p',
+          {},
+          line.split('`').map((part, i) => (i % 2 === 1 ? code(part) : part)),
+        ),
+    ),
     lines.slice(0, shown),
     folded.length > 0 && h('details', {}, h('summary', {}, say.details), folded),
   );
@@ -327,6 +330,6 @@ function deviceLinks(
   return [
     say.colon,
     listed(names, say.comma),
-    count > first.length && link(say.more(count - first.length), 'tsas', filter),
+    count > first.length && [' ', link(say.more(count - first.length).trim(), 'tsas', filter)],
   ];
 }

@@ -87,7 +87,7 @@ test('check prints one line for each document, and CSV in Japanese with the tota
     /^FILE +DOCUMENT +CLOCK RIGHT\? +TSA +CERTIFICATE ENDS +REASON\n.*a, \ufffd\.pdf +Matches its stamp, which claims [-\d]+ [:\d]+ UTC +No evidence +tsa\.example .*\n1 document: 1 No evidence\.(\nWarning: .*)?\nNot judged: .*\n$/,
   );
   const narrow = await taactl(['check', folder], { TAACTL_COLUMNS: '' });
-  t.regex(narrow.out, /\.pdf +Matches its stamp.* No evidence\n  TSA: tsa\.example; /);
+  t.regex(narrow.out, /\.pdf +Matches its stamp.* No evidence\n {2}TSA: tsa\.example; /);
   const csv = await taactl(['check', folder, '--csv', '--language', 'ja']);
   t.regex(
     csv.out,
