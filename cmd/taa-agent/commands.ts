@@ -67,7 +67,7 @@ export function actionOf(args: readonly string[]): Action {
   if (values.help === true)
     return succeeding(async () => {
       const { helpText } = await import('../shared/help/text.js');
-      process.stdout.write(helpText(agent, positionals));
+      process.stdout.write(helpText(agent, positionals, process.stdout.columns));
     });
   if (values.version === true || positionals.join() === 'version')
     return succeeding(() => process.stdout.write(`${packageVersion()}\n`));

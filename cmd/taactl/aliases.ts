@@ -49,6 +49,8 @@ export function normaliseCommandLine(given: readonly string[]): CommandLine {
   if (word === 'version' && second === undefined) return { args: args.with(first, '--version'), words: [] };
   const name = (Object.hasOwn(aliases, word) ? aliases[word] : undefined) ?? word;
   if (name === 'check') args = [...withPlainPaths(args)];
+  // `client help stop`. A last `help` is understood by the parser, and one after `check` may be a file.
+  else if (second !== undefined && args[second] === 'help' && places().length > 2) args[second] = '--help';
   const listing = name === 'clock' ? 'status' : 'list';
   if (second !== undefined && args[second] === 'ls') args[second] = listing;
   const isLonePlural = second === undefined && !args.includes('--help') && Object.hasOwn(plurals, word);

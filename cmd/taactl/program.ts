@@ -66,10 +66,10 @@ function disableParserHelp(cli: Argv): void {
   });
 }
 
-async function helpOf(words: readonly string[]): Promise<string> {
+async function helpOf(words: readonly string[], columns: number | undefined): Promise<string> {
   const { describeProgram } = await import('./description.js');
   const { helpText } = await import('../shared/help/text.js');
-  return helpText(await describeProgram(words[0]), words);
+  return helpText(await describeProgram(words[0]), words, columns);
 }
 
 /** @throws CliError usage with the command that was probably meant */
@@ -151,7 +151,8 @@ export function runTaactl(options: ProgramOptions, processContext: ProcessContex
       } catch (error) {
         throw error instanceof ParserError ? await withAdvice(error, line.words) : error;
       }
-      if (parserOutput === HELP_WANTED) session.stdout.write(await helpOf(line.words));
+      if (parserOutput === HELP_WANTED)
+        session.stdout.write(await helpOf(line.words, session.stdout.columns));
       else if (parserOutput !== '') session.stdout.write(`${parserOutput}\n`);
       return session.exitCode;
     };

@@ -44,7 +44,7 @@ export async function actionOf(given: readonly string[]): Promise<Action> {
         import('../shared/help/text.js'),
         import('./help.js'),
       ]);
-      return helpText(taad, [first]);
+      return helpText(taad, [first], process.stdout.columns);
     });
   const tool = Object.hasOwn(tools, first) ? tools[first] : undefined;
   try {

@@ -12,7 +12,8 @@ import {
   type ProgramDescription,
 } from './description.js';
 
-const COLUMNS = 100;
+/** Longer lines are hard to read, even where a terminal has room for them. */
+const MAX_COLUMNS = 100;
 
 function wrap(text: string, width: number): readonly string[] {
   const lines: string[] = [];
@@ -27,25 +28,35 @@ function wrap(text: string, width: number): readonly string[] {
 type Row = readonly [term: string, text: string];
 
 /** @param aligned the rows whose longest term decides where the second column begins */
-function twoColumns(rows: readonly Row[], aligned = rows): readonly string[] {
+function twoColumns(rows: readonly Row[], width: number, aligned = rows): readonly string[] {
   const indent = Math.max(...aligned.map(([term]) => term.length)) + 2;
   return rows.flatMap(([term, text]) =>
-    wrap(text, COLUMNS - 2 - indent).map((line, i) => `${(i === 0 ? term : '').padEnd(indent)}${line}`),
+    wrap(text, width - 2 - indent).map((line, i) => `${(i === 0 ? term : '').padEnd(indent)}${line}`),
   );
 }
 
 const section = (title: string, lines: readonly string[]): readonly string[] =>
   lines.length === 0 ? [] : [[title.toUpperCase(), ...lines.map((line) => `  ${line}`)].join('\n')];
 
-const flagSection = (title: string, options: readonly OptionDescription[]): readonly string[] =>
-  section(title, twoColumns(options.map((option) => [spellingOf(option), explanationOf(option)])));
+const flagSection = (
+  title: string,
+  options: readonly OptionDescription[],
+  width: number,
+): readonly string[] =>
+  section(
+    title,
+    twoColumns(
+      options.map((option) => [spellingOf(option), explanationOf(option)]),
+      width,
+    ),
+  );
 
-function commandSections({ commands }: CommandDescription): readonly string[] {
+function commandSections({ commands }: CommandDescription, width: number): readonly string[] {
   const rowOf = ({ words, summary }: CommandDescription): Row => [words.at(-1) ?? '', summary];
   return [...new Set(commands.map(({ heading }) => heading))].flatMap((title) =>
     section(
       title ?? 'Commands',
-      twoColumns(commands.filter(({ heading }) => heading === title).map(rowOf), commands.map(rowOf)),
+      twoColumns(commands.filter(({ heading }) => heading === title).map(rowOf), width, commands.map(rowOf)),
     ),
   );
 }
@@ -55,7 +66,8 @@ const connects = ({ offline, commands }: CommandDescription): boolean =>
   commands.length === 0 ? offline === undefined : commands.some(connects);
 
 /** @param words the help is that of the last command that they name, or of the program if they name none */
-export function helpText(program: ProgramDescription, words: readonly string[]): string {
+export function helpText(program: ProgramDescription, words: readonly string[], columns = 0): string {
+  const width = Math.min(columns || MAX_COLUMNS, MAX_COLUMNS);
   const command = commandNamed(program, words);
   const isGroup = command.commands.length > 0;
   const own = flagsOf(program, command);
@@ -65,27 +77,34 @@ export function helpText(program: ProgramDescription, words: readonly string[]):
       program.options.filter(
         ({ heading, name }) => heading === title && !own.some((one) => one.name === name),
       ),
+      width,
     );
   const paragraphs = [`${command.summary}.`, ...(command.details === undefined ? [] : [command.details])];
   const parts = [
-    ...paragraphs.map((text) => wrap(text, COLUMNS).join('\n')),
+    ...paragraphs.map((text) => wrap(text, width).join('\n')),
     ...section('Usage', [`${usageOf(program, command)} [flags]`]),
-    ...commandSections(command),
+    ...commandSections(command, width),
     ...section(
       'Arguments',
-      twoColumns(command.positionals.map((argument) => [argument.name, explanationOf(argument)])),
+      twoColumns(
+        command.positionals.map((argument) => [argument.name, explanationOf(argument)]),
+        width,
+      ),
     ),
-    ...flagSection('Flags', own),
+    ...flagSection('Flags', own, width),
     ...section(
       'Examples',
       examplesOf(command).flatMap((example) => example.split('\n')),
     ),
     ...(connects(command) ? shared('Connection flags') : []),
     ...shared('General flags'),
-    ...section('Exit codes', command === program ? twoColumns(Object.entries(program.exitCodes)) : []),
+    ...section('Exit codes', command === program ? twoColumns(Object.entries(program.exitCodes), width) : []),
     ...(isGroup
       ? [
-          `Run "${[program.name, ...command.words].join(' ')} <command> --help" for the flags and examples of a command.`,
+          wrap(
+            `Run "${[program.name, ...command.words].join(' ')} <command> --help" for the flags and examples of a command.`,
+            width,
+          ).join('\n'),
         ]
       : []),
   ];

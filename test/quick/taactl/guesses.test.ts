@@ -11,6 +11,7 @@ test('-h and help WORD show the help of that command', async (t) => {
     '-h': 'taactl <command>',
     help: 'taactl <command>',
     'help clients': 'taactl client <command>',
+    'client help stop': 'taactl client stop <device>',
     'help tsa stop': 'taactl client stop <device>',
     'client stop tsa-1 --reason x -h': 'taactl client stop <device>',
   })) {

@@ -7,6 +7,7 @@ import { describeProgram } from '../../../cmd/taactl/description.js';
 import { taad } from '../../../cmd/taad/help.js';
 import { refusalOf, wordsOf } from '../../support/taactl/documented-commands.js';
 import { taactl } from '../../support/taactl/run.js';
+import { helpText } from '../../../cmd/shared/help/text.js';
 
 const allCommands = async () =>
   [await describeProgram(), taad, agent].flatMap((owner) =>
@@ -70,6 +71,12 @@ test('the help fits into 100 columns, except for the commands of its examples', 
     lines.filter((line) => line.length > 100 && !line.startsWith('  taactl ')),
     [],
   );
+});
+
+test('the help of every command fits a terminal of 80 columns, except for its examples', async (t) => {
+  for (const program of [await describeProgram(), taad, agent])
+    for (const { words } of everyCommand(program))
+      t.notRegex(helpText(program, words, 80).replace(/^EXAMPLES\n(.+\n)+/m, ''), /.{81}/);
 });
 
 test("a command's help shows its own flags, then its examples, then the shared flags", async (t) => {

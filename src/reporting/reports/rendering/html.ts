@@ -38,6 +38,12 @@ figure { margin: 3mm 0 4mm; break-inside: avoid; }
 figcaption { font-size: 9pt; color: ${colours.quiet}; }
 svg { width: 100%; height: auto; display: block; }
 footer { margin-top: 8mm; padding-top: 2mm; border-top: 1px solid ${colours.rule}; font-size: 8pt; color: ${colours.quiet}; overflow-wrap: anywhere; }
+@media screen and (max-width: 600px) {
+  dl { grid-template-columns: 2fr 3fr; }
+  dt { padding-right: 3mm; }
+  table { display: block; overflow-x: auto; }
+  th, td { min-width: 7em; overflow-wrap: normal; }
+}
 `;
 
 export function htmlOf(page: Page): string {
