@@ -13,6 +13,7 @@ import { exitCodeOf, messageOf } from '../shared/outcome.js';
 import { globalOptions, type Session, type ProcessContext } from './cli/settings.js';
 import { normaliseCommandLine } from './aliases.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
+import { columnsOf, fitMessage } from '../shared/output/layout.js';
 
 export interface ProgramOptions {
   readonly arguments: readonly string[];
@@ -66,7 +67,7 @@ function disableParserHelp(cli: Argv): void {
   });
 }
 
-async function helpOf(words: readonly string[], columns: number | undefined): Promise<string> {
+async function helpOf(words: readonly string[], columns: number): Promise<string> {
   const { describeProgram } = await import('./description.js');
   const { helpText } = await import('../shared/help/text.js');
   return helpText(await describeProgram(words[0]), words, columns);
@@ -140,7 +141,10 @@ export function runTaactl(options: ProgramOptions, processContext: ProcessContex
     requirePlainDryRun(line.args);
     const run = async (given: Omit<Session, 'exitCode'>): Promise<number> => {
       // Sanitise stderr as well, because warnings and prompts quote names and reasons.
-      const stderr = { write: (text: string) => given.stderr.write(safeLines(text)) };
+      const stderr = {
+        write: (text: string) =>
+          given.stderr.write(fitMessage(safeLines(text), given.stderr, given.environment)),
+      };
       const session: Session = { ...given, stderr, exitCode: exitCodes.ok };
       const cli = commandTree(options.version, session, commands, line.words);
       let parserOutput = '';
@@ -152,7 +156,7 @@ export function runTaactl(options: ProgramOptions, processContext: ProcessContex
         throw error instanceof ParserError ? await withAdvice(error, line.words) : error;
       }
       if (parserOutput === HELP_WANTED)
-        session.stdout.write(await helpOf(line.words, session.stdout.columns));
+        session.stdout.write(await helpOf(line.words, columnsOf(session.stdout, session.environment)));
       else if (parserOutput !== '') session.stdout.write(`${parserOutput}\n`);
       return session.exitCode;
     };
@@ -164,11 +168,14 @@ export function runTaactl(options: ProgramOptions, processContext: ProcessContex
   });
 }
 
-async function withErrorReporting({ stderr }: ProcessContext, work: () => Promise<number>): Promise<number> {
+async function withErrorReporting(
+  { stderr, environment }: ProcessContext,
+  work: () => Promise<number>,
+): Promise<number> {
   try {
     return await work();
   } catch (error) {
-    stderr.write(`taactl: ${safeText(messageOf(error))}\n`);
+    stderr.write(fitMessage(`taactl: ${safeText(messageOf(error))}\n`, stderr, environment));
     return exitCodeOf(error);
   }
 }

@@ -13,7 +13,7 @@ export async function confirm(flags: GlobalFlags, session: Session, question: st
   if (flags.dryRun === true || session.stdout.isTTY !== true || ['json', 'yaml'].includes(flags.output))
     return;
   const input = session.stdin ?? process.stdin;
-  if (!('isTTY' in input && input.isTTY === true)) return;
+  if (!('isTTY' in input && input.isTTY)) return;
   const { createInterface } = await import('node:readline');
   session.stdout.write(`${question} [yes/no] `);
   const lines = createInterface({ input, terminal: false });

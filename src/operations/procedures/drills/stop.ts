@@ -46,11 +46,7 @@ const stopMethods = (device: string): readonly StopMethod[] => [
   },
 ];
 
-export async function stopDrill(
-  connected: ClusterAccess,
-  client: Client__Output,
-  withinMs: number,
-): Promise<Drill> {
+export function stopDrill(connected: ClusterAccess, client: Client__Output, withinMs: number): Drill {
   if (connected.credentials.identity.role !== 'admin')
     throw new CliError(exitCodes.denied, 'DRILL_REFUSED', 'only an admin could release the device again');
   const { device, stopped, tokenAudit, checks } = client;

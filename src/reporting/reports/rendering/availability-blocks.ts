@@ -55,7 +55,10 @@ export function availabilityRows(
   const lines = unservedCauses.flatMap(lineOf);
   const share = availabilityText(devices, shown);
   return [
-    [words.availability, laboratoryEndOf(report) === null ? share : words.whileLaboratoryRan(share)],
+    [
+      words.availability,
+      laboratoryEndOf(report) !== null && share.endsWith('%') ? words.whileLaboratoryRan(share) : share,
+    ],
     [devices.length > 1 ? words.unservedSum : words.unserved, lines.join('\n') || words.none],
   ];
 }

@@ -44,7 +44,9 @@ test('every kind of notice has a text in both languages, for any values', (t) =>
     const all = Object.fromEntries(variablesOf(kind).map((name) => [name, `<${name}>`]));
     for (const language of languages) {
       const full = messageOf(kind, language, null, all);
-      for (const name of variablesOf(kind).filter((one) => one !== 'at'))
+      // A site cannot be terminated.
+      const unused = kind === 'serviceTerminated' ? ['at', 'site'] : ['at'];
+      for (const name of variablesOf(kind).filter((one) => !unused.includes(one)))
         t.true(full.text.includes(`<${name}>`), `${kind} ${language} ${name}`);
       const least = messageOf(kind, language, null, { number: '1' });
       t.true(least.subject.length > 5);
