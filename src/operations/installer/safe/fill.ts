@@ -195,7 +195,7 @@ export async function reportSafe(machine: Machine, node: string): Promise<void> 
   const hashes = note.offsite && (await hashesOf(machine, await accessIn(machine, file)));
   if (note.offsite && hashes) lacked.push(...[lackedAccess(note.offsite.hashes, hashes) ?? []].flat());
   if (lacked.length > 0) machine.warn(`the safe lacks ${lacked.join(', and ')}; run taad fill-safe`);
-  else if (hashes && note.offsite?.trial?.outcome === 'failed')
+  else if (hashes && note.offsite.trial?.outcome === 'failed')
     machine.warn(`${cannotOpen(note.offsite.trial.cause)}, and run taad fill-safe`);
   else if (note.offsite === undefined && existsSync(file) && statSync(file).mtimeMs > note.filledMs)
     machine.warn(`the safe may be stale, because ${file} is newer; run taad fill-safe once`);
