@@ -2,6 +2,8 @@
 
 import { instantOf, resultOf, type AuditFact, type AuditRow } from './audit-row.js';
 import { neverSpent, type Period, type Segment } from './segment.js';
+import { segmentsIn, type Segments } from './segment-group.js';
+import type { SegmentSummary } from './stored-segment.js';
 import { overlaps } from './period.js';
 
 export interface AuditQuery {
@@ -23,11 +25,7 @@ export interface AuditAnswer {
 }
 
 /** @param segments ascending; each is read at most once, and only if it may contain a match */
-export function queryAudits(
-  segments: readonly Segment[],
-  query: AuditQuery,
-  isSpent = neverSpent,
-): AuditAnswer {
+export function queryAudits(segments: Segments, query: AuditQuery, isSpent = neverSpent): AuditAnswer {
   const audits: AuditRow[] = [];
   const next = forEachAudit(segments, query, (row) => audits.push(row), isSpent);
   return { audits, next };
@@ -38,13 +36,15 @@ export function queryAudits(
  * @returns the leaf at which the next page begins; null if there are no more audits
  */
 export function forEachAudit(
-  segments: readonly Segment[],
+  segments: Segments,
   query: AuditQuery,
   found: (row: AuditRow) => void,
   isSpent = neverSpent,
 ): number | null {
   const page = new Page(query, found);
-  for (const segment of segments) {
+  const mayMatch = (group: SegmentSummary): boolean =>
+    page.needs(group) && group.hasAuditsOf?.(query.device) !== false;
+  for (const segment of segmentsIn(segments, { start: query.from, end: Infinity }, mayMatch)) {
     if (page.isFull) break;
     // An audit whose outcome is not known yet belongs to the next page, which must begin later than this one.
     const next = page.firstWaiting ?? segment.first;
@@ -76,10 +76,14 @@ class Page {
     return this.#waiting.values().next().value?.leaf;
   }
 
+  /** The outcome of an audit may be recorded after the period. */
+  needs(part: Pick<Segment, 'measured'>): boolean {
+    return this.#waiting.size > 0 || overlaps(part.measured, this.#query.period);
+  }
+
   read(segment: Segment): void {
-    const { device, period, from } = this.#query;
-    if (segment.end <= from) return;
-    if (this.#waiting.size === 0 && !overlaps(segment.measured, period)) return;
+    const { device, period } = this.#query;
+    if (!this.needs(segment)) return;
     this.#add(segment.auditsOf(device), covers(period, segment.measured));
     this.#settle(false);
   }

@@ -1,7 +1,7 @@
 /** Queries the clock sums over a list of segments that cover the log without a gap. */
 
 import { ClockSums, type ClockSum } from './clock-sums.js';
-import type { Segment } from './segment.js';
+import { segmentsIn, type Segments } from './segment-group.js';
 
 /** A range of leaves; `end` is exclusive. */
 export interface ClockQuery {
@@ -10,9 +10,8 @@ export interface ClockQuery {
 }
 
 /** The sums of all segments that overlap the range, which therefore include some earlier and later times. */
-export function queryClocks(segments: readonly Segment[], { start, end }: ClockQuery): readonly ClockSum[] {
+export function queryClocks(segments: Segments, range: ClockQuery): readonly ClockSum[] {
   const sums = new ClockSums();
-  for (const segment of segments)
-    if (segment.end > start && segment.first < end) for (const sum of segment.clocks()) sums.add(sum);
+  for (const segment of segmentsIn(segments, range)) for (const sum of segment.clocks()) sums.add(sum);
   return sums.all;
 }

@@ -1,6 +1,9 @@
 /** Finds records by their subject, over a list of segments that cover the log without a gap. */
 
-import { neverSpent, type Period, type Segment } from './segment.js';
+import { neverSpent, type Period } from './segment.js';
+import { overlaps } from './period.js';
+import { segmentsIn, type Segments } from './segment-group.js';
+import { mayHoldRecords, type SegmentSummary } from './stored-segment.js';
 import type { RecordFilter } from './subject.js';
 
 export interface RecordQuery {
@@ -24,13 +27,14 @@ export interface RecordAnswer {
 }
 
 export function queryRecords(
-  segments: readonly Segment[],
+  segments: Segments,
   { filter, start, end, limit, newest, tokens }: RecordQuery,
   isSpent = neverSpent,
 ): RecordAnswer {
   const found: number[] = [];
-  const wanted = segments.filter((segment) => segment.end > start && segment.first < end);
-  for (const segment of newest ? wanted.reverse() : wanted) {
+  const mayMatch = (group: SegmentSummary): boolean =>
+    tokens === undefined ? mayHoldRecords(group, filter) : overlaps(group.listed, tokens);
+  for (const segment of segmentsIn(segments, { start, end, newest }, mayMatch)) {
     if (isSpent()) return { leaves: found, next: newest ? segment.end : segment.first };
     const matches =
       tokens === undefined ? segment.leavesAbout(filter) : segment.tokenListsOf(filter.device ?? '', tokens);

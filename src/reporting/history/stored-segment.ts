@@ -27,6 +27,18 @@ export type SegmentOutline = Pick<SegmentContents, 'first' | 'end' | 'lastHash' 
   readonly listed?: Period | undefined;
 };
 
+/** What a query knows about one or more segments without reading a file. */
+export type SegmentSummary = Omit<SegmentOutline, 'lastHash'>;
+
+/** Returns false only if no record can match. The years before a device joined cost no reads, because they have no audit of it. */
+export function mayHoldRecords({ mentions, hasAuditsOf }: SegmentSummary, filter: RecordFilter): boolean {
+  const { type, device } = filter;
+  if (!mayMatchFilter(mentions, filter)) return false;
+  if (device === undefined || hasAuditsOf?.(device) !== false) return true;
+  const types = (type === undefined ? filter.types : [type])?.filter((one) => !auditTypes.includes(one));
+  return mayMatchFilter(mentions, { ...filter, type: undefined, types });
+}
+
 /** One bit for each device, because ten years of 4,096 devices are too many ids for the memory of the thread. */
 function deviceSet(devices: readonly string[], numbers: Map<string, number>): (device: string) => boolean {
   const bits = new Uint8Array(Math.ceil((numbers.size + devices.length) / 8));
@@ -59,47 +71,32 @@ export class StoredSegment implements Segment {
   readonly first: number;
   readonly end: number;
   readonly measured: Period | null;
-  readonly #mentions: string;
-  readonly #listed: Period | undefined;
-  readonly #hasAuditsOf: (device: string) => boolean;
+  readonly summary: SegmentSummary;
   readonly #read: ReadPart;
 
   /** The methods throw CborError or RangeError if a part is damaged, and pass on whatever `read` throws. */
-  constructor(
-    { first, end, measured, mentions, listed, hasAuditsOf = () => true }: Omit<SegmentOutline, 'lastHash'>,
-    read: ReadPart,
-  ) {
-    this.first = first;
-    this.end = end;
-    this.measured = measured;
-    this.#mentions = mentions;
-    this.#listed = listed;
-    this.#hasAuditsOf = hasAuditsOf;
+  constructor(summary: SegmentSummary, read: ReadPart) {
+    this.first = summary.first;
+    this.end = summary.end;
+    this.measured = summary.measured;
+    this.summary = summary;
     this.#read = read;
   }
 
   auditsOf(device: string): readonly AuditFact[] {
-    if (!this.#hasAuditsOf(device)) return [];
+    if (this.summary.hasAuditsOf?.(device) === false) return [];
     const contents = decodeContents(this.#read(CONTENTS));
     const place = contents.devices.indexOf(device);
     return place < 0 ? [] : decodeAudits(this.#read(DEVICES + place), device, contents);
   }
 
   leavesAbout(filter: RecordFilter): readonly number[] {
-    if (!mayMatchFilter(this.#mentions, this.#possiblePart(filter))) return [];
+    if (!mayHoldRecords(this.summary, filter)) return [];
     return matchingRecords(decodeSubjects(this.#read(SUBJECTS)), filter).map((record) => this.first + record);
   }
 
-  /** Leaves out the types of audits if the device had none here, so that the years before it joined cost no reads. */
-  #possiblePart(filter: RecordFilter): RecordFilter {
-    const { type, device } = filter;
-    if (device === undefined || this.#hasAuditsOf(device)) return filter;
-    const types = type === undefined ? filter.types : [type];
-    return { ...filter, type: undefined, types: types?.filter((one) => !auditTypes.includes(one)) };
-  }
-
   tokenListsOf(device: string, period: Period): readonly number[] {
-    if (!overlaps(this.#listed, period)) return [];
+    if (!overlaps(this.summary.listed, period)) return [];
     const { devices, tokenLists } = decodeContents(this.#read(CONTENTS));
     const place = tokenLists?.devices.indexOf(device) ?? -1;
     return place < 0 ? [] : findTokenLists(this.#read(DEVICES + devices.length + place), period);

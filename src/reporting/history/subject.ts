@@ -71,6 +71,10 @@ export function mentionsOf(subjects: readonly RecordSubject[]): string {
   return `\n${[...new Set(lines)].join('\n')}\n`;
 }
 
+/** The summary of several segments together. */
+export const mergeMentions = (all: readonly string[]): string =>
+  `${[...new Set([...new Set(all)].flatMap((mentions) => mentions.split('\n')))].join('\n')}\n`;
+
 /** Returns false only if no record of the segment can match. */
 export function mayMatchFilter(mentions: string, { type, types, node, person }: RecordFilter): boolean {
   const named = [node, person].flatMap((who) => (who === undefined ? [] : [`${who}\n`]));

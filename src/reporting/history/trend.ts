@@ -3,6 +3,7 @@
 import { instantOf, resultOf, type AuditRow } from './audit-row.js';
 import { forEachAudit } from './past-audits.js';
 import { neverSpent, type IsSpent, type Period, type Segment } from './segment.js';
+import { narrowSegments, segmentsIn, type Segments } from './segment-group.js';
 import { DAY } from '#base/time/types.js';
 
 export interface TrendQuery {
@@ -42,13 +43,13 @@ type AddStep = (part: TrendStep) => void;
 
 /** @param earlier the steps of the previous answer */
 export function queryTrend(
-  all: readonly Segment[],
+  all: Segments,
   query: TrendQuery,
   isSpent = neverSpent,
   earlier: readonly TrendStep[] = [],
 ): TrendAnswer {
   const { of, period, step, start, end } = query;
-  const segments = all.filter((segment) => segment.end > (query.from ?? start) && segment.first < end);
+  const segments = narrowSegments(all, query.from ?? start, end);
   const steps = new Map(earlier.map((known) => [known.from, known]));
   const add: AddStep = (part) => {
     const from = part.from - ((part.from - period.from) % step);
@@ -63,13 +64,13 @@ export function queryTrend(
 }
 
 function eachSum(
-  segments: readonly Segment[],
+  segments: Segments,
   node: string,
   query: TrendQuery,
   add: AddStep,
   isSpent: IsSpent,
 ): number | null {
-  for (const segment of segments) {
+  for (const segment of segmentsIn(segments, query)) {
     if (isSpent()) return segment.first;
     sumsOf(segment, node, query).forEach(add);
   }
@@ -77,7 +78,7 @@ function eachSum(
 }
 
 function eachAudit(
-  segments: readonly Segment[],
+  segments: Segments,
   device: string,
   { period, from = 0 }: TrendQuery,
   add: AddStep,

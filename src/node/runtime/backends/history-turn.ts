@@ -4,16 +4,13 @@ import type { AuditRow } from '#reporting/history/audit-row.js';
 import { forEachAudit, queryAudits } from '#reporting/history/past-audits.js';
 import { queryClocks } from '#reporting/history/past-clocks.js';
 import { queryRecords } from '#reporting/history/past-records.js';
-import type { IsSpent, Segment } from '#reporting/history/segment.js';
+import type { IsSpent } from '#reporting/history/segment.js';
+import type { Segments } from '#reporting/history/segment-group.js';
 import { queryTrend } from '#reporting/history/trend.js';
 import { encodePastAudits } from '#platform/wire/past-audits.js';
 import type { EncodedAudits, HistoryAnswer, HistoryQuery } from './history-messages.js';
 
-export function answerTurn(
-  segments: readonly Segment[],
-  query: HistoryQuery,
-  isSpent: IsSpent,
-): HistoryAnswer {
+export function answerTurn(segments: Segments, query: HistoryQuery, isSpent: IsSpent): HistoryAnswer {
   switch (query.kind) {
     case 'audits':
       return encodeAudits(segments, query, isSpent);
@@ -31,7 +28,7 @@ export function answerTurn(
 
 /** Concatenated protobuf messages are one message, so only the last turn of a page may state `next`. */
 function encodeAudits(
-  segments: readonly Segment[],
+  segments: Segments,
   { audits, size, isPartial }: Extract<HistoryQuery, { kind: 'audits' }>,
   isSpent: IsSpent,
 ): EncodedAudits {

@@ -3,14 +3,14 @@
  * missing or damaged, its leaves are requested again.
  */
 
-import type { SegmentOutline } from '#reporting/history/stored-segment.js';
+import type { SegmentOutline, StoredSegment } from '#reporting/history/stored-segment.js';
+import { SegmentBuilder, SEGMENT_LEAVES, lazySegment, type IsSpent } from '#reporting/history/segment.js';
 import {
-  SegmentBuilder,
-  SEGMENT_LEAVES,
-  lazySegment,
-  type Segment,
-  type IsSpent,
-} from '#reporting/history/segment.js';
+  GROUP_SEGMENTS,
+  groupOf,
+  type SegmentGroup,
+  type Segments,
+} from '#reporting/history/segment-group.js';
 import { isDamage, SegmentFiles } from './segment-files.js';
 
 /** One thread answers all queries, so each reads only this many files before the others have their turn. */
@@ -18,7 +18,7 @@ export const FILES_PER_TURN = 32;
 
 interface StoredEntry {
   readonly outline: SegmentOutline;
-  readonly segment: Segment;
+  readonly segment: StoredSegment;
 }
 
 export class History {
@@ -26,6 +26,8 @@ export class History {
   readonly #files: SegmentFiles;
   /** Indexed by segment number; undefined for a missing segment. */
   readonly #stored: (StoredEntry | undefined)[];
+  /** The full groups of `#stored`, as far as queries have summarised them. */
+  readonly #groups: SegmentGroup[] = [];
   #builder: SegmentBuilder;
   /** Caches the parsed leaves that were passed with queries: one table makes dozens of queries with the same leaves. */
   #rest: SegmentBuilder | null = null;
@@ -70,6 +72,7 @@ export class History {
   reset(): void {
     for (const number of this.#files.numbers()) this.#files.remove(number);
     this.#stored.length = 0;
+    this.#groups.length = 0;
     this.#rest = null;
     this.#builder = this.#next();
   }
@@ -80,24 +83,21 @@ export class History {
    * @returns null while a segment is missing and has to be rebuilt
    * @throws Error for an unreadable record, and errors of the file system
    */
-  query<T>(
-    rest: readonly Uint8Array[],
-    answer: (segments: readonly Segment[], isSpent: IsSpent) => T,
-  ): T | null {
+  query<T>(rest: readonly Uint8Array[], answer: (segments: Segments, isSpent: IsSpent) => T): T | null {
     if (this.#builder.first < this.#stored.length * this.#length) return null;
     const { wanted } = this;
     if (this.#rest?.first !== wanted || this.#rest.end > wanted + rest.length)
       this.#rest = new SegmentBuilder(wanted);
     const newest = lazySegment(wanted, rest, this.#rest);
-    const stored = this.#stored.flatMap((one) => (one === undefined ? [] : [one.segment]));
     const spentAt = this.#files.opened + FILES_PER_TURN;
     try {
-      return answer([...stored, this.#builder, newest], () => this.#files.opened >= spentAt);
+      return answer([...this.#grouped(), this.#builder, newest], () => this.#files.opened >= spentAt);
     } catch (error) {
       const { lastRead } = this.#files;
       if (lastRead === null || !isDamage(error)) throw error;
       this.#files.remove(lastRead);
       this.#stored[lastRead] = undefined;
+      this.#groups.splice(Math.floor(lastRead / GROUP_SEGMENTS));
       this.#builder = this.#next();
       return null;
     }
@@ -105,6 +105,18 @@ export class History {
 
   close(): void {
     this.#files.close();
+  }
+
+  /** The stored segments, of which none may be missing. */
+  #grouped(): Segments {
+    for (;;) {
+      const first = this.#groups.length * GROUP_SEGMENTS;
+      const next = this.#stored
+        .slice(first, first + GROUP_SEGMENTS)
+        .map((one) => (one as StoredEntry).segment);
+      if (next.length < GROUP_SEGMENTS) return [...this.#groups, ...next];
+      this.#groups.push(groupOf(next));
+    }
   }
 
   #storeSegment(whole: SegmentBuilder): void {

@@ -3,6 +3,8 @@ import { instantOf, resultOf, type AuditRow } from '#reporting/history/audit-row
 import { queryAudits, type AuditQuery } from '#reporting/history/past-audits.js';
 import { readSegmentOutline, StoredSegment } from '#reporting/history/stored-segment.js';
 import { SegmentBuilder, type Segment } from '#reporting/history/segment.js';
+import { queryRecords } from '#reporting/history/past-records.js';
+import { groupOf, type SegmentGroup } from '#reporting/history/segment-group.js';
 import { queryTrend } from '#reporting/history/trend.js';
 import { durNs } from '#base/time/types.js';
 import { recordOf } from '#evidence/log/audit-records.js';
@@ -214,4 +216,71 @@ test('audits on both sides of the jump at a recovery are read with their ends', 
   const { audits } = queryAudits(stored, { ...ALL, device });
   t.deepEqual(audits, rowsFrom(leaves.map((leaf, index) => ({ index, leaf }))));
   t.true((audits[2]?.sequence ?? 0) > 10_000_000);
+});
+
+function groupsOf(segments: readonly Segment[], length: number): readonly SegmentGroup[] {
+  return Array.from({ length: Math.ceil(segments.length / length) }, (_, n) =>
+    groupOf(segments.slice(n * length, (n + 1) * length) as StoredSegment[]),
+  );
+}
+
+for (const length of [2, 5])
+  test(`groups of ${length} segments answer as their segments do`, (t) => {
+    const [{ device }, end] = [story, story.leaves.length - 2];
+    const single = stretchesOf(story.leaves, 1);
+    const groups = groupsOf(single, length);
+    const filters = [
+      {},
+      { device },
+      { device, type: 'stopOrder' },
+      { types: ['voided'] },
+      { person: 'root-admin' },
+    ];
+    for (const row of rows) {
+      const audits = { ...ALL, device, period: { from: instantOf(row), to: instantOf(row) } };
+      t.deepEqual(queryAudits(groups, audits), queryAudits(single, audits));
+      const trend = { of: { device }, period: ALL.period, step: 60n * S, start: row.leaf + 1, end };
+      t.deepEqual(queryTrend(groups, trend), queryTrend(single, trend));
+      for (const filter of filters)
+        for (const newest of [false, true]) {
+          const records = { filter, start: row.leaf, end, limit: 3, newest };
+          t.deepEqual(queryRecords(groups, records), queryRecords(single, records));
+        }
+    }
+  });
+
+test('a query visits only the segments of groups that may hold its answer', (t) => {
+  const groups = groupsOf(stretchesOf(story.leaves, 1), 4);
+  const visits = (query: (isSpent: () => boolean) => unknown): number => {
+    let count = 0;
+    query(() => ++count < 0);
+    return count;
+  };
+  const range = { start: 0, end: Infinity, limit: 9, newest: false };
+  const { device } = story;
+  t.is(
+    visits((spent) => queryRecords(groups, { ...range, filter: { type: 'registration' } }, spent)),
+    4,
+  );
+  t.is(
+    visits((spent) =>
+      queryRecords(groups, { ...range, filter: { device, type: 'tokenList' }, tokens: ALL.period }, spent),
+    ),
+    0,
+  );
+  t.is(
+    visits((spent) => queryAudits(groups, { ...ALL, device, period: { from: 0n, to: 1n } }, spent)),
+    0,
+  );
+  t.is(
+    visits((spent) => queryAudits(groups, { ...ALL, device: 'd-another' }, spent)),
+    0,
+  );
+});
+
+test('a group covers the times of the tokens in all its lists', (t) => {
+  const listing = (listed?: { from: bigint; to: bigint }) =>
+    new StoredSegment({ first: 0, end: 1, measured: null, mentions: '', listed }, () => new Uint8Array(0));
+  const { listed } = groupOf([listing({ from: 5n, to: 9n }), listing(), listing({ from: 2n, to: 6n })]);
+  t.deepEqual(listed, { from: 2n, to: 9n });
 });

@@ -6,6 +6,7 @@ import test from 'ava';
 import { encodeLabItems } from '#state-machine/records.js';
 import { resultOf, type AuditRow } from '#reporting/history/audit-row.js';
 import { queryAudits } from '#reporting/history/past-audits.js';
+import { GROUP_SEGMENTS, segmentsIn } from '#reporting/history/segment-group.js';
 import { History } from '#node/store/history-files/history.js';
 import { leafHash } from '#evidence/log/merkle.js';
 import { taiNs } from '#base/time/types.js';
@@ -104,7 +105,7 @@ test('each query is answered from its own leaves, independently of the previous 
   const history = new History(join(temporaryDirectory(), 'history'), STRETCH);
   const seen = (end: number): number | undefined =>
     history.query(leaves.slice(history.wanted, end), (stretches) =>
-      stretches.flatMap((one) => one.leavesAbout({})),
+      [...segmentsIn(stretches, { start: 0, end })].flatMap((one) => one.leavesAbout({})),
     )?.length;
   t.deepEqual([300, 400, 280].map(seen), [300, 400, 280]);
   history.add(leaves.slice(0, BUNDLE));
@@ -127,3 +128,27 @@ for (const [how, harm] of harms)
       history.close();
     }
   });
+
+test('many files reach a query as a few groups, also after one of them was rebuilt', (t) => {
+  const [directory, length] = [join(temporaryDirectory(), 'history'), 4];
+  const history = new History(directory, length);
+  const catchUp = (): void => {
+    while (history.wanted + length <= leaves.length)
+      history.add(leaves.slice(history.wanted, history.wanted + length));
+  };
+  catchUp();
+  t.is(results(ask(history)), 'passed passed passed');
+  rmSync(join(directory, readdirSync(directory)[GROUP_SEGMENTS - 1] as string));
+  t.is(ask(history), null);
+  catchUp();
+  t.is(results(ask(history)), 'passed passed passed');
+  t.is(
+    history.query([], (parts) => parts.length),
+    5,
+  );
+  history.reset();
+  t.is(
+    history.query([], (parts) => parts.length),
+    2,
+  );
+});
