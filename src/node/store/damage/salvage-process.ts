@@ -29,6 +29,7 @@ import {
   SYNC_KEY,
   SYNCED_SNAPSHOT_KEY,
   tileKey,
+  withMergeMarker,
 } from '../ledger/values.js';
 import { endProcess } from '../process-end.js';
 import { INCARNATION_KEY } from '../raft-log/outline.js';
@@ -93,7 +94,7 @@ async function copyBundle(source: KeyValueStore, target: KeyValueStore, bundle: 
     const value = await readSealed(source, key);
     if (value instanceof Uint8Array) operations.push({ type: 'put', key, value });
   }
-  await target.batch(operations, false);
+  await target.batch(withMergeMarker(operations), false);
 }
 
 /** A page of values is lost as a whole if any table below it is damaged. Single reads then get past that table. */

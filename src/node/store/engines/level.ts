@@ -19,6 +19,9 @@ type Handle = ClassicLevel<Buffer, Buffer>;
 
 const LEVELS = [0, 1, 2, 3, 4, 5, 6];
 
+/** The tree's tables are merged once and then kept for ever. The index is rewritten all the time, and keeps the default of 2 MiB. */
+const TREE_TABLE_BYTES = 32 << 20;
+
 /** Entries fetched by one call of an iterator. */
 const ITERATOR_ENTRIES = 1000;
 const ITERATOR_BYTES = 256 << 10;
@@ -50,6 +53,7 @@ export function levelEngine(location: string, copy: PrivateCopy = 'elsewhere'): 
         compression: false,
         writeBufferSize: WRITE_BUFFER_BYTES,
         maxOpenFiles: OPEN_TABLES,
+        ...(basename(location) === 'tree' && { maxFileSize: TREE_TABLE_BYTES }),
       });
       try {
         await opened.open();

@@ -36,7 +36,7 @@ import {
   finishLedgerMove,
 } from './directory.js';
 import { requireOpenable } from './probe.js';
-import { mapLedgerErrors, requireSealed } from './values.js';
+import { mapLedgerErrors, requireSealed, isMarkerKey, withMergeMarker } from './values.js';
 import { INCARNATION_KEY } from '../raft-log/outline.js';
 
 /** Bytes that are read, and then written, at once. */
@@ -205,12 +205,12 @@ async function copyLedger(
 interface Read {
   readonly values: number;
   readonly bytes: number;
-  /** The hash of all keys and values, in order. */
+  /** The hash of all keys and values, in order. Markers are left out, because the copy may get more of them. */
   readonly digest: string;
 }
 
 async function copy(from: KeyValueStore, into: KeyValueStore, count: (bytes: number) => void): Promise<Read> {
-  const read = await scanStore(from, count, (page) => into.batch(page, false));
+  const read = await scanStore(from, count, (page) => into.batch(withMergeMarker(page), false));
   const owner = await from.get(INCARNATION_KEY);
   if (owner === undefined) throw new LedgerDamagedError('the ledger has lost its first record');
   // Rewriting an existing value with a flush makes all earlier writes durable.
@@ -234,7 +234,7 @@ async function scanStore(
       store.iterate({ gte: next }, (key, value) => {
         const name = Buffer.from(key).toString('hex');
         requireSealed(key, value, `value under ${name}`);
-        hash.update(`${name} ${value.length} `).update(value);
+        if (!isMarkerKey(key)) hash.update(`${name} ${value.length} `).update(value);
         page.push({ type: 'put', key: key.slice(), value: value.slice() });
         bytes += key.length + value.length;
         return bytes < PAGE_BYTES;

@@ -16,6 +16,7 @@ import { TILE_WIDTH } from '#audit/tiles.js';
 import type { DetachedBody } from '#audit/types.js';
 import type { LiveDatabases } from '../damage/diagnosis.js';
 import { LedgerDamagedError } from '../errors.js';
+import { CheckpointReader } from './checkpoint-reader.js';
 import { Compression, stateFormatOf } from './compression.js';
 import { compressedBundleOf, decompressBundle, unsealBundle } from './full-bundle.js';
 import type { KeyValueStore, Operation } from '../engines/kv.js';
@@ -45,6 +46,7 @@ import {
   tileKey,
   treeOperations,
   requireIntact,
+  withMergeMarker,
 } from './values.js';
 import { deliver, promisifyCall } from '../promisify.js';
 import { RedundantCheckpoints } from './redundant-checkpoints.js';
@@ -139,12 +141,13 @@ class Ledger implements OpenLedger {
   /** The newest snapshot; null before the first. */
   #snapshot: EncodedSnapshot | null;
   #isSnapshotSynced = false;
-  /** The position of the sync marker: beside the bundle that was written last, so that it makes no tables overlap. */
+  /** The position of the sync marker: beside the bundle that was written last, so that it makes no old tables overlap. */
   #markerPosition: number;
   /** Whether the tree may hold unsynced writes. Initially true, because an earlier process may have left some. */
   #treeUnsynced = true;
   readonly #compression: Compression;
   readonly #checkpoints = new RedundantCheckpoints();
+  #checkpointReader: CheckpointReader;
   /** Serialises writes: everything that a snapshot refers to must be in the tree before the snapshot is written. */
   #last: Promise<unknown> = Promise.resolve();
 
@@ -159,6 +162,7 @@ class Ledger implements OpenLedger {
     this.#writes = writes;
     this.#tree = tree;
     this.#index = index;
+    this.#checkpointReader = new CheckpointReader(index);
     this.#guard = guard;
     this.#snapshot = snapshot === null ? null : encodedSnapshot(snapshot);
     this.#markerPosition = Math.floor((snapshot?.size ?? 0) / TILE_WIDTH);
@@ -216,10 +220,10 @@ class Ledger implements OpenLedger {
     );
 
   readonly readCheckpoint: LedgerStore['readCheckpoint'] = (size, done) =>
-    deliver(this.#checkpoint({ gte: checkpointKey(size) }), done);
+    deliver(this.#checkpointReader.atLeast(size), done);
 
   readonly newestCheckpoint: LedgerStore['newestCheckpoint'] = (done) =>
-    deliver(this.#checkpoint({ gte: checkpointKey(0), reverse: true }), done);
+    deliver(this.#checkpointReader.newest(), done);
 
   get databases(): LiveDatabases {
     return { tree: this.#tree, index: this.#index, exclusively: (work) => this.#serialise(work) };
@@ -277,7 +281,7 @@ class Ledger implements OpenLedger {
     if (tree.length > 0) {
       this.#treeUnsynced = true;
       this.#markerPosition = writes.bundles.at(-1)?.index ?? this.#markerPosition;
-      await this.#tree.batch(tree, false);
+      await this.#tree.batch(withMergeMarker(tree), false);
     }
     let snapshot: EncodedSnapshot | null = null;
     if (writes.snapshot !== undefined) {
@@ -347,7 +351,9 @@ class Ledger implements OpenLedger {
   }
 
   #serialise<T>(work: () => Promise<T>): Promise<T> {
-    const running = this.#last.then(work);
+    const running = this.#last.then(work).finally(() => {
+      this.#checkpointReader = new CheckpointReader(this.#index);
+    });
     this.#last = running.catch(() => undefined);
     return running;
   }
@@ -389,21 +395,5 @@ class Ledger implements OpenLedger {
       }),
     );
     return found;
-  }
-
-  /** The first checkpoint in the range, in its direction. */
-  async #checkpoint(range: {
-    readonly gte: Uint8Array;
-    readonly reverse?: boolean;
-  }): Promise<Uint8Array | null> {
-    let note: Uint8Array | null = null;
-    const all = { lt: Uint8Array.of(LEDGER_PREFIXES.checkpoint + 1), limit: 1 };
-    await mapLedgerErrors(
-      this.#index.iterate({ ...all, ...range }, (key, value) => {
-        note = decodeSealedValue(key, value, 'checkpoint', (payload) => payload);
-        return false;
-      }),
-    );
-    return note;
   }
 }

@@ -12,8 +12,8 @@
  *            'S'                       → written by `sync`: the number of the last write
  *
  * The position is the number of the entry bundle with which a value became full, so that the tree's keys ascend in the order
- * in which they are written: its tables never overlap, and the engine has nothing to merge. What is written again and again
- * stands apart for the same reason. Every value is sealed (../sealed-value.ts); bundles may be compressed (./full-bundle.ts).
+ * in which they are written: only its newest tables overlap (`withMergeMarker`), and old ones are never rewritten. What is written again
+ * and again stands apart for the same reason. Every value is sealed (../sealed-value.ts); bundles may be compressed (./full-bundle.ts).
  */
 
 import type {
@@ -52,7 +52,7 @@ const SNAPSHOT_LIMITS = { maxBytes: 1 << 30, maxDepth: 16 };
 /** Sorts after every other key, like the log's blocks. */
 const TREE_PREFIX = 0x74; // t
 const BUNDLE = 0;
-/** The part number of an empty value that is written to sync the writes before it. */
+/** The part number of an empty value that is written to sync the writes before it, or to make tables overlap. */
 const MARKER = 0xff;
 
 export const bundleKey = (index: number): Uint8Array => treeKey(index, BUNDLE);
@@ -62,6 +62,22 @@ export const storedBundle = (index: number, value: Uint8Array): readonly Uint8Ar
 export const tileKey = (level: number, index: number): Uint8Array =>
   treeKey((index + 1) * TILE_WIDTH ** level - 1, 1 + level);
 export const markerKey = (position: number): Uint8Array => treeKey(position, MARKER);
+
+export const isMarkerKey = (key: Uint8Array): boolean => key[0] === TREE_PREFIX && key[9] === MARKER;
+
+/** Bundles whose tables are merged: about 55 MB, or 14 hours of 100 TSAs. */
+const MERGED_BUNDLES = 1_024;
+
+/**
+ * Adds a marker at the end of the group of bundles to which the batch belongs. The group's tables then overlap, so the engine merges them.
+ * Otherwise it would keep a table for every 4 MB, and each new table would cost time in proportion to the number of all tables.
+ */
+export function withMergeMarker(batch: readonly Operation[]): readonly Operation[] {
+  const bundle = batch.map(({ key }) => placeOf(key)).findLast((place) => place?.series === 'bundle ');
+  if (bundle == null) return batch;
+  const groupEnd = (Math.floor(bundle.index / MERGED_BUNDLES) + 1) * MERGED_BUNDLES - 1;
+  return [...batch, putSealed(markerKey(groupEnd), new Uint8Array())];
+}
 
 function treeKey(position: number, part: number): Uint8Array {
   const key = Buffer.allocUnsafe(10);

@@ -294,7 +294,7 @@ test('a tile or bundle that the snapshot needs is reported missing at open and b
       tiles: [0, 1].map((index) => ({ level: 0, index, hashes: tile })),
       snapshot,
     });
-    t.deepEqual(await ledger.verifyAll(), { values: 6 });
+    t.deepEqual(await ledger.verifyAll(), { values: 7 });
     await asked((done) => ledger.sync(done));
     disk.entries.delete(Buffer.from(gone).toString('hex'));
     await t.throwsAsync(ledger.verifyAll(), { code: 'LEDGER_VALUE_DAMAGED', message: /is missing/ });
@@ -323,7 +323,7 @@ test('bundles are compressed only after the directory’s format has been raised
   t.deepEqual([stored(0), stored(1), story], [1, 1, []], 'the image of the new version is not there yet');
   await grow(ledger, 2, 6);
   await grow(ledger, 3, 6);
-  t.deepEqual([stored(2), stored(3), story], [2, 2, ['raised at 4']]);
+  t.deepEqual([stored(2), stored(3), story], [2, 2, ['raised at 5']]);
 
   const again = await openLedgerStore(await databasesOn(disks), noGuard, raise);
   await grow(again, 4, 6);

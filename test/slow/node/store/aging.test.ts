@@ -1,16 +1,18 @@
 /** The files and bytes of a ledger follow what is new in it, and syncing it that cheaply still survives a power cut. */
 
-import { statSync, truncateSync, existsSync } from 'node:fs';
+import { statSync, truncateSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import test from 'ava';
 import type { LedgerSnapshot } from '#audit/storage.js';
+import { isTableDamage } from '#node/store/damage/rebuild.js';
 import { engineAt } from '#node/store/engines/engine.js';
 import { openKeyValueStore } from '#node/store/engines/kv.js';
 import { memoryEngine } from '#node/store/engines/memory.js';
 import { mergeSmallTables } from '#node/store/ledger/table-merge.js';
 import { treeOperations } from '#node/store/ledger/values.js';
 import { PowerCutDisks } from '../../../support/cluster/power-cut.js';
+import { until } from '../../../support/cluster/until.js';
 import { powerTest, reason } from '../../../support/cluster/scene-stage.js';
 import {
   addBodies,
@@ -20,6 +22,7 @@ import {
   usageOf,
   createFragmentedDirectory,
   SECONDS_PER_BUNDLE,
+  snapshotAfter,
   treeOf,
   treeTablesOf,
   write,
@@ -43,6 +46,33 @@ for (const engine of diskEngines) {
       t.true(logBytes < 100_000, `${logBytes} bytes in LOG and MANIFEST`);
     },
   );
+
+  test.serial(`${engine}: 170 MB of bundles end up in at most 15 tables`, async (t) => {
+    const path = temporaryDirectory();
+    const node = await openNode(path, engine);
+    t.teardown(() => node.close());
+    for (let index = 0; index < 3_072; index++) await write(node.ledger, bundleAt(index));
+    await until('the merge', () => treeTablesOf(path).length <= 15);
+    await write(node.ledger, { snapshot: snapshotAfter(3_072) });
+    await t.notThrowsAsync(node.ledger.verifyAll());
+  });
+
+  test.serial(`${engine}: damage that the merge of new tables meets leads to a rebuild`, async (t) => {
+    const path = temporaryDirectory();
+    const first = await openNode(path, engine);
+    for (let index = 0; index < 170; index++) await write(first.ledger, bundleAt(index));
+    await until('a table of bundles', () => treeTablesOf(path).some((file) => statSync(file).size > 3e6));
+    await first.close();
+    const table = treeTablesOf(path).find((file) => statSync(file).size > 3e6) as string;
+    writeFileSync(table, readFileSync(table).fill(0xff, 1e6, 2e6));
+    const node = await openNode(path, engine);
+    t.teardown(() => node.close());
+    const error = await t.throwsAsync(async () => {
+      for (let index = 170; index < 3_000; index++) await write(node.ledger, bundleAt(index));
+      await node.ledger.verifyAll();
+    });
+    t.true(isTableDamage(error), error.message);
+  });
 
   powerTest(`${engine}: what was synced after the last snapshot survives a power cut${reason}`, async (t) => {
     const opened = PowerCutDisks.open();
