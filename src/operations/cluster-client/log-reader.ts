@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from './connection.js';
+import { readAhead } from './read-ahead.js';
 import { pastAuditsOf, type PastAuditMessage } from '#platform/wire/past-audits.js';
 import { isWorthRepeating } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
@@ -56,6 +57,8 @@ export interface RecordSearch {
   readonly newest: boolean;
   /** Asks for proofs in the tree of this size, which a node need not give. */
   readonly proofSize?: number;
+  /** Fails with BEYOND_LOG if the node's log ends before `end`. A search for `tokens` always does. */
+  readonly requiresEnd?: boolean;
 }
 
 /** Waits while the node limits the rate, for calls of which thousands are made in a row. */
@@ -123,10 +126,20 @@ export class LogReader {
 
   /** Yields the leaves `start` … `end − 1` in order. Ten years of log take hours to read, so failed calls are retried. */
   async *leaves(start: number, end: number): AsyncGenerator<{ index: number; leaf: Uint8Array }> {
-    for (let next = start; next < end;) {
-      const leaves = await this.#pageWithRetries(next, end - next, next === start ? 1 : ATTEMPTS);
-      if (leaves.length === 0) return;
-      for (const leaf of leaves.slice(0, end - next)) yield { index: next++, leaf };
+    const pages = readAhead(0, Math.ceil((end - start) / LEAVES_PER_CALL), (page) => {
+      const first = start + page * LEAVES_PER_CALL;
+      return this.#pageWithRetries(first, Math.min(LEAVES_PER_CALL, end - first), page === 0 ? 1 : ATTEMPTS);
+    });
+    let next = start;
+    for await (let leaves of pages) {
+      const pageEnd = Math.min(next + LEAVES_PER_CALL, end);
+      for (;;) {
+        if (leaves.length === 0) return;
+        for (const leaf of leaves.slice(0, pageEnd - next)) yield { index: next++, leaf };
+        if (next === pageEnd) break;
+        // A node sends large leaves in several answers.
+        leaves = await this.#pageWithRetries(next, pageEnd - next, ATTEMPTS);
+      }
     }
   }
 
@@ -188,6 +201,7 @@ export class LogReader {
     limit,
     newest,
     proofSize = 0,
+    requiresEnd = tokens !== undefined,
   }: RecordSearch): Promise<{ readonly entries: readonly IndexedLeaf[]; readonly next: number | null }> {
     const { type = '', node = '', device = '', person = '', types = [] } = filter;
     const request = {
@@ -202,7 +216,7 @@ export class LogReader {
       }),
     };
     const { value } = await withinRate(() => this.#connection.call('FindEntries', request));
-    if (tokens !== undefined) requireSize(value.size, end);
+    if (requiresEnd) requireSize(value.size, end);
     const entries = value.entries.map(({ index, leaf, path }) => ({
       index: Number(index),
       leaf: plain(leaf),

@@ -21,6 +21,7 @@ import { concat, equalBytes } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
 import type { LogReader } from '../../cluster-client/log-reader.js';
+import { readAhead } from '../../cluster-client/read-ahead.js';
 import { exportPath, partialBundlePath, partialTilePath } from '#node/store/archive/layout.js';
 import type { Archive } from '#node/store/archive/reader.js';
 import { ArchiveWriter } from '#node/store/archive/writer.js';
@@ -181,8 +182,12 @@ async function copyTree(
     for (const hash of hashes.slice(done))
       edge.append(hash, (level, index, tile) => tiles.push([tilePath(level, index), tile.hashes()]));
   };
-  for (let index = fullTiles(edge.size, 0); index < fullTiles(head.size, 0); index++) {
-    append(await copyBundle(writer, source, head, index));
+  const bundles = readAhead(fullTiles(edge.size, 0), fullTiles(head.size, 0), (index) =>
+    provenBundle(writer.archive, source, head, index),
+  );
+  for await (const bundle of bundles) {
+    if (!bundle.isStored) await writer.put(entriesPath(fullTiles(edge.size, 0)), encodeBundle(bundle.leaves));
+    append(bundle);
     for (const [file, hashes] of tiles.splice(0)) await writer.put(file, hashes);
     progress(edge.size, head.size);
   }
@@ -212,24 +217,28 @@ async function fetchLeaves(source: ExportSource, start: number, end: number): Pr
   return hashed(leaves);
 }
 
-async function copyBundle(
-  writer: ArchiveWriter,
+async function provenBundle(
+  archive: Archive,
   source: ExportSource,
   { size, root }: ArchiveHead,
   index: number,
-): Promise<HashedLeaves> {
+): Promise<HashedLeaves & { readonly isStored: boolean }> {
   const first = index * TILE_WIDTH;
+  const fetchBundle = (): Promise<HashedLeaves> => fetchLeaves(source, first, first + TILE_WIDTH);
+  const file = archive.optional(entriesPath(index));
+  const [proof, found] = await Promise.all([
+    source.inclusionProof(first, size),
+    file === null ? fetchBundle() : hashed(decodeBundle(file) ?? []),
+  ]);
   // Above its lowest eight steps, the audit path of a leaf is that of its bundle in the tree whose leaves are bundles.
-  const path = (await source.inclusionProof(first, size)).path.slice(TILE_HEIGHT);
+  const path = proof.path.slice(TILE_HEIGHT);
   const isInTree = ({ hashes }: HashedLeaves): boolean =>
     hashes.length === TILE_WIDTH &&
     verifyInclusion(index, Math.ceil(size / TILE_WIDTH), FullTile.build(concat(hashes)).root, path, root);
-  const stored = hashed(decodeBundle(writer.archive.optional(entriesPath(index)) ?? new Uint8Array(0)) ?? []);
-  if (isInTree(stored)) return stored;
-  const fetched = await fetchLeaves(source, first, first + TILE_WIDTH);
+  if (file !== null && isInTree(found)) return { ...found, isStored: true };
+  const fetched = file === null ? found : await fetchBundle();
   if (!isInTree(fetched)) throw notInTree(entriesPath(index));
-  await writer.put(entriesPath(index), encodeBundle(fetched.leaves));
-  return fetched;
+  return { ...fetched, isStored: false };
 }
 
 async function copyBodies(writer: ArchiveWriter, source: ExportSource, { survey, recheck }: ExportState) {

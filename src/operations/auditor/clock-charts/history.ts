@@ -4,10 +4,11 @@
  */
 
 import { posixLabel } from '#base/calendar.js';
+import { candidateLeaves } from '../evidence/candidate-leaves.js';
 import { firstAt, timeAt } from '../evidence/receipt.js';
 import { formatNs } from '#base/time/duration-text.js';
 import { decideLeap, indicatorVotes, listVotes, operatorVotes } from '#base/time/leap-votes.js';
-import type { LogReader } from '../../cluster-client/log-reader.js';
+import type { IndexedLeaf, LogReader } from '../../cluster-client/log-reader.js';
 import { viewRecord, type RecordJson, type RecordView } from '../record-view.js';
 import { builtinLeapTable, FINAL_LIST_DAYS, taiFromPosixNs } from '#base/time/leap-table.js';
 import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
@@ -110,50 +111,47 @@ export function clockFactsOf(leaf: number, bytes: Uint8Array): readonly ClockHis
   return view === null ? [] : factsIn(leaf, view);
 }
 
+type FactReader = (base: ClockFact, view: RecordView) => ClockHistoryFact | readonly ClockHistoryFact[];
+
+const correctionReaders = { commonView: commonViewFact, circularT: circularTFacts };
+
+/** By record type. The index is asked for exactly these types. */
+const factReaders = new Map(
+  Object.entries<FactReader>({
+    clockComparison: comparison,
+    clockTransition: (base, view) => ({
+      ...base,
+      kind: 'transition',
+      from: textOf(view['from']),
+      to: textOf(view['to']),
+      epoch: Number(integer(map(view['clock'])['epoch'])),
+      reason: textOf(view['reason']),
+      detail: textOf(view['detail']),
+    }),
+    clockAnomaly: (base, view) => ({
+      ...base,
+      kind: 'anomaly',
+      code: textOf(view['code']),
+      source: textOf(view['source']),
+      detail: textOf(view['detail']),
+    }),
+    clockOutage: outageFact,
+    nodeStarted: (base, view) => ({ ...base, kind: 'run', phase: 'started', ended: textOf(view['ended']) }),
+    nodeStopping: (base) => ({ ...base, kind: 'run', phase: 'stopping', ended: '' }),
+    leapCheck: leapFact,
+    leapTable: leapFact,
+    leapEntry: leapFact,
+    ...correctionReaders,
+  }),
+);
+
+export const correctionTypes: readonly string[] = Object.keys(correctionReaders);
+
 function factsIn(leaf: number, view: RecordView): readonly ClockHistoryFact[] {
-  const base = { leaf, ...timesOf(view), node: textOf(view['node']) };
-  switch (view['type']) {
-    case 'clockComparison':
-      return [comparison(base, view)];
-    case 'clockTransition':
-      return [
-        {
-          ...base,
-          kind: 'transition',
-          from: textOf(view['from']),
-          to: textOf(view['to']),
-          epoch: Number(integer(map(view['clock'])['epoch'])),
-          reason: textOf(view['reason']),
-          detail: textOf(view['detail']),
-        },
-      ];
-    case 'clockAnomaly':
-      return [
-        {
-          ...base,
-          kind: 'anomaly',
-          code: textOf(view['code']),
-          source: textOf(view['source']),
-          detail: textOf(view['detail']),
-        },
-      ];
-    case 'clockOutage':
-      return [outageFact(base, view)];
-    case 'nodeStarted':
-      return [{ ...base, kind: 'run', phase: 'started', ended: textOf(view['ended']) }];
-    case 'nodeStopping':
-      return [{ ...base, kind: 'run', phase: 'stopping', ended: '' }];
-    case 'leapCheck':
-    case 'leapTable':
-    case 'leapEntry':
-      return [leapFact(base, view)];
-    case 'commonView':
-      return [commonViewFact(base, view)];
-    case 'circularT':
-      return circularTFacts(base, view);
-    default:
-      return [];
-  }
+  const read = factReaders.get(textOf(view['type']));
+  return read === undefined
+    ? []
+    : [read({ leaf, ...timesOf(view), node: textOf(view['node']) }, view)].flat();
 }
 
 /** While the cluster has no time yet, the clock reading in the record is used instead. */
@@ -324,15 +322,12 @@ export async function readClockHistory(
   period: Period,
   isWanted: (fact: ClockHistoryFact) => boolean,
 ): Promise<readonly ClockHistoryFact[]> {
-  const size = await reader.size();
   const isIn = (time: bigint | null): boolean => time !== null && time >= period.from && time < period.to;
   const found: { readonly fact: ClockHistoryFact; readonly at: bigint }[] = [];
-  let [last, readUntil] = [0n, null as bigint | null];
-  for await (const { index, leaf } of reader.leaves(await beginningOf(reader, size, period), size)) {
+  let last = 0n;
+  for await (const { index, leaf } of clockLeaves(reader, period)) {
     const view = viewRecord(leaf);
     const stamp = stampIn(view);
-    if (stamp >= period.to) readUntil ??= stamp + LATE_NS;
-    if (readUntil !== null && stamp > readUntil) break;
     if (stamp !== 0n) last = stamp;
     for (const fact of view === null ? [] : factsIn(index, view)) {
       const at = fact.time ?? last;
@@ -343,6 +338,17 @@ export async function readClockHistory(
     }
   }
   return found.sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)).map(({ fact }) => fact);
+}
+
+async function* clockLeaves(reader: LogReader, period: Period): AsyncGenerator<IndexedLeaf> {
+  const size = await reader.size();
+  const [start, end] = [await beginningOf(reader, size, period), await firstAt(reader, period.to, size)];
+  const types = [...factReaders.keys()];
+  yield* candidateLeaves(reader, { types }, start, end);
+  if (end === size) return;
+  const lateEnd = await firstAt(reader, (await timeAt(reader, end)) + LATE_NS + 1n, size);
+  // Nearly all clock records are comparisons, and a comparison is never delayed.
+  yield* candidateLeaves(reader, { types: types.filter((type) => type !== 'clockComparison') }, end, lateEnd);
 }
 
 /** The first leaf of a period. */

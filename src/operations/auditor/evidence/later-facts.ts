@@ -3,13 +3,15 @@
  * (common view, Circular T) and about doubts. This is shown beside the statement, and changes neither a record nor a certificate.
  */
 
-import { clockFactsOf, type CorrectionFact } from '../clock-charts/history.js';
+import { clockFactsOf, correctionTypes, type CorrectionFact } from '../clock-charts/history.js';
 import type { LogReader } from '../../cluster-client/log-reader.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { findingsOfCertificate, newestDoubts, type Findings } from '#evidence/answer/findings.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
 import type { CurrentDoubts } from './source.js';
+import { candidateLeaves } from './candidate-leaves.js';
+import { readCertificateRecord } from '#evidence/log/audit-records.js';
 import { ProofError } from './leaf-proof.js';
 import { viewRecord } from '../record-view.js';
 import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
@@ -47,21 +49,39 @@ export function correctionAppliesTo(
   return (of === null || of === node) && fromPosix - near < posix && posix < toPosix + near;
 }
 
-/** Reads the log from the measurement on. */
+/** Searches the log from the measurement on. */
 export async function readLaterFacts(
   reader: LogReader,
   certified: CertificateReference,
 ): Promise<LaterFacts> {
   const size = await reader.size();
-  let confirmedBy: string | null = null;
   const corrections: CorrectionFact[] = [];
-  for await (const { index, leaf } of reader.leaves(certified.serial, size)) {
-    confirmedBy ??= confirmationOf(leaf, certified);
+  for await (const { index, leaf } of candidateLeaves(
+    reader,
+    { types: correctionTypes },
+    certified.serial,
+    size,
+  )) {
     for (const fact of clockFactsOf(index, leaf)) {
       if (fact.kind === 'correction' && correctionAppliesTo(fact, certified)) corrections.push(fact);
     }
   }
-  return { confirmedBy, corrections };
+  return { confirmedBy: await findConfirmation(reader, certified, size), corrections };
+}
+
+async function findConfirmation(
+  reader: LogReader,
+  certified: CertificateReference,
+  size: number,
+): Promise<string | null> {
+  const { device, serial } = certified;
+  const filter = { device, types: ['confirmation', 'certificate'] };
+  for await (const { leaf } of candidateLeaves(reader, filter, serial, size)) {
+    const confirmedBy = confirmationOf(leaf, certified);
+    // A confirmation precedes its certificate.
+    if (confirmedBy !== null || readCertificateRecord(leaf)?.measurement === serial) return confirmedBy;
+  }
+  return null;
 }
 
 /**

@@ -15,13 +15,14 @@ import { readSignedData } from '#evidence/certificate/cms.js';
 import { decodeMembershipSteps } from '#evidence/members/membership-chain.js';
 import { encodeReceipt } from '#evidence/log/receipt.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
+import { candidateLeaves, type WalkedLog } from './candidate-leaves.js';
 import { checkpointIn, fetchProvenLeaf, type ProofSource } from './leaf-proof.js';
 import type { LogReader } from '../../cluster-client/log-reader.js';
 import { viewRecord } from '../record-view.js';
 import { commonOf } from '#state-machine/records/index.js';
 
 /** The audit log of a running node, or of a data directory. */
-export type LogSource = ProofSource & Pick<LogReader, 'size' | 'leaves'>;
+export type LogSource = ProofSource & WalkedLog & Pick<LogReader, 'size'>;
 
 export type FetchedCheckpoint = Awaited<ReturnType<LogSource['checkpoint']>>;
 
@@ -52,7 +53,7 @@ export async function receiptFromLog(
   const measured = await findMeasurement(reader, device, sequence, size);
   // Only a pass is certified.
   const issued =
-    measured?.judgement.verdict === 'pass' ? await findCertificate(reader, measured.index, size) : null;
+    measured?.judgement.verdict === 'pass' ? await findCertificate(reader, measured, size) : null;
   if (measured === null || issued === null)
     throw new RpcError('NOT_FOUND', `the log holds no certificate of audit ${sequence} of ${device}`);
   return receiptUnder(reader, await witnessedCheckpoint(reader, issued.index + 1, [measured.node]), {
@@ -86,8 +87,8 @@ export async function receiptUnder(
 }
 
 /**
- * A binary search, since a device's sequence numbers only grow along the log. It reads a few pages, or more if the device was absent for
- * long, but never more than the whole log once.
+ * A binary search, since a device's sequence numbers only grow along the log. With an index, each step reads one record. Without one, it
+ * reads a few pages, or more if the device was absent for long, but never more than the whole log once.
  */
 async function findMeasurement(
   reader: LogSource,
@@ -136,7 +137,12 @@ async function nextMeasurement(
   start: number,
   end: number,
 ): Promise<WithLeafIndex<MeasurementRecord> | null> {
-  for await (const { index, leaf } of reader.leaves(start, end)) {
+  for await (const { index, leaf } of candidateLeaves(
+    reader,
+    { device, types: ['measurement'] },
+    start,
+    end,
+  )) {
     const record = readMeasurementRecord(leaf);
     if (record?.device === device) return { ...record, index };
   }
@@ -146,10 +152,11 @@ async function nextMeasurement(
 /** A measurement is soon followed by its certificate, or by the record that voids the audit. */
 async function findCertificate(
   reader: LogSource,
-  measurement: number,
+  { device, index: measurement }: WithLeafIndex<MeasurementRecord>,
   size: number,
 ): Promise<WithLeafIndex<CertificateRecord> | null> {
-  for await (const { index, leaf } of reader.leaves(measurement + 1, size)) {
+  const outcomes = { device, types: ['certificate', 'voided'] };
+  for await (const { index, leaf } of candidateLeaves(reader, outcomes, measurement + 1, size)) {
     const record = readCertificateRecord(leaf);
     if (record?.measurement === measurement) return { ...record, index };
     if (isVoiding(leaf, measurement)) return null;
