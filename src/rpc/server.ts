@@ -41,6 +41,7 @@ import { addReflection } from './services/reflection.js';
 import { reportHandlers } from './services/report-service.js';
 import { subscriberHandlers } from './services/subscriber-service.js';
 import { timeHandlers } from './services/time-service.js';
+import { withUploadWindow } from './upload-window.js';
 import { FairQueue } from './fair-queue.js';
 import { ownTokenListHandlers } from './services/own-token-lists.js';
 import { historyHandlers } from './services/history.js';
@@ -185,7 +186,7 @@ function createListener(
   const used = served[name].filter((service) => service !== 'taa.v1.LabService' || backend.lab !== null);
   const largest = Math.max(...used.map((service) => largestRequest(service, limits)));
   const server = new Server({
-    interceptors: [auth.interceptor],
+    interceptors: [withUploadWindow(auth.interceptor)],
     // Twice our own limit: a slightly longer message is refused with a reason (./handlers.ts), a larger one by grpc-js without.
     'grpc.max_receive_message_length': 2 * largest,
     'grpc.max_concurrent_streams': 256,

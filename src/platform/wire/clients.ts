@@ -48,6 +48,21 @@ function constructorOf(name: keyof Clients): ServiceClientConstructor {
   return known;
 }
 
+/**
+ * The HTTP/2 window for documents and reports. With the default of 64 KiB, a round trip of 20 ms limits a transfer to 1.5 MB/s. A ping may
+ * wait behind a whole window, and this one passes a line of 0.5 Mbit/s before the ping times out.
+ */
+export const FILE_WINDOW_BYTES = 256 * 1024;
+
+/** TSA sessions keep the default, so that a node soon notices a TSA that does not read. */
+const windowBytes: Partial<Record<keyof Clients, number>> = {
+  // A reader of the log asks for fewer pages at a time when they come slowly.
+  'taa.v1.LogService': 4 * 1024 * 1024,
+  'taa.v1.AdminService': FILE_WINDOW_BYTES,
+  'taa.v1.ReportService': FILE_WINDOW_BYTES,
+  'taa.v1.SubscriberService': FILE_WINDOW_BYTES,
+};
+
 /** @param address `host:port`, or `ipv4:a:p,b:p` for several nodes */
 export function openClient<Name extends keyof Clients>(
   name: Name,
@@ -56,8 +71,13 @@ export function openClient<Name extends keyof Clients>(
   options: ClientOptions = {},
 ): Clients[Name] {
   const Constructor = constructorOf(name);
+  const window = windowBytes[name];
   const ending = new ClosableCredentials(credentials);
-  const client = new Constructor(address, ending, { ...defaultClientOptions, ...options });
+  const client = new Constructor(address, ending, {
+    ...defaultClientOptions,
+    ...(window !== undefined && { 'grpc-node.flow_control_window': window }),
+    ...options,
+  });
   const close = client.close.bind(client);
   client.close = () => {
     close();
