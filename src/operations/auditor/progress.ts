@@ -35,7 +35,7 @@ export function throttleProgress(
 }
 
 /** `120000 of 600000 leaves verified (20 %), about 2 h 5 min left` */
-export function progressText({ leaves, total, secondsLeft }: Progress): string {
+export function progressText({ leaves, total, secondsLeft }: Progress, what = 'leaves verified'): string {
   const minutes = Math.round(secondsLeft / 60);
   const left =
     secondsLeft < 90
@@ -43,5 +43,5 @@ export function progressText({ leaves, total, secondsLeft }: Progress): string {
       : minutes < 60
         ? `${minutes} min`
         : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
-  return `${leaves} of ${total} leaves verified (${Math.floor((100 * leaves) / total)} %), about ${left} left`;
+  return `${leaves} of ${total} ${what} (${Math.floor((100 * leaves) / total)} %), about ${left} left`;
 }

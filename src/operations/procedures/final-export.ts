@@ -54,6 +54,7 @@ export async function exportFinalEvidence(
   connection: Connection,
   site: CoverageSite,
   maxGapProofBytes: number,
+  progress: (devices: number, total: number) => void = () => undefined,
 ): Promise<readonly FinalEvidence[]> {
   const source = await coverageSourceOf(connection, site);
   requireCurrent(connection.possiblyOld, NOT_EXPORTED);
@@ -70,6 +71,7 @@ export async function exportFinalEvidence(
     finals.set(client, await finalDoubts(connection, client.device, site.genesis));
   requireCurrent(connection.possiblyOld, NOT_EXPORTED);
   for (const [client, doubts] of finals) {
+    progress(exported.length, finals.size);
     const [{ subscriber, device }, name] = [client, nameOf(client)];
     const folder = join(site.directory, folderName(subscriber));
     await mkdir(folder, { recursive: true });

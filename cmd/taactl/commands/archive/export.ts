@@ -8,9 +8,10 @@ import { exitCodes } from '#operations/cluster-client/errors.js';
 import { skippedText } from '#node/store/backup/recheck.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields } from '../../../shared/output/table.js';
+import { progressOf } from '../../cli/progress.js';
 import { command } from '../../cli/options.js';
 import { print, withConnection } from '../../cli/settings.js';
-import { CONFIDENTIAL, progressOf, trustedGenesisOf } from './shared.js';
+import { CONFIDENTIAL, trustedGenesisOf } from './shared.js';
 
 export const exportCommand = command(
   'export <directory>',
@@ -30,7 +31,7 @@ export const exportCommand = command(
   async (flags, session) => {
     const options = {
       trusted: trustedGenesisOf(flags, session),
-      progress: progressOf(session, 'exported'),
+      progress: progressOf(session, 'leaves exported'),
       full: flags.full,
     };
     const write = async (source: ExportSource) =>

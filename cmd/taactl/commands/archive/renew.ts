@@ -20,6 +20,7 @@ import { optionalString, requiredString } from '../../../shared/options.js';
 import { replaceFile, requireWritable } from '../../../shared/output/output.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { parseDuration } from '../../cli/durations.js';
+import { progressOf } from '../../cli/progress.js';
 import { command } from '../../cli/options.js';
 import { print, warnerOf, withConnection, type Session } from '../../cli/settings.js';
 import { noteWaiting } from '../../order/waiting.js';
@@ -27,7 +28,6 @@ import { documentMaker } from '../register/entry-options.js';
 import {
   fileOptions,
   posixNow,
-  progressOf,
   readRoots,
   recordJson,
   recordText,
@@ -117,7 +117,7 @@ export const renewCommand = command(
               ...options,
               everyS,
               trusted: trustedGenesisOf(flags, session),
-              progress: progressOf(session, 'read'),
+              progress: progressOf(session, 'leaves read'),
             },
             posixNow,
           )

@@ -2,7 +2,6 @@
 
 import { dayLabel } from '#operations/auditor/archive/evidence.js';
 import type { Target } from '#operations/auditor/archive/single-file.js';
-import { progressText, throttleProgress, type ProgressCallback } from '#operations/auditor/progress.js';
 import { posixLabel } from '#base/calendar.js';
 import { fileKinds } from '#platform/files/named-file.js';
 import { usageError } from '#operations/cluster-client/errors.js';
@@ -37,12 +36,6 @@ export function trustedGenesisOf(flags: GlobalFlags, session: Session): Verified
   const { genesis } = resolveFlags(flags, session);
   return genesis === undefined ? null : readGenesisFile(genesis);
 }
-
-/** For a pass that comes before the verification, or does none. */
-export const progressOf = ({ stderr }: Session, verb: string): ProgressCallback =>
-  throttleProgress(
-    (progress) => void stderr.write(`taactl: ${progressText(progress).replace('verified', verb)}\n`),
-  );
 
 export const recordJson = (file: string, { provenSince, due, last, stamps }: VerifiedRecord) => ({
   file,

@@ -16,6 +16,7 @@ import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { flag, optionalString } from '../../../shared/options.js';
 import type { Json } from '../../../shared/output/output.js';
 import { renderFields } from '../../../shared/output/table.js';
+import { progressOf } from '../../cli/progress.js';
 import { command } from '../../cli/options.js';
 import { print, warnerOf, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { describeAnchors } from '../audit/anchors.js';
@@ -25,7 +26,6 @@ import {
   CONFIDENTIAL,
   fileOptions,
   posixNow,
-  progressOf,
   readRoots,
   recordJson,
   recordText,
@@ -109,7 +109,7 @@ async function ofArchive(
     ...trust,
     trusted,
     filesOnly: flags.filesOnly,
-    progress: progressOf(session, 'read'),
+    progress: progressOf(session, 'leaves read'),
     audit: { earlier, progress: throttleProgress(progressReporter(session)) },
   });
   const { head, audit } = report;

@@ -10,16 +10,10 @@ import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { dayOf, formatDay } from '#evidence/coverage/statement.js';
 import { optionalString } from '../../../shared/options.js';
 import { renderTable } from '../../../shared/output/table.js';
+import { progressOf } from '../../cli/progress.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
 import { periodOf, periodOptions } from '../../cli/period.js';
-import {
-  deviceId,
-  print,
-  requireSetting,
-  resolveFlags,
-  warnerOf,
-  withConnection,
-} from '../../cli/settings.js';
+import { deviceId, print, requireSetting, resolveFlags, withConnection } from '../../cli/settings.js';
 import { submitOrder } from '../../order/submit.js';
 import { publishCommand } from './publish.js';
 
@@ -72,8 +66,13 @@ const verify = command(
     );
     const days: VerifiedDay[] = [];
     const read = async (log: BracketSource): Promise<void> => {
-      for await (const day of verifyCoverage(log, trustOfGenesis(genesis), range))
-        if (days.push(day) % 10 === 0) warnerOf(session)(`derived up to ${formatDay(day.day)}`);
+      for await (const day of verifyCoverage(
+        log,
+        trustOfGenesis(genesis),
+        range,
+        progressOf(session, 'leaves verified'),
+      ))
+        days.push(day);
     };
     if (flags.dataDir !== undefined) await withDirectoryLog(flags.dataDir, read);
     else await withConnection(flags, session, ({ connection }) => read(new LogReader(connection)));

@@ -8,6 +8,7 @@ import { utc } from '#operations/operator/time-text.js';
 import type { FinalEvidence } from '#operations/procedures/final-export.js';
 import { optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
+import { progressOf } from '../../cli/progress.js';
 import { command, publicReason, withDryRun } from '../../cli/options.js';
 import { print, requireSetting, resolveFlags, warnerOf, withConnection } from '../../cli/settings.js';
 import { submitOrder } from '../../order/submit.js';
@@ -109,7 +110,12 @@ export const exportFinalCommand = command(
     const { genesis } = readGenesisFile(path);
     const site = { directory: flags.out, genesis, genesisFile: readFileOf('--genesis', path) };
     const exported = await withConnection(flags, session, ({ connection }) =>
-      exportFinalEvidence(connection, site, Number(flags.maxGapProofs) * 2 ** 20),
+      exportFinalEvidence(
+        connection,
+        site,
+        Number(flags.maxGapProofs) * 2 ** 20,
+        progressOf(session, 'TSAs exported'),
+      ),
     );
     print(
       session,

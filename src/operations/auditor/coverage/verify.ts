@@ -11,6 +11,7 @@ import { recordOf } from '#evidence/log/audit-records.js';
 import type { BracketSource } from '../evidence/bracket.js';
 import { bodyOf } from '../evidence/doubts-from-log.js';
 import { firstAt } from '../evidence/receipt.js';
+import type { ProgressCallback } from '../progress.js';
 import { coverageLogOf, recordsOfType } from './records.js';
 
 export interface VerifiedDay {
@@ -26,12 +27,21 @@ export async function* verifyCoverage(
   log: BracketSource,
   trust: BundleTrust,
   days = { first: 0, last: Infinity },
+  progress: ProgressCallback = () => undefined,
 ): AsyncGenerator<VerifiedDay> {
   const start = await firstAt(log, windowOf(days.first).latest, await log.size());
-  for (const { index, fields } of await recordsOfType(log, 'coverageRoot', start)) {
-    const { day, size } = fields;
-    if (days.first <= day && day <= days.last)
-      yield { day, leaf: index, statements: size, faults: await faultsOf(log, trust, fields) };
+  const roots = (await recordsOfType(log, 'coverageRoot', start)).filter(
+    ({ fields: { day } }) => days.first <= day && day <= days.last,
+  );
+  const leaves = (roots.at(-1)?.index ?? start) - start;
+  for (const { index, fields } of roots) {
+    yield {
+      day: fields.day,
+      leaf: index,
+      statements: fields.size,
+      faults: await faultsOf(log, trust, fields),
+    };
+    progress(index - start, leaves);
   }
 }
 
