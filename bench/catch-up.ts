@@ -9,7 +9,6 @@
  * sampled too.
  */
 
-import { randomBytes } from 'node:crypto';
 import { cpSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -18,8 +17,7 @@ import type { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { signAndSubmit } from '#operations/operator/submit-order.js';
 import { newNode } from '../test/support/cluster/new-node.js';
-import { Appender } from '../test/support/cluster/appender.js';
-import { leaderOf } from '../test/support/cluster/one-node.js';
+import { appendAudits } from '../test/support/cluster/appender.js';
 import { EAGER_TRIMMING, trimPast } from '../test/support/cluster/trimming.js';
 import { buildsOf, compared, inTurns, type Build, type Figures } from './support/builds.js';
 import { DelayedLinks } from './support/delayed-links.js';
@@ -32,10 +30,6 @@ import { rounded } from './support/statistics.js';
 
 const USAGE =
   '--audits 20000,200000, --scene refill|replace, --delay 0 (such as 0,10), --rounds 1, --beside CHECKOUT, --dir /var/tmp';
-const RECORDS_PER_AUDIT = 3;
-const RECORD_BYTES = 900;
-const RANDOM_BYTES = 160;
-const AUDITS_PER_ENTRY = 100;
 const TIMEOUT_MS = 3_600_000;
 const SAMPLE_MS = 50;
 /** People take longer to replace a site than the leader takes to call it silent. */
@@ -117,14 +111,6 @@ async function grow(cluster: LabCluster, audits: number): Promise<void> {
   await stop(cluster);
 }
 
-export async function appendAudits(cluster: LabCluster, audits: number): Promise<void> {
-  const appender = new Appender(cluster, await leaderOf(cluster));
-  const record = (): Buffer => Buffer.alloc(RECORD_BYTES, randomBytes(RANDOM_BYTES));
-  for (let done = 0; done < audits; done += AUDITS_PER_ENTRY)
-    await appender.append(Array.from({ length: AUDITS_PER_ENTRY * RECORDS_PER_AUDIT }, record));
-  appender.close();
-}
-
 let replacements = 0;
 
 /**
@@ -195,7 +181,7 @@ async function measure(cluster: LabCluster): Promise<Figures> {
 }
 
 /** A voter is ready before it has its old records. Releases up to 0.6 are ready only afterwards, and say nothing about their history. */
-async function untilComplete(cluster: LabCluster, node: string): Promise<true> {
+export async function untilComplete(cluster: LabCluster, node: string): Promise<true> {
   const connection = cluster.connectTo(cluster.files.administrator, [node]);
   try {
     for (;;) {

@@ -1,6 +1,6 @@
 /**
  * Restore, backup, archive and restore drill on a long log: each for the first time, and again a day and 1 % more audits later. The logs are
- * those of `npm run bench -- verify`. With `--beside`, only the restore is measured, in turns with the other build.
+ * those of `npm run bench -- verify`. With `--beside`, only the restore and the first backup are measured, in turns with the other build.
  */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,6 +13,7 @@ import { nodeVerifier } from '#base/crypto.js';
 import { restoreAndVerify } from '#operations/procedures/drills/restore.js';
 import { backUp } from '#node/runtime/backup/index.js';
 import { openVerifiedBackup, restoreInto } from '#node/runtime/backup/restore.js';
+import type * as Backup from '#node/runtime/backup/index.js';
 import type * as Restore from '#node/runtime/backup/restore.js';
 import type * as Store from '#node/store/index.js';
 import { clusterFiles } from '#lab/cluster-files.js';
@@ -32,6 +33,7 @@ import { keptLogs } from '../verify.js';
 const USAGE = '--audits 200000, --drill yes|no, --beside CHECKOUT, --rounds 3, --dir /var/tmp';
 const REPLAYED = 100;
 const ignore = (): void => undefined;
+const output = { say: ignore, warn: ignore, progress: ignore };
 
 export async function backups(args: readonly string[]): Promise<void> {
   const values = optionsOf(
@@ -48,13 +50,16 @@ export async function backups(args: readonly string[]): Promise<void> {
   const remove = (): void => rmSync(scratch, { recursive: true, force: true });
   const orderly = whenInterrupted(remove);
   try {
+    const configFile = writeConfiguration(scratch);
     if (builds.length > 1) {
       const data = join(scratch, 'data');
-      const results = await inTurns(builds, rounds, (build) => timeRestore(build, logs, audits, data));
+      const results = await inTurns(builds, rounds, async (build) => ({
+        ...(await timeRestore(build, logs, audits, data)),
+        ...(await firstBackup(build, configFile, join(scratch, 'backup'))),
+      }));
       print({ bench: 'backups', of: 'restore', audits, ...compared(results) });
       return;
     }
-    const configFile = writeConfiguration(scratch);
     for (const [day, count] of [audits, more].entries())
       await measureDay({ logs, scratch, configFile, day, audits: count, hasDrill: values.drill !== 'no' });
   } finally {
@@ -75,6 +80,24 @@ async function timeRestore(build: Build, logs: string, audits: number, path: str
   await own.restoreInto(place, backup, state, ignore);
   const { user, system } = process.cpuUsage(cpuBefore);
   return { seconds: (performance.now() - start) / 1000, cpuSeconds: (user + system) / 1e6 };
+}
+
+async function firstBackup(build: Build, configFile: string, to: string): Promise<Figures> {
+  const own = await build.import<typeof Backup>('src/node/runtime/backup/index.js');
+  rmSync(to, { recursive: true, force: true });
+  const read = await bytesReadBy(() =>
+    own.backUp(
+      {
+        configFile,
+        to,
+        keysPassphraseFile: null,
+        recordTimeoutMs: 0,
+        askCurrentSize: () => Promise.resolve(1),
+      },
+      output,
+    ),
+  );
+  return { backupReadMB: read / 1e6, backupReadPerStored: read / usageOf(to).bytes };
 }
 
 /** A backup takes only the data directory from it. */
@@ -144,7 +167,6 @@ async function measureDay({ logs, scratch, configFile, day, audits, hasDrill }: 
     awaitsRecovery: true,
   };
   await measure('restore', data, () => restoreInto(place, backup, state, ignore));
-  const output = { say: ignore, warn: ignore, progress: ignore };
   for (const full of day === 0 ? [false] : [false, true]) {
     const options: RecheckOptions = { full, nowMs: day * DAY_S * 1000 };
     await measure(full ? 'backup --full' : 'backup', to, () =>

@@ -14,7 +14,7 @@ import { LAB_POLICY } from '#lab/laboratory.js';
 import { LostSites, SURVIVOR } from '../../test/support/cluster/lost-sites.js';
 import { TIMEOUT_MS } from '../../test/support/cluster/until.js';
 import { resticRepository } from '../../test/support/node/runtime/restic.js';
-import { appendAudits } from '../catch-up.js';
+import { appendAudits } from '../../test/support/cluster/appender.js';
 import { EAGER_TRIMMING } from '../../test/support/cluster/trimming.js';
 import { BenchError } from '../support/errors.js';
 import { whenInterrupted } from '../support/interrupt.js';

@@ -6,15 +6,23 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { buildsOf } from '../support/builds.js';
 import { whenInterrupted } from '../support/interrupt.js';
 import { workDirectory } from '../support/machine.js';
 import { optionError, optionsOf, positive } from '../support/options.js';
 import { measureDeviceLimit } from './device-limit.js';
 import { measureFiles, measureMerge } from './files.js';
+import { measureOldIndex } from './old-index.js';
+import { measureOldLedger } from './old-ledger.js';
+import { measureOperations } from './operations.js';
+import { measureDistance, measureReads } from './reads.js';
 import { measureRestart, measureWrites } from './writes.js';
 
 const DEFAULTS = {
-  parts: 'writes,files,merge,restart,devices',
+  parts: 'writes,files,merge,restart,devices,index,tables,reads,distance,operations',
+  years: '10',
+  audits: '20000',
+  rounds: '3',
   minutes: '20',
   days: '3',
   tsas: '100',
@@ -22,10 +30,11 @@ const DEFAULTS = {
   seconds: '120',
   version: String(SUPPORTED_VERSION),
   timing: 'lan',
+  beside: '',
   dir: '/var/tmp',
 };
 const USAGE = Object.entries(DEFAULTS)
-  .map(([name, value]) => `--${name} ${value}`)
+  .map(([name, value]) => `--${name} ${value || 'CHECKOUT'}`)
   .join(', ');
 
 export async function aging(args: readonly string[]): Promise<void> {
@@ -39,12 +48,25 @@ export async function aging(args: readonly string[]): Promise<void> {
     number('devices'),
     number('seconds'),
   ];
+  const [years, audits, rounds] = [number('years', 0.01), number('audits', 1_000), number('rounds')];
+  const builds = buildsOf(values.beside);
   const parts = new Map<string, (directory: string) => Promise<void>>([
     ['writes', (directory) => measureWrites({ ...cluster, directory }, minutes)],
     ['files', (directory) => measureFiles(directory, days)],
     ['merge', (directory) => measureMerge(directory, days)],
     ['restart', (directory) => measureRestart({ ...cluster, directory })],
     ['devices', (directory) => measureDeviceLimit({ ...cluster, directory }, devices, seconds)],
+    ['index', (directory) => measureOldIndex(directory, builds, years)],
+    ['tables', (directory) => measureOldLedger(directory, builds, years)],
+    ['reads', (directory) => measureReads(directory, builds, audits)],
+    [
+      'distance',
+      async (directory) => {
+        for (const build of builds)
+          await measureDistance(`${directory}-${build.name}`, build, audits, rounds);
+      },
+    ],
+    ['operations', (directory) => measureOperations(directory, builds[0], audits)],
   ]);
   const names = values.parts.split(',');
   const unknown = names.find((name) => !parts.has(name));

@@ -33,7 +33,7 @@ import { measureScattered } from './scattered.js';
 import { TAACTL, timed, timedCheck } from './timed.js';
 
 const USAGE =
-  '--files 10000, --large-mb 1000, --cluster-files 1000, --month-files 1000, --bracket-files 1720 (0 leaves a part out), --beside CHECKOUT, --dir /var/tmp';
+  '--files 10000, --large-mb 1000, --cluster-files 1000, --month-files 1000, --bracket-files 1720 (0 leaves a part out), --delay 0 (such as 0,10), --beside CHECKOUT, --dir /var/tmp';
 /** With the invoice and its stamp, this makes 100 kB. */
 const invoiceFiller = (): string => randomBytes(68_100).toString('base64');
 /** Three certificates, an OCSP response and a revocation list. */
@@ -49,6 +49,7 @@ export async function check(args: readonly string[]): Promise<void> {
       'cluster-files': '1000',
       'month-files': '1000',
       'bracket-files': '1720',
+      delay: '0',
       beside: '',
       dir: '/var/tmp',
     },
@@ -57,6 +58,7 @@ export async function check(args: readonly string[]): Promise<void> {
   const [files = 0, megabytes = 0, clusterFiles = 0, monthFiles = 0, bracketFiles = 0] = (
     ['files', 'large-mb', 'cluster-files', 'month-files', 'bracket-files'] as const
   ).map((name) => Math.floor(positive(name, values[name], 0, USAGE)));
+  const delaysMs = values.delay.split(',').map((delay) => positive('delay', delay, 0, USAGE));
   const builds = buildsOf(values.beside);
   const folder = mkdtempSync(resolve(values.dir, 'taa-check-'));
   whenInterrupted(() => rmSync(folder, { recursive: true, force: true }));
@@ -67,7 +69,8 @@ export async function check(args: readonly string[]): Promise<void> {
     writeLargePdf(path, megabytes, tsa);
     print({ bench: 'check', of: 'one large PDF', megabytes, ...(await timedCheck(path, 1, tsa.flags)) });
   }
-  if (clusterFiles > 0) await measureScattered(mkdtempSync(join(folder, 'scattered-')), clusterFiles, builds);
+  if (clusterFiles > 0)
+    await measureScattered(mkdtempSync(join(folder, 'scattered-')), clusterFiles, builds, delaysMs);
   if (monthFiles > 0) await measureMonths(folder, monthFiles);
   if (bracketFiles > 0) await measureBrackets(mkdtempSync(join(folder, 'brackets-')), bracketFiles, builds);
 }

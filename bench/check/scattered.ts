@@ -9,8 +9,9 @@ import { NS_PER_MS } from '#base/time/types.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { until } from '../../test/support/cluster/until.js';
 import { policyFor } from '../audit.js';
-import { appendAudits } from '../catch-up.js';
+import { appendAudits } from '../../test/support/cluster/appender.js';
 import { compared, inTurns, type Build } from '../support/builds.js';
+import { DelayedLinks } from '../support/delayed-links.js';
 import { whenInterrupted } from '../support/interrupt.js';
 import { cpuSeconds } from '../support/machine.js';
 import { print } from '../support/print.js';
@@ -26,25 +27,33 @@ export async function measureScattered(
   folder: string,
   files: number,
   builds: readonly Build[],
+  delaysMs: readonly number[],
 ): Promise<void> {
   const cluster = await LabCluster.start({
     directory: join(folder, 'taa'),
     policy: policyFor(AUDIT_EVERY_MS),
   });
   const orderly = whenInterrupted(() => cluster.killAll());
+  const links = delaysMs.some((ms) => ms > 0) ? await DelayedLinks.open(cluster.names.length, 0) : null;
   try {
     const documents = join(folder, 'documents');
     await stampBetweenAudits(cluster, documents, files);
     const pids = cluster.names.map((name) => cluster.process(name).pid);
-    const results = await inTurns(builds, 3, async ({ name, root }) => {
-      const before = cpuSeconds(pids);
-      const run = await timedCheck(documents, files, flagsOf(cluster), join(root, 'dist/cmd/taactl.js'));
-      const figures = { ...run, nodesCpuSeconds: rounded(cpuSeconds(pids) - before) };
-      print({ bench: 'check', of: 'scattered tokens', build: name, files, ...figures });
-      return figures;
-    });
-    if (builds.length > 1) print({ bench: 'check', of: 'scattered tokens', files, ...compared(results) });
+    const flags = flagsOf(cluster, links);
+    for (const delayMs of delaysMs) {
+      links?.delay(delayMs);
+      const results = await inTurns(builds, 3, async ({ name, root }) => {
+        const before = cpuSeconds(pids);
+        const run = await timedCheck(documents, files, flags, join(root, 'dist/cmd/taactl.js'));
+        const figures = { ...run, nodesCpuSeconds: rounded(cpuSeconds(pids) - before) };
+        print({ bench: 'check', of: 'scattered tokens', build: name, files, delayMs, ...figures });
+        return figures;
+      });
+      if (builds.length > 1)
+        print({ bench: 'check', of: 'scattered tokens', files, delayMs, ...compared(results) });
+    }
   } finally {
+    links?.close();
     await cluster.close();
     orderly();
   }
@@ -84,9 +93,11 @@ async function stampBetweenAudits(cluster: LabCluster, folder: string, files: nu
   }
 }
 
-function flagsOf({ files, ports }: LabCluster): readonly string[] {
+function flagsOf({ files, ports }: LabCluster, links: DelayedLinks | null): readonly string[] {
   const { authority, certificate, key } = files.administrator.files;
-  const endpoints = [...ports].map(([name, { administration }]) => `${name}=127.0.0.1:${administration}`);
+  const endpoints = [...ports].map(
+    ([name, { administration }]) => `${name}=127.0.0.1:${links?.to(name, administration) ?? administration}`,
+  );
   return [
     ...['--endpoints', endpoints.join(), '--genesis', files.genesisFile],
     ...['--ca', authority, '--cert', certificate, '--key', key],

@@ -4,8 +4,13 @@ import { randomBytes } from 'node:crypto';
 import type { LabCluster } from '#lab/lab-cluster.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
 import type { LabAcknowledgement } from '#platform/wire/lab-messages.js';
+import { leaderOf } from './one-node.js';
 
 const RECORDS_AN_ENTRY = 8;
+const RECORDS_PER_AUDIT = 3;
+const RECORD_BYTES = 900;
+const RANDOM_BYTES = 160;
+const AUDITS_PER_ENTRY = 100;
 
 export class Appender {
   readonly #connection: Connection;
@@ -68,4 +73,13 @@ export async function append(
   } finally {
     appender.close();
   }
+}
+
+/** Appends records that are as many and as large as those of so many audits, and compress as well. */
+export async function appendAudits(cluster: LabCluster, audits: number): Promise<void> {
+  const appender = new Appender(cluster, await leaderOf(cluster));
+  const record = (): Buffer => Buffer.alloc(RECORD_BYTES, randomBytes(RANDOM_BYTES));
+  for (let done = 0; done < audits; done += AUDITS_PER_ENTRY)
+    await appender.append(Array.from({ length: AUDITS_PER_ENTRY * RECORDS_PER_AUDIT }, record));
+  appender.close();
 }
