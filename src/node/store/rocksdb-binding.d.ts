@@ -35,6 +35,7 @@ declare module 'rocksdb' {
       options: RangeOptions & { keyAsBuffer: true; valueAsBuffer: true; highWaterMark: number },
     ): RocksDBIterator;
     clear(options: RangeOptions, callback: Callback): void;
+    getProperty(name: string): string;
     compactRange(start: Buffer, end: Buffer, callback: Callback): void;
   }
 

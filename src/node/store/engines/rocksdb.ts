@@ -20,6 +20,9 @@ export const WRITE_BUFFER_BYTES = 4 << 20;
  */
 export const OPEN_TABLES = 100;
 
+/** RocksDB merges four new tables, slows writes down at 20, and stops them at 36. */
+const PILED_UP_TABLES = 12;
+
 /** Bytes fetched by one call of an iterator. The default of 16 KiB is a third slower. */
 const ITERATOR_BYTES = 256 << 10;
 
@@ -54,6 +57,12 @@ export function rocksdbEngine(location: string): Engine {
     batch,
     // A synced write also syncs the older write-ahead files that are still needed.
     flush: (marker) => batch([marker], true),
+    failedMerges: () => {
+      const count = (name: string): number => Number(db().getProperty(name));
+      return Promise.resolve(
+        count('rocksdb.num-files-at-level0') < PILED_UP_TABLES ? 0 : count('rocksdb.background-errors'),
+      );
+    },
     get: (key) =>
       new Promise((resolve, reject) => {
         db().get(bufferOf(key), { asBuffer: true }, (error, value) => {
