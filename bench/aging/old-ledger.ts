@@ -28,7 +28,10 @@ function cpuMs(): number {
 
 /** The engine merges tables on threads of its own. */
 async function untilIdle(): Promise<void> {
-  for (let before = -Infinity; cpuMs() - before > 5; await sleep(500)) before = cpuMs();
+  for (let before = -Infinity; cpuMs() - before > 5;) {
+    before = cpuMs();
+    await sleep(500);
+  }
 }
 
 async function costOfBundles(node: DataDirectory, first: number, count: number) {

@@ -30,9 +30,14 @@ function trafficOf(pid: number): { readonly readMB: number; readonly writtenMB: 
 
 async function costOfProgram(...run: Parameters<typeof runProgram>): Promise<Figures> {
   const before = trafficOf(process.pid);
-  const { output: _output, ...times } = await runProgram(...run);
+  const used = await runProgram(...run);
   const after = trafficOf(process.pid);
-  return { ...times, readMB: after.readMB - before.readMB, writtenMB: after.writtenMB - before.writtenMB };
+  return {
+    seconds: used.seconds,
+    cpuSeconds: used.cpuSeconds,
+    readMB: after.readMB - before.readMB,
+    writtenMB: after.writtenMB - before.writtenMB,
+  };
 }
 
 /** From the start of a node's process until the node is ready, and has every record and its index. */

@@ -19,4 +19,4 @@ Ledger.prototype.leaves = function (start, count, done) {
     writeSync(file, String((records += count)), 0);
   leaves.call(this, start, count, done);
 };
-await runNode(configuration, packageVersion());
+void runNode(configuration, packageVersion());

@@ -29,8 +29,7 @@ export async function* candidateLeaves(
       if (error instanceof RpcError && error.reason === 'BEYOND_LOG') return null;
       throw error;
     });
-    if (page === null) return yield* log.leaves(start, end);
-    yield* page.entries;
-    start = page.next ?? end;
+    yield* page?.entries ?? log.leaves(start, end);
+    start = page?.next ?? end;
   }
 }
