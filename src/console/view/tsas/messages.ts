@@ -127,7 +127,8 @@ export const messages = bilingual({
     stop: {
       action: '停止を指示',
       title: (name) => [name, ' を停止'],
-      explanation: 'TSA は直ちに発行を停止し、加入者に通知されます。管理者が解除するまで停止は続きます。直前の監査に合格していた場合は、障害として記録されます。戻らない TSA には taactl client retire を使ってください。',
+      explanation:
+        'TSA は直ちに発行を停止し、加入者に通知されます。管理者が解除するまで停止は続きます。直前の監査に合格していた場合は、障害として記録されます。戻らない TSA には taactl client retire を使ってください。',
     },
     stopByToken:
       'この TSA にはインターロックがありません。監査を止めて加入者に通知しますが、TSA を停止できるのは加入者だけです。',

@@ -49,17 +49,21 @@ async function targetOf(connection: Connection, order: Order): Promise<Target | 
     const ended = interruptions.find(({ leafIndex }) => Number(leafIndex) === order.service);
     return ended === undefined ? null : scopeTarget(connection, ended.scope, ended.name);
   }
-  if (order.command === 'releaseHeld') {
-    const { clients } = (await connection.call('ListClients', {})).value;
-    return {
-      text: clients
-        .filter((one) => order.devices.includes(one.device))
-        .map(deviceLabel)
-        .join(', '),
-    };
+  if ('doubt' in order) {
+    const { doubts, proposed } = (await connection.call('ListDoubts', {})).value;
+    const doubt = [...doubts, ...proposed].find(({ id }) => Number(id) === order.doubt);
+    if (doubt === undefined) return null;
+    return doubt.devices.length === 0 ? { text: 'all TSAs' } : devicesTarget(connection, doubt.devices);
   }
+  if (order.command === 'releaseHeld') return devicesTarget(connection, order.devices);
   const text = nameIn(order);
   return text === null ? null : { text };
+}
+
+async function devicesTarget(connection: Connection, devices: readonly string[]): Promise<Target> {
+  const { clients } = (await connection.call('ListClients', {})).value;
+  const labels = new Map(clients.map((client) => [client.device, deviceLabel(client)]));
+  return { text: devices.map((device) => labels.get(device) ?? device).join(', ') };
 }
 
 function nameIn(order: Order): string | null {

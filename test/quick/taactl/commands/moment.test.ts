@@ -101,7 +101,7 @@ test('`cert verify --token` checks the token’s signer, the clock and the permi
   t.regex(another.out, /^No: no registered time-stamping unit of this device signed the token/);
   t.regex(
     (await verify(first, next, '--token', tokenFile)).out,
-    /^signer .*taactl cert get DEVICE --token FILE/m,
+    /^signer .*taactl cert get d-\w+ --token FILE/m,
   );
   const letter = file('.txt', Buffer.from('Dear court'));
   const wrong = await verify(bracket, '--token', letter);
