@@ -10,7 +10,7 @@ import { TreeEdge } from '#audit/tree.js';
 import type { TreeHead } from '#audit/types.js';
 import { equalBytes } from '#base/bytes.js';
 import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
-import { readCheckpoint, verifyCheckpoint, type Checkpoint } from '#evidence/log/checkpoint.js';
+import { verifyCheckpoint, type Checkpoint } from '#evidence/log/checkpoint.js';
 import { nodeVerifier } from '#base/crypto.js';
 import type { Genesis } from '#evidence/genesis.js';
 import { leafHash, verifyConsistency, verifyInclusion } from '#evidence/log/merkle.js';

@@ -20,7 +20,6 @@ import { LAB_POLICY } from '#lab/laboratory.js';
 import { readCertificateFile } from '#operations/cluster-client/credentials.js';
 import { taactl } from '../../support/taactl/run.js';
 import { commandLine } from '../../support/cluster/command-line.js';
-import { statusOf } from '../../support/cluster/one-node.js';
 import { until } from '../../support/cluster/until.js';
 import { fingerprintOf } from '#operations/cluster-client/answers.js';
 import { withShortTimers } from '../../support/cluster/short-timers.js';

@@ -27,7 +27,8 @@ export async function askCurrentSize(dataDirectory: string): Promise<number | nu
     (await listDirectory(directory)).filter((name) => name.startsWith(start));
   await writeFile(join(directory, question), '');
   try {
-    for (const end = performance.now() + TIMEOUT_MS; performance.now() < end; await delay(POLL_MS)) {
+    for (const end = performance.now() + TIMEOUT_MS; performance.now() < end;) {
+      await delay(POLL_MS);
       const [answer] = await named(`${question}.`);
       if (answer !== undefined) return Number(answer.slice(question.length + 1)) || null;
     }

@@ -11,7 +11,6 @@ import { LAB_POLICY } from '#lab/laboratory.js';
 import { startTimeStampServer } from '#lab/rfc3161/server.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { commandLine, connection } from '../../../../support/cluster/command-line.js';
-import { until } from '../../../../support/cluster/until.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { needs } from '../../../../support/needs.js';
 import { runnableBlocks } from '../../../../support/taactl/documents.js';
