@@ -48,6 +48,10 @@ jobs:
           persist-credentials: false
       - name: Let git read the checkout, which another account owns
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # For the S3 server.
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       - name: Run a quarter of the other slow tests
         run: .ci/nightly --shard ${{ matrix.shard }}/4 slow
 

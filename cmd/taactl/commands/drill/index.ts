@@ -12,6 +12,7 @@ import { exitCodes } from '#operations/cluster-client/errors.js';
 import { requireWritable } from '../../../shared/output/output.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { lookUpConfirmed } from '../../order/confirm.js';
+import { showProgress } from '../../cli/progress.js';
 
 const entry = {
   type: 'number',
@@ -95,7 +96,14 @@ const restore = command(
     } = flags;
     if (stateFile !== undefined) requireWritable('--state', stateFile);
     await holdInTerminal(flags, session, (connected) =>
-      restoreDrill(connected, { from, keys, safes, passphraseFiles, stateFile }),
+      restoreDrill(connected, {
+        from,
+        keys,
+        safes,
+        passphraseFiles,
+        stateFile,
+        onProgress: (progress, what) => showProgress(session, progress, what),
+      }),
     );
   },
 );
