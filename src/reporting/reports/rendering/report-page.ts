@@ -74,9 +74,9 @@ export function reportPage(
       [words.asOf, `${shown.utc(report.log.time)} UTC`],
     ],
     blocks: [
-      ...laboratoryNotice(shown),
       ...correction(shown),
       ...concernAlerts(shown),
+      ...laboratoryNotice(shown),
       ...summary(shown),
       ...concernBlocks(shown),
       ...results(shown),
