@@ -124,7 +124,7 @@ function resolveSubpathsInDeclarations() {
 
 function install() {
   // A build of 0.9.0 or earlier has other folders, which would be packed, and in which a wrong path would find an old module.
-  if (existsSync(join(dist, 'src', 'host'))) rmSync(dist, { recursive: true });
+  if (existsSync(join(dist, 'src', 'verify'))) rmSync(dist, { recursive: true });
   // --no-global: this may run inside `npm install --global`, whose setting every nested npm inherits.
   if (installIsStale()) run('npm', ['ci', '--no-global', '--ignore-scripts', '--no-audit', '--no-fund']);
   // This is also needed after a manual `npm ci`.

@@ -18,7 +18,7 @@ const flatFolders: readonly (readonly [today: RegExp, flat: string])[] = [
   [/^src\/(node|operations|platform|reporting)\//, 'src/'],
 ];
 
-const isFlat = (checkout: string): boolean => existsSync(join(checkout, 'dist', 'src', 'host'));
+const isFlat = (checkout: string): boolean => existsSync(join(checkout, 'dist', 'src', 'verify'));
 
 /** @param path below today's `dist`, such as `src/node/store/index.js` */
 export function builtPathIn(checkout: string, path: string): string {
