@@ -41,7 +41,7 @@ test.serial('a block of the log is written once, after its place was filled with
 
 for (const engine of diskEngines) {
   test.serial(
-    `${engine}: a bundle of the tree is written to the engine's log and to one table`,
+    `${engine}: a bundle of the tree is written to the engine's log and to one table, and merged only a few times`,
     async (t) => {
       const node = await openNode(temporaryDirectory(), engine);
       const leaves = Array.from({ length: LEAVES }, () => randomBytes(BATCH_BYTES / LEAVES));
@@ -52,7 +52,8 @@ for (const engine of diskEngines) {
         }
         await node.close();
       });
-      t.true(times > 1.9 && times < 2.3, `${times.toFixed(2)} times`);
+      // At worst, the engine merges after each 16 MB of these 100, and rewrites all that it has: 3.4 more copies.
+      t.true(times > 1.9 && times < 5.5, `${times.toFixed(2)} times`);
     },
   );
 }
