@@ -134,7 +134,7 @@ test.serial(
     for (const [seed, fault] of (['recovery', 'hostClock', 'recovery'] as const).entries())
       await check.addWorld(seed + 1, { method: 'sdk', records: true, faults: [fault] });
     // A recovery that nobody reviews, and a stolen unit that was never registered.
-    for (const seed of [1855, 1862]) await check.addWorld(seed);
+    for (const seed of [1855, 1862]) await check.addWorld(seed, {});
     t.deepEqual(check.violations, []);
     for (const [name, count] of Object.entries(check.counts)) t.true(count > 0, name);
     for (const { count } of [check.differing.beforeReview, check.differing.unregistered]) t.true(count > 0);

@@ -184,6 +184,6 @@ for (const [title, seed] of [
   test.serial(`${title} (seed ${seed})`, async (t) => {
     t.timeout(600_000);
     const summary = emptySummary();
-    await checkUnaltered(describeSeed(seed), summary);
+    await checkUnaltered(describeSeed(seed, {}), summary);
     t.deepEqual(failuresOf(summary), []);
   });
