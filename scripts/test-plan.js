@@ -66,7 +66,7 @@ export const selections = {
 /** Whether a file outside the quick tier tests or packs the storage engines. Unless it was compiled, RocksDB loads only under Node 20. */
 const testsEngines = (file) =>
   /^test\/(medium|slow\/(node\/store|node\/runtime|cluster|deploy))\//.test(file) &&
-  /\b(diskEngines|hasRocksdb)\b/.test(textOf(file));
+  /\b(diskEngines|hasRocksdb|rocksdbPackOptions)\b/.test(textOf(file));
 
 /**
  * Loading and compiling the code takes more processor time than most tests need, so folders that test the same code share a process.
