@@ -185,7 +185,8 @@ export class Connection {
       const reply = await this.#pool.ask(node, call);
       if (!('error' in reply)) {
         // Try this node first from now on; otherwise every page of a log would wait for the deadline of a dead node.
-        this.#pool.prefer((each) => each === node);
+        // Without a failover the order stays, because another call may have found a newer node meanwhile.
+        if (at > 0) this.#pool.prefer((each) => each === node);
         this.#pool.hasAnswered = true;
         return reply;
       }

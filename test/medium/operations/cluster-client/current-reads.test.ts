@@ -106,3 +106,10 @@ test.serial(
     t.deepEqual(waits, [false, false, true], 'the size, a range beyond the log, and a checkpoint');
   },
 );
+
+test.serial('a late answer of the first node does not undo the choice of another', async (t) => {
+  const { connection, read } = await connect(t, ['current'], ['current']);
+  const late = read();
+  connection.preferNode('n2');
+  t.deepEqual([await late, await read()], ['n1', 'n2']);
+});

@@ -370,7 +370,7 @@ scene(
 
 scene('status warns until a quorum of log keys has spares, which can sign a recovery', async (t) => {
   t.timeout(200_000);
-  const warning = /^tokyo: the log key is lost with its token.*/m;
+  const warning = /^[a-z, ]*tokyo: the log key is lost with its token.*/m;
   t.throws(
     () =>
       shell(
