@@ -218,7 +218,9 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   }
   t.regex(await taad('recover', ...config('tokyo'), '--recovery', at('recovery.taa')), /goes on alone/);
   cluster.launch('tokyo');
-  t.regex(await admin('audit', 'verify'), /recovery +tokyo went on alone/);
+  await until('the start of the survivor', async () =>
+    /recovery +tokyo went on alone/.test(await admin('audit', 'verify')),
+  );
   t.regex(await admin('register', 'list'), /Training/);
 
   // The survivor is not ready, and says why to operators and TSAs.
