@@ -21,7 +21,7 @@ import {
   type LabObservation,
 } from './observation.js';
 import { extendTrail, narrateLeapSecond, narrate, startTrail, type SimpleControl } from './narration.js';
-import { joinMessages, type LabMessage } from './messages.js';
+import type { LabMessage } from './messages.js';
 import { stealKey } from './theft.js';
 import { waitForAudits, type SkipMonitor } from './skipped-time/time-skip.js';
 
@@ -217,6 +217,6 @@ export class LabControls {
   #narrate(narration: Narration): void {
     this.#narrations = this.#narrations.map((entry, at) => (at === 0 ? { ...entry, ...narration } : entry));
     if (narration.ending !== 'watching' && !this.#isClosed)
-      this.#print(`\n${joinMessages(narration.sentences).en}\n`);
+      this.#print(`\n${narration.sentences.map(({ en }) => en).join('\n')}\n`);
   }
 }

@@ -102,8 +102,10 @@ export class LabTsa {
       });
     if (verdict === 'pass') return;
     this.listener?.refusal(reason);
-    const bounds = sequence === 0 && low === high ? '' : ` ${difference(low, high)}`;
-    this.#printOnce(`${verdict} ${reason}`, `${verdict} by ${node} (${reason})${bounds}; may not issue`);
+    const bounds = sequence === 0 && low === high ? '' : `: ${difference(low, high)}`;
+    // The offset itself shows the usual reason, and without its code the line fits 100 columns.
+    const why = reason === 'OFFSET_OUTSIDE_LIMIT' ? '' : ` (${reason})`;
+    this.#printOnce(`${verdict} ${reason}`, `${verdict} by ${node}${why}${bounds}; may not issue`);
   }
 
   #printOnce(what: string, text: string): void {
@@ -116,7 +118,7 @@ export class LabTsa {
 }
 
 const difference = (low: bigint, high: bigint): string =>
-  `TSA − reference in [${milliseconds(low)}, ${milliseconds(high)}] ms`;
+  `offset [${milliseconds(low)}, ${milliseconds(high)}] ms`;
 
 function milliseconds(ns: bigint): string {
   const negative = ns < 0n;

@@ -291,7 +291,7 @@ function majorityIn(observation: LabObservation): LabMessage | null {
   if (led.length < 2) return null;
   const { en, ja } = listOf(led.map(({ name }) => name));
   return {
-    en: `The certificates go on because a majority of the three nodes still works together: ${en}.`,
+    en: `The certificates go on because a majority of the nodes still works together: ${en}.`,
     ja: `3 台のうち過半数（${ja}）が連携できているため、証明書の発行は続きます。`,
   };
 }

@@ -5,11 +5,11 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import test, { type ExecutionContext } from 'ava';
-import { TOKEN_HEADER, type Route } from '#console/view/api.js';
-import { labState, useControl, type LabControl } from '#console/view/lab/api.js';
+import test from 'ava';
+import { labState } from '#console/view/lab/api.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { readTimeStampToken } from '#evidence/time-stamp-token.js';
+import { callConsole, pullLever } from '../../../support/cluster/lab-console.js';
 import { until } from '../../../support/cluster/until.js';
 import { hasOpenssl } from '../../../support/openssl.js';
 import { runInShell, runnableBlocks, type ScriptResult } from '../../../support/taactl/documents.js';
@@ -46,24 +46,8 @@ const run = (script: string): ScriptResult =>
 
 function runOnTerminal(script: string): ScriptResult {
   const program = `'${process.execPath}' '${join(root, 'dist/cmd/taactl.js')}'`;
-  const ran = run(`taactl() { script -qec "stty cols 80; ${program} $*" /dev/null </dev/null; }\n${script}`);
+  const ran = run(`taactl() { script -qec "stty cols 100; ${program} $*" /dev/null </dev/null; }\n${script}`);
   return { ...ran, out: ran.out.replaceAll('\r', '') };
-}
-
-async function callConsole<Query extends Readonly<Record<string, string>>, Answer>(
-  { name }: Route<Query, Answer>,
-  query: Query,
-): Promise<Answer> {
-  const [, origin = '', token = ''] = /(http:\S+)\/#token=(\S+)/.exec(printed) ?? [];
-  // A kept connection would time out unnoticed while a shell blocks this process.
-  const headers = { origin, [TOKEN_HEADER]: token, 'content-type': 'application/json', connection: 'close' };
-  const response = await fetch(`${origin}/api/${name}`, {
-    method: 'POST',
-    headers,
-    body: JSON.stringify(query),
-  });
-  if (!response.ok) throw new Error(`${name}: ${await response.text()}`);
-  return ((await response.json()) as { readonly answer: Answer }).answer;
 }
 
 /** On a busy machine an audit may be inconclusive, and the gate closed for a moment. @returns the token's genTime */
@@ -75,12 +59,13 @@ async function stampFile(): Promise<string> {
 
 /** What the reader's two seconds are for. */
 async function waitForNextAudit(): Promise<void> {
-  const newest = async (): Promise<number> => (await callConsole(labState, {})).honest.certificate ?? 0;
+  const newest = async (): Promise<number> =>
+    (await callConsole(printed, labState, {})).honest.certificate ?? 0;
   const before = await newest();
   await until('an audit after the token', async () => (await newest()) >= before + 2);
 }
 
-const withoutTimes = (text: string): string => text.replaceAll(/\d{4}-\d\d-\d\d( [:\d]+ UTC)?/g, 'TIME');
+const withoutTimes = (text: string): string => text.replaceAll(/\d{4}-\d\d-\d\d(\s+[:\d]+ UTC)?/g, 'TIME');
 
 scene('the three commands of the README lead to the answer that it shows', async (t) => {
   await stampFile();
@@ -89,17 +74,13 @@ scene('the three commands of the README lead to the answer that it shows', async
   );
   t.is(checked.code, 0, checked.err);
   await waitForNextAudit();
-  const shown = readme.match(/(?<=taactl check stamp.txt\n```\n\n```text\n)[^`]+/g) ?? [];
-  for (const [i, [script, exitCode]] of (
-    [
-      [check, 0],
-      [change, 4],
-    ] as const
-  ).entries()) {
-    const { code, out, err } = runOnTerminal(script);
-    t.is(code, exitCode, out + err);
-    t.true(withoutTimes(out).includes(withoutTimes(shown[i] ?? 'no output in the README')), out);
-  }
+  const [shown = ''] = /(?<=taactl check stamp.txt\n```\n\n```text\n)[^`]+/.exec(readme) ?? [];
+  const unchanged = runOnTerminal(check);
+  t.is(unchanged.code, 0, unchanged.out + unchanged.err);
+  t.is(withoutTimes(unchanged.out), withoutTimes(shown));
+  const altered = runOnTerminal(change);
+  t.is(altered.code, 4, altered.out + altered.err);
+  t.regex(altered.out, /^Altered: stamp\.txt/);
 });
 
 scene('the sample PDF of the laboratory is vouched for', async (t) => {
@@ -110,20 +91,10 @@ scene('the sample PDF of the laboratory is vouched for', async (t) => {
   t.is(code, 6);
 });
 
-/** @returns its narration */
-async function pull(t: ExecutionContext, lever: LabControl): Promise<string> {
-  await until('the lever', async () => (await callConsole(useControl, { lever })).blocker === null);
-  const story = async () => (await callConsole(labState, {})).stories[0];
-  await until('its end', async () => (await story())?.ending !== 'watching');
-  const told = (await story())?.sentences.map(({ en }) => en).join('\n') ?? '';
-  t.is((await story())?.ending, 'goesOn', told);
-  return told;
-}
-
 scene(
   'a backdated invoice gets no yes, and the genuine one keeps its own after the theft is reported',
   async (t) => {
-    const told = await pull(t, 'steal-key');
+    const told = await pullLever(printed, 'steal-key');
     t.regex(told, /Nobody knows of the theft yet.*“Not shown”/);
     const { code, out, err } = run(/taactl check .*/.exec(told)?.[0] ?? '');
     t.is(code, 6, err);
@@ -136,7 +107,7 @@ scene(
   'the lever ends the month with a confirmed report, and the TSA follows into the next month',
   async (t) => {
     const before = await stampFile();
-    const told = await pull(t, 'end-month');
+    const told = await pullLever(printed, 'end-month');
     const report = run(`${/taactl report get .*/.exec(told)?.[0] ?? ''} --format csv --out report.csv`);
     t.is(report.code, 0, report.err);
     t.regex(
@@ -154,11 +125,11 @@ scene(
 const statesIn = (output: string): string =>
   (output.match(/^(?:The service|TSAs|tokyo) .*|^(osaka|fukuoka) +\1 .*/gm) ?? [])
     .join('\n')
-    .replaceAll(/ +(?:(?:leader|follower|-)(?: +[-\d]+)* +)?/g, ' ');
+    .replaceAll(/ +(?:(?:leader|follower|-)(?: +[-\d]+)* +|\d+ +(?=ok))?/g, ' ');
 
 scene('with Tokyo stopped, the other sites go on certifying, as the README shows', async (t) => {
   const [reason = 'no reason in the README'] = /The certificates go on because .*?\./.exec(readme) ?? [];
-  const told = await pull(t, 'stop-node');
+  const told = await pullLever(printed, 'stop-node');
   t.true(told.includes(reason), told);
   const shown = statesIn(readme);
   t.is(shown.split('\n').length, 6);

@@ -9,6 +9,7 @@ import { findPackageRoot } from '#platform/files/package-root.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
 import { requestEnrolment } from '#sdk/index.js';
 import { block } from '../../../sites/support/guides.js';
+import { pullLever } from '../../../support/cluster/lab-console.js';
 import { until } from '../../../support/cluster/until.js';
 import { runInShell, runnableBlocks } from '../../../support/taactl/documents.js';
 
@@ -17,9 +18,11 @@ const TUTORIAL = 'guides/tutorial.md';
 
 /** The first word of each line. Ids, times and counts differ between runs, and these labels do not. */
 // The line "permission" appears only if an earlier audit was still in force, which depends on timing.
-const labelsOf = (output: string): readonly string[] => output.match(/^(?!permission )\S+/gm) ?? [];
+// Only a terminal gets the rule "Details", and wraps the answer before "each token".
+const labelsOf = (output: string): readonly string[] =>
+  output.match(/^(?!permission |Details |each token)\S+/gm) ?? [];
 
-test('the tutorial leads to a verified answer, with the output that it shows', async (t) => {
+test('the tutorial leads to a verified Yes, with the output that it shows', async (t) => {
   t.timeout(300_000);
   const blocks = runnableBlocks(TUTORIAL);
   t.deepEqual(runnableBlocks('ja/tutorial.md'), blocks);
@@ -44,7 +47,7 @@ test('the tutorial leads to a verified answer, with the output that it shows', a
   await until('the first certificate', () => /certificate \d+ by/.test(printed));
 
   const variables = /export TAACTL_.*/.exec(printed)?.[0] ?? '';
-  const online = runInShell([variables, ...blocks.slice(0, -1)].join('\n'), directory);
+  const online = runInShell([variables, ...blocks.slice(0, -2)].join('\n'), directory);
   t.is(online.code, 0, online.err);
 
   // joining.md continues in this laboratory.
@@ -53,6 +56,10 @@ test('the tutorial leads to a verified answer, with the output that it shows', a
   const joined = runInShell(`${variables}\n${block('tsa/joining.md', '--authority lab-data')}`, directory);
   t.is(joined.code, 0, joined.err);
   t.deepEqual(labelsOf(joined.out), labelsOf(block('tsa/joining.md', 'tsa-1.enrolment', 'text')));
+
+  await pullLever(printed, 'skip-days');
+  const fetched = runInShell(`${variables}\n${blocks.at(-2) ?? ''}`, data);
+  t.regex(fetched.out, /^Yes: /, fetched.err);
   await stop();
   const offline = runInShell(blocks.at(-1) ?? '', data);
   t.is(offline.code, 0, offline.err);
