@@ -27,6 +27,7 @@ const icon = (...shapes: readonly Child[]): Tag =>
 export function masthead(shown: Masthead): Child {
   const { language, session } = shown;
   const say = shellMessages[language];
+  const role = session && translate(say.roles, session.role);
   return [
     h('button', { type: 'button', class: 'skip', onClick: shown.onSkip }, say.skip),
     h(
@@ -48,7 +49,7 @@ export function masthead(shown: Masthead): Child {
         'div',
         { class: 'person' },
         untrustedText(session.person),
-        h('span', {}, translate(say.roles, session.role)),
+        role !== session.person && h('span', {}, role),
       ),
     preferences(shown),
   ];
