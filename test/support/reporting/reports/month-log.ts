@@ -37,8 +37,8 @@ export class MonthLog {
   #requests = 0;
 
   /** @param born when the cluster was */
-  constructor(born = '2026-10-01', stateMachineVersion = SUPPORTED_VERSION) {
-    const genesis = { ...genesisOf(), createdAt: at(born), stateMachineVersion };
+  constructor(born = '2026-10-01', stateMachineVersion = SUPPORTED_VERSION, base = genesisOf()) {
+    const genesis = { ...base, createdAt: at(born), stateMachineVersion };
     this.cluster = new Cluster(genesis);
     this.cluster.now = at(born);
     this.synchronised('n1', born);
