@@ -10,6 +10,7 @@ import type { TailRequest__Output } from '#platform/wire/gen/taa/v1/TailRequest.
 import type { TailResponse } from '#platform/wire/gen/taa/v1/TailResponse.js';
 import { MalformedMessage } from '#platform/wire/malformed.js';
 import type { Caller, LogBackend, NodeBackend } from '../backend.js';
+import { ConnectionTurns } from '../connection-turns.js';
 import { listDoubts } from '../doubts.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { AuthInterceptor } from '../authorize.js';
@@ -30,16 +31,18 @@ export function logHandlers(
   auth: AuthInterceptor,
 ) {
   const { log } = backend;
+  const pages = new ConnectionTurns();
   const answers = unary<LogServiceDefinition>(auth, {
     GetCheckpoint: (request, _caller, signal) => handleGetCheckpoint(log, request, signal),
 
-    GetEntries: async (request) => {
+    GetEntries: async (request, caller, signal) => {
       const start = countOf('start', request.start);
       if (request.count < 1 || request.count > MAX_ENTRIES) {
         throw new MalformedMessage('count', `it is 1–${MAX_ENTRIES}, not ${request.count}`);
       }
       if (request.linearizable) await log.current();
       requireLeaf(log, start);
+      await pages.take(caller.address, signal);
       const leaves = await log.entries(start, Math.min(request.count, log.size() - start));
       return { start, leaves: limitToResponseSize(leaves), size: log.size() };
     },

@@ -1,8 +1,9 @@
 /** How many bytes may travel in one round trip. */
 
 import { once } from 'node:events';
-import { connect, createSecureServer, type ServerHttp2Stream } from 'node:http2';
+import { connect, constants, createSecureServer, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
+import { buffer } from 'node:stream/consumers';
 import test from 'ava';
 import { channelOptions, clientCredentials, secureContextOptions } from '#platform/pki/tls.js';
 import { openClient } from '#platform/wire/clients.js';
@@ -57,4 +58,35 @@ test('a node takes 256 KiB of a document in one round trip', async (t) => {
   session.request(headers).on('error', () => undefined);
   await until(() => session.state.remoteWindowSize === 256 * 1024, 'the window of the connection');
   t.is(session.remoteSettings.initialWindowSize, 256 * 1024);
+});
+
+test('a node holds one page for a reader that has stopped reading, and serves other readers meanwhile', async (t) => {
+  const { node, servers } = await startFake(t);
+  let pagesRead = 0;
+  node.backend.log.entries = () => {
+    pagesRead += 1;
+    return Promise.resolve([new Uint8Array(1e6)]);
+  };
+  const reader = () => {
+    const session = connect(`https://127.0.0.1:${servers.ports.administration}`, {
+      ...secureContextOptions(person),
+      checkServerIdentity: () => undefined,
+    });
+    t.teardown(() => session.destroy());
+    const headers = {
+      ':method': 'POST',
+      ':path': '/taa.v1.LogService/GetEntries',
+      'content-type': 'application/grpc',
+    };
+    // One message of two bytes, which says `count: 1`.
+    return () => session.request(headers).end(Uint8Array.of(0, 0, 0, 0, 2, 0x10, 1));
+  };
+  const frozen = reader();
+  const [first, cancelled, ...rest] = [frozen(), frozen(), frozen(), frozen()];
+  await Promise.all([first, cancelled, ...rest].map((call) => once(call, 'response')));
+  cancelled.close(constants.NGHTTP2_CANCEL);
+  t.true((await buffer(reader()())).length > 1e6);
+  t.is(pagesRead, 2);
+  for (const call of [first, ...rest]) t.true((await buffer(call)).length > 1e6);
+  t.is(pagesRead, 4, 'no page is read for a cancelled call');
 });
