@@ -73,8 +73,6 @@ export interface Engine {
   compact(range: Required<KeyRange>): Promise<void>;
   /** Absent or undefined if the engine does not tell. */
   tables?(): Promise<TableStatistics | undefined>;
-  /** How many merges have failed, once unmerged tables pile up; otherwise 0. Absent if a failed merge fails the next write. */
-  failedMerges?(): Promise<number>;
   /** Prevents the files written so far from being reused. Absent if the engine never reuses files. */
   retire?(): void;
   /** Absent if the engine cannot detect a loss. */
@@ -93,7 +91,7 @@ export interface OpenOptions {
 
 export interface KeyValueStore extends Pick<
   Engine,
-  'batch' | 'flush' | 'get' | 'iterate' | 'compact' | 'retire' | 'tables' | 'failedMerges'
+  'batch' | 'flush' | 'get' | 'iterate' | 'compact' | 'retire' | 'tables'
 > {
   readonly engine: EngineName;
   /** What the engine knows to have lost; null: nothing. */
@@ -254,10 +252,6 @@ class GuardedStore implements KeyValueStore {
 
   tables(): Promise<TableStatistics | undefined> {
     return this.#read('counting tables', async () => this.#engine.tables?.());
-  }
-
-  failedMerges(): Promise<number> {
-    return this.#read('counting failed merges', async () => (await this.#engine.failedMerges?.()) ?? 0);
   }
 
   retire(): void {

@@ -3,10 +3,12 @@
  * the process on Node ≥ 22, which ./engine.ts finds out beforehand in a child process.
  */
 
+import { statfsSync } from 'node:fs';
 import type { RocksDB } from 'rocksdb';
 import { asError } from '#base/thrown.js';
 import { bufferOf, rangeOf, toBinding } from './binding.js';
 import type { Engine, IterateOptions, Operation } from './kv.js';
+import { watchMerges } from './merge-watch.js';
 
 /**
  * One memtable. At most two exist, so the write-ahead files hold at most twice this; ../ledger/check.ts relies on it when it
@@ -20,9 +22,6 @@ export const WRITE_BUFFER_BYTES = 4 << 20;
  */
 export const OPEN_TABLES = 100;
 
-/** RocksDB merges four new tables, slows writes down at 20, and stops them at 36. */
-const PILED_UP_TABLES = 12;
-
 /** Bytes fetched by one call of an iterator. The default of 16 KiB is a third slower. */
 const ITERATOR_BYTES = 256 << 10;
 
@@ -32,8 +31,15 @@ export function rocksdbEngine(location: string): Engine {
     if (handle === null) throw new Error('the RocksDB engine is not open');
     return handle;
   };
+  const requireMerges = watchMerges(
+    (name) => Number(db().getProperty(`rocksdb.${name}`)),
+    () => statfsSync(location),
+  );
   const batch = (operations: readonly Operation[], sync: boolean): Promise<void> =>
-    toPromise((done) => db().batch(operations.map(toBinding), { sync }, done));
+    toPromise((done) => {
+      requireMerges();
+      db().batch(operations.map(toBinding), { sync }, done);
+    });
   return {
     name: 'rocksdb',
     async open({ readOnly, createIfMissing }) {
@@ -57,12 +63,6 @@ export function rocksdbEngine(location: string): Engine {
     batch,
     // A synced write also syncs the older write-ahead files that are still needed.
     flush: (marker) => batch([marker], true),
-    failedMerges: () => {
-      const count = (name: string): number => Number(db().getProperty(name));
-      return Promise.resolve(
-        count('rocksdb.num-files-at-level0') < PILED_UP_TABLES ? 0 : count('rocksdb.background-errors'),
-      );
-    },
     get: (key) =>
       new Promise((resolve, reject) => {
         db().get(bufferOf(key), { asBuffer: true }, (error, value) => {

@@ -49,7 +49,6 @@ import {
   withMergeMarker,
 } from './values.js';
 import { deliver, promisifyCall } from '../promisify.js';
-import { MergeWatch } from './merge-watch.js';
 import { RedundantCheckpoints } from './redundant-checkpoints.js';
 import { mergeSmallTables } from './table-merge.js';
 import { WriteNumbers } from './write-numbers.js';
@@ -148,7 +147,6 @@ class Ledger implements OpenLedger {
   #treeUnsynced = true;
   readonly #compression: Compression;
   readonly #checkpoints = new RedundantCheckpoints();
-  readonly #merges: MergeWatch;
   #checkpointReader: CheckpointReader;
   /** Serialises writes: everything that a snapshot refers to must be in the tree before the snapshot is written. */
   #last: Promise<unknown> = Promise.resolve();
@@ -163,7 +161,6 @@ class Ledger implements OpenLedger {
     this.#compression = new Compression(raiseFormat);
     this.#writes = writes;
     this.#tree = tree;
-    this.#merges = new MergeWatch(tree);
     this.#index = index;
     this.#checkpointReader = new CheckpointReader(index);
     this.#guard = guard;
@@ -284,7 +281,6 @@ class Ledger implements OpenLedger {
     if (tree.length > 0) {
       this.#treeUnsynced = true;
       this.#markerPosition = writes.bundles.at(-1)?.index ?? this.#markerPosition;
-      await this.#merges.check(this.#markerPosition);
       await this.#tree.batch(withMergeMarker(tree), false);
     }
     let snapshot: EncodedSnapshot | null = null;

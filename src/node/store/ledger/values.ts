@@ -66,7 +66,7 @@ export const markerKey = (position: number): Uint8Array => treeKey(position, MAR
 export const isMarkerKey = (key: Uint8Array): boolean => key[0] === TREE_PREFIX && key[9] === MARKER;
 
 /** Bundles whose tables are merged: about 55 MB, or 14 hours of 100 TSAs. */
-export const MERGED_BUNDLES = 1_024;
+const MERGED_BUNDLES = 1_024;
 
 /**
  * Adds a marker at the end of the group of bundles to which the batch belongs. The group's tables then overlap, so the engine merges them.

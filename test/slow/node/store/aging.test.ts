@@ -1,11 +1,12 @@
 /** The files and bytes of a ledger follow what is new in it, and syncing it that cheaply still survives a power cut. */
 
-import { statSync, truncateSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { statSync, truncateSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import test from 'ava';
 import type { LedgerSnapshot } from '#audit/storage.js';
 import { isTableDamage } from '#node/store/damage/rebuild.js';
+import { ledgerDatabases } from '#node/store/directory-files.js';
 import { engineAt } from '#node/store/engines/engine.js';
 import { openKeyValueStore } from '#node/store/engines/kv.js';
 import { memoryEngine } from '#node/store/engines/memory.js';
@@ -73,6 +74,33 @@ for (const engine of diskEngines) {
     });
     t.true(isTableDamage(error), error.message);
   });
+
+  // LevelDB verifies no blocks, and drops such a value unread.
+  if (engine === 'rocksdb')
+    test.serial(
+      `${engine}: damage in an overwritten value of the index fails a write, and never hangs it`,
+      async (t) => {
+        const path = temporaryDirectory();
+        const [, index] = ledgerDatabases(join(path, 'ledger'));
+        const tableOf = () =>
+          readdirSync(index)
+            .filter((name) => /\.(ldb|sst)$/.test(name))
+            .map((name) => join(index, name))
+            .find((file) => statSync(file).size > 5e6);
+        const first = await openNode(path, engine);
+        for (const bytes of [5e6, 1]) await write(first.ledger, { kept: new Uint8Array(bytes) });
+        await until('a table with the old value', () => tableOf() !== undefined);
+        await first.close();
+        const node = await openNode(path, engine);
+        t.teardown(() => node.close());
+        const table = tableOf() as string;
+        writeFileSync(table, readFileSync(table).fill(0xff, 0, 2e6), { flag: 'r+' });
+        const error = await t.throwsAsync(async () => {
+          for (let n = 0; n < 400; n++) await write(node.ledger, { kept: new Uint8Array(1e6) });
+        });
+        t.true(isTableDamage(error), error.message);
+      },
+    );
 
   powerTest(`${engine}: what was synced after the last snapshot survives a power cut${reason}`, async (t) => {
     const opened = PowerCutDisks.open();
