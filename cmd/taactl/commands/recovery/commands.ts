@@ -2,6 +2,7 @@
 
 import { selectDevice } from '#operations/cluster-client/device-lookup.js';
 import { command, publicReason, withDryRun } from '../../cli/options.js';
+import { progressOf } from '../../cli/progress.js';
 import { printDryRun } from '../../order/submit.js';
 import {
   print,
@@ -32,7 +33,7 @@ function keptReceipts(
   const { genesis } = readGenesisFile(
     requireSetting(resolveFlags(flags, session), 'genesis', 'receipts are verified by it'),
   );
-  return { paths: flags.receipts, genesis };
+  return { paths: flags.receipts, genesis, progressOf: (what) => progressOf(session, what) };
 }
 
 async function release(

@@ -99,7 +99,7 @@ export async function collectFindings(
   const lost =
     kept === null
       ? new Map<string, LostAudits>()
-      : await lostReceipts(log, evidence, kept.genesis, { forks: surviving.forks, state });
+      : await lostReceipts(log, evidence, kept, { forks: surviving.forks, state });
   const stored = await lostStoredStops(log, evidence, kept?.genesis.clusterId ?? '', clients);
   connection.preferNode(status.node);
   const waiting = await waitingReleases(connection, recovery);

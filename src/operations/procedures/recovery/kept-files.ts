@@ -5,6 +5,7 @@ import { basename, join } from 'node:path';
 import { bodyOf } from '../../auditor/evidence/doubts-from-log.js';
 import { ProofError, proveLeaf } from '../../auditor/evidence/leaf-proof.js';
 import { isStoredLog, withDirectoryLog, type StoredLog } from '../../auditor/offline/log.js';
+import type { ProgressCallback } from '../../auditor/progress.js';
 import { commonOf, fieldsOf, recordAs } from '#state-machine/records/index.js';
 import { equalBytes } from '#base/bytes.js';
 import { orNull } from '#base/cbor-reader.js';
@@ -30,6 +31,8 @@ type Log = Pick<LogReader, 'size' | 'leaves'>;
 export interface KeptFiles {
   readonly paths: readonly string[];
   readonly genesis: Genesis;
+  /** Begins a step that can take long: one year of a TSA's store has half a million receipts. */
+  readonly progressOf?: ((what: string) => ProgressCallback) | undefined;
 }
 
 export interface KeptEvidence {
@@ -100,10 +103,12 @@ export async function readKeptFiles(cluster: Log, kept: KeptFiles | null): Promi
     if (!existsSync(path)) throw usageError(`--receipts: ${path} does not exist`);
     const files = filesAt(path);
     if (files.length === 0) throw usageError(`--receipts: there is no file below ${path}`);
-    for (const file of files) {
+    const progress = kept.progressOf?.('files read');
+    for (const [done, file] of files.entries()) {
+      progress?.(done, files.length);
       const before = evidence.doubts.length;
       // One damaged file must not hide what the others show.
-      await readKeptFile(file, log, kept.genesis, evidence).catch((error: unknown) => {
+      await readKeptFile(file, log, kept, evidence).catch((error: unknown) => {
         if (error instanceof UncomparedError) evidence.uncompared.push({ file, why: error.message });
         else if (error instanceof Error && 'code' in error)
           evidence.unused.push({ file, why: error.message });
@@ -148,9 +153,16 @@ function filesAt(path: string): readonly string[] {
   return names.sort().flatMap((name) => filesAt(join(path, name)));
 }
 
-async function readKeptFile(file: string, log: Log, genesis: Genesis, evidence: KeptEvidence): Promise<void> {
+async function readKeptFile(
+  file: string,
+  log: Log,
+  { genesis, progressOf }: KeptFiles,
+  evidence: KeptEvidence,
+): Promise<void> {
   if (isDirectory(file))
-    return withDirectoryLog(file, (copy) => readLostRecords(file, copy, log, genesis, evidence));
+    return withDirectoryLog(file, (copy) =>
+      readLostRecords(file, copy, log, { genesis, progressOf }, evidence),
+    );
   if (basename(file) === 'STOP') {
     evidence.stops.push(file);
     return;
@@ -174,7 +186,7 @@ export async function readLostRecords(
   file: string,
   copy: Log & Pick<StoredLog, 'published' | 'checkpoint' | 'inclusionProof' | 'body'>,
   log: Log,
-  genesis: Genesis,
+  { genesis, progressOf }: Omit<KeptFiles, 'paths'>,
   evidence: KeptEvidence,
 ): Promise<void> {
   const proven = async (index: number): Promise<Uint8Array> => (await proveLeaf(copy, index, genesis)).leaf;
@@ -182,7 +194,9 @@ export async function readLostRecords(
   const first = await firstDifference(copy, log, Math.min(copy.published, await log.size()));
   if (first === copy.published) throw usageError('it holds no record that the cluster has lost');
   let lastRoot: number | null = null;
+  const progress = progressOf?.('lost records read');
   for await (const { index, leaf } of copy.leaves(first, copy.published)) {
+    progress?.(index - first, copy.published - first);
     const record = recordOf(leaf);
     const { type = '' } = commonOf(record);
     if (type === 'doubtRoot') lastRoot = index;

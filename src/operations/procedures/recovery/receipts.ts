@@ -14,8 +14,14 @@ import { trustOfGenesis, verifyCertificateBundle } from '#evidence/certificate/b
 import { decodeReceipt, type ReceiptBundle } from '#evidence/log/receipt.js';
 import { readRestrictionNumber } from '#evidence/moment/restriction.js';
 import { readFileOf } from '../../operator/trust.js';
-import type { Genesis } from '#evidence/genesis.js';
-import { comparing, holdsLeaf, noteUncompared, UncomparedError, type KeptEvidence } from './kept-files.js';
+import {
+  comparing,
+  holdsLeaf,
+  noteUncompared,
+  UncomparedError,
+  type KeptEvidence,
+  type KeptFiles,
+} from './kept-files.js';
 import type { Fork, SurvivingState } from './surviving-state.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
 
@@ -52,7 +58,7 @@ type Log = Pick<LogReader, 'size' | 'leaves'>;
 export async function lostReceipts(
   cluster: LogReader,
   evidence: KeptEvidence,
-  genesis: Genesis,
+  kept: KeptFiles,
   { forks, state }: Pick<SurvivingState, 'forks' | 'state'>,
 ): Promise<ReadonlyMap<string, LostAudits>> {
   const log = comparing(await cluster.size(), cluster);
@@ -60,7 +66,7 @@ export async function lostReceipts(
     forks.map((fork) => [fork, state && new RestrictionCounter(log, fork.leaf, state)]),
   );
   const found = new Map<string, LostAudits>();
-  for (const [device, audits] of await auditsNotInLog(log, evidence, genesis, forks)) {
+  for (const [device, audits] of await auditsNotInLog(log, evidence, kept, forks)) {
     const sorted = [...audits.values()].sort((a, b) => Number(a.at - b.at));
     const [first, last] = [sorted[0], sorted.at(-1)] as [LostAudit, LostAudit];
     const fork = forkToCompare(forks, last.at);
@@ -81,12 +87,14 @@ export async function lostReceipts(
 async function auditsNotInLog(
   log: Log,
   evidence: KeptEvidence,
-  genesis: Genesis,
+  { genesis, progressOf }: KeptFiles,
   forks: readonly Fork[],
 ): Promise<ReadonlyMap<string, ReadonlyMap<string, LostAudit>>> {
   const trust = trustOfGenesis(genesis);
   const byDevice = new Map<string, Map<string, LostAudit>>();
-  for (const file of evidence.receipts) {
+  const progress = progressOf?.('receipts compared');
+  for (const [done, file] of evidence.receipts.entries()) {
+    progress?.(done, evidence.receipts.length);
     const bytes = readFileOf('--receipts', file);
     const receipt = orNull(() => decodeReceipt(bytes));
     if (receipt === null)

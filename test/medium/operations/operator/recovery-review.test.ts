@@ -48,6 +48,7 @@ type Node = (typeof NODES)[number];
 class Story extends TwoSubscribers {
   /** The records from before the newest recovery that the last connection has asked for. */
   oldRecordsRead = 0;
+  readonly progress: string[] = [];
   readonly #t: ExecutionContext;
   readonly #folder: string;
 
@@ -132,6 +133,7 @@ class Story extends TwoSubscribers {
     const findings = await collectFindings(await this.connect(kind), {
       paths: [this.#folder],
       genesis: this.genesis,
+      progressOf: (what) => (done, total) => void this.progress.push(`${done} of ${total} ${what}`),
     });
     const lostAudits = findings.devices.find(({ device }) => device === this.device)?.lostAudits;
     return {
@@ -195,6 +197,17 @@ for (const [what, [restrictions, tell]] of Object.entries(losses))
       if (node !== 'with an index') t.is(tsa.oldRecordsRead, 0);
     }
   });
+
+test.serial('a review reports its progress through the kept files', async (t) => {
+  const tsa = await losing(new Story(t), () => undefined);
+  await tsa.review('with an index');
+  t.deepEqual(tsa.progress, [
+    '0 of 2 files read',
+    '1 of 2 files read',
+    '0 of 2 receipts compared',
+    '1 of 2 receipts compared',
+  ]);
+});
 
 /** The TSA is stopped after the backup, and its last receipt survives. @returns the file of the stop */
 async function losingStop(tsa: Story, folder: string): Promise<string> {
@@ -376,10 +389,10 @@ test.serial(
     tsa.recoverAndHold(HOUR);
     const log = comparing(tsa.cluster.leaves.length, new LogReader(await tsa.connect('without old records')));
     const evidence = noEvidence();
-    await t.throwsAsync(readLostRecords('forked', forked, log, tsa.genesis, evidence), {
+    await t.throwsAsync(readLostRecords('forked', forked, log, tsa, evidence), {
       instanceOf: UncomparedError,
     });
-    await readLostRecords('newer', newer, log, tsa.genesis, evidence);
+    await readLostRecords('newer', newer, log, tsa, evidence);
     t.like(evidence.restrictions, [{ file: 'newer', type: 'stopOrder' }]);
   },
 );

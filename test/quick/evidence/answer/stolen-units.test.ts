@@ -139,11 +139,10 @@ test('a newer copy of the log yields each lost report once, and only under the r
   tsa.recoverAndHold(HOUR);
   const evidence = noEvidence();
   await t.throwsAsync(
-    readLostRecords('copy', copy, tsa.log(), { ...tsa.genesis, clusterId: 'other' }, evidence),
+    readLostRecords('copy', copy, tsa.log(), { genesis: { ...tsa.genesis, clusterId: 'other' } }, evidence),
     { code: 'PROOF_INVALID' },
   );
-  for (const name of ['archive', 'backup'])
-    await readLostRecords(name, copy, tsa.log(), tsa.genesis, evidence);
+  for (const name of ['archive', 'backup']) await readLostRecords(name, copy, tsa.log(), tsa, evidence);
   t.like(evidence.restrictions, [{ file: 'archive', type: 'stopOrder' }]);
   const lost = () => lostReports(evidence, { doubts: tsa.cluster.stateMachine.doubts().doubts, keys: [] });
   t.is(lost().length, 3);
