@@ -52,13 +52,13 @@ export async function measureDistance(
   const program = join(build.root, 'dist', 'cmd', 'taad.js');
   await withGrowingLog({ directory, process: { program } }, async (log) => {
     await log.growTo(audits);
-    const port = links.to('reader', log.directPort);
+    const port = links.to('reader', log.directPorts.administration);
     const upload = 'document add $DIR/scan.pdf --output json';
     for (const line of ['audit verify', 'archive export $OUT', upload, 'document get $DOCUMENT --out $OUT']) {
       const pairs = await inTurns([0, ONE_WAY_MS], rounds, async (delayMs) => {
         links.delay(delayMs);
         if (line === upload) writeFileSync(log.path('scan.pdf'), randomBytes(DOCUMENT_BYTES));
-        const { seconds, output } = await runProgram(build, 'taactl', log.argumentsOf(line, port));
+        const { seconds, output } = await runProgram(build, 'taactl', log.argumentsOf(line, { port }));
         if (line === upload) log.words.set('DOCUMENT', /[0-9a-f]{64}/.exec(output)?.[0] ?? '');
         return seconds;
       });

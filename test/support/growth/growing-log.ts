@@ -11,7 +11,7 @@ import { pipeline } from 'node:stream';
 import { sha256 } from '#base/crypto.js';
 import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
-import type { NodePorts } from '#lab/cluster-files.js';
+import type { CertificateHolder, NodePorts } from '#lab/cluster-files.js';
 import { LabCluster, type LabClusterOptions } from '#lab/lab-cluster.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
@@ -32,19 +32,22 @@ export class GrowingLog {
   readonly cluster: LabCluster;
   /** The node that answers every read. */
   readonly node: string;
-  /** What that node has sent through `port`. */
+  /** What that node has sent through `ports`. */
   bytes = 0;
   /** The values of the `$WORDS` in a command line. */
   readonly words = new Map<string, string>();
-  readonly #counter: Server;
+  readonly #counters = { administration: this.#counter('administration'), clients: this.#counter('clients') };
   #audits = 0;
   #outputs = 0;
 
   private constructor(cluster: LabCluster) {
     this.cluster = cluster;
     this.node = cluster.names[0] as string;
-    this.#counter = createServer({ noDelay: true }, (client) => {
-      const node = connect({ port: this.directPort, host: '127.0.0.1', noDelay: true });
+  }
+
+  #counter(listener: keyof NodePorts): Server {
+    return createServer({ noDelay: true }, (client) => {
+      const node = connect({ port: this.directPorts[listener], host: '127.0.0.1', noDelay: true });
       node.on('data', ({ length }: Buffer) => (this.bytes += length));
       pipeline(client, node, client, () => undefined);
     });
@@ -60,22 +63,24 @@ export class GrowingLog {
     try {
       for (const file of cluster.files.configurations.values())
         writeFileSync(file, `${readFileSync(file, 'utf8')}timing: wan\n`);
-      await once(log.#counter.listen(0, '127.0.0.1'), 'listening');
+      for (const counter of Object.values(log.#counters))
+        await once(counter.listen(0, '127.0.0.1'), 'listening');
       await Promise.all(cluster.names.map((name) => cluster.startNode(name)));
       await log.#begin();
       await work(log);
     } finally {
-      log.#counter.close();
+      for (const counter of Object.values(log.#counters)) counter.close();
       await cluster.close();
     }
   }
 
-  get port(): number {
-    return (this.#counter.address() as AddressInfo).port;
+  get ports(): Pick<NodePorts, 'administration' | 'clients'> {
+    const portOf = (counter: Server): number => (counter.address() as AddressInfo).port;
+    return { administration: portOf(this.#counters.administration), clients: portOf(this.#counters.clients) };
   }
 
-  get directPort(): number {
-    return (this.cluster.ports.get(this.node) as NodePorts).administration;
+  get directPorts(): NodePorts {
+    return this.cluster.ports.get(this.node) as NodePorts;
   }
 
   path(name: string): string {
@@ -88,16 +93,22 @@ export class GrowingLog {
     return text.replaceAll(/\$([A-Z]+)/g, (all, word: string) => this.words.get(word) ?? all);
   }
 
-  /** The arguments of `taactl` for a command line of the administrator. */
-  argumentsOf(line: string, port = this.port): readonly string[] {
-    const { administrator, genesisFile } = this.cluster.files;
+  /** The arguments of `taactl` for a command line of `holder`. */
+  argumentsOf(
+    line: string,
+    { holder = this.cluster.files.administrator, port = this.ports.administration } = {},
+  ): readonly string[] {
+    const { genesisFile } = this.cluster.files;
     // Only this command insists on the address of every member.
     const others = line.startsWith('service page') ? this.cluster.ports : [];
     return [
       ...line.split(' ').map((word) => this.expand(word)),
       ...connection(
-        administrator,
-        new Map<string, { administration: number }>([...others, [this.node, { administration: port }]]),
+        holder,
+        new Map<string, { administration: number }>([
+          ...others,
+          [this.node, { ...this.ports, administration: port }],
+        ]),
       ),
       ...['--genesis', genesisFile],
     ];
@@ -155,6 +166,13 @@ export class GrowingLog {
     }
     await this.#type('cert get left $AUDIT --out $DIR/audit');
     words.set('DEVICE', holder.device).set('UNTIL', new Date().toISOString());
+  }
+
+  /** A person of the subscriber that `addPapers` describes. */
+  async addCustomer(): Promise<CertificateHolder> {
+    const holder = this.cluster.files.enrol('subscriber', 'customer');
+    await this.#type(`person register ${holder.files.certificate} --subscriber $SUBSCRIBER`);
+    return holder;
   }
 
   /** Gives the commands that show one entry, doubt, notice or document something to show. */

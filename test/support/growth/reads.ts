@@ -42,6 +42,13 @@ export const refusedCommands: readonly string[] = [
   ],
 ];
 
+/** The beginnings of the commands and routes that subscribers use too. Another service answers them, with searches of its own. */
+export const subscriberReads: readonly string[] = [
+  ...['cert get', 'check', 'client', 'subscriber', 'report', 'notice list', 'notice show'],
+  ...['clock status', 'doubt', 'document list'],
+  ...['overview', 'tsas', 'log/known', 'log/find'],
+];
+
 /** Their job is the whole log, or all of it since an event. */
 export const wholeLogTasks: readonly string[] = [
   ...['audit verify', 'archive export', 'archive renew', 'coverage verify', 'service export-final'],

@@ -5,9 +5,18 @@ import { join } from 'node:path';
 import test from 'ava';
 import { messageOf } from '#base/thrown.js';
 import { consolePages } from '#console/pages.js';
+import type { CertificateHolder } from '#lab/cluster-files.js';
+import { Connection } from '#operations/cluster-client/connection.js';
+import { readCredentials } from '#operations/cluster-client/credentials.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { GrowingLog } from '../../../support/growth/growing-log.js';
-import { refusedCommands, refusedRoutes, sweptCommands, sweptRoutes } from '../../../support/growth/reads.js';
+import {
+  refusedCommands,
+  refusedRoutes,
+  subscriberReads,
+  sweptCommands,
+  sweptRoutes,
+} from '../../../support/growth/reads.js';
 import { taactl } from '../../../support/taactl/run.js';
 
 const AUDITS = 1_000;
@@ -18,20 +27,26 @@ const SLACK = { bytes: 20_000, records: 1_000 };
 type Read = () => Promise<string | null>;
 
 const commandRead =
-  (log: GrowingLog, line: string): Read =>
+  (log: GrowingLog, line: string, holder = log.cluster.files.administrator): Read =>
   async () => {
-    const { code, out, err } = await taactl(log.argumentsOf(line));
+    const { code, out, err } = await taactl(log.argumentsOf(line, { holder }));
     // Some commands answer, and say with their exit code that they dislike what they have found.
     return code === 0 || out !== '' ? null : err;
   };
 
 const routeRead =
-  (log: GrowingLog, name: string, fields: object): Read =>
+  (log: GrowingLog, name: string, fields: object, holder: CertificateHolder): Read =>
   async () => {
-    const { credentials } = log.cluster.access;
-    const endpoints = [{ node: log.node, address: `127.0.0.1:${log.port}` }];
-    const connection = log.cluster.connect(log.cluster.files.administrator);
-    connection.setEndpoints(endpoints);
+    const { certificate: cert, key, authority: ca } = holder.files;
+    const credentials = readCredentials({ ca, cert, key, passphraseFile: null });
+    const isOfSubscriber = credentials.identity.role === 'subscriber';
+    const address = `127.0.0.1:${log.ports[isOfSubscriber ? 'clients' : 'administration']}`;
+    const connection = new Connection({
+      cluster: log.cluster.files.plan.clusterId,
+      endpoints: [{ node: log.node, address }],
+      tls: holder.tls,
+      isOfSubscriber,
+    });
     const route = consolePages(undefined)
       .flatMap(({ routes }) => routes)
       .find((one) => one.name === name);
@@ -59,25 +74,34 @@ test('no read costs the client more bytes, or the node more records, when the lo
   const program = join(import.meta.dirname, '../../../support/growth/counting-node.js');
   await GrowingLog.run({ directory: join(directoryFor(t), 'cluster'), process: { program } }, async (log) => {
     const routes = Object.entries({ ...sweptRoutes(Date.parse(log.expand('$AT'))), ...refusedRoutes });
-    const reads = new Map([
-      ...[...sweptCommands, ...refusedCommands].map((line) => [line, commandRead(log, line)] as const),
-      ...routes.map(([name, fields]) => [name, routeRead(log, name, fields)] as const),
-    ]);
+    const readsOf = (holder: CertificateHolder) => [
+      ...[...sweptCommands, ...refusedCommands].map((name) => ({
+        name,
+        read: commandRead(log, name, holder),
+      })),
+      ...routes.map(([name, fields]) => ({ name, read: routeRead(log, name, fields, holder) })),
+    ];
     await log.addPapers();
+    const reads = [
+      ...readsOf(log.cluster.files.administrator),
+      ...readsOf(await log.addCustomer())
+        .filter(({ name }) => subscriberReads.some((start) => name.startsWith(start)))
+        .map((one) => ({ ...one, by: ' of a subscriber' })),
+    ].map((one) => ({ by: '', ...one }));
     await log.growTo(AUDITS);
     const scan = await costOf(log, commandRead(log, 'audit verify'));
     t.true(scan.records > 3 * AUDITS && scan.bytes > 2_700 * AUDITS, 'both counters see a scan');
     const before = [];
-    for (const [name, read] of reads) before.push({ name, read, short: await costOf(log, read) });
+    for (const one of reads) before.push({ ...one, short: await costOf(log, one.read) });
     await log.growTo(10 * AUDITS);
     const faults: string[] = [];
-    for (const { name, read, short } of before) {
+    for (const { name, by, read, short } of before) {
       const long = await costOf(log, read);
       if (long.refusal !== null && !refusedCommands.includes(name) && !(name in refusedRoutes))
-        faults.push(`${name}: ${long.refusal}`);
+        faults.push(`${name}${by}: ${long.refusal}`);
       for (const unit of ['bytes', 'records'] as const)
         if (long[unit] > 1.2 * short[unit] + SLACK[unit])
-          faults.push(`${name}: ${long[unit]} ${unit} instead of ${short[unit]}`);
+          faults.push(`${name}${by}: ${long[unit]} ${unit} instead of ${short[unit]}`);
     }
     t.deepEqual(faults, []);
   });
