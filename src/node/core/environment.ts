@@ -8,7 +8,7 @@
 import type { LedgerStore, WitnessStore } from '#audit/storage.js';
 import type { ClockRelease } from '#state-machine/model.js';
 import type { RaftLogStore } from '#raft/storage.js';
-import type { PeerNetwork } from '#platform/wire/peer-network.js';
+import type { PeerNetwork } from '#platform/wire/peers/peer-network.js';
 import { durNs, NS_PER_MS, type ClockReading, type MonoNs, type Timers } from '#base/time/types.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import type { TsaTransport } from './token-audits/transport.js';

@@ -2,7 +2,7 @@
 
 import type { PeerTransport } from '#raft/transport.js';
 import { nodeId } from '#raft/types.js';
-import type { PeerNetwork } from '#platform/wire/peer-network.js';
+import type { PeerNetwork } from '#platform/wire/peers/peer-network.js';
 
 export interface OtherMessages {
   /** Cosignatures, for the cosigner. */

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import type { Announcement, Announcements } from '#rpc/peers/peer-addresses.js';
-import { isWildcard } from '#platform/wire/announced-address.js';
+import { isWildcard } from '#platform/wire/peers/announced-address.js';
 import { addressText, parseHostPort } from '#platform/wire/host-port.js';
 import type { NodeConfig } from './config/index.js';
 

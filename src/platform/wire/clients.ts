@@ -23,7 +23,7 @@ import type { SubscribeRequest } from './gen/taa/v1/SubscribeRequest.js';
 import type { SubscriberServiceClient } from './gen/taa/v1/SubscriberService.js';
 import type { TimeServiceClient } from './gen/taa/v1/TimeService.js';
 import type { LabAcknowledgement, LabAppend } from './lab-messages.js';
-import type { PeerMessage } from './peer-message.js';
+import type { PeerMessage } from './peers/peer-message.js';
 
 export interface Clients {
   'taa.v1.TimeService': TimeServiceClient;

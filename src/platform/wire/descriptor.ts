@@ -20,7 +20,7 @@ import {
   type LabAcknowledgement,
   type LabAppend,
 } from './lab-messages.js';
-import { decodePeerMessage, encodePeerMessage, type PeerMessage } from './peer-message.js';
+import { decodePeerMessage, encodePeerMessage, type PeerMessage } from './peers/peer-message.js';
 
 type Subscribe = ConsensusServiceDefinition['Subscribe'];
 type SubscribeInput = Parameters<Subscribe['requestSerialize']>[0];

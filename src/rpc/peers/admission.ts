@@ -7,7 +7,7 @@
  */
 
 import { equalBytes } from '#base/bytes.js';
-import type { PeerDirectory, PeerMember } from '#platform/wire/peer-network.js';
+import type { PeerDirectory, PeerMember } from '#platform/wire/peers/peer-network.js';
 
 export interface PeerCaller {
   readonly name: string;

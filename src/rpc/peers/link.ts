@@ -1,9 +1,9 @@
 /** One lane towards and from one peer: the subscription by which this node receives, the stream on which it sends, and their counters. */
 
 import type { ServerWritableStream } from '@grpc/grpc-js';
-import type { PeerLane } from '#platform/wire/peer-network.js';
+import type { PeerLane } from '#platform/wire/peers/peer-network.js';
 import type { SubscribeRequest__Output } from '#platform/wire/gen/taa/v1/SubscribeRequest.js';
-import type { PeerMessage } from '#platform/wire/peer-message.js';
+import type { PeerMessage } from '#platform/wire/peers/peer-message.js';
 import { statusOf } from '../errors.js';
 import type { RpcError } from '#platform/wire/rpc-error.js';
 import { laneLimits, LaneQueue } from './lane-queue.js';

@@ -14,14 +14,14 @@ import type { PosixSeconds } from '#base/calendar.js';
 import { addressText, parseHostPort, type HostPort } from '#platform/wire/host-port.js';
 import { MalformedMessage } from '#platform/wire/malformed.js';
 import type { SubscribeRequest__Output } from '#platform/wire/gen/taa/v1/SubscribeRequest.js';
-import { encodePeerMessage } from '#platform/wire/peer-message.js';
+import { encodePeerMessage } from '#platform/wire/peers/peer-message.js';
 import {
   ADMINISTRATION_KEY,
   CLIENTS_KEY,
   PEER_CLOCK_KEY,
   PEERS_KEY,
   canBeAnnounced,
-} from '#platform/wire/announced-address.js';
+} from '#platform/wire/peers/announced-address.js';
 import type { Caller } from '../backend.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { inMemoryCertificates, MemberCertificates, type KnownCertificates } from './member-certificates.js';
@@ -44,7 +44,7 @@ import type {
   PeerMember,
   PeerMessageKind,
   PeerNetwork,
-} from '#platform/wire/peer-network.js';
+} from '#platform/wire/peers/peer-network.js';
 
 export type { PeerAddress, PeerLaneStatistics, SubscribeCall, SubscriptionTiming };
 

@@ -5,7 +5,7 @@
 
 import { randomUUID } from 'node:crypto';
 import type { Metadata } from '@grpc/grpc-js';
-import { canBeAnnounced } from '#platform/wire/announced-address.js';
+import { canBeAnnounced } from '#platform/wire/peers/announced-address.js';
 
 /** Metadata of a subscription's request: a random id of the dialling process. Programs before 0.6.0 send none. */
 const PROCESS_KEY = 'taa-process';

@@ -10,15 +10,15 @@
 import type { ChannelCredentials, ClientOptions, ClientReadableStream, Metadata } from '@grpc/grpc-js';
 import { openClient, type Clients } from '#platform/wire/clients.js';
 import { addressText } from '#platform/wire/host-port.js';
-import type { PeerMessage } from '#platform/wire/peer-message.js';
+import type { PeerMessage } from '#platform/wire/peers/peer-message.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import {
   ADMINISTRATION_KEY,
   CLIENTS_KEY,
   resolveAnnouncedAddress,
-} from '#platform/wire/announced-address.js';
+} from '#platform/wire/peers/announced-address.js';
 import type { PeerLocation } from './location.js';
-import type { PeerLane, PeerMessageKind } from '#platform/wire/peer-network.js';
+import type { PeerLane, PeerMessageKind } from '#platform/wire/peers/peer-network.js';
 
 export interface PeerAddress {
   readonly node: string;

@@ -16,7 +16,7 @@ import type { MembershipStep } from '#evidence/members/membership-chain.js';
 import { decodeRecoveryOrder, type RecoveryOrder } from '#evidence/members/recovery.js';
 import type { Logger } from '../environment.js';
 import { CheckAlarm } from '../health/check-alarm.js';
-import type { PeerNetwork } from '#platform/wire/peer-network.js';
+import type { PeerNetwork } from '#platform/wire/peers/peer-network.js';
 import {
   historyOf,
   laterMembers,

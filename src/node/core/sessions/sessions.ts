@@ -11,7 +11,7 @@ import { SHUT_DOWN } from '#state-machine/audits/sessions.js';
 import type { OrderCommand } from '#state-machine/commands/commands.js';
 import { NS_PER_S, type MonoNs } from '#base/time/types.js';
 import type { Refusal, SessionResponse } from '#platform/wire/messages.js';
-import { tallyReports, type ReachTally } from '#platform/wire/reach-tally.js';
+import { tallyReports, type ReachTally } from '#platform/wire/peers/reach-tally.js';
 import { admissionRefusal } from './admission.js';
 import { AdmissionQueue, type AdmissionCounts } from './admission-queue.js';
 import { AuditSession, type SessionNode } from './audit-session.js';

@@ -3,7 +3,7 @@
  * policy, and have no key in this file.
  */
 
-import { isWildcard } from '#platform/wire/announced-address.js';
+import { isWildcard } from '#platform/wire/peers/announced-address.js';
 import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
 import { fileKinds, NamedFileError, readNamedText } from '#platform/files/named-file.js';

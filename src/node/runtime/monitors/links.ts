@@ -9,7 +9,7 @@
 import type { PeerStatus } from '#clock/index.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
-import type { PeerNetwork } from '#platform/wire/peer-network.js';
+import type { PeerNetwork } from '#platform/wire/peers/peer-network.js';
 import type { StatusMessage } from '#rpc/backend.js';
 import type { BrokenLink } from '#evidence/members/membership.js';
 import {
@@ -19,8 +19,8 @@ import {
   type Contribution,
   type LinkReport,
   type Reception,
-} from '#platform/wire/link-report.js';
-import type { ReachTally } from '#platform/wire/reach-tally.js';
+} from '#platform/wire/peers/link-report.js';
+import type { ReachTally } from '#platform/wire/peers/reach-tally.js';
 
 const LINK_CHECK_MS = 2_000;
 /** More than two packets of an Ethernet, so that TCP sends at least one of the full size. */

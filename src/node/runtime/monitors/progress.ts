@@ -10,7 +10,7 @@ import { stages, type Stage } from '../../core/health/work.js';
 import type { NodeCore } from '../../core/node.js';
 import { clockRefusal } from '../../core/sessions/admission.js';
 import { durNs, NS_PER_MS, NS_PER_S, type MonoNs } from '#base/time/types.js';
-import type { Contribution } from '#platform/wire/link-report.js';
+import type { Contribution } from '#platform/wire/peers/link-report.js';
 import type { Refusal } from '#platform/wire/messages.js';
 import type { ErrorReason } from '#platform/wire/reasons.js';
 import { clockObstacle } from '../timekeeping/restart-safety.js';

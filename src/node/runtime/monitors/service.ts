@@ -13,7 +13,7 @@ import {
 } from '../../core/health/service-loss.js';
 import type { NodeCore } from '../../core/node.js';
 import { clockReason, durNs, NS_PER_S, type MonoNs } from '#base/time/types.js';
-import { countsFor, isUnreachable, sumTallies, type ReachCounts } from '#platform/wire/reach-tally.js';
+import { countsFor, isUnreachable, sumTallies, type ReachCounts } from '#platform/wire/peers/reach-tally.js';
 import type { FindingBoard } from '../findings/board.js';
 import type { LinkMonitor } from './links.js';
 import type { ReplicationMonitor } from './replication.js';

@@ -9,7 +9,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { PeerKeyAgreement, type ClockService } from '#clock/index.js';
 import { parseHostPort, type HostPort } from '#platform/wire/host-port.js';
-import type { PeerDirectory, PeerNetwork } from '#platform/wire/peer-network.js';
+import type { PeerDirectory, PeerNetwork } from '#platform/wire/peers/peer-network.js';
 
 export interface ClockPeers {
   /** The peer network for all other messages. */

@@ -8,7 +8,7 @@ import type { ClockStatus } from '#clock/index.js';
 import { isServing } from '#clock/core/peer-relation.js';
 import type { ClockReading } from '#base/time/types.js';
 import type { Member } from '#evidence/members/membership.js';
-import type { ClockObstacle } from '#platform/wire/link-report.js';
+import type { ClockObstacle } from '#platform/wire/peers/link-report.js';
 
 export interface RestartObstacle {
   readonly site: string;

@@ -4,7 +4,7 @@ import { isLeader } from '../../cluster-client/answers.js';
 import type { Device } from '../../cluster-client/device-summary.js';
 import { tallyOf } from '../../cluster-client/device-troubles.js';
 import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
-import { isUnreachable } from '#platform/wire/reach-tally.js';
+import { isUnreachable } from '#platform/wire/peers/reach-tally.js';
 import { found, type Finding } from './finding.js';
 
 type Status = GetStatusResponse__Output;

@@ -17,7 +17,7 @@ import { formatIdentity, isIdentityName, type Identity } from '#evidence/identit
 import { peerOf } from '#evidence/peer.js';
 import { trustedRoots } from '#evidence/roots.js';
 import type { UnitCertificate } from '#evidence/time-stamp-token.js';
-import { resolveAnnouncedAddress } from '#platform/wire/announced-address.js';
+import { resolveAnnouncedAddress } from '#platform/wire/peers/announced-address.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { parseHostPort } from '#platform/wire/host-port.js';
 import { bestView, fetchAllStatuses } from '../../cluster-client/answers.js';

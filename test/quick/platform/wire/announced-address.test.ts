@@ -1,5 +1,5 @@
 import test from 'ava';
-import { resolveAnnouncedAddress } from '#platform/wire/announced-address.js';
+import { resolveAnnouncedAddress } from '#platform/wire/peers/announced-address.js';
 
 test('an announced listener is passed on as people elsewhere can reach it', (t) => {
   const cases = [

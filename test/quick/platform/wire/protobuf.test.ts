@@ -10,7 +10,7 @@ import {
   encodeLabAppend,
 } from '#platform/wire/lab-messages.js';
 import { MalformedMessage } from '#platform/wire/malformed.js';
-import { decodePeerMessage, encodePeerMessage } from '#platform/wire/peer-message.js';
+import { decodePeerMessage, encodePeerMessage } from '#platform/wire/peers/peer-message.js';
 import { ProtobufReader, ProtobufWriter } from '#platform/wire/protobuf.js';
 import { decodeStatusDetails, encodeStatusDetails } from '#platform/wire/status-details.js';
 import { Random } from '../../../support/evidence/random.js';

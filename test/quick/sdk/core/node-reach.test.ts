@@ -1,7 +1,7 @@
 import test from 'ava';
 import { NodeReach } from '#sdk/core/node-reach.js';
-import { decodeLinkReport, encodeLinkReport } from '#platform/wire/link-report.js';
-import { countsFor, isUnreachable, sumTallies, tallyReports } from '#platform/wire/reach-tally.js';
+import { decodeLinkReport, encodeLinkReport } from '#platform/wire/peers/link-report.js';
+import { countsFor, isUnreachable, sumTallies, tallyReports } from '#platform/wire/peers/reach-tally.js';
 
 test('a client reports a node as failed after two failures in a row, and says nothing of a node that it has not tried', (t) => {
   const reach = new NodeReach();

@@ -4,7 +4,7 @@ import type { Order } from '#state-machine/orders/index.js';
 import { NodeCore } from '#node/core/node.js';
 import type { NodeCoreHooks, NodeCoreOptions } from '#node/core/node.js';
 import type { NodeSigner, SuspectLog } from '#node/core/environment.js';
-import type { PeerMessageKind } from '#platform/wire/peer-network.js';
+import type { PeerMessageKind } from '#platform/wire/peers/peer-network.js';
 import { LAN_TIMING } from '#raft/timing.js';
 import type { FormerLedger } from '#audit/storage.js';
 import type { TreeHead } from '#audit/types.js';

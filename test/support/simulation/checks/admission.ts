@@ -3,7 +3,7 @@
  * the directories that the nodes have given to the network. A node that wants to hear a peer dials it
  * again and again and shows it how the members changed; that is how it learns that it is refused.
  */
-import type { PeerNetwork } from '#platform/wire/peer-network.js';
+import type { PeerNetwork } from '#platform/wire/peers/peer-network.js';
 import { PeerAdmission } from '#rpc/peers/admission.js';
 import { memberNamed } from '../genesis.js';
 import type { Life, Scheduler } from '../scheduler.js';

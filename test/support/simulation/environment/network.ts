@@ -3,7 +3,7 @@
  * "from>to". A clogged link loses nothing: what was sent waits and arrives in a burst.
  */
 import type { Lane } from '#raft/transport.js';
-import type { PeerDirectory, PeerMessageKind, PeerNetwork } from '#platform/wire/peer-network.js';
+import type { PeerDirectory, PeerMessageKind, PeerNetwork } from '#platform/wire/peers/peer-network.js';
 import { Admission } from '../checks/admission.js';
 import type { Prng } from '../prng.js';
 import type { Life, Scheduler } from '../scheduler.js';

@@ -7,7 +7,7 @@ import { ProgressMonitor } from '#node/runtime/monitors/progress.js';
 import { ReplicationMonitor } from '#node/runtime/monitors/replication.js';
 import { ServiceMonitor, type ServiceFigures } from '#node/runtime/monitors/service.js';
 import type { Environment, NodeSigner, SigningKey } from '#node/core/environment.js';
-import type { PeerNetwork } from '#platform/wire/peer-network.js';
+import type { PeerNetwork } from '#platform/wire/peers/peer-network.js';
 import { nodeId } from '#raft/types.js';
 import type { Host } from '../environment/clock.js';
 import { diskFiles, type DiskFile } from '../environment/disk.js';

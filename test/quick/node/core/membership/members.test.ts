@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { MembershipReconciler, type Participants } from '#node/core/membership/reconciler.js';
-import type { PeerDirectory } from '#platform/wire/peer-network.js';
+import type { PeerDirectory } from '#platform/wire/peers/peer-network.js';
 import { decodeMembership, type MembershipTarget } from '#raft/membership.js';
 import type { ChangeResult } from '#raft/driver-api.js';
 import { logIndex, nodeId } from '#raft/types.js';

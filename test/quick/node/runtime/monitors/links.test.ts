@@ -2,7 +2,7 @@
 
 import test, { type ExecutionContext } from 'ava';
 import { LinkMonitor } from '#node/runtime/monitors/links.js';
-import type { PeerMessageKind, PeerNetwork } from '#platform/wire/peer-network.js';
+import type { PeerMessageKind, PeerNetwork } from '#platform/wire/peers/peer-network.js';
 import { criticalSites } from '#evidence/members/membership.js';
 
 const names = ['a', 'b', 'c'];

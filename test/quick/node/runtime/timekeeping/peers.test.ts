@@ -3,7 +3,7 @@
 import test from 'ava';
 import { clockPeersOf, connectClockPeers } from '#node/runtime/timekeeping/peers.js';
 import type { PeersConfig } from '#clock/core/peers.js';
-import type { PeerDirectory, PeerNetwork } from '#platform/wire/peer-network.js';
+import type { PeerDirectory, PeerNetwork } from '#platform/wire/peers/peer-network.js';
 
 const member = (node: string, address = '', votes = true) => ({
   node,

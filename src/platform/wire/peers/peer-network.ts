@@ -4,7 +4,7 @@
  * sent is dropped, and the sender repeats it if necessary.
  */
 
-import type { PeerMessage } from '../wire/peer-message.js';
+import type { PeerMessage } from '../../wire/peers/peer-message.js';
 
 export type PeerLane = 'control' | 'append' | 'bulk';
 

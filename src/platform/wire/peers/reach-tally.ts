@@ -1,6 +1,6 @@
 /** What the connected TSAs report of their way to each node. Each node tallies its own sessions, and adds the tallies of its peers. */
 
-import type { ReachReport } from './messages.js';
+import type { ReachReport } from '../messages.js';
 
 export interface ReachTally {
   /** Also those that report nothing. */

@@ -1,6 +1,6 @@
 /** The addresses of a node's listeners, which it announces to its peers with each subscription. */
 
-import { addressText, parseHostPort } from './host-port.js';
+import { addressText, parseHostPort } from '../host-port.js';
 
 /** Metadata with `listen.administration` of the sending node. Older programs send none. */
 export const ADMINISTRATION_KEY = 'taa-administration';
