@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { languages, type Language } from '#base/language.js';
+import { durNs, NS_PER_S } from '#base/time/types.js';
 import { consolePages } from '#console/pages.js';
 import { startConsole } from '#console/server.js';
 import { skipUntilCovered } from '#lab/coverage/skip-days.js';
@@ -21,6 +22,9 @@ const WIDTH = 1280;
 const MARGIN = 14;
 /** The time that the plot on the TSA's page shows. */
 const PLOTTED_MS = 60_000;
+
+/** The laboratory's own lease of three seconds would lapse while a busy machine starts the browser. */
+const POLICY = { interval: durNs(3n * NS_PER_S), lease: durNs(30n * NS_PER_S) };
 
 /** A palette makes the file about a third as large. */
 function save(name: string, language: Language, png: Uint8Array): void {
@@ -111,7 +115,7 @@ const directory = mkdtempSync(join(tmpdir(), 'taa-pictures-'));
 const lab = await Laboratory.prepare(directory, () => undefined);
 try {
   await lab.startNodes();
-  await lab.gate.start(await lab.cluster.register(lab.honest.observation.name), (client) =>
+  await lab.gate.start(await lab.cluster.register(lab.honest.observation.name, POLICY), (client) =>
     lab.honest.run(client),
   );
   await lab.site.start();

@@ -99,8 +99,8 @@ export const clocks = inArea('clocks', {
     ja: '監視用時刻源から 1 時間、時刻が得られていません。`taactl clock sources` で該当する時刻源を調べ、サーバの稼働、名前解決、ファイアウォール、鍵または NTS の証明書を点検してください。復旧しなければ、`clock.sources` で別のサーバを指定します。',
   }),
   fewMonitors: note(setUp, {
-    en: 'A false reference would not stop a clock. Add authenticated [monitors](time-sources.md#monitors) of two organisations to `clock.sources`, each with its `operator`.',
-    ja: '基準時刻源が誤っていても、時計が止まらない構成です。2 つの機関の認証付き[監視用時刻源](time-sources.md#監視用時刻源)を、`operator` を明記して `clock.sources` に追加してください。',
+    en: 'A clock would follow a false reference. Add authenticated [monitors](time-sources.md#monitors) of two organisations to `clock.sources`, each with its `operator`.',
+    ja: '基準時刻源が誤っていても、時計が追従してしまう構成です。2 つの機関の認証付き[監視用時刻源](time-sources.md#監視用時刻源)を、`operator` を明記して `clock.sources` に追加してください。',
   }),
   monitors: note(setUp, {
     en: 'Monitors watch the reference.',

@@ -73,7 +73,7 @@ const english = {
   outages: 'Outages of the TAA',
   outagesAre: (count: string, length: string): string =>
     `Outages of the TAA: ${count}, lasting ${length} in all.`,
-  seeOutages: (alert: string): string => `${alert} The section "Availability" lists them.`,
+  seeOutages: (alert: string): string => `${alert} The section “Availability” lists them.`,
   outagesText:
     'An outage is a period of more than five minutes in which the whole TAA recorded nothing. A device is served until its lease ends, ' +
     'so its time without service begins later than the outage.',
@@ -148,7 +148,7 @@ const english = {
   clock: 'Clock',
   comparisons: 'Samples',
   taaRange: (reference: string): string => `Single samples:\nTAA - ${reference} [ms]`,
-  mean: 'Mean of the samples [ms]',
+  mean: 'Sample mean [ms]',
   bound: 'Stated bound of the clock [ms]',
   exceeded: 'Alarms',
   referenceOutages: 'Outages of the reference',

@@ -65,7 +65,7 @@ test('a month with an outage does not say "None" under incidents, and explains i
   const { report, hash } = await november;
   const page = (language: 'en' | 'ja'): string =>
     textOf(reportPage(report, hash, withoutNames(report), language));
-  t.regex(page('en'), /Restrictions, stolen keys and incidents\s+Outages of the TAA: 1, .*"Availability"/);
+  t.regex(page('en'), /Restrictions, stolen keys and incidents\s+Outages of the TAA: 1, .*“Availability”/);
   t.regex(page('ja'), /制限・鍵の危殆化・障害\s+TAAの停止が1回.*「稼働率」/);
   t.regex(page('en'), /Time without service is .*without a valid certificate is usually shorter/);
   t.regex(page('ja'), /「非稼働時間」は、.*「有効な証明書のない時間」は/);
