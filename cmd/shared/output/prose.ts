@@ -13,8 +13,11 @@ const SHELL_WORD = / *(?:--\S+ (?!-))?(?:'[^']*'|"[^"]*"|\S)+/g;
 const FINAL_COMMAND =
   /(?<=^|[:.→] | {2})(?:taactl|taad|taa-agent|sudo|systemctl|journalctl) (?!.*(?:[.,;:→] |\.$)).+$/;
 
-/** The indentation of a line, with a short label such as `amber  ` if the line has one. */
-const MARGIN = /^ *\w{1,8} {2,}|^ +/;
+/** Punctuation in the quoted value of an option begins no clause. */
+const QUOTED_VALUE = /(?<=--[\w-]+ )(?:'[^']*'|"[^"]*")/g;
+
+/** The indentation of a line, with a short label such as `amber  ` or `1. ` if the line has one. */
+const MARGIN = /^ *\w{1,8} {2,}|^\d\. |^ +/;
 
 const INDENT = '  ';
 const CONTINUATION = ' \\';
@@ -40,10 +43,10 @@ export const wrapProse = (text: string, width: number, hanging = ''): readonly s
 /** Like `wrapProse`, but a command at the end gets a line of its own, which continues as in a shell. */
 export function wrapAdvice(text: string, width: number, hanging = ''): readonly string[] {
   if (widthOf(text) <= width) return [text];
-  const found = FINAL_COMMAND.exec(text);
+  const found = FINAL_COMMAND.exec(text.replace(QUOTED_VALUE, (value) => '_'.repeat(value.length)));
   if (found === null) return wrapProse(text, width, hanging);
   const prose = text.slice(0, found.index).trimEnd();
-  const command = prose === '' ? text : hanging + found[0];
+  const command = prose === '' ? text : hanging + text.slice(found.index);
   const lines =
     widthOf(command) <= width
       ? [command]

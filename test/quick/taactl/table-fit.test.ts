@@ -127,3 +127,12 @@ test('plain numbers stand beside the exact strings, and what people wrote stays 
   const taken = { limitNs: '5', limitSeconds: 'as released' };
   t.deepEqual(withPlainNumbers(taken), taken);
 });
+
+test('a numbered step keeps its command fit to be pasted, also with a comma in a quoted reason', (t) => {
+  const step = "1. Release the devices: taactl recovery release --all --reason 'staff, keys and stops'";
+  t.deepEqual(fitLines(step, 44).split('\n'), [
+    '1. Release the devices:',
+    '   taactl recovery release --all \\',
+    "     --reason 'staff, keys and stops'",
+  ]);
+});
