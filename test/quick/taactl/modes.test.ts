@@ -5,6 +5,7 @@ import { describeProgram } from '../../../cmd/taactl/description.js';
 import { watchable } from '../../../cmd/taactl/cli/modes.js';
 import type { ProcessContext } from '../../../cmd/taactl/cli/settings.js';
 import { watch } from '../../../cmd/taactl/cli/watch.js';
+import { renderFitted } from '../../../cmd/shared/output/layout.js';
 import { normaliseCommandLine } from '../../../cmd/taactl/aliases.js';
 import { Connection } from '#operations/cluster-client/connection.js';
 import { cluster, clusterId } from '../../support/rpc/fake-node.js';
@@ -115,10 +116,10 @@ async function watched(answers: readonly (readonly [code: number, text: string])
   };
   const left = [...answers];
   const code = await watch(
-    ({ stdout }) => {
+    (context) => {
       if (left.length === 0) interruption.abort();
       const [code, text] = left.shift() ?? [1, 'cancelled'];
-      stdout.write(text);
+      context.stdout.write(renderFitted(context, 'table', () => text));
       return Promise.resolve(code);
     },
     surroundings,
@@ -153,6 +154,11 @@ test('--watch ends on a usage error', async (t) => {
     ]),
     { code: 5, written: ['well', 'denied'] },
   );
+});
+
+test('a watch wraps its answer to the width of the terminal', async (t) => {
+  const { written } = await watched([[0, 'word '.repeat(20)]], { isTTY: true, columns: 60 });
+  t.regex(written.join(''), /Ctrl-C ends\n\n(word ){11}word\n {2}word/);
 });
 
 test('a watch keeps the beginning of a long answer on the screen', async (t) => {

@@ -454,3 +454,13 @@ test('the report lists the files in a stamped ZIP file with their hashes', async
     new RegExp(`1 document: 1 Yes, by audits.*x\\.zip.*april/&lt;b&gt;\\.txt.*${HASH_OF_ABC}`),
   );
 });
+
+test('a clause that several stamps of a PDF give stands once in its reason', async (t) => {
+  // The stamps between the first and the last give the same clause.
+  const [few, many] = [await invoiceAfter(stamp, stamp), await invoiceAfter(stamp, stamp, stamp)];
+  for (const language of ['en', 'ja'] as const) {
+    const lineOf = (pdf: Uint8Array): Promise<string> =>
+      linesOf({ 'invoice.pdf': pdf }, judgeOf('yes', null), language);
+    t.is(await lineOf(many), await lineOf(few));
+  }
+});

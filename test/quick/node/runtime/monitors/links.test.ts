@@ -105,6 +105,20 @@ test('a link that keeps coming back is called slow, and one that stays away is n
   }
 });
 
+test('the link of a node that keeps crashing is not called slow while its clock is silent too', (t) => {
+  const { faults, check, a } = network(t);
+  for (let crash = 0; crash < 3; crash++) {
+    faults.clear();
+    check(2);
+    faults.set('ba', 'none').set('bc', 'none');
+    check(7);
+  }
+  const problem = (silent: boolean): string =>
+    a.statuses([{ name: 'b', silent, answered: 3 }])[0]?.problem ?? '';
+  t.regex(problem(false), /is slow: it works/);
+  t.regex(problem(true), /passes nothing/);
+});
+
 test('the links of a member whose name two processes use are blamed on that, and not on bandwidth or ports', (t) => {
   const { faults, shared, logged, check, a } = network(t, ['a']);
   const problems = () =>
