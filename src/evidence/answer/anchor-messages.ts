@@ -2,8 +2,16 @@
 
 import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
 import { judgeAnchors, type AuditAnchor, type JudgedAnchors, type ProvingAnchor } from '../moment/anchors.js';
-import type { MomentParts } from '../moment/index.js';
-import { bidiIsolate, bilingual, joinSentences, wholeSecond, type Bilingual, type Line } from './text.js';
+import type { JudgedMoment } from '../moment/index.js';
+import {
+  adviceFor,
+  bidiIsolate,
+  bilingual,
+  joinSentences,
+  wholeSecond,
+  type Bilingual,
+  type Line,
+} from './text.js';
 
 const line = (tone: NonNullable<Line['tone']>, text: Bilingual): Line => ({
   field: 'anchor',
@@ -32,12 +40,18 @@ export interface OutsideEvidence {
 
 /** Judges the anchors if both they and roots are given. If only one of the two is, a line asks for the other. */
 export function describeOutsideEvidence(
-  moment: MomentParts,
+  moment: JudgedMoment,
   { anchors, roots }: OutsideEvidence,
 ): { readonly found: JudgedAnchors | null; readonly lines: readonly Line[] } {
   if (roots === null) return { found: null, lines: anchors === null ? [] : [anchorsWithoutRoots] };
   const found = judgeAnchors(moment, anchors ?? [], roots);
-  return { found, lines: anchors === null ? [rootsWithoutAnchors] : describeAnchors(found) };
+  return {
+    found,
+    lines:
+      anchors === null
+        ? [line('doubt', adviceFor(rootsWithoutAnchors, moment.device))]
+        : describeAnchors(found),
+  };
 }
 
 /** One line for each time-stamp that is the earliest of some audit, and one for each reason why others do not count. */
@@ -100,10 +114,7 @@ const anchorsWithoutRoots: Line = line(
   ),
 );
 
-const rootsWithoutAnchors: Line = line(
-  'doubt',
-  bilingual(
-    'No anchors file is given. The TAA has one a day after the audits: taactl cert get DEVICE --at TIME --out NAME --tsa-roots FILE.',
-    'アンカーファイルが指定されていません。監査の翌日以降に取得してください（taactl cert get DEVICE --at TIME --out NAME --tsa-roots FILE）。',
-  ),
+const rootsWithoutAnchors: Bilingual = bilingual(
+  'No anchors file is given. The TAA has one a day after the audits: taactl cert get DEVICE --at TIME --out NAME --tsa-roots FILE.',
+  'アンカーファイルが指定されていません。監査の翌日以降に取得してください（taactl cert get DEVICE --at TIME --out NAME --tsa-roots FILE）。',
 );

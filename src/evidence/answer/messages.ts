@@ -21,6 +21,7 @@ import {
   bidiIsolate,
   joinClauses,
   joinSentences,
+  adviceFor,
   bilingual,
   untranslated,
   wholeSecond,
@@ -233,8 +234,7 @@ function lineOf({ answer, reason, remark, ...line }: Part, judged: JudgedMoment)
     answer === 'yes' && doubts.standing.length > 0
       ? (['doubt', bilingual('Only if the doubt is unfounded', '疑義が解消された場合に限り')] as const)
       : answers[answer === 'yes' && isOpen ? 'provisional' : answer];
-  const named = (text: string): string => text.replace('cert get DEVICE', () => `cert get ${judged.device}`);
-  const advice = remark ? bilingual(named(remark.en), named(remark.ja)) : null;
+  const advice = remark ? adviceFor(remark, judged.device) : null;
   return { ...line, tone, text: joinSentences(withHeadword(word, reason), advice) };
 }
 

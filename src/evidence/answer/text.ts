@@ -25,6 +25,12 @@ export function joinClauses(...clauses: readonly Bilingual[]): Bilingual {
   return bilingual(distinct.map(({ en }) => en).join('; '), distinct.map(({ ja }) => ja).join('。'));
 }
 
+/** Makes advice ready to paste. Evidence knows a device only by its id. */
+export function adviceFor({ en, ja }: Bilingual, device: string): Bilingual {
+  const named = (text: string): string => text.replace('cert get DEVICE', () => `cert get ${device}`);
+  return bilingual(named(en), named(ja));
+}
+
 export type Tone = 'good' | 'doubt' | 'bad' | 'plain';
 
 export interface Line {

@@ -38,5 +38,6 @@ test('the stop drill fails for an agent whose configuration stops nothing, and p
   await startAgent({ statusFile: 'status.json' });
   const passed = await admin('drill', 'stop', 'tsa-1');
   t.is(passed.code, 0, passed.err);
+  t.regex(passed.out, /^target +tsa-1 \(subscriber /m);
   t.regex(await criterion(), /acknowledged a stop within a year/);
 });

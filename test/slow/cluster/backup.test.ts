@@ -298,7 +298,10 @@ test('a backup brings the authority back when every site is lost', async (t) => 
     /releaseHeld[^]*nothing was signed/,
   );
   const partly = await run(...release, '--list', at('devices.csv'));
-  t.regex(partly.out, /hold ended +tsa, old-sdk\nnot released +new-sdk: it obeys a lost stop/);
+  t.regex(
+    partly.out,
+    /hold ended +tsa \(.*\nhold ended +old-sdk \(.*\nnot released +new-sdk: it obeys a lost stop/,
+  );
   t.is(partly.code, 6);
   t.like(JSON.parse(await admin('doubt', 'list', '-o', 'json')), { complete: true });
 

@@ -57,8 +57,8 @@ test('a notice arrives, or the operator is told why it does not', async (t) => {
   const webhooks = ['--webhook', `${hook.origin}/taa`, '--webhook', `${expired.origin}/taa`];
   await order('subscriber', 'set', 's-1', '--name', 'Yamada', '--email', 'ops@yamada.example', ...webhooks);
   await order('notice', 'send', 'disclosure', '--from', new Date(Date.now() + 86_400_000).toISOString());
-  await shows(/ops@yamada\.example \(1 wait, .* failed: mail server 554 5\.2\.252\)/);
-  await shows(/webhook .*nothing waits.*\nwebhook .*\(1 wait, .* failed: certificate expired\)/);
+  await shows(/ops@yamada\.example \(notice \d+ waits; .* failed: mail server 554 5\.2\.252\)/);
+  await shows(/webhook .*nothing waits.*\nwebhook .*\(notice \d+ waits; .* failed: certificate expired\)/);
   await says(/notices by email wait: .*SendAsDenied/, 'status');
   t.regex(journals(), /"alarm","code":"NOTICES_WAIT","message":"notices by email wait: .*SendAsDenied/);
   t.regex(journals(), /\(webhook\) of subscriber s-1: .*certificate has expired/);
@@ -73,7 +73,7 @@ test('a notice arrives, or the operator is told why it does not', async (t) => {
     notices: { notice: string }[];
   };
   await order('subscriber', 'set', 's-1', '--again', String(Number(notices[0]?.notice) + 1));
-  await shows(/ops@yamada\.example \(1 wait, .* failed: mail server/);
+  await shows(/ops@yamada\.example \(notice \d+ waits; .* failed: mail server/);
 
   // The account is repaired, and a successful test ends the pause.
   mail.replies = {};

@@ -70,7 +70,10 @@ test('a new key becomes a recording unit with a warning, and its TSA issues only
   );
   const report = async (name: string): Promise<string> =>
     (await admin('key', 'compromise', file(name), '--reason', 'stolen', '--out', directory)).out;
-  t.regex(await report('new.der'), /^tokens +The stolen key records its tokens/m);
+  t.regex(
+    await report('new.der'),
+    /add-unit east CERTIFICATE[^]*^tokens +The stolen key records its tokens/m,
+  );
   const verified = await admin('audit', 'verify');
   t.is(verified.code, 0, verified.out + verified.err);
 });

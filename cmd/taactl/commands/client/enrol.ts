@@ -174,7 +174,7 @@ async function enrol(flags: EnrolFlags, session: Session, cluster: ClusterAccess
   };
   print(session, flags, document, () =>
     renderFields([
-      ['identity', document.identity],
+      ['identity', `${document.identity} (subscriber ${known?.subscriber ?? flags.subscriber})`],
       ['device', document.device ?? '-'],
       ['key', key],
       ['valid until', validUntil],

@@ -21,11 +21,11 @@ import type { ListedDoubts } from '#operations/cluster-client/doubts.js';
 import { isOpenEnded, type Doubt } from '#evidence/doubts/doubt.js';
 import { dataDir, warnOfLogScan, type LogFlags } from '../audit/index.js';
 import { warnOfStaleLeapTable } from '../clock/answers.js';
-import { lookUpDevice, selectDevice } from '#operations/cluster-client/device-lookup.js';
+import { lookUpDevice, nameOf, selectDevice } from '#operations/cluster-client/device-lookup.js';
 import { periodOf, periodOptions } from '../../cli/period.js';
 import type { Json } from '../../../shared/output/output.js';
 import { deviceId, print, withConnection, type Session } from '../../cli/settings.js';
-import { renderTable, type TableColumn } from '../../../shared/output/table.js';
+import { printable, renderTable, type TableColumn } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
 import { utc } from '#operations/operator/time-text.js';
 import { flag } from '../../../shared/options.js';
@@ -60,7 +60,7 @@ export const historyCommand = command(
     const to = given.to ?? now;
     const from = given.from ?? taiNs(to - DAY);
     const query = { device: flags.device, period: { from, to: to - 1n }, failed: flags.failed };
-    const { device, byToken, rows, known } = await (flags.dataDir === undefined
+    const { device, name, byToken, rows, known } = await (flags.dataDir === undefined
       ? fromCluster(flags, session, query)
       : fromDirectory(flags.dataDir, session, query));
     const audits = rows.map((row) => ({ ...row, doubts: doubtsOfAudit(known?.doubts ?? [], device, row) }));
@@ -77,7 +77,7 @@ export const historyCommand = command(
       documentOf(device, { from, to }, audits, areDoubtsKnown, byToken),
       () =>
         [
-          `${device}${byToken ? ' (audited by token, without interlock)' : ''}, ${utc(from)} to ${utc(to)}: ${summaryOf(audits)}\n`,
+          `${printable(name)}${byToken ? ' (audited by token, without interlock)' : ''}: ${summaryOf(audits)}\nfrom ${readableLabel(utc(from))} to ${readableLabel(utc(to))} UTC\n`,
           auditTable(audits),
           ...(areDoubtsKnown ? [] : [`${DOUBTS_UNKNOWN}\n`]),
         ].join('\n'),
@@ -88,6 +88,7 @@ export const historyCommand = command(
 interface DeviceHistory {
   /** The device's id; the query has the name as the person typed it. */
   readonly device: string;
+  readonly name: string;
   readonly byToken: boolean;
   readonly rows: readonly AuditRow[];
   readonly known: ListedDoubts | null;
@@ -98,9 +99,15 @@ const fromCluster = (flags: LogFlags, session: Session, query: PastAuditQuery): 
     const { connection } = connected;
     const { listDoubts } = await import('#operations/cluster-client/doubts.js');
     await warnOfStaleLeapTable(connected, session);
-    const { device, tokenAudit } = await lookUpDevice(connected, query.device);
+    const { device, identity, tokenAudit } = await lookUpDevice(connected, query.device);
     const rows = await fetchAudits(connection, session, { ...query, device });
-    return { device, byToken: tokenAudit != null, rows, known: await listDoubts(connection) };
+    return {
+      device,
+      name: nameOf({ identity }),
+      byToken: tokenAudit != null,
+      rows,
+      known: await listDoubts(connection),
+    };
   });
 
 async function fetchAudits(
@@ -124,12 +131,13 @@ async function fromDirectory(path: string, session: Session, query: PastAuditQue
   const { areComplete } = await import('#evidence/doubts/known-doubts.js');
   const { listedDoubts } = await import('#evidence/doubts/proposals.js');
   return withDirectoryLog(path, async (log) => {
-    const { device, byToken } = selectDevice(log.devices, query.device);
+    const { device, identity, byToken } = selectDevice(log.devices, query.device);
     const rows = await pastAudits(log, { ...query, device }, () => warnOfLogScan(session));
     const known = log.stateMachine.doubts();
     const isKept = hasFeature(log.stateMachine.stateMachineVersion(), 'doubts');
     return {
       device,
+      name: nameOf({ identity }),
       byToken,
       rows,
       known: isKept

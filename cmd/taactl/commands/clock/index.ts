@@ -64,9 +64,9 @@ function subscriberClockTable(answers: readonly ClockAnswer[]): string {
   return renderTable(
     [
       { title: 'node', value: ({ answer }) => answer.node },
-      { title: 'site', value: ofClock(({ site }) => site) },
+      { title: 'site', detail: true, value: ofClock(({ site }) => site) },
       { title: 'state', value: ofClock(({ state }) => enumLabel(state) ?? '') },
-      { title: 'utc', value: ofClock(utcOf) },
+      { title: 'utc', detail: true, value: ofClock(utcOf) },
       { title: 'source', value: ofClock(({ sourceName }) => sourceName) },
       { title: 'TAA - source', value: ({ source }) => (source === null ? '-' : offsetOf(source)) },
       { title: 'age', value: ({ source }) => (source === null ? '-' : ageOf(source)), right: true },

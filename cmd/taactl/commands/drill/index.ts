@@ -6,6 +6,7 @@ import { deviceId, type GlobalFlags, type Session, withConnection, print } from 
 import { requiredString, optionalString, optionalStrings } from '../../../shared/options.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import type { Drill } from '#operations/procedures/drills/entry.js';
+import { targetFields } from '#operations/operator/orders/target.js';
 import { printable } from '#reporting/reports/rendering/font.js';
 import { messageOf } from '../../../shared/outcome.js';
 import { exitCodes } from '#operations/cluster-client/errors.js';
@@ -45,6 +46,7 @@ async function holdInTerminal(
     print(session, flags, { kind: drill.kind, ...passed }, () =>
       renderFields([
         ['drill', `${drill.title}: passed`],
+        ...targetFields(drill.target ?? null),
         [
           'entry',
           `${passed.entry}, ${passed.closed ? 'closed' : 'open'}; taactl register show ${passed.entry}`,

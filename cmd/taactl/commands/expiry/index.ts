@@ -73,9 +73,9 @@ async function list(flags: GlobalFlags, session: Session): Promise<void> {
       ...(roomy === 0
         ? []
         : [`${roomy} limits, such as the number of devices, have room; -o wide lists them.`]),
-      ...warnings,
+      ...(warnings.length === 0 ? ['Nothing with a known end is due for renewal.'] : warnings),
     ];
-    return lines.length === 0 ? table : `${table}\n${lines.join('\n')}\n`;
+    return `${table}\n${lines.join('\n')}\n`;
   });
 }
 

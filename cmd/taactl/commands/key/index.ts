@@ -23,6 +23,8 @@ import { printDryRun } from '../../order/submit.js';
 import { print, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { fingerprintOf } from '#operations/cluster-client/answers.js';
+import { nameOf } from '#operations/cluster-client/device-lookup.js';
+import { commandFor } from '#operations/cluster-client/device-troubles.js';
 import { doubtSentence } from '#operations/operator/orders/doubt-changes.js';
 import { isStolenUnitRecording } from '#operations/operator/recording-units.js';
 import {
@@ -101,6 +103,7 @@ const compromise = command(
             orders.flatMap((order) => (order.command === 'compromiseKey' ? orderConsequences(order) : [])),
           ),
         ],
+        holders: [...new Set(targets.flatMap((target) => (target?.client ? nameOf(target.client) : [])))],
         key,
         since,
         leap,
@@ -125,6 +128,8 @@ export const keyCommands = group(
 interface CompromiseResult {
   /** The holders of the key by name, and what may follow. */
   readonly about: Fields;
+  /** The names of the TSAs that lose the key by this report. */
+  readonly holders: readonly string[];
   readonly key: GivenKey;
   readonly since: TaiNs | null;
   readonly leap: LeapTable;
@@ -142,7 +147,20 @@ interface CompromiseResult {
 function printResult(
   session: Session,
   flags: GlobalFlags,
-  { about, key, since, leap, done, late, stillAccepted, found, isRecording, untold, files }: CompromiseResult,
+  {
+    about,
+    holders,
+    key,
+    since,
+    leap,
+    done,
+    late,
+    stillAccepted,
+    found,
+    isRecording,
+    untold,
+    files,
+  }: CompromiseResult,
 ): void {
   const listed = found?.certificates ?? null;
   const doubtful = listed?.devices ?? null;
@@ -194,7 +212,10 @@ function printResult(
         [
           'next',
           found?.doubts.some(({ cause }) => cause === 'unitKey') === true
-            ? 'the TSA makes a unit with a new key, and you register it: taactl client add-unit DEVICE CERTIFICATE --record-tokens'
+            ? commandFor(
+                'the TSA makes a unit with a new key, and you register it: taactl client add-unit DEVICE CERTIFICATE --record-tokens',
+                holders.length === 1 ? holders.join() : '',
+              )
             : 'give whoever used it another key: taactl client add-key, person rotate, node request-issuing; for a root, key distrust-root',
         ],
         ...(found?.doubts ?? []).map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),

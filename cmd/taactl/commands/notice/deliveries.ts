@@ -5,7 +5,11 @@ import type { ContactState, Undelivered, MailTestRow } from '#operations/operato
 import { renderTable } from '../../../shared/output/table.js';
 
 export const waitingText = (notices: readonly string[]): string =>
-  notices.length === 0 ? 'nothing waits' : `${notices.length} wait, the oldest is notice ${notices.at(-1)}`;
+  notices.length === 0
+    ? 'nothing waits'
+    : notices.length === 1
+      ? `notice ${notices[0]} waits`
+      : `${notices.length} wait, the oldest is notice ${notices.at(-1)}`;
 
 /** "Nothing waits" alone would read as "all is well", so it is not said while a notice has not arrived. */
 export function contactText(

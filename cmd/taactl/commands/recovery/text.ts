@@ -218,8 +218,8 @@ export function stepsText(findings: RecoveryFindings, receipts: readonly string[
       ? []
       : [['Enter the stops again that TSAs report or store:', ...stops, `   ${WHEN_TO_LIFT}`]]),
     [
-      'Ask your colleagues what else was restricted in the lost period, and enter it again with taactl person suspend,',
-      '   key compromise, client suspend-key, client stop or service suspend. Then run this command again.',
+      'Ask your colleagues what else was restricted in the lost period, and enter it again with taactl person suspend, ' +
+        'key compromise, client suspend-key, client stop or service suspend. Then run this command again.',
     ],
     ...(findings.uncomparedFiles.length === 0
       ? []
@@ -237,9 +237,9 @@ export function stepsText(findings: RecoveryFindings, receipts: readonly string[
 export const reviewText = (findings: RecoveryFindings, receipts: readonly string[] = []): string =>
   [summaryText, peopleText, devicesText, stepsText].map((part) => part(findings, receipts)).join('\n');
 
-export const releasedText = ({ released, waiting, skipped }: ReleaseResult): string =>
+export const releasedText = ({ targets, waiting, skipped }: ReleaseResult): string =>
   renderFields([
-    ['hold ended', released.join(', ') || 'for no device'],
+    ...limited('hold ended', targets.length === 0 ? ['for no device'] : targets),
     ...waiting.map((leaf) => ['waits for approval', `taactl approval show ${leaf}`] as const),
     ...skipped.map(({ name, why }) => ['not released', `${name}: ${why}`] as const),
   ]);

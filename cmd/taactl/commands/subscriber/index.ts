@@ -9,6 +9,8 @@ import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { fetchClients } from '#operations/cluster-client/answers.js';
+import { nameOf } from '#operations/cluster-client/device-lookup.js';
 import { wholeNumber, notFoundError } from '#operations/cluster-client/errors.js';
 import { flag, requiredString, optionalString, optionalStrings } from '../../../shared/options.js';
 import {
@@ -155,6 +157,9 @@ const show = command(
       const undelivered = undeliveredNotices(value, contacts);
       const notAcknowledged = pendingFrom(acknowledgedBefore);
       const document = { subscriber, ...plain, contacts, undelivered, devices, notAcknowledged };
+      const names = (await fetchClients(connected, ''))
+        .filter(({ device }) => devices.includes(device))
+        .map(nameOf);
       print(session, flags, document, () =>
         renderFields([
           ['subscriber', subscriber],
@@ -162,7 +167,7 @@ const show = command(
           ['language', plain.language ?? '-'],
           ...contacts.map((contact) => [contact.way, contactText(contact, undelivered)] as const),
           ...undeliveredFields(document, connected.connection.isOfSubscriber),
-          ['devices', devices.join(', ') || '-'],
+          ['devices', names.join(', ') || '-'],
           ['by the SDK', waitingText(notAcknowledged)],
         ]),
       );

@@ -74,7 +74,17 @@ function fromNode(node: string, subject: string, message: string, state: Severit
   const exact = declarationOf(codeIn(message) ?? '') ?? general;
   const peer = /^(?:nothing is heard|the link) from ([^\s:]+)/.exec(message)?.[1];
   const names = peer === undefined ? [node] : [node, peer];
-  return { ...reported(exact, node, message), area: general.area, code: general.code, state, names };
+  const finding = { ...reported(exact, node, message), area: general.area, code: general.code, state, names };
+  return exact === catalogue.START_BLOCKED ? withFileInRemedy(finding) : finding;
+}
+
+/** The Japanese console folds the node's English message away, and only that message names the file. */
+function withFileInRemedy(finding: Finding): Finding {
+  const { message, remedy } = finding;
+  const file = /(?<=[\s'"(])\/[^\s'"`():,;]*[^\s'"`():,;.]/.exec(message)?.[0];
+  return file === undefined
+    ? finding
+    : { ...finding, remedy: { ...remedy, ja: `${remedy.ja}${finding.node} の対象ファイル：\`${file}\`` } };
 }
 
 function impairmentFindings({ node, impairments, impairmentDetails }: Status): readonly Finding[] {

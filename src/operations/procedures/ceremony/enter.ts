@@ -3,6 +3,7 @@
  * Each step is skipped if it is done already, so the procedure can be repeated after a crash or an approval.
  */
 
+import { shellQuote } from '#platform/pki/foreign-files.js';
 import { randomBytes } from 'node:crypto';
 import type { Order } from '#state-machine/orders/index.js';
 import { recordAs } from '#state-machine/records/index.js';
@@ -43,8 +44,11 @@ export interface EnteredMinutes {
 export function readCompleteMinutes(file: string): SignedMinutes {
   const signed = readMinutes(file);
   const unsigned = unsignedOf(signed);
-  if (unsigned.length === 0) return signed;
-  throw usageError(`${unsigned.join(', ')} must sign first: taactl ceremony sign ${file} NAME`);
+  const [next] = unsigned;
+  if (next === undefined) return signed;
+  throw usageError(
+    `${unsigned.join(', ')} must sign first: taactl ceremony sign ${shellQuote(file)} ${shellQuote(next)}`,
+  );
 }
 
 const submit = ({ connection, credentials }: ClusterAccess, order: Order): Promise<CommittedOrder> =>

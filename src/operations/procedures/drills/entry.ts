@@ -3,6 +3,7 @@
  * transcript (its "protocol") becomes the entry's document. Only a drill that passed reaches the stage `held` and is closed.
  */
 
+import type { Target } from '../../operator/orders/target.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { bytesOf } from '#base/bytes.js';
 import type { CommittedOrder } from '../../operator/submit-order.js';
@@ -44,6 +45,8 @@ export interface DrillContext extends ClusterAccess {
 export interface Drill {
   readonly kind: EntryKind;
   readonly title: string;
+  /** Shown in the result. The title goes on record, and therefore has only an id. */
+  readonly target?: Target;
   readonly sites: readonly string[];
   /** Runs the drill, which has passed if the promise resolves. */
   readonly hold: (context: DrillContext) => Promise<void>;

@@ -7,6 +7,7 @@ import type { Order } from '#state-machine/orders/index.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
+import { deviceTarget } from '../../operator/orders/target.js';
 import { fetchEntry } from '../../operator/register/entries.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
@@ -70,7 +71,13 @@ export function stopDrill(connected: ClusterAccess, client: Client__Output, with
       );
     for (const method of stopMethods(device)) await stopAndRelease({ ...context, device, method, withinMs });
   };
-  return { kind: 'drill-stop', title: `Stop of the device ${device}`, sites: [], hold };
+  return {
+    kind: 'drill-stop',
+    title: `Stop of the device ${device}`,
+    target: deviceTarget(client),
+    sites: [],
+    hold,
+  };
 }
 
 interface StopContext extends DrillContext {

@@ -7,6 +7,7 @@ import { readDeviceList } from '#platform/files/device-list.js';
 import { fileKinds } from '#platform/files/named-file.js';
 import { TableError } from '#platform/files/written-table.js';
 import type { DocumentMaker } from '../../cluster-client/documents.js';
+import { deviceLabel } from '../../operator/orders/target.js';
 import { signAndSubmit } from '../../operator/submit-order.js';
 import { EVERYBODY } from '#state-machine/register/entry.js';
 import { readFileOf } from '../../operator/trust.js';
@@ -149,6 +150,8 @@ export async function openMissingIncident(
 export interface ReleaseResult {
   /** Names of the devices whose hold has ended. */
   readonly released: readonly string[];
+  /** The same devices, each with its subscriber. */
+  readonly targets: readonly string[];
   /** Leaves of the proposals that wait for approval. */
   readonly waiting: readonly string[];
   readonly skipped: ReleasePlan['skipped'];
@@ -171,8 +174,10 @@ export async function executeRelease(
     else if (order.command === 'releaseClient') done.add(order.device);
     else if (order.command === 'releaseHeld') for (const device of order.devices) done.add(device);
   }
+  const ended = released.filter(({ device }) => done.has(device));
   return {
-    released: released.filter(({ device }) => done.has(device)).map(({ name }) => name),
+    released: ended.map(({ name }) => name),
+    targets: ended.map(deviceLabel),
     waiting,
     skipped,
   };

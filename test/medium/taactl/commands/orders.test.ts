@@ -3,7 +3,9 @@
 import { Readable } from 'node:stream';
 import test, { type ExecutionContext } from 'ava';
 import { DAY, taiNs } from '#base/time/types.js';
+import { recoveryState } from '#node/runtime/backends/recovery-state.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
+import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { retirementsIn } from '#state-machine/subscribers/retirement.js';
 import { runTaactl } from '../../../../cmd/taactl/program.js';
 import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';
@@ -62,6 +64,7 @@ test.serial('a terminal asks before an order acts on a prefix', async (t) => {
     ['client stop acme-1 --reason x', ''],
     ['client retire acme-1 --reason x', '\n'],
     ['client quota acme-1 --rate 5 --burst 5', 'n\n'],
+    ['drill stop acme-1', 'n\n'],
     ['client ntp-keys acme-1 --renew', 'n\n'],
     ['service suspend --device acme-1 --emergency --reason x', 'n\n'],
   ] as const) {
@@ -79,6 +82,26 @@ test.serial('a terminal asks before an order acts on a prefix', async (t) => {
   t.like((await ann('client stop acme-1 --reason x -o json', 'no\n')).json(), {
     target: 'acme-10 (subscriber acme)',
   });
+});
+
+test.serial('the release after a recovery asks about a prefix, and names the subscriber', async (t) => {
+  const { ann, admin, tsa, cluster } = await scene(t);
+  tsa.recoverAndHold(DAY);
+  const { status, clients } = { ...admin };
+  admin.recoveryState = () => recoveryState(cluster.stateMachine, cluster.leaves.length);
+  admin.clients = (id) => clients(id).map((client) => ({ ...client, held: true }));
+  admin.status = () => ({
+    ...status(),
+    nodes: status().nodes.map((node) => ({ ...node, inForce: true, supportsVersion: SUPPORTED_VERSION })),
+  });
+  const review = await ann('recovery review --no-ask');
+  t.is(review.code, 0, review.err);
+  const line = `recovery release acme-1 --reason x ${/--confirm \S+/.exec(review.out)?.[0]}`;
+  const size = cluster.leaves.length;
+  t.regex((await ann(line, 'no\n')).out, /^No TSA is named acme-1\.\nDo you mean acme-10 /);
+  t.is(cluster.leaves.length, size);
+  const { out, err } = await ann(line, 'yes\n');
+  t.regex(out, /hold ended +acme-10 \(subscriber acme\)/, err);
 });
 
 test.serial('a stop by id is sent before any look-up, and succeeds without one', async (t) => {

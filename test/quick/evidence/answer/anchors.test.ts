@@ -98,7 +98,7 @@ test('cert verify and verify.html name the same outside time-stamp, and ask for 
   const trusting = ['--tsa-roots', write('roots.pem', roots)];
 
   for (const text of [(await verify(...trusting)).out, page(roots)])
-    t.regex(text, /No anchors file is given/);
+    t.regex(text, /No anchors file is given.*cert\s+get\s+d-\w{16}/s);
   const anchors = write('m.anchors', file);
   for (const text of [(await verify()).out, page(file)]) t.regex(text, /Not verified: give the root cert/);
   const verified = await verify(...trusting, '--final');

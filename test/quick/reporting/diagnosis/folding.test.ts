@@ -65,6 +65,18 @@ const inOutage = (role: string): SurveyedNode =>
 const scenes: readonly (readonly [string, readonly Answer[], ServiceVerdict, ...RegExp[]])[] = [
   ['a node has ended', [dead('fukuoka'), ...withoutFukuoka()], 'fragile', /^fukuoka is down: it refuses/],
   [
+    'a node has ended whose link its peers still remember as slow',
+    [
+      dead('fukuoka'),
+      ...withoutFukuoka({
+        warnings: ['the link from fukuoka to osaka is slow: it works, but keeps timing out'],
+        warningSubjects: ['link'],
+      }),
+    ],
+    'fragile',
+    /^fukuoka is down/,
+  ],
+  [
     'a site is silent',
     [{ node: 'fukuoka', error: new RpcError('DEADLINE_EXCEEDED') }, ...withoutFukuoka()],
     'fragile',
@@ -135,6 +147,21 @@ for (const [story, answers, verdict, ...expected] of scenes)
     for (const { state, message } of summary.findings)
       t.true(state === 'note' || wide.includes(message), message);
   });
+
+test('the Japanese remedy names the file that blocks a start', (t) => {
+  const warnings = [
+    'START_BLOCKED: this node runs, but would not start again: cannot read /etc/taad/keys/log.key. Correct that',
+  ];
+  const { findings } = summaryOf([
+    seen('fukuoka', { warnings, warningSubjects: ['START_BLOCKED'] }),
+    osaka,
+    tokyo,
+  ]);
+  t.regex(
+    findings.find(({ code }) => code === 'START_BLOCKED')?.remedy.ja ?? '',
+    /fukuoka の対象ファイル：`\/etc\/taad\/keys\/log\.key`$/,
+  );
+});
 
 test('a node that is down hides no warning that another node gives of itself', (t) => {
   const hidden = Object.keys(catalogue).filter((code) => {

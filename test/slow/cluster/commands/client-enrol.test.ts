@@ -106,7 +106,10 @@ test.serial(
   async (t) => {
     const { command, unit } = await apply('north');
     const notRecording = command.replace(' --record-tokens', '');
-    t.regex((await admin(notRecording)).out, /^recording +no, for ever/m);
+    t.regex(
+      (await admin(notRecording)).out,
+      /north \(subscriber owner-of-north\)$[^]*^recording +no, for ever/m,
+    );
     t.regex((await admin(command)).err, /without recording/);
     await passAudit('north');
     t.regex((await admin(`client remove-unit north ${unit}`)).out, /^removed unit +CN=Unit of north/m);

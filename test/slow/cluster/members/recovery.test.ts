@@ -180,7 +180,7 @@ test.serial(
       const released = await guided('nobody', '', '', 'no', 'maybe', 'no', 'ｙｅｓ', 'all');
       t.log(released.err, released.out);
       t.regex(released.err, /nobody is not in the table[^]*type yes or no/);
-      t.deepEqual([released.code, released.out], [0, 'hold ended  tsa\n']);
+      t.deepEqual([released.code, released.out], [0, 'hold ended  tsa (subscriber subscriber-of-tsa)\n']);
       t.regex(
         (await admin('recovery', 'review')).out,
         /held +0 of 1 devices\nincident +1, for all subscribers/,

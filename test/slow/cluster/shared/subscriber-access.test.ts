@@ -62,7 +62,7 @@ test.serial(
       [(await tries('cert', 'get', 'acme', '--at', moment, '--out', file('then'))).out, 'then.bracket'],
       [await own('notice', 'list'), 'deviceFailing'],
       [await own('subscriber', 'list'), 'Acme 株式会社'],
-      [await own('subscriber', 'show', 'subscriber-of-acme'), ours.device],
+      [await own('subscriber', 'show', 'subscriber-of-acme'), '  acme\n'],
       [await own('document', 'list'), 'contacts.txt'],
       [await own('clock', 'status'), 'TAA - SOURCE'],
       [await own('doubt', 'list', '-o', 'json'), '"doubts": ['],
