@@ -35,7 +35,7 @@ class Story {
   async stampWithConsent(): Promise<void> {
     await this.#operator.type('taactl coverage enable tsa-1 --reason consent');
     await this.#operator.type('taactl client publish-lists tsa-1 --reason consent');
-    await this.#await('taactl audit tail --type anchor', /token=/);
+    await this.#await('taactl audit tail --type anchor -o wide', /token=/);
     await this.#stamp('genuine');
   }
 
