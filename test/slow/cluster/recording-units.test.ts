@@ -56,7 +56,7 @@ test('a new key becomes a recording unit with a warning, and its TSA issues only
     return tsa;
   };
   const unprepared = connect(false);
-  await listShows(/would not get a Yes: east\. .*must be recorded/);
+  await listShows(/would not get a Yes: east\.\s.*must be recorded/);
   t.false(unprepared.state().interlock.open);
   await unprepared.close();
   const tsa = connect(true);
