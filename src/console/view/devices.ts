@@ -101,7 +101,7 @@ const advice = bilingual<Readonly<Record<AlertState, readonly [text: string, ...
       'taactl client add-key CERTIFICATE',
     ],
     failed: [
-      'Its clock is outside the limit, and its owner must correct it.',
+      'The clock is outside the limit, and its owner must correct it.',
       'taactl client history DEVICE',
     ],
     wrongSigner: [
