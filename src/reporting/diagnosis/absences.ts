@@ -2,7 +2,7 @@
 
 import type { Bilingual } from './catalogue.js';
 
-export type Absence = 'refuses' | 'silent' | 'hidden' | 'cutOff';
+export type Absence = 'refuses' | 'silent' | 'hidden' | 'cutOff' | 'noMember';
 
 export const absenceTexts = (
   node: string,
@@ -45,6 +45,16 @@ export const absenceTexts = (
     remedy: {
       en: 'Check the network of its site, and open `listen.peers` in both directions, for TCP and UDP.',
       ja: 'その拠点のネットワークを点検し、`listen.peers` の TCP と UDP を双方向に開けてください。',
+    },
+  },
+  noMember: {
+    title: {
+      en: `${node} does not answer, and is not a member of the cluster`,
+      ja: `${node} は応答せず、クラスタのメンバーでもありません`,
+    },
+    remedy: {
+      en: `If ${node} was removed or lost, take it out of the endpoints of taactl.`,
+      ja: `${node} が削除済み、または失われたノードであれば、taactl の接続先（endpoints）から外してください。`,
     },
   },
 });

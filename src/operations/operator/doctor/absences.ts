@@ -14,18 +14,31 @@ function hears({ links }: Status, peer: string): boolean | null {
 
 export const isFailedHandshake = (detail: string): boolean => /certificate|handshake|\bSSL\b/i.test(detail);
 
+const isSilent = (answer: StatusAnswer): boolean =>
+  'error' in answer && ['UNREACHABLE', 'DEADLINE_EXCEEDED'].includes(answer.error.reason);
+
+/** People's endpoints still name the sites that a recovery has left out. A follower alone may not know of a new member yet. */
+function isSilentStranger(answer: StatusAnswer, statuses: readonly StatusAnswer[]): boolean {
+  const views = valuesOf(statuses);
+  return (
+    isSilent(answer) &&
+    views.some(({ node, leader }) => node === leader) &&
+    !views.some(({ nodes }) => nodes.some(({ node }) => node === answer.node))
+  );
+}
+
 /** Null if the node is there, if it has refused the caller, or if no peer can tell. */
 export function absenceOf(answer: StatusAnswer, statuses: readonly StatusAnswer[]): Absence | null {
   const peers = valuesOf(statuses).filter((view) => hears(view, answer.node) !== null);
-  if (peers.length === 0) return null;
+  if (peers.length === 0) return isSilentStranger(answer, statuses) ? 'noMember' : null;
   const isHeard = peers.some((view) => hears(view, answer.node));
   if ('value' in answer) {
     const hasPeer = (view: Status): boolean => view.links.some(({ peer }) => hears(view, peer));
     // If the others are alone too, nothing points to this site.
     return !isHeard && !hasPeer(answer.value) && peers.some(hasPeer) ? 'cutOff' : null;
   }
-  const { reason, detail } = answer.error;
-  if (reason !== 'UNREACHABLE' && reason !== 'DEADLINE_EXCEEDED') return null;
+  if (!isSilent(answer)) return null;
+  const { detail } = answer.error;
   if (isHeard) return 'hidden';
   // A node whose handshake fails is running.
   if (isFailedHandshake(detail)) return null;

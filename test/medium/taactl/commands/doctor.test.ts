@@ -442,3 +442,17 @@ test('doctor -o json gives each finding and note its released keys, and an alarm
   };
   t.is(((await doctor({ status: slow }, '-o', 'json')).json()['findings'] as readonly object[]).length, 1);
 });
+
+test('doctor tells a silent endpoint that is no member from a member that is down', async (t) => {
+  const { first, second, ask, members } = await healthyNodes(t);
+  const status = first.backend.admin.status();
+  second.backend.admin.status = unreachable;
+  const advice = async (change: Partial<StatusMessage>) => {
+    first.backend.admin.status = () => ({ ...status, links: [], ...change });
+    return (await ask('doctor')).out;
+  };
+  const nodes = members.filter(({ node }) => node === 'n1');
+  t.regex(await advice({ nodes }), /n2 does not answer, and is not a member.*\n.*out of the endpoints/);
+  t.notRegex(await advice({}), /not a member/);
+  t.notRegex(await advice({ nodes, leader: '' }), /not a member/);
+});
