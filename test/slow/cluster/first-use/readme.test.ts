@@ -98,7 +98,10 @@ scene(
     t.regex(told, /Nobody knows of the theft yet.*“Not shown”/);
     const { code, out, err } = run(/taactl check .*/.exec(told)?.[0] ?? '');
     t.is(code, 6, err);
-    t.regex(out, /genuine-invoice\.pdf +Unchanged since .* Provisional\n.*\n.* on record since/);
+    t.regex(
+      out,
+      /genuine-invoice\.pdf +Unchanged since .* Provisional\n.*\n +Warning: .* stolen[^]*on\s+record\s+since/,
+    );
     t.regex(out, /forged-invoice\.pdf +Matches its stamp.* In doubt\s/);
   },
 );
