@@ -46,6 +46,7 @@ function delayFarHandshakes(): void {
 
 async function load(connection: CrowdConnection, members: readonly CrowdClient[]): Promise<void> {
   const { connect } = (await import(pathToFileURL(connection.sdk).href)) as Sdk;
+  const { cluster, endpoints } = connection;
   ({ farPorts } = connection);
   if (farPorts.length > 0) delayFarHandshakes();
   const trust = new Uint8Array(readFileSync(connection.genesisFile));
@@ -60,7 +61,7 @@ async function load(connection: CrowdConnection, members: readonly CrowdClient[]
         setTimeout(() => next(at), 10);
         return;
       }
-      const client = connect({ ...connection, trust, tls: member.pem, store: member.store });
+      const client = connect({ cluster, endpoints, trust, tls: member.pem, store: member.store });
       clients.push(watched(member.name, client));
       if (connection.recordsTokens) recordEverySecond(client);
       if (spreadMs > 0) setTimeout(() => next(at + 1), spreadMs / members.length);
