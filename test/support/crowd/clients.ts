@@ -46,7 +46,7 @@ function delayFarHandshakes(): void {
 
 async function load(connection: CrowdConnection, members: readonly CrowdClient[]): Promise<void> {
   const { connect } = (await import(pathToFileURL(connection.sdk).href)) as Sdk;
-  const { cluster, endpoints } = connection;
+  const { cluster, endpoints, recordsTokens } = connection;
   ({ farPorts } = connection);
   if (farPorts.length > 0) delayFarHandshakes();
   const trust = new Uint8Array(readFileSync(connection.genesisFile));
@@ -61,9 +61,10 @@ async function load(connection: CrowdConnection, members: readonly CrowdClient[]
         setTimeout(() => next(at), 10);
         return;
       }
-      const client = connect({ cluster, endpoints, trust, tls: member.pem, store: member.store });
+      const { pem: tls, store } = member;
+      const client = connect({ cluster, endpoints, trust, tls, store, recordsTokens });
       clients.push(watched(member.name, client));
-      if (connection.recordsTokens) recordEverySecond(client);
+      if (recordsTokens) recordEverySecond(client);
       if (spreadMs > 0) setTimeout(() => next(at + 1), spreadMs / members.length);
       else setImmediate(() => next(at + 1));
     };
