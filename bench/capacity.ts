@@ -7,6 +7,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LabCluster } from '#lab/lab-cluster.js';
+import { leaderOf } from '../test/support/cluster/one-node.js';
 import { Crowd, registerMany } from '../test/support/crowd/crowd.js';
 import { buildsOf, compared, type Build, type Figures } from './support/builds.js';
 import { BenchError } from './support/errors.js';
@@ -102,12 +103,14 @@ async function startSide(build: Build, { tsas, recordsTokens }: Load, directory:
 async function allServed(sides: readonly Side[], { tsas }: Load): Promise<void> {
   for (const { crowd, build } of sides) {
     const served = await crowd.allServed(SERVED_TIMEOUT_MS);
-    if (served < tsas) throw new BenchError(`${build.name} serves only ${served} of ${tsas} TSAs`);
+    if (served === tsas) continue;
+    const causes = [...crowd.takeErrors()].map(([code, { example }]) => `\n  ${code}: ${example}`);
+    throw new BenchError(`${build.name} serves only ${served} of ${tsas} TSAs${causes.join('')}`);
   }
 }
 
 async function killLeader({ cluster, crowd }: Side): Promise<void> {
-  const { leader } = (await cluster.status()).value;
+  const leader = await leaderOf(cluster);
   await cluster.process(leader).kill();
   crowd.nodeKilled(leader);
 }

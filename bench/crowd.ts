@@ -18,6 +18,7 @@ import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LabCluster } from '#lab/lab-cluster.js';
+import { leaderOf } from '../test/support/cluster/one-node.js';
 import { Crowd, registerMany } from '../test/support/crowd/crowd.js';
 import { epochMs } from '../test/support/crowd/messages.js';
 import { buildsOf, compared, inTurns, type Build, type Figures } from './support/builds.js';
@@ -125,7 +126,7 @@ async function measureBuild(build: Build, options: Options, directory: string): 
     const names = Array.from({ length: Math.max(...options.tsas) }, (_, n) => `tsa-${n + 1}`);
     const holders = await registerMany(cluster, names);
     for (const count of options.tsas) {
-      const { leader } = (await cluster.status()).value;
+      const leader = await leaderOf(cluster);
       const homes = [
         leader,
         ...(options.areAllAtLeader ? [] : cluster.names.filter((name) => name !== leader)),
@@ -168,7 +169,7 @@ async function place(cluster: LabCluster, tsas: Crowd, leader: string, timeoutMs
   tsas.connect();
   await tsas.allServed(PLACING_FACTOR * timeoutMs);
   tsas.placed();
-  const present = (await cluster.status()).value.leader;
+  const present = await leaderOf(cluster);
   if (present !== leader) {
     cluster.operator.preferNode(present);
     await cluster.operator.call('TransferLeadership', { node: leader });
@@ -229,7 +230,7 @@ async function play(cluster: LabCluster, tsas: Crowd, scene: Scene, timeoutMs: n
 async function disturb(cluster: LabCluster, tsas: Crowd, scene: Scene): Promise<number | null> {
   if (scene === 'start') return null;
   const begun = performance.now();
-  const victims = scene === 'site' ? [(await cluster.status()).value.leader] : cluster.names;
+  const victims = scene === 'site' ? [await leaderOf(cluster)] : cluster.names;
   await Promise.all(victims.map((name) => cluster.process(name).kill()));
   for (const name of victims) tsas.nodeKilled(name);
   if (scene === 'site') return null;

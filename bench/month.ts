@@ -11,6 +11,7 @@ import type { LabCluster } from '#lab/lab-cluster.js';
 import { LAN_TIMING } from '#raft/timing.js';
 import { historyDirectoryOf } from '#node/store/index.js';
 import { parseMonth } from '#base/time/month.js';
+import { leaderOf } from '../test/support/cluster/one-node.js';
 import { CommitMonitor } from './support/commit-monitor.js';
 import { BenchError } from './support/errors.js';
 import { whenInterrupted } from './support/interrupt.js';
@@ -120,7 +121,7 @@ async function inLeader(directory: string, order: MonthOrder) {
     }),
   });
   try {
-    const { pid } = cluster.process((await cluster.status()).value.leader);
+    const { pid } = cluster.process(await leaderOf(cluster));
     const watch = await CommitMonitor.start(cluster);
     const others = watchOthers(pidsOf(cluster));
     process.kill(pid, 'SIGUSR2');
