@@ -16,6 +16,7 @@ import { findPackageRoot } from '#platform/files/package-root.js';
 import { verdictTexts } from '#reporting/diagnosis/verdicts.js';
 import { startBrowser } from '../browser.js';
 import { TIMEOUT_MS } from '../cluster/until.js';
+import { CommandLine } from '../command-line.js';
 import { healthyMonth, reportPdf } from './healthy-month.js';
 
 const WIDTH = 1280;
@@ -110,6 +111,7 @@ async function picturePublicPage(lab: Laboratory, sample: string): Promise<void>
   });
 }
 
+new CommandLine('usage: npm run pictures; it replaces the files in docs/pictures').read({});
 await pictureReport();
 const directory = mkdtempSync(join(tmpdir(), 'taa-pictures-'));
 const lab = await Laboratory.prepare(directory, () => undefined);
