@@ -17,7 +17,7 @@ import { BenchError } from './support/errors.js';
 import { whenInterrupted } from './support/interrupt.js';
 import { cpuSeconds, requireRoom, watchOthers, workDirectory } from './support/machine.js';
 import { MonthDirectory } from './logs/month-directory.js';
-import type { MonthOrder, MonthResult } from './month-probe.js';
+import type { MonthOrder, MonthResult } from './month-order.js';
 import { MONTH, MonthRecords, period, SUBSCRIBER } from './logs/month-records.js';
 import { optionsOf, positive } from './support/options.js';
 import { print } from './support/print.js';
