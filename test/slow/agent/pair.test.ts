@@ -61,6 +61,8 @@ async function startHost(t: ExecutionContext, name: string) {
   );
   const agent = new AgentProcess(config);
   t.teardown(() => agent.kill());
+  // The first audit may pass before /healthz listens. HAProxy would then drop the host, even after a first token from its gate.
+  await agent.logged('STARTED');
   await agent.logged('OPEN');
   const requests = async (outcome: string): Promise<number> => {
     const metrics = await (await fetch(`http://127.0.0.1:${status}/metrics`)).text();
