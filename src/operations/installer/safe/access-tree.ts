@@ -25,6 +25,19 @@ const DEFAULT_KEYS = ['id_rsa', 'id_ecdsa', 'id_ed25519'];
 const FILE_DIRECTIVE = /^([ \t]*(IdentityFile|CertificateFile|\w+KnownHostsFile|Include)[ \t=]+)(.*)/gim;
 const HOME_PREFIX = new RegExp(`^(~(${ACCOUNT})?|%d|\\$\\{HOME\\})(?=/)`);
 const HEADING = '# The files of this access are in ';
+/**
+ * When its ssh ends, restic drops the error output that it has not read yet. The last line tells a refused key from a server that is down,
+ * so the wrapper outlives a failed ssh.
+ */
+const SSH_WRAPPER = [
+  '#!/bin/sh',
+  'PATH=${PATH#*:}',
+  'ssh -F "${0%/*}/../ssh_config" "$@" && exit',
+  'status=$?',
+  'sleep 1 2>/dev/null',
+  'exit $status',
+  '',
+].join('\n');
 
 export interface Place {
   readonly root: string;
@@ -78,10 +91,7 @@ export function layOutAccess(access: OffsiteAccess, place: Place, searchPath?: s
       edited(bytes, (text) => withMovedFiles(text, moved)),
     );
   files.set(join(root, 'ssh_config'), bytesOf(sshConfiguration(ssh, isTrial)));
-  files.set(
-    sshProgramIn(root),
-    bytesOf('#!/bin/sh\nPATH=${PATH#*:}\nexec ssh -F "${0%/*}/../ssh_config" "$@"\n'),
-  );
+  files.set(sshProgramIn(root), bytesOf(SSH_WRAPPER));
   variables.set('PATH', [join(root, 'bin'), searchPath ?? given.get('PATH') ?? SYSTEM_PATH].join(delimiter));
   return { files, variables };
 }

@@ -12,7 +12,7 @@ const RETRY = / returned error, retrying after \S+(?=:)/;
 const WRONG_DATA =
   /ciphertext verification failed|invalid data returned|(hash|ID) does not match|unexpected (file size|pack id)|pack \w+: does not exist|not found in (index|repository)|size could not be found/i;
 const OUT_OF_REACH =
-  /connection (refused|reset|closed|lost)|ssh command exited|timed out|timeout|no route to host|network is unreachable|dial tcp|": EOF|could not resolve|service unavailable|bad gateway|\(50\d\)|executable file not found|ssh: not found/i;
+  /connection (refused|reset|closed|lost)|ssh command exited|timed out|timeout|no route to host|network is unreachable|dial tcp|": EOF|could not resolve|service unavailable|bad gateway|\(50\d\)|executable file not found|ssh: (command )?not found/i;
 
 /** Without the user names, passwords and query strings of URLs, because every member of staff can read the status. */
 export const withoutSecrets = (line: string): string =>

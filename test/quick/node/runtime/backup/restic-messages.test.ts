@@ -64,6 +64,11 @@ test('a storage that refuses is in reach', (t) => {
   t.false(isOutOfReach('osaka@nas: Permission denied (publickey).'));
 });
 
+test('without ssh, the storage is out of reach, in the words of dash and of bash', (t) => {
+  t.true(isOutOfReach('/bin/ssh: 3: ssh: not found'));
+  t.true(isOutOfReach('/bin/ssh: line 3: ssh: command not found'));
+});
+
 test('restic is asked again only while it has lost the words of ssh, and five times at most', async (t) => {
   const attemptsFor = async (...texts: readonly string[]): Promise<number> => {
     let count = 0;

@@ -1,0 +1,34 @@
+/** The ssh that restic gets for the access of a safe. test/slow/operations/installer/sftp.test.ts has the real programs. */
+
+import { spawnSync } from 'node:child_process';
+import { chmodSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { layOutAccess, sshProgramIn } from '#operations/installer/safe/access-tree.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { put } from '../../../support/operations/installer/machine.js';
+
+/** Runs the wrapper around a shell script that stands for ssh. A pause shows in the output, and takes no time. */
+function runAround(t: ExecutionContext, ssh: string) {
+  const [root, programs] = [directoryFor(t), directoryFor(t)];
+  const access = { environment: '', files: new Map(), ssh: new Map() };
+  const { files, variables } = layOutAccess(access, { root, home: '/var/lib/taad', isTrial: true }, programs);
+  const install = (path: string, text: string) => chmodSync(put(path, text), 0o700);
+  for (const [path, bytes] of files) install(path, Buffer.from(bytes).toString());
+  install(join(programs, 'ssh'), `#!/bin/sh\n${ssh}\n`);
+  install(join(programs, 'sleep'), '#!/bin/sh\necho "pause of $1 s"\n');
+  const env = Object.fromEntries(variables);
+  return spawnSync(sshProgramIn(root), ['nas'], { env, input: 'request\n', encoding: 'utf8' });
+}
+
+test('the wrapper outlives a failed ssh, so that restic can read the cause', (t) => {
+  t.like(runAround(t, 'read line; echo "Permission denied (publickey)." >&2; exit 255'), {
+    status: 255,
+    stderr: 'Permission denied (publickey).\n',
+    stdout: 'pause of 1 s\n',
+  });
+});
+
+test('the wrapper passes a sound session through, and ends with its ssh', (t) => {
+  t.like(runAround(t, 'read line; echo "$line to $3"'), { status: 0, stdout: 'request to nas\n' });
+});
