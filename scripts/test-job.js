@@ -20,7 +20,7 @@ function writeEntry(files, profile) {
   mkdirSync(folder, { recursive: true });
   const profiler = pathToFileURL(join(import.meta.dirname, 'test-profile.js'));
   const imports = files.flatMap((file) => [
-    ...(profile ? [`${profiler}?file=${file}`] : []),
+    ...(profile ? [`${profiler.href}?file=${file}`] : []),
     pathToFileURL(join(root, 'dist', file.replace(/\.ts$/, '.js'))).href,
   ]);
   const entry = join(mkdtempSync(join(folder, 'job-')), 'entry.js');
