@@ -5,6 +5,8 @@ import { dirname, join, relative } from 'node:path';
 import test from 'ava';
 import { encodePem } from '#platform/pki/pem.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
+import { widthOf } from '../../../cmd/shared/output/text-width.js';
+import { blocksOf } from '../../sites/support/guides.js';
 import { needs } from '../../support/needs.js';
 import { commandsIn, refusalOf } from '../../support/taactl/documented-commands.js';
 import { runInShell, runnableBlocks } from '../../support/taactl/documents.js';
@@ -108,6 +110,19 @@ test('the index lists every page, and every guide has a translation', (t) => {
   const namesIn = (folder: string) => readdirSync(join(root, 'docs', folder), { recursive: true }).sort();
   // That reference has steps for operators, which are translated like a guide.
   t.deepEqual(namesIn('ja'), [...namesIn('guides'), 'ansible-variables.md', 'earlier-versions.md'].sort());
+});
+
+test('the samples of output in the README and in the ten pages fit 100 columns, in both languages', (t) => {
+  const [, manual = ''] = read('docs/README.md').split(/^### /m);
+  const pages = [...manual.matchAll(/\]\((.+?)\)/g)].map(([, page = '']) => join('docs', page));
+  t.is(pages.length, 20);
+  const tooWide = ['README.md', ...pages].flatMap((name) =>
+    blocksOf(read(name), 'text')
+      .flatMap((sample) => sample.split('\n'))
+      .filter((line) => widthOf(line) > 100)
+      .map((line) => `${name}: ${line}`),
+  );
+  t.deepEqual(tooWide, []);
 });
 
 test('every section about formats that the interfaces refer to exists', (t) => {

@@ -167,7 +167,10 @@ async function followGuide(
   const page = readFileSync(join(findPackageRoot(), 'docs', GUIDE), 'utf8');
   const outputs = [...page.matchAll(/```sh run\n[^`]*```\n\n```text\n([^`]*)```/g)];
   t.is(outputs.length, 3);
-  const documented = outputs.flatMap(([, text = '']) => labelsOf(text));
+  // The guide shows a terminal, which wraps the answer's sentence. A pipe gets that sentence on one line.
+  const unwrapped = (text: string) =>
+    text.replace(/^Provisional.*(\n.+)*/, (all) => all.replaceAll('\n', ' '));
+  const documented = outputs.flatMap(([, text = '']) => labelsOf(unwrapped(text)));
   const seen = labelsOf(registered + shown + answer);
   t.deepEqual(
     documented.filter((label) => !seen.includes(label)),
