@@ -26,8 +26,8 @@ const FILE_DIRECTIVE = /^([ \t]*(IdentityFile|CertificateFile|\w+KnownHostsFile|
 const HOME_PREFIX = new RegExp(`^(~(${ACCOUNT})?|%d|\\$\\{HOME\\})(?=/)`);
 const HEADING = '# The files of this access are in ';
 /**
- * When its ssh ends, restic drops the error output that it has not read yet. The last line tells a refused key from a server that is down,
- * so the wrapper outlives a failed ssh.
+ * Waits a second after ssh has failed, because restic drops all unread error output as soon as the wrapper ends. Only the last message of
+ * ssh says whether the key was refused or the server is down.
  */
 const SSH_WRAPPER = [
   '#!/bin/sh',
