@@ -1,10 +1,10 @@
 /**
- * Off-site backups over SFTP, with an account and a key for each node. The last release sets up Tokyo and Osaka, and this checkout Fukuoka.
- * After the upgrade every site is lost, and the cluster is recovered from the safes that the last release has filled.
+ * Off-site backups over SFTP, with an account and a key for each node. Release 0.9.0 sets up Tokyo and Osaka, and this checkout Fukuoka.
+ * After the upgrade every site is lost, and the cluster is recovered from the safes that 0.9.0 has filled.
  */
 
 import test from 'ava';
-import { LAST_RELEASE } from '../support/cluster/released-program.js';
+import { RELEASE_0_9 } from '../support/cluster/released-program.js';
 import { currentPackage, releasedPackage } from './support/artifacts.js';
 import {
   CHRONY_SOURCE,
@@ -76,7 +76,7 @@ async function followRecipe(site: Machine, node = site.name): Promise<void> {
 const untilSound = (): Promise<string> => untilSuccess(office, 'sleep 6; taactl doctor', /^backups +ok/m);
 
 test.serial('backup.md: three sites follow the recipe for SFTP', async (t) => {
-  const [current, released] = [await currentPackage('taad'), await releasedPackage(LAST_RELEASE)];
+  const [current, released] = [await currentPackage('taad'), await releasedPackage(RELEASE_0_9)];
   await Promise.all([
     ...[authority, secondAuthority, keeper, ...Object.values(administrators)].map((machine) =>
       install(machine, current),

@@ -22,7 +22,7 @@ import { readTstInfo } from '#evidence/token/tst-info.js';
 import { AgentProcess, post, writeAgentFiles } from '../../support/agent/setup.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { PowerCutDisks } from '../../support/cluster/power-cut.js';
-import { LAST_RELEASE, RELEASES, releasedProgram } from '../../support/cluster/released-program.js';
+import { RELEASE_0_9, RELEASES, releasedProgram } from '../../support/cluster/released-program.js';
 import { until } from '../../support/cluster/until.js';
 import { needs } from '../../support/needs.js';
 
@@ -167,9 +167,9 @@ test.serial(
 );
 
 test.serial(
-  'confirmed tokens stay confirmed through kill -9, and the last release records them from the same store',
+  'confirmed tokens stay confirmed through kill -9, and 0.9.0 records them from the same store',
   async (t) => {
-    const { directory } = await releasedProgram(LAST_RELEASE);
+    const { directory } = await releasedProgram(RELEASE_0_9);
     const tsa = await recordingTsa(t, 'confirmed', 60n);
     const journal = join(base, 'confirmed', 'store', 'tokens');
     const bytesIn = (extension: string): number =>

@@ -32,11 +32,13 @@ export const RELEASES = {
   10: 'f8bac762',
   11: '3c544acc',
 } as const;
-/** 0.8.0 and 0.9.0 kept the state machine version of 0.7.0. */
+/** The later releases kept the state machine version of 0.7.0. */
 export const RELEASE_0_8 = '9c19358b';
-export const LAST_RELEASE = '6440d5b1';
+export const RELEASE_0_9 = '6440d5b1';
+export const LAST_RELEASE = '8709e1f3';
+export const ALL_RELEASES = [...Object.values(RELEASES), RELEASE_0_8, RELEASE_0_9, LAST_RELEASE] as const;
 export type ReleasedVersion = keyof typeof RELEASES;
-export type Release = (typeof RELEASES)[ReleasedVersion] | typeof RELEASE_0_8 | typeof LAST_RELEASE;
+export type Release = (typeof ALL_RELEASES)[number];
 export const releasedVersions = Object.keys(RELEASES).map(Number) as readonly ReleasedVersion[];
 export const LAST_RELEASED_VERSION = Math.max(...releasedVersions) as ReleasedVersion;
 

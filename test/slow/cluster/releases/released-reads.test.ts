@@ -8,7 +8,7 @@ import { LAB_POLICY } from '#lab/laboratory.js';
 import { commandLine, connection } from '../../../support/cluster/command-line.js';
 import { linkedCluster } from '../../../support/cluster/linked-cluster.js';
 import { handLeadershipTo } from '../../../support/cluster/one-node.js';
-import { LAST_RELEASE, releasedProgram } from '../../../support/cluster/released-program.js';
+import { RELEASE_0_9, releasedProgram } from '../../../support/cluster/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
@@ -16,7 +16,7 @@ test.serial(
   'the taactl of each release reads from the nodes of the other, also without a quorum',
   async (t) => {
     t.timeout(600_000);
-    const [released, directory] = [await releasedProgram(LAST_RELEASE), directoryFor(t)];
+    const [released, directory] = [await releasedProgram(RELEASE_0_9), directoryFor(t)];
     const { cluster, linksOf, close } = await linkedCluster({ directory, policy: LAB_POLICY });
     t.teardown(close);
     await Promise.all(

@@ -3,9 +3,9 @@
 import test from 'ava';
 import { until } from '../../../support/rpc/fake-node.js';
 import { RealCluster, startCluster } from '../../../support/sdk/real-cluster.js';
-import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
+import { ALL_RELEASES, releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
 
-for (const release of Object.values(RELEASES))
+for (const release of ALL_RELEASES)
   test.serial(
     `the SDK of ${release} waits out busy nodes, reads past messages that it does not know, and goes on when a node is lost`,
     async (t) => {
