@@ -1,34 +1,49 @@
 /**
- * An unprivileged TCP proxy for the connections that one node opens to another. It can forward, delay, cut or drop traffic, or stall at a large write. The delay
- * applies to each direction and preserves byte order. There is no loss, slow start or congestion window, so it models the latency of a long
- * link but not its throughput.
+ * An unprivileged TCP proxy that stands for the network between two programs. It can delay, throttle or cut their traffic, and preserves
+ * byte order. There is no loss, slow start or congestion window.
+ *
+ * Real networks end an outage in three ways, and a client must survive each: `heal` resets the old connections, `resume` delivers what was
+ * held, and `forget` leaves the old connections silent for ever.
  */
 
+import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import type { HostPort } from '#platform/wire/host-port.js';
+import { Line, Pipe } from './link-line.js';
 
-/** The most bytes in flight in one direction of a connection. Beyond this, the sender is paused. */
-const MAX_BYTES_IN_FLIGHT = 64 << 20;
+/** How far a connection has come, including the bytes that are about to pass. */
+export interface Progress {
+  /** How often the speaker has changed. In TLS 1.3, the client's greeting is turn 1, and turn 3 ends the handshake. */
+  turn: number;
+  bytesToClient: number;
+  bytesToServer: number;
+}
 
 export class LinkProxy {
   readonly #server: Server;
-  readonly #sockets = new Set<Socket>();
   readonly #target: () => number | null;
-  #open = true;
-  #delayMs = 0;
+  readonly #sockets = new Set<Socket>();
+  readonly #toServer = new Line();
+  readonly #toClient = new Line();
+  /** Connections that came while the link was cut, of which the server knows nothing yet. */
+  #unconnected: Socket[] = [];
+  #isCut = false;
+  #cutsAt: ((progress: Progress) => boolean) | null = null;
   #largestWrite = Infinity;
+  #accepted = 0;
 
   private constructor(target: () => number | null) {
     this.#target = target;
-    this.#server = createServer((inbound) => this.#accept(inbound));
+    this.#server = createServer({ allowHalfOpen: true }, (inbound) => this.#accept(inbound));
   }
 
   /** @param target returns the loopback port for each new connection, or null to drop the connection */
-  static async start(target: () => number | null): Promise<LinkProxy> {
+  static async start(
+    target: () => number | null,
+    { host, port }: HostPort = { host: '127.0.0.1', port: 0 },
+  ): Promise<LinkProxy> {
     const proxy = new LinkProxy(target);
-    await new Promise<void>((resolve, reject) => {
-      proxy.#server.once('error', reject);
-      proxy.#server.listen(0, '127.0.0.1', resolve);
-    });
+    await once(proxy.#server.listen(port, host), 'listening');
     return proxy;
   }
 
@@ -36,15 +51,33 @@ export class LinkProxy {
     return (this.#server.address() as AddressInfo).port;
   }
 
-  /** Sets the delay in each direction. Timers are coarse and may add up to a millisecond. */
-  delay(milliseconds: number): void {
-    this.#delayMs = milliseconds;
+  get isCut(): boolean {
+    return this.#isCut;
   }
 
-  /** Silently stops all traffic, like a pulled cable. New connections hang as well. */
+  /** How many connections clients have made. */
+  get accepted(): number {
+    return this.#accepted;
+  }
+
+  /** Sets the delay in each direction. Timers are coarse and may add up to a millisecond. */
+  delay(milliseconds: number): void {
+    for (const line of this.#lines) line.delayMs = milliseconds;
+  }
+
+  /** Sets the speed of each direction, which the connections share evenly. `Infinity` lifts the limit. */
+  throttle(bitsPerSecond: number): void {
+    for (const line of this.#lines) line.bytesPerMs = bitsPerSecond / 8_000;
+  }
+
+  /** Silently holds all traffic, like a pulled cable. New connections hang as well. */
   cut(): void {
-    this.#open = false;
-    for (const socket of this.#sockets) socket.pause();
+    this.#setCut(true);
+  }
+
+  /** Cuts the link once, just before the bytes with which any connection reaches this point. */
+  cutAt(isReached: (progress: Progress) => boolean): void {
+    this.#cutsAt = isReached;
   }
 
   /** Like a path that drops large packets: a larger write never arrives, and TCP holds back all that follows it on its connection. */
@@ -52,57 +85,75 @@ export class LinkProxy {
     this.#largestWrite = bytes;
   }
 
-  /** Restores the link and breaks the stalled connections, as a stateful firewall would after an outage. */
+  /** Restores the link and resets its connections, like a firewall that rejects the packets of connections that it does not know. */
   heal(): void {
-    if (this.#open && this.#largestWrite === Infinity) return;
+    if (!this.#isCut && this.#largestWrite === Infinity) return;
     this.#largestWrite = Infinity;
-    this.#open = true;
     for (const socket of this.#sockets) socket.destroy();
+    this.forget();
+  }
+
+  /** Restores the link, and the held bytes arrive, as after TCP's retransmissions. */
+  resume(): void {
+    this.#setCut(false);
+    for (const inbound of this.#unconnected.splice(0)) this.#connect(inbound);
+  }
+
+  /** The open connections stay silent for ever, without a reset, while new ones pass. The link need not have been cut. */
+  forget(): void {
+    for (const line of this.#lines) line.forget();
+    for (const inbound of this.#unconnected.splice(0)) inbound.resume();
+    this.#setCut(false);
   }
 
   async close(): Promise<void> {
     for (const socket of this.#sockets) socket.destroy();
+    this.forget();
     await new Promise((resolve) => this.#server.close(resolve));
   }
 
-  #accept(inbound: Socket): void {
-    this.#track(inbound);
-    const target = this.#open ? this.#target() : null;
-    if (target === null) {
-      if (this.#open) inbound.destroy();
-      else inbound.pause();
-      return;
-    }
-    const outbound = connect(target, '127.0.0.1');
-    this.#track(outbound);
-    this.#relay(inbound, outbound);
-    this.#relay(outbound, inbound);
+  get #lines(): readonly Line[] {
+    return [this.#toServer, this.#toClient];
   }
 
-  #relay(from: Socket, to: Socket): void {
-    const passes = (): boolean => this.#open && !to.destroyed;
-    const line = new DelayLine(passes, (chunk) => {
-      if (chunk === null) to.end();
-      else if (!to.write(chunk)) from.pause();
-      if (this.#open && from.isPaused() && !to.writableNeedDrain) from.resume();
-    });
-    let isStalled = false;
-    from.on('data', (chunk: Buffer) => {
-      isStalled ||= chunk.length > this.#largestWrite;
-      if (isStalled) return;
-      line.put(chunk, this.#delayMs);
-      if (line.bytes > MAX_BYTES_IN_FLIGHT) from.pause();
-    });
-    from.on('end', () => line.put(null, this.#delayMs));
-    to.on('drain', () => {
-      if (this.#open) from.resume();
-    });
-    from.on('close', () => {
-      // After a clean close, the delayed data and the end of the stream must still be delivered.
-      if (from.readableEnded) return;
-      line.clear();
-      to.destroy();
-    });
+  #setCut(isCut: boolean): void {
+    this.#isCut = isCut;
+    for (const line of this.#lines) line.hold(isCut);
+  }
+
+  #accept(inbound: Socket): void {
+    this.#accepted += 1;
+    this.#track(inbound);
+    if (this.#isCut) this.#unconnected.push(inbound);
+    else this.#connect(inbound);
+  }
+
+  #connect(inbound: Socket): void {
+    const port = inbound.destroyed || inbound.readableEnded ? null : this.#target();
+    if (port === null) {
+      inbound.destroy();
+      return;
+    }
+    const outbound = connect({ host: '127.0.0.1', port, allowHalfOpen: true });
+    this.#track(outbound);
+    const progress: Progress = { turn: 0, bytesToClient: 0, bytesToServer: 0 };
+    let speaker: Socket | null = null;
+    const relay = (from: Socket, to: Socket, line: Line, counter: Exclude<keyof Progress, 'turn'>): void => {
+      const pipe = new Pipe(from, to, line);
+      from.on('data', (chunk: Buffer) => {
+        if (speaker !== from) progress.turn += 1;
+        speaker = from;
+        progress[counter] += chunk.length;
+        if (this.#cutsAt?.(progress) === true) {
+          this.#cutsAt = null;
+          this.cut();
+        }
+        if (chunk.length > this.#largestWrite) pipe.stall();
+        pipe.put(chunk);
+      });
+    };
+    relay(inbound, outbound, this.#toServer, 'bytesToServer');
+    relay(outbound, inbound, this.#toClient, 'bytesToClient');
   }
 
   #track(socket: Socket): void {
@@ -110,72 +161,5 @@ export class LinkProxy {
     socket.on('error', () => socket.destroy());
     socket.on('close', () => this.#sockets.delete(socket));
     socket.setNoDelay(true);
-  }
-}
-
-interface DelayedChunk {
-  readonly due: number;
-  /** Null ends the stream. */
-  readonly chunk: Buffer | null;
-}
-
-/** The queue of delayed chunks for one direction. */
-class DelayLine {
-  readonly #passes: () => boolean;
-  readonly #deliver: (chunk: Buffer | null) => void;
-  #waiting: DelayedChunk[] = [];
-  #lastDue = 0;
-  #bytes = 0;
-  #timer: NodeJS.Timeout | null = null;
-
-  constructor(passes: () => boolean, deliver: (chunk: Buffer | null) => void) {
-    this.#passes = passes;
-    this.#deliver = deliver;
-  }
-
-  get bytes(): number {
-    return this.#bytes;
-  }
-
-  put(chunk: Buffer | null, delayMs: number): void {
-    const due = Math.max(this.#lastDue, performance.now() + delayMs);
-    this.#lastDue = due;
-    this.#waiting.push({ due, chunk });
-    this.#bytes += chunk?.length ?? 0;
-    if (delayMs === 0 && this.#waiting.length === 1) this.#pass();
-    else this.#arm();
-  }
-
-  clear(): void {
-    this.#waiting = [];
-    this.#bytes = 0;
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = null;
-  }
-
-  #arm(): void {
-    const next = this.#waiting[0];
-    if (next === undefined || this.#timer !== null) return;
-    this.#timer = setTimeout(
-      () => {
-        this.#timer = null;
-        this.#pass();
-      },
-      Math.max(1, Math.ceil(next.due - performance.now())),
-    );
-  }
-
-  #pass(): void {
-    const now = performance.now();
-    let passed = 0;
-    for (const { due, chunk } of this.#waiting) {
-      if (due > now) break;
-      passed += 1;
-      this.#bytes -= chunk?.length ?? 0;
-      // Data that was queued when the link was cut is lost with its connection.
-      if (this.#passes()) this.#deliver(chunk);
-    }
-    this.#waiting.splice(0, passed);
-    this.#arm();
   }
 }
