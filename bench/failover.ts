@@ -18,6 +18,7 @@ import { whenInterrupted } from './support/interrupt.js';
 import { workDirectory } from './support/machine.js';
 import { optionError, optionsOf, positive } from './support/options.js';
 import { print, ratiosTo } from './support/print.js';
+import { setTiming } from '../test/support/cluster/other-builds.js';
 import { configureAsInProduction } from './support/production.js';
 import { recordOf } from './support/records.js';
 import { median, rounded } from './support/statistics.js';
@@ -56,11 +57,11 @@ export async function failover(args: readonly string[]): Promise<void> {
   const directory = workDirectory(values.dir);
   whenInterrupted(() => rmSync(directory, { recursive: true, force: true }));
   const [build] = buildsOf('');
-  // A new node in production has the timing wan, and a laboratory has lan.
   const cluster = await build.startCluster(
     { directory: join(directory, 'taa'), policy: new Map() },
     async (prepared) => {
-      if (values.timing === 'wan') await configureAsInProduction(prepared, build);
+      await configureAsInProduction(prepared, build);
+      setTiming(prepared, values.timing);
     },
   );
   let etcd: EtcdTarget | undefined;

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { serialize } from 'node:v8';
 import type { LabCluster } from '#lab/lab-cluster.js';
-import { LAN_TIMING } from '#raft/timing.js';
+import { WAN_TIMING } from '#raft/timing.js';
 import { historyDirectoryOf } from '#node/store/index.js';
 import { parseMonth } from '#base/time/month.js';
 import { leaderOf } from '../test/support/cluster/one-node.js';
@@ -57,7 +57,7 @@ export async function month(args: readonly string[]): Promise<void> {
       throw new BenchError(
         `of ${records.audits} audits, ${result.rows} were found and ${result.certified} reported`,
       );
-    print({ bench: 'month', ...result, heartbeatMs: Number(LAN_TIMING.heartbeat) / 1e6 });
+    print({ bench: 'month', ...result, heartbeatMs: Number(WAN_TIMING.heartbeat) / 1e6 });
   } finally {
     orderly();
     removeDirectory();

@@ -29,7 +29,7 @@ const DEFAULTS = {
   devices: '4096',
   seconds: '120',
   version: String(SUPPORTED_VERSION),
-  timing: 'lan',
+  timing: 'wan',
   beside: '',
   dir: '/var/tmp',
 };

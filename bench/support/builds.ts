@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import type * as Lab from '#lab/lab-cluster.js';
-import { importFrom } from '../../test/support/cluster/other-builds.js';
+import { importFrom, setTiming } from '../../test/support/cluster/other-builds.js';
 import { hasPackagedRocksdb } from './engine.js';
 import { BenchError } from './errors.js';
 import { whenInterrupted } from './interrupt.js';
@@ -54,6 +54,7 @@ export class Build {
     const cluster = await LabCluster.prepare(options);
     whenInterrupted(() => cluster.killAll());
     try {
+      setTiming(cluster, 'wan');
       await adjust?.(cluster);
       await Promise.all(cluster.names.map((name) => cluster.startNode(name)));
     } catch (error) {

@@ -258,6 +258,8 @@ function writeConfiguration(plan: ClusterPlan, name: string, genesisFile: string
   const text = stringify({
     node: name,
     lab: true,
+    // As in an installed cluster. With `lan`, a busy machine causes elections.
+    timing: 'wan',
     dataDirectory: 'data',
     genesis: genesisFile,
     keys: { directory: 'keys', tlsCertificate: 'tls.crt' },

@@ -23,6 +23,7 @@ import { LabTime } from './lab-time.js';
 import { LabTsa } from './lab-tsa.js';
 import { observeNode } from './observe-node.js';
 import { freePorts } from './ports.js';
+import { StartReport } from './readiness.js';
 import { SAMPLE_PDF, stampedPdf } from './rfc3161/sample-pdf.js';
 import { CUT_LINK, releasableClocks, STOPPED_NODE, type LabObservation } from './observation.js';
 
@@ -38,17 +39,23 @@ const SAMPLE_POLL_INTERVAL_MS = 250;
 
 const lengthOf = (milliseconds: number): number => milliseconds * 1_000_000;
 
-/** Policy of a laboratory: audits every second, so that there is something to see. */
-export const LAB_POLICY: CborMap = new Map([
-  [
-    'audit',
-    new Map<string, CborValue>([
-      ['interval', lengthOf(1000)],
-      ['lease', lengthOf(3000)],
-      ['voidAfter', lengthOf(10_000)],
-    ]),
-  ],
-]);
+/** Audits every second, so that there is something to see. */
+const policyWith = (leaseMs: number, voidAfterMs: number): CborMap =>
+  new Map([
+    [
+      'audit',
+      new Map<string, CborValue>([
+        ['interval', lengthOf(1000)],
+        ['lease', lengthOf(leaseMs)],
+        ['voidAfter', lengthOf(voidAfterMs)],
+      ]),
+    ],
+  ]);
+
+/** The policy of `npm start`. Its lease outlasts an election on a busy machine. */
+export const DEFAULT_LAB_POLICY = policyWith(15_000, 30_000);
+/** The policy of tests and benchmarks, which often wait for a lease to end. */
+export const LAB_POLICY = policyWith(3000, 10_000);
 
 export interface LaboratoryReport {
   readonly certificates: number;
@@ -96,8 +103,15 @@ export class Laboratory {
     this.wrong = new LabTsa('tsa-wrong', environment);
   }
 
-  /** Creates the laboratory's files and starts its reference, but no node. The caller closes it. */
-  static async prepare(directory: string, print: (line: string) => void): Promise<Laboratory> {
+  /**
+   * Creates the laboratory's files and starts its reference, but no node. The caller closes it.
+   * @param policy of a new laboratory; one that exists keeps the policy in its log
+   */
+  static async prepare(
+    directory: string,
+    print: (line: string) => void,
+    policy = DEFAULT_LAB_POLICY,
+  ): Promise<Laboratory> {
     // Refuses the directory of another program, before anything is written there.
     readOutline(directory);
     const time = await LabTime.open(directory);
@@ -106,7 +120,7 @@ export class Laboratory {
       const { peerAddress, clockAddress } = link;
       const options = {
         directory,
-        policy: LAB_POLICY,
+        policy,
         leapSeconds: time.listFile,
         ntp: true,
         peerAddress,
@@ -126,7 +140,14 @@ export class Laboratory {
   async startNodes(): Promise<void> {
     const ready = Promise.all(this.cluster.names.map((name) => this.cluster.startNode(name)));
     const isReady = ready.then(() => true);
+    const [begun, report] = [performance.now(), new StartReport()];
     while (!(await Promise.race([isReady, delay(HELD_POLL_INTERVAL_MS, false, { ref: false })]))) {
+      const nodes = this.cluster.names.map((name) => ({
+        name,
+        obstacle: this.cluster.process(name).obstacle,
+      }));
+      const line = report.lineAt(performance.now() - begun, nodes);
+      if (line !== null) this.#print(line);
       // The release fails while there is no leader; the next iteration retries.
       const released = await this.releaseClocks('the laboratory starts again').catch(() => []);
       if (released.length > 0) this.#print(`released the clocks of ${released.join(', ')}, which were held`);

@@ -2,11 +2,11 @@
 
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
-import { get } from 'node:http';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { findPackageRoot } from '#platform/files/package-root.js';
+import { messageIn, NOT_LISTENING, obstacleOf } from './readiness.js';
 
 /** Generous, because a heavily loaded two-core machine needs most of a minute to start three nodes. */
 const READY_TIMEOUT_MS = 120_000;
@@ -38,6 +38,7 @@ export class TaadProcess {
   readonly #child: ChildProcess;
   readonly exited: Promise<{ code: number | null; signal: NodeJS.Signals | null }>;
   #running = true;
+  #obstacle: string | null = NOT_LISTENING;
 
   constructor(options: TaadOptions) {
     this.options = options;
@@ -74,22 +75,28 @@ export class TaadProcess {
     return this.#running;
   }
 
+  /** What the node waited for when `ready` last asked; null if the node was ready. */
+  get obstacle(): string | null {
+    return this.#obstacle;
+  }
+
   /** Resolves when /readyz succeeds, which implies that the clock serves time. Rejects if the process exits or the timeout passes. */
   async ready(timeoutMs = READY_TIMEOUT_MS): Promise<void> {
     const begun = performance.now();
     for (let waited = 0; waited < timeoutMs; waited = performance.now() - begun) {
       if (!this.#running)
-        throw new Error(`${this.options.name} ended while starting: ${this.#lastLogLine()}`);
-      if (await isReady(this.options.metricsPort)) return;
+        throw new Error(`${this.options.name} ended while starting: ${this.#lastMessage()}`);
+      this.#obstacle = await obstacleOf(this.options.metricsPort);
+      if (this.#obstacle === null) return;
       // Each request takes processor time from a node that is starting, so a slow one is asked less often.
       await delay(Math.min(500, Math.max(40, waited / 50)));
     }
-    throw new Error(`${this.options.name} was not ready within ${timeoutMs} ms: ${this.#lastLogLine()}`);
+    throw new Error(`${this.options.name} was not ready within ${timeoutMs / 1000} s: it ${this.#obstacle}`);
   }
 
-  /** Errors quote the last log line, because the log file may be deleted before anybody reads the error. */
-  #lastLogLine(): string {
-    return readFileSync(this.options.logFile, 'utf8').trimEnd().split('\n').at(-1) ?? '';
+  /** The error quotes the last log line, because the log file may be deleted before anybody reads the error. */
+  #lastMessage(): string {
+    return messageIn(readFileSync(this.options.logFile, 'utf8').trimEnd().split('\n').at(-1) ?? '');
   }
 
   signal(signal: NodeJS.Signals): void {
@@ -108,15 +115,4 @@ export class TaadProcess {
     this.signal('SIGKILL');
     await this.exited;
   }
-}
-
-function isReady(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const request = get({ host: '127.0.0.1', port, path: '/readyz', timeout: 1000 }, (response) => {
-      response.resume();
-      resolve(response.statusCode === 200);
-    });
-    request.on('error', () => resolve(false));
-    request.on('timeout', () => request.destroy());
-  });
 }

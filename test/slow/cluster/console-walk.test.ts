@@ -14,7 +14,7 @@ import { consolePages } from '#console/pages.js';
 import type { RunningConsole } from '#console/server.js';
 import type { CertificateHolder } from '#lab/cluster-files.js';
 import { startLabConsole } from '#lab/lab-console.js';
-import { Laboratory } from '#lab/laboratory.js';
+import { LAB_POLICY, Laboratory } from '#lab/laboratory.js';
 import { heldClocks } from '#lab/observation.js';
 import { readTimeStampToken } from '#evidence/time-stamp-token.js';
 import { barriersOf, startBrowser } from '../../support/browser.js';
@@ -41,7 +41,7 @@ let admin: Page;
 let drill: Promise<Ran>;
 
 test.before(async () => {
-  lab = await Laboratory.prepare(directory, terminal.print);
+  lab = await Laboratory.prepare(directory, terminal.print, LAB_POLICY);
   running = await startLabConsole(lab, consolePages(lab.cluster.files.genesisFile), terminal);
   [browser] = await Promise.all([startBrowser(), lab.startNodes()]);
   await lab.startTsas();

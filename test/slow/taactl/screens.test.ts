@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { promisify, stripVTControlCharacters } from 'node:util';
 import test from 'ava';
 import { NS_PER_MS } from '#base/time/types.js';
-import { Laboratory } from '#lab/laboratory.js';
+import { LAB_POLICY, Laboratory } from '#lab/laboratory.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { widthOf } from '../../../cmd/shared/output/table.js';
 import { commandLine } from '../../support/cluster/command-line.js';
@@ -37,7 +37,7 @@ async function screenOf({ cluster: { files, ports } }: Laboratory, command: stri
 
 test('every screen says its answer, and fits a terminal of 80 columns', async (t) => {
   const directory = directoryFor(t, 'screens-');
-  const lab = await Laboratory.prepare(directory, () => undefined);
+  const lab = await Laboratory.prepare(directory, () => undefined, LAB_POLICY);
   t.teardown(() => lab.close());
   const { cluster } = lab;
 

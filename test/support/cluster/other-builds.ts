@@ -1,9 +1,11 @@
 /** Loads inner modules of another built checkout by today's names. Up to 0.9.0, every module was a folder directly below `src`. */
 
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { parse, stringify } from 'yaml';
 import type { LedgerStore } from '#audit/storage.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
 import type * as StoreModule from '#node/store/data-directory.js';
 
 /** The first match counts. */
@@ -44,4 +46,10 @@ export async function directoryOpenerOf(checkout: string): Promise<typeof StoreM
     ledger.write = (writes, done) => write(Object.assign({ image: writes.snapshot }, writes), done);
     return directory;
   };
+}
+
+/** Sets the election timers of a prepared cluster. The laboratories of 0.10.0 and earlier use `lan`, and this one uses `wan`. */
+export function setTiming(cluster: LabCluster, timing: string): void {
+  for (const file of cluster.files.configurations.values())
+    writeFileSync(file, stringify({ ...(parse(readFileSync(file, 'utf8')) as object), timing }));
 }

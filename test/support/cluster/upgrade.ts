@@ -17,6 +17,7 @@ import { Appender } from './appender.js';
 import { commandLine, connection } from './command-line.js';
 import { wholeLog } from './one-node.js';
 import { missingPaths } from './json-paths.js';
+import { setTiming } from './other-builds.js';
 import { releasedProgram, RELEASES, type Release, type ReleasedProgram } from './released-program.js';
 import { TIMEOUT_MS, until } from './until.js';
 
@@ -111,11 +112,13 @@ export function testUpgradeFrom(
   test.before(async () => {
     directory = mkdtempSync(join(tmpdir(), 'taa-upgrade-'));
     const released = await releasedProgram(release);
-    const cluster = await released.lab.LabCluster.start({
+    const cluster = await released.lab.LabCluster.prepare({
       directory,
       policy: released.laboratory.LAB_POLICY,
     });
     ends.push(() => cluster.close());
+    setTiming(cluster, 'wan');
+    await Promise.all(cluster.names.map((name) => cluster.startNode(name)));
     const registered = await cluster.register('tsa');
     const certificates: VerifiedCertificate[] = [];
     const tsa = cluster.connectTsa(registered);

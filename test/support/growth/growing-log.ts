@@ -4,7 +4,7 @@
  */
 
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { connect, createServer, type AddressInfo, type Server } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
@@ -61,8 +61,6 @@ export class GrowingLog {
     const cluster = await LabCluster.prepare({ sites: ['tokyo', 'osaka'], policy, ...options });
     const log = new GrowingLog(cluster);
     try {
-      for (const file of cluster.files.configurations.values())
-        writeFileSync(file, `${readFileSync(file, 'utf8')}timing: wan\n`);
       for (const counter of Object.values(log.#counters))
         await once(counter.listen(0, '127.0.0.1'), 'listening');
       await Promise.all(cluster.names.map((name) => cluster.startNode(name)));

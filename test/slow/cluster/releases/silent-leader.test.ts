@@ -1,10 +1,9 @@
 /** A leader falls silent without closing a connection, as in a power cut. Real processes with `timing: wan`, alone and beside release 0.8.0. */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { parse, stringify } from 'yaml';
 import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { append } from '../../../support/cluster/appender.js';
@@ -26,8 +25,6 @@ async function startCluster(t: ExecutionContext, released: number): Promise<LabC
     await cluster.close();
     rmSync(directory, { recursive: true, force: true });
   });
-  for (const file of cluster.files.configurations.values())
-    writeFileSync(file, stringify({ ...(parse(readFileSync(file, 'utf8')) as object), timing: 'wan' }));
   // Neither consensus nor the hint waits for the clocks to synchronise.
   cluster.names.forEach((name, at) => cluster.launch(name, at < released ? older : {}));
   return cluster;

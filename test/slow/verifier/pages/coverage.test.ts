@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { LabControls } from '#lab/controls.js';
-import { Laboratory } from '#lab/laboratory.js';
+import { LAB_POLICY, Laboratory } from '#lab/laboratory.js';
 import { SAMPLE_PDF } from '#lab/rfc3161/sample-pdf.js';
 import { startBrowser } from '../../../support/browser.js';
 import { commandLine, connection } from '../../../support/cluster/command-line.js';
@@ -27,7 +27,7 @@ const run = (...words: readonly string[]) => commandLine(lab.cluster)(...words);
 
 test.before(async (t) => {
   t.timeout(TIMEOUT_MS);
-  lab = await Laboratory.prepare(join(directory, 'lab'), () => undefined);
+  lab = await Laboratory.prepare(join(directory, 'lab'), () => undefined, LAB_POLICY);
   await lab.startNodes();
   await lab.startTsas();
   await lab.site.start();
