@@ -61,6 +61,8 @@ for (const inherited of [
   'satisfy any; allow 127.0.0.1; deny all;',
   'proxy_intercept_errors on; error_page 403 = /sorry;',
   'error_page 500 502 504 =200 /sorry;',
+  'recursive_error_pages on; error_page 500 502 504 =200 /sorry;',
+  'recursive_error_pages on; error_page 500 502 504 = /sorry;',
   'mirror /copy;',
   'underscores_in_headers on; proxy_set_header X-Real-IP $http_x_real_ip;',
 ])
