@@ -23,6 +23,8 @@ const SYSTEM_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bi
 const DEFAULT_KEYS = ['id_rsa', 'id_ecdsa', 'id_ed25519'];
 /** The keywords of ssh_config(5) that name files. */
 const FILE_DIRECTIVE = /^([ \t]*(IdentityFile|CertificateFile|\w+KnownHostsFile|Include)[ \t=]+)(.*)/gim;
+/** A comment, or one argument of such a keyword. ssh takes both kinds of quotes anywhere in an argument. */
+const ARGUMENT = /#.*|(?:\\["'\\ ]|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|[^ \t])+/g;
 const HOME_PREFIX = new RegExp(`^(~(${ACCOUNT})?|%d|\\$\\{HOME\\})(?=/)`);
 const HEADING = '# The files of this access are in ';
 /**
@@ -102,11 +104,21 @@ const withMovedFiles = (configuration: string, moved: (path: string) => string):
     const rewritten = (path: string): string => moved(/^[/~%$]/.test(path) ? path : base + path);
     return (
       start +
-      paths.replaceAll(/#.*|"([^"]*)"|\S+/g, (word, quoted: string | undefined) =>
-        word.startsWith('#') || word === 'none' ? word : `"${rewritten(quoted ?? word)}"`,
+      paths.replaceAll(ARGUMENT, (word) =>
+        word.startsWith('#') || unquoted(word) === 'none' ? word : quoted(rewritten(unquoted(word))),
       )
     );
   });
+
+/** Within quotes, a backslash before a space is an ordinary character. */
+const unquoted = (word: string): string =>
+  word.replaceAll(
+    /\\(["'\\ ])|"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'/g,
+    (_all, escaped?: string, double?: string, single?: string) =>
+      escaped ?? (double ?? single ?? '').replaceAll(/\\(["'\\])/g, '$1'),
+  );
+
+const quoted = (path: string): string => `"${path.replaceAll(/["\\]/g, '\\$&')}"`;
 
 /** ssh takes the first value of each keyword, so what follows the safe's own configuration replaces only the defaults. */
 const sshConfiguration = (ssh: string, isTrial: boolean): string =>

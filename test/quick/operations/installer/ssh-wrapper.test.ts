@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { layOutAccess, sshProgramIn } from '#operations/installer/safe/access-tree.js';
 import { directoryFor } from '../../../support/directory-for.js';
+import { needs } from '../../../support/needs.js';
 import { put } from '../../../support/operations/installer/machine.js';
 
 /** Runs the wrapper around a shell script that stands for ssh. A pause shows in the output, and takes no time. */
@@ -31,4 +32,33 @@ test('the wrapper outlives a failed ssh, so that restic can read the cause', (t)
 
 test('the wrapper passes a sound session through, and ends with its ssh', (t) => {
   t.like(runAround(t, 'read line; echo "$line to $3"'), { status: 0, stdout: 'request to nas\n' });
+});
+
+const withSsh = spawnSync('ssh', ['-V']).status === 0 ? test : needs('ssh', test.skip);
+
+withSsh('the ssh of a safe finds each key that ssh finds at the site, however its path is quoted', (t) => {
+  const root = directoryFor(t);
+  const paths = [
+    "'/keys/a b'",
+    '"/keys/it\'s"',
+    "/keys/'c d'/e # comment",
+    String.raw`/keys/f\ g`,
+    String.raw`"/keys/\"h\"\\"`,
+    String.raw`'/keys/i\ #j'`,
+    '/keys/加算',
+  ];
+  const config = paths.map((path) => `IdentityFile ${path}\n`).join('');
+  const access = { environment: '', files: new Map(), ssh: new Map([['config', Buffer.from(config)]]) };
+  for (const [path, bytes] of layOutAccess(access, { root, home: '/var/lib/taad', isTrial: true }).files)
+    put(path, Buffer.from(bytes).toString());
+  const keysOf = (file: string): string[] => {
+    const { stdout } = spawnSync('ssh', ['-T', '-G', '-F', file, 'storage'], { encoding: 'utf8' });
+    return [...stdout.matchAll(/^identityfile (.*\/keys\/.*)/gm)].map(([, path = '']) => path);
+  };
+  const atSite = keysOf(put(join(root, 'original'), config));
+  t.is(atSite.length, paths.length);
+  t.deepEqual(
+    keysOf(join(root, 'ssh_config')),
+    atSite.map((path) => root + path),
+  );
 });
