@@ -4,7 +4,7 @@ import type { Order } from '#state-machine/orders/index.js';
 import { bytesOf } from '#base/bytes.js';
 import { dayText } from '#platform/files/written-day.js';
 import { type DocumentMaker, fetchDocument } from '../cluster-client/documents.js';
-import { pageName, pageOf } from '#reporting/practice/page.js';
+import { isRepetition, pageName, pageOf } from '#reporting/practice/page.js';
 import type { PracticeTerms } from '#reporting/practice/terms.js';
 import {
   encodeVersion,
@@ -83,7 +83,8 @@ export async function preparePublication(
   const newest = published?.newest ?? null;
   const entry = published === null ? null : await withTexts(connected, published.entry);
   const version = versionOf(input, written, newest, await fetchPracticeTerms(connected));
-  requirePublishable(version, input, published);
+  const lastPage = newest === null ? null : await fetchDocument(connected.connection, newest.page);
+  requirePublishable(version, input, published, lastPage);
   const page = make(bytesOf(pageOf(version)));
   const before = newest === null ? null : (entry?.documents[0] ?? null);
   const document = make(encodeVersion({ ...version, page: page.hash, before }));
@@ -127,15 +128,14 @@ function requirePublishable(
   version: PracticeVersion,
   input: PublicationInput,
   published: PublishedPractice | null,
+  lastPage: Uint8Array | null,
 ): void {
   if (version.url === '') throw usageError('give --url: the address at which everybody can read the policy');
   if (published === null && input.responsible === undefined)
     throw usageError('give --responsible: the person who reviews the policy once a year');
   const last = published?.newest ?? null;
-  if (last === null) return;
-  const said = ({ url, texts }: PracticeVersion): string =>
-    JSON.stringify([url, texts.map(({ text }) => text)]);
-  if (said(last) === said(version))
+  if (last === null || lastPage === null) return;
+  if (isRepetition(version, last, lastPage))
     throw usageError(
       `version ${last.number} says the same; if you only reviewed it: taactl register change ${published?.entry.number} --from ${dayText(todayInJapan())}`,
     );

@@ -3,7 +3,6 @@
  * rules, such as （１） and ①, and keeps numbers as they are written, because contracts cite them.
  */
 
-import type { Language } from '#base/language.js';
 import { escapeHtml } from '#base/safe-text.js';
 import type { Line, PracticeFault, PracticeSource } from './source.js';
 
@@ -16,6 +15,8 @@ const NUMBER =
 const CLAUSE = /^(?:\d+(?:\.\d+)+\.?\s|第\s?[\d０-９一二三四五六七八九十]+\s?[条項号][\s(（])/;
 const INLINE =
   /\\([!-/:-@[-`{-~])|`([^`]+)`|\*\*([^*]+)\*\*|(?<![\w*])\*(?!\s)([^*]+)(?<!\s)\*|\[([^[\]]+)\]\(((?:https?:\/\/|mailto:|#)[^\s()]+)\)|<(https?:\/\/[^\s<>]+)>|<br ?\/?>/g;
+/** Characters of Japanese, which has no spaces between words. */
+const WIDE = /[\u3000-\u30ff\uff00-\uffef\p{Script=Han}]/u;
 /** Bounds the recursion. */
 const MAX_INDENT = 40;
 
@@ -70,17 +71,26 @@ const isRow = (text: string): boolean => /[|｜]/.test(text);
 const isDelimiterRow = (text: string): boolean =>
   isRow(text) && cellsOf(text).every((cell) => /^:?[-－ー]+:?$/.test(cell));
 
+/** Ends a line within a paragraph. Without the space, an address that ends in 1-2-3 would melt into the telephone number below it. */
+function withLineEnd(line: string, endsWithSpaces: boolean, next: string): string {
+  const unescaped = line.replaceAll('\\\\', '');
+  if (unescaped.endsWith('\\')) return `${line.slice(0, -1)}\n`;
+  if (endsWithSpaces) return `${line}\n`;
+  const neighbours = [Array.from(line).findLast(isText), Array.from(next).find(isText)];
+  return neighbours.every((character = '') => WIDE.test(character)) ? line : `${line} `;
+}
+
+/** The marks of emphasis do not show on the page. */
+const isText = (character: string): boolean => character !== '*';
+
 type BlockKind = 'blank' | 'heading' | 'rule' | 'table' | 'quote' | 'ul' | 'ol' | 'text';
 
 class BlockReader {
   readonly #lines: readonly Line[];
-  /** Joins wrapped lines. Japanese has no spaces between words. */
-  readonly #space: string;
   #at = 0;
 
-  constructor(lines: readonly Line[], language: Language) {
+  constructor(lines: readonly Line[]) {
     this.#lines = lines;
-    this.#space = language === 'ja' ? '' : ' ';
   }
 
   /** Reads the blocks that are indented by at least so many columns. */
@@ -129,10 +139,14 @@ class BlockReader {
 
   /** Joins `first` with the lines that continue it. */
   #paragraph(first: string): string {
-    const lines = [first];
+    const parts = [first];
     const beginsClause = (): boolean => CLAUSE.test(this.#peek()) && /[.:;。：）]$/.test(this.#peek(-1));
-    while (this.#kind() === 'text' && !beginsClause()) lines.push(this.#take());
-    return inline(lines.join(this.#space).trim());
+    while (this.#kind() === 'text' && !beginsClause()) {
+      const hasSpaces = this.#lines[this.#at - 1]?.endsWithSpaces === true;
+      const next = this.#take();
+      parts.push(withLineEnd(parts.pop() ?? '', hasSpaces, next), next);
+    }
+    return inline(parts.join('').trim()).replaceAll('\n', '<br>');
   }
 
   #quote(): string {
@@ -176,5 +190,4 @@ class BlockReader {
 }
 
 /** @returns the HTML of each block */
-export const renderMarkdown = (lines: readonly Line[], language: Language): readonly string[] =>
-  new BlockReader(lines, language).blocks(0);
+export const renderMarkdown = (lines: readonly Line[]): readonly string[] => new BlockReader(lines).blocks(0);

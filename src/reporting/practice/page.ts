@@ -1,5 +1,6 @@
 /** Renders a version of the TAA policy as one self-contained HTML file, with no scripts or external resources and with all text escaped. */
 
+import { bytesOf, equalBytes } from '#base/bytes.js';
 import { colours } from '../reports/rendering/colours.js';
 import { civilFromDays } from '#base/time/utc-label.js';
 import { renderMarkdown } from './markdown.js';
@@ -80,6 +81,13 @@ export function pageOf(version: PracticeVersion): string {
   ].join('\n');
 }
 
+/** Whether a new version would show nothing new. The same text is new if the program that made the last page showed that text differently. */
+export function isRepetition(next: PracticeVersion, last: PracticeVersion, lastPage: Uint8Array): boolean {
+  const said = ({ url, texts }: PracticeVersion): string =>
+    JSON.stringify([url, texts.map(({ text }) => text)]);
+  return said(next) === said(last) && equalBytes(lastPage, bytesOf(pageOf(last)));
+}
+
 function articleOf({ language, text }: PracticeText, version: PracticeVersion): readonly string[] {
   const { title, sections } = readSource(text);
   const [preface, ...headed] = sections;
@@ -96,11 +104,11 @@ function articleOf({ language, text }: PracticeText, version: PracticeVersion): 
     `<article id="${language}" lang="${language}">`,
     `<h1>${escapeHtml(title)}</h1>`,
     `<p class="version">${inForce(version.number, dayText(version.from, language))}</p>`,
-    ...(preface === undefined ? [] : renderMarkdown(preface.lines, language)),
+    ...(preface === undefined ? [] : renderMarkdown(preface.lines)),
     `<nav aria-label="${contents}"><ul>${entries.join('')}</ul></nav>`,
     ...headed.flatMap((one, at) => [
       `<h2 id="${idOf(one, at)}">${escapeHtml(one.heading)}</h2>`,
-      ...renderMarkdown(one.lines, language),
+      ...renderMarkdown(one.lines),
     ]),
     `<h2>${history}</h2>`,
     `<table class="history"><tr>${columns.map((name) => `<th scope="col">${name}</th>`).join('')}</tr>`,

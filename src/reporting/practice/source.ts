@@ -22,6 +22,8 @@ export interface Line {
   /** The columns of white space before the text. */
   readonly indent: number;
   readonly text: string;
+  /** Whether the line ends with two spaces, which is one of Markdown's two line breaks. */
+  readonly endsWithSpaces: boolean;
 }
 
 export interface Section {
@@ -55,7 +57,15 @@ export function readSource(text: string): PracticeSource {
     const [, marks = '', heading = ''] = /^([#＃]{1,2})(?![#＃])\s*(.*)$/.exec(line) ?? [];
     if (marks.length === 1 && title === '' && itemIn(heading) === null) title = heading;
     else if (marks !== '') sections.push({ item: itemIn(heading), heading, line: at + 1, lines: [] });
-    else sections.at(-1)?.lines.push({ number: at + 1, indent: indentOf(written), text: line });
+    else
+      sections
+        .at(-1)
+        ?.lines.push({
+          number: at + 1,
+          indent: indentOf(written),
+          text: line,
+          endsWithSpaces: /[ \u3000]{2}$/.test(written),
+        });
   }
   return { title, sections };
 }

@@ -2,10 +2,11 @@
 
 import test from 'ava';
 import { markupFaultsOf, renderMarkdown } from '#reporting/practice/markdown.js';
+import { isRepetition, pageOf } from '#reporting/practice/page.js';
 import { readSource } from '#reporting/practice/source.js';
 
 const render = (text: string): string =>
-  renderMarkdown(readSource(text).sections[0]?.lines ?? [], 'en')
+  renderMarkdown(readSource(text).sections[0]?.lines ?? [])
     .join('')
     .replace(/\n|<\/?(span|div)[^>]*>/g, '');
 
@@ -47,6 +48,18 @@ for (const [what, text, html] of [
     '[<a>](https://a.example/") [b](javascript:b)',
     '<p><a href="https://a.example/&quot;">&lt;a&gt;</a> [b](javascript:b)</p>',
   ],
+  [
+    'an address and a telephone number apart',
+    '東京都本町1-2-3\n03-0000-0000\nsupport@example.jp',
+    '<p>東京都本町1-2-3 03-0000-0000 support@example.jp</p>',
+  ],
+  [
+    'wrapped Japanese without a space',
+    '時刻を\n**配信**\nし、\n𠮷田が\nTSA',
+    '<p>時刻を<strong>配信</strong>し、𠮷田が TSA</p>',
+  ],
+  ['both kinds of line break', '甲  \n乙\\\nc\\\\\nd  ', '<p>甲<br>乙<br>c\\ d</p>'],
+  ['a line break in the item of a list', '- a  \n  b', '<ul><li>a<br>b</li></ul>'],
   ['a quotation and a rule', '> a\n> b\n- - -', '<blockquote>a<br>b</blockquote><hr>'],
 ] as const)
   test(`the page of a policy shows ${what}`, (t) => {
@@ -59,4 +72,13 @@ test('Markdown that the page of a policy cannot show is refused with its line', 
     markupFaultsOf(source).map(({ line }) => line),
     [2, 3, 4, 5, 6],
   );
+});
+
+test('the same text can be published again if its stored page shows that text wrongly', (t) => {
+  const text = '# 規程\n## 連絡先\n本町1-2-3  \n03-0000-0000';
+  const texts = [{ language: 'ja', source: text, text }] as const;
+  const version = { number: 1, from: 20_000, summary: '', url: '', texts, stated: new Map(), earlier: [] };
+  const page = pageOf(version);
+  t.true(isRepetition(version, version, Buffer.from(page)));
+  t.false(isRepetition(version, version, Buffer.from(page.replace('1-2-3<br>03', '1-2-303'))));
 });
