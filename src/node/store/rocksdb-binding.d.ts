@@ -25,6 +25,8 @@ declare module 'rocksdb' {
         compression?: boolean;
         writeBufferSize?: number;
         maxOpenFiles?: number;
+        /** Without a level, RocksDB writes no file LOG. */
+        infoLogLevel?: 'error';
       },
       callback: Callback,
     ): void;

@@ -1,7 +1,7 @@
 /**
  * RocksDB retries a failed merge every second and tells no caller. New tables then pile up, until every write hangs. No read need ever meet
  * the damage, because it can lie in a value that was overwritten. So a merge that fails on a volume with enough space fails the next write,
- * as it does in LevelDB. That leads to a rebuild (../damage/rebuild.ts).
+ * as it does in LevelDB. Only a table that the merge could not read leads to a rebuild (../damage/rebuild.ts). A quota, for example, does not.
  */
 
 import type { StatsFs } from 'node:fs';
@@ -13,10 +13,26 @@ const LARGEST_MERGE_BYTES = 25 * 2 ** 26;
 
 type Property = 'num-files-at-level0' | 'background-errors' | 'total-sst-files-size';
 
-/** @returns the check before each write, which throws in the engines' own word for damage */
+const MERGE_FAILURE = /Waiting after background compaction error: (.*?), Accumulated/g;
+const UNREADABLE_TABLE =
+  /While (?:pread|open a file for random read).*: (?:Input\/output error|No such file or directory)$/;
+
+/** `Corruption` is the engines' own word for damage, which RocksDB writes when a checksum fails. */
+function failureIn(errorLog: string): Error {
+  const cause = [...errorLog.matchAll(MERGE_FAILURE)].at(-1)?.[1] ?? 'it recorded no cause';
+  return new Error(
+    `${UNREADABLE_TABLE.test(cause) ? 'Corruption: ' : ''}RocksDB cannot merge its tables: ${cause}`,
+  );
+}
+
+/**
+ * @param errorLog reads RocksDB's file LOG, the only place where it says why a merge failed
+ * @returns the check before each write
+ */
 export function watchMerges(
   property: (name: Property) => number,
   volume: () => Pick<StatsFs, 'bavail' | 'bsize'>,
+  errorLog: () => string,
 ): () => void {
   const hasSpace = (): boolean => {
     const { bavail, bsize } = volume();
@@ -27,7 +43,6 @@ export function watchMerges(
   return () => {
     if (property('num-files-at-level0') < PILED_UP_TABLES || !hasSpace()) earlierFailures = null;
     else if (earlierFailures === null) earlierFailures = property('background-errors');
-    else if (property('background-errors') > earlierFailures)
-      throw new Error('Corruption: RocksDB cannot merge its tables, although the volume has space');
+    else if (property('background-errors') > earlierFailures) throw failureIn(errorLog());
   };
 }

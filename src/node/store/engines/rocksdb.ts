@@ -3,7 +3,9 @@
  * the process on Node ≥ 22, which ./engine.ts finds out beforehand in a child process.
  */
 
-import { statfsSync } from 'node:fs';
+import { existsSync, readFileSync, statfsSync } from 'node:fs';
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { RocksDB } from 'rocksdb';
 import { asError } from '#base/thrown.js';
 import { bufferOf, rangeOf, toBinding } from './binding.js';
@@ -31,9 +33,11 @@ export function rocksdbEngine(location: string): Engine {
     if (handle === null) throw new Error('the RocksDB engine is not open');
     return handle;
   };
+  const errorLog = join(location, 'LOG');
   const requireMerges = watchMerges(
     (name) => Number(db().getProperty(`rocksdb.${name}`)),
     () => statfsSync(location),
+    () => (existsSync(errorLog) ? readFileSync(errorLog, 'utf8') : ''),
   );
   const batch = (operations: readonly Operation[], sync: boolean): Promise<void> =>
     toPromise((done) => {
@@ -54,11 +58,13 @@ export function rocksdbEngine(location: string): Engine {
             compression: false,
             writeBufferSize: WRITE_BUFFER_BYTES,
             maxOpenFiles: OPEN_TABLES,
+            ...(!readOnly && { infoLogLevel: 'error' }),
           },
           done,
         ),
       );
       handle = opened;
+      if (!readOnly) await removeOldErrorLogs(location);
     },
     batch,
     // A synced write also syncs the older write-ahead files that are still needed.
@@ -76,6 +82,12 @@ export function rocksdbEngine(location: string): Engine {
     compact: ({ gte, lt }) => toPromise((done) => db().compactRange(bufferOf(gte), bufferOf(lt), done)),
     close: () => toPromise((done) => db().close(done)),
   };
+}
+
+/** RocksDB would keep the files of a thousand starts. */
+async function removeOldErrorLogs(location: string): Promise<void> {
+  for (const name of await readdir(location))
+    if (name.startsWith('LOG.old.')) await rm(join(location, name), { force: true });
 }
 
 /** Lists the intact tables of a closed database anew, and sets the others aside. */
