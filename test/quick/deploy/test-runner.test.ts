@@ -3,11 +3,13 @@
 import { spawnSync } from 'node:child_process';
 import {
   cpSync,
+  existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   renameSync,
   statSync,
+  symlinkSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
@@ -28,6 +30,7 @@ interface Job {
 interface Plan {
   readonly selections: Record<'quick' | 'core' | 'rest', () => string[]>;
   readonly jobsFor: (files: readonly string[]) => Job[];
+  readonly usesPrograms: (file: string) => boolean;
   readonly shardOf: (jobs: readonly Job[], index: number, count: number) => Job[];
 }
 
@@ -127,4 +130,33 @@ test('an edited file counts as changed, also one that was moved into place with 
     'src/deep/moved.ts',
     'src/edited.ts',
   ]);
+});
+
+test('a unit test waits for no program, and a test that starts one does', async (t) => {
+  const { usesPrograms } = await plan();
+  const files = ['raft/core/log', 'cluster/failover'].map((name) => `test/quick/${name}.test.ts`);
+  t.deepEqual(files.map(usesPrograms), [false, true]);
+});
+
+test('compiling only the modules keeps current programs, and removes outdated ones', async (t) => {
+  const checkout = directoryFor(t);
+  const at = (path: string) => join(checkout, path);
+  for (const path of ['scripts', 'package.json', 'package-lock.json'])
+    cpSync(join(root, path), at(path), { recursive: true });
+  symlinkSync(join(root, 'node_modules'), at('node_modules'), 'junction');
+  mkdirSync(at('dist/cmd'), { recursive: true });
+  const stampAt = (name: string, seconds: number) => {
+    writeFileSync(at(`dist/${name}`), '');
+    utimesSync(at(`dist/${name}`), seconds, seconds);
+  };
+  const { compileModules } = await load<{ compileModules: () => void }>(at('scripts/build.js'));
+  const [program, tomorrow] = [at('dist/cmd/taactl-joined.cjs'), Date.now() / 1000 + 86_400];
+  writeFileSync(program, '');
+  stampAt('.emitted', tomorrow);
+  stampAt('.bundled', tomorrow);
+  compileModules();
+  t.true(existsSync(program));
+  stampAt('.bundled', 1);
+  compileModules();
+  t.false(existsSync(program));
 });

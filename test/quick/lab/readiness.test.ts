@@ -14,7 +14,7 @@ import { directoryFor } from '../../support/directory-for.js';
 async function portAnswering(t: ExecutionContext, status: number, body: string): Promise<number> {
   const server = createServer((_request, response) => void response.writeHead(status).end(body));
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  t.teardown(() => void server.close().closeAllConnections());
+  t.teardown(() => server.close().closeAllConnections());
   return (server.address() as AddressInfo).port;
 }
 
