@@ -9,11 +9,12 @@ import type { OutcomeMessage, SessionResponse } from '#platform/wire/messages.js
 import { isErrorReason, reasonInfo, type ErrorReason } from '#platform/wire/reasons.js';
 import type { AuditSchedule, AuditResult, RequestedAudit } from './audit-schedule.js';
 import type { Effects } from './effects.js';
-import type { Endpoints } from './endpoints.js';
+import type { Endpoints } from './link/endpoints.js';
 import type { ClientPorts, OwnReading } from './events.js';
 import type { Interlock } from './interlock.js';
-import type { LiveSession, NodeLink } from './node-link.js';
+import type { LiveSession, NodeLink } from './link/node-link.js';
 import type { PassEvidence } from './pass-evidence.js';
+import type { SlowPath } from './link/slow-path.js';
 import { readingsStatement, withoutProbedOffset } from './statements.js';
 import type { StopOrderHandler } from './stop-orders.js';
 
@@ -32,6 +33,7 @@ export interface AuditComponents {
   readonly endpoints: Endpoints;
   readonly link: NodeLink;
   readonly evidence: PassEvidence;
+  readonly slowPath: SlowPath;
   readonly effects: Effects;
   /** False while distributed time is not believed, or is the audited clock and known so badly that an audit could fail. */
   readonly isClockSettled: (now: MonoNs) => boolean;
@@ -167,13 +169,16 @@ export class AuditExchange {
 
   #resultOf(session: LiveSession, outcome: OutcomeMessage, audit: RequestedAudit, now: MonoNs): AuditResult {
     if (outcome.verdict === 'fail') return 'failed';
+    if (isErrorReason(outcome.reason) && slowReasons.has(outcome.reason)) return 'tooSlow';
     return isPass(outcome) && this.#components.evidence.verifyAndStore(session, outcome, audit, now)
       ? 'passed'
       : 'undecided';
   }
 
   #followUp(result: AuditResult, session: LiveSession, outcome: OutcomeMessage, now: MonoNs): void {
-    const { link, stops, interlock } = this.#components;
+    const { link, stops, interlock, slowPath } = this.#components;
+    if (result === 'tooSlow') slowPath.auditWasTooSlow(session, now);
+    else if (result !== 'undecided') slowPath.auditWasDecided();
     switch (result) {
       case 'passed':
         this.#unexplainedFailures = 0;
@@ -187,6 +192,7 @@ export class AuditExchange {
         if (!interlock.isClockWrong) this.#seekSecondOpinion(session, outcome.reason, now);
         break;
       }
+      case 'tooSlow':
       case 'undecided':
         if (this.#shouldSwitchNode(outcome, now)) this.#switchNode(session, outcome.reason, now);
         break;
@@ -229,16 +235,17 @@ export class AuditExchange {
 
 const isPass = ({ verdict, voided }: OutcomeMessage): boolean => verdict === 'pass' && !voided;
 
+const slowReasons: ReadonlySet<ErrorReason> = new Set<ErrorReason>(['DELAY_TOO_LONG', 'PROBE_TIMEOUT']);
+
 /**
  * Reasons that may be specific to this node or its network path, although the node reports that it can certify. After several in a row,
  * another node is tried.
  */
 const nodeSpecificReasons: ReadonlySet<string> = new Set<ErrorReason>([
+  ...slowReasons,
   'COMMAND_REFUSED',
-  'DELAY_TOO_LONG',
   'OFFSET_NOT_DECIDED',
   'TOO_FEW_SAMPLES',
-  'PROBE_TIMEOUT',
   // The node may have claimed that it takes no report of the interlock.
   'TOKENS_NOT_RECORDED',
 ]);

@@ -4,7 +4,7 @@
  * again under its number, and the lease counts from the first request.
  */
 
-import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs } from '#base/time/types.js';
+import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs, shorter } from '#base/time/types.js';
 import type { AuditPolicyMessage } from '#platform/wire/messages.js';
 import type { ProbeReading } from './statements.js';
 
@@ -12,6 +12,13 @@ import type { ProbeReading } from './statements.js';
 const MIN_STALL_TIMEOUT: DurNs = durNs(2n * NS_PER_S);
 /** First pause after an audit that was not passed; doubled each time, up to the planned interval. */
 const FIRST_RETRY: DurNs = durNs(200n * NS_PER_MS);
+/** However long the pauses have grown, one more audit is due this long before the lease ends. That is enough to get its certificate. */
+const LAST_ATTEMPT: DurNs = durNs(5n * NS_PER_S);
+/**
+ * A slow audit may fill its whole interval, and no time query is sent meanwhile. This pause before the next audit is long enough to find a
+ * faster node: by a query, a survey and another query.
+ */
+const PAUSE_AFTER_SLOW_AUDIT: DurNs = durNs(8n * NS_PER_S);
 /** Maximum number of probes answered per audit. */
 const MAX_PROBES = 64;
 /** Inconclusive audits in a row before another node is tried; doubled each time. */
@@ -32,7 +39,8 @@ export interface RequestedAudit {
   settled: boolean;
 }
 
-export type AuditResult = 'passed' | 'failed' | 'undecided';
+/** `tooSlow`: undecided, because the round trips were too long. */
+export type AuditResult = 'passed' | 'failed' | 'undecided' | 'tooSlow';
 
 interface ActiveAudit {
   readonly audit: RequestedAudit;
@@ -52,6 +60,10 @@ export class AuditSchedule {
   #active: ActiveAudit | null = null;
   #next: MonoNs;
   #retry: DurNs = FIRST_RETRY;
+  /** When the last audit ended as too slow; null if it did not, or the path has been fast since. */
+  #slowSince: MonoNs | null = null;
+  /** When the lease of the last pass ends; null before the first pass, and after a failure. */
+  #leaseEnd: MonoNs | null = null;
   #expectedDuration: DurNs | null = null;
   #inconclusiveInARow = 0;
   #switchThreshold = INCONCLUSIVE_BEFORE_SWITCH;
@@ -91,6 +103,17 @@ export class AuditSchedule {
     return this.#active !== null && this.#active.signedAt === null;
   }
 
+  /** True from an audit that was too slow until the path is fast again, or the next audit begins. */
+  get awaitsFastPath(): boolean {
+    return this.#slowSince !== null;
+  }
+
+  /** A time query was fast enough for an audit. The pause still doubles, because the probes may be slow all the same. */
+  onFastPath(policy: AuditPolicyMessage, now: MonoNs): void {
+    this.#retryAfterPause(this.#slowSince ?? now, policy);
+    this.#slowSince = null;
+  }
+
   due(now: MonoNs): boolean {
     return this.#active === null && now >= this.#next;
   }
@@ -98,6 +121,7 @@ export class AuditSchedule {
   /** @param epoch the interlock's current epoch */
   begin(epoch: number, policy: AuditPolicyMessage, now: MonoNs): RequestedAudit {
     this.#lastRequest += 1;
+    this.#slowSince = null;
     const audit: RequestedAudit = {
       request: this.#lastRequest,
       epoch,
@@ -172,7 +196,10 @@ export class AuditSchedule {
     return !this.#active.lost;
   }
 
-  /** Records the outcome of an audit. Unless it passed, the next one is scheduled soon, since the clock may have been corrected. */
+  /**
+   * Records the outcome of an audit. Unless it passed, the next one is scheduled soon, since the clock may have been corrected. After an
+   * audit that was too slow, that happens only in `onFastPath`.
+   */
   finished(audit: RequestedAudit, result: AuditResult, policy: AuditPolicyMessage, now: MonoNs): void {
     audit.settled = true;
     const current = this.#active;
@@ -180,7 +207,8 @@ export class AuditSchedule {
     // Only passes are timed: a failure is reported earlier, and a voided audit later.
     if (result === 'passed' && current.signedAt !== null) this.#recordDuration(durNs(now - current.signedAt));
     this.#active = null;
-    if (result !== 'undecided') {
+    if (result === 'passed' || result === 'failed') {
+      this.#leaseEnd = result === 'passed' ? monoNs(audit.requestedAt + policy.lease) : null;
       this.#inconclusiveInARow = 0;
       this.#switchThreshold = INCONCLUSIVE_BEFORE_SWITCH;
     }
@@ -188,10 +216,21 @@ export class AuditSchedule {
       this.#retry = FIRST_RETRY;
       return;
     }
-    this.#scheduleWithin(now, this.#retry);
-    const interval = this.interval(policy);
-    const doubled = durNs(this.#retry * 2n);
-    this.#retry = doubled > interval ? interval : doubled;
+    if (result === 'tooSlow') this.#awaitFastPath(policy, now);
+    else this.#retryAfterPause(now, policy);
+    const untilLastAttempt = (this.#leaseEnd ?? now) - now - LAST_ATTEMPT;
+    if (untilLastAttempt > 0n) this.#scheduleWithin(now, durNs(untilLastAttempt));
+  }
+
+  #awaitFastPath(policy: AuditPolicyMessage, now: MonoNs): void {
+    this.#slowSince = now;
+    const earliest = monoNs(now + shorter(PAUSE_AFTER_SLOW_AUDIT, this.interval(policy)));
+    if (this.#next < earliest) this.#next = earliest;
+  }
+
+  #retryAfterPause(from: MonoNs, policy: AuditPolicyMessage): void {
+    this.#scheduleWithin(from, this.#retry);
+    this.#retry = shorter(durNs(this.#retry * 2n), this.interval(policy));
   }
 
   /**

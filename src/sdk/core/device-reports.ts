@@ -12,7 +12,7 @@ import { encodeUnits, type Units } from '#evidence/moment/units.js';
 import type { DeviceStateMessage } from '#platform/wire/messages.js';
 import type { Effects } from './effects.js';
 import type { ClientPorts } from './events.js';
-import type { LiveSession, NodeLink } from './node-link.js';
+import type { LiveSession, NodeLink } from './link/node-link.js';
 
 const RETRY = 5n * NS_PER_S;
 const EMPTY: Uint8Array = new Uint8Array(0);

@@ -4,14 +4,14 @@
  */
 
 import { messageOf } from '#base/thrown.js';
-import { type DurNs, type MonoNs, NS_PER_S, durNs, monoNs } from '#base/time/types.js';
+import { type MonoNs, NS_PER_S, durNs, monoNs, shorter } from '#base/time/types.js';
 import type { OutcomeMessage } from '#platform/wire/messages.js';
 import type { RequestedAudit } from './audit-schedule.js';
 import { CertificateQueue } from './certificate-queue.js';
 import type { Effects } from './effects.js';
 import type { ClientPorts, VerifiedCertificate } from './events.js';
 import type { Interlock } from './interlock.js';
-import type { LiveSession } from './node-link.js';
+import type { LiveSession } from './link/node-link.js';
 
 export class PassEvidence {
   readonly #ports: Pick<ClientPorts, 'ownClock' | 'verify'>;
@@ -118,5 +118,3 @@ export class PassEvidence {
     this.#effects.error('CERTIFICATE_NOT_STORED', `${detail}; ${remedy}`, false);
   }
 }
-
-const shorter = (a: DurNs, b: DurNs): DurNs => (a < b ? a : b);

@@ -2,8 +2,8 @@
  * The client as one state machine: events in, effects out. It keeps a session with one node, learns the time, has the TSA's clock audited,
  * verifies the receipts, and controls the interlock. This file dispatches events to the components:
  *
- * - ./node-link.ts: which node the client is connected to
- * - ./audit-exchange.ts: the messages of an audit; ./pass-evidence.ts: the receipt of a pass
+ * - ./link/node-link.ts: which node the client is connected to
+ * - ./audit-exchange.ts: the messages of an audit; ./pass-evidence.ts: the receipt of a pass; ./link/slow-path.ts: audits that took too long
  * - ./own-clock-check.ts: the TSA's clock between two audits
  * - ./site-comparison.ts: whether the node's time is believed
  * - ./device-reports.ts: what the TSA reports about its tokens and units; ./tokens/token-log.ts: the record of each token
@@ -21,7 +21,7 @@ import { AuditExchange } from './audit-exchange.js';
 import { DeviceReports } from './device-reports.js';
 import type { DisciplinedClock } from './disciplined-clock.js';
 import { Effects } from './effects.js';
-import { Endpoints } from './endpoints.js';
+import { Endpoints } from './link/endpoints.js';
 import type { ClientEffect, ClientEvent, ClientPorts, LinkFailure, OwnReading } from './events.js';
 import {
   Interlock,
@@ -31,10 +31,11 @@ import {
   type Permission,
   type StoredStop,
 } from './interlock.js';
-import { NodeLink, type LiveSession } from './node-link.js';
+import { NodeLink, type LiveSession } from './link/node-link.js';
 import { OwnClockCheck } from './own-clock-check.js';
 import { PassEvidence } from './pass-evidence.js';
 import { SiteComparison, type SecondSite } from './site-comparison.js';
+import { SlowPath } from './link/slow-path.js';
 import { stopStatement } from './statements.js';
 import { StopOrderHandler } from './stop-orders.js';
 import { TimeQueries } from './time-queries.js';
@@ -76,6 +77,7 @@ export class ClientSession {
   readonly #schedule: AuditSchedule;
   readonly #audits: AuditExchange;
   readonly #evidence: PassEvidence;
+  readonly #slowPath: SlowPath;
   readonly #ownClock: OwnClockCheck;
   readonly #reports: DeviceReports;
   readonly #sites: SiteComparison;
@@ -112,6 +114,7 @@ export class ClientSession {
     this.#sites = new SiteComparison({ sites, clock, interlock, schedule, endpoints, effects }, clocks.after);
     const evidence = new PassEvidence(ports, interlock, effects);
     this.#evidence = evidence;
+    this.#slowPath = new SlowPath({ schedule, stops, endpoints, link, effects });
     const components = { ports, course: schedule, interlock, stops, endpoints, link, evidence, effects };
     const isClockSettled = (now: MonoNs): boolean =>
       !clock.isWithheld && (settings.hasOwnClock || clock.isSettled(now));
@@ -128,7 +131,7 @@ export class ClientSession {
     });
     this.#audits = new AuditExchange(
       { cluster, run },
-      { ...components, isClockSettled, isHeldBack, hostReport, beforeRequest },
+      { ...components, slowPath: this.#slowPath, isClockSettled, isHeldBack, hostReport, beforeRequest },
     );
     this.#ownClock = new OwnClockCheck(ports.ownClock, clock, interlock, schedule);
     this.#lastStatus = interlock.status(clocks);
@@ -250,6 +253,7 @@ export class ClientSession {
         break;
       case 'surveyed':
         this.#endpoints.surveyed(event.node, event, this.#link.session?.node ?? null, now);
+        this.#slowPath.surveyed(event.node, event, now);
         break;
       case 'timeAnswered':
         this.#onOtherSiteAnswered(event, now);
@@ -539,7 +543,8 @@ export class ClientSession {
       this.#ownClock.setLimit(policy.limit);
       this.#ownClock.compare(now);
     }
-    this.#audits.requestIfDue(session, now);
+    this.#slowPath.timeAnswered(session, answer, now);
+    if (this.#link.isCurrent(session.id)) this.#audits.requestIfDue(session, now);
   }
 
   #onClaim({ node, policy }: LiveSession, askedAt: MonoNs, now: MonoNs): void {

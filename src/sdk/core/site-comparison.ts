@@ -18,7 +18,7 @@ import type { DurNs, MonoNs, TaiInterval } from '#base/time/types.js';
 import type { AuditSchedule } from './audit-schedule.js';
 import type { DisciplinedClock } from './disciplined-clock.js';
 import type { Effects } from './effects.js';
-import type { Endpoints } from './endpoints.js';
+import type { Endpoints } from './link/endpoints.js';
 import type { ClientEvent } from './events.js';
 import type { Interlock } from './interlock.js';
 import { boundOf, gapBetween, type DatedInterval } from './time-bound.js';

@@ -63,6 +63,11 @@ export class TimeQueries {
     return now >= this.#next;
   }
 
+  /** Makes the next query due at this instant at the latest. */
+  askBy(latest: MonoNs): void {
+    if (latest < this.#next) this.#next = latest;
+  }
+
   /** To be called right before the query is sent. */
   asked(nonce: Uint8Array, now: MonoNs): void {
     this.#open.set(hexOf(nonce), now);
@@ -78,9 +83,8 @@ export class TimeQueries {
     const result = this.#clock.add(sent, now, message);
     // Such a query stays open, so that the node is left like a silent one.
     if (result !== 'impossible') this.#open.delete(nonce);
-    const soon = monoNs(now + BURST_SPACING);
-    if (result === 'agrees' && this.areAnswered && !this.#clock.isSettled(now) && soon < this.#next)
-      this.#next = soon;
+    if (result === 'agrees' && this.areAnswered && !this.#clock.isSettled(now))
+      this.askBy(monoNs(now + BURST_SPACING));
     return { result, roundTrip: durNs(now - sent), sent };
   }
 

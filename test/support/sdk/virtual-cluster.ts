@@ -45,6 +45,10 @@ export const S = NS_PER_S;
 export const CLUSTER = 'taa.test';
 const EPOCH_TAI = 1_795_000_000n * S;
 const PROBES = 3;
+/** How a real node treats a slow client (src/node/core/sessions/client-measurement.ts). */
+const [MAX_PROBES, BUSY_PAUSE, ANSWER_DEADLINE] = [32, 200n * MS, 2n * S];
+/** After this long, gRPC gives up a silent connection, or an attempt to connect. */
+const SILENCE_LIMIT = 10n * S;
 const none = new Uint8Array(0);
 
 export const policy: AuditPolicyMessage = {
@@ -98,6 +102,8 @@ export class VirtualCluster {
   readonly reports: DeviceReport[] = [];
   /** No leader: nothing is committed. */
   halted = false;
+  /** Its nodes go on probing while the round trips exceed `maxDelay`, and then call the audit inconclusive. */
+  judgesDelay = false;
   commitTakes = 5n * MS;
   /** How far cluster time, which dates the records, is ahead of the truth. */
   timeAhead = 0n;
@@ -142,6 +148,9 @@ interface Session {
   live: boolean;
   nonces: Uint8Array[];
   answers: (readonly [Uint8Array, bigint, bigint])[];
+  probedAt: bigint;
+  /** Whether a probe of this audit was answered within `maxDelay`. */
+  wasFast: boolean;
   /** Of the answers. */
   timescale: 'tai' | 'utc';
 }
@@ -179,6 +188,8 @@ export class VirtualNode {
   diesAfter: 'hello' | 'probe' | 'readings' | 'commit' | null = null;
   readonly #cluster: VirtualCluster;
   readonly #sessions = new Map<number, { session: Session; ended: () => void }>();
+  readonly #lastArrival = { toNode: 0n, toClient: 0n };
+  #silentUntil = 0n;
 
   constructor(cluster: VirtualCluster, name: string, latency: bigint) {
     this.#cluster = cluster;
@@ -201,11 +212,13 @@ export class VirtualNode {
       return;
     }
     if (this.state === 'dead' || this.unreachable) {
-      this.#cluster.scheduler.after(MS, ended);
+      const { scheduler } = this.#cluster;
+      scheduler.after(clamp(this.#silentUntil - scheduler.now, MS, SILENCE_LIMIT), ended);
       return;
     }
     const deliver: Send = (message) => {
-      if (this.state === 'up' && !this.swallows.has(message.kind)) send(message);
+      const isSilent = this.#cluster.scheduler.now < this.#silentUntil;
+      if (this.state === 'up' && !isSilent && !this.swallows.has(message.kind)) send(message);
     };
     const session: Session = {
       send: deliver,
@@ -213,6 +226,8 @@ export class VirtualNode {
       live: false,
       nonces: [],
       answers: [],
+      probedAt: 0n,
+      wasFast: false,
       timescale: 'tai',
     };
     this.#sessions.set(link, { session, ended });
@@ -224,9 +239,30 @@ export class VirtualNode {
 
   kill(): void {
     this.state = 'dead';
+    this.#dropSessions(MS);
+  }
+
+  /** The path to it loses every packet for so long. The open connections stay silent for ever. */
+  fallSilent(length: bigint): void {
+    const { scheduler } = this.#cluster;
+    this.unreachable = true;
+    this.#silentUntil = scheduler.now + length;
+    scheduler.after(length, () => (this.unreachable = false));
+    this.#dropSessions(SILENCE_LIMIT);
+  }
+
+  #dropSessions(noticedAfter: bigint): void {
     const broken = [...this.#sessions.values()];
     this.#sessions.clear();
-    for (const { ended } of broken) this.#cluster.scheduler.after(MS, ended);
+    for (const { ended } of broken) this.#cluster.scheduler.after(noticedAfter, ended);
+  }
+
+  /** Carries a message of a session. Like TCP, it keeps the order when the latency falls. */
+  carry(direction: 'toNode' | 'toClient', arrive: () => void): void {
+    const { scheduler } = this.#cluster;
+    const [unhindered, last] = [scheduler.now + this.latency, this.#lastArrival[direction]];
+    this.#lastArrival[direction] = unhindered > last ? unhindered : last;
+    scheduler.after(this.#lastArrival[direction] - scheduler.now, arrive);
   }
 
   broadcast(message: SessionResponse): void {
@@ -350,6 +386,7 @@ export class VirtualNode {
     }
     session.nonces = [];
     session.answers = [];
+    session.wasFast = false;
     this.#probe(session, request);
     this.#mayDie('probe');
   }
@@ -359,6 +396,14 @@ export class VirtualNode {
     nonce[15] = request & 0xff;
     session.nonces.push(nonce);
     session.send({ kind: 'probe', request, nonce });
+    const { scheduler, judgesDelay } = this.#cluster;
+    session.probedAt = scheduler.now;
+    if (!judgesDelay) return;
+    scheduler.after(ANSWER_DEADLINE, () => {
+      if (session.nonces.at(-1) !== nonce || session.answers.length === session.nonces.length) return;
+      session.nonces = [];
+      session.send(nothing(request, 'PROBE_TIMEOUT'));
+    });
   }
 
   #probeAnswered(session: Session, reply: Extract<SessionRequest, { kind: 'probeReply' }>): void {
@@ -367,7 +412,11 @@ export class VirtualNode {
     session.answers.push([reply.nonce, reply.received, reply.transmitted]);
     session.timescale = reply.timescale;
     const request = asked[15] ?? 0;
+    const { scheduler, judgesDelay } = this.#cluster;
+    session.wasFast ||= !judgesDelay || scheduler.now - session.probedAt <= this.#cluster.policy.maxDelay;
     if (session.answers.length < PROBES) this.#probe(session, request);
+    else if (!session.wasFast && session.answers.length < MAX_PROBES)
+      scheduler.after(BUSY_PAUSE, () => this.#probe(session, request));
     else
       session.send({
         kind: 'readingsRequest',
@@ -406,7 +455,11 @@ export class VirtualNode {
           lease: this.#cluster.policy.lease,
           voided: false,
         };
-        this.#cluster.outcomes.set(request, { ...pass, ...this.#cluster.verdict(sequence) });
+        const tooSlow = { ...nothing(request, 'DELAY_TOO_LONG'), sequence };
+        this.#cluster.outcomes.set(request, {
+          ...(session.wasFast ? pass : tooSlow),
+          ...this.#cluster.verdict(sequence),
+        });
       }
       this.#mayDie('commit');
       const outcome = this.#cluster.outcomes.get(request);
@@ -645,7 +698,7 @@ export class VirtualTsa {
     for (const node of this.#cluster.nodes.values()) {
       const roundTrip = durNs(2n * node.latency);
       this.#cluster.scheduler.after(roundTrip, () => {
-        if (node.state === 'up' && !node.unreachable)
+        if (node.state === 'up' && !node.unreachable && roundTrip < 2n * S)
           this.handle({ kind: 'surveyed', node: node.name, roundTrip, fit: node.fit });
         else
           this.#cluster.scheduler.after(2n * S, () => this.handle({ kind: 'unanswered', node: node.name }));
@@ -677,11 +730,9 @@ export class VirtualTsa {
         const node = this.#links.get(effect.link);
         this.#observer.sent(effect.message, this.clocks().after);
         // The run after a crash numbers its links from 1 again.
-        if (node !== undefined) {
-          later(node.latency, () => {
-            if (this.#running) node.receive(effect.link, effect.message);
-          });
-        }
+        node?.carry('toNode', () => {
+          if (this.#running) node.receive(effect.link, effect.message);
+        });
         break;
       }
       case 'storeStop': {
@@ -788,7 +839,7 @@ export class VirtualTsa {
     node.open(
       link,
       (message) =>
-        this.#cluster.scheduler.after(node.latency, () => {
+        node.carry('toClient', () => {
           if (this.#links.has(link)) this.handle({ kind: 'received', link, message });
         }),
       (failure) => {

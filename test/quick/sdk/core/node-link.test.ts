@@ -1,7 +1,7 @@
 /** Which node a TSA is connected to, and when it goes on to another. */
 
 import test from 'ava';
-import { Endpoints } from '#sdk/core/endpoints.js';
+import { Endpoints } from '#sdk/core/link/endpoints.js';
 import { durNs, monoNs } from '#base/time/types.js';
 import { gaps, rarelyAudited, scene } from '../../../support/sdk/scene.js';
 import { MS, S, VirtualCluster, VirtualTsa, policy, run } from '../../../support/sdk/virtual-cluster.js';

@@ -5,7 +5,7 @@
  */
 
 import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs } from '#base/time/types.js';
-import type { Survey } from './events.js';
+import type { Survey } from '../events.js';
 
 /** Shortest and longest backoff before the same node is dialled again. */
 export const SHORTEST_PAUSE: DurNs = durNs(50n * NS_PER_MS);
@@ -62,6 +62,11 @@ export class Endpoints {
 
   has(node: string): boolean {
     return this.#nodes.some((n) => n.node === node);
+  }
+
+  /** Whether the node is known to be fit, and may be dialled now. */
+  isAvailable(node: string, now: MonoNs): boolean {
+    return this.#nodes.some((n) => n.node === node && isAvailable(n, now));
   }
 
   /** All nodes, the best first. */

@@ -10,11 +10,11 @@ import type {
   SessionResponse,
   StopOrderMessage,
 } from '#platform/wire/messages.js';
-import type { Effects } from './effects.js';
+import type { Effects } from '../effects.js';
 import type { Endpoints } from './endpoints.js';
-import type { LinkFailure } from './events.js';
+import type { LinkFailure } from '../events.js';
 import { NodeMonitor } from './node-monitor.js';
-import type { TimeQueries } from './time-queries.js';
+import type { TimeQueries } from '../time-queries.js';
 
 /** Timeout for Welcome, after which another node is tried. It covers the handshakes and one commit. */
 const WELCOME_TIMEOUT: DurNs = durNs(3n * NS_PER_S);
@@ -30,7 +30,7 @@ const MAX_BUSY_WAIT: DurNs = durNs(2n * NS_PER_S);
 /** Requests to retry later are reported as an error only once they have gone on for this long. */
 const BUSY_ERROR_AFTER: DurNs = durNs(10n * NS_PER_S);
 /**
- * Shortest time between two moves to a nearer node: each session is a record in the log, and a near node that keeps failing
+ * Shortest time from a move to the next move to a nearer node: each session is a record in the log, and a near node that keeps failing
  * must not cause many of them.
  */
 const MIN_MOVE_INTERVAL: DurNs = durNs(600n * NS_PER_S);
@@ -82,7 +82,7 @@ export class NodeLink {
   #busy: { readonly since: MonoNs; told: boolean } | null = null;
   /** Until this instant the client waits for a busy node and dials no other. */
   #waitUntil: MonoNs | null = null;
-  /** When the client last moved to a nearer node. */
+  /** When the client last moved to a nearer or faster node. */
   #movedAt: MonoNs | null = null;
   /** No other program uses the store. */
   #ownsStore = true;
@@ -203,6 +203,15 @@ export class NodeLink {
     this.#movedAt = now;
     this.hangUp();
     this.#dial(nearer, now);
+  }
+
+  /** Leaves a node whose path is too slow for audits. That path may be fast only now and then, so the client does not return soon. */
+  moveToFaster(faster: string, now: MonoNs): void {
+    const { session } = this;
+    if (session === null) return;
+    this.#movedAt = now;
+    const detail = `the path to ${session.node} is too slow for audits, so the client moves to ${faster}`;
+    this.leave(now, 'DELAY_TOO_LONG', detail, faster);
   }
 
   /** Disconnects while another program uses the store, because the two would confuse their stop orders. */
