@@ -10,10 +10,8 @@
  */
 
 import { randomBytes, timingSafeEqual } from 'node:crypto';
-import { createSocket, type RemoteInfo, type Socket, type SocketOptions } from 'node:dgram';
-import { lookup as lookupName } from 'node:dns';
-import { lookup } from 'node:dns/promises';
-import { isIP, isIPv4, isIPv6 } from 'node:net';
+import type { RemoteInfo, Socket } from 'node:dgram';
+import { isIP, isIPv4 } from 'node:net';
 import {
   PEER_PACKET_BYTES,
   PEER_PACKET_COVERED,
@@ -25,8 +23,13 @@ import {
 } from './core/packets/peer-packet.js';
 import type { PeerExchange } from './core/peer-relation.js';
 import type { MonoNs } from '#base/time/types.js';
+import { messageOf } from '#base/thrown.js';
+import { addressText } from '#platform/wire/host-port.js';
+import { openEachAddress } from '#platform/wire/listen-addresses.js';
+import { openDatagramPort, type DatagramPort } from './datagram-port.js';
 import { aesCmac } from './mac.js';
 import { readMono } from './monotonic.js';
+import { PeerAddress } from './peer-address.js';
 import type { PeerKey } from './peer-keys.js';
 
 /** A request without a response is forgotten after this time; a later response is ignored. */
@@ -34,7 +37,6 @@ const REQUEST_TIMEOUT_NS = 1_000_000_000n;
 /** How far a reordered datagram may lag behind the newest number of its key. */
 const REPLAY_WINDOW = 64n;
 const REBIND_MS = 5_000;
-const LOOK_UP_AGAIN_MS = 3_600_000;
 /** A failure to send is reported after this many requests in a row: half a minute of rounds at least, longer than a network hiccup. */
 const SEND_FAILURES_TO_REPORT = 150;
 const MAX_PPB = 2 ** 31 - 1;
@@ -51,7 +53,7 @@ export interface PeerSocketOptions {
   /** Called after a peer's request has been answered. */
   readonly onAsked: (peer: string) => void;
   readonly onAnswer: (peer: string, round: number, exchange: PeerExchange) => void;
-  /** The socket could not be bound or was lost, or nothing can be sent to a peer. Retries go on by themselves. */
+  /** The socket could not be bound, or nothing can be sent to a peer. Retries go on by themselves. */
   readonly onFailure: (detail: string) => void;
 }
 
@@ -88,16 +90,10 @@ class KeyUse {
   }
 }
 
-interface ResolvedPeer {
-  readonly host: string;
-  readonly port: number;
-  /** The address in the form that the socket sends to; null until the name has been resolved. */
-  address: string | null;
-  /** Why the name could not be resolved so far. */
-  unresolved: Error | null;
+interface Destination {
+  readonly address: PeerAddress;
   /** Requests in a row that could not be sent. */
   unsent: number;
-  timer: NodeJS.Timeout | undefined;
 }
 
 interface PendingPeerRequest {
@@ -106,48 +102,35 @@ interface PendingPeerRequest {
   readonly m1: MonoNs;
 }
 
-/** Resolves IP addresses synchronously. Node's default lookup would delay the datagram after its time stamp was taken. */
-const lookupOfNames: NonNullable<SocketOptions['lookup']> = (host, options, done) => {
-  if (isIP(host) === 0) lookupName(host, options, done);
-  else done(null, host, isIP(host));
-};
-
 export class PeerSocket {
   readonly #options: PeerSocketOptions;
   readonly #keys = new Map<string, readonly KeyUse[]>();
   readonly #pending = new Map<bigint, PendingPeerRequest>();
-  #socket: Socket | null = null;
-  #rebind: NodeJS.Timeout | null = null;
-  /** True while a reported failure to bind lasts. */
-  #failed = false;
-  /** By peer: its address, and when its name is looked up again. */
-  readonly #addresses = new Map<string, ResolvedPeer>();
+  /** One for each address of this node's host name; none until they are open. */
+  #ports: readonly DatagramPort[] = [];
+  #rebind: NodeJS.Timeout | undefined;
+  readonly #destinations = new Map<string, Destination>();
   #closed = false;
 
   constructor(options: PeerSocketOptions) {
     this.#options = options;
-    this.#bind();
+    void this.#bind();
     this.setPeers(options.peers);
   }
 
   /** The peers from now on, with their addresses. The keys of all others are dropped. */
   setPeers(peers: PeerSocketOptions['peers']): void {
-    for (const name of this.#addresses.keys())
+    for (const name of this.#destinations.keys())
       if (!peers.some((peer) => peer.name === name)) this.#drop(name);
-    for (const { name, host, port } of peers) {
-      const known = this.#addresses.get(name);
-      if (known?.host === host && known.port === port) continue;
-      if (known !== undefined) clearTimeout(known.timer);
-      const unknown = { address: null, unresolved: null, unsent: 0, timer: undefined };
-      const peerAddress: ResolvedPeer = { host, port, ...unknown };
-      this.#addresses.set(name, peerAddress);
-      void this.#resolve(name, peerAddress);
+    for (const peer of peers) {
+      const known = this.#destinations.get(peer.name)?.address;
+      if (known?.host === peer.host && known.port === peer.port) continue;
+      this.#destinations.set(peer.name, { address: new PeerAddress(peer, readMono()), unsent: 0 });
     }
   }
 
   #drop(name: string): void {
-    clearTimeout(this.#addresses.get(name)?.timer);
-    this.#addresses.delete(name);
+    this.#destinations.delete(name);
     this.#keys.delete(name);
   }
 
@@ -167,75 +150,65 @@ export class PeerSocket {
     this.#expireRequests();
     for (const peer of peers) {
       const use = this.#keys.get(peer)?.find(({ key }) => key.shared);
-      const to = this.#addresses.get(peer);
-      if (use === undefined || to === undefined || this.#socket === null) continue;
-      if (to.address === null) {
-        if (to.unresolved !== null) this.#onSendResult(peer, to, to.unresolved);
-        continue;
-      }
-      const nonce = randomBytes(8).readBigUInt64BE();
-      const bytes = this.#encodeAuthenticated(use, {
-        kind: 'request',
-        nonce,
-        received: ZERO_STAMP,
-        sent: this.#options.stampAt(readMono()),
-      });
-      this.#pending.set(nonce, { peer, round, m1: readMono() });
-      this.#send(bytes, to.address, to.port, (error) => this.#onSendResult(peer, to, error));
+      const to = this.#destinations.get(peer);
+      if (use !== undefined && to !== undefined) this.#askPeer(round, peer, use, to);
     }
   }
 
   close(): void {
     this.#closed = true;
-    if (this.#rebind !== null) clearTimeout(this.#rebind);
-    for (const { timer } of this.#addresses.values()) clearTimeout(timer);
-    this.#socket?.close();
-    this.#socket = null;
+    clearTimeout(this.#rebind);
+    for (const port of this.#ports) port.close();
+    this.#ports = [];
   }
 
-  #onSendResult(peer: string, to: ResolvedPeer, error: Error | null): void {
+  #askPeer(round: number, peer: string, use: KeyUse, to: Destination): void {
+    const [anyPort] = this.#ports;
+    if (anyPort === undefined) return;
+    const address = to.address.forRequest(readMono(), (each) => this.#portFor(each) !== undefined);
+    if (typeof address !== 'string') {
+      if (address !== null) this.#onSendResult(peer, to, address);
+      return;
+    }
+    const { socket, family } = this.#portFor(address) ?? anyPort;
+    // An IPv6 socket on [::] also reaches IPv4 addresses, in their mapped form.
+    const target = family === 6 && isIPv4(address) ? `::ffff:${address}` : address;
+    const nonce = randomBytes(8).readBigUInt64BE();
+    const bytes = this.#encodeAuthenticated(use, {
+      kind: 'request',
+      nonce,
+      received: ZERO_STAMP,
+      sent: this.#options.stampAt(readMono()),
+    });
+    this.#pending.set(nonce, { peer, round, m1: readMono() });
+    socket.send(bytes, to.address.port, target, (error) => this.#onSendResult(peer, to, error));
+  }
+
+  #portFor(address: string): DatagramPort | undefined {
+    return this.#ports.find(({ family }) => family === isIP(address) || this.#options.host === '::');
+  }
+
+  #onSendResult(peer: string, to: Destination, error: Error | null): void {
     to.unsent = error === null ? 0 : to.unsent + 1;
     if (error !== null && to.unsent === SEND_FAILURES_TO_REPORT)
       this.#options.onFailure(`${peer}: ${error.message}`);
   }
 
-  /** Looks up a peer's address every hour. While the name server fails, the last known address stays in use. */
-  async #resolve(peer: string, peerAddress: ResolvedPeer): Promise<void> {
-    const { host } = peerAddress;
-    // An IPv6 socket also reaches IPv4 addresses, in their mapped form. An IPv4 socket reaches IPv4 only.
-    const family = isIPv6(this.#options.host) ? 0 : 4;
-    let again = LOOK_UP_AGAIN_MS;
+  /** Tries until it succeeds, and reports only the first failure. */
+  async #bind(isRetry = false): Promise<void> {
     try {
-      const { address } = isIP(host) === 0 ? await lookup(host, { family }) : { address: host };
-      peerAddress.address = family === 0 && isIPv4(address) ? `::ffff:${address}` : address;
+      this.#ports = await openEachAddress(this.#options, openDatagramPort);
     } catch (error) {
-      again = REBIND_MS;
-      peerAddress.unresolved = error as Error;
+      if (this.#closed) return;
+      if (!isRetry) this.#options.onFailure(`UDP ${addressText(this.#options)}: ${messageOf(error)}`);
+      this.#rebind = setTimeout(() => void this.#bind(true), REBIND_MS);
     }
-    if (this.#closed || isIP(host) !== 0 || this.#addresses.get(peer) !== peerAddress) return;
-    peerAddress.timer = setTimeout(() => void this.#resolve(peer, peerAddress), again);
+    for (const { socket } of this.#ports)
+      socket.on('message', (bytes, from) => this.#onDatagram(readMono(), bytes, from, socket));
+    if (this.#closed) this.close();
   }
 
-  #bind(): void {
-    this.#rebind = null;
-    const { host, port } = this.#options;
-    const socket = createSocket({ type: isIPv6(host) ? 'udp6' : 'udp4', lookup: lookupOfNames });
-    socket.on('error', (error) => {
-      // `close` has already closed this socket.
-      if (this.#socket !== socket) return;
-      socket.close();
-      this.#socket = null;
-      if (!this.#failed) this.#options.onFailure(`UDP ${host}:${port}: ${error.message}`);
-      this.#failed = true;
-      this.#rebind = setTimeout(() => this.#bind(), REBIND_MS);
-    });
-    socket.on('listening', () => (this.#failed = false));
-    socket.on('message', (bytes, from) => this.#onDatagram(readMono(), bytes, from));
-    this.#socket = socket;
-    socket.bind({ address: host, port });
-  }
-
-  #onDatagram(arrived: MonoNs, bytes: Uint8Array, from: RemoteInfo): void {
+  #onDatagram(arrived: MonoNs, bytes: Uint8Array, from: RemoteInfo, socket: Socket): void {
     // Ignore a datagram replayed from port 0: Node throws when asked to reply to that port.
     if (from.port === 0) return;
     const packet = decodePeerPacket(bytes);
@@ -244,7 +217,7 @@ export class PeerSocket {
     if (found === null || !found.use.isNew(packet.number)) return;
     switch (packet.kind) {
       case 'request':
-        this.#respond(found.use, packet, arrived, from);
+        this.#respond(found.use, packet, arrived, from, socket);
         this.#options.onAsked(found.peer);
         return;
       case 'response':
@@ -264,7 +237,7 @@ export class PeerSocket {
     return null;
   }
 
-  #respond(use: KeyUse, request: PeerPacket, arrived: MonoNs, from: RemoteInfo): void {
+  #respond(use: KeyUse, request: PeerPacket, arrived: MonoNs, from: RemoteInfo, socket: Socket): void {
     const { stampAt } = this.#options;
     const bytes = this.#encodeAuthenticated(use, {
       kind: 'response',
@@ -272,13 +245,14 @@ export class PeerSocket {
       received: stampAt(arrived),
       sent: stampAt(readMono()),
     });
-    this.#send(bytes, from.address, from.port, () => undefined);
+    socket.send(bytes, from.port, from.address);
   }
 
   #onResponse(peer: string, { nonce, ...packet }: PeerPacket, m4: MonoNs): void {
     const request = this.#pending.get(nonce);
     if (request?.peer !== peer) return;
     this.#pending.delete(nonce);
+    this.#destinations.get(peer)?.address.answered();
     const { received, sent, state, disputed, epoch } = packet;
     this.#options.onAnswer(peer, request.round, {
       m1: request.m1,
@@ -312,11 +286,6 @@ export class PeerSocket {
     bytes.set(covered);
     bytes.set(aesCmac(use.key.outgoing, covered), PEER_PACKET_COVERED);
     return bytes;
-  }
-
-  /** A datagram that cannot be sent counts as lost. */
-  #send(bytes: Uint8Array, address: string, port: number, done: (error: Error | null) => void): void {
-    this.#socket?.send(bytes, port, address, done);
   }
 
   #expireRequests(): void {

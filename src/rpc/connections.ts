@@ -1,6 +1,5 @@
 /** The connections of a listener. We accept, limit and authenticate them ourselves, and gRPC gets only those that have passed. */
 
-import { promises as dns } from 'node:dns';
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server as NetServer, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -11,6 +10,7 @@ import {
   type TLSSocket,
 } from 'node:tls';
 import type { HostPort } from '#platform/wire/host-port.js';
+import { openEachAddress } from '#platform/wire/listen-addresses.js';
 import type { ListenerName } from './access.js';
 import { HandshakePacer } from './handshake-pace.js';
 import { ConcurrencyLimit } from './limits.js';
@@ -75,32 +75,20 @@ export class TlsListener {
     accept(socket);
   }
 
-  /**
-   * Listens on every address of the host name that can be opened. For example, `localhost` may name `::1` on a machine without IPv6.
-   * @returns the port
-   * @throws the error of the first address, if none can be opened
-   */
-  async listen({ host, port }: HostPort, onAcceptError: (error: Error) => void): Promise<number> {
+  /** Listens on every address of the host name. @returns the port @throws the system's error */
+  async listen(address: HostPort, onAcceptError: (error: Error) => void): Promise<number> {
     const handshake = paced(new HandshakePacer(), (socket) => this.#tls.emit('connection', socket));
-    const failures: unknown[] = [];
-    let opened = port;
-    for (const { address } of await dns.lookup(host, { all: true })) {
+    const ports = await openEachAddress(address, async (each) => {
       const tcp = createServer(handshake).on('connection', (socket) =>
         keepWhileOpen(this.#connected, socket),
       );
       tcp.maxConnections = this.#options.maxTotal;
-      try {
-        await once(tcp.listen(opened, address), 'listening');
-      } catch (error) {
-        failures.push(error);
-        continue;
-      }
+      const port = await listenOn(tcp, each);
       tolerateAcceptErrors(tcp, onAcceptError);
       this.#tcp.push(tcp);
-      opened = (tcp.address() as AddressInfo).port;
-    }
-    if (this.#tcp.length === 0) throw failures[0];
-    return opened;
+      return { port, close: () => tcp.close() };
+    });
+    return ports[0].port;
   }
 
   /** New connections get the new certificate; those that are open keep theirs. */
@@ -131,6 +119,12 @@ export class TlsListener {
   destroyConnections(): void {
     for (const socket of [...this.#admitted, ...this.#connected]) socket.destroy();
   }
+}
+
+/** @returns the port @throws the system's error */
+export async function listenOn(server: NetServer, { host, port }: HostPort): Promise<number> {
+  await once(server.listen(port, host), 'listening');
+  return (server.address() as AddressInfo).port;
 }
 
 function keepWhileOpen<Kind extends Socket>(sockets: Set<Kind>, socket: Kind): void {

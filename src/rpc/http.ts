@@ -4,10 +4,10 @@
  */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { tolerateAcceptErrors, type AcceptErrorListener } from './connections.js';
+import { listenOn, tolerateAcceptErrors, type AcceptErrorListener } from './connections.js';
 import { ListenError } from './listen-error.js';
 import type { HostPort } from '#platform/wire/host-port.js';
+import { closeAll, openEachAddress } from '#platform/wire/listen-addresses.js';
 
 // An import would evaluate all the module's exports, and so load a WebSocket client: a thirtieth of a node's start time.
 const { createServer } = process.getBuiltinModule('node:http');
@@ -35,6 +35,13 @@ export interface OperationsOptions {
 
 /** @throws ListenError */
 export async function startOperationsListener(options: OperationsOptions): Promise<OperationsListener> {
+  const ports = await openEachAddress(options.listen, (address) => serveAt(address, options)).catch(
+    (error: unknown) => Promise.reject(new ListenError('metrics', options.listen, error as Error)),
+  );
+  return { port: ports[0].port, close: () => closeAll(ports) };
+}
+
+async function serveAt(address: HostPort, options: OperationsOptions): Promise<OperationsListener> {
   const server = createServer({ requestTimeout: 10_000, headersTimeout: 5_000, maxHeaderSize: 8_192 });
   server.maxConnections = 64;
   server.on('request', (request, response) => {
@@ -42,16 +49,10 @@ export async function startOperationsListener(options: OperationsOptions): Promi
       response.destroy(); // so that the scraper sees an error, not a truncated answer
     });
   });
-  const { host, port } = options.listen;
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', (error) => {
-      reject(new ListenError('metrics', options.listen, error));
-    });
-    server.listen(port, host, resolve);
-  });
+  const port = await listenOn(server, address);
   tolerateAcceptErrors(server, (error) => options.onAcceptError?.('metrics', error));
   return {
-    port: (server.address() as AddressInfo).port,
+    port,
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve());

@@ -1,5 +1,6 @@
 /** A listener could not be opened, usually because of a configuration mistake. The message has address, cause and remedy. */
 
+import { isIP } from 'node:net';
 import { addressText, type HostPort } from '#platform/wire/host-port.js';
 
 const causes: readonly (readonly [RegExp, string])[] = [
@@ -15,11 +16,11 @@ export class ListenError extends Error {
 
   constructor(listener: string, address: HostPort, cause: Error) {
     const known = causes.find(([pattern]) => pattern.test(cause.message))?.[1];
-    super(
-      `cannot listen on ${addressText(address)} for ${listener}: ${known ?? cause.message} (listen.${listener})`,
-      {
-        cause,
-      },
-    );
+    // A host name may have several addresses, of which only one has failed.
+    const { address: failed = address.host } = cause as { readonly address?: string };
+    const where = `${addressText(address)}${isIP(address.host) === 0 && failed !== address.host ? ` (${failed})` : ''}`;
+    super(`cannot listen on ${where} for ${listener}: ${known ?? cause.message} (listen.${listener})`, {
+      cause,
+    });
   }
 }

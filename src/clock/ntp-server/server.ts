@@ -6,9 +6,7 @@
  * nothing, and a flood takes no memory.
  */
 
-import { createSocket } from 'node:dgram';
-import { lookup } from 'node:dns/promises';
-import { once } from 'node:events';
+import { closeAll, openEachAddress } from '#platform/wire/listen-addresses.js';
 import {
   MODE_CLIENT,
   MODE_SERVER,
@@ -19,6 +17,7 @@ import {
   refidFromText,
   type NtpPacket,
 } from '../core/packets/ntp-packet.js';
+import { openDatagramPort } from '../datagram-port.js';
 import { macIsGood, makeMac, type NtpKey } from '../mac.js';
 import { NS_PER_S } from '#base/time/types.js';
 import type { ServedTime } from './served-time.js';
@@ -136,26 +135,14 @@ const MAX_QUEUED_RESPONSES = 64;
 
 /** @throws the system's error (`EADDRINUSE`, `EACCES`, `ENOTFOUND` …) if the address cannot be bound */
 export async function startNtpServer(options: NtpServerOptions): Promise<NtpServer> {
-  const { address, family } = await lookup(options.host);
-  const socket = createSocket({
-    type: family === 6 ? 'udp6' : 'udp4',
-    // Only addresses come here. The default would defer each response, after its transmit time stamp was taken.
-    lookup: (literal, _options, done) => done(null, literal, family),
-  });
-  socket.on('message', (request, from) => {
-    // Sending to port 0 throws.
-    if (from.port === 0 || socket.getSendQueueCount() >= MAX_QUEUED_RESPONSES) return;
-    const exchange = answerNtp(request, options);
-    if (exchange.outcome === 'answered') socket.send(exchange.response, from.port, from.address);
-    options.onExchange?.(exchange);
-  });
-  const listening = once(socket, 'listening');
-  socket.bind(options.port, address);
-  await listening.catch((error: unknown) => {
-    socket.close();
-    throw error;
-  });
-  // A later error concerns one datagram, and its client will ask again.
-  socket.on('error', () => undefined);
-  return { port: socket.address().port, close: () => new Promise((resolve) => socket.close(resolve)) };
+  const ports = await openEachAddress(options, openDatagramPort);
+  for (const { socket } of ports)
+    socket.on('message', (request, from) => {
+      // Sending to port 0 throws.
+      if (from.port === 0 || socket.getSendQueueCount() >= MAX_QUEUED_RESPONSES) return;
+      const exchange = answerNtp(request, options);
+      if (exchange.outcome === 'answered') socket.send(exchange.response, from.port, from.address);
+      options.onExchange?.(exchange);
+    });
+  return { port: ports[0].port, close: () => closeAll(ports) };
 }

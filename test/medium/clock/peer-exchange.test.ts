@@ -5,6 +5,7 @@ import type { Socket } from 'node:dgram';
 import dns from 'node:dns/promises';
 import { readFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
+import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { mock } from 'node:test';
 import test from 'ava';
@@ -265,6 +266,8 @@ async function node(
     ...given,
   });
   t.teardown(() => socket.close());
+  // An IP address is bound within this turn of the event loop.
+  await sleep(0);
   return { socket, port, answers };
 }
 
@@ -298,21 +301,31 @@ test('a node that listens on [::] compares clocks with one that has an IPv4 addr
   await t.notThrowsAsync(compare(a, b));
 });
 
-test.serial('a node with an IPv4 address finds a peer whose name has an IPv6 address too', async (t) => {
-  const both = (_name: string, { family }: { family?: number } = {}) =>
-    Promise.resolve(family === 4 ? { address: '127.0.0.1', family } : { address: '::1', family: 6 });
-  const mocked = mock.method(dns, 'lookup', both as typeof dns.lookup);
-  syncBuiltinESMExports();
-  t.teardown(() => {
-    mocked.mock.restore();
-    syncBuiltinESMExports();
-  });
-  const [portOfA, portOfB] = [await freePort(), await freePort()];
-  const peers = [{ name: 'b', host: 'b.example', port: portOfB }];
-  const a = await node(t, 0n, undefined, { port: portOfA, peers });
-  const b = await node(t, 0n, portOfA, { port: portOfB });
-  await t.notThrowsAsync(compare(a, b));
-});
+for (const [own, other] of [
+  [['127.0.0.1'], ['::1', '127.0.0.1']],
+  [['::1'], ['::1']],
+  [['127.0.0.1', '::1'], ['::1']],
+] as const)
+  test.serial(
+    `a node whose name has ${own.join(' and ')} compares clocks with one whose name has ${other.join(' and ')}`,
+    async (t) => {
+      const found = (name: string) =>
+        Promise.resolve(
+          (name === 'a.example' ? own : other).map((address) => ({ address, family: isIP(address) })),
+        );
+      const mocked = mock.method(dns, 'lookup', found as unknown as typeof dns.lookup);
+      syncBuiltinESMExports();
+      t.teardown(() => {
+        mocked.mock.restore();
+        syncBuiltinESMExports();
+      });
+      const first = { host: 'a.example', port: await freePort() };
+      const second = { host: 'b.example', port: await freePort() };
+      const a = await node(t, 0n, undefined, { ...first, peers: [{ name: 'b', ...second }] });
+      const b = await node(t, 0n, undefined, { ...second, peers: [{ name: 'b', ...first }] });
+      await t.notThrowsAsync(compare(a, b));
+    },
+  );
 
 test('a peer to which nothing can be sent is reported once, but one or two refused datagrams are not', async (t) => {
   const told: string[] = [];

@@ -153,7 +153,7 @@ test.serial(
   async (t) => {
     const { lookup } = dns;
     t.teardown(() => void Object.assign(dns, { lookup }));
-    // The second cannot be opened, because the first has its port. Only Linux has a second loopback address of IPv4.
+    // /etc/hosts may list an address twice. Only Linux has a second loopback address of IPv4.
     const addresses = ['127.0.0.1', '127.0.0.1', process.platform === 'linux' ? '127.0.0.2' : '::1'];
     Object.assign(dns, { lookup: () => Promise.resolve(addresses.map((address) => ({ address }))) });
     const listener = new TlsListener({

@@ -39,7 +39,7 @@ import type { SourceMemory } from '../memory.js';
 import { tuning, type ClockProfile } from '../profile.js';
 import type { SampleDoubt } from '../tracker.js';
 import { AddressRotation } from './address-rotation.js';
-import { PAUSE_NS, RATE_LIMITED_POLL_NS, RateLimitDetector } from './rate-limit.js';
+import { LONGEST_PAUSE_NS, RateLimitDetector } from './rate-limit.js';
 
 /** Pause before a request that need not wait for a polling interval: the first one, one to another route, or one of `askAtOnce`. */
 const SHORT_PAUSE_NS = 100_000_000n;
@@ -132,9 +132,10 @@ export class SourcePolling {
     return isLow(this.#budget, this.#profile);
   }
 
-  /** The server seems to drop requests at the configured interval, and is asked more slowly. */
-  get isRateLimited(): boolean {
-    return this.#paced(this.#profile.pollNs) > this.#profile.pollNs;
+  /** The longer interval at which the server is asked, because it seems to drop requests at the configured one. */
+  get rateLimitedPollNs(): bigint | undefined {
+    const { intervalNs } = this.#rateLimit;
+    return intervalNs > this.#profile.pollNs ? intervalNs : undefined;
   }
 
   get backOff(): BackOff {
@@ -222,8 +223,9 @@ export class SourcePolling {
   /** There was no response at all. */
   timedOut(address: string, mono: bigint, wallNs: bigint): void {
     this.unanswered(address);
-    if (this.#profile.mayMeetRateLimit && this.#rateLimit.timedOut(this.answering(wallNs).length === 0))
-      this.#nextMono = later(this.#nextMono, mono + PAUSE_NS);
+    if (!this.#profile.mayMeetRateLimit) return;
+    const areAllSilent = this.answering(wallNs).length === 0;
+    this.#nextMono = later(this.#nextMono, this.#rateLimit.timedOut(areAllSilent, mono));
   }
 
   /** The server responded with a sample. */
@@ -281,7 +283,7 @@ export class SourcePolling {
   }
 
   #paced(intervalNs: bigint): bigint {
-    return this.#rateLimit.isLimited ? later(intervalNs, RATE_LIMITED_POLL_NS) : intervalNs;
+    return later(intervalNs, this.#rateLimit.intervalNs);
   }
 
   /**
@@ -468,7 +470,7 @@ export class SourcePolling {
     const { requests, unknown, isAnyHeard } = this.#costOf(samples, wallNs);
     // Without an address that is known to answer, a silent source has to try each of them at the slow pace.
     const isSearching = !isAnyHeard && this.#unanswered > 0;
-    const pause = this.#profile.mayMeetRateLimit ? windowNs + PAUSE_NS : 0n;
+    const pause = this.#profile.mayMeetRateLimit ? windowNs + LONGEST_PAUSE_NS : 0n;
     const search = isSearching ? BigInt(unknown) * later(pause, this.#silentInterval(HOUR, wallNs)) : 0n;
     const interval = this.#backOff.pollFactor > 1 ? this.#interval(true) : this.#startInterval(wallNs);
     const first = later(this.#nextMono - mono, this.#waitFor(this.#neededToAsk(wallNs), wallNs));

@@ -60,8 +60,8 @@ export interface SourceStatus {
   readonly authenticated: boolean;
   /** Factor by which the polling interval is longer than usual, because the source demanded it. */
   readonly pollFactor: number;
-  /** The source seems to drop requests at the configured interval, and is asked more slowly. */
-  readonly isRateLimited?: boolean;
+  /** The longer interval at which the source is asked, because it seems to drop requests at the configured one. */
+  readonly rateLimitedPollNs?: bigint | undefined;
   /** Addresses that refused service, or that most others contradicted, and until when (wall clock) they are not asked. */
   readonly refusals: readonly {
     readonly address: string;
@@ -215,7 +215,7 @@ export class TimeSource {
       reach: this.#reach,
       authenticated: this.#authenticated,
       pollFactor: this.polling.backOff.pollFactor,
-      isRateLimited: this.polling.isRateLimited,
+      rateLimitedPollNs: this.polling.rateLimitedPollNs,
       refusals: Object.entries(this.polling.backOff.notBefore).map(([address, untilWallNs]) => ({
         address,
         untilWallNs,

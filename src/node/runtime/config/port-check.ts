@@ -3,35 +3,30 @@
  * references and spool records that are never committed, until the spool is full.
  */
 
-import { createServer, isIP } from 'node:net';
-import { startNtpServer } from '#clock/ntp-server/server.js';
+import { createServer } from 'node:net';
+import { openDatagramPort } from '#clock/datagram-port.js';
+import { listenOn } from '#rpc/connections.js';
 import { ListenError } from '#rpc/listen-error.js';
 import type { HostPort } from '#platform/wire/host-port.js';
+import { closeAll, openEachAddress, type OpenPort } from '#platform/wire/listen-addresses.js';
 import type { NodeConfig } from './index.js';
 
 /** @throws ListenError */
 export async function probeListeners(listen: NodeConfig['listen']): Promise<void> {
-  const { peers, clients, administration, metrics } = listen;
-  for (const [name, address] of Object.entries({ peers, clients, administration, metrics })) {
-    // Host names are left to the real listener: a name may have several addresses, and one usable address is enough.
-    if (address !== null && isIP(address.host) !== 0) await probeListener(name, address);
-  }
-  if (listen.ntp !== null) await probeNtp(listen.ntp);
-}
-
-async function probeNtp(address: HostPort): Promise<void> {
-  try {
-    await (await startNtpServer({ ...address, stratum: 0, refid: 0, now: () => null })).close();
-  } catch (error) {
-    throw new ListenError('ntp', address, error as Error);
+  const { peers, clients, administration, metrics, ntp } = listen;
+  for (const [name, address] of Object.entries({ peers, clients, administration, metrics, ntp })) {
+    if (address === null) continue;
+    try {
+      await closeAll(await openEachAddress(address, name === 'ntp' ? openDatagramPort : openTcpPort));
+    } catch (error) {
+      throw new ListenError(name, address, error as Error);
+    }
   }
 }
 
-function probeListener(name: string, address: HostPort): Promise<void> {
-  return new Promise((resolve, reject) => {
-    // A peer may be dialling just now.
-    const server = createServer((socket) => socket.destroy());
-    server.once('error', (error) => reject(new ListenError(name, address, error)));
-    server.listen(address.port, address.host, () => server.close(() => resolve()));
-  });
+async function openTcpPort(address: HostPort): Promise<OpenPort> {
+  // A peer may be dialling just now.
+  const server = createServer((socket) => socket.destroy());
+  const port = await listenOn(server, address);
+  return { port, close: () => new Promise((resolve) => server.close(resolve)) };
 }

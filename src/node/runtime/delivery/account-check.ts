@@ -14,28 +14,41 @@ import { classifySmtpError, mayConcernOnlyRecipient } from './smtp-errors.js';
 /** Servers lock an account after many wrong passwords, and all nodes may share one. */
 const RETRY_MS = HOUR_MS;
 
+/** Stands for the first subscriber's domain. It is reserved, and takes no mail (RFC 2606). */
+const OUTSIDE_DOMAIN = 'example.com';
+
+/** The e-mail addresses of the subscribers. */
+type MailContacts = () => AsyncIterable<string> | Iterable<string>;
+
+const domainOf = (address: string): string => address.replace(/^.*@/, '').toLowerCase();
+
 export class MailAccountCheck {
   readonly #smtp: SmtpConfig;
+  readonly #contacts: MailContacts;
   readonly #alarm: CheckAlarm;
   readonly #job = new DailyJob(() => this.check(), RETRY_MS);
   #hasFailed = false;
 
-  constructor(smtp: SmtpConfig, logger: Logger) {
+  constructor(smtp: SmtpConfig, logger: Logger, contacts: MailContacts = () => []) {
     this.#smtp = smtp;
+    this.#contacts = contacts;
     this.#alarm = new CheckAlarm('MAIL_ACCOUNT_FAILS', logger, 'warning');
   }
 
   /** Never rejects. @returns whether the server would take mail from this node */
   async check(): Promise<boolean> {
+    let recipient = senderAddress(this.#smtp.sender);
     try {
-      await new SmtpClient(this.#smtp).tryEnvelope().catch((error: unknown) => {
-        // A sender's address often has no mailbox.
+      recipient = await this.#recipient(recipient);
+      await new SmtpClient(this.#smtp).tryEnvelope(recipient).catch((error: unknown) => {
+        // The recipient need not have a mailbox.
         if (!mayConcernOnlyRecipient(error)) throw error;
       });
-      this.passed();
+      this.#hasFailed = false;
+      this.#alarm.update(null);
       return true;
     } catch (error) {
-      const failure = classifySmtpError(error, this.#smtp, senderAddress(this.#smtp.sender));
+      const failure = classifySmtpError(error, this.#smtp, recipient);
       // One failure may be a restart of the server.
       if (
         this.#hasFailed ||
@@ -48,10 +61,17 @@ export class MailAccountCheck {
     }
   }
 
-  /** The server has accepted this node's account. */
-  passed(): void {
-    this.#hasFailed = false;
-    this.#alarm.update(null);
+  /**
+   * A server takes mail for its own domain from anybody, so only another domain shows whether it relays. It need not relay if all
+   * subscribers are in the sender's domain.
+   */
+  async #recipient(sender: string): Promise<string> {
+    let hasContacts = false;
+    for await (const address of this.#contacts()) {
+      if (domainOf(address) !== domainOf(sender)) return `postmaster@${domainOf(address)}`;
+      hasContacts = true;
+    }
+    return hasContacts ? sender : `postmaster@${OUTSIDE_DOMAIN}`;
   }
 
   close(): void {

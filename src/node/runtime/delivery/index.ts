@@ -42,8 +42,9 @@ export function startNoticeDelivery(core: NodeCore, config: NoticeConfig, logger
   });
   const reports = new ReportAttachments(core, issuer ?? cluster);
   const email = smtp === null ? null : new SmtpTransport(smtp, cluster);
-  const dispatcher = new Dispatcher(createDispatcherHost(core, reports), { email, webhook }, logger);
-  const account = smtp === null ? null : new MailAccountCheck(smtp, logger);
+  const host = createDispatcherHost(core, reports);
+  const dispatcher = new Dispatcher(host, { email, webhook }, logger);
+  const account = smtp === null ? null : new MailAccountCheck(smtp, logger, () => mailContacts(host));
   const weaknesses = noticeConfigWarnings(config);
   for (const message of weaknesses) logger.notify({ severity: 'warning', code: 'MAIL_WITHOUT_TLS', message });
   return {
@@ -53,8 +54,9 @@ export function startNoticeDelivery(core: NodeCore, config: NoticeConfig, logger
     testMail: async (to) => {
       const result = await sendTestMail(smtp, { cluster, node }, to);
       if (result.problem === '') {
-        account?.passed();
         dispatcher.retryNow('email');
+        // A test message to the operator's own domain does not show that the server relays.
+        await account?.check();
       }
       return { ...result, warnings: [...weaknesses] };
     },
@@ -63,6 +65,14 @@ export function startNoticeDelivery(core: NodeCore, config: NoticeConfig, logger
       dispatcher.close();
     },
   };
+}
+
+async function* mailContacts(host: DispatcherHost): AsyncIterable<string> {
+  for (const subscriber of [...host.subscribers().keys()]) {
+    const { details } = host.mailbox(subscriber);
+    const contacts = details === null ? [] : ((await host.details(details))?.contacts ?? []);
+    for (const { way, address } of contacts) if (way === 'email') yield address;
+  }
 }
 
 const createDispatcherHost = (core: NodeCore, reports: ReportAttachments): DispatcherHost => ({

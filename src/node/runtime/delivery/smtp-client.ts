@@ -66,10 +66,10 @@ export class SmtpClient {
   }
 
   /**
-   * Begins a message to the sender's own address, and hangs up when the server asks for the content. Nodemailer cannot stop earlier, and a
+   * Begins a message, and hangs up when the server asks for the content. Nodemailer cannot stop earlier, and a
    * server delivers nothing without the final dot. Rejects like `send`.
    */
-  async tryEnvelope(): Promise<void> {
+  async tryEnvelope(to: string): Promise<void> {
     const [mailer, accepted] = [createMailer(this.#config, this.#variables), new AbortController()];
     const own = { name: '', address: senderAddress(this.#config.sender) };
     mailer.use('stream', ({ message }, done) => {
@@ -77,7 +77,7 @@ export class SmtpClient {
       done();
     });
     try {
-      await mailer.sendMail({ from: own, to: own, signal: accepted.signal });
+      await mailer.sendMail({ from: own, to: { name: '', address: to }, signal: accepted.signal });
     } catch (error) {
       if (!accepted.signal.aborted) throw error;
     } finally {

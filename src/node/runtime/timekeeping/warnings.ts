@@ -4,6 +4,7 @@
  */
 
 import type { AnomalyEvent, ClockService, ClockStatus } from '#clock/index.js';
+import { profiles } from '#clock/core/profile.js';
 import { formatAtMost } from '#base/time/duration-text.js';
 import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import type { Logger } from '../../core/environment.js';
@@ -42,8 +43,11 @@ export function budgetWarning(
   return { isWaiting: !serves, message };
 }
 
-const RATE_LIMITED =
-  'the server seems to limit its rate, and is asked only every 8 s; exempt this host from the limit (ntpd: "restrict" without "limited"), or set pollSeconds to 8';
+function rateLimitNote(pollNs: bigint): string {
+  const seconds = Number(pollNs / NS_PER_S);
+  const orSlower = pollNs <= profiles.leased.pollNs ? `, or set pollSeconds to ${seconds}` : '';
+  return `the server seems to limit its rate, and is asked only every ${seconds} s; exempt this host from the limit (ntpd: "restrict" without "limited")${orSlower}`;
+}
 
 /** Why sources give a wider bound than their configuration asks for. */
 export const sourceNotes = ({
@@ -51,7 +55,9 @@ export const sourceNotes = ({
   kernelStamps,
 }: Pick<ClockStatus, 'sources' | 'kernelStamps'>): readonly string[] => [
   ...(kernelStamps ?? []).flatMap(({ source, note }) => (note === null ? [] : `${source}: ${note}`)),
-  ...sources.flatMap(({ name, isRateLimited }) => (isRateLimited === true ? `${name}: ${RATE_LIMITED}` : [])),
+  ...sources.flatMap(({ name, rateLimitedPollNs: pollNs }) =>
+    pollNs === undefined ? [] : `${name}: ${rateLimitNote(pollNs)}`,
+  ),
 ];
 
 export class ClockWarnings {

@@ -436,9 +436,13 @@ test('a bug in one e-mail is not taken for an outage of the mail server', async 
 });
 
 /** What two daily checks in a row report. */
-async function warningsOfChecks(config: SmtpConfig): Promise<string> {
+async function warningsOfChecks(config: SmtpConfig, contacts: readonly string[] = []): Promise<string> {
   const warnings: string[] = [];
-  const account = new MailAccountCheck(config, { notify: ({ message }) => void warnings.push(message) });
+  const account = new MailAccountCheck(
+    config,
+    { notify: ({ message }) => void warnings.push(message) },
+    () => contacts,
+  );
   account.close();
   await account.check();
   await account.check();
@@ -463,6 +467,24 @@ for (const [stage, reply, warning] of [
     t.regex(await warningsOfChecks(config), warning ?? /^$/);
     t.true(server.commands.includes('MAIL FROM:<notices@taa.example>'));
     t.deepEqual(server.received, []);
+  });
+
+for (const [subscribers, contacts, recipient, warning] of [
+  ['there is no subscriber yet', [], 'postmaster@example.com', /have the relay admit/],
+  [
+    'a subscriber is elsewhere',
+    ['a@taa.example', 'b@tsa.example'],
+    'postmaster@tsa.example',
+    /have the relay admit/,
+  ],
+  ['all subscribers are in that domain', ['a@TAA.example'], 'notices@taa.example', null],
+] as const)
+  test(`the daily check ${warning ? 'warns of' : 'accepts'} a server that takes mail only for its own domain, if ${subscribers}`, async (t) => {
+    const { server, config } = await mailServer(t);
+    server.replies.RCPT = (line) =>
+      line.includes('@taa.example') ? '250 OK' : '554 5.7.1 Relay access denied';
+    t.regex(await warningsOfChecks(config, contacts), warning ?? /^$/);
+    t.true(server.commands.includes(`RCPT TO:<${recipient}>`));
   });
 
 test('a node that uses OAuth is told to have SMTP AUTH allowed, and nothing about passwords', async (t) => {

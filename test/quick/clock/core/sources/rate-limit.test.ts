@@ -1,6 +1,7 @@
 /** The clock beside a server that drops requests which come too fast. */
 import test from 'ava';
 import { MINUTE, NS_PER_S } from '#base/time/types.js';
+import { isServing } from '#clock/core/peer-relation.js';
 import { fasterProfile, profiles } from '#clock/core/profile.js';
 import { sourceNotes } from '#node/runtime/timekeeping/warnings.js';
 import { SimulatedWorld } from '../../../../support/clock/simulated-world.js';
@@ -12,16 +13,19 @@ const polledEvery = (seconds: bigint): SimulatedWorld =>
     reference: { profile: fasterProfile(profiles.leased, seconds * NS_PER_S) },
   });
 
-const LOCKED_OUT = 72;
-
-/** ntpd 4.2.8 with `restrict … limited`: each answer adds to a debt of seconds, and a request near the limit renews the lockout. */
-function limitRate(world: SimulatedWorld, debt = 0): void {
+/**
+ * ntpd 4.2.8 with `restrict … limited`: each answer adds to a debt of seconds, and a request near the limit renews the lockout.
+ * @param average as in `discard average`: the server allows one request in 2^average seconds
+ */
+function limitRate(world: SimulatedWorld, average = 3, isLockedOut = false): void {
+  const head = 2 ** average;
+  let debt = isLockedOut ? 9 * head : 0;
   let last = world.mono / NS_PER_S;
   world.send = () => {
     debt = Math.max(0, debt - Number(world.mono / NS_PER_S - last));
     last = world.mono / NS_PER_S;
-    world.server().loss = debt < 56 ? 0 : 1;
-    if (debt < 64) debt = debt < 56 ? debt + 6 : LOCKED_OUT;
+    world.server().loss = debt < 7 * head ? 0 : 1;
+    if (debt < 8 * head) debt = debt < 7 * head ? debt + head - 2 : 9 * head;
     return true;
   };
 }
@@ -34,29 +38,46 @@ function samplesInAMinute(world: SimulatedWorld): number {
   return (sourceOf(world)?.accepted ?? 0) - before;
 }
 
-for (const seconds of [2n, 4n])
-  test(`a poll of ${seconds} s slows down for a server that limits its rate, and the clock stays synchronised`, (t) => {
+for (const [seconds, average, remedy] of [
+  [2n, 3, /every 8 s; .* pollSeconds to 8$/],
+  [4n, 3, /every 8 s; .* pollSeconds to 8$/],
+  [2n, 4, /every 16 s; .* pollSeconds to 16$/],
+] as const)
+  test(`a poll of ${seconds} s slows down for "discard average ${average}", and the clock stays synchronised`, (t) => {
     const world = polledEvery(seconds);
-    limitRate(world);
-    world.run(MINUTE);
+    limitRate(world, average);
+    world.run(10n * MINUTE);
     const eventsOfStart = world.events.length;
     world.run(75n * MINUTE);
     t.is(world.reading().state, 'synchronised');
     t.false(world.events.slice(eventsOfStart).some(({ kind }) => kind === 'transition'));
-    t.regex(
-      sourceNotes({ sources: world.discipline.sourceStatus() }).join(),
-      /^nict: .*limit its rate.*pollSeconds/,
-    );
-    t.true(samplesInAMinute(world) >= 7);
+    t.regex(sourceNotes({ sources: world.discipline.sourceStatus() }).join(), remedy);
+    t.true(samplesInAMinute(world) >= Math.floor(60 / 2 ** average));
   });
 
-test('a clock that starts while its server has locked it out gets its time', (t) => {
-  const world = polledEvery(16n);
-  limitRate(world, LOCKED_OUT);
-  world.run(4n * MINUTE);
-  t.is(world.reading().state, 'synchronised');
-  t.false(sourceOf(world)?.isRateLimited, 'the configured poll is slow enough');
-});
+for (const [seconds, average, remedy] of [
+  [8n, 4, /every 16 s; .* pollSeconds to 16$/],
+  [16n, 5, /every 32 s; .*"limited"\)$/],
+] as const)
+  test(`with a poll of ${seconds} s and "discard average ${average}", the clock serves all the time`, (t) => {
+    const world = polledEvery(seconds);
+    limitRate(world, average);
+    world.run(10n * MINUTE);
+    for (let minute = 0; minute < 90; minute++) {
+      world.run(MINUTE);
+      t.true(isServing(world.reading().state));
+    }
+    t.regex(sourceNotes({ sources: world.discipline.sourceStatus() }).join(), remedy);
+  });
+
+for (const average of [3, 4])
+  test(`a clock that starts while "discard average ${average}" has locked it out gets its time`, (t) => {
+    const world = polledEvery(16n);
+    limitRate(world, average, true);
+    world.run(6n * MINUTE);
+    t.is(world.reading().state, 'synchronised');
+    t.is(sourceOf(world)?.rateLimitedPollNs, undefined, 'the configured poll is slow enough');
+  });
 
 test('the configured poll returns within an hour after the rate limit is lifted', (t) => {
   const world = polledEvery(2n);
@@ -64,7 +85,7 @@ test('the configured poll returns within an hour after the rate limit is lifted'
   world.run(5n * MINUTE);
   world.send = () => true;
   world.run(60n * MINUTE);
-  t.false(sourceOf(world)?.isRateLimited);
+  t.is(sourceOf(world)?.rateLimitedPollNs, undefined);
   t.true(samplesInAMinute(world) >= 25);
 });
 

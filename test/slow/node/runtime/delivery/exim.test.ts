@@ -30,8 +30,8 @@ import { readMail } from '../../../../support/node/runtime/read-mail.js';
       values: {},
     } as const;
     const envelope = { letter, subscriber: 's-1', details: '01', language: 'ja', files: [] } as const;
-    await new SmtpClient({ ...config, sender: 'ops@yamada.example' }, {}).tryEnvelope();
-    await t.throwsAsync(new SmtpClient({ ...config, sender: 'ops@other.example' }, {}).tryEnvelope(), {
+    await new SmtpClient(config, {}).tryEnvelope('ops@yamada.example');
+    await t.throwsAsync(new SmtpClient(config, {}).tryEnvelope('postmaster@other.example'), {
       message: /relay not permitted/,
     });
     const outcomes = [];

@@ -1,0 +1,73 @@
+/**
+ * Where a peer's clock is asked. A host name is looked up every hour, and every few seconds while the peer is silent, because the peer may
+ * have moved. Each such look-up also turns to the name's next address. While the name server fails, the known addresses stay in use.
+ */
+
+import { lookup } from 'node:dns/promises';
+import { isIP } from 'node:net';
+import { HOUR, NS_PER_S } from '#base/time/types.js';
+import type { HostPort } from '#platform/wire/host-port.js';
+
+/** Until a moved peer is found again, its clock confirms no audit. This is a small part of a lease. */
+const LOOK_UP_IN_SILENCE_NS = 5n * NS_PER_S;
+/** One or two requests without an answer are lost datagrams. */
+const UNANSWERED_TO_LOOK_UP = 3;
+
+export class PeerAddress implements HostPort {
+  readonly host: string;
+  readonly port: number;
+  /** In the order in which they are tried. */
+  #addresses: readonly string[] = [];
+  #used: string | null = null;
+  #unresolved: Error | null = null;
+  #unanswered = 0;
+  #lookedUpMono: bigint;
+  #isLookingUp = false;
+
+  constructor({ host, port }: HostPort, mono: bigint) {
+    this.host = host;
+    this.port = port;
+    this.#lookedUpMono = mono;
+    if (isIP(host) === 0) void this.#lookUp();
+    else this.#addresses = [host];
+  }
+
+  /**
+   * The IP address for the next request, which counts as unanswered until `answered` is called.
+   * @param canReach whether this node has a socket for an address
+   * @returns the error of the look-up if no address is known, or null during the first look-up
+   */
+  forRequest(mono: bigint, canReach: (address: string) => boolean): string | Error | null {
+    const interval = this.#isSilent ? LOOK_UP_IN_SILENCE_NS : HOUR;
+    if (isIP(this.host) === 0 && !this.#isLookingUp && mono - this.#lookedUpMono >= interval) {
+      this.#lookedUpMono = mono;
+      void this.#lookUp();
+    }
+    this.#unanswered++;
+    this.#used = this.#addresses.find(canReach) ?? this.#addresses[0] ?? null;
+    return this.#used ?? this.#unresolved;
+  }
+
+  answered(): void {
+    this.#unanswered = 0;
+  }
+
+  get #isSilent(): boolean {
+    return this.#unanswered >= UNANSWERED_TO_LOOK_UP;
+  }
+
+  async #lookUp(): Promise<void> {
+    this.#isLookingUp = true;
+    try {
+      // IPv4 comes first, because nodes up to 0.10.0 open only the IPv4 address of their name.
+      const found = (await lookup(this.host, { all: true })).toSorted((a, b) => a.family - b.family);
+      const addresses = [...new Set(found.map(({ address }) => address))];
+      const used = addresses.indexOf(this.#used ?? '');
+      const first = used < 0 ? 0 : used + (this.#isSilent ? 1 : 0);
+      this.#addresses = [...addresses.slice(first), ...addresses.slice(0, first)];
+    } catch (error) {
+      this.#unresolved = error as Error;
+    }
+    this.#isLookingUp = false;
+  }
+}
