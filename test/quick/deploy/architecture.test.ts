@@ -8,7 +8,11 @@ const read = (path: string): string => readFileSync(path, 'utf8');
 const sections = read('docs/internals/architecture.md').split(/^## /m);
 const section = (title: string): string => sections.find((text) => text.startsWith(title)) ?? '';
 
-const entries = [...section('The entries').matchAll(/^\| `([a-z-]+)` \|/gm)].map(([, name = '']) => name);
+const entries = [
+  ...section('The entries').matchAll(/^\| \[`([a-z-]+)`]\(\.\.\/\.\.\/src\/\1\/README\.md\) \|/gm),
+].map(([, name = '']) => name);
+
+const withOneScreen = entries.filter((name) => name !== 'raft');
 
 /** The entries that an entry names in imports of values and types, in dynamic imports, and as workers. */
 function importsOf(entry: string): string[] {
@@ -23,7 +27,7 @@ function importsOf(entry: string): string[] {
     .flatMap((path) => /^src\/([^/]+)/.exec(path)?.[1] ?? []);
 }
 
-test('the table of the entries names every folder of src once', (t) => {
+test('the table of the entries links the README of every folder of src once', (t) => {
   t.deepEqual(entries.toSorted(), readdirSync('src').sort());
 });
 
@@ -57,4 +61,29 @@ test('each step of an audit links the file that declares the class or function o
   t.is(steps.length, path.match(/^\d+\. /gm)?.length ?? -1);
   for (const [, name = '', file = ''] of steps)
     t.regex(read(file), new RegExp(`^export (class|function) ${name}\\b`, 'm'), file);
+});
+
+test('the README of each entry fits one screen, and names three to five files to read first', (t) => {
+  for (const entry of withOneScreen) {
+    const text = read(`src/${entry}/README.md`);
+    const files = /^## Read first\n([^#]*)/m.exec(text)?.[1]?.match(/^- `/gm) ?? [];
+    t.true(text.split('\n').length <= 45 && files.length >= 3 && files.length <= 5, entry);
+  }
+});
+
+test('the READMEs of the entries and the page on design name files and folders that exist', (t) => {
+  for (const page of [
+    'docs/internals/design.md',
+    ...withOneScreen.map((entry) => `src/${entry}/README.md`),
+  ]) {
+    const paths = [...read(page).matchAll(/`((?:src|test)\/[\w./-]+|[\w/-]+\.ts)`/g)].map(
+      ([, path = '']) => path,
+    );
+    const folders = ['.', posix.dirname(page), posix.join(posix.dirname(page), 'core')];
+    t.deepEqual(
+      paths.filter((path) => !folders.some((folder) => existsSync(join(folder, path)))),
+      [],
+      page,
+    );
+  }
 });
