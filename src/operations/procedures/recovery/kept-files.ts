@@ -14,6 +14,7 @@ import { usageError } from '../../cluster-client/errors.js';
 import type { IndexedLeaf, LogReader } from '../../cluster-client/log-reader.js';
 import { readFileOf } from '../../operator/trust.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import { decodeEvidenceFile } from '#evidence/coverage/file.js';
 import { instantIn } from '#evidence/doubts/record-fields.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 import { decodeDoubtsFile, verifyDoubts } from '#evidence/doubts/file.js';
@@ -172,14 +173,19 @@ async function readKeptFile(
     evidence.receipts.push(file);
     return;
   }
-  const doubtsFile = orNull(() => decodeBracket(bytes))?.doubts ?? bytes;
-  const root = orNull(() => decodeDoubtsFile(doubtsFile))?.record;
-  if (root === undefined && OTHER_FILE_OF_STORE.test(file)) return;
-  if (root === undefined) throw usageError('it is not a receipt, a doubts file or a bracket with a doubt');
-  const verified = verifyDoubts(doubtsFile, trustOfGenesis(genesis), nodeVerifier);
-  if (!verified.ok) throw new ProofError(`it does not verify: ${verified.message}`);
-  if (!(await holdsLeaf(log, root))) evidence.doubts.push(...verified.doubts);
+  for (const doubtsFile of doubtsFilesIn(bytes)) {
+    const root = orNull(() => decodeDoubtsFile(doubtsFile))?.record;
+    if (root === undefined && OTHER_FILE_OF_STORE.test(file)) return;
+    if (root === undefined)
+      throw usageError('it is not a receipt, a doubts file, an evidence file or a bracket with a doubt');
+    const verified = verifyDoubts(doubtsFile, trustOfGenesis(genesis), nodeVerifier);
+    if (!verified.ok) throw new ProofError(`it does not verify: ${verified.message}`);
+    if (!(await holdsLeaf(log, root))) evidence.doubts.push(...verified.doubts);
+  }
 }
+
+const doubtsFilesIn = (bytes: Uint8Array): readonly Uint8Array[] =>
+  orNull(() => decodeEvidenceFile(bytes))?.doubts ?? [orNull(() => decodeBracket(bytes))?.doubts ?? bytes];
 
 /** Reads only the records that the cluster lacks, and proves each one that it uses under the cluster's genesis. */
 export async function readLostRecords(

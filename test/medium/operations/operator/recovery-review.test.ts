@@ -39,6 +39,7 @@ import {
   thefts,
   token,
 } from '../../../support/evidence/answer-stories.js';
+import { evidenceFileOf } from '../../../support/evidence/coverage.js';
 import { unitCertificate } from '../../../support/evidence/token-maker.js';
 
 const NODES = ['with an index', 'without an index', 'without old records', 'of release 0.7'] as const;
@@ -83,6 +84,10 @@ class Story extends TwoSubscribers {
 
   async keepDoubts(name: string): Promise<void> {
     writeFileSync(join(this.#folder, name), await this.doubtsFile());
+  }
+
+  async keepPublishedEvidence(): Promise<void> {
+    writeFileSync(join(this.#folder, 'tsa1.evidence'), await evidenceFileOf(this));
   }
 
   async connect(kind: Node): Promise<Connection> {
@@ -315,6 +320,22 @@ test.serial('a receipt from another recovery of the same backup is lost', async 
   t.like(await tsa.review('without an index'), { lostAudits: { count: 1 } });
   t.is((await tsa.review('without old records')).uncompared.length, 1);
 });
+
+test.serial(
+  'evidence that was published after another recovery of the backup shows its doubts',
+  async (t) => {
+    const tsa = audited(new Story(t));
+    const restore = tsa.backup();
+    tsa.recover(HOUR);
+    reportClockFault(tsa, 'n1');
+    await tsa.keepPublishedEvidence();
+    restore();
+    tsa.recoverAndHold(2n * HOUR);
+    t.like((await tsa.review('with an index')).lostReports, [
+      { action: { command: 'addDoubt', node: 'n1' } },
+    ]);
+  },
+);
 
 test.serial(
   'receipts that may show a rollback are looked up, and only that of a conflict blocks the release',
