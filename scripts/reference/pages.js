@@ -170,7 +170,7 @@ TSAs, and records that the node already has are *local*, and wait for nothing. \
 | lists and other displays | shown, with a warning that names the node and the age of its state. The exit code stays |
 | the answer about a token, document or certificate | A Yes becomes Provisional. The doubts that the node knows count. No proof file or doubts file is saved |
 | \`audit verify\`, \`archive export\` | do their work, say which records may be missing, and exit with 6 |
-| \`coverage publish\` | creates no file, leaves \`metrics.txt\` alone, and exits with 6 |
+| \`coverage publish\` | replaces an evidence file that the state continues, writes and removes nothing else, and exits with 6 |
 | \`service export-final\` | refused, with exit code 3 |
 | \`service page\`, \`taad backup\` | made, with a warning |
 
@@ -178,7 +178,7 @@ TSAs, and records that the node already has are *local*, and wait for nothing. \
 
 \`coverage publish\` and \`service export-final\` replace an evidence file or a doubts file only by a file that continues it, or that shows a
 later recovery. For example, a file with a doubt stays if the node's log lacks that doubt, whatever the dates say. The command then exits
-with 6. A damaged file is replaced, and a TSA's withdrawn consent removes its files.
+with 6. A damaged file is replaced, and only a withdrawal of consent that a current node shows removes files.
 
 ## People who are not registered
 

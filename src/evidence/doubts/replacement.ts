@@ -30,3 +30,24 @@ export function mayReplaceEvidence(held: Evidence, next: Evidence): boolean {
     next.doubts.some((now) => (!isSameDevice || now.device === old.device) && mayReplaceDoubts(old, now)),
   );
 }
+
+/** Why a current log does not continue a published file. */
+export type Divergence =
+  /** The file shows a recovery, and the log a later one in its place. */
+  | 'repeatedRecovery'
+  /** The file shows a recovery, and the log is that of the nodes which were given up. */
+  | 'missedRecovery'
+  | 'rollback';
+
+/** Each recovery leaves a doubt. Two recoveries from the same copy differ in nothing but its time. */
+const recoveryTimes = (files: readonly VerifiedDoubts[]): readonly bigint[] =>
+  files.flatMap(({ doubts }) =>
+    doubts.filter(({ cause }) => cause === 'recovery').map(({ reported }) => reported),
+  );
+
+export function divergenceOf(held: readonly VerifiedDoubts[], next: readonly VerifiedDoubts[]): Divergence {
+  const known = recoveryTimes(next);
+  const unknown = recoveryTimes(held).filter((time) => !known.includes(time));
+  if (unknown.length === 0) return 'rollback';
+  return known.some((time) => unknown.every((lost) => lost < time)) ? 'repeatedRecovery' : 'missedRecovery';
+}

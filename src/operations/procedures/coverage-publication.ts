@@ -18,12 +18,19 @@ import { checkPage } from '#verifier/pages/pages.js';
 import { HOUR } from '#base/time/types.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { verifyEvidenceFile } from '#evidence/coverage/file.js';
-import { dueAt, formatDay } from '#evidence/coverage/statement.js';
+import { dayOf, dueAt, formatDay } from '#evidence/coverage/statement.js';
 import type { Genesis } from '#evidence/genesis.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
-import { publishLists, READABLE_FOR_ALL, withdrawLists, type PublishedLists } from './list-publication.js';
-import { readFileIfPresent } from '#node/store/backup/files.js';
-import { CliError, exitCodes } from '../cluster-client/errors.js';
+import { listFilesOf, publishLists, READABLE_FOR_ALL, type PublishedLists } from './list-publication.js';
+import { EvidenceKept, filesOf, notContinued, readPublished } from './published-files.js';
+import {
+  removeWithdrawnFiles,
+  type ConsentSource,
+  type NotUpdated,
+  type Withdrawals,
+} from './withdrawn-files.js';
+import { CliError } from '../cluster-client/errors.js';
+import type { PossiblyOld } from '../cluster-client/possibly-old.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { mayReplaceEvidence } from '#evidence/doubts/replacement.js';
 
@@ -44,6 +51,7 @@ export interface PublishedCoverage extends PublishedLists {
   readonly evidence: string;
   readonly days: number;
   readonly lastDay: string | null;
+  /** Never true for a retired TSA, which is expected to have no tokens. */
   readonly isLastDayEmpty: boolean;
   /** The cluster should have recorded a later day by now. */
   readonly isOverdue: boolean;
@@ -60,12 +68,8 @@ export const publicationMetrics = (published: readonly PublishedCoverage[], nowM
   ].join('\n');
 
 /** What the public files of all devices are made from. */
-export interface CoverageSource extends Pick<CoverageSite, 'genesis' | 'genesisFile'> {
-  readonly connection: Pick<Connection, 'possiblyOld'>;
-  readonly log: LogReader;
+export interface CoverageSource extends ConsentSource, Pick<CoverageSite, 'genesisFile'> {
   readonly closed: ClosedCluster | null;
-  readonly clients: readonly Client__Output[];
-  readonly choices: Awaited<ReturnType<typeof coverageChoices>>;
   readonly assemble: Awaited<ReturnType<typeof evidenceAssembler>>;
 }
 
@@ -84,29 +88,16 @@ export async function coverageSourceOf(
   };
 }
 
-const filesOf = (directory: string, name: string): Pick<PublishedCoverage, 'page' | 'evidence'> => ({
-  page: join(directory, `${name}.html`),
-  evidence: join(directory, `${name}.evidence`),
-});
-
-/** A file was left as it is, because publishing could have taken a doubt away. */
-export class EvidenceKept extends CliError {
-  constructor(message: string) {
-    super(exitCodes.notFullyChecked, 'EVIDENCE_KEPT', message);
-  }
-}
-
-export const notContinued = (file: string): EvidenceKept =>
-  new EvidenceKept(
-    `${file} is kept, because the node's evidence does not continue it. If taactl status shows a quorum, the log was rolled back: keep a copy of the file, and run taactl audit verify`,
-  );
-
-/** Each file is verified first and replaced atomically, so a failure leaves the earlier one. @throws RpcError; ProofError; EvidenceKept */
+/**
+ * Each file is verified first and replaced atomically, so a failure leaves the earlier one. A state that may be old only replaces an evidence
+ * file that it continues, so that a new doubt gets out during an outage too.
+ * @throws RpcError; ProofError; EvidenceKept
+ */
 export async function publishDevice(
   { connection, log, genesis, genesisFile, closed, choices, assemble }: CoverageSource,
   directory: string,
   client: Client__Output,
-  hasLists: boolean,
+  writesLists: boolean,
 ): Promise<PublishedCoverage> {
   const [{ device }, name] = [client, nameOf(client)];
   const { page, evidence } = filesOf(directory, name);
@@ -116,38 +107,40 @@ export async function publishDevice(
     throw new ProofError(
       `the evidence of ${name} does not verify with this genesis, and is not published: ${verified.message}`,
     );
-  const isCurrent = connection.possiblyOld === null;
-  const present = await readFileIfPresent(evidence);
+  const old = connection.possiblyOld;
   // The TSA may have withdrawn its consent since, or got a doubt.
-  if (present === null && !isCurrent)
+  if (old !== null && !existsSync(evidence))
     throw new EvidenceKept(`${evidence} is not created from a state that may be old`);
-  const held = present && verifyEvidenceFile(present, trustOfGenesis(genesis), nodeVerifier);
-  if (held?.ok === true && !mayReplaceEvidence(held, verified)) throw notContinued(evidence);
+  const held = await readPublished(evidence, genesis);
+  if (held !== null && !mayReplaceEvidence(held, verified))
+    throw notContinued(evidence, held.doubts, verified.doubts, old);
   await writeFileAtomically(evidence, file, READABLE_FOR_ALL);
-  await writeFileAtomically(
-    page,
-    bytesOf(checkPage({ evidence: file, genesis: genesisFile, hasLists })),
-    READABLE_FOR_ALL,
-  );
+  if (old === null) {
+    // Lists that are kept without a consent still give their holders a Yes.
+    const hasLists = writesLists || (await listFilesOf(directory, device)).length > 0;
+    const html = checkPage({ evidence: file, genesis: genesisFile, hasLists });
+    await writeFileAtomically(page, bytesOf(html), READABLE_FOR_ALL);
+  }
   const lists =
-    hasLists && isCurrent
+    writesLists && old === null
       ? await publishLists(log, directory, device, genesis, closed?.endedAt)
       : { newLists: 0, oversizedLists: [] };
   const last = statements.at(-1);
-  const nextDay = Math.max(choices.get(device)?.day ?? 0, last === undefined ? 0 : last.day + 1);
+  const nextDay = Math.max(dayOf(choices.get(device)?.time ?? 0n), last === undefined ? 0 : last.day + 1);
   return {
     ...{ device, name, page, evidence, days: statements.length },
     ...lists,
     lastDay: last === undefined ? null : formatDay(last.day),
-    isLastDayEmpty: closed === null && last?.units.length === 0,
+    isLastDayEmpty: closed === null && !client.retired && last?.units.length === 0,
     isOverdue: closed === null && verified.doubts.some(({ asOf }) => asOf > dueAt(nextDay) + OVERDUE_AFTER),
   };
 }
 
-export interface Publication {
+export interface Publication extends Pick<Withdrawals, 'removed'> {
   readonly published: readonly PublishedCoverage[];
-  /** The TSAs whose files stay as they were. */
-  readonly refused: readonly { readonly name: string; readonly error: Error }[];
+  /** The TSAs of which some files stay as they were. */
+  readonly refused: readonly NotUpdated[];
+  readonly possiblyOld: PossiblyOld | null;
   /** Every file holds the cluster's current state. */
   readonly isComplete: boolean;
 }
@@ -157,15 +150,11 @@ export async function publishCoverage(connection: Connection, site: CoverageSite
   const [{ directory }, source] = [site, await coverageSourceOf(connection, site)];
   if (!existsSync(directory)) await mkdir(directory);
   const published: PublishedCoverage[] = [];
-  const refused: Publication['refused'][number][] = [];
+  const { removed, kept } = await removeWithdrawnFiles(source, directory);
+  const refused = [...kept];
   for (const client of source.clients) {
-    const [name, choice] = [nameOf(client), source.choices.get(client.device)];
-    if (choice === undefined) continue;
-    if (!choice.isPublic || !client.publishesLists) await withdrawLists(directory, client.device);
-    if (!choice.isPublic) {
-      for (const path of Object.values(filesOf(directory, name))) await rm(path, { force: true });
-      continue;
-    }
+    if (source.choices.get(client.device)?.isPublic !== true) continue;
+    const name = nameOf(client);
     try {
       published.push(await publishDevice(source, directory, client, client.publishesLists));
     } catch (error) {
@@ -175,10 +164,11 @@ export async function publishCoverage(connection: Connection, site: CoverageSite
       else throw error;
     }
   }
-  // Otherwise the metric keeps its date, so that the alert about old evidence fires if this lasts.
-  const isComplete = connection.possiblyOld === null && refused.length === 0;
+  const { possiblyOld } = connection;
+  // After an incomplete run the metric keeps its date, so that the alert about old evidence fires if this lasts.
+  const isComplete = possiblyOld === null && refused.length === 0;
   if (isComplete) await writeMetrics(join(directory, 'metrics.txt'), published);
-  return { published, refused, isComplete };
+  return { published, removed, refused, possiblyOld, isComplete };
 }
 
 const writeMetrics = (file: string, published: readonly PublishedCoverage[]): Promise<void> =>

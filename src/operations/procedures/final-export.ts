@@ -18,9 +18,10 @@ import { verifyEvidenceFile } from '#evidence/coverage/file.js';
 import { verifyDoubts } from '#evidence/doubts/file.js';
 import type { Genesis } from '#evidence/genesis.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
-import { notContinued, coverageSourceOf, publishDevice, type CoverageSite } from './coverage-publication.js';
+import { coverageSourceOf, publishDevice, type CoverageSite } from './coverage-publication.js';
 import { exportGapProofs, type ExportedGapProofs } from './gap-proof-export.js';
 import { HourlyLists, READABLE_FOR_ALL } from './list-publication.js';
+import { notContinued } from './published-files.js';
 import { exportServiceFolders, type ServiceFolder } from './service-folders.js';
 import { readFileIfPresent } from '#node/store/backup/files.js';
 import { requireCurrent } from '../cluster-client/possibly-old.js';
@@ -105,7 +106,8 @@ async function replaceDoubts(path: string, file: Uint8Array, trust: BundleTrust)
   const [held, next] = [await readFileIfPresent(path), file].map(
     (each) => each && verifyDoubts(each, trust, nodeVerifier),
   );
-  if (held?.ok === true && next?.ok === true && !mayReplaceDoubts(held, next)) throw notContinued(path);
+  if (held?.ok === true && next?.ok === true && !mayReplaceDoubts(held, next))
+    throw notContinued(path, [held], [next], null);
   await writeFileAtomically(path, file, READABLE_FOR_ALL);
 }
 

@@ -1,6 +1,6 @@
 /** Keeps the hourly token lists of a device beside its public evidence file. An hour is written once, when no list can be added to it. */
 
-import { readdir, rm } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ListAnchors } from '../auditor/evidence/anchored-lists.js';
 import { checkpointFields, ProofError } from '../auditor/evidence/leaf-proof.js';
@@ -37,12 +37,20 @@ export interface PublishedLists {
 
 export const isListFileName = (name: string): boolean => name.endsWith('.tokens');
 
-const listFilesOf = async (directory: string, device: string): Promise<readonly string[]> =>
-  (await readdir(directory)).filter((name) => name.startsWith(`${device}.`) && isListFileName(name));
-
-export async function withdrawLists(directory: string, device: string): Promise<void> {
-  for (const name of await listFilesOf(directory, device)) await rm(join(directory, name), { force: true });
+/** The list files among the names in a directory. */
+export function listFilesByDevice(files: readonly string[]): ReadonlyMap<string, readonly string[]> {
+  const byDevice = new Map<string, string[]>();
+  for (const name of files.filter(isListFileName)) {
+    const device = name.slice(0, name.indexOf('.'));
+    const names = byDevice.get(device) ?? [];
+    byDevice.set(device, names);
+    names.push(name);
+  }
+  return byDevice;
 }
+
+export const listFilesOf = async (directory: string, device: string): Promise<readonly string[]> =>
+  listFilesByDevice(await readdir(directory)).get(device) ?? [];
 
 /** The hourly list files of the log up to one published checkpoint. */
 export class HourlyLists {

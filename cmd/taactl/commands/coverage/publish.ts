@@ -2,6 +2,7 @@
 
 import { exitCodes } from '#operations/cluster-client/errors.js';
 import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
+import type { Publication } from '#operations/procedures/coverage-publication.js';
 import { requiredString } from '../../../shared/options.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
@@ -21,12 +22,13 @@ export const publishCommand = command(
       requiredString('directory; NAME.html and NAME.evidence of each TSA in it are replaced'),
     ),
   async (flags, session) => {
-    const { EvidenceKept, publishCoverage } = await import('#operations/procedures/coverage-publication.js');
+    const { publishCoverage } = await import('#operations/procedures/coverage-publication.js');
+    const { EvidenceKept } = await import('#operations/procedures/published-files.js');
     const path = requireSetting(resolveFlags(flags, session), 'genesis', 'it is built into the pages');
     const { genesis } = readGenesisFile(path);
     const site = { directory: flags.out, genesis, genesisFile: readFileOf('--genesis', path) };
     const warn = warnerOf(session);
-    const { published, refused, isComplete } = await withConnection(
+    const publication = await withConnection(
       flags,
       session,
       async ({ connection, credentials: { identity } }) => {
@@ -39,26 +41,21 @@ export const publishCommand = command(
         return publishCoverage(connection, site);
       },
     );
+    const { published, removed, refused, possiblyOld, isComplete } = publication;
     const failure = refused.find(({ error }) => !(error instanceof EvidenceKept))?.error;
     for (const { error } of refused) if (error !== failure) warn(error.message);
+    if (possiblyOld !== null)
+      warn(
+        'a state that may be old writes no page and no token list, and removes no file; publish again through a node that is in touch with the majority',
+      );
     if (failure !== undefined) throw failure;
     if (!isComplete) session.exitCode = exitCodes.notFullyChecked;
-    const kept = refused.length > 0 && { kept: refused.map(({ name }) => name) };
-    print(session, flags, { published: published.map((one) => ({ ...one })), ...kept }, () =>
-      published.length === 0
-        ? kept
-          ? 'No file was replaced.\n'
-          : 'No TSA has opted in. To opt one in: taactl coverage enable DEVICE --reason TEXT\n'
-        : renderTable(
-            [
-              { title: 'name', value: ({ name }) => name },
-              { title: 'days', value: ({ days }) => String(days), right: true },
-              { title: 'last day', value: ({ lastDay }) => lastDay ?? '-' },
-              { title: 'page', value: ({ page }) => page },
-            ],
-            published,
-          ),
-    );
+    const document = {
+      published: published.map((one) => ({ ...one })),
+      ...(removed.length > 0 && { removed: removed.map((one) => ({ ...one })) }),
+      ...(refused.length > 0 && { kept: [...new Set(refused.map(({ name }) => name))] }),
+    };
+    print(session, flags, document, () => publishedText(publication) + removed.map(removalLine).join(''));
     for (const { name, lastDay, isLastDayEmpty, isOverdue, oversizedLists } of published) {
       for (const file of oversizedLists)
         warn(
@@ -76,3 +73,23 @@ export const publishCommand = command(
     }
   },
 );
+
+function publishedText({ published, possiblyOld, isComplete }: Publication): string {
+  if (published.length === 0)
+    return isComplete
+      ? 'No TSA has opted in. To opt one in: taactl coverage enable DEVICE --reason TEXT\n'
+      : 'No file was replaced.\n';
+  const written = possiblyOld === null ? 'page' : 'evidence';
+  return renderTable(
+    [
+      { title: 'name', value: ({ name }) => name },
+      { title: 'days', value: ({ days }) => String(days), right: true },
+      { title: 'last day', value: ({ lastDay }) => lastDay ?? '-' },
+      { title: written, value: (one) => one[written] },
+    ],
+    published,
+  );
+}
+
+const removalLine = ({ name, files }: Publication['removed'][number]): string =>
+  `The ${files === 'lists' ? 'token lists' : 'files'} of ${name} were removed, because the consent is withdrawn.\n`;

@@ -2,7 +2,6 @@
 
 import { strictFieldsOf, type RecordType, type StrictRecord } from '#state-machine/records/index.js';
 import type { CoverageLog } from '#reporting/reports/coverage/derive.js';
-import { dayOf } from '#evidence/coverage/statement.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import type { BracketSource } from '../evidence/bracket.js';
 import { bodyOf } from '../evidence/doubts-from-log.js';
@@ -27,21 +26,33 @@ export async function recordsOfType<T extends RecordType>(
   }));
 }
 
-export interface CoverageChoice {
+/** A consent or its withdrawal, with the place and the time of its record. */
+export interface Choice {
   readonly isPublic: boolean;
-  readonly day: number;
+  readonly leaf: number;
+  readonly time: bigint;
 }
 
-/** The last choice of each device that has made one. */
-export async function coverageChoices(log: BracketSource): Promise<ReadonlyMap<string, CoverageChoice>> {
-  const records = await recordsOfType(log, 'coverageChoice');
+async function lastChoices(
+  log: BracketSource,
+  type: 'coverageChoice' | 'listPublication',
+): Promise<ReadonlyMap<string, Choice>> {
+  const records = await recordsOfType(log, type);
   return new Map(
-    records.map(({ fields }) => [
-      fields.device,
-      { isPublic: fields.choice === 'public', day: dayOf(fields.time) },
+    records.map(({ index, fields: { device, choice, time } }) => [
+      device,
+      { isPublic: choice === 'public', leaf: index, time },
     ]),
   );
 }
+
+/** The last choice about coverage statements of each device that has made one. */
+export const coverageChoices = (log: BracketSource): Promise<ReadonlyMap<string, Choice>> =>
+  lastChoices(log, 'coverageChoice');
+
+/** The same about token lists. */
+export const listChoices = (log: BracketSource): Promise<ReadonlyMap<string, Choice>> =>
+  lastChoices(log, 'listPublication');
 
 export const coverageLogOf = (log: BracketSource): CoverageLog => ({
   recordsSince: async function* (time) {

@@ -100,6 +100,8 @@ test.serial(
         device === log.device ? Promise.resolve(withoutDoubt) : file(device, ...rest);
       const { code, err } = await run(...publish);
       t.regex(err, /tsa1\.evidence\s+is\s+kept/);
+      t.is(/rolled\s+back/.test(err), state === 'current');
+      t.is(/records\s+that\s+n1\s+lacks/.test(err), state === 'old');
       t.is(code, 6);
       t.true(contents() === published);
       t.is(readFileSync(at('site', 'metrics.txt'), 'utf8'), 'as it was');
@@ -109,7 +111,7 @@ test.serial(
 );
 
 test.serial(
-  'an old state replaces damaged evidence and follows a withdrawn consent, but exports nothing as final',
+  'an old state replaces damaged evidence, but removes no file, and exports nothing as final',
   async (t) => {
     const { log, at, node, publish } = await stage(t);
     await (await node('current')).run(...publish);
@@ -121,7 +123,11 @@ test.serial(
     t.regex(final.err, /no final evidence is exported/);
     t.deepEqual([final.code, existsSync(at('final'))], [3, false]);
     log.order({ command: 'setCoverage', device: log.device, choice: 'private', reason: 'asked' });
-    await (await node('old')).run(...publish);
-    t.deepEqual(readdirSync(at('site')), ['metrics.txt']);
+    const ofOld = await (await node('old')).run(...publish);
+    t.like(ofOld, { code: 6, out: 'No file was replaced.\n' });
+    t.regex(ofOld.err, /writes no page and no token list, and removes no file/);
+    t.deepEqual(readdirSync(at('site')), ['metrics.txt', 'tsa1.evidence', 'tsa1.html']);
+    t.regex((await (await node('current')).run(...publish)).out, /The files of tsa1 were removed/);
+    t.deepEqual(readdirSync(at('site')), []);
   },
 );

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import type { VerifiedDoubts } from '#evidence/doubts/file.js';
-import { mayReplaceDoubts, mayReplaceEvidence } from '#evidence/doubts/replacement.js';
+import { divergenceOf, mayReplaceDoubts, mayReplaceEvidence } from '#evidence/doubts/replacement.js';
 
 const doubt = { id: 7, cause: 'wrongTime', reported: 5n, node: null, key: null, amendment: null };
 const file = (changes: object = {}): VerifiedDoubts =>
@@ -35,3 +35,20 @@ test('published evidence loses neither a day nor a doubt of a partner', (t) => {
     [true, false, false],
   );
 });
+
+for (const [divergence, published, inLog] of [
+  ['rollback', [], []],
+  ['rollback', [1n], [1n]],
+  ['repeatedRecovery', [1n], [2n]],
+  ['repeatedRecovery', [1n, 2n], [3n]],
+  ['repeatedRecovery', [1n, 2n], [1n, 3n]],
+  ['missedRecovery', [1n], []],
+  ['missedRecovery', [2n], [1n]],
+  ['missedRecovery', [1n, 2n], [1n]],
+] as const)
+  test(`recoveries at [${published.join()}] in a file and at [${inLog.join()}] in the log mean ${divergence}`, (t) => {
+    const recovered = (times: readonly bigint[]) => [
+      file({ doubts: [doubt, ...times.map((reported) => ({ cause: 'recovery', reported }))] }),
+    ];
+    t.is(divergenceOf(recovered(published), recovered(inLog)), divergence);
+  });

@@ -1,0 +1,132 @@
+/**
+ * Decides about published files for which the log shows no consent.
+ *
+ * Invariant: only a recorded withdrawal removes a file, and only when the node has proved to be current. A consent that is merely missing may
+ * be lost in a recovery, and the files may then be the only evidence of the lost period.
+ */
+
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { listChoices, recordsOfType, type Choice } from '../auditor/coverage/records.js';
+import type { Connection } from '../cluster-client/connection.js';
+import { nameOf } from '../cluster-client/device-lookup.js';
+import type { LogReader } from '../cluster-client/log-reader.js';
+import type { VerifiedEvidence } from '#evidence/coverage/file.js';
+import type { Genesis } from '#evidence/genesis.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import { listFilesByDevice } from './list-publication.js';
+import { EVIDENCE_ENDING, EvidenceKept, filesOf, readPublished } from './published-files.js';
+
+export interface ConsentSource {
+  readonly connection: Pick<Connection, 'possiblyOld'>;
+  readonly log: LogReader;
+  readonly genesis: Genesis;
+  readonly clients: readonly Client__Output[];
+  /** About coverage statements, by device. */
+  readonly choices: ReadonlyMap<string, Choice>;
+}
+
+interface Removal {
+  readonly name: string;
+  /** `evidence` includes the page and the token lists. */
+  readonly files: 'evidence' | 'lists';
+}
+
+export interface NotUpdated {
+  readonly name: string;
+  readonly error: Error;
+}
+
+export interface Withdrawals {
+  readonly removed: readonly Removal[];
+  /** The files that stay without a consent, and are not updated. */
+  readonly kept: readonly NotUpdated[];
+}
+
+/** The published files of one TSA that lack a consent, as paths. */
+interface Unconsented {
+  readonly name: string;
+  readonly device: string;
+  readonly lacksCoverage: boolean;
+  readonly lacksListConsent: boolean;
+  readonly lists: readonly string[];
+  /** Its page and its evidence file, as far as they exist. */
+  readonly pages: readonly string[];
+}
+
+/** @throws RpcError */
+export async function removeWithdrawnFiles(source: ConsentSource, directory: string): Promise<Withdrawals> {
+  const [removed, kept] = [[] as Removal[], [] as NotUpdated[]];
+  const tsas = await findUnconsented(source, directory);
+  const consentsToLists = tsas.some((tsa) => tsa.lacksListConsent) ? await listChoices(source.log) : null;
+  for (const { name, device, lacksCoverage, lacksListConsent, lists, pages } of tsas) {
+    const [{ evidence }, choice] = [filesOf(directory, name), source.choices.get(device)];
+    const held = await readPublished(evidence, source.genesis);
+    const isWithdrawn = await withdraws(source.log, choice, held);
+    const areListsWithdrawn =
+      lacksListConsent && (await withdraws(source.log, consentsToLists?.get(device), held));
+    if (source.connection.possiblyOld !== null) break;
+    if (isWithdrawn || areListsWithdrawn) {
+      // The evidence file goes last, because its date lets the next run finish an interrupted removal.
+      for (const path of isWithdrawn ? [...lists, ...pages] : lists) await rm(path, { force: true });
+      removed.push({ name, files: isWithdrawn ? 'evidence' : 'lists' });
+    }
+    if (isWithdrawn) continue;
+    const isOfAnotherTaa = choice === undefined && held === null && pages.includes(evidence);
+    if (lacksCoverage && !isOfAnotherTaa) kept.push(keptWithoutConsent(name, 'files', 'coverage enable'));
+    if (lacksListConsent && !areListsWithdrawn)
+      kept.push(keptWithoutConsent(name, 'token lists', 'client publish-lists'));
+  }
+  return { removed, kept };
+}
+
+async function findUnconsented(source: ConsentSource, directory: string): Promise<readonly Unconsented[]> {
+  const names = await readdir(directory);
+  const [present, listsOf] = [new Set(names.map((name) => join(directory, name))), listFilesByDevice(names)];
+  return (await tsasIn(source, directory, names)).flatMap(({ name, device, publishesLists }) => {
+    const lists = (listsOf.get(device) ?? []).map((file) => join(directory, file));
+    const { page, evidence } = filesOf(directory, name);
+    const pages = [page, evidence].filter((path) => present.has(path));
+    const lacksCoverage = lists.length + pages.length > 0 && source.choices.get(device)?.isPublic !== true;
+    const lacksListConsent = lists.length > 0 && !publishesLists;
+    return lacksCoverage || lacksListConsent
+      ? { name, device, lacksCoverage, lacksListConsent, lists, pages }
+      : [];
+  });
+}
+
+/** The registered TSAs, and those that have only an evidence file, because they were deregistered or a recovery has lost them. */
+async function tsasIn({ clients, genesis }: ConsentSource, directory: string, files: readonly string[]) {
+  const tsas = clients.map((client) => {
+    const { device, publishesLists } = client;
+    return { name: nameOf(client), device, publishesLists };
+  });
+  const registered = new Set(tsas.map(({ name }) => name));
+  for (const file of files.filter((one) => one.endsWith(EVIDENCE_ENDING))) {
+    const name = file.slice(0, -EVIDENCE_ENDING.length);
+    const held = registered.has(name) ? null : await readPublished(join(directory, file), genesis);
+    if (held !== null) tsas.push({ name, device: held.device, publishesLists: false });
+  }
+  return tsas;
+}
+
+/**
+ * Whether the choice withdraws the consent under which `held` was published. For example, a subscriber withdraws on Monday and agrees again on
+ * Tuesday, and a recovery on Friday loses Tuesday. The log then ends with the withdrawal, but the files of Thursday are newer.
+ */
+async function withdraws(
+  log: LogReader,
+  choice: Choice | undefined,
+  held: VerifiedEvidence | null,
+): Promise<boolean> {
+  if (choice === undefined || choice.isPublic) return false;
+  const isOlder = held?.doubts.every(({ asOf }) => asOf <= choice.time) === true;
+  return isOlder || (await recordsOfType(log, 'recovery', choice.leaf)).length === 0;
+}
+
+const keptWithoutConsent = (name: string, files: string, command: string): NotUpdated => ({
+  name,
+  error: new EvidenceKept(
+    `the ${files} of ${name} are kept but not updated, because the log has no consent to them; a recovery may have lost it. If the subscriber still agrees, run taactl ${command} ${name} --reason TEXT. If not, delete the ${files}`,
+  ),
+});

@@ -1,0 +1,72 @@
+/** Sequences of publications from current and old states, and across recoveries. */
+
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { taiNs } from '#base/time/types.js';
+import { activeStaff } from '#state-machine/orders/release-held.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { AuditedDevice } from '../../../support/evidence/audited-device.js';
+import { optIn } from '../../../support/evidence/coverage.js';
+import { checkPublications } from '../../../support/operations/publication/oracle.js';
+import { PublishingWorld } from '../../../support/operations/publication/world.js';
+import { runs } from '../../../support/runs.js';
+
+/** It has every kind of run. */
+const FIRST_SEED = 14;
+
+test('only a withdrawal in a current log removes published files, and an old state rewrites no page', async (t) => {
+  t.timeout(600_000);
+  const kinds = new Set<string>();
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + runs(40, 1); seed++) {
+    const { faults, seen } = await checkPublications(t, seed);
+    t.deepEqual(faults, []);
+    for (const kind of seen) kinds.add(kind);
+  }
+  t.deepEqual([...kinds].sort(), [
+    'evidence removed',
+    'files of tsa1 are kept but',
+    'lacks',
+    'later repeated',
+    'lists of tsa1 are kept but',
+    'lists removed',
+  ]);
+});
+
+test('the files of a TSA that is no longer registered follow its consent', async (t) => {
+  const [world, directory] = [await PublishingWorld.start(t), directoryFor(t)];
+  const { tsa } = world;
+  const optedIn = (name: string): string => {
+    const other = new AuditedDevice(undefined, undefined, tsa.keyed, name);
+    optIn(other);
+    return other.device;
+  };
+  const device = optedIn('withdrawn');
+  await world.publish(directory);
+  const backup = world.current;
+  optedIn('lost');
+  await world.publish(directory);
+  world.recoverFrom(backup);
+  tsa.order({
+    command: 'releaseHeld',
+    recoveredAt: taiNs(tsa.cluster.now),
+    devices: [device],
+    staff: activeStaff(tsa.cluster.stateMachine.people()),
+    reason: 'checked',
+  });
+  tsa.order({ command: 'setCoverage', device, choice: 'private', reason: 'asked' });
+  tsa.order({ command: 'deregisterClient', device, reason: 'never used' });
+  writeFileSync(join(directory, 'of-another-taa.evidence'), 'does not verify');
+  const { removed, refused } = await world.publish(directory);
+  t.deepEqual(removed, [{ name: 'withdrawn', files: 'evidence' }]);
+  t.deepEqual(
+    refused.map(({ name }) => name),
+    ['lost'],
+  );
+  t.deepEqual(readdirSync(directory), [
+    'lost.evidence',
+    'lost.html',
+    'metrics.txt',
+    'of-another-taa.evidence',
+  ]);
+});

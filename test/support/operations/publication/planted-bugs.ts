@@ -1,0 +1,47 @@
+/** Bugs of the publication that the oracle must find, each with the fault that it must name. */
+
+import type { Alteration } from '../../cluster/altered-build.js';
+
+const bug = (what: string, fault: RegExp, file: string, find: string, replace: string) => ({
+  what,
+  fault,
+  alterations: [{ file: `src/operations/procedures/${file}.js`, find, replace }] satisfies Alteration[],
+});
+
+export const publicationBugs = [
+  bug(
+    'an old state follows a withdrawal',
+    /an old state removed/,
+    'withdrawn-files',
+    'source.connection.possiblyOld !== null',
+    'false',
+  ),
+  bug(
+    'a missing consent counts as withdrawn',
+    /removed without a withdrawal/,
+    'withdrawn-files',
+    'const areListsWithdrawn =',
+    'const areListsWithdrawn = (lacksListConsent && !consentsToLists.has(device)) ||',
+  ),
+  bug(
+    'a withdrawal removes files that were published after it',
+    /removed without a withdrawal/,
+    'withdrawn-files',
+    'return isOlder ||',
+    'return true ||',
+  ),
+  bug(
+    'an old state writes the page',
+    /an old state rewrote tsa1.html/,
+    'coverage-publication',
+    'if (old === null)',
+    'if (true)',
+  ),
+  bug(
+    'the page forgets lists whose consent is lost',
+    /no longer fetches the lists/,
+    'coverage-publication',
+    'const hasLists = writesLists ||',
+    'const hasLists = writesLists &&',
+  ),
+];
