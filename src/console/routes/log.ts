@@ -1,5 +1,6 @@
 /** The server side of the Log page: record search and inclusion proofs. Subscribers get only their own devices' records. */
 
+import { fetchCurrentStatus } from '#operations/cluster-client/answers.js';
 import { proveLeaf } from '#operations/auditor/evidence/leaf-proof.js';
 import { toBase64 } from '#base/base64.js';
 import { bytesOf } from '#base/bytes.js';
@@ -33,13 +34,13 @@ async function readFilterOptions(connection: Connection): Promise<FilterOptions>
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   if (connection.isOfSubscriber) return { devices, types: [], nodes: [], people: [] };
   const [status, people] = await Promise.all([
-    connection.call('GetStatus', {}),
+    fetchCurrentStatus(connection),
     connection.call('ListPeople', {}),
   ]);
   return {
     devices,
     types: [...catalogue.keys()],
-    nodes: status.value.nodes.map(({ node }) => node),
+    nodes: status.nodes.map(({ node }) => node),
     people: people.value.people.map(({ name }) => name),
   };
 }

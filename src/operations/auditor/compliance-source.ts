@@ -1,5 +1,6 @@
 /** The data for the compliance table, from a running cluster or a copied data directory. Both give the same result. */
 
+import { fetchCurrentStatus } from '../cluster-client/answers.js';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ExportSource } from './export/write.js';
 import { hexOf } from '#base/bytes.js';
@@ -63,8 +64,8 @@ async function retryWhenRateLimited<T>(call: () => Promise<T>): Promise<T> {
 }
 
 async function fetchFacts(connection: Connection, clients: readonly Client__Output[]): Promise<ClusterFacts> {
-  const [{ value: status }, { value: policy }, people, subscribers, entries] = await Promise.all([
-    connection.call('GetStatus', {}),
+  const [status, { value: policy }, people, subscribers, entries] = await Promise.all([
+    fetchCurrentStatus(connection),
     connection.call('GetPolicy', {}),
     connection.call('ListPeople', {}),
     connection.call('ListSubscribers', {}),

@@ -17,7 +17,14 @@ import { warnOfStaleLeapTable } from '../clock/answers.js';
 import { renderFitted } from '../../../shared/output/layout.js';
 import { followLog } from '../../cli/follow.js';
 import { printDocument, printStreamed, replaceFile, type Json } from '../../../shared/output/output.js';
-import { print, resolveFlags, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+import {
+  warnerOf,
+  print,
+  resolveFlags,
+  withConnection,
+  type GlobalFlags,
+  type Session,
+} from '../../cli/settings.js';
 import {
   flattenFields,
   printable,
@@ -262,10 +269,15 @@ async function follow(
     await warnOfStaleLeapTable(connected, session);
     const size = await new LogReader(connection).size();
     const names = await fetchNames(connection);
-    await followLog(connection, beginning(size), session.interrupted(), (record) =>
-      printStreamed(session.stdout, flags.output, recordJson(decodeLeaf(record)), () =>
-        renderFitted(session, flags.output, () => lineOf(decodeLeaf(record), names)),
-      ),
+    await followLog(
+      connection,
+      beginning(size),
+      session.interrupted(),
+      (record) =>
+        printStreamed(session.stdout, flags.output, recordJson(decodeLeaf(record)), () =>
+          renderFitted(session, flags.output, () => lineOf(decodeLeaf(record), names)),
+        ),
+      { warn: warnerOf(session) },
     );
   });
 }

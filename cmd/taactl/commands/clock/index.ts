@@ -20,7 +20,7 @@ import { command, group } from '../../cli/options.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { formatMs, formatAtMost, formatRoughly } from '#base/time/duration-text.js';
 import { describeStandard } from '#operations/operator/standard-text.js';
-import { fetchAllStatuses, enumLabel } from '#operations/cluster-client/answers.js';
+import { fetchCurrentStatus, enumLabel } from '#operations/cluster-client/answers.js';
 import { boundOf, type ClockAnswer } from '#operations/cluster-client/clocks.js';
 import { requiredString } from '../../../shared/options.js';
 import { refusalReasons } from '#clock/core/sources/refusal-reasons.js';
@@ -83,6 +83,9 @@ const anomalies: Readonly<Record<string, string>> = {
 };
 
 export function clockTable(answers: readonly ClockAnswer[]): string {
+  // A column that shows a fault is no detail.
+  const isTrueOfAny = (test: (clock: GetClockResponse__Output) => boolean): boolean =>
+    answers.some((answer) => 'value' in answer && test(answer.value));
   const clocks = renderTable<ClockAnswer>(
     [
       { title: 'node', value: ({ node }) => node },
@@ -107,7 +110,7 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
       { title: 'leap', value: answerCell(({ leap }) => enumLabel(leap) ?? '') },
       {
         title: 'leap table',
-        detail: true,
+        detail: !isTrueOfAny(({ leapStatus }) => leapStatus?.approved === false),
         value: answerCell(({ leapStatus }) => {
           if (leapStatus?.approved === false) return 'NOT APPROVED';
           return leapStatus?.approvedHash === '' ? 'built in' : 'approved';
@@ -116,7 +119,7 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
       { title: 'epoch', detail: true, value: answerCell(({ epoch }) => epoch), right: true },
       {
         title: 'monitored',
-        detail: true,
+        detail: !isTrueOfAny(({ unmonitored }) => unmonitored),
         value: answerCell(({ unmonitored }) => (unmonitored ? 'no' : 'yes')),
       },
       { title: 'anomaly', value: answerCell(({ anomaly }) => anomalies[anomaly] ?? anomaly) },
@@ -127,6 +130,7 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
       { title: 'carried by', value: answerCell(({ carriedBy }) => carriedBy || '-') },
       {
         title: 'last reference',
+        detail: !isTrueOfAny(({ state }) => enumLabel(state) !== 'synchronised'),
         value: answerCell(({ referenceAgeNs }) => spanOf(referenceAgeNs, ' ago')),
         right: true,
       },
@@ -152,8 +156,8 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
       { title: 'peer', value: ({ name }) => name },
       { title: 'verdict', value: ({ verdict, silent }) => (silent ? 'silent' : verdict) },
       { title: 'peer - node', value: differenceOf },
-      { title: 'round trip', value: ({ delayNs }) => lengthOf(delayNs), right: true },
-      { title: 'answered', value: ({ answered }) => answered, right: true },
+      { title: 'round trip', detail: true, value: ({ delayNs }) => lengthOf(delayNs), right: true },
+      { title: 'answered', detail: true, value: ({ answered }) => answered, right: true },
       { title: 'missed', value: ({ missed }) => missed, right: true },
     ],
     peers,
@@ -360,11 +364,8 @@ const diagram = command(
 );
 
 async function diagramInput(connected: ClusterAccess, session: Session) {
-  const [clocks, statuses] = [
-    await fetchClocks(connected, session),
-    await fetchAllStatuses(connected.connection),
-  ];
-  const views = statuses.flatMap((answer) => ('value' in answer ? [answer.value] : []));
+  const clocks = await fetchClocks(connected, session);
+  const status = await fetchCurrentStatus(connected.connection);
   const clockOf = (node: string) => {
     const answer = clocks.find((candidate) => candidate.node === node);
     return answer !== undefined && 'value' in answer ? answer.value : null;
@@ -374,8 +375,8 @@ async function diagramInput(connected: ClusterAccess, session: Session) {
   return {
     cluster: connected.connection.cluster,
     sourceName: first !== undefined && 'value' in first ? first.value.sourceName : '',
-    laboratory: views[0]?.laboratory ?? false,
-    nodes: (views[0]?.nodes ?? []).map(({ node, site, kind }) => {
+    laboratory: status.laboratory,
+    nodes: status.nodes.map(({ node, site, kind }) => {
       const clock = clockOf(node);
       return {
         node,

@@ -1,5 +1,6 @@
 /** `taactl clock leap`: what is known of the next possible leap second; approving a list, entering an announcement. */
 
+import { fetchCurrentStatus } from '#operations/cluster-client/answers.js';
 import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
 import { MAX_ENTERED_MONTHS } from '#state-machine/orders/enter-leap.js';
 import { monthEndsBetween } from '#base/time/leap-renewal.js';
@@ -33,7 +34,10 @@ const show = command(
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const answers = await fetchClocks(connected, session);
+      const [answers, { node }] = await Promise.all([
+        fetchClocks(connected, session),
+        fetchCurrentStatus(connected.connection),
+      ]);
       const document = {
         nodes: answers.map((answer) =>
           'value' in answer
@@ -41,7 +45,7 @@ const show = command(
             : answerJson(answer),
         ),
       };
-      print(session, flags, document, () => leapTable(answers));
+      print(session, flags, document, () => leapTable(answers, node));
     }),
 );
 
@@ -49,7 +53,8 @@ const show = command(
 const neverEnds = (status: Pick<NodeLeap, 'tableDaysLeft'> | null): boolean =>
   Number(status?.tableDaysLeft) === FINAL_LIST_DAYS;
 
-function leapTable(answers: readonly ClockAnswer[]): string {
+/** @param current the node that tells the approved list and the entered announcements */
+function leapTable(answers: readonly ClockAnswer[], current: string): string {
   const nodes = renderTable<ClockAnswer>(
     [
       { title: 'node', value: ({ node }) => node },
@@ -57,9 +62,13 @@ function leapTable(answers: readonly ClockAnswer[]): string {
         title: 'next possible',
         value: answerCell(({ leapStatus }) => `before ${day(leapStatus?.midnightPosixS)}`),
       },
-      { title: 'list', value: answerCell(({ leapStatus }) => leapStatus?.list ?? '') },
-      { title: 'indicators', value: answerCell(({ leapStatus }) => leapStatus?.indicator ?? '') },
-      { title: 'operator', value: answerCell(({ leapStatus }) => leapStatus?.operator ?? '') },
+      { title: 'list', detail: true, value: answerCell(({ leapStatus }) => leapStatus?.list ?? '') },
+      {
+        title: 'indicators',
+        detail: true,
+        value: answerCell(({ leapStatus }) => leapStatus?.indicator ?? ''),
+      },
+      { title: 'operator', detail: true, value: answerCell(({ leapStatus }) => leapStatus?.operator ?? '') },
       { title: 'decision', value: answerCell(({ leapStatus }) => leapStatus?.decision ?? '') },
       {
         title: 'table',
@@ -90,8 +99,8 @@ function leapTable(answers: readonly ClockAnswer[]): string {
     ],
     answers,
   );
-  const first = answers.find((answer) => 'value' in answer);
-  const known = first !== undefined && 'value' in first ? first.value.leapStatus : null;
+  const given = answers.filter((answer) => 'value' in answer);
+  const known = (given.find(({ node }) => node === current) ?? given[0])?.value.leapStatus ?? null;
   const approved =
     known === null || known.approvedHash === ''
       ? 'no list is approved yet: each node uses the one that its program was built with\n'

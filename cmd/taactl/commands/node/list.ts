@@ -11,9 +11,9 @@ import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
 import {
   explainMissingLeader,
-  bestView,
   isLeader,
   fetchAllStatuses,
+  fetchCurrentStatus,
   type StatusAnswer,
 } from '#operations/cluster-client/answers.js';
 import { obstaclesOf, restartText } from './restart-text.js';
@@ -27,40 +27,53 @@ export const listCommand = command(
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
-      const answers = await fetchAllStatuses(connection);
-      const view = bestView(answers);
-      const nodes = view === undefined ? [] : memberRows(view, answers);
+      const [answers, current] = await Promise.all([
+        fetchAllStatuses(connection),
+        fetchCurrentStatus(connection),
+      ]);
+      const view = leaderViewSince(current, answers);
+      const nodes = memberRows(view, answers);
       const document = {
-        seenBy: view?.node ?? null,
-        leader: view === undefined || view.leader === '' ? null : view.leader,
+        seenBy: view.node,
+        leader: view.leader === '' ? null : view.leader,
         membership: {
-          version: view?.membershipVersion ?? null,
-          pending: view?.membershipPending ?? null,
-          attested: view?.membershipAttested ?? null,
-          awaits: view === undefined || view.membershipAwaits === '' ? null : view.membershipAwaits,
-          problem: view === undefined || view.membershipProblem === '' ? null : view.membershipProblem,
+          version: view.membershipVersion,
+          pending: view.membershipPending,
+          attested: view.membershipAttested,
+          awaits: view.membershipAwaits === '' ? null : view.membershipAwaits,
+          problem: view.membershipProblem === '' ? null : view.membershipProblem,
         },
-        preferredSite: view === undefined || view.preferredSite === '' ? null : view.preferredSite,
-        criticalSites: view !== undefined && isLeader(view) ? view.criticalSites : null,
-        restartObstacles: view !== undefined && isLeader(view) ? obstaclesOf(view) : null,
-        brokenLinks: (view?.brokenLinks ?? []).map(({ from, to, passesSmallMessages }) => ({
+        preferredSite: view.preferredSite === '' ? null : view.preferredSite,
+        criticalSites: isLeader(view) ? view.criticalSites : null,
+        restartObstacles: isLeader(view) ? obstaclesOf(view) : null,
+        brokenLinks: view.brokenLinks.map(({ from, to, passesSmallMessages }) => ({
           from,
           to,
           passesSmallMessages,
         })),
-        stateMachineVersion: view?.stateMachineVersion ?? null,
+        stateMachineVersion: view.stateMachineVersion,
         nodes: nodes.map((row) => ({
           ...(jsonOf(row) as Record<string, never>),
           incarnation: incarnationOf(row),
         })),
       };
-      print(session, flags, document, () =>
-        view === undefined
-          ? ''
-          : `${nodeTable(nodes, document.leader)}\n${remarks(view, explainMissingLeader(view, answers))}`,
+      print(
+        session,
+        flags,
+        document,
+        () => `${nodeTable(nodes, document.leader)}\n${remarks(view, explainMissingLeader(view, answers))}`,
       );
     }),
 );
+
+/** Only the leader knows the progress of the members. A leader that is cut off takes itself for one a little longer, in an earlier term. */
+const leaderViewSince = (
+  current: GetStatusResponse__Output,
+  answers: readonly StatusAnswer[],
+): GetStatusResponse__Output =>
+  answers
+    .flatMap((answer) => ('value' in answer ? answer.value : []))
+    .find((view) => isLeader(view) && BigInt(view.term) >= BigInt(current.term)) ?? current;
 
 /** A member, with null for what the nodes that answered cannot know. */
 type MemberRow = Omit<NodeStatus__Output, 'standing' | 'recentlyActive' | 'matchIndex' | 'suspect'> & {

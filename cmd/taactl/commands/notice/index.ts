@@ -1,5 +1,6 @@
 /** `taactl notice …`: the messages to subscribers. The cluster sends most of them by itself. */
 
+import { fetchCurrentStatus } from '#operations/cluster-client/answers.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { noticeKinds } from '#state-machine/subscribers/notice-kinds.js';
 import { contactFault, languages } from '#state-machine/subscribers/details.js';
@@ -157,7 +158,7 @@ const test = command(
     const fault = flags.to === undefined ? null : contactFault({ way: 'email', address: to }, false);
     if (fault !== null) throw usageError(`--to: ${JSON.stringify(flags.to)} ${fault}`);
     await withConnection(flags, session, async ({ connection }) => {
-      const { value: status } = await connection.call('GetStatus', {});
+      const status = await fetchCurrentStatus(connection);
       const answers = await connection.callAll('TestMail', { to }, TEST_DEADLINE_MS);
       const nodes = mailTestRows(status.nodes, answers);
       print(session, flags, { nodes }, () => mailTestText(nodes));
