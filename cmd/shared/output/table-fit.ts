@@ -1,4 +1,4 @@
-/** Fits a table into a width: first drops detail columns, then wraps long texts, and only then drops other columns. */
+/** Fits a table into a width: first drops detail columns, then wraps long texts, and only then moves other columns below their row. */
 
 import { widthOf } from './text-width.js';
 
@@ -23,7 +23,7 @@ export const minimumWidth = (cells: readonly string[]): number =>
     MIN_COLUMN_WIDTH,
   );
 
-/** @returns the width of each column; null for one that is left out */
+/** @returns the width of each column; null for one that has no room in the row */
 export function fitColumns(columns: readonly MeasuredColumn[], limit: number): readonly (number | null)[] {
   const kept = columns.map((column) => ({ ...column, least: Math.min(column.least, column.width) }));
   const all = [...kept];

@@ -15,7 +15,7 @@ export interface TableColumn<Row> {
   readonly right?: boolean;
   /** A shorter value, used when the table is too wide. */
   readonly short?: (row: Row) => string;
-  /** Marks a column that is dropped first when the table is too wide. */
+  /** Marks a column that may be left out when the table is too wide. Any other column without room goes on a line below its row. */
   readonly detail?: boolean;
 }
 
@@ -53,8 +53,13 @@ export function renderTable<Row>(columns: readonly TableColumn<Row>[], rows: rea
     limit,
   );
   const shown = filled.flatMap((column, i) => (widths[i] == null ? [] : [{ ...column, width: widths[i] }]));
-  const lines = Array.from({ length: rows.length + 1 }, (_, row) => linesOfRow(shown, row)).flat();
-  const missing = filled.filter((_, i) => widths[i] === null).map(({ title }) => title);
+  const crowdedOut = filled.filter((_, i) => widths[i] === null);
+  const below = crowdedOut.filter(({ detail }) => detail !== true);
+  const lines = Array.from({ length: rows.length + 1 }, (_, row) => [
+    ...linesOfRow(shown, row),
+    ...(row === 0 ? [] : linesBelow(below, row)),
+  ]).flat();
+  const missing = crowdedOut.filter(({ detail }) => detail === true).map(({ title }) => title);
   const hint =
     missing.length === 0 || rows.length === 0 ? [] : wrapProse(`(-o wide: ${missing.join(', ')})`, limit);
   const none = isTerminal && rows.length === 0 ? ['(none)'] : [];
@@ -65,6 +70,22 @@ type Shown = Pick<TableColumn<never>, 'right'> & {
   readonly cells: readonly string[];
   readonly width: number;
 };
+
+/** The cells of a row that had no room in it, each after its title. A line ends between two cells if it can. */
+function linesBelow(
+  columns: readonly { readonly title: string; readonly cells: readonly string[] }[],
+  row: number,
+): readonly string[] {
+  const [indent, lines] = [' '.repeat(GAP), [] as string[]];
+  for (const { title, cells } of columns) {
+    const cell = cells[row] ?? '';
+    if (cell === '' || cell === '-') continue;
+    const [text, last] = [`${title}: ${cell}`, lines.at(-1)];
+    if (last !== undefined && widthOf(`${last}; ${text}`) <= limit) lines.splice(-1, 1, `${last}; ${text}`);
+    else lines.push(...wrapProse(indent + text, limit, indent));
+  }
+  return lines;
+}
 
 /** A word that is wider than its column stays whole, on a line of its own. */
 function linesOfRow(columns: readonly Shown[], row: number): readonly string[] {

@@ -50,14 +50,27 @@ test('a long cell wraps onto further lines, and loses nothing', (t) => {
   }
 });
 
-test('times stay whole: another column is left out instead', (t) => {
+test('times stay whole: a column that is no detail goes below its row instead', (t) => {
   const time = '2026-12-31T23:59:60.123456789Z';
   const lines = within(
     100,
     [0, 1, 2, 3].map((i) => column(i)),
     [time, time, time, 'x'.repeat(20)],
   );
-  t.deepEqual(lines.slice(1), [`${time}  ${time}  ${'x'.repeat(20)}`, '(-o wide: c2)']);
+  t.deepEqual(lines.slice(1), [`${time}  ${time}  ${'x'.repeat(20)}`, `  c2: ${time}`]);
+});
+
+test('no width costs a table a cell that is no detail', (t) => {
+  const row = ['17', 'subscriber s-0001', 'interrupted', '2027-01-02T03:04', '2027-01-05T06:07', '点検'];
+  const columns = row.map((_, i) => column(i));
+  for (let width = 40; width <= 100; width++) {
+    const lines = within(width, columns, row);
+    t.true(
+      row.every((cell) => lines.some((line) => line.includes(cell))),
+      lines.join('\n'),
+    );
+    t.true(lines.every((line) => widthOf(line) <= width));
+  }
 });
 
 test('short forms keep a row on one line', (t) => {

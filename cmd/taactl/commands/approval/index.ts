@@ -50,7 +50,7 @@ const list = command(
             { title: 'order', value: (row) => row.order, right: true },
             { title: 'command', value: (row) => row.command },
             { title: 'by', value: (row) => row.signer },
-            { title: 'approved by', value: (row) => row.approvedBy.join(', ') || '-' },
+            { title: 'approved by', detail: true, value: (row) => row.approvedBy.join(', ') || '-' },
             { title: 'needs', value: (row) => String(row.signatures), right: true },
             { title: 'waits until (UTC)', value: (row) => waitsUntilText(BigInt(row.until)) },
           ],

@@ -31,7 +31,7 @@ import {
   type Json,
   type OutputFormat,
 } from '../../../shared/output/output.js';
-import { columnsOf, renderFitted } from '../../../shared/output/layout.js';
+import { isSized, columnsOf, renderFitted } from '../../../shared/output/layout.js';
 import { documentCard, documentTable } from './text.js';
 import type { Session } from '../../cli/settings.js';
 import type { SavedProof } from './proofs.js';
@@ -63,7 +63,9 @@ export function printReport(
     const width = format === 'wide' ? Infinity : columnsOf(stdout, environment);
     const isCard = stdout.isTTY === true && format !== 'wide' && first !== undefined && second === undefined;
     const documents = (): string =>
-      isCard ? documentCard(first, report, language) : documentTable(report, language, width);
+      isCard
+        ? documentCard(first, report, language)
+        : documentTable(report, language, width, isSized(stdout));
     stdout.write(renderFitted(session, format, () => documents() + summary));
   }
 }

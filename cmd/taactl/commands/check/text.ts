@@ -6,7 +6,7 @@ import { byName, hasSeveralTaas, type CheckRecord } from '#verifier/documents/re
 import type { DocumentResult } from '#verifier/documents/rows.js';
 import { cellText, documentCells, documentTitles, resultWord, warned } from '#verifier/documents/table.js';
 import { wrapProse } from '../../../shared/output/prose.js';
-import { renderFields, renderTable, widthOf, withMaxWidth } from '../../../shared/output/table.js';
+import { printable, renderFields, renderTable, widthOf, withMaxWidth } from '../../../shared/output/table.js';
 
 type Field = readonly [title: string, text: string];
 
@@ -35,8 +35,16 @@ export function documentCard(result: DocumentResult, record: CheckRecord, langua
   return `${answer}${warning}${colons[language]}${file?.[1] ?? ''}\n\n${renderFields(fields.filter(isFilled))}\n`;
 }
 
-/** If the table is too wide, each file keeps its answers on its line, so that grep finds them together. The rest moves below. */
-export function documentTable(record: CheckRecord, language: Language, width: number): string {
+/**
+ * If the table is too wide, each file keeps its answers on its line, so that grep finds them together. The rest moves below.
+ * @param isWrapped a terminal would break a longer line, perhaps inside an answer, so such a line is broken between its cells
+ */
+export function documentTable(
+  record: CheckRecord,
+  language: Language,
+  width: number,
+  isWrapped: boolean,
+): string {
   const withTaa = hasSeveralTaas(record);
   const rows = record.documents.toSorted(byName).map((result) => fieldsOf(result, record, language, withTaa));
   const columns = documentTitles(withTaa).map((title, i) => ({
@@ -61,5 +69,15 @@ export function documentTable(record: CheckRecord, language: Language, width: nu
     ]
       .filter((text) => text !== '')
       .flatMap((text) => wrapProse(`  ${text}`, width, '  '));
-  return [head, ...rows.flatMap((fields, i) => [lines[i], ...below(fields)]), ''].join('\n');
+  const mainLines = (line: string, fields: readonly Field[]): readonly string[] => {
+    if (!isWrapped || fits(line)) return [line];
+    const [file = '', ...answers] = fields.slice(0, MAIN_FIELDS).map(([, text]) => printable(text));
+    const together = `  ${answers.join('  ')}`;
+    return [file, ...(fits(together) ? [together] : answers.map((text) => `  ${text}`))];
+  };
+  return [
+    head,
+    ...rows.flatMap((fields, i) => [...mainLines(lines[i] ?? '', fields), ...below(fields)]),
+    '',
+  ].join('\n');
 }

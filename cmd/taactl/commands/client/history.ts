@@ -11,7 +11,7 @@ import {
 } from '#reporting/history/audit-row.js';
 import { csvOf } from '#base/csv.js';
 import { taiFromDate } from '#base/time/leap-table.js';
-import { taiNs, type TaiNs, DAY } from '#base/time/types.js';
+import { taiNs, type TaiNs, DAY, MINUTE } from '#base/time/types.js';
 import { formatJstOf, formatUtcOf } from '#base/time/utc-label.js';
 import { hasFeature } from '#evidence/features.js';
 import { isErrorReason, reasonInfo } from '#platform/wire/reasons.js';
@@ -57,10 +57,9 @@ export const historyCommand = command(
   async (flags, session) => {
     const now = taiFromDate(Date.now());
     const given = periodOf(flags, now);
-    const to = given.to ?? now;
-    const from = given.from ?? taiNs(to - DAY);
-    const query = { device: flags.device, period: { from, to: to - 1n }, failed: flags.failed };
-    const { device, name, byToken, rows, known } = await (flags.dataDir === undefined
+    const from = given.from ?? taiNs((given.to ?? now) - DAY);
+    const query: HistoryQuery = { device: flags.device, from, to: given.to, now, failed: flags.failed };
+    const { device, name, byToken, to, rows, known } = await (flags.dataDir === undefined
       ? fromCluster(flags, session, query)
       : fromDirectory(flags.dataDir, session, query));
     const audits = rows.map((row) => ({ ...row, doubts: doubtsOfAudit(known?.doubts ?? [], device, row) }));
@@ -85,7 +84,30 @@ export const historyCommand = command(
   },
 );
 
+interface HistoryQuery extends Pick<PastAuditQuery, 'device' | 'failed'> {
+  readonly from: TaiNs;
+  /** Excluded. Null if the period lasts until now. */
+  readonly to: TaiNs | null;
+  /** By this computer's clock. */
+  readonly now: TaiNs;
+}
+
+/**
+ * The log may be ahead of this computer, as after the laboratory has skipped days.
+ * @param newest the cluster time of its last record. An audit's own time may be a little later, because cluster time is a lower bound
+ */
+function auditQueryOf(
+  { from, to, now, failed }: HistoryQuery,
+  device: string,
+  newest: bigint,
+): readonly [PastAuditQuery, to: TaiNs] {
+  const end = to ?? (newest > now ? taiNs(newest + MINUTE) : now);
+  return [{ device, failed, period: { from, to: end - 1n } }, end];
+}
+
 interface DeviceHistory {
+  /** The end of the period. */
+  readonly to: TaiNs;
   /** The device's id; the query has the name as the person typed it. */
   readonly device: string;
   readonly name: string;
@@ -94,14 +116,17 @@ interface DeviceHistory {
   readonly known: ListedDoubts | null;
 }
 
-const fromCluster = (flags: LogFlags, session: Session, query: PastAuditQuery): Promise<DeviceHistory> =>
+const fromCluster = (flags: LogFlags, session: Session, query: HistoryQuery): Promise<DeviceHistory> =>
   withConnection(flags, session, async (connected) => {
     const { connection } = connected;
     const { listDoubts } = await import('#operations/cluster-client/doubts.js');
     await warnOfStaleLeapTable(connected, session);
     const { device, identity, tokenAudit } = await lookUpDevice(connected, query.device);
-    const rows = await fetchAudits(connection, session, { ...query, device });
+    const { clusterTimeTaiNs } = (await connection.call('GetStatus', {})).value;
+    const [audits, to] = auditQueryOf(query, device, BigInt(clusterTimeTaiNs));
+    const rows = await fetchAudits(connection, session, audits);
     return {
+      to,
       device,
       name: nameOf({ identity }),
       byToken: tokenAudit != null,
@@ -125,17 +150,20 @@ async function fetchAudits(
   return pastAudits(new LogReader(connection), query, () => warnOfLogScan(session));
 }
 
-async function fromDirectory(path: string, session: Session, query: PastAuditQuery): Promise<DeviceHistory> {
+async function fromDirectory(path: string, session: Session, query: HistoryQuery): Promise<DeviceHistory> {
   const { withDirectoryLog } = await import('#operations/auditor/offline/log.js');
   const { pastAudits } = await import('#operations/auditor/evidence/history-queries.js');
+  const { timeAt } = await import('#operations/auditor/evidence/receipt.js');
   const { areComplete } = await import('#evidence/doubts/known-doubts.js');
   const { listedDoubts } = await import('#evidence/doubts/proposals.js');
   return withDirectoryLog(path, async (log) => {
     const { device, identity, byToken } = selectDevice(log.devices, query.device);
-    const rows = await pastAudits(log, { ...query, device }, () => warnOfLogScan(session));
+    const [audits, to] = auditQueryOf(query, device, await timeAt(log, (await log.size()) - 1));
+    const rows = await pastAudits(log, audits, () => warnOfLogScan(session));
     const known = log.stateMachine.doubts();
     const isKept = hasFeature(log.stateMachine.stateMachineVersion(), 'doubts');
     return {
+      to,
       device,
       name: nameOf({ identity }),
       byToken,

@@ -185,7 +185,7 @@ export function factJson(fact: ClockHistoryFact): Json {
 export const factTable = (facts: readonly ClockHistoryFact[]): string =>
   renderTable<ClockHistoryFact>(
     [
-      { title: 'leaf', value: ({ leaf }) => String(leaf), right: true },
+      { title: 'leaf', detail: true, value: ({ leaf }) => String(leaf), right: true },
       {
         title: 'time (UTC)',
         value: ({ time }) => utcOrNull(time)?.slice(0, 23) ?? 'not known',

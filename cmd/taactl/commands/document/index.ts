@@ -69,7 +69,7 @@ const list = command(
             { title: 'hash', value: (row) => row.hash.slice(0, 16) },
             { title: 'name', value: (row) => row.name || (row.entry === null ? '-' : '(texts)') },
             { title: 'entry', value: (row) => String(row.entry ?? '-'), right: true },
-            { title: 'record', value: (row) => `leaf ${row.leaf}` },
+            { title: 'record', detail: true, value: (row) => `leaf ${row.leaf}` },
             { title: 'here', value: (row) => (row.here ? 'yes' : 'on its way') },
           ],
           documents,

@@ -128,7 +128,7 @@ function table(found: Inspection, verdict: string): string {
       { title: 'term', value: ({ term }) => String(term), right: true },
       { title: 'kind', value: ({ kind }) => kind },
       { title: 'cluster time', value: ({ time }) => String(time), right: true },
-      { title: 'bytes', value: ({ bytes }) => String(bytes), right: true },
+      { title: 'bytes', detail: true, value: ({ bytes }) => String(bytes), right: true },
       { title: 'sha256', value: ({ sha256 }) => hexOf(sha256).slice(0, 16) },
     ],
     entries,

@@ -151,8 +151,12 @@ const list = command(
               { title: 'number', value: (row) => row.number, right: true },
               { title: 'concerns', value: (row) => [row.scope, row.name].join(' ').trim() },
               { title: 'state', value: stateOf },
-              { title: 'from (UTC)', value: (row) => row.from },
-              { title: 'until (UTC)', value: (row) => row.until ?? '-' },
+              { title: 'from (UTC)', value: (row) => row.from, short: (row) => toTheMinute(row.from) },
+              {
+                title: 'until (UTC)',
+                value: (row) => row.until ?? '-',
+                short: (row) => toTheMinute(row.until ?? '-'),
+              },
               { title: 'reason', value: (row) => row.reason },
             ],
             documents,
@@ -160,6 +164,8 @@ const list = command(
       );
     }),
 );
+
+const toTheMinute = (label: string): string => label.slice(0, 16);
 
 const stateOf = ({ final, inForce }: Pick<Interruption__Output, 'final' | 'inForce'>): string =>
   final ? (inForce ? 'ended for good' : 'ends for good') : inForce ? 'interrupted' : 'planned';

@@ -116,7 +116,7 @@ const list = command(
           [
             { title: 'subscriber', value: (row) => row.subscriber },
             { title: 'name', value: (row) => row.name ?? '-' },
-            { title: 'language', value: (row) => row.language ?? '-' },
+            { title: 'language', detail: true, value: (row) => row.language ?? '-' },
             {
               title: 'contacts',
               value: (row) => row.contacts.map(({ address }) => address).join(', ') || '-',
