@@ -46,6 +46,8 @@ def judge(question: Question) -> Judged:
     holder = around.before if evidence.by_token else around.in_force
     clock, issuing = _clock(evidence, around, moment, key), _issuing(question, around, holder)
     clock = YES if question.is_confirmed else clock
+    if not reaches_past(evidence, moment):
+        clock, issuing = (NOT_SHOWN if part == NO else part for part in (clock, issuing))
     since = around.after.latest if evidence.by_token and around.after else moment.latest
     settled = issuing == YES and any(record["time"] >= since + SETTLED_AFTER and _has_restrictions(evidence, holder, record)
                                      for _, record in evidence.standings)
@@ -71,6 +73,15 @@ def judge(question: Question) -> Judged:
     permitted = issuing == YES and not evidence.by_token
     basis = None if answer not in COVERED else "recorded" if question.recorded_at else _basis(relied)
     return Judged(clock == YES, permitted, permitted and settled, answer, bool(doubts), around, basis)
+
+
+def reaches_past(evidence: Evidence, moment: Moment) -> bool:
+    """Whether the evidence is new enough to hold each release and pass up to the end of the moment."""
+    times = [audit.end for audit in evidence.audits] + [record["time"] for _, record in evidence.of_type("measurement", "standing")] + \
+        [_took_effect(record).latest for _, record in evidence.of_type("stopOrder", "stopRelease", "credential")]
+    closed_at = evidence.doubts and evidence.doubts.is_final and evidence.doubts.closed_at
+    return evidence.date > moment.latest or any(time >= moment.latest for time in times) or \
+        bool(closed_at) and evidence.date + SECOND > closed_at
 
 
 def weakest(bases) -> str | None:

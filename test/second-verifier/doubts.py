@@ -26,6 +26,7 @@ class Doubts(NamedTuple):
     complete: bool
     entries: list[dict]
     is_final: bool  # the TAA has closed
+    closed_at: int | None
     contradiction: int | None = None  # the id of a doubt that a later file of the same history has dropped
 
 
@@ -113,7 +114,7 @@ def read_doubts(genesis: Genesis, data: bytes) -> Doubts:
         raise Refused("DOUBTS_ALTERED", "the common list or that of the device is missing")
     as_of = min([record["time"], *((seconds + TAI_MINUS_UTC) * SECOND for seconds in lines.stamps.values())])
     return Doubts(len(recoveries), entry["index"], own["device"], as_of, record["complete"],
-                  common["doubts"] + _with_automatic_flags(own["doubts"]), "closed" in record)
+                  common["doubts"] + _with_automatic_flags(own["doubts"]), "closed" in record, record.get("closed", {}).get("at"))
 
 
 def _with_automatic_flags(entries: list[dict]) -> list[dict]:

@@ -1,6 +1,6 @@
 """The answer about a token: from the device that recorded it, or else from all that share its unit (docs/reference/formats.md, "Groups")."""
 
-from answer import COVERED, Question, covered_answer, doubts_about, has_recent_doubts, judge, weakest
+from answer import COVERED, Question, covered_answer, doubts_about, has_recent_doubts, judge, reaches_past, weakest
 from audits import Moment, audits_around, gate_opening, is_unbroken, lapse_during, last, span
 from bracket import ALTERED, IN_DOUBT, NO, NOT_SHOWN, YES, Evidence
 from errors import Refused
@@ -79,7 +79,8 @@ def _judge_group(group: set[str], questions: list[Question]) -> tuple[str, str |
     not_closed = [one for one, state in zip(judged, states) if state != CLOSED]
     if ALTERED in answers:
         return ALTERED, None
-    if is_complete and NO in answers and all(one.answer == NO for one in not_closed):
+    if is_complete and NO in answers and all(answer == NO or (state == CLOSED and reaches_past(question.evidence, question.moment))
+                                             for answer, state, question in zip(answers, states, questions)):
         return NO, None
     return IN_DOUBT if any(one.doubted for one in not_closed) else NOT_SHOWN, None
 

@@ -106,7 +106,8 @@ export const missingByDoubts = ({ state, isTheftUnreportable }: Findings): reado
 export const coveredAnswer = (missing: readonly Missing[], withoutInterlock: boolean): Answer =>
   missing.length > 0 ? 'provisional' : withoutInterlock ? 'yesWithoutInterlock' : 'yes';
 
-function worstOf(parts: readonly PartAnswer[], { standing: inForce }: Findings): Answer | null {
+/** Null if nothing speaks against a yes. */
+export function worstOf(parts: readonly PartAnswer[], { standing: inForce }: Findings): Answer | null {
   if (parts.includes('altered')) return 'altered';
   // A stolen key cannot turn a no into a yes. Lost records can: they may have held the audit or the release that is missing.
   if (inForce.some(({ cause }) => cause === 'recovery')) return 'inDoubt';

@@ -170,7 +170,7 @@ export function doubtLines(judged: Judged & Partial<JudgedMoment>): readonly Lin
 
 export const missingNames: Readonly<Record<Missing, Bilingual>> = {
   nextAudit: bilingual('the next audit', '次の監査'),
-  settlement: bilingual('the settlement', '確定のための監査'),
+  settlement: bilingual('evidence from two days later', '2 日後の証拠'),
   supplement: bilingual('the supplement', '補足ファイル'),
   doubts: bilingual('a current list of doubts', '最新の疑義の一覧'),
   record: bilingual('a record of the token', 'トークンの記録'),
@@ -220,7 +220,7 @@ function missingSettlement(judged: JudgedMoment): Bilingual {
   const { inForce, withoutInterlock, leapTable, device } = judged;
   if (!withoutInterlock && (inForce === null || !countsRestrictions(inForce)))
     return bilingual(
-      'The settlement cannot be had: audits from before state machine version 6 do not show whether a stop was recorded late. Ask the TAA for its audit log.',
+      'The answer cannot become final: audits from before state machine version 6 do not show whether a stop was recorded late. Ask the TAA for its audit log.',
       '状態機械の版 6 より前の監査では、後から記録された停止の有無がわからないため、確定できません。TAA に監査ログを請求してください。',
     );
   const until = wholeSecond(settlementOf(judged), leapTable);
@@ -228,7 +228,7 @@ function missingSettlement(judged: JudgedMoment): Bilingual {
     ? bilingual('stop or failed audit', '停止や不合格')
     : bilingual('stop', '停止');
   return bilingual(
-    `The settlement is an audit or a daily record of the device after ${until.en}, which shows that no ${late.en} was recorded late. Fetch the bracket after that: taactl cert get ${device} --at TIME --out NAME.`,
+    `The answer becomes final with an audit or a daily record of the device after ${until.en}, which shows that no ${late.en} was recorded late. Fetch the bracket after that: taactl cert get ${device} --at TIME --out NAME.`,
     `後から記録された${late.ja}がないことは、${until.ja}より後の監査、または機器の日次の記録で確定します。その後にブラケットを取得してください（taactl cert get ${device} --at TIME --out NAME）。`,
   );
 }
@@ -262,7 +262,7 @@ function missingDoubts({
     );
   if (state === 'current')
     return bilingual(
-      `The doubts file of ${date.en} is older than the settlement, two days after the moment, so it may lack a wrong clock that was found later. Fetch it again: ${command}.`,
+      `The doubts file of ${date.en} is from less than two days after the moment, so it may lack a wrong clock that was found later. Fetch it again: ${command}.`,
       `疑義ファイル（${date.ja}）は、判定が確定する時期（その時点の 2 日後）より前のもので、後から判明した時計の誤りが載っていない可能性があります。取得し直してください（${command}）。`,
     );
   return bilingual(

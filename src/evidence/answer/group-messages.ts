@@ -7,7 +7,7 @@ import { bidiIsolate, bilingual, joinSentences, type Bilingual, type Line } from
 
 /** The reason in the first line. @param own that of the device which decides the answer */
 export function groupReason(
-  { group, answer, device, record, leapTable }: JudgedMoment,
+  { group, answer, device, record, leapTable, askAgainAt }: JudgedMoment,
   own: Bilingual,
 ): Bilingual {
   const count = group.length;
@@ -20,7 +20,8 @@ export function groupReason(
       `${count} devices share time-stamping units, and the evidence of ${absent.join(', ')} is not given`,
       `${count} 台の機器がタイムスタンプユニットを共有していますが、${absent.join('、')} の証拠が指定されていません`,
     );
-  if (answer === 'notShown' && record?.recorded === false) return recordReason(record, leapTable);
+  if (answer === 'notShown' && askAgainAt === undefined && record?.recorded === false)
+    return recordReason(record, leapTable);
   const id = bidiIsolate(device);
   return answer === 'no'
     ? bilingual(

@@ -14,7 +14,8 @@ import { contradictionClause } from './contradiction-messages.js';
 import { doubtLines, doubtReason, missingLines, missingNames } from './findings-messages.js';
 import { groupLines, groupReason } from './group-messages.js';
 import { partsOf, type Part } from './part-messages.js';
-import { shownAnswer, yesByAudits, type Shown } from './plain-yes.js';
+import { plainYes, shownAnswer, yesByAudits, type Shown } from './plain-yes.js';
+import { prospectsOf } from './prospects.js';
 import { refusalReason, type Refusal } from './refusal-messages.js';
 import {
   instant,
@@ -44,7 +45,7 @@ export interface AnswerWords {
 }
 
 export const answers: Readonly<Record<Shown<Answer>, readonly [AnswerWords['tone'], Bilingual]>> = {
-  yes: ['good', bilingual('Yes', 'はい')],
+  yes: plainYes,
   yesByAudits,
   yesWithoutInterlock: ['good', bilingual('Yes, without interlock', 'はい（インターロックなし）')],
   provisional: ['doubt', bilingual('Provisional', '暫定')],
@@ -82,8 +83,14 @@ export function describeMoment(judged: JudgedMoment, name: string | null = null)
     ...(signer === null ? [] : [notChecked]),
   ];
   const shown = signer === null ? judged.answer : shownAnswer(judged.answer, isConfirmed(judged.record));
+  const qualifiers = [
+    ...(signer === null ? [] : prospectsOf(judged, answers.yesWithoutInterlock[1])),
+    ...qualifiersOf(judged),
+    ...askAgainClauses(judged),
+  ];
+  const reason = groupReason(judged, reasonOf(own));
   return {
-    ...describe(judged, momentReason(judged), name ?? tsaNameIn(judged), [], qualifiersOf(judged), shown),
+    ...describe(judged, reason, name ?? tsaNameIn(judged), [], qualifiers, shown),
     lines,
   };
 }
@@ -97,20 +104,35 @@ const decidingDevice = (judged: JudgedMoment): JudgedMoment =>
 
 /** The reason for the answer, as a clause. */
 export const momentReason = (judged: JudgedMoment): Bilingual =>
-  groupReason(judged, reasonOf(decidingDevice(judged)));
+  joinClauses(groupReason(judged, reasonOf(decidingDevice(judged))), ...askAgainClauses(judged));
+
+/** Empty unless the answer would be no with newer evidence that shows no release or pass. */
+function askAgainClauses({ askAgainAt, leapTable }: JudgedMoment): readonly Bilingual[] {
+  if (askAgainAt === undefined) return [];
+  const { en, ja } = wholeSecond(askAgainAt, leapTable);
+  return [
+    bilingual(
+      `the TSA may have been forbidden to issue, so ask again with evidence from ${en} or later`,
+      `発行が禁止されていた可能性があるため、${ja}以降の証拠で確認し直してください`,
+    ),
+  ];
+}
 
 /** The reason for the answer of one device, as a clause. */
 function reasonOf(judged: JudgedMoment): Bilingual {
   const [doubt] = judged.answer === 'inDoubt' ? judged.doubts.standing : [];
   if (doubt !== undefined) return doubtReason(doubt, judged.leapTable);
   const parts = judged.covered ? [] : partsOf(judged).filter(({ answer }) => answer === judged.answer);
-  // The signer comes first: this TSA's clock is irrelevant if another TSA signed the token.
-  const decisive = parts.find(({ field }) => field === 'signer') ?? parts[0];
+  // The signer comes before the clock: this TSA's clock is irrelevant if another TSA signed the token.
+  const decisive =
+    parts.find(({ isPrematureNo }) => isPrematureNo) ??
+    parts.find(({ field }) => field === 'signer') ??
+    parts[0];
   if (decisive !== undefined) return decisive.reason;
   if (isConfirmed(judged.record))
     return bilingual(
-      'the token is dated between its request and its answer, and the TSA was permitted to issue',
-      'トークンの時刻は要求から応答までの間にあり、TSA は発行を許可されていました',
+      "the token's time was checked and confirmed, and the TSA was permitted to issue",
+      'トークンの時刻は検査され、確認済みであり、TSA は発行を許可されていました',
     );
   return judged.withoutInterlock
     ? vouchedByTokens(judged)

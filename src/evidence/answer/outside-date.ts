@@ -24,7 +24,7 @@ import {
 import { filesHolding, type VerifiedTokenLists } from '../moment/list-file.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
 import { bidiIsolate, bilingual, joinClauses, wholeSecond, type Bilingual } from './text.js';
-import { withContradiction, type TokenVerdict } from './token-verdict.js';
+import { asProvisional, withContradiction, type TokenVerdict } from './token-verdict.js';
 
 export class OutsideDateDemand {
   readonly #roots: readonly Uint8Array[];
@@ -65,7 +65,7 @@ export class OutsideDateDemand {
     const refused = refusal === undefined ? [] : [refusalClause(refusal)];
     if (this.#now > due) return notShown(verdict, refused[0] ?? reasons.noAnchor);
     const reason = joinClauses(verdict.reason, reasons.awaited, ...refused);
-    return { askAgainAt: due, ...verdict, answer: 'provisional', reason };
+    return { askAgainAt: due, ...asProvisional(verdict, reason) };
   }
 
   #anchorsIn(note: Uint8Array): readonly (AnchoredTree | string)[] {

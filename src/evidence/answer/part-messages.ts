@@ -19,9 +19,11 @@ export interface Part extends Pick<Line, 'field' | 'label' | 'exact'> {
   readonly reason: Bilingual;
   /** A sentence that says what to do, or what to keep in mind. */
   readonly remark?: Bilingual | undefined;
+  /** The part would be a no, but the evidence ends too early. */
+  readonly isPrematureNo?: true;
 }
 
-type PartMessage = Pick<Part, 'reason' | 'remark' | 'exact'>;
+type PartMessage = Pick<Part, 'reason' | 'remark' | 'exact' | 'isPrematureNo'>;
 
 const because = (en: string, ja: string, remark?: Bilingual): PartMessage => ({
   reason: bilingual(en, ja),
@@ -125,6 +127,7 @@ const fetchBracket = bilingual(
 function describeClock(judged: JudgedMoment): PartMessage {
   const { clock, before, after } = judged;
   const [first, next] = [numberOf(before), numberOf(after)];
+  if (!clock.vouched && clock.soFar === true) return soFar(describeFailure(judged, 'no'));
   if (!clock.vouched) return describeClockGap(clock.because, judged);
   if (clock.by === 'confirmation')
     return because(
@@ -164,6 +167,15 @@ const notThroughout = ({ reason, remark }: PartMessage): PartMessage =>
     `${reason.ja}が、それがこの時点の幅全体に当てはまるかは証拠からわかりません`,
     remark,
   );
+
+/** For a reason that would be a no if the evidence were newer. */
+const soFar = ({ reason }: PartMessage): PartMessage => ({
+  reason: bilingual(
+    `${reason.en}, but this evidence is too old to show whether that still applied`,
+    `${reason.ja}。ただし、この証拠は古く、その状態が続いていたかはわかりません`,
+  ),
+  isPrematureNo: true,
+});
 
 type ClockGap = Extract<JudgedMoment['clock'], { vouched: false }>['because'];
 
@@ -331,9 +343,12 @@ function describeIssuing(judged: JudgedMoment): PartMessage | null {
             `監査 ${holder} のリースは ${end.ja}に終了しており、この時点の幅全体にわたってそれを更新した監査は指定されていません`,
           );
     case 'AUDIT_FAILED':
-      return describeFailure(judged, issuingAnswer(judged));
+      return issuing.soFar
+        ? soFar(describeFailure(judged, 'no'))
+        : describeFailure(judged, issuingAnswer(judged));
     case 'RESTRICTED':
       if (issuing.restriction === null) return because('the TSA was stopped', 'TSA は停止されていました');
+      if (issuing.soFar) return soFar(describeRestriction(issuing.restriction, judged));
       return (issuing.partly ? describeNearbyRestriction : describeRestriction)(issuing.restriction, judged);
     case 'RESTRICTED_BETWEEN':
       return because(

@@ -13,4 +13,7 @@ export type Shown<Answer> = Answer | 'yesByAudits';
 export const shownAnswer = <Answer>(answer: Answer, isConfirmed: boolean | undefined): Shown<Answer> =>
   answer === 'yes' && isConfirmed !== true ? 'yesByAudits' : answer;
 
+export const plainYes = ['good', bilingual('Yes', 'はい')] as const;
 export const yesByAudits = ['good', bilingual('Yes, by audits', 'はい（監査による）')] as const;
+/** What the holder of a document reads for `yesWithoutInterlock`, who knows nothing of interlocks. */
+export const yesBySpotChecks = ['good', bilingual('Yes, by spot checks', 'はい（抜き取り検査）')] as const;

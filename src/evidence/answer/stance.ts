@@ -14,7 +14,7 @@ export interface Stance {
   readonly isServed: boolean;
   /** The key records its tokens at this TAA, and the evidence does not show the record of this one. */
   readonly needsRecord: boolean;
-  /** The reason of a no, or of a doubt that no record can lift. */
+  /** The reason of a no, also of a premature one, or of a doubt that no record can lift. */
   readonly objection: Bilingual | null;
   /** The date of the doubts file, which would report a theft; null without one. */
   readonly doubtsAsOf: TaiNs | null;

@@ -13,6 +13,7 @@ import type { Contradiction } from '../doubts/histories.js';
 import type { AuditAnchor } from '../moment/anchors.js';
 import { missingNames, settlementOf } from '../answer/findings-messages.js';
 import { momentReason } from '../answer/messages.js';
+import { prospectClause, prospectsOf, type Prospects } from '../answer/prospects.js';
 import { refusalReason } from '../answer/refusal-messages.js';
 import { objectionAmong, theftAmong, type Stance } from '../answer/stance.js';
 import { bilingual, joinClauses, wholeSecond, type Bilingual } from '../answer/text.js';
@@ -52,7 +53,7 @@ export interface TokenVerdict {
   readonly recordedAt?: TaiNs;
   /** Two sites, asked after the token, agreed with the time that the token was checked against. */
   readonly isConfirmed?: true;
-  /** From when on new evidence can show the record of a new token, or settle a provisional answer. */
+  /** From when on new evidence can show the record of a new token, settle a provisional answer, or show a no. */
   readonly askAgainAt?: TaiNs;
   /** It is in doubt only by a proposal, about which people have yet to decide. */
   readonly awaitsDecision?: true;
@@ -96,7 +97,7 @@ export interface TokenJudge {
 export const yesReasons = {
   yes: bilingual('the clock was vouched for', '時計は保証されていました'),
   yesWithoutInterlock: bilingual('audits vouch for the clock', '時計は監査で保証されていました'),
-  confirmed: bilingual('dated between request and answer', '時刻は要求から応答までの間と確認済みです'),
+  confirmed: bilingual('the time was checked and confirmed', '時刻は検査され、確認済みです'),
 } as const;
 
 const unattributed = { tsa: null, device: null, knownAt: null } as const;
@@ -137,10 +138,11 @@ export const unverifiedEvidence = ({ en, ja }: Bilingual, answer: Answer = 'notS
 export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerdict {
   if (!judged.ok)
     return unverifiedEvidence(refusalReason(judged), answerOfRefusal(judged.codes) ?? 'notShown');
-  const { device, knownAt, signer, missing, doubts } = judged;
+  const { device, knownAt, signer, missing, doubts, askAgainAt } = judged;
   const isUnsettled = missing.includes('settlement') || missing.includes('nextAudit');
   const reason = judged.covered ? coveredReason(judged, finalOn(judged)) : momentReason(judged);
   const verdict = {
+    ...(askAgainAt !== undefined && doubts.closed === undefined && { askAgainAt }),
     ...outcomeOf(judged, reason),
     ...stanceOf(judged, reason),
     tsa: tsaNameIn(judged),
@@ -156,9 +158,13 @@ export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerd
 }
 
 /** The closing itself settles nothing, because a doubts file does not show a stop that was recorded late. */
-function lacksFinalEvidence({ doubts, missing, record }: JudgedMoment): boolean {
+function lacksFinalEvidence({ doubts, missing, record, askAgainAt }: JudgedMoment): boolean {
   if (doubts.closed === undefined || missing.includes('record')) return false;
-  return missing.length > 0 || (record?.recorded === false && record.askAgainAt !== undefined);
+  return (
+    missing.length > 0 ||
+    askAgainAt !== undefined ||
+    (record?.recorded === false && record.askAgainAt !== undefined)
+  );
 }
 
 export const withAdviceAfterClosing = <T extends Outcome>(
@@ -189,7 +195,9 @@ function stanceOf(judged: JudgedMoment, reason: Bilingual): Pick<TokenVerdict, '
     : [judged, ...group.flatMap((member) => (member.state === 'notCleared' && member.judged) || [])];
   const doubts = failing.flatMap((one) => one.doubts.standing);
   // Without its doubts file, a stolen key of the device or a recovery gives only "not shown".
-  const isAgainst = answer === 'no' || failing.some(({ unexplained }) => unexplained !== null);
+  const isUnexplained = failing.some(({ unexplained }) => unexplained !== null);
+  // Otherwise old evidence of this TAA would clear the way for the yes of another.
+  const isAgainst = answer === 'no' || judged.askAgainAt !== undefined || isUnexplained;
   return {
     ...theftAmong([...judged.stolenUnits, ...judged.doubts.standing], key),
     stance: {
@@ -231,15 +239,25 @@ function recordFields(record: RecordAnswer): Partial<Outcome> {
   return record.askAgainAt === undefined ? {} : { askAgainAt: record.askAgainAt };
 }
 
+type Covered = Prospects & Pick<Judged, 'doubts'>;
+
 /** The reason of a yes or a provisional answer. @param finalOn from when on new evidence can make the answer final */
-export function coveredReason(
-  {
-    missing,
-    withoutInterlock,
-    doubts,
-    record = null,
-  }: Pick<Judged, 'missing' | 'withoutInterlock' | 'doubts'> & Partial<Pick<JudgedMoment, 'record'>>,
-  finalOn: TaiNs | null = null,
+export const coveredReason = (judged: Covered, finalOn: TaiNs | null = null): Bilingual =>
+  joinClauses(statusReason(judged, finalOn), ...prospectsOf(judged));
+
+/** Turns a covered answer into a provisional one. @param reason includes that of the verdict */
+export function asProvisional(verdict: TokenVerdict, reason: Bilingual): TokenVerdict {
+  if (verdict.answer === 'provisional') return { ...verdict, reason };
+  const prospect = prospectClause({
+    withoutInterlock: verdict.answer === 'yesWithoutInterlock',
+    isConfirmed: verdict.isConfirmed === true,
+  });
+  return { ...verdict, answer: 'provisional', reason: joinClauses(reason, prospect) };
+}
+
+function statusReason(
+  { missing, withoutInterlock, doubts, record = null }: Covered,
+  finalOn: TaiNs | null,
 ): Bilingual {
   const { closed } = doubts;
   if (closed !== undefined && missing.includes('record')) return theftUnreportable(closed);
@@ -253,14 +271,12 @@ export function coveredReason(
       'this evidence is too early for a final answer',
       'この証拠は、判定が確定する前のものです',
     );
-  const { en, ja } =
-    doubts.isStale === true && missing.length === 1
-      ? bilingual(
-          'the list of doubts is more than seven days old, so get newer evidence',
-          '疑義の一覧が 7 日以上前のものです。新しい証拠を入手してください',
-        )
-      : awaitedReason(missing, finalOn);
-  return withoutInterlock ? bilingual(`by spot checks; ${en}`, `${ja}（抜き取り検査）`) : { en, ja };
+  return doubts.isStale === true && missing.length === 1
+    ? bilingual(
+        'the list of doubts is more than seven days old, so get newer evidence',
+        '疑義の一覧が 7 日以上前のものです。新しい証拠を入手してください',
+      )
+    : awaitedReason(missing, finalOn);
 }
 
 function awaitedReason(missing: readonly Missing[], finalOn: TaiNs | null): Bilingual {

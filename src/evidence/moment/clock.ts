@@ -73,6 +73,8 @@ export type ClockAnswer =
         | 'UNIT_NOT_AUDITED';
       /** Only with `AUDIT_FAILED`: the failure came before the moment, and no audit was passed until its end. */
       readonly throughout?: true;
+      /** In place of `throughout` if the evidence ends before the moment does, so that an audit may have been passed since. */
+      readonly soFar?: true;
     };
 
 /** @param unitKey of the registered unit that signed the token; null without one */

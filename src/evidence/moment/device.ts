@@ -9,6 +9,7 @@ import {
   issuingAnswer,
   recordAnswer,
   signerAnswer,
+  worstOf,
   type Missing,
 } from '../answer/answer.js';
 import {
@@ -46,6 +47,7 @@ import { widestLimit } from './facts.js';
 import { gateOpeningDuring } from './gate-opening.js';
 import type { JudgedMoment, MomentParts } from './index.js';
 import { judgeIssuing, settlesAt } from './issuing.js';
+import { clockSoFar, issuingSoFar, newerEvidenceFrom } from './premature-no.js';
 import { isConfirmed, keyAtRisk, type RecordAnswer } from './recording.js';
 import { isServed } from './service.js';
 import { judgeSigner, signingKeyOf, unitsIn, type SignerAnswer } from './signer.js';
@@ -101,13 +103,12 @@ export function judgeDevice(asked: DeviceCase): JudgedMoment {
   const lag = asked.tokenKey === null ? 0n : widestLimit(around.before?.bundle ?? null, null);
   const issuing = judgeIssuing(around, evidence, moment, lag, isConfirmed(asked.record));
   const needsNoAudits = isConfirmed(asked.record) && !clock.answer.vouched;
+  const askAgainAt = newerEvidenceFrom(asked);
+  const permission = askAgainAt === null ? issuing.answer : issuingSoFar(issuing.answer);
   const parts: MomentParts = {
     moment: asked.claimed ?? moment,
-    clock: needsNoAudits ? BY_CONFIRMATION : clock.answer,
-    issuing:
-      asked.claimed && issuing.answer.permitted
-        ? { ...issuing.answer, inPart: true as const }
-        : issuing.answer,
+    clock: needsNoAudits ? BY_CONFIRMATION : askAgainAt === null ? clock.answer : clockSoFar(clock.answer),
+    issuing: asked.claimed && permission.permitted ? { ...permission, inPart: true as const } : permission,
     signer,
     record: signer && asked.record,
     before: around.before?.bundle ?? null,
@@ -136,6 +137,10 @@ export function judgeDevice(asked: DeviceCase): JudgedMoment {
   const withoutInterlock = evidence.passes.some(({ tokenAudit }) => tokenAudit !== null);
   const missing = missingEvidenceOf(parts, around, relied, asked, findings);
   const conclusion = conclude(answers, missing, findings, evidence.signedAt, withoutInterlock);
+  const wouldBeNo =
+    ('soFar' in parts.clock || 'soFar' in parts.issuing) &&
+    conclusion.answer !== 'no' &&
+    worstOf([...answers, 'no'], findings) === 'no';
   const basis = conclusion.covered ? basisOf(asked, relied) : null;
   return {
     ok: true,
@@ -144,12 +149,13 @@ export function judgeDevice(asked: DeviceCase): JudgedMoment {
     ...wrongClockBeside(basis, doubtsOfDevice(asked)),
     ...probedOffsetsOf(parts.clock, around),
     unexplained,
+    ...(askAgainAt !== null && wouldBeNo && { askAgainAt }),
     ...parts,
     device: evidence.device,
     leapTable: leapTableOf(evidence.passes.map(({ bundle }) => bundle.statement)),
     units: unitsIn(standings.during[0], evidence.units) ?? [],
     group: [],
-    isServed: isServed(around, evidence, moment, issuing.answer),
+    isServed: isServed(around, evidence, moment, permission),
     partners: standings.group,
     stolenUnits: stolenUnitsOf(asked).filter((doubt) => !findings.standing.includes(doubt)),
   };

@@ -18,6 +18,7 @@ import { doubtsOfDevice, findingsAbout, isOlderThan, judgeDevice, type DeviceCas
 import type { Evidence } from './evidence.js';
 import type { JudgedMoment } from './index.js';
 import { settlesAt } from './issuing.js';
+import { newerEvidenceFrom } from './premature-no.js';
 import { lapseDuring } from './device-state.js';
 
 /** What is known of one of the devices that share a time-stamping unit, any of which may have made a token. */
@@ -84,10 +85,11 @@ export function judgeGroup(devices: readonly string[], cases: readonly DeviceCas
     .filter(({ judged }) => judged.covered)
     .sort((a, b) => Number(b.judged.withoutInterlock) - Number(a.judged.withoutInterlock));
   if (maker === undefined || group.some(({ state }) => state === 'notCleared' || state === 'notGiven')) {
-    const [answer, { judged }] = objectionOf(members, members.length === group.length);
+    const { answer, judged, askAgainAt } = objectionOf(members, members.length === group.length, cases);
     return {
       ...judged,
       answer,
+      ...((askAgainAt ?? judged.askAgainAt) !== undefined && { askAgainAt }),
       covered: false,
       basis: null,
       ...(judged.wrongClock && { wrongClock: undefined }),
@@ -117,20 +119,33 @@ export function judgeGroup(devices: readonly string[], cases: readonly DeviceCas
   };
 }
 
-/** The answer if it is not a yes, and the device whose evidence gives the reason. */
-function objectionOf(members: readonly JudgedMember[], isComplete: boolean): readonly [Answer, JudgedMember] {
+/** The answer if it is not a yes, and the answer of the device whose evidence gives the reason. */
+function objectionOf(
+  members: readonly JudgedMember[],
+  isComplete: boolean,
+  cases: readonly DeviceCase[],
+): Pick<JudgedMoment, 'answer' | 'askAgainAt'> & Pick<JudgedMember, 'judged'> {
   const open = members.filter(({ state }) => state !== 'closed');
   const answering = (answer: Answer) => [...open, ...members].find(({ judged }) => judged.answer === answer);
-  const [altered, no] = [answering('altered'), answering('no')];
-  if (altered !== undefined) return ['altered', altered];
-  if (no !== undefined && isComplete && open.every(({ judged }) => judged.answer === 'no')) return ['no', no];
+  const altered = answering('altered');
+  if (altered !== undefined) return { answer: 'altered', judged: altered.judged };
+  const objects = ({ judged }: JudgedMember): boolean =>
+    judged.answer === 'no' || judged.askAgainAt !== undefined;
+  const objector = isComplete && open.every(objects) ? [...open, ...members].find(objects) : undefined;
+  // A device that is closed only as far as its evidence goes may have been certified again, just as one that is stopped.
+  const [awaited] = cases.flatMap((asked) => {
+    const member = members.find(
+      ({ device, judged }) => device === asked.evidence.device && judged.answer !== 'no',
+    );
+    const askAgainAt = objector && member ? newerEvidenceFrom(asked) : null;
+    return member && askAgainAt !== null ? { judged: member.judged, askAgainAt } : [];
+  });
+  if (objector !== undefined && awaited === undefined) return { answer: 'no', judged: objector.judged };
   const inDoubt = open.filter(({ judged }) => judged.doubts.standing.length > 0);
   const doubted = inDoubt.find(({ judged }) => judged.doubts.awaitsDecision !== true) ?? inDoubt[0];
-  if (doubted !== undefined) return ['inDoubt', doubted];
-  return [
-    'notShown',
-    open.find(({ state }) => state === 'notCleared') ?? answering('notShown') ?? (members[0] as JudgedMember),
-  ];
+  if (doubted !== undefined) return { ...awaited, answer: 'inDoubt', judged: doubted.judged };
+  const unclear = open.find(({ state }) => state === 'notCleared') ?? answering('notShown') ?? members[0];
+  return { answer: 'notShown', ...(awaited ?? { judged: (unclear as JudgedMember).judged }) };
 }
 
 /**

@@ -10,7 +10,7 @@
  */
 
 import { sha256, type SignatureVerifier } from '#base/crypto.js';
-import type { TaiInterval } from '#base/time/types.js';
+import type { TaiInterval, TaiNs } from '#base/time/types.js';
 import type { Answer, Judged } from '../answer/answer.js';
 import { knownDoubts, newestDoubts, type DoubtSources, type OtherDeviceRefusal } from '../answer/findings.js';
 import { isLeapSecondRefuted, taiOf, utcMomentOf, type UtcMoment } from '../answer/leap-seconds.js';
@@ -72,6 +72,8 @@ export interface MomentParts {
 export interface JudgedMoment extends Judged, MomentParts {
   /** A cause of doubt that the evidence itself shows, while no current doubts file gives its period. The answer is then `notShown`. */
   readonly unexplained: 'deviceKey' | 'recovery' | null;
+  /** Present if the answer would be no, but the evidence ends before the moment does. Evidence with this date or a later one can decide. */
+  readonly askAgainAt?: TaiNs | undefined;
   /** The time-stamping units of the device at that time, if a bracket is given. Their subjects name the TSA. */
   readonly units: readonly UnitCertificate[];
   /**

@@ -50,6 +50,8 @@ export type IssuingAnswer =
       readonly restriction: Restriction | null;
       /** The reason is not shown to hold for the whole moment, so the TSA may have been permitted for a part of it. */
       readonly partly?: true;
+      /** Only with `partly`: the reason held when the evidence ended, but a release or a pass may have followed before the moment's end. */
+      readonly soFar?: true;
       /** Only with `NO_INTERLOCK`: it is too late for a stop, a failed audit or a wrong signer of that time to be recorded. */
       readonly settled?: boolean;
     };

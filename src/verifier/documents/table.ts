@@ -5,7 +5,7 @@ import { safeText } from '#base/safe-text.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import { answers, type AnswerWords } from '#evidence/answer/messages.js';
-import { shownAnswer, type Shown } from '#evidence/answer/plain-yes.js';
+import { yesBySpotChecks, shownAnswer, type Shown } from '#evidence/answer/plain-yes.js';
 import { bilingual, joinClauses, wholeSecond, type Bilingual, type Tone } from '#evidence/answer/text.js';
 import { baseName, withoutExtension } from './names.js';
 import {
@@ -23,8 +23,7 @@ export const headwords: Readonly<Record<Shown<RowAnswer>, readonly [AnswerWords[
   signedLater: ['good', bilingual('Signed later', '後から署名')],
   yes: answers.yes,
   yesByAudits: answers.yesByAudits,
-  // The holder of a document knows nothing of interlocks.
-  yesWithoutInterlock: ['good', bilingual('Yes, by spot checks', 'はい（抜き取り検査）')],
+  yesWithoutInterlock: yesBySpotChecks,
   provisional: answers.provisional,
   noStamp: ['doubt', bilingual('No stamp', 'タイムスタンプなし')],
   noEvidence: ['doubt', bilingual('No evidence', '証拠なし')],

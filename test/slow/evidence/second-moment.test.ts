@@ -26,7 +26,8 @@ import {
   stealUnit,
   TokenStory,
 } from '../../support/evidence/token-audit-stories.js';
-import { sceneOf, tokenStories as storiesOfTokens } from '../../support/evidence/token-stories.js';
+import { oldEvidenceStories } from '../../support/evidence/old-evidence-stories.js';
+import { Scene, sceneOf, tokenStories as storiesOfTokens } from '../../support/evidence/token-stories.js';
 import {
   basisStories,
   CONFIRMED,
@@ -160,24 +161,30 @@ needsPython(
   },
 );
 
-for (const [title, [answer]] of Object.entries(storiesOfTokens)) {
+async function answerToToken(
+  t: ExecutionContext,
+  { tsa, token }: Scene,
+  given: readonly Uint8Array[],
+): Promise<unknown> {
+  const file = writerFor(t);
+  const [, ...files] = given.flatMap((bytes, i) => ['--with', file(`file${i}`, bytes)]);
+  const words = [file('genesis', tsa.genesisFile), ...files, '--token', file('token', token)];
+  return JSON.parse((await python.run('verify_moment', ...words)).out);
+}
+
+for (const [title, [answer]] of Object.entries(storiesOfTokens))
   needsPython(`the second verifier gives a token ${answer} if ${title}`, async (t) => {
     t.timeout(120_000);
-    const [scene, file] = [sceneOf(title), writerFor(t)];
-    const [, ...files] = (await scene.fetch()).files.flatMap((bytes, i) => [
-      '--with',
-      file(`file${i}`, bytes),
-    ]);
-    const { out } = await python.run(
-      'verify_moment',
-      file('genesis', scene.tsa.genesisFile),
-      ...files,
-      '--token',
-      file('token', scene.token),
-    );
-    t.like(JSON.parse(out), { answer });
+    const scene = sceneOf(title);
+    t.like(await answerToToken(t, scene, (await scene.fetch()).files), { answer });
   });
-}
+
+for (const [title, [answer, kind, tell]] of Object.entries(oldEvidenceStories))
+  needsPython(`the second verifier gives a token a ${kind} ${answer} if ${title}`, async (t) => {
+    t.timeout(120_000);
+    const scene = new Scene();
+    t.like(await answerToToken(t, scene, await tell(scene)), { answer });
+  });
 
 for (const [title, [answer, basis, , tell]] of Object.entries({ ...basisStories, ...recordStories }))
   needsPython(

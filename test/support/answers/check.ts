@@ -8,10 +8,12 @@ import {
   isConfirmed,
   isFinalYes,
   isPlainYes,
+  isPrematureNo,
   judge,
   omissions,
   summarise,
   withDoubtsOf,
+  withNewestDoubts,
   type Files,
   type Judgement,
 } from './evidence.js';
@@ -20,6 +22,8 @@ import { history } from './stories/history.js';
 import type { LogCopy } from './log-copy.js';
 import { clearCaches } from './memoise.js';
 import { Oracle } from './oracle/oracle.js';
+import { Prefixes } from './prefixes.js';
+import { S } from '../simulation/units.js';
 import { count, type Property, type Summary } from './summary.js';
 import { formatInstant } from './timeline.js';
 import { World } from './world.js';
@@ -105,6 +109,7 @@ class WorldCheck {
       );
     this.#checkDecisions();
     this.#checkLogWatches();
+    const prefixes = new Prefixes(this.#world, log, await log.page(0, log.published));
     for (const token of facts.tokens) {
       // A token does not say which host of a pair made it.
       const device = prng.pick(devices.filter((one) => !this.#oracle.isSeparate(one, token)));
@@ -117,22 +122,36 @@ class WorldCheck {
       this.#checkTruth(token, judged, isPlain);
       this.#checkUseful(token, judged, isPlain);
       this.#checkLoss(token, judged);
-      const kind = `${answer} ${isConfirmed(judged)}`;
-      const isNew = !this.#seen.has(kind);
-      this.#seen.add(kind);
-      if (isNew && judged.ok)
-        this.#observer.sample?.({
-          genesisFile: log.genesisFile,
-          token: token.bytes,
-          files,
-          answer: judged.answer,
-          isConfirmed: isConfirmed(judged),
-          wrongClock: judged.wrongClock?.id,
-        });
+      this.#checkNoIsKept(token, judged, this.#world.time.now);
+      await this.#checkPrefixes(prefixes, log, token, device, judged);
+      const isNew = this.#sample(log, token, files, judged);
       if (isFinalYes(judged)) this.#favourable = files;
       else if (isNew || prng.chance(0.02) || (this.#world.earlyLog !== null && token.fault !== null))
         await this.#checkChoices(log, token, device, files, answer);
     }
+  }
+
+  /** @returns whether it is the first with this answer and these reasons */
+  #sample(
+    { genesisFile }: LogCopy,
+    token: Token,
+    files: Files,
+    judged: Judgement,
+    source = 'whole',
+  ): boolean {
+    const kind = `${source} ${summarise(judged)} ${isConfirmed(judged)}`;
+    if (this.#seen.has(kind)) return false;
+    this.#seen.add(kind);
+    if (judged.ok)
+      this.#observer.sample?.({
+        genesisFile,
+        token: token.bytes,
+        files,
+        answer: judged.answer,
+        isConfirmed: isConfirmed(judged),
+        wrongClock: judged.wrongClock?.id,
+      });
+    return true;
   }
 
   /** The summary gets the first violation of each property. */
@@ -169,6 +188,40 @@ class WorldCheck {
       if (untrue !== undefined) violate('no false No', `"${untrue}" is not true of its whole moment`);
       else if (allowed !== undefined) violate('no false No', `${allowed} was allowed to issue it`);
     }
+  }
+
+  /** The newest doubts file is tried too, because its date must not make old evidence look new. */
+  async #checkPrefixes(
+    prefixes: Prefixes,
+    log: LogCopy,
+    token: Token,
+    device: string,
+    whole: Judgement,
+  ): Promise<void> {
+    for (const prefix of prefixes.chosenFor(token)) {
+      const own = await fetchFiles(prefix.log, device, token.bytes);
+      for (const files of own.length === 0 ? [] : [own, await withNewestDoubts(log, own)]) {
+        const judged = judge(this.#world.cluster, files, token.bytes);
+        const isNo = judged.ok && judged.answer === 'no';
+        const isWrong = isNo && whole.ok && whole.covered;
+        const isExcused = isWrong && prefixes.lacksPassByToken(prefix, token);
+        const answer = isPrematureNo(judged) ? 'premature no' : judged.ok ? judged.answer : 'refused';
+        count(this.#summary.ofPrefixes, isExcused ? 'no, excused by a late pass by token' : answer);
+        this.#checkNoIsKept(token, judged, prefix.date);
+        if (isNo || isPrematureNo(judged)) this.#sample(log, token, files, judged, 'prefix');
+        if (isWrong && !isExcused)
+          this.#violate(
+            'no old No',
+            `${describe(token)} gets "${summarise(whole)}", but "${summarise(judged)}" from the ${prefix.log.published} records of ${formatInstant(prefix.date)}`,
+          );
+      }
+    }
+  }
+
+  /** @param date of the evidence. The margin is for a leap second, which widens the moment */
+  #checkNoIsKept(token: Token, judged: Judgement, date: number): void {
+    if (isPrematureNo(judged) && date > token.claimed.to + 2 * S)
+      this.#violate('no lost No', `${describe(token)} gets no No from the log of ${formatInstant(date)}`);
   }
 
   #checkLogWatches(): void {

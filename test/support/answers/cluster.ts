@@ -96,6 +96,8 @@ export class Cluster {
   nodes: readonly [Node, ...Node[]];
   network: SimulatedNetwork;
   readonly trust: ReturnType<typeof trustOfGenesis>;
+  /** The checkpoints that any node has published so far, by their size. A recovery may have lost the records of some. */
+  readonly checkpoints = new Map<number, Uint8Array>();
   readonly #genesis: Genesis;
   readonly #genesisFile: Uint8Array;
   /** The newest entry with events, and the process that applied it first. */
@@ -322,7 +324,11 @@ export class Cluster {
         },
         signer: {
           issue: (message, done) => issuingKeyOf(id).sign(message, done),
-          cosign: (message, done) => logKeyOf(id).sign(message, done),
+          cosign: (message, done) => {
+            const published = core.publication.newest();
+            if (published !== null) this.checkpoints.set(published.size, published.note);
+            logKeyOf(id).sign(message, done);
+          },
           signCommand: (message, done) => logKeyOf(id).sign(message, done),
         },
         tsa: transportFor(life),

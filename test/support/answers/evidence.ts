@@ -50,6 +50,15 @@ export const isPlainYes = (judged: Judgement): boolean =>
 export const isConfirmed = (judged: Judgement): boolean =>
   judged.ok && judged.record?.recorded === true && judged.record.confirmed === true;
 
+export const isPrematureNo = (judged: Judgement): boolean => judged.ok && judged.askAgainAt !== undefined;
+
+/** The evidence, and this log's doubts file of each of its devices. */
+export async function withNewestDoubts(log: LogCopy, files: Files): Promise<Files> {
+  const devices = new Set(files.flatMap((file) => openMomentFile(file).device ?? []));
+  const fetched = await Promise.all([...devices].map((device) => doubtsFileFromLog(log, device)));
+  return [...files, ...fetched.flatMap((one) => (one.ok ? [one.file] : []))];
+}
+
 /** The evidence with the doubts file of this log in place of its own. */
 export async function withDoubtsOf(log: LogCopy, device: string, files: Files): Promise<Files> {
   const fetched = await doubtsFileFromLog(log, device);

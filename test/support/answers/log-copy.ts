@@ -18,29 +18,23 @@ interface Contents extends Pick<StoredLog, 'genesis' | 'genesisFile'> {
   readonly stateMachine: StateMachine;
 }
 
-export function copyOfLog({ leaves, note, bodies, stateMachine, genesis, genesisFile }: Contents): LogCopy {
-  const size = leaves.length;
+export function treeOf(leaves: readonly Uint8Array[]): NaiveTree {
   const tree = new NaiveTree();
   for (const leaf of leaves) tree.push(leaf);
-  const steps = stateMachine.membershipSteps(size);
-  const members = steps.length === 0 ? new Uint8Array(0) : encodeMembershipSteps(steps);
+  return tree;
+}
+
+export function copyOfLog({ leaves, note, bodies, stateMachine, genesis, genesisFile }: Contents): LogCopy {
+  const tree = treeOf(leaves);
   return {
-    ...{ stateMachine, genesis, genesisFile, published: size },
+    ...{ stateMachine, genesis, genesisFile },
+    ...upTo(leaves, note, stateMachine),
     devices: stateMachine.devices().map(({ id, identity, tokenAudit, standing }) => ({
       device: id,
       identity,
       byToken: tokenAudit !== undefined,
       units: standing?.units ?? null,
     })),
-    size: () => Promise.resolve(size),
-    page: (start, count) => Promise.resolve(leaves.slice(start, start + count)),
-    leaves: async function* (start, end) {
-      for (let index = start; index < end; index++) yield { index, leaf: leaves[index] as Uint8Array };
-    },
-    checkpoint: (least) =>
-      (least ?? 0) <= size
-        ? Promise.resolve({ note, size, members })
-        : Promise.reject(new RpcError('NOT_YET_PUBLISHED')),
     inclusionProof: (index, of) =>
       Promise.resolve({ leaf: leaves[index] as Uint8Array, path: tree.path(index, 0, of) }),
     consistencyProof: (first, second) => Promise.resolve(tree.proof(first, second)),
@@ -50,5 +44,28 @@ export function copyOfLog({ leaves, note, bodies, stateMachine, genesis, genesis
         ? Promise.reject(new RpcError('NOT_FOUND'))
         : Promise.resolve({ salt: found.salt, body: found.bytes });
     },
+  };
+}
+
+/** What differs between a log and its prefix. */
+export function upTo(
+  leaves: readonly Uint8Array[],
+  note: Uint8Array,
+  stateMachine: StateMachine,
+): Pick<LogCopy, 'published' | 'size' | 'page' | 'leaves' | 'checkpoint'> {
+  const size = leaves.length;
+  const steps = stateMachine.membershipSteps(size);
+  const members = steps.length === 0 ? new Uint8Array(0) : encodeMembershipSteps(steps);
+  return {
+    published: size,
+    size: () => Promise.resolve(size),
+    page: (start, count) => Promise.resolve(leaves.slice(start, start + count)),
+    leaves: async function* (start, end) {
+      for (let index = start; index < end; index++) yield { index, leaf: leaves[index] as Uint8Array };
+    },
+    checkpoint: (least) =>
+      (least ?? 0) <= size
+        ? Promise.resolve({ note, size, members })
+        : Promise.reject(new RpcError('NOT_YET_PUBLISHED')),
   };
 }

@@ -46,6 +46,9 @@ export const UNSEEN_PAUSE: Traits = {
   ...{ faults: ['pauseBeforeReboot'], limit: 500 * MS },
 };
 
+/** A TSA is stopped, and later released. */
+const STOPPED: Traits = { ...PLAIN, method: 'sdk', faults: ['stop'], interval: 5 * S };
+
 export const answerMutants: readonly AnswerMutant[] = [
   {
     id: 'backdated',
@@ -494,5 +497,41 @@ export const answerMutants: readonly AnswerMutant[] = [
     file: 'src/sdk/core/session.js',
     find: 'event.notes',
     replace: 'new Map()',
+  },
+  {
+    id: 'old-no',
+    bug: 'evidence that ends during a stop says No about every later token',
+    property: 'no old No',
+    traits: STOPPED,
+    file: 'src/evidence/moment/premature-no.js',
+    find: 'signedAt >= needed ?',
+    replace: 'true ?',
+  },
+  {
+    id: 'dated-by-doubts',
+    bug: 'a new doubts file makes an old bracket new enough for a No',
+    property: 'no old No',
+    traits: STOPPED,
+    file: 'src/evidence/moment/premature-no.js',
+    find: 'signedAt >= needed ?',
+    replace: 'signedAt >= needed || doubts.file?.asOf >= needed ?',
+  },
+  {
+    id: 'old-failure',
+    bug: 'evidence that ends after a failed audit says No about the clock of every later token',
+    property: 'no old No',
+    traits: { ...PLAIN, method: 'byToken', faults: ['hostClock'], interval: 5 * S, clockStep: 2 * S },
+    file: 'src/evidence/moment/premature-no.js',
+    find: 'clock.throughout === true',
+    replace: 'false',
+  },
+  {
+    id: 'never-new-enough',
+    bug: 'no evidence is new enough for the No of a stop',
+    property: 'no lost No',
+    traits: STOPPED,
+    file: 'src/evidence/moment/premature-no.js',
+    find: 'if (recorded.some(',
+    replace: 'return latest; if (recorded.some(',
   },
 ];

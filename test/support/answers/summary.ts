@@ -5,6 +5,8 @@ import { exceptions } from './oracle/oracle.js';
 export type Property =
   | 'no false Yes'
   | 'no false No'
+  | 'no old No'
+  | 'no lost No'
   | 'useful'
   | 'in service'
   | 'no person'
@@ -23,6 +25,8 @@ export interface Summary {
   choices: number;
   /** Answers that the Python verifier has given too. */
   compared: number;
+  /** The answers from earlier prefixes of the log. */
+  readonly ofPrefixes: Counts;
   readonly variations: Counts;
   readonly answers: Counts;
   /** The excuses of each wrong Yes that names its basis, and of each plain one. */
@@ -50,6 +54,7 @@ export const emptySummary = (): Summary => ({
     tokens: 0,
     choices: 0,
     compared: 0,
+    ofPrefixes: {},
     variations: {},
     answers: {},
     logWatches: {},
@@ -130,6 +135,7 @@ export function report(summary: Summary, failures = failuresOf(summary)): string
     `variations: ${listed(summary.variations).join(', ')}`,
     `the TSAs' comparisons of the log: ${listed(summary.logWatches).join(', ')}`,
     `answers: ${listed(summary.answers).join(', ')}`,
+    `answers from earlier prefixes of the log: ${listed(summary.ofPrefixes).join(', ')}`,
     `wrong Yes that names its basis, under an exception: ${listed(summary.exceptions).join(', ')}`,
     `wrong plain Yes under an exception: ${listed(summary.plainExceptions).join(', ') || 'none'}`,
     ...figures.flatMap(([name, where]) => useful(where, summary[name])),

@@ -294,7 +294,7 @@ export const recordStories: Readonly<Record<string, Story>> = {
   ],
 };
 
-export const CONFIRMED = /dated between (its )?request and (its )?answer.*on record since/;
+export const CONFIRMED = /time was checked and confirmed.*on record since/;
 
 /** The audit in force is 30 s before the token, and its list 10 s after it. */
 const listed = (scene: RecordingScene, kind: 'plain' | 'confirmed' = 'confirmed'): RecordingScene => {

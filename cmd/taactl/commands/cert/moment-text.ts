@@ -246,5 +246,6 @@ export const momentJson = (judged: JudgedMoment): Json => {
     after: after?.statement.sequence ?? null,
     twoSites: isFromTwoSites(judged),
     failure: jsonOf(failure),
+    ...(judged.askAgainAt !== undefined && { askAgainAt: formatUtc(judged.askAgainAt, judged.leapTable) }),
   };
 };

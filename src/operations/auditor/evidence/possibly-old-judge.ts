@@ -1,7 +1,7 @@
 /** The answers of `taactl check` once a node could not prove that it is current. */
 
 import { joinClauses } from '#evidence/answer/text.js';
-import type { TokenJudge } from '#evidence/answer/token-verdict.js';
+import { asProvisional, type TokenJudge } from '#evidence/answer/token-verdict.js';
 import { possiblyOldReason, type PossiblyOld } from '../../cluster-client/possibly-old.js';
 
 /**
@@ -20,7 +20,7 @@ export function unlessPossiblyOld(
     if (!['yes', 'yesWithoutInterlock', 'provisional'].includes(verdict.answer)) return verdict;
     const ofLog = judge === byLog ? verdict : await byLog(token, bytes);
     if (ofLog?.answer === 'inDoubt') return ofLog;
-    return { ...verdict, answer: 'provisional', reason: joinClauses(possiblyOldReason(old), verdict.reason) };
+    return asProvisional(verdict, joinClauses(possiblyOldReason(old), verdict.reason));
   };
   const { knowsSigner, expect } = byLog;
   return Object.assign(careful, knowsSigner && { knowsSigner }, expect && { expect });

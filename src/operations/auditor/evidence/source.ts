@@ -71,6 +71,8 @@ export interface EvidenceSource {
   readonly momentFiles: (when: MomentQuery['when'], options?: BracketOptions) => Promise<MomentFiles>;
   /** Absent for a copy of the log, which answers each token quickly. */
   readonly expect?: CachedLog['expect'];
+  /** Makes later brackets follow the log as it is now. Absent for a copy of the log, which does not grow. */
+  readonly catchUp?: () => void;
   /** The same source for another device; null if the caller may not read its evidence. */
   readonly ofDevice: (device: string) => Promise<EvidenceSource | null>;
   readonly doubts: () => Promise<FetchedDoubts>;
@@ -90,7 +92,7 @@ interface Device {
   readonly identity: string;
 }
 
-/** Its brackets are all of the log as it was at the first of them, so make a new source for a later question. */
+/** Its brackets are all of the log as it was at the first of them, until `catchUp` is called. */
 export function clusterSource(
   connection: Connection,
   client: Device & { readonly lastSequence: string },
@@ -100,10 +102,10 @@ export function clusterSource(
     ? new SubscriberLogReader(connection, device)
     : new LogReader(connection);
   const log = cachedLog(reader, device);
-  const ownRecords = deviceLog(log, device);
+  let ownRecords = deviceLog(log, device);
   const fetchFiles: EvidenceSource['momentFiles'] = (when, options) =>
     momentFilesFromLog(ownRecords, device, when, { ...options, lastSequence: Number(lastSequence) });
-  const ahead = new ReadAhead<MomentFiles>();
+  let ahead = new ReadAhead<MomentFiles>();
   return {
     device,
     name: nameOf(client),
@@ -115,6 +117,10 @@ export function clusterSource(
     expect: (tokens) => {
       log.expect(tokens);
       ahead.expect(tokens);
+    },
+    catchUp: () => {
+      ownRecords = deviceLog(cachedLog(reader, device), device);
+      ahead = new ReadAhead();
     },
     ofDevice: async (id) => {
       const { value } = await connection.call('ListClients', { device: '' });
@@ -225,13 +231,19 @@ export async function evidenceOfMoment(
   const genesisFile = await source.genesisFile();
   const { genesis } = verifyGenesis(genesisFile, verifier);
   const query = readMomentQuery(asked);
-  const fetch = async (from: EvidenceSource): Promise<DeviceEvidence> => {
+  const fetchOnce = async (from: EvidenceSource): Promise<DeviceEvidence> => {
     const files = await from.momentFiles(when, { token: 'ok' in query ? null : query.token, verifier });
     // Fetched after the bracket, so that the doubts file covers every compromise that the bracket shows.
     const { fetched, inLog } = await currentDoubts(from, genesis);
     const judged = judgeMoment(filesOf({ ...files, fetched }), asked, trustOfGenesis(genesis), verifier);
     const bracket = fetched.ok ? embedDoubts(files.bracket, fetched.file, judged) : files.bracket;
     return { source: from, ...files, bracket, fetched, inLog, judged: judged.ok ? judged : null };
+  };
+  const fetch = async (from: EvidenceSource): Promise<DeviceEvidence> => {
+    const first = await fetchOnce(from);
+    if (from.catchUp === undefined || !hasLogMovedOn(first)) return first;
+    from.catchUp();
+    return fetchOnce(from);
   };
   const own = await fetch(source);
   const others: DeviceEvidence[] = [];
@@ -260,6 +272,15 @@ export async function evidenceOfMoment(
     joint: joint?.ok === true ? joint : null,
     genesisFile,
   };
+}
+
+/**
+ * Whether the bracket is too old for a no, and the log now has a checkpoint that is new enough. A cluster whose only TSA is stopped records
+ * nothing for minutes, but it records a root of the doubts when their file is fetched.
+ */
+function hasLogMovedOn({ judged }: DeviceEvidence): boolean {
+  const own = judged?.group.find(({ device }) => device === judged.device)?.judged ?? judged;
+  return own?.askAgainAt !== undefined && (own.doubts.asOf ?? 0n) >= own.askAgainAt;
 }
 
 /**

@@ -236,7 +236,7 @@ test('at version 7, the bracket of an earlier moment gives no yes for a token af
   t.like(describeMoment(chosen), { tone: 'doubt' });
   t.regex(
     describeMoment(chosen).title.en,
-    /^Provisional: .* but the next audit and the settlement are missing\.$/,
+    /^Provisional: .* but the next audit and evidence from two days later are missing\.$/,
   );
   t.like(await answerAt(tsa, asked.at.earliest), { answer: 'no', failure: { sequence: 3 } });
 });

@@ -122,7 +122,7 @@ test('a settled bracket gives no final Yes with a doubts file from before the se
   const { brackets, early, inTime } = await filesAroundSettlement(scene);
   const judged = judge(scene, [...brackets, ...early]);
   t.like(judged, { answer: 'provisional', missing: ['doubts'] });
-  t.regex(lineOf(judged, 'missing'), /older than the settlement/);
+  t.regex(lineOf(judged, 'missing'), /from less than two days after the moment/);
   for (const host of [0, 1])
     t.like(judge(scene, [...brackets, ...early, ...inTime.toSpliced(host, 1)]), { answer: 'provisional' });
   t.like(judge(scene, [...brackets, ...inTime]), { answer: 'yes' });

@@ -63,7 +63,10 @@ test('a single receipt gives Provisional within its lease, and asks for the next
   const { measured, first, next, verify } = await evidence('lease', (tsa) => tsa.wait(600n * S));
   const within = await verify(first, '--at', label(measured + 60n * S));
   t.is(within.code, 0, within.err);
-  t.regex(within.out, /^Provisional: the clock was vouched for, .* but the next audit, the settlement and/);
+  t.regex(
+    within.out,
+    /^Provisional: the clock was vouched for, .* but the next audit, evidence from two days later and/,
+  );
   for (const part of ['clock', 'issuing']) t.regex(within.out, new RegExp(`^${part} +Provisional: `, 'm'));
   const later = label(measured + LEASE + 60n * S);
   const beyond = await verify(first, '--at', later);

@@ -1,0 +1,85 @@
+/** A No that assumes that no release or pass followed needs evidence from after the moment. */
+
+import test from 'ava';
+import { combineAnswers } from '#evidence/answer/several-taas.js';
+import { directorySource, evidenceOfMoment } from '#operations/auditor/evidence/source.js';
+import {
+  describeMoment,
+  judgeMoment,
+  nodeVerifier,
+  verdictOfMoment,
+  type JudgedMoment,
+} from '#verifier/index.js';
+import { made } from '../../../support/evidence/answer-stories.js';
+import { oldEvidenceStories } from '../../../support/evidence/old-evidence-stories.js';
+import { Scene, stop } from '../../../support/evidence/token-stories.js';
+import { S } from '../../../support/state-machine/cluster.js';
+
+function judge({ token, tsa }: Scene, files: readonly Uint8Array[]): JudgedMoment {
+  const judged = judgeMoment(files, { token }, tsa.trust, nodeVerifier);
+  if (!judged.ok) throw new Error(judged.message);
+  return judged;
+}
+
+async function answerIf(title: string): Promise<JudgedMoment> {
+  const [scene, story] = [new Scene(), oldEvidenceStories[title]];
+  if (story === undefined) throw new Error(`no story: ${title}`);
+  return judge(scene, await story[2](scene));
+}
+
+for (const [title, [answer, kind]] of Object.entries(oldEvidenceStories))
+  test(`a token gets a ${kind} ${answer} if ${title}`, async (t) => {
+    const judged = await answerIf(title);
+    t.is(judged.answer, answer);
+    const { reason } = verdictOfMoment(judged);
+    for (const { en } of [reason, describeMoment(judged).title])
+      t.is(en.includes('ask again with evidence from'), kind === 'premature', en);
+  });
+
+test('a premature No names the stop, and the second from which evidence can decide', async (t) => {
+  const verdict = verdictOfMoment(await answerIf('its evidence ends during a stop'));
+  t.like(verdict, { askAgainAt: made.earliest + 3n * S });
+  t.regex(
+    verdict.reason.en,
+    /^a stop order stood since .* too old .* from 2026-12-23 00:06:29 UTC or later$/,
+  );
+  t.regex(verdict.reason.ja, /停止指示が出ていました.* 09:06:29（日本時間）以降の証拠/);
+});
+
+test('after the closing, a premature No leads to the final evidence', async (t) => {
+  const verdict = verdictOfMoment(await answerIf('its bracket is from before the closing of its TAA'));
+  t.like(verdict, { needsFinalEvidence: true, askAgainAt: undefined });
+});
+
+for (const [title, [answer, kind]] of Object.entries(oldEvidenceStories))
+  if (kind === 'premature' && title.startsWith('its evidence ends'))
+    test(`the Yes of another TAA does not count for a token if ${title}`, async (t) => {
+      const other = new Scene().pass(-30, 30).idle(3);
+      const yes = { ...verdictOfMoment(judge(other, (await other.fetch()).files)), recordedAt: made.latest };
+      t.is(yes.answer, 'yes');
+      const combined = combineAnswers([
+        { taa: { name: 'A', hash: 'a' }, verdict: yes, theft: null },
+        { taa: { name: 'B', hash: 'b' }, verdict: verdictOfMoment(await answerIf(title)), theft: null },
+      ]);
+      t.like(combined, { answer, taa: { name: 'B' } });
+    });
+
+test('a cluster that has recorded nothing since a stop says No at the first question', async (t) => {
+  const scene = new Scene();
+  const { tsa, token } = scene;
+  stop(scene.pass(-60).at(-40));
+  const sourceNow = () => {
+    const { stateMachine, leaves } = tsa.cluster;
+    const log = { ...tsa.log(), stateMachine, published: leaves.length, genesisFile: tsa.genesisFile };
+    return directorySource(log, { device: tsa.device, identity: tsa.device });
+  };
+  let view = sourceNow();
+  scene.at(600);
+  const source: typeof view = {
+    ...view,
+    momentFiles: (...question) => view.momentFiles(...question),
+    doubts: async () => ({ ok: true, file: await tsa.doubtsFile() }),
+    catchUp: () => void (view = sourceNow()),
+  };
+  t.is((await evidenceOfMoment(source, { token }, made)).joint?.answer, 'no');
+});

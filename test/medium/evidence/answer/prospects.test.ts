@@ -1,0 +1,45 @@
+/** A provisional answer about a token names the answer that it will become. */
+
+import test from 'ava';
+import { untranslated } from '#evidence/answer/text.js';
+import { asProvisional } from '#evidence/answer/token-verdict.js';
+import { describeMoment, verdictOfMoment, type JudgedMoment } from '#verifier/index.js';
+import { RecordingScene } from '../../../support/evidence/recording-stories.js';
+import { Scene } from '../../../support/evidence/token-stories.js';
+
+const answerOf = async (scene: Scene): Promise<JudgedMoment> => (await scene.fetch()).joint as JudgedMoment;
+
+function recorded(kind: 'plain' | 'confirmed'): Scene {
+  const scene = new RecordingScene().recording().pass(-30);
+  scene.at(10).recordTokens([scene.token], kind);
+  return scene.pass(30);
+}
+
+for (const [token, sceneOf, prospect, en, ja] of [
+  ['a confirmed token', () => recorded('confirmed'), 'can become "Yes"', 'Yes', 'はい'],
+  [
+    'a recorded token without its confirmation',
+    () => recorded('plain'),
+    'can become only "Yes, by audits"',
+    'Yes, by audits',
+    'はい（監査による）',
+  ],
+  [
+    'a token without a record',
+    () => new Scene().pass(-30, 30),
+    'can become only "Yes, by audits"',
+    'Yes, by audits',
+    'はい（監査による）',
+  ],
+] as const)
+  test(`the provisional answer about ${token} names "${en}", and then becomes it`, async (t) => {
+    const scene = sceneOf();
+    const early = await answerOf(scene);
+    t.is(early.answer, 'provisional');
+    const final = await answerOf(scene.idle(3));
+    const { title } = describeMoment(final);
+    t.true(title.en.startsWith(`${en}:`) && !title.en.includes('can become'), title.en);
+    const held = asProvisional(verdictOfMoment(final), untranslated('the node is cut off'));
+    for (const reason of [verdictOfMoment(early).reason, describeMoment(early).title, held.reason])
+      t.true(reason.en.includes(prospect) && reason.ja.includes(`「${ja}」`), reason.en);
+  });
