@@ -4,7 +4,7 @@ import { DAY } from '#base/time/types.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { OWN_AUDITS_DAYS } from '#platform/wire/past-audits.js';
 import type { Connection } from './connection.js';
-import { LogReader } from './log-reader.js';
+import { LogReader, type RecordSearch } from './log-reader.js';
 import { commonOf } from '#state-machine/records/index.js';
 
 /** Most searches want only the next record, so pages start small. */
@@ -30,6 +30,11 @@ export class SubscriberLogReader extends LogReader {
       if (last === undefined) return;
       next = last.index + 1;
     }
+  }
+
+  /** Searches up to `SCAN_LEAVES` leaves, which a node answers also without its index. */
+  scan(filter: RecordSearch['filter'], start: number, end: number): ReturnType<LogReader['find']> {
+    return this.find({ filter, start, end, limit: end - start, newest: false, requiresEnd: true });
   }
 
   /** Of an older node, this finds the index after the device's last record before `time`, which is the same for this device. */

@@ -21,6 +21,18 @@ export const ABANDONED_HISTORY =
 
 export const isStillFetching = ({ detail }: RpcError): boolean => detail.startsWith(STILL_FETCHING);
 
+/** While a node builds its index, it still answers a subscriber's search of at most this many leaves. That is the size of a bundle. */
+export const SCAN_LEAVES = 256;
+
+export const buildingIndex = (read: number, size: number): string =>
+  `this node is still building its index of past audits: ${read} of ${size} records are read`;
+
+/** Null unless the node refused with `buildingIndex`, or with the same sentence of an earlier release. */
+export function indexProgressIn({ reason, detail }: RpcError): { read: number; size: number } | null {
+  const [, read, size] = /of past audits: (\d+) of (\d+) records are read/.exec(detail) ?? [];
+  return reason === 'CATCHING_UP' && read !== undefined ? { read: Number(read), size: Number(size) } : null;
+}
+
 /** Whether the same call may succeed within minutes. */
 export const isWorthRepeating = ({ retryable, detail }: RpcError): boolean =>
   retryable && !detail.startsWith(NO_SOURCE);

@@ -85,8 +85,13 @@ export interface SearchLimits {
   readonly mayContinue?: (() => boolean) | undefined;
 }
 
+export interface SearchBackend {
+  readonly log: NodeBackend['log'];
+  readonly history: Pick<NodeBackend['history'], 'records'>;
+}
+
 export async function handleFindEntries(
-  { log, history }: Pick<NodeBackend, 'log' | 'history'>,
+  { log, history }: SearchBackend,
   request: FindEntriesRequest__Output,
   signal: AbortSignal,
   { maxLeaves = Infinity, mayContinue = () => true }: SearchLimits = {},
@@ -121,7 +126,7 @@ export async function handleFindEntries(
  * all, because a missing list would mean that the token is not on record.
  */
 async function findListsOfTokens(
-  { log, history }: Pick<NodeBackend, 'log' | 'history'>,
+  { log, history }: SearchBackend,
   request: FindEntriesRequest__Output,
   signal: AbortSignal,
   mayContinue: () => boolean,

@@ -10,7 +10,7 @@ import type { ListAuditsRequest__Output } from '#platform/wire/gen/taa/v1/ListAu
 import type { ListAuditsResponse } from '#platform/wire/gen/taa/v1/ListAuditsResponse.js';
 import { MalformedMessage } from '#platform/wire/malformed.js';
 import { OWN_AUDITS_DAYS } from '#platform/wire/past-audits.js';
-import { handleListAudits, handleFindEntries, type SearchLimits } from './history.js';
+import { handleListAudits, handleFindEntries, type SearchBackend, type SearchLimits } from './history.js';
 import { notInScope, type CallerScope } from './caller-scope.js';
 import type { NodeBackend } from '../backend.js';
 import { handleGetInclusionProof } from './log-service.js';
@@ -78,7 +78,7 @@ export async function ownAudits(
 }
 
 export async function ownEvidence(
-  backend: EvidenceBackend,
+  backend: SearchBackend,
   request: FindEntriesRequest__Output,
   scope: CallerScope,
   signal: AbortSignal,

@@ -22,6 +22,7 @@ import type { AuthInterceptor } from '../authorize.js';
 import { unary } from '../handlers.js';
 import { handleGetCheckpoint } from './log-service.js';
 import { ownAudits, ownEvidence, ownProof, ownTrend } from './own-evidence.js';
+import { OwnEvidenceScan } from './own-evidence-scan.js';
 import { deliveriesTo } from './deliveries.js';
 import type { FairQueue } from '../fair-queue.js';
 import { recordAs } from '#state-machine/records/index.js';
@@ -29,6 +30,7 @@ import { isOld } from '#platform/wire/consistency.js';
 
 export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, queue: FairQueue) {
   const { admin, log, register } = backend;
+  const scan = new OwnEvidenceScan(backend);
   const queued =
     <Request, Answer>(
       answer: (
@@ -113,7 +115,7 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
     ListAudits: queued((request, scope, _caller, signal) => ownAudits(backend, request, scope, signal)),
     GetTrend: queued((request, scope, _caller, signal) => ownTrend(backend, request, scope, signal)),
     FindEntries: queued((request, scope, caller, signal) =>
-      ownEvidence(backend, request, scope, signal, () => auth.mayContinue(caller)),
+      ownEvidence({ log, history: scan }, request, scope, signal, () => auth.mayContinue(caller)),
     ),
     GetInclusionProof: queued((request, scope) => ownProof(backend, request, scope)),
 
@@ -137,7 +139,9 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
 
     GetBody: queued(async (request, scope) => {
       const hash = bytesOf('hash', request.hash, 32, 32);
-      if (!(await isBodyOf(backend, hash, scope))) throw notInScope('text');
+      const device = scan.deviceOfUnits(hash);
+      const isOwnList = device !== undefined && scope.has(device);
+      if (!isOwnList && !(await isBodyOf(backend, hash, scope))) throw notInScope('text');
       const { salt, bytes } = await log.body(hash);
       return { salt, body: bytes };
     }),

@@ -9,6 +9,7 @@
  *    Beside any of the others, it is only a remark, or a warning if it could hide an edit.
  */
 
+import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
 import type { Examined } from './examine.js';
 import type { TokenJudge } from '#evidence/answer/token-verdict.js';
@@ -28,8 +29,7 @@ export async function judgeDocument(
   demandsConfirmed = false,
 ): Promise<DocumentResult> {
   const clocked = [];
-  for (const finding of findings)
-    clocked.push({ finding, clock: await judgeClock(finding, judge, demandsConfirmed) });
+  for (const finding of findings) clocked.push(await withClock(finding, judge, demandsConfirmed));
   const hasGoodStamp = clocked.some(
     ({ finding, clock }) =>
       isStamp(finding) &&
@@ -91,6 +91,19 @@ export async function judgeDocument(
         ])
       : [],
   };
+}
+
+/** A stamp that the judge cannot answer yet fails its document, because its answer may turn out to be No. */
+async function withClock(finding: Finding, judge: TokenJudge, demandsConfirmed: boolean) {
+  try {
+    return { finding, clock: await judgeClock(finding, judge, demandsConfirmed) };
+  } catch (error) {
+    if (!(error instanceof JudgeNotReady) || !isStamp(finding)) throw error;
+    return {
+      finding: { ...finding, fault: { answer: 'cannotTell', reason: error.reason } } as const,
+      clock: null,
+    };
+  }
 }
 
 /** What is wrong with the document comes before what is wrong with the clock. */

@@ -197,8 +197,7 @@ function withLog(
 ): TaaEvidence {
   const log = opened.judgeWith(demand);
   let lacksDoubts: boolean | undefined;
-  const fetch: TokenEvidence['partsFor'] = async (token, bytes) =>
-    (await log.knowsSigner?.(token)) === false ? [] : log.partsFor(token, bytes);
+  const fetch = log.partsFor;
   const withFiles: TokenJudge = async (token, bytes) => {
     const isOnlyInLog = (await files.judge(token, bytes)) === null;
     if (isOnlyInLog && !(lacksDoubts ??= await knowsLess(opened, pool))) return log(token, bytes);

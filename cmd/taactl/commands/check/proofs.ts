@@ -6,6 +6,7 @@ import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
 import { messageOf } from '#base/thrown.js';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import type { TaiNs } from '#base/time/types.js';
+import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import { bilingual, untranslated, type Bilingual } from '#evidence/answer/text.js';
 import type { CheckedDocument } from '#verifier/documents/check.js';
 import type { Folder } from '#verifier/documents/folder.js';
@@ -96,7 +97,12 @@ async function saveProof(
       ),
     );
   const entries = [];
-  for (const { token, bytes } of stamps) entries.push({ token, files: await partsFor(token, bytes) });
+  try {
+    for (const { token, bytes } of stamps) entries.push({ token, files: await partsFor(token, bytes) });
+  } catch (error) {
+    if (error instanceof JudgeNotReady) return failed(error.reason);
+    throw error;
+  }
   const old = possiblyOld();
   if (old !== null) return failed(possiblyOldReason(old));
   const proven = entries.filter(({ files }) => files.length > 0);

@@ -17,6 +17,7 @@ import type { TrendQuery, TrendStep } from '#reporting/history/trend.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import { promisifyCall, type DataDirectory } from '../../store/index.js';
+import { buildingIndex } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type {
   FromHistoryWorker,
@@ -97,7 +98,7 @@ export class NodeHistory {
   }
 
   get warnings(): readonly string[] {
-    const effect = 'taactl check, reports and the compliance table need another node';
+    const effect = 'reports, the compliance table and some checks of tokens need another node';
     if (this.#lastProblem !== '')
       return [`HISTORY_FAILED: the index of past audits cannot be written: ${this.#lastProblem}; ${effect}`];
     if (this.backlog === 0) return [];
@@ -292,19 +293,19 @@ export class NodeHistory {
       if (this.#isStalled) throw new RpcError('CATCHING_UP', STALLED);
       const { size } = this.#deps.ledger();
       const left = size - this.#read;
-      const answer = this.#isChecked && left <= MAX_LEAVES_PER_QUERY ? await this.#attempt(query) : null;
+      const mayAnswer = this.#isChecked && left <= MAX_LEAVES_PER_QUERY;
+      const answer = mayAnswer ? await this.#attempt(query) : null;
       if (answer !== null) return answer;
-      if (performance.now() > end || left > MAX_BACKLOG_LEAVES) throw this.#notReady(size);
+      // After a failure, the index is tried again only in a minute.
+      const isFarOff = left > MAX_BACKLOG_LEAVES || (this.#lastProblem !== '' && !mayAnswer);
+      if (performance.now() > end || isFarOff) throw this.#notReady(size);
       await delay(POLL_MS);
     }
   }
 
   #notReady(size: number): RpcError {
     const how = this.#lastProblem === '' ? '' : `, and cannot go on: ${this.#lastProblem}`;
-    return new RpcError(
-      'CATCHING_UP',
-      `this node is preparing its history of past audits: ${this.#read} of ${size} records are read${how}`,
-    );
+    return new RpcError('CATCHING_UP', `${buildingIndex(this.#read, size)}${how}`);
   }
 
   /** Resolves with null if the worker is busy or needs more bundles. */

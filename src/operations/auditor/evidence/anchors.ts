@@ -12,8 +12,8 @@ import {
 } from '#evidence/moment/anchors.js';
 import { decodeBracket } from '#evidence/moment/bracket.js';
 import { readAnchorRecord, type Anchor } from '../anchors.js';
-import { pastRecords } from './history-queries.js';
 import { firstAt, type LogSource } from './receipt.js';
+import { nextRecords } from './without-index.js';
 
 /** Each service that works has its turn within this time after any other. */
 const ALL_SERVICES_WITHIN = DAY + HOUR;
@@ -56,8 +56,7 @@ async function firstAnchorsAfter(
 ): Promise<readonly Anchor[]> {
   const byService = new Map<string, Anchor>();
   for (let start = index + 1, end = await log.size(); start < end;) {
-    const query = { filter: { type: 'anchor' }, start, end, limit: 1, newest: false };
-    const [next] = await pastRecords(log, query, () => undefined);
+    const [next] = await nextRecords(log, { filter: { type: 'anchor' }, start, end, limit: 1 });
     if (next === undefined) break;
     start = next.index + 1;
     const record = readAnchorRecord(next.index, next.leaf);

@@ -38,6 +38,8 @@ export interface MomentFiles {
   readonly supplement: Uint8Array | null;
   /** The list file; null without a token, or if the device had no recording unit. */
   readonly tokens: Uint8Array | null;
+  /** Whether the records name all devices that shared the device's units at the moment, as from state machine version 8 on. */
+  readonly namesGroup: boolean;
 }
 
 export interface BracketOptions {
@@ -87,6 +89,7 @@ export async function momentFilesFromLog(
       : encodeSupplement({ ...proof, ...rest }),
     tokens:
       options.token && found.hasRecordingUnit ? await listFileOfToken(reader, device, options.token) : null,
+    namesGroup: found.standings.findLast(({ time }) => time <= found.moment.earliest)?.changes != null,
   };
 }
 

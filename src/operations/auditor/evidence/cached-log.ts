@@ -41,7 +41,7 @@ export interface CachedLog extends BracketSource {
   readonly expect: (tokens: readonly TimeStampToken[]) => void;
 }
 
-export function cachedLog(reader: LogReader, device: string): CachedLog {
+export function cachedLog(reader: LogReader & Pick<BracketSource, 'scan'>, device: string): CachedLog {
   const batches = new ListBatches(reader, device);
   let newest: FetchedCheckpoint | undefined;
   const proofsOfPages = new LruCache<string, Awaited<ReturnType<LogReader['inclusionProof']>>>(
@@ -57,6 +57,7 @@ export function cachedLog(reader: LogReader, device: string): CachedLog {
     ),
     body: memoize((hash: Uint8Array) => reader.body(hash), hexOf),
     leaves: (start, end) => reader.leaves(start, end),
+    ...(reader.scan && { scan: reader.scan.bind(reader) }),
     firstAt: (time, size) => reader.firstAt(time, size),
     find: async (search) => {
       const hash = search.filter.device === device ? search.tokens?.hash : undefined;

@@ -1,19 +1,18 @@
 /** Reads the records of one device from a log. Against a cluster the search is bounded, so that no token can keep the nodes busy. */
 
 import type { CborMap } from '#base/cbor.js';
-import {
-  fromHistory,
-  type IndexedLeaf,
-  type LogReader,
-  type RecordSearch,
-} from '../../cluster-client/log-reader.js';
+import type { IndexedLeaf, LogReader, RecordSearch } from '../../cluster-client/log-reader.js';
+import type { SubscriberLogReader } from '../../cluster-client/subscriber-log-reader.js';
 import { recordOf } from '#evidence/log/audit-records.js';
+import { SCAN_LEAVES } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
 import type { LogSource } from './receipt.js';
+import { askIndex, MAX_SCANNED_LEAVES, scanLeaves } from './without-index.js';
 
 /** The log of a cluster has a history index, unless the nodes are still building it. A copy of a log has none. */
-export type SearchedLog = LogSource & Partial<Pick<LogReader, 'find' | 'findPage' | 'firstAt'>>;
+export type SearchedLog = LogSource &
+  Partial<Pick<LogReader, 'find' | 'findPage' | 'firstAt'> & Pick<SubscriberLogReader, 'scan'>>;
 
 export interface DecodedLeaf extends IndexedLeaf {
   readonly record: CborMap;
@@ -61,6 +60,9 @@ export class DeviceSearch {
   readonly device: string;
   readonly #log: SearchedLog;
   #hasIndex = true;
+  /** Why the cluster's index cannot be used yet. */
+  #refusal: RpcError | null = null;
+  #scannedLeaves = 0;
   #pages = 0;
   #shortPages = 0;
   #registration: number | undefined;
@@ -71,8 +73,9 @@ export class DeviceSearch {
   }
 
   /**
-   * Yields what brackets are made of, or with `tokens` the token lists. Without an index, it yields all other records too.
-   * @throws SearchCutShort; RpcError
+   * Yields what brackets are made of, or with `tokens` the token lists. Without an index, it may yield other records too, and with
+   * `tokens` it then yields the device's certificates.
+   * @throws SearchCutShort; RpcError, with CATCHING_UP if only the index could take the search further
    */
   async *records({
     start,
@@ -90,7 +93,7 @@ export class DeviceSearch {
         yield { ...entry, record: recordOf(entry.leaf) ?? new Map() };
       if (next === null) return;
       [start, end] = newest ? [start, next] : [next, end];
-      if (entries.length >= limit) continue;
+      if (entries.length >= limit || !this.#hasIndex) continue;
       if (isSatisfied?.() === true) return;
       if (++this.#shortPages > MAX_SHORT_PAGES) throw new SearchCutShort(this.device);
       this.#registration ??= await this.#findRegistration();
@@ -99,10 +102,24 @@ export class DeviceSearch {
 
   async #page(search: RecordSearch): Promise<Page> {
     const log = this.#log;
-    if (log.findPage !== undefined && ++this.#pages > MAX_PAGES) throw new SearchCutShort(this.device);
-    const page = this.#hasIndex ? await fromHistory(() => log.findPage?.(search)) : null;
-    this.#hasIndex = page !== null;
-    return page ?? scanPage(log, search);
+    if (this.#refusal === null && log.findPage !== undefined && ++this.#pages > MAX_PAGES)
+      throw new SearchCutShort(this.device);
+    if (this.#hasIndex) {
+      const page = await askIndex(() => log.findPage?.(search));
+      if (page !== null && !(page instanceof RpcError)) return page;
+      [this.#hasIndex, this.#refusal] = [false, page];
+    }
+    return this.#scanPage(search);
+  }
+
+  async #scanPage({ filter, tokens, start, end, newest, limit }: RecordSearch): Promise<Page> {
+    const count = Math.min(end - start, limit, SCAN_LEAVES);
+    this.#scannedLeaves += count;
+    if (this.#refusal !== null && this.#scannedLeaves > MAX_SCANNED_LEAVES) throw this.#refusal;
+    const [from, to] = newest ? [end - count, end] : [start, start + count];
+    const wanted = tokens ? { device: this.device, types: ['tokenList', 'certificate'] } : filter;
+    const entries = await scanLeaves(this.#log, wanted, from, to);
+    return { entries, next: count === end - start ? null : newest ? from : to };
   }
 
   /** No record of the device precedes this leaf. Registrations are rare, so the index finds one quickly. */
@@ -123,11 +140,4 @@ export class DeviceSearch {
       throw error;
     }
   }
-}
-
-async function scanPage(log: LogSource, { start, end, newest, limit }: RecordSearch): Promise<Page> {
-  const [from, to] = newest ? [Math.max(start, end - limit), end] : [start, Math.min(end, start + limit)];
-  const entries: IndexedLeaf[] = [];
-  for await (const entry of log.leaves(from, to)) entries.push(entry);
-  return { entries, next: to - from === end - start ? null : newest ? from : to };
 }

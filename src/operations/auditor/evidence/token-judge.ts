@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { nodeVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/signature-cache.js';
 import { CliError } from '../../cluster-client/errors.js';
+import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import type { OutsideDateDemand } from '#evidence/answer/outside-date.js';
 import { bilingual, type Bilingual } from '#evidence/answer/text.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
@@ -16,13 +17,13 @@ import {
 import { judgeMoment, queryOfToken, readMomentQuery } from '#evidence/moment/index.js';
 import { decodeTokenListsFile, verifyTokenLists } from '#evidence/moment/list-file.js';
 import { checkSignature, type TimeStampToken } from '#evidence/time-stamp-token.js';
-import { isWorthRepeating } from '#platform/wire/missing-history.js';
+import { indexProgressIn, isWorthRepeating } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { SearchCutShort } from './device-search.js';
 import { anchoredLists, proofPartsOf, withPartners, type FoundLists } from './proof-parts.js';
 import type { EvidenceSource, FetchedDoubts, MomentEvidence } from './source.js';
 import { statementJudge } from './statement-judge.js';
-import { evidenceAmong, type UnitDirectory } from './token-signer.js';
+import { evidenceAmong, rulesOutOtherHolders, type UnitDirectory } from './token-signer.js';
 
 /** A long run outlasts a rate limit or an election. The pause grows with each attempt, to 14 s in all. */
 const RETRY = { attempts: 8, pauseMs: 500 } as const;
@@ -32,7 +33,10 @@ export interface LogJudge extends TokenJudge {
   readonly partsFor: (token: TimeStampToken, bytes: Uint8Array) => Promise<readonly Uint8Array[]>;
 }
 
-/** The judge throws an RpcError if the cluster stays out of reach, and a CliError or ProofError if the log is damaged. `trust` must be of the log's own genesis. */
+/**
+ * The judge throws JudgeNotReady if a token needs the index that the nodes are still building, an RpcError if the cluster stays out of reach,
+ * and a CliError or ProofError if the log is damaged. `trust` must be of the log's own genesis.
+ */
 export function logJudge<Device>(
   directory: UnitDirectory<Device>,
   sourceOf: (device: Device) => EvidenceSource,
@@ -52,14 +56,23 @@ export function logJudge<Device>(
     for (const source of new Set(tokens.flatMap(sourcesOf)))
       source.expect?.(tokens.filter((token) => sourcesOf(token).includes(source)));
   };
-  const brackets = (
+  const { indexRefusal } = directory;
+  const brackets = async (
     sources: readonly EvidenceSource[],
     token: TimeStampToken,
     bytes: Uint8Array,
-  ): Promise<MomentEvidence> => evidenceAmong(sources, { token: bytes }, queryOfToken(token).when, verifier);
+  ): Promise<MomentEvidence> => {
+    const fetch = () => evidenceAmong(sources, { token: bytes }, queryOfToken(token).when, verifier);
+    if (indexRefusal === undefined) return fetch();
+    // Whatever the present holders of the key cannot show, an earlier holder may.
+    const evidence = sources.length === 0 ? null : await fetch().catch(nullIfGap);
+    if (evidence === null || !rulesOutOtherHolders(evidence)) throw needsIndex(indexRefusal);
+    return evidence;
+  };
   let byStatement: ReturnType<typeof statementJudge> | undefined;
   const judge = async (token: TimeStampToken, bytes: Uint8Array): Promise<TokenVerdict | null> => {
     const sources = sourcesOf(token);
+    if (sources.length === 0 && indexRefusal !== undefined) throw needsIndex(indexRefusal);
     if (sources.length === 0) return checkSignature(token, directory.units) === 'wrong' ? forgedToken : null;
     for (const source of sources) {
       if (source.indexedLog === null) break;
@@ -103,7 +116,11 @@ export function logJudge<Device>(
       expect,
       partsFor: (token: TimeStampToken, bytes: Uint8Array) =>
         withRetries(
-          async () => proofPartsOf(await brackets(sourcesOf(token), token, bytes)),
+          async () => {
+            const sources = sourcesOf(token);
+            if (sources.length === 0 && indexRefusal === undefined) return [];
+            return proofPartsOf(await brackets(sources, token, bytes));
+          },
           () => [],
         ),
     },
@@ -136,6 +153,7 @@ async function withRetries<T>(
     } catch (error) {
       const reason = reasonOfGap(error);
       if (reason !== null) return withoutEvidence(reason);
+      if (error instanceof RpcError && indexProgressIn(error) !== null) throw needsIndex(error);
       if (!(error instanceof RpcError && isWorthRepeating(error)) || attempt === RETRY.attempts) throw error;
       await delay(attempt * RETRY.pauseMs);
     }
@@ -174,6 +192,27 @@ const notShown = (reason: Bilingual): TokenVerdict => ({
   device: null,
   knownAt: null,
 });
+
+function needsIndex(refusal: RpcError): JudgeNotReady {
+  const progress = indexProgressIn(refusal);
+  const [en, ja] =
+    progress === null
+      ? [refusal.detail, refusal.detail]
+      : [
+          `${progress.read} of ${progress.size} records are read`,
+          `${progress.size} 件中 ${progress.read} 件を読み込み済み`,
+        ];
+  const reason = bilingual(
+    `this stamp needs the index of the log, which the nodes are still building (${en}); check again later`,
+    `このタイムスタンプの判定には、ノードが作成中のログの索引が必要です（${ja}）。後でもう一度検証してください`,
+  );
+  return new JudgeNotReady(reason, { cause: refusal });
+}
+
+function nullIfGap(error: unknown): null {
+  if (reasonOfGap(error) === null) throw error;
+  return null;
+}
 
 /** Null unless the error concerns only this token, so that the run can go on. */
 function reasonOfGap(error: unknown): Bilingual | null {

@@ -16,6 +16,9 @@ import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { NamedDevice, StoredLog } from '../offline/log.js';
 import { evidenceOfMoment, type EvidenceSource, type MomentEvidence } from './source.js';
+import { askIndex } from './without-index.js';
+
+const NAME_THE_DEVICE = 'if you know the device, name it: taactl cert get DEVICE --token FILE';
 
 /** A device, and the hash of a list of units that it has or had. */
 interface UnitsOfDevice {
@@ -28,14 +31,18 @@ export interface UnitDirectory<Device> {
   readonly units: readonly UnitCertificate[];
   /** The devices that have had the unit that signed the token. */
   readonly devicesOf: (token: TimeStampToken) => readonly Device[];
+  /** Present if the directory has only the present units, because the nodes refused the search for the earlier ones in this way. */
+  readonly indexRefusal?: RpcError;
 }
 
 /** A subscriber cannot search the log, so they get only the present units of their devices. */
 export async function unitsInCluster(access: ClusterAccess): Promise<UnitDirectory<Client__Output>> {
   const reader = new LogReader(access.connection);
   const clients = await fetchClients(access, '');
-  const earlier = access.connection.isOfSubscriber ? [] : await unitsOnRecord(reader);
-  return readDirectory(clients, [...clients, ...earlier], reader);
+  const earlier = access.connection.isOfSubscriber ? [] : await askIndex(() => unitsOnRecord(reader));
+  if (earlier instanceof RpcError)
+    return { ...(await readDirectory(clients, clients, reader)), indexRefusal: earlier };
+  return readDirectory(clients, [...clients, ...(earlier ?? [])], reader);
 }
 
 /** An archive lists all units. A backup or a data directory has no index, so it gives only the present ones. */
@@ -46,11 +53,15 @@ export function unitsInCopy(log: StoredLog): Promise<UnitDirectory<NamedDevice>>
   return readDirectory(log.devices, lists, log);
 }
 
-/** @throws CliError */
-export const devicesInCluster = async (
+/** @throws CliError; RpcError */
+export async function devicesInCluster(
   access: ClusterAccess,
   token: TimeStampToken,
-): Promise<readonly Client__Output[]> => requireDevice((await unitsInCluster(access)).devicesOf(token));
+): Promise<readonly Client__Output[]> {
+  const { devicesOf, indexRefusal } = await unitsInCluster(access);
+  if (indexRefusal === undefined) return requireDevice(devicesOf(token));
+  throw new RpcError('CATCHING_UP', `${indexRefusal.detail}; until then, ${NAME_THE_DEVICE}`);
+}
 
 /** @throws CliError */
 export const devicesInCopy = async (log: StoredLog, token: TimeStampToken): Promise<readonly NamedDevice[]> =>
@@ -92,7 +103,7 @@ function requireDevice<Device>(found: readonly Device[]): readonly Device[] {
     throw new CliError(
       exitCodes.failed,
       'NOT_FOUND',
-      'no device was found whose time-stamping unit signed this token; if you know the device, name it: taactl cert get DEVICE --token FILE',
+      `no device was found whose time-stamping unit signed this token; ${NAME_THE_DEVICE}`,
     );
   return found;
 }
@@ -117,15 +128,23 @@ export async function evidenceAmong(
       if (!(error instanceof RpcError && error.reason === 'NOT_FOUND') || sources.length === 1) throw error;
     }
   }
-  const holders = found.filter((own) =>
-    [own, ...own.others].some(({ judged }) => judged?.signer?.registered === true),
-  );
+  const holders = found.filter(hadUnit);
   const [first = found[0]] = holders;
   if (first !== undefined && holders.length <= 1) return first;
   throw usageError(
     `the unit that signed this token is or was registered for ${sources.map(({ name }) => name).join(', ')}; name the device: taactl cert get DEVICE --token FILE`,
   );
 }
+
+const hadUnit = (own: MomentEvidence): boolean =>
+  [own, ...own.others].some(({ judged }) => judged?.signer?.registered === true);
+
+/**
+ * Whether no other device matters, even if one had the same key at some time. The device had the unit at the token's moment, and its
+ * records name every other device that had the unit then.
+ */
+export const rulesOutOtherHolders = (evidence: MomentEvidence): boolean =>
+  hadUnit(evidence) && [evidence, ...evidence.others].every(({ namesGroup }) => namesGroup);
 
 async function readUnits(
   reader: Pick<LogReader, 'body'>,
