@@ -11,6 +11,12 @@ import {
 } from '#evidence/log/checkpoint.js';
 import { formatNote, type NoteSignature } from '#evidence/log/note.js';
 import type { ValidCosignatures } from './peer-cosignatures.js';
+import type { TreeHead } from './types.js';
+
+export const checkpointOf = (
+  { origin, membership }: CheckpointPolicy,
+  { size, root }: TreeHead,
+): Checkpoint => ({ origin, size, root, membership });
 
 /** Whether these cosignatures are enough to publish a checkpoint, whichever node measured. */
 export function isPublishable(policy: CheckpointPolicy, lines: readonly ValidCosignatures[]): boolean {

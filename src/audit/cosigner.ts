@@ -1,14 +1,12 @@
 /**
  * The cosigning state machine of one node: pure, inputs in, effects out. docs/reference/formats.md describes the signature lines of a checkpoint
- * (cosignatures); this file decides when they may be made.
+ * (cosignatures); this file decides when they may be made, and ./publisher.ts when they are enough.
  *
  * Invariants:
  * - A node signs only heads of its own applied tree, and only after a witness state that covers the head is on disk. A crash between the
  *   two leaves a witness state without a signature, never the reverse.
  * - The sizes that a node signs only grow. If the witness state is not a prefix of the node's own tree, the disk or the state machine has
  *   diverged, and the node signs nothing more.
- * - A checkpoint is *published* if `verifyCheckpoint` accepts it whichever node measured: a quorum of plain signatures and the time-stamps
- *   of two nodes. The published size never decreases, and covers every smaller size.
  *
  * Progress: nodes must sign the same sizes. A node first follows the largest size that a peer has signed and that it has reached itself. It
  * starts a new size only when its last one is published, or after a tick without progress. The next size then covers all boundaries that
@@ -50,8 +48,9 @@ import {
   type SignedHead,
   type Stamp,
 } from './cosignature-messages.js';
-import { PeerCosignatures, type ValidCosignatures } from './peer-cosignatures.js';
-import { noteOf, isPublishable } from './checkpoint-note.js';
+import { PeerCosignatures } from './peer-cosignatures.js';
+import { checkpointOf, noteOf } from './checkpoint-note.js';
+import { Publisher, type PublishedCheckpoint } from './publisher.js';
 import { Recipients } from './recipients.js';
 import type { WitnessState } from './storage.js';
 import type { TreeHead, TreeSize } from './types.js';
@@ -87,8 +86,7 @@ export class Cosigner {
   #job: Job | null = null;
   /** Heads that this node has signed since its start, by size. Older ones are dropped once a checkpoint is published. */
   readonly #own = new Map<TreeSize, SignedHead>();
-  #published: TreeSize = 0;
-  #publishedNote: Uint8Array | null = null;
+  readonly #publisher: Publisher;
   readonly #boundaries = new Boundaries();
   readonly #onDemand: boolean;
   /** Publication is due up to this size, so this node may start signing on its own initiative. */
@@ -124,6 +122,14 @@ export class Cosigner {
     this.#applied = start.size;
     this.#witness = start.witness;
     this.#peers = new PeerCosignatures(start.verifier);
+    this.#publisher = new Publisher({
+      self: start.self,
+      policyAt: start.policyAt,
+      boundaries: this.#boundaries,
+      own: this.#own,
+      peers: this.#peers,
+      recipients: this.#recipients,
+    });
     this.#onDemand = start.onDemand === true;
     this.#due = this.#onDemand ? 0 : Infinity;
     if (start.boundary !== null) this.#boundaries.add(start.boundary);
@@ -314,8 +320,7 @@ export class Cosigner {
   #restorePublished(note: Uint8Array): void {
     const checkpoint = readCheckpoint(note)?.checkpoint;
     if (checkpoint === undefined) return;
-    this.#published = checkpoint.size;
-    this.#publishedNote = note;
+    this.#publisher.advanceTo({ size: checkpoint.size, note });
     this.#claim(checkpoint, 'ownCheckpoint', null);
   }
 
@@ -343,7 +348,7 @@ export class Cosigner {
           signed,
           by: claim.by,
         });
-      } else if (claim.note !== null) this.#markPublished(claim.size, claim.note);
+      } else if (claim.note !== null) this.#markPublished({ size: claim.size, note: claim.note });
       // The node may have crashed after saving the witness state and before signing, so it may sign this size again.
       else if (claim.by === 'witness') this.#boundaries.add(claim);
     }
@@ -452,53 +457,15 @@ export class Cosigner {
 
   // ---- publication -------------------------------------------------------------------------------------------------
 
-  /** Publishes the largest size that has enough cosignatures. */
   #publish(): void {
-    if (this.#published >= this.#due) return;
-    const sizes = new Set<TreeSize>();
-    for (const size of this.#own.keys()) if (size > this.#published) sizes.add(size);
-    for (const size of this.#peers.sizes()) if (size > this.#published) sizes.add(size);
-    for (const size of [...sizes].sort((a, b) => b - a)) {
-      const boundary = this.#boundaries.at(size);
-      const note = boundary === undefined ? null : this.#assemble(boundary);
-      if (note === null) continue;
-      this.#markPublished(size, note);
-      return;
-    }
+    const next = this.#published < this.#due ? this.#publisher.next() : null;
+    if (next !== null) this.#markPublished(next);
   }
 
-  #assemble(boundary: TreeHead): Uint8Array | null {
-    const policy = this.#policyAt(boundary.size);
-    const own = this.#ownCosignatures(boundary.size);
-    if (own.length + this.#peers.candidates(policy, boundary) < policy.quorum) return null;
-    const lines = [...own];
-    if (isPublishable(policy, lines)) return this.#note(boundary, lines);
-    // Include no more cosignatures than are needed: every reader of a receipt verifies them again.
-    for (const line of this.#peers.valid(policy, this.#checkpoint(boundary))) {
-      lines.push(line);
-      if (!isPublishable(policy, lines)) continue;
-      this.#recipients.setHelpers(lines.flatMap(({ node }) => (node.name === this.#self ? [] : [node.name])));
-      return this.#note(boundary, lines);
-    }
-    return null;
-  }
-
-  #ownCosignatures(size: TreeSize): readonly ValidCosignatures[] {
-    const own = this.#own.get(size);
-    const node = this.#node(this.#self, size);
-    return own === undefined || node === undefined ? [] : [{ node, head: own, stamped: own.stamp !== null }];
-  }
-
-  #note(head: TreeHead, lines: readonly ValidCosignatures[]): Uint8Array {
-    return noteOf(this.#policyAt(head.size), this.#checkpoint(head), lines);
-  }
-
-  #markPublished(size: TreeSize, note: Uint8Array): void {
-    if (size <= this.#published) return;
-    this.#published = size;
+  #markPublished({ size, note }: PublishedCheckpoint): void {
+    if (!this.#publisher.advanceTo({ size, note })) return;
     this.#hasPublished = true;
     this.#recipients.forgetBelow(size);
-    this.#publishedNote = note;
     this.#effects.push({ kind: 'published', size, note });
     this.#boundaries.published(size);
     this.#peers.forgetUpTo(size);
@@ -521,7 +488,7 @@ export class Cosigner {
       kind: 'forkEvidence',
       peer,
       own: { size: own.size, root: own.root },
-      peerNote: this.#note(head, [{ node, head, stamped: false }]),
+      peerNote: noteOf(this.#policyAt(head.size), theirs, [{ node, head, stamped: false }]),
     });
     return false;
   }
@@ -547,8 +514,9 @@ export class Cosigner {
   }
 
   #sendNote(to: string): void {
-    if (this.#publishedNote === null) return;
-    const message: CheckpointMessage = { kind: 'note', note: this.#publishedNote };
+    const { newest } = this.#publisher;
+    if (newest === null) return;
+    const message: CheckpointMessage = { kind: 'note', note: newest.note };
     this.#effects.push({ kind: 'send', to, bytes: encodeMessage(message) });
   }
 
@@ -556,9 +524,12 @@ export class Cosigner {
     return Math.max(0, ...this.#own.keys());
   }
 
-  #checkpoint({ size, root }: TreeHead): Checkpoint {
-    const { origin, membership } = this.#policyAt(size);
-    return { origin, size, root, membership };
+  get #published(): TreeSize {
+    return this.#publisher.size;
+  }
+
+  #checkpoint(head: TreeHead): Checkpoint {
+    return checkpointOf(this.#policyAt(head.size), head);
   }
 
   #node(name: string, size: TreeSize): PolicyNode | undefined {

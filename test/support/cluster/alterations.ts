@@ -79,7 +79,7 @@ export const unsyncedSlotFiles: Alteration = {
 
 /** A node takes its own cosignature alone for a published checkpoint. */
 export const withoutCosigning: readonly Alteration[] = [
-  { file: 'src/audit/cosigner.js', find: '< policy.quorum)', replace: '< 0 || own.length === 0)' },
+  { file: 'src/audit/publisher.js', find: '< policy.quorum)', replace: '< 0 || own.length === 0)' },
   {
     file: 'src/audit/checkpoint-note.js',
     find: 'return publicationFaults(',
