@@ -2,8 +2,8 @@
  * Finds damage in a node's ledger and documents, reports it, and has it repaired. A scrub reads everything once in each period, bundle by
  * bundle, each with its tiles, bodies, checkpoints and documents. Pieces at which another read has failed are examined at once.
  *
- * A damaged value is overwritten. A damaged table needs a new ledger: the node waits for its turn, restarts to copy what is readable
- * (src/node/store/damage/rebuild.ts), and fetches the rest in a quick pass of the scrub.
+ * A damaged value is overwritten. A damaged table needs a rebuild (./pending-rebuild.ts), after which a quick pass of the scrub fetches
+ * what the new ledger lacks.
  */
 
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
@@ -16,20 +16,14 @@ import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import type { NodeCore } from '../../core/node.js';
 import { unopenableDatabase } from '../../store/damage/opening.js';
-import {
-  isRebuildRequested,
-  rebuildObstacle,
-  removeDamagedLedger,
-  requestRebuild,
-} from '../../store/damage/rebuild.js';
+import { isRebuildRequested, removeDamagedLedger } from '../../store/damage/rebuild.js';
 import { promisifyCall, type DataDirectory } from '../../store/index.js';
 import { hasFeature } from '#evidence/features.js';
-import { votersOf } from '#evidence/members/membership.js';
 import type { Refusal } from '#platform/wire/messages.js';
 import { RepairPeers } from './peers.js';
 import { bodiesNamedBy, nameOf, piecesAt, type Piece } from './pieces.js';
-import { RebuildTurn } from './rebuild-turn.js';
-import { newRequestId, PieceRepair } from './repair.js';
+import { PendingRebuild } from './pending-rebuild.js';
+import { PieceRepair } from './repair.js';
 import { bundlesDue, readScrubState, writeScrubState, type ScrubState } from './scrub-state.js';
 import type { Suspicions } from './suspicions.js';
 
@@ -76,15 +70,11 @@ export class IntegrityMonitor {
   readonly #state: ScrubState;
   readonly #peers: RepairPeers;
   readonly #repair: PieceRepair;
-  readonly #turn: RebuildTurn;
+  readonly #rebuild: PendingRebuild;
   readonly #closing = new AbortController();
   #running: Promise<void> = Promise.resolve();
-  /** Why the rebuild that is needed has not begun; null if none is needed. */
-  #rebuildDelay: string | null = null;
   /** Whether the pass after a rebuild has yet to reach the end. */
   #isFetching: boolean;
-  /** What prevents a rebuild here. It is cached, because finding out lists every file of the ledger. */
-  #obstacle: { readonly reason: string | null; readonly untilMs: number } = { reason: null, untilMs: 0 };
   #hasSaved = false;
   /** Monotonic times. */
   #sliceDueMs = 0;
@@ -93,25 +83,17 @@ export class IntegrityMonitor {
 
   constructor(options: IntegrityOptions) {
     const { core, store, suspicions } = options;
-    const { node } = core.options;
     this.#options = options;
     this.#state = readScrubState(store.directory.path, Date.now());
     this.#isFetching = suspicions.isSalvaged;
-    this.#peers = new RepairPeers(core, store.ledger, (peer) => this.#turn.grants(peer));
+    this.#peers = new RepairPeers(core, store.ledger, (peer) => this.#rebuild.grants(peer));
     this.#repair = new PieceRepair(core, store.ledger, this.#peers, () => suspicions.isSalvaged);
-    this.#turn = new RebuildTurn({
-      node,
-      otherVoters: () =>
-        votersOf(core.stateMachine.membership().current)
-          .map(({ id }) => id)
-          .filter((id) => id !== node),
-      // A node that cannot rebuild must not hold up the others.
-      isWaiting: () => this.#rebuildDelay !== null && this.#obstacle.reason === null,
-      isDependable: () => core.impairments().length === 0 && core.catchUp.ledgerComplete && !this.#isFetching,
-      ask: async (peer) => {
-        const answer = await this.#peers.ask(peer, { kind: 'askRebuild', id: newRequestId() });
-        return answer?.kind === 'repair' && answer.parts !== null;
-      },
+    this.#rebuild = new PendingRebuild({
+      core,
+      directory: store.directory,
+      suspicions,
+      peers: this.#peers,
+      isFetching: () => this.#isFetching,
     });
     this.#resume();
   }
@@ -166,7 +148,9 @@ export class IntegrityMonitor {
     await this.#checkOpening(nowMs);
     await this.#closeIncident();
     await this.#record();
-    await this.#rebuildInTurn();
+    if (!(await this.#rebuild.takeTurn())) return;
+    this.#closing.abort();
+    this.#options.restart();
   }
 
   async #run(): Promise<void> {
@@ -272,7 +256,7 @@ export class IntegrityMonitor {
     const { store, suspicions, periodMs } = this.#options;
     const isDue = nowMs - this.#openedAtMs >= Math.max(OPENINGS.minIntervalMs, periodMs / OPENINGS.perPass);
     // During a move to another engine, the ledger on the disk may still be that of the former one.
-    if (!isDue || this.#rebuildDelay !== null || suspicions.isSalvaged || store.ledger.former?.leave) return;
+    if (!isDue || this.#rebuild.isRequested || suspicions.isSalvaged || store.ledger.former?.leave) return;
     this.#openedAtMs = nowMs;
     const database = await unopenableDatabase(store.directory.ledger, store.identity.engine);
     if (database === null) return;
@@ -378,7 +362,7 @@ export class IntegrityMonitor {
 
   /** Any write to an old key could make the engine compact the damaged table. */
   #mayRepair({ kind }: Piece): boolean {
-    return kind === 'document' || this.#rebuildDelay === null || this.#options.suspicions.isSalvaged;
+    return kind === 'document' || !this.#rebuild.isRequested || this.#options.suspicions.isSalvaged;
   }
 
   /** @returns whether the piece was known to be damaged */
@@ -386,32 +370,15 @@ export class IntegrityMonitor {
     return nameOf(piece) in this.#state.damaged && Reflect.deleteProperty(this.#state.damaged, nameOf(piece));
   }
 
-  // ---- rebuilding ----------------------------------------------------------------------------------------------------
-
   #needRebuild(cause: string): void {
     this.#openIncident(cause);
-    requestRebuild(this.#options.store.directory);
-    this.#rebuildDelay ??= 'it asks the other nodes for its turn';
-  }
-
-  async #rebuildInTurn(): Promise<void> {
-    if (this.#rebuildDelay === null) return;
-    const { store, suspicions, restart } = this.#options;
-    if (performance.now() >= this.#obstacle.untilMs) {
-      const reason = (await rebuildObstacle(store.directory)) ?? suspicions.rebuildFailure;
-      this.#obstacle = { reason, untilMs: performance.now() + MAX_RETRY_MS };
-    }
-    const delay = this.#obstacle.reason ?? (await this.#turn.take());
-    if (delay === null) {
-      this.#closing.abort();
-      restart();
-    } else this.#rebuildDelay = delay;
+    this.#rebuild.request();
   }
 
   // ---- reporting -----------------------------------------------------------------------------------------------------
 
   #progress(): string {
-    if (this.#rebuildDelay !== null) return `this node must rebuild its ledger: ${this.#rebuildDelay}`;
+    if (this.#rebuild.delay !== null) return `this node must rebuild its ledger: ${this.#rebuild.delay}`;
     if (this.#isFetching)
       return `the new ledger is being completed (${Math.floor((100 * this.#state.nextBundle) / this.#bundles)} %)`;
     const names = Object.keys(this.#state.damaged);
@@ -435,7 +402,7 @@ export class IntegrityMonitor {
     const state = this.#state;
     // A rebuild stops backups and keeps erased data, so it does not wait for documents, which are not in the ledger.
     const isPending = this.#damaged.some(({ kind }) => kind !== 'document' || !suspicions.isSalvaged);
-    if (state.incident === null || isPending || this.#rebuildDelay !== null) return;
+    if (state.incident === null || isPending || this.#rebuild.isRequested) return;
     if (suspicions.isSalvaged) {
       if (state.nextBundle < this.#bundles - 1 || this.#isFetching || !this.#isCurrent()) return;
       suspicions.isSalvaged = false;
