@@ -20,21 +20,24 @@ export const withDryRun = <Flags>(cli: Argv<Flags>) =>
     describe: 'show what would be signed and what would change; sign and send nothing',
   });
 
-/** A function that registers a command with the parser. */
-export type Command = (cli: Argv<GlobalFlags>, session: Session) => unknown;
+type Register = (cli: Argv<GlobalFlags>, session: Session) => unknown;
+
+/** A function that registers a command with the parser, and the word that calls the command. */
+export type Command = Register & { readonly word: string };
+
+export const named = (word: string, register: Register): Command => Object.assign(register, { word });
 
 /**
  * @param name the command's name with its positional arguments
  * @param options declares the arguments and options
  */
-export const command =
-  <Flags>(
-    name: string | readonly string[],
-    help: CommandHelp,
-    options: (cli: Argv<GlobalFlags>) => Argv<Flags>,
-    run: (flags: ArgumentsCamelCase<Flags>, session: Session) => unknown,
-  ): Command =>
-  (cli, session) =>
+export const command = <Flags>(
+  name: string | readonly string[],
+  help: CommandHelp,
+  options: (cli: Argv<GlobalFlags>) => Argv<Flags>,
+  run: (flags: ArgumentsCamelCase<Flags>, session: Session) => unknown,
+): Command =>
+  named([name].flat().join(' ').replace(/ .*/, ''), (cli, session) =>
     // The parser has no place for the help, so it travels with the function that declares the options.
     cli.command(
       name,
@@ -43,17 +46,20 @@ export const command =
       async (flags) => {
         await run(flags, session);
       },
-    );
+    ),
+  );
 
 /**
  * @param path the group's name, preceded by the names of its parent groups
  * @param summary one line that begins with a verb
- * @param names the list of commands to show when none is given
  */
-export const group =
-  (path: string, summary: string, names: string, commands: readonly Command[]): Command =>
-  (cli, session) =>
-    cli.command(path.slice(path.lastIndexOf(' ') + 1), summary, (inner) => {
+export function group(path: string, summary: string, commands: readonly Command[]): Command {
+  const word = path.slice(path.lastIndexOf(' ') + 1);
+  const choices = commands.map((one) => one.word).join(', ');
+  return named(word, (cli, session) =>
+    cli.command(word, summary, (inner) => {
       for (const command of commands) command(inner, session);
-      return inner.demandCommand(1, `give one of: ${path} ${names}`);
-    });
+      return inner.demandCommand(1, `give one of: ${path} ${choices}`);
+    }),
+  );
+}

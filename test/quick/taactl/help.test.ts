@@ -104,3 +104,15 @@ test('an offline command shows only the connection flags that it reads, and acce
     null,
   );
 });
+
+test('a group without a command names all its commands', async (t) => {
+  const { commands } = await describeProgram();
+  // These two have a default command.
+  const groups = commands
+    .flatMap(everyCommand)
+    .filter(({ words, commands: own }) => own.length > 0 && !/^(expiry|clock leap)$/.test(words.join(' ')));
+  for (const { words, commands: own } of groups) {
+    const names = own.map((command) => command.words.at(-1)).join(', ');
+    t.is((await taactl(words)).err, `taactl: give one of: ${words.join(' ')} ${names}\n`);
+  }
+});

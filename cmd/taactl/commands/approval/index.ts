@@ -194,21 +194,16 @@ const end = (verb: string, name: 'rejectOrder' | 'withdrawOrder', help: CommandH
     },
   );
 
-export const approvalCommands = group(
-  'approval',
-  'Approve or reject orders that wait for more signatures',
-  'list, show, approve, reject, withdraw',
-  [
-    list,
-    show,
-    approve,
-    end('reject', 'rejectOrder', {
-      summary: 'Reject an order that somebody else gave',
-      examples: ['taactl approval reject 42 --reason "wrong device"'],
-    }),
-    end('withdraw', 'withdrawOrder', {
-      summary: 'Withdraw a waiting order of your own',
-      examples: ['taactl approval withdraw 42 --reason "given by mistake"'],
-    }),
-  ],
-);
+export const approvalCommands = group('approval', 'Approve or reject orders that wait for more signatures', [
+  list,
+  show,
+  approve,
+  end('reject', 'rejectOrder', {
+    summary: 'Reject an order that somebody else gave',
+    examples: ['taactl approval reject 42 --reason "wrong device"'],
+  }),
+  end('withdraw', 'withdrawOrder', {
+    summary: 'Withdraw a waiting order of your own',
+    examples: ['taactl approval withdraw 42 --reason "given by mistake"'],
+  }),
+]);

@@ -8,6 +8,5 @@ import { verifyCommand } from './verify.js';
 export const archiveCommands = group(
   'archive',
   'Export the log for long-term storage, and renew its time-stamps',
-  'export, verify, renew',
   [exportCommand, verifyCommand, renewCommand],
 );

@@ -420,7 +420,7 @@ const prove = command(
   },
 );
 
-export const auditCommands = group('audit', 'Read and verify the audit log', 'tail, get, verify, prove', [
+export const auditCommands = group('audit', 'Read and verify the audit log', [
   tail,
   get,
   verifyCommand,

@@ -433,6 +433,5 @@ const NEXT =
 export const caCommands = group(
   'ca',
   'Create the root, keys, certificates and genesis of a cluster, offline',
-  'init, enrol, issue, import, renew, renew-issuing, genesis',
   [init, enrolCommand, issue, importKey, renew, renewIssuing, genesis],
 );

@@ -162,9 +162,11 @@ const enter = command(
   },
 );
 
-export const ceremonyCommands = group(
-  'ceremony',
-  'Hold key ceremonies, and sign and record their minutes',
-  'generate, import, destroy, show, sign, enter',
-  [generate, importCommand, destroy, show, sign, enter],
-);
+export const ceremonyCommands = group('ceremony', 'Hold key ceremonies, and sign and record their minutes', [
+  generate,
+  importCommand,
+  destroy,
+  show,
+  sign,
+  enter,
+]);

@@ -187,6 +187,5 @@ function statementTable(statement: TimeAuditStatement, document: Json): string {
 export const certCommands = group(
   'cert',
   'Fetch and verify time-audit certificates and the evidence for a token',
-  'show, verify, get, page',
   [show, verifyCommand, getCommand, pageCommand],
 );

@@ -188,37 +188,32 @@ const order = (
       submitOrder(flags, session, { command: orderName, device: flags.device, reason: flags.reason }),
   );
 
-export const clientCommands = group(
-  'client',
-  'Enrol, inspect, stop and retire TSAs (the audited devices)',
-  'register, enrol, deregister, list, show, history, set-policy, set-url, add-key, suspend-key, restore-key, add-unit, remove-unit, ntp-keys, stop, release, retire',
-  [
-    enrolCommand,
-    register,
-    listCommand,
-    showCommand,
-    historyCommand,
-    setPolicy,
-    setUrlCommand,
-    ...keyCommands,
-    ...unitCommands,
-    ...tokenLogCommands,
-    ntpKeysCommand,
-    order('stop', 'stopClient', {
-      summary: 'Stop a TSA from issuing time-stamps',
-      details:
-        'The stop lasts until "taactl client release" lifts it. Stopping a TSA that passed its last audit opens an incident. For a TSA that is gone for good, use "taactl client retire".',
-      examples: ['taactl client stop tsa-1 --reason "its clock is being checked"'],
-    }),
-    order('release', 'releaseClient', {
-      summary: 'Lift the stop order of a TSA',
-      examples: ['taactl client release tsa-1 --reason "its clock was repaired"'],
-    }),
-    retireCommand,
-    order('deregister', 'deregisterClient', {
-      summary: 'Undo the registration of a device that was never measured',
-      details: 'For any other device, use "taactl client retire".',
-      examples: ['taactl client deregister tsa-9 --reason "registered by mistake"'],
-    }),
-  ],
-);
+export const clientCommands = group('client', 'Enrol, inspect, stop and retire TSAs (the audited devices)', [
+  enrolCommand,
+  register,
+  listCommand,
+  showCommand,
+  historyCommand,
+  setPolicy,
+  setUrlCommand,
+  ...keyCommands,
+  ...unitCommands,
+  ...tokenLogCommands,
+  ntpKeysCommand,
+  order('stop', 'stopClient', {
+    summary: 'Stop a TSA from issuing time-stamps',
+    details:
+      'The stop lasts until "taactl client release" lifts it. Stopping a TSA that passed its last audit opens an incident. For a TSA that is gone for good, use "taactl client retire".',
+    examples: ['taactl client stop tsa-1 --reason "its clock is being checked"'],
+  }),
+  order('release', 'releaseClient', {
+    summary: 'Lift the stop order of a TSA',
+    examples: ['taactl client release tsa-1 --reason "its clock was repaired"'],
+  }),
+  retireCommand,
+  order('deregister', 'deregisterClient', {
+    summary: 'Undo the registration of a device that was never measured',
+    details: 'For any other device, use "taactl client retire".',
+    examples: ['taactl client deregister tsa-9 --reason "registered by mistake"'],
+  }),
+]);

@@ -112,6 +112,5 @@ const importCircular = command(
 export const importCommand = group(
   'clock import',
   'Import later corrections from GNSS common view or BIPM Circular T',
-  'common-view, circular-t',
   [importCommonView, importCircular],
 );

@@ -394,6 +394,5 @@ async function diagramInput(connected: ClusterAccess, session: Session) {
 export const clockCommands = group(
   'clock',
   "Inspect the nodes' clocks, and manage leap seconds and corrections",
-  'status, sources, history, plot, leap, import, release, diagram',
   [status, sources, historyCommand, plotCommand, leapCommand, importCommand, releaseCommand, diagram],
 );

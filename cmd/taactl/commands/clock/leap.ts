@@ -14,7 +14,7 @@ import { print, withConnection } from '../../cli/settings.js';
 import { answerJson, answerCell } from '../status/index.js';
 import { submitOrder } from '../../order/submit.js';
 import { renderTable } from '../../../shared/output/table.js';
-import { command, type Command, withDryRun } from '../../cli/options.js';
+import { command, named, withDryRun } from '../../cli/options.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { fetchLeapStatus, type ClockAnswer, type NodeLeap } from '#operations/cluster-client/clocks.js';
 import {
@@ -246,8 +246,9 @@ function endOfMonth(option: string, month: string): bigint {
   return BigInt(daysFromCivil(nextYear, next, 1)) * 86_400n;
 }
 
-export const leapCommand: Command = (cli, session) =>
+export const leapCommand = named('leap', (cli, session) =>
   cli.command('leap', 'Show and enter leap seconds', (leap) => {
     for (const each of [show, approve, enter]) each(leap, session);
     return leap;
-  });
+  }),
+);

@@ -204,6 +204,5 @@ const verify = command(
 export const complianceCommands = group(
   'compliance',
   'Check the accreditation criteria, and export their evidence',
-  'status, papers, export, verify',
   [status, papers, exportCommand, verify],
 );

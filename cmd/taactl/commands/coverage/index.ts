@@ -104,7 +104,6 @@ const verify = command(
 export const coverageCommands = group(
   'coverage',
   'Publish evidence with which anybody can check the tokens of a TSA',
-  'enable, disable, publish, verify',
   [
     choiceCommand(
       'enable',

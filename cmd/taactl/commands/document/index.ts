@@ -121,6 +121,5 @@ const erase = command(
 export const documentCommands = group(
   'document',
   'Store, fetch and erase the files that belong to register entries',
-  'add, get, list, erase',
   [add, get, list, erase],
 );

@@ -366,6 +366,5 @@ const enter = command(
 export const doubtCommands = group(
   'doubt',
   'Manage doubts: periods whose certificates and tokens may be wrong',
-  'list, show, add, confirm, correct, withdraw, enter',
   [list, show, add, confirm, correct, withdraw, enter],
 );

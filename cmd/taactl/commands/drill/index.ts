@@ -165,9 +165,9 @@ const leapSecond = command(
   },
 );
 
-export const drillCommands = group(
-  'drill',
-  'Run a drill and record its result in the register',
-  'restore, stop, site-loss, leap-second',
-  [restore, stop, siteLoss, leapSecond],
-);
+export const drillCommands = group('drill', 'Run a drill and record its result in the register', [
+  restore,
+  stop,
+  siteLoss,
+  leapSecond,
+]);

@@ -15,7 +15,7 @@ import { daysLeft } from '#evidence/certificate-expiry.js';
 import { expandWildcards } from '#platform/files/wildcards.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import { command, type Command } from '../../cli/options.js';
+import { command, named } from '../../cli/options.js';
 import { print, printFields, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 
 function entryJson(entry: Expiry, now: number) {
@@ -203,7 +203,7 @@ const upload = command(
   },
 );
 
-export const expiryCommands: Command = (cli, session) =>
+export const expiryCommands = named('expiry', (cli, session) =>
   command<GlobalFlags>(
     'expiry',
     {
@@ -222,4 +222,5 @@ export const expiryCommands: Command = (cli, session) =>
       return sub;
     },
     list,
-  )(cli, session);
+  )(cli, session),
+);

@@ -118,12 +118,14 @@ const compromise = command(
     }),
 );
 
-export const keyCommands = group(
-  'key',
-  'Move keys to hardware tokens, and report lost or stolen keys',
-  'try, show, import, lost, compromise, distrust-root',
-  [tryCommand, showCommand, importCommand, lostCommand, compromise, distrustRootCommand],
-);
+export const keyCommands = group('key', 'Move keys to hardware tokens, and report lost or stolen keys', [
+  tryCommand,
+  showCommand,
+  importCommand,
+  lostCommand,
+  compromise,
+  distrustRootCommand,
+]);
 
 interface CompromiseResult {
   /** The holders of the key by name, and what may follow. */

@@ -295,23 +295,18 @@ const preferSite = command(
   },
 );
 
-export const nodeCommands = group(
-  'node',
-  'List, add, replace and remove the nodes at the sites',
-  'list, request, enrol, add, replace, remove, promote, request-issuing, renew-issuing, transfer-leader, prefer-site, raise-version, inspect',
-  [
-    inspectCommand,
-    listCommand,
-    requestCommand,
-    enrolCommand,
-    add,
-    replace,
-    remove,
-    promote,
-    requestIssuingCommand,
-    renewIssuing,
-    transfer,
-    preferSite,
-    raiseVersion,
-  ],
-);
+export const nodeCommands = group('node', 'List, add, replace and remove the nodes at the sites', [
+  inspectCommand,
+  listCommand,
+  requestCommand,
+  enrolCommand,
+  add,
+  replace,
+  remove,
+  promote,
+  requestIssuingCommand,
+  renewIssuing,
+  transfer,
+  preferSite,
+  raiseVersion,
+]);

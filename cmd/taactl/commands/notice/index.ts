@@ -237,15 +237,10 @@ function requireTemplate(file: string, read: () => unknown): void {
   }
 }
 
-export const noticeCommands = group(
-  'notice',
-  'Send and read the notices to subscribers',
-  'list, show, send, test, text',
-  [
-    list,
-    show,
-    send,
-    test,
-    group('notice text', 'Show and change the wording of notices', 'show, set', [showText, setText]),
-  ],
-);
+export const noticeCommands = group('notice', 'Send and read the notices to subscribers', [
+  list,
+  show,
+  send,
+  test,
+  group('notice text', 'Show and change the wording of notices', [showText, setText]),
+]);

@@ -208,7 +208,6 @@ async function readPersonCertificate(file: string): Promise<CertifiedPerson> {
 export const personCommands = group(
   'person',
   'Manage the people of the TAA and its subscribers, their roles and keys',
-  'list, request, enrol, register, suspend, restore, rotate, set-tls-key',
   [
     list,
     requestCommand,

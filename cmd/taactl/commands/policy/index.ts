@@ -67,6 +67,5 @@ const change = command(
 export const policyCommands = group(
   'policy',
   'Show and change the audit limits, intervals and other rules of the cluster',
-  'show, change',
   [show, change],
 );

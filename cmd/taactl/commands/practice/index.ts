@@ -228,6 +228,5 @@ const exportCommand = command(
 export const practiceCommands = group(
   'practice',
   'Write and publish the TAA policy (運用規程), your statement of practice',
-  'draft, check, publish, list, diff, export',
   [draft, check, publish, list, diff, exportCommand],
 );

@@ -176,6 +176,5 @@ function printRecovery(session: Session, flags: GlobalFlags, file: string): void
 export const recoveryCommands = group(
   'recovery',
   'Recover a cluster that has lost the majority of its nodes for good',
-  'order, sign, withdraw, show, review, reenter, release',
   [order, sign, withdraw, show, reviewCommand, reenterCommand, releaseCommand],
 );

@@ -343,6 +343,5 @@ const importCommand = command(
 export const registerCommands = group(
   'register',
   'Keep the register (台帳) of documents, incidents, audits, drills and keys',
-  'kinds, list, show, incident, open, change, close, import',
   [kinds, list, show, incidentCommand, open, change, close, importCommand],
 );

@@ -359,7 +359,6 @@ async function submitNote(
 export const reportCommands = group(
   'report',
   'Fetch, verify and correct the monthly reports of subscribers',
-  'list, get, verify, note, correct',
   [list, get, verify, note, correct],
 );
 

@@ -173,6 +173,5 @@ const stateOf = ({ final, inForce }: Pick<Interruption__Output, 'final' | 'inFor
 export const serviceCommands = group(
   'service',
   'Suspend, resume or end the service, and publish its status',
-  'list, suspend, resume, terminate, close, export-final, page',
   [list, suspend, resume, terminate, closeCommand, exportFinalCommand, pageCommand],
 );

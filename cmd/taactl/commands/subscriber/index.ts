@@ -177,6 +177,5 @@ const show = command(
 export const subscriberCommands = group(
   'subscriber',
   'Manage the names and contacts of the organisations that run TSAs',
-  'set, erase, list, show',
   [set, erase, list, show],
 );
