@@ -15,10 +15,11 @@ export class FileExistsError extends Error {
 /** @throws FileExistsError */
 export function refuseExisting(files: readonly string[]): void {
   const there = files.find((file) => existsSync(file));
-  if (there !== undefined) {
-    throw new FileExistsError(`${there} exists and is not overwritten; choose another directory or name`);
-  }
+  if (there !== undefined) throw existsError(there);
 }
+
+const existsError = (file: string): FileExistsError =>
+  new FileExistsError(`${file} exists and is not overwritten; choose another directory or name`);
 
 export type NewFile =
   | { readonly file: string; readonly contents: string | Uint8Array }
@@ -43,7 +44,8 @@ export function writeTogether(files: readonly NewFile[], directory?: string): vo
     }
   } catch (error) {
     for (const step of undo.reverse()) step();
-    throw error;
+    const { code, path } = error as NodeJS.ErrnoException;
+    throw code === 'EEXIST' && path !== undefined ? existsError(path) : error;
   }
 }
 

@@ -1,4 +1,4 @@
-/** Looks up the names with which a report is rendered. They are stored beside the log and may have been erased. */
+/** Looks up the names and the background with which a report is rendered. The names are stored beside the log and may have been erased. */
 
 import { decodeOrderStatement } from '#state-machine/orders/index.js';
 import { decodeDetails } from '#state-machine/subscribers/details.js';
@@ -7,6 +7,7 @@ import { orNull } from '#base/cbor-reader.js';
 import type { CborMap } from '#base/cbor.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { decodeUnits } from '#evidence/moment/units.js';
+import { BackgroundLog, backgroundRecordTypes } from './core/background.js';
 import type { MonthlyReport } from './core/format.js';
 import type { ReportLog } from './derive.js';
 import type { DeviceNames, ReportNames } from './rendering/names.js';
@@ -26,15 +27,18 @@ export async function readReportNames(
   const reported = new Set(report.content.devices.map(({ device }) => device));
   const devices = new Map<string, DeviceNames>();
   let details: Uint8Array | null = null;
-  for await (const { leaf } of log.records(['registration', 'units', 'subscriber'], { leaf: 0 })) {
+  const backgroundLog = new BackgroundLog();
+  const types = [...backgroundRecordTypes, 'units', 'subscriber'];
+  for await (const { index, leaf } of log.records(types, { leaf: 0 })) {
     const record = recordOf(leaf) ?? new Map();
+    backgroundLog.add(index, record);
     const { type, device = '' } = commonOf(record);
     if (type === 'subscriber') {
       const fields = fieldsOf(type, record);
       if (fields.subscriber === report.subscriber) details = fields.details ?? null;
       continue;
     }
-    if (!reported.has(device)) continue;
+    if (!reported.has(device) || (type !== 'registration' && type !== 'units')) continue;
     const known = devices.get(device) ?? { name: device, units: [] };
     const found = await contentsOf(body, record);
     if (type === 'registration') devices.set(device, { ...known, name: found.name ?? device });
@@ -46,7 +50,14 @@ export async function readReportNames(
     const text = await body(hash);
     if (text !== null) notes.set(hexOf(hash), new TextDecoder().decode(text));
   }
-  const names = { issuer: report.cluster, subscriber: subscriber?.name ?? report.subscriber, devices, notes };
+  const background = backgroundLog.of(report.subscriber, report.log.size);
+  const names = {
+    issuer: report.cluster,
+    subscriber: subscriber?.name ?? report.subscriber,
+    devices,
+    notes,
+    background,
+  };
   return { names, language: subscriber?.language ?? 'ja' };
 }
 

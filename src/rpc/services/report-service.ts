@@ -43,8 +43,19 @@ export function reportHandlers(
       const published = at === 0 ? await log.checkpoint(report.confirmedLeaf + 1, signal) : null;
       return queue.run(subscriber, signal, async () => {
         const { size, bytes } = await register.read(report.document, at, caller);
-        const receipt = published === null ? new Uint8Array(0) : await receiptOf(log, report, published);
-        return { number: report.number, size, data: bytes, receipt };
+        const part = { number: report.number, size, data: bytes };
+        if (published === null) return part;
+        const { rules, retirements } = await subscriberIndex.reportBackground(subscriber, report.size);
+        return {
+          ...part,
+          receipt: await receiptOf(log, report, published),
+          rules,
+          retirements: retirements.map(({ device, from, to }) => ({
+            device,
+            fromTaiNs: String(from),
+            toTaiNs: String(to ?? 0n),
+          })),
+        };
       });
     },
   });

@@ -154,7 +154,8 @@ act('the month ends, and both get their report by e-mail', async (t) => {
   switchDevicesOn();
   for (const id of both) {
     const name = `report-${id}-${month}-1`;
-    const { files } = await mailWhere(id, (mail) => mail.files.size > 0);
+    const { files, text } = await mailWhere(id, (mail) => mail.files.size > 0);
+    if (id === 'acme') t.regex(text, /^acme-1 (failed \d+ audit|は、.*不合格になりました)/);
     t.deepEqual(
       [...files.keys()],
       ['pdf', 'csv', 'cbor', 'cbor.receipt'].map((end) => `${name}.${end}`),

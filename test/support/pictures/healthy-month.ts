@@ -4,9 +4,11 @@ import type { Language } from '#base/language.js';
 import { MINUTE, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import { renderReportFile } from '#operations/auditor/reports/file.js';
 import type { DerivedReport } from '#reporting/reports/derive.js';
+import type { ReportNames } from '#reporting/reports/rendering/names.js';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { Random } from '../evidence/random.js';
 import { MonthLog } from '../reporting/reports/month-log.js';
+import { namesIn } from '../reporting/reports/pages.js';
 import { genesisOf } from '../state-machine/cluster.js';
 
 const TSAS = ['tsa-1', 'tsa-2'];
@@ -21,7 +23,9 @@ const organisations = {
   ja: { issuer: 'サンプル時刻監査センター', subscriber: 'アクメタイムスタンプ株式会社' },
 } as const;
 
-export function healthyMonth(): Promise<DerivedReport> {
+type HealthyMonth = DerivedReport & { readonly names: ReportNames };
+
+export async function healthyMonth(): Promise<HealthyMonth> {
   const audit = new Map([
     ['interval', Number(INTERVAL)],
     ['lease', Number(2n * INTERVAL)],
@@ -40,14 +44,12 @@ export function healthyMonth(): Promise<DerivedReport> {
       log.compared(`n${1 + random.below(2)}`, after(second), BigInt(random.below(600_000) - 300_000));
   }
   log.synchronised('n1', '2026-12-05');
-  return log.report('2026-11', SUBSCRIBER);
+  const derived = await log.report('2026-11', SUBSCRIBER);
+  return { ...derived, names: await namesIn(log, derived.report) };
 }
 
-export async function reportPdf(derived: DerivedReport, language: Language): Promise<Uint8Array | string> {
-  const devices = new Map(
-    derived.report.content.devices.map(({ device }, i) => [device, { name: TSAS[i] ?? device, units: [] }]),
-  );
-  const names = { ...organisations[language], devices, notes: new Map<string, string>() };
+export async function reportPdf(derived: HealthyMonth, language: Language): Promise<Uint8Array | string> {
+  const names = { ...derived.names, ...organisations[language] };
   return (await renderReportFile(derived, () => Promise.resolve({ names, language }), { format: 'pdf' }))
     .contents;
 }

@@ -111,22 +111,28 @@ async function picturePublicPage(lab: Laboratory, sample: string): Promise<void>
   });
 }
 
-new CommandLine('usage: npm run pictures; it replaces the files in docs/pictures').read({});
-await pictureReport();
-const directory = mkdtempSync(join(tmpdir(), 'taa-pictures-'));
-const lab = await Laboratory.prepare(directory, () => undefined);
-try {
-  await lab.startNodes();
-  await lab.gate.start(await lab.cluster.register(lab.honest.observation.name, POLICY), (client) =>
-    lab.honest.run(client),
-  );
-  await lab.site.start();
-  const sample = await lab.stampSample(AbortSignal.timeout(TIMEOUT_MS));
-  if (sample === null) throw new Error('the TSA of the laboratory stamped no document');
-  await delay(PLOTTED_MS);
-  await pictureConsole(lab);
-  await picturePublicPage(lab, sample);
-} finally {
-  await lab.close();
-  rmSync(directory, { recursive: true, force: true });
+async function pictureLaboratory(): Promise<void> {
+  const directory = mkdtempSync(join(tmpdir(), 'taa-pictures-'));
+  const lab = await Laboratory.prepare(directory, () => undefined);
+  try {
+    await lab.startNodes();
+    await lab.gate.start(await lab.cluster.register(lab.honest.observation.name, POLICY), (client) =>
+      lab.honest.run(client),
+    );
+    await lab.site.start();
+    const sample = await lab.stampSample(AbortSignal.timeout(TIMEOUT_MS));
+    if (sample === null) throw new Error('the TSA of the laboratory stamped no document');
+    await delay(PLOTTED_MS);
+    await pictureConsole(lab);
+    await picturePublicPage(lab, sample);
+  } finally {
+    await lab.close();
+    rmSync(directory, { recursive: true, force: true });
+  }
 }
+
+const usage =
+  'usage: npm run pictures [-- --report]; it replaces the files in docs/pictures, or only those of the monthly report';
+const { values } = new CommandLine(usage).read({ options: { report: { type: 'boolean' } } });
+await pictureReport();
+if (values.report !== true) await pictureLaboratory();

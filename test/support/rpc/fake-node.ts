@@ -128,6 +128,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
       history: fakeHistory(leaves),
       subscriberIndex: {
         reports: () => Promise.resolve([]),
+        reportBackground: () => Promise.resolve({ rules: 4, retirements: [] }),
         concerns: () => Promise.resolve([]),
         bodies: () => Promise.resolve([]),
         deliveries: () => Promise.resolve({ latest: [], undelivered: [] }),

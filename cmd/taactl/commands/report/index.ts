@@ -1,5 +1,6 @@
 /** `taactl report …`: the subscribers' monthly reports, which are derived from the log. */
 
+import { readFileSync, statSync } from 'node:fs';
 import { argumentBytes } from '../../order/argument-text.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { equalBytes, hexOf } from '#base/bytes.js';
@@ -122,6 +123,10 @@ const wantedFromFlags = (flags: {
 const formats = ['pdf', 'html', 'csv', 'cbor'] as const;
 const defaultFormat: (typeof formats)[number] = 'pdf';
 
+const holdsOther = (file: string, contents: string | Uint8Array): boolean =>
+  statSync(file, { throwIfNoEntry: false })?.isFile() === true &&
+  !readFileSync(file).equals(Buffer.from(contents));
+
 const get = command(
   'get <subscriber> <month>',
   {
@@ -150,17 +155,23 @@ const get = command(
       )
       .option(
         'out',
-        optionalString('new file; default: report-SUBSCRIBER-MONTH-NUMBER.FORMAT in this directory'),
+        optionalString(
+          'new file; default: report-SUBSCRIBER-MONTH-NUMBER.FORMAT in this directory, with .en or .ja before .FORMAT for a second language',
+        ),
       )
       .option('data-dir', dataDir),
   async (flags, session) => {
     const wanted = wantedFromFlags(flags);
-    const { record, contents, receipt, warning } = (await connectsAsSubscriber(flags, session))
+    const { record, contents, receipt, warning, language } = (await connectsAsSubscriber(flags, session))
       ? await withConnection(flags, session, (connected) =>
           reportFromNode(connected, wanted, flags, () => trustedGenesis(connected, flags, session)),
         )
       : await withReports(flags, session, (log) => reportFromLog(log, wanted, flags));
-    const file = flags.out ?? fileNameOf(wanted, record.number, flags.format);
+    const usual = fileNameOf(wanted, record.number, flags.format);
+    // The second language of a report is written beside the first.
+    const isSecond = flags.out === undefined && language !== null && holdsOther(usual, contents);
+    const file =
+      flags.out ?? (isSecond ? fileNameOf(wanted, record.number, `${language}.${flags.format}`) : usual);
     const beside = receipt === null ? null : { file: `${file}.receipt`, contents: receipt };
     const { writeTogether } = await import('#operations/operator/new-files.js');
     writeTogether([{ file, contents }, ...(beside === null ? [] : [beside])]);

@@ -10,6 +10,11 @@ import { CborReader } from '#base/cbor-reader.js';
 import type { Concern } from '#reporting/history/concerns/concern.js';
 import { ConcernLog, concernRecordTypes } from '#reporting/history/concerns/concern-log.js';
 import { Deliveries, readDeliveryResult, type SubscriberDeliveries } from '#reporting/history/deliveries.js';
+import {
+  BackgroundLog,
+  backgroundRecordTypes,
+  type ReportBackground,
+} from '#reporting/reports/core/background.js';
 import type { ConfirmedReport, HistoryBackend, SubscriberIndexBackend, LogBackend } from '#rpc/backend.js';
 import { MAX_SEARCH_LEAVES } from '#rpc/services/own-evidence.js';
 import { recordOf } from '#evidence/log/audit-records.js';
@@ -18,7 +23,15 @@ import { RpcError } from '#platform/wire/rpc-error.js';
 import { commonOf, fieldsOf, recordAs } from '#state-machine/records/index.js';
 
 const types = [
-  ...new Set(['report', 'reportConfirmed', 'reportNote', 'units', 'noticesSent', ...concernRecordTypes]),
+  ...new Set([
+    'report',
+    'reportConfirmed',
+    'reportNote',
+    'units',
+    'noticesSent',
+    ...concernRecordTypes,
+    ...backgroundRecordTypes,
+  ]),
 ];
 const PAGE_SIZE = 10_000;
 /** How long a query waits for the search, which continues after the timeout. */
@@ -35,6 +48,7 @@ export class SubscriberIndex implements SubscriberIndexBackend {
   /** By device. */
   readonly #units = new Map<string, Uint8Array[]>();
   readonly #concerns = new ConcernLog('all');
+  readonly #background = new BackgroundLog();
   readonly #deliveries = new Deliveries();
   /** Leaves before this one have been indexed. */
   #read = 0;
@@ -48,6 +62,11 @@ export class SubscriberIndex implements SubscriberIndexBackend {
   async reports(subscriber: string): Promise<readonly ConfirmedReport[]> {
     await this.#catchUp();
     return [...(this.#reports.get(subscriber) ?? [])].sort((a, b) => a.leaf - b.leaf);
+  }
+
+  async reportBackground(subscriber: string, size: number): Promise<ReportBackground> {
+    await this.#catchUp();
+    return this.#background.of(subscriber, size);
   }
 
   async concerns(subscriber: string): Promise<readonly Concern[]> {
@@ -133,11 +152,13 @@ export class SubscriberIndex implements SubscriberIndexBackend {
 
   #indexRecord(leaf: number, record: CborMap): void {
     const { type, details, device } = commonOf(record);
-    const document = recordAs('report', record)?.document;
+    const { document, size = leaf } = recordAs('report', record) ?? {};
     const report = readReportRecord(record);
-    if (report !== null && document !== undefined) this.#unconfirmed.set(leaf, { ...report, leaf, document });
+    if (report !== null && document !== undefined)
+      this.#unconfirmed.set(leaf, { ...report, leaf, document, size });
     this.#confirm(leaf, record);
     this.#concerns.add(leaf, record);
+    this.#background.add(leaf, record);
     if (type === 'noticesSent')
       for (const result of new CborReader(record, `leaf ${leaf}`).maps('results', readDeliveryResult))
         this.#deliveries.take(result);

@@ -7,6 +7,8 @@ import { CborReader } from '#base/cbor-reader.js';
 import { messageOf } from '#base/thrown.js';
 import type { Document } from '../../core/environment.js';
 import type { NodeCore } from '../../core/node.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import type { ReportBackground } from '#reporting/reports/core/background.js';
 import type { DeviceNames, ReportNames } from '#reporting/reports/rendering/names.js';
 import { promisifyCall } from '../../store/index.js';
 import { recordOf } from '#evidence/log/audit-records.js';
@@ -27,15 +29,23 @@ type Files = readonly Attachment[] | null;
 /** The contacts of a subscriber are mailed at about the same time, so one rendering is cached for all of them. */
 const CACHE_MS = 60_000;
 
+/** A node that has just started may need several queries, each of which waits three seconds, until it has searched its log. */
+const BACKGROUND_ATTEMPTS = 10;
+
+/** @param size the number of leaves from which the report was derived @throws RpcError while the node's index is not ready */
+export type FindBackground = (subscriber: string, size: number) => Promise<ReportBackground>;
+
 export class ReportAttachments {
   readonly #core: NodeCore;
   readonly #issuer: string;
+  readonly #findBackground: FindBackground;
   readonly #renderer = new ReportRenderer();
   readonly #recent = new Map<string, Promise<Files>>();
   #isClosed = false;
 
   /** @param issuer name of the Time Assessment Authority on the pages */
-  constructor(core: NodeCore, issuer: string) {
+  constructor(core: NodeCore, issuer: string, findBackground: FindBackground) {
+    this.#findBackground = findBackground;
     this.#core = core;
     this.#issuer = issuer;
   }
@@ -81,7 +91,8 @@ export class ReportAttachments {
     if (document === null || receipt === null) return null;
     const title = `report-${record.text('subscriber')}-${record.text('month')}-${record.uint('number')}`;
     const name = title.replace(/[^\w.-]/g, '_');
-    const pages = await this.#pages(name, document.bytes, to);
+    const background = await this.#background(record.text('subscriber'), record.uint('size'));
+    const pages = await this.#pages(name, document.bytes, to, background);
     if (this.#isClosed) return null;
     return [
       ...pages,
@@ -90,13 +101,32 @@ export class ReportAttachments {
     ];
   }
 
+  /** Undefined while the index is being rebuilt. That can take hours, and the pages are sound without a background. */
+  async #background(subscriber: string, size: number): Promise<ReportBackground | undefined> {
+    for (let attempt = 0; attempt < BACKGROUND_ATTEMPTS && !this.#isClosed; attempt++)
+      try {
+        return await this.#findBackground(subscriber, size);
+      } catch (error) {
+        if (!(error instanceof RpcError)) throw error;
+      }
+    return undefined;
+  }
+
   /** Renders PDF and CSV. Empty if that fails: the report itself has all the data, and later notices must not be held up. */
-  async #pages(name: string, file: Uint8Array, to: SubscriberDetails): Promise<readonly Attachment[]> {
+  async #pages(
+    name: string,
+    file: Uint8Array,
+    to: SubscriberDetails,
+    background: ReportBackground | undefined,
+  ): Promise<readonly Attachment[]> {
     try {
-      const namesOf = (wanted: NamesRequest): Promise<ReportNames> => this.#names(wanted, to.name);
-      const { pdf, csv } = await this.#renderer.render({ file, language: to.language }, namesOf);
+      const namesOf = async (wanted: NamesRequest): Promise<ReportNames> => ({
+        ...(await this.#names(wanted, to.name)),
+        background,
+      });
+      const { pdf, csv, result } = await this.#renderer.render({ file, language: to.language }, namesOf);
       return [
-        { name: `${name}.pdf`, type: 'application/pdf', bytes: pdf },
+        { name: `${name}.pdf`, type: 'application/pdf', bytes: pdf, summary: result },
         { name: `${name}.csv`, type: 'text/csv; charset=utf-8', bytes: csv },
       ];
     } catch (error) {

@@ -58,8 +58,11 @@ export class SmtpTransport implements Transport {
     return {
       to: address,
       subject,
-      text:
-        lacking.length === 0 ? letter.text : `${missingAttachmentsText(lacking, language)}\n\n${letter.text}`,
+      text: [
+        ...files.flatMap(({ summary }) => summary ?? []),
+        ...(lacking.length === 0 ? [] : [missingAttachmentsText(lacking, language)]),
+        letter.text,
+      ].join('\n\n'),
       attachments: attached.map(({ name, type, bytes }) => ({
         filename: name,
         contentType: type,

@@ -29,6 +29,8 @@ export interface Attachment {
   /** Media type. */
   readonly type: string;
   readonly bytes: Uint8Array;
+  /** What the file says, in one sentence. It opens the e-mail, even if the file itself is too large to attach. */
+  readonly summary?: string;
 }
 
 export interface Envelope {

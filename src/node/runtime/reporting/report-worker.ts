@@ -28,6 +28,8 @@ export interface NamesRequest {
 export interface RenderedReport {
   readonly pdf: Uint8Array;
   readonly csv: Uint8Array;
+  /** The sentence that opens the pages. */
+  readonly result: string;
 }
 
 /** A low priority, because rendering is not urgent. */
@@ -42,7 +44,9 @@ node.postMessage({
   notes: report.content.notes.map(({ details }) => details),
 } satisfies NamesRequest);
 const [names] = (await once(node, 'message')) as [ReportNames];
+const page = reportPage(report, hash, names, language);
 node.postMessage({
-  pdf: await pdfOf(reportPage(report, hash, names, language), madeAt(report)),
+  result: page.blocks.find((block) => block.kind === 'result')?.sentence ?? '',
+  pdf: await pdfOf(page, madeAt(report)),
   csv: new TextEncoder().encode(csvOf(report, hash, names, language)),
 } satisfies RenderedReport);

@@ -32,20 +32,22 @@ export interface RenderedReport {
   readonly contents: Uint8Array | string;
   /** A warning about characters that the file cannot show; null if there are none. */
   readonly warning: string | null;
+  /** Null for CBOR. */
+  readonly language: Language | null;
 }
 
 export async function renderReportFile(
   { report, hash, file }: Pick<DerivedReport, 'report' | 'hash' | 'file'>,
   findNames: () => ReturnType<typeof readReportNames>,
-  { format, language, issuer }: ReportFileOptions,
+  { format, language: wanted, issuer }: ReportFileOptions,
 ): Promise<RenderedReport> {
-  if (format === 'cbor') return { contents: file, warning: null };
+  if (format === 'cbor') return { contents: file, warning: null, language: null };
   const found = await findNames();
   const names = { ...found.names, issuer: issuer ?? found.names.issuer };
-  const outputLanguage = language ?? found.language;
-  if (format === 'csv') return { contents: csvOf(report, hash, names, outputLanguage), warning: null };
-  const page = reportPage(report, hash, names, outputLanguage);
-  if (format === 'html') return { contents: htmlOf(page), warning: null };
+  const language = wanted ?? found.language;
+  if (format === 'csv') return { contents: csvOf(report, hash, names, language), warning: null, language };
+  const page = reportPage(report, hash, names, language);
+  if (format === 'html') return { contents: htmlOf(page), warning: null, language };
   const { pdfOf } = await import('#reporting/reports/rendering/pdf.js');
-  return { contents: await pdfOf(page, madeAt(report)), warning: fontWarning(textOf(page)) };
+  return { contents: await pdfOf(page, madeAt(report)), warning: fontWarning(textOf(page)), language };
 }

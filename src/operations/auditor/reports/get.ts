@@ -81,9 +81,13 @@ export async function reportFromNode(
   trusted: () => Promise<Genesis>,
 ): Promise<ReportFile> {
   const record = await ownReport(connected, wanted, trusted);
-  const { bytes: file, hash, receipt } = record;
+  const { bytes: file, hash, receipt, background } = record;
   const report = decodeReport(file);
   const { renderReportFile } = await import('./file.js');
-  const rendered = await renderReportFile({ report, hash, file }, () => ownNames(connected, report), as);
+  const rendered = await renderReportFile(
+    { report, hash, file },
+    () => ownNames(connected, report, background),
+    as,
+  );
   return { record, ...rendered, receipt: as.format === 'cbor' ? receipt : null };
 }

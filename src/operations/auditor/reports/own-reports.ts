@@ -6,6 +6,8 @@ import { decodeDetails } from '#state-machine/subscribers/details.js';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { saltedHash } from '#base/salted-hash.js';
+import { taiNs } from '#base/time/types.js';
+import type { ReportBackground } from '#reporting/reports/core/background.js';
 import type { MonthlyReport } from '#reporting/reports/core/format.js';
 import type { DeviceNames, ReportNames } from '#reporting/reports/rendering/names.js';
 import { formatMonth, parseMonth, type Month } from '#base/time/month.js';
@@ -13,6 +15,7 @@ import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import type { Genesis } from '#evidence/genesis.js';
 import { parseIdentity } from '#evidence/identity.js';
 import { verifyReport, type VerifiedReport } from '#evidence/report-receipt.js';
+import type { GetReportResponse__Output } from '#platform/wire/gen/taa/v1/GetReportResponse.js';
 import { collectReport } from '#platform/wire/report-parts.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
@@ -73,21 +76,40 @@ export async function ownReport(
   connected: ClusterAccess,
   wanted: WantedReport,
   trusted: () => Promise<Genesis>,
-): Promise<SignedReport & VerifiedReport> {
+): Promise<SignedReport & VerifiedReport & Pick<ReportNames, 'background'>> {
   const { connection } = connected;
   await ownReports(connected, wanted.subscriber);
+  let background: ReportBackground | undefined;
   const signed = await collectReport(
-    async (request) => (await connection.call('GetReport', request)).value,
+    async (request) => {
+      const { value } = await connection.call('GetReport', request);
+      background ??= backgroundIn(value);
+      return value;
+    },
     formatMonth(wanted.month),
     wanted.number ?? 0,
   );
-  return { ...signed, ...requireSigned(signed, wanted, await trusted()) };
+  return { ...signed, ...requireSigned(signed, wanted, await trusted()), background };
+}
+
+/** Undefined for a later part of the file, and for a node of an earlier release. */
+function backgroundIn({ rules, retirements }: GetReportResponse__Output): ReportBackground | undefined {
+  if (rules === 0) return undefined;
+  return {
+    rules,
+    retirements: retirements.map(({ device, fromTaiNs, toTaiNs }) => ({
+      device,
+      from: taiNs(BigInt(fromTaiNs)),
+      to: toTaiNs === '0' ? null : taiNs(BigInt(toTaiNs)),
+    })),
+  };
 }
 
 /** The names that the pages of a report show, as they are now. */
 export async function ownNames(
   connected: ClusterAccess,
   report: MonthlyReport,
+  background: ReportBackground | undefined,
 ): Promise<{ readonly names: ReportNames; readonly language: Language }> {
   const devices = new Map<string, DeviceNames>();
   for (const { device, identity, units } of await fetchClients(connected, '')) {
@@ -108,6 +130,7 @@ export async function ownNames(
     subscriber: details?.name ?? report.subscriber,
     devices,
     notes,
+    background,
   };
   return { names, language: details?.language ?? 'ja' };
 }

@@ -62,6 +62,10 @@ export class DevicesOnRecord {
     if (known !== undefined) change(known, leaf, since, record);
   }
 
+  get(device: string): DeviceOnRecord | undefined {
+    return this.#devices.get(device);
+  }
+
   /** Of one subscriber, in the order of their registration. */
   of(subscriber: string): readonly DeviceOnRecord[] {
     return [...this.#devices.values()].filter((device) => device.subscriber === subscriber);

@@ -2,7 +2,7 @@
 
 import type { DeviceReport } from '../core/format.js';
 import { countText } from './figures.js';
-import type { RenderContext } from './report-page.js';
+import type { RenderContext } from './context.js';
 
 export function anomaliesText(devices: readonly DeviceReport[], { report, words }: RenderContext): string {
   const ids = new Set(['', ...devices.map(({ device }) => device)]);

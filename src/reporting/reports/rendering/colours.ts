@@ -9,5 +9,9 @@ export const colours = {
   unserved: '#b86200',
   gap: '#f3d9a4',
   stop: '#d9dde2',
+  passed: '#1b6b3a',
   failed: '#b3261e',
 } as const;
+
+/** The frame of the box that opens a report. */
+export const toneColours = { good: colours.passed, neutral: colours.quiet, bad: colours.failed } as const;

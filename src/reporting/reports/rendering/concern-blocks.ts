@@ -1,15 +1,15 @@
-/** Restrictions, compromises and incidents on the first page of a report. Nothing here names a kind, so a new one appears by itself. */
+/** The tables of restrictions, stolen keys and incidents, and of retired TSAs. A new kind of concern appears in the first by itself. */
 
 import { concernKinds } from '#state-machine/concerns/table.js';
 import { concernTitle, kindTitle } from '#state-machine/concerns/titles.js';
 import { safeText } from '#base/safe-text.js';
 import type { ReportedConcern } from '../core/format.js';
-import { outageAlerts } from './availability-blocks.js';
+import { intersectSpans, subtractSpans } from '../core/spans.js';
+import { outageBlocks } from './availability-blocks.js';
 import { countText } from './figures.js';
 import { nameOf } from './names.js';
 import type { Block } from './page.js';
-import type { RenderContext } from './report-page.js';
-import { serviceEndOf } from './service-end.js';
+import type { RenderContext } from './context.js';
 
 /** Rows that are printed. The report itself and its CSV file have all of them. */
 const MAX_ROWS = 200;
@@ -23,9 +23,11 @@ function rankOf({ kind }: ReportedConcern): number {
 }
 
 /** A concern that is the same for several devices, such as the hold after a recovery, takes one row. */
-function rowsOf({ report }: RenderContext): readonly (readonly [ReportedConcern, ...ReportedConcern[]])[] {
+function rowsOf(
+  concerns: readonly ReportedConcern[],
+): readonly (readonly [ReportedConcern, ...ReportedConcern[]])[] {
   const rows = new Map<string, [ReportedConcern, ...ReportedConcern[]]>();
-  for (const concern of report.content.concerns.toSorted((a, b) => rankOf(a) - rankOf(b))) {
+  for (const concern of concerns.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     const key = Object.values({ ...concern, leaf: 0, device: '' }).join('\n');
     const row = rows.get(key);
     if (row === undefined) rows.set(key, [concern]);
@@ -34,47 +36,53 @@ function rowsOf({ report }: RenderContext): readonly (readonly [ReportedConcern,
   return [...rows.values()];
 }
 
-/** The restrictions of a device that was retired before the month never end, but are no event of the month. The table still lists them. */
-function isLeftOver({ kind, device, reported }: ReportedConcern, { report }: RenderContext): boolean {
-  const { from } = report.content.period;
-  const isRestriction = ['termination', 'keySuspended', 'stop', 'hold'].includes(kind);
-  return isRestriction && reported < from && (serviceEndOf(report, device) ?? from) < from;
+/** A TSA's own termination, and the suspensions of keys that lasted into its retirement. They are routine, and no incidents. */
+function isOfRetirement({ kind, device, since, until }: ReportedConcern, shown: RenderContext): boolean {
+  if (device === '' || (kind !== 'termination' && kind !== 'keySuspended')) return false;
+  const { period } = shown.report.content;
+  const lasted = { from: since ?? period.from, to: until ?? period.to };
+  return (
+    kind === 'termination' || shown.serviceEndOf(device).notOwed.some((span) => intersectSpans(span, lasted))
+  );
 }
 
-/** A summary at the top of the report, so that every kind of concern is named on the first page however long the list is. */
-export function concernAlerts(shown: RenderContext): readonly Block[] {
-  const { report, words, language } = shown;
-  const counts = new Map<string, number>();
-  for (const row of rowsOf(shown)) {
-    const [{ kind, withdrawn }] = row;
-    if (!withdrawn && !row.every((concern) => isLeftOver(concern, shown)))
-      counts.set(kind, (counts.get(kind) ?? 0) + 1);
-  }
-  const kinds = Array.from(counts, ([kind, count]) =>
-    words.times(kindTitle(kind, language), countText(count)),
-  );
-  const inDoubt = report.content.devices.reduce((sum, { audits }) => sum + audits.inDoubt, 0);
-  const lines = [
-    ...(kinds.length === 0 ? [] : [words.concernsAre(kinds)]),
-    ...outageAlerts(shown),
-    ...(inDoubt === 0 ? [] : [words.inDoubtAre(countText(inDoubt))]),
-    ...(report.version > 1 && !report.log.doubtsComplete ? [words.doubtsIncomplete] : []),
-  ];
-  return lines.length === 0 ? [] : [{ kind: 'notice', text: lines.join('\n') }];
+/** A restriction from an earlier month on a TSA that is owed no service never ends, but is no event of this month. */
+function isLeftOver({ kind, device, since, reported }: ReportedConcern, shown: RenderContext): boolean {
+  const { period } = shown.report.content;
+  if (kind === 'termination') return (since ?? reported) < period.from;
+  const isRestriction = kind === 'stop' || kind === 'hold';
+  const isOwed = (): boolean => subtractSpans([period], shown.serviceEndOf(device).notOwed).length > 0;
+  return isRestriction && reported < period.from && !isOwed();
 }
+
+/** The concerns that the result of the month must name. The tables also list the others. */
+export const eventsOfMonth = (shown: RenderContext): readonly ReportedConcern[] =>
+  shown.report.content.concerns.filter(
+    (concern) => !concern.withdrawn && !isOfRetirement(concern, shown) && !isLeftOver(concern, shown),
+  );
 
 export function concernBlocks(shown: RenderContext): readonly Block[] {
   const { report, words } = shown;
   const heading: Block = { kind: 'heading', text: words.concerns, begins: 'part' };
   if (report.version === 1) return [heading, { kind: 'text', text: words.concernsNotListed }];
-  const rows = rowsOf(shown);
+  const listed = report.content.concerns.filter((concern) => !isOfRetirement(concern, shown));
   // An outage is an incident to the reader, although no record of the log opens one.
-  const outages = outageAlerts(shown).map((alert): Block => ({
-    kind: 'text',
-    text: words.seeOutages(alert),
-  }));
-  if (rows.length === 0)
-    return [heading, ...(outages.length > 0 ? outages : [{ kind: 'text', text: words.noNotes } as const])];
+  const outages = outageBlocks(shown);
+  if (listed.length + outages.length === 0) return [heading, { kind: 'text', text: words.noNotes }];
+  return [heading, ...concernTable(listed, shown), ...outages];
+}
+
+export function retirementBlocks(shown: RenderContext): readonly Block[] {
+  const { report, words } = shown;
+  const listed = report.content.concerns.filter((concern) => isOfRetirement(concern, shown));
+  if (listed.length === 0) return [];
+  return [{ kind: 'heading', text: words.retirements, begins: 'part' }, ...concernTable(listed, shown)];
+}
+
+function concernTable(concerns: readonly ReportedConcern[], shown: RenderContext): readonly Block[] {
+  const { words } = shown;
+  const rows = rowsOf(concerns);
+  if (rows.length === 0) return [];
   const table: Block = {
     kind: 'table',
     columns: [
@@ -87,12 +95,7 @@ export function concernBlocks(shown: RenderContext): readonly Block[] {
     rows: rows.slice(0, MAX_ROWS).map((row) => cellsOf(row, shown)),
   };
   const more = rows.length - MAX_ROWS;
-  return [
-    heading,
-    table,
-    ...(more > 0 ? [{ kind: 'text', text: words.more(countText(more)) } as const] : []),
-    ...outages,
-  ];
+  return [table, ...(more > 0 ? [{ kind: 'text', text: words.more(countText(more)) } as const] : [])];
 }
 
 function cellsOf(

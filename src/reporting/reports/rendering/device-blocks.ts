@@ -1,4 +1,4 @@
-/** The report section of a single device: a plot of its month, and its failures, gaps and stops. */
+/** The report section of a single TSA: a plot of its month, and its failures, gaps and stops. */
 
 import { kindTitle } from '#state-machine/concerns/titles.js';
 import { HOLD_REASON } from '#state-machine/recovery/hold.js';
@@ -6,15 +6,14 @@ import { safeText } from '#base/safe-text.js';
 import { daysOf } from '#base/time/month.js';
 import type { DeviceReport, Standard } from '../core/format.js';
 import { anomaliesText } from './anomalies.js';
-import { availabilityRows, unservedBlocks } from './availability-blocks.js';
+import { availabilityRow, unservedBlocks, unservedRow } from './availability-blocks.js';
 import { countText, lengthText, rangeText } from './figures.js';
 import { fromTo, listed } from './lists.js';
 import { monthPlot } from './month-plot.js';
 import { nameOf } from './names.js';
 import { isolated, type Block, type ReportColumn } from './page.js';
-import type { RenderContext } from './report-page.js';
+import type { RenderContext } from './context.js';
 import { formatNs } from '#base/time/duration-text.js';
-import { serviceEndOf } from './service-end.js';
 
 export const hasIncident = ({ failures, gaps, stops, withheldTokens, availability }: DeviceReport): boolean =>
   failures.length + gaps.length + stops.length + withheldTokens > 0 ||
@@ -23,10 +22,11 @@ export const hasIncident = ({ failures, gaps, stops, withheldTokens, availabilit
 
 export function deviceBlocks(device: DeviceReport, shown: RenderContext): readonly Block[] {
   const { names, words } = shown;
+  const isPlotted = device.days.length > 0 || hasIncident(device);
   return [
-    { kind: 'heading', text: words.details(isolated(nameOf(names, device.device))), begins: 'device' },
+    { kind: 'heading', text: words.details(isolated(nameOf(names, device.device))), begins: 'section' },
     { kind: 'facts', rows: factsOf(device, shown) },
-    { kind: 'drawing', drawing: plotOf(device, shown) },
+    ...(isPlotted ? [{ kind: 'drawing', drawing: plotOf(device, shown) } as const] : []),
     ...unservedBlocks(device, shown),
     ...failures(device, shown),
     ...gaps(device, shown),
@@ -37,14 +37,15 @@ export function deviceBlocks(device: DeviceReport, shown: RenderContext): readon
 function factsOf(device: DeviceReport, shown: RenderContext): readonly (readonly [string, string])[] {
   const { names, words, utc } = shown;
   const units = names.devices.get(device.device)?.units ?? [];
-  const end = serviceEndOf(shown.report, device.device);
+  const { ended, retiredSince } = shown.serviceEndOf(device.device);
   return [
     [words.deviceId, device.device],
     ...(device.withoutInterlock ? [[words.method, words.byToken] as const] : []),
     ...units.map((unit, i): readonly [string, string] => [i === 0 ? words.units : '', unit]),
     [words.registered, `${utc(device.registered)} UTC`],
     ...(device.removed === null ? [] : [[words.removed, `${utc(device.removed)} UTC`] as const]),
-    ...(end === null ? [] : [[words.serviceEnded, `${utc(end)} UTC`] as const]),
+    ...(retiredSince === null ? [] : [[words.retiredSince, `${utc(retiredSince)} UTC`] as const]),
+    ...(ended === null ? [] : [[words.serviceEnded, `${utc(ended)} UTC`] as const]),
     ...standardRows(device.standards, words.ownStandard, shown),
     [words.deviceAudits, words.counted(device.audits)],
     ...device.ntp.map(({ node, days, responses, bound }, i): readonly [string, string] => [
@@ -53,7 +54,8 @@ function factsOf(device: DeviceReport, shown: RenderContext): readonly (readonly
     ]),
     [words.anomalies, anomaliesText([device], shown)],
     ...recordedTokensRows([device], shown),
-    ...availabilityRows([device], shown),
+    availabilityRow([device], shown),
+    unservedRow(device, shown),
   ];
 }
 

@@ -3,12 +3,15 @@
 import { posixLabel } from '#base/calendar.js';
 import { NS_PER_S, type TaiNs } from '#base/time/types.js';
 import { beginningOf } from '#base/time/month.js';
-import type { Extent, MonthlyReport } from '../core/format.js';
+import type { Extent, MonthlyReport, Results } from '../core/format.js';
 import type { ReportMessages } from './messages.js';
 
 /** `43,200` */
 export const countText = (count: number | bigint): string =>
   count.toString().replace(/\B(?=(\d{3})+$)/g, ',');
+
+export const auditCount = (audits: Results): number =>
+  Object.values(audits).reduce((sum, count) => sum + count, 0);
 
 /** `+1.250`: milliseconds, to the nearest microsecond. */
 export function msText(ns: bigint): string {
@@ -44,7 +47,9 @@ export function lengthText(ns: bigint, words: ReportMessages): string {
     rest %= size;
     if (count > 0n) parts.push(say(countText(count)));
   }
-  return parts.length === 0 ? words.seconds('0') : parts.slice(0, 2).join(' ');
+  return parts.length === 0
+    ? words.seconds((Number(ns / 1_000_000n) / 1_000).toString())
+    : parts.slice(0, 2).join(words.unitSeparator);
 }
 
 const readable = (posix: bigint): string => posixLabel(Number(posix)).replace('T', ' ').slice(0, 19);

@@ -1,8 +1,8 @@
 /** Renders a report as one HTML file: no external resources, no scripts, and all text escaped. */
 
-import { colours } from './colours.js';
+import { colours, toneColours } from './colours.js';
 import type { Drawing, ShapeStyle, Shape } from './drawing.js';
-import { withoutDirections, type Block, type ReportColumn, type Page } from './page.js';
+import { withoutDirections, type Block, type ReportColumn, type Page, type ResultBox } from './page.js';
 import { escapeHtml } from '#base/safe-text.js';
 
 const style = `
@@ -18,12 +18,16 @@ body { font-family: "BIZ UDPGothic", "Noto Sans JP", "Noto Sans CJK JP", "Yu Got
 h1 { font-size: 19pt; letter-spacing: .04em; text-align: center; margin: 9mm 0 7mm; color: ${colours.accent};
   border-top: 2px solid ${colours.accent}; border-bottom: 1px solid ${colours.accent}; padding: 4mm 0; }
 h2 { font-size: 12.5pt; margin: 8mm 0 2.5mm; color: ${colours.accent}; break-after: avoid; }
-h2.device { break-before: page; border-bottom: 1px solid ${colours.accent}; padding-bottom: 1.5mm; }
+h2.section { break-before: page; border-bottom: 1px solid ${colours.accent}; padding-bottom: 1.5mm; }
+h2.section ~ h2.section { break-before: auto; }
 h3 { font-size: 10.5pt; margin: 5mm 0 1.5mm; break-after: avoid; }
 h2, h3, p, td, dd { overflow-wrap: anywhere; }
 p { margin: 0 0 2.5mm; white-space: pre-line; }
-.notice { border: 1px solid ${colours.failed}; border-left-width: 5px; padding: 2.5mm 4mm; }
-dl { display: grid; grid-template-columns: max-content 1fr; margin: 0 0 3mm; border-top: 1px solid ${colours.rule}; }
+.result { border: 1px solid; border-left-width: 5px; padding: 3mm 4mm; margin-bottom: 3mm; overflow-wrap: anywhere; }
+.result p { font-size: 13pt; font-weight: bold; margin: 0; }
+.result h3 { font-size: 10pt; margin: 2.5mm 0 0; }
+.result ul { margin: 0; padding-left: 5mm; }
+dl { break-inside: avoid; display: grid; grid-template-columns: max-content 1fr; margin: 0 0 3mm; border-top: 1px solid ${colours.rule}; }
 dt, dd { margin: 0; padding: 1.1mm 3mm 1.1mm 0; border-bottom: 1px solid ${colours.rule}; }
 dd { white-space: pre-line; }
 dt { color: ${colours.quiet}; padding-right: 7mm; }
@@ -31,7 +35,7 @@ table { border-collapse: collapse; width: 100%; table-layout: fixed; font-size: 
 thead { display: table-header-group; }
 th { white-space: pre-line; text-align: left; font-weight: normal; color: ${colours.quiet}; background: ${colours.shade}; vertical-align: bottom; line-height: 1.3; }
 th, td { padding: 1.2mm 1.5mm; border-bottom: 1px solid ${colours.rule}; }
-td { vertical-align: top; }
+td { vertical-align: top; white-space: pre-line; }
 tr { break-inside: avoid; }
 .right { text-align: right; }
 figure { margin: 3mm 0 4mm; break-inside: avoid; }
@@ -76,12 +80,12 @@ function blockHtml(block: Block): string {
   switch (block.kind) {
     case 'heading': {
       const name = block.begins === 'list' ? 'h3' : 'h2';
-      return `<${name}${block.begins === 'device' ? ' class="device"' : ''}>${escapeHtml(block.text)}</${name}>`;
+      return `<${name}${block.begins === 'section' ? ' class="section"' : ''}>${escapeHtml(block.text)}</${name}>`;
     }
     case 'text':
       return `<p>${escapeHtml(block.text)}</p>`;
-    case 'notice':
-      return `<p class="notice">${escapeHtml(block.text)}</p>`;
+    case 'result':
+      return resultHtml(block);
     case 'facts':
       return `<dl>${block.rows.map(([name, value]) => `<dt>${escapeHtml(name)}</dt><dd>${escapeHtml(value)}</dd>`).join('')}</dl>`;
     case 'table':
@@ -89,6 +93,14 @@ function blockHtml(block: Block): string {
     case 'drawing':
       return `<figure><figcaption>${escapeHtml(block.drawing.title)}</figcaption>${svgOf(block.drawing)}</figure>`;
   }
+}
+
+function resultHtml({ tone, sentence, lists }: ResultBox): string {
+  const listed = lists.map(
+    ({ title, lines }) =>
+      `<h3>${escapeHtml(title)}</h3><ul>${lines.map((line) => `<li>${escapeHtml(line)}</li>`).join('')}</ul>`,
+  );
+  return `<div class="result" style="border-color:${toneColours[tone]}"><p>${escapeHtml(sentence)}</p>${listed.join('')}</div>`;
 }
 
 function tableHtml(columns: readonly ReportColumn[], rows: readonly (readonly string[])[]): string {

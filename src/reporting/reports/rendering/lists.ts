@@ -2,7 +2,7 @@
 
 import { countText } from './figures.js';
 import type { Block, ReportColumn } from './page.js';
-import type { RenderContext } from './report-page.js';
+import type { RenderContext } from './context.js';
 
 /** The most rows printed per list; the report file holds more. */
 export const MAX_ROWS = 100;

@@ -12,7 +12,9 @@ const english = {
   asOf: 'As of',
   correction: (number: number): string =>
     `Correction: this report replaces no. ${number} on the same month, which is no longer valid.`,
-  result: 'Result',
+  summary: 'Summary',
+  summaryOfAll: 'All TSAs together',
+  terms: 'How to read the figures',
   period: 'Period (UTC)',
   inJst: 'in Japan Standard Time',
   leapSecond: (inserted: boolean): string =>
@@ -27,9 +29,9 @@ const english = {
     `difference from ${reference} smaller than ±${limit}, audited every ${interval}`,
   since: (time: string): string => `from ${time}: `,
   standardOf: (device: string): string => `Standard of ${device}`,
-  moreStandards: (count: string): string => `Further devices with a standard of their own: ${count}`,
+  moreStandards: (count: string): string => `Further TSAs with a standard of their own: ${count}`,
   standardOfOthers: 'Standard of the others',
-  ownStandard: 'Standard of this device',
+  ownStandard: 'Standard of this TSA',
   anomalies: 'Time anomalies',
   anomaliesOf: (count: number): string => (count === 0 ? 'none' : count.toString()),
   failedInRuns: (count: string): string => `(${count} failed audits; failures in a row count as one anomaly)`,
@@ -44,38 +46,43 @@ const english = {
   audits: 'Audits',
   auditsOf: (total: string, certified: string): string =>
     `${total}, of which ${certified} ${certified === '1' ? 'was' : 'were'} certified`,
-  uncovered: 'Time without a valid certificate',
-  uncoveredUnstopped: 'Time without a valid certificate, not counting stops',
-  uncoveredShort: 'Gaps',
+  uncoveredShort: 'Without certificate',
+  uncoveredText:
+    'Time that no valid certificate covers. A certificate stays valid for longer than the permission to issue, so a short outage leaves no such gap.',
+  uncoveredUnstoppedText: 'Time that no valid certificate covers, not counting stops.',
   availability: 'Availability',
+  availabilityOfAll: 'Mean availability',
   availabilityText:
-    'A device is served while it has a lease, which is the permission to issue tokens that each passed audit gives. A device that gets ' +
-    'no lease is served while it passes an audit at least every three intervals. Availability is the share of the time, since the ' +
-    'first audit of the device, in which it was served.',
-  retired: 'service ended',
+    'The share of the month in which the TSA had service. The time before its first audit does not count.',
+  unservedShort: 'Without service',
+  unservedText:
+    'Each passed audit permits the TSA to issue tokens for a short time (a lease). Without a lease, the TSA has no service. A TSA that ' +
+    'gets no leases has service while it passes an audit at least every three intervals.',
+  notRecorded: 'not recorded',
+  notRecordedText:
+    'This report does not record availability or outages of the TAA. An outage shows only if it outlasted a certificate.',
+  retired: 'retired',
+  retiredTsa: (name: string): string => `${name} (retired)`,
+  retiredSince: 'Retired',
+  retirements: 'Retirement of TSAs',
+  ended: 'service ended',
   serviceEnded: 'Service ended',
   forGood: 'for good',
-  afterServiceEnd:
-    'The time after the service for a device has ended is left out of these figures. The CSV file includes that time.',
+  leftOut: 'Time left out',
+  leftOutText:
+    'These pages leave out the time in which a TSA was retired, or its service had ended. The CSV file includes that time.',
   laboratoryOff: (time: string): string =>
     `This report comes from a laboratory that was switched off from ${time} UTC to the end of the month. That time appears as an outage of the TAA, and is left out of the availability.`,
   whileLaboratoryRan: (share: string): string => `${share} while the laboratory ran`,
   eachOf: (names: readonly string[]): string =>
     names.length === 1 ? names.join('') : `each of ${names.slice(0, -1).join(', ')} and ${names.at(-1)}`,
   unserved: 'Time without service',
-  unservedSum: 'Time without service, all devices together',
-  uncoveredAndUnserved:
-    'Time without service is time in which a device had no permission to issue tokens. That permission ends soon after the last passed ' +
-    'audit, while the certificate of that audit stays valid for longer. So the time without a valid certificate is usually shorter.',
   unservedFor: (cause: string, length: string, count: number): string =>
     `${cause}: ${length}${count === 1 ? '' : ` in ${countText(count)} periods`}`,
   unservedPeriods: 'Periods without service',
   outages: 'Outages of the TAA',
-  outagesAre: (count: string, length: string): string =>
-    `Outages of the TAA: ${count}, lasting ${length} in all.`,
-  seeOutages: (alert: string): string => `${alert} The section “Availability” lists them.`,
   outagesText:
-    'An outage is a period of more than five minutes in which the whole TAA recorded nothing. A device is served until its lease ends, ' +
+    'An outage is a period of more than five minutes in which the whole TAA recorded nothing. A TSA is served until its lease ends, ' +
     'so its time without service begins later than the outage.',
   cause: 'Cause',
   causes: {
@@ -83,27 +90,21 @@ const english = {
     stop: 'ordered to stop',
     hold: 'held after a recovery of the TAA',
     interruption: 'service suspended or ended',
-    keySuspended: 'key of the device suspended',
+    keySuspended: 'key of the TSA suspended',
     recordsLost: 'outage of the TAA, with loss of records',
     outage: 'outage of the TAA',
     failed: 'clock outside the limit',
     notCertified: 'the TAA could not certify',
     noToken: 'no usable token from the TSA',
     inconclusive: 'audits were inconclusive',
-    noAudit: 'no audit on record (device off, or TAA not reached)',
+    noAudit: 'no audit on record (TSA off, or TAA not reached)',
   } satisfies Record<UnservedCause, string>,
   legendUnserved: 'without service',
   inDoubt: 'In doubt',
   inDoubtOf: (count: string): string => `${count}, not counted as certified`,
-  inDoubtAre: (count: string): string =>
-    `Audits whose certificate is in doubt: ${count}. They do not count as certified.`,
-  doubtsIncomplete:
-    'The Time Assessment Authority has not yet entered all earlier causes of doubt. If they affect this month, a correction will follow.',
   concerns: 'Restrictions, stolen keys and incidents',
-  concernsAre: (kinds: readonly string[]): string => `Events of this month: ${kinds.join(', ')}.`,
-  times: (kind: string, count: string): string => `${count} × ${kind.toLowerCase()}`,
   concernsNotListed:
-    'This report has format 1, which does not list stolen keys, incidents or certificates in doubt. Stops are on the pages of the devices.',
+    'This report has format 1, which does not list stolen keys, incidents or certificates in doubt. Stops are on the pages of the TSAs.',
   event: 'Event',
   concerned: 'Concerns',
   numbered: (title: string, number: number): string => `${title} (no. ${number})`,
@@ -111,20 +112,20 @@ const english = {
   unknown: 'unknown',
   openEnd: 'no end yet',
   goesOn: 'beyond the month',
-  deviceCount: (count: string): string => `${count} devices`,
+  deviceCount: (count: string): string => `${count} TSAs`,
   ofNode: (node: string): string => `node ${node}`,
   ofSite: (site: string): string => `site ${site}`,
   fontNote:
     'A code such as [U+20BB7] stands for a character that the font of this PDF lacks. The HTML and CSV files show the character.',
   none: 'none',
   between: (first: string, last: string): string => `${first} to ${last}`,
-  devices: 'Result for each device',
-  device: 'Device',
+  devices: 'Result for each TSA',
+  device: 'TSA',
   certified: 'Certified',
-  failed: 'Outside limit',
+  failed: 'Failed',
   undecided: 'Other',
   range: (reference: string): string => `TSA - ${reference} [ms]`,
-  undecidedText: 'Other: audits that were inconclusive, given up, or not finished.',
+  undecidedText: 'Audits that neither passed nor failed: they were inconclusive, given up, or not finished.',
   method: 'Method',
   byToken: 'by time-stamp tokens, without interlock',
   byTokenText:
@@ -174,8 +175,8 @@ const english = {
   notes: 'Special notes',
   noNotes: 'None.',
   noteErased: 'The text of this note is not kept any more.',
-  details: (device: string): string => `Device ${device}`,
-  deviceId: 'Device id',
+  details: (name: string): string => `TSA ${name}`,
+  deviceId: 'Id in the audit log',
   units: 'Time-stamping units',
   registered: 'Registered',
   removed: 'Registration taken back',
@@ -184,7 +185,7 @@ const english = {
   ntpOf: (node: string, days: number, responses: string, bound: string): string =>
     `${responses} ${responses === '1' ? 'response' : 'responses'} from ${node} on ${days} ${days === 1 ? 'day' : 'days'}, largest stated error ±${bound}`,
   counted: ({ certified, inDoubt, failed, inconclusive, voided, waiting }: Results): string =>
-    `certified ${countText(certified)}, outside limit ${countText(failed)}, inconclusive ${countText(inconclusive)}, given up ${countText(voided)}` +
+    `certified ${countText(certified)}, failed ${countText(failed)}, inconclusive ${countText(inconclusive)}, given up ${countText(voided)}` +
     (inDoubt === 0 ? '' : `, in doubt ${countText(inDoubt)}`) +
     (waiting === 0 ? '' : `, without an end yet ${countText(waiting)}`),
   plotOfDevice: (reference: string): string => `TSA - ${reference} on each day: range and mean`,
@@ -213,12 +214,13 @@ const english = {
   commandText: 'The SHA-256 that this command prints must be the one above.',
   lastRecord: 'Hash of the last record',
   notDetailed: (count: string): string =>
-    `${count} more devices have no page of their own; the CSV file covers all of them.`,
+    `${count} more TSAs have no section of their own; the CSV file covers all of them.`,
   hash: 'SHA-256 of the report',
   replaces: 'Replaces',
   log: 'Derived from the log',
   logIs: (size: string): string => `its first ${size} records`,
   page: (page: number, of: number): string => `Page ${page} of ${of}`,
+  unitSeparator: ' ',
   days: (value: string): string => `${value} d`,
   hours: (value: string): string => `${value} h`,
   minutes: (value: string): string => `${value} min`,
@@ -227,7 +229,7 @@ const english = {
     failed: 'clock outside the limit',
     OFFSET_NOT_DECIDED: 'too close to the limit to decide',
     DELAY_TOO_LONG: 'network delay too long',
-    TOO_FEW_SAMPLES: 'no usable answer of the device',
+    TOO_FEW_SAMPLES: 'no usable answer of the TSA',
     READINGS_INCONSISTENT: 'readings contradict each other',
     NEAR_LEAP_SECOND: 'too near a leap second',
     LEAP_TABLE_STALE: 'leap-second information out of date',
@@ -236,11 +238,11 @@ const english = {
     CLOCK_DISRUPTED: 'clock of the TAA disrupted',
     CLOCK_QUARANTINED: 'clock of the TAA in quarantine',
     CLOCK_DISPUTED: 'clocks of the TAA disagreed',
-    CLIENT_STOPPED: 'device ordered to stop',
-    CREDENTIAL_SUSPENDED: 'key of the device suspended',
+    CLIENT_STOPPED: 'TSA ordered to stop',
+    CREDENTIAL_SUSPENDED: 'key of the TSA suspended',
     NOT_CONFIRMED: 'clock of the TAA not confirmed in time',
     NOT_ISSUED_IN_TIME: 'no certificate in time',
-    TOKENS_NOT_RECORDED: 'device does not record its tokens',
+    TOKENS_NOT_RECORDED: 'TSA does not record its tokens',
     NODE_REMOVED: 'measuring node left the TAA',
     ...tsaFailureTitles.en,
   } as Readonly<Record<string, string>>,
@@ -254,8 +256,10 @@ const japanese: ReportMessages = {
   documentNumber: '文書番号',
   asOf: '作成基準時刻',
   correction: (number) =>
-    `訂正版：本報告書は、同じ月についての第${number}版を訂正するものです。第${number}版は無効です。`,
-  result: '結果',
+    `訂正版：このレポートは、同じ月についての第${number}版を訂正するものです。第${number}版は無効です。`,
+  summary: '概要',
+  summaryOfAll: '全TSAの合計',
+  terms: '数値の見方',
   period: '対象期間（UTC）',
   inJst: '日本標準時',
   leapSecond: (inserted) =>
@@ -264,14 +268,14 @@ const japanese: ReportMessages = {
       : '期間の最後の 23:59:59 はうるう秒により削除されました',
   source: '基準時刻',
   reference: '基準時刻',
-  standard: '監査規格',
+  standard: '監査条件',
   standardIs: (reference, limit, interval) =>
-    `${reference}との時刻差が±${limit}未満（${interval}ごとに監査）`,
+    `${reference}との時刻差の許容範囲は±${limit}未満、${interval}ごとに監査`,
   since: (time) => `${time} 以降：`,
-  standardOf: (device) => `${device}の監査規格`,
-  moreStandards: (count) => `ほかに${count}台の機器に個別の監査規格があります`,
-  standardOfOthers: 'その他の機器の監査規格',
-  ownStandard: 'この機器の監査規格',
+  standardOf: (device) => `${device}の監査条件`,
+  moreStandards: (count) => `ほかに${count}台のTSAに個別の監査条件があります`,
+  standardOfOthers: 'その他のTSAの監査条件',
+  ownStandard: 'このTSAの監査条件',
   anomalies: '時刻異常',
   anomaliesOf: (count) => `${count}件`,
   failedInRuns: (count) => `（不合格の監査は${count}回。連続した不合格は1件と数えます）`,
@@ -284,60 +288,62 @@ const japanese: ReportMessages = {
   recordedTokensOf: (count) => `${count}件（再送分を含む延べ件数）`,
   audits: '監査回数',
   auditsOf: (total, certified) => `${total}回（うち証明書発行 ${certified}回）`,
-  uncovered: '有効な証明書のない時間',
-  uncoveredUnstopped: '有効な証明書のない時間（停止指示中を除く）',
   uncoveredShort: '空白期間',
+  uncoveredText:
+    '有効な時刻差証明書のない時間です。証明書は発行の許可よりも長く有効なため、短い停止では空白期間は生じません。',
+  uncoveredUnstoppedText: '有効な時刻差証明書のない時間です（停止指示中を除く）。',
   availability: '稼働率',
-  availabilityText:
-    '監査に合格するたびに、機器にはトークンを発行する許可（リース）が与えられます。リースのある時間を稼働時間とします。' +
-    'リースを与えない機器では、監査間隔の3倍以内に合格を続けている時間を稼働時間とします。稼働率は、初回の監査以降の時間に占める稼働時間の割合です。',
-  retired: 'サービス終了',
+  availabilityOfAll: '平均稼働率',
+  availabilityText: 'この月のうち、TSAが稼働していた時間の割合です。初回の監査より前の時間は含めません。',
+  unservedShort: '非稼働時間',
+  unservedText:
+    '監査に合格するたびに、TSAにはトークンを発行する短時間の許可（リース）が与えられます。リースのない時間が非稼働時間です。' +
+    'リースを与えないTSAは、監査間隔の3倍以内に合格を続けている間を稼働とします。',
+  notRecorded: '記録なし',
+  notRecordedText:
+    'このレポートには、稼働率とTAAの停止の記録がありません。証明書の有効期間を超えた停止だけが、空白期間として現れます。',
+  retired: '廃止済み',
+  retiredTsa: (name) => `${name}（廃止済み）`,
+  retiredSince: '廃止日時',
+  retirements: 'TSAの廃止',
+  ended: 'サービス終了',
   serviceEnded: 'サービス終了日時',
   forGood: '再開なし',
-  afterServiceEnd:
-    'サービスを終了した機器の終了後の時間は、これらの値に含めていません。CSVファイルには含まれます。',
+  leftOut: '集計しない時間',
+  leftOutText:
+    'TSAの廃止後とサービス終了後の時間は、この書面の数値に含めていません。CSVファイルには含まれます。',
   laboratoryOff: (time) =>
-    `これは実験環境の報告書です。実験環境は ${time} UTC から月末まで止まっていました。この時間はTAAの停止として記載し、稼働率の計算からは除いています。`,
+    `これは実験環境のレポートです。実験環境は ${time} UTC から月末まで止まっていました。この時間はTAAの停止として記載し、稼働率の計算からは除いています。`,
   whileLaboratoryRan: (share) => `${share}（実験環境の動作中）`,
   eachOf: (names) => names.join('、'),
   unserved: '非稼働時間',
-  unservedSum: '非稼働時間（全機器の合計）',
-  uncoveredAndUnserved:
-    '「非稼働時間」は、機器にトークンを発行する許可がなかった時間です。この許可は最後に合格した監査の後まもなく切れますが、' +
-    'その監査の証明書はその後もしばらく有効です。そのため、「有効な証明書のない時間」は通常、非稼働時間より短くなります。',
   unservedFor: (cause, length, count) =>
     `${cause}：${length}${count === 1 ? '' : `（${countText(count)}回）`}`,
   unservedPeriods: '非稼働の期間',
   outages: 'TAAの停止',
-  outagesAre: (count, length) => `TAAの停止が${count}回、合計${length}ありました。`,
-  seeOutages: (alert) => `${alert}詳細は「稼働率」の欄に記載しています。`,
   outagesText:
-    'TAA全体で5分を超えて記録が途絶えた期間を、TAAの停止としています。機器はリースが切れるまで稼働するため、非稼働の期間はTAAの停止より遅れて始まります。',
+    'TAA全体で5分を超えて記録が途絶えた期間を、TAAの停止としています。TSAはリースが切れるまで稼働するため、非稼働の期間はTAAの停止より遅れて始まります。',
   cause: '原因',
   causes: {
     notStarted: '初回の監査前',
     stop: '停止指示',
     hold: 'TAAの復旧後の保留',
     interruption: 'サービスの停止または終了',
-    keySuspended: '機器の鍵の一時停止',
+    keySuspended: 'TSAの鍵の一時停止',
     recordsLost: 'TAAの停止（記録の消失あり）',
     outage: 'TAAの停止',
-    failed: '時刻差が限度を超過',
+    failed: '時刻差が許容範囲を超過',
     notCertified: 'TAAが証明書を発行できず',
     noToken: 'TSAから有効なトークンを得られず',
     inconclusive: '監査が判定不能',
-    noAudit: '監査の記録なし（機器の停止や通信断）',
+    noAudit: '監査の記録なし（TSAの停止や通信断）',
   },
   legendUnserved: '非稼働',
   inDoubt: '疑義あり',
   inDoubtOf: (count) => `${count}回（証明書発行の回数には含めていません）`,
-  inDoubtAre: (count) => `疑義のある時刻差証明書が${count}件あります。証明書発行の回数には含めていません。`,
-  doubtsIncomplete: '過去の疑義の登録が完了していません。この月に該当するものがあれば、訂正版を発行します。',
   concerns: '制限・鍵の危殆化・障害',
-  concernsAre: (kinds) => `この月の事象：${kinds.join('、')}`,
-  times: (kind, count) => `${kind} ${count}件`,
   concernsNotListed:
-    'この報告書は形式1のため、鍵の危殆化、障害、疑義のある証明書は記載していません。停止指示は機器ごとのページにあります。',
+    'このレポートは形式1のため、鍵の危殆化、障害、疑義のある証明書は記載していません。停止指示はTSAごとのページにあります。',
   event: '事象',
   concerned: '対象',
   numbered: (title, number) => `${title} 第${number}号`,
@@ -345,20 +351,20 @@ const japanese: ReportMessages = {
   unknown: '不明',
   openEnd: '未確定',
   goesOn: '翌月へ継続',
-  deviceCount: (count) => `機器${count}台`,
+  deviceCount: (count) => `TSA ${count}台`,
   ofNode: (node) => `ノード ${node}`,
   ofSite: (site) => `拠点 ${site}`,
   fontNote:
     '[U+20BB7] のような表記は、このPDFのフォントにない文字を文字コードで示したものです。HTMLとCSVでは元の文字で表示されます。',
   none: 'なし',
   between: (first, last) => `${first} ～ ${last}`,
-  devices: '機器ごとの監査結果',
-  device: '機器',
+  devices: 'TSAごとの監査結果',
+  device: 'TSA',
   certified: '証明書発行',
   failed: '不合格',
   undecided: 'その他',
   range: (reference) => `TSA－${reference} [ms]`,
-  undecidedText: 'その他：判定不能、取りやめ、結果待ちの監査。',
+  undecidedText: '合格にも不合格にもならなかった監査（判定不能、取りやめ、結果待ち）です。',
   method: '監査の方法',
   byToken: 'タイムスタンプトークンによる監査（インターロックなし）',
   byTokenText:
@@ -369,24 +375,24 @@ const japanese: ReportMessages = {
   clocksText: (source) => `各拠点のTAA時計は、${source}にトレーサブルな基準と繰り返し比較しています。`,
   samplesText:
     '個々の測定値には、測定の不確かさの範囲でネットワークの遅延が含まれるため、時計そのものの誤差よりも大きくばらつきます。' +
-    '保証限界は、多数の測定から求めた時計の誤差の上限（期間中の最大値）です。' +
-    '測定値が保証限界と矛盾するのは、保証限界に測定の不確かさを加えた範囲を超えた場合だけです。',
+    '誤差の上限は、多数の測定から時計自身が求めた値（期間中の最大値）です。' +
+    '測定値が誤差の上限と矛盾するのは、誤差の上限に測定の不確かさを加えた範囲を超えた場合だけです。',
   beyondBound: (clock) =>
-    `${clock} には、保証限界に測定の不確かさを加えた範囲を超える測定値がありました。` +
+    `${clock} には、誤差の上限に測定の不確かさを加えた範囲を超える測定値がありました。` +
     '測定値には、証明書を発行しない起動中や運用停止中のものも含まれます。運用中の時計に異常があった場合は、障害としてお知らせします。',
   meanBeyondBound: (clock) =>
-    `${clock} の測定値の平均は保証限界を超えていますが、その差は測定の不確かさの範囲内です。` +
+    `${clock} の測定値の平均は誤差の上限を超えていますが、その差は測定の不確かさの範囲内です。` +
     '往路と復路で遅延が異なると測定値は片側に偏るため、測定値の平均は時計の誤差ではありません。',
   uncertainty: '測定の不確かさ\n（最大）[ms]',
   clock: '時計',
   comparisons: '測定回数',
   taaRange: (reference) => `個々の測定値\nTAA－${reference} [ms]`,
   mean: '測定値の\n平均 [ms]',
-  bound: '保証限界 [ms]',
+  bound: '誤差の上限 [ms]',
   exceeded: '警報回数',
   referenceOutages: '基準時刻源の途絶',
   referenceOutagesText:
-    '基準時刻源が応答しない間、TAA時計は自力で時刻を保持します。その間に広がる保証限界は、すべての監査に反映しています。' +
+    '基準時刻源が応答しない間、TAA時計は自力で時刻を保持します。その間に広がる誤差の上限は、すべての監査に反映しています。' +
     '応答が戻った時点で、保持していた時刻を基準時刻源と比較します。矛盾があれば、途絶中の時刻差証明書は疑義の対象になります。',
   carriedBy: '時刻の保持',
   oscillator: 'ホストの発振器',
@@ -406,9 +412,9 @@ const japanese: ReportMessages = {
   notes: '特記事項',
   noNotes: '特にありません。',
   noteErased: 'この特記事項の本文は、すでに保管されていません。',
-  details: (device) => `機器 ${device}`,
-  deviceId: '機器ID',
-  units: 'タイムスタンプ・ユニット',
+  details: (name) => `TSA ${name}`,
+  deviceId: '監査ログ上のID',
+  units: 'タイムスタンプユニット',
   registered: '登録日時',
   removed: '登録の取り消し',
   deviceAudits: '監査回数',
@@ -436,29 +442,30 @@ const japanese: ReportMessages = {
   order: '記録番号',
   why: '理由',
   more: (count) => `ほか${count}件（件数には含めています）。`,
-  about: 'この報告書について',
+  about: 'このレポートについて',
   aboutText:
-    'この書面は、単独のファイルとして保管している報告書を表示したものです。報告書のSHA-256を下に示します。同じ値が監査ログに記録されています。' +
+    'この書面は、単独のファイルとして保管しているレポートを表示したものです。レポートのSHA-256を下に示します。同じ値が監査ログに記録されています。' +
     '監査ログがあれば、だれでも同じファイルを導き出して確認できます。',
   command: '検証コマンド',
   commandText: '表示されるSHA-256が上の値と一致することを確認してください。',
   lastRecord: '最後の記録のハッシュ値',
   notDetailed: (count) =>
-    `ほか${count}台の機器は、個別のページを省略しています。CSVファイルにはすべて記載しています。`,
-  hash: '報告書のSHA-256',
-  replaces: '訂正前の報告書',
+    `ほか${count}台のTSAは、個別の詳細を省略しています。CSVファイルにはすべて記載しています。`,
+  hash: 'レポートのSHA-256',
+  replaces: '訂正前のレポート',
   log: '根拠とした監査ログ',
   logIs: (size) => `先頭から${size}件の記録`,
   page: (page, of) => `${page} / ${of} ページ`,
+  unitSeparator: '',
   days: (value) => `${value}日`,
   hours: (value) => `${value}時間`,
   minutes: (value) => `${value}分`,
   seconds: (value) => `${value}秒`,
   reasons: {
-    failed: '時刻差が限度を超過',
-    OFFSET_NOT_DECIDED: '規格値に近く判定できない',
+    failed: '時刻差が許容範囲を超過',
+    OFFSET_NOT_DECIDED: '許容範囲の境界に近く判定できない',
     DELAY_TOO_LONG: '通信の遅延が大きい',
-    TOO_FEW_SAMPLES: '機器から有効な応答がない',
+    TOO_FEW_SAMPLES: 'TSAから有効な応答がない',
     READINGS_INCONSISTENT: '時計の読みが互いに矛盾',
     NEAR_LEAP_SECOND: 'うるう秒の直近',
     LEAP_TABLE_STALE: 'うるう秒情報の期限切れ',
@@ -467,11 +474,11 @@ const japanese: ReportMessages = {
     CLOCK_DISRUPTED: 'TAA時計の乱れ',
     CLOCK_QUARANTINED: 'TAA時計を隔離中',
     CLOCK_DISPUTED: 'TAA時計どうしが不一致',
-    CLIENT_STOPPED: '機器に停止指示',
-    CREDENTIAL_SUSPENDED: '機器の鍵を一時停止中',
+    CLIENT_STOPPED: 'TSAに停止指示',
+    CREDENTIAL_SUSPENDED: 'TSAの鍵を一時停止中',
     NOT_CONFIRMED: 'TAA時計の確認が間に合わず',
     NOT_ISSUED_IN_TIME: '証明書の発行が間に合わず',
-    TOKENS_NOT_RECORDED: '機器がトークンを記録していない',
+    TOKENS_NOT_RECORDED: 'TSAがトークンを記録していない',
     NODE_REMOVED: '測定したノードがTAAから離脱',
     ...tsaFailureTitles.ja,
   },

@@ -2,6 +2,7 @@
 
 import { hexOf } from '#base/bytes.js';
 import { safeLines, safeText } from '#base/safe-text.js';
+import type { ReportBackground } from '../core/background.js';
 import type { MonthlyReport } from '../core/format.js';
 import { formatMonth } from '#base/time/month.js';
 
@@ -19,10 +20,13 @@ export interface ReportNames {
   readonly devices: ReadonlyMap<string, DeviceNames>;
   /** Special notes by the hash that the report holds, hexadecimal. */
   readonly notes: ReadonlyMap<string, string>;
+  /** Absent without the log. The pages then count a retired TSA until its service ends, and state no availability below format 4. */
+  readonly background?: ReportBackground | undefined;
 }
 
 /** Sanitises the texts: each name becomes one line, and nothing can change the display order of characters. */
-export const safeNames = ({ issuer, subscriber, devices, notes }: ReportNames): ReportNames => ({
+export const safeNames = ({ issuer, subscriber, devices, notes, background }: ReportNames): ReportNames => ({
+  background,
   issuer: safeText(issuer),
   subscriber: safeText(subscriber),
   devices: new Map(

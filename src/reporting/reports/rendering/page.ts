@@ -12,11 +12,19 @@ export interface ReportColumn {
   readonly right?: boolean;
 }
 
+/** The box that opens a report. */
+export interface ResultBox {
+  readonly kind: 'result';
+  readonly tone: 'good' | 'neutral' | 'bad';
+  readonly sentence: string;
+  readonly lists: readonly { readonly title: string; readonly lines: readonly string[] }[];
+}
+
 export type Block =
-  | { readonly kind: 'heading'; readonly text: string; readonly begins: 'part' | 'device' | 'list' }
+  | ResultBox
+  /** A `section` begins after the first sheet, which is for the result. */
+  | { readonly kind: 'heading'; readonly text: string; readonly begins: 'part' | 'section' | 'list' }
   | { readonly kind: 'text'; readonly text: string }
-  /** A highlighted warning. */
-  | { readonly kind: 'notice'; readonly text: string }
   | { readonly kind: 'facts'; readonly rows: readonly (readonly [string, string])[] }
   | {
       readonly kind: 'table';
@@ -52,5 +60,8 @@ export const withoutDirections = (text: string): string => text.replace(bidiCont
 export const textOf = ({ addressee, issuer, blocks, foot }: Page): string =>
   [addressee, issuer, foot, ...blocks.flatMap(textsIn)].join('\n');
 
-const textsIn = (block: Block): readonly string[] =>
-  'rows' in block ? block.rows.flat() : ['text' in block ? block.text : block.drawing.title];
+function textsIn(block: Block): readonly string[] {
+  if (block.kind === 'result')
+    return [block.sentence, ...block.lists.flatMap(({ title, lines }) => [title, ...lines])];
+  return 'rows' in block ? block.rows.flat() : ['text' in block ? block.text : block.drawing.title];
+}

@@ -1,16 +1,33 @@
 /** Renders a report as an A4 PDF with an embedded subset of a Japanese font. The same page always gives the same file. */
 
 import PDFDocument from 'pdfkit';
-import { colours } from './colours.js';
+import { colours, toneColours } from './colours.js';
 import type { Drawing, ShapeStyle, Shape } from './drawing.js';
 import { FONT, missingInFont, printable } from './font.js';
-import { textOf, withoutDirections, type Block, type ReportColumn, type Page } from './page.js';
+import {
+  textOf,
+  withoutDirections,
+  type Block,
+  type ReportColumn,
+  type Page,
+  type ResultBox,
+} from './page.js';
 
 const MARGIN = 46;
 const WIDTH = 595.28 - 2 * MARGIN;
 const BOTTOM = 841.89 - 62;
 const BODY = 9;
 const SMALL = 7.5;
+const CELL = { size: 8 };
+const PADDING = 4;
+/** The width of the names in a list of facts. */
+const FACT_NAMES = 132;
+/** The least number of a table's rows on one sheet. */
+const MIN_ROWS = 3;
+/** The most that moves to the next sheet to stay with its heading. */
+const MAX_KEPT = (BOTTOM - MARGIN) * 0.6;
+/** More blocks than these never fit into `MAX_KEPT`. */
+const MAX_KEPT_BLOCKS = 6;
 
 /** Line breaks are the only control characters that mean something on a sheet. */
 const plain = (text: string): string =>
@@ -23,6 +40,11 @@ interface TextStyle {
   readonly colour?: string;
   readonly align?: 'left' | 'right' | 'center';
   readonly bold?: boolean;
+}
+
+function widthsOf(columns: readonly ReportColumn[]): readonly number[] {
+  const total = columns.reduce((sum, { width }) => sum + width, 0);
+  return columns.map(({ width }) => (width / total) * WIDTH);
 }
 
 /** @param made the PDF's creation date, in milliseconds since 1970 */
@@ -49,8 +71,11 @@ export async function pdfOf(page: Page, made: number): Promise<Uint8Array> {
   });
   const sheets = new Sheets(document);
   sheets.head(page);
-  if (missingInFont(textOf(page)).length > 0) sheets.add({ kind: 'text', text: page.fontNote }, undefined);
-  page.blocks.forEach((block, i) => sheets.add(block, page.blocks[i + 1]));
+  const { blocks } = page;
+  const fontNote =
+    missingInFont(textOf(page)).length === 0 ? [] : [{ kind: 'text', text: page.fontNote } as const];
+  const all = [...blocks.slice(0, 1), ...fontNote, ...blocks.slice(1)];
+  all.forEach((block, i) => sheets.add(block, all.slice(i + 1, i + 1 + MAX_KEPT_BLOCKS)));
   sheets.foot(page);
   document.end();
   await written;
@@ -129,7 +154,7 @@ class Sheets {
     this.#y += 10;
   }
 
-  add(block: Block, next: Block | undefined): void {
+  add(block: Block, next: readonly Block[]): void {
     switch (block.kind) {
       case 'heading':
         this.#heading(block, next);
@@ -137,8 +162,8 @@ class Sheets {
       case 'text':
         this.#paragraph(block.text);
         return;
-      case 'notice':
-        this.#notice(block.text);
+      case 'result':
+        this.#result(block);
         return;
       case 'facts':
         this.#facts(block.rows);
@@ -151,19 +176,51 @@ class Sheets {
     }
   }
 
-  /** Keeps a heading on the same sheet as the start of the next block. */
-  #heading({ text, begins }: Extract<Block, { kind: 'heading' }>, next: Block | undefined): void {
-    if (begins === 'device' && this.#y > MARGIN) this.#newSheet();
+  /** Keeps a heading on one sheet with the blocks below it, as far as they fit into `MAX_KEPT`. */
+  #heading({ text, begins }: Extract<Block, { kind: 'heading' }>, next: readonly Block[]): void {
+    if (begins === 'section' && this.#document.bufferedPageRange().count === 1) this.#newSheet();
     const style = { size: begins === 'list' ? 9.5 : 11.5, colour: colours.accent, bold: true };
     const height = this.#heightOf(text, WIDTH, style);
-    const follows = next?.kind === 'drawing' ? next.drawing.height + 24 : 52;
-    this.#ensureSpace(14 + height + follows);
-    this.#y += this.#y === MARGIN ? 0 : begins === 'list' ? 8 : 14;
+    const above = { list: 8, part: 12, section: 20 }[begins];
+    this.#ensureSpace(above + height + 8 + this.#heightKept(next));
+    this.#y += this.#y === MARGIN ? 0 : above;
     this.#text(text, MARGIN, this.#y, WIDTH, style);
     this.#y += height + 3;
-    if (begins !== 'device') return;
+    if (begins !== 'section') return;
     this.#rule(this.#y, colours.accent, 0.7);
     this.#y += 5;
+  }
+
+  #heightKept(blocks: readonly Block[]): number {
+    let kept = 0;
+    for (const block of blocks) {
+      if (block.kind === 'heading' || block.kind === 'result') break;
+      const height = this.#leastHeightOf(block);
+      if (kept + height > MAX_KEPT) return Math.max(kept, 4 * BODY);
+      kept += height;
+      if (block.kind === 'table' || block.kind === 'drawing') break;
+    }
+    return kept;
+  }
+
+  /** The height of the block, or of a table's beginning. */
+  #leastHeightOf(block: Exclude<Block, { kind: 'heading' | 'result' }>): number {
+    switch (block.kind) {
+      case 'text':
+        return this.#heightOf(block.text, WIDTH) + 5;
+      case 'facts':
+        return block.rows.reduce((sum, row) => sum + this.#factHeight(row), 6);
+      case 'drawing':
+        return block.drawing.height + 22;
+      case 'table': {
+        const { columns, rows } = block;
+        const first = rows.length < 2 * MIN_ROWS ? rows : rows.slice(0, MIN_ROWS);
+        return [columns.map(({ title }) => title), ...first].reduce(
+          (sum, row) => sum + this.#rowHeight(row, widthsOf(columns)),
+          0,
+        );
+      }
+    }
   }
 
   #paragraph(text: string): void {
@@ -173,60 +230,80 @@ class Sheets {
     this.#y = this.#document.y + 5;
   }
 
-  #notice(text: string): void {
-    const height = this.#heightOf(text, WIDTH - 22) + 12;
-    this.#ensureSpace(height);
-    this.#document.rect(MARGIN, this.#y, WIDTH, height).lineWidth(0.7).stroke(colours.failed);
-    this.#document.rect(MARGIN, this.#y, 4, height).fill(colours.failed);
-    this.#text(text, MARGIN + 13, this.#y + 7, WIDTH - 22);
-    this.#y += height + 6;
+  /** The box has one line for each kind of fault, so it fits on the first sheet. */
+  #result({ tone, sentence, lists }: ResultBox): void {
+    const top = this.#y;
+    const write = (text: string, indent: number, style: TextStyle = {}): void => {
+      const width = WIDTH - 24 - indent;
+      this.#text(text, MARGIN + 14 + indent, this.#y, width, style);
+      this.#y += this.#heightOf(text, width, style);
+    };
+    this.#y += 10;
+    write(sentence, 0, { size: 12.5, bold: true });
+    for (const { title, lines } of lists) {
+      this.#y += 5;
+      write(title, 0, { bold: true });
+      for (const line of lines) {
+        this.#document.circle(MARGIN + 17, this.#y + BODY / 2, 1.2).fill(colours.text);
+        write(line, 10);
+      }
+    }
+    const height = this.#y + 6 - top;
+    this.#document.rect(MARGIN, top, WIDTH, height).lineWidth(0.7).stroke(toneColours[tone]);
+    this.#document.rect(MARGIN, top, 4, height).fill(toneColours[tone]);
+    this.#y = top + height + 6;
+  }
+
+  #factHeight([name, value]: readonly [string, string]): number {
+    return Math.max(this.#heightOf(name, FACT_NAMES - 8), this.#heightOf(value, WIDTH - FACT_NAMES)) + 5;
   }
 
   #facts(rows: readonly (readonly [string, string])[]): void {
-    const left = 132;
     this.#rule(this.#y);
     for (const [name, value] of rows) {
-      const height = Math.max(this.#heightOf(name, left - 8), this.#heightOf(value, WIDTH - left)) + 5;
+      const height = this.#factHeight([name, value]);
       if (this.#ensureSpace(height)) this.#rule(this.#y);
-      this.#text(name, MARGIN, this.#y + 4, left - 8, { colour: colours.quiet });
-      this.#text(value, MARGIN + left, this.#y + 4, WIDTH - left);
+      this.#text(name, MARGIN, this.#y + 4, FACT_NAMES - 8, { colour: colours.quiet });
+      this.#text(value, MARGIN + FACT_NAMES, this.#y + 4, WIDTH - FACT_NAMES);
       this.#y += height;
       this.#rule(this.#y);
     }
     this.#y += 6;
   }
 
+  #rowHeight(cells: readonly string[], widths: readonly number[]): number {
+    const heights = cells.map((cell, i) => this.#heightOf(cell, (widths[i] ?? 0) - 2 * PADDING, CELL));
+    return Math.max(0, ...heights) + 6;
+  }
+
   #table(columns: readonly ReportColumn[], rows: readonly (readonly string[])[]): void {
-    const total = columns.reduce((sum, { width }) => sum + width, 0);
-    const widths = columns.map(({ width }) => (width / total) * WIDTH);
+    const widths = widthsOf(columns);
     const titles = columns.map(({ title }) => title);
-    const style = { size: 8 };
-    const heightOf = (cells: readonly string[]): number =>
-      cells.reduce((most, cell, i) => Math.max(most, this.#heightOf(cell, (widths[i] ?? 0) - 10, style)), 0) +
-      6;
     const line = (cells: readonly string[], height: number, colour: string): void => {
       let x = MARGIN;
       cells.forEach((cell, i) => {
         const width = widths[i] ?? 0;
         const align = columns[i]?.right === true ? 'right' : 'left';
-        this.#text(cell, x + 5, this.#y + 4, width - 10, { ...style, colour, align });
+        this.#text(cell, x + PADDING, this.#y + 4, width - 2 * PADDING, { ...CELL, colour, align });
         x += width;
       });
       this.#y += height;
       this.#rule(this.#y);
     };
     const heading = (): void => {
-      const height = heightOf(titles);
+      const height = this.#rowHeight(titles, widths);
       this.#document.rect(MARGIN, this.#y, WIDTH, height).fill(colours.shade);
       line(titles, height, colours.quiet);
     };
-    this.#ensureSpace(heightOf(titles) + heightOf(rows[0] ?? []));
+    const heights = rows.map((row) => this.#rowHeight(row, widths));
+    this.#ensureSpace(this.#rowHeight(titles, widths) + (heights[0] ?? 0));
     heading();
-    for (const row of rows) {
-      const height = heightOf(row);
-      if (this.#ensureSpace(height)) heading();
-      line(row, height, colours.text);
-    }
+    rows.forEach((row, i) => {
+      // The last rows move to the next sheet together.
+      const kept = i > 0 && i === rows.length - MIN_ROWS ? heights.slice(i) : heights.slice(i, i + 1);
+      if (this.#ensureSpace(kept.reduce((sum, height) => sum + height))) heading();
+      line(row, heights[i] ?? 0, colours.text);
+    });
     this.#y += 7;
   }
 

@@ -5,7 +5,7 @@ import { msText, plusMinus } from './figures.js';
 import { listed } from './lists.js';
 import type { ReportMessages } from './messages.js';
 import type { Block } from './page.js';
-import type { RenderContext } from './report-page.js';
+import type { RenderContext } from './context.js';
 import { clockName } from './names.js';
 
 function comparisonText({ comparison, contradicted }: ReportedOutage, words: ReportMessages): string {

@@ -3,12 +3,14 @@
 import { hexOf } from '#base/bytes.js';
 import { safeText } from '#base/safe-text.js';
 import { formatMonth, daysOf } from '#base/time/month.js';
-import type { ClockReport, MonthlyReport, Results } from '../core/format.js';
+import type { ClockReport, DeviceReport, MonthlyReport, Results } from '../core/format.js';
 import { anomaliesText } from './anomalies.js';
-import { availabilityBlocks, availabilityRows } from './availability-blocks.js';
-import { concernAlerts, concernBlocks } from './concern-blocks.js';
+import { availabilityRow, availabilityText, unservedText } from './availability-blocks.js';
+import { concernBlocks, retirementBlocks } from './concern-blocks.js';
+import { renderContext, type RenderContext } from './context.js';
 import { deviceBlocks, hasIncident, recordedTokensRows, standardRows } from './device-blocks.js';
 import {
+  auditCount,
   countText,
   lengthText,
   msText,
@@ -17,32 +19,20 @@ import {
   periodText,
   posixText,
   rangeText,
-  utcLabels,
 } from './figures.js';
 import { referenceOutageBlocks } from './reference-outage-blocks.js';
 import { monthPlot } from './month-plot.js';
-import { clockName, documentNumber, nameOf, noteOf, safeNames, type ReportNames } from './names.js';
+import { clockName, documentNumber, nameOf, noteOf, type ReportNames } from './names.js';
 import { isolated, type Block, type Page } from './page.js';
-import { reportMessagesIn, type ReportMessages } from './messages.js';
+import type { ReportMessages } from './messages.js';
 import type { Language } from '#base/language.js';
-import { laboratoryEndOf, serviceEndOf, untilServiceEnds } from './service-end.js';
+import { resultBox } from './result/result-box.js';
+import { laboratoryEndOf } from './service-end.js';
 
 /** The most devices with their own section. If there are more, only those with failures, gaps or stops get one. */
 const MAX_DETAILED = 60;
 /** The summary names this many devices that have a standard of their own. */
 const MAX_OWN_STANDARDS = 3;
-
-export interface RenderContext {
-  readonly report: MonthlyReport;
-  /** SHA-256 of its bytes. */
-  readonly hash: Uint8Array;
-  readonly names: ReportNames;
-  readonly language: Language;
-  readonly words: ReportMessages;
-  /** The short name of the time source, for formulas such as TSA - UTC(NICT). */
-  readonly reference: string;
-  readonly utc: ReturnType<typeof utcLabels>;
-}
 
 export function reportPage(
   report: MonthlyReport,
@@ -50,19 +40,8 @@ export function reportPage(
   given: ReportNames,
   language: Language,
 ): Page {
-  const names = safeNames(given);
-  const words = reportMessagesIn(language);
-  const { name } = report.content.source;
-  const reference = /^UTC\(\w+\)$/.test(name) ? name : words.reference;
-  const shown: RenderContext = {
-    report: untilServiceEnds(report),
-    hash,
-    names,
-    language,
-    words,
-    reference,
-    utc: utcLabels(report),
-  };
+  const shown = renderContext(report, given, language);
+  const { names, words } = shown;
   const number = documentNumber(report);
   return {
     language,
@@ -74,19 +53,20 @@ export function reportPage(
       [words.asOf, `${shown.utc(report.log.time)} UTC`],
     ],
     blocks: [
+      resultBox(shown),
       ...correction(shown),
-      ...concernAlerts(shown),
       ...laboratoryNotice(shown),
+      ...results(shown),
       ...summary(shown),
       ...concernBlocks(shown),
-      ...results(shown),
-      ...availabilityBlocks(shown),
+      ...retirementBlocks(shown),
+      ...notes(shown),
+      ...terms(shown),
+      ...details(shown),
       ...clocks(shown),
       ...referenceOutageBlocks(shown),
       ...laterCorrections(shown),
-      ...notes(shown),
-      ...about(shown),
-      ...details(shown),
+      ...about(shown, hash),
     ],
     foot: `${number}   SHA-256 ${hexOf(hash)}`,
     pageNumber: words.page,
@@ -98,11 +78,11 @@ const part = (text: string): Block => ({ kind: 'heading', text, begins: 'part' }
 const paragraph = (text: string): Block => ({ kind: 'text', text });
 
 const correction = ({ report, words }: RenderContext): readonly Block[] =>
-  report.replaces === null ? [] : [{ kind: 'notice', text: words.correction(report.number - 1) }];
+  report.replaces === null ? [] : [paragraph(words.correction(report.number - 1))];
 
 function laboratoryNotice({ report, words, utc }: RenderContext): readonly Block[] {
   const end = laboratoryEndOf(report);
-  return end === null ? [] : [{ kind: 'notice', text: words.laboratoryOff(utc(end)) }];
+  return end === null ? [] : [paragraph(words.laboratoryOff(utc(end)))];
 }
 
 function summary(shown: RenderContext): readonly Block[] {
@@ -111,12 +91,11 @@ function summary(shown: RenderContext): readonly Block[] {
   const { period, devices } = content;
   const sum = (of: (device: (typeof devices)[number]) => number | bigint): bigint =>
     devices.reduce((total, device) => total + BigInt(of(device)), 0n);
-  const all = sum(({ audits }) => Object.values(audits).reduce((total, count) => total + count, 0));
-  const uncovered = sum((device) => device.uncovered);
+  const all = sum(({ audits }) => auditCount(audits));
   const inDoubt = sum(({ audits }) => audits.inDoubt);
   const leap = period.offsetTo - period.offsetFrom;
   return [
-    part(words.result),
+    part(devices.length > 1 ? words.summaryOfAll : words.summary),
     {
       kind: 'facts',
       rows: [
@@ -131,17 +110,10 @@ function summary(shown: RenderContext): readonly Block[] {
         [words.audits, words.auditsOf(countText(all), countText(sum(({ audits }) => audits.certified)))],
         ...(inDoubt === 0n ? [] : [[words.inDoubt, words.inDoubtOf(countText(inDoubt))] as const]),
         ...recordedTokensRows(devices, shown),
-        [
-          report.version === 1 ? words.uncoveredUnstopped : words.uncovered,
-          uncovered === 0n ? words.none : lengthText(uncovered, words),
-        ],
-        ...availabilityRows(devices, shown),
+        // A length of time is stated only for a single TSA, because a sum could exceed the month.
+        ...(devices.length > 1 ? [availabilityRow(devices, shown)] : []),
       ],
     },
-    ...(report.version < 4 ? [] : [paragraph(words.uncoveredAndUnserved)]),
-    ...(devices.some(({ device }) => serviceEndOf(report, device) !== null)
-      ? [paragraph(words.afterServiceEnd)]
-      : []),
   ];
 }
 
@@ -172,35 +144,66 @@ function summaryStandards(shown: RenderContext): ReturnType<typeof standardRows>
   ];
 }
 
-function results({ report, names, words, reference }: RenderContext): readonly Block[] {
+function results(shown: RenderContext): readonly Block[] {
+  const { report, names, words, reference, serviceEndOf } = shown;
   const { devices } = report.content;
   const hasDoubts = devices.some(({ audits }) => audits.inDoubt > 0);
+  const labelOf = ({ device, withoutInterlock }: DeviceReport): string => {
+    const name = `${withoutInterlock ? '* ' : ''}${nameOf(names, device)}`;
+    return serviceEndOf(device).retiredSince === null ? name : words.retiredTsa(name);
+  };
   return [
     part(words.devices),
     {
       kind: 'table',
       columns: [
-        { title: words.device, width: 24 },
-        { title: words.certified, width: 13, right: true },
-        ...(hasDoubts ? [{ title: words.inDoubt, width: 11, right: true }] : []),
-        { title: words.failed, width: 11, right: true },
-        { title: words.undecided, width: 10, right: true },
-        { title: words.range(reference), width: 27, right: true },
+        { title: words.device, width: 19 },
+        { title: words.availability, width: 14, right: true },
+        { title: words.unservedShort, width: 15, right: true },
         { title: words.uncoveredShort, width: 15, right: true },
+        { title: words.certified, width: 11, right: true },
+        ...(hasDoubts ? [{ title: words.inDoubt, width: 10, right: true }] : []),
+        { title: words.failed, width: 9, right: true },
+        { title: words.undecided, width: 9, right: true },
+        { title: words.range(reference), width: 22, right: true },
       ],
-      rows: devices.map(({ device, withoutInterlock, audits, offset, uncovered }) => [
-        `${withoutInterlock ? '* ' : ''}${nameOf(names, device)}`,
-        countText(audits.certified),
-        ...(hasDoubts ? [countText(audits.inDoubt)] : []),
-        countText(audits.failed),
-        countText(othersOf(audits)),
-        rangeText(offset, words),
-        uncovered === 0n ? words.none : lengthText(uncovered, words),
-      ]),
+      rows: devices.map((device) => {
+        const { audits, offset, uncovered } = device;
+        return [
+          labelOf(device),
+          availabilityText([device], shown),
+          unservedText(device, shown),
+          uncovered === 0n ? words.none : lengthText(uncovered, words),
+          countText(audits.certified),
+          ...(hasDoubts ? [countText(audits.inDoubt)] : []),
+          countText(audits.failed),
+          countText(othersOf(audits)),
+          rangeText(offset, words),
+        ];
+      }),
     },
-    ...(devices.some(({ audits }) => othersOf(audits) > 0) ? [paragraph(words.undecidedText)] : []),
     ...(devices.some(({ withoutInterlock }) => withoutInterlock) ? [paragraph(words.byTokenText)] : []),
+    ...(shown.hasAvailability ? [] : [paragraph(words.notRecordedText)]),
   ];
+}
+
+/** Explains the columns of the table of results. */
+function terms({ report, words, serviceEndOf, hasAvailability }: RenderContext): readonly Block[] {
+  const { devices } = report.content;
+  const isCut = devices.some(({ device }) => serviceEndOf(device).notOwed.length > 0);
+  const rows = [
+    ...(hasAvailability ? [[words.availability, words.availabilityText] as const] : []),
+    ...(hasAvailability ? [[words.unservedShort, words.unservedText] as const] : []),
+    [
+      words.uncoveredShort,
+      report.version === 1 ? words.uncoveredUnstoppedText : words.uncoveredText,
+    ] as const,
+    ...(devices.some(({ audits }) => othersOf(audits) > 0)
+      ? [[words.undecided, words.undecidedText] as const]
+      : []),
+    ...(isCut ? [[words.leftOut, words.leftOutText] as const] : []),
+  ];
+  return [part(words.terms), { kind: 'facts', rows }];
 }
 
 const othersOf = ({ inconclusive, voided, waiting }: Results): number => inconclusive + voided + waiting;
@@ -225,7 +228,7 @@ function remarksOn(all: readonly ClockReport[], words: ReportMessages): readonly
 
 function clocks({ report, words, reference }: RenderContext): readonly Block[] {
   const { content, month } = report;
-  const title = part(words.clocks);
+  const title: Block = { kind: 'heading', text: words.clocks, begins: 'section' };
   if (content.clocks.length === 0) return [title, paragraph(words.noClocks)];
   return [
     title,
@@ -313,7 +316,7 @@ const halves = (hash: Uint8Array): string => `${hexOf(hash.subarray(0, 16))}\n${
 const shellWord = (text: string): string =>
   /^[\p{L}\p{N}_.@-]+$/u.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 
-function about({ report, hash, words }: RenderContext): readonly Block[] {
+function about({ report, words }: RenderContext, hash: Uint8Array): readonly Block[] {
   const { replaces, log, subscriber, month, number } = report;
   const command = `taactl report verify ${shellWord(subscriber)} ${formatMonth(month)} --number ${number}`;
   return [

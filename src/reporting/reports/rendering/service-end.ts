@@ -1,57 +1,82 @@
 /**
- * The part of a month in which a device was owed the service. The report's bytes, which nodes compare, count all time after a termination
- * as unserved. The pages leave that time out, or one retired TSA would lower its subscriber's availability for ever.
+ * The part of a month in which a TSA was owed the service. The report's bytes, which nodes compare, count a retirement and all time after a
+ * termination as unserved. The pages leave that time out, or one retired TSA would lower its subscriber's availability for ever.
  */
 
 import { taaOids } from '#base/oids.js';
 import { durNs, type TaiNs } from '#base/time/types.js';
+import type { ReportBackground } from '../core/background.js';
 import type { DeviceReport, MonthlyReport, Span } from '../core/format.js';
+import { addSpan, intersectSpans, subtractSpans, type Spans } from '../core/spans.js';
 
-/** When a termination ended the service for the device; null if none had by the end of the month. */
-export const serviceEndOf = ({ content }: MonthlyReport, id: string): TaiNs | null =>
-  content.concerns.reduce<TaiNs | null>(
-    (end, { kind, withdrawn, device, since }) =>
-      kind === 'termination' &&
-      !withdrawn &&
-      (device === '' || device === id) &&
-      since !== null &&
-      since < (end ?? content.period.to)
-        ? since
-        : end,
-    null,
-  );
+/** When a TSA was not owed the service. All spans lie within the month. */
+export interface ServiceEnd {
+  /** When a termination ended the service; null if none had by the end of the month. */
+  readonly ended: TaiNs | null;
+  /** Since when the TSA is retired at the end of the month; null if it is not. The end of a whole subscriber's service retires no TSA. */
+  readonly retiredSince: TaiNs | null;
+  /** The periods of retirement, and the time after the end. */
+  readonly notOwed: Spans;
+}
+
+const earliest = (times: readonly (TaiNs | null)[]): TaiNs | null =>
+  times.reduce((first, time) => (first === null || (time !== null && time < first) ? time : first), null);
+
+/** @param background undefined without the log; only the terminations that the report lists are known then */
+export function serviceEndsOf(
+  { content: { concerns, period, devices } }: MonthlyReport,
+  background: ReportBackground | undefined,
+): (device: string) => ServiceEnd {
+  // By device, or by the empty string for all devices.
+  const ends = new Map<string, TaiNs | null>();
+  for (const { kind, withdrawn, device, since } of concerns)
+    if (kind === 'termination' && !withdrawn && since !== null && since < period.to)
+      ends.set(device, earliest([ends.get(device) ?? null, since]));
+  const retirements = new Map<string, Span[]>(devices.map(({ device }) => [device, []]));
+  for (const { device, from, to } of background?.retirements ?? [])
+    if (from < period.to) retirements.get(device)?.push({ from, to: to ?? period.to });
+  return (device) => {
+    const [ownEnd, retired] = [ends.get(device) ?? null, retirements.get(device) ?? []];
+    const ended = earliest([ownEnd, ends.get('') ?? null]);
+    const notOwed: Span[] = [];
+    for (const span of [...retired, { from: ended ?? period.to, to: period.to }]) {
+      const inMonth = intersectSpans(span, period);
+      if (inMonth !== null) addSpan(notOwed, inMonth);
+    }
+    const lasting = retired.find(({ to }) => to >= period.to)?.from ?? null;
+    return { ended, retiredSince: earliest([lasting, ownEnd]), notOwed };
+  };
+}
+
+/** The part of the month in which the device was registered, without the given spans. */
+export function registeredWithout({ registered, removed }: DeviceReport, period: Span, spans: Spans): Spans {
+  const existed = intersectSpans({ from: registered, to: removed ?? period.to }, period);
+  return existed === null ? [] : subtractSpans([existed], spans);
+}
 
 /** A laboratory skips to the day of its reports by being switched off. Null for a real TAA, whose outages always count. */
 export const laboratoryEndOf = ({ content: { source, outages, period } }: MonthlyReport): TaiNs | null =>
   source.oid === taaOids.labReference ? (outages.find(({ to }) => to >= period.to)?.from ?? null) : null;
 
-const lengthOf = (spans: readonly Span[]): bigint => spans.reduce((sum, { from, to }) => sum + to - from, 0n);
+export const lengthOfSpans = (spans: readonly Span[]): bigint =>
+  spans.reduce((sum, { from, to }) => sum + to - from, 0n);
 
 /** Only listed periods can be cut. One that is too short to be listed stays in the totals, so availability is never overstated. */
-export function cutAt(device: DeviceReport, end: TaiNs | null): DeviceReport {
-  if (end === null) return device;
-  const before = <T extends Span>(spans: readonly T[]): readonly T[] =>
-    spans.filter(({ from }) => from < end).map((span) => (span.to > end ? { ...span, to: end } : span));
-  const lengthAfter = (spans: readonly Span[]): bigint => lengthOf(spans) - lengthOf(before(spans));
+export function cutOut(device: DeviceReport, cut: Spans): DeviceReport {
+  if (cut.length === 0) return device;
+  const kept = <T extends Span>(spans: readonly T[]): readonly T[] =>
+    spans.flatMap((span) => subtractSpans([span], cut).map((rest) => ({ ...span, ...rest })));
+  const lengthCut = (spans: readonly Span[]): bigint => lengthOfSpans(spans) - lengthOfSpans(kept(spans));
   const { periods } = device.availability;
   const totals = device.availability.totals.map(({ cause, count, length }) => {
     const own = periods.filter((period) => period.cause === cause);
-    return {
-      cause,
-      count: count - own.length + before(own).length,
-      length: durNs(length - lengthAfter(own)),
-    };
+    return { cause, count: count - own.length + kept(own).length, length: durNs(length - lengthCut(own)) };
   });
   return {
     ...device,
-    stops: before(device.stops),
-    gaps: before(device.gaps),
-    uncovered: durNs(device.uncovered - lengthAfter(device.gaps)),
-    availability: { totals: totals.filter(({ count }) => count > 0), periods: before(periods) },
+    stops: kept(device.stops),
+    gaps: kept(device.gaps),
+    uncovered: durNs(device.uncovered - lengthCut(device.gaps)),
+    availability: { totals: totals.filter(({ count }) => count > 0), periods: kept(periods) },
   };
-}
-
-export function untilServiceEnds(report: MonthlyReport): MonthlyReport {
-  const devices = report.content.devices.map((one) => cutAt(one, serviceEndOf(report, one.device)));
-  return { ...report, content: { ...report.content, devices } };
 }

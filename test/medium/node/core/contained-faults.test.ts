@@ -246,7 +246,7 @@ test('a throw in the cosigner ends the node, although a session asked for the ch
 
 test('a throw while a report is attached gives a finding and no files', async (t) => {
   const stage = new Stage();
-  const attachments = new ReportAttachments(stage.core, 'TAA');
+  const attachments = new ReportAttachments(stage.core, 'TAA', planted);
   t.teardown(() => attachments.close());
   stage.core.ledger.leaf = planted;
   const notice = { notice: 7, topic: 'reportMade', subject: '', text: '', values: {} } as const;

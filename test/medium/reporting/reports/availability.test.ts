@@ -21,6 +21,7 @@ import {
 import { withoutNames } from '../../../support/reporting/reports/example.js';
 import { LastHours, minute, withOutage } from '../../../support/reporting/reports/last-hours.js';
 import { at, MonthLog } from '../../../support/reporting/reports/month-log.js';
+import { namesIn, pagesOf } from '../../../support/reporting/reports/pages.js';
 
 const minuteOf = (time: bigint): number => Math.round(Number(time - at(minute(0))) / 60e9);
 const inMinutes = (spans: readonly CausedSpan[] = []): readonly string[] =>
@@ -46,12 +47,12 @@ test('the pages and the table show an outage and the availability, in both langu
   const names = withoutNames(report);
   const english = textOf(reportPage(report, hash, names, 'en'));
   // Of the 239 minutes since the first audit, 47 were without a lease.
-  t.regex(english, /Outages of the TAA: 1, lasting 31 min 59 s in all.*Availability\n80\.3\d\d %/s);
+  t.regex(english, /The TAA was out of service for 31 min 59 s.*Availability\n80\.3\d\d %/s);
   t.regex(english, /2026-11-30 21:00:01\n2026-11-30 21:32:00\n31 min 59 s\noutage of the TAA/);
   t.regex(english, /22:50:01\n17 min 1 s\nno audit on record/);
   t.regex(
     textOf(reportPage(report, hash, names, 'ja')),
-    /TAAの停止が1回、合計31分 59秒.*稼働率\n80\.3.*監査の記録なし/s,
+    /TAAが31分59秒停止しました.*稼働率\n80\.3.*監査の記録なし/s,
   );
   const csv = csvOf(report, hash, names, 'en');
   t.regex(csv, /,withheld_tokens,length_s,periods,bound_ms\r\n/);
@@ -65,10 +66,10 @@ test('a month with an outage does not say "None" under incidents, and explains i
   const { report, hash } = await november;
   const page = (language: 'en' | 'ja'): string =>
     textOf(reportPage(report, hash, withoutNames(report), language));
-  t.regex(page('en'), /Restrictions, stolen keys and incidents\s+Outages of the TAA: 1, .*“Availability”/);
-  t.regex(page('ja'), /制限・鍵の危殆化・障害\s+TAAの停止が1回.*「稼働率」/);
-  t.regex(page('en'), /Time without service is .*without a valid certificate is usually shorter/);
-  t.regex(page('ja'), /「非稼働時間」は、.*「有効な証明書のない時間」は/);
+  t.regex(page('en'), /Restrictions, stolen keys and incidents\nOutages of the TAA\n2026-11-30 21:00:01/);
+  t.regex(page('ja'), /制限・鍵の危殆化・障害\nTAAの停止\n2026-11-30 21:00:01/);
+  t.regex(page('en'), /Without service\nEach passed audit .*\nWithout certificate\n.*short outage leaves no/);
+  t.regex(page('ja'), /非稼働時間\n監査に合格する.*\n空白期間\n有効な時刻差証明書のない時間です/);
 });
 
 /** What happens between the audit of minute 10 and that of minute 31, and the periods that the report lists for it. */
@@ -164,7 +165,7 @@ test('a device without a lease is unserved from its first missed audit, if the n
   t.deepEqual(unservedIn((await log.november()).report), ['225-228 noAudit']);
 });
 
-test('a month without any interruption keeps format 2, although the cluster was idle between the audits', async (t) => {
+test('a month without any interruption keeps format 2, and shows 100 % only if the log shows its rules', async (t) => {
   const log = new MonthLog('2026-10-30', 10);
   const device = log.register('tsa', '2026-10-30');
   const [lease, certificateLife] = [durNs(20n * 86_400n * S), durNs(20n * 86_400n * S)];
@@ -176,6 +177,9 @@ test('a month without any interruption keeps format 2, although the cluster was 
   log.synchronised('n1', minute(241));
   const { report } = await log.report('2026-11');
   t.is(report.version, 2);
+  const names = await namesIn(log, report);
+  t.like(pagesOf(report, names), { tone: 'good', rows: [{ Availability: '100.000 %' }] });
+  t.like(pagesOf(report, { ...names, background: undefined }), { rows: [{ Availability: 'not recorded' }] });
 });
 
 test('under state machine version 9 a month with an outage has the bytes that the release 95081616 derived', async (t) => {

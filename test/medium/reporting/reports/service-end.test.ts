@@ -45,18 +45,18 @@ test('the availability counts the time before a termination, and none after it',
   const { report } = await log.november();
   t.true(report.content.devices[0]?.availability.totals.some(({ cause }) => cause === 'interruption'));
   const page = pageOf(report, { source });
-  t.regex(page, /1 × end of the service.*Availability\n(74\.9|75\.0).*Service ended\n2026-11-30 20:41:00/s);
+  t.regex(
+    page,
+    /is retired since 30 November.*Service ended\n2026-11-30 20:41:00.*Availability\n(74\.9|75\.0)/s,
+  );
   t.notRegex(page, /service suspended or ended/);
   const concerns = report.content.concerns.map((concern) => ({ ...concern, device: 'd-other' }));
   t.regex(pageOf(report, { source, concerns }), /Availability\n12\.5/);
 
   log.synchronised('n1', '2027-01-02');
   const later = pageOf((await log.report('2026-12')).report, { source });
-  t.regex(
-    later,
-    /without a valid certificate\nnone\nAvailability\nservice ended\nTime without service\nnone/,
-  );
-  t.notRegex(later, /× end of the service/);
+  t.regex(later, /^No TSA was audited.*\(retired\)\nretired\nnone\nnone\n/ms);
+  t.notRegex(later, /ended its service|out of service/);
 });
 
 test('a cancelled termination takes no time out of the availability', async (t) => {

@@ -40,7 +40,7 @@ async function subscriberWithReport(t: ExecutionContext) {
   const run = (...args: string[]) => taactl([...args, ...settings]);
   const got = await run('report', 'get', 's-1', MONTH, '--format', 'html', '--out', file('report.html'));
   t.is(got.code, 0, got.err);
-  return { derived, world, run, file, page: readFileSync(file('report.html'), 'utf8') };
+  return { derived, world, node, run, file, page: readFileSync(file('report.html'), 'utf8') };
 }
 
 test('the command under "To verify it" works for a subscriber, and tells of a correction', async (t) => {
@@ -62,6 +62,30 @@ test('the command under "To verify it" works for a subscriber, and tells of a co
 
   world.report('s-1', bytesOf('a correction'), 2);
   t.regex((await run(...printed)).out, /no longer valid: report number 2 corrects it/);
+});
+
+test('a subscriber gets the availability and the retirements, although only the node can read the log', async (t) => {
+  const { derived, node, run, file } = await subscriberWithReport(t);
+  const { devices, period } = derived.report.content;
+  const retirements = [{ device: devices[1]?.device ?? '', from: period.from, to: null }];
+  const pageWith = async (rules: number): Promise<string> => {
+    node.backend.subscriberIndex.reportBackground = () => Promise.resolve({ rules, retirements });
+    await run(
+      'report',
+      'get',
+      's-1',
+      MONTH,
+      '--format',
+      'html',
+      '--language',
+      'en',
+      '--out',
+      file(`${rules}.html`),
+    );
+    return readFileSync(file(`${rules}.html`), 'utf8');
+  };
+  t.regex(await pageWith(4), /\(retired\)<\/td><td class="right">retired</);
+  t.notRegex(await pageWith(0), /retired/, 'a node of an earlier release sends no rules');
 });
 
 test('a downloaded report names the issuer under which the node mails it, and warns of what its PDF cannot print', async (t) => {

@@ -132,7 +132,10 @@ test('from version 8 on a stolen unit spares certificates, and an earlier report
   log.order(day(15), unitStolen(device, day(10)));
   log.synchronised('n1', '2026-12-02');
   const before = await log.report('2026-11');
-  t.regex(htmlOf(reportPage(before.report, before.hash, withoutNames(before.report), 'en')), /1 × doubt\b/);
+  t.regex(
+    htmlOf(reportPage(before.report, before.hash, withoutNames(before.report), 'en')),
+    /is in doubt for a period\b/,
+  );
   log.raise('2026-12-03', 8);
   t.like((await log.report('2026-11')).report.content.devices, [{ audits: { certified: 28, inDoubt: 0 } }]);
   t.deepEqual((await log.report('2026-11', 's-1', before.report.log.size)).file, before.file);

@@ -83,6 +83,37 @@ test('an auditor lists, verifies and prints the reports of a copied directory', 
   t.is(compared.code, 0, compared.err);
 });
 
+test.serial(
+  'the second language of a report is written beside the first, and no file is overwritten',
+  async (t) => {
+    const [data, before] = [await right, process.cwd()];
+    process.chdir(scratch);
+    t.teardown(() => process.chdir(before));
+    const get = (language: string) =>
+      taactl([
+        'report',
+        'get',
+        's-1',
+        '2026-11',
+        '--format',
+        'html',
+        '--language',
+        language,
+        '--data-dir',
+        data,
+      ]);
+    t.regex((await get('ja')).out, /^file +report-s-1-2026-11-1\.html$/m);
+    t.regex((await get('en')).out, /^file +report-s-1-2026-11-1\.en\.html$/m);
+    t.regex(readFileSync('report-s-1-2026-11-1.html', 'utf8'), /<html lang="ja">/);
+    t.regex(readFileSync('report-s-1-2026-11-1.en.html', 'utf8'), /<html lang="en">/);
+    for (const language of ['ja', 'en']) {
+      const again = await get(language);
+      t.is(again.code, 1);
+      t.regex(again.err, /^taactl: FILE_EXISTS: report-\S+ exists and is not overwritten; choose another/);
+    }
+  },
+);
+
 test('a report is derived from an archive as from the directory that was exported', async (t) => {
   const [data, archive] = [await right, join(scratch, 'archive')];
   // This log was made without its detached bodies.

@@ -12,6 +12,7 @@ import { ConcernLog, concernRecordTypes } from '#reporting/history/concerns/conc
 import { SubscriberIndex } from '#node/runtime/backends/subscriber-index.js';
 import { messageOf } from '#reporting/notices/index.js';
 import { readNoticeRecord, valuesOf } from '#reporting/notices/values.js';
+import { textOf } from '#reporting/reports/rendering/page.js';
 import { reportPage } from '#reporting/reports/rendering/report-page.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { recordOf } from '#evidence/log/audit-records.js';
@@ -190,6 +191,23 @@ const scenarios: { readonly [K in ConcernKind]: Scenario } = {
   },
 };
 
+/** How the box at the top of the report names each kind. */
+const inResult: Record<(typeof concernKinds)[number], Record<(typeof languages)[number], RegExp>> = {
+  keyCompromised: { en: /was reported as stolen on/, ja: /鍵の危殆化が報告/ },
+  doubt: { en: /is in doubt for a period/, ja: /証拠に、疑義があります/ },
+  recordsLost: { en: /lost records/, ja: /記録が失われました/ },
+  emergency: { en: /without notice/, ja: /緊急停止しました/ },
+  hold: { en: /After a recovery, the TAA did not audit d-/, ja: /監査を保留しました/ },
+  stop: { en: /An order to stop applied to d-/, ja: /への停止指示が出ていました/ },
+  incident: { en: /recorded an incident/, ja: /障害を1件記録しました/ },
+  keySuspended: { en: /A key of d-\w+ was suspended/, ja: /鍵を一時停止しました/ },
+  interruption: { en: /as announced/, ja: /計画停止しました/ },
+  termination: {
+    en: /ended its service for you on 10 November/,
+    ja: /11月10日に、TAAはサービスの提供を終了/,
+  },
+};
+
 for (const kind of concernKinds) {
   test(`a concern of the kind ${kind} reaches notices, console and report`, async (t) => {
     const { run, expected, concernsEverybody = false } = scenarios[kind];
@@ -210,8 +228,11 @@ for (const kind of concernKinds) {
     const { report, hash } = await log.report('2026-11');
     t.like(report.content.concerns.find(ofKind), { since: expected.since, until: expected.until });
     for (const language of languages) {
-      const [first] = reportPage(report, hash, withoutNames(report), language).blocks;
-      t.true(first?.kind === 'notice' && first.text.includes(kindTitle(kind, language).toLowerCase()));
+      const page = reportPage(report, hash, withoutNames(report), language);
+      const [first] = page.blocks;
+      t.true(first?.kind === 'result' && first.tone === 'bad');
+      t.regex(textOf({ ...page, blocks: page.blocks.slice(0, 1) }), inResult[kind][language]);
+      t.true(textOf(page).includes(kindTitle(kind, language)));
     }
   });
 }

@@ -1,5 +1,6 @@
 // Original file: proto/taa/v1/report.proto
 
+import type { RetiredPeriod as _taa_v1_RetiredPeriod, RetiredPeriod__Output as _taa_v1_RetiredPeriod__Output } from '../../taa/v1/RetiredPeriod.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetReportResponse {
@@ -19,6 +20,15 @@ export interface GetReportResponse {
    * Proves that the cluster made and confirmed this file (src/evidence/report-receipt.ts); empty unless `at` is 0.
    */
   'receipt'?: (Buffer | Uint8Array | string);
+  /**
+   * The format by whose rules the report was derived, which may be later than the file's own; 0 unless `at` is 0, and from older nodes.
+   * This field and the next are for rendering pages, and the receipt does not sign them.
+   */
+  'rules'?: (number);
+  /**
+   * As far as the report's part of the log shows them; empty unless `at` is 0.
+   */
+  'retirements'?: (_taa_v1_RetiredPeriod)[];
 }
 
 export interface GetReportResponse__Output {
@@ -38,4 +48,13 @@ export interface GetReportResponse__Output {
    * Proves that the cluster made and confirmed this file (src/evidence/report-receipt.ts); empty unless `at` is 0.
    */
   'receipt': (Buffer);
+  /**
+   * The format by whose rules the report was derived, which may be later than the file's own; 0 unless `at` is 0, and from older nodes.
+   * This field and the next are for rendering pages, and the receipt does not sign them.
+   */
+  'rules': (number);
+  /**
+   * As far as the report's part of the log shows them; empty unless `at` is 0.
+   */
+  'retirements': (_taa_v1_RetiredPeriod__Output)[];
 }

@@ -1,0 +1,205 @@
+/** The sentences of the box that opens a report, in English and Japanese. `who` names one or several TSAs, or counts them. */
+
+import type { Language } from '#base/language.js';
+import type { ConcernKind } from '#state-machine/concerns/table.js';
+
+export interface CalendarDay {
+  readonly year: number;
+  /** 1 … 12 */
+  readonly month: number;
+  readonly day: number;
+}
+
+export interface EventFacts {
+  /** Null if the event names no TSA. */
+  readonly who: string | null;
+  readonly count: number;
+  /** The days of the events, with a preposition in English: "on 3 November". */
+  readonly when: string;
+  /** The title of the cause, if all the events have the same one; otherwise empty. */
+  readonly cause: string;
+}
+
+const MONTHS = 'January February March April May June July August September October November December'.split(
+  ' ',
+);
+
+const monthEn = (month: number): string => MONTHS[month - 1] ?? '';
+const dayEn = ({ year, month, day }: CalendarDay, usualYear: number): string =>
+  `${day} ${monthEn(month)}${year === usualYear ? '' : ` ${year}`}`;
+const dayJa = ({ year, month, day }: CalendarDay, usualYear: number): string =>
+  `${year === usualYear ? '' : `${year}年`}${month}月${day}日`;
+const isSameMonth = (a: CalendarDay, b: CalendarDay): boolean => a.year === b.year && a.month === b.month;
+
+const plural = (count: string, noun: string): string => `${count} ${noun}${count === '1' ? '' : 's'}`;
+const times = (count: number): string => (count === 1 ? '' : ` ${count} times`);
+const timesJa = (count: number): string => (count === 1 ? '' : `${count}回`);
+const because = (cause: string): string =>
+  cause === '' ? '' : ` (${cause.charAt(0).toLowerCase()}${cause.slice(1)})`;
+const becauseJa = (cause: string): string => (cause === '' ? '' : `（${cause}）`);
+
+const english = {
+  whatToDo: 'What to do',
+  alsoThisMonth: 'Also in this month',
+  list: (names: readonly string[]): string =>
+    names.length === 1 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`,
+  tsaCount: (count: string): string => `${count} TSAs`,
+  month: ({ year, month }: CalendarDay): string => `${monthEn(month)} ${year}`,
+  day: dayEn,
+  /** @param first null if unknown @param year the report's, which is left out */
+  days: (first: CalendarDay | null, last: CalendarDay, year: number): string => {
+    if (first === null) return `until ${dayEn(last, year)}`;
+    if (!isSameMonth(first, last)) return `from ${dayEn(first, year)} to ${dayEn(last, year)}`;
+    return first.day === last.day ? `on ${dayEn(last, year)}` : `from ${first.day} to ${dayEn(last, year)}`;
+  },
+  allPassed: (who: string, count: string, month: string): string =>
+    `${who} passed ${count === '1' ? 'the only audit' : `all ${count} audits`} in ${month}.`,
+  noneFailed: (who: string, passed: string, all: string, month: string): string =>
+    `${who} passed ${passed} of ${all} audits in ${month}, and failed none.`,
+  noAudits: (month: string): string => `No TSA was audited in ${month}.`,
+  nonePassed: (month: string): string => `No audit led to a certificate in ${month}.`,
+  failed: (who: string, count: string, when: string, several: boolean): string =>
+    `${who} failed ${plural(count, 'audit')}${several ? ' in all' : ''} ${when}.`,
+  withheld: (who: string, count: string): string =>
+    `${who} made ${plural(count, 'token')} with a wrong time, which the gate withheld.`,
+  inDoubt: (who: string, count: string): string =>
+    `${plural(count, 'certificate')} of ${who} ${count === '1' ? 'is in doubt, and does' : 'are in doubt, and do'} not count as certified.`,
+  outages: (count: number, length: string, when: string): string =>
+    count === 1
+      ? `The TAA was out of service for ${length} ${when}.`
+      : `The TAA had ${count} outages ${when}, which lasted ${length} in all.`,
+  unserved: (who: string, length: string, cause: string, several: boolean): string =>
+    `${who} ${several ? `were without service for up to ${length} each` : `was without service for ${length}`}: ${cause}.`,
+  unaudited: (who: string, length: string, cause: string, several: boolean): string =>
+    `${who} passed no audit for ${several ? `up to ${length} each` : length}: ${cause}.`,
+  uncovered: (who: string, length: string, several: boolean): string =>
+    `${who} had no valid certificate for ${several ? `up to ${length} each` : length}.`,
+  events: {
+    keyCompromised: ({ who, count, when }) =>
+      `${count === 1 ? 'A key' : `${count} keys`} of ${who ?? 'the TAA'} ${count === 1 ? 'was' : 'were'} reported as stolen ${when}.`,
+    doubt: ({ who, count, when, cause }) =>
+      `The evidence about ${who ?? 'your TSAs'} is in doubt for ${count === 1 ? 'a period' : `${count} periods`} ${when}${because(cause)}.`,
+    recordsLost: ({ when }) => `The TAA lost records that it made ${when}.`,
+    emergency: ({ who, count, when }) =>
+      `The TAA interrupted its service${who === null ? '' : ` for ${who}`} without notice${times(count)} ${when}.`,
+    hold: ({ who, when }) => `After a recovery, the TAA did not audit ${who ?? 'your TSAs'} ${when}.`,
+    stop: ({ who, count, when }) =>
+      `${count === 1 ? 'An order to stop' : `${count} orders to stop`} applied to ${who ?? 'your TSAs'} ${when}.`,
+    incident: ({ count, when, cause }) =>
+      `The TAA recorded ${count === 1 ? 'an incident' : `${count} incidents`} ${when}${because(cause)}.`,
+    keySuspended: ({ who, count, when }) =>
+      `A key of ${who ?? 'your TSAs'} was suspended${times(count)} ${when}.`,
+    interruption: ({ who, count, when }) =>
+      `The TAA interrupted its service${who === null ? '' : ` for ${who}`} as announced${times(count)} ${when}.`,
+    termination: ({ when }) => `The TAA ended its service for you ${when}.`,
+  } satisfies Record<ConcernKind, (facts: EventFacts) => string>,
+  atSite: (sites: string): string => `the site ${sites}`,
+  unknownEvent: (kind: string, when: string): string =>
+    `The TAA recorded an event of the kind “${kind}” ${when}.`,
+  doubtsIncomplete:
+    'The TAA has not yet entered all earlier causes of doubt. If they affect this month, a correction will follow.',
+  retired: (who: string, day: string | null, several: boolean): string =>
+    `${who} ${several ? 'are' : 'is'} retired${day === null ? '' : ` since ${day}`}. Time in retirement does not count.`,
+  notStarted: (who: string): string =>
+    `The first audit of ${who} had not taken place by the end of the month.`,
+  advice: {
+    nothing: 'Nothing, except to keep this report.',
+    ownKey: (who: string): string =>
+      `Replace the stolen key of ${who} if you have not yet done so, and have the TAA register the new key.`,
+    failed: (who: string): string =>
+      `Find out why the clock of ${who} was wrong, and correct the clock if audits still fail.`,
+    withoutInterlock: (who: string): string =>
+      `Check the tokens that ${who} issued in that time, because nothing stops a TSA without an interlock.`,
+    withheld: (who: string): string => `Check where the TSA software of ${who} takes its time from.`,
+    doubt:
+      'Check important documents that were stamped in the period in doubt (taactl check), and stamp them again if they get no Yes.',
+    gap: 'If you issued tokens in that time, check them (taactl check), and stamp the documents again if they get no Yes.',
+    noAudit: (who: string): string =>
+      `Unless you switched ${who} off on purpose, check the host and its connection to the TAA.`,
+    inconclusive: (who: string): string =>
+      `Check the clock of ${who}, and the delay of the network between that host and the TAA.`,
+    noToken: (who: string): string => `Check that ${who} answers the TAA’s requests with valid tokens.`,
+    notCertified: 'If your TSAs should be in service, check that they run and can reach the TAA.',
+    restriction: (who: string): string =>
+      `If ${who} should be in service again, ask the TAA to lift the restriction.`,
+  },
+};
+
+export type ResultMessages = typeof english;
+
+const japanese: ResultMessages = {
+  whatToDo: '必要なご対応',
+  alsoThisMonth: 'この月のその他の事項',
+  list: (names) => names.join('、'),
+  tsaCount: (count) => `TSA ${count}台`,
+  month: ({ year, month }) => `${year}年${month}月`,
+  day: dayJa,
+  days: (first, last, year) => {
+    if (first === null) return `${dayJa(last, year)}まで`;
+    if (!isSameMonth(first, last)) return `${dayJa(first, year)}～${dayJa(last, year)}`;
+    return first.day === last.day ? dayJa(last, year) : `${dayJa(first, year)}～${last.day}日`;
+  },
+  allPassed: (who, count, month) => `${who} は、${month}の監査${count}回すべてに合格しました。`,
+  noneFailed: (who, passed, all, month) =>
+    `${who} は、${month}の監査${all}回のうち${passed}回に合格し、不合格はありませんでした。`,
+  noAudits: (month) => `${month}に監査を受けたTSAはありません。`,
+  nonePassed: (month) => `${month}には、時刻差証明書を発行できた監査がありません。`,
+  failed: (who, count, when, several) =>
+    `${who} は、${when}の監査で${several ? '合計' : ''}${count}回不合格になりました。`,
+  withheld: (who, count) => `${who} が時刻の誤ったトークンを${count}件作成し、ゲートが差し止めました。`,
+  inDoubt: (who, count) =>
+    `${who} の時刻差証明書${count}件に疑義があります。証明書発行の回数には含めていません。`,
+  outages: (count, length, when) =>
+    count === 1
+      ? `${when}に、TAAが${length}停止しました。`
+      : `${when}に、TAAが${count}回、合計${length}停止しました。`,
+  unserved: (who, length, cause, several) =>
+    `${who} に、${several ? '1台あたり最大' : ''}${length}の非稼働時間がありました。原因：${cause}。`,
+  unaudited: (who, length, cause, several) =>
+    `${who} に、監査の合格がない時間が${several ? '1台あたり最大' : ''}${length}ありました。原因：${cause}。`,
+  uncovered: (who, length, several) =>
+    `${who} に、有効な時刻差証明書のない時間が${several ? '1台あたり最大' : ''}${length}ありました。`,
+  events: {
+    keyCompromised: ({ who, count, when }) =>
+      `${when}に、${who ?? 'TAA'} の鍵の危殆化が${count === 1 ? '' : `${count}件`}報告されました。`,
+    doubt: ({ who, count, when, cause }) =>
+      `${who ?? 'ご利用のTSA'} の${when}の証拠に、疑義が${count === 1 ? '' : `${count}件`}あります${becauseJa(cause)}。`,
+    recordsLost: ({ when }) => `${when}のTAAの記録が失われました。`,
+    emergency: ({ who, count, when }) =>
+      `${when}に、TAAは${who === null ? '' : ` ${who} の`}サービスを${timesJa(count)}緊急停止しました。`,
+    hold: ({ who, when }) => `TAAの復旧に伴い、${when}に ${who ?? 'ご利用のTSA'} の監査を保留しました。`,
+    stop: ({ who, count, when }) =>
+      `${when}に、${who ?? 'ご利用のTSA'} への停止指示が${count === 1 ? '' : `${count}件`}出ていました。`,
+    incident: ({ count, when, cause }) => `${when}に、TAAは障害を${count}件記録しました${becauseJa(cause)}。`,
+    keySuspended: ({ who, count, when }) =>
+      `${when}に、${who ?? 'ご利用のTSA'} の鍵を${timesJa(count)}一時停止しました。`,
+    interruption: ({ who, count, when }) =>
+      `${when}に、TAAは${who === null ? '' : ` ${who} の`}サービスを${timesJa(count)}計画停止しました。`,
+    termination: ({ when }) => `${when}に、TAAはサービスの提供を終了しました。`,
+  },
+  atSite: (sites) => `拠点 ${sites}`,
+  unknownEvent: (kind, when) => `${when}に、TAAは種類「${kind}」の事象を記録しました。`,
+  doubtsIncomplete: '過去の疑義の登録が完了していません。この月に該当するものがあれば、訂正版を発行します。',
+  retired: (who, day) =>
+    `${who} は${day === null ? '廃止済みです' : `${day}に廃止されました`}。廃止後の時間は集計に含めていません。`,
+  notStarted: (who) => `${who} は、月末の時点で初回の監査を受けていません。`,
+  advice: {
+    nothing: 'ご対応は不要です。このレポートを保管してください。',
+    ownKey: (who) => `${who} の危殆化した鍵が未交換であれば交換し、新しい鍵の登録をTAAに依頼してください。`,
+    failed: (who) => `${who} の時計がずれた原因を調べ、不合格が続いていれば時計を合わせてください。`,
+    withoutInterlock: (who) =>
+      `インターロックのないTSAは自動では停止しないため、その間に ${who} が発行したトークンを確認してください。`,
+    withheld: (who) => `${who} のTSAソフトウェアが参照している時刻を確認してください。`,
+    doubt:
+      '疑義の期間にタイムスタンプを付けた重要な文書を検証し（taactl check）、判定が「はい」でなければ付け直してください。',
+    gap: 'その間に発行したトークンがあれば検証し（taactl check）、判定が「はい」でなければタイムスタンプを付け直してください。',
+    noAudit: (who) => `${who} を意図して止めたのでなければ、ホストとTAAへの接続を確認してください。`,
+    inconclusive: (who) => `${who} の時計と、TAAとの間の通信の遅延を確認してください。`,
+    noToken: (who) => `${who} がTAAの要求に有効なトークンを返すことを確認してください。`,
+    notCertified: '運用中のTSAがあれば、TSAが動作していて、TAAに接続できることを確認してください。',
+    restriction: (who) => `${who} の運用を再開する場合は、制限の解除をTAAに依頼してください。`,
+  },
+};
+
+export const resultMessagesIn = (language: Language): ResultMessages =>
+  language === 'ja' ? japanese : english;

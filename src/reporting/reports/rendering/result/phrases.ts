@@ -1,0 +1,61 @@
+/** Names TSAs and days in the sentences of a report's result. */
+
+import { DAY, taiNs, type TaiNs } from '#base/time/types.js';
+import type { RenderContext } from '../context.js';
+import { countText } from '../figures.js';
+import { nameOf } from '../names.js';
+import { resultMessagesIn, type CalendarDay, type ResultMessages } from './messages.js';
+
+/** More TSAs are counted instead of named. */
+const MAX_NAMED = 3;
+
+export class Phrases {
+  readonly say: ResultMessages;
+  readonly #shown: RenderContext;
+  readonly #first: CalendarDay;
+
+  constructor(shown: RenderContext) {
+    this.#shown = shown;
+    this.say = resultMessagesIn(shown.language);
+    this.#first = this.#dayOf(shown.report.content.period.from);
+  }
+
+  who(devices: readonly { readonly device: string }[]): string {
+    const ids = [...new Set(devices.map(({ device }) => device))];
+    if (ids.length > MAX_NAMED) return this.say.tsaCount(countText(ids.length));
+    return this.say.list(ids.map((id) => nameOf(this.#shown.names, id)));
+  }
+
+  get month(): string {
+    return this.say.month(this.#first);
+  }
+
+  day(time: TaiNs): string {
+    return this.say.day(this.#dayOf(time), this.#first.year);
+  }
+
+  /**
+   * The days in UTC from the first beginning to the last end.
+   * @param periods not empty; `from` is null if unknown, and `to` is exclusive unless it equals `from`
+   */
+  days(periods: readonly Readonly<{ from: TaiNs | null; to: TaiNs }>[]): string {
+    const first = periods
+      .map(({ from }) => from)
+      .reduce((a, b) => (a === null || b === null ? null : a < b ? a : b));
+    const last = periods
+      .map(({ from, to }) => (from === to ? to : taiNs(to - 1n)))
+      .reduce((a, b) => (a > b ? a : b));
+    return this.say.days(first === null ? null : this.#dayOf(first), this.#dayOf(last), this.#first.year);
+  }
+
+  /** A day of the month (1 … 31) as a period for `days`. */
+  spanOfDay(day: number): Readonly<{ from: TaiNs; to: TaiNs }> {
+    const from = taiNs(this.#shown.report.content.period.from + BigInt(day - 1) * DAY);
+    return { from, to: from };
+  }
+
+  #dayOf(time: TaiNs): CalendarDay {
+    const [year = 0, month = 0, day = 0] = this.#shown.utc(time).split(/[- ]/).map(Number);
+    return { year, month, day };
+  }
+}
