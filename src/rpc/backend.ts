@@ -7,6 +7,7 @@ import type { LastResults } from '#state-machine/audits/device-condition.js';
 import type { StateMachine } from '#state-machine/api.js';
 import type { AuditPolicy, ClusterPolicy, Device } from '#state-machine/model.js';
 import type { SubscriberState } from '#state-machine/subscribers/subscribers.js';
+import type { ReportBackground } from '#reporting/reports/core/background.js';
 import type { Concern } from '#reporting/history/concerns/concern.js';
 import type { AuditQuery } from '#reporting/history/past-audits.js';
 import type { RecordAnswer, RecordQuery } from '#reporting/history/past-records.js';
@@ -125,6 +126,8 @@ export interface ConfirmedReport extends RecordedReport {
   readonly leaf: number;
   /** The hash under which its file is kept among the documents. */
   readonly document: Uint8Array;
+  /** The number of leaves from which it was derived. */
+  readonly size: number;
   readonly confirmedBy: string;
   readonly confirmedLeaf: number;
 }
@@ -133,6 +136,8 @@ export interface ConfirmedReport extends RecordedReport {
 export interface SubscriberIndexBackend {
   /** All reports on record, oldest first. */
   reports(subscriber: string): Promise<readonly ConfirmedReport[]>;
+  /** What the pages of a report need from the first `size` leaves. */
+  reportBackground(subscriber: string, size: number): Promise<ReportBackground>;
   /** In the order in which they were recorded. */
   concerns(subscriber: string): Promise<readonly Concern[]>;
   /** Hashes of detached bodies: the special notes for its reports, and the time-stamping units that these devices ever had. */

@@ -35,7 +35,7 @@ import { MonthlyReports } from './reporting/monthly-reports.js';
 import { NtpService } from './ntp/service.js';
 import { indexRefusal } from './monitors/history-copies.js';
 import { NodeHistory } from './backends/node-history.js';
-import { startNoticeDelivery, oldestWaitingAge } from './delivery/index.js';
+import { startNoticeDelivery, oldestWaitingAge, type Delivery } from './delivery/index.js';
 import { ReplicationMonitor } from './monitors/replication.js';
 import { diskProbeIn } from './monitors/disk-probe.js';
 import { ProgressMonitor } from './monitors/progress.js';
@@ -89,7 +89,11 @@ export function openComponents(
   );
   core.useLeapList(leap);
   hostEnvironment.usedLeapList = () => leap.list;
-  const delivery = closers.add(startNoticeDelivery(core, config.notices, logger));
+  const delivery: Delivery = closers.add(
+    startNoticeDelivery(core, config.notices, logger, (subscriber, size) =>
+      served.backend.subscriberIndex.reportBackground(subscriber, size),
+    ),
+  );
   const roots = closers.add(new TrustedRoots(core, logger));
   const useTls = (material: TlsMaterial): void => {
     const tls = roots.restrict(material);

@@ -8,7 +8,7 @@ import type { MailTestResult } from '#rpc/backend.js';
 import { formatUtcOf } from '#base/time/utc-label.js';
 import { noticeConfigWarnings, type NoticeConfig } from '../config/notices.js';
 import { MailAccountCheck } from './account-check.js';
-import { ReportAttachments } from './report-attachments.js';
+import { ReportAttachments, type FindBackground } from './report-attachments.js';
 import { Dispatcher, type DispatcherHost } from './dispatcher.js';
 import { sendTestMail } from './mail-test.js';
 import { SmtpTransport } from './smtp.js';
@@ -22,7 +22,12 @@ export interface Delivery {
   close(): void;
 }
 
-export function startNoticeDelivery(core: NodeCore, config: NoticeConfig, logger: Logger): Delivery {
+export function startNoticeDelivery(
+  core: NodeCore,
+  config: NoticeConfig,
+  logger: Logger,
+  findBackground: FindBackground,
+): Delivery {
   const { smtp, issuer } = config;
   const { genesis, node, environment } = core.options;
   const { clusterId: cluster } = genesis;
@@ -40,7 +45,7 @@ export function startNoticeDelivery(core: NodeCore, config: NoticeConfig, logger
     ca: config.webhook.ca,
     variables: process.env,
   });
-  const reports = new ReportAttachments(core, issuer ?? cluster);
+  const reports = new ReportAttachments(core, issuer ?? cluster, findBackground);
   const email = smtp === null ? null : new SmtpTransport(smtp, cluster);
   const host = createDispatcherHost(core, reports);
   const dispatcher = new Dispatcher(host, { email, webhook }, logger);

@@ -125,6 +125,16 @@ test('files arrive as they are; those that are too large for the server are name
   );
 });
 
+test('the result of a report opens its e-mail, even if the pages are too large to attach', async (t) => {
+  const { server, transport } = await mailServer(t);
+  const pages = { ...file('a.pdf', MAX_ATTACHED_BYTES), summary: 'tsa-2 failed 3 audits on 12 November.' };
+  for (const files of [[pages, file('a.cbor', 10)], [file('a.cbor', 10)]])
+    await transport().send({ ...envelope, files });
+  const [withResult = '', without = ''] = server.received.map(({ raw }) => readMail(raw).text);
+  t.regex(withResult, /^tsa-2 failed 3 audits on 12 November\.\n\nThese files .*: a\.pdf\n\nOne line/);
+  t.regex(without, /^One line/);
+});
+
 test('a report is not stripped of its files because the account is at fault', async (t) => {
   const { server, transport } = await mailServer(t);
   server.replies['.'] = () => '554 5.2.252 SendAsDenied';
