@@ -2,7 +2,7 @@
 
 import type { CausedSpan, DeviceReport } from '../core/format.js';
 import { addSpan, longestSpans } from '../core/spans.js';
-import { countText, lengthText } from './figures.js';
+import { lengthText } from './figures.js';
 import { fromTo, listed, MAX_ROWS } from './lists.js';
 import type { Block } from './page.js';
 import type { RenderContext } from './context.js';

@@ -42,7 +42,7 @@ function isOfRetirement({ kind, device, since, until }: ReportedConcern, shown: 
   const { period } = shown.report.content;
   const lasted = { from: since ?? period.from, to: until ?? period.to };
   return (
-    kind === 'termination' || shown.serviceEndOf(device).notOwed.some((span) => intersectSpans(span, lasted))
+    kind === 'termination' || shown.serviceEndOf(device).retired.some((span) => intersectSpans(span, lasted))
   );
 }
 
@@ -50,7 +50,7 @@ function isOfRetirement({ kind, device, since, until }: ReportedConcern, shown: 
 function isLeftOver({ kind, device, since, reported }: ReportedConcern, shown: RenderContext): boolean {
   const { period } = shown.report.content;
   if (kind === 'termination') return (since ?? reported) < period.from;
-  const isRestriction = kind === 'stop' || kind === 'hold';
+  const isRestriction = ['stop', 'hold', 'keySuspended'].includes(kind);
   const isOwed = (): boolean => subtractSpans([period], shown.serviceEndOf(device).notOwed).length > 0;
   return isRestriction && reported < period.from && !isOwed();
 }

@@ -48,7 +48,7 @@ const english = {
     `${total}, of which ${certified} ${certified === '1' ? 'was' : 'were'} certified`,
   uncoveredShort: 'Without certificate',
   uncoveredText:
-    'Time that no valid certificate covers. A certificate stays valid for longer than the permission to issue, so a short outage leaves no such gap.',
+    'Time that no valid certificate covers. A certificate in doubt is not valid. A certificate stays valid for longer than the permission to issue, so a short outage leaves no such gap.',
   uncoveredUnstoppedText: 'Time that no valid certificate covers, not counting stops.',
   availability: 'Availability',
   availabilityOfAll: 'Mean availability',
@@ -90,7 +90,7 @@ const english = {
     stop: 'ordered to stop',
     hold: 'held after a recovery of the TAA',
     interruption: 'service suspended or ended',
-    keySuspended: 'key of the TSA suspended',
+    keySuspended: 'key of the TSA suspended or stolen',
     recordsLost: 'outage of the TAA, with loss of records',
     outage: 'outage of the TAA',
     failed: 'clock outside the limit',
@@ -126,6 +126,8 @@ const english = {
   undecided: 'Other',
   range: (reference: string): string => `TSA - ${reference} [ms]`,
   undecidedText: 'Audits that neither passed nor failed: they were inconclusive, given up, or not finished.',
+  rangeText:
+    'The range of the clock errors that the audits measured, including their uncertainty. Plus means that the TSA was ahead.',
   method: 'Method',
   byToken: 'by time-stamp tokens, without interlock',
   byTokenText:
@@ -290,7 +292,7 @@ const japanese: ReportMessages = {
   auditsOf: (total, certified) => `${total}回（うち証明書発行 ${certified}回）`,
   uncoveredShort: '空白期間',
   uncoveredText:
-    '有効な時刻差証明書のない時間です。証明書は発行の許可よりも長く有効なため、短い停止では空白期間は生じません。',
+    '有効な時刻差証明書のない時間です。疑義のある証明書は有効としません。証明書は発行の許可よりも長く有効なため、短い停止では空白期間は生じません。',
   uncoveredUnstoppedText: '有効な時刻差証明書のない時間です（停止指示中を除く）。',
   availability: '稼働率',
   availabilityOfAll: '平均稼働率',
@@ -329,7 +331,7 @@ const japanese: ReportMessages = {
     stop: '停止指示',
     hold: 'TAAの復旧後の保留',
     interruption: 'サービスの停止または終了',
-    keySuspended: 'TSAの鍵の一時停止',
+    keySuspended: 'TSAの鍵の一時停止または危殆化',
     recordsLost: 'TAAの停止（記録の消失あり）',
     outage: 'TAAの停止',
     failed: '時刻差が許容範囲を超過',
@@ -365,6 +367,7 @@ const japanese: ReportMessages = {
   undecided: 'その他',
   range: (reference) => `TSA－${reference} [ms]`,
   undecidedText: '合格にも不合格にもならなかった監査（判定不能、取りやめ、結果待ち）です。',
+  rangeText: '監査で測定した時刻差の範囲です（測定の不確かさを含む）。プラスはTSAの時計の進みを表します。',
   method: '監査の方法',
   byToken: 'タイムスタンプトークンによる監査（インターロックなし）',
   byTokenText:

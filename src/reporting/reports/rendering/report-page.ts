@@ -157,11 +157,11 @@ function results(shown: RenderContext): readonly Block[] {
     {
       kind: 'table',
       columns: [
-        { title: words.device, width: 19 },
-        { title: words.availability, width: 14, right: true },
+        { title: words.device, width: 20 },
+        { title: words.availability, width: 13, right: true },
         { title: words.unservedShort, width: 15, right: true },
         { title: words.uncoveredShort, width: 15, right: true },
-        { title: words.certified, width: 11, right: true },
+        { title: words.certified, width: 13, right: true },
         ...(hasDoubts ? [{ title: words.inDoubt, width: 10, right: true }] : []),
         { title: words.failed, width: 9, right: true },
         { title: words.undecided, width: 9, right: true },
@@ -188,7 +188,7 @@ function results(shown: RenderContext): readonly Block[] {
 }
 
 /** Explains the columns of the table of results. */
-function terms({ report, words, serviceEndOf, hasAvailability }: RenderContext): readonly Block[] {
+function terms({ report, words, reference, serviceEndOf, hasAvailability }: RenderContext): readonly Block[] {
   const { devices } = report.content;
   const isCut = devices.some(({ device }) => serviceEndOf(device).notOwed.length > 0);
   const rows = [
@@ -201,6 +201,7 @@ function terms({ report, words, serviceEndOf, hasAvailability }: RenderContext):
     ...(devices.some(({ audits }) => othersOf(audits) > 0)
       ? [[words.undecided, words.undecidedText] as const]
       : []),
+    [words.range(reference), words.rangeText] as const,
     ...(isCut ? [[words.leftOut, words.leftOutText] as const] : []),
   ];
   return [part(words.terms), { kind: 'facts', rows }];

@@ -15,7 +15,9 @@ export interface ServiceEnd {
   readonly ended: TaiNs | null;
   /** Since when the TSA is retired at the end of the month; null if it is not. The end of a whole subscriber's service retires no TSA. */
   readonly retiredSince: TaiNs | null;
-  /** The periods of retirement, and the time after the end. */
+  /** The periods of retirement, which include the time after the TSA's own termination. */
+  readonly retired: Spans;
+  /** Those periods, and the time after any other termination. */
   readonly notOwed: Spans;
 }
 
@@ -36,15 +38,19 @@ export function serviceEndsOf(
   for (const { device, from, to } of background?.retirements ?? [])
     if (from < period.to) retirements.get(device)?.push({ from, to: to ?? period.to });
   return (device) => {
-    const [ownEnd, retired] = [ends.get(device) ?? null, retirements.get(device) ?? []];
+    const [ownEnd, periods] = [ends.get(device) ?? null, retirements.get(device) ?? []];
     const ended = earliest([ownEnd, ends.get('') ?? null]);
-    const notOwed: Span[] = [];
-    for (const span of [...retired, { from: ended ?? period.to, to: period.to }]) {
-      const inMonth = intersectSpans(span, period);
-      if (inMonth !== null) addSpan(notOwed, inMonth);
-    }
-    const lasting = retired.find(({ to }) => to >= period.to)?.from ?? null;
-    return { ended, retiredSince: earliest([lasting, ownEnd]), notOwed };
+    const withTimeAfter = (end: TaiNs | null): Spans => {
+      const spans: Span[] = [];
+      for (const span of [...periods, { from: end ?? period.to, to: period.to }]) {
+        const inMonth = intersectSpans(span, period);
+        if (inMonth !== null) addSpan(spans, inMonth);
+      }
+      return spans;
+    };
+    const lasting = periods.find(({ to }) => to >= period.to)?.from ?? null;
+    const retiredSince = earliest([lasting, ownEnd]);
+    return { ended, retiredSince, retired: withTimeAfter(ownEnd), notOwed: withTimeAfter(ended) };
   };
 }
 

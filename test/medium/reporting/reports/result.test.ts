@@ -75,7 +75,10 @@ test('a stolen key comes before failed audits, and the advice covers both', asyn
   const [device] = log.cluster.stateMachine.devices();
   log.order('2026-11-15', unitStolen(device?.id ?? '', '2026-11-10'));
   const { sentence, advice, others } = await novemberPages(log);
-  t.regex(sentence, /^A key of tsa-\d was reported as stolen on 15 November\.$/);
+  t.regex(
+    sentence,
+    /^A key of tsa-\d was reported as stolen on 15 November \(key of a time-stamping unit\)\.$/,
+  );
   t.regex(others[0] ?? '', /^tsa-2 failed 3 audits/);
   t.regex(advice.join('\n'), /^Replace the stolen key.*\nFind out why.*\nCheck important documents/);
 });
@@ -90,7 +93,18 @@ test('of two losses of service the longer is named first, whoever caused it', as
   const log = new LastHours();
   log.audits(1, 2);
   log.idle(10, 240);
-  t.regex((await novemberPages(log)).sentence, /^tsa-1 was without service for 3 h 5\d min: no audit/);
+  t.regex((await novemberPages(log)).sentence, /^tsa-1 was without service for 3 h 48 min: no audit/);
+});
+
+test('a restriction that outlasts the month is not given an end', async (t) => {
+  const log = new LastHours();
+  log.idle(4, 228);
+  log.audits(230, 238);
+  log.order(minute(239), { command: 'stopClient', device: log.device, reason: 'unpaid' });
+  t.like(await novemberPages(log), {
+    sentence: 'An order to stop applied to tsa-1 from 30 November on.',
+    advice: ['If tsa-1 should be in service again, ask the TAA to lift the restriction.'],
+  });
 });
 
 test('a short loss of service does not hide an incident', async (t) => {

@@ -47,7 +47,7 @@ test('the availability counts the time before a termination, and none after it',
   const page = pageOf(report, { source });
   t.regex(
     page,
-    /is retired since 30 November.*Service ended\n2026-11-30 20:41:00.*Availability\n(74\.9|75\.0)/s,
+    /was retired on 30 November.*Service ended\n2026-11-30 20:41:00.*Availability\n(74\.9|75\.0)/s,
   );
   t.notRegex(page, /service suspended or ended/);
   const concerns = report.content.concerns.map((concern) => ({ ...concern, device: 'd-other' }));

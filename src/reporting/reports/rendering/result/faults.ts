@@ -103,7 +103,7 @@ function certificatesInDoubt(devices: readonly DeviceReport[], phrases: Phrases)
 /** @param events all of one kind */
 function eventFault(
   events: readonly ReportedConcern[],
-  { report, language }: RenderContext,
+  { language }: RenderContext,
   phrases: Phrases,
 ): readonly Fault[] {
   const [first] = events;
@@ -112,9 +112,9 @@ function eventFault(
   const kind = concernKinds.find((known) => known === first.kind);
   const when = phrases.days(
     events.map(({ since, until, reported }) => {
-      if (kind === 'keyCompromised') return { from: reported, to: reported };
+      if (kind === 'keyCompromised' || kind === 'incident') return { from: reported, to: reported };
       if (kind === 'termination') return { from: since, to: since ?? reported };
-      return { from: since, to: until ?? report.content.period.to };
+      return { from: since, to: until };
     }),
   );
   if (kind === undefined) return [{ sentence: say.unknownEvent(first.kind, when), advice: [] }];
@@ -128,7 +128,9 @@ function eventFault(
     // One record that concerns several TSAs is one event.
     count: new Set(named.map(({ leaf }) => leaf)).size,
     when,
-    cause: named.every(({ cause }) => cause === first.cause) ? causeTitle(kind, first.cause, language) : '',
+    cause: named.every(({ cause }) => cause === named[0]?.cause)
+      ? causeTitle(kind, named[0]?.cause ?? '', language)
+      : '',
   });
   return [{ sentence, advice: adviceAbout(kind, ofTsas, phrases) }];
 }
@@ -141,9 +143,11 @@ function adviceAbout(
   const { advice } = phrases.say;
   if (kind === 'doubt' || kind === 'recordsLost') return [advice.doubt];
   if (kind === 'keyCompromised') return ofTsas.length === 0 ? [] : [advice.ownKey(phrases.who(ofTsas))];
+  if (kind === 'termination') return [advice.ended];
   const lasting = ofTsas.filter(({ until }) => until === null);
-  const isRestriction = kind === 'stop' || kind === 'hold';
-  return isRestriction && lasting.length > 0 ? [advice.restriction(phrases.who(lasting))] : [];
+  if (lasting.length === 0) return [];
+  if (kind === 'keySuspended') return [advice.suspendedKey(phrases.who(lasting))];
+  return kind === 'stop' || kind === 'hold' ? [advice.restriction(phrases.who(lasting))] : [];
 }
 
 /** An outage is no fault for a subscriber whose TSAs were all retired at the time. */

@@ -52,6 +52,7 @@ const english = {
     if (!isSameMonth(first, last)) return `from ${dayEn(first, year)} to ${dayEn(last, year)}`;
     return first.day === last.day ? `on ${dayEn(last, year)}` : `from ${first.day} to ${dayEn(last, year)}`;
   },
+  fromDay: (day: string): string => `from ${day} on`,
   allPassed: (who: string, count: string, month: string): string =>
     `${who} passed ${count === '1' ? 'the only audit' : `all ${count} audits`} in ${month}.`,
   noneFailed: (who: string, passed: string, all: string, month: string): string =>
@@ -75,8 +76,8 @@ const english = {
   uncovered: (who: string, length: string, several: boolean): string =>
     `${who} had no valid certificate for ${several ? `up to ${length} each` : length}.`,
   events: {
-    keyCompromised: ({ who, count, when }) =>
-      `${count === 1 ? 'A key' : `${count} keys`} of ${who ?? 'the TAA'} ${count === 1 ? 'was' : 'were'} reported as stolen ${when}.`,
+    keyCompromised: ({ who, count, when, cause }) =>
+      `${count === 1 ? 'A key' : `${count} keys`} of ${who ?? 'the TAA'} ${count === 1 ? 'was' : 'were'} reported as stolen ${when}${because(cause)}.`,
     doubt: ({ who, count, when, cause }) =>
       `The evidence about ${who ?? 'your TSAs'} is in doubt for ${count === 1 ? 'a period' : `${count} periods`} ${when}${because(cause)}.`,
     recordsLost: ({ when }) => `The TAA lost records that it made ${when}.`,
@@ -98,8 +99,9 @@ const english = {
     `The TAA recorded an event of the kind “${kind}” ${when}.`,
   doubtsIncomplete:
     'The TAA has not yet entered all earlier causes of doubt. If they affect this month, a correction will follow.',
-  retired: (who: string, day: string | null, several: boolean): string =>
-    `${who} ${several ? 'are' : 'is'} retired${day === null ? '' : ` since ${day}`}. Time in retirement does not count.`,
+  /** @param day null for several TSAs */
+  retired: (who: string, day: string | null): string =>
+    `${who} ${day === null ? 'are retired' : `was retired on ${day}`}. Time in retirement does not count.`,
   notStarted: (who: string): string =>
     `The first audit of ${who} had not taken place by the end of the month.`,
   advice: {
@@ -120,6 +122,10 @@ const english = {
       `Check the clock of ${who}, and the delay of the network between that host and the TAA.`,
     noToken: (who: string): string => `Check that ${who} answers the TAA’s requests with valid tokens.`,
     notCertified: 'If your TSAs should be in service, check that they run and can reach the TAA.',
+    ended:
+      'Keep your reports and certificates. Tokens that you issue after the end get no Yes from this TAA.',
+    suspendedKey: (who: string): string =>
+      `If ${who} still needs the suspended key, ask the TAA to restore the key.`,
     restriction: (who: string): string =>
       `If ${who} should be in service again, ask the TAA to lift the restriction.`,
   },
@@ -139,6 +145,7 @@ const japanese: ResultMessages = {
     if (!isSameMonth(first, last)) return `${dayJa(first, year)}～${dayJa(last, year)}`;
     return first.day === last.day ? dayJa(last, year) : `${dayJa(first, year)}～${last.day}日`;
   },
+  fromDay: (day) => `${day}以降`,
   allPassed: (who, count, month) => `${who} は、${month}の監査${count}回すべてに合格しました。`,
   noneFailed: (who, passed, all, month) =>
     `${who} は、${month}の監査${all}回のうち${passed}回に合格し、不合格はありませんでした。`,
@@ -160,8 +167,8 @@ const japanese: ResultMessages = {
   uncovered: (who, length, several) =>
     `${who} に、有効な時刻差証明書のない時間が${several ? '1台あたり最大' : ''}${length}ありました。`,
   events: {
-    keyCompromised: ({ who, count, when }) =>
-      `${when}に、${who ?? 'TAA'} の鍵の危殆化が${count === 1 ? '' : `${count}件`}報告されました。`,
+    keyCompromised: ({ who, count, when, cause }) =>
+      `${when}に、${who ?? 'TAA'} の鍵の危殆化が${count === 1 ? '' : `${count}件`}報告されました${becauseJa(cause)}。`,
     doubt: ({ who, count, when, cause }) =>
       `${who ?? 'ご利用のTSA'} の${when}の証拠に、疑義が${count === 1 ? '' : `${count}件`}あります${becauseJa(cause)}。`,
     recordsLost: ({ when }) => `${when}のTAAの記録が失われました。`,
@@ -197,6 +204,10 @@ const japanese: ResultMessages = {
     inconclusive: (who) => `${who} の時計と、TAAとの間の通信の遅延を確認してください。`,
     noToken: (who) => `${who} がTAAの要求に有効なトークンを返すことを確認してください。`,
     notCertified: '運用中のTSAがあれば、TSAが動作していて、TAAに接続できることを確認してください。',
+    ended:
+      'レポートと時刻差証明書を保管してください。終了後に発行したトークンは、このTAAの判定で「はい」になりません。',
+    suspendedKey: (who) =>
+      `${who} が一時停止中の鍵を今後も使う場合は、一時停止の解除をTAAに依頼してください。`,
     restriction: (who) => `${who} の運用を再開する場合は、制限の解除をTAAに依頼してください。`,
   },
 };

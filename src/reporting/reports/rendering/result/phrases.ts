@@ -36,14 +36,17 @@ export class Phrases {
 
   /**
    * The days in UTC from the first beginning to the last end.
-   * @param periods not empty; `from` is null if unknown, and `to` is exclusive unless it equals `from`
+   * @param periods not empty; `from` is null if unknown; `to` is null if the period goes on, and exclusive unless it equals `from`
    */
-  days(periods: readonly Readonly<{ from: TaiNs | null; to: TaiNs }>[]): string {
+  days(periods: readonly Readonly<{ from: TaiNs | null; to: TaiNs | null }>[]): string {
     const first = periods
       .map(({ from }) => from)
       .reduce((a, b) => (a === null || b === null ? null : a < b ? a : b));
+    if (first !== null && periods.some(({ to }) => to === null)) return this.say.fromDay(this.day(first));
     const last = periods
-      .map(({ from, to }) => (from === to ? to : taiNs(to - 1n)))
+      .map(({ from, to }) =>
+        from !== null && from === to ? from : taiNs((to ?? this.#shown.report.content.period.to) - 1n),
+      )
       .reduce((a, b) => (a > b ? a : b));
     return this.say.days(first === null ? null : this.#dayOf(first), this.#dayOf(last), this.#first.year);
   }

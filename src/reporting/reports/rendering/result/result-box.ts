@@ -62,7 +62,7 @@ function remarks({ report, serviceEndOf }: RenderContext, phrases: Phrases): rea
   const waiting = devices.filter(isWaiting);
   const day = since === null ? null : phrases.day(since);
   return [
-    ...(retired.length === 0 ? [] : [phrases.say.retired(phrases.who(retired), day, retired.length > 1)]),
+    ...(retired.length === 0 ? [] : [phrases.say.retired(phrases.who(retired), day)]),
     ...(waiting.length === 0 ? [] : [phrases.say.notStarted(phrases.who(waiting))]),
   ];
 }
