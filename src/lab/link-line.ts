@@ -100,7 +100,10 @@ export class Pipe {
     let [passed, left] = [0, maxBytes];
     for (const sent of this.#waiting) {
       if (sent.due > now) break;
-      if (typeof sent.data === 'string') return this.#finish(sent.data);
+      if (typeof sent.data === 'string') {
+        this.#finish(sent.data);
+        return;
+      }
       const part = sent.data.subarray(0, Math.min(left, sent.data.length));
       this.#to.write(part);
       this.#bytes -= part.length;
