@@ -12,8 +12,10 @@ import {
 } from '@grpc/grpc-js';
 import type { MethodDefinition } from '@grpc/proto-loader';
 import { secureContextOptions, type TlsMaterial } from '#platform/pki/tls.js';
+import { LOG_WINDOW_BYTES } from '#platform/wire/clients.js';
 import { serviceDefinition, type ServiceName } from '#platform/wire/descriptor.js';
 import type { HostPort } from '#platform/wire/host-port.js';
+import { NODE_PING_MS, SILENCE_MS, SilenceWatch, withoutPingTimeout } from '#platform/wire/silence-watch.js';
 import { adminHandlers } from './services/admin-service.js';
 import { listenerNames, type ListenerName } from './access.js';
 import { TlsListener, type AcceptErrorListener } from './connections.js';
@@ -185,6 +187,8 @@ function createListener(
   // Each open call can hold an incomplete message of the maximum size, so the laboratory's higher limit applies only in a laboratory.
   const used = served[name].filter((service) => service !== 'taa.v1.LabService' || backend.lab !== null);
   const largest = Math.max(...used.map((service) => largestRequest(service, limits)));
+  // Peers and staff read the log through a large window, behind which a ping may wait for longer than its timeout.
+  const sendsLog = name !== 'clients';
   const server = new Server({
     interceptors: [withUploadWindow(auth.interceptor)],
     // Twice our own limit: a slightly longer message is refused with a reason (./handlers.ts), a larger one by grpc-js without.
@@ -192,10 +196,9 @@ function createListener(
     'grpc.max_concurrent_streams': 256,
     // Channelz would update statistics that nobody reads with every message.
     'grpc.enable_channelz': 0,
-    // A dead connection is detected within 15 s, and its streams are freed. To a peer, a ping may wait behind a whole window of
-    // data, and on a slow line it needs as much time as the pings of the peer itself (./peers/subscription.ts).
-    'grpc.keepalive_time_ms': 10_000,
-    'grpc.keepalive_timeout_ms': name === 'peers' ? 30_000 : 5_000,
+    // A dead connection is detected within 15 s, and its streams are freed.
+    'grpc.keepalive_time_ms': NODE_PING_MS,
+    ...(sendsLog ? withoutPingTimeout : { 'grpc.keepalive_timeout_ms': SILENCE_MS - NODE_PING_MS }),
     // A connection without any call is closed. A client opens it again for its next survey.
     'grpc.max_connection_idle_ms': 90_000,
   });
@@ -247,7 +250,10 @@ function createListener(
     maxTotal: limits.connections[name],
     maxPerCertificate: limits.connectionsPerCertificate,
     verifyPeer: name === 'peers' ? (caller) => options.peers.refusalOf(caller) : null,
-    accept: (socket) => injector.injectConnection(socket),
+    accept: (socket) => {
+      if (sendsLog) new SilenceWatch(socket, () => socket.destroy(), LOG_WINDOW_BYTES);
+      injector.injectConnection(socket);
+    },
   });
   return { name, server, connections, health };
 }

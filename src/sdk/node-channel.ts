@@ -3,14 +3,11 @@
  * message types; protobuf conversion happens here.
  */
 
-import { connectivityState, type ClientDuplexStream, type ServiceError } from '@grpc/grpc-js';
+import { connectivityState, type ClientDuplexStream, type MethodDefinition } from '@grpc/grpc-js';
 import { orNull } from '#base/cbor-reader.js';
 import { decodeMembershipSteps } from '#evidence/members/membership-chain.js';
 import { openClient, type Clients } from '#platform/wire/clients.js';
 import { serviceDefinition } from '#platform/wire/descriptor.js';
-import type { GetCheckpointResponse__Output } from '#platform/wire/gen/taa/v1/GetCheckpointResponse.js';
-import type { GetReceiptRequest } from '#platform/wire/gen/taa/v1/GetReceiptRequest.js';
-import type { GetReceiptResponse__Output } from '#platform/wire/gen/taa/v1/GetReceiptResponse.js';
 import type { GetReportRequest } from '#platform/wire/gen/taa/v1/GetReportRequest.js';
 import type { GetReportResponse__Output } from '#platform/wire/gen/taa/v1/GetReportResponse.js';
 import type { GetTimeResponse__Output } from '#platform/wire/gen/taa/v1/GetTimeResponse.js';
@@ -18,6 +15,7 @@ import type { SessionRequest as ProtoRequest } from '#platform/wire/gen/taa/v1/S
 import type { SessionResponse__Output as ProtoResponse } from '#platform/wire/gen/taa/v1/SessionResponse.js';
 import type { SessionRequest, SessionResponse } from '#platform/wire/messages.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
+import { unaryCall } from '#platform/wire/unary-call.js';
 import { NS_PER_MS, clockReason, durNs, type MonoNs } from '#base/time/types.js';
 import type { LinkFailure, Survey } from './core/events.js';
 import type { TimeExchange } from './core/time-bound.js';
@@ -68,6 +66,8 @@ const hasRecovery = (members: Uint8Array): boolean | null =>
 const QUEUED_DEADLINE_MS = 20_000;
 /** The audit has no certificate, or none yet. */
 const withoutCertificate: readonly string[] = ['NOT_FOUND', 'NOT_YET_PUBLISHED'];
+
+const logMethods = () => serviceDefinition('taa.v1.LogService');
 
 export class NodeChannel {
   readonly address: string;
@@ -135,126 +135,74 @@ export class NodeChannel {
    * The receipt of one of the device's last audits; null if that audit has no certificate, or none yet.
    * @throws RpcError for any other answer, or none
    */
-  receipt(device: string, sequence: number): Promise<Uint8Array | null> {
-    // A method of another service, called over the same connection.
-    const { path, requestSerialize, responseDeserialize } = serviceDefinition('taa.v1.LogService').GetReceipt;
-    const deadline = Date.now() + QUERY_DEADLINE_MS;
-    return new Promise((resolve, reject) => {
-      const answered = (error: ServiceError | null, response?: GetReceiptResponse__Output): void => {
-        if (response !== undefined) {
-          resolve(new Uint8Array(response.receipt));
-          return;
-        }
-        const refusal = RpcError.from(error);
-        if (withoutCertificate.includes(refusal.reason)) resolve(null);
-        else reject(refusal);
-      };
-      const request: GetReceiptRequest = { device, sequence };
-      this.#client.makeUnaryRequest(
-        path,
-        requestSerialize,
-        responseDeserialize,
-        request,
-        { deadline },
-        answered,
-      );
-    });
+  async receipt(device: string, sequence: number): Promise<Uint8Array | null> {
+    try {
+      const { receipt } = await this.#call(logMethods().GetReceipt, { device, sequence }, QUERY_DEADLINE_MS);
+      return new Uint8Array(receipt);
+    } catch (error) {
+      if (withoutCertificate.includes(RpcError.from(error).reason)) return null;
+      throw error;
+    }
   }
 
   /** Whether a recovery lies before a published checkpoint of at least this size; null if the node gives none. */
   wasRecovered(minSize: number): Promise<boolean | null> {
-    const { path, requestSerialize, responseDeserialize } =
-      serviceDefinition('taa.v1.LogService').GetCheckpoint;
-    const deadline = Date.now() + CHECKPOINT_DEADLINE_MS;
-    return new Promise((resolve) => {
-      const answered = (_error: ServiceError | null, response?: GetCheckpointResponse__Output): void =>
-        resolve(response === undefined ? null : hasRecovery(new Uint8Array(response.members)));
-      this.#client.makeUnaryRequest(
-        path,
-        requestSerialize,
-        responseDeserialize,
-        { minSize },
-        { deadline },
-        answered,
-      );
-    });
+    return this.#call(logMethods().GetCheckpoint, { minSize }, CHECKPOINT_DEADLINE_MS).then(
+      ({ members }) => hasRecovery(new Uint8Array(members)),
+      () => null,
+    );
   }
 
   /** The proof that the node's log of `secondSize` records begins with that of `firstSize`; null if the node gives none. */
   consistencyProof(firstSize: number, secondSize: number): Promise<readonly Uint8Array[] | null> {
-    const { path, requestSerialize, responseDeserialize } =
-      serviceDefinition('taa.v1.LogService').GetConsistencyProof;
-    const options = { deadline: Date.now() + CHECKPOINT_DEADLINE_MS };
-    return new Promise((resolve) => {
-      this.#client.makeUnaryRequest(
-        path,
-        requestSerialize,
-        responseDeserialize,
-        { firstSize, secondSize },
-        options,
-        (_error, answer) => resolve(answer?.path ?? null),
-      );
-    });
+    return this.#call(
+      logMethods().GetConsistencyProof,
+      { firstSize, secondSize },
+      CHECKPOINT_DEADLINE_MS,
+    ).then(
+      ({ path }) => path,
+      () => null,
+    );
   }
 
   /** Null if the node gives no answer, as one that lacks old records or is of an earlier release. */
   tokenLists({ device, from, to, start, proofSize }: ListSearch): Promise<ListPage | null> {
-    const { path, requestSerialize, responseDeserialize } =
-      serviceDefinition('taa.v1.LogService').FindOwnTokenLists;
     const request = { device, fromTaiNs: String(from), toTaiNs: String(to), start, proofSize };
-    const options = { deadline: Date.now() + QUEUED_DEADLINE_MS };
-    return new Promise((resolve) => {
-      this.#client.makeUnaryRequest(
-        path,
-        requestSerialize,
-        responseDeserialize,
-        request,
-        options,
-        (_error, page) =>
-          resolve(
-            page === undefined
-              ? null
-              : {
-                  entries: page.entries.map((entry) => ({ ...entry, index: Number(entry.index) })),
-                  next: Number(page.next),
-                },
-          ),
-      );
-    });
+    return this.#call(logMethods().FindOwnTokenLists, request, QUEUED_DEADLINE_MS).then(
+      ({ entries, next }) => ({
+        entries: entries.map((entry) => ({ ...entry, index: Number(entry.index) })),
+        next: Number(next),
+      }),
+      () => null,
+    );
   }
 
   /** The TSA's newest certificate on record; null if the node gives no answer, as one of an earlier release. */
   ownCertificate(): Promise<Uint8Array | null> {
-    const { path, requestSerialize, responseDeserialize } =
-      serviceDefinition('taa.v1.LogService').GetOwnCertificate;
-    const options = { deadline: Date.now() + QUERY_DEADLINE_MS };
-    return new Promise((resolve) => {
-      this.#client.makeUnaryRequest(
-        path,
-        requestSerialize,
-        responseDeserialize,
-        {},
-        options,
-        (_error, answer) => resolve(answer === undefined ? null : new Uint8Array(answer.certificate)),
-      );
-    });
+    return this.#call(logMethods().GetOwnCertificate, {}, QUERY_DEADLINE_MS).then(
+      ({ certificate }) => new Uint8Array(certificate),
+      () => null,
+    );
   }
 
   /** One part of a monthly report. @throws RpcError */
   reportPart(request: GetReportRequest): Promise<GetReportResponse__Output> {
-    const { path, requestSerialize, responseDeserialize } =
-      serviceDefinition('taa.v1.ReportService').GetReport;
-    const options = { deadline: Date.now() + QUEUED_DEADLINE_MS };
-    return new Promise((resolve, reject) => {
-      this.#client.makeUnaryRequest(
-        path,
-        requestSerialize,
-        responseDeserialize,
-        request,
-        options,
-        (error, part) => (part === undefined ? reject(RpcError.from(error)) : resolve(part)),
-      );
-    });
+    return this.#call(serviceDefinition('taa.v1.ReportService').GetReport, request, QUEUED_DEADLINE_MS);
+  }
+
+  /** Calls a method of another service over the same connection. @throws RpcError */
+  #call<Request, Answer>(
+    {
+      path,
+      requestSerialize,
+      responseDeserialize,
+    }: Pick<MethodDefinition<Request, Answer>, 'path' | 'requestSerialize' | 'responseDeserialize'>,
+    request: NoInfer<Request>,
+    deadlineMs: number,
+  ): Promise<Answer> {
+    return unaryCall(this.#client, deadlineMs, (answered) =>
+      this.#client.makeUnaryRequest(path, requestSerialize, responseDeserialize, request, answered),
+    );
   }
 
   close(): void {

@@ -89,6 +89,7 @@ export async function openHostEnvironment({ config, logger }: HostOptions, boots
           .map(({ peer, receiving }) => [peer, receiving]),
       ),
     send: (to, lane, kind, bytes) => network.send(to, lane, kind, bytes),
+    redial: (peer) => network.redialIfSilent(peer, 'append'),
     sharedNames: () => network.sharedNames(),
     logger,
   });

@@ -29,7 +29,7 @@ import type { PossiblyOld } from './possibly-old.js';
 
 export type { Endpoint };
 
-/** How long a call waits for its answer before another endpoint is tried. */
+/** How long a call may go without progress before another endpoint is tried. */
 const CALL_DEADLINE_MS = 5_000;
 /** Longer than for staff, because subscribers' queries wait in a fair queue at the node. */
 const SUBSCRIBER_DEADLINE_MS = 20_000;

@@ -2,8 +2,8 @@
 
 import {
   connectivityState,
-  type CallOptions,
   type ChannelCredentials,
+  type Client,
   type ClientUnaryCall,
   type Metadata,
   type ServiceError,
@@ -19,6 +19,7 @@ import {
 } from '#platform/wire/consistency.js';
 import type { Services } from '#platform/wire/descriptor.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
+import { unaryCall } from '#platform/wire/unary-call.js';
 
 export interface Endpoint {
   /** Name of the node: its certificate must carry taa://<cluster>/node/<node>. Empty: any node of the cluster. */
@@ -50,7 +51,6 @@ export type Answer<M extends Method> = ReturnType<Methods[M]['responseDeserializ
 type Unary<M extends Method> = (
   request: Request<M>,
   metadata: Metadata,
-  options: CallOptions,
   callback: (error: ServiceError | null, value?: Answer<M>) => void,
 ) => ClientUnaryCall;
 
@@ -66,6 +66,7 @@ export interface Node {
 export interface Call<M extends Method> {
   readonly method: M;
   readonly request: Request<M>;
+  /** How long the call may go without progress. */
   readonly deadlineMs: number;
   /** Null leaves the choice to the method. */
   readonly consistency: Consistency | null;
@@ -152,29 +153,34 @@ export class NodePool {
   }
 
   /** Never rejects. */
-  ask<M extends Method>(
+  async ask<M extends Method>(
     node: Node,
     { method, request, deadlineMs, consistency }: Call<M>,
   ): Promise<Reply<M>> {
     const [{ endpoint, admin, log, own }, { signal }] = [node, this.#options];
-    const client = (own ?? [admin, log]).find((each) => method in each) as Record<M, Unary<M>> | undefined;
+    const client = (own ?? [admin, log]).find((each) => method in each) as
+      | (Client & Record<M, Unary<M>>)
+      | undefined;
     let freshness: Freshness | null = null;
-    return new Promise<Reply<M>>((resolve, reject) => {
+    let call: ClientUnaryCall | undefined;
+    const cancel = (): void => call?.cancel();
+    signal?.addEventListener('abort', cancel);
+    try {
       if (signal?.aborted === true) throw new RpcError('CANCELLED');
       if (client === undefined)
         throw new RpcError('ROLE_NOT_ALLOWED', `${method} is not allowed for this role`);
-      const cancel = (): void => call.cancel();
-      const options = { deadline: Date.now() + deadlineMs };
-      const call = client[method](request, metadataOf(consistency), options, (error, value) => {
-        signal?.removeEventListener('abort', cancel);
-        const failed = error === null ? null : RpcError.from(error);
-        if (failed === null) resolve({ node, freshness, value: value as Answer<M> });
-        else
-          reject(own !== null && failed.reason === 'METHOD_UNKNOWN' ? notForSubscribers(endpoint) : failed);
+      const value = await unaryCall<Answer<M>>(client, deadlineMs, (answered) => {
+        call = client[method](request, metadataOf(consistency), answered);
+        return call.once('metadata', (metadata: Metadata) => (freshness = freshnessIn(metadata)));
       });
-      call.once('metadata', (metadata: Metadata) => (freshness = freshnessIn(metadata)));
-      signal?.addEventListener('abort', cancel);
-    }).catch((error: unknown) => ({ node, freshness, error: RpcError.from(error) }));
+      return { node, freshness, value };
+    } catch (caught) {
+      const error = RpcError.from(caught);
+      const isWrongListener = own !== null && error.reason === 'METHOD_UNKNOWN';
+      return { node, freshness, error: isWrongListener ? notForSubscribers(endpoint) : error };
+    } finally {
+      signal?.removeEventListener('abort', cancel);
+    }
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
  * Typed gRPC clients of the services, for the SDK, taactl and benchmarks. A client owns its connection and must be closed.
- * A unary call without a deadline can wait for ever: always set one.
+ * A unary call without a deadline can wait for ever: set one, or use ./unary-call.ts.
  */
 
 import {
@@ -14,7 +14,7 @@ import {
   type ServiceClientConstructor,
 } from '@grpc/grpc-js';
 import { serviceDefinition } from './descriptor.js';
-import { ClosableCredentials } from './closable-credentials.js';
+import { ChannelSockets } from './channel-sockets.js';
 import type { HealthClient } from './gen/grpc/health/v1/Health.js';
 import type { AdminServiceClient } from './gen/taa/v1/AdminService.js';
 import type { LogServiceClient } from './gen/taa/v1/LogService.js';
@@ -24,6 +24,7 @@ import type { SubscriberServiceClient } from './gen/taa/v1/SubscriberService.js'
 import type { TimeServiceClient } from './gen/taa/v1/TimeService.js';
 import type { LabAcknowledgement, LabAppend } from './lab-messages.js';
 import type { PeerMessage } from './peers/peer-message.js';
+import { SILENCE_CHECK_MS, SILENCE_MS, withoutPingTimeout } from './silence-watch.js';
 
 export interface Clients {
   'taa.v1.TimeService': TimeServiceClient;
@@ -54,14 +55,30 @@ function constructorOf(name: keyof Clients): ServiceClientConstructor {
  */
 export const FILE_WINDOW_BYTES = 256 * 1024;
 
-/** TSA sessions keep the default, so that a node soon notices a TSA that does not read. */
-const windowBytes: Partial<Record<keyof Clients, number>> = {
-  // A reader of the log asks for fewer pages at a time when they come slowly.
-  'taa.v1.LogService': 4 * 1024 * 1024,
-  'taa.v1.AdminService': FILE_WINDOW_BYTES,
-  'taa.v1.ReportService': FILE_WINDOW_BYTES,
-  'taa.v1.SubscriberService': FILE_WINDOW_BYTES,
+/** The window for the log, towards its readers and between nodes. On a slow line, a ping waits behind it for half a minute. */
+export const LOG_WINDOW_BYTES = 4 * 1024 * 1024;
+
+export const MAX_ANSWER_BYTES = 16 * 1024 * 1024;
+
+const LONGEST_BACKOFF_MS = 2_000;
+
+/** This soon after a dead network has returned, a channel has left its silent connection or handshake, and dials. Backoffs vary by 20 %. */
+export const RECONNECT_WITHIN_MS = SILENCE_MS + SILENCE_CHECK_MS + 1.2 * LONGEST_BACKOFF_MS;
+
+const fileWindow = { 'grpc-node.flow_control_window': FILE_WINDOW_BYTES };
+
+/** TSA sessions keep the default window, so that a node soon notices a TSA that does not read. */
+const serviceOptions: Partial<Record<keyof Clients, ClientOptions>> = {
+  'taa.v1.LogService': { 'grpc-node.flow_control_window': LOG_WINDOW_BYTES, ...withoutPingTimeout },
+  'taa.v1.AdminService': { ...fileWindow, ...withoutPingTimeout },
+  'taa.v1.ReportService': fileWindow,
+  'taa.v1.SubscriberService': fileWindow,
 };
+
+const socketsByClient = new WeakMap<Client, ChannelSockets>();
+
+/** @param client was made by `openClient` */
+export const socketsOf = (client: Client): ChannelSockets => socketsByClient.get(client) as ChannelSockets;
 
 /** @param address `host:port`, or `ipv4:a:p,b:p` for several nodes */
 export function openClient<Name extends keyof Clients>(
@@ -71,22 +88,22 @@ export function openClient<Name extends keyof Clients>(
   options: ClientOptions = {},
 ): Clients[Name] {
   const Constructor = constructorOf(name);
-  const window = windowBytes[name];
-  const ending = new ClosableCredentials(credentials);
-  const client = new Constructor(address, ending, {
+  const sockets = new ChannelSockets(credentials);
+  const client = new Constructor(address, sockets, {
     ...defaultClientOptions,
-    ...(window !== undefined && { 'grpc-node.flow_control_window': window }),
+    ...serviceOptions[name],
     ...options,
   });
+  socketsByClient.set(client, sockets);
   const close = client.close.bind(client);
   client.close = () => {
     close();
-    ending.end();
+    sockets.end();
   };
   return client as unknown as Clients[Name];
 }
 
-export const defaultClientOptions: ClientOptions = {
+const defaultClientOptions: ClientOptions = {
   // To be able to retry, grpc-js would keep all messages of a long stream in memory.
   'grpc.enable_retries': 0,
   // Otherwise a proxy could be set in the environment.
@@ -95,9 +112,13 @@ export const defaultClientOptions: ClientOptions = {
   'grpc.enable_channelz': 0,
   'grpc.use_local_subchannel_pool': 1,
   'grpc.initial_reconnect_backoff_ms': 100,
-  'grpc.max_reconnect_backoff_ms': 2_000,
-  // A dead connection is detected within 10 s.
+  'grpc.max_reconnect_backoff_ms': LONGEST_BACKOFF_MS,
+  // After a failed dial, the name is looked up again. By default, a new address would be found only after 30 s.
+  'grpc.dns_min_time_between_resolutions_ms': 5_000,
+  // Otherwise each look-up would also ask for a TXT record, which could configure the channel.
+  'grpc.service_config_disable_resolution': 1,
+  // While a call is open, a dead connection is detected within 10 s.
   'grpc.keepalive_time_ms': 5_000,
   'grpc.keepalive_timeout_ms': 5_000,
-  'grpc.max_receive_message_length': 16 * 1024 * 1024,
+  'grpc.max_receive_message_length': MAX_ANSWER_BYTES,
 };

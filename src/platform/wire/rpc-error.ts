@@ -100,7 +100,7 @@ function asRecord(value: unknown): Readonly<Record<string, unknown>> {
 const NODE_CERTIFICATE_EXPIRED =
   "No connection established: the node's TLS certificate has expired, unless this machine's clock is wrong. Its operator renews it with taactl ca renew";
 
-const NO_CONNECTION_IN_TIME =
+export const NO_CONNECTION_IN_TIME =
   'No connection was established in time: the node is down or overloaded, or the network drops its packets';
 
 function fromGrpc(caught: unknown, fields: Readonly<Record<string, unknown>>, code: number): RpcError {

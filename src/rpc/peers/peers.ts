@@ -101,6 +101,8 @@ export interface PeerTransport extends PeerNetwork {
    * New connections present the new certificate. Open ones stay, except the bulk lane, which is redialled so that peers learn it at once.
    */
   renew(tls: TlsMaterial): void;
+  /** Dials a lane from this peer again, unless bytes are arriving on it. */
+  redialIfSilent(peer: string, lane: PeerLane): void;
   /** Starts to dial. The handlers must be set before. */
   start(): void;
   /** Ends all streams, and stops dialling. */
@@ -304,6 +306,10 @@ class GrpcPeerNetwork implements PeerTransport {
       if (hasOtherRoots || lane === 'bulk') subscription?.redial();
   }
 
+  redialIfSilent(peer: string, lane: PeerLane): void {
+    this.#links.get(linkName(peer, lane))?.subscription?.redialIfSilent();
+  }
+
   /** Sends the history of the members, from which the refused node can verify why it is refused. */
   #explain(call: SubscribeCall): void {
     const { history } = this.#admission;
@@ -392,6 +398,9 @@ class GrpcPeerNetwork implements PeerTransport {
         this.#clientAddresses.set(peer.node, clients);
         this.#administration.set(peer.node, administration);
         onEvent?.({ kind: 'opened', peer: peer.node, lane });
+        // What ended the control lane, such as a firewall that forgot its connections, has probably ended the others too.
+        if (lane === 'control')
+          for (const other of ['append', 'bulk'] as const) this.redialIfSilent(peer.node, other);
       },
       onLost: (error, wasOpen) => {
         onEvent?.({ kind: 'lost', peer: peer.node, lane, wasOpen, error });

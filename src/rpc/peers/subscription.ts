@@ -8,10 +8,11 @@
  */
 
 import type { ChannelCredentials, ClientOptions, ClientReadableStream, Metadata } from '@grpc/grpc-js';
-import { openClient, type Clients } from '#platform/wire/clients.js';
+import { LOG_WINDOW_BYTES, openClient, socketsOf, type Clients } from '#platform/wire/clients.js';
 import { addressText } from '#platform/wire/host-port.js';
 import type { PeerMessage } from '#platform/wire/peers/peer-message.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
+import { withoutPingTimeout } from '#platform/wire/silence-watch.js';
 import {
   ADMINISTRATION_KEY,
   CLIENTS_KEY,
@@ -91,13 +92,13 @@ type State =
   | { readonly kind: 'closed' };
 
 /**
- * Control: a dead connection is detected within 3 s, even if TCP reports nothing. The other lanes need longer timeouts: on a slow
- * line, the answer to a ping may wait behind a whole window of data.
+ * Control: a dead connection is detected within 3 s, even if TCP reports nothing. The other lanes end only when no byte arrives,
+ * because on a slow line the answer to a ping may wait behind a whole window of data.
  */
 const laneChannel: Readonly<Record<PeerLane, ClientOptions>> = {
   control: { 'grpc.keepalive_time_ms': 1_000, 'grpc.keepalive_timeout_ms': 2_000 },
-  append: { 'grpc.keepalive_time_ms': 5_000, 'grpc.keepalive_timeout_ms': 20_000 },
-  bulk: { 'grpc.keepalive_time_ms': 10_000, 'grpc.keepalive_timeout_ms': 30_000 },
+  append: { 'grpc.keepalive_time_ms': 5_000, ...withoutPingTimeout },
+  bulk: { 'grpc.keepalive_time_ms': 10_000, ...withoutPingTimeout },
 };
 
 const laneNames = {
@@ -137,6 +138,11 @@ export class PeerSubscription {
     if (this.#state.kind === 'open') this.#dial();
   }
 
+  /** Replaces an open stream on which nothing arrives. A stream that is only slow stays, or its large message would never arrive. */
+  redialIfSilent(): void {
+    if (this.#state.kind === 'open' && socketsOf(this.#state.attempt.client).isSilent) this.#dial();
+  }
+
   #enter(next: State): void {
     const previous = this.#state;
     this.#state = next;
@@ -166,7 +172,7 @@ export class PeerSubscription {
       ...channel,
       ...laneChannel[lane],
       'grpc.keepalive_permit_without_calls': 1,
-      'grpc-node.flow_control_window': 4 * 1024 * 1024,
+      'grpc-node.flow_control_window': LOG_WINDOW_BYTES,
       'grpc.max_receive_message_length': 64 * 1024 * 1024,
     });
     const call = client.Subscribe(

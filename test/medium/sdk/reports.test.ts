@@ -5,9 +5,6 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
-import { encodePem } from '#platform/pki/pem.js';
-import { generateKey, spkiOf } from '#platform/pki/signer.js';
-import type { TlsMaterial } from '#platform/pki/tls.js';
 import { createPeerNetwork } from '#rpc/peers/peers.js';
 import { startServers } from '#rpc/server.js';
 import { connect } from '#sdk/index.js';
@@ -20,28 +17,16 @@ import { fakeNode, unobserved } from '../../support/rpc/fake-node.js';
 import { MONTH, TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 import { taactl } from '../../support/taactl/run.js';
 import { DAY } from '../../support/evidence/audited-device.js';
-import { born, clusterId } from '../../support/evidence/genesis-fixture.js';
+import { clusterId } from '../../support/evidence/genesis-fixture.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { pemOf } from '../../support/sdk/real-cluster.js';
-import { nowSeconds } from '../../support/platform/pki/material.js';
 
 function december(): TwoSubscribers {
   const world = new TwoSubscribers();
   world.wait(32n * DAY);
   return world;
-}
-
-function materialOf({ base }: TwoSubscribers, role: 'node' | 'client', name: string): TlsMaterial {
-  const key = generateKey('ecdsa-p256');
-  const validity = { notBefore: born, notAfter: nowSeconds() + 9 * 365 * 86_400 };
-  const identity = { clusterId, role, name };
-  return {
-    chain: [base.authority.issue({ identity, purpose: 'tls', spki: spkiOf(key), ...validity })],
-    key: encodePem('PRIVATE KEY', key.export({ type: 'pkcs8', format: 'der' })),
-    trustAnchors: [base.rootDer],
-  };
 }
 
 /** The device of s-1 at two nodes, which open no session. */
@@ -51,7 +36,7 @@ async function deviceAt(t: ExecutionContext, world: TwoSubscribers) {
     const node = fakeNode();
     world.stand(node);
     node.refuse = () => null;
-    const tls = materialOf(world, 'node', name);
+    const tls = world.material('node', name);
     const identity = { genesisHash: new Uint8Array(32), incarnation: new Uint8Array(16) };
     const servers = await startServers({
       listen: { peers: any, clients: any, administration: any, metrics: null },
@@ -63,7 +48,7 @@ async function deviceAt(t: ExecutionContext, world: TwoSubscribers) {
   };
   const nodes = [await start('n1'), await start('n2')] as const;
   const store = directoryFor(t, 'taa-reports-');
-  const tls = pemOf(materialOf(world, 'client', world.name));
+  const tls = pemOf(world.material('client', world.name));
   const endpoints = nodes.map(({ endpoint }) => endpoint);
   const client = connect({ cluster: clusterId, trust: world.genesisFile, endpoints, tls, store });
   t.teardown(() => client.close());

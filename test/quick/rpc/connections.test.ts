@@ -82,34 +82,6 @@ test('a closing listener ends connections that do not close by themselves', asyn
   t.true((await ended) instanceof RpcError);
 });
 
-/** What begins every connection of HTTP/2, with settings that say nothing. */
-const PREFACE = Buffer.concat([
-  Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'),
-  Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]),
-]);
-
-test('only a peer may answer a ping late, because a window of data can be ahead of it', async (t) => {
-  const { servers } = await startFake(t);
-  const silent = (port: number, role: 'node' | 'auditor') => {
-    const socket = connectTls({
-      ...secureContextOptions(cluster.material(role, 'n2')),
-      host: '127.0.0.1',
-      port,
-      ALPNProtocols: ['h2'],
-      checkServerIdentity: () => undefined,
-    });
-    socket.on('error', () => undefined);
-    socket.write(PREFACE);
-    socket.resume();
-    t.teardown(() => socket.destroy());
-    return socket;
-  };
-  const peer = silent(servers.ports.peers, 'node');
-  await once(peer, 'secureConnect');
-  await once(silent(servers.ports.administration, 'auditor'), 'close');
-  t.false(peer.readableEnded || peer.destroyed);
-});
-
 test('no handshake is begun for a client that has given up', async (t) => {
   const listener = new NetServer({ allowHalfOpen: true });
   const begun: number[] = [];

@@ -12,12 +12,15 @@ import { SubscriberIndex } from '#node/runtime/backends/subscriber-index.js';
 import { admissionRefusal } from '#node/core/sessions/admission.js';
 import { Connection } from '#operations/cluster-client/connection.js';
 import { parseCertificate } from '#base/x509.js';
+import { encodePem } from '#platform/pki/pem.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import type { TlsMaterial } from '#platform/pki/tls.js';
 import type { LogBackend, RegisterBackend } from '#rpc/backend.js';
 import { parseMonth } from '#base/time/month.js';
 import { serviceDefinition } from '#platform/wire/descriptor.js';
 import { fakeHistory } from '../reporting/history/fake-history.js';
+import { born } from '../evidence/genesis-fixture.js';
+import { nowSeconds } from '../platform/pki/material.js';
 import { AuditedDevice } from '../evidence/audited-device.js';
 import { cluster as pki, clusterId, startFake, type FakeNode, type TestServers } from './fake-node.js';
 
@@ -45,6 +48,18 @@ export class TwoSubscribers extends AuditedDevice {
       subscriber: 's-1',
       spki: keyIn(this.person),
     });
+  }
+
+  /** A certificate under the root of this genesis, which is the root that the SDK trusts. */
+  material(role: 'node' | 'client', name: string): TlsMaterial {
+    const key = generateKey('ecdsa-p256');
+    const validity = { notBefore: born, notAfter: nowSeconds() + 9 * 365 * 86_400 };
+    const identity = { clusterId, role, name };
+    return {
+      chain: [this.base.authority.issue({ identity, purpose: 'tls', spki: spkiOf(key), ...validity })],
+      key: encodePem('PRIVATE KEY', key.export({ type: 'pkcs8', format: 'der' })),
+      trustAnchors: [this.base.rootDer],
+    };
   }
 
   /** Made by n1 and, unless `confirmer` is null, confirmed. @returns the hash of its document */

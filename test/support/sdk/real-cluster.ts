@@ -380,7 +380,7 @@ export async function startCluster(
 
 /** What a registered TSA gives to `connect`, with a store that is removed after the test. */
 export function clientOptions(
-  t: ExecutionContext,
+  t: Pick<ExecutionContext, 'teardown'>,
   cluster: RealCluster,
   endpoints: ConnectOptions['endpoints'],
 ): ConnectOptions {

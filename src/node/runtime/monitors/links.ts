@@ -27,6 +27,11 @@ const LINK_CHECK_MS = 2_000;
 const PROBE = new Uint8Array(4_096);
 /** A fault must last for so many checks, and a report is believed for as many. */
 const CHECKS = 4;
+/**
+ * After so many missed probes, the append lane is dialled again. A firewall may have forgotten only that connection, so the link counts as
+ * broken only if the probes miss the new one too.
+ */
+const REDIAL_AT_MISSED = CHECKS - 1;
 /** A link that has come back twice within so many checks is slow: a closed port or a wrong MTU would pass no large message at all. */
 const UNSTEADY_CHECKS = 30;
 
@@ -47,6 +52,8 @@ export interface LinkMonitorOptions {
   /** The other members, and whether this node is subscribed to the control lane of each. */
   readonly connections: () => ReadonlyMap<string, boolean>;
   readonly send: PeerNetwork['send'];
+  /** Dials the append lane from a peer again, unless bytes are arriving on it. Default: nothing. */
+  readonly redial?: (peer: string) => void;
   /** The members under whose name two processes run, with their addresses. Default: none. */
   readonly sharedNames?: () => ReadonlyMap<string, readonly string[]>;
   readonly logger: Logger;
@@ -92,7 +99,7 @@ export class LinkMonitor {
     const [earlier, later] = this.#peers.get(from === this.#options.node ? to : from)?.returns ?? [];
     return earlier !== undefined && later !== undefined && this.#checks - earlier < UNSTEADY_CHECKS
       ? `the link from ${from} to ${to} is slow: it works, but keeps timing out; check its bandwidth, and whether one of the two machines is overloaded or keeps restarting`
-      : describeFault(link);
+      : this.#describeFault(link);
   }
 
   /** Sets what this node reports of itself. A change is sent at once. */
@@ -142,7 +149,7 @@ export class LinkMonitor {
   }
 
   check(): void {
-    const { connections, send } = this.#options;
+    const { connections, send, redial } = this.#options;
     const connected = connections();
     this.#checks += 1;
     for (const name of this.#peers.keys()) if (!connected.has(name)) this.#peers.delete(name);
@@ -150,7 +157,10 @@ export class LinkMonitor {
       const known = this.#peers.get(name);
       const peer = known !== undefined && isConnected ? known : newPeer(known?.returns ?? null);
       peer.isConnected = isConnected;
-      if (peer.report !== null && peer.checksSinceReport === 0) peer.missedProbes += 1;
+      if (peer.report !== null && peer.checksSinceReport === 0) {
+        peer.missedProbes += 1;
+        if (peer.missedProbes === REDIAL_AT_MISSED) redial?.(name);
+      }
       peer.checksSinceReport += 1;
       if (peer.checksSinceReport > CHECKS) peer.report = null;
       this.#peers.set(name, peer);
@@ -165,22 +175,26 @@ export class LinkMonitor {
   /** What this node receives from each other member. */
   statuses(clocks: readonly Pick<PeerStatus, 'name' | 'silent' | 'answered'>[]): StatusMessage['links'] {
     const to = this.#options.node;
+    // A node that has just started is still dialling its peers.
+    const isStarting = this.#checks < CHECKS;
     return [...this.#peers].map(([from, peer]) => {
       const reception = receptionOf(peer);
       const clock = clocks.find(({ name }) => name === from);
-      const isClockSilent = clock?.silent === true;
-      const clockProblem = `${from} does not answer the clock of ${to}${(clock?.answered ?? 0) > 0 ? ' any more; if neither the link nor the machine is slow,' : ';'} open its port listen.peers for UDP as well`;
+      const hasAnswered = (clock?.answered ?? 0) > 0;
+      const isClockSilent = clock?.silent === true && !isStarting;
+      const isDialling = isStarting && !peer.isConnected;
       const fault = { from, to, passesSmallMessages: reception === 'small' };
       return {
         peer: from,
-        connection: checkOf(!peer.isConnected, true),
+        connection: checkOf(!peer.isConnected && !isDialling, peer.isConnected),
         largeMessages: checkOf(reception === 'small', peer.hasSentLarge && peer.report !== null),
-        clockDatagrams: checkOf(isClockSilent, (clock?.answered ?? 0) > 0),
+        clockDatagrams: checkOf(isClockSilent, hasAnswered),
         // A peer that has crashed twice looks like a slow link, but a slow link still passes the datagrams of the clock.
         problem:
           isClockSilent && reception !== 'small'
-            ? (this.#cloneProblem(from, to) ?? (reception === 'none' ? describeFault(fault) : clockProblem))
-            : reception === 'all'
+            ? (this.#cloneProblem(from, to) ??
+              (reception === 'none' ? this.#describeFault(fault) : describeSilentClock(fault, hasAnswered)))
+            : reception === 'all' || isDialling
               ? ''
               : this.describe(fault),
       };
@@ -189,6 +203,17 @@ export class LinkMonitor {
 
   close(): void {
     clearInterval(this.#timer);
+  }
+
+  #describeFault(link: BrokenLink): string {
+    const { from, to } = link;
+    if (link.passesSmallMessages)
+      return `the link from ${from} to ${to} passes small messages but not large ones; unless it is only slow, correct the MTU on that path, or set net.ipv4.tcp_mtu_probing = 1 at both ends`;
+    // A link counts as broken only while some member hears its sender.
+    const advice = this.#broken.some((broken) => nameOf(broken) === nameOf(link))
+      ? `although ${from} runs; check that address, the firewalls and the MTU`
+      : `so check first that ${from} runs, and then that address and the firewalls`;
+    return `the link from ${from} to ${to} passes nothing over TCP: ${to} cannot connect to listen.peers of ${from}, ${advice}`;
   }
 
   #findClones(): void {
@@ -279,7 +304,7 @@ const checkOf = (hasFailed: boolean, wasTried: boolean): StatusMessage['links'][
 const describeClone = (name: string, addresses: readonly string[]): string =>
   `two processes use one name: ${name} runs at ${addresses.join(' and at ')}, as after a machine was cloned, and could vote and sign twice. Stop the copy and destroy its keys, then replace ${name} (taactl node replace)`;
 
-const describeFault = ({ from, to, passesSmallMessages }: BrokenLink): string =>
-  passesSmallMessages
-    ? `the link from ${from} to ${to} passes small messages but not large ones; unless it is only slow, correct the MTU on that path, or set net.ipv4.tcp_mtu_probing = 1 at both ends`
-    : `the link from ${from} to ${to} passes nothing: ${to} cannot connect to listen.peers of ${from}; check that ${from} runs, and its address, the firewalls and the MTU`;
+const describeSilentClock = ({ from, to }: BrokenLink, hasAnswered: boolean): string =>
+  hasAnswered
+    ? `${from} does not answer the clock of ${to} any more, although TCP passes; check whether the link or the machine is slow, or a firewall now drops UDP on listen.peers`
+    : `${from} does not answer the clock of ${to}, although TCP passes; check that its port listen.peers is open for UDP as well`;

@@ -13,8 +13,10 @@ const placement = {
 };
 
 /** @param running the nodes that have a monitor; the others are connected, like an older program */
-function network(t: ExecutionContext, running = names) {
-  const faults = new Map<string, 'small' | 'none'>();
+function network(t: ExecutionContext, running = names, firstChecks = 3) {
+  /** `forgotten`: the connection of the append lane is dead, and a new one would pass. */
+  const faults = new Map<string, 'small' | 'none' | 'forgotten'>();
+  const redials: string[] = [];
   const handlers = new Map<string, (from: string, kind: PeerMessageKind, bytes: Uint8Array) => void>();
   const logged: string[] = [];
   const shared = new Map<string, readonly string[]>();
@@ -26,9 +28,13 @@ function network(t: ExecutionContext, running = names) {
       connections: () => new Map(others.map((from) => [from, faults.get(from + node) !== 'none'])),
       send: (to, _lane, kind, bytes) => {
         const fault = faults.get(node + to);
-        if (fault === undefined || (fault === 'small' && bytes.length < 1400))
+        if (fault === undefined || (fault !== 'none' && bytes.length < 1400))
           handlers.get(to)?.(node, kind, bytes);
         return true;
+      },
+      redial: (from) => {
+        redials.push(from + node);
+        if (faults.get(from + node) === 'forgotten') faults.delete(from + node);
       },
       sharedNames: () => shared,
       logger: { notify: ({ severity, code }) => logged.push(`${node} ${severity} ${code}`) },
@@ -41,8 +47,8 @@ function network(t: ExecutionContext, running = names) {
   const check = (times: number): void => {
     for (let time = 0; time < times; time++) for (const monitor of monitors.values()) monitor.check();
   };
-  check(3);
-  return { faults, shared, logged, check, a: monitors.get('a') as LinkMonitor };
+  check(firstChecks);
+  return { redials, faults, shared, logged, check, a: monitors.get('a') as LinkMonitor };
 }
 
 test('a link between two other members that loses large messages makes the third site critical, until it is healed', (t) => {
@@ -57,6 +63,44 @@ test('a link between two other members that loses large messages makes the third
   check(3);
   t.deepEqual(a.broken, []);
   t.deepEqual(logged, ['c alarm LINK_BROKEN', 'c info LINK_BROKEN']);
+});
+
+test('the MTU is blamed only if a new connection loses large messages too', (t) => {
+  const { faults, redials, logged, check, a } = network(t);
+  check(10);
+  t.deepEqual(redials, [], 'a sound link keeps its connection');
+  faults.set('ba', 'forgotten');
+  check(10);
+  t.deepEqual([redials.splice(0), logged], [['ba'], []]);
+  faults.set('ba', 'small');
+  check(10);
+  t.deepEqual(redials, ['ba']);
+  t.regex(a.warnings.join(), /MTU/);
+});
+
+test('a node that has just started reports no fault while it still dials its peers', (t) => {
+  const { faults, check, a } = network(t, ['a'], 0);
+  const status = () => a.statuses([{ name: 'b', silent: true, answered: 0 }])[0];
+  faults.set('ba', 'none');
+  check(3);
+  t.like(status(), {
+    connection: 'LINK_CHECK_UNSPECIFIED',
+    clockDatagrams: 'LINK_CHECK_UNSPECIFIED',
+    problem: '',
+  });
+  check(1);
+  t.like(status(), { connection: 'LINK_CHECK_FAILED' });
+});
+
+test('the network is blamed first only if another member hears the peer', (t) => {
+  const { faults, check, a } = network(t);
+  const problem = (): string => a.statuses([])[0]?.problem ?? '';
+  faults.set('ba', 'none');
+  check(6);
+  t.regex(problem(), /although b runs; check that address, the firewalls/);
+  faults.set('bc', 'none');
+  check(6);
+  t.regex(problem(), /check first that b runs/);
 });
 
 test('a member that nobody hears has no broken links, and one that somebody hears has', (t) => {

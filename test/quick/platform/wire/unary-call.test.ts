@@ -1,0 +1,77 @@
+/** Deadlines that stand still while data arrives. The test moves the timers, and the bytes are real. */
+
+import { once } from 'node:events';
+import { createServer, type ServerHttp2Stream } from 'node:http2';
+import type { AddressInfo } from 'node:net';
+import { mock } from 'node:test';
+import { credentials } from '@grpc/grpc-js';
+import test, { type ExecutionContext } from 'ava';
+import { openClient, socketsOf } from '#platform/wire/clients.js';
+import type { RpcError } from '#platform/wire/rpc-error.js';
+import { unaryCall } from '#platform/wire/unary-call.js';
+
+/** A call with a deadline of 5 s that never gets its answer, and another call on its connection that gets data. */
+async function hangingCall(t: ExecutionContext) {
+  const server = createServer();
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const client = openClient('taa.v1.LogService', address, credentials.createInsecure());
+  const [nothing, ignore] = [() => Buffer.alloc(0), () => undefined];
+  client
+    .makeServerStreamRequest('/other/Call', nothing, () => 1, null)
+    .on('error', ignore)
+    .resume();
+  const [other] = (await once(server, 'stream')) as [ServerHttp2Stream];
+  other.on('error', ignore).respond({ 'content-type': 'application/grpc' });
+  const { session } = other;
+  mock.timers.enable({ apis: ['setInterval'] });
+  t.teardown(() => {
+    mock.timers.reset();
+    session?.destroy();
+    client.close();
+    server.close();
+  });
+  let failure: RpcError | null = null;
+  unaryCall(client, 5_000, (answered) => client.GetBody({}, answered)).catch(
+    (error: unknown) => (failure = error as RpcError),
+  );
+  const [hanging] = (await once(server, 'stream')) as [ServerHttp2Stream];
+  const cancelled = once(hanging, 'close');
+
+  /** @returns the second in which the call failed; null if it still waits */
+  const receive = async (bytesPerSecond: number, seconds: number): Promise<number | null> => {
+    const message = Buffer.alloc(5 + bytesPerSecond);
+    message.writeUInt32BE(bytesPerSecond, 1);
+    for (let second = 1; second <= seconds; second++) {
+      const awaited = socketsOf(client).bytes + message.length;
+      other.write(message);
+      while (socketsOf(client).bytes < awaited) await new Promise(setImmediate);
+      mock.timers.tick(1_000);
+      await new Promise(setImmediate);
+      if (failure !== null) return second;
+    }
+    return null;
+  };
+  return { receive, cancelled, failure: () => failure };
+}
+
+test.serial(
+  'a call waits while data arrives, and is cancelled one deadline after the data has stopped',
+  async (t) => {
+    const { receive, cancelled, failure } = await hangingCall(t);
+    t.is(await receive(20_000, 60), null);
+    t.is(await receive(0, 60), 5);
+    t.like(failure(), { reason: 'DEADLINE_EXCEEDED', detail: 'The node did not answer for 5 s' });
+    await cancelled;
+  },
+);
+
+test.serial('a trickle of small answers hides no call that hangs', async (t) => {
+  const { receive } = await hangingCall(t);
+  t.is(await receive(500, 60), 6);
+});
+
+test.serial('a long transfer of another call hides a call that hangs only for 32 MiB', async (t) => {
+  const { receive } = await hangingCall(t);
+  t.is(await receive(4 << 20, 60), 13);
+});
