@@ -170,6 +170,8 @@ export interface ClientView extends Partial<Retirement> {
   /** The budget of an audit by token that is in force for this device. */
   readonly maxTokens?: number;
   readonly held?: boolean;
+  /** An order that awaits approval would end the service of the device. */
+  readonly terminationProposed?: boolean;
   /** Undefined if the device has not tried to connect to this node since a recovery. */
   readonly reportedStop?: ReportedStop | undefined;
 }

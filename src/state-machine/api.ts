@@ -44,6 +44,8 @@ export interface WaitingView {
   /** The leaf of the record that proposed the order. */
   readonly leaf: LeafIndex;
   readonly command: string;
+  /** The device whose service the order would end for good. */
+  readonly endsDevice?: string;
   readonly signer: string;
   readonly approvedBy: readonly string[];
   /** The number of signatures that the order needs now, including the proposer's. */

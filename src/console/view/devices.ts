@@ -10,11 +10,11 @@ import {
   alertStates,
   commandFor,
   gapToTell,
-  type AlertState,
   type DeviceKinds,
+  type ToldState,
 } from '../../operations/cluster-client/device-troubles.js';
 import { length, signed } from './format.js';
-import type { Child, Tag } from './html.js';
+import { h, type Child, type Tag } from './html.js';
 import { bilingual, type Language } from './language.js';
 import { badge, code, type Tone } from './components.js';
 
@@ -93,101 +93,109 @@ export const deviceMessages = bilingual<Readonly<Record<DeviceState, string>>>({
   },
 });
 
-/** For each state, what happened and who must act. Subscribers are not shown the commands, which are for TAA staff. */
-const advice = bilingual<Readonly<Record<AlertState, readonly [text: string, ...commands: string[]]>>>({
+/** For each state, what happened and who must act. */
+const advice = bilingual<Readonly<Record<ToldState, string>>>({
   en: {
-    compromised: [
+    compromised:
       'Every key of the TSA was reported as stolen and is refused for ever, so a release does not help. Its owner makes a new key, and the TAA registers it.',
-      'taactl client add-key CERTIFICATE',
-    ],
-    failed: [
-      'The clock is outside the limit, and its owner must correct it.',
-      'taactl client history DEVICE',
-    ],
-    wrongSigner: [
+    failed: 'The clock is outside the limit, and its owner must correct it.',
+    wrongSigner:
       'The TSA answered with a key that is not registered for it. Its owner says whether the unit is new; only then does the TAA register it.',
-      'taactl client add-unit DEVICE CERTIFICATE',
-    ],
-    noToken: [
+    noToken:
       'The TSA gave no usable time-stamp at its last audit. Its history names the outcome and the node that asked.',
-      'taactl client history DEVICE',
-    ],
-    uncertified: [
+    uncertified:
       'The TSA has had no certificate for three intervals, so its clock is not vouched for. It needs a registered unit, and its history shows what its audits found.',
-      'taactl client history DEVICE',
-    ],
-    held: [
-      'The cluster was recovered, and stops given shortly before may be lost. The TAA checks this, and then releases the TSA.',
-      'taactl recovery review',
-      'taactl recovery release DEVICE --confirm CODE --reason TEXT',
-    ],
-    silent: [
-      'No audit has taken place for several intervals. Its owner checks that the TSA runs and can reach a node. If the TSA is gone for good, the TAA retires it.',
-      'taactl client retire DEVICE --now --reason TEXT',
-    ],
-    expired: [
+    held: 'The cluster was recovered, and stops given shortly before may be lost. The TAA checks this, and then releases the TSA.',
+    silent:
+      'No audit has taken place for several intervals. Its owner checks that the TSA runs and can reach a node.',
+    expired:
       'It got no certificate in time. Its history shows why; if recent audits are missing there, the TAA checks its own nodes first.',
-      'taactl client history DEVICE',
-    ],
-    stopped: [
+    stopped:
       'An administrator of the TAA lifts the stop once its reason is gone. A stop for an interruption of the service ends with the interruption.',
-      'taactl client release DEVICE --reason TEXT',
-    ],
-    suspended: [
+    suspended:
       'The TSA has no key with which it can connect. The TAA restores the suspended key, or registers a new one.',
-      'taactl client restore-key DEVICE SHA256 --reason TEXT',
-    ],
-    outdated: [
+    outdated:
       'Too few nodes answer to tell whether the TSA got a newer certificate. Check the network between this computer and the nodes.',
-    ],
+    retiring: 'The keys of the TSA are suspended, and the order that ends its service needs more signatures.',
   },
   ja: {
-    compromised: [
+    compromised:
       'この TSA の鍵はすべて危殆化が報告され、二度と使えません。停止を解除しても再開できません。所有者が新しい鍵を作成し、TAA が登録します。',
-      'taactl client add-key CERTIFICATE',
-    ],
-    failed: [
-      '時計の時刻差が規格値を超えているため、所有者が時計を合わせる必要があります。',
-      'taactl client history DEVICE',
-    ],
-    wrongSigner: [
+    failed: '時計の時刻差が規格値を超えているため、所有者が時計を合わせる必要があります。',
+    wrongSigner:
       'TSA が、登録されていない鍵で署名して応答しました。新しいユニットであることを所有者に確認できた場合に限り、TAA が登録します。',
-      'taactl client add-unit DEVICE CERTIFICATE',
-    ],
-    noToken: [
+    noToken:
       '直近の監査で、使用できるタイムスタンプが得られませんでした。結果と、要求したノードは履歴で確認できます。',
-      'taactl client history DEVICE',
-    ],
-    uncertified: [
+    uncertified:
       '監査間隔の 3 倍を過ぎても証明書が発行されておらず、時計は保証されていません。ユニットが登録されているかと、履歴の監査結果を確認してください。',
-      'taactl client history DEVICE',
-    ],
-    held: [
-      'クラスタを復旧したため、直前の停止指示が失われている可能性があります。TAA が確認したうえで保留を解除します。',
-      'taactl recovery review',
-      'taactl recovery release DEVICE --confirm CODE --reason TEXT',
-    ],
-    silent: [
-      '監査間隔の数回分を過ぎても監査が行われていません。TSA が稼働し、ノードに接続できるかを所有者が確認してください。TSA が戻らない場合は、TAA が廃止します。',
-      'taactl client retire DEVICE --now --reason TEXT',
-    ],
-    expired: [
+    held: 'クラスタを復旧したため、直前の停止指示が失われている可能性があります。TAA が確認したうえで保留を解除します。',
+    silent:
+      '監査間隔の数回分を過ぎても監査が行われていません。TSA が稼働し、ノードに接続できるかを所有者が確認してください。',
+    expired:
       'リースが切れるまでに証明書が発行されませんでした。理由は履歴で確認できます。直近の監査が履歴にない場合は、まず TAA が自身のノードを点検します。',
-      'taactl client history DEVICE',
-    ],
-    stopped: [
+    stopped:
       '停止の理由がなくなったら、TAA の管理者が解除します。サービスの休止による停止は、休止の終了とともに解除されます。',
-      'taactl client release DEVICE --reason TEXT',
-    ],
-    suspended: [
-      '接続に使える鍵がありません。TAA が一時停止中の鍵を回復するか、新しい鍵を登録します。',
-      'taactl client restore-key DEVICE SHA256 --reason TEXT',
-    ],
-    outdated: [
+    suspended: '接続に使える鍵がありません。TAA が一時停止中の鍵を回復するか、新しい鍵を登録します。',
+    outdated:
       '応答するノードが少なく、新しい証明書が発行されたかを確認できません。この端末とノードの間のネットワークを確認してください。',
-    ],
+    retiring: 'TSA の鍵は一時停止済みで、サービスを終了する指示が署名を待っています。',
   },
 });
+
+/** The commands for TAA staff: first one that only reads, and then perhaps one that changes something, with its condition. */
+type Steps = readonly [read?: string, change?: Readonly<Record<Language | 'command', string>>];
+
+const SHOW = 'taactl client show DEVICE';
+const HISTORY = 'taactl client history DEVICE';
+
+const addUnit: Steps[1] = {
+  en: 'If the owner confirms the unit:',
+  ja: '所有者のユニットであると確認できた場合：',
+  command: 'taactl client add-unit DEVICE CERTIFICATE',
+};
+
+const stateSteps: Readonly<Record<ToldState, Steps>> = {
+  compromised: [
+    SHOW,
+    {
+      en: 'Once the owner has sent a new key:',
+      ja: '所有者から新しい鍵が届いたら：',
+      command: 'taactl client add-key CERTIFICATE',
+    },
+  ],
+  failed: [HISTORY],
+  wrongSigner: [HISTORY, addUnit],
+  noToken: [HISTORY],
+  uncertified: [HISTORY],
+  held: [
+    'taactl recovery review',
+    {
+      en: 'Once every lost stop is entered again:',
+      ja: '失われた停止指示をすべて出し直したら：',
+      command: 'taactl recovery release DEVICE --confirm CODE --reason TEXT',
+    },
+  ],
+  silent: [HISTORY],
+  expired: [HISTORY],
+  stopped: [
+    SHOW,
+    {
+      en: 'If the reason is gone:',
+      ja: '理由がなくなった場合：',
+      command: 'taactl client release DEVICE --reason TEXT',
+    },
+  ],
+  suspended: [
+    SHOW,
+    {
+      en: 'If the key is safe, and the TSA is to run again:',
+      ja: '鍵が安全で、TSA を再開する場合：',
+      command: 'taactl client restore-key DEVICE SHA256 --reason TEXT',
+    },
+  ],
+  retiring: ['taactl approval list'],
+  outdated: [],
+};
 
 const afterFailure = bilingual({
   en: {
@@ -206,47 +214,64 @@ export interface AdviceFor {
   readonly name: string;
 }
 
+/** Subscribers are not shown the commands. */
+const stepsText = ([read, change]: Steps, language: Language, { isOfSubscriber, name }: AdviceFor): Child =>
+  !isOfSubscriber && [
+    read !== undefined && [' ', code(commandFor(read, name))],
+    change !== undefined && [' ', h('br'), change[language], ' ', code(commandFor(change.command, name))],
+  ];
+
 /** @param kinds of the devices that are in this state */
 export function deviceAdvice(
-  state: AlertState,
+  state: ToldState,
   kinds: DeviceKinds,
   language: Language,
-  { isOfSubscriber, name }: AdviceFor,
+  reader: AdviceFor,
 ): Child {
-  const [text, ...commands] = advice[language][state];
   return [
-    text,
+    advice[language][state],
     state === 'failed' && kinds.map((kind) => afterFailure[language][kind]),
-    !isOfSubscriber && commands.map((command, i) => [i === 0 ? ' ' : ' → ', code(commandFor(command, name))]),
+    stepsText(stateSteps[state], language, reader),
   ];
 }
 
-export const gapMessages = bilingual({
+const noEvidence = bilingual({
   en: { badge: 'No evidence', title: 'Tokens issued now would not get a Yes' },
   ja: { badge: '証拠なし', title: '現在発行するトークンは「はい」と判定されません' },
 });
 
-const gapCommands: Partial<Record<EvidenceGap, string>> = {
-  noLease: 'taactl client set-policy DEVICE --lease 3m',
-  notRecording: 'taactl client show DEVICE',
-  stoppedPartner: 'taactl client show DEVICE',
-  inconclusive: 'taactl client history DEVICE',
+const inconclusive = bilingual({
+  en: { badge: 'Inconclusive', title: 'Audits decided nothing' },
+  ja: { badge: '判定不能', title: '監査で合否を判定できていません' },
+});
+
+/** Tokens may well get a Yes while audits are inconclusive, because the lease of the last pass runs on. */
+export const gapMessages = (gap: EvidenceGap, language: Language): { badge: string; title: string } =>
+  (gap === 'inconclusive' ? inconclusive : noEvidence)[language];
+
+const gapSteps: Partial<Record<EvidenceGap, Steps>> = {
+  noLease: [
+    SHOW,
+    {
+      en: 'If the TSA is to issue tokens:',
+      ja: 'この TSA がトークンを発行する場合：',
+      command: 'taactl client set-policy DEVICE --lease 3m',
+    },
+  ],
+  notRecording: [SHOW],
+  stoppedPartner: [SHOW],
+  inconclusive: [HISTORY],
 };
 
-export const gapAdvice = (
-  gap: EvidenceGap,
-  language: Language,
-  { isOfSubscriber, name }: AdviceFor,
-): Child => [
+export const gapAdvice = (gap: EvidenceGap, language: Language, reader: AdviceFor): Child => [
   evidenceGapTexts[language][gap],
-  !isOfSubscriber && [
-    ' ',
-    code(commandFor(gapCommands[gap] ?? 'taactl client add-unit DEVICE CERTIFICATE', name)),
-  ],
+  stepsText(gapSteps[gap] ?? [SHOW, addUnit], language, reader),
 ];
 
-export const gapBadge = (device: Device, language: Language): Child =>
-  gapToTell(device) !== null && [' ', badge('warn', gapMessages[language].badge)];
+export function gapBadge(device: Device, language: Language): Child {
+  const gap = gapToTell(device);
+  return gap !== null && [' ', badge('warn', gapMessages(gap, language).badge)];
+}
 
 export const noInterlockMessage = bilingual({
   en: 'A TSA that is audited by token has no interlock. After a failed audit or a stop order it goes on issuing until its owner stops it.',

@@ -333,7 +333,7 @@ export function renderMetrics(
     space: disk.space,
     backups: backups.states,
     integrity: integrity.figures,
-    devices: countDevices(core.stateMachine, now),
+    devices: countDevices(core.stateMachine, now, service.held),
     oldestWaitingNoticeNs: oldestWaitingAge(core.stateMachine, now),
     clock: {
       reading,

@@ -9,6 +9,10 @@ export interface Device {
   readonly state: DeviceCondition;
   /** Its service has ended, or it awaits that end with all keys suspended. Its state then needs no attention. */
   readonly retired: boolean;
+  /** It will be retired once a waiting order is approved. Its keys are suspended already. */
+  readonly retirementProposed: boolean;
+  /** Its policy gives a lease, and the node knows of one that it got. */
+  readonly hadLease: boolean;
   /** Why its tokens would get no Yes, whatever its state. */
   readonly evidenceGap: EvidenceGap | null;
   /** It is audited by its time-stamp tokens, and so has no interlock and no lease. */

@@ -60,23 +60,26 @@ const statesCausedBy: Readonly<Partial<Record<EvidenceGap, readonly DeviceCondit
   inconclusive: ['expired', 'uncertified'],
 };
 
+export const toldStates = [...alertStates, 'retiring'] as const;
+export type ToldState = (typeof toldStates)[number];
+
 /** The state to give advice on. If the state only follows from a gap, the advice on the gap names the cause. */
-export const stateToTell = ({ evidenceGap, state, retired }: Device): AlertState | null =>
-  !retired &&
-  isAlertState(state) &&
-  !(evidenceGap !== null && statesCausedBy[evidenceGap]?.includes(state) === true)
-    ? state
-    : null;
+export function stateToTell({ evidenceGap, state, retired, retirementProposed }: Device): ToldState | null {
+  if (retired || !isAlertState(state)) return null;
+  // Any advice on bringing the TSA back would undo what people are about to approve.
+  if (retirementProposed) return 'retiring';
+  return evidenceGap !== null && statesCausedBy[evidenceGap]?.includes(state) === true ? null : state;
+}
 
 export type DeviceTrouble = { readonly devices: readonly Device[] } & (
-  | { readonly state: AlertState }
+  | { readonly state: ToldState }
   | { readonly gap: EvidenceGap }
 );
 
 /** The worst first. */
 export const troublesOf = (all: readonly Device[]): readonly DeviceTrouble[] =>
   [
-    ...alertStates.map((state) => ({ state, devices: all.filter((one) => stateToTell(one) === state) })),
+    ...toldStates.map((state) => ({ state, devices: all.filter((one) => stateToTell(one) === state) })),
     ...[...new Set(all.flatMap((one) => gapToTell(one) ?? []))].map((gap) => ({
       gap,
       devices: all.filter((one) => gapToTell(one) === gap),

@@ -33,6 +33,8 @@ export function deviceOf(client: Client__Output, present: Present, isConnected =
     subscriber: client.subscriber,
     state,
     retired: client.retired,
+    retirementProposed: client.retirementProposed,
+    hadLease: client.policy?.leaseNs !== '0' && (facts.certified?.lease ?? 0n) > 0n,
     evidenceGap: client.retired ? null : asEvidenceGap(client.evidenceGap),
     byToken: client.tokenAudit != null,
     auditAgeS: audited === null ? null : seconds(now - audited),

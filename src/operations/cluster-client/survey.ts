@@ -71,13 +71,17 @@ export function surveyOf(seen: Survey['seen'], silent: Survey['silent']): Survey
   // The nodes' clocks are used too, because cluster time stands still without a majority while leases still expire.
   const times = seen.flatMap(({ clock }) => (servesTime(clock) ? [BigInt(clock.now?.bestTaiNs ?? 0)] : []));
   const now = times.reduce((a, b) => (a > b ? a : b), BigInt(best.clusterTimeTaiNs));
-  const auditing = seen.filter(
-    ({ node }) =>
-      !best.nodes.some((member) => member.node === node && ['witness', 'standby'].includes(member.kind)),
-  );
+  const auditing = auditingNodes({ seen, best });
   const isImpaired = auditing.length > 0 && auditing.every(({ status }) => status.impairments.length > 0);
   return { seen, silent, best, bestNode, isCurrent, isImpaired, now };
 }
+
+/** Those of the answering nodes whose work it is to audit TSAs. */
+export const auditingNodes = ({ seen, best }: Pick<Survey, 'seen' | 'best'>): readonly SurveyedNode[] =>
+  seen.filter(
+    ({ node }) =>
+      !best.nodes.some((member) => member.node === node && ['witness', 'standby'].includes(member.kind)),
+  );
 
 /** The sorted names of the members and of any other endpoints. */
 export const nodeNames = ({ best, seen, silent }: Survey): readonly string[] =>

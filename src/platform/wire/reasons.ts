@@ -59,8 +59,8 @@ export const reasons = {
     remedy: 'Call the node named as leader, or any other node after a moment.',
   }),
   NO_QUORUM: call('UNAVAILABLE', 'retry', {
-    meaning: 'The node cannot reach a majority of the nodes, so that nothing can be committed.',
-    remedy: 'Try another node; if all say so, bring back enough nodes for a majority (taactl status).',
+    meaning: 'The node is not in contact with a leader, so it can commit nothing.',
+    remedy: 'Try another node; if all say so, taactl status shows which nodes or links a majority lacks.',
   }),
   CATCHING_UP: call('UNAVAILABLE', 'retry', {
     meaning: 'The node lacks what was committed while it was down, old records, or its index of them.',
@@ -101,7 +101,7 @@ export const reasons = {
   NOT_PUBLISHED: call('UNAVAILABLE', 'retry', {
     meaning:
       'No checkpoint has been published for 20 seconds, because too few members sign; no audit can be completed.',
-    remedy: 'Bring back the members that taactl status names as missing.',
+    remedy: 'Check the members that taactl status names as not signing.',
   }),
   DISK_STALLED: call('UNAVAILABLE', 'retry', {
     meaning: "A write to this node's data directory has not finished for 20 seconds.",
@@ -306,11 +306,11 @@ export const reasons = {
   UNREACHABLE: call('UNAVAILABLE', 'retry', {
     meaning: 'The node could not be reached, or the TLS handshake failed.',
     remedy:
-      'Check the address, and that this host may reach the port directly: no HTTP proxy is used. After a failed handshake, check that both certificates are valid and issued by the same CA.',
+      'Check that the node runs, its address, and that this host may reach the port directly: no HTTP proxy is used. After a failed handshake, check that both certificates are valid and issued by the same CA.',
   }),
   DEADLINE_EXCEEDED: call('DEADLINE_EXCEEDED', 'retry', {
     meaning: 'No answer came in time.',
-    remedy: 'Try another node, or allow more time.',
+    remedy: 'Try again, or try another node.',
   }),
   CANCELLED: call('CANCELLED', 'retry', {
     meaning: 'The call was cancelled.',

@@ -2,7 +2,7 @@
 
 import type { Bilingual } from './catalogue.js';
 
-export type Absence = 'refuses' | 'silent' | 'hidden' | 'cutOff' | 'noMember';
+export type Absence = 'refuses' | 'silent' | 'hidden' | 'cutOff' | 'unconnected' | 'noMember';
 
 export const absenceTexts = (
   node: string,
@@ -43,8 +43,18 @@ export const absenceTexts = (
       ja: `${node} が孤立しています。動作していますが、どのノードとも通信できません`,
     },
     remedy: {
-      en: 'Check the network of its site, and open `listen.peers` in both directions, for TCP and UDP.',
-      ja: 'その拠点のネットワークを点検し、`listen.peers` の TCP と UDP を双方向に開けてください。',
+      en: 'Check the network of its site, and that `listen.peers` is open in both directions, for TCP and UDP.',
+      ja: 'その拠点のネットワークと、`listen.peers` の TCP と UDP が双方向に開いていることを確認してください。',
+    },
+  },
+  unconnected: {
+    title: {
+      en: `${node} is cut off: it has no TCP connection with any peer, although UDP passes`,
+      ja: `${node} が孤立しています。UDP は通りますが、どのノードとも TCP で接続できていません`,
+    },
+    remedy: {
+      en: 'Check that `listen.peers` is open for TCP in both directions.',
+      ja: '`listen.peers` の TCP が双方向に開いていることを確認してください。',
     },
   },
   noMember: {

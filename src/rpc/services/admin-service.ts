@@ -191,8 +191,16 @@ export const subscriberToProto = ({ id, details, contacts, acknowledged, devices
   devices: [...devices],
 });
 
-const waitingToProto = ({ leaf, approvedBy, approvers, until, ...order }: WaitingView): WaitingOrder => ({
-  ...order,
+const waitingToProto = ({
+  leaf,
+  approvedBy,
+  approvers,
+  until,
+  command,
+  signer,
+  signatures,
+}: WaitingView): WaitingOrder => ({
+  ...{ command, signer, signatures },
   leafIndex: leaf,
   approvedBy: [...approvedBy],
   untilTaiNs: until.toString(),
@@ -238,6 +246,10 @@ export function clientToProto(view: ClientView): Client {
     evidenceGap: view.evidenceGap ?? '',
     serviceEndTaiNs: String(view.serviceEnd ?? 0n),
     retired: view.retired ?? false,
+    retirementProposed:
+      view.terminationProposed === true &&
+      device.tokenAudit === undefined &&
+      device.credentials.every(({ suspended }) => suspended),
     ownPolicy: Object.keys(device.policy),
     failed: lastResults?.failed ?? false,
     held,

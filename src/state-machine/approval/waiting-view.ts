@@ -45,6 +45,8 @@ function viewOf(
   return {
     leaf,
     command: order.command,
+    ...(order.command === 'terminateService' &&
+      order.scope.of === 'device' && { endsDevice: order.scope.name }),
     signer,
     approvedBy,
     signatures: signaturesNeeded(requirement, known, signer),

@@ -76,10 +76,11 @@ export function isCertified(facts: ConditionFacts, now: bigint): boolean {
 export function conditionFactsOf(
   stateMachine: Pick<StateMachine, 'audit' | 'policyFor'>,
   device: Device,
+  results = lastResultsOf(stateMachine, device),
 ): ConditionFacts {
   const last = stateMachine.audit(device.id, device.lastSequence);
   return {
-    ...lastResultsOf(stateMachine, device),
+    ...results,
     keys: device.credentials.map(({ suspended, compromised }) => ({ suspended, compromised })),
     held: device.held !== undefined,
     stopped: device.stop !== null,
@@ -92,9 +93,11 @@ export function conditionFactsOf(
   };
 }
 
+/** @param logSize certificates beyond so many records do not count */
 export function lastResultsOf(
   stateMachine: Pick<StateMachine, 'audit'>,
   { id, lastSequence }: Device,
+  logSize = Infinity,
 ): LastResults {
   let failed = false;
   for (let sequence = lastSequence; sequence > 0; sequence--) {
@@ -102,7 +105,7 @@ export function lastResultsOf(
     // The audits that the cluster remembers span more than one lease, so older ones do not matter.
     if (audit === undefined) break;
     const { outcome, deadline, policy } = audit;
-    if (outcome?.kind === 'certified')
+    if (outcome?.kind === 'certified' && outcome.leaf < logSize)
       return { certified: { sequence, at: deadline - policy.voidAfter, lease: policy.lease }, failed };
     failed ||= outcome?.kind === 'failed';
   }

@@ -123,7 +123,7 @@ test.serial('client list tells of a device whose only key was stolen five days a
   world.order({ command: 'revokeCredential', device: world.device, spki: world.key.spki, reason: 'stolen' });
   t.regex(
     (await ask('client', 'list')).out,
-    /tsa1 +key stolen .* 5 d ago[^]*^One TSA with a stolen key.*\n.*taactl client add-key/m,
+    /tsa1 +key stolen .* 5 d ago[^]*^One TSA with a stolen key.*\n.*\n.*taactl client add-key/m,
   );
   t.like((await ask('client', 'show', 'tsa1', '-o', 'json')).json(), {
     state: 'compromised',
@@ -141,7 +141,7 @@ test.serial(
     admin.clients = () => clients;
     t.regex(
       (await commandLine(t, node)('client', 'list')).out,
-      /tsa1 +held [^]*^2 TSAs held.*\n.*taactl recovery review → taactl recovery release tsa1 /m,
+      /tsa1 +held [^]*^2 TSAs held.*\n.*taactl recovery review\n +Once .*: taactl recovery release tsa1 /m,
     );
     t.regex(
       (await overviewOf(t, world, 'admin', node)).said(),
@@ -377,7 +377,7 @@ test.serial(
     admin.clients = () => clients;
     t.regex(
       (await commandLine(t, node)('client', 'list')).out,
-      /would not get a Yes: tsa1\.\s+Every registered.*taactl client add-unit/,
+      /would not get a Yes: tsa1\.\s+Every registered.*\n.*taactl client add-unit/,
     );
     for (const role of ['admin', 'subscriber'] as const) {
       const { said } = await overviewOf(t, world, role, node);

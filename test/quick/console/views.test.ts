@@ -408,8 +408,10 @@ test('the overview says that the service runs only with a majority, a ready node
   t.is(verdictWith([fukuoka, osaka, alone('tokyo')]), 'noMajority');
   t.is(verdictWith(everyNode({ impairments: ['NO_ISSUING_KEY'] }).seen), 'impaired');
   const unleased = everyNode({ service: { expected: 1, leased: 0 } }).seen;
-  t.is(verdictWith(unleased, deviceWith({ ...quietFor(DAY), connected: true })), 'notServed');
-  t.is(verdictWith(unleased, deviceWith(quietFor(DAY))), 'tsas', 'the only TSA is switched off');
+  const lapsed = { ...quietFor(DAY), policy: { intervalNs: String(MINUTE), leaseNs: String(MINUTE) } };
+  t.is(verdictWith(unleased, deviceWith({ ...lapsed, connected: true })), 'notServed');
+  t.is(verdictWith(unleased, deviceWith(lapsed)), 'notServed', 'the only TSA has fallen silent');
+  t.is(verdictWith(unleased, deviceWith(quietFor(DAY))), 'tsas', 'its policy gives no lease');
   t.is(verdictWith(unleased, deviceWith({ lastSequence: 0 })), 'well', 'the first TSA has not started yet');
 });
 

@@ -2,8 +2,6 @@
 
 import { supportBundle } from '#operations/operator/doctor/bundle.js';
 import { dismissFindings } from '#operations/operator/doctor/dismiss.js';
-import { areas } from '#reporting/diagnosis/declaration.js';
-import { stateOf } from '#operations/operator/doctor/finding.js';
 import { summarise } from '#operations/operator/doctor/summary.js';
 import { valuesOf } from '#operations/operator/doctor/findings.js';
 import { observe } from '#operations/operator/doctor/observe.js';
@@ -12,6 +10,7 @@ import { refuseExisting, writeTogether } from '#operations/operator/new-files.js
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { command } from '../../cli/options.js';
 import { print, withConnection } from '../../cli/settings.js';
+import { doctorExitCode, doctorJson } from './result.js';
 import { doctorText } from './text.js';
 
 const READ_JOURNALS =
@@ -79,26 +78,9 @@ export const doctorCommand = command(
         };
         writeTogether([{ file: bundle, contents: `${JSON.stringify(contents, null, 2)}\n` }]);
       }
-      const state = stateOf(findings);
-      const states = areas.map(
-        (area) => [area, stateOf(findings.filter((each) => each.area === area))] as const,
-      );
       const document = {
         cluster: connection.cluster,
-        state,
-        areas: Object.fromEntries(states),
-        findings: findings
-          .filter((each) => each.state !== 'note')
-          .map((each) => ({
-            area: each.area,
-            node: each.node,
-            state: each.state,
-            code: each.code,
-            message: each.message,
-          })),
-        notes: findings
-          .filter((each) => each.state === 'note')
-          .map(({ area, node, code, message }) => ({ area, node, code, message })),
+        ...doctorJson(findings),
         bundle,
         ...(dismiss === null ? {} : { dismissed: [...dismissed] }),
       };
@@ -112,7 +94,6 @@ export const doctorCommand = command(
       // If no node has answered, the error decides the exit code, as with every other command.
       const [first] = statuses;
       if (valuesOf(statuses).length === 0 && first !== undefined && 'error' in first) throw first.error;
-      if (state !== 'ok')
-        session.exitCode = state === 'problem' ? exitCodes.failed : exitCodes.notFullyChecked;
+      session.exitCode = doctorExitCode(findings);
     }).catch(pointToJournals),
 );

@@ -2,7 +2,7 @@
 
 import { safeText } from '#base/safe-text.js';
 import { deviceAdvice, gapAdvice, gapMessages } from '#console/view/devices.js';
-import { textOf } from '#console/view/html.js';
+import { flat, textOf, type Child } from '#console/view/html.js';
 import { messages } from '#console/view/overview/messages.js';
 import { kindsOf, type DeviceTrouble } from '#operations/cluster-client/device-troubles.js';
 import type { Finding } from '#operations/operator/doctor/finding.js';
@@ -16,6 +16,12 @@ type Shown = Finding & Pick<Cause, 'absence'>;
 const prefixes = { problem: '', notChecked: 'not checked: ', note: 'note: ' } as const;
 
 const paragraph = (...lines: readonly string[]): string => lines.map(safeText).join('\n  ');
+
+const linesOf = (advice: Child): readonly string[] =>
+  flat(advice)
+    .map((part) => (typeof part !== 'string' && part.name === 'br' ? '\n' : textOf(part)))
+    .join('')
+    .split(/ ?\n/);
 
 /** What several nodes say alike is one line. */
 function lineOf({ state, message, absence, title, remedy, detail }: Shown, all: readonly Shown[]): string {
@@ -46,12 +52,12 @@ export function troubleLine(trouble: DeviceTrouble, isOfSubscriber = false): str
   const reader = { isOfSubscriber, name: names[0] ?? '' };
   const [title, advice] =
     'gap' in trouble
-      ? [gapMessages.en.title, gapAdvice(trouble.gap, 'en', reader)]
+      ? [gapMessages(trouble.gap, 'en').title, gapAdvice(trouble.gap, 'en', reader)]
       : [
           messages.en.devices[trouble.state](names.length),
           deviceAdvice(trouble.state, kindsOf(trouble.devices), 'en', reader),
         ];
-  return paragraph(`${title}: ${someNames(names)}.`, textOf(advice));
+  return paragraph(`${title}: ${someNames(names)}.`, ...linesOf(advice));
 }
 
 /** The problems first. `status` leaves out the areas, and advice about the set-up. */

@@ -3,7 +3,7 @@ import type { Severity } from '../../../reporting/diagnosis/declaration.js';
 import type { ServiceVerdict } from '../../../reporting/diagnosis/verdicts.js';
 import { route, type EmptyQuery } from '../api.js';
 import type { ClockLimits, ClockNow } from '../clock-state.js';
-import type { AlertState, DeviceKinds } from '../../../operations/cluster-client/device-troubles.js';
+import type { DeviceKinds, ToldState } from '../../../operations/cluster-client/device-troubles.js';
 import type { Bilingual } from '../language.js';
 import type { Matter } from '../matters.js';
 
@@ -57,7 +57,7 @@ export type Concern =
       readonly kind: 'untold';
       readonly what: 'own' | 'incidents' | 'disruptions' | 'notKept' | 'notEntered' | 'notReviewed';
     }
-  | ({ readonly kind: 'devices'; readonly state: AlertState; readonly kinds: DeviceKinds } & NamedDevices)
+  | ({ readonly kind: 'devices'; readonly state: ToldState; readonly kinds: DeviceKinds } & NamedDevices)
   | ({ readonly kind: 'evidenceGap'; readonly gap: EvidenceGap } & NamedDevices)
   | { readonly kind: 'interrupted'; readonly reason: string }
   | { readonly kind: 'orders'; readonly count: number };

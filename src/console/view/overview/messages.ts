@@ -72,6 +72,7 @@ export const messages = bilingual({
       uncertified: (count: number) => `${tsas(count)} without a recent certificate`,
       stopped: (count: number) => `${tsas(count)} stopped`,
       suspended: (count: number) => `${tsas(count)} with a suspended key and no other`,
+      retiring: (count: number) => `${tsas(count)} whose retirement awaits approval`,
       outdated: (count: number) => `${tsas(count)} whose lease is not known`,
     },
     incidents: (count: number): ConcernText => [
@@ -200,6 +201,7 @@ export const messages = bilingual({
       uncertified: (count) => `${count} 台の TSA に直近の証明書がありません`,
       stopped: (count) => `${count} 台の TSA が停止中です`,
       suspended: (count) => `${count} 台の TSA は、鍵が一時停止されています`,
+      retiring: (count) => `${count} 台の TSA の廃止が承認待ちです`,
       outdated: (count) => `${count} 台の TSA のリースを確認できません`,
     },
     incidents: (count) => [

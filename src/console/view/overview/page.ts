@@ -1,5 +1,6 @@
 /** The Overview page: whether the service is healthy and, if not, who has to do what. */
 
+import type { AlertState, ToldState } from '../../../operations/cluster-client/device-troubles.js';
 import { holdoverText, stateBadge, type ClockLimits } from '../clock-state.js';
 import { deviceAdvice, gapAdvice, gapMessages, deviceTones } from '../devices.js';
 import { count, length, time } from '../format.js';
@@ -141,10 +142,14 @@ function matterList(matters: readonly Matter[], language: Language): Child {
 
 type OtherConcern = Exclude<Concern, { readonly kind: 'finding' }>;
 
+/** The state under which the page of the TSAs lists these devices. */
+const listedAs = (state: ToldState): AlertState => (state === 'retiring' ? 'suspended' : state);
+
 function concernItem(concern: OtherConcern, language: Language, isOfSubscriber: boolean): Tag {
   const [what, remedy] = concernText(concern, language, isOfSubscriber);
   const isGrave =
-    concern.kind === 'silent' || (concern.kind === 'devices' && deviceTones[concern.state] === 'bad');
+    concern.kind === 'silent' ||
+    (concern.kind === 'devices' && deviceTones[listedAs(concern.state)] === 'bad');
   return h(
     'li',
     { class: 'concern' },
@@ -247,13 +252,13 @@ function concernText(
     case 'devices': {
       const { state, count, kinds } = concern;
       return [
-        [say.devices[state](count), deviceLinks(concern, language, { state })],
+        [say.devices[state](count), deviceLinks(concern, language, { state: listedAs(state) })],
         deviceAdvice(state, kinds, language, about(concern.first)),
       ];
     }
     case 'evidenceGap':
       return [
-        [gapMessages[language].title, deviceLinks(concern, language, {})],
+        [gapMessages(concern.gap, language).title, deviceLinks(concern, language, {})],
         gapAdvice(concern.gap, language, about(concern.first)),
       ];
     case 'interrupted':

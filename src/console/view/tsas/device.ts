@@ -145,7 +145,7 @@ export function deviceStatus(details: api.DeviceDetails, language: Language, isO
     evidenceGap !== null &&
       banner(
         'warn',
-        gapMessages[language].title,
+        gapMessages(evidenceGap, language).title,
         h('p', {}, gapAdvice(evidenceGap, language, { isOfSubscriber, name: details.name })),
       ),
     needsNoInterlockMessage(details) && note(noInterlockMessage[language]),

@@ -23,7 +23,8 @@ function listNames(voters: readonly VoterStatus[]): string {
  */
 export function whyUnpublished(voters: readonly VoterStatus[]): string {
   const silent = voters.filter(({ signed }) => !signed);
-  if (2 * silent.length >= voters.length) return `${listNames(silent)} did not sign; bring them back`;
+  if (2 * silent.length >= voters.length)
+    return `${listNames(silent)} did not sign; check that they run, and that their links, disks and log keys work`;
   const timeless = voters.filter(({ serves }) => serves === false);
   const also = silent.length === 0 ? '' : `; ${listNames(silent)} did not sign either`;
   if (timeless.length === 0)

@@ -9,20 +9,24 @@
  *   e                                 ├───────┤   e is served, but one is fewer than three
  *                        ▲                 now
  *
- * The loss follows from the replicated state alone, so every node finds the same one, also after a restart.
+ * The service is also lost once no TSA has a lease, however far apart the leases ended. The loss follows from the log alone, so every
+ * node finds the same one, also after a restart.
  */
 
 import type { StateMachine } from '#state-machine/api.js';
-import type { DeviceCondition } from '#state-machine/audits/conditions.js';
-import { conditionFactsOf, conditionOf } from '#state-machine/audits/device-condition.js';
+import type { DeviceCondition, EvidenceGap } from '#state-machine/audits/conditions.js';
+import { conditionFactsOf, conditionOf, lastResultsOf } from '#state-machine/audits/device-condition.js';
 import { leasesOf } from '#state-machine/audits/leases.js';
 import type { Device } from '#state-machine/model.js';
 import { DAY_S, NS_PER_S } from '#base/time/types.js';
+import type { HeldLeases } from './held-leases.js';
 
 /** A device's newest lease, in TAI ns. Both are 0 if it never had one. */
 export interface LastLease {
   readonly from: bigint;
   readonly until: bigint;
+  /** The device is still audited, but its own audits earn no new lease. */
+  readonly isTurnedDown?: boolean;
 }
 
 export interface DeviceLease extends LastLease {
@@ -40,24 +44,31 @@ export interface ServiceLoss {
 /** In these conditions the TAA refuses a lease on purpose. */
 const REFUSED: readonly DeviceCondition[] = ['compromised', 'held', 'stopped', 'suspended', 'failed'];
 
+const TURNED_DOWN: readonly (EvidenceGap | null)[] = ['inconclusive', 'notRecording'];
+
 /** A device that has been away for so long no longer keeps another from being the only one. */
 const ABSENT_AFTER = BigInt(DAY_S) * NS_PER_S;
 
 /** One for each device that should have a lease. @param now TAI ns */
 export function lastLeases(
-  stateMachine: Pick<StateMachine, 'devices' | 'audit' | 'policyFor'>,
+  stateMachine: Pick<StateMachine, 'devices' | 'audit' | 'policyFor' | 'evidenceGap'>,
+  held: Pick<HeldLeases, 'resultsOf'>,
   now: bigint,
 ): readonly DeviceLease[] {
   return stateMachine.devices().flatMap((device) => {
     const { lease } = stateMachine.policyFor(device);
     if (lease === 0n || device.tokenAudit !== undefined) return [];
-    const facts = conditionFactsOf(stateMachine, device);
-    const { certified } = facts;
-    if (certified?.lease === 0n || REFUSED.includes(conditionOf(facts, now))) return [];
-    if (certified !== null) return { device, from: certified.at, until: certified.at + certified.lease };
+    const facts = conditionFactsOf(stateMachine, device, held.resultsOf(device));
+    const [{ certified }, condition] = [facts, conditionOf(facts, now)];
+    if (certified?.lease === 0n || REFUSED.includes(condition)) return [];
+    const isTurnedDown = condition === 'expired' && TURNED_DOWN.includes(stateMachine.evidenceGap(device.id));
+    if (certified !== null)
+      return { device, isTurnedDown, from: certified.at, until: certified.at + certified.lease };
+    // The state's own end of the lease would be that of a certificate that is not published.
+    if (lastResultsOf(stateMachine, device).certified !== null) return { device, from: 0n, until: 0n };
     // Audits without a certificate may have pushed the last certified one out of the state.
     const { until } = leasesOf(device);
-    return { device, from: until === 0n ? 0n : until - lease, until };
+    return { device, isTurnedDown, from: until === 0n ? 0n : until - lease, until };
   });
 }
 
@@ -85,7 +96,8 @@ export function findServiceLoss(
     const [lost, kept] = [lasting - begunLater, leased + begunLater];
     if (lost > kept && (lost >= 2 || isAlone(leases, at))) return { at, lost, kept };
   }
-  return null;
+  const isNoneServed = leased === 0 && lapsed.some(({ isTurnedDown = false }) => !isTurnedDown);
+  return isNoneServed ? { at: starts[0] ?? 0n, lost: lapsed.length, kept: 0 } : null;
 }
 
 const isAlone = (leases: readonly LastLease[], at: bigint): boolean =>

@@ -29,7 +29,6 @@ import { expiryWarnings, type CertificateExpiry } from '../keys/certificate-expi
 import { clockStatus } from '../timekeeping/status.js';
 import { requireUnexpiredIssuer } from './expiry.js';
 import type { Delivery } from '../delivery/index.js';
-import { lastResultsOf } from '#state-machine/audits/device-condition.js';
 import type { DiskMonitor } from '../monitors/disk-space.js';
 import type { IntegrityMonitor } from '../integrity/monitor.js';
 import { LedgerDamagedError } from '../../store/errors.js';
@@ -86,7 +85,7 @@ export interface NodeBackendOptions {
   readonly serving: Pick<ReplicationMonitor, 'impairment'>;
   readonly integrity: Pick<IntegrityMonitor, 'impairment' | 'suspect' | 'mayHaveLost'>;
   readonly progress: Pick<ProgressMonitor, 'impairments' | 'warnings' | 'contributionOf'>;
-  readonly service: Pick<ServiceMonitor, 'figures' | 'unreachable'>;
+  readonly service: Pick<ServiceMonitor, 'figures' | 'unreachable' | 'held'>;
   readonly rebuildSpace: { readonly warnings: readonly string[] };
   readonly history: HistoryBackend & { readonly warnings?: readonly string[] };
   readonly ntp: Pick<NtpService, 'issueKey' | 'warnings'> | null;
@@ -312,6 +311,7 @@ export class NodeBackendAdapter {
       },
       clients: (id) => {
         const retirementOf = retirementsIn(core.stateMachine.interruptions());
+        const ending = new Set(core.stateMachine.waitingOrders().map(({ endsDevice }) => endsDevice));
         return core.stateMachine
           .devices()
           .filter((device) => id === null || device.id === id)
@@ -321,11 +321,12 @@ export class NodeBackendAdapter {
             connected: core.isConnected(device.id),
             lastAudit: core.stateMachine.audit(device.id, device.lastSequence) ?? null,
             evidenceGap: core.stateMachine.evidenceGap(device.id),
-            lastResults: lastResultsOf(core.stateMachine, device),
+            lastResults: this.#options.service.held.resultsOf(device),
             maxTokens: maxTokensFor(core.stateMachine.policy(), device),
             held: core.isHeld(device.id),
             reportedStop: core.reportedStop(device.id),
             ...retirementOf(device),
+            terminationProposed: ending.has(device.id),
           }));
       },
       checkOrder: (order) => core.stateMachine.checkOrder(order),

@@ -3,6 +3,7 @@
 import type { StateMachine } from '#state-machine/api.js';
 import type { DeviceCondition } from '#state-machine/audits/conditions.js';
 import { conditionFactsOf, conditionOf, isCertified } from '#state-machine/audits/device-condition.js';
+import type { HeldLeases } from '../../core/health/held-leases.js';
 
 /** The values of the metric's label. Each stands for several conditions. */
 export const deviceStates = ['certified', 'expired', 'failed', 'stopped', 'new'] as const;
@@ -18,14 +19,21 @@ export interface DeviceCounts {
 
 type DeviceAudits = Pick<StateMachine, 'devices' | 'audit' | 'policyFor'>;
 
-/** @param now TAI, ns */
-export function countDevices(stateMachine: DeviceAudits, now: bigint): DeviceCounts {
+/**
+ * @param now TAI, ns
+ * @param held without it, every certificate in the log counts
+ */
+export function countDevices(
+  stateMachine: DeviceAudits,
+  now: bigint,
+  held?: Pick<HeldLeases, 'resultsOf'>,
+): DeviceCounts {
   const states = { certified: 0, expired: 0, failed: 0, stopped: 0, new: 0 };
   let oldestCertificate: bigint | null = null;
   const recordedTokens: Record<string, number> = {};
   for (const device of stateMachine.devices()) {
     if (device.tokenLog !== undefined) recordedTokens[device.id] = device.tokenLog.count;
-    const facts = conditionFactsOf(stateMachine, device);
+    const facts = conditionFactsOf(stateMachine, device, held?.resultsOf(device));
     const state = isCertified(facts, now) ? 'certified' : labelOf(conditionOf(facts, now));
     const age = now - (facts.certified?.at ?? now);
     states[state]++;

@@ -81,7 +81,7 @@ export class ReplicationMonitor {
         }
       : {
           reason: 'NO_QUORUM',
-          detail: `NO_QUORUM: ${leader} leads and does not hear this node, because it cannot connect to port ${this.#options.port} here (listen.peers); unless the link or that machine is only slow, open this port for the other nodes`,
+          detail: `NO_QUORUM: ${leader} leads and does not hear this node: it has yet to connect to port ${this.#options.port} here (listen.peers); if this lasts for a minute, check that the other nodes may reach this port`,
         };
   }
 

@@ -4,6 +4,7 @@
  */
 
 import { calledOff } from '../../core/health/check-alarm.js';
+import { HeldLeases } from '../../core/health/held-leases.js';
 import {
   countLeased,
   findServiceLoss,
@@ -46,6 +47,7 @@ export interface ServiceMonitorOptions {
 }
 
 export class ServiceMonitor {
+  readonly held: HeldLeases;
   readonly #options: ServiceMonitorOptions;
   /** The newest cluster time, and when this node first saw it. */
   #seen: { readonly time: bigint; readonly at: MonoNs };
@@ -56,6 +58,7 @@ export class ServiceMonitor {
     const { core, findings } = options;
     const { environment } = core.options;
     this.#options = options;
+    this.held = new HeldLeases(core);
     this.#seen = { time: core.clusterTimeNow, at: environment.mono() };
     findings.onDismissed((code) => {
       if (code === LOST) this.#noteDismissal();
@@ -65,7 +68,7 @@ export class ServiceMonitor {
 
   get figures(): ServiceFigures {
     const now = this.#now();
-    const leases = lastLeases(this.#options.core.stateMachine, now);
+    const leases = lastLeases(this.#options.core.stateMachine, this.held, now);
     return { expected: leases.length, leased: countLeased(leases, now), ...this.#reach() };
   }
 
@@ -103,6 +106,7 @@ export class ServiceMonitor {
     const { core, links, replication } = this.#options;
     this.#cancel = core.options.environment.timers.after(CHECK_INTERVAL, () => this.#check());
     links.announceReach(core.reach);
+    this.held.sample();
     const now = this.#now();
     // A node that is cut off sees every lease end, although the other nodes may renew them.
     const isBehind = core.impairments().some((reason) => BEHIND.includes(reason));
@@ -112,7 +116,7 @@ export class ServiceMonitor {
 
   #judge(now: bigint): void {
     const { core, findings } = this.#options;
-    const leases = this.#withoutShutDown(lastLeases(core.stateMachine, now));
+    const leases = this.#withoutShutDown(lastLeases(core.stateMachine, this.held, now));
     const [dismissal] = findings.active(DISMISSED);
     const [raised] = findings.active(LOST);
     if (dismissal !== undefined && findServiceLoss(leases, now) === null)
@@ -160,7 +164,7 @@ export class ServiceMonitor {
       severity: 'warning',
       code: 'SERVICE_LOSS_DISMISSED',
       message:
-        'a person has dismissed SERVICE_LOST, but most of those TSAs still have no lease; end the service of each TSA that is gone for good with taactl client retire',
+        'a person has dismissed SERVICE_LOST, but most of those TSAs still have no lease; taactl client list names them',
       data: [String(this.#now())],
     });
   }
@@ -176,8 +180,6 @@ const BEHIND: readonly string[] = [
 
 function describeLoss({ lost, kept }: ServiceLoss): string {
   const who =
-    lost === 1
-      ? 'the only TSA has lost its lease'
-      : `${lost} of ${lost + kept} TSAs have lost their leases together`;
-  return `${who}, and may not issue. taactl client list shows since when. Unless taactl doctor names another cause, check that the TSAs run and can reach listen.clients of each site. This finding ends by itself when the TSAs are back`;
+    lost === 1 ? 'the only TSA has lost its lease' : `${lost} of ${lost + kept} TSAs have lost their leases`;
+  return `${who}, and may not issue. taactl client list shows since when. Unless taactl doctor names a cause, check that the TSAs run and can reach listen.clients of each site. This finding ends by itself when the TSAs are back`;
 }

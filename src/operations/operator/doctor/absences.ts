@@ -12,6 +12,15 @@ function hears({ links }: Status, peer: string): boolean | null {
   return link.connection === 'LINK_CHECK_OK' || link.clockDatagrams === 'LINK_CHECK_OK';
 }
 
+const isConnected = ({ links }: Status, peer: string): boolean =>
+  links.some((link) => link.peer === peer && link.connection === 'LINK_CHECK_OK');
+
+/** Whether nothing passes between this node and its peers. If the peers are alone too, nothing points to this site. */
+function isAlone(node: Status, peers: readonly Status[], passes: typeof hears): boolean {
+  const hasPeer = (view: Status): boolean => view.links.some(({ peer }) => passes(view, peer));
+  return !peers.some((view) => passes(view, node.node)) && !hasPeer(node) && peers.some(hasPeer);
+}
+
 export const isFailedHandshake = (detail: string): boolean => /certificate|handshake|\bSSL\b/i.test(detail);
 
 const isSilent = (answer: StatusAnswer): boolean =>
@@ -31,15 +40,15 @@ function isSilentStranger(answer: StatusAnswer, statuses: readonly StatusAnswer[
 export function absenceOf(answer: StatusAnswer, statuses: readonly StatusAnswer[]): Absence | null {
   const peers = valuesOf(statuses).filter((view) => hears(view, answer.node) !== null);
   if (peers.length === 0) return isSilentStranger(answer, statuses) ? 'noMember' : null;
-  const isHeard = peers.some((view) => hears(view, answer.node));
   if ('value' in answer) {
-    const hasPeer = (view: Status): boolean => view.links.some(({ peer }) => hears(view, peer));
-    // If the others are alone too, nothing points to this site.
-    return !isHeard && !hasPeer(answer.value) && peers.some(hasPeer) ? 'cutOff' : null;
+    // A node that has just started has yet to try its peers.
+    if (answer.value.links.some(({ connection }) => connection === 'LINK_CHECK_UNSPECIFIED')) return null;
+    if (isAlone(answer.value, peers, hears)) return 'cutOff';
+    return isAlone(answer.value, peers, isConnected) ? 'unconnected' : null;
   }
   if (!isSilent(answer)) return null;
   const { detail } = answer.error;
-  if (isHeard) return 'hidden';
+  if (peers.some((view) => hears(view, answer.node))) return 'hidden';
   // A node whose handshake fails is running.
   if (isFailedHandshake(detail)) return null;
   return detail.includes('ECONNREFUSED') ? 'refuses' : 'silent';

@@ -1,7 +1,7 @@
 /** One finding of the diagnosis that `taactl doctor`, `taactl status` and the console share. src/reporting/diagnosis declares its kind. */
 
 import { catalogue, wordingOf, type Bilingual, type FindingName } from '#reporting/diagnosis/catalogue.js';
-import type { Area, Declaration, Severity } from '#reporting/diagnosis/declaration.js';
+import { areas, type Area, type Declaration, type Severity } from '#reporting/diagnosis/declaration.js';
 
 export interface Finding {
   readonly area: Area;
@@ -20,6 +20,12 @@ export interface Finding {
   /** The nodes, sites or TSAs that it is about. */
   readonly names: readonly string[];
 }
+
+export const isOneOf = ({ declared }: Finding, ...kinds: readonly FindingName[]): boolean =>
+  kinds.some((kind) => catalogue[kind] === declared);
+
+export const byArea = (findings: readonly Finding[]): readonly Finding[] =>
+  areas.flatMap((area) => findings.filter((finding) => finding.area === area));
 
 export type State = Exclude<Severity, 'note'> | 'ok';
 

@@ -18,7 +18,7 @@ import {
 } from '../../cluster-client/answers.js';
 import type { Clock, Status } from '../../cluster-client/survey.js';
 import { clockFindings, standardsNotes } from './clocks.js';
-import { found, reported, type Finding } from './finding.js';
+import { byArea, found, reported, type Finding } from './finding.js';
 import { tsaFindings } from './tsas.js';
 
 export interface Observations {
@@ -55,7 +55,7 @@ export function diagnose({ statuses, clocks, expiry }: Observations): readonly F
     ...(expiry?.map(expiryFinding) ??
       inAreas(found('noAnswer', null, 'no node supplies the list of taactl expiry'), ['expiry'])),
   ];
-  return areas.flatMap((area) => findings.filter((finding) => finding.area === area));
+  return byArea(findings);
 }
 
 /** One cause, such as a node that does not answer, may leave many areas unchecked. */

@@ -5,11 +5,11 @@
 
 import { reasonInfo } from '#platform/wire/reasons.js';
 import { absenceTexts, withoutMajority, type Absence } from '#reporting/diagnosis/absences.js';
-import { catalogue, type FindingName } from '#reporting/diagnosis/catalogue.js';
-import { bestView } from '../../cluster-client/answers.js';
+import type { FindingName } from '#reporting/diagnosis/catalogue.js';
+import { bestView, isLeader } from '../../cluster-client/answers.js';
 import type { Status } from '../../cluster-client/survey.js';
 import { absenceOf, isFailedHandshake } from './absences.js';
-import { found, type Finding } from './finding.js';
+import { found, isOneOf, type Finding } from './finding.js';
 import { valuesOf, type Observations } from './findings.js';
 
 export interface Cause extends Finding {
@@ -20,9 +20,6 @@ export interface Cause extends Finding {
 
 type Candidate = Omit<Cause, 'consequences'>;
 type Rule = (effect: Finding, cause: Candidate, seen: Observations) => boolean;
-
-export const isOneOf = ({ declared }: Finding, ...kinds: readonly FindingName[]): boolean =>
-  kinds.some((kind) => catalogue[kind] === declared);
 
 export const votersIn = (view: Status | undefined): readonly string[] =>
   view?.nodes.flatMap(({ node, kind, inForce }) => (inForce && kind !== 'standby' ? node : [])) ?? [];
@@ -48,7 +45,7 @@ const ofLostNode: Rule = (effect, cause, { statuses }) => {
   if (isOneOf(effect, 'link', 'linkUntried')) return effect.names.includes(node) && !isRefusalByPeer(effect);
   // The TSAs use another port, which a cut between the peers leaves open.
   if (isOneOf(effect, 'unreachable', 'nodeUntried'))
-    return effect.node === node && cause.absence !== 'cutOff';
+    return effect.node === node && cause.absence !== 'cutOff' && cause.absence !== 'unconnected';
   if (!isOneOf(effect, 'NO_QUORUM')) return false;
   const voters = votersIn(bestView(statuses));
   const lost = statuses.filter(
@@ -111,6 +108,15 @@ const ofLastLink: Rule = (effect, cause, { statuses }) =>
   [null, cause.node].includes(effect.node) &&
   cause.names.every((name) => valuesOf(statuses).some(({ node, leader }) => node === name && leader === ''));
 
+/** A node loses its leader with the link to that leader, even while the other nodes go on. */
+const ofLinkToLeader: Rule = (effect, cause, { statuses }) =>
+  isOneOf(effect, 'NO_QUORUM') &&
+  faultOf(cause) !== null &&
+  cause.names.includes(effect.node ?? '') &&
+  valuesOf(statuses).some(
+    (view) => isLeader(view) && view.node !== effect.node && cause.names.includes(view.node),
+  );
+
 /** The finding about the holdover leads, because it says both that the reference is silent and how much time is left. */
 const ofOutage: Rule = (effect, cause, { clocks }) =>
   isOneOf(cause, 'longHoldover') &&
@@ -121,7 +127,16 @@ const ofOutage: Rule = (effect, cause, { clocks }) =>
     .some(({ name, role }) => role === 'reference' && effect.detail.startsWith(`the source ${name} gave `));
 
 /** The first rule that finds a cause wins. */
-const rules = [ofSilence, ofLostNode, ofBrokenLink, ofLastLink, ofSameNode, ofOutage, ofWeakVoter];
+const rules = [
+  ofSilence,
+  ofLostNode,
+  ofBrokenLink,
+  ofLastLink,
+  ofLinkToLeader,
+  ofSameNode,
+  ofOutage,
+  ofWeakVoter,
+];
 
 /** A missing node comes first, in the place of its `UNREACHABLE`. */
 function withAbsences(findings: readonly Finding[], { statuses }: Observations): readonly Candidate[] {

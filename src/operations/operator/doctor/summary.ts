@@ -4,11 +4,12 @@ import type { FindingName } from '#reporting/diagnosis/catalogue.js';
 import type { ServiceVerdict } from '#reporting/diagnosis/verdicts.js';
 import type { Device } from '../../cluster-client/device-summary.js';
 import { troublesOf, type DeviceTrouble } from '../../cluster-client/device-troubles.js';
-import { servesTime, surveyOf, type Survey } from '../../cluster-client/survey.js';
-import { stateOf, type Finding } from './finding.js';
+import { auditingNodes, servesTime, surveyOf, type Clock, type Survey } from '../../cluster-client/survey.js';
+import { byArea, found, isOneOf, stateOf, type Finding } from './finding.js';
 import { diagnose, valuesOf, type Observations } from './findings.js';
-import { fold, isOneOf, lostNode, votersIn, type Cause } from './folding.js';
+import { fold, lostNode, votersIn, type Cause } from './folding.js';
 import { shutDownTsas, withTsaNames } from './tsa-names.js';
+import { lapseFindings, leasesUnknown, tsasUnlisted } from './tsas.js';
 
 export interface Situation extends Observations {
   /** Null if no node has listed them. */
@@ -51,22 +52,51 @@ const hasLapsed = ({ state }: Device): boolean =>
 /** Under these verdicts every lease ends, through no fault of a TSA. */
 const outages: readonly ServiceVerdict[] = ['minority', 'noMajority', 'closed', 'noTime', 'impaired'];
 
+/** The problem that each of these verdicts states. The nodes usually report it, or a more exact one, but may do so a moment later. */
+const outageFindings = {
+  minority: 'NO_QUORUM',
+  noMajority: 'NO_QUORUM',
+  noTime: 'clockState',
+} as const satisfies Partial<Record<ServiceVerdict, FindingName>>;
+type Outage = keyof typeof outageFindings;
+
+const has = (findings: readonly Finding[], kind: FindingName): boolean =>
+  findings.some((one) => isOneOf(one, kind));
+
+/** Adds what the verdict states to its area, so that no area is ok below a verdict that says otherwise. */
+function withOutage(findings: readonly Finding[], outage: Outage | null): readonly Finding[] {
+  if (outage === null) return findings;
+  const stated = [found(outageFindings[outage], null), ...(outage === 'noTime' ? [] : [leasesUnknown])];
+  const isTold = ({ area, state }: Finding): boolean =>
+    findings.some((one) => one.area === area && one.state === state);
+  return [...findings, ...stated.filter((one) => !isTold(one))];
+}
+
 export function summarise(situation: Situation): Summary {
-  const [findings, survey] = [diagnose(situation), surveyIn(situation)];
+  const [diagnosed, survey] = [diagnose(situation), surveyIn(situation)];
   const devices = situation.devices ?? [];
-  const shutDown = shutDownTsas(findings.filter(({ node }) => node === survey?.best.node));
+  const ofBest = diagnosed.filter(({ node }) => node === survey?.best.node);
+  const shutDown = shutDownTsas(ofBest);
   const running = devices.filter((one) => !(hasLapsed(one) && shutDown.includes(one.name)));
+  const outage = survey && outageOf(survey, situation, diagnosed);
+  const hasLeader = survey !== null && (outage === null || outage === 'noTime');
+  const findings = byArea([
+    ...(hasLeader && !has(diagnosed, 'SERVICE_LOST') ? lapseFindings(running, ofBest) : []),
+    ...(hasLeader && situation.devices === null ? [tsasUnlisted] : []),
+    ...withOutage(diagnosed, outage),
+  ]);
   const { expected = 0, leased = 0 } = survey?.best.service ?? {};
   // The messages about those TSAs name them, where the note only counts them.
   const areNamed = devices.filter(hasLapsed).length >= expected - leased;
+  const isLost = has(findings, 'SERVICE_LOST');
   const causes = withTsaNames(fold(findings, situation), devices).filter(
-    (cause) => !(areNamed && cause.state === 'note' && isOneOf(cause, 'withoutLease')),
+    (cause) => !((areNamed || isLost) && cause.state === 'note' && isOneOf(cause, 'withoutLease')),
   );
   const verdict =
     survey === null
       ? 'noAnswer'
-      : verdictOf(survey, situation, { findings, causes, troubles: troublesOf(running) });
-  const isExplained = outages.includes(verdict) || findings.some((one) => isOneOf(one, 'SERVICE_LOST'));
+      : verdictOf(survey, situation, { outage, findings, troubles: troublesOf(running) });
+  const isExplained = outages.includes(verdict) || isLost;
   return {
     verdict,
     findings,
@@ -75,36 +105,40 @@ export function summarise(situation: Situation): Summary {
   };
 }
 
+function seesMinority({ seen, best }: Survey): boolean {
+  const voters = votersIn(best);
+  return voters.length > 0 && 2 * seen.filter(({ node }) => voters.includes(node)).length <= voters.length;
+}
+
+/** A witness or a standby may work without a clock, so its clock says nothing about the service. */
+const noAuditingClock = (survey: Survey, holds: (clock: Clock) => boolean): boolean =>
+  auditingNodes(survey).length > 0 && !auditingNodes(survey).some(({ clock }) => holds(clock));
+
+/** Null if the cluster has a leader, and knows the time or no longer needs it. */
+function outageOf(survey: Survey, situation: Situation, findings: readonly Finding[]): Outage | null {
+  const leader = leaderOf(survey);
+  if (leader === null || fold(findings, situation).some((cause) => lostNode(cause) === leader))
+    return seesMinority(survey) ? 'minority' : 'noMajority';
+  return !has(findings, 'CLUSTER_CLOSED') && noAuditingClock(survey, servesTime) ? 'noTime' : null;
+}
+
 function verdictOf(
   survey: Survey,
-  { devices, interruptions }: Situation,
-  { findings, causes, troubles }: Omit<Summary, 'verdict'>,
+  { interruptions }: Situation,
+  { outage, findings, troubles }: Pick<Summary, 'findings' | 'troubles'> & { readonly outage: Outage | null },
 ): ServiceVerdict {
-  const { seen, best, isImpaired } = survey;
-  const has = (kind: FindingName): boolean => findings.some((one) => isOneOf(one, kind));
-  const [leader, voters] = [leaderOf(survey), votersIn(best)];
-  const isMinority =
-    2 * seen.filter(({ node }) => voters.includes(node)).length <= voters.length && voters.length > 0;
-  if (leader === null || causes.some((cause) => lostNode(cause) === leader))
-    return isMinority ? 'minority' : 'noMajority';
-  // The nodes report a loss only after a delay, and only while they have a leader. A silent TSA may be switched off.
-  const isNoneLeased =
-    best.service?.leased === 0 &&
-    best.service.expected > 0 &&
-    troubles.some((one) => 'state' in one && one.state === 'expired');
   const gravestFirst: readonly (readonly [ServiceVerdict, boolean])[] = [
-    ['closed', has('CLUSTER_CLOSED')],
-    ['noTime', !seen.some(({ clock }) => servesTime(clock))],
+    ['closed', has(findings, 'CLUSTER_CLOSED')],
     ['interrupted', interruptions.some(({ scope }) => scope === 'all')],
-    ['notServed', has('SERVICE_LOST') || isNoneLeased],
-    ['impaired', isImpaired],
-    ['partlySeen', isMinority],
-    ['holdover', !seen.some(({ clock }) => clock.state === 'CLOCK_STATE_SYNCHRONISED')],
-    ['fragile', has('criticalSites')],
+    ['notServed', has(findings, 'SERVICE_LOST')],
+    ['impaired', survey.isImpaired],
+    ['partlySeen', seesMinority(survey)],
+    ['holdover', noAuditingClock(survey, ({ state }) => state === 'CLOCK_STATE_SYNCHRONISED')],
+    ['fragile', has(findings, 'criticalSites')],
     ['attention', stateOf(findings) === 'problem'],
     ['tsas', troubles.length > 0],
-    ['unchecked', stateOf(findings) === 'notChecked' || devices === null],
-    ['fragileByDesign', has('criticalSitesByDesign')],
+    ['unchecked', stateOf(findings) === 'notChecked'],
+    ['fragileByDesign', has(findings, 'criticalSitesByDesign')],
   ];
-  return gravestFirst.find(([, holds]) => holds)?.[0] ?? 'well';
+  return outage ?? gravestFirst.find(([, holds]) => holds)?.[0] ?? 'well';
 }

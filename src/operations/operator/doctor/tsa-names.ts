@@ -3,8 +3,8 @@
 import { catalogue } from '#reporting/diagnosis/catalogue.js';
 import type { Device } from '../../cluster-client/device-summary.js';
 import { commandFor } from '../../cluster-client/device-troubles.js';
-import { found, type Finding } from './finding.js';
-import { isOneOf, type Cause } from './folding.js';
+import { found, isOneOf, type Finding } from './finding.js';
+import type { Cause } from './folding.js';
 
 const IDENTITY = /taa:\/\/[^/\s]+\/client\/([\w.-]*[\w-])/g;
 
@@ -23,6 +23,10 @@ const isShutDown = (finding: Finding): boolean =>
 
 export const shutDownTsas = (findings: readonly Finding[]): readonly string[] =>
   [...new Set(findings.filter(isShutDown).flatMap(namesIn))].sort();
+
+/** A node names only the first few TSAs that were shut down, and counts the others. */
+export const hasUnnamedShutDowns = (findings: readonly Finding[]): boolean =>
+  findings.some((one) => isShutDown(one) && namesIn(one).length === 0);
 
 function named(cause: Cause, names: readonly string[]): Cause {
   const [first] = names;

@@ -2,12 +2,19 @@
 
 import { isLeader } from '../../cluster-client/answers.js';
 import type { Device } from '../../cluster-client/device-summary.js';
-import { tallyOf } from '../../cluster-client/device-troubles.js';
+import { stateToTell, tallyOf } from '../../cluster-client/device-troubles.js';
 import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { isUnreachable } from '#platform/wire/peers/reach-tally.js';
-import { found, type Finding } from './finding.js';
+import { found, isOneOf, type Finding } from './finding.js';
+import { hasUnnamedShutDowns, someNames } from './tsa-names.js';
 
 type Status = GetStatusResponse__Output;
+
+export const leasesUnknown: Finding = {
+  ...found('noLeaderAnswer', null, 'only a leader surely knows which TSAs have a lease'),
+  area: 'tsas',
+};
+export const tsasUnlisted: Finding = { ...found('noAnswer', null, 'no node lists the TSAs'), area: 'tsas' };
 
 /** For example, `11 of 12 may issue`. */
 export function tsaSummary(devices: readonly Device[] | null): string {
@@ -20,6 +27,25 @@ export function tsaSummary(devices: readonly Device[] | null): string {
     unknown > 0 && `${unknown} not known from here`,
   ];
   return parts.filter(Boolean).join('; ') || 'none in service';
+}
+
+/**
+ * The loss of service if no TSA may issue, and one of them only lacks a new lease. The nodes report that loss only after a delay.
+ * @param devices without those that their owners have shut down
+ * @param reported the findings of the node that has listed them
+ */
+export function lapseFindings(devices: readonly Device[], reported: readonly Finding[]): readonly Finding[] {
+  if (tallyOf(devices).interlocked.issuing > 0) return [];
+  // Only the nodes know which silent TSAs these notes excuse, so their own report decides.
+  const mayBeExcused =
+    hasUnnamedShutDowns(reported) || reported.some((one) => isOneOf(one, 'SERVICE_LOSS_DISMISSED'));
+  const names = devices
+    .filter(({ hadLease }) => hadLease)
+    .filter((one) => stateToTell(one) === 'expired' || (stateToTell(one) === 'silent' && !mayBeExcused))
+    .map(({ name }) => name);
+  if (names.length === 0) return [];
+  const lapsed = names.length === 1 ? 'has lost its lease' : 'have lost their leases';
+  return [found('SERVICE_LOST', null, `SERVICE_LOST: no TSA may issue, and ${someNames(names)} ${lapsed}`)];
 }
 
 /** The nodes that no connected TSA has reached, although too few have failed to call them unreachable. */
@@ -36,13 +62,7 @@ export const untriedNodes = ({ service }: Status): readonly string[] =>
  */
 export function tsaFindings(best: Status): readonly Finding[] {
   const { service } = best;
-  if (!isLeader(best))
-    return [
-      {
-        ...found('noLeaderAnswer', null, 'only a leader surely knows which TSAs have a lease'),
-        area: 'tsas',
-      },
-    ];
+  if (!isLeader(best)) return [leasesUnknown];
   if (service === null)
     return [{ ...found('tooOld', best.node, 'its program does not count the leases'), area: 'tsas' }];
   const { expected, leased, connected, reach } = service;
@@ -65,7 +85,7 @@ export function tsaFindings(best: Status): readonly Finding[] {
         found(
           'unreachable',
           node,
-          `${failed} of ${connected} connected TSAs cannot reach this node, so it could not take them over`,
+          `${failed} of ${connected} connected TSAs did not reach this node at their last try, so it does not count as a reserve`,
         ),
       ),
   ];

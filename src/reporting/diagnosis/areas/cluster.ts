@@ -21,8 +21,8 @@ const suspect: Texts = {
 };
 const forged: Texts = {
   alerts: ['TaaMembersContradict'],
-  en: "A node's keys are stolen, or its program is altered. What that node submitted is void. Identify the node from the field `node` of the surrounding records, and [replace it](#replace-a-node).",
-  ja: 'ノードの鍵が盗まれたか、プログラムが改ざんされています。そのノードが提出した内容は無効です。前後の記録のフィールド `node` からノードを特定し、[交換](#ノードの交換)してください。',
+  en: 'A node has made a false claim, so its keys may be stolen or its program altered. What that node submitted is void. Identify the node from the field `node` of the surrounding records, and [replace it](#replace-a-node).',
+  ja: 'ノードが虚偽の内容を提出しており、鍵の盗難かプログラムの改ざんが疑われます。そのノードが提出した内容は無効です。前後の記録のフィールド `node` からノードを特定し、[交換](#ノードの交換)してください。',
 };
 const changeWaits: Texts = {
   en: 'An ordered change of the members cannot take effect. Remove the named cause; `taactl node list` shows the progress.',
@@ -32,13 +32,13 @@ const changeWaits: Texts = {
 export const cluster = inArea('cluster', {
   NO_QUORUM: problem(status, {
     alerts: ['TaaNoLeader'],
-    en: 'A majority of the nodes cannot be reached, so nothing is certified there. Restore nodes or links until a majority can reach each other. If that is impossible, [the majority is lost](#the-majority-is-lost).',
-    ja: '過半数のノードと通信できず、時刻差証明書を発行できません。過半数が互いに通信できるまで、ノードまたは回線を復旧してください。復旧できない場合は、[過半数の喪失](#過半数の喪失)の手順に従います。',
+    en: 'A node is not in contact with a leader, and certifies nothing. Restore nodes or links that `taactl status` shows as down. Only if most nodes are gone for good, [recover the cluster](#the-majority-is-lost).',
+    ja: 'リーダーと通信できず、時刻差証明書を発行できないノードがあります。`taactl status` で停止しているノードや回線を調べ、復旧してください。過半数のノードを永久に失った場合に限り、[クラスタを復旧](#過半数の喪失)します。',
   }),
   UNREACHABLE: problem(status, {
     alerts: ['TaaNodeDown'],
-    en: 'A node does not answer. Start the node, or repair its power or network; `journalctl -u taad` there says why it ended. If its disk or machine is lost, [replace the node](#replace-a-node).',
-    ja: '応答しないノードがあります。ノードを起動するか、電源やネットワークを直してください。終了した理由は、その拠点の `journalctl -u taad` で確認できます。ディスクやマシンを失った場合は[交換](#ノードの交換)します。',
+    en: 'A node does not answer. Check its power and its network. If the node has ended, `journalctl -u taad` there says why. If its disk or machine is lost, [replace the node](#replace-a-node).',
+    ja: '応答しないノードがあります。電源とネットワークを確認してください。ノードが終了していれば、その理由はその拠点の `journalctl -u taad` で確認できます。ディスクやマシンを失った場合は[交換](#ノードの交換)します。',
   }),
   criticalSites: problem(status, {
     alerts: ['TaaOneMoreLossStopsService'],
@@ -52,8 +52,8 @@ export const cluster = inArea('cluster', {
   }),
   NOT_PUBLISHED: problem(status, {
     alerts: ['TaaNotPublished'],
-    en: 'Too few nodes cosign, so no audit can finish. Bring back the nodes that the message names, or wait for their clocks to synchronise.',
-    ja: '連署するノードが足りず、監査が完了しません。停止しているノードを復帰させるか、時計が同期するのを待ってください。待ち時間は `taactl clock status` で確認できます。',
+    en: 'Too few nodes cosign, so no audit can finish. Check that the named nodes run, and that their links, disks and log keys work. If their clocks are not synchronised, `taactl clock status` says how long to wait.',
+    ja: '連署するノードが足りず、監査が完了しません。連署していないノードが稼働していることと、その回線、ディスク、ログ鍵を確認してください。時計が未同期の場合、待ち時間は `taactl clock status` で確認できます。',
   }),
   WORK_STALLED: problem(check, {
     alerts: ['TaaNodeStalled'],
@@ -113,12 +113,12 @@ export const cluster = inArea('cluster', {
     ja: '誰も指示していない構成が有効になりました。原因はリーダーの乗っ取りか、遅すぎた取り消しです。次のリーダーが、指示された構成に戻します。`taactl audit tail --type membershipAnomaly` と `taactl node list` を比べてください。',
   }),
   START_BLOCKED: problem(check, {
-    en: 'A node runs, but would not start again. Correct the named file before you restart the node. The node checks within a minute of a change, and at once after `sudo systemctl reload taad`.',
-    ja: 'ノードは動いていますが、再起動できない状態です。再起動の前に、最近変更した設定、鍵、証明書のファイルを直してください。ノードは変更から 1 分以内に、`sudo systemctl reload taad` の後はすぐに検査します。',
+    en: 'A node runs, but would not start again. Correct the named file before you restart the node. The node checks again within a minute of a change.',
+    ja: 'ノードは動いていますが、再起動できない状態です。再起動の前に、最近変更した設定、鍵、証明書のファイルを直してください。ノードは変更から 1 分以内に検査し直します。',
   }),
   ACCEPT_FAILED: problem(hours(1), {
-    en: 'A node cannot accept connections. Stop the program that uses up the files or the memory of its host.',
-    ja: 'ノードが接続を受け付けられません。ホストのファイルやメモリを使い切っているプログラムを止めてください。',
+    en: 'A node cannot accept connections. Check whether a program uses up the files or the memory of its host.',
+    ja: 'ノードが接続を受け付けられません。ホストのファイルやメモリを使い切っているプログラムがないか確認してください。',
   }),
   NODE_REPORT: problem(check, {
     en: 'A node cannot make its daily report. Remove the named cause; the node tries again every minute.',
@@ -144,8 +144,8 @@ export const cluster = inArea('cluster', {
 
 const brokenLink: Texts = {
   alerts: ['TaaLinkBroken'],
-  en: 'A link between two nodes does not work. If the link passes nothing, open `listen.peers` in both directions, for TCP and UDP. If only large messages are lost, correct the MTU of the tunnel, or set `net.ipv4.tcp_mtu_probing = 1` at both ends. If the link is slow, check its [bandwidth](capacity.md) and the load of both machines.',
-  ja: 'ノード間の回線に異常があります。何も通らない場合は、`listen.peers` の TCP と UDP を双方向に開けてください。大きなメッセージだけが失われる場合は、トンネルの MTU を直すか、両端で `net.ipv4.tcp_mtu_probing = 1` を設定します。遅い場合は、[帯域](capacity.md)と両方のマシンの負荷を確認します。',
+  en: 'A link between two nodes does not work. If a node has just started, wait a minute. If the link passes nothing, check that `listen.peers` is open in both directions, for TCP and UDP. If only large messages are lost, correct the MTU of the tunnel, or set `net.ipv4.tcp_mtu_probing = 1` at both ends. If the link is slow, check its [bandwidth](capacity.md) and the load of both machines.',
+  ja: 'ノード間の回線に異常があります。ノードが起動した直後であれば、1 分待ってください。何も通らない場合は、`listen.peers` の TCP と UDP が双方向に開いていることを確認します。大きなメッセージだけが失われる場合は、トンネルの MTU を直すか、両端で `net.ipv4.tcp_mtu_probing = 1` を設定します。遅い場合は、[帯域](capacity.md)と両方のマシンの負荷を確認します。',
 };
 
 export const links = inArea('links', {

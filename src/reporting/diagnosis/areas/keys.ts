@@ -17,7 +17,7 @@ export const signers = inArea('signers', {
   }),
   ISSUING_KEY_NOT_REPLACED: problem(check, {
     en: 'A node cannot complete the change of its issuing key. Follow the message of the node.',
-    ja: 'ノードが発行鍵の切り替えを完了できません。古い鍵を破棄し、`issuing.next.key` の名前を `issuing.key` に変えてください。設定に `keys.issuing` があれば、その行を消して再起動します。古い鍵の HSM を失った場合は、`taactl key lost` で記録します。',
+    ja: 'ノードが発行鍵の切り替えを完了できません。古い鍵を破棄し、`issuing.next.key` の名前を `issuing.key` に変えてください。設定に `keys.issuing` があれば、その行を消して再起動します。`taactl status` で原因を確認し、古い鍵の HSM を失った場合は `taactl key lost` で記録します。',
   }),
   ISSUING_CERTIFICATE_EXPIRED: problem(status, {
     en: 'The issuing certificate of a node has expired. [Renew the certificate](certificates.md); `taactl expiry` gives the next step.',

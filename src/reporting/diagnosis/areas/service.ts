@@ -15,13 +15,13 @@ import {
 
 const notices: Texts = {
   alerts: ['TaaNoticeWaits', 'TaaNoticesBlocked'],
-  en: 'Notices may not reach the subscribers. Run `taactl notice test` and `taactl subscriber show ID`, and [repair](notices.md#when-a-notice-does-not-arrive) the server or the contact.',
+  en: 'Notices may not reach the subscribers. Run `taactl subscriber show ID` and `taactl notice test`, and [repair](notices.md#when-a-notice-does-not-arrive) the server or the contact.',
   ja: '加入者に通知が届かないおそれがあります。`taactl notice test` が失敗する場合は、メールサーバへの接続と `notices.smtp` の設定を直してください。成功する場合は、`taactl subscriber show ID` で通知がたまっている連絡先を調べ、加入者に[復旧](notices.md#通知が届かないとき)を依頼します。',
 };
 const ntp: Texts = {
   alerts: ['TaaCheckFails'],
   en: 'A node cannot serve NTP to every TSA. Remove the cause that the message names.',
-  ja: 'ノードが、一部またはすべての TSA に NTP を配信できません。鍵がない TSA には、`taactl client ntp-keys DEVICE` で鍵を交付してください。それ以外の場合は、データディレクトリの空き容量と権限を確認して、ノードを再起動します。',
+  ja: 'ノードが、一部またはすべての TSA に NTP を配信できません。`taactl doctor` で原因を確認してください。TSA の鍵がない場合は、`taactl client ntp-keys DEVICE` で交付します。それ以外の場合は、データディレクトリの空き容量と権限を確認して、ノードを再起動します。',
 };
 const index: Texts = {
   alerts: ['TaaIndexIncomplete'],
@@ -43,7 +43,7 @@ const differs: Texts = {
 };
 const practice: Texts = {
   en: 'The published TAA policy is out of date, or its page is wrong. Follow the message, and publish the policy again.',
-  ja: '公開している運用規程が古いか、そのページが正しくありません。`taactl practice draft` で現在の設定を反映し、`taactl practice publish` で公開し直してください。Web サーバには `taactl practice export` の出力を置きます。',
+  ja: '公開している運用規程が古いか、そのページが正しくありません。`taactl practice list` で公開中の版を確認してください。内容が古い場合は、`taactl practice draft` で現在の設定を反映し、`taactl practice publish` で公開し直します。ページが正しくない場合は、Web サーバに `taactl practice export` の出力を置きます。',
 };
 const noToken = note(check, {
   alerts: ['TaaTokenAuditsFail'],
@@ -85,8 +85,8 @@ export const service = inArea('service', {
     ja: '過去の監査の索引が 30 秒間応答していません。ディスクと負荷を確認し、続くようならノードを再起動してください。',
   }),
   doubt: problem(status, {
-    en: 'The doubts need a decision or an entry. Run [the command](doubts.md) that the message names. After a restore, run `taactl doubt enter` once a node has the history and its index.',
-    ja: '疑義について、判断または登録が必要です。`taactl doubt list` で確認し、提案中の疑義は[確定または撤回](doubts.md)して、終期のない疑義には `taactl doubt correct` で終期を指定してください。過去の疑義が未登録なら `taactl doubt enter` を、復旧の後なら `taactl recovery review` を実行します。復元後の `taactl doubt enter` は、過去の記録と索引がノードにそろってから実行します。',
+    en: 'The doubts need a decision or an entry. Read `taactl doubt list`, and then run [the command](doubts.md) that the message names. After a restore, once a node has the history and its index, run `taactl doubt enter`.',
+    ja: '疑義について、判断または登録が必要です。`taactl doubt list` で確認し、提案中の疑義は[確定または撤回](doubts.md)してください。終期のない疑義は、時計を止めた時刻がわかれば `taactl doubt correct` で終期を指定します。過去の疑義が未登録なら `taactl doubt enter` を、復旧の後なら `taactl recovery review` を実行します。復元した場合は、過去の記録と索引がノードにそろってから `taactl doubt enter` を実行します。',
   }),
   STOP_NOT_ON_RECORD: problem(check, {
     en: 'A TSA obeys a stop order whose record was lost. After a recovery, [enter the stop again](recovery.md). Otherwise [the log was rolled back](#the-log-was-rolled-back).',

@@ -21,13 +21,13 @@ const space: Texts = {
 export const disks = inArea('disks', {
   DISK_STALLED: problem(check, {
     alerts: ['TaaNodeStalled'],
-    en: 'Writes to the data directory do not finish. Thaw or reattach the volume. The node then continues by itself.',
-    ja: 'データディレクトリへの書き込みが完了しません。ボリュームの凍結を解除するか、接続し直してください。ノードは自動的に処理を再開します。',
+    en: 'Writes to the data directory do not finish. Read `journalctl -k`, and check whether the volume is frozen or detached. The node continues by itself once the volume responds.',
+    ja: 'データディレクトリへの書き込みが完了しません。`journalctl -k` を読み、ボリュームが凍結されたり切り離されたりしていないか確認してください。ボリュームが応答すれば、ノードは自動的に処理を再開します。',
   }),
   DISK_SLOW: problem(check, {
     alerts: ['TaaCheckFails'],
-    en: 'A disk is so slow that its node could vote too late. Take load off the disk, and stop no other node.',
-    ja: 'ディスクが遅く、ノードの投票が間に合わないおそれがあります。ディスクの負荷を下げてください。その間、ほかのノードは停止しないでください。',
+    en: 'A disk is so slow that its node could vote too late. Check the load on the disk and the machine, and stop no other node.',
+    ja: 'ディスクが遅く、ノードの投票が間に合わないおそれがあります。ディスクとマシンの負荷を確認してください。その間、ほかのノードは停止しないでください。',
   }),
   disk: problem(status, space),
   DISK_SPACE: problem(status, space),
@@ -76,8 +76,8 @@ export const disks = inArea('disks', {
 
 const failed: Texts = {
   alerts: ['TaaBackupFailed', 'TaaBackupOverdue'],
-  en: 'A backup has failed, or is more than two days old. [Correct the cause](backup.md#watching-the-backups), check that `taad-backup.timer` is enabled, and run `sudo systemctl start taad-backup` at that site.',
-  ja: 'バックアップが失敗したか、2 日より古くなっています。その拠点で、保存先のマウントと空き容量、遠隔ストレージへの接続、認証情報と削除権限を確認し、[原因を取り除き](backup.md#バックアップの監視)ます。原因は `journalctl -u taad-backup -u taad-offsite` に表示されます。その後、`taad-backup.timer` が有効であることを確かめて、 `sudo systemctl start taad-backup` を実行してください。',
+  en: 'A backup has failed, or is more than two days old. At that site, read `journalctl -u taad-backup -u taad-offsite`, and check that `taad-backup.timer` is enabled. Once [the cause](backup.md#watching-the-backups) is removed, run `sudo systemctl start taad-backup`.',
+  ja: 'バックアップが失敗したか、2 日より古くなっています。その拠点で、保存先のマウントと空き容量、遠隔ストレージへの接続、認証情報と削除権限を確認してください。[原因](backup.md#バックアップの監視)は `journalctl -u taad-backup -u taad-offsite` に表示されます。原因を取り除いたら、`taad-backup.timer` が有効であることを確かめて、`sudo systemctl start taad-backup` を実行してください。',
 };
 
 export const backups = inArea('backups', {
@@ -103,20 +103,20 @@ export const backups = inArea('backups', {
     ja: '新しいノードに、その拠点に以前あったバックアップまたは鍵のコピーがありません。新しいノードの鍵をまだコピーしていなければコピーし、その拠点で[バックアップを作成](backup.md#バックアップ)してください。',
   }),
   OFFSITE_NEVER_RAN: problem(check, {
-    en: 'An off-site backup was set up more than two days ago, and has never run. Check that `taad-backup.timer` is enabled, and run `sudo systemctl start taad-offsite` at that site.',
-    ja: '遠隔バックアップを設定してから 2 日を過ぎましたが、一度も実行されていません。`taad-backup.timer` が有効であることを確かめて、その拠点で `sudo systemctl start taad-offsite` を実行してください。',
+    en: 'An off-site backup was set up more than two days ago, and has never run. Run `systemctl status taad-backup.timer` at that site. Once the timer is enabled, run `sudo systemctl start taad-offsite`.',
+    ja: '遠隔バックアップを設定してから 2 日を過ぎましたが、一度も実行されていません。その拠点で `systemctl status taad-backup.timer` を確認してください。タイマーを有効にしたら、`sudo systemctl start taad-offsite` を実行します。',
   }),
   SAFE_STALE: problem(check, {
     en: 'The safe of a site lacks a present key, or the present access to the off-site backup. [Fill the safe again](backup.md#copying-the-keys).',
-    ja: '金庫用の媒体に、現在の鍵、または遠隔バックアップへの現在のアクセス情報が入っていません。その拠点で媒体をマウントして `sudo taad fill-safe` を実行し、[媒体に書き込み直して](backup.md#鍵のコピー)ください。',
+    ja: '金庫用の媒体に、現在の鍵、または遠隔バックアップへの現在のアクセス情報が入っていません。その拠点で[媒体に書き込み直して](backup.md#鍵のコピー)ください。',
   }),
   SAFE_CANNOT_OPEN: problem(check, {
     en: 'The safe of a site cannot open the off-site backup. Move SSH keys and host keys into `~taad/.ssh`, name other files in `/etc/taad-offsite.env`, as with `RCLONE_CONFIG`, and [fill the safe again](backup.md#copying-the-keys).',
-    ja: '金庫用の媒体だけでは、遠隔バックアップを開けません。SSH の鍵とホスト鍵は `~taad/.ssh` の直下に置き、そのほかのファイルは `/etc/taad-offsite.env` に `RCLONE_CONFIG` などで指定してください。その後、その拠点で `sudo taad fill-safe` を実行し、[媒体に書き込み直し](backup.md#鍵のコピー)ます。',
+    ja: '金庫用の媒体だけでは、遠隔バックアップを開けません。SSH の鍵とホスト鍵は `~taad/.ssh` の直下に置き、そのほかのファイルは `/etc/taad-offsite.env` に `RCLONE_CONFIG` などで指定してください。その後、その拠点で[媒体に書き込み直し](backup.md#鍵のコピー)ます。',
   }),
   SAFE_NOT_TRIED: note(check, {
     en: 'A safe was filled while its off-site backup was out of reach. When that backup works, [fill the safe again](backup.md#copying-the-keys).',
-    ja: '金庫用の媒体で遠隔バックアップを開けるかどうかは、未確認です。書き込みの際に、リポジトリに接続できませんでした。遠隔バックアップが成功するようになったら、その拠点で `sudo taad fill-safe` を実行し、[媒体に書き込み直して](backup.md#鍵のコピー)ください。',
+    ja: '金庫用の媒体で遠隔バックアップを開けるかどうかは、未確認です。書き込みの際に、リポジトリに接続できませんでした。遠隔バックアップが成功するようになったら、その拠点で[媒体に書き込み直して](backup.md#鍵のコピー)ください。',
   }),
   SAFE_UNCHECKED: note(check, {
     en: 'The access to the off-site backup may have changed since an earlier release filled the safe. [Fill the safe](backup.md#copying-the-keys) once.',
@@ -132,7 +132,7 @@ export const backups = inArea('backups', {
   }),
   ARCHIVE_NOT_CURRENT: problem(check, {
     en: 'The daily archive or its time-stamping has failed, or has not run for two days. Follow the message, before the [time-stamps of the archive](audit/archiving.md#renewing-the-time-stamps) expire.',
-    ja: '毎日のアーカイブ、またはそのタイムスタンプの付与が失敗したか、2 日間実行されていません。[アーカイブのタイムスタンプ](audit/archiving.md#タイムスタンプを更新する)の期限が切れる前に、その拠点で、保存先の空き容量、タイムスタンプサービスへの接続、`taad-archive.timer` が有効であることを確認し、`sudo systemctl start taad-archive` を実行してください。',
+    ja: '毎日のアーカイブ、またはそのタイムスタンプの付与が失敗したか、2 日間実行されていません。[アーカイブのタイムスタンプ](audit/archiving.md#タイムスタンプを更新する)の期限が切れる前に、その拠点で `systemctl status taad-archive.timer`、保存先の空き容量、タイムスタンプサービスへの接続を確認してください。原因を取り除いたら、`sudo systemctl start taad-archive` を実行します。',
   }),
   BACKUP_ELSEWHERE: note(setUp, {
     en: 'A voter relies on the backups or the key copies of other sites. [Make a backup](backup.md#backup) there too, and copy its keys.',

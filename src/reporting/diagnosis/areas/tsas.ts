@@ -5,21 +5,21 @@ import { check, inArea, kept, note, notChecked, problem, status } from '../decla
 export const tsas = inArea('tsas', {
   SERVICE_LOST: problem(kept, {
     alerts: ['TaaServiceLost'],
-    en: 'Most TSAs have lost their leases together. Mend the other problems first. Then check that the TSAs run, and can reach `listen.clients` of each site.',
-    ja: '大半の TSA が同時にリースを失いました。ほかの問題を先に直してください。次に、TSA が動いていて、各拠点の `listen.clients` に接続できることを確認します。',
+    en: 'Most TSAs have lost their leases. `taactl client list` shows since when. Mend any other problem first. Then check that the TSAs run, and can reach `listen.clients` of each site.',
+    ja: '大半の TSA がリースを失いました。いつからかは `taactl client list` で確認できます。ほかに問題があれば、先に直してください。次に、TSA が動いていて、各拠点の `listen.clients` に接続できることを確認します。',
   }),
   SERVICE_LOSS_DISMISSED: note(kept, {
-    en: 'A loss of service was dismissed, and those TSAs still have no lease. Retire each TSA that is gone for good: `taactl client retire DEVICE --now --reason TEXT`',
-    ja: 'サービス喪失の検出事項は解除されましたが、TSA にはまだリースがありません。戻らない TSA は、`taactl client retire DEVICE --now --reason TEXT` で廃止してください。',
+    en: 'A loss of service was dismissed, and those TSAs still have no lease. `taactl client list` names them.',
+    ja: 'サービス喪失の検出事項は解除されましたが、TSA にはまだリースがありません。対象は `taactl client list` で確認できます。',
   }),
   TSA_SHUT_DOWN: note(kept, {
-    en: 'A TSA was shut down by its owner. Retire a TSA that is gone for good: `taactl client retire DEVICE --now --reason TEXT`',
-    ja: '加入者が TSA を終了させました。その TSA が戻らない場合は、`taactl client retire DEVICE --now --reason TEXT` で廃止してください。',
+    en: 'A TSA was shut down by its owner. `taactl client history DEVICE` shows its last audit. If the owner says that the TSA is gone for good: `taactl client retire DEVICE --now --reason TEXT`',
+    ja: '加入者が TSA を終了させました。最後の監査は `taactl client history DEVICE` で確認できます。再開しないことを加入者に確認できた場合は、`taactl client retire DEVICE --now --reason TEXT` で廃止してください。',
   }),
   DEVICE_FILLS_LEDGER: problem(check, {
     alerts: ['TaaDeviceFillsLedger'],
-    en: 'A TSA keeps causing over ten times the records that its policy implies. Have the subscriber mend the TSA, or accept the pace with `taactl client set-policy`. `taactl client suspend-key` shuts the TSA out.',
-    ja: 'ポリシーから見込まれる量の 10 倍を超える記録を、TSA が発生させ続けています。加入者に修正を依頼するか、`taactl client set-policy` でその頻度を認めてください。TSA を遮断するには `taactl client suspend-key` を使います。',
+    en: 'A TSA keeps causing over ten times the records that its policy implies. Read `taactl audit tail --device DEVICE`, and ask the subscriber why. If the pace is intended, accept it with `taactl client set-policy`. If the TSA must be shut out, use `taactl client suspend-key`.',
+    ja: 'ポリシーから見込まれる量の 10 倍を超える記録を、TSA が発生させ続けています。`taactl audit tail --device DEVICE` で記録を確認し、加入者に理由を尋ねてください。意図した頻度であれば、`taactl client set-policy` で認めます。TSA を遮断する必要がある場合は、`taactl client suspend-key` を使います。',
   }),
   CLUSTER_CLOSED: note(status, {
     en: 'The cluster is closed, and serves no TSA. Finish [the remaining steps](ending.md#4-give-each-tsa-its-final-evidence), and then stop the nodes.',
@@ -31,8 +31,8 @@ export const tsas = inArea('tsas', {
     ja: 'リースのない TSA があります。対象は `taactl client list` で確認できます。',
   }),
   unreachable: note(status, {
-    en: 'Most TSAs cannot reach a node. Check its `listen.clients` and the firewalls.',
-    ja: '大半の TSA が接続できないノードがあります。そのノードの `listen.clients` とファイアウォールを確認してください。',
+    en: 'Most TSAs did not reach a node at their last try. If the node was down a moment ago, wait for their next try. If this lasts for ten minutes, check its `listen.clients` and the firewalls.',
+    ja: '大半の TSA が、直近の試行で接続できなかったノードがあります。ノードが直前まで停止していた場合は、次の試行を待ってください。10 分たっても続く場合は、そのノードの `listen.clients` とファイアウォールを確認します。',
   }),
   nodeUntried: notChecked(status, {
     code: 'untried',

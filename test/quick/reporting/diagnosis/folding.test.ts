@@ -50,6 +50,13 @@ const deaf = (node: string, peers: readonly string[], more: GetStatusResponse = 
     ...more,
   });
 
+/** Like `deaf`, but the datagrams of the clocks still pass. */
+function withoutTcp(...given: Parameters<typeof deaf>): SurveyedNode {
+  const { status, ...rest } = deaf(...given);
+  const links = status.links.map((link) => ({ ...link, clockDatagrams: 'LINK_CHECK_OK' as const }));
+  return { ...rest, status: { ...status, links } };
+}
+
 const withoutFukuoka = (atOsaka: GetStatusResponse = {}): readonly Answer[] => [
   deaf('osaka', ['fukuoka'], atOsaka),
   deaf('tokyo', ['fukuoka']),
@@ -107,6 +114,22 @@ const scenes: readonly (readonly [string, readonly Answer[], ServiceVerdict, ...
     [deaf('fukuoka', ['osaka']), deaf('osaka', ['fukuoka']), deaf('tokyo', [])],
     'fragile',
     /link from osaka to fukuoka.*other direction/,
+  ],
+  [
+    'the link between a node and its leader is cut',
+    [deaf('fukuoka', ['tokyo'], noQuorum), deaf('osaka', []), deaf('tokyo', ['fukuoka'])],
+    'fragile',
+    /link from tokyo to fukuoka.*other direction/,
+  ],
+  [
+    'a site has lost TCP, but not UDP',
+    [
+      withoutTcp('fukuoka', ['osaka', 'tokyo'], noQuorum),
+      withoutTcp('osaka', ['fukuoka']),
+      withoutTcp('tokyo', ['fukuoka']),
+    ],
+    'fragile',
+    /^fukuoka is cut off: it has no TCP connection/,
   ],
   [
     'a node has ended, and a disk hangs',
@@ -189,6 +212,7 @@ test('a refused certificate is told, although it cuts the node off', (t) => {
 const tsa = (name: string, state: Device['state']): Device => ({
   ...{ id: `d-${name}`, name, state, subscriber: '', retired: false, byToken: false, evidenceGap: null },
   ...{ auditAgeS: null, certificate: null, leaseLeftS: null, recordedTokens: null, found: null },
+  ...{ retirementProposed: false, hadLease: false },
 });
 
 test('TSAs that were shut down give one note, and one that has fallen silent gives its own message', (t) => {
@@ -206,9 +230,29 @@ test('TSAs that were shut down give one note, and one that has fallen silent giv
     ),
     [
       'One TSA silent: c.',
-      'cluster: note: TSA_SHUT_DOWN: a, b were shut down by their owners. Retire a TSA that is gone for good: taactl client retire a --now --reason TEXT',
+      'cluster: note: TSA_SHUT_DOWN: a, b were shut down by their owners. taactl client history a shows its last audit. If the owner says that the TSA is gone for good: taactl client retire a --now --reason TEXT',
     ],
   );
+});
+
+test('nobody is advised to restore the key of a TSA whose retirement awaits approval', (t) => {
+  const tsas = [{ ...tsa('gone', 'suspended'), retirementProposed: true }, tsa('paused', 'suspended')];
+  const text = messageText(summaryOf([seen('fukuoka'), osaka, tokyo], tsas), 'status', false);
+  t.regex(text, /^One TSA whose retirement awaits approval: gone\.\n.* taactl approval list$/m);
+  t.deepEqual(text.match(/restore-key \w+/g), ['restore-key paused']);
+});
+
+test('a silent TSA is left to the nodes if it may be one whose shutdown or dismissal they know of', (t) => {
+  const verdictWith = (...notes: readonly (readonly [subject: string, text: string])[]): ServiceVerdict => {
+    const status = { notes: notes.map(([subject, text]) => ({ subject, message: `${subject}: ${text}` })) };
+    return summaryOf(
+      names.map((node) => seen(node, status)),
+      [{ ...tsa('a', 'silent'), hadLease: true }],
+    ).verdict;
+  };
+  t.is(verdictWith(['TSA_SHUT_DOWN', 'taa://x/client/b was shut down']), 'notServed');
+  t.is(verdictWith(['TSA_SHUT_DOWN', 'and 3 more']), 'tsas');
+  t.is(verdictWith(['SERVICE_LOSS_DISMISSED', 'by a person']), 'tsas');
 });
 
 test('a lost quorum explains an ended lease, but not a failed audit', (t) => {

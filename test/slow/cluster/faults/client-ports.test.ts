@@ -48,7 +48,7 @@ test('closed client ports make the last site critical, and then are a loss of se
 
   for (const node of [TOKYO, OSAKA]) ports.get(node)?.cut();
   await shows(/one site may fail +no: the loss of fukuoka stops/, 'node', 'list');
-  await shows(/^\[tsas\] [^:]*osaka[^:]*: note: 1 of 1 connected TSAs cannot reach this node/m, 'doctor');
+  await shows(/^\[tsas\] [^:]*osaka[^:]*: note: 1 of 1 connected TSAs did not reach this node/m, 'doctor');
 
   ports.get(FUKUOKA)?.cut();
   const isLost = /^taa_node_findings\{code="SERVICE_LOST",level="problem"\} 1$/m;

@@ -1,6 +1,7 @@
 /** A node of a small cluster as the gRPC services see it; without a clock's worker, certificates or a disk to warn of. */
 
 import type { ClockService } from '#clock/index.js';
+import { HeldLeases } from '#node/core/health/held-leases.js';
 import type { NodeCore } from '#node/core/node.js';
 import { DiskMonitor } from '#node/runtime/monitors/disk-space.js';
 import { NodeBackendAdapter } from '#node/runtime/backends/node.js';
@@ -45,7 +46,11 @@ export function doorsOf(
     notices: { warnings: [], testMail: () => Promise.reject(new Error('no mail in this test')) },
     integrity: { impairment: null, suspect: () => undefined, mayHaveLost: () => false },
     progress: { impairments: [], warnings: [], contributionOf: () => null },
-    service: { figures: { expected: 0, leased: 0, connected: 0, reach: [] }, unreachable: [] },
+    service: {
+      figures: { expected: 0, leased: 0, connected: 0, reach: [] },
+      unreachable: [],
+      held: new HeldLeases(core as NodeCore),
+    },
     rebuildSpace: { warnings: [] },
     serving: { impairment: null },
     history: fakeHistory([]),

@@ -187,7 +187,7 @@ export function runHealthWorld(
 }
 
 /**
- * A sound cluster whose TSAs are switched off and on, one at a time.
+ * A sound cluster whose TSAs are switched off and on, one at a time, and never all.
  * @returns for how many seconds a TSA was without a lease @throws Violation
  */
 export function runChurnWorld(seed: number): number {
@@ -199,7 +199,7 @@ export function runChurnWorld(seed: number): number {
   cluster.run(4);
   for (let change = 0; change < 5; change += 1) {
     const site = prng.pick(sites);
-    if (!switchedOff.delete(site)) switchedOff.add(site);
+    if (!switchedOff.delete(site) && switchedOff.size < sites.length - 1) switchedOff.add(site);
     // TSAs that leave within one lease have lost it together.
     for (let left = prng.between(LEASE_S + 5, 60); left > 0; left -= 1) {
       cluster.run(1);

@@ -107,12 +107,11 @@ test('the one site that TSAs can reach is critical', (t) => {
   t.deepEqual(leader.criticalSites, []);
 });
 
-test('TSAs that come and go one at a time raise no finding', (t) => {
-  const { cluster, leader, one, other } = served();
+test('TSAs that go one at a time raise no finding until the last has gone', (t) => {
+  const { cluster, leader, one, other, reporting } = served();
   for (const [site, leased] of [
     [one, 2],
     [other, 1],
-    [leader, 0],
   ] as const) {
     cluster.switchedOff.add(site);
     for (let second = 0; second < LEASE_S + 36; second += 1) {
@@ -121,6 +120,34 @@ test('TSAs that come and go one at a time raise no finding', (t) => {
     }
     t.like(leader.service, { expected: 3, leased });
   }
+  cluster.switchedOff.add(leader);
+  cluster.run(LEASE_S + 40);
+  t.deepEqual(reporting(), ALL);
+});
+
+test('certificates that too few nodes cosign are no leases', (t) => {
+  const { cluster, leader, one, other } = served();
+  for (const site of [one, other]) site.hungFiles.add('witness');
+  cluster.run(LEASE_S + 2);
+  const before = leader.node.core?.ledger.size ?? 0;
+  for (let second = 0; second < 150; second += 1) {
+    cluster.run(1);
+    t.like(leader.service, { expected: 3, leased: 0 }, `after ${second} s`);
+  }
+  t.true((leader.node.core?.ledger.size ?? 0) > before + 16, 'the audits went on');
+  t.true(leader.reportsLostService);
+  cluster.heal();
+  cluster.run(20);
+  t.like(leader.service, { expected: 3, leased: 3 });
+});
+
+test('a leader that cannot cosign still counts the leases that the other nodes publish', (t) => {
+  const { cluster, leader } = served();
+  leader.hungFiles.add('witness');
+  cluster.run(LEASE_S + 15);
+  const held = [...cluster.certifiedAt.values()].filter((at) => cluster.now - at < LEASE_S / 2);
+  t.true(held.length >= 2);
+  t.true(leader.service.leased >= held.length);
 });
 
 test('a node that is cut off does not report a loss of the service that the other nodes give', (t) => {

@@ -27,7 +27,7 @@ test('when all have signed but no clock has the time, the clocks are named as th
   );
   t.is(
     why(voter('tokyo', true, false), voter('osaka', false, false), voter('nagoya', false, false)),
-    'osaka and nagoya did not sign; bring them back',
+    'osaka and nagoya did not sign; check that they run, and that their links, disks and log keys work',
   );
   t.regex(why(voter('tokyo', true, true), voter('osaka', true, true)), /a clock that is exact enough/);
 });

@@ -25,7 +25,13 @@ for (const [title, leases, expected] of [
   ['the only TSA that was ever served loses its lease', [ago(200), NEVER, NEVER], { lost: 1, kept: 0 }],
   ['the only TSA of the last day loses its lease', [ago(200), ago(2 * DAY)], { lost: 1, kept: 0 }],
   ['one of two TSAs is switched off', [ago(2 * DAY), ago(5)], null],
-  ['TSAs are switched off one by one', [ago(200), ago(900), ago(3000)], null],
+  ['all TSAs but one go one by one', [ago(5), ago(900), ago(3000)], null],
+  ['all TSAs go one by one', [ago(200), ago(900), ago(3000)], { lost: 3, kept: 0 }],
+  [
+    'the own audits of all TSAs become inconclusive one by one',
+    [200, 900].map((age) => ({ ...ago(age), isTurnedDown: true })),
+    null,
+  ],
   [
     'TSAs that left long ago outnumber the lost ones',
     [ago(200), ago(210), ago(900), ago(2000), ago(3000)],
@@ -52,10 +58,11 @@ test('a loss of service is found exactly if a count at every second finds one', 
       ago(prng.between(0, 40), prng.between(1, 12)),
     );
     const lapsed = leases.filter(({ until }) => until < ns(NOW));
-    const expected = Array.from({ length: 41 }, (_, back) => ns(NOW - back)).some((at) => {
+    const isTogether = Array.from({ length: 41 }, (_, back) => ns(NOW - back)).some((at) => {
       const lost = lapsed.filter(({ from, until }) => from <= at && at <= until).length;
       return lost >= 2 && lost > leases.filter(({ from, until }) => from > at || until >= ns(NOW)).length;
     });
+    const expected = isTogether || lapsed.length === leases.length;
     t.is(findServiceLoss(leases, ns(NOW)) !== null, expected, `seed ${seed}`);
     t.is(countLeased(leases, ns(NOW)), leases.length - lapsed.length);
     if (expected) losses += 1;

@@ -73,7 +73,8 @@ export interface Client {
    */
   'units'?: (Buffer | Uint8Array | string);
   /**
-   * Sequence number of its newest certified audit; 0 if none of its last 8 was certified.
+   * Sequence number of its newest certified audit; may be 0 if none of its last 8 was certified. While checkpoints are overdue, only
+   * published certificates count, because the client gets no others.
    */
   'certifiedSequence'?: (number | string | Long);
   /**
@@ -161,6 +162,10 @@ export interface Client {
    * Its service has ended, or it awaits that end with all keys suspended.
    */
   'retired'?: (boolean);
+  /**
+   * All of its keys are suspended, and an order that ends its service awaits approval.
+   */
+  'retirementProposed'?: (boolean);
 }
 
 export interface Client__Output {
@@ -229,7 +234,8 @@ export interface Client__Output {
    */
   'units': (Buffer);
   /**
-   * Sequence number of its newest certified audit; 0 if none of its last 8 was certified.
+   * Sequence number of its newest certified audit; may be 0 if none of its last 8 was certified. While checkpoints are overdue, only
+   * published certificates count, because the client gets no others.
    */
   'certifiedSequence': (string);
   /**
@@ -317,4 +323,8 @@ export interface Client__Output {
    * Its service has ended, or it awaits that end with all keys suspended.
    */
   'retired': (boolean);
+  /**
+   * All of its keys are suspended, and an order that ends its service awaits approval.
+   */
+  'retirementProposed': (boolean);
 }

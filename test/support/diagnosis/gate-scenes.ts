@@ -1,0 +1,156 @@
+/**
+ * Holds what `taactl status` and `taactl doctor` say against the interlocks of two real TSAs, through faults of a real cluster. Once the
+ * interlocks have not changed for AGREE_AFTER_MS, the count of TSAs must be theirs, and the verdict is an outage exactly if both are closed.
+ */
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { LabCluster, LAB_SITES } from '#lab/lab-cluster.js';
+import { LinkProxy } from '#lab/link-proxy.js';
+import type { TsaClient } from '#sdk/index.js';
+import { commandLine } from '../cluster/command-line.js';
+import { handLeadershipTo } from '../cluster/one-node.js';
+import { TIMEOUT_MS } from '../cluster/until.js';
+
+const [TOKYO, OSAKA, FUKUOKA] = LAB_SITES;
+
+/** A node looks every 5 s, and needs two looks to find that checkpoints are overdue. */
+const AGREE_AFTER_MS = 12_000;
+/** How many outputs are judged in each state of a scene. */
+const LOOKS = 4;
+const LOOK_EVERY_MS = 1_500;
+const policy = new Map([
+  [
+    'audit',
+    new Map([
+      ['interval', 2e9],
+      ['lease', 12e9],
+    ]),
+  ],
+]);
+
+interface Tsa {
+  readonly client: TsaClient;
+  readonly links: readonly LinkProxy[];
+}
+
+class Stage {
+  readonly faults: string[] = [];
+  readonly tsas: Tsa[] = [];
+  readonly cluster: LabCluster;
+  readonly stallFile: string;
+  /** Which interlocks are open, and since when. */
+  #gates = { open: [] as readonly boolean[], since: 0 };
+  readonly #watch = setInterval(() => this.#readGates(), 50);
+
+  constructor(cluster: LabCluster, stallFile: string) {
+    this.cluster = cluster;
+    this.stallFile = stallFile;
+  }
+
+  /** Without discovery, so that the TSA never learns the addresses behind its links. */
+  async addTsa(name: string): Promise<void> {
+    const { cluster } = this;
+    const links = await Promise.all(
+      LAB_SITES.map((node) => LinkProxy.start(() => cluster.ports.get(node)?.clients ?? null)),
+    );
+    const endpoints = LAB_SITES.map((node, i) => ({ node, address: `127.0.0.1:${links[i]?.port}` }));
+    const client = cluster.connectTsa(await cluster.register(name), { endpoints, discover: false });
+    client.on('error', () => undefined);
+    this.tsas.push({ client, links });
+  }
+
+  /** Judges the outputs until it has judged LOOKS of them while so many interlocks were open. */
+  async watch(situation: string, expected: number): Promise<void> {
+    const taactl = commandLine(this.cluster);
+    const deadline = performance.now() + TIMEOUT_MS;
+    for (let looks = 0; looks < LOOKS && this.faults.length === 0; await delay(LOOK_EVERY_MS)) {
+      if (performance.now() > deadline)
+        throw new Error(`${situation}: ${expected} interlocks did not stay open`);
+      const gates = this.#gates;
+      if (performance.now() - gates.since < AGREE_AFTER_MS) continue;
+      const [status, doctor] = [await taactl('status'), await taactl('doctor')];
+      if (gates !== this.#gates) continue;
+      const open = gates.open.filter(Boolean).length;
+      const found = [
+        ...[status, doctor].flatMap(({ out }) => [
+          !out.includes(` ${open} of 2 may issue`) && 'the count is wrong',
+          out.startsWith('The service runs') !== open > 0 && 'the verdict is wrong',
+        ]),
+        open === 0 && (doctor.code !== 1 || /^tsas +ok/m.test(doctor.out)) && 'doctor finds no problem',
+      ].filter((fault) => fault !== false);
+      this.faults.push(
+        ...found.map((fault) => `${situation}, ${open} open: ${fault}\n${status.out}\n${doctor.out}`),
+      );
+      if (open === expected) looks += 1;
+    }
+  }
+
+  async close(): Promise<void> {
+    clearInterval(this.#watch);
+    this.cluster.killAll();
+    for (const { client, links } of this.tsas) {
+      await Promise.all(links.map((link) => link.close()));
+      await client.close();
+    }
+    await this.cluster.close();
+  }
+
+  #readGates(): void {
+    const open = this.tsas.map(({ client }) => client.state().interlock.open);
+    if (open.join() !== this.#gates.open.join()) this.#gates = { open, since: performance.now() };
+  }
+}
+
+const scenes = {
+  async cutOffInTurn(stage: Stage): Promise<void> {
+    for (const [i, { links }] of stage.tsas.entries()) {
+      for (const link of links) link.cut();
+      await stage.watch('the TSAs lose their way to the nodes in turn', 1 - i);
+    }
+    for (const link of stage.tsas.flatMap(({ links }) => links)) link.heal();
+    await stage.watch('the TSAs are back', 2);
+  },
+  async stalledCosigning(stage: Stage): Promise<void> {
+    await handLeadershipTo(stage.cluster, FUKUOKA);
+    writeFileSync(stage.stallFile, '');
+    await stage.cluster.process(OSAKA).kill();
+    await stage.watch('one node is dead, and another cannot cosign', 0);
+    rmSync(stage.stallFile);
+    await stage.watch('two nodes cosign again', 2);
+  },
+  async lostMajority(stage: Stage): Promise<void> {
+    for (const node of [TOKYO, OSAKA])
+      if (stage.cluster.isRunning(node)) await stage.cluster.process(node).kill();
+    await stage.watch('two nodes are dead', 0);
+  },
+};
+export type SceneName = keyof typeof scenes;
+
+/** Plays the scenes on one cluster, up to the first difference. @returns the differences */
+export async function playGateScenes(names: readonly SceneName[]): Promise<readonly string[]> {
+  const directory = mkdtempSync(join(tmpdir(), 'taa-gates-'));
+  const stallFile = join(directory, 'stall');
+  const stalling = {
+    NODE_OPTIONS: `--import ${new URL('stalled-witness.js', import.meta.url).href}`,
+    TAA_TEST_STALL_FILE: stallFile,
+  };
+  const cluster = await LabCluster.prepare({
+    directory,
+    policy,
+    nodeEnvironment: (node) => (node === TOKYO ? stalling : {}),
+  });
+  const stage = new Stage(cluster, stallFile);
+  try {
+    await Promise.all(LAB_SITES.map((node) => cluster.startNode(node)));
+    for (const name of ['a', 'b']) await stage.addTsa(name);
+    await Promise.all(stage.tsas.map(({ client }) => client.permitted(TIMEOUT_MS)));
+    for (const name of names) if (stage.faults.length === 0) await scenes[name](stage);
+    return stage.faults;
+  } finally {
+    await stage.close();
+    rmSync(directory, { recursive: true, force: true });
+  }
+}

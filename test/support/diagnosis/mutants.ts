@@ -1,0 +1,53 @@
+/** Planted bugs that the two checks of the verdict must find, each with the fault by which it shows. */
+
+import type { Alteration } from '../cluster/altered-build.js';
+import type { SceneName } from './gate-scenes.js';
+
+export interface Mutant {
+  readonly alterations: readonly Alteration[];
+  readonly shows: RegExp;
+}
+
+const inDoctor = (name: string, find: string, replace: string): readonly Alteration[] => [
+  { file: `src/operations/operator/doctor/${name}.js`, find, replace },
+];
+const silenceIsExcused = inDoctor('tsas', '&& !mayBeExcused', '&& false');
+
+export const situationMutants: Readonly<Record<string, Mutant>> = {
+  'a silent TSA is no loss of service': {
+    alterations: silenceIsExcused,
+    shows: /the service is said to run/,
+  },
+  'an outage adds no finding': {
+    alterations: inDoctor('summary', '...withOutage(diagnosed, outage)', '...diagnosed'),
+    shows: /an outage is no problem in its area/,
+  },
+  'a TSA without a lease by policy is a loss of service': {
+    alterations: inDoctor('tsas', '({ hadLease }) => hadLease', '() => true'),
+    shows: /a sound service is not ok/,
+  },
+};
+
+export const sceneMutants: Readonly<Record<string, Mutant & { readonly scene: SceneName }>> = {
+  'silence is reported only after the delay of the nodes': {
+    alterations: silenceIsExcused,
+    scene: 'cutOffInTurn',
+    shows: /0 open: the verdict is wrong/,
+  },
+  'a certificate counts without a checkpoint': {
+    alterations: [
+      {
+        file: 'src/node/core/health/held-leases.js',
+        find: 'publication.publishedSize < this.#dueSize',
+        replace: 'false',
+      },
+    ],
+    scene: 'stalledCosigning',
+    shows: /0 open: the count is wrong/,
+  },
+  'leases end by cluster time, which stands still without a leader': {
+    alterations: [{ file: 'src/operations/cluster-client/survey.js', find: '(a > b ? a : b)', replace: 'a' }],
+    scene: 'lostMajority',
+    shows: /0 open: the count is wrong/,
+  },
+};
