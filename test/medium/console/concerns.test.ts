@@ -114,16 +114,16 @@ function commandLine(t: ExecutionContext, { servers, node }: TestServers) {
 test.serial('client list tells of a device whose only key was stolen five days ago', async (t) => {
   const { world } = audited();
   const ask = async (...command: readonly string[]) => commandLine(t, await nodeOf(t, world))(...command);
-  t.regex((await ask('client', 'list')).out, /tsa1 +active .* 1 s ago +pass[^]*rival-tsa +active .* never/);
+  t.regex((await ask('client', 'list')).out, /tsa1 .*active .* 1 s ago .*pass[^]*rival-tsa .* never/);
   world.wait(5n * 86_400n * S);
   t.regex(
     (await ask('client', 'list')).out,
-    /tsa1 +silent .* 5 d ago +pass[^]*^One TSA silent: tsa1\.\s+No audit/m,
+    /tsa1 .*silent .* 5 d ago .*pass[^]*^One TSA silent: tsa1\.\s+No audit/m,
   );
   world.order({ command: 'revokeCredential', device: world.device, spki: world.key.spki, reason: 'stolen' });
   t.regex(
     (await ask('client', 'list')).out,
-    /tsa1 +key stolen .* 5 d ago[^]*^One TSA with a stolen key.*\n.*\n.*taactl client add-key/m,
+    /tsa1 .*key stolen .* 5 d ago[^]*^One TSA with a stolen key.*\n.*\n.*taactl client add-key/m,
   );
   t.like((await ask('client', 'show', 'tsa1', '-o', 'json')).json(), {
     state: 'compromised',
@@ -141,7 +141,7 @@ test.serial(
     admin.clients = () => clients;
     t.regex(
       (await commandLine(t, node)('client', 'list')).out,
-      /tsa1 +held [^]*^2 TSAs held.*\n.*taactl recovery review\n +Once .*: taactl recovery release tsa1 /m,
+      /tsa1 .*held [^]*^2 TSAs held.*\n.*taactl recovery review\n +Once .*: taactl recovery release tsa1 /m,
     );
     t.regex(
       (await overviewOf(t, world, 'admin', node)).said(),

@@ -47,7 +47,7 @@ class Site {
 const rows: Readonly<Record<string, readonly [fail: (site: Site) => void, finding: RegExp]>> = {
   'an archive whose volume is missing or full': [
     (site) => site.ends('taad-archive', 'OnFailure'),
-    /ARCHIVE_NOT_CURRENT: the last export .* journalctl -u taad-archive,/,
+    /ARCHIVE_NOT_CURRENT: the last export .* journalctl -u taad-archive\. /,
   ],
   'an archive whose timer is disabled': [
     (site) => (site.daysPassed = 2.1),
@@ -55,7 +55,7 @@ const rows: Readonly<Record<string, readonly [fail: (site: Site) => void, findin
   ],
   'a service for the time-stamps of the archive that is away or has another password': [
     (site) => site.ends('taad-archive-stamp', 'OnFailure'),
-    /ARCHIVE_NOT_CURRENT: the last time-stamping .* journalctl -u taad-archive-stamp,/,
+    /ARCHIVE_NOT_CURRENT: the last time-stamping .* journalctl -u taad-archive-stamp\. /,
   ],
 };
 

@@ -9,7 +9,7 @@ import { CheckAlarm } from '../health/check-alarm.js';
 
 /** The operator has to act, because the next leader counts the node again until it loses something else. */
 const suspicion = (node: string): string =>
-  `${node} came back without entries of the log that it had acknowledged: its disk has lost them, and may lose more, or an older copy of its data directory was started. Check the disk, and replace the node by one with a new name (taactl node replace)`;
+  `${node} came back without entries of the log that it had acknowledged: its disk has lost them, and may lose more, or an older copy of its data directory was started. Check the disk, and that taactl status shows the other nodes as ok. If so, replace the node by one with a new name (taactl node replace)`;
 
 type Loss = Extract<RaftEvent, { readonly kind: 'matchRegressed' | 'tailLost' }>;
 
@@ -50,7 +50,7 @@ export class ParticipantMonitor {
     }
     if (event.kind === 'impossible' && !this.#reportedImpossible.has(event.peer)) {
       this.#reportedImpossible.add(event.peer);
-      const message = `${event.peer} ${event.claim}: its keys are stolen or its program is altered; find out which, and replace it (taactl node replace)`;
+      const message = `${event.peer} ${event.claim}: its keys may be stolen, or its program altered; find out which. Once taactl status shows the other nodes as ok, replace it (taactl node replace)`;
       this.#logger.notify({ severity: 'alarm', code: 'MEMBER_CONTRADICTS', message, about: event.peer });
     }
     if (event.kind === 'entriesUndelivered') {

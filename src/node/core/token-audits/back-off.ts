@@ -11,7 +11,7 @@ const MAX_BACK_OFF = HOUR;
 const DENIALS_WITHOUT_BACK_OFF = 3;
 
 export const RATE_LIMIT_REMEDY =
-  'The TSA limits its requests, so audits pause. Ask it for a higher limit, or spend fewer tokens with taactl client set-policy --interval and --max-tokens';
+  'The TSA limits its requests, so audits pause. taactl client history shows its answers. If its owner cannot raise the limit, spend fewer tokens with taactl client set-policy --interval and --max-tokens';
 
 interface Outcome {
   readonly detail?: string | undefined;

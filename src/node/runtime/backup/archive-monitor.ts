@@ -50,7 +50,7 @@ export class ArchiveMonitor {
       if ((await this.#touchedAt(`${unit}.failed`)) !== null)
         report(
           unit,
-          `the last ${work} the archive failed. See journalctl -u ${unit}, and then run sudo systemctl start ${unit}`,
+          `the last ${work} the archive failed. See journalctl -u ${unit}. Once the cause is removed, run sudo systemctl start ${unit}`,
         );
     this.#alarm.updateAll(problems);
   }

@@ -28,7 +28,7 @@ const problems = {
   BACKUP_FAILED: ({ kind, failure }: BackupState): string | null =>
     failure === null
       ? null
-      : `the last ${names[kind]} failed: ${failure}. See journalctl -u ${backupUnits[kind]}, and then run sudo systemctl start ${backupUnits[kind]}`,
+      : `the last ${names[kind]} failed: ${failure}. See journalctl -u ${backupUnits[kind]}. Once the cause is removed, run sudo systemctl start ${backupUnits[kind]}`,
   BACKUP_OVERDUE: ({ kind, ageSeconds }: BackupState): string | null =>
     ageSeconds === null || ageSeconds <= OVERDUE_AFTER_S
       ? null
@@ -88,7 +88,7 @@ export class BackupMonitor {
     }
     this.#neverRan.update(
       (await this.#awaitsFirstOffsiteRun())
-        ? '/etc/taad-offsite.env is more than two days old, but no off-site backup has run. Check that taad-backup.timer is enabled, and run sudo systemctl start taad-offsite'
+        ? '/etc/taad-offsite.env is more than two days old, but no off-site backup has run. See systemctl status taad-backup.timer. Once the timer is enabled, run sudo systemctl start taad-offsite'
         : null,
     );
   }

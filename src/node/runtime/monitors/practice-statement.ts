@@ -162,7 +162,8 @@ export class PracticeMonitor {
     this.#logChange(
       'PRACTICE_OUTDATED',
       'warning',
-      stale && `${stale}; publish a new version: taactl practice publish`,
+      stale &&
+        `${stale}; see taactl practice list. Once a new version is drafted, run taactl practice publish`,
     );
     const { why = '', wrongSince = null } = (examined && this.#served) ?? {};
     const isLong = wrongSince !== null && performance.now() - wrongSince >= this.#timing.alarmAfter;

@@ -219,7 +219,7 @@ export class NtpService {
     this.#outage.update(
       first === undefined
         ? null
-        : `${keys.path} lacks the key of ${first}${more}, which gets no time from this node; run taactl client ntp-keys ${first}, and send out the new lines`,
+        : `${keys.path} lacks the key of ${first}${more}, which gets no time from this node; see taactl client show ${first}. If it should get time here, run taactl client ntp-keys ${first}, and send out the new lines`,
     );
   }
 
