@@ -22,15 +22,16 @@ export const hasIncident = ({ failures, gaps, stops, withheldTokens, availabilit
 
 export function deviceBlocks(device: DeviceReport, shown: RenderContext): readonly Block[] {
   const { names, words } = shown;
+  const name = isolated(nameOf(names, device.device));
+  // A list may fall on the next sheet, above another TSA's section.
+  const named = (block: Block): Block =>
+    block.kind === 'heading' ? { ...block, text: words.listOf(name, block.text) } : block;
   const isPlotted = device.days.length > 0 || hasIncident(device);
   return [
-    { kind: 'heading', text: words.details(isolated(nameOf(names, device.device))), begins: 'section' },
+    { kind: 'heading', text: words.details(name), begins: 'section' },
     { kind: 'facts', rows: factsOf(device, shown) },
     ...(isPlotted ? [{ kind: 'drawing', drawing: plotOf(device, shown) } as const] : []),
-    ...unservedBlocks(device, shown),
-    ...failures(device, shown),
-    ...gaps(device, shown),
-    ...stops(device, shown),
+    ...[unservedBlocks, failures, gaps, stops].flatMap((list) => list(device, shown)).map(named),
   ];
 }
 

@@ -157,15 +157,16 @@ function results(shown: RenderContext): readonly Block[] {
     {
       kind: 'table',
       columns: [
-        { title: words.device, width: 20 },
-        { title: words.availability, width: 13, right: true },
-        { title: words.unservedShort, width: 15, right: true },
-        { title: words.uncoveredShort, width: 15, right: true },
-        { title: words.certified, width: 13, right: true },
-        ...(hasDoubts ? [{ title: words.inDoubt, width: 10, right: true }] : []),
-        { title: words.failed, width: 9, right: true },
-        { title: words.undecided, width: 9, right: true },
-        { title: words.range(reference), width: 22, right: true },
+        // The widths are points on an A4 sheet, chosen so that no figure is broken across lines.
+        { title: words.device, width: hasDoubts ? 79 : 99 },
+        { title: words.availability, width: 60, right: true },
+        { title: words.unservedShort, width: 60, right: true },
+        { title: words.uncoveredShort, width: 60, right: true },
+        { title: words.certified, width: 52, right: true },
+        ...(hasDoubts ? [{ title: words.inDoubt, width: 42, right: true }] : []),
+        { title: words.failed, width: 42, right: true },
+        { title: words.undecided, width: 42, right: true },
+        { title: words.range(reference), width: hasDoubts ? 66 : 88, right: true },
       ],
       rows: devices.map((device) => {
         const { audits, offset, uncovered } = device;

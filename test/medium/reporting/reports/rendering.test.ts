@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import test from 'ava';
 import { hexOf } from '#base/bytes.js';
-import type { ReportContent } from '#reporting/reports/core/format.js';
+import type { DeviceReport, ReportContent, Span } from '#reporting/reports/core/format.js';
 import { csvOf } from '#reporting/reports/rendering/csv.js';
 import { msText } from '#reporting/reports/rendering/figures.js';
 import { fontWarning, missingInFont, printable } from '#reporting/reports/rendering/font.js';
@@ -129,6 +129,26 @@ const hasPdftotext = spawnSync('pdftotext', ['-v']).error === undefined;
     };
     t.regex(await textWith('株式会社𠮷田'), /株式会社\[U\+20BB7\]田.*font of this PDF lacks/s);
     t.notRegex(await textWith('株式会社吉田'), /U\+/);
+  },
+);
+
+(hasPdftotext ? test : needs('pdftotext', test.skip))(
+  'no sheet holds only leftover rows, and the TAA’s clocks never share the first (needs pdftotext)',
+  async (t) => {
+    const { derived, names } = await example;
+    const { report, hash } = derived;
+    const [device] = report.content.devices as [DeviceReport];
+    // Each further row moves every later block, until the TSA's lists have passed the end of a sheet.
+    for (let count = 1; count <= 25; count += 3) {
+      const gaps = Array.from({ length: count }, () => device.gaps[0] as Span);
+      const content = { ...report.content, devices: [{ ...device, gaps }] };
+      const input = await pdfOf(reportPage({ ...report, content }, hash, names, 'en'), 0);
+      const text = spawnSync('pdftotext', ['-layout', '-', '-'], { input, encoding: 'utf8' }).stdout;
+      const sheets = text.split('\f').slice(0, -1);
+      for (const sheet of sheets) t.true(sheet.split(/\n+/).length > 10, sheet);
+      t.notRegex(sheets[0] ?? '', /Clocks of the/);
+      t.regex(sheets.at(-1) ?? '', /About this report.*To verify it/s);
+    }
   },
 );
 
