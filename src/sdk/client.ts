@@ -80,7 +80,9 @@ export class TsaClient {
   readonly #listeners = new Listeners();
   readonly #emitError = (error: SdkError): void => this.#listeners.emit('error', error);
   readonly #timers: NodeJS.Timeout[] = [];
-  #stopTicks: () => void = () => undefined;
+  readonly #stopTicks: () => void;
+  /** The store is locked and read, and the state machine gets its ticks. */
+  #isStarted = false;
   /** Ticks since the last one that was passed to the state machine. */
   #ticks = 0;
   /** The last error since the interlock was open: usually the reason why it is closed. */
@@ -150,6 +152,7 @@ export class TsaClient {
     if (damage !== null) this.#timers.push(setTimeout(this.#emitError, 0, damage));
     this.#timers.push(setTimeout(this.#warnOfExpiry, 0), setInterval(this.#warnOfExpiry, DAY_MS));
     this.#timers.push(setTimeout(this.#warnOfOwnRoot, 0), setInterval(this.#warnOfOwnRoot, DAY_MS));
+    this.#stopTicks = everyTick(this.#tick);
     this.#locked = this.#store.lock();
     void this.#start();
   }
@@ -157,13 +160,14 @@ export class TsaClient {
   /**
    * Returns distributed time. The true time lies in [earliest, latest]. `best` never goes back unless the state was `unsynchronised` in
    * between, as it is until a node has answered. Returns at once and never throws. The instants count TAI: `dateOf` gives UTC.
+   * `JSON.stringify` writes them as decimal strings.
    *
    * The first time is served and audited once it is known to within half of the policy's limit, or else after eight slow answers in a row.
    * A correction changes the rate by at most 5 %, but steps forward if it exceeds 128 ms. An error of more than half the limit is never
    * corrected gradually: the time steps forward, or is `unsynchronised` for a moment and then set back.
    */
   now(): ServedTime {
-    return this.#clock.now(monotonicNow());
+    return withToJson(this.#clock.now(monotonicNow()));
   }
 
   /**
@@ -428,12 +432,16 @@ export class TsaClient {
     await Promise.all([this.#store.restore(), this.#log.restore()]);
     await this.#connections.start();
     if (this.#closed) return;
-    // Start the timer before the first event, because a listener may call `close`, which stops it.
-    this.#stopTicks = everyTick(this.#tick);
+    this.#isStarted = true;
     this.#handle({ kind: 'tick', ticks: 1 });
   }
 
   readonly #tick = (clocks: LocalClocks): void => {
+    if (!this.#isStarted) {
+      // The wait for the store may take days, and must not look like a pause of this program.
+      this.#session.interlock.observe(clocks);
+      return;
+    }
     this.#ticks += 1;
     if (this.#closed || !this.#session.isDue(this.#ticks, clocks)) return;
     this.#handle({ kind: 'tick', ticks: this.#ticks });
@@ -460,7 +468,7 @@ export class TsaClient {
   }
 
   #servedReading(): OwnReading | null {
-    const served = this.now();
+    const served = this.#clock.now(monotonicNow());
     return served.state === 'unsynchronised' ? null : { tai: served.best, timescale: 'tai' };
   }
 

@@ -14,11 +14,11 @@ export interface ClientState {
   readonly connection: Connection;
 }
 
-/** Lets `JSON.stringify` write the state. The method is not enumerable, so the state can still be compared, and sent to a worker. */
-export const withToJson = (state: ClientState): ClientState =>
-  Object.defineProperty(state, 'toJSON', { value: stateJson });
+/** Lets `JSON.stringify` write a value with bigints. The method is not enumerable, so the value can still be compared, and sent to a worker. */
+export const withToJson = <T extends object>(value: T): T =>
+  Object.defineProperty(value, 'toJSON', { value: bigintsAsText });
 
-function stateJson(this: ClientState): unknown {
+function bigintsAsText(this: object): unknown {
   return JSON.parse(
     JSON.stringify({ ...this }, (_key, value: unknown) =>
       typeof value === 'bigint' ? String(value) : value,

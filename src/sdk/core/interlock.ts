@@ -160,6 +160,11 @@ interface Closure {
   readonly remedy?: string | undefined;
 }
 
+const NOT_CONFIRMED: Closure = {
+  code: 'NOT_CONFIRMED',
+  reason: 'no session since the program started: only the TAA knows whether a stop order stands',
+};
+
 interface UptimeOffset {
   readonly low: bigint;
   readonly high: bigint;
@@ -181,10 +186,7 @@ export class Interlock {
   /** The last pass, if its policy grants no lease, as that of a plain clock does. It opens nothing. */
   #certified: Permission | null = null;
   /** The last event that closed the interlock. It is shown as the reason unless a more important one applies. */
-  #closed: Closure = {
-    code: 'NOT_CONFIRMED',
-    reason: 'no session since the program started: only the TAA knows whether a stop order stands',
-  };
+  #closed = NOT_CONFIRMED;
   #last: LocalClocks;
   /** Uptime − monotonic clock: the narrowest interval that the readings so far allow. */
   #uptimeOffset: UptimeOffset | null;
@@ -286,6 +288,8 @@ export class Interlock {
   storeUsedBy(other: string | null): void {
     this.#otherUser = other;
     if (other !== null) this.#close('STORE_IN_USE', storeInUse(other));
+    else if (!this.#confirmed) this.#closed = NOT_CONFIRMED;
+    else this.#close('NOT_YET_AUDITED', 'no audit has been passed since the other program left the store');
   }
 
   /** Notes that a pass could not be stored, so that the status blames the disk and not the network. */

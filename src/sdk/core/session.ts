@@ -271,6 +271,7 @@ export class ClientSession {
       case 'storeUser':
         this.#interlock.storeUsedBy(event.other);
         if (event.other !== null) this.#effects.error('STORE_IN_USE', storeInUse(event.other), true);
+        else this.#schedule.scheduleNow(now);
         this.#link.setOwnsStore(event.other === null);
         break;
       case 'announce':

@@ -2,7 +2,8 @@
  * The file `LOCK` ensures that one program at a time uses a store. Node offers no lock that is released when a process dies, and a plain
  * lock file would need manual removal after every crash. So the holder writes a heartbeat counter into it every few seconds:
  *
- * - A holder on the same machine and in the same PID namespace is looked up. If its process is gone, the lock is free at once.
+ * - A holder on the same machine and in the same PID namespace is looked up (./pid-namespace.ts). The lock is free at once if its
+ *   process or thread has ended, and never while that runs or is frozen.
  * - A holder in another container or on another machine counts as gone when its counter stops.
  *
  * A holder that was only frozen finds another name in the file when it resumes, and must stop. Clocks are not compared, so a file server
@@ -10,12 +11,12 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { readFileSync, readlinkSync } from 'node:fs';
 import { type FileHandle, open, readFile, rename, unlink } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isMissing } from './durable-file.js';
+import { ownPidNamespace, type PidNamespace, type Task } from './pid-namespace.js';
 
 export interface LockTiming {
   /** Interval between the holder's heartbeats. Unit: ms. */
@@ -26,18 +27,9 @@ export interface LockTiming {
 
 const TIMING: LockTiming = { beatMs: 2_000, silentMs: 6_000 };
 
-/** The scope in which a process id is valid: one PID namespace in one boot of one machine. */
-interface PidNamespace {
-  readonly name: string;
-  /** The start time of a process, which distinguishes it from a later one with the same id; null if there is no such process. */
-  readonly began: (pid: number) => string | null;
-}
-
-interface Holder {
+interface Holder extends Task {
   /** Random id of this lock instance. */
   readonly id: string;
-  readonly pid: number;
-  readonly began: string;
   readonly place: string;
   readonly host: string;
 }
@@ -60,26 +52,24 @@ export class StoreLock {
   readonly file: string;
   readonly #timing: LockTiming;
   readonly #self: Holder;
+  readonly #place: PidNamespace;
   #handle: FileHandle | null = null;
   #beats = 0;
   /** Time of the last heartbeat by the wall clock, which runs on during a suspend. Unit: ms. */
   #beatAt = 0;
 
   /** @param place lets tests simulate another PID namespace */
-  constructor(store: string, timing = TIMING, place: PidNamespace = (ownNamespace ??= readPidNamespace())) {
+  constructor(store: string, timing = TIMING, place = ownPidNamespace()) {
     this.file = join(store, 'LOCK');
     this.#timing = timing;
     this.#self = {
       id: randomBytes(16).toString('hex'),
-      pid: process.pid,
-      began: place.began(process.pid) ?? '',
+      ...place.self,
       place: place.name,
       host: hostname(),
     };
-    this.#began = place.began;
+    this.#place = place;
   }
-
-  readonly #began: PidNamespace['began'];
 
   get beatMs(): number {
     return this.#timing.beatMs;
@@ -168,8 +158,9 @@ export class StoreLock {
   }
 
   async #isGone({ text, holder }: LockFileContents, signal?: AbortSignal): Promise<boolean> {
-    if (holder?.place === this.#self.place && holder.began !== '')
-      return this.#began(holder.pid) !== holder.began;
+    const isHere = holder?.place === this.#self.place && holder.began !== '';
+    const isRunning = isHere ? this.#place.isRunning(holder) : null;
+    if (isRunning !== null) return !isRunning;
     const deadline = performance.now() + this.#timing.silentMs;
     while (performance.now() < deadline) {
       await delay(this.#timing.beatMs / 4, undefined, { signal }).catch(() => undefined);
@@ -204,9 +195,12 @@ export class StoreLock {
 
 function parseHolder(text: string): Holder | null {
   try {
-    const { id, pid, began, place, host } = JSON.parse(text) as Partial<Record<keyof Holder, unknown>>;
-    const isWhole = [id, began, place, host].every((value) => typeof value === 'string');
-    return isWhole && typeof pid === 'number' ? ({ id, pid, began, place, host } as Holder) : null;
+    const holder = JSON.parse(text) as Holder;
+    const { id, pid, began, place, host, thread = { id: pid, began } } = holder;
+    const hasTexts = [id, began, place, host, thread.began].every((value) => typeof value === 'string');
+    return hasTexts && [pid, thread.id].every((value) => Number.isInteger(value) && value > 0)
+      ? holder
+      : null;
   } catch {
     return null;
   }
@@ -214,30 +208,3 @@ function parseHolder(text: string): Holder | null {
 
 const nameOf = (holder: Holder | null): string =>
   holder === null ? 'another program' : `process ${holder.pid} on ${holder.host}`;
-
-/** Cached, since it is the same for all clients of a program. */
-let ownNamespace: PidNamespace | undefined;
-
-/** Outside Linux a reused process id cannot be detected, so every holder is judged by its heartbeat. */
-function readPidNamespace(): PidNamespace {
-  try {
-    const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim();
-    const own = processStartTime(process.pid);
-    return {
-      name: `${boot} ${readlinkSync('/proc/self/ns/pid')}`,
-      began: (pid) => (pid === process.pid ? own : processStartTime(pid)),
-    };
-  } catch {
-    return { name: '', began: () => null };
-  }
-}
-
-function processStartTime(pid: number): string | null {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-    // The name in parentheses may contain any character. Field 22 is the start time, in ticks since boot.
-    return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? null;
-  } catch {
-    return null;
-  }
-}

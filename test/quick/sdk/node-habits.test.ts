@@ -58,6 +58,12 @@ test.serial(
       interlock: { permission: { until: String(until) } },
     });
     t.like(structuredClone(client.state()), { interlock: { permission: { until } } });
+    const time = client.now();
+    if (time.state === 'unsynchronised') throw new Error(time.reason);
+    t.like(JSON.parse(JSON.stringify({ time })), {
+      time: { best: String(time.best), taiMinusUtc: time.taiMinusUtc },
+    });
+    t.deepEqual(structuredClone(time), { ...time });
     const changed = once(client as unknown as EventEmitter, 'state');
     await client[Symbol.asyncDispose]();
     t.like(await changed, [{ interlock: { code: 'CLIENT_CLOSED' } }]);

@@ -23,6 +23,7 @@ import {
   taiNs,
 } from '#sdk/index.js';
 import type { ConnectOptions, TaiNs, TsaClient, VerifiedCertificate } from '#sdk/index.js';
+import { LONGEST_GAP } from '#sdk/core/interlock.js';
 import { readReceipt, verifyClaim } from '#sdk/core/receipts.js';
 import { NS_PER_MS } from '#base/time/types.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
@@ -123,6 +124,22 @@ test.serial(
     t.deepEqual(stops, [{ order: 77, reason: 'contract suspended' }, null]);
     await second.close();
     t.false(readdirSync(options.store).includes('STOP'));
+  },
+);
+
+test.serial(
+  'a standby that has waited long for the store reports no clock jump, and no other program once it has the store',
+  async (t) => {
+    const { options } = await startCluster(t);
+    const first = open(t, options);
+    await first.storeLocked();
+    const standby = open(t, options);
+    await delay(Number(LONGEST_GAP / NS_PER_MS) + 500);
+    await first.close();
+    await standby.storeLocked();
+    t.is(closedBecause(standby), 'NOT_CONFIRMED');
+    await standby.permitted(60_000);
+    t.false(standby.errors.some(({ code }) => code === 'CLOCK_JUMPED'));
   },
 );
 

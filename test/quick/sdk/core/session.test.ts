@@ -180,6 +180,7 @@ test('under any sequence of faults, a TSA never issues during a stop or beyond i
 
 test('a TSA whose store another program uses has no session until that program has ended', (t) => {
   const { cluster, tsa } = scene();
+  cluster.policy = rarelyAudited;
   run(cluster, 3n * S);
   tsa.handle({ kind: 'storeUser', other: 'process 4 on tsa-2' });
   t.is(tsa.state, 'STORE_IN_USE');
@@ -188,6 +189,7 @@ test('a TSA whose store another program uses has no session until that program h
   t.is(cluster.sequence, before);
   t.deepEqual(tsa.errors(), ['STORE_IN_USE']);
   tsa.handle({ kind: 'storeUser', other: null });
+  t.is(tsa.state, 'NOT_YET_AUDITED');
   run(cluster, 3n * S);
   t.is(tsa.state, 'open');
 });
