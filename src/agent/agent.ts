@@ -198,6 +198,9 @@ export class Agent {
 
   #listen(): void {
     const { client } = this;
+    const undecided = this.#config.plainClock
+      ? 'the audit decided nothing'
+      : 'the audit decided nothing, and unless another passes, the TSA must stop when its lease ends';
     client.on('state', ({ connection }) => {
       this.#statistics = { ...this.#statistics, connection };
       this.#publish();
@@ -206,11 +209,12 @@ export class Agent {
       const { audits } = this.#statistics;
       this.#statistics = { ...this.#statistics, audits: { ...audits, [verdict]: audits[verdict] + 1 } };
       if (verdict === 'pass') return;
-      const [severity, code] =
+      const message = `the audit by ${node} gave no certificate: ${reason}`;
+      this.#logThrottled(
         verdict === 'fail'
-          ? (['alarm', 'AUDIT_FAILED'] as const)
-          : (['warning', 'AUDIT_INCONCLUSIVE'] as const);
-      this.#logThrottled({ severity, code, message: `the audit by ${node} gave no certificate: ${reason}` });
+          ? { severity: 'alarm', code: 'AUDIT_FAILED', message }
+          : { severity: 'warning', code: 'AUDIT_INCONCLUSIVE', message: `${message}; ${undecided}` },
+      );
     });
     client.on('certificate', (certificate) => this.#certified(certificate));
     client.on('deviceState', () => {

@@ -1,9 +1,10 @@
 /** Renders notices as messages for subscribers. */
 
+import { evidenceGapTexts } from '#state-machine/audits/conditions.js';
 import type { NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
 import { fill, parseTemplate, type Message, type Template } from './template.js';
-import { deviceTerminatedEn, textsEn } from './texts-en.js';
-import { deviceTerminatedJa, textsJa } from './texts-ja.js';
+import { auditsInconclusiveEn, deviceTerminatedEn, textsEn } from './texts-en.js';
+import { auditsInconclusiveJa, deviceTerminatedJa, textsJa } from './texts-ja.js';
 import type { Values } from './variables.js';
 import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
@@ -13,13 +14,20 @@ export const builtinText = (kind: NoticeKind, language: Language): string =>
   (language === 'ja' ? textsJa : textsEn)[kind];
 
 const deviceTerminated = { en: deviceTerminatedEn, ja: deviceTerminatedJa };
+const auditsInconclusive = { en: auditsInconclusiveEn, ja: auditsInconclusiveJa };
+
+/** Two kinds of notice have a case for which their usual text would be false. */
+function builtinTextFor(kind: NoticeKind, language: Language, { device, gap }: Values): string {
+  if (kind === 'serviceTerminated' && device !== undefined) return deviceTerminated[language];
+  if (gap === evidenceGapTexts[language].inconclusive) return auditsInconclusive[language];
+  return builtinText(kind, language);
+}
 
 const parsed = new Map<string, Template>();
 
 /** @param own the operator's template; null for the built-in one */
 export function messageOf(kind: NoticeKind, language: Language, own: string | null, values: Values): Message {
-  const endsOneDevice = kind === 'serviceTerminated' && values['device'] !== undefined;
-  const text = own ?? (endsOneDevice ? deviceTerminated[language] : builtinText(kind, language));
+  const text = own ?? builtinTextFor(kind, language, values);
   const key = `${kind}\n${text}`;
   const template = parsed.get(key) ?? parseTemplate(kind, text);
   if (own === null) parsed.set(key, template);

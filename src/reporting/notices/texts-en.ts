@@ -24,6 +24,17 @@ If the device records its time-stamps, let it send its last token lists before y
 Its earlier time-stamps keep their answers. This notice concerns no other device.`,
 );
 
+/** Replaces `evidenceMissing` if the cause is inconclusive audits, because the tokens of a running lease may well get a Yes. */
+export const auditsInconclusiveEn = template(
+  'Audits of a TSA decided nothing',
+  `We could not decide whether the clock of {device} is right.
+Noticed at: {since}
+
+{gap}
+
+Please check the network and the clock of this TSA. You will hear when this is over.`,
+);
+
 export const textsEn: { readonly [K in NoticeKind]: string } = {
   termsChanged: template(
     'The terms of audits have changed',
@@ -377,8 +388,8 @@ Noticed at: {since}
 Please contact us at once, because evidence cannot be added to time-stamps that were already issued. You will hear when this is over.`,
   ),
   evidenceResumed: template(
-    'The gap in the evidence of a TSA has ended',
-    `We told you that time-stamps of {device} have no evidence. The cause that we named has ended.
+    'The problem of a TSA has ended',
+    `We told you of a problem with the audits or the evidence of {device}. The cause that we named has ended.
 We observed it from {since} until {until}.
 
 To learn whether a time-stamp is vouched for, run taactl cert get --token.`,

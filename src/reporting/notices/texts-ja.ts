@@ -23,6 +23,16 @@ export const deviceTerminatedJa = template(
 発行済みのタイムスタンプの判定は変わりません。ほかの機器は、この通知の対象ではありません。`,
 );
 
+export const auditsInconclusiveJa = template(
+  '時刻監査で合否を判定できていません',
+  `{device} の時計が正しいかどうかを判定できませんでした。
+検知日時: {since}
+
+{gap}
+
+この TSA のネットワークと時計をご確認ください。解消したときに改めてお知らせします。`,
+);
+
 export const textsJa: { readonly [K in NoticeKind]: string } = {
   termsChanged: template(
     '監査条件の変更',
@@ -377,8 +387,8 @@ TAA のノード: {node}
 発行済みのタイムスタンプに後から証拠を加えることはできませんので、至急ご連絡ください。解消したときに改めてお知らせします。`,
   ),
   evidenceResumed: template(
-    '証拠が得られない原因の解消',
-    `{device} のタイムスタンプに証拠がないとお知らせした件は、原因が解消しました。
+    'お知らせした問題の解消',
+    `{device} の監査または証拠についてお知らせした問題は、原因が解消しました。
 検知していた期間: {since} から {until} まで
 
 個々のタイムスタンプが保証されるかどうかは、taactl cert get --token で確認できます。`,

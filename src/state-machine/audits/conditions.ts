@@ -53,7 +53,7 @@ export const evidenceGapTexts: Readonly<Record<'en' | 'ja', Readonly<Record<Evid
     notRecording:
       'The TSA has a unit whose tokens must be recorded, but it does not state that it records them, so it gets no lease. Its owner uses the gate of a current agent or records through the SDK, or the TAA removes the unit.',
     inconclusive:
-      'The last three audits were inconclusive. The history shows whether the round trip was too long, or the clock was unsteady or near the limit. The TAA can allow a longer round trip.',
+      'The last three audits were inconclusive: the clock neither passed nor failed. Unless an audit passes, the TSA must stop issuing when its lease ends. If the TSA has no interlock, for example because it is audited by token, its owner has to stop it. The history shows whether the round trip was too long, or the clock was unsteady or near the limit. The TAA can allow a longer round trip.',
   },
   ja: {
     noUnit:
@@ -70,6 +70,6 @@ export const evidenceGapTexts: Readonly<Record<'en' | 'ja', Readonly<Record<Evid
     notRecording:
       'トークンの記録が必要なユニットが登録されていますが、TSA が記録を行うと申告していないため、リースは付与されません。所有者が最新のエージェントのゲートか SDK で記録を行うか、TAA がそのユニットを削除します。',
     inconclusive:
-      '直近 3 回の監査が判定不能でした。往復遅延が長すぎたのか、時計が不安定または規格値の近くにあるのかは、履歴で確認できます。往復遅延の上限は TAA が変更できます。',
+      '直近 3 回の監査が判定不能で、合格とも不合格とも判定できませんでした。監査に合格しないままリースが切れると、TSA は発行を停止しなければなりません。トークンで監査する TSA など、インターロックのない TSA は、所有者が停止する必要があります。往復遅延が長すぎたのか、時計が不安定または規格値の近くにあるのかは、履歴で確認できます。往復遅延の上限は TAA が変更できます。',
   },
 };

@@ -113,7 +113,10 @@ for (const version of [7, 8])
       tsa.audit({ offset: 490n * MS });
     }
     t.is(tsa.cluster.stateMachine.evidenceGap(tsa.device), 'inconclusive');
-    t.regex(noticesAfter(tsa), version < 8 ? /^$/ : /^evidenceMissing: .*three audits were inconclusive/s);
+    t.regex(
+      noticesAfter(tsa),
+      version < 8 ? /^$/ : /^evidenceMissing: .*could not decide.*three audits were inconclusive/s,
+    );
   });
 
 test('a subscriber is told when a stopped partner without interlock takes the Yes from its TSA', (t) => {

@@ -1,0 +1,40 @@
+/** After three inconclusive audits the lease may still run, so nothing may say whether the tokens get a Yes. */
+
+import test from 'ava';
+import { builtinLeapTable } from '#base/time/leap-table.js';
+import type { Language } from '#base/language.js';
+import { messageOf } from '#reporting/notices/index.js';
+import { valuesOf } from '#reporting/notices/values.js';
+import { evidenceGaps } from '#state-machine/audits/conditions.js';
+
+const ABOUT_EVIDENCE = /Yes|no evidence|はい|証拠がな|証拠がありません/i;
+const known = {
+  en: /inconclusive.*must stop issuing when its lease ends.*no interlock.*owner has to stop it/s,
+  ja: /判定不能.*リースが切れると.*インターロックのない TSA は、所有者が停止/s,
+};
+
+function noticeText(kind: 'evidenceMissing' | 'evidenceResumed', language: Language, gap?: string): string {
+  const facts = new Map([['device', 'd1'], ...(gap === undefined ? [] : [['gap', gap] as const])]);
+  const recipient = { language, leapTable: builtinLeapTable, nameOf: () => 'tsa-1' };
+  const values = valuesOf(
+    { leaf: 9, kind, about: 8, time: 1_795_000_000n * 10n ** 9n, facts },
+    null,
+    recipient,
+  );
+  const { subject, text } = messageOf(kind, language, null, values);
+  return `${subject}\n${text}`;
+}
+
+for (const language of ['en', 'ja'] as const) {
+  test(`the notices about inconclusive audits say when the TSA must stop, and nothing about a Yes (${language})`, (t) => {
+    const notice = noticeText('evidenceMissing', language, 'inconclusive');
+    t.regex(notice, known[language]);
+    t.notRegex(notice, ABOUT_EVIDENCE);
+    t.notRegex(noticeText('evidenceResumed', language), ABOUT_EVIDENCE);
+  });
+
+  test(`the notice about every other gap warns that tokens get no Yes (${language})`, (t) => {
+    for (const gap of evidenceGaps.filter((name) => name !== 'inconclusive'))
+      t.regex(noticeText('evidenceMissing', language, gap), /not get a Yes|「はい」と判定されません/, gap);
+  });
+}
