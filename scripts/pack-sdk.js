@@ -32,6 +32,8 @@ function writeProgram() {
     stdin: { contents: `module.exports = { ${getters.join(', ')} };`, resolveDir: root },
     outfile: join(folder, 'program.js'),
     format: 'cjs',
+    // A TSA may bundle this file into an ES module, which has no `require`. The file loads nothing but Node's own modules.
+    banner: { js: '"use strict";\nvar require = process.getBuiltinModule;' },
   });
 }
 

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
+import { build } from 'esbuild';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { block, inlineCommand } from '../../sites/support/guides.js';
 import { npmEnvironment } from '../../support/cluster/npm-environment.js';
@@ -96,6 +97,29 @@ test('a bundled SDK connects without proto/', async (t) => {
   // More than 2^53: 64-bit numbers are whole.
   const ahead = BigInt(told['measuredAt'] as string) - BigInt(Date.now()) * 1_000_000n;
   t.true(ahead > -120_000_000_000n && ahead < 60_000_000_000n, `${ahead}`);
+});
+
+test('a program gets its permission from an SDK that esbuild has bundled into an ES module', async (t) => {
+  const { options } = await startCluster(t, ['n1', 'n2']);
+  const { cluster, endpoints, tls, trust } = options;
+  const contents = `import { connect } from 'taa-sdk';
+    import { verifyGenesis, nodeVerifier } from 'taa-sdk/verify';
+    const trust = Uint8Array.of(${trust.join()});
+    const client = connect({ ...${JSON.stringify({ cluster, endpoints, tls })}, trust, store: 'bundled-store' });
+    await client.permitted(60_000);
+    console.log(client.now().state, verifyGenesis(trust, nodeVerifier).ok);
+    await client.close();`;
+  // Outside the project, where no package can be found.
+  const outfile = join(folder, 'bundled.mjs');
+  await build({
+    stdin: { contents, resolveDir: project },
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    outfile,
+  });
+  const { stdout } = await run(process.execPath, [outfile], { cwd: folder, timeout: 90_000 });
+  t.is(stdout, 'synchronised true\n');
 });
 
 test.serial("the guide's test stops a TSA and takes the cluster away, in a project of its own", async (t) => {
