@@ -16,10 +16,8 @@ import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { proxiedEndpoints, type TsaNetwork } from '../../support/sdk/tsa-network.js';
 
-/** From the opening of the agent until shortly before its second audit, when a fault leaves the least of the lease. */
-const WORST_START_MS = 54_000;
-/** Until the first lease has certainly ended. */
-const LEASE_MS = 180_000;
+/** What is left of the lease shortly before the next audit. No fault begins at a worse time. */
+const LEASE_LEFT_MS = 122_000;
 /** In each direction. */
 const SLOW_MS = 100;
 
@@ -54,7 +52,13 @@ class Tsa {
 
   async untilWorstStart(): Promise<void> {
     await this.#agent.logged('OPEN');
-    await sleep(WORST_START_MS);
+    await until('a young lease', async () => (await this.#leaseLeftMs()) > LEASE_LEFT_MS + 5_000);
+    await sleep((await this.#leaseLeftMs()) - LEASE_LEFT_MS);
+  }
+
+  async #leaseLeftMs(): Promise<number> {
+    const metrics = await (await fetch(`http://${this.#status}/metrics`)).text();
+    return 1000 * Number(/^taa_agent_lease_left_seconds (.*)$/m.exec(metrics)?.[1]);
   }
 
   async state(): Promise<{ readonly open: boolean; readonly node: string | null }> {
@@ -114,7 +118,7 @@ test('agents keep their lease through a dead or slow network, or get a new one s
   t.teardown(() => cluster.close());
 
   const staysOpen = (fault: (tsa: Tsa) => Promise<void>) => async (tsa: Tsa, name: string) => {
-    await Promise.all([fault(tsa), sleep(LEASE_MS - WORST_START_MS + 5_000)]);
+    await Promise.all([fault(tsa), sleep(LEASE_LEFT_MS + 5_000)]);
     t.deepEqual([(await tsa.state()).open, tsa.hasLostLease, tsa.notices], [true, false, []], name);
   };
   const reopens = (fault: (tsa: Tsa) => Promise<void>) => async (tsa: Tsa, name: string) => {
@@ -151,5 +155,10 @@ test('agents keep their lease through a dead or slow network, or get a new one s
       t.log(`${name}: ${tsa.codes.join(' ')}`);
     }
   };
-  await Promise.all(Object.entries(scenes).map(([name, scene]) => t.notThrowsAsync(play(name, scene), name)));
+  // A scene that fails must not take the cluster away from the others.
+  const played = await Promise.allSettled(Object.entries(scenes).map(([name, scene]) => play(name, scene)));
+  t.deepEqual(
+    played.filter(({ status }) => status === 'rejected'),
+    [],
+  );
 });

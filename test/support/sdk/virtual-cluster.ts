@@ -48,7 +48,7 @@ const PROBES = 3;
 /** How a real node treats a slow client (src/node/core/sessions/client-measurement.ts). */
 const [MAX_PROBES, BUSY_PAUSE, ANSWER_DEADLINE] = [32, 200n * MS, 2n * S];
 /** After this long, gRPC gives up a silent connection, or an attempt to connect. */
-const SILENCE_LIMIT = 10n * S;
+const SILENCE_LIMIT = 16n * S;
 const none = new Uint8Array(0);
 
 export const policy: AuditPolicyMessage = {

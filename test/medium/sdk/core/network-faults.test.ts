@@ -3,11 +3,12 @@
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { durNs } from '#base/time/types.js';
+import { RECONNECT_WITHIN_MS } from '#platform/wire/clients.js';
 import { runs } from '../../../support/runs.js';
 import { rarelyAudited } from '../../../support/sdk/scene.js';
 import { MS, S, VirtualCluster, VirtualTsa, run } from '../../../support/sdk/virtual-cluster.js';
 
-const RECONNECT_WITHIN_MS = 20_000;
+const HANDSHAKE_MS = 500;
 const MINUTE = 60n * S;
 const HOUR = 60n * MINUTE;
 /** So many inconclusive audits in a row send the subscriber a notice. */
@@ -47,7 +48,7 @@ class Scene {
   /** Every channel needs as long to notice the network's return as gRPC may. */
   deadFor(length: bigint): void {
     for (const node of this.cluster.nodes.values())
-      node.fallSilent(length + BigInt(RECONNECT_WITHIN_MS) * MS);
+      node.fallSilent(length + BigInt(Math.ceil(RECONNECT_WITHIN_MS) + HANDSHAKE_MS) * MS);
     run(this.cluster, length);
   }
 

@@ -3,6 +3,7 @@
 import test from 'ava';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { Language } from '#base/language.js';
+import { gapMessages } from '#console/view/devices.js';
 import { messageOf } from '#reporting/notices/index.js';
 import { valuesOf } from '#reporting/notices/values.js';
 import { evidenceGaps } from '#state-machine/audits/conditions.js';
@@ -31,6 +32,12 @@ for (const language of ['en', 'ja'] as const) {
     t.regex(notice, known[language]);
     t.notRegex(notice, ABOUT_EVIDENCE);
     t.notRegex(noticeText('evidenceResumed', language), ABOUT_EVIDENCE);
+  });
+
+  test(`status, client list and the console call inconclusive audits no lack of evidence (${language})`, (t) => {
+    const shown = evidenceGaps.filter((gap) => !ABOUT_EVIDENCE.test(gapMessages(gap, language).title));
+    t.deepEqual(shown, ['inconclusive']);
+    t.regex(gapMessages('inconclusive', language).badge, /^(Inconclusive|判定不能)$/);
   });
 
   test(`the notice about every other gap warns that tokens get no Yes (${language})`, (t) => {
