@@ -33,6 +33,7 @@ import { doubtsFileFromLog, doubtsFromLog } from './doubts-from-log.js';
 import { ReadAhead } from './read-ahead.js';
 import { receiptFromLog, receiptOf, type LogSource } from './receipt.js';
 import { listFileOfToken } from './token-lists.js';
+import { indexRefusalOf } from './without-index.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
 import { possiblyOldReason } from '../../cluster-client/possibly-old.js';
 
@@ -166,6 +167,8 @@ export interface CurrentDoubts {
   readonly fetched: FetchedDoubts;
   /** What the log shows, if there is no complete doubts file and the log can be searched. */
   readonly inLog: readonly Doubt[];
+  /** Why the log was not searched: the nodes are still building their index. */
+  readonly indexRefusal?: RpcError;
 }
 
 /**
@@ -185,9 +188,10 @@ export async function currentDoubts(source: EvidenceSource, { members }: Genesis
     });
     return { fetched, inLog: found.doubts() };
   } catch (error) {
+    if (!(error instanceof RpcError && error.reason === 'NOT_FOUND')) throw error;
     // The answer then says that doubts are missing.
-    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return { fetched, inLog: [] };
-    throw error;
+    const indexRefusal = await indexRefusalOf(wholeLog);
+    return { fetched, inLog: [], ...(indexRefusal && { indexRefusal }) };
   }
 }
 
@@ -234,7 +238,9 @@ export async function evidenceOfMoment(
   const fetchOnce = async (from: EvidenceSource): Promise<DeviceEvidence> => {
     const files = await from.momentFiles(when, { token: 'ok' in query ? null : query.token, verifier });
     // Fetched after the bracket, so that the doubts file covers every compromise that the bracket shows.
-    const { fetched, inLog } = await currentDoubts(from, genesis);
+    const { fetched, inLog, indexRefusal } = await currentDoubts(from, genesis);
+    // The index may show a doubt that the file lacks.
+    if (indexRefusal !== undefined) throw indexRefusal;
     const judged = judgeMoment(filesOf({ ...files, fetched }), asked, trustOfGenesis(genesis), verifier);
     const bracket = fetched.ok ? embedDoubts(files.bracket, fetched.file, judged) : files.bracket;
     return { source: from, ...files, bracket, fetched, inLog, judged: judged.ok ? judged : null };
