@@ -33,8 +33,11 @@ export function fitColumns(columns: readonly MeasuredColumn[], limit: number): r
       kept.findLastIndex(({ isDetail }) => isDetail),
       1,
     );
-  // The first column says what a row is about, and the last one often what is wrong with it.
-  while (total('least') > limit && kept.length > 2) kept.splice(-2, 1);
+  // A long text reads well below its row. The first column says what a row is about, and the last one often what is wrong with it.
+  while (total('least') > limit && kept.length > 2) {
+    const text = kept.findLastIndex(({ width, least }) => width > least);
+    kept.splice(text > 0 ? text : -2, 1);
+  }
   for (const column of kept) column.width = Math.min(column.width, Math.max(limit, column.least));
   while (total('width') > limit) {
     const [widest] = kept.filter(({ width, least }) => width > least).sort((a, b) => b.width - a.width);

@@ -37,7 +37,7 @@ test('a first node that is cut off does not hide what the others have on record'
   for (const [command, says] of [
     [['policy', 'show'], /^version +3$/m],
     [['person', 'list'], /^yamada +admin +yes/m],
-    [['client', 'list'], /^d-1 /m],
+    [['client', 'list'], /\bd-1 /],
     [['client', 'show', 'd-1'], /^device +d-1$/m],
     [['clock', 'history'], /^LEAF/],
   ] as const) {

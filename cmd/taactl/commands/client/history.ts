@@ -11,7 +11,7 @@ import {
 } from '#reporting/history/audit-row.js';
 import { csvOf } from '#base/csv.js';
 import { taiFromDate } from '#base/time/leap-table.js';
-import { taiNs, type TaiNs, DAY, MINUTE } from '#base/time/types.js';
+import { taiNs, type TaiNs, DAY, NS_PER_S } from '#base/time/types.js';
 import { formatJstOf, formatUtcOf } from '#base/time/utc-label.js';
 import { hasFeature } from '#evidence/features.js';
 import { isErrorReason, reasonInfo } from '#platform/wire/reasons.js';
@@ -101,7 +101,7 @@ function auditQueryOf(
   device: string,
   newest: bigint,
 ): readonly [PastAuditQuery, to: TaiNs] {
-  const end = to ?? (newest > now ? taiNs(newest + MINUTE) : now);
+  const end = to ?? (newest > now ? taiNs(newest + NS_PER_S) : now);
   return [{ device, failed, period: { from, to: end - 1n } }, end];
 }
 

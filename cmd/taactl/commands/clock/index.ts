@@ -86,6 +86,7 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
   // A column that shows a fault is no detail.
   const isTrueOfAny = (test: (clock: GetClockResponse__Output) => boolean): boolean =>
     answers.some((answer) => 'value' in answer && test(answer.value));
+  const lacksReference = isTrueOfAny(({ carriedBy }) => carriedBy !== 'reference');
   const clocks = renderTable<ClockAnswer>(
     [
       { title: 'node', value: ({ node }) => node },
@@ -127,10 +128,14 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
       ...(answers.some((answer) => 'value' in answer && !isServing(answer.value))
         ? [{ title: 'serves in', value: answerCell(servesIn) }]
         : []),
-      { title: 'carried by', value: answerCell(({ carriedBy }) => carriedBy || '-') },
+      {
+        title: 'carried by',
+        detail: !lacksReference,
+        value: answerCell(({ carriedBy }) => carriedBy || '-'),
+      },
       {
         title: 'last reference',
-        detail: !isTrueOfAny(({ state }) => enumLabel(state) !== 'synchronised'),
+        detail: !lacksReference,
         value: answerCell(({ referenceAgeNs }) => spanOf(referenceAgeNs, ' ago')),
         right: true,
       },

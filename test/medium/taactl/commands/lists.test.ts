@@ -1,0 +1,69 @@
+/** Each list shows what its reader came for, also on a terminal of 80 columns. */
+
+import test from 'ava';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { runTaactl } from '../../../../cmd/taactl/program.js';
+import { widthOf } from '../../../../cmd/shared/output/table.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { optIn, publishedEvidence } from '../../../support/evidence/coverage.js';
+import { LongLog } from '../../../support/evidence/long-log.js';
+import { twoNodes } from '../../../support/taactl/two-nodes.js';
+
+const COLUMNS = 80;
+
+const at = (label: string) => taiFromDate(Date.parse(label));
+
+async function screenOf(...args: readonly string[]): Promise<readonly string[]> {
+  let out = '';
+  await runTaactl(
+    { arguments: args, version: '0.0.0-test' },
+    {
+      stdout: { isTTY: true, columns: COLUMNS, write: (text: string) => (out += text) },
+      stderr: { write: () => undefined },
+      environment: { HOME: '/nonexistent' },
+      interrupted: () => new AbortController().signal,
+    },
+  );
+  const lines = out.split('\n');
+  if (lines.some((line) => widthOf(line) > COLUMNS)) throw new Error(`too wide:\n${out}`);
+  return lines;
+}
+
+test.serial('service list keeps the state and both dates of an interruption in its row', async (t) => {
+  const { first, flags } = await twoNodes(t);
+  const reason = 'planned maintenance of the network';
+  first.backend.admin.interruptions = () => [
+    {
+      ...{ leaf: 84, scope: { of: 'subscriber', name: 's-0001' }, isFinal: false, hasBegun: true, reason },
+      ...{ from: at('2027-02-11T00:00Z'), until: at('2027-02-12T06:30Z') },
+    },
+  ];
+  const [, row, below] = await screenOf('service', 'list', ...flags);
+  t.regex(row ?? '', /s-0001 +interrupted +2027-02-11T00:00 +2027-02-12T06:30$/);
+  t.is(below, `  reason: ${reason}`);
+});
+
+test.serial('check keeps each answer whole in Japanese, however long the name of the file is', async (t) => {
+  const [log, folder] = [new LongLog(), directoryFor(t)];
+  log.registerUnit();
+  optIn(log);
+  log.audits(2);
+  const names = Array.from({ length: 12 }, (_, i) => 'a'.repeat(2 * i + 1));
+  for (const name of names) log.stamp(`${folder}/in`, name);
+  log.audits(2);
+  await publishedEvidence(log);
+  const { auditor } = await log.listen(t, folder);
+  const lines = await screenOf('check', `${folder}/in`, '--language', 'ja', ...auditor);
+  const rows = lines.filter((line) => /変更なし .*（日本時間）以降 +はい（監査による）$/.test(line));
+  t.is(rows.length, names.length, lines.join('\n'));
+});
+
+test.serial('client history reaches to the end of a log that is ahead of this computer', async (t) => {
+  const { first, ask } = await twoNodes(t);
+  const status = { ...first.backend.admin.status(), clusterTimeTaiNs: String(at('2199-01-05T00:00Z')) };
+  first.backend.admin.status = () => status;
+  const history = async (...period: readonly string[]): Promise<string> =>
+    (await ask('client', 'history', 'd-1', '--since', '2026-01', ...period)).out;
+  t.regex(await history(), /^from 2026-01-01 00:00:00 to 2199-01-05 00:00:01 UTC$/m);
+  t.regex(await history('--until', '2026-01'), /to 2026-02-01 00:00:00 UTC$/m);
+});
