@@ -38,13 +38,16 @@ export async function sendDocument(connection: Connection, { salt, bytes, hash }
     const request = { hash, salt, size: bytes.length, at, data };
     return (await connection.call('PutDocument', request, CALL_TIMEOUT_MS)).value;
   };
-  const until = Date.now() + REPLICATION_TIMEOUT_MS;
+  let until = Date.now() + REPLICATION_TIMEOUT_MS;
   let answer = await put(0, new Uint8Array(0));
   for (;;) {
     // Continue from what the node reports: after a failover, another node may have received less.
     const have = Number(answer.have);
-    if (have < bytes.length) answer = await put(have, bytes.subarray(have, have + CHUNK_BYTES));
-    else if (answer.holders.length >= answer.needed) return;
+    if (have < bytes.length) {
+      answer = await put(have, bytes.subarray(have, have + CHUNK_BYTES));
+      // Replication begins after the upload, which on a slow line may take longer than the timeout.
+      until = Date.now() + REPLICATION_TIMEOUT_MS;
+    } else if (answer.holders.length >= answer.needed) return;
     else if (Date.now() < until) answer = await put(have, new Uint8Array(0));
     else
       throw new RpcError(

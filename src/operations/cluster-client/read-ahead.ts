@@ -3,7 +3,7 @@
 /** Pages of 250 kB then flow at 50 MB/s through a round trip of 20 ms. */
 export const MAX_IN_FLIGHT = 4;
 
-/** A tenth of a call's deadline. On a slow line, calls that share the line would all miss that deadline. */
+/** A slower page shows that the line is the limit. More requests would then only delay other calls, and be lost with the connection. */
 const SLOW_MS = 500;
 
 /**

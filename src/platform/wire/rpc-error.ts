@@ -100,9 +100,6 @@ function asRecord(value: unknown): Readonly<Record<string, unknown>> {
 const NODE_CERTIFICATE_EXPIRED =
   "No connection established: the node's TLS certificate has expired, unless this machine's clock is wrong. Its operator renews it with taactl ca renew";
 
-export const NO_CONNECTION_IN_TIME =
-  'No connection was established in time: the node is down or overloaded, or the network drops its packets';
-
 function fromGrpc(caught: unknown, fields: Readonly<Record<string, unknown>>, code: number): RpcError {
   const details = sentDetails(fields['metadata']);
   if (details?.domain === errorDomain && isErrorReason(details.reason)) {
@@ -119,9 +116,6 @@ function fromGrpc(caught: unknown, fields: Readonly<Record<string, unknown>>, co
   // OpenSSL's words do not say whose certificate is meant. A caller is never told about its own in a handshake.
   if (reason === 'UNREACHABLE' && text.includes('certificate has expired'))
     return new RpcError(reason, NODE_CERTIFICATE_EXPIRED, { cause: caught });
-  // These are grpc-js's words for a call that never had a connection.
-  if (reason === 'DEADLINE_EXCEEDED' && text.includes('Waiting for LB pick'))
-    return new RpcError(reason, NO_CONNECTION_IN_TIME, { cause: caught });
   return new RpcError(reason, text === '' ? undefined : text, { cause: caught });
 }
 

@@ -7,7 +7,7 @@
 
 import { connectivityState, type Client, type ClientUnaryCall, type requestCallback } from '@grpc/grpc-js';
 import { MAX_ANSWER_BYTES, socketsOf } from './clients.js';
-import { NO_CONNECTION_IN_TIME, RpcError } from './rpc-error.js';
+import { RpcError } from './rpc-error.js';
 
 /** At 32 kbit/s or more, the deadline stands still. Pings and a few small answers are far slower, so they hide no call that hangs. */
 const SLOWEST_BYTES_PER_MS = 4;
@@ -15,6 +15,9 @@ const SLOWEST_BYTES_PER_MS = 4;
 const MAX_COUNTED_BYTES = 2 * MAX_ANSWER_BYTES;
 /** The deadline is counted in checks, so that a pause of this process does not look like a silent node. */
 const CHECKS = 20;
+
+const NO_CONNECTION_IN_TIME =
+  'No connection was established in time: the node is down or overloaded, or the network drops its packets';
 
 /**
  * @param deadlineMs how long the call may go without progress
@@ -39,10 +42,10 @@ export function unaryCall<Answer>(
       checksLeft = Math.min(CHECKS, checksLeft - 1 + (bytes - counted) / (SLOWEST_BYTES_PER_MS * stepMs));
       counted = bytes;
       if (checksLeft > 0) return;
-      const isConnected = client.getChannel().getConnectivityState(false) === connectivityState.READY;
-      const detail = isConnected
-        ? `The node did not answer for ${deadlineMs / 1_000} s`
-        : NO_CONNECTION_IN_TIME;
+      const isDialling = client.getChannel().getConnectivityState(false) === connectivityState.CONNECTING;
+      const detail = isDialling
+        ? NO_CONNECTION_IN_TIME
+        : `The node did not answer for ${deadlineMs / 1_000} s`;
       reject(new RpcError('DEADLINE_EXCEEDED', detail));
       call.cancel();
     }, stepMs);

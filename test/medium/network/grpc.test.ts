@@ -8,16 +8,18 @@ import test from 'ava';
 import { LinkProxy } from '#lab/link-proxy.js';
 import { freePorts } from '#lab/ports.js';
 import type { PeerLane } from '#platform/wire/peers/peer-network.js';
+import { silentPort } from '../../support/cluster/silent-port.js';
 import {
   grpcClients,
+  logPages,
   startLanes,
+  tsaSession,
   type ClientKind,
   type Lanes,
   type Scene,
 } from '../../support/network/grpc-clients.js';
 import { nameFor } from '../../support/network/names.js';
 import { socketsAt, socketsTo } from '../../support/network/open-sockets.js';
-import { dropSyns } from '../../support/network/unanswered-port.js';
 
 const SLOW_LINE = 1_000_000;
 /** Longer than the deadline of a call and the dial of a lane, so that some clients have given up when the held bytes arrive. */
@@ -95,7 +97,7 @@ const silence =
 const unansweredSyn =
   (end: (network: Network, free: () => Promise<unknown>) => Promise<unknown>): Fault =>
   async (network) => {
-    const free = await dropSyns(network.address.port);
+    const { close: free } = await silentPort(network.address.port);
     network.teardown(free);
     const isDialling = (): boolean => socketsTo(network.address.port).some(({ connecting }) => connecting);
     return () => until(isDialling, 'a dial').then(() => end(network, free));
@@ -186,6 +188,19 @@ function cell(title: string, run: (network: Network) => Promise<unknown>): void 
   });
 }
 
+// The longest cell starts first.
+cell(
+  'a node keeps the connection of a reader whose answer to a ping waits 28 s behind a page',
+  async (network) => {
+    (await network.open()).throttle(SLOW_LINE / 2);
+    network.bytes = 1_750_000;
+    const running = await logPages.start(network);
+    network.teardown(running.close);
+    await running.done;
+    if (socketsAt(network.nodePort).length === 0) throw new Error('the node has closed the connection');
+  },
+);
+
 for (const [name, fault] of faults)
   for (const client of grpcClients)
     cell(`${client.name} goes on after ${name}`, (network) => runCell(network, client, fault));
@@ -231,7 +246,7 @@ cell('a lane in the middle of a slow message stays when the control lane reconne
 cell('a TSA keeps its place while it waits 12 s in the queue for handshakes', async (network) => {
   const proxy = await network.open();
   proxy.cut();
-  const running = await (grpcClients[0] as ClientKind).start(network);
+  const running = await tsaSession.start(network);
   network.teardown(running.close);
   await delay(12_000);
   proxy.resume();

@@ -85,7 +85,7 @@ function requireEqual(found: number, expected: number, what: string): void {
 }
 
 /** The agent reaches the nodes only through the same `connect`. */
-const tsaSession: ClientKind = {
+export const tsaSession: ClientKind = {
   name: 'the session of the SDK and the agent',
   connections: 1,
   middle: 8_000,
@@ -167,7 +167,7 @@ function fillLog(node: FakeNode, bytes: number): readonly [number, number] {
   return [first, node.backend.log.size()];
 }
 
-const logPages = taactl('reading of the log', (node, { bytes }) => {
+export const logPages = taactl('reading of the log', (node, { bytes }) => {
   const [first, end] = fillLog(node, bytes);
   return async (connection) => {
     let next = first;

@@ -94,13 +94,6 @@ test('the error of a failed connection has no empty note of the resolver', (t) =
   t.is(detail, 'No connection established. Last error: connect ECONNREFUSED 127.0.0.1:1');
 });
 
-test('a deadline says in plain words when there never was a connection', (t) => {
-  const detailOf = (state: string): string =>
-    RpcError.from({ code: 4, details: `Deadline exceeded after 5.000s,${state}` }).detail;
-  t.regex(detailOf('name resolution: 0.001s,Waiting for LB pick'), /^No connection was established in time/);
-  t.notRegex(detailOf('LB pick: 0.002s,remote_addr=127.0.0.1:1'), /No connection/);
-});
-
 test('converting an RpcError returns the same error', (t) => {
   const error = new RpcError('NO_QUORUM');
   t.is(RpcError.from(error), error);

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { createServer, type ServerHttp2Stream } from 'node:http2';
-import type { AddressInfo } from 'node:net';
+import { createServer as createTcpServer, type AddressInfo } from 'node:net';
 import { mock } from 'node:test';
 import { credentials } from '@grpc/grpc-js';
 import test, { type ExecutionContext } from 'ava';
@@ -74,4 +74,21 @@ test.serial('a trickle of small answers hides no call that hangs', async (t) => 
 test.serial('a long transfer of another call hides a call that hangs only for 32 MiB', async (t) => {
   const { receive } = await hangingCall(t);
   t.is(await receive(4 << 20, 60), 13);
+});
+
+test.serial('a deadline says in plain words when there never was a connection', async (t) => {
+  const server = createTcpServer((socket) => t.teardown(() => socket.destroy()));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const client = openClient('taa.v1.LogService', address, credentials.createInsecure());
+  mock.timers.enable({ apis: ['setInterval'] });
+  t.teardown(() => {
+    mock.timers.reset();
+    client.close();
+    server.close();
+  });
+  const call = unaryCall(client, 5_000, (answered) => client.GetBody({}, answered));
+  await once(server, 'connection');
+  mock.timers.tick(6_000);
+  await t.throwsAsync(call, { message: /^DEADLINE_EXCEEDED: No connection was established in time/ });
 });
