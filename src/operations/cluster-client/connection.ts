@@ -9,7 +9,7 @@
 import { status } from '@grpc/grpc-js';
 import type { TlsMaterial } from '#platform/pki/tls.js';
 import { consistencyOf, isOld, type Consistency, type OldState } from '#platform/wire/consistency.js';
-import { isStillFetching } from '#platform/wire/missing-history.js';
+import { indexProgressIn, isStillFetching } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { NodeAnswer } from './answers.js';
 import type { Credentials } from './credentials.js';
@@ -203,7 +203,11 @@ export class Connection {
     if (old !== null) return old;
     // The endpoints of lost sites must not hide what every remaining node says.
     if (!mutatingMethods.includes(call.method) && answers.every(({ reason }) => isBehind(reason)))
-      failure = answers.find(({ reason }) => reason === 'CATCHING_UP') ?? failure;
+      failure =
+        // The progress of an index says more than a node that still fetches its records.
+        answers.find((one) => indexProgressIn(one) !== null) ??
+        answers.find(({ reason }) => reason === 'CATCHING_UP') ??
+        failure;
     if (isStillFetching(failure)) this.#options.onMissingHistory?.(failure.detail);
     throw failure;
   }

@@ -98,7 +98,7 @@ export class LinkMonitor {
     if (clone !== null) return clone;
     const [earlier, later] = this.#peers.get(from === this.#options.node ? to : from)?.returns ?? [];
     return earlier !== undefined && later !== undefined && this.#checks - earlier < UNSTEADY_CHECKS
-      ? `the link from ${from} to ${to} is slow: it works, but keeps timing out; check its bandwidth, and whether one of the two machines is overloaded or keeps restarting`
+      ? `the link from ${from} to ${to} is slow or unsteady: it has failed and come back twice within a minute; check its bandwidth, and whether one of the two machines is overloaded or keeps restarting`
       : this.#describeFault(link);
   }
 

@@ -159,7 +159,7 @@ test('the link of a node that keeps crashing is not called slow while its clock 
   }
   const problem = (silent: boolean): string =>
     a.statuses([{ name: 'b', silent, answered: 3 }])[0]?.problem ?? '';
-  t.regex(problem(false), /is slow: it works/);
+  t.regex(problem(false), /is slow or unsteady/);
   t.regex(problem(true), /passes nothing/);
 });
 
