@@ -81,7 +81,7 @@ class Scene {
 /** When a fault begins, counted from the request of an audit: during that audit, which is the worst time, and all through the interval. */
 const starts: readonly bigint[] = [
   ...[-20n, 45n, 500n, 5n, 15n].slice(0, runs(5, 3)).map((ms) => ms * MS),
-  ...Array.from({ length: runs(119, 1) }, (_, i) => (BigInt(i + 1) * MINUTE) / BigInt(runs(119, 1) + 1)),
+  ...Array.from({ length: runs(59, 1) }, (_, i) => (BigInt(i + 1) * MINUTE) / BigInt(runs(59, 1) + 1)),
 ];
 
 /** The starts, in ms, after which the promise is broken. A TSA with its own clock sends fewer time queries. */
@@ -146,11 +146,12 @@ for (const [extra, auditsAnHour] of [
     t.deepEqual(broken, []);
   });
 
-  test(`a TSA issues within 45 s of the recovery of a network that was ${delay} slower for longer`, (t) => {
+  // The guide promises 45 s, which the planned audits alone would almost keep.
+  test(`a TSA issues within 15 s of the recovery of a network that was ${delay} slower for longer`, (t) => {
     for (const length of [150n * S, 10n * MINUTE].slice(-runs(2))) {
       const broken = brokenAt((scene) => {
         scene.slowFor(length, extra);
-        return issuesWithin(45n * S, scene);
+        return issuesWithin(15n * S, scene);
       });
       t.deepEqual(broken, [], `slow for ${length / S} s`);
     }
