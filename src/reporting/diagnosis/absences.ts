@@ -33,8 +33,8 @@ export const absenceTexts = (
       ja: `${node} はほかのノードと通信していますが、この端末には応答しません`,
     },
     remedy: {
-      en: 'Check the address of its `listen.administration`, the firewalls on the way, and its TLS certificate.',
-      ja: '`listen.administration` のアドレス、経路上のファイアウォール、ノードの TLS 証明書を確認してください。',
+      en: 'If this lasts, check its load, the address of its `listen.administration`, the firewalls on the way, and its TLS certificate.',
+      ja: '続く場合は、ノードの負荷、`listen.administration` のアドレス、経路上のファイアウォール、ノードの TLS 証明書を確認してください。',
     },
   },
   cutOff: {

@@ -44,8 +44,13 @@ export function lapseFindings(devices: readonly Device[], reported: readonly Fin
     .filter((one) => stateToTell(one) === 'expired' || (stateToTell(one) === 'silent' && !mayBeExcused))
     .map(({ name }) => name);
   if (names.length === 0) return [];
-  const lapsed = names.length === 1 ? 'has lost its lease' : 'have lost their leases';
-  return [found('SERVICE_LOST', null, `SERVICE_LOST: no TSA may issue, and ${someNames(names)} ${lapsed}`)];
+  return [
+    found(
+      'SERVICE_LOST',
+      null,
+      `SERVICE_LOST: no TSA may issue, and no lease was renewed for ${someNames(names)}`,
+    ),
+  ];
 }
 
 /** The nodes that no connected TSA has reached, although too few have failed to call them unreachable. */
