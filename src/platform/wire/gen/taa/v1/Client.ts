@@ -115,7 +115,7 @@ export interface Client {
   'tokenAudit'?: (_taa_v1_TokenAudit | null);
   /**
    * Why the tokens that it issues now would get no Yes: noUnit, noValidUnit, unregisteredSigner, expiredSigner, noLease,
-   * stoppedPartner, inconclusive or notRecording. Otherwise empty.
+   * stoppedPartner or notRecording. `inconclusive` says only that the last three audits decided nothing. Otherwise empty.
    */
   'evidenceGap'?: (string);
   /**
@@ -276,7 +276,7 @@ export interface Client__Output {
   'tokenAudit': (_taa_v1_TokenAudit__Output | null);
   /**
    * Why the tokens that it issues now would get no Yes: noUnit, noValidUnit, unregisteredSigner, expiredSigner, noLease,
-   * stoppedPartner, inconclusive or notRecording. Otherwise empty.
+   * stoppedPartner or notRecording. `inconclusive` says only that the last three audits decided nothing. Otherwise empty.
    */
   'evidenceGap': (string);
   /**
