@@ -32,11 +32,11 @@ const NEW_NAME: Text = { en: 'register it under a new name', ja: '新しい名�
 const cap = (en: string, ja: string, advice = NEW_CLUSTER) => ({ title: { en, ja }, advice });
 
 const caps = {
-  devices: cap('devices, including retired ones', '機器（廃止済みを含む）'),
-  deviceKeys: cap('keys of one device', '1 台の機器の鍵', NEW_NAME),
-  publicDevices: cap('devices with public evidence', '証拠を公開している機器', {
-    en: 'free the places of retired devices with taactl coverage disable, or plan a second cluster',
-    ja: '廃止した機器の枠を taactl coverage disable で空けるか、別のクラスタを計画してください',
+  devices: cap('TSAs, including retired ones', 'TSA（廃止済みを含む）'),
+  deviceKeys: cap('keys of one TSA', '1 台の TSA の鍵', NEW_NAME),
+  publicDevices: cap('TSAs with public evidence', '証拠を公開している TSA の数', {
+    en: 'plan a second cluster. Disabling the coverage of a retired TSA frees a place, but removes its public evidence; taactl coverage disable --dry-run names the partners that would lose theirs too',
+    ja: '別のクラスタを計画してください。廃止した TSA の公開をやめると枠は空きますが、その TSA の公開済みの証拠は削除されます。ユニットを共有していて影響を受ける TSA は、taactl coverage disable --dry-run で確認できます',
   }),
   subscribers: cap('subscribers', '加入者'),
   personalData: cap('versions of subscribers’ details', '加入者情報の版', {
@@ -60,7 +60,7 @@ const caps = {
   retiredKeys: cap('stolen and replaced keys', '危殆化または交換した鍵'),
   doubts: cap('doubts', '疑義'),
   clockDoubts: cap('unreviewed doubts about one node', '1 台のノードの未確認の疑義', REVIEW_DOUBTS),
-  deviceDoubts: cap('unreviewed doubts about one device', '1 台の機器の未確認の疑義', REVIEW_DOUBTS),
+  deviceDoubts: cap('unreviewed doubts about one TSA', '1 台の TSA の未確認の疑義', REVIEW_DOUBTS),
   membershipChanges: cap('changes of the members', 'メンバーの変更'),
   openEntries: cap('open entries of the register', '台帳の未完了の項目', {
     en: 'close those that are done with taactl register close',

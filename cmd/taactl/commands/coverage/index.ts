@@ -3,6 +3,9 @@
 import type { CommandHelp } from '../../../shared/help/description.js';
 import type { VerifiedDay } from '#operations/auditor/coverage/verify.js';
 import type { BracketSource } from '#operations/auditor/evidence/bracket.js';
+import { fetchClients } from '#operations/cluster-client/answers.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
+import { lookUpDevice, nameOf } from '#operations/cluster-client/device-lookup.js';
 import { exitCodes, notFoundError } from '#operations/cluster-client/errors.js';
 import { readGenesisFile } from '#operations/operator/trust.js';
 import { MINUTE } from '#base/time/types.js';
@@ -13,7 +16,17 @@ import { renderTable } from '../../../shared/output/table.js';
 import { progressOf } from '../../cli/progress.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
 import { periodOf, periodOptions } from '../../cli/period.js';
-import { deviceId, print, requireSetting, resolveFlags, withConnection } from '../../cli/settings.js';
+import {
+  deviceId,
+  print,
+  requireSetting,
+  resolveFlags,
+  warnerOf,
+  withConnection,
+  type GlobalFlags,
+  type Session,
+} from '../../cli/settings.js';
+import { confirm } from '../../order/confirm.js';
 import { submitOrder } from '../../order/submit.js';
 import { publishCommand } from './publish.js';
 
@@ -29,6 +42,28 @@ const consequences = {
   private: [['next', 'taactl coverage publish removes its files; copies that people hold stay readable']],
 } as const;
 
+/** A statement covers a shared unit only if every TSA with that unit has opted in, also one that is retired. */
+async function confirmLossOfPartners(
+  flags: GlobalFlags & { readonly device: string },
+  session: Session,
+  connected: ClusterAccess,
+): Promise<void> {
+  const client = await lookUpDevice(connected, flags.device);
+  if (client.group.length === 0) return;
+  const { coverageChoices } = await import('#operations/auditor/coverage/records.js');
+  const { LogReader } = await import('#operations/cluster-client/log-reader.js');
+  const choices = await coverageChoices(new LogReader(connected.connection));
+  const partners = (await fetchClients(connected, '')).filter(
+    ({ device, retired }) => client.group.includes(device) && !retired && choices.get(device)?.isPublic,
+  );
+  if (partners.length === 0 || choices.get(client.device)?.isPublic !== true) return;
+  const name = nameOf(client);
+  warnerOf(session)(
+    `${name} shares a unit with ${partners.map(nameOf).join(', ')}, whose new tokens and those of the last three days will get no Yes from the public evidence. If ${name} is switched off for good, avoid that: run taactl client remove-unit ${name} SHA256, and give this order four days later`,
+  );
+  await confirm(flags, session, 'End the publication all the same?');
+}
+
 const choiceCommand = (name: string, help: CommandHelp, choice: keyof typeof consequences) =>
   command(
     `${name} <device>`,
@@ -39,7 +74,12 @@ const choiceCommand = (name: string, help: CommandHelp, choice: keyof typeof con
         flags,
         session,
         { command: 'setCoverage', device: flags.device, choice, reason: flags.reason },
-        { extraFields: consequences[choice] },
+        {
+          extraFields: async (connected) => {
+            if (choice === 'private') await confirmLossOfPartners(flags, session, connected);
+            return consequences[choice];
+          },
+        },
       ),
   );
 

@@ -58,7 +58,7 @@ async function list(flags: GlobalFlags, session: Session): Promise<void> {
           title: 'ends or used',
           value: ({ until, used, limit }) => (used === null ? day(until) : `${used} of ${limit}`),
         },
-        { title: 'days', value: (entry) => String(entry.daysLeft ?? '-'), right: true },
+        { title: 'days', detail: true, value: (entry) => String(entry.daysLeft ?? '-'), right: true },
         { title: 'key since', detail: true, value: ({ keySince }) => day(keySince) },
         {
           title: 'state',
@@ -70,9 +70,7 @@ async function list(flags: GlobalFlags, session: Session): Promise<void> {
     );
     const roomy = entries.length - shown.length;
     const lines = [
-      ...(roomy === 0
-        ? []
-        : [`${roomy} limits, such as the number of devices, have room; -o wide lists them.`]),
+      ...(roomy === 0 ? [] : [`${roomy} limits, such as the number of TSAs, have room; -o wide lists them.`]),
       ...(warnings.length === 0 ? ['Nothing with a known end is due for renewal.'] : warnings),
     ];
     return `${table}\n${lines.join('\n')}\n`;

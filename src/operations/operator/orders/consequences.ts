@@ -40,6 +40,12 @@ export function orderConsequences(order: Order, client?: Client__Output): readon
         `${order.scope.of === 'all' ? 'All subscribers are notified.' : NOTIFIED} No incident opens.`,
         'Until the end, taactl service resume can cancel the order.',
       ];
+    case 'setCoverage':
+      return order.choice === 'private' && client !== undefined && client.group.length > 0
+        ? [
+            `While ${nameOf(client)} shares a unit, the public evidence gives no Yes for new tokens of that unit.`,
+          ]
+        : [];
     default:
       return aboutKeys[order.command] ?? [];
   }

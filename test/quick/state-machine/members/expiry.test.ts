@@ -239,7 +239,7 @@ test('the cluster warns when a cap is 80 % full, and counts suspended keys towar
   for (let n = 2; n <= 204; n++) addKey(n);
   t.is(warnings('cap', 0), '');
   addKey(205);
-  t.regex(warnings('cap', 0), /205 of at most 256 keys of one device/);
+  t.regex(warnings('cap', 0), /205 of at most 256 keys of one TSA/);
   t.deepEqual(
     [79, 80, 95, 100].map((used) => urgencyOf(newExpiry('cap', 'devices', { used, limit: 100 }), 0)),
     ['ok', 'soon', 'urgent', 'over'],
@@ -267,7 +267,7 @@ test('the cluster warns before the places for public evidence run out, and raise
   t.deepEqual(warnings(), []);
   for (let n = 52; n <= 64; n++) {
     optIn(n);
-    t.deepEqual(warnings(), [`soon: the cluster has ${n} of at most 64 devices with public evidence`]);
+    t.deepEqual(warnings(), [`soon: the cluster has ${n} of at most 64 TSAs with public evidence`]);
   }
   t.is(optIn(65).reason, 'COVERAGE_FULL');
 });
