@@ -168,7 +168,8 @@ TSAs, and records that the node already has are *local*, and wait for nothing. \
 | read | result with a possibly old answer |
 | --- | --- |
 | lists and other displays | shown, with a warning that names the node and the age of its state. The exit code stays |
-| the answer about a token, document or certificate | A Yes becomes Provisional. The doubts that the node knows count. No proof file or doubts file is saved |
+| \`audit tail --follow\` | goes on at a current node if there is one, without a gap or a repetition. Otherwise it warns. A silent stream is checked every five seconds |
+| the answer about a token, document or certificate | A Yes becomes Provisional. A No for a stop or a failed audit needs a state that is newer than the token. The doubts that the node knows count. No proof file or doubts file is saved |
 | \`audit verify\`, \`archive export\` | do their work, say which records may be missing, and exit with 6 |
 | \`coverage publish\` | replaces an evidence file that the state continues, writes and removes nothing else, and exits with 6 |
 | \`service export-final\` | refused, with exit code 3 |

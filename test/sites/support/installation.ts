@@ -159,5 +159,5 @@ export async function joinTsa(): Promise<void> {
     ${block('tsa/joining.md', 'taa-agent enrol').replace(/[\da-f]{64}/, genesisHash)}
     sudo sed -i 's/^#status:/status:/' /etc/taa-agent/agent.yaml
     sudo systemctl enable --now taa-agent`);
-  await untilOutput('taactl client list', /tsa-1 +active .* pass/);
+  await untilOutput('taactl client list', /tsa-1 .* active .* pass/);
 }

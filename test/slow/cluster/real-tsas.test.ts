@@ -187,7 +187,7 @@ needsTools('the guide to audits by token works with openssl ts, and its end is n
   await followGuide(t, 'openssl-1', tsa.url, 0n, rsaUnit);
   await tsa.close();
   await auditAfter('openssl-1', 0, 'TSA_UNREACHABLE');
-  t.regex((await admin('client', 'list')).out, /openssl-1 +no token/);
+  t.regex((await admin('client', 'list')).out, /^openssl-1 .* no token/m);
   t.regex((await admin('notice', 'list')).out, /tokensUnusable/);
   await admin('client', 'stop', 'openssl-1', '--reason', 'it has ended');
 });

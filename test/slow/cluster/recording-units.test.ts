@@ -63,7 +63,7 @@ test('a new key becomes a recording unit with a warning, and its TSA issues only
   await tsa.permitted(TIMEOUT_MS);
   await tsa.recordToken(makeToken(key, { genTime: new Date().toISOString().replace(/[-:T]/g, '') }));
   await until('the proof of the list', () => tsa.tokenLog().recorded === 1);
-  await listShows(/RECORDED.*\n.*east .* pass +[1-9] /);
+  await listShows(/RECORDED.*\neast .* [1-9] +\d+ s ago .* pass$/m);
   t.regex(
     (await client('show')).out,
     /clock was checked.*500 tokens a second, 100,000 at once\ntoken lists +public\n.*, recording\n/s,

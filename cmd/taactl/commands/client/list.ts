@@ -61,6 +61,8 @@ export async function fetchClientsWithSessions(
 interface ClientWithState extends ListedClient {
   readonly judged: Device;
   readonly laboratory: boolean;
+  /** Cluster time. */
+  readonly now: bigint;
   /** What its tokens state, in ns, if its last audit disproves that. */
   readonly disprovedAccuracy: bigint | null;
 }
@@ -92,6 +94,7 @@ async function fetchClientsWithState(
     ...client,
     judged: deviceOf(client, present, client.connectedTo.length > 0),
     laboratory: present.best.laboratory,
+    now: present.now,
     disprovedAccuracy: accuracies[i] ?? null,
   }));
 }
@@ -102,7 +105,7 @@ const offsetTitle = (client: ClientWithState | undefined): string =>
 export const listCommand = command(
   'list',
   {
-    summary: 'List all devices and their states',
+    summary: 'List all TSAs and their states',
     examples: ['taactl client list'],
   },
   (sub) => sub,
@@ -116,16 +119,16 @@ export const listCommand = command(
         () =>
           renderTable<ClientWithState>(
             [
-              { title: 'device', value: (row) => row.device },
+              { title: 'TSA', value: nameOf },
+              { title: 'id', detail: true, value: (row) => row.device },
               { title: 'subscriber', detail: true, value: (row) => row.subscriber },
-              { title: 'identity', value: (row) => row.identity, short: nameOf },
-              { title: 'state', value: stateOf },
+              { title: 'state', value: stateWithEnd },
               { title: 'connected to', detail: true, value: connectedTo },
               { title: 'audit no.', detail: true, value: (row) => row.lastSequence, right: true },
-              { title: 'last audit', value: auditAge, right: true },
-              { title: 'last verdict', value: (row) => enumLabel(row.lastVerdict) ?? '-' },
               ...(clients.some(({ tokenRate }) => tokenRate > 0) ? [recordedColumn] : []),
+              { title: 'last audit', value: auditAge, right: true },
               { title: offsetTitle(clients[0]), value: lastOffset },
+              { title: 'verdict', value: (row) => enumLabel(row.lastVerdict) ?? '-' },
             ],
             clients,
           ) + adviceFor(clients, connected),
@@ -135,6 +138,7 @@ export const listCommand = command(
 
 const recordedColumn = {
   title: 'recorded',
+  detail: true,
   value: ({ judged: { recordedTokens } }: ClientWithState) =>
     recordedTokens === null ? '-' : count(recordedTokens),
   right: true,
@@ -159,6 +163,7 @@ const documentOf = ({
   units: _hash,
   judged,
   laboratory: _laboratory,
+  now: _now,
   disprovedAccuracy,
   ...client
 }: ClientWithState) => ({
@@ -175,11 +180,20 @@ const documentOf = ({
   })),
 });
 
-function stateOf({ judged: { state, byToken, retired }, stopAcknowledged }: ClientWithState): string {
-  if (retired) return 'retired';
+function stateOf({ judged, stopAcknowledged }: ClientWithState): string {
+  const { state, byToken } = judged;
+  if (judged.retired) return 'retired';
+  if (judged.retirementProposed) return 'retirement proposed';
+  if (state === 'new') return 'not audited yet';
   if (state === 'audited') return 'active, no lease';
   if (!isAlertState(state)) return byToken ? 'active, no interlock' : 'active';
   return state === 'stopped' && !stopAcknowledged ? 'stop ordered' : deviceMessages.en[state].toLowerCase();
+}
+
+/** An ordered end can still be cancelled, so its date is shown until it has come. */
+function stateWithEnd(client: ClientWithState): string {
+  const end = taiNs(BigInt(client.serviceEndTaiNs));
+  return end > client.now ? `${stateOf(client)}, ends ${utc(end).slice(0, 10)}` : stateOf(client);
 }
 
 function auditAge({ judged: { auditAgeS }, lastSequence }: ClientWithState): string {
@@ -228,7 +242,7 @@ const lastInterval = (client: Client__Output): string =>
 export const showCommand = command(
   'show <device>',
   {
-    summary: 'Show one device with its keys and its policy',
+    summary: 'Show one TSA with its keys and its policy',
     examples: ['taactl client show tsa-1'],
   },
   (sub) => sub.positional('device', deviceId),

@@ -10,7 +10,7 @@ import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { WaitingOrder__Output } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
 import { APPROVAL_TIMEOUT } from '#state-machine/approval/waiting-orders.js';
 import type { Order } from '#state-machine/orders/index.js';
-import { requireVersion } from '../../cluster-client/answers.js';
+import { fetchCurrentStatus, requireVersion } from '../../cluster-client/answers.js';
 import type { ClusterAccess, Connection } from '../../cluster-client/connection.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
 import { CliError, exitCodes, usageError } from '../../cluster-client/errors.js';
@@ -95,7 +95,7 @@ async function planTermination(
   await requireVersion(connection, endingAt(0n));
   const needsApproval = (await fetchSignaturesNeeded(connected, endingAt(0n))) > 1;
   const notice = BigInt((await connection.call('GetPolicy', {})).value.terminationNoticeNs);
-  const time = BigInt((await connection.call('GetStatus', {})).value.clusterTimeTaiNs);
+  const time = BigInt((await fetchCurrentStatus(connection)).clusterTimeTaiNs);
   // The notice counts from the last signature, so the date must hold for as long as the order can be submitted and approved.
   const lastSignature = expiryOf(taiFromDate(Date.now()), time) + (needsApproval ? APPROVAL_TIMEOUT : 0n);
   const end = ((lastSignature + notice) / NS_PER_S + 1n) * NS_PER_S;

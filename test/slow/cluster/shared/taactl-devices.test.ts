@@ -33,7 +33,10 @@ test.serial('a device is registered, listed, shown, stopped and released', async
   });
   t.like(shown['policy'], { limitNs: '250000000', certificateLifeNs: '86400000000000' });
   t.regex((await asAdmin('client', 'show', device)).out, /^limit +±250 ms$/m);
-  t.regex((await asAdmin('client', 'list')).out, new RegExp(`^${device} +s-0001 .* active`, 'm'));
+  t.regex(
+    (await asAdmin('client', 'list')).out,
+    new RegExp(`^\\S+ +${device} +s-0001 +not audited yet`, 'm'),
+  );
 
   const stop = await asAdmin('client', 'stop', device, '--reason', '点検');
   t.is(stop.code, 0, stop.err);
