@@ -91,10 +91,10 @@ export class Upstream {
       cancel();
       done(error);
     };
-    const timer = setTimeout(
-      () => fail(new UpstreamTimeout(`no response within ${timeoutMs} ms`)),
-      timeoutMs,
-    );
+    const timer = setTimeout(() => {
+      this.#closeIdleConnections();
+      fail(new UpstreamTimeout(`no response within ${timeoutMs} ms`));
+    }, timeoutMs);
     const attempt = (agent: Agent): void => {
       const request = this.#send({
         host: this.#host,
@@ -138,6 +138,11 @@ export class Upstream {
       return () => clearImmediate(soon);
     }
     return cancel;
+  }
+
+  /** A server that has moved, or a firewall that has forgotten its connections, sends no reset. Each idle one would cost another request. */
+  #closeIdleConnections(): void {
+    for (const socket of Object.values(this.#pool.freeSockets).flat()) socket?.destroy();
   }
 
   close(): void {

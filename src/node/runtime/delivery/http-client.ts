@@ -9,6 +9,7 @@ import { isIP } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
 import { hostOf, openTunnel, proxyFor, type EnvironmentVariables } from './proxy.js';
+import { contextTrusting } from './secrets.js';
 
 export interface HttpRequest {
   readonly method: 'GET' | 'POST';
@@ -54,14 +55,17 @@ export async function httpExchange(url: URL, request: HttpRequest): Promise<Http
 
 async function routeTo(url: URL, { ca, signal, variables }: HttpRequest): Promise<RequestOptions> {
   const proxy = proxyFor(url, variables);
-  if (proxy === null) return { agent: false, ca };
+  const trust = { secureContext: contextTrusting(ca) };
+  if (proxy === null) return { agent: false, ...trust };
   const tunnel = await openTunnel(proxy, url, { ca, signal });
   // Node 24 and 26 hang up on a connected socket with unread bytes, which a fast server's TLS handshake can leave before the request takes
   // the socket. Wrapping the tunnel in a plain stream avoids that check.
   const socket = Duplex.from({ readable: tunnel, writable: tunnel });
   const host = hostOf(url);
   // RFC 6066 §3 allows no IP address as the server name. The certificate is checked against `host` in both cases.
-  return { createConnection: () => connect({ socket, host, ca, servername: isIP(host) === 0 ? host : '' }) };
+  return {
+    createConnection: () => connect({ socket, host, ...trust, servername: isIP(host) === 0 ? host : '' }),
+  };
 }
 
 async function readUpTo(response: IncomingMessage, limit: number): Promise<Buffer> {

@@ -3,7 +3,7 @@
  * restart.
  */
 
-import { rootCertificates } from 'node:tls';
+import { createSecureContext, rootCertificates, type SecureContext } from 'node:tls';
 import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
 import { readWrittenText } from '#platform/files/written-text.js';
 import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js';
@@ -41,6 +41,18 @@ export function trustedRoots(file: string | null): string[] | undefined {
   const own = certificatesOf(bytes);
   if (own.length === 0) throw new ConfigError(`${file} ${explainWrongFile('certificate', file, bytes)}`);
   return [...rootCertificates, ...own.map((der) => encodePem('CERTIFICATE', der))];
+}
+
+/** By the roots in them. A new entry needs a changed CA file. */
+const contexts = new Map<string, SecureContext>();
+
+/** Parsing the public roots holds the node's thread for a tenth of a second, which is too long to repeat for each connection. */
+export function contextTrusting(roots: string[] | undefined): SecureContext | undefined {
+  if (roots === undefined) return undefined;
+  const key = roots.join('');
+  const context = contexts.get(key) ?? createSecureContext({ ca: roots });
+  contexts.set(key, context);
+  return context;
 }
 
 /** @throws NamedFileError, ConfigError */

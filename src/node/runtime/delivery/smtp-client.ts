@@ -1,22 +1,26 @@
 /** Submits messages to the operator's mail server: connections, TLS, authentication and timeouts. */
 
 import { createRequire } from 'node:module';
+import { connect } from 'node:net';
 import { hostname } from 'node:os';
 import { Readable } from 'node:stream';
 import type * as Nodemailer from 'nodemailer';
+import type { SMTPTransportGetSocket } from 'nodemailer/lib/smtp-transport';
 import type { XOAuth2ProvisionCallback } from 'nodemailer/lib/xoauth2';
 import { senderAddress, senderName, type OAuth2Config, type SmtpConfig } from '../config/notices.js';
 import { requestToken, type AccessToken } from './oauth2.js';
 import type { EnvironmentVariables } from './proxy.js';
-import { readAccount, readClientSecret, trustedRoots } from './secrets.js';
+import { contextTrusting, readAccount, readClientSecret, trustedRoots } from './secrets.js';
 
-/** RFC 5321 §4.5.3.2.1. Nodemailer counts the connection and the TLS handshake into this time. */
-const GREETING_TIMEOUT_MS = 5 * 60_000;
-/**
- * RFC 5321 §4.5.3.2.6, for the reply to the final dot. The server may have accepted the message by then, so a client that gives up
- * earlier delivers it again with every attempt. Nodemailer has one timeout for all replies; the RFC's other minimums are shorter.
- */
-const REPLY_TIMEOUT_MS = 10 * 60_000;
+const TIMEOUTS = {
+  /** RFC 5321 §4.5.3.2.1. Nodemailer counts the connection and the TLS handshake into this time. */
+  greetingMs: 5 * 60_000,
+  /**
+   * RFC 5321 §4.5.3.2.6, for the reply to the final dot. The server may have accepted the message by then, so a client that gives up
+   * earlier delivers it again with every attempt. Nodemailer has one timeout for all replies; the RFC's other minimums are shorter.
+   */
+  replyMs: 10 * 60_000,
+};
 
 export type Mail = Pick<
   Nodemailer.SendMailOptions,
@@ -34,18 +38,18 @@ interface Pool {
 
 export class SmtpClient {
   readonly #config: SmtpConfig;
-  readonly #variables: EnvironmentVariables;
+  readonly #createMailer: () => Pool['mailer'];
   #pool: Pool | null = null;
 
   /** @param variables may name a proxy for the token endpoint */
-  constructor(config: SmtpConfig, variables: EnvironmentVariables = process.env) {
+  constructor(config: SmtpConfig, variables: EnvironmentVariables = process.env, timeouts = TIMEOUTS) {
     this.#config = config;
-    this.#variables = variables;
+    this.#createMailer = () => createMailer(config, variables, timeouts);
   }
 
   /** Resolves with the server's reply to the message. Rejects with an error that `classifySmtpError` explains. */
   async send({ to, headers, ...mail }: Mail): Promise<string> {
-    const pool = (this.#pool ??= { mailer: createMailer(this.#config, this.#variables), pending: 0 });
+    const pool = (this.#pool ??= { mailer: this.#createMailer(), pending: 0 });
     pool.pending += 1;
     try {
       const { response } = (await pool.mailer.sendMail({
@@ -70,7 +74,7 @@ export class SmtpClient {
    * server delivers nothing without the final dot. Rejects like `send`.
    */
   async tryEnvelope(to: string): Promise<void> {
-    const [mailer, accepted] = [createMailer(this.#config, this.#variables), new AbortController()];
+    const [mailer, accepted] = [this.#createMailer(), new AbortController()];
     const own = { name: '', address: senderAddress(this.#config.sender) };
     mailer.use('stream', ({ message }, done) => {
       message.processFunc(() => new Readable({ read: () => accepted.abort() }));
@@ -99,7 +103,7 @@ export class SmtpClient {
 export const greetingOf = ({ greeting, sender }: SmtpConfig, host = hostname()): string =>
   greeting ?? (host.includes('.') ? host : senderAddress(sender).replace(/^.*@/, ''));
 
-function createMailer(config: SmtpConfig, variables: EnvironmentVariables) {
+function createMailer(config: SmtpConfig, variables: EnvironmentVariables, timeouts: typeof TIMEOUTS) {
   const { server, tls, accountFile, oauth2 } = config;
   const ca = trustedRoots(config.ca);
   // Loaded lazily, because it would take a tenth of every node's start time.
@@ -109,20 +113,32 @@ function createMailer(config: SmtpConfig, variables: EnvironmentVariables) {
     // Microsoft 365 allows three connections for each mailbox, and `taactl notice test` needs one.
     maxConnections: 2,
     ...server,
+    getSocket: dial(server),
     name: greetingOf(config),
     secure: tls === 'implicit',
     requireTLS: tls === 'starttls',
     ignoreTLS: tls === 'none',
-    tls: { ca },
+    tls: { secureContext: contextTrusting(ca) },
     ...(accountFile !== null && { auth: readAccount(accountFile) }),
     ...(oauth2 !== null && {
       auth: { type: 'OAuth2', user: oauth2.user, provisionCallback: tokenSource(oauth2, ca, variables) },
     }),
-    connectionTimeout: GREETING_TIMEOUT_MS,
-    greetingTimeout: GREETING_TIMEOUT_MS,
-    socketTimeout: REPLY_TIMEOUT_MS,
+    connectionTimeout: timeouts.greetingMs,
+    greetingTimeout: timeouts.greetingMs,
+    socketTimeout: timeouts.replyMs,
   });
 }
+
+/**
+ * Connects through the system's resolver. Nodemailer's own passes over /etc/hosts, and keeps an address for five minutes, by which time
+ * three attempts at a server that has moved have raised the alarm. The kernel gives up an unanswered dial after about two minutes.
+ */
+const dial =
+  (server: SmtpConfig['server']): SMTPTransportGetSocket =>
+  (_options, done) => {
+    const connection = connect(server).once('error', done);
+    connection.once('connect', () => done(null, { connection: connection.off('error', done) }));
+  };
 
 /** Nodemailer asks for a token for each connection, and with `renew` after the server has rejected one. */
 function tokenSource(

@@ -27,6 +27,8 @@ export interface WebhookOptions {
   readonly ca: string | null;
   /** The environment that may name a proxy. */
   readonly variables: EnvironmentVariables;
+  /** For the whole exchange. */
+  readonly timeoutMs?: number;
 }
 
 export class WebhookTransport implements Transport {
@@ -37,7 +39,7 @@ export class WebhookTransport implements Transport {
   }
 
   async send({ letter, subscriber, address }: Envelope): Promise<DeliveryAttempt> {
-    const { cluster, node, sign, now, ca, variables } = this.#options;
+    const { cluster, node, sign, now, ca, variables, timeoutMs = TIMEOUT_MS } = this.#options;
     const { notice, topic, subject, text, values } = letter;
     const body = bytesOf(
       JSON.stringify({
@@ -62,7 +64,7 @@ export class WebhookTransport implements Transport {
         },
         body,
         maxResponseBytes: 0,
-        signal: AbortSignal.timeout(TIMEOUT_MS),
+        signal: AbortSignal.timeout(timeoutMs),
         ca: prepared.roots,
         variables,
       });

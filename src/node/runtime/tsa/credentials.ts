@@ -8,7 +8,7 @@ import { encodePem } from '#platform/pki/pem.js';
 import { ConfigError } from '#platform/program/config-section.js';
 import type { TsaAccess } from '../config/tsa-access.js';
 import { errorText } from '../delivery/network-errors.js';
-import { readAccount, trustedRoots } from '../delivery/secrets.js';
+import { contextTrusting, readAccount, trustedRoots } from '../delivery/secrets.js';
 
 export interface TsaCredentials {
   /** The HTTP headers that authenticate the node. */
@@ -29,7 +29,7 @@ export function readTsaCredentials(access: TsaAccess): TsaCredentials {
     }),
   };
   const { clientCertificate, clientKey } = access;
-  if (clientCertificate === null) return { headers, ca, secureContext: ca && createSecureContext({ ca }) };
+  if (clientCertificate === null) return { headers, ca, secureContext: contextTrusting(ca) };
   const identity = clientIdentity(clientCertificate, access);
   try {
     return { headers, ca, secureContext: createSecureContext({ ...identity, ca }) };
