@@ -2,7 +2,7 @@
 
 import { enumLabel } from '../../cluster-client/answers.js';
 import { boundOf } from '../../cluster-client/clocks.js';
-import { formatRoughly } from '#base/time/duration-text.js';
+import { formatNs, formatRoughly } from '#base/time/duration-text.js';
 import { noticedErrors } from '#base/time/monitor-votes.js';
 import { MINUTE, NS_PER_MS } from '#base/time/types.js';
 import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
@@ -36,6 +36,13 @@ function describeOutage(clock: GetClockResponse__Output): string {
   return `: the reference has been silent for ${formatRoughly(BigInt(referenceAgeNs))}, and ${carrier} carries the clock for another ${formatRoughly(BigInt(holdoverLeftNs))}`;
 }
 
+/** On a long path, the bound passes the limit between two polls, although the reference answers each of them. */
+function describeWideBound(clock: GetClockResponse__Output): string {
+  const [bound, limit] = [boundOf(clock) ?? 0n, BigInt(clock.syncLimitNs)];
+  if (clock.carriedBy !== 'reference' || bound <= limit) return '';
+  return `: its bound of ${formatNs(bound)} is above taaAlarm (${formatNs(limit)}), and its reference last answered ${formatRoughly(BigInt(clock.referenceAgeNs))} ago`;
+}
+
 export function clockFindings(
   { node, nodes }: Pick<Status, 'node' | 'nodes'>,
   clock: GetClockResponse__Output,
@@ -61,14 +68,20 @@ function stateFindings(
   clock: GetClockResponse__Output,
 ): readonly Finding[] {
   if (isInBriefHoldover(clock)) {
-    const outlook = isInOutage(clock) ? `${describeOutage(clock)}; it then stops` : '';
+    const outlook = isInOutage(clock) ? `${describeOutage(clock)}; it then stops` : describeWideBound(clock);
     return [found('holdover', node, `its clock has been in holdover for less than ten minutes${outlook}`)];
   }
   const state = enumLabel(clock.state) ?? 'unknown';
   // Like a witness, a standby needs no clock to be healthy.
   if (state === 'synchronised' || kind === 'standby') return [];
   const name = state === 'holdover' ? 'longHoldover' : state === 'quarantined' ? state : 'clockState';
-  return [found(name, node, `its clock is in the state ${state}${describeOutage(clock)}`)];
+  return [
+    found(
+      name,
+      node,
+      `its clock is in the state ${state}${describeOutage(clock) || describeWideBound(clock)}`,
+    ),
+  ];
 }
 
 function sourceFindings(
@@ -81,7 +94,8 @@ function sourceFindings(
   if (reach !== 0 || address.split(', ').every((one) => denied.includes(one))) return [];
   if (unanswered === '0' && rejected === '0')
     return [found('sourceUntried', node, `the source ${name} has not answered yet`)];
-  const hint = role === 'standard' ? ', and may lack the key as an AES-CMAC key' : '';
+  const hint =
+    role === 'standard' ? '; if its server runs, check that it has the key as an AES-CMAC key' : '';
   return [
     found('sourceUnusable', node, `the source ${name} gave no usable answer to its last queries${hint}`),
   ];

@@ -51,6 +51,21 @@ test('a holdover is a note to doctor for as long as the alert waits, and then a 
   t.true(isProblemAfter(1n));
 });
 
+test('the note about a holdover between two polls of a distant reference names the bound, and blames no silence', (t) => {
+  const world = distantSite({ seed: 1, roundTripMs: 32 });
+  world.server().loss = 0;
+  for (let second = 0; second < 3_600 && world.reading().state !== 'holdover'; second++) world.run(NS_PER_S);
+  world.input({ kind: 'tick' });
+  world.run(NS_PER_S);
+  const [note] = notesOf(answerOf(world));
+  t.is(note?.code, 'holdover');
+  t.regex(
+    note?.message ?? '',
+    /bound of 3\d\S* ms is above taaAlarm \(30\S* ms\), and its reference last answered/,
+  );
+  t.notRegex(JSON.stringify(note), /silent|once its reference|restore/i);
+});
+
 test('a holdover that comes from a stalled clock thread becomes a problem, too', (t) => {
   const world = distantSite({ seed: 1, roundTripMs: 11 });
   world.run(3n * HOUR);
