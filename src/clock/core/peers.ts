@@ -52,6 +52,8 @@ export const peerTuning = {
   windowNs: 150n * NS_PER_MS,
   /** A peer that has not answered for this long counts as silent. */
   silentNs: 600n * NS_PER_MS,
+  /** The same for a peer that has never answered. The nodes must first start, connect and agree on keys. */
+  firstAnswerNs: 30_000n * NS_PER_MS,
   /** After this many rounds in a row without a response, rounds no longer wait for the peer. */
   waitedRounds: 2,
   /** Number of rounds in a row needed to establish `agree` or a dispute. */
@@ -376,7 +378,7 @@ export class PeerMonitor {
       conflicts.length === 0 &&
       left === null &&
       this.#verdict === 'agree' &&
-      this.#peers.every(({ name, silent }) => silent || round.answers.has(name));
+      this.#peers.every((peer) => isMissing(peer, now) || round.answers.has(peer.name));
     return {
       verdict: settled,
       inDoubt: verdict === 'outvoted' || verdict === 'disputed' || verdict === 'doubted',
@@ -519,7 +521,8 @@ export class PeerMonitor {
       const hasJustStopped = peer.heardMono !== null && peer.missedInARow === peerTuning.waitedRounds;
       const stillAsks = peer.askedMono !== null && peer.askedMono >= round.begun;
       if (hasJustStopped && !stillAsks) this.#setQuiet(peer, true);
-      if (!peer.silent && now - peer.unansweredSince >= peerTuning.silentNs) {
+      const hasHadItsTime = peer.heardMono !== null || now - peer.watchedSince >= peerTuning.firstAnswerNs;
+      if (!peer.silent && isMissing(peer, now) && hasHadItsTime) {
         const since = peer.heardMono ?? peer.watchedSince;
         peer.silent = true;
         peer.verdict = 'unknown';
@@ -546,6 +549,9 @@ export class PeerMonitor {
     return notes;
   }
 }
+
+const isMissing = ({ unansweredSince }: Peer, now: MonoNs): boolean =>
+  unansweredSince !== null && now - unansweredSince >= peerTuning.silentNs;
 
 const newPeer = ({ name, votes }: MonitoredPeer, now: MonoNs): Peer => ({
   name,

@@ -21,6 +21,7 @@ import type { PulledMetrics } from '#platform/program/pulled-metric.js';
 /** Long enough for nodes that start together to record their first daily reports. */
 const FIRST_DELAY_MS = 120_000;
 const INTERVAL_MS = 600_000;
+const REMEDIES = 'taactl compliance status has the remedies';
 
 /** An entry of the register that keeps a row from being green. */
 export interface DueEntry {
@@ -83,6 +84,8 @@ export class ComplianceMonitor {
   #last: Compliance | null = null;
   /** Before version 6 there is no register, and every second row would complain of that. */
   #hasRegister = false;
+  /** The red rows of the last table that was logged; null before the first. */
+  #redBefore: readonly string[] | null = null;
   /** The messages logged on the day of the last table. They are repeated the next day. */
   #logged = { day: '', messages: new Set<string>() };
 
@@ -112,7 +115,7 @@ export class ComplianceMonitor {
       'ENTRY_DUE: entries of the register that are due': this.#last.due.length,
     };
     return Object.entries(counts).flatMap(([what, count]) =>
-      count === 0 ? [] : `${what}: ${count}; taactl compliance status has the remedies`,
+      count === 0 ? [] : `${what}: ${count}; ${REMEDIES}`,
     );
   }
 
@@ -142,13 +145,18 @@ export class ComplianceMonitor {
 
   #logFindings({ table, due }: Compliance): void {
     const day = dateOf(table.time);
-    if (day !== this.#logged.day) this.#logged = { day, messages: new Set() };
     const red = redRows({ table });
-    if (red.length > 0)
-      this.#warnOnce(
-        'COMPLIANCE',
-        `criteria without evidence: ${red.join(', ')}; taactl compliance status has the remedies`,
-      );
+    const lost = red.filter((row) => this.#redBefore?.includes(row) === false);
+    this.#redBefore = red;
+    if (day !== this.#logged.day) {
+      this.#logged = { day, messages: new Set() };
+      // A new cluster has seventy of them, and its operator knows that.
+      const message = `criteria without evidence: ${red.length}; ${REMEDIES}`;
+      if (red.length > 0 && !this.#isClosed)
+        this.#logger.notify({ severity: 'info', code: 'COMPLIANCE', message });
+    }
+    if (lost.length > 0)
+      this.#warnOnce('COMPLIANCE', `criteria that have lost their evidence: ${lost.join(', ')}; ${REMEDIES}`);
     for (const { entry, responsible, finding } of due) {
       const who = responsible === '' ? `whoever is responsible (taactl register show ${entry})` : responsible;
       this.#warnOnce(

@@ -5,6 +5,8 @@ import type { RaftStatus } from '#raft/driver-api.js';
 
 /** The longest election timeout, and time for the votes. */
 const ELECTION_MS = 5_000;
+/** A starting node must first connect, and its peers may be starting too. */
+const START_MS = 30_000;
 
 export interface LeaderMonitorOptions {
   /** Null while the node takes no part in consensus. */
@@ -41,7 +43,8 @@ export class LeaderMonitor {
 
   #onNoLeader(): void {
     this.#leaderless ??= { since: this.#now(), timer: setInterval(() => this.check(), 1_000), isTold: false };
-    if (this.#leaderless.isTold || this.#now() - this.#leaderless.since < ELECTION_MS) return;
+    const patienceMs = this.#lastLeader === null ? START_MS : ELECTION_MS;
+    if (this.#leaderless.isTold || this.#now() - this.#leaderless.since < patienceMs) return;
     this.#leaderless.isTold = true;
     const remedy = 'nothing is certified here; bring back the other nodes, or the links to them';
     this.#options.logger.notify(

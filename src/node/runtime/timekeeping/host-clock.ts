@@ -76,6 +76,7 @@ export class HostClockMonitor {
   readonly #clock: ClockService;
   readonly #config: ClockConfig;
   readonly #logger: Logger;
+  readonly #nowMs: () => number;
   #checking: NodeJS.Timeout | null = null;
   #comparing: NodeJS.Timeout;
   /** The findings of the last check of chronyd; null before the first. */
@@ -86,9 +87,18 @@ export class HostClockMonitor {
   #findings: readonly HostClockFinding[] | null = null;
   /** Since when chronyd has been without a source, as after its start; null if it is not. */
   #settlingSinceMs: number | null = null;
+  /** Severity and code of those findings. */
+  #logged = new Set<string>();
   #closed = false;
 
-  constructor(core: NodeCore, clock: ClockService, config: ClockConfig, logger: Logger) {
+  constructor(
+    core: NodeCore,
+    clock: ClockService,
+    config: ClockConfig,
+    logger: Logger,
+    nowMs = (): number => performance.now(),
+  ) {
+    this.#nowMs = nowMs;
     this.#core = core;
     this.#clock = clock;
     this.#config = config;
@@ -102,14 +112,15 @@ export class HostClockMonitor {
     return this.#findings ?? [];
   }
 
-  /** The findings as sentences. A chronyd that may still be settling is a note, and becomes a warning after three hours. */
-  sentences(nowMs = performance.now()): Readonly<Record<'warnings' | 'notes', readonly string[]>> {
-    const isEarly = nowMs - (this.#settlingSinceMs ?? nowMs) < SETTLING_MS;
+  sentences(): Readonly<Record<'warnings' | 'notes', readonly string[]>> {
     const textsOf = (isNote: boolean): readonly string[] =>
-      this.findings.flatMap(({ detail, maySettle = false }) =>
-        (maySettle && isEarly) === isNote ? [detail] : [],
-      );
+      this.findings.flatMap((finding) => (this.#isNote(finding) === isNote ? [finding.detail] : []));
     return { warnings: textsOf(false), notes: textsOf(true) };
+  }
+
+  /** A chronyd that may still be settling needs no action, and becomes a warning after three hours. */
+  #isNote({ maySettle = false }: HostClockFinding): boolean {
+    return maySettle && this.#nowMs() - (this.#settlingSinceMs ?? this.#nowMs()) < SETTLING_MS;
   }
 
   /** The current offset. Sampling the host's clock takes a millisecond. */
@@ -131,7 +142,7 @@ export class HostClockMonitor {
     if (this.#closed) return;
     this.#disciplineFindings = findings;
     const maySettle = findings.some((finding) => finding.maySettle === true);
-    this.#settlingSinceMs = maySettle ? (this.#settlingSinceMs ?? performance.now()) : null;
+    this.#settlingSinceMs = maySettle ? (this.#settlingSinceMs ?? this.#nowMs()) : null;
     this.#reportChanges();
     if (this.#checking !== null) clearTimeout(this.#checking);
     this.#checking = setTimeout(() => void this.check(), findings.length === 0 ? CHECK_MS : CHECK_AGAIN_MS);
@@ -172,15 +183,18 @@ export class HostClockMonitor {
     const findings = [...(this.#wrong === null ? [] : [this.#wrong]), ...(this.#disciplineFindings ?? [])];
     const before = this.#findings;
     this.#findings = findings;
-    const codes = (list: readonly HostClockFinding[]): string => list.map(({ code }) => code).join();
-    if (before !== null && codes(before) === codes(findings)) return;
-    for (const { code, detail } of findings) {
-      if (before?.some((earlier) => earlier.code === code)) continue;
-      const severity = code === 'hostClockWrong' ? 'alarm' : 'warning';
-      this.#logger.notify({ severity, code: 'HOST_CLOCK', message: detail });
-      this.#core.nodeCommands.clockAnomaly(code, 'host clock', detail);
+    const logged = this.#logged;
+    this.#logged = new Set();
+    for (const finding of findings) {
+      const { code, detail } = finding;
+      const severity = code === 'hostClockWrong' ? 'alarm' : this.#isNote(finding) ? 'info' : 'warning';
+      this.#logged.add(`${severity} ${code}`);
+      if (!logged.has(`${severity} ${code}`))
+        this.#logger.notify({ severity, code: 'HOST_CLOCK', message: detail });
+      if (!before?.some((earlier) => earlier.code === code))
+        this.#core.nodeCommands.clockAnomaly(code, 'host clock', detail);
     }
-    if (findings.length > 0) return;
+    if (findings.length > 0 || before?.length === 0) return;
     const isChecked = this.#disciplineFindings !== null;
     const detail = isChecked
       ? 'the host is disciplined by chronyd, within the slew bound that is assumed'

@@ -76,6 +76,7 @@ test('a lost quorum is logged once, and so is its return', (t) => {
   ]);
 });
 
-test('the first node to start only warns that it is alone', (t) => {
-  t.deepEqual(toldOf([0, null, 0], [5, null, 0]), ['warning NO_QUORUM no quorum since the start']);
+test('the first node to start gives its peers 30 s, and then only warns that it is alone', (t) => {
+  t.deepEqual(toldOf([0, null, 0], [29, null, 0]), []);
+  t.deepEqual(toldOf([0, null, 0], [30, null, 0]), ['warning NO_QUORUM no quorum since the start']);
 });

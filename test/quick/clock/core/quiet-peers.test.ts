@@ -1,4 +1,4 @@
-/** When the clocks' rounds call a peer quiet, which consensus takes as a hint that its site is lost. */
+/** When the clocks' rounds call a peer quiet, which consensus takes as a hint that its site is lost, and when they record it as silent. */
 
 import test from 'ava';
 import type { NodeView, PeerExchange } from '#clock/core/peer-relation.js';
@@ -10,7 +10,7 @@ const CLOCK = { epoch: 1, ratePpb: 0n, rhoPpb: 15_000n };
 const SELF: NodeView = { ...CLOCK, name: 'self', serving: true, claim: EXACT, oscillator: EXACT };
 
 /** One letter for each round: the peer answers (`a`), does not (`-`), or only sends a request of its own (`q`). */
-function changesIn(rounds: string): readonly string[] {
+function changesIn(rounds: string, what: 'quiet' | 'notes' = 'quiet'): readonly string[] {
   const monitor = new PeerMonitor({ peers: [{ name: 'osaka', votes: true }], votes: true }, monoNs(0n));
   return rounds.split('').flatMap((letter, at) => {
     const mono = monoNs(BigInt(at) * 500n * NS_PER_MS);
@@ -20,7 +20,8 @@ function changesIn(rounds: string): readonly string[] {
     const exchange: PeerExchange = { ...CLOCK, ...times, state: 'synchronised', disputed: false };
     if (letter === 'a') monitor.onResponse('osaka', round, exchange, mono);
     if (letter === 'q') monitor.askedBy('osaka', mono);
-    monitor.finishRoundIfOver(monoNs(mono + 150n * NS_PER_MS), () => SELF);
+    const outcome = monitor.finishRoundIfOver(monoNs(mono + 150n * NS_PER_MS), () => SELF);
+    if (what === 'notes') return outcome?.notes.map(({ code }) => `${code} in round ${at + 1}`) ?? [];
     return monitor
       .takeQuietChanges()
       .map(({ isQuiet }) => `${isQuiet ? 'quiet' : 'back'} in round ${at + 1}`);
@@ -50,4 +51,17 @@ for (const [title, rounds, expected] of [
 ] as const)
   test(title, (t) => {
     t.deepEqual(changesIn(rounds), expected);
+  });
+
+for (const [title, rounds, expected] of [
+  ['a starting node records nothing about a peer that answers after 20 s', `${'-'.repeat(40)}aa`, []],
+  ['a peer that has never answered is silent after 30 s', '-'.repeat(70), ['peerSilent in round 61']],
+  [
+    'a peer that stops answering is silent at once',
+    'a---a',
+    ['peerSilent in round 3', 'peerBack in round 5'],
+  ],
+] as const)
+  test(title, (t) => {
+    t.deepEqual(changesIn(rounds, 'notes'), expected);
   });

@@ -442,7 +442,8 @@ test('after a change of members the newcomer is polled at once, leavers are not,
     };
   };
   t.deepEqual(silentRound().asked, ['b', 'c']);
-  for (let i = 0; i < 5; i++) silentRound();
+  now += peerTuning.firstAnswerNs;
+  silentRound();
   // In the middle of a round: it is given up.
   now += peerTuning.roundNs;
   t.not(watch.beginRoundIfDue(monoNs(now)), null);
@@ -450,6 +451,7 @@ test('after a change of members the newcomer is polled at once, leavers are not,
   const first = silentRound();
   t.deepEqual(first.asked, ['c', 'd', 'e']);
   t.deepEqual(first.silent, [], 'c was told before, d and e have not had their time');
+  now += peerTuning.firstAnswerNs;
   const later = [silentRound(), silentRound()].flatMap(({ silent }) => silent ?? []);
   t.deepEqual(later.sort(), ['d', 'e']);
   t.deepEqual(

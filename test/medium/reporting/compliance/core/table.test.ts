@@ -108,6 +108,24 @@ test('the row of a building’s document turns from green to amber to red, and t
   t.deepEqual(watch.last?.due, [], 'another one has taken its place');
 });
 
+test('a start only counts the criteria without evidence, and a criterion that loses its evidence is a warning', async (t) => {
+  const story = new Story();
+  story.open('staff-roles');
+  const entry = story.open('training');
+  const told: string[] = [];
+  const watch = new ComplianceMonitor(story.look, {
+    notify: ({ severity, code, message }) => code === 'COMPLIANCE' && told.push(`${severity} ${message}`),
+  });
+  t.teardown(() => watch.close());
+  await watch.refresh();
+  await watch.refresh();
+  t.regex(told.splice(0).join(), /^info criteria without evidence: \d+; [\w ]+$/);
+  story.close(entry);
+  await watch.refresh();
+  await watch.refresh();
+  t.regex(told.join(), /^warning criteria that have lost their evidence: O3\.2; [\w ]+$/);
+});
+
 test('the others are notified of an entry whose responsible person has left, until a successor is named', async (t) => {
   const story = new Story();
   const entry = story.open('training');

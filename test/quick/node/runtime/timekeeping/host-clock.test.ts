@@ -60,11 +60,14 @@ chronyTest('a chronyd without a source is a note for three hours, and then a war
   const configuration = join(directoryFor(t, 'taa-host-'), 'chrony.conf');
   writeFileSync(configuration, '');
   const chronyd = { host: '127.0.0.1', port: (await chronydWith(t)).commandPort };
+  const logged: string[] = [];
+  let nowMs = 0;
   const host = new HostClockMonitor(
     { nodeCommands: { clockAnomaly: () => undefined } } as unknown as NodeCore,
     { reading: () => ({ state: 'unsynchronised' }) } as unknown as ClockService,
     { hostClock: { chronyd, configuration }, rhoFloorPpb: 15_000 } as unknown as ClockConfig,
-    { notify: () => undefined },
+    { notify: ({ severity, message }) => message.includes('has no source') && logged.push(severity) },
+    () => nowMs,
   );
   t.teardown(() => host.close());
   await until('an answer of chronyd', async () => {
@@ -73,7 +76,12 @@ chronyTest('a chronyd without a source is a note for three hours, and then a war
   });
   t.regex(host.sentences().notes.join(), /^chronyd runs, but has no source/);
   t.regex(host.sentences().warnings.join(), /^\S+ lets chronyd slew/);
-  const later = host.sentences(performance.now() + 3 * HOUR_MS);
+  t.deepEqual(logged, ['info']);
+  nowMs = 3 * HOUR_MS;
+  await host.check();
+  await host.check();
+  t.deepEqual(logged, ['info', 'warning']);
+  const later = host.sentences();
   t.deepEqual([later.notes.length, later.warnings.length], [0, 2]);
 });
 
