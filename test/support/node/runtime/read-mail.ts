@@ -1,4 +1,4 @@
-/** An e-mail as its reader sees it: headers, text and attached files. Every part is in base64. */
+/** An e-mail as its reader sees it: headers, text and attached files. Every part is in base64, except a short text in ASCII. */
 
 export interface Mail {
   /** Empty if there is none. */
@@ -13,7 +13,7 @@ export function readMail(letter: string): Mail {
   const parts = boundary === undefined ? [whole] : whole.body.split(`--${boundary}`).slice(1, -1).map(partOf);
   const [text, ...files] = parts.map(({ header, body }): [string, Buffer] => [
     /filename="?([^";]+)/.exec(header('Content-Disposition'))?.[1] ?? '',
-    Buffer.from(body, 'base64'),
+    Buffer.from(body, header('Content-Transfer-Encoding') === '7bit' ? 'ascii' : 'base64'),
   ]);
   return { header: whole.header, text: String(text?.[1]).replace(/\r\n/g, '\n'), files: new Map(files) };
 }
