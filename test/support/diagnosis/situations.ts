@@ -141,7 +141,7 @@ function answerOf(truth: Truth, node: string): SurveyedNode {
         ...(state === 'stalled' ? ['NOT_PUBLISHED'] : []),
         ...(state === 'noTime' && !isWitness && !isFresh ? ['CLOCK_NOT_SYNCHRONISED'] : []),
       ],
-      criticalSites: active.length === 2 ? [...active] : [],
+      criticalSites: !isFresh && active.length === 2 ? [...active] : [],
       warningSubjects: subjects,
       warnings: subjects.map((subject) => `${subject}: so it is`),
     },
