@@ -1,12 +1,12 @@
-/** Synchronously creates files and directories. They are complete and durable on return, and only `writeFileAtomicallySync` replaces one. */
+/** Synchronously creates files and directories. They are complete and durable on return, unless a function says otherwise. */
 
 import {
   closeSync,
   fsyncSync,
+  lstatSync,
   mkdirSync,
   openSync,
   renameSync,
-  rmSync,
   statSync,
   unlinkSync,
   writeFileSync,
@@ -19,27 +19,38 @@ import { TEMPORARY_SUFFIX } from './atomic-file.js';
  * @throws system errors; EEXIST if the name is taken
  */
 export function writeNewFile(file: string, contents: string | Uint8Array, mode: number): void {
+  createSynced(file, contents, mode, () => syncDirectorySync(dirname(file)));
+}
+
+/** @param finish gives the file its lasting name. If that fails, the file is removed too */
+function createSynced(file: string, contents: string | Uint8Array, mode: number, finish: () => void): void {
   const descriptor = openSync(file, 'wx', mode);
-  let isDurable = false;
   try {
-    // Continues after a partial write, which a nearly full disk may make.
-    writeFileSync(descriptor, contents);
-    fsyncSync(descriptor);
-    syncDirectorySync(dirname(file));
-    isDurable = true;
-  } finally {
-    closeSync(descriptor);
-    if (!isDurable) unlinkSync(file);
+    try {
+      // Continues after a partial write, which a nearly full disk may make.
+      writeFileSync(descriptor, contents);
+      fsyncSync(descriptor);
+    } finally {
+      closeSync(descriptor);
+    }
+    finish();
+  } catch (error) {
+    unlinkSync(file);
+    throw error;
   }
 }
 
 /** Synchronous version of `writeFileAtomically` in ./atomic-file.ts: after a crash, the file has either its old or its new contents. */
 export function writeFileAtomicallySync(file: string, contents: string | Uint8Array, mode: number): void {
-  const temporary = `${file}${TEMPORARY_SUFFIX}`;
-  rmSync(temporary, { force: true });
-  writeNewFile(temporary, contents, mode);
-  renameSync(temporary, file);
+  replaceFileSync(file, contents, mode);
   syncDirectorySync(dirname(file));
+}
+
+/** Until the caller has synced the directory, a crash may bring back the old file, or none. One such sync serves many files. */
+export function replaceFileSync(file: string, contents: string | Uint8Array, mode: number): void {
+  const temporary = `${file}${TEMPORARY_SUFFIX}`;
+  if (lstatSync(temporary, { throwIfNoEntry: false }) !== undefined) unlinkSync(temporary);
+  createSynced(temporary, contents, mode, () => renameSync(temporary, file));
 }
 
 /**

@@ -163,7 +163,7 @@ async function run(context: BackupRun): Promise<BackupResult> {
   const head = { node: nodeId, checkpoint, snapshot, kept: source.kept, entries, bodies, documents };
   const { bytes, removed } = await writer.finish(head, (backup) => verifyBackupState(backup, genesis));
   if (snapshot.size > SMALL_LOG)
-    await writer.write(LAST_RUN_FILE, encodeLastRun({ timeMs: context.nowMs, size: snapshot.size }));
+    writer.write(LAST_RUN_FILE, encodeLastRun({ timeMs: context.nowMs, size: snapshot.size }));
   const retired = await removeRetiredKeys(writer, stateMachine);
   const withKeys = await nodesWithKeys(writer.path);
   const copied = context.safe?.hasLogKey === true ? [...withKeys, nodeId] : withKeys;

@@ -103,7 +103,9 @@ function proveSpare(config: NodeConfig, own: KeySource, uri: TokenUri): Uint8Arr
  * next run reports, and never intact files that look damaged.
  */
 export async function copyKeys(
-  writer: Pick<BackupWriter, 'path' | 'write' | 'mended'>,
+  writer: Pick<BackupWriter, 'path' | 'mended'> & {
+    write(file: string, bytes: Uint8Array): void | Promise<void>;
+  },
   node: string,
   copies: KeyCopies,
 ): Promise<void> {
@@ -145,7 +147,7 @@ export async function removeRetiredKeys(writer: BackupWriter, stateMachine: Stat
 async function removeFiles(writer: BackupWriter, directory: string, names: readonly string[]): Promise<void> {
   const path = join(writer.path, directory);
   const kept = new Map([...verifyChecksums(path).checksums].filter(([name]) => !names.includes(name)));
-  if (kept.size > 0) await writer.write(`${directory}/${CHECKSUMS}`, encodeChecksums(kept));
+  if (kept.size > 0) writer.write(`${directory}/${CHECKSUMS}`, encodeChecksums(kept));
   for (const name of names) await rm(join(path, name), { force: true });
   await syncDirectory(path);
 }

@@ -199,7 +199,7 @@ export async function backupStage(
       };
       return { name, erase };
     },
-    backUp: (more: Partial<BackupOptions> = {}): Promise<Told> =>
+    backUp: (more: Partial<BackupOptions> = {}, progress?: BackupOutput['progress']): Promise<Told> =>
       told((tell) =>
         backUp(
           {
@@ -210,7 +210,7 @@ export async function backupStage(
             askCurrentSize: () => Promise.resolve(1),
             ...more,
           },
-          tell,
+          { ...tell, ...(progress && { progress }) },
         ),
       ),
     restore: (

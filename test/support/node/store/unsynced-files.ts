@@ -1,0 +1,121 @@
+/**
+ * Follows what this process syncs in a folder, and gives the states in which a power cut may leave that folder. POSIX promises only that a
+ * sync of a file keeps its contents, and that a sync of a directory keeps its names. A real ext4 keeps more, and so hides a missing sync.
+ */
+
+import fs, { promises } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { dirname, join } from 'node:path';
+
+/** The contents of each file, by its path within the folder. */
+export type FolderState = ReadonlyMap<string, Buffer>;
+
+/** The database behind a lock syncs in native code, and holds no data. */
+const IGNORED = 'lock';
+
+export class UnsyncedFiles {
+  readonly #folder: string;
+  /** What was synced, by inode. */
+  readonly #contents = new Map<number, Buffer>();
+  readonly #names = new Map<number, ReadonlyMap<string, fs.Stats>>();
+  /** An open file keeps its inode from being used again. */
+  readonly #descriptors: number[] = [];
+  readonly #states = new Map<string, FolderState>();
+
+  /** Everything that the folder holds now counts as synced. */
+  constructor(folder: string) {
+    this.#folder = folder;
+    for (const name of ['', ...fs.readdirSync(folder, { recursive: true, encoding: 'utf8' })])
+      if (!name.startsWith(IGNORED)) this.#noteSync(join(folder, name));
+  }
+
+  /**
+   * @param onSync called before each sync in the folder, with the path that is synced
+   * @returns the distinct states after a power cut just before any sync of `work`, and after its end
+   */
+  async statesDuring(
+    work: () => Promise<unknown>,
+    onSync?: (path: string) => void,
+  ): Promise<readonly FolderState[]> {
+    const [{ fsyncSync }, { open }] = [fs, promises];
+    const sync = (descriptor: number): void => {
+      const path = fs.readlinkSync(`/proc/self/fd/${descriptor}`);
+      if (!path.startsWith(this.#folder)) return;
+      this.#cutPower();
+      onSync?.(path);
+      this.#noteSync(path);
+    };
+    fs.fsyncSync = sync;
+    promises.open = async (...given) => {
+      const file = await open(...given);
+      return Object.assign(file, { sync: () => Promise.resolve(sync(file.fd)) });
+    };
+    syncBuiltinESMExports();
+    try {
+      this.#states.clear();
+      await work();
+      this.#cutPower();
+      return [...this.#states.values()];
+    } finally {
+      fs.fsyncSync = fsyncSync;
+      promises.open = open;
+      syncBuiltinESMExports();
+    }
+  }
+
+  /** The state after a power cut that keeps nothing but what was synced. */
+  get synced(): FolderState {
+    return new Map(this.#filesIn('', fs.statSync(this.#folder), () => false));
+  }
+
+  close(): void {
+    for (const descriptor of this.#descriptors.splice(0)) fs.closeSync(descriptor);
+  }
+
+  /** Without a sync, the disk may have got the names of no directory, of all directories, or only of the top one. */
+  #cutPower(): void {
+    for (const isWritten of [() => false, () => true, (directory: string) => directory === '']) {
+      const files = [...this.#filesIn('', fs.statSync(this.#folder), isWritten)];
+      const key = files.map(([name, bytes]) => `${name} ${bytes.toString('latin1')}`).sort();
+      this.#states.set(key.join(), new Map(files));
+    }
+  }
+
+  *#filesIn(
+    path: string,
+    stats: fs.Stats,
+    isWritten: (directory: string) => boolean,
+  ): Generator<[string, Buffer]> {
+    if (!stats.isDirectory()) {
+      yield [path, this.#contents.get(stats.ino) ?? Buffer.alloc(0)];
+      return;
+    }
+    const names = isWritten(path) ? namesIn(join(this.#folder, path)) : this.#names.get(stats.ino);
+    for (const [name, entry] of names ?? []) yield* this.#filesIn(join(path, name), entry, isWritten);
+  }
+
+  #noteSync(path: string): void {
+    const stats = fs.statSync(path);
+    this.#descriptors.push(fs.openSync(path, 'r'));
+    if (stats.isDirectory()) this.#names.set(stats.ino, namesIn(path));
+    else this.#contents.set(stats.ino, fs.readFileSync(path));
+  }
+}
+
+const namesIn = (directory: string): ReadonlyMap<string, fs.Stats> =>
+  new Map(
+    fs
+      .readdirSync(directory)
+      .filter((name) => name !== IGNORED)
+      .map((name) => [name, fs.statSync(join(directory, name))]),
+  );
+
+/** Makes the folder anew, with the files of this state. */
+export function writeFolder(folder: string, state: FolderState): void {
+  fs.rmSync(folder, { recursive: true, force: true });
+  fs.mkdirSync(folder);
+  for (const [name, bytes] of state) {
+    fs.mkdirSync(dirname(join(folder, name)), { recursive: true });
+    fs.writeFileSync(join(folder, name), bytes);
+  }
+}
