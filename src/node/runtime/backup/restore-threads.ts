@@ -14,10 +14,9 @@ const BUNDLES_AHEAD_PER_THREAD = 4;
 /** Fewer bundles are restored before a thread has started. */
 const BUNDLES_PER_THREAD = 16;
 
-export function restoreThreadsFor(bundles: number): number {
-  const cores = availableParallelism();
-  return cores === 1 ? 0 : Math.min(cores, MAX_THREADS, Math.floor(bundles / BUNDLES_PER_THREAD));
-}
+/** A thread also pays on a single core, because its way is cheaper than the ordinary one. */
+export const restoreThreadsFor = (bundles: number): number =>
+  Math.min(availableParallelism(), MAX_THREADS, Math.floor(bundles / BUNDLES_PER_THREAD));
 
 function startThread(backup: string) {
   const worker = new Worker(new URL('restore-worker.js', import.meta.url), { workerData: backup });
