@@ -26,7 +26,8 @@ function valueOf(random: Random, depth: number): CborInput {
   }
 }
 
-const keys = ['v', 'type', 'time', 'node', 'device', 'judgement', 'clientStatement', 'ü'];
+/** `type`, `time` and `tile` have the same length and the same ends. */
+const keys = ['v', 'type', 'time', 'tile', 'node', 'device', 'judgement', 'clientStatement', 'ü'];
 
 const mapOf = (random: Random, depth: number): CborInput =>
   Object.fromEntries(keys.filter(() => random.below(2) === 0).map((key) => [key, valueOf(random, depth)]));
@@ -39,6 +40,24 @@ test('picking keys of a map gives what decoding all of it gives for them', (t) =
     const bytes = encode(mapOf(random, 3));
     const all = [...(decode(bytes) as CborMap)].filter(([key]) => wanted.includes(key));
     t.deepEqual([...picker.pick(bytes)], all);
+  }
+});
+
+test('a key that is expected to repeat gives the value of each map, also if only its end differs', (t) => {
+  const picker = new CborKeyPicker(['policy', 'sequence'], ['policy']);
+  const policies = [
+    { a: 1, b: 2 },
+    { a: 1, b: 2 },
+    { a: 1, b: 3 },
+    { a: 1 },
+    Uint8Array.of(1),
+    Uint8Array.of(1),
+    7,
+  ];
+  for (const [sequence, policy] of policies.entries()) {
+    const bytes = encode({ policy, sequence });
+    t.deepEqual(picker.pick(bytes), decode(bytes) as CborMap);
+    bytes.fill(0);
   }
 });
 
