@@ -1,9 +1,9 @@
 /**
- * Restore, backup, archive and restore drill on a long log: each for the first time, and again a day and 1 % more audits later. The logs are
- * those of `npm run bench -- verify`. With `--beside`, only the restore and the first backup are measured, in turns with the other build.
+ * Backups of a log of real audits, which is that of `npm run bench -- verify`. The part `loss` is in ./bulk-paths.ts, and takes turns with the
+ * build of `--beside`. The part `days` makes a backup, an archive and a restore drill, and repeats them a day and 1 % more audits later.
  */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { exportArchive } from '#operations/auditor/archive/export.js';
@@ -13,9 +13,6 @@ import { nodeVerifier } from '#base/crypto.js';
 import { restoreAndVerify } from '#operations/procedures/drills/restore.js';
 import { backUp } from '#node/runtime/backup/index.js';
 import { openVerifiedBackup, restoreInto } from '#node/runtime/backup/restore.js';
-import type * as Backup from '#node/runtime/backup/index.js';
-import type * as Restore from '#node/runtime/backup/restore.js';
-import type * as Store from '#node/store/index.js';
 import { clusterFiles } from '#lab/cluster-files.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import type { RecheckOptions } from '#node/store/backup/recheck.js';
@@ -23,14 +20,16 @@ import { chooseEngine } from '#node/store/index.js';
 import { DAY_S } from '#base/time/types.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { bytesReadBy, usageOf } from '../../test/support/node/store/bytes-read.js';
-import { buildsOf, compared, inTurns, type Build, type Figures } from '../support/builds.js';
+import { buildsOf, type Build } from '../support/builds.js';
 import { whenInterrupted } from '../support/interrupt.js';
-import { optionsOf, positive } from '../support/options.js';
+import { optionError, optionsOf, positive } from '../support/options.js';
 import { print } from '../support/print.js';
 import { rounded } from '../support/statistics.js';
 import { keptLogs } from '../verify.js';
+import { measureBulkPaths, type BulkPlaces } from './bulk-paths.js';
 
-const USAGE = '--audits 200000, --drill yes|no, --beside CHECKOUT, --rounds 3, --dir /var/tmp';
+const USAGE =
+  '--parts loss,days, --audits 200000, --drill yes|no, --beside CHECKOUT, --rounds 3, --dir /var/tmp';
 const REPLAYED = 100;
 const ignore = (): void => undefined;
 const output = { say: ignore, warn: ignore, progress: ignore };
@@ -38,11 +37,14 @@ const output = { say: ignore, warn: ignore, progress: ignore };
 export async function backups(args: readonly string[]): Promise<void> {
   const values = optionsOf(
     args,
-    { audits: '200000', drill: 'yes', beside: '', rounds: '3', dir: '/var/tmp' },
+    { parts: 'loss,days', audits: '200000', drill: 'yes', beside: '', rounds: '3', dir: '/var/tmp' },
     USAGE,
   );
   const audits = Math.floor(positive('audits', values.audits, 100 * REPLAYED, USAGE));
-  const builds = buildsOf(values.beside);
+  const parts = values.parts.split(',');
+  const unknown = parts.find((name) => name !== 'loss' && name !== 'days');
+  if (unknown !== undefined) throw optionError(`there is no part "${unknown}"`, USAGE);
+  const builds: readonly Build[] = buildsOf(values.beside);
   const rounds = Math.floor(positive('rounds', values.rounds, 1, USAGE));
   const more = audits + Math.ceil(audits / 100);
   const logs = keptLogs(values.dir, [Math.floor(audits / 10), audits, more], REPLAYED);
@@ -50,16 +52,12 @@ export async function backups(args: readonly string[]): Promise<void> {
   const remove = (): void => rmSync(scratch, { recursive: true, force: true });
   const orderly = whenInterrupted(remove);
   try {
-    const configFile = writeConfiguration(scratch);
-    if (builds.length > 1) {
-      const data = join(scratch, 'data');
-      const results = await inTurns(builds, rounds, async (build) => ({
-        ...(await timeRestore(build, logs, audits, data)),
-        ...(await firstBackup(build, configFile, join(scratch, 'backup'))),
-      }));
-      print({ bench: 'backups', of: 'restore', audits, ...compared(results) });
-      return;
+    if (parts.includes('loss')) {
+      const places = builds.map(({ name }) => placesIn(join(scratch, name), join(logs, String(audits))));
+      await measureBulkPaths((build) => places[builds.indexOf(build)] as BulkPlaces, builds, rounds);
     }
+    if (!parts.includes('days')) return;
+    const configFile = writeConfiguration(scratch);
     for (const [day, count] of [audits, more].entries())
       await measureDay({ logs, scratch, configFile, day, audits: count, hasDrill: values.drill !== 'no' });
   } finally {
@@ -68,36 +66,10 @@ export async function backups(args: readonly string[]): Promise<void> {
   }
 }
 
-async function timeRestore(build: Build, logs: string, audits: number, path: string): Promise<Figures> {
-  const own = await build.import<typeof Restore>('src/node/runtime/backup/restore.js');
-  const genesisBytes = readFileSync(join(logs, 'genesis'));
-  const { genesis } = verifyGenesis(genesisBytes, nodeVerifier);
-  const { backup, state } = await own.openVerifiedBackup(join(logs, String(audits)), genesisBytes, genesis);
-  const { engine } = await (await build.import<typeof Store>('src/node/store/index.js')).chooseEngine({});
-  rmSync(path, { recursive: true, force: true });
-  const [start, cpuBefore] = [performance.now(), process.cpuUsage()];
-  const place = { path, clusterId: genesis.clusterId, nodeId: 'n1', engine, awaitsRecovery: true };
-  await own.restoreInto(place, backup, state, ignore);
-  const { user, system } = process.cpuUsage(cpuBefore);
-  return { seconds: (performance.now() - start) / 1000, cpuSeconds: (user + system) / 1e6 };
-}
-
-async function firstBackup(build: Build, configFile: string, to: string): Promise<Figures> {
-  const own = await build.import<typeof Backup>('src/node/runtime/backup/index.js');
-  rmSync(to, { recursive: true, force: true });
-  const read = await bytesReadBy(() =>
-    own.backUp(
-      {
-        configFile,
-        to,
-        keysPassphraseFile: null,
-        recordTimeoutMs: 0,
-        askCurrentSize: () => Promise.resolve(1),
-      },
-      output,
-    ),
-  );
-  return { backupReadMB: read / 1e6, backupReadPerStored: read / usageOf(to).bytes };
+function placesIn(folder: string, source: string): BulkPlaces {
+  mkdirSync(folder);
+  const configFile = writeConfiguration(folder);
+  return { source, configFile, dataDirectory: join(folder, 'data'), to: join(folder, 'backup') };
 }
 
 /** A backup takes only the data directory from it. */
