@@ -196,6 +196,22 @@ for (const [version, withIndex, withoutIndex] of [
     },
   );
 
+test.serial('a doubt that only the log shows is not missed', async (t) => {
+  const { log, documents, node, settle } = stage(t);
+  log.registerUnit();
+  log.audits(2);
+  log.stamp(documents, 'a');
+  const now = taiNs(log.cluster.now);
+  settle();
+  log.order({ command: 'addDoubt', device: log.device, since: now, until: now, reason: 'wrong' });
+  for (const hasIndex of [true, false]) {
+    const { backend, auditor } = await node(hasIndex);
+    backend.doubts.file = () => Promise.reject(new RpcError('NOT_FOUND', 'there is no list of doubts'));
+    const checked = await taactl(['check', documents, '-o', 'json', ...auditor]);
+    t.like(checked.json(), { rows: [{ answer: hasIndex ? 'inDoubt' : 'cannotTell' }] });
+  }
+});
+
 test.serial('a check fails at once if no node has the old records', async (t) => {
   const { log, documents, node } = stage(t);
   log.stamp(documents, 'a');
