@@ -72,9 +72,12 @@ export class UnsyncedFiles {
     for (const descriptor of this.#descriptors.splice(0)) fs.closeSync(descriptor);
   }
 
-  /** Without a sync, the disk may have got the names of no directory, of all directories, or only of the top one. */
+  /** Without a sync, the disk may have got the names of no directory, of all directories, or of any one. */
   #cutPower(): void {
-    for (const isWritten of [() => false, () => true, (directory: string) => directory === '']) {
+    const paths = ['', ...fs.readdirSync(this.#folder, { recursive: true, encoding: 'utf8' })];
+    const directories = paths.filter((path) => fs.statSync(join(this.#folder, path)).isDirectory());
+    const onlyOne = directories.map((one) => (directory: string) => directory === one);
+    for (const isWritten of [() => false, () => true, ...onlyOne]) {
       const files = [...this.#filesIn('', fs.statSync(this.#folder), isWritten)];
       const key = files.map(([name, bytes]) => `${name} ${bytes.toString('latin1')}`).sort();
       this.#states.set(key.join(), new Map(files));
