@@ -15,6 +15,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The agent does not answer, so its TSA is closed. See systemctl status taa-agent.
+      # Each restart resets the delays and the counters of the other alerts. An upgrade with a reboot and a step back makes three restarts.
+      - alert: TaaAgentRestartsOften
+        expr: changes(process_start_time_seconds{job="tsa-agent"}[1h]) > 3
+        labels: { severity: warning }
+        annotations:
+          summary: The agent keeps restarting. journalctl -u taa-agent says why it ended.
       - alert: TaaAgentClosed
         expr: taa_agent_open == 0
         for: 1m
@@ -26,8 +32,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The agent keeps closing and opening. Its log gives the code of each closure.
+      # A slow path makes a few audits inconclusive, and needs nobody once an audit passes again. The limit means three,
+      # because increase() extrapolates.
       - alert: TaaAgentAuditsNotPassed
-        expr: sum without (verdict) (increase(taa_agent_audits_total{verdict!="pass"}[15m])) > 2
+        expr: >-
+          sum without (verdict) (increase(taa_agent_audits_total{verdict="fail"}[15m])) > 2.5
+          or sum without (verdict) (increase(taa_agent_audits_total{verdict!="pass"}[5m])) > 2.5
+            unless ignoring (verdict) increase(taa_agent_audits_total{verdict="pass"}[5m]) > 0
+        for: 3m
         labels: { severity: warning }
         annotations:
           summary: Audits end without a certificate. The log of the agent gives their reasons.

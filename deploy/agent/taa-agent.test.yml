@@ -215,3 +215,31 @@ tests:
           - exp_labels: { job: tsa-agent, instance: ill, severity: critical }
             exp_annotations:
               summary: The log of the TAA was rewritten, so tokens may have lost their records. Run taa-agent check.
+  - name: a path that is slow for two minutes raises no alert, and failed audits do even between passes
+    interval: 1m
+    input_series:
+      - series: taa_agent_audits_total{job="tsa-agent",instance="well",verdict="inconclusive"}
+        values: '0x9 3 5 6x18'
+      - series: taa_agent_audits_total{job="tsa-agent",instance="well",verdict="pass"}
+        values: '0+1x9 9 9 10+1x18'
+      - series: taa_agent_audits_total{job="tsa-agent",instance="ill",verdict="fail"}
+        values: '0x9 1 2 3x18'
+      - series: taa_agent_audits_total{job="tsa-agent",instance="ill",verdict="pass"}
+        values: '0+1x30'
+    promql_expr_test:
+      - expr: max by (instance) (max_over_time(ALERTS{alertname="TaaAgentAuditsNotPassed",alertstate="firing"}[30m]))
+        eval_time: 30m
+        exp_samples: [{ labels: '{instance="ill"}', value: 1 }]
+  - interval: 1m
+    input_series:
+      - series: process_start_time_seconds{job="tsa-agent",instance="well"}
+        values: '0x3 stale 300x3 stale 600x3 stale 900x9'
+      - series: process_start_time_seconds{job="tsa-agent",instance="ill"}
+        values: '0x3 stale 300x3 stale 600x3 stale 900x3 stale 1200x3 stale'
+    alert_rule_test:
+      - eval_time: 24m
+        alertname: TaaAgentRestartsOften
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, severity: warning }
+            exp_annotations:
+              summary: The agent keeps restarting. journalctl -u taa-agent says why it ended.

@@ -13,7 +13,8 @@
 #       static_configs: [{ targets: [www.example.jp] }]
 #
 # A cluster's targets are "listen.metrics" of each node (taad.yaml), which must be an address that Prometheus reaches.
-# Severity "critical" wakes somebody up; "warning" can wait for the morning. After a change: promtool test rules taa.test.yml
+# Severity "critical" wakes somebody up; "warning" can wait for the morning. Nobody is woken for a single node that serves again within
+# five minutes, as after a reboot: such alerts wait seven minutes, which allows for the scrapes. After a change: promtool test rules taa.test.yml
 groups:
   - name: taa
     rules:
@@ -23,6 +24,12 @@ groups:
       # Only the leader surely knows the newest audits.
       - record: job_state:taa_audit_devices:leader
         expr: max by (job, state) (taa_audit_devices and on (job, instance) taa_raft_role{role="leader"} == 1)
+      # While another node is healthy, an impairment counts only once it has lasted.
+      - record: instance_reason:taa_node_impairment:pressing
+        expr: taa_node_impairment == 1 and (taa_node_impairment offset 6m or taa_node_impairment unless on (job) taa_node_impairments == 0)
+      # The bound of a starting clock is wide. With abs, a start under a wrong date of the host does not count.
+      - record: instance:taa_node:starting
+        expr: abs(time() - process_start_time_seconds{job=~"taa.*"}) < 360
 
       - alert: TaaNotWatched
         expr: absent(up{job=~"taa.*"})
@@ -38,6 +45,13 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} does not answer. Start it, or repair its power or network.'
           runbook: docs/guides/troubleshooting.md#the-cluster
+      # Each restart resets the delay of TaaNodeDown. An upgrade with a reboot and a step back makes three restarts.
+      - alert: TaaNodeRestartsOften
+        expr: changes(process_start_time_seconds{job=~"taa.*"}[1h]) > 3
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has restarted {{ $value }} times within an hour. journalctl -u taad there says why it ended.'
+          runbook: docs/guides/troubleshooting.md#the-cluster
       - alert: TaaNoLeader
         expr: max by (job) (taa_raft_has_leader) == 0 or max by (job) (up{job=~"taa.*"}) == 0
         for: 1m
@@ -49,32 +63,32 @@ groups:
         expr: max by (job) (taa_node_findings{code="SERVICE_LOST"}) > 0
         labels: { severity: critical }
         annotations:
-          summary: 'Most TSAs of {{ $labels.job }} have lost their leases together, and may not issue. Run taactl doctor.'
+          summary: 'Most TSAs of {{ $labels.job }} have lost their leases, and may not issue. Run taactl doctor.'
           runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
       # Not for a site that is critical even while every member works, as in a cluster with two sites.
       - alert: TaaOneMoreLossStopsService
         expr: max by (job, site) (taa_raft_critical_site) == 1 unless on (job, site) taa_raft_critical_site_by_design
-        for: 2m
+        for: 7m
         labels: { severity: critical }
         annotations:
-          summary: 'If the site {{ $labels.site }} is lost now, the service stops. Run taactl doctor to see which node, clock or link does not work.'
+          summary: 'A node, clock or link does not work, so the service now depends on {{ $labels.site }}. Run taactl doctor to see what to repair.'
           runbook: docs/guides/troubleshooting.md#the-cluster
       - alert: TaaLinkBroken
         expr: max by (job, from, to) (taa_link_broken) == 1
-        for: 1m
+        for: 7m
         labels: { severity: critical }
         annotations:
-          summary: 'Log entries cannot travel from {{ $labels.from }} to {{ $labels.to }}. Check the firewalls and the MTU between them.'
+          summary: 'Log entries cannot travel from {{ $labels.from }} to {{ $labels.to }}. Run taactl doctor to see what passes.'
           runbook: docs/guides/troubleshooting.md#links
       - alert: TaaNotPublished
-        expr: max by (job) (taa_node_impairment{reason="NOT_PUBLISHED"}) == 1
+        expr: max by (job) (instance_reason:taa_node_impairment:pressing{reason="NOT_PUBLISHED"}) == 1
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: 'The cluster {{ $labels.job }} publishes nothing, so no audit ends. Too few nodes sign its log.'
           runbook: docs/guides/troubleshooting.md#the-cluster
       - alert: TaaNodeStalled
-        expr: taa_node_impairment{reason=~".+_STALLED"} == 1
+        expr: instance_reason:taa_node_impairment:pressing{reason=~".+_STALLED"}
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -151,7 +165,7 @@ groups:
           runbook: docs/guides/troubleshooting.md#the-clock
       # Half of the holdover is spent: 40 minutes are left of 80, or 36 hours of 72. Subscribers are told at the same time.
       - alert: TaaHoldoverRunsOut
-        expr: (taa_clock_holdover_left_seconds > 0) <= taa_clock_reference_age_seconds and ignoring (state) taa_clock_state{state="holdover"} == 1
+        expr: (taa_clock_holdover_left_seconds > 0) <= taa_clock_reference_age_seconds and ignoring (state) taa_clock_state{state="holdover"} == 1 unless instance:taa_node:starting
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -165,7 +179,7 @@ groups:
           summary: 'The clock of {{ $labels.instance }} is only certain to {{ $value | humanizeDuration }}, the alarm limit of the policy.'
           runbook: docs/guides/troubleshooting.md#the-clock
       - alert: TaaClockNearStopLimit
-        expr: instance:taa_clock_uncertainty:ratio_of_stop >= 0.8
+        expr: instance:taa_clock_uncertainty:ratio_of_stop >= 0.8 unless instance:taa_node:starting
         for: 1m
         labels: { severity: critical }
         annotations:

@@ -129,6 +129,7 @@ tests:
       - { alertname: TaaMixedVersions, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaDeviceFillsLedger, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNodeDown, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaNodeRestartsOften, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNoLeader, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaServiceLost, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaOneMoreLossStopsService, eval_time: 2h, exp_alerts: [] }
@@ -226,13 +227,84 @@ tests:
               summary: 'osaka does not answer. Start it, or repair its power or network.'
               runbook: docs/guides/troubleshooting.md#the-cluster
       - alertname: TaaOneMoreLossStopsService
-        eval_time: 10m
+        eval_time: 12m
         exp_alerts:
           - exp_labels: { job: taa, site: fukuoka, severity: critical }
             exp_annotations:
-              summary: 'If the site fukuoka is lost now, the service stops. Run taactl doctor to see which node, clock or link does not work.'
+              summary: 'A node, clock or link does not work, so the service now depends on fukuoka. Run taactl doctor to see what to repair.'
               runbook: docs/guides/troubleshooting.md#the-cluster
       - { alertname: TaaNoLeader, eval_time: 10m, exp_alerts: [] }
+
+  - name: for five minutes and a scrape, osaka shows all that a rebooting, hanging or cut-off node can, and nobody is woken
+    interval: 1m
+    input_series:
+      - { series: 'taa_node_impairments{job="taa",instance="tokyo"}', values: '0x30' }
+      - { series: 'taa_raft_has_leader{job="taa",instance="tokyo"}', values: '1x30' }
+      - { series: 'taa_raft_has_leader{job="taa",instance="osaka"}', values: '1x9 0x5 1x14' }
+      - { series: 'up{job="taa",instance="tokyo"}', values: '1x30' }
+      - { series: 'up{job="taa",instance="osaka"}', values: '1x9 0x5 1x14' }
+      - { series: 'process_start_time_seconds{job="taa",instance="osaka"}', values: '-9000x9 600x20' }
+      - {
+          series: 'taa_raft_critical_site{job="taa",instance="tokyo",site="fukuoka"}',
+          values: '_x10 1x5 stale',
+        }
+      - {
+          series: 'taa_link_broken{job="taa",instance="tokyo",from="osaka",to="tokyo"}',
+          values: '_x10 1x5 stale',
+        }
+      - {
+          series: 'taa_node_impairment{job="taa",instance="osaka",reason="DISK_STALLED"}',
+          values: '_x10 1x5 stale',
+        }
+      - {
+          series: 'taa_node_impairment{job="taa",instance="osaka",reason="NOT_PUBLISHED"}',
+          values: '_x10 1x5 stale',
+        }
+      - {
+          series: 'taa_clock_uncertainty_seconds{job="taa",instance="osaka"}',
+          values: '0.01x9 0.09x5 0.01x14',
+        }
+      - { series: 'taa_clock_limit_seconds{job="taa",instance="osaka",limit="stop"}', values: '0.1x30' }
+      - { series: 'taa_clock_state{job="taa",instance="osaka",state="holdover"}', values: '0x9 1x5 0x14' }
+      - {
+          series: 'taa_clock_holdover_left_seconds{job="taa",instance="osaka"}',
+          values: '4800x9 200x5 4800x14',
+        }
+      - { series: 'taa_clock_reference_age_seconds{job="taa",instance="osaka"}', values: '240x30' }
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing",severity="critical"}[30m])
+        eval_time: 30m
+        exp_samples: []
+
+  - name: the disk of one node hangs for good, beside a healthy node
+    interval: 1m
+    input_series:
+      - { series: 'taa_node_impairments{job="taa",instance="tokyo"}', values: '0x20' }
+      - { series: 'taa_node_impairment{job="taa",instance="osaka",reason="DISK_STALLED"}', values: '1x20' }
+    alert_rule_test:
+      - alertname: TaaNodeStalled
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: { job: taa, instance: osaka, reason: DISK_STALLED, severity: critical }
+            exp_annotations:
+              summary: 'The work of osaka does not advance (DISK_STALLED). Run taactl doctor.'
+              runbook: docs/guides/troubleshooting.md#disk-and-process
+
+  - name: osaka crashes every five minutes, while tokyo is upgraded, rebooted and taken back
+    interval: 1m
+    input_series:
+      - series: 'process_start_time_seconds{job="taa",instance="osaka"}'
+        values: '0x3 stale 300x3 stale 600x3 stale 900x3 stale 1200x3 stale'
+      - series: 'process_start_time_seconds{job="taa",instance="tokyo"}'
+        values: '0x3 stale 300x3 stale 600x3 stale 900x9'
+    alert_rule_test:
+      - alertname: TaaNodeRestartsOften
+        eval_time: 24m
+        exp_alerts:
+          - exp_labels: { job: taa, instance: osaka, severity: warning }
+            exp_annotations:
+              summary: 'osaka has restarted 4 times within an hour. journalctl -u taad there says why it ended.'
+              runbook: docs/guides/troubleshooting.md#the-cluster
 
   - name: the nodes do not reach each other
     interval: 1m
@@ -496,12 +568,12 @@ tests:
       - { series: 'taa_link_broken{job="taa",instance="tokyo",from="osaka",to="fukuoka"}', values: '1x10' }
     alert_rule_test:
       - { eval_time: 0m, alertname: TaaLinkBroken, exp_alerts: [] }
-      - eval_time: 2m
+      - eval_time: 7m
         alertname: TaaLinkBroken
         exp_alerts:
           - exp_labels: { severity: critical, job: taa, from: osaka, to: fukuoka }
             exp_annotations:
-              summary: 'Log entries cannot travel from osaka to fukuoka. Check the firewalls and the MTU between them.'
+              summary: 'Log entries cannot travel from osaka to fukuoka. Run taactl doctor to see what passes.'
               runbook: docs/guides/troubleshooting.md#links
   - name: one site cannot reach a TSA, another saw a wrong signer once; a single timeout is no alert
     interval: 1m
@@ -781,7 +853,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: taa }
             exp_annotations:
-              summary: Most TSAs of taa have lost their leases together, and may not issue. Run taactl doctor.
+              summary: Most TSAs of taa have lost their leases, and may not issue. Run taactl doctor.
               runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
       - { eval_time: 12m, alertname: TaaServiceLost, exp_alerts: [] }
 

@@ -229,7 +229,10 @@ export class Agent {
     client.on('notice', (notice) => void this.#inbox.receive(notice));
     client.on('error', ({ code, message, retryable }) =>
       this.#record(
-        { severity: retryable ? 'warning' : 'alarm', code, message: message.slice(`${code}: `.length) },
+        // A planned stop needs nobody here. If no other node takes over, that is an error of its own.
+        code === 'SHUTTING_DOWN'
+          ? { severity: 'info', code, message: 'the node is shutting down, so the agent connects anew' }
+          : { severity: retryable ? 'warning' : 'alarm', code, message: message.slice(`${code}: `.length) },
         true,
       ),
     );

@@ -103,6 +103,7 @@ export const agentMetrics: PulledMetrics<Sources> = {
     'When the certificate expires with which the agent connects to the nodes.',
     ({ snapshot }) => snapshot.statistics.credentialEndMs / 1000,
   ],
+  process_start_time_seconds: ['When the agent started.', () => Math.round(performance.timeOrigin / 1000)],
 };
 
 /** Label values come from closed lists of names, so none needs escaping. */

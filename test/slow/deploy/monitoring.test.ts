@@ -21,7 +21,7 @@ interface Rule {
   readonly annotations?: Readonly<Record<string, string>>;
 }
 interface Story {
-  readonly alert_rule_test: readonly {
+  readonly alert_rule_test?: readonly {
     readonly alertname: string;
     readonly exp_alerts: readonly unknown[];
   }[];
@@ -94,7 +94,7 @@ test('every alert says what to do, and how urgent it is', (t) => {
 });
 
 test('every alert is seen to fire, and to be silent while all is well', (t) => {
-  const [healthy, ...others] = stories.map((story) => story.alert_rule_test);
+  const [healthy, ...others] = stories.map((story) => story.alert_rule_test ?? []);
   const firing = others.flat().filter((expected) => expected.exp_alerts.length > 0);
   const names = alerts.map(({ alert }) => alert).sort();
   t.deepEqual((healthy ?? []).map(({ alertname }) => alertname).sort(), names);

@@ -36,7 +36,7 @@ export const cluster = inArea('cluster', {
     ja: 'リーダーと通信できず、時刻差証明書を発行できないノードがあります。`taactl status` で停止しているノードや回線を調べ、復旧してください。過半数のノードを永久に失った場合に限り、[クラスタを復旧](#過半数の喪失)します。',
   }),
   UNREACHABLE: problem(status, {
-    alerts: ['TaaNodeDown'],
+    alerts: ['TaaNodeDown', 'TaaNodeRestartsOften'],
     en: 'A node does not answer. Check its power and its network. If the node has ended, `journalctl -u taad` there says why. If its disk or machine is lost, [replace the node](#replace-a-node).',
     ja: '応答しないノードがあります。電源とネットワークを確認してください。ノードが終了していれば、その理由はその拠点の `journalctl -u taad` で確認できます。ディスクやマシンを失った場合は[交換](#ノードの交換)します。',
   }),
