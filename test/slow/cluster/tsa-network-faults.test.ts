@@ -100,9 +100,9 @@ async function deadFor({ network }: Tsa, lengthMs: number): Promise<void> {
   for (const path of network.paths.values()) path.forget();
 }
 
-async function slowFor({ network }: Tsa, lengthMs: number): Promise<void> {
+async function slowDuring({ network }: Tsa, wait: () => Promise<unknown>): Promise<void> {
   for (const path of network.paths.values()) path.delay(SLOW_MS);
-  await sleep(lengthMs);
+  await wait();
   for (const path of network.paths.values()) path.delay(0);
 }
 
@@ -130,16 +130,16 @@ test('agents keep their lease through a dead or slow network, or get a new one s
   };
   const scenes = {
     'dead-90s': staysOpen((tsa) => deadFor(tsa, 90_000)),
-    'slow-110s': staysOpen((tsa) => slowFor(tsa, 110_000)),
+    'slow-110s': staysOpen((tsa) => slowDuring(tsa, () => sleep(110_000))),
     'one-slow-path': staysOpen(async (tsa) => {
       const { node } = await tsa.state();
       tsa.network.paths.get(node ?? '')?.delay(SLOW_MS);
       await until('the move', async () => ![node, null].includes((await tsa.state()).node));
     }),
     'dead-150s': reopens((tsa) => deadFor(tsa, 150_000)),
-    'slow-150s': reopens(async (tsa) => {
-      await slowFor(tsa, 150_000);
-      await until('the notice', () => tsa.notices.length > 0);
+    'slow-for-long': reopens(async (tsa) => {
+      // The third inconclusive audit ends after the lease, and the cluster looks for notices once a minute.
+      await slowDuring(tsa, () => until('the notice', () => tsa.notices.length > 0, 360_000));
       t.regex(tsa.notices.join(), /判定不能|inconclusive/);
       t.notRegex(tsa.notices.join(), /Yes|はい/);
     }),

@@ -107,7 +107,7 @@ test('a program gets its permission from an SDK that esbuild has bundled into an
     const trust = Uint8Array.of(${trust.join()});
     const client = connect({ ...${JSON.stringify({ cluster, endpoints, tls })}, trust, store: 'bundled-store' });
     await client.permitted(60_000);
-    console.log(client.now().state, verifyGenesis(trust, nodeVerifier).ok);
+    console.log(client.now().state, 'genesis' in verifyGenesis(trust, nodeVerifier));
     await client.close();`;
   // Outside the project, where no package can be found.
   const outfile = join(folder, 'bundled.mjs');
