@@ -1,7 +1,6 @@
 /** The data for the compliance table, from a running cluster or a copied data directory. Both give the same result. */
 
 import { fetchCurrentStatus } from '../cluster-client/answers.js';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { ExportSource } from './export/write.js';
 import { hexOf } from '#base/bytes.js';
 import { conditionFactsIn } from '../cluster-client/device-condition.js';
@@ -13,8 +12,8 @@ import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { fetchSalted } from '../cluster-client/documents.js';
 import { fetchExpiries } from '../operator/renewal/list.js';
 import { LogReader } from '../cluster-client/log-reader.js';
+import { withinRate } from '../cluster-client/retry.js';
 import { drillDaysIn } from '#state-machine/register/drills.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 import { fetchEntries, type EntryWithTexts } from '../operator/register/entries.js';
 import { historiesIn, withFilingDays } from '#reporting/compliance/core/entry-history.js';
 
@@ -47,20 +46,7 @@ export async function clusterComplianceSource(connection: Connection): Promise<C
 /** Returns a function that searches the log up to its present size. */
 export async function recordFinder(log: LogReader): Promise<FindRecords> {
   const end = await log.size();
-  return (query) => retryWhenRateLimited(() => log.find({ ...query, end, newest: query.oldest !== true }));
-}
-
-const PAUSE_MS = 250;
-
-async function retryWhenRateLimited<T>(call: () => Promise<T>): Promise<T> {
-  for (;;) {
-    try {
-      return await call();
-    } catch (error) {
-      if (RpcError.from(error).reason !== 'RATE_LIMITED') throw error;
-      await delay(PAUSE_MS);
-    }
-  }
+  return (query) => log.find({ ...query, end, newest: query.oldest !== true });
 }
 
 async function fetchFacts(connection: Connection, clients: readonly Client__Output[]): Promise<ClusterFacts> {
@@ -117,13 +103,13 @@ async function fetchEvidence(connection: Connection, log: LogReader): Promise<Ex
   const leaves = new Map(documents.map(({ hash, leafIndex }) => [hexOf(hash), Number(leafIndex)]));
   return {
     genesis: new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
-    checkpoint: (size) => retryWhenRateLimited(() => log.checkpoint(size)),
-    inclusionProof: (leaf, size) => retryWhenRateLimited(() => log.inclusionProof(leaf, size)),
+    checkpoint: (size) => withinRate(() => log.checkpoint(size)),
+    inclusionProof: (leaf, size) => withinRate(() => log.inclusionProof(leaf, size)),
     document: async (hash) => {
       const leaf = leaves.get(hexOf(hash));
       return leaf === undefined
         ? null
-        : { ...(await retryWhenRateLimited(() => fetchSalted(connection, hash))), leaf };
+        : { ...(await withinRate(() => fetchSalted(connection, hash))), leaf };
     },
   };
 }

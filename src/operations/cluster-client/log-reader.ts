@@ -1,11 +1,10 @@
 /** The audit log of a running node, read in pages. Nothing is verified here; that is done in ../auditor/node-audit.ts. */
 
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from './connection.js';
 import { readAhead } from './read-ahead.js';
 import { pastAuditsOf, type PastAuditMessage } from '#platform/wire/past-audits.js';
-import { isWorthRepeating } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
+import { retrying, THROUGH_RESTART, withinRate } from './retry.js';
 import { fetchCurrentStatus } from './answers.js';
 import type { Answer } from './node-pool.js';
 
@@ -14,11 +13,6 @@ const LEAVES_PER_CALL = 256;
 
 /** Audits requested per call. */
 const AUDITS_PER_CALL = 10_000;
-
-/** Pause after a node limited the rate, or did not answer in the middle of a log; it grows with each attempt. */
-const PAUSE_MS = 500;
-/** Consecutive attempts, spread over about two minutes: enough for a node to restart. */
-const ATTEMPTS = 20;
 
 const TOKENS_PER_CALL = 256;
 
@@ -59,18 +53,6 @@ export interface RecordSearch {
   readonly proofSize?: number;
   /** Fails with BEYOND_LOG if the node's log ends before `end`. A search for `tokens` always does. */
   readonly requiresEnd?: boolean;
-}
-
-/** Waits while the node limits the rate, for calls of which thousands are made in a row. */
-export async function withinRate<T>(call: () => Promise<T>): Promise<T> {
-  for (;;) {
-    try {
-      return await call();
-    } catch (error) {
-      if (RpcError.from(error).reason !== 'RATE_LIMITED') throw error;
-      await delay(PAUSE_MS);
-    }
-  }
 }
 
 /** Returns null if no node has its history ready, or none supports the query. */
@@ -128,7 +110,8 @@ export class LogReader {
   async *leaves(start: number, end: number): AsyncGenerator<{ index: number; leaf: Uint8Array }> {
     const pages = readAhead(0, Math.ceil((end - start) / LEAVES_PER_CALL), (page) => {
       const first = start + page * LEAVES_PER_CALL;
-      return this.#pageWithRetries(first, Math.min(LEAVES_PER_CALL, end - first), page === 0 ? 1 : ATTEMPTS);
+      const count = Math.min(LEAVES_PER_CALL, end - first);
+      return page === 0 ? this.page(first, count) : this.#pageWithRetries(first, count);
     });
     let next = start;
     for await (let leaves of pages) {
@@ -138,20 +121,13 @@ export class LogReader {
         for (const leaf of leaves.slice(0, pageEnd - next)) yield { index: next++, leaf };
         if (next === pageEnd) break;
         // A node sends large leaves in several answers.
-        leaves = await this.#pageWithRetries(next, pageEnd - next, ATTEMPTS);
+        leaves = await this.#pageWithRetries(next, pageEnd - next);
       }
     }
   }
 
-  async #pageWithRetries(start: number, count: number, attempts: number): ReturnType<LogReader['page']> {
-    for (let attempt = 1; ; attempt += 1) {
-      try {
-        return await this.page(start, count);
-      } catch (error) {
-        if (attempt === attempts || !isWorthRepeating(RpcError.from(error))) throw error;
-        await delay(PAUSE_MS * attempt);
-      }
-    }
+  #pageWithRetries(start: number, count: number): ReturnType<LogReader['page']> {
+    return retrying(THROUGH_RESTART, () => this.page(start, count));
   }
 
   /** All audits of a device in a period, both ends included: in pages, so that no answer is too long. */

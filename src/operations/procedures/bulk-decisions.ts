@@ -7,7 +7,7 @@ import { sha256 } from '#base/crypto.js';
 import { requireVersion } from '../cluster-client/answers.js';
 import type { ClusterAccess, Connection } from '../cluster-client/connection.js';
 import { listDoubts } from '../cluster-client/doubts.js';
-import { withinRate } from '../cluster-client/log-reader.js';
+import { withinRate } from '../cluster-client/retry.js';
 import { checkOrder, requireAccepted } from '../operator/orders/acceptance.js';
 import { fetchProposal, fetchRecord } from '../operator/orders/proposal.js';
 import { signAndSubmit } from '../operator/submit-order.js';

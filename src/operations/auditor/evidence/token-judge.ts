@@ -1,6 +1,5 @@
 /** Answers for the tokens of `taactl check` from a log: by its coverage statements where they give a yes, and otherwise by a bracket. */
 
-import { setTimeout as delay } from 'node:timers/promises';
 import { nodeVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/signature-cache.js';
 import { CliError } from '../../cluster-client/errors.js';
@@ -19,14 +18,19 @@ import { decodeTokenListsFile, verifyTokenLists } from '#evidence/moment/list-fi
 import { checkSignature, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { indexProgressIn, isWorthRepeating } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
+import { retrying, THROUGH_ELECTION, type RetryRule } from '../../cluster-client/retry.js';
 import { SearchCutShort } from './device-search.js';
 import { anchoredLists, proofPartsOf, withPartners, type FoundLists } from './proof-parts.js';
 import type { EvidenceSource, FetchedDoubts, MomentEvidence } from './source.js';
 import { statementJudge } from './statement-judge.js';
 import { evidenceAmong, rulesOutOtherHolders, type UnitDirectory } from './token-signer.js';
 
-/** A long run outlasts a rate limit or an election. The pause grows with each attempt, to 14 s in all. */
-const RETRY = { attempts: 8, pauseMs: 500 } as const;
+/** A gap in the evidence and a missing index outlast any election, so the run reports both at once. */
+const RETRY: RetryRule = {
+  ...THROUGH_ELECTION,
+  isPassing: (error) =>
+    isWorthRepeating(error) && reasonOfGap(error) === null && indexProgressIn(error) === null,
+};
 
 export interface LogJudge extends TokenJudge {
   /** The files that `taactl cert get --token` would write, and the lists under their anchors; none if the log has no evidence for the token. */
@@ -147,16 +151,12 @@ async function withRetries<T>(
   fetch: () => Promise<T>,
   withoutEvidence: (reason: Bilingual) => T,
 ): Promise<T> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      return await fetch();
-    } catch (error) {
-      const reason = reasonOfGap(error);
-      if (reason !== null) return withoutEvidence(reason);
-      if (error instanceof RpcError && indexProgressIn(error) !== null) throw needsIndex(error);
-      if (!(error instanceof RpcError && isWorthRepeating(error)) || attempt === RETRY.attempts) throw error;
-      await delay(attempt * RETRY.pauseMs);
-    }
+  try {
+    return await retrying(RETRY, fetch);
+  } catch (error) {
+    const reason = reasonOfGap(error);
+    if (reason !== null) return withoutEvidence(reason);
+    throw error instanceof RpcError && indexProgressIn(error) !== null ? needsIndex(error) : error;
   }
 }
 

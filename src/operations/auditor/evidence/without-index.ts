@@ -8,7 +8,8 @@ import { recordOf } from '#evidence/log/audit-records.js';
 import { isWorthRepeating, SCAN_LEAVES } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { matchesFilter, subjectOf } from '#reporting/history/subject.js';
-import { withinRate, type IndexedLeaf, type RecordSearch } from '../../cluster-client/log-reader.js';
+import type { IndexedLeaf, RecordSearch } from '../../cluster-client/log-reader.js';
+import { withinRate } from '../../cluster-client/retry.js';
 import type { SearchedLog } from './device-search.js';
 import { pastRecords } from './history-queries.js';
 

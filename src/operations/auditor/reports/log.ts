@@ -24,7 +24,8 @@ export interface ReportSource {
 const PAGE = 256;
 
 export async function clusterReportSource(connection: Connection): Promise<ReportSource> {
-  const { LogReader, withinRate } = await import('../../cluster-client/log-reader.js');
+  const { LogReader } = await import('../../cluster-client/log-reader.js');
+  const { withinRate } = await import('../../cluster-client/retry.js');
   const { fetchDocument } = await import('../../cluster-client/documents.js');
   const { withIndexedRecords } = await import('./found-records.js');
   const reader = new LogReader(connection);
