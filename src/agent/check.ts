@@ -17,7 +17,7 @@ import { addressText, type HostPort } from '#platform/wire/host-port.js';
 import { hostOf, isLoopback, portOf } from './address.js';
 import { canStopTsa, type AgentConfig, type Command, type GateConfig } from './config.js';
 import { finding, IF_NO_TSA } from './core/findings.js';
-import type { Finding } from './core/status.js';
+import type { AgentFinding } from './core/status.js';
 import { connectOptionsOf } from './identity.js';
 import { errorText } from './log.js';
 import { readCertificates, readKeyPair } from './network.js';
@@ -34,7 +34,7 @@ const FOLLOW_THE_NODES =
   'It slews the monotonic clock from which the agent derives its time, so the two would correct each other. Let it follow the nodes, and add "noselect" to a line that only monitors the agent';
 
 /** Whether the agent can read and use its keys and certificates. */
-export function checkOwnFiles(config: AgentConfig): Finding {
+export function checkOwnFiles(config: AgentConfig): AgentFinding {
   try {
     const { credential } = checkOptions(connectOptionsOf(config));
     if (config.probe !== null) probeTransport(config.probe);
@@ -60,7 +60,7 @@ export function checkOwnFiles(config: AgentConfig): Finding {
 }
 
 /** Whether today's tokens would get a Yes, or a plain clock is certified, as the running agent has noted it. */
-export function checkTokens({ directory, gate, probe, plainClock }: AgentConfig): readonly Finding[] {
+export function checkTokens({ directory, gate, probe, plainClock }: AgentConfig): readonly AgentFinding[] {
   const [code, question] = plainClock
     ? ['CLOCK', 'the clock is certified']
     : ['TOKENS', 'tokens would get a Yes'];
@@ -94,13 +94,13 @@ export function checkTokens({ directory, gate, probe, plainClock }: AgentConfig)
 }
 
 /** Only a note: today's tokens are sound, and scripts take a host out of service for a problem. */
-export async function checkLog({ directory }: AgentConfig): Promise<readonly Finding[]> {
+export async function checkLog({ directory }: AgentConfig): Promise<readonly AgentFinding[]> {
   const error = await savedConflictsError(new LogWatchStore(join(directory, 'store')));
   return error === null ? [] : [finding('note', error.code, error.message.slice(`${error.code}: `.length))];
 }
 
 /** What files alone show. The agent logs these problems at every start. */
-export function checkHostFiles(config: AgentConfig): readonly Finding[] {
+export function checkHostFiles(config: AgentConfig): readonly AgentFinding[] {
   const { gate, statusFile, commands } = config;
   return [
     ...checkChronyFiles(config),
@@ -122,7 +122,7 @@ export function checkHostFiles(config: AgentConfig): readonly Finding[] {
 }
 
 /** Also asks the running chronyd, which may have sources that are in no file. */
-export async function checkHost(config: AgentConfig): Promise<readonly Finding[]> {
+export async function checkHost(config: AgentConfig): Promise<readonly AgentFinding[]> {
   const findings = checkHostFiles(config);
   const { ntp, chrony } = config;
   if (
@@ -161,7 +161,7 @@ const chronyFileOf = ({ chrony }: AgentConfig): string | undefined =>
 const isSameHost = (host: string, agent: HostPort): boolean =>
   isIP(host) === 0 ? isLoopback(host) : shortAddress(host) === shortAddress(agent.host);
 
-function checkChronyFiles(config: AgentConfig): readonly Finding[] {
+function checkChronyFiles(config: AgentConfig): readonly AgentFinding[] {
   const file = chronyFileOf(config);
   if (file === undefined)
     return [
@@ -244,7 +244,7 @@ function configuredSources(config: AgentConfig): readonly HostPort[] {
   return sources;
 }
 
-function checkTsaPort({ tsa }: GateConfig): Finding {
+function checkTsaPort({ tsa }: GateConfig): AgentFinding {
   const url = new URL(tsa);
   const port = portOf(url);
   if (!isLoopback(hostOf(url)))
@@ -287,7 +287,7 @@ function listenersOn(port: number): readonly string[] {
     });
 }
 
-function checkCommand([program]: Command): Finding {
+function checkCommand([program]: Command): AgentFinding {
   if (/(^|\/)(sudo|su|doas|pkexec)$/.test(program))
     return finding(
       'problem',

@@ -2,3 +2,6 @@
 
 export const languages = ['en', 'ja'] as const;
 export type Language = (typeof languages)[number];
+
+/** A message in both languages, kept side by side so that neither is forgotten when the other changes. */
+export type Bilingual<Words = string> = Readonly<Record<Language, Words>>;

@@ -3,7 +3,7 @@
 import type { InterlockReport } from '#evidence/interlock-report.js';
 import { disprovesAccuracy } from '#evidence/moment/accuracy.js';
 import { finding } from './findings.js';
-import type { Finding } from './status.js';
+import type { AgentFinding } from './status.js';
 import { formatOffset, type OffsetBounds } from './tokens.js';
 
 export interface ProbedClock {
@@ -16,7 +16,7 @@ export interface ProbedClock {
 export const probedOffsetField = (probed: ProbedClock | undefined): Pick<InterlockReport, 'probedOffset'> =>
   probed !== undefined && disprovesAccuracy(0n, probed.offset) ? { probedOffset: probed.offset } : {};
 
-export function accuracyFindings(probed: ProbedClock | undefined): readonly Finding[] {
+export function accuracyFindings(probed: ProbedClock | undefined): readonly AgentFinding[] {
   if (probed === undefined || probed.accuracy === 0n || !disprovesAccuracy(probed.accuracy, probed.offset))
     return [];
   const { low, high } = probed.offset;

@@ -11,10 +11,10 @@ import { MAX_ANNOUNCED_UNITS, type TokenFault } from '#evidence/device-reports.j
 import { readUnitCertificate } from '#evidence/time-stamp-token.js';
 import type { DeviceStateMessage } from '#platform/wire/messages.js';
 import type { SignerVerdict } from './signers.js';
-import { tsaDown, type Finding } from './status.js';
+import { tsaDown, type AgentFinding } from './status.js';
 import type { TsaCondition } from './token-check.js';
 
-export const finding = (level: Finding['level'], code: string, message: string): Finding => ({
+export const finding = (level: AgentFinding['level'], code: string, message: string): AgentFinding => ({
   level,
   code,
   message,
@@ -38,7 +38,7 @@ const ANNOUNCE = 'run taa-agent announce with its certificate, and have the oper
 export const IF_NO_TSA =
   'If this host runs no TSA, set plainClock: true, and have it registered as a plain clock';
 
-const signerFindings: Partial<Record<SignerVerdict, Finding>> = {
+const signerFindings: Partial<Record<SignerVerdict, AgentFinding>> = {
   unregistered: finding(
     'problem',
     'SIGNER_UNREGISTERED',
@@ -56,7 +56,7 @@ const signerFindings: Partial<Record<SignerVerdict, Finding>> = {
   ),
 };
 
-export function tokenFindings(facts: TokenFacts): readonly Finding[] {
+export function tokenFindings(facts: TokenFacts): readonly AgentFinding[] {
   const { device, tsa, awaitedUnits, unrecordedFaults } = facts;
   const findings = [...unitFindings(facts), ...(tsa === null ? [] : tsaFindings(tsa)), ...endFindings(facts)];
   if (awaitedUnits.length > 0) {
@@ -79,7 +79,7 @@ export function tokenFindings(facts: TokenFacts): readonly Finding[] {
 }
 
 /** From the order on, because joining another TAA takes weeks. After the end, the closed interlock says what is left to do. */
-function endFindings({ device, isPlainClock }: TokenFacts): readonly Finding[] {
+function endFindings({ device, isPlainClock }: TokenFacts): readonly AgentFinding[] {
   if (device?.serviceEnd === undefined || device.serviceEnded === true) return [];
   const end = formatUtc(device.serviceEnd, builtinLeapTable).replace(/\.\d+/, '');
   const advice =
@@ -90,7 +90,7 @@ function endFindings({ device, isPlainClock }: TokenFacts): readonly Finding[] {
 }
 
 /** A right token cannot be told from one that a wrong clock dated to the same time. @param now TAI ns */
-export function doubtFindings(reported: readonly TokenFault[], now: bigint | null): readonly Finding[] {
+export function doubtFindings(reported: readonly TokenFault[], now: bigint | null): readonly AgentFinding[] {
   const fault = reported.findLast(({ from, until }) => now !== null && from <= now && now <= until);
   if (fault === undefined) return [];
   const end = formatUtc(taiNs(fault.until), builtinLeapTable);
@@ -104,13 +104,13 @@ export function doubtFindings(reported: readonly TokenFault[], now: bigint | nul
 }
 
 /** Kept apart from the findings about tokens, whose alert would wake somebody at each restart of the TSA. */
-export function outageFindings(cause: string | undefined): readonly Finding[] {
+export function outageFindings(cause: string | undefined): readonly AgentFinding[] {
   if (cause === undefined) return [];
   const { code, reason, remedy } = tsaDown(cause);
   return [finding('problem', code, `${reason}; ${remedy}`)];
 }
 
-const siteFindings: Partial<Record<SecondSite, readonly Finding[]>> = {
+const siteFindings: Partial<Record<SecondSite, readonly AgentFinding[]>> = {
   unreachable: [
     finding(
       'note',
@@ -127,7 +127,7 @@ const siteFindings: Partial<Record<SecondSite, readonly Finding[]>> = {
   ],
 };
 
-export const secondSiteFindings = (result: SecondSite): readonly Finding[] => siteFindings[result] ?? [];
+export const secondSiteFindings = (result: SecondSite): readonly AgentFinding[] => siteFindings[result] ?? [];
 
 interface RecordingFacts extends TokenLogStatus {
   /** A registered unit records its tokens, but the agent does not see them. */
@@ -145,7 +145,7 @@ export function recordingFindings({
   expired,
   unchecked,
   unlistedUntil,
-}: RecordingFacts): readonly Finding[] {
+}: RecordingFacts): readonly AgentFinding[] {
   return [
     lacksGate &&
       finding(
@@ -192,7 +192,7 @@ const plainClockWithUnit = finding(
   'the configuration says plainClock, but the TAA has registered a time-stamping unit for this device; remove plainClock if this host runs a TSA, or have the unit removed',
 );
 
-function unitFindings({ device, isPlainClock, now }: TokenFacts): readonly Finding[] {
+function unitFindings({ device, isPlainClock, now }: TokenFacts): readonly AgentFinding[] {
   if (isPlainClock === true) return (device?.registered.length ?? 0) > 0 ? [plainClockWithUnit] : [];
   if (device === null)
     return [
@@ -223,7 +223,12 @@ function unitFindings({ device, isPlainClock, now }: TokenFacts): readonly Findi
     : [];
 }
 
-function tsaFindings({ probing, sightings, lastRound, hasWrongTokens }: TsaCondition): readonly Finding[] {
+function tsaFindings({
+  probing,
+  sightings,
+  lastRound,
+  hasWrongTokens,
+}: TsaCondition): readonly AgentFinding[] {
   const findings = [...new Set(sightings.flatMap(({ verdict }) => signerFindings[verdict] ?? []))];
   if (lastRound === 'good' || lastRound === 'wrong') return findings;
   const cause = {

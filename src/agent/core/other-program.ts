@@ -4,7 +4,7 @@
  */
 
 import { finding } from './findings.js';
-import type { Finding, Statistics } from './status.js';
+import type { AgentFinding, Statistics } from './status.js';
 
 const AUDITS_TO_END = 3;
 
@@ -19,7 +19,7 @@ export class OtherProgramWatch {
   #last: { readonly atMs: number; readonly passes: number } | null = null;
   #passes = 0;
 
-  get findings(): readonly Finding[] {
+  get findings(): readonly AgentFinding[] {
     return this.#last !== null && this.#passes - this.#last.passes < AUDITS_TO_END ? [SHARED] : [];
   }
 

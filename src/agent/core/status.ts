@@ -137,7 +137,7 @@ export interface Statistics {
 }
 
 /** `problem`: it is wrong. `note`: it cannot be seen from here, or is not wrong yet, so somebody has to look. */
-export interface Finding {
+export interface AgentFinding {
   readonly level: 'ok' | 'note' | 'problem';
   readonly code: string;
   readonly message: string;
@@ -147,7 +147,7 @@ export interface Finding {
 export interface TokenStatus {
   /** What a wrong probe has closed: the gate or, if there is none, the TSA itself. */
   readonly closed: 'gate' | 'tsa' | null;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly AgentFinding[];
   /** Why the TSA behind the gate is down; absent unless it is. */
   readonly outage?: string | undefined;
   /** Null unless the gate must record each token. */

@@ -27,7 +27,7 @@ import {
   serviceStatus,
   statusAt,
   statusWords,
-  type Finding,
+  type AgentFinding,
   type Snapshot,
   type TokenStatus,
 } from '../core/status.js';
@@ -66,9 +66,9 @@ export class TokenMonitor {
   #now: bigint | null = null;
   /** When the count of recorded tokens last rose, or none waited. */
   #progress = { recorded: -1, atMs: 0 };
-  #findings: readonly Finding[] = [];
+  #findings: readonly AgentFinding[] = [];
   /** Why the agent is closed, as a finding for `taa-agent check`. */
-  #closure: Finding | null = null;
+  #closure: AgentFinding | null = null;
   #loggedCodes: readonly string[] = [];
   /** Null unless it runs. */
   #cancelTimer: (() => void) | null = null;
@@ -215,7 +215,7 @@ export class TokenMonitor {
     if (wrongTokens !== undefined) this.#ports.client.reportWrongTokens(wrongTokens);
   }
 
-  #recordingFindings(device: DeviceStateMessage | null): readonly Finding[] {
+  #recordingFindings(device: DeviceStateMessage | null): readonly AgentFinding[] {
     const [tokenLog, atMs] = [this.#ports.client.tokenLog(), this.#ports.timers.nowMs()];
     const { waiting, recorded } = tokenLog;
     if (waiting === 0 || recorded !== this.#progress.recorded) this.#progress = { recorded, atMs };
@@ -241,7 +241,7 @@ export class TokenMonitor {
     this.#watch = hasGate ? null : new ClockWatch(stored.unchecked ?? null, this.#ports.uptime);
   }
 
-  #logChanges(findings: readonly Finding[]): void {
+  #logChanges(findings: readonly AgentFinding[]): void {
     const codes = findings.map(({ code }) => code);
     for (const { level, code, message } of findings)
       if (!this.#loggedCodes.includes(code))
@@ -253,7 +253,7 @@ export class TokenMonitor {
   }
 
   /** After a crash before the write, the next start finds a lasting fault again, and dates it from an earlier probe or comparison. */
-  #save(findings: readonly Finding[] | null): void {
+  #save(findings: readonly AgentFinding[] | null): void {
     this.#writer.save({
       probing: this.probing,
       ...this.#reports,

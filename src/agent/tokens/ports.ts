@@ -9,7 +9,7 @@ import type { TsaResult } from '../core/availability.js';
 import type { UncheckedPeriod } from '../core/clock-watch.js';
 import type { ProbingState } from '../core/probing.js';
 import type { WaitingReports } from '../core/reports.js';
-import type { AgentStatus, Finding, Snapshot } from '../core/status.js';
+import type { AgentStatus, AgentFinding, Snapshot } from '../core/status.js';
 import type { TsaCondition } from '../core/token-check.js';
 import type { Log } from '../log.js';
 
@@ -35,7 +35,7 @@ export interface TokenState extends WaitingReports {
   readonly doubted?: readonly TokenFault[];
   readonly unchecked?: UncheckedPeriod | null;
   /** Null once the agent has stopped. */
-  readonly findings: readonly Finding[] | null;
+  readonly findings: readonly AgentFinding[] | null;
   /** POSIX milliseconds. */
   readonly writtenMs: number;
 }

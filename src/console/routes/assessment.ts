@@ -7,7 +7,7 @@ import {
   troublesOf,
   type DeviceTrouble,
 } from '#operations/cluster-client/device-troubles.js';
-import type { Finding } from '#operations/operator/doctor/finding.js';
+import type { DoctorFinding } from '#operations/operator/doctor/finding.js';
 import type { Cause } from '#operations/operator/doctor/folding.js';
 import { leaderOf, summarise, type Summary } from '#operations/operator/doctor/summary.js';
 import { MOST_NAMED } from '#operations/operator/doctor/tsa-names.js';
@@ -77,7 +77,7 @@ export function assess(
   const summary = staff && summaryOf(survey, devices, staff);
   const causes =
     summary?.causes.filter(({ message }) => staff?.restatedWarnings.includes(message) !== true) ?? [];
-  const groups = (state: Finding['state']): readonly FindingGroup[] =>
+  const groups = (state: DoctorFinding['state']): readonly FindingGroup[] =>
     grouped(causes.filter((each) => each.state === state));
   const concerns: readonly Concern[] = [
     ...[...groups('problem'), ...groups('notChecked')].map(

@@ -2,7 +2,7 @@
 
 import { hexOf } from '#base/bytes.js';
 import { posixLabel } from '#base/calendar.js';
-import type { Finding } from '#reporting/compliance/core/finding.js';
+import type { CriterionFinding } from '#reporting/compliance/core/finding.js';
 import { schemes } from '#reporting/compliance/core/schemes/index.js';
 import { rowsOf, tasksOf } from '#reporting/compliance/core/table.js';
 import { gatherTable } from '#reporting/compliance/gather.js';
@@ -110,7 +110,15 @@ async function fetchCriteria({ connection }: ClusterAccess): Promise<api.Criteri
   const { facts, find, deviceNames: names } = await clusterComplianceSource(connection);
   const named = (text: string): string => withDeviceNames(text, names);
   const table = await gatherTable(schemes['japan-taa'], facts, find);
-  const shown = ({ colour, says, remedy, records, entries, basis, signers }: Finding): api.Finding => ({
+  const shown = ({
+    colour,
+    says,
+    remedy,
+    records,
+    entries,
+    basis,
+    signers,
+  }: CriterionFinding): api.FindingView => ({
     basis,
     signers,
     colour,

@@ -1,11 +1,9 @@
 /** The languages of the console. */
 
-import type { Language } from '../../base/language.js';
+import type { Bilingual, Language } from '../../base/language.js';
 
 export const languages = ['en', 'ja'] as const;
-export type { Language };
-
-export type Bilingual<Words> = Readonly<Record<Language, Words>>;
+export type { Bilingual, Language };
 
 /** Makes the compiler report a message that only one language has. */
 export const bilingual = <Words>(messages: {

@@ -5,10 +5,9 @@ import { formatNs } from '#base/time/duration-text.js';
 import { builtinLeapTable, type LeapTable } from '#base/time/leap-table.js';
 import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
 import { formatJst, formatUtc } from '#base/time/utc-label.js';
-import type { Language } from '#base/language.js';
+import type { Bilingual } from '#base/language.js';
 
-/** A message in both languages, kept side by side so that neither is forgotten when the other changes. */
-export type Bilingual = Readonly<Record<Language, string>>;
+export type { Bilingual };
 
 export const bilingual = (en: string, ja: string): Bilingual => ({ en, ja });
 export const untranslated = (text: string): Bilingual => bilingual(text, text);

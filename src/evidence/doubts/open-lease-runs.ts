@@ -37,7 +37,7 @@ import {
 
 type Run = Omit<FailureRun, 'since' | 'until'>;
 
-interface Finding {
+interface WrongClockFinding {
   readonly device: string;
   /** The run that it begins, unless it continues one. */
   readonly run: Run;
@@ -192,7 +192,7 @@ export function afterWrongTokens(clocks: readonly UnitClock[], leaf: number, rec
   return afterFinding(clocks[0], { device, run, seen: field('at'), time, limit: REPORT_MARGIN });
 }
 
-function afterFinding(clock: UnitClock | undefined, finding: Finding): ClockChange {
+function afterFinding(clock: UnitClock | undefined, finding: WrongClockFinding): ClockChange {
   const { device, seen, time } = finding;
   const last = clock?.run;
   const earlier = last !== undefined && !areFarApart(last, finding.run) ? last : undefined;
@@ -215,7 +215,7 @@ function afterFinding(clock: UnitClock | undefined, finding: Finding): ClockChan
   };
 }
 
-const continued = (earlier: Run, { run, limit }: Finding): Run => ({
+const continued = (earlier: Run, { run, limit }: WrongClockFinding): Run => ({
   ...earlier,
   ...widened(earlier, run, limit),
   ...(run.began < earlier.began && { began: run.began, failingSince: earlier.failingSince ?? earlier.began }),

@@ -1,6 +1,6 @@
 /** The ways in which a whole node is missing. No node reports these: they follow from what the operator and all peers hear of it. */
 
-import type { Bilingual } from './catalogue.js';
+import type { Bilingual } from '#base/language.js';
 
 export type Absence = 'refuses' | 'silent' | 'hidden' | 'cutOff' | 'unconnected' | 'noMember';
 

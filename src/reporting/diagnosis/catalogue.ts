@@ -3,7 +3,7 @@
  * read this catalogue, and test/quick/reporting/diagnosis holds the alerts and the codes that nodes log against it.
  */
 
-import type { Language } from '#base/language.js';
+import type { Bilingual, Language } from '#base/language.js';
 import { clocks } from './areas/clocks.js';
 import { cluster, links, versions } from './areas/cluster.js';
 import { expiry, signers } from './areas/keys.js';
@@ -24,8 +24,6 @@ export const declarationOf = (code: string): Declaration | undefined =>
 
 /** A node's sentence about an alarm or an impairment begins with its code, also where the subject is only the word of a monitor. */
 export const codeIn = (sentence: string): string | undefined => /^([A-Z_]+): /.exec(sentence)?.[1];
-
-export type Bilingual = Readonly<Record<Language, string>>;
 
 const LINK = /\[([^\]]+)\]\(([^)#]*)[^)]*\)/g;
 

@@ -8,7 +8,7 @@ import { lookAhead } from './look-ahead.js';
 import { judgeDocument } from './result.js';
 import { isCovered, type CheckRow, type DocumentResult } from './rows.js';
 import type { DocumentFile } from './source.js';
-import { isStamp, type Finding, type FoundStamp } from './stamp.js';
+import { isStamp, type StampFinding, type FoundStamp } from './stamp.js';
 
 /** The options of `checkDocuments`: the period whose stamps are checked, which stamps count, and a callback for progress. */
 export interface CheckOptions {
@@ -123,7 +123,7 @@ const datesOf = (since: TaiNs, rows: readonly CheckRow[]): readonly TaiNs[] => [
 
 /** Spares a slow judge the documents that the period hides whatever it says. */
 async function needNoVerdict(
-  stamps: readonly (Finding & FoundStamp)[],
+  stamps: readonly (StampFinding & FoundStamp)[],
   { knowsSigner }: TokenJudge,
 ): Promise<boolean> {
   for (const { token, later } of stamps)

@@ -11,7 +11,7 @@ import { Digests } from './pairing/digests.js';
 import { pairFiles } from './pairing/pairs.js';
 import type { DocumentWarning, PackedFile } from './rows.js';
 import { withOpenFile, type DocumentFile } from './source.js';
-import { isStamp, type Finding } from './stamp.js';
+import { isStamp, type StampFinding } from './stamp.js';
 import { counted } from './table.js';
 import { notSearched, warningsOfContents } from './warnings.js';
 
@@ -20,7 +20,7 @@ export interface ExaminedFile extends Examined {
   /** If it is a stamped ZIP file. */
   readonly contents?: readonly PackedFile[];
   /** If it lies in a stamped ZIP file. */
-  readonly stampsOfZip?: readonly Finding[];
+  readonly stampsOfZip?: readonly StampFinding[];
 }
 
 interface Options {

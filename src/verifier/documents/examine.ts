@@ -27,7 +27,7 @@ import {
   isFinding,
   isStamp,
   type BareSignature,
-  type Finding,
+  type StampFinding,
   type Found,
 } from './stamp.js';
 import { notSearched, warningsOfSignature } from './warnings.js';
@@ -48,7 +48,7 @@ export interface Examination {
 }
 
 export interface Examined {
-  readonly findings: readonly Finding[];
+  readonly findings: readonly StampFinding[];
   readonly signatures?: readonly BareSignature[];
   /** Those that do not come from `findings`. */
   readonly warnings?: readonly DocumentWarning[];
@@ -79,7 +79,7 @@ export async function examineDocument(
         ? await examineSource(file.name, source).catch((error: unknown) => [outcomeOfError(error)])
         : [];
       const [outer, inner] = [beside.filter(isFinding), inside.filter(isFinding)];
-      const isMoot = (finding: Finding): boolean =>
+      const isMoot = (finding: StampFinding): boolean =>
         outer.some(isStamp) ? lacksOnlyStamp(finding) : isUnopened(finding) && inner.length > 1;
       const bare = (await examineLinks(bareLinks, { file, source, digests })).flatMap(asBareSignature);
       const signedEnds = inside.filter(isOfSignature).map(({ revisionEnd = source.size }) => revisionEnd);
@@ -117,14 +117,14 @@ const asBareSignature = (found: Found): readonly BareSignature[] =>
   isBareSignature(found) ? [found] : isStamp(found) ? [] : [{ comparison: 'impossible' }];
 
 /** Such a finding does not matter if a stamp covers the file from outside. */
-export const lacksOnlyStamp = (finding: Finding): boolean =>
+export const lacksOnlyStamp = (finding: StampFinding): boolean =>
   isUnopened(finding) ||
   finding === outcomes.notPdf ||
   (!isStamp(finding) && finding.answer === 'unstampedBytes');
 
-const isUnopened = (finding: Finding): boolean => !isStamp(finding) && finding.answer === 'notOpened';
+const isUnopened = (finding: StampFinding): boolean => !isStamp(finding) && finding.answer === 'notOpened';
 
-const unopenedOf = (finding: Finding): readonly Bilingual[] =>
+const unopenedOf = (finding: StampFinding): readonly Bilingual[] =>
   isStamp(finding) || finding.unopened === undefined ? [] : [finding.unopened];
 
 /** Also for a stamp that cannot be read, since damaging a stamp must not hide an edit after it. */

@@ -15,11 +15,11 @@ import type { Examined } from './examine.js';
 import type { TokenJudge } from '#evidence/answer/token-verdict.js';
 import { isCovered, type CheckRow, type DocumentResult, type RowAnswer } from './rows.js';
 import { judgeClock, rowOf, type JudgedFinding } from './stamp-row.js';
-import { isStamp, type Finding, type Found } from './stamp.js';
+import { isStamp, type StampFinding, type Found } from './stamp.js';
 import { gravestFirst, timeText } from './table.js';
 import { distinctWarnings, stolenKey, versionToCompare, warningsOfFinding } from './warnings.js';
 
-const laterVerdict = ({ later }: Finding): string => later?.verdict ?? 'unchanged';
+const laterVerdict = ({ later }: StampFinding): string => later?.verdict ?? 'unchanged';
 
 /** @param examined with at least one finding @throws only what `judge` throws */
 export async function judgeDocument(
@@ -94,7 +94,7 @@ export async function judgeDocument(
 }
 
 /** A stamp that the judge cannot answer yet fails its document, because its answer may turn out to be No. */
-async function withClock(finding: Finding, judge: TokenJudge, demandsConfirmed: boolean) {
+async function withClock(finding: StampFinding, judge: TokenJudge, demandsConfirmed: boolean) {
   try {
     return { finding, clock: await judgeClock(finding, judge, demandsConfirmed) };
   } catch (error) {

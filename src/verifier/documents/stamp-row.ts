@@ -15,7 +15,7 @@ import { inHolderTerms } from './holder-terms.js';
 import { forgedToken, type TokenJudge } from '#evidence/answer/token-verdict.js';
 import { algorithmNotJudged, outcomes } from './outcomes.js';
 import { isCovered, type CheckRow, type Integrity, type Outcome, type RowAnswer } from './rows.js';
-import { faultOf, isStamp, type Finding } from './stamp.js';
+import { faultOf, isStamp, type StampFinding } from './stamp.js';
 
 export interface JudgedFinding {
   readonly row: Required<CheckRow>;
@@ -35,7 +35,7 @@ type ClockVerdict = Partial<Omit<DemandedVerdict, 'answer'>> & {
 
 /** Null if the time does not matter, because the finding is no stamp of this document. */
 export async function judgeClock(
-  finding: Finding,
+  finding: StampFinding,
   judge: TokenJudge,
   demandsConfirmed: boolean,
 ): Promise<ClockVerdict | null> {
@@ -46,7 +46,7 @@ export async function judgeClock(
   return isCovered(verdict.answer) ? verdict : { ...verdict, reason: inHolderTerms(verdict.reason) };
 }
 
-function isUnjudged(finding: Finding, clock: ClockVerdict | null): boolean {
+function isUnjudged(finding: StampFinding, clock: ClockVerdict | null): boolean {
   if (clock?.answer === 'noEvidence') return true;
   if (clock !== null && speaksAgainst(clock)) return false;
   if (faultOf(finding)?.isUnjudged === true) return true;
@@ -77,7 +77,7 @@ const additionNames: Readonly<Record<Addition, Bilingual>> = {
   metadata: bilingual('metadata', 'メタデータ'),
 };
 
-function additionsOf({ later }: Finding): Bilingual | undefined {
+function additionsOf({ later }: StampFinding): Bilingual | undefined {
   const names = later?.verdict === 'unchanged' ? later.additions.map((one) => additionNames[one]) : [];
   if (names.length === 0) return undefined;
   return bilingual(
@@ -87,7 +87,7 @@ function additionsOf({ later }: Finding): Bilingual | undefined {
 }
 
 /** What speaks against the document that people see; null if it is the stamped one. */
-function documentFault(finding: Finding, hasGoodStamp: boolean): Outcome | null {
+function documentFault(finding: StampFinding, hasGoodStamp: boolean): Outcome | null {
   const [fault, { later }] = [faultOf(finding), finding];
   if (later === undefined || later.verdict === 'unchanged') return fault;
   if ('reason' in later) return { answer: later.verdict, reason: later.reason };
@@ -128,7 +128,7 @@ const leads: Partial<Record<Integrity, Bilingual>> = {
 /** @param hasGoodStamp whether any stamp with a yes covers the document as it is now */
 export function rowOf(
   document: string,
-  finding: Finding,
+  finding: StampFinding,
   clock: ClockVerdict | null,
   hasGoodStamp: boolean,
 ): JudgedFinding {

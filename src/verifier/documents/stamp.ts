@@ -52,22 +52,22 @@ interface Place {
   readonly remark?: Bilingual | undefined;
 }
 
-export type Finding = (FoundStamp | Fault) & Place;
+export type StampFinding = (FoundStamp | Fault) & Place;
 
 /** A signature without a time-stamp. It dates nothing, and so gets no row, but it may show an edit. */
 export interface BareSignature extends Place {
   readonly comparison: 'matches' | 'differs' | 'impossible';
 }
 
-export type Found = Finding | BareSignature;
+export type Found = StampFinding | BareSignature;
 
 export const isBareSignature = (found: Found): found is BareSignature => 'comparison' in found;
-export const isFinding = (found: Found): found is Finding => !isBareSignature(found);
+export const isFinding = (found: Found): found is StampFinding => !isBareSignature(found);
 
-export const isStamp = (finding: Finding): finding is Finding & FoundStamp => 'token' in finding;
+export const isStamp = (finding: StampFinding): finding is StampFinding & FoundStamp => 'token' in finding;
 
 /** Why the finding is no stamp of this document; null if it is one. */
-export const faultOf = (finding: Finding): Fault | null => (isStamp(finding) ? finding.fault : finding);
+export const faultOf = (finding: StampFinding): Fault | null => (isStamp(finding) ? finding.fault : finding);
 
 /** The bytes of the document, or why there are none to compare. */
 export type Subject = Content | Outcome;
@@ -93,7 +93,7 @@ export async function examineToken(
   kind: StampKind,
   bytes: Uint8Array,
   compare: (imprint: Imprint) => Promise<Outcome | null>,
-): Promise<Finding> {
+): Promise<StampFinding> {
   const token = readToken(bytes);
   if ('fault' in token) return outcomeOfFault(token);
   return { kind, bytes, token, time: token.time, fault: await compare(readTstInfo(token.info)) };

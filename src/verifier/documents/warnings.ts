@@ -8,7 +8,7 @@ import type { TaiNs } from '#base/time/types.js';
 import { bidiIsolate, bilingual, type Bilingual } from '#evidence/answer/text.js';
 import { addTo } from './names.js';
 import type { DocumentWarning } from './rows.js';
-import { faultOf, isStamp, type BareSignature, type Finding } from './stamp.js';
+import { faultOf, isStamp, type BareSignature, type StampFinding } from './stamp.js';
 import { counted, timeText } from './table.js';
 
 const warning = (code: DocumentWarning['code'], en: string, ja: string): DocumentWarning => ({
@@ -70,7 +70,7 @@ const pictures = [
   ),
 ];
 
-function ofPictures(earlier: Finding | BareSignature, time: TaiNs | null): readonly DocumentWarning[] {
+function ofPictures(earlier: StampFinding | BareSignature, time: TaiNs | null): readonly DocumentWarning[] {
   const { later, revisionEnd = 0 } = earlier;
   if (later?.verdict !== 'visibleSignature') return [];
   const { en, ja } = versionToCompare(revisionEnd, time);
@@ -97,7 +97,7 @@ export function warningsOfSignature(signature: BareSignature): readonly Document
 }
 
 /** For a finding that does not fail its document. */
-export function warningsOfFinding(finding: Finding): readonly DocumentWarning[] {
+export function warningsOfFinding(finding: StampFinding): readonly DocumentWarning[] {
   const fault = faultOf(finding);
   return [
     ...(fault === null || fault.hidesNoEdit === true ? [] : [notCompared]),

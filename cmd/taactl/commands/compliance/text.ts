@@ -1,7 +1,12 @@
 /** Renders the compliance table for a terminal. */
 
 import { posixLabel } from '#base/calendar.js';
-import { bases, basisMessages, type Colour, type Finding } from '#reporting/compliance/core/finding.js';
+import {
+  bases,
+  basisMessages,
+  type Colour,
+  type CriterionFinding,
+} from '#reporting/compliance/core/finding.js';
 import {
   colourAt,
   countOf,
@@ -19,10 +24,10 @@ import type { Language } from '#base/language.js';
 /** Red is in capitals, so that it stands out without colours. */
 const colourText = (colour: Colour | null): string => (colour === 'red' ? 'RED' : (colour ?? '-'));
 
-const evidenceOf = ({ entries, records }: Finding): string =>
+const evidenceOf = ({ entries, records }: CriterionFinding): string =>
   [...entries.map((number) => `entry ${number}`), ...records.map((leaf) => `leaf ${leaf}`)].join(', ');
 
-const basisOf = ({ basis, signers }: Finding, language: Language): string =>
+const basisOf = ({ basis, signers }: CriterionFinding, language: Language): string =>
   basis === null
     ? ''
     : `${basisMessages[basis].name[language]}${signers.length === 0 ? '' : ` (${signers.join(', ')})`}`;

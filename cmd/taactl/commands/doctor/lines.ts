@@ -5,13 +5,13 @@ import { deviceAdvice, gapAdvice, gapMessages } from '#console/view/devices.js';
 import { flat, textOf, type Child } from '#console/view/html.js';
 import { messages } from '#console/view/overview/messages.js';
 import { kindsOf, type DeviceTrouble } from '#operations/cluster-client/device-troubles.js';
-import type { Finding } from '#operations/operator/doctor/finding.js';
+import type { DoctorFinding } from '#operations/operator/doctor/finding.js';
 import type { Cause } from '#operations/operator/doctor/folding.js';
 import type { Summary } from '#operations/operator/doctor/summary.js';
 import { someNames } from '#operations/operator/doctor/tsa-names.js';
 import { areas, type Area } from '#reporting/diagnosis/declaration.js';
 
-type Shown = Finding & Pick<Cause, 'absence'>;
+type Shown = DoctorFinding & Pick<Cause, 'absence'>;
 
 const prefixes = { problem: '', notChecked: 'not checked: ', note: 'note: ' } as const;
 
@@ -69,7 +69,8 @@ export function messageText(
   const shown = (isWide ? findings : causes).filter(
     ({ declared }) => command === 'doctor' || declared.lifetime.kind !== 'setUp',
   );
-  const inState = (wanted: Finding['state']) => findingLines(shown.filter(({ state }) => state === wanted));
+  const inState = (wanted: DoctorFinding['state']) =>
+    findingLines(shown.filter(({ state }) => state === wanted));
   const lines = [
     ...inState('problem'),
     ...troubles.map((trouble) => [troubleLine(trouble), ['tsas']] as const),

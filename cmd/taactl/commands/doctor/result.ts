@@ -1,10 +1,10 @@
 /** What `taactl doctor` tells a program: its JSON and its exit code. */
 
 import { exitCodes } from '#operations/cluster-client/errors.js';
-import { stateOf, type Finding } from '#operations/operator/doctor/finding.js';
+import { stateOf, type DoctorFinding } from '#operations/operator/doctor/finding.js';
 import { areas } from '#reporting/diagnosis/declaration.js';
 
-export const doctorJson = (findings: readonly Finding[]) => ({
+export const doctorJson = (findings: readonly DoctorFinding[]) => ({
   state: stateOf(findings),
   areas: Object.fromEntries(
     areas.map((area) => [area, stateOf(findings.filter((each) => each.area === area))]),
@@ -23,4 +23,4 @@ const exitCodeByState = {
   notChecked: exitCodes.notFullyChecked,
 };
 
-export const doctorExitCode = (findings: readonly Finding[]) => exitCodeByState[stateOf(findings)];
+export const doctorExitCode = (findings: readonly DoctorFinding[]) => exitCodeByState[stateOf(findings)];

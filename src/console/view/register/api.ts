@@ -51,7 +51,7 @@ export type Colour = 'green' | 'amber' | 'red';
 
 export type Basis = 'observed' | 'signed' | 'declared';
 
-export interface Finding {
+export interface FindingView {
   readonly basis: Basis | null;
   readonly signers: readonly string[];
   readonly colour: Colour;
@@ -67,7 +67,7 @@ export interface Criterion {
   readonly colour: Colour;
   /** The weakest kind of its evidence. */
   readonly basis: Basis | null;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly FindingView[];
 }
 
 export interface Criteria {
@@ -76,7 +76,7 @@ export interface Criteria {
   readonly time: string | null;
   readonly sections: readonly { readonly title: Bilingual<string>; readonly rows: readonly Criterion[] }[];
   /** The distinct findings that are not green, in the order in which to fix them. */
-  readonly tasks: readonly (Finding & {
+  readonly tasks: readonly (FindingView & {
     readonly rows: readonly string[];
     readonly lacksDocument: boolean;
   })[];

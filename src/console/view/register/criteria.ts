@@ -3,7 +3,7 @@
 import { h, untrustedText, type Child } from '../html.js';
 import type { Language } from '../language.js';
 import { badge, card, empty, link, type Tone } from '../components.js';
-import type { Basis, Colour, Criteria, Finding } from './api.js';
+import type { Basis, Colour, Criteria, FindingView } from './api.js';
 import { messages } from './messages.js';
 
 const tones = { green: 'good', amber: 'warn', red: 'bad' } as const satisfies Record<Colour, Tone>;
@@ -39,7 +39,7 @@ const commands = (lines: readonly string[]): Child =>
 
 /** @param rows the criteria that it bears on */
 function findingItem(
-  { colour, says, remedy, records, entries, basis, signers }: Finding,
+  { colour, says, remedy, records, entries, basis, signers }: FindingView,
   language: Language,
   rows: readonly string[] = [],
 ): Child {

@@ -2,7 +2,7 @@
 
 import { hexOf } from '#base/bytes.js';
 import { factsOf, type ClusterFacts } from '#reporting/compliance/core/cluster-facts.js';
-import { colours, dateOf, type Finding } from '#reporting/compliance/core/finding.js';
+import { colours, dateOf, type CriterionFinding } from '#reporting/compliance/core/finding.js';
 import { schemes } from '#reporting/compliance/core/schemes/index.js';
 import { colourAt, countOf, rowsOf, tasksOf, type Table } from '#reporting/compliance/core/table.js';
 import { gatherTable, type FindRecords } from '#reporting/compliance/gather.js';
@@ -29,7 +29,7 @@ export interface DueEntry {
   readonly kind: string;
   /** A registered name; empty if nobody is responsible, or the person is suspended or named only in the entry's texts. */
   readonly responsible: string;
-  readonly finding: Finding;
+  readonly finding: CriterionFinding;
 }
 
 export interface Compliance {

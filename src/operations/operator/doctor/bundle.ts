@@ -5,7 +5,7 @@
  */
 
 import type { NodeAnswer } from '../../cluster-client/answers.js';
-import type { Finding } from './finding.js';
+import type { DoctorFinding } from './finding.js';
 import type { Observations } from './findings.js';
 
 const pick = <T, K extends keyof T>(value: T, ...keys: readonly K[]): Pick<T, K> =>
@@ -16,7 +16,7 @@ const answerOf = <T>(answer: NodeAnswer<T> | undefined, allowed: (value: T) => o
 
 export function supportBundle(
   { statuses, clocks, expiry }: Observations,
-  findings: readonly Finding[],
+  findings: readonly DoctorFinding[],
 ): object {
   return {
     findings: findings

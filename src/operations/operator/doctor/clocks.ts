@@ -8,7 +8,7 @@ import { MINUTE, NS_PER_MS } from '#base/time/types.js';
 import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { describeStandard } from '../standard-text.js';
-import { found, type Finding } from './finding.js';
+import { found, type DoctorFinding } from './finding.js';
 
 type Status = GetStatusResponse__Output;
 
@@ -46,7 +46,7 @@ function describeWideBound(clock: GetClockResponse__Output): string {
 export function clockFindings(
   { node, nodes }: Pick<Status, 'node' | 'nodes'>,
   clock: GetClockResponse__Output,
-): readonly Finding[] {
+): readonly DoctorFinding[] {
   const kind = nodes.find((member) => member.node === node)?.kind;
   const { standard } = clock;
   return [
@@ -66,7 +66,7 @@ function stateFindings(
   node: string,
   kind: string | undefined,
   clock: GetClockResponse__Output,
-): readonly Finding[] {
+): readonly DoctorFinding[] {
   if (isInBriefHoldover(clock)) {
     const outlook = isInOutage(clock) ? `${describeOutage(clock)}; it then stops` : describeWideBound(clock);
     return [found('holdover', node, `its clock has been in holdover for less than ten minutes${outlook}`)];
@@ -87,7 +87,7 @@ function stateFindings(
 function sourceFindings(
   node: string,
   source: GetClockResponse__Output['sources'][number],
-): readonly Finding[] {
+): readonly DoctorFinding[] {
   const { name, role, address, reach, unanswered, rejected, refusals } = source;
   const denied = refusals.flatMap((refusal) => (refusal.denied ? [refusal.address] : []));
   // The node's own finding CLOCK_DENIED names the cause, which is not the firewall.
@@ -115,7 +115,7 @@ const isLoopback = (address: string): boolean => address.startsWith('127.') || a
 export function standardsNotes(
   members: Status['nodes'],
   clocks: readonly GetClockResponse__Output[],
-): readonly Finding[] {
+): readonly DoctorFinding[] {
   const used = clocks.flatMap(({ node, site, sources }) =>
     sources.flatMap(({ role, address }) => (role === 'standard' ? [{ node, site, address }] : [])),
   );
@@ -143,7 +143,7 @@ export function standardsNotes(
 }
 
 /** What the monitors that answer would notice of a false reference. */
-function monitorsNote(node: string, clock: GetClockResponse__Output): Finding {
+function monitorsNote(node: string, clock: GetClockResponse__Output): DoctorFinding {
   const heard = clock.sources
     .filter(({ role, authenticated, reach }) => role === 'monitor' && authenticated && reach !== 0)
     // A monitor that answered while the clock had no time was not compared. Half its round trip is the least that it leaves open.

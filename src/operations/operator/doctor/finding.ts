@@ -1,9 +1,10 @@
 /** One finding of the diagnosis that `taactl doctor`, `taactl status` and the console share. src/reporting/diagnosis declares its kind. */
 
-import { catalogue, wordingOf, type Bilingual, type FindingName } from '#reporting/diagnosis/catalogue.js';
+import type { Bilingual } from '#base/language.js';
+import { catalogue, wordingOf, type FindingName } from '#reporting/diagnosis/catalogue.js';
 import { areas, type Area, type Declaration, type Severity } from '#reporting/diagnosis/declaration.js';
 
-export interface Finding {
+export interface DoctorFinding {
   readonly area: Area;
   /** Null if it concerns the whole cluster. */
   readonly node: string | null;
@@ -21,26 +22,26 @@ export interface Finding {
   readonly names: readonly string[];
 }
 
-export const isOneOf = ({ declared }: Finding, ...kinds: readonly FindingName[]): boolean =>
+export const isOneOf = ({ declared }: DoctorFinding, ...kinds: readonly FindingName[]): boolean =>
   kinds.some((kind) => catalogue[kind] === declared);
 
-export const byArea = (findings: readonly Finding[]): readonly Finding[] =>
+export const byArea = (findings: readonly DoctorFinding[]): readonly DoctorFinding[] =>
   areas.flatMap((area) => findings.filter((finding) => finding.area === area));
 
 export type State = Exclude<Severity, 'note'> | 'ok';
 
-export const stateOf = (findings: readonly Finding[]): State =>
+export const stateOf = (findings: readonly DoctorFinding[]): State =>
   (['problem', 'notChecked'] as const).find((wanted) => findings.some(({ state }) => state === wanted)) ??
   'ok';
 
 /** A finding whose sentence already has its remedy, as those of the nodes do. */
-export const reported = (declared: Declaration, node: string | null, message: string): Finding => ({
+export const reported = (declared: Declaration, node: string | null, message: string): DoctorFinding => ({
   ...{ area: declared.area, node, state: declared.severity, code: declared.code, message },
   ...{ declared, ...wordingOf(declared), detail: message, names: node === null ? [] : [node] },
 });
 
 /** @param detail what was found, without a remedy; if empty, the code and the title say it */
-export function found(kind: FindingName | Declaration, node: string | null, detail = ''): Finding {
+export function found(kind: FindingName | Declaration, node: string | null, detail = ''): DoctorFinding {
   const finding = reported(typeof kind === 'string' ? catalogue[kind] : kind, node, detail);
   const { code, title, remedy } = finding;
   const sentences = [detail || `${code}: ${title.en}`, remedy.en.replaceAll('`', '')];

@@ -3,7 +3,8 @@
  * nothing. Whatever a node did not report is `notChecked`, and never `ok`.
  */
 
-import { catalogue, codeIn, declarationOf, type Bilingual } from '#reporting/diagnosis/catalogue.js';
+import type { Bilingual } from '#base/language.js';
+import { catalogue, codeIn, declarationOf } from '#reporting/diagnosis/catalogue.js';
 import { areas, type Area, type Declaration, type Severity } from '#reporting/diagnosis/declaration.js';
 import { warningLine, type ExpiryWarning } from '#state-machine/expiry/texts.js';
 import { DAY_MS } from '#base/time/types.js';
@@ -18,7 +19,7 @@ import {
 } from '../../cluster-client/answers.js';
 import type { Clock, Status } from '../../cluster-client/survey.js';
 import { clockFindings, standardsNotes } from './clocks.js';
-import { byArea, found, reported, type Finding } from './finding.js';
+import { byArea, found, reported, type DoctorFinding } from './finding.js';
 import { tsaFindings } from './tsas.js';
 
 export interface Observations {
@@ -32,7 +33,7 @@ export const valuesOf = <T>(answers: readonly NodeAnswer<T>[]): readonly T[] =>
   answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
 
 /** In the order of the areas. */
-export function diagnose({ statuses, clocks, expiry }: Observations): readonly Finding[] {
+export function diagnose({ statuses, clocks, expiry }: Observations): readonly DoctorFinding[] {
   const [views, best] = [valuesOf(statuses), bestView(statuses)];
   const members = best?.nodes ?? [];
   const unasked = members.filter(({ node }) => statuses.every((answer) => answer.node !== node));
@@ -59,17 +60,18 @@ export function diagnose({ statuses, clocks, expiry }: Observations): readonly F
 }
 
 /** One cause, such as a node that does not answer, may leave many areas unchecked. */
-const inAreas = (finding: Finding, where: readonly Area[]): readonly Finding[] =>
+const inAreas = (finding: DoctorFinding, where: readonly Area[]): readonly DoctorFinding[] =>
   where.map((area) => ({ ...finding, area }));
 
-const silence = (node: string): Finding => reported(catalogue.noAnswer, node, 'the node does not answer');
+const silence = (node: string): DoctorFinding =>
+  reported(catalogue.noAnswer, node, 'the node does not answer');
 
 /** A code of a later release is kept. An unknown word may be any text, so it is not repeated. */
 const declaredAs = (subject: string): Declaration =>
   declarationOf(subject) ?? { ...catalogue.warning, code: /^[A-Z_]+$/.test(subject) ? subject : 'warning' };
 
 /** The subject decides code and area. If the subject is only the word of a monitor, the sentence may name the fault more exactly. */
-function fromNode(node: string, subject: string, message: string, state: Severity): Finding {
+function fromNode(node: string, subject: string, message: string, state: Severity): DoctorFinding {
   const general = declaredAs(subject);
   const exact = declarationOf(codeIn(message) ?? '') ?? general;
   const peer = /^(?:nothing is heard|the link) from ([^\s:]+)/.exec(message)?.[1];
@@ -79,7 +81,7 @@ function fromNode(node: string, subject: string, message: string, state: Severit
 }
 
 /** The Japanese console folds the node's English message away, and only that message names the file. */
-function withFileInRemedy(finding: Finding): Finding {
+function withFileInRemedy(finding: DoctorFinding): DoctorFinding {
   const { message, remedy } = finding;
   const file = /(?<=[\s'"(])\/[^\s'"`():,;]*[^\s'"`():,;.]/.exec(message)?.[0];
   return file === undefined
@@ -87,7 +89,7 @@ function withFileInRemedy(finding: Finding): Finding {
     : { ...finding, remedy: { ...remedy, ja: `${remedy.ja}${finding.node} の対象ファイル：\`${file}\`` } };
 }
 
-function impairmentFindings({ node, impairments, impairmentDetails }: Status): readonly Finding[] {
+function impairmentFindings({ node, impairments, impairmentDetails }: Status): readonly DoctorFinding[] {
   return impairments.map((reason) => {
     const details = impairmentDetails.filter((detail) => codeIn(detail) === reason);
     const declared = declarationOf(reason);
@@ -105,7 +107,7 @@ function lifeOfAlarm(code: string): number {
 }
 
 /** @param shown the node's other findings, which may already say the same */
-const alarmFindings = ({ node, alarms }: Status, shown: readonly Finding[]): readonly Finding[] =>
+const alarmFindings = ({ node, alarms }: Status, shown: readonly DoctorFinding[]): readonly DoctorFinding[] =>
   alarms
     .filter(({ code, ageSeconds }) => 1000 * Number(ageSeconds) < lifeOfAlarm(code))
     .filter(({ code }) => !shown.some((other) => [other.code, other.declared.code].includes(code)))
@@ -114,7 +116,7 @@ const alarmFindings = ({ node, alarms }: Status, shown: readonly Finding[]): rea
       return fromNode(node, code, message, 'problem');
     });
 
-function nodeFindings(status: Status, clocks: Observations['clocks']): readonly Finding[] {
+function nodeFindings(status: Status, clocks: Observations['clocks']): readonly DoctorFinding[] {
   const { node, warnings, warningSubjects, notes, links } = status;
   const clock = clocks.find((answer) => answer.node === node);
   const problems = [
@@ -142,8 +144,12 @@ function nodeFindings(status: Status, clocks: Observations['clocks']): readonly 
   ];
 }
 
-function omittedChecks({ node, diskSizeBytes, supportsVersion }: Status): readonly Finding[] {
-  const lacking = (feature: Parameters<typeof hasFeature>[1], area: Area, what: string): readonly Finding[] =>
+function omittedChecks({ node, diskSizeBytes, supportsVersion }: Status): readonly DoctorFinding[] {
+  const lacking = (
+    feature: Parameters<typeof hasFeature>[1],
+    area: Area,
+    what: string,
+  ): readonly DoctorFinding[] =>
     hasFeature(supportsVersion, feature)
       ? []
       : inAreas(found('tooOld', node, `its program does not check that ${what}`), [area]);
@@ -170,7 +176,7 @@ export function linkStateOf({ links }: Status, peer: string): 'up' | 'down' | 'u
   return results.every((result) => result === 'LINK_CHECK_OK') ? 'up' : 'unknown';
 }
 
-function linkFindings(status: Status): readonly Finding[] {
+function linkFindings(status: Status): readonly DoctorFinding[] {
   const { node, nodes, links } = status;
   return nodes.flatMap(({ node: peer }) => {
     const [state, link] = [linkStateOf(status, peer), links.find((each) => each.peer === peer)];
@@ -184,9 +190,9 @@ function linkFindings(status: Status): readonly Finding[] {
   });
 }
 
-function clusterFindings(best: Status, statuses: readonly StatusAnswer[]): readonly Finding[] {
+function clusterFindings(best: Status, statuses: readonly StatusAnswer[]): readonly DoctorFinding[] {
   const { criticalSites, criticalSitesByDesign, membershipProblem, warningSubjects } = best;
-  const critical = (kind: Declaration, names: readonly string[], when = ''): readonly Finding[] =>
+  const critical = (kind: Declaration, names: readonly string[], when = ''): readonly DoctorFinding[] =>
     names.length === 0
       ? []
       : [{ ...found(kind, null, `the loss of ${names.join(' or ')} would stop the service${when}`), names }];
@@ -214,7 +220,7 @@ function clusterFindings(best: Status, statuses: readonly StatusAnswer[]): reado
 }
 
 /** One node's backup covers the whole log, so a backup is missing only if every member says that it has none. */
-function missingBackup(views: readonly Status[], members: number): readonly Finding[] {
+function missingBackup(views: readonly Status[], members: number): readonly DoctorFinding[] {
   const without = views.filter(({ backups }) =>
     backups.some(({ kind, ageSeconds }) => kind === 'local' && Number(ageSeconds) < 0),
   );
@@ -225,14 +231,14 @@ function missingBackup(views: readonly Status[], members: number): readonly Find
   return [{ ...finding, detail: '' }];
 }
 
-function mixedVersions(views: readonly Status[]): readonly Finding[] {
+function mixedVersions(views: readonly Status[]): readonly DoctorFinding[] {
   if (new Set(views.map(({ version }) => version)).size <= 1) return [];
   const programs = views.map(({ node, version }) => `${node} ${version}`).join(', ');
   return [found('mixedVersions', null, `the nodes run different programs (${programs})`)];
 }
 
 /** The list of expiries words each of its warnings in both languages. */
-function expiryFinding(warning: ExpiryWarning): Finding {
+function expiryFinding(warning: ExpiryWarning): DoctorFinding {
   const worded = ({ en, ja }: Bilingual, commands: readonly string[] = []): Bilingual => ({
     en: [en.charAt(0).toUpperCase() + en.slice(1), ...commands].join(': '),
     ja: [ja, ...commands].join('：'),

@@ -9,17 +9,17 @@ import type { FindingName } from '#reporting/diagnosis/catalogue.js';
 import { bestView, isLeader } from '../../cluster-client/answers.js';
 import type { Status } from '../../cluster-client/survey.js';
 import { absenceOf, isFailedHandshake } from './absences.js';
-import { found, isOneOf, type Finding } from './finding.js';
+import { found, isOneOf, type DoctorFinding } from './finding.js';
 import { valuesOf, type Observations } from './findings.js';
 
-export interface Cause extends Finding {
+export interface Cause extends DoctorFinding {
   /** Set if a whole node is missing. Title and remedy then name that node. */
   readonly absence?: Absence;
-  readonly consequences: readonly Finding[];
+  readonly consequences: readonly DoctorFinding[];
 }
 
 type Candidate = Omit<Cause, 'consequences'>;
-type Rule = (effect: Finding, cause: Candidate, seen: Observations) => boolean;
+type Rule = (effect: DoctorFinding, cause: Candidate, seen: Observations) => boolean;
 
 export const votersIn = (view: Status | undefined): readonly string[] =>
   view?.nodes.flatMap(({ node, kind, inForce }) => (inForce && kind !== 'standby' ? node : [])) ?? [];
@@ -29,7 +29,7 @@ export const lostNode = ({ absence, node }: Candidate): string | null =>
   absence === undefined || absence === 'hidden' ? null : node;
 
 /** Why a peer refuses a node, as for its certificate, is said in this finding alone. */
-const isRefusalByPeer = ({ message }: Finding): boolean =>
+const isRefusalByPeer = ({ message }: DoctorFinding): boolean =>
   /^nothing is heard from \S+ (?!UNREACHABLE|DEADLINE_EXCEEDED|SHUTTING_DOWN|CANCELLED)/.test(message) ||
   isFailedHandshake(message.replace(reasonInfo('UNREACHABLE').remedy, ''));
 
@@ -65,10 +65,10 @@ const ofWeakVoter: Rule = (effect, cause, { statuses }) =>
     ));
 
 /** The link monitor's sentence without its two nodes; null for any other finding. */
-const faultOf = (finding: Finding): string | null =>
+const faultOf = (finding: DoctorFinding): string | null =>
   isOneOf(finding, 'link') ? (/^the link from \S+ to \S+ ([^:;]+)/.exec(finding.message)?.[1] ?? null) : null;
 
-const isReverseOf = (effect: Finding, cause: Finding): boolean =>
+const isReverseOf = (effect: DoctorFinding, cause: DoctorFinding): boolean =>
   faultOf(cause) !== null &&
   faultOf(cause) === faultOf(effect) &&
   effect.node !== cause.node &&
@@ -139,7 +139,7 @@ const rules = [
 ];
 
 /** A missing node comes first, in the place of its `UNREACHABLE`. */
-function withAbsences(findings: readonly Finding[], { statuses }: Observations): readonly Candidate[] {
+function withAbsences(findings: readonly DoctorFinding[], { statuses }: Observations): readonly Candidate[] {
   const absent = statuses.flatMap((answer): readonly Candidate[] => {
     const { node } = answer;
     const absence = absenceOf(answer, statuses);
@@ -150,12 +150,12 @@ function withAbsences(findings: readonly Finding[], { statuses }: Observations):
         : found('PEER_UNREACHABLE', node);
     return [{ ...finding, ...absenceTexts(node)[absence], absence, names: [] }];
   });
-  const isReplaced = (one: Finding): boolean =>
+  const isReplaced = (one: DoctorFinding): boolean =>
     isOneOf(one, 'UNREACHABLE') && absent.some(({ node }) => node === one.node);
   return [...absent, ...findings.filter((one) => !isReplaced(one))];
 }
 
-export function fold(findings: readonly Finding[], seen: Observations): readonly Cause[] {
+export function fold(findings: readonly DoctorFinding[], seen: Observations): readonly Cause[] {
   const all = withAbsences(findings, seen);
   const problems = all.filter(({ state }) => state === 'problem');
   const parents = new Map<Candidate, Candidate>();

@@ -5,7 +5,7 @@ import type { ServiceVerdict } from '#reporting/diagnosis/verdicts.js';
 import type { Device } from '../../cluster-client/device-summary.js';
 import { troublesOf, type DeviceTrouble } from '../../cluster-client/device-troubles.js';
 import { auditingNodes, servesTime, surveyOf, type Clock, type Survey } from '../../cluster-client/survey.js';
-import { byArea, found, isOneOf, stateOf, type Finding } from './finding.js';
+import { byArea, found, isOneOf, stateOf, type DoctorFinding } from './finding.js';
 import { diagnose, valuesOf, type Observations } from './findings.js';
 import { fold, lostNode, votersIn, type Cause } from './folding.js';
 import { shutDownTsas, withTsaNames } from './tsa-names.js';
@@ -21,7 +21,7 @@ export interface Situation extends Observations {
 export interface Summary {
   readonly verdict: ServiceVerdict;
   /** Every finding, for scripts and `-o wide`. */
-  readonly findings: readonly Finding[];
+  readonly findings: readonly DoctorFinding[];
   readonly causes: readonly Cause[];
   /** What is wrong with single TSAs, unless a cause explains it. */
   readonly troubles: readonly DeviceTrouble[];
@@ -60,14 +60,14 @@ const outageFindings = {
 } as const satisfies Partial<Record<ServiceVerdict, FindingName>>;
 type Outage = keyof typeof outageFindings;
 
-const has = (findings: readonly Finding[], kind: FindingName): boolean =>
+const has = (findings: readonly DoctorFinding[], kind: FindingName): boolean =>
   findings.some((one) => isOneOf(one, kind));
 
 /** Adds what the verdict states to its area, so that no area is ok below a verdict that says otherwise. */
-function withOutage(findings: readonly Finding[], outage: Outage | null): readonly Finding[] {
+function withOutage(findings: readonly DoctorFinding[], outage: Outage | null): readonly DoctorFinding[] {
   if (outage === null) return findings;
   const stated = [found(outageFindings[outage], null), ...(outage === 'noTime' ? [] : [leasesUnknown])];
-  const isTold = ({ area, state }: Finding): boolean =>
+  const isTold = ({ area, state }: DoctorFinding): boolean =>
     findings.some((one) => one.area === area && one.state === state);
   return [...findings, ...stated.filter((one) => !isTold(one))];
 }
@@ -115,7 +115,7 @@ const noAuditingClock = (survey: Survey, holds: (clock: Clock) => boolean): bool
   auditingNodes(survey).length > 0 && !auditingNodes(survey).some(({ clock }) => holds(clock));
 
 /** Null if the cluster has a leader, and knows the time or no longer needs it. */
-function outageOf(survey: Survey, situation: Situation, findings: readonly Finding[]): Outage | null {
+function outageOf(survey: Survey, situation: Situation, findings: readonly DoctorFinding[]): Outage | null {
   const leader = leaderOf(survey);
   if (leader === null || fold(findings, situation).some((cause) => lostNode(cause) === leader))
     return seesMinority(survey) ? 'minority' : 'noMajority';

@@ -3,7 +3,7 @@
 import { catalogue } from '#reporting/diagnosis/catalogue.js';
 import type { Device } from '../../cluster-client/device-summary.js';
 import { commandFor } from '../../cluster-client/device-troubles.js';
-import { found, isOneOf, type Finding } from './finding.js';
+import { found, isOneOf, type DoctorFinding } from './finding.js';
 import type { Cause } from './folding.js';
 
 const IDENTITY = /taa:\/\/[^/\s]+\/client\/([\w.-]*[\w-])/g;
@@ -15,17 +15,17 @@ export const someNames = (names: readonly string[]): string =>
   names.slice(0, MOST_NAMED).join(', ') +
   (names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : '');
 
-const namesIn = ({ message }: Finding): readonly string[] =>
+const namesIn = ({ message }: DoctorFinding): readonly string[] =>
   [...message.matchAll(IDENTITY)].map(([, name = '']) => name);
 
-const isShutDown = (finding: Finding): boolean =>
+const isShutDown = (finding: DoctorFinding): boolean =>
   isOneOf(finding, 'TSA_SHUT_DOWN') && finding.state === 'note';
 
-export const shutDownTsas = (findings: readonly Finding[]): readonly string[] =>
+export const shutDownTsas = (findings: readonly DoctorFinding[]): readonly string[] =>
   [...new Set(findings.filter(isShutDown).flatMap(namesIn))].sort();
 
 /** A node names only the first few TSAs that were shut down, and counts the others. */
-export const hasUnnamedShutDowns = (findings: readonly Finding[]): boolean =>
+export const hasUnnamedShutDowns = (findings: readonly DoctorFinding[]): boolean =>
   findings.some((one) => isShutDown(one) && namesIn(one).length === 0);
 
 function named(cause: Cause, names: readonly string[]): Cause {

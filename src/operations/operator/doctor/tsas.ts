@@ -5,16 +5,19 @@ import type { Device } from '../../cluster-client/device-summary.js';
 import { stateToTell, tallyOf } from '../../cluster-client/device-troubles.js';
 import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { isUnreachable } from '#platform/wire/peers/reach-tally.js';
-import { found, isOneOf, type Finding } from './finding.js';
+import { found, isOneOf, type DoctorFinding } from './finding.js';
 import { hasUnnamedShutDowns, someNames } from './tsa-names.js';
 
 type Status = GetStatusResponse__Output;
 
-export const leasesUnknown: Finding = {
+export const leasesUnknown: DoctorFinding = {
   ...found('noLeaderAnswer', null, 'only a leader surely knows which TSAs have a lease'),
   area: 'tsas',
 };
-export const tsasUnlisted: Finding = { ...found('noAnswer', null, 'no node lists the TSAs'), area: 'tsas' };
+export const tsasUnlisted: DoctorFinding = {
+  ...found('noAnswer', null, 'no node lists the TSAs'),
+  area: 'tsas',
+};
 
 /** For example, `11 of 12 may issue`. */
 export function tsaSummary(devices: readonly Device[] | null): string {
@@ -34,7 +37,10 @@ export function tsaSummary(devices: readonly Device[] | null): string {
  * @param devices without those that their owners have shut down
  * @param reported the findings of the node that has listed them
  */
-export function lapseFindings(devices: readonly Device[], reported: readonly Finding[]): readonly Finding[] {
+export function lapseFindings(
+  devices: readonly Device[],
+  reported: readonly DoctorFinding[],
+): readonly DoctorFinding[] {
   if (tallyOf(devices).interlocked.issuing > 0) return [];
   // Only the nodes know which silent TSAs these notes excuse, so their own report decides.
   const mayBeExcused =
@@ -65,7 +71,7 @@ export const untriedNodes = ({ service }: Status): readonly string[] =>
  * A TSA that is switched off, or that may not connect to some site, is its owner's choice, and so only a note.
  * @param best the leader's answer, if there is one
  */
-export function tsaFindings(best: Status): readonly Finding[] {
+export function tsaFindings(best: Status): readonly DoctorFinding[] {
   const { service } = best;
   if (!isLeader(best)) return [leasesUnknown];
   if (service === null)

@@ -1,4 +1,4 @@
-/** The input of a compliance check (CheckContext), its output (Finding), and helpers for writing findings. */
+/** The input of a compliance check (CheckContext), its output (CriterionFinding), and helpers for writing findings. */
 
 import type { PosixSeconds } from '#base/calendar.js';
 import type { EntryKind } from '#state-machine/register/kinds.js';
@@ -39,7 +39,7 @@ export const basisMessages: Readonly<
   },
 };
 
-export interface Finding {
+export interface CriterionFinding {
   readonly colour: Colour;
   /** Null if the finding concerns the whole TAA. */
   readonly site: string | null;
@@ -74,7 +74,7 @@ export interface CheckContext {
   readonly now: PosixSeconds;
 }
 
-export type Check = (context: CheckContext) => readonly Finding[];
+export type Check = (context: CheckContext) => readonly CriterionFinding[];
 
 interface FindingOptions {
   /** Defaults to `observed` if there are records. */
@@ -86,7 +86,7 @@ interface FindingOptions {
   readonly remedy?: readonly string[];
 }
 
-export function finding(colour: Colour, en: string, ja: string, more: FindingOptions = {}): Finding {
+export function finding(colour: Colour, en: string, ja: string, more: FindingOptions = {}): CriterionFinding {
   const records = (more.records ?? []).flatMap((record) => (record === undefined ? [] : [record.leaf]));
   return {
     colour,
@@ -109,21 +109,22 @@ export const signedBy = (
 });
 
 /** The weakest kind of evidence among the findings, which determines that of their row. */
-export const weakestOf = (findings: readonly Pick<Finding, 'basis'>[]): Basis | null =>
+export const weakestOf = (findings: readonly Pick<CriterionFinding, 'basis'>[]): Basis | null =>
   bases.findLast((basis) => findings.some((one) => one.basis === basis)) ?? null;
 
-export const green = (en: string, ja: string, more: FindingOptions): Finding =>
+export const green = (en: string, ja: string, more: FindingOptions): CriterionFinding =>
   finding('green', en, ja, more);
-export const amber = (en: string, ja: string, more?: FindingOptions): Finding =>
+export const amber = (en: string, ja: string, more?: FindingOptions): CriterionFinding =>
   finding('amber', en, ja, more);
-export const red = (en: string, ja: string, more: FindingOptions): Finding => finding('red', en, ja, more);
+export const red = (en: string, ja: string, more: FindingOptions): CriterionFinding =>
+  finding('red', en, ja, more);
 
 export const worstOf = (findings: readonly { readonly colour: Colour }[]): Colour =>
   colours.findLast((colour) => findings.some((one) => one.colour === colour)) ?? 'green';
 
 /** Runs a check for every member, and labels each finding with that node and its site. */
 export const perNodeCheck =
-  (check: (context: CheckContext, member: MemberFacts) => readonly Finding[]): Check =>
+  (check: (context: CheckContext, member: MemberFacts) => readonly CriterionFinding[]): Check =>
   (context) =>
     context.facts.members.flatMap((member) =>
       check(context, member).map(({ says: { en, ja }, ...found }) => ({
@@ -133,7 +134,7 @@ export const perNodeCheck =
       })),
     );
 
-export const needsVersion6: Finding = red(
+export const needsVersion6: CriterionFinding = red(
   'the cluster runs version 5 of the state machine, which does not record this',
   'クラスタの状態機械はバージョン 5 で、この事項を記録しません',
   { remedy: ['taactl node raise-version 6'] },

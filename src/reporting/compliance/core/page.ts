@@ -2,7 +2,7 @@
 
 import { posixLabel } from '#base/calendar.js';
 import { colours as palette } from '../../reports/rendering/colours.js';
-import { bases, basisMessages, colours, type Colour, type Finding } from './finding.js';
+import { bases, basisMessages, colours, type Colour, type CriterionFinding } from './finding.js';
 import {
   basisHtml,
   configurationHtml,
@@ -152,7 +152,12 @@ function rowHtml(row: JudgedRow, table: Table, entries: ExportedEntries, languag
   ].join('\n');
 }
 
-function findingHtml(found: Finding, table: Table, entries: ExportedEntries, language: Language): string {
+function findingHtml(
+  found: CriterionFinding,
+  table: Table,
+  entries: ExportedEntries,
+  language: Language,
+): string {
   const say = messages[language];
   const evidence = [
     ...(found.basis === null ? [] : [basisHtml(found.basis, language, found.signers)]),

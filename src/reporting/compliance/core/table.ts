@@ -15,7 +15,7 @@ import {
   worstOf,
   type Basis,
   type Colour,
-  type Finding,
+  type CriterionFinding,
   type CheckContext,
   type LocalisedText,
 } from './finding.js';
@@ -44,7 +44,7 @@ export interface JudgedRow extends Pick<Row, 'id' | 'title' | 'software'> {
   /** The weakest kind of evidence among its findings; null if none has any, or the row is red. */
   readonly basis: Basis | null;
   /** Rows that rest on the same check share the same objects. */
-  readonly findings: readonly Finding[];
+  readonly findings: readonly CriterionFinding[];
 }
 
 /**
@@ -101,8 +101,8 @@ const byId = <T extends { readonly id: string }>(items: readonly T[]): readonly 
   items.toSorted((a, b) => (a.id < b.id ? -1 : 1));
 
 function rowJudge(scene: CheckContext): (row: Row) => JudgedRow {
-  const known = new Map<string, readonly Finding[]>();
-  const once = (key: string, find: () => readonly Finding[]): readonly Finding[] => {
+  const known = new Map<string, readonly CriterionFinding[]>();
+  const once = (key: string, find: () => readonly CriterionFinding[]): readonly CriterionFinding[] => {
     const found = known.get(key) ?? find();
     known.set(key, found);
     return found;
@@ -123,7 +123,8 @@ function rowJudge(scene: CheckContext): (row: Row) => JudgedRow {
   };
 }
 
-const identityOf = ({ site, says, entries }: Finding): string => JSON.stringify([site, says.en, entries]);
+const identityOf = ({ site, says, entries }: CriterionFinding): string =>
+  JSON.stringify([site, says.en, entries]);
 
 export const rowsOf = ({ sections }: Table): readonly JudgedRow[] => sections.flatMap(({ rows }) => rows);
 
@@ -144,7 +145,7 @@ export const greenBy = (table: Table, basis: Basis): number =>
   rowsOf(table).filter((row) => row.colour === 'green' && row.basis === basis).length;
 
 export interface Task {
-  readonly finding: Finding;
+  readonly finding: CriterionFinding;
   /** The ids of the rows that this finding keeps from being green. */
   readonly rows: readonly string[];
 }

@@ -3,7 +3,7 @@ import test, { type ExecutionContext } from 'ava';
 import { expiryKinds, newExpiry } from '#state-machine/expiry/expiry.js';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { areas, type Area } from '#reporting/diagnosis/declaration.js';
-import type { Finding } from '#operations/operator/doctor/finding.js';
+import type { DoctorFinding } from '#operations/operator/doctor/finding.js';
 import { diagnose } from '#operations/operator/doctor/findings.js';
 import type { ClockMessage, StatusMessage } from '#rpc/backend.js';
 import type { StatusAnswer } from '#operations/cluster-client/answers.js';
@@ -103,7 +103,7 @@ test('doctor sorts what the nodes report, and never calls ok what they did not r
   ];
   for (const [change, exitCode, ...expected] of cases) {
     const ran = await doctor(change, '-o', 'json');
-    const findings = ran.json()['findings'] as readonly Finding[];
+    const findings = ran.json()['findings'] as readonly DoctorFinding[];
     t.deepEqual(
       [ran.code, ...findings.map(({ area, state, code }) => `${area} ${state} ${code}`)],
       [exitCode, ...expected],

@@ -11,7 +11,7 @@ import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { freePorts } from '#lab/ports.js';
 import { TaadProcess } from '#lab/taad-process.js';
-import type { Finding } from '#operations/operator/doctor/finding.js';
+import type { DoctorFinding } from '#operations/operator/doctor/finding.js';
 import { append } from '../../../support/cluster/appender.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { handLeadershipTo, recordsOf, statusOf } from '../../../support/cluster/one-node.js';
@@ -35,10 +35,12 @@ const page = async (port: number | undefined, path: string): Promise<string> =>
   (await fetch(`http://127.0.0.1:${port}${path}`)).text();
 
 /** Waits until doctor reports this code for exactly these nodes. */
-async function untilReported(code: string, nodes: readonly string[]): Promise<readonly Finding[]> {
-  let findings: readonly Finding[] = [];
+async function untilReported(code: string, nodes: readonly string[]): Promise<readonly DoctorFinding[]> {
+  let findings: readonly DoctorFinding[] = [];
   await until(`${code} at [${nodes.join()}]`, async () => {
-    const all = (await commandLine(cluster)('doctor', '-o', 'json')).json()['findings'] as readonly Finding[];
+    const all = (await commandLine(cluster)('doctor', '-o', 'json')).json()[
+      'findings'
+    ] as readonly DoctorFinding[];
     findings = all.filter((finding) => finding.code === code);
     const isComplete = all.every((finding) => finding.code !== 'noAnswer');
     return (

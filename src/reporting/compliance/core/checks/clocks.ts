@@ -20,7 +20,7 @@ import {
   abbreviatedList,
   YEAR,
   type Check,
-  type Finding,
+  type CriterionFinding,
   type CheckContext,
 } from '../finding.js';
 import { signaturesIn } from '../entry-history.js';
@@ -30,7 +30,7 @@ import { carriedByStandard } from './holdover.js';
 
 /** How many recent comparisons are searched. Monitors and the host clock are compared too, some more often than the reference. */
 const COMPARISONS = 128;
-const levels: Readonly<Record<string, Finding['colour']>> = { ok: 'green', alarm: 'amber' };
+const levels: Readonly<Record<string, CriterionFinding['colour']>> = { ok: 'green', alarm: 'amber' };
 
 export const clocksTraceable = perNodeCheck((context, { id }) => {
   const { past, now } = context;
@@ -263,7 +263,10 @@ export const devicesStoppable = withDevices((context) => {
 });
 
 /** A device counts as stoppable only if it has signed an acknowledgement of a stop. */
-function stopsAcknowledged({ past, now }: CheckContext, devices: readonly DeviceFacts[]): readonly Finding[] {
+function stopsAcknowledged(
+  { past, now }: CheckContext,
+  devices: readonly DeviceFacts[],
+): readonly CriterionFinding[] {
   const last = new Map<string, PastRecord>();
   for (const record of past.records({ type: 'stopAcknowledgement' }, ACKNOWLEDGEMENTS).toReversed())
     last.set(record.fields('measurement').device, record);

@@ -14,7 +14,7 @@ import {
   abbreviatedList,
   YEAR,
   type Check,
-  type Finding,
+  type CriterionFinding,
   type CheckContext,
 } from '../finding.js';
 import { secondsOf, type PastRecord } from '../past-records.js';
@@ -207,7 +207,7 @@ const BACKUPS = 32;
 
 const until = ({ fields }: PastRecord): number => secondsOf(fields('backupMade').until);
 
-function backedUpElsewhere(context: CheckContext, newest: PastRecord): Finding {
+function backedUpElsewhere(context: CheckContext, newest: PastRecord): CriterionFinding {
   const isRecent = (record: PastRecord): boolean => until(newest) - until(record) <= BACKUP_AGE.amber;
   const elsewhere = context.facts.members
     .flatMap(({ id }) => context.past.records({ type: 'backupMade', node: id }, BACKUPS))
@@ -233,7 +233,7 @@ function backedUpElsewhere(context: CheckContext, newest: PastRecord): Finding {
 }
 
 /** Failed runs, and the age of off-site copies. These are optional, so a node that makes none has no finding about them. */
-const reportedBackups = (context: CheckContext): readonly Finding[] =>
+const reportedBackups = (context: CheckContext): readonly CriterionFinding[] =>
   newestReports(context).flatMap(({ member: { id, site }, record, report }) =>
     (report.backups ?? []).flatMap(({ kind, until: end, failed }) => {
       const [en, ja, unit] =

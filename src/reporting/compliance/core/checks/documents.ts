@@ -3,11 +3,11 @@
 import { hexOf } from '#base/bytes.js';
 import { MIN_DOCUMENT_BYTES, MAX_KINDS_PER_FILE } from '#state-machine/register/implausible-files.js';
 import type { EntryFacts } from '../cluster-facts.js';
-import { amber, red, type Finding, type CheckContext } from '../finding.js';
+import { amber, red, type CriterionFinding, type CheckContext } from '../finding.js';
 import { entryRemedy } from './entry-evidence.js';
 
 /** Returns null if some file is large enough and is not reused for too many entry kinds. A size of 0 means unknown. */
-export function documentFault(context: CheckContext, entry: EntryFacts): Finding | null {
+export function documentFault(context: CheckContext, entry: EntryFacts): CriterionFinding | null {
   const more = entryRemedy(context, entry, '--file FILE');
   const files = entry.documents
     .map((hash, n) => ({

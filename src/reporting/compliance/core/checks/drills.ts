@@ -5,7 +5,7 @@ import { DRILL_DAYS, drillDaysOf, PASSED, type DrillKind } from '#state-machine/
 import { entryKinds } from '#state-machine/register/kinds.js';
 import { DUE_SOON_DAYS } from '#state-machine/register/entry-status.js';
 import { dayOf, lastStepOf, type EntryHistory, type Step } from '../entry-history.js';
-import { amber, dateOf, dayText, green, red, type Finding, type CheckContext } from '../finding.js';
+import { amber, dateOf, dayText, green, red, type CriterionFinding, type CheckContext } from '../finding.js';
 import { evidenceOf } from './entry-evidence.js';
 import { servedDevices } from '../cluster-facts.js';
 
@@ -65,7 +65,7 @@ const attemptsOf = ({ histories }: CheckContext, kind: DrillKind): readonly Atte
     })
     .sort((a, b) => a.step.leaf - b.step.leaf);
 
-export function drillFinding(context: CheckContext, kind: DrillKind): Finding {
+export function drillFinding(context: CheckContext, kind: DrillKind): CriterionFinding {
   const attempts = attemptsOf(context, kind);
   const ended = attempts.findLast(({ outcome }) => outcome !== 'begun');
   const newest = ended?.outcome === 'failed' ? ended : attempts.at(-1);
@@ -107,7 +107,7 @@ export function drillFinding(context: CheckContext, kind: DrillKind): Finding {
 const isNeeded = ({ facts }: CheckContext, kind: DrillKind): boolean =>
   entryKinds[kind].needed || drillDaysOf(kind, facts.policy.drillDays) !== undefined;
 
-function neverRun(context: CheckContext, kind: DrillKind): Finding {
+function neverRun(context: CheckContext, kind: DrillKind): CriterionFinding {
   const command = drillCommand(context, kind);
   const entries = context.facts.entries.filter(
     (entry) => entry.kind === kind && (entry.outcome ?? 'done') === 'done',

@@ -2,7 +2,7 @@
 
 import { NS_PER_S } from '#base/time/types.js';
 import { amber, dateOf, green, millisecondsOf, perNodeCheck, YEAR } from '../finding.js';
-import type { Check, CheckContext, Finding } from '../finding.js';
+import type { Check, CheckContext, CriterionFinding } from '../finding.js';
 import { secondsOf, type PastRecord } from '../past-records.js';
 import { MAX_REPORT_AGE } from './node-reports.js';
 
@@ -25,7 +25,7 @@ export function carriedByStandard(
   { past, now }: CheckContext,
   node: string,
   compared: PastRecord | undefined,
-): Finding | null {
+): CriterionFinding | null {
   const record = past.newest({ type: 'clockHoldover', node });
   if (record === undefined || now - record.time > MAX_HOLDOVER_AGE) return null;
   const { lastSample, at, servesUntil, halfWidth, standardPpb } = record.fields('clockHoldover');
@@ -52,7 +52,7 @@ export const holdoverAvailable: Check = perNodeCheck((context, { id }) => [
   ...lastOutage(context, id),
 ]);
 
-function availableHoldover({ past, now }: CheckContext, node: string): readonly Finding[] {
+function availableHoldover({ past, now }: CheckContext, node: string): readonly CriterionFinding[] {
   const record = past.newest({ type: 'nodeReport', node });
   if (record === undefined || now - record.time > MAX_REPORT_AGE) return [];
   const { holdover } = record.fields('nodeReport');
@@ -68,7 +68,7 @@ function availableHoldover({ past, now }: CheckContext, node: string): readonly 
 }
 
 /** A contradiction proposes a doubt, which the rows about clock faults follow up. */
-function lastOutage({ past, now }: CheckContext, node: string): readonly Finding[] {
+function lastOutage({ past, now }: CheckContext, node: string): readonly CriterionFinding[] {
   const record = past.newest({ type: 'clockOutage', node });
   if (record === undefined || now - record.time > YEAR) return [];
   const { lastSample, comparison, contradicted } = record.fields('clockOutage');

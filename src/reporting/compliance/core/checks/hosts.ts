@@ -14,7 +14,7 @@ import {
   red,
   YEAR,
   type CheckContext,
-  type Finding,
+  type CriterionFinding,
 } from '../finding.js';
 import { closeCommand, openingCommands, REPORT_NOW, RESTART } from '../remedies.js';
 import { evidenceOf } from './entry-evidence.js';
@@ -61,7 +61,11 @@ export const sourceRoles = dailyReportCheck(({ sources }, context, node) => {
   return isWitness ? roles : [roles, monitorsFinding(sources, context, node)];
 });
 
-function monitorsFinding(sources: readonly ReportedSource[], context: CheckContext, node: string): Finding {
+function monitorsFinding(
+  sources: readonly ReportedSource[],
+  context: CheckContext,
+  node: string,
+): CriterionFinding {
   const monitors = sources.filter(
     ({ role, authentication }) => role === 'monitor' && authentication !== 'none',
   );
@@ -118,7 +122,7 @@ export const referenceIsNict = dailyReportCheck(({ sources }, context, node) => 
   ];
 });
 
-function lineFinding(addresses: string, context: CheckContext, node: string): Finding {
+function lineFinding(addresses: string, context: CheckContext, node: string): CriterionFinding {
   const { members, version, laboratory } = context.facts;
   const site = members.find(({ id }) => id === node)?.site ?? '';
   const hasKind = hasFeature(version, 'lineContracts');
@@ -137,7 +141,11 @@ function lineFinding(addresses: string, context: CheckContext, node: string): Fi
   );
 }
 
-function receiverFinding(addresses: string, { past, now, facts }: CheckContext, node: string): Finding {
+function receiverFinding(
+  addresses: string,
+  { past, now, facts }: CheckContext,
+  node: string,
+): CriterionFinding {
   const compared = past.newestWhere(
     { type: 'commonView' },
     COMMON_VIEWS,
@@ -321,7 +329,7 @@ export const filesAccountedFor = dailyReportCheck(({ files: { count, changed } }
 /** One second, the resolution of timestamps in system logs. */
 const LOG_CLOCK_LIMIT = NS_PER_S;
 
-function clockFinding({ name, difference }: ComparedClock): Finding {
+function clockFinding({ name, difference }: ComparedClock): CriterionFinding {
   const remedy = ['chronyc sources', REPORT_NOW];
   if (difference === undefined)
     return red(

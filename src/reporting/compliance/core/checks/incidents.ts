@@ -15,7 +15,7 @@ import {
   abbreviatedList,
   YEAR,
   type Check,
-  type Finding,
+  type CriterionFinding,
   type CheckContext,
 } from '../finding.js';
 import type { PastRecord } from '../past-records.js';
@@ -65,7 +65,10 @@ const causedBy = (context: CheckContext, { leaf }: PastRecord): EntryHistory | u
   incidentsOf(context).find((incident) => incident.cause?.leaf === leaf && !isDismissed(incident));
 
 /** Keys that were refused for a device as stolen, but never reported with `taactl key compromise`, which opens the incident. */
-function unreportedDeviceKeys({ past }: CheckContext, reported: readonly PastRecord[]): readonly Finding[] {
+function unreportedDeviceKeys(
+  { past }: CheckContext,
+  reported: readonly PastRecord[],
+): readonly CriterionFinding[] {
   const known = new Set(reported.map(({ fields }) => hexOf(fields('keyCompromised').spki)));
   return past.records({ type: 'credential' }, EVENTS).flatMap((record) => {
     if (record.fields('credential').change !== 'compromised') return [];
@@ -86,7 +89,7 @@ function unreportedDeviceKeys({ past }: CheckContext, reported: readonly PastRec
 
 const compromisesHandled = sinceVersion6((context) => {
   const reported = context.past.records({ type: 'keyCompromised' }, EVENTS);
-  const findings = reported.flatMap((record): readonly Finding[] => {
+  const findings = reported.flatMap((record): readonly CriterionFinding[] => {
     const date = dateOf(record.time);
     const { spki } = record.fields('keyCompromised');
     const holder = context.facts.people.find((person) => equalBytes(person.spki, spki));

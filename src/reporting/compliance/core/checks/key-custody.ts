@@ -15,7 +15,7 @@ import {
   type Check,
   type CheckContext,
   type Colour,
-  type Finding,
+  type CriterionFinding,
 } from '../finding.js';
 import type { PastRecord } from '../past-records.js';
 import { REPORT_NOW, RESTART } from '../remedies.js';
@@ -149,7 +149,7 @@ function describe(
   key: KeyInUse,
   report: PastRecord,
   events: readonly KeyEvent[],
-): Finding {
+): CriterionFinding {
   const maker = events.find(({ minutes }) => minutes.act === 'generated')?.minutes;
   const parts: readonly Clause[] = [
     ...custodyClauses(key, events),
@@ -179,7 +179,7 @@ export const keysAccountedFor: Check = (context) => {
       const { minutes } = decodeSignedMinutes(record.fields('keyCeremony').minutes);
       return minutes.keys.map((entry) => ({ record, minutes, entry }));
     });
-  const findings = new Map<string, Finding>();
+  const findings = new Map<string, CriterionFinding>();
   for (const { member, record, report } of newestReports(context))
     for (const key of report.safeguards?.keys ?? []) {
       // Every node reports the same roots.

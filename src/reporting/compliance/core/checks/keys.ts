@@ -12,7 +12,7 @@ import {
   sinceVersion6,
   YEAR,
   type CheckContext,
-  type Finding,
+  type CriterionFinding,
 } from '../finding.js';
 import type { PastRecord } from '../past-records.js';
 import { openingCommands, REPORT_NOW, RESTART } from '../remedies.js';
@@ -150,7 +150,7 @@ export const newKeysWitnessed = sinceVersion6((context) => {
 });
 
 /** No entry in the register can show the destruction of a key that was lost. */
-const lostKeys = ({ past, now }: CheckContext): readonly Finding[] =>
+const lostKeys = ({ past, now }: CheckContext): readonly CriterionFinding[] =>
   past
     .records({ type: 'keyLost' }, ORDERS)
     .filter(({ time }) => now - time <= YEAR)

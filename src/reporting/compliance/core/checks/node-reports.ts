@@ -9,7 +9,7 @@ import {
   red,
   sinceVersion6,
   type Check,
-  type Finding,
+  type CriterionFinding,
   type CheckContext,
 } from '../finding.js';
 import type { PastRecord } from '../past-records.js';
@@ -35,7 +35,11 @@ export const newestReports = ({ facts, past }: CheckContext): readonly MemberRep
 
 /** Runs a check on each node's newest daily report. A missing or outdated report gives a red finding. */
 export const dailyReportCheck = (
-  check: (report: NodeReport, context: CheckContext, node: string) => Finding | readonly Finding[],
+  check: (
+    report: NodeReport,
+    context: CheckContext,
+    node: string,
+  ) => CriterionFinding | readonly CriterionFinding[],
 ): Check =>
   sinceVersion6(
     perNodeCheck((context, { id }) => {
@@ -61,7 +65,7 @@ export function withoutSafeguards(
   en: string,
   ja: string,
   remedy = REPORT_NOW,
-): Finding {
+): CriterionFinding {
   return hasFeature(facts.version, 'safeguards')
     ? amber(`${en} is not on record yet`, `${ja}はまだ記録されていません`, { remedy: [remedy] })
     : amber(

@@ -17,7 +17,7 @@ import {
   abbreviatedList,
   shellQuote,
   YEAR,
-  type Finding,
+  type CriterionFinding,
   type CheckContext,
 } from '../finding.js';
 import type { PastRecord } from '../past-records.js';
@@ -177,7 +177,7 @@ function remedyOf({ fault, subscriber, notice }: Case): readonly string[] {
   }
 }
 
-function findingOf(fault: Fault, cases: readonly Case[]): Finding {
+function findingOf(fault: Fault, cases: readonly Case[]): CriterionFinding {
   const [en, ja] = sentences[fault];
   const [who, shown] = [
     abbreviatedList(cases.map(({ subscriber }) => subscriber)),

@@ -9,7 +9,7 @@ import {
   sinceVersion6,
   abbreviatedList,
   type Check,
-  type Finding,
+  type CriterionFinding,
   type CheckContext,
 } from '../finding.js';
 import type { PastRecord } from '../past-records.js';
@@ -31,7 +31,7 @@ const republishCommands = (options = ''): readonly string[] => [
 
 /** Runs a check on the nodes' examinations of the currently registered version, newest first. */
 const examinationCheck = (
-  check: (newest: Examination, all: readonly Examination[], context: CheckContext) => Finding,
+  check: (newest: Examination, all: readonly Examination[], context: CheckContext) => CriterionFinding,
 ): Check =>
   sinceVersion6((context) => {
     const ofEntry = entryFindings(context, 'taa-policy');
@@ -110,7 +110,7 @@ export const policyOnPage = examinationCheck((newest, all, context) => {
   }
 });
 
-function servedAt(url: string, record: PastRecord): Finding {
+function servedAt(url: string, record: PastRecord): CriterionFinding {
   const more = { records: [record], remedy: republishCommands(' --url URL') };
   const { hostname = '', protocol = '' } = URL.parse(url) ?? {};
   if (!isPublic(hostname))

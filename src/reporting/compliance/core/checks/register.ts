@@ -12,7 +12,7 @@ import {
   dayText,
   green,
   red,
-  type Finding,
+  type CriterionFinding,
   type CheckContext,
   type RequiredEntry,
 } from '../finding.js';
@@ -59,7 +59,11 @@ function indexByRequirement(
 }
 
 /** @param stage the stage that an entry must have reached; by default `held`, or a paper's only stage */
-export function entryFindings(context: CheckContext, kind: EntryKind, stage?: string): readonly Finding[] {
+export function entryFindings(
+  context: CheckContext,
+  kind: EntryKind,
+  stage?: string,
+): readonly CriterionFinding[] {
   if (isDrill(kind)) return [named(kind, null, drillFinding(context, kind))];
   const entries = entriesAt(context, kind, firstStage(kind));
   if (!entryKinds[kind].needed)
@@ -73,7 +77,11 @@ export function entryFindings(context: CheckContext, kind: EntryKind, stage?: st
 }
 
 /** The best finding among a site's papers of a kind that only some sites need; undefined if the site has none. */
-export function documentOf(context: CheckContext, kind: EntryKind, site: string): Finding | undefined {
+export function documentOf(
+  context: CheckContext,
+  kind: EntryKind,
+  site: string,
+): CriterionFinding | undefined {
   const documents = entriesAt(context, kind, firstStage(kind)).filter(({ sites }) => sites.includes(site));
   const best = bestOf(documents.map((entry) => judge(context, entry, firstStage(kind))));
   return best && named(kind, site, best);
@@ -85,7 +93,7 @@ export function workSince(
   kind: EntryKind,
   leaf: number,
   day: Day,
-): Finding | undefined {
+): CriterionFinding | undefined {
   const later = entriesAt(context, kind, firstStage(kind)).filter(
     ({ changed, from }) => changed > leaf && (from ?? day) >= day,
   );
@@ -97,7 +105,7 @@ export function workSince(
  * The best finding; the newest wins a tie.
  * @param findings oldest first
  */
-const bestOf = (findings: readonly Finding[]): Finding | undefined =>
+const bestOf = (findings: readonly CriterionFinding[]): CriterionFinding | undefined =>
   findings.toReversed().sort((a, b) => colours.indexOf(a.colour) - colours.indexOf(b.colour))[0];
 
 /** The entries of a kind that have reached `stage` and were not withdrawn. */
@@ -111,18 +119,18 @@ const hasReached = ({ kind, stage }: EntryFacts, wanted: string): boolean =>
 const counts = ({ kind, closed, outcome }: EntryFacts): boolean =>
   closed === null || (outcome === 'done' && !isDocumentKind(kind));
 
-function named(kind: EntryKind, of: string | null, found: Finding): Finding {
+function named(kind: EntryKind, of: string | null, found: CriterionFinding): CriterionFinding {
   const { en, ja } = entryKinds[kind];
   const whose = of === null ? '' : ` (${of})`;
   return { ...found, says: { en: `${en}${whose}: ${found.says.en}`, ja: `${ja}${whose}：${found.says.ja}` } };
 }
 
-const missing = (wanted: RequiredEntry): Finding => ({
+const missing = (wanted: RequiredEntry): CriterionFinding => ({
   ...red('not in the register', '台帳にありません', { remedy: openingCommands(wanted) }),
   ...(isDocumentKind(wanted.kind) && wanted.kind !== 'taa-policy' ? { missingDocument: wanted } : {}),
 });
 
-function judge(context: CheckContext, entry: EntryFacts, stage: string): Finding {
+function judge(context: CheckContext, entry: EntryFacts, stage: string): CriterionFinding {
   const today = dayOf(context.now);
   const { kind, from } = entry;
   if (!hasReached(entry, stage)) return unfinishedFinding(context, entry, stage);
@@ -170,7 +178,7 @@ function datedBy({ kind, from, filed = null }: EntryFacts): readonly [en: string
   return isDocumentKind(kind) ? [`dated ${date}, `, `${date} 付、`] : [`held on ${date}, `, `${date} 実施、`];
 }
 
-function dateFault(context: CheckContext, entry: EntryFacts): Finding | null {
+function dateFault(context: CheckContext, entry: EntryFacts): CriterionFinding | null {
   const { kind, from, documents } = entry;
   const dating = entryRemedy(context, entry, '--from DAY');
   if (from === null)
@@ -186,7 +194,7 @@ function dateFault(context: CheckContext, entry: EntryFacts): Finding | null {
 }
 
 /** Anyone who can give orders belongs to the audited department, and so cannot be its auditor. */
-function auditorFault(context: CheckContext, entry: EntryFacts): Finding | null {
+function auditorFault(context: CheckContext, entry: EntryFacts): CriterionFinding | null {
   const person = context.facts.people.find(({ name }) => name === entry.responsible);
   if (entry.kind !== 'business-audit' || person === undefined || person.role === 'auditor') return null;
   return amber(
@@ -197,7 +205,7 @@ function auditorFault(context: CheckContext, entry: EntryFacts): Finding | null 
 }
 
 /** Checks that the entry has an active responsible person and that its intended readers may read it. */
-function responsibilityFault(context: CheckContext, entry: EntryFacts): Finding | null {
+function responsibilityFault(context: CheckContext, entry: EntryFacts): CriterionFinding | null {
   const { kind, responsible } = entry;
   const { readers: meant, demands } = entryKinds[kind];
   const somebody = entryRemedy(
@@ -226,7 +234,7 @@ function responsibilityFault(context: CheckContext, entry: EntryFacts): Finding 
     : null;
 }
 
-function signatureFault(context: CheckContext, entry: EntryFacts): Finding | null {
+function signatureFault(context: CheckContext, entry: EntryFacts): CriterionFinding | null {
   const { kind, number, stage, closed } = entry;
   if (!needsSeveral(kind) || signersOf(context, entry).length > 1) return null;
   return amber(
@@ -239,7 +247,7 @@ function signatureFault(context: CheckContext, entry: EntryFacts): Finding | nul
   );
 }
 
-function due({ due: day }: EntryFacts, today: Day, more: ReturnType<typeof entryRemedy>): Finding {
+function due({ due: day }: EntryFacts, today: Day, more: ReturnType<typeof entryRemedy>): CriterionFinding {
   const date = dayText(day ?? 0);
   return (day ?? today) < today
     ? red(`its next step was due on ${date}`, `期日 ${date} を過ぎています`, more)
@@ -247,7 +255,7 @@ function due({ due: day }: EntryFacts, today: Day, more: ReturnType<typeof entry
 }
 
 /** The finding for unfinished work. A future due date gives amber, because an applicant for accreditation has no results yet. */
-function unfinishedFinding(context: CheckContext, entry: EntryFacts, stage: string): Finding {
+function unfinishedFinding(context: CheckContext, entry: EntryFacts, stage: string): CriterionFinding {
   const { kind, number } = entry;
   if (entry.closed !== null) return missing({ kind, site: null, subscriber: null });
   const more = { ...evidenceOf(context, entry), remedy: completionCommands(kind, number, entry.stage) };
@@ -260,7 +268,7 @@ function openCases(
   context: CheckContext,
   kind: EntryKind,
   entries: readonly EntryFacts[],
-): readonly Finding[] {
+): readonly CriterionFinding[] {
   const open = entries.filter(({ closed }) => closed === null);
   if (open.length === 0) {
     const all = context.facts.entries.filter((entry) => entry.kind === kind);
