@@ -8,7 +8,7 @@ import type { PersonTlsKey } from './members/tls-keys.js';
 import type { RetiredKeys } from './members/retired-keys.js';
 import type { LastBackup } from './members/backups.js';
 import type { OrderCommand } from './commands/commands.js';
-import type { OrderCheck, UnsignedOrder } from './orders/dry-run.js';
+import type { CommandRefusal } from './refusals.js';
 import type { ClockReleased } from './state.js';
 import type { NoticeKind } from './subscribers/notice-kinds.js';
 import type { Notice } from './subscribers/outbox.js';
@@ -290,3 +290,22 @@ export type IssuanceStep =
   | { readonly kind: 'void'; readonly audit: Audit; readonly reason: string }
   /** Sign these bytes with the issuing key, then build and propose the issue command with the signature. */
   | { readonly kind: 'sign'; readonly audit: Audit; readonly toBeSigned: Uint8Array };
+
+export interface UnsignedOrder {
+  readonly statement: Uint8Array;
+  /** The detached body that the order names; empty if it names none. */
+  readonly body: Uint8Array;
+  /** The person who would sign. An order that already waits for approval is checked with its own signer and body instead. */
+  readonly signer: string;
+  /** The cluster time at which it would be applied. */
+  readonly time: TaiNs;
+  /** The number of leaves in the log before it. */
+  readonly logSize: number;
+}
+
+export interface OrderCheck {
+  /** Null if the order would be accepted. */
+  readonly refusal: CommandRefusal | null;
+  /** Whether it needs the approval of other people, and so is carried out later. */
+  readonly needsApproval: boolean;
+}

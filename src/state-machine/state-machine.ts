@@ -23,7 +23,15 @@ import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
 import type { People } from '#evidence/members/people.js';
 import type { Genesis } from '#evidence/genesis.js';
 import type { MembershipStep } from '#evidence/members/membership-chain.js';
-import type { Applied, AppliedEntry, StateMachine, MembershipView, WaitingView } from './api.js';
+import type {
+  Applied,
+  AppliedEntry,
+  StateMachine,
+  MembershipView,
+  OrderCheck,
+  UnsignedOrder,
+  WaitingView,
+} from './api.js';
 import { auditOfRequest, contentToCertify, expireAudits, judgeFor } from './audits/apply.js';
 import { stateDigest } from './members/nodes.js';
 import {
@@ -69,7 +77,7 @@ import { decodeState, encodeState } from './snapshot.js';
 import { advanceInterruptions, nextInterruption } from './subscribers/interruptions.js';
 import { findAudit, isNonceRecorded, pendingOf, policyFor, rememberNonce, type State } from './state.js';
 import { newestNotices, textKey } from './subscribers/outbox.js';
-import { checkOrder, type OrderCheck, type UnsignedOrder } from './orders/dry-run.js';
+import { checkOrder } from './orders/dry-run.js';
 import { mailboxOf } from './subscribers/subscribers.js';
 import { RecordTooLong, ApplyContext, type StateMachineDeps } from './apply-context.js';
 import { approvesEndedOrder, waitingAfter, listWaitingOrders } from './approval/waiting-view.js';

@@ -12,27 +12,8 @@ import { refuse, type CommandOutcome, type CommandRefusal } from '../refusals.js
 import type { State } from '../state.js';
 import { ApplyContext, type StateMachineDeps } from '../apply-context.js';
 import { propose, signaturesFor, voteOn } from '../approval/waiting-orders.js';
-import type { TaiNs } from '#base/time/types.js';
+import type { OrderCheck, UnsignedOrder } from '../api.js';
 import { mayOrder, applyOrder, decodeOrderStatement, type SubmittedOrder } from './index.js';
-
-export interface UnsignedOrder {
-  readonly statement: Uint8Array;
-  /** The detached body that the order names; empty if it names none. */
-  readonly body: Uint8Array;
-  /** The person who would sign. An order that already waits for approval is checked with its own signer and body instead. */
-  readonly signer: string;
-  /** The cluster time at which it would be applied. */
-  readonly time: TaiNs;
-  /** The number of leaves in the log before it. */
-  readonly logSize: number;
-}
-
-export interface OrderCheck {
-  /** Null if the order would be accepted. */
-  readonly refusal: CommandRefusal | null;
-  /** Whether it needs the approval of other people, and so is carried out later. */
-  readonly needsApproval: boolean;
-}
 
 class ChecksPassed extends Error {}
 
