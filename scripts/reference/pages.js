@@ -159,7 +159,7 @@ TSAs, and records that the node already has are *local*, and wait for nothing. \
 | gRPC metadata | in | value |
 | --- | --- | --- |
 | \`taa-read\` | a request | \`local\` or \`current\`, in place of the method's rule. For example, \`current\` makes the log's size in \`GetStatus\` current |
-| \`taa-read\` | the headers of a unary answer | \`current\`, \`local\` or \`possibly-old\`. Nodes of 0.9.0 and earlier send no mark |
+| \`taa-read\` | the headers of a unary answer | \`current\`, \`local\` or \`possibly-old\` |
 | \`taa-log-size\`, \`taa-state-age\` | a possibly old answer | the number of records behind the answer, and the age of the newest record in seconds |
 | \`taa-read-retry\` | a possibly old answer | \`1\` while an election may be the cause |
 
