@@ -39,7 +39,7 @@ const states = bilingual({
     acquiring: '同期処理中',
     synchronised: '同期',
     holdover: 'ホールドオーバー',
-    outOfTolerance: '許容差超過',
+    outOfTolerance: '許容範囲外',
     disrupted: '乱れを検出',
     quarantined: '隔離中',
   },

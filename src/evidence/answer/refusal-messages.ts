@@ -24,7 +24,7 @@ export const refusalReason = (refusal: Refusal): Bilingual =>
 
 const malformed = bilingual(
   'The certificate is damaged, or not in a form that this verifier knows.',
-  '時刻差証明書が破損しているか、この検証ツールの知らない形式です。',
+  '時刻差証明書が破損しているか、この検証プログラムの知らない形式です。',
 );
 const signer = bilingual(
   'The key that signed is not one that this TAA had certified for it at that time.',

@@ -85,7 +85,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 不合格の期間: {since} から {until} まで
 この間の不合格: {failures} 回
 
-タイムスタンプの発行を再開できます。この期間の監査結果は、月次の報告書にも記載します。`,
+タイムスタンプの発行を再開できます。この期間の監査結果は、月次レポートにも記載します。`,
   ),
   clockOut: template(
     'TAA の時計の精度逸脱',

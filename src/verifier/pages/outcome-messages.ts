@@ -213,7 +213,7 @@ function auditSection({ statement, checkpoint, lines, recoveries }: VerifiedBund
         tone: verdict === 'pass' ? 'good' : 'bad',
         text: bilingual(
           `The clock of the TSA differed from ${scale} by between ${low} and ${high}. The limit is ±${limit}: ${verdictMessages[verdict].en}.`,
-          `TSA の時計と ${scale} との差は ${low} から ${high} の間でした。許容差は ±${limit} で、${verdictMessages[verdict].ja}。`,
+          `TSA の時計と ${scale} との差は ${low} から ${high} の間でした。許容範囲は ±${limit} で、${verdictMessages[verdict].ja}。`,
         ),
       },
       ...(statement.tokenAudit ? [methodLine(statement.tokenAudit, statement.legs.tsaMinusTaa.samples)] : []),

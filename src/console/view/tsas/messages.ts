@@ -115,7 +115,7 @@ export const messages = bilingual({
     about: 'この TSA について',
     connectedTo: '接続先',
     auditedAt: 'トークンの要求先',
-    limit: '規格値',
+    limit: '許容範囲',
     interval: '監査の間隔',
     lease: 'リース',
     lastSequence: '最新の監査番号',

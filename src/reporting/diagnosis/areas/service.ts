@@ -35,11 +35,11 @@ const criteria: Texts = {
 };
 const notDerived: Texts = {
   en: 'A node cannot make a report, a coverage statement or the table of the criteria. Remove the named cause; the node tries again.',
-  ja: 'ノードが、報告書、保証期間の記録、または認定基準の表を作成できません。ディスクの空き容量と、過去の記録や索引についての検出事項がないかを確認してください。ノードは再試行します。',
+  ja: 'ノードが、月次レポート、保証期間の記録、または認定基準の表を作成できません。ディスクの空き容量と、過去の記録や索引についての検出事項がないかを確認してください。ノードは再試行します。',
 };
 const differs: Texts = {
   en: 'Two nodes derive different reports or coverage statements from the same log. One of them is faulty, so compare their programs, and [verify the log](audit/verify-log.md).',
-  ja: '2 台のノードが、同じログから異なる報告書または保証期間を導きました。どちらかに異常があります。プログラムを比べ、[ログを検証](audit/verify-log.md)してください。',
+  ja: '2 台のノードが、同じログから異なる月次レポートまたは保証期間を導きました。どちらかに異常があります。プログラムを比べ、[ログを検証](audit/verify-log.md)してください。',
 };
 const practice: Texts = {
   en: 'The published TAA policy is out of date, or its page is wrong. Follow the message, and publish the policy again.',

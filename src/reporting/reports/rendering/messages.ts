@@ -475,7 +475,7 @@ const japanese: ReportMessages = {
     NEAR_LEAP_SECOND: 'うるう秒の直近',
     LEAP_TABLE_STALE: 'うるう秒情報の期限切れ',
     CLOCK_NOT_SYNCHRONISED: 'TAA時計が未同期',
-    CLOCK_OUT_OF_TOLERANCE: 'TAA時計が許容差を超過',
+    CLOCK_OUT_OF_TOLERANCE: 'TAA時計が許容範囲を超過',
     CLOCK_DISRUPTED: 'TAA時計の乱れ',
     CLOCK_QUARANTINED: 'TAA時計を隔離中',
     CLOCK_DISPUTED: 'TAA時計どうしが不一致',

@@ -378,12 +378,12 @@ export const limitsWithinSecond = withDevices((context) => {
     wide.length === 0
       ? green(
           'every device is audited against one second or less',
-          '全機器を 1 秒以下の許容値で監査しています',
+          '全機器を ±1 秒以下の許容範囲で監査しています',
           more,
         )
       : red(
           `audited against more than a second: ${abbreviatedList(wide)}`,
-          `許容値が 1 秒を超える機器：${abbreviatedList(wide)}`,
+          `許容範囲が ±1 秒を超える機器：${abbreviatedList(wide)}`,
           more,
         ),
   ];
