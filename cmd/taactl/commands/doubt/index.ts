@@ -8,7 +8,7 @@ import type { Doubt } from '#evidence/doubts/doubt.js';
 import {
   certificatesJson,
   scopeFields,
-  certificatesTable,
+  certificatesTables,
   doubtJson,
   formatEnd,
   parseEnd,
@@ -167,7 +167,7 @@ const show = command(
             ...(inForce.length === doubts.length ? [] : [['meanwhile', WHILE_PROPOSED] as const]),
             ...scopeFields(inForce, found, leap, isRecording),
           ]),
-          ...(certificates === null || certificates.length === 0 ? [] : [certificatesTable(certificates)]),
+          ...certificatesTables(found),
         ].join('\n'),
       );
     }),

@@ -88,12 +88,17 @@ export function scopeFields(
   return fields;
 }
 
-export const certificatesTable = (certificates: readonly CertificatesOfDevice[]): string =>
+/** Empty if no certificate is in doubt, or none could be listed. */
+export const certificatesTables = (found: CertificatesInDoubt | null): readonly string[] =>
+  found === null || found.devices.length === 0 ? [] : [certificatesTable(found)];
+
+const certificatesTable = ({ devices, names }: CertificatesInDoubt): string =>
   renderTable<CertificatesOfDevice>(
     [
-      { title: 'device', value: ({ device }) => device },
+      { title: 'TSA', value: ({ device }) => names.get(device) ?? '-' },
+      { title: 'id', value: ({ device }) => device },
       { title: 'certificates', value: ({ audits }) => String(audits.length), right: true },
       { title: 'audits', value: ({ audits }) => `${audits[0] ?? ''} to ${audits.at(-1) ?? ''}` },
     ],
-    certificates,
+    devices,
   );

@@ -10,7 +10,7 @@ import { formatUtc } from '#base/time/utc-label.js';
 import {
   certificatesJson,
   scopeFields,
-  certificatesTable,
+  certificatesTables,
   doubtJson,
   parsePeriodBound,
 } from '../doubt/text.js';
@@ -247,7 +247,7 @@ function printResult(
         ],
         ...scopeFields(found?.doubts ?? [], listed, leap, isRecording),
       ]),
-      ...(doubtful === null || doubtful.length === 0 ? [] : [certificatesTable(doubtful)]),
+      ...certificatesTables(listed),
     ].join('\n'),
   );
 }

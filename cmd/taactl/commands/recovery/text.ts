@@ -186,7 +186,7 @@ function foundOf({ report, lostStop, storedStop, lostAudits }: DeviceFindings): 
 export const devicesText = ({ devices }: RecoveryFindings): string =>
   renderTable(
     [
-      { title: 'device', value: ({ name }) => name },
+      { title: 'TSA', value: ({ name }) => name },
       { title: 'state', value: stateOf },
       { title: 'keys (SHA-256)', value: ({ keys }) => keys.map(short).join(' ') || 'none' },
       { title: 'found out', value: foundOf },

@@ -4,7 +4,7 @@ import { approvedLeapTable } from '#operations/cluster-client/approved-leap-tabl
 import { taiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
 import { searchResultTable, recordJson, warnOfLogScan, decodeLeaf } from '../audit/index.js';
-import { certificatesJson, scopeFields, certificatesTable, doubtJson } from '../doubt/text.js';
+import { certificatesJson, scopeFields, certificatesTables, doubtJson } from '../doubt/text.js';
 import { command } from '../../cli/options.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
@@ -79,7 +79,7 @@ export const incidentCommand = command(
                   ] as const,
                 ]),
           ]),
-          ...(doubtful === null || doubtful.length === 0 ? [] : [certificatesTable(doubtful)]),
+          ...certificatesTables(listed),
           searchResultTable(records),
         ].join('\n'),
       );

@@ -121,7 +121,7 @@ const list = command(
               title: 'contacts',
               value: (row) => row.contacts.map(({ address }) => address).join(', ') || '-',
             },
-            { title: 'devices', value: (row) => String(row.devices.length), right: true },
+            { title: 'TSAs', value: (row) => String(row.devices.length), right: true },
           ],
           subscribers,
         ),

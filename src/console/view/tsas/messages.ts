@@ -94,7 +94,7 @@ export const messages = bilingual({
     search: '名前、ID、加入者',
     all: 'すべて',
     name: '名前',
-    id: '機器 ID',
+    id: 'ID',
     subscriber: '加入者',
     state: '状態',
     lastAudit: '最新の監査',

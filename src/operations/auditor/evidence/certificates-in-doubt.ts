@@ -1,6 +1,7 @@
 /** Lists the certificates to which doubts apply, from the past audits that a running node has indexed. */
 
 import type { Connection } from '../../cluster-client/connection.js';
+import { nameOf } from '../../cluster-client/device-lookup.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
 import { doubtsOfAudit } from '#reporting/history/audit-row.js';
 import { HOUR, taiNs, type TaiNs } from '#base/time/types.js';
@@ -19,6 +20,8 @@ export interface CertificatesInDoubt {
   readonly devices: readonly CertificatesOfDevice[];
   /** Null if the list is complete. Otherwise audits before this time were not read. */
   readonly listedSince: TaiNs | null;
+  /** The name of each TSA, by its id. */
+  readonly names: ReadonlyMap<string, string>;
 }
 
 /** A doubt without a beginning may concern every audit of ten years. Reading this many takes a second or two. */
@@ -35,10 +38,10 @@ export async function certificatesInDoubt(
   budget = MAX_AUDITS_READ,
 ): Promise<CertificatesInDoubt | null> {
   try {
-    const ids =
-      devices ??
-      (await connection.call('ListClients', { device: '' })).value.clients.map(({ device }) => device);
-    return await newestCertificatesInDoubt(new LogReader(connection), doubts, ids, budget);
+    const { clients } = (await connection.call('ListClients', { device: '' })).value;
+    const names = new Map(clients.map((client) => [client.device, nameOf(client)]));
+    const ids = devices ?? [...names.keys()];
+    return { ...(await newestCertificatesInDoubt(new LogReader(connection), doubts, ids, budget)), names };
   } catch (error) {
     if (error instanceof RpcError) return null;
     throw error;
@@ -51,7 +54,7 @@ export async function newestCertificatesInDoubt(
   doubts: readonly Doubt[],
   devices: readonly string[],
   budget: number,
-): Promise<CertificatesInDoubt> {
+): Promise<Omit<CertificatesInDoubt, 'names'>> {
   const found = new Map(devices.map((device) => [device, new Set<number>()]));
   let listedSince: TaiNs | null = null;
   for (const doubt of doubts.filter((one) => !isWithdrawn(one) && one.cause !== 'wrongTime')) {
