@@ -9,7 +9,7 @@ type Translations = Readonly<Record<Language, string>>;
 
 /** Which key was stolen. */
 export const stolenKeyTitles = {
-  deviceKey: { en: 'key of the device', ja: '機器の鍵' },
+  deviceKey: { en: 'key of the TSA', ja: 'TSA の鍵' },
   unitKey: { en: 'key of a time-stamping unit', ja: 'タイムスタンプユニットの鍵' },
   nodeKey: { en: 'issuing key of a node', ja: 'ノードの発行鍵' },
   rootKey: { en: 'key of a root CA', ja: 'ルート認証局の鍵' },
@@ -17,7 +17,7 @@ export const stolenKeyTitles = {
 
 /** Why certificates are in doubt. */
 export const doubtCauseTitles = {
-  deviceKey: { en: 'the key of the device was reported as stolen', ja: '機器の鍵の危殆化' },
+  deviceKey: { en: 'the key of the TSA was reported as stolen', ja: 'TSA の鍵の危殆化' },
   unitKey: {
     en: 'the key of a time-stamping unit was reported as stolen',
     ja: 'タイムスタンプユニットの鍵の危殆化',

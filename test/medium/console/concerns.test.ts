@@ -226,7 +226,7 @@ test.serial('staff see the incident with its cause, the doubt, and the certifica
       ...more,
     );
   const { out, err } = await history();
-  t.regex(out, /^tsa1: 4 audits, 2 \w+, 2 in doubt[^]*^doubt \d+: Doubt: the key of the device/m, err);
+  t.regex(out, /^tsa1: 4 audits, 2 \w+, 2 in doubt[^]*^doubt \d+: Doubt: the key of the TSA/m, err);
   t.is((await history('--csv')).out.match(/in doubt/g)?.length, 2);
   t.like((await history('--json')).json(), {
     doubtsKnown: true,

@@ -25,8 +25,8 @@ const ntp: Texts = {
 };
 const index: Texts = {
   alerts: ['TaaIndexIncomplete'],
-  en: 'The index of past audits is incomplete, so queries need another node. Building the index takes about two hours for each year of records. Upgrade no other node meanwhile, and check the disk if the message names an error.',
-  ja: '過去の監査の索引が未完成のため、問い合わせにはほかのノードが必要です。索引の作成には、記録 1 年分につき約 2 時間かかります。その間、ほかのノードは更新しないでください。その時間を過ぎても終わらなければ、ディスクを点検します。',
+  en: 'The index of past audits is incomplete, so queries need another node. Building the index takes about an hour for each year of records. Upgrade no other node meanwhile, and check the disk if the message names an error.',
+  ja: '過去の監査の索引が未完成のため、問い合わせにはほかのノードが必要です。索引の作成には、記録 1 年分につき約 1 時間かかります。その間、ほかのノードは更新しないでください。その時間を過ぎても終わらなければ、ディスクを点検します。',
 };
 const criteria: Texts = {
   alerts: ['TaaCriteriaNotMet', 'TaaEntryDue'],
