@@ -19,8 +19,14 @@ import {
   isClusterStopped,
   STOPPED_NODE,
   type LabObservation,
-} from './observation.js';
-import { extendTrail, narrateLeapSecond, narrate, startTrail, type SimpleControl } from './narration.js';
+} from './watching/observation.js';
+import {
+  extendTrail,
+  narrateLeapSecond,
+  narrate,
+  startTrail,
+  type SimpleControl,
+} from './watching/narration.js';
 import type { LabMessage } from './messages.js';
 import { stealKey } from './theft.js';
 import { waitForAudits, type SkipMonitor } from './skipped-time/time-skip.js';

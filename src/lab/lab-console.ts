@@ -19,8 +19,8 @@ import {
   type NodeObservation,
   type LabObservation,
   type TsaObservation,
-} from './observation.js';
-import { obstacleIn, signedMs } from './narration.js';
+} from './watching/observation.js';
+import { obstacleIn, signedMs } from './watching/narration.js';
 
 /**
  * May be called before the nodes have started.

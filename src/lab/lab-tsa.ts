@@ -4,7 +4,7 @@ import { nodeVerifier } from '#base/crypto.js';
 import type { TsaClient, VerdictEvent, VerifiedCertificate } from '#sdk/index.js';
 import { verifyCertificateBundle, type BundleTrust } from '#evidence/certificate/bundle.js';
 import { midpoint } from '#evidence/certificate/statement-facts.js';
-import type { SeenCertificate, TsaObservation } from './observation.js';
+import type { SeenCertificate, TsaObservation } from './watching/observation.js';
 
 const NAME_WIDTH = 'tsa-honest'.length;
 

@@ -21,11 +21,11 @@ import { LabCluster } from './lab-cluster.js';
 import { LabLink } from './lab-link.js';
 import { LabTime } from './lab-time.js';
 import { LabTsa } from './lab-tsa.js';
-import { observeNode } from './observe-node.js';
+import { observeNode } from './watching/observe-node.js';
 import { freePorts } from './ports.js';
 import { StartReport } from './readiness.js';
 import { SAMPLE_PDF, stampedPdf } from './rfc3161/sample-pdf.js';
-import { CUT_LINK, releasableClocks, STOPPED_NODE, type LabObservation } from './observation.js';
+import { CUT_LINK, releasableClocks, STOPPED_NODE, type LabObservation } from './watching/observation.js';
 
 /** The clock error of the second TSA. */
 const WRONG_BY = 700n * NS_PER_MS;

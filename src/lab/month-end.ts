@@ -15,7 +15,7 @@ import { STOPS_SETTLE_AFTER } from '#evidence/moment/restriction.js';
 import { subscriberOf } from './lab-cluster.js';
 import type { Laboratory } from './laboratory.js';
 import { listOf } from './messages.js';
-import { certificateSince, recordsIn, type LabObservation } from './observation.js';
+import { certificateSince, recordsIn, type LabObservation } from './watching/observation.js';
 import { pollUntil, waitForArrival, type SkipMonitor } from './skipped-time/time-skip.js';
 
 /** Reports are due within the first minute of their day, and tokens are made until the nodes have stopped. */

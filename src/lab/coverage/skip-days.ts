@@ -6,7 +6,7 @@ import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { HOUR, taiNs } from '#base/time/types.js';
 import { dayOf, dueAt, formatDay, MAX_MOMENT } from '#evidence/coverage/statement.js';
 import type { Laboratory } from '../laboratory.js';
-import { certificateSince, recordsIn } from '../observation.js';
+import { certificateSince, recordsIn } from '../watching/observation.js';
 import { SAMPLE_PDF } from '../rfc3161/sample-pdf.js';
 import { pollUntil, waitForArrival, type SkipMonitor } from '../skipped-time/time-skip.js';
 

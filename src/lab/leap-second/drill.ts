@@ -10,7 +10,7 @@ import { packageVersion } from '#platform/program/version.js';
 import type { LabCluster } from '../lab-cluster.js';
 import { Laboratory } from '../laboratory.js';
 import { passLeapSecond } from './index.js';
-import { narrateLeapSecond } from '../narration.js';
+import { narrateLeapSecond } from '../watching/narration.js';
 import { joinMessages, type LabMessage } from '../messages.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';

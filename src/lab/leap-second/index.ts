@@ -20,7 +20,7 @@ import {
   recordsIn,
   type SeenCertificate,
   type LabObservation,
-} from '../observation.js';
+} from '../watching/observation.js';
 import {
   installLeapList,
   isHeld,

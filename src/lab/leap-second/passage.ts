@@ -8,7 +8,7 @@ import {
   offsetMsOf,
   type SeenCertificate,
   type LabObservation,
-} from '../observation.js';
+} from '../watching/observation.js';
 import { listOf, type LabMessage } from '../messages.js';
 
 /** Far above the uncertainty of a measurement, and far below one second. */

@@ -6,7 +6,7 @@ import { leapListOf, type LeapTable } from '#base/time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '#base/time/types.js';
 import type { Laboratory } from '../laboratory.js';
 import { listOf, type LabMessage } from '../messages.js';
-import { allRunning, heldClocks, type LabObservation } from '../observation.js';
+import { allRunning, heldClocks, type LabObservation } from '../watching/observation.js';
 
 const POLL_INTERVAL_MS = 250;
 

@@ -2,10 +2,10 @@
 
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ListAnchors } from '../auditor/evidence/anchored-lists.js';
+import { ListAnchors } from '../auditor/evidence/lists/anchored-lists.js';
 import { checkpointFields, ProofError } from '../auditor/evidence/leaf-proof.js';
 import { timeAt, type FetchedCheckpoint, type LogSource } from '../auditor/evidence/receipt.js';
-import { listFileOfHour, windowStartAfter } from '../auditor/evidence/token-lists.js';
+import { listFileOfHour, windowStartAfter } from '../auditor/evidence/lists/token-lists.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/signature-cache.js';
 import type { LogReader } from '../cluster-client/log-reader.js';

@@ -10,8 +10,14 @@ import {
   type SeenCertificate,
   type LabObservation,
   type TsaObservation,
-} from '#lab/observation.js';
-import { extendTrail, narrateLeapSecond, narrate, startTrail, type SimpleControl } from '#lab/narration.js';
+} from '#lab/watching/observation.js';
+import {
+  extendTrail,
+  narrateLeapSecond,
+  narrate,
+  startTrail,
+  type SimpleControl,
+} from '#lab/watching/narration.js';
 import { joinMessages } from '#lab/messages.js';
 import { builtinLeapTable, parseLeapTable, taiFromDate, type LeapEntry } from '#base/time/leap-table.js';
 import { NS_PER_MS, taiNs } from '#base/time/types.js';

@@ -15,7 +15,7 @@ import type { RunningConsole } from '#console/server.js';
 import type { CertificateHolder } from '#lab/cluster-files.js';
 import { startLabConsole } from '#lab/lab-console.js';
 import { LAB_POLICY, Laboratory } from '#lab/laboratory.js';
-import { heldClocks } from '#lab/observation.js';
+import { heldClocks } from '#lab/watching/observation.js';
 import { readTimeStampToken } from '#evidence/time-stamp-token.js';
 import { barriersOf, startBrowser } from '../../support/browser.js';
 import { taactl, type Ran } from '../../support/taactl/run.js';

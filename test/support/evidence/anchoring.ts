@@ -1,10 +1,10 @@
 /** Two outside time-stamping services for a test log, and the list files that carry their anchors. */
 
-import { ListAnchors } from '#operations/auditor/evidence/anchored-lists.js';
+import { ListAnchors } from '#operations/auditor/evidence/lists/anchored-lists.js';
 import { pastRecords } from '#operations/auditor/evidence/history-queries.js';
 import { proofPartsOf } from '#operations/auditor/evidence/proof-parts.js';
 import type { LogSource } from '#operations/auditor/evidence/receipt.js';
-import { listFileOfHour } from '#operations/auditor/evidence/token-lists.js';
+import { listFileOfHour } from '#operations/auditor/evidence/lists/token-lists.js';
 import type { LogReader } from '#operations/cluster-client/log-reader.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { createUnit, type TimeStampingUnit } from '#lab/rfc3161/unit.js';

@@ -28,7 +28,7 @@ import { DeviceSearch, type SearchedLog } from './device-search.js';
 import { restrictionsAfter, restrictionsBetween, restrictionsUntil } from './late-restrictions.js';
 import { checkpointFields, checkpointIn, fetchProvenLeaf } from './leaf-proof.js';
 import { firstAt, receiptUnder, witnessedCheckpoint } from './receipt.js';
-import { listFileOfToken } from './token-lists.js';
+import { listFileOfToken } from './lists/token-lists.js';
 
 export type BracketSource = SearchedLog & Pick<LogReader, 'body'>;
 

@@ -6,9 +6,9 @@ import type { LogReader } from '../../cluster-client/log-reader.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { BracketSource } from './bracket.js';
 import { FIRST_PAGE } from './device-search.js';
-import { ListBatches } from './list-batches.js';
+import { ListBatches } from './lists/list-batches.js';
 import type { FetchedCheckpoint } from './receipt.js';
-import { searchOfToken } from './token-lists.js';
+import { searchOfToken } from './lists/token-lists.js';
 
 /** Documents in one folder were often stamped together, and share their audits and their list. */
 export const MAX_CACHED = 1_024;

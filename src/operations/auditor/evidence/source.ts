@@ -24,7 +24,7 @@ import {
   type MomentQuery,
 } from '#evidence/moment/index.js';
 import { decodeSupplement, encodeSupplement, MAX_SUPPLEMENT_LISTS } from '#evidence/moment/supplement.js';
-import { ListAnchors } from './anchored-lists.js';
+import { ListAnchors } from './lists/anchored-lists.js';
 import { anchorsFileFromLog } from './anchors.js';
 import { momentFilesFromLog, type BracketOptions, type BracketSource, type MomentFiles } from './bracket.js';
 import { cachedLog, type CachedLog } from './cached-log.js';
@@ -32,7 +32,7 @@ import { deviceLog } from './device-log.js';
 import { doubtsFileFromLog, doubtsFromLog } from './doubts-from-log.js';
 import { ReadAhead } from './read-ahead.js';
 import { receiptFromLog, receiptOf, type LogSource } from './receipt.js';
-import { listFileOfToken } from './token-lists.js';
+import { listFileOfToken } from './lists/token-lists.js';
 import { indexRefusalOf } from './without-index.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
 import { possiblyOldReason } from '../../cluster-client/possibly-old.js';

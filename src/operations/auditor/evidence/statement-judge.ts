@@ -24,7 +24,7 @@ import {
 import type { BracketSource } from './bracket.js';
 import { memoize } from './cached-log.js';
 import { firstAt } from './receipt.js';
-import { verifiedListsFinder } from './token-lists.js';
+import { verifiedListsFinder } from './lists/token-lists.js';
 
 /** A folder may hold ten years of documents in any order. */
 const MAX_CACHED_DAYS = 4_096;

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
-import { windowStartAfter } from '#operations/auditor/evidence/token-lists.js';
+import { windowStartAfter } from '#operations/auditor/evidence/lists/token-lists.js';
 import { encode, type CborValue } from '#base/cbor.js';
 import type { LogReader, RecordSearch } from '#operations/cluster-client/log-reader.js';
 import { DAY, HOUR, MINUTE } from '#base/time/types.js';

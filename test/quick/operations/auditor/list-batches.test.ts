@@ -1,7 +1,7 @@
 /** What a client makes of the answers to a search for many tokens. */
 
 import test from 'ava';
-import { ListBatches } from '#operations/auditor/evidence/list-batches.js';
+import { ListBatches } from '#operations/auditor/evidence/lists/list-batches.js';
 
 const tokens = Array.from({ length: 6 }, (_, i) => ({ from: 1n, to: 2n, hash: Uint8Array.of(i) }));
 

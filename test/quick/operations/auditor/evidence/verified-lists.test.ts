@@ -1,7 +1,7 @@
 /** A check of many tokens verifies each checkpoint once, and still takes no list on a node's word. */
 
 import test, { type ExecutionContext } from 'ava';
-import { verifiedListsFinder } from '#operations/auditor/evidence/token-lists.js';
+import { verifiedListsFinder } from '#operations/auditor/evidence/lists/token-lists.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { directoryFor } from '../../../../support/directory-for.js';

@@ -7,7 +7,7 @@ import {
   type LogReader,
   type RecordSearch,
   type TokenSearch,
-} from '../../cluster-client/log-reader.js';
+} from '../../../cluster-client/log-reader.js';
 import { MINUTE, NS_PER_S } from '#base/time/types.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import { hasFeature, introducesFeature } from '#evidence/features.js';
@@ -36,9 +36,9 @@ import {
   type Certifying,
 } from '#evidence/token-lists.js';
 import type { ListAnchors } from './anchored-lists.js';
-import { DeviceSearch, type SearchedLog } from './device-search.js';
-import { checkpointFields, checkpointIn, fetchProvenLeaf, requireProven } from './leaf-proof.js';
-import { firstAt, timeAt, type FetchedCheckpoint } from './receipt.js';
+import { DeviceSearch, type SearchedLog } from '../device-search.js';
+import { checkpointFields, checkpointIn, fetchProvenLeaf, requireProven } from '../leaf-proof.js';
+import { firstAt, timeAt, type FetchedCheckpoint } from '../receipt.js';
 
 /** Covers leap seconds that this program does not know. */
 const MARGIN = 3n * NS_PER_S;

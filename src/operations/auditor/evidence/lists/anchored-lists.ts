@@ -10,11 +10,11 @@ import type { ProvenLeaf } from '#evidence/log/receipt.js';
 import { ANCHOR_LATE_AFTER_S } from '#evidence/moment/anchors.js';
 import type { TokenListsFile } from '#evidence/moment/list-file.js';
 import { USUAL_DELAY } from '#evidence/moment/recording.js';
-import { readAnchorRecord, type AnchorRecord } from '../anchors.js';
-import { memoize } from './cached-log.js';
-import { pastRecords } from './history-queries.js';
-import { checkpointIn, fetchProvenLeaf, ProofError } from './leaf-proof.js';
-import { firstAt, type LogSource } from './receipt.js';
+import { readAnchorRecord, type AnchorRecord } from '../../anchors.js';
+import { memoize } from '../cached-log.js';
+import { pastRecords } from '../history-queries.js';
+import { checkpointIn, fetchProvenLeaf, ProofError } from '../leaf-proof.js';
+import { firstAt, type LogSource } from '../receipt.js';
 
 /** The log is searched in fixed blocks of leaves, so that all tokens of a day share one search, also in a copy without an index. */
 const BLOCK = 1 << 16;

@@ -5,7 +5,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { hexOf } from '#base/bytes.js';
-import type { IndexedLeaf, LogReader, TokenSearch } from '../../cluster-client/log-reader.js';
+import type { IndexedLeaf, LogReader, TokenSearch } from '../../../cluster-client/log-reader.js';
 
 /** By the token's hash: its lists among the first `end` leaves. */
 type Found = Map<string, { readonly end: number; readonly lists: readonly IndexedLeaf[] }>;

@@ -4,7 +4,7 @@ import { controlSlots, type LabControl, type Narration } from '#console/view/lab
 import { siteNameOf } from '#console/view/lab/messages.js';
 import { MINUTE } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
-import { faultsOf, type LeapPassage } from './leap-second/passage.js';
+import { faultsOf, type LeapPassage } from '../leap-second/passage.js';
 import {
   allRunning,
   answeringNodes,
@@ -21,7 +21,7 @@ import {
   type DecidedAudit,
   type LabObservation,
 } from './observation.js';
-import { listOf, type LabMessage } from './messages.js';
+import { listOf, type LabMessage } from '../messages.js';
 
 export type SimpleControl = Exclude<LabControl, 'leap-second' | 'end-month' | 'skip-days' | 'steal-key'>;
 

@@ -4,7 +4,7 @@ import { taiNs } from '#base/time/types.js';
 import type { GetClockResponse__Output as Clock } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import type { GetStatusResponse__Output as Status } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
-import type { LabCluster } from './lab-cluster.js';
+import type { LabCluster } from '../lab-cluster.js';
 import type { NodeAnswer, NodeObservation } from './observation.js';
 
 const CALL_TIMEOUT_MS = 3_000;
