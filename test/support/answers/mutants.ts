@@ -529,7 +529,8 @@ export const answerMutants: readonly AnswerMutant[] = [
     id: 'never-new-enough',
     bug: 'no evidence is new enough for the No of a stop',
     property: 'no lost No',
-    traits: STOPPED,
+    // Without an interlock, a TSA goes on issuing during its stop.
+    traits: { ...STOPPED, method: 'byToken' },
     file: 'src/evidence/moment/premature-no.js',
     find: 'if (recorded.some(',
     replace: 'return latest; if (recorded.some(',
