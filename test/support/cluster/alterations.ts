@@ -57,6 +57,7 @@ export const shortTimers: readonly Alteration[] = [
   shorten('keys/issuing-keys', 'POLL_MS =', '5_000', 1_000),
   shorten('monitors/practice-statement', 'checkInterval:', '5_000', 1_000),
   shorten('monitors/practice-statement', 'retryInterval:', '60_000', 2_000),
+  shorten('reporting/daily-coverage', 'POLL_MS =', '1_000', 200),
   shorten('reporting/daily-job', 'RETRY_MS =', '60_000', 2_000),
   shorten('reporting/monthly-reports', 'POLL_MS =', '5_000', 1_000),
   shorten('reporting/monthly-reports', 'SOON_MS =', '15_000', 2_000),

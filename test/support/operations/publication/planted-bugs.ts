@@ -10,8 +10,8 @@ const bug = (what: string, fault: RegExp, file: string, find: string, replace: s
 
 export const publicationBugs = [
   bug(
-    'an old state follows a withdrawal',
-    /an old state removed/,
+    'an old state is trusted about consents',
+    /an old state (removed|is given another cause)/,
     'withdrawn-files',
     'source.connection.possiblyOld !== null',
     'false',
