@@ -3,7 +3,7 @@
 import { siteNameOf } from '#console/view/lab/messages.js';
 import type { Bilingual } from '#console/view/language.js';
 
-export type LabMessage = Bilingual<string>;
+export type LabMessage = Bilingual;
 
 export function listOf(nodes: readonly string[]): LabMessage {
   const all = nodes.map(siteNameOf);

@@ -20,7 +20,7 @@ export type DeviceNames = ReadonlyMap<string, string>;
 export const deviceNames = (clients: readonly Client__Output[]): DeviceNames =>
   new Map(clients.map((client) => [client.device, nameOf(client)]));
 
-export const titleOf = (kind: string, cause: string): Bilingual<string> => ({
+export const titleOf = (kind: string, cause: string): Bilingual => ({
   en: concernTitle({ kind, cause }, 'en'),
   ja: concernTitle({ kind, cause }, 'ja'),
 });

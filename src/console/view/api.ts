@@ -58,7 +58,7 @@ export const failureOf = (error: unknown): Failure =>
 export interface PageEntry {
   /** As in the address: #/overview. */
   readonly id: string;
-  readonly title: Bilingual<string>;
+  readonly title: Bilingual;
   /** The page's module, relative to src/console. It exports `open(visit)`. */
   readonly module: string;
   readonly style?: string;

@@ -8,7 +8,7 @@ import { badge, link, type Tone } from './components.js';
 
 /** Nothing here depends on the kind, so a kind that is added to src/state-machine/concerns appears by itself. */
 export interface Matter {
-  readonly title: Bilingual<string>;
+  readonly title: Bilingual;
   /** The number of an incident or a doubt. */
   readonly number: number | null;
   readonly devices: readonly { readonly id: string; readonly name: string }[];

@@ -107,9 +107,7 @@ async function fetchEvidence(connection: Connection, log: LogReader): Promise<Ex
     inclusionProof: (leaf, size) => withinRate(() => log.inclusionProof(leaf, size)),
     document: async (hash) => {
       const leaf = leaves.get(hexOf(hash));
-      return leaf === undefined
-        ? null
-        : { ...(await withinRate(() => fetchSalted(connection, hash))), leaf };
+      return leaf === undefined ? null : { ...(await withinRate(() => fetchSalted(connection, hash))), leaf };
     },
   };
 }

@@ -58,14 +58,12 @@ export function readSource(text: string): PracticeSource {
     if (marks.length === 1 && title === '' && itemIn(heading) === null) title = heading;
     else if (marks !== '') sections.push({ item: itemIn(heading), heading, line: at + 1, lines: [] });
     else
-      sections
-        .at(-1)
-        ?.lines.push({
-          number: at + 1,
-          indent: indentOf(written),
-          text: line,
-          endsWithSpaces: /[ \u3000]{2}$/.test(written),
-        });
+      sections.at(-1)?.lines.push({
+        number: at + 1,
+        indent: indentOf(written),
+        text: line,
+        endsWithSpaces: /[ \u3000]{2}$/.test(written),
+      });
   }
   return { title, sections };
 }

@@ -31,7 +31,7 @@ export const levers = Object.keys(controlSlots) as readonly LabControl[];
 export interface ControlOffer {
   readonly lever: LabControl;
   /** Why the control cannot be used now; null if it can. */
-  readonly blocker: Bilingual<string> | null;
+  readonly blocker: Bilingual | null;
 }
 
 export interface Narration {
@@ -40,7 +40,7 @@ export interface Narration {
    * forbidden happened. `overtaken`: another control was used first.
    */
   readonly ending: 'watching' | 'goesOn' | 'misled' | 'stopped' | 'wrong' | 'overtaken';
-  readonly sentences: readonly Bilingual<string>[];
+  readonly sentences: readonly Bilingual[];
 }
 
 export interface ControlNarration extends Narration {
@@ -74,7 +74,7 @@ export interface LabView {
   readonly honest: LabTsaView;
   readonly wrong: LabTsaView;
   /** Why no certificate will be issued until a control is used. */
-  readonly obstacle: Bilingual<string> | null;
+  readonly obstacle: Bilingual | null;
   readonly offers: readonly ControlOffer[];
   /** Newest first. */
   readonly stories: readonly ControlNarration[];

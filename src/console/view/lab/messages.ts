@@ -2,13 +2,13 @@
 
 import { bilingual, type Bilingual } from '../language.js';
 
-const places: Readonly<Record<string, Bilingual<string>>> = {
+const places: Readonly<Record<string, Bilingual>> = {
   tokyo: { en: 'Tokyo', ja: '東京' },
   osaka: { en: 'Osaka', ja: '大阪' },
   fukuoka: { en: 'Fukuoka', ja: '福岡' },
 };
 
-export const siteNameOf = (node: string): Bilingual<string> => places[node] ?? { en: node, ja: node };
+export const siteNameOf = (node: string): Bilingual => places[node] ?? { en: node, ja: node };
 
 export const messages = bilingual({
   en: {

@@ -24,14 +24,14 @@ export interface Link {
 export interface FindingGroup {
   readonly state: Severity;
   readonly codes: readonly string[];
-  readonly title: Bilingual<string>;
+  readonly title: Bilingual;
   /** Commands and keys stand between backticks. */
-  readonly remedy: Bilingual<string>;
+  readonly remedy: Bilingual;
   /** The nodes, sites or TSAs that they are about. */
   readonly names: readonly string[];
   readonly isOfClocks: boolean;
   /** The titles of the findings that follow from these. */
-  readonly consequences: readonly Bilingual<string>[];
+  readonly consequences: readonly Bilingual[];
   /** What was found, in English, each with the nodes that say it. */
   readonly details: readonly { readonly nodes: readonly string[]; readonly says: string }[];
 }

@@ -33,7 +33,7 @@ export const statuses = ['failed', 'expired', 'overdue', 'incomplete', 'soon', '
 
 export interface Entry {
   readonly number: number;
-  readonly kind: Bilingual<string>;
+  readonly kind: Bilingual;
   readonly title: string;
   /** For an incident: its cause, whom it concerns, and since when. */
   readonly incident: (Matter & { readonly stage: string }) | null;
@@ -55,7 +55,7 @@ export interface FindingView {
   readonly basis: Basis | null;
   readonly signers: readonly string[];
   readonly colour: Colour;
-  readonly says: Bilingual<string>;
+  readonly says: Bilingual;
   readonly remedy: readonly string[];
   readonly records: readonly number[];
   readonly entries: readonly number[];
@@ -63,7 +63,7 @@ export interface FindingView {
 
 export interface Criterion {
   readonly id: string;
-  readonly title: Bilingual<string>;
+  readonly title: Bilingual;
   readonly colour: Colour;
   /** The weakest kind of its evidence. */
   readonly basis: Basis | null;
@@ -71,10 +71,10 @@ export interface Criterion {
 }
 
 export interface Criteria {
-  readonly title: Bilingual<string>;
+  readonly title: Bilingual;
   /** Of the last record; null while the cluster has never known the time. */
   readonly time: string | null;
-  readonly sections: readonly { readonly title: Bilingual<string>; readonly rows: readonly Criterion[] }[];
+  readonly sections: readonly { readonly title: Bilingual; readonly rows: readonly Criterion[] }[];
   /** The distinct findings that are not green, in the order in which to fix them. */
   readonly tasks: readonly (FindingView & {
     readonly rows: readonly string[];

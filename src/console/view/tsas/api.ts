@@ -51,7 +51,7 @@ export interface Audit {
   readonly moment: string;
   readonly node: string;
   readonly result: 'passed' | 'failed' | 'inconclusive' | 'voided' | 'waiting';
-  readonly reason: Bilingual<string> | null;
+  readonly reason: Bilingual | null;
   /** The numbers of the doubts about its certificate. */
   readonly doubts: readonly number[];
   readonly found: Device['found'];

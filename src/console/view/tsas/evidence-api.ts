@@ -21,11 +21,11 @@ export interface Evidence {
   /** As in the JSON of taactl cert verify. */
   readonly answer: string;
   readonly tone: Tone;
-  readonly title: Bilingual<string>;
-  readonly scope: Bilingual<string> | null;
+  readonly title: Bilingual;
+  readonly scope: Bilingual | null;
   readonly lines: readonly {
-    readonly label: Bilingual<string>;
-    readonly text: Bilingual<string>;
+    readonly label: Bilingual;
+    readonly text: Bilingual;
     /** A hash that follows the text. */
     readonly exact: string | null;
     readonly tone: Tone;
@@ -49,7 +49,7 @@ export interface EvidenceAudit {
 /** The answer for a file that is no token, or whose token was altered. */
 export interface RefusedToken {
   readonly name: string;
-  readonly refusal: Bilingual<string>;
+  readonly refusal: Bilingual;
 }
 
 export const evidence = route<Moment, Evidence & { readonly moment: string }>('tsas/evidence');
