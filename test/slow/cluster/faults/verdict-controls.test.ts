@@ -1,6 +1,7 @@
 /** The checks of the verdict find planted bugs. Each check runs from an altered copy of the build. */
 
-import { join } from 'node:path';
+import { symlinkSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
 import { alteredBuild } from '../../../support/cluster/altered-build.js';
@@ -12,6 +13,8 @@ async function load<Module>(t: ExecutionContext, { alterations }: Mutant, name: 
   t.timeout(10 * 60_000);
   const build = alteredBuild(alterations, ['src', 'cmd', 'test/support']);
   t.teardown(() => build.remove());
+  // The laboratory reads the unit file of a node.
+  symlinkSync(resolve('deploy'), join(build.directory, 'deploy'));
   return (await import(
     pathToFileURL(join(build.directory, 'dist/test/support/diagnosis', name)).href
   )) as Module;
