@@ -68,7 +68,7 @@ const digest = (body: string): string => createHash('sha256').update(body).diges
 function damaged(problem: string, wallNs: bigint): LoadedMemory {
   return {
     memory: { ...freshMemory, quarantined: true, epoch: Number(wallNs / 60_000_000_000n) },
-    problem: `${problem}; the clock is quarantined: compare it with another clock, then run taactl clock release`,
+    problem: `${problem}; the clock is quarantined. See taactl clock sources. If another clock shows that the reference is right, run taactl clock release`,
   };
 }
 

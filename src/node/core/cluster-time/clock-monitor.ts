@@ -28,7 +28,8 @@ const EVENT_DUE_NS = 500n * NS_PER_MS;
 const isAlarming = (state: ClockState): boolean =>
   state === 'disrupted' || state === 'outOfTolerance' || state === 'quarantined';
 
-const RELEASE = 'taactl clock release; compare it with another clock before that';
+const RELEASE =
+  'people release it. See taactl clock sources. If an independent clock shows that the reference is right, run taactl clock release';
 
 function remedyOf({ to, reason }: ClockChange): string {
   if (to === 'quarantined' || reason === 'excessRate') return ` until ${RELEASE}`;

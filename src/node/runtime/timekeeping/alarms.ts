@@ -21,10 +21,10 @@ const waits: Readonly<Record<NonNullable<ClockStatus['waitsFor']>, string>> = {
     'the clock serves time by itself once "chronyc waitsync 0 0 1" returns, about two hours after the start of chronyd',
   narrowerBound:
     'the reference answers, but the bound of the clock is wider than taaStop; ' +
-    'raise taaStop with taactl policy change, or name a nearer reference (taactl clock sources shows the round trip)',
+    'taactl clock sources shows the round trip. If there is no nearer reference, raise taaStop with taactl policy change',
   disputedPeers:
     'the clocks of most other voters are disputed, so none of them would notice a false reference, and this clock serves no time either; ' +
-    'compare the reference with another clock, and then release the disputed clocks with taactl clock release',
+    'see taactl clock sources. If another clock shows that the reference is right, release the disputed clocks with taactl clock release',
 };
 
 const describeJump = (byNs: bigint, isServing: boolean): string =>
@@ -32,7 +32,7 @@ const describeJump = (byNs: bigint, isServing: boolean): string =>
   (isServing
     ? 'keeps its earlier time, with a bound that covers both times, and stops when that bound reaches taaStop; '
     : 'serves no time; ') +
-  'the wait ends by itself when the reference comes back. If another clock shows that the reference is right, run taactl clock release';
+  'the wait ends by itself when the reference comes back. See taactl clock sources. If another clock shows that the reference is right, run taactl clock release';
 
 const describeSilence = (monitor: string, port: number | undefined): string =>
   `the monitor ${monitor} has given no time for an hour, and so does not check the reference; taactl clock sources says why` +
@@ -143,6 +143,6 @@ function denialOf({ name, refusals }: SourceStatus, wallNs: bigint): string | nu
   if (addresses.length === 0) return null;
   return (
     `the source ${name} refused service (DENY or RSTR) at ${addresses.join(', ')}, which is not asked for a day; ` +
-    'ask its operator whether this node may use it, then end the wait with taactl clock release'
+    'see taactl clock sources. If its operator admits this node again, end the wait with taactl clock release'
   );
 }

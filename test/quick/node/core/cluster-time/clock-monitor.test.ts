@@ -167,7 +167,7 @@ test('disruptions are counted, not epochs', (t) => {
   }
   t.is(clock.world.reading().state, 'quarantined');
   t.deepEqual(
-    clock.alarms.map((alarm) => alarm.includes('until taactl clock release')),
+    clock.alarms.map((alarm) => alarm.includes('until people release it')),
     [false, false, true],
   );
   clock.world.input({ kind: 'release', what: 'latch', number: 1 });
