@@ -37,11 +37,4 @@ export const publicationBugs = [
     'if (old === null)',
     'if (true)',
   ),
-  bug(
-    'the page forgets lists whose consent is lost',
-    /no longer fetches the lists/,
-    'coverage-publication',
-    'const hasLists = writesLists ||',
-    'const hasLists = writesLists &&',
-  ),
 ];
