@@ -1,12 +1,12 @@
 /** When the subscriber's TSAs were not served, and why. */
 
 import type { CausedSpan, DeviceReport } from '../core/format.js';
-import { addSpan, longestSpans } from '../core/spans.js';
+import { addSpan, longestSpans, subtractSpans } from '../core/spans.js';
 import { lengthText } from './figures.js';
 import { fromTo, listed, MAX_ROWS } from './lists.js';
 import type { Block } from './page.js';
 import type { RenderContext } from './context.js';
-import { cutOut, laboratoryEndOf, lengthOfSpans, registeredWithout } from './service-end.js';
+import { cutOut, laboratoryEndOf, lengthOfSpans, owedToNone, registeredWithout } from './service-end.js';
 
 type Totals = DeviceReport['availability']['totals'];
 
@@ -70,7 +70,8 @@ export function unservedRow(device: DeviceReport, shown: RenderContext): readonl
 
 export function outageBlocks(shown: RenderContext): readonly Block[] {
   const { words } = shown;
-  const { outages } = shown.report.content;
+  const unowed = owedToNone(shown.report, shown.serviceEndOf);
+  const outages = shown.report.content.outages.filter((outage) => subtractSpans([outage], unowed).length > 0);
   if (outages.length === 0) return [];
   return [
     ...periodList(words.outages, outages, outages.length, shown),

@@ -60,6 +60,17 @@ export function registeredWithout({ registered, removed }: DeviceReport, period:
   return existed === null ? [] : subtractSpans([existed], spans);
 }
 
+/** The part of the month in which none of the subscriber's TSAs was owed the service. An outage of the TAA cost the subscriber nothing then. */
+export function owedToNone(
+  { content: { devices, period } }: MonthlyReport,
+  serviceEndOf: (device: string) => ServiceEnd,
+): Spans {
+  return devices.reduce<Spans>(
+    (rest, one) => subtractSpans(rest, registeredWithout(one, period, serviceEndOf(one.device).notOwed)),
+    [period],
+  );
+}
+
 /** A laboratory skips to the day of its reports by being switched off. Null for a real TAA, whose outages always count. */
 export const laboratoryEndOf = ({ content: { source, outages, period } }: MonthlyReport): TaiNs | null =>
   source.oid === taaOids.labReference ? (outages.find(({ to }) => to >= period.to)?.from ?? null) : null;

@@ -80,6 +80,18 @@ test('in later months a retired TSA does not lower the availability of the other
   ]);
 });
 
+test('an outage of the TAA counts only until the last TSA’s service has ended', async (t) => {
+  const log = new Retiring();
+  log.terminate(211);
+  log.synchronised('n1', '2027-03-20');
+  log.synchronised('n1', '2027-04-02');
+  const { report } = await log.report('2027-03');
+  const { text } = pagesOf(report, await namesIn(log, report));
+  t.is(report.content.outages.length, 2);
+  t.regex(text, /The TAA was out of service for 14 d /);
+  t.notRegex(text, /2027-04-01 00:00:00/);
+});
+
 /** What happens after minute 210, the minutes that then count as unserved, and whether the TSA is retired at the end of the month. */
 const stories: Record<string, readonly [(log: Retiring) => unknown, number, boolean]> = {
   'a termination alone': [(log) => log.terminate(211), 27, false],

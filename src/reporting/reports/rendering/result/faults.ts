@@ -9,11 +9,11 @@ import {
   type ReportedConcern,
   type UnservedCause,
 } from '../../core/format.js';
-import { intersectSpans } from '../../core/spans.js';
+import { subtractSpans } from '../../core/spans.js';
 import { eventsOfMonth } from '../concern-blocks.js';
 import type { RenderContext } from '../context.js';
 import { countText, lengthText } from '../figures.js';
-import { lengthOfSpans, registeredWithout } from '../service-end.js';
+import { lengthOfSpans, owedToNone } from '../service-end.js';
 import type { Phrases } from './phrases.js';
 
 export interface Fault {
@@ -152,9 +152,8 @@ function adviceAbout(
 
 /** An outage is no fault for a subscriber whose TSAs were all retired at the time. */
 function outages({ report, words, serviceEndOf }: RenderContext, phrases: Phrases): readonly Loss[] {
-  const { devices, period } = report.content;
-  const owed = devices.flatMap((one) => registeredWithout(one, period, serviceEndOf(one.device).notOwed));
-  const felt = report.content.outages.filter((outage) => owed.some((span) => intersectSpans(span, outage)));
+  const { devices } = report.content;
+  const felt = subtractSpans(report.content.outages, owedToNone(report, serviceEndOf));
   if (felt.length === 0) return [];
   const length = lengthOfSpans(felt);
   const sentence = phrases.say.outages(felt.length, lengthText(length, words), phrases.days(felt));
