@@ -24,6 +24,7 @@ export class SilenceWatch {
   readonly #socket: Socket;
   readonly #close: (error: Error) => void;
   readonly #windowBytes: number;
+  readonly #timer: NodeJS.Timeout;
   #bytesRead = 0;
   #bytesWritten = 0;
   /** What a slow line would still have to carry of the bytes written. */
@@ -38,8 +39,8 @@ export class SilenceWatch {
     this.#socket = socket;
     this.#close = close;
     this.#windowBytes = windowBytes;
-    const timer = setInterval(() => this.#check(), SILENCE_CHECK_MS).unref();
-    socket.once('close', () => clearInterval(timer));
+    this.#timer = setInterval(() => this.#check(), SILENCE_CHECK_MS).unref();
+    socket.once('close', () => clearInterval(this.#timer));
   }
 
   /** Whether no byte has arrived since the last check but one. */
@@ -55,6 +56,7 @@ export class SilenceWatch {
     else if (this.#backlog === 0) this.#silentChecks += 1;
     [this.#bytesRead, this.#bytesWritten] = [bytesRead, bytesWritten];
     if (this.#silentChecks * SILENCE_CHECK_MS < SILENCE_MS) return;
+    clearInterval(this.#timer);
     const message = `the other side has sent nothing for ${SILENCE_MS / 1_000} s`;
     // With this code, grpc-js reports the calls of the connection as UNAVAILABLE, and not as INTERNAL.
     this.#close(Object.assign(new Error(message), { code: 'ETIMEDOUT' }));
