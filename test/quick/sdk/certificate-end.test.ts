@@ -5,6 +5,7 @@ import test from 'ava';
 import type { ExecutionContext } from 'ava';
 import { connect } from '#sdk/index.js';
 import type { TsaClient } from '#sdk/index.js';
+import { everyTick } from '#sdk/ticks.js';
 import { checkOwnFiles } from '#agent/check.js';
 import { readAgentConfig } from '#agent/config.js';
 import { writeAgentFiles } from '../../support/agent/setup.js';
@@ -35,6 +36,8 @@ test.serial('a TSA is told at its start that its certificate is about to end', a
 });
 
 test.serial('a running TSA is warned daily from two months before its certificate expires', async (t) => {
+  // All clients share one timer for their ticks. That timer stays real, or two months would take a hundred million ticks.
+  t.teardown(everyTick(() => undefined));
   mock.timers.enable({ apis: ['setInterval', 'Date'], now: Date.now() });
   const { client, told } = tsaWith(t, 61.5);
   const pass = (days: number): void => {

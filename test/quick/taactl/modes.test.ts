@@ -31,7 +31,7 @@ test('ls and plurals are read where a command stands, and nowhere else', (t) => 
 
 test('tsa is another word for the command client, and stays a name elsewhere', async (t) => {
   const { ask } = await twoNodes(t);
-  for (const words of [['tsa', 'list'], ['tsas']]) t.regex((await ask(...words)).out, /^d-1 .*tsa-1/m);
+  for (const words of [['tsa', 'list'], ['tsas']]) t.regex((await ask(...words)).out, /^tsa-1 +d-1 /m);
   t.is((await ask('tsa', '--help')).out, (await ask('client', '--help')).out);
   t.deepEqual(normaliseCommandLine(['tsa', 'show', 'tsa']).args, ['client', 'show', 'tsa']);
 });

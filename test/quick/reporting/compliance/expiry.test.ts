@@ -21,7 +21,7 @@ test('the criteria show an expired certificate, the age of its key, and a cap th
     .join('\n');
   t.regex(text, /^O10.3 red the certificate of d-1 expired/m);
   t.regex(text, /^O10.3 green age of the keys of TSAs.*d-1 900 days/m);
-  t.regex(text, /^S4 amber the cluster has 3277 of at most 4096 devices/m);
+  t.regex(text, /^S4 amber the cluster has 3277 of at most 4096 TSAs/m);
 });
 
 test('the criteria state the lifetime of keys, turn amber 60 days before a key is due, and turn red when the key is overdue', async (t) => {
