@@ -112,13 +112,17 @@ export function testUpgradeFrom(
   test.before(async () => {
     directory = mkdtempSync(join(tmpdir(), 'taa-upgrade-'));
     const released = await releasedProgram(release);
-    const cluster = await released.lab.LabCluster.prepare({
+    // The laboratory of the first release starts its nodes at once, so they keep `timing: lan`.
+    const isFirst = release === RELEASES[5];
+    const cluster = await released.lab.LabCluster[isFirst ? 'start' : 'prepare']({
       directory,
       policy: released.laboratory.LAB_POLICY,
     });
     ends.push(() => cluster.close());
-    setTiming(cluster, 'wan');
-    await Promise.all(cluster.names.map((name) => cluster.startNode(name)));
+    if (!isFirst) {
+      setTiming(cluster, 'wan');
+      await Promise.all(cluster.names.map((name) => cluster.startNode(name)));
+    }
     const registered = await cluster.register('tsa');
     const certificates: VerifiedCertificate[] = [];
     const tsa = cluster.connectTsa(registered);
