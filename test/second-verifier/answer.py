@@ -77,7 +77,8 @@ def judge(question: Question) -> Judged:
 
 def reaches_past(evidence: Evidence, moment: Moment) -> bool:
     """Whether the evidence is new enough to hold each release and pass up to the end of the moment."""
-    times = [audit.end for audit in evidence.audits] + [record["time"] for _, record in evidence.of_type("measurement", "standing")] + \
+    times = [max(audit.end, audit.issued) for audit in evidence.audits] + \
+        [record["time"] for _, record in evidence.of_type("measurement", "standing")] + \
         [_took_effect(record).latest for _, record in evidence.of_type("stopOrder", "stopRelease", "credential")]
     closed_at = evidence.doubts and evidence.doubts.is_final and evidence.doubts.closed_at
     return evidence.date > moment.latest or any(time >= moment.latest for time in times) or \

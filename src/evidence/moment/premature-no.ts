@@ -22,7 +22,7 @@ const secondOf = (time: bigint): bigint => time - (time % NS_PER_S);
 export function newerEvidenceFrom({ evidence, doubts, moment: { latest } }: DeviceCase): TaiNs | null {
   const { signedAt, passes, failures, restrictions, standings } = evidence;
   const recorded = [
-    ...passes.map(endOf),
+    ...passes.flatMap((pass) => [endOf(pass), pass.issued]),
     ...[...failures, ...standings].flatMap(({ time }) => time ?? []),
     ...restrictions.map(({ from, by = from }) => by),
   ];
