@@ -29,11 +29,12 @@ export function obstacleOf(metricsPort: number): Promise<string | null> {
   });
 }
 
-/** The sentence in a node's log line. A line that is no JSON, or has no sentence, stays as it is. */
+/** The code and the sentence in a node's log line. A line that is no JSON, or has no sentence, stays as it is. */
 export function messageIn(logLine: string): string {
   try {
-    const { message } = JSON.parse(logLine) as { readonly message?: unknown };
-    return typeof message === 'string' ? message : logLine;
+    const { code, message } = JSON.parse(logLine) as { readonly code?: unknown; readonly message?: unknown };
+    if (typeof message !== 'string') return logLine;
+    return typeof code === 'string' ? `${code}: ${message}` : message;
   } catch {
     return logLine;
   }

@@ -42,10 +42,10 @@ test('a node that is not ready in time is reported with what it waits for', asyn
   });
 });
 
-test('a node that ends while starting is reported with its last sentence, without JSON', async (t) => {
+test('a node that ends while starting is reported with its last code and sentence, without JSON', async (t) => {
   const source = `console.log('{"code":"FATAL","message":"the port is taken"}'); process.exit(1)`;
   const node = nodeRunning(t, source, await portAnswering(t, 503, 'NO_QUORUM\n'));
-  await t.throwsAsync(node.ready(), { message: 'osaka ended while starting: the port is taken' });
+  await t.throwsAsync(node.ready(), { message: 'osaka ended while starting: FATAL: the port is taken' });
 });
 
 test('a slow start says what it waits for at each change, and at least twice a minute', (t) => {
