@@ -46,6 +46,7 @@ export async function followLog(
       take({ index: next - 1, leaf: new Uint8Array(message.leaf) });
       failed.clear();
     }
+    if (!ended.aborted) throw new RpcError('UNREACHABLE', 'The node has ended the stream');
     return 'ended';
   }
 

@@ -100,6 +100,13 @@ function asRecord(value: unknown): Readonly<Record<string, unknown>> {
 const NODE_CERTIFICATE_EXPIRED =
   "No connection established: the node's TLS certificate has expired, unless this machine's clock is wrong. Its operator renews it with taactl ca renew";
 
+/**
+ * How grpc-js (1.14.7) words the end of a call whose connection broke, or whose node stopped. Its status is then INTERNAL or CANCELLED, which
+ * would blame the node's program, and keep the caller from trying another node.
+ */
+const BROKEN_CONNECTION =
+  /^(Received RST_STREAM with code|Failed to start HTTP\/2 stream|Write error:|Call cancelled$)/;
+
 function fromGrpc(caught: unknown, fields: Readonly<Record<string, unknown>>, code: number): RpcError {
   const details = sentDetails(fields['metadata']);
   if (details?.domain === errorDomain && isErrorReason(details.reason)) {
@@ -112,6 +119,8 @@ function fromGrpc(caught: unknown, fields: Readonly<Record<string, unknown>>, co
   const detailText = typeof fields['details'] === 'string' ? fields['details'] : '';
   // grpc-js appends this heading even if there is no note.
   const text = detailText.replace(/\. Resolution note: *$/, '');
+  if (BROKEN_CONNECTION.test(text))
+    return new RpcError('UNREACHABLE', `The connection ended before the answer (${text})`, { cause: caught });
   const reason = reasonOfStatus(code, text);
   // OpenSSL's words do not say whose certificate is meant. A caller is never told about its own in a handshake.
   if (reason === 'UNREACHABLE' && text.includes('certificate has expired'))

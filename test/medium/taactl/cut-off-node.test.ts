@@ -52,10 +52,10 @@ test('a stream goes on at a current node, without a gap or a repetition', async 
 });
 
 test('a stream goes on at another node if its own stops', async (t) => {
-  const { nodes, second, taken } = await following(t);
+  const { nodes, second, taken, done } = await following(t);
   await nodes[0].servers.close(0);
   second.append(Uint8Array.of(3));
-  await until('the next record', () => taken.includes(3));
+  await Promise.race([done, until('the next record', () => taken.includes(3))]);
   t.deepEqual(taken, [1, 2, 3]);
 });
 

@@ -11,6 +11,7 @@ import type { ExecutionContext } from 'ava';
 import { StoreLockHolder } from '#sdk/store/store-lock-holder.js';
 import { StoreLock } from '#sdk/store/store-lock.js';
 import { directoryFor } from '../../support/directory-for.js';
+import { needs } from '../../support/needs.js';
 import { until } from '../../support/cluster/until.js';
 
 const QUICK = { beatMs: 40, silentMs: 400 };
@@ -18,7 +19,7 @@ const QUICK = { beatMs: 40, silentMs: 400 };
 const elsewhere = (name: string) => ({ name, self: { pid: 1, began: '1' }, isRunning: () => true });
 /** A lock that waited for a heartbeat to stop would outlast the test. */
 const KERNEL_ONLY = { ...QUICK, silentMs: 3_600_000 };
-const onLinux = process.platform === 'linux' ? test : test.skip;
+const onLinux = process.platform === 'linux' ? test : needs('Linux', test.skip);
 
 /** The text of a program that takes the lock of this store, and then does something else. */
 const takeAnd = (store: string, then: string): string =>

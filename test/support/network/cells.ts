@@ -1,6 +1,7 @@
 /** The cells of a table of clients and faults. They mostly wait, so several run at once, and each test awaits its own. */
 
 import test from 'ava';
+import { needs } from '../needs.js';
 
 export interface Cell {
   /** Runs after the cell, in reverse order. */
@@ -11,7 +12,7 @@ export interface Cell {
 const AT_ONCE = 6;
 
 /** The cells need a second loopback address, and /proc. */
-const linuxTest = process.platform === 'linux' ? test.serial : test.skip;
+const linuxTest = process.platform === 'linux' ? test.serial : needs('Linux', test.skip);
 
 export function testCells(
   cells: readonly (readonly [title: string, run: (cell: Cell) => Promise<void>])[],

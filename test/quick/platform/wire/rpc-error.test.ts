@@ -68,6 +68,26 @@ for (const [what, caught, reason] of [
     { code: 8, details: 'Bandwidth exhausted or memory limit exceeded' },
     'SLOW_CONSUMER',
   ],
+  ['a call that the other side reset', { code: 1, details: 'Call cancelled' }, 'UNREACHABLE'],
+  [
+    'a connection that ended before the status',
+    { code: 13, details: 'Received RST_STREAM with code 0 (Call ended without gRPC status)' },
+    'UNREACHABLE',
+  ],
+  [
+    'a route that was lost during a call',
+    {
+      code: 13,
+      details: 'Received RST_STREAM with code 2 triggered by internal client error: read EHOSTUNREACH',
+    },
+    'UNREACHABLE',
+  ],
+  [
+    'a connection that ended as the call began',
+    { code: 13, details: 'Failed to start HTTP/2 stream with error The session has been destroyed' },
+    'UNREACHABLE',
+  ],
+  ['an answer that cannot be read', { code: 13, details: 'Response message parsing error: x' }, 'INTERNAL'],
   ['a cancelled call', { code: 1, details: 'Cancelled on client' }, 'CANCELLED'],
   ['a malformed message', new MalformedMessage('hello.session', 'too short'), 'MALFORMED_MESSAGE'],
   [
