@@ -320,7 +320,7 @@ export class Timekeeper {
     this.out.anomaly(
       'highWaterAhead',
       null,
-      `a time ${ahead.toString()} ns ahead of the reference was served before; nothing is served until then, or until taactl clock release --node NODE --what high-water --reason TEXT`,
+      `a time ${ahead.toString()} ns ahead of the reference was served before; nothing is served until then. See taactl clock sources. If another clock shows that the reference is right, run taactl clock release --node NODE --what high-water --reason TEXT`,
     );
   }
 

@@ -73,7 +73,8 @@ export class StoreError extends Error {
 }
 
 /** The only remaining remedy, because the other nodes refuse an emptied directory under an old name. */
-export const REPLACE_NODE_REMEDY = 'replace the node by one with a new name (taactl node replace)';
+export const REPLACE_NODE_REMEDY =
+  'once taactl status shows the other nodes as ok, replace the node by one with a new name (taactl node replace)';
 const LOG_DAMAGE_REMEDY = `This node may have forgotten what it promised: keep a copy, and ${REPLACE_NODE_REMEDY}`;
 
 /** A write failed. The handle acknowledges nothing after that, and every later call fails with the same error. */
@@ -115,7 +116,7 @@ export const withRestartRemedy = ({ code, what, cause }: LogDamagedError): LogDa
     code,
     what,
     cause,
-    'Start the node: it looks at the whole log, takes no part meanwhile, and says whether it repairs itself or has to be replaced (taactl node replace)',
+    'Start the node: it looks at the whole log, takes no part meanwhile, and says whether it repairs itself or has to be replaced',
   );
 
 /** A value of the ledger is missing or not what was written. It can be rebuilt from the log, or fetched from peers. */

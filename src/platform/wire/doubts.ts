@@ -79,16 +79,19 @@ export function doubtOf({ amendment, measured, ...message }: Doubt__Output): Dou
 
 /** Nodes and `taactl` give the same advice. */
 export const AWAITS_REVIEW =
-  'The recovery may have lost doubts, so verifiers answer "provisional" at best. Run taactl recovery review, and confirm it with taactl recovery release.';
+  'The recovery may have lost doubts, so verifiers answer "provisional" at best. Run taactl recovery review. If its findings are right, confirm them with taactl recovery release.';
+
+const ENTER = 'See taactl doubt enter --dry-run. If its findings are right, run taactl doubt enter.';
 
 export const LACKS_CLOCK_HISTORY =
-  'A clock was found wrong, and the cluster does not know who held its key before state machine version 10. Tokens of that clock may still get a Yes. Run taactl doubt enter.';
+  'A clock was found wrong, and the cluster does not know who held its key before state machine version 10. Tokens of that clock may still get a Yes. ' +
+  ENTER;
 
 export const DOUBTS_NOT_ENTERED =
-  'Earlier doubts are unknown, so verifiers answer "provisional" at best. Run taactl doubt enter.';
+  'Earlier doubts are unknown, so verifiers answer "provisional" at best. ' + ENTER;
 
 export const proposedDoubtsText = (count: number): string =>
-  `Proposed doubts: ${count}. They await your decision. Run taactl doubt list, then taactl doubt confirm or withdraw.${count > 1 ? ' With --device, they take all proposals of one TSA.' : ''}`;
+  `Proposed doubts: ${count}. They await your decision. Read taactl doubt list. Once you have decided, run taactl doubt confirm or withdraw.${count > 1 ? ' With --device, they take all proposals of one TSA.' : ''}`;
 
 /** A TSA may pass its audits with another unit or at another URL, and still get no yes. Empty if every doubt has an end. */
 export function openDoubtsAdvice(doubts: readonly Doubt[]): readonly string[] {

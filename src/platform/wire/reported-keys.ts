@@ -4,8 +4,7 @@ import type { Person } from '#evidence/members/people.js';
 
 /** What the key can still do, and the remedy. @param holder a person for whom `keepsReportedKey` holds */
 export function outstandingSuspensionText({ name, suspended }: Person): string {
-  const suspend = `taactl person suspend ${name} --reason TEXT`;
   return suspended
-    ? `The reported key of ${name} still reads, and votes on orders about people, until the suspension is confirmed. Unless taactl approval list shows that order, run ${suspend}. Then have the order approved.`
-    : `The reported key of ${name} still reads and signs, because ${name} is not suspended. Have the suspension approved (taactl approval list), or order it: ${suspend}. If too few administrators would remain, replace the key with taactl person rotate.`;
+    ? `The reported key of ${name} still reads, and votes on orders about people, until the suspension is confirmed. Unless taactl approval list shows that order, run taactl person suspend ${name} --reason TEXT. Then have the order approved.`
+    : `The reported key of ${name} still reads and signs, because ${name} is not suspended. If taactl approval list shows the suspension, have it approved, and otherwise run taactl person suspend ${name} --reason TEXT. If too few administrators would remain, replace the key with taactl person rotate.`;
 }

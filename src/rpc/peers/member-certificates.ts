@@ -126,7 +126,7 @@ export class MemberCertificates {
     const key = registeredKey(identity.name) ?? (shown === null ? null : parseCertificate(shown).spki);
     if (key !== null && equalBytes(key, certificate.spki)) return;
     throw new PeerRefusedError(
-      `the certificate of ${uri} is valid from ${posixLabel(certificate.notBefore)} until ${posixLabel(certificate.notAfter)}, and its key is not the one that is known for ${identity.name}; put a new certificate there (taactl ca issue)`,
+      `the certificate of ${uri} is valid from ${posixLabel(certificate.notBefore)} until ${posixLabel(certificate.notAfter)}, and its key is not the one that is known for ${identity.name}; put a new certificate there (docs/guides/certificates.md)`,
     );
   }
 }

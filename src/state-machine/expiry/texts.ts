@@ -40,8 +40,8 @@ const caps = {
   }),
   subscribers: cap('subscribers', '加入者'),
   personalData: cap('versions of subscribers’ details', '加入者情報の版', {
-    en: 'erase former subscribers with taactl subscriber erase',
-    ja: '解約済みの加入者を taactl subscriber erase で消去してください',
+    en: 'if taactl subscriber list shows former subscribers, erase them with taactl subscriber erase',
+    ja: 'taactl subscriber list に解約済みの加入者があれば、taactl subscriber erase で消去してください',
   }),
   staff: cap('staff, including former staff', '担当者（退任者を含む）'),
   subscriberPeople: cap('people of subscribers', '加入者側の担当者'),
@@ -63,12 +63,12 @@ const caps = {
   deviceDoubts: cap('unreviewed doubts about one TSA', '1 台の TSA の未確認の疑義', REVIEW_DOUBTS),
   membershipChanges: cap('changes of the members', 'メンバーの変更'),
   openEntries: cap('open entries of the register', '台帳の未完了の項目', {
-    en: 'close those that are done with taactl register close',
-    ja: '済んだ項目を taactl register close で完了にしてください',
+    en: 'if taactl register list shows entries that are done, close them with taactl register close',
+    ja: 'taactl register list に済んだ項目があれば、taactl register close で完了にしてください',
   }),
   documents: cap('documents and monthly reports', '文書と月次レポート', {
-    en: 'erase those past their retention period with taactl document erase',
-    ja: '保存期間を過ぎたものを taactl document erase で消去してください',
+    en: 'if taactl document list shows documents past their retention period, erase them with taactl document erase',
+    ja: 'taactl document list に保存期間を過ぎたものがあれば、taactl document erase で消去してください',
   }),
 };
 
@@ -279,6 +279,25 @@ export function warningsOf(list: readonly Expiry[], now: PosixSeconds): readonly
   }).sort((a, b) => rankOf(b) - rankOf(a));
 }
 
-/** For a terminal or a log. */
-export const warningLine = ({ problem, advice, commands }: ExpiryWarning): string =>
-  [`${problem.en}; ${advice.en}`, ...commands].join(': ');
+/** What must hold before the command of a remedy is run, if that command changes something. */
+const conditions: readonly (readonly [command: string, condition: string])[] = [
+  ['expiry upload', 'If you have their certificates'],
+  ['client add-unit', 'Once you have the next certificate'],
+  ['client ntp-keys', 'When that time has come'],
+  ['clock leap approve', 'Once you have a newer list'],
+  ['person register', 'Once that person has a certificate'],
+];
+
+function lineOf({ problem, advice, commands }: ExpiryWarning, firstLook: string): string {
+  const steps = commands.map((line) => {
+    const [, condition] = conditions.find(([command]) => line.startsWith(`taactl ${command} `)) ?? [];
+    return condition === undefined ? `: ${line}` : `. ${firstLook}${condition}, run ${line}`;
+  });
+  return `${problem.en}; ${advice.en}${steps.join('')}`;
+}
+
+/** For a terminal or a log, whose reader may paste the first command. */
+export const warningLine = (warning: ExpiryWarning): string => lineOf(warning, 'See taactl expiry. ');
+
+/** For `taactl expiry` itself. */
+export const lineBelowList = (warning: ExpiryWarning): string => lineOf(warning, '');

@@ -1,7 +1,7 @@
 /** `taactl expiry`: everything that ends or fills up, and the cluster's two steps of the yearly renewal. */
 
 import { urgencyOf, type Expiry } from '#state-machine/expiry/expiry.js';
-import { capNamed, dateOf, warningLine, warningsOf } from '#state-machine/expiry/texts.js';
+import { capNamed, dateOf, lineBelowList, warningsOf } from '#state-machine/expiry/texts.js';
 import { hexOf } from '#base/bytes.js';
 import { posixLabel } from '#base/calendar.js';
 import { subjectOf } from '#platform/files/certificate-chain.js';
@@ -45,7 +45,7 @@ async function list(flags: GlobalFlags, session: Session): Promise<void> {
   const expiries = await withConnection(flags, session, ({ connection }) => fetchFreshExpiries(connection));
   const now = Date.now() / 1000;
   const entries = expiries.map((entry) => entryJson(entry, now));
-  const warnings = warningsOf(expiries, now).map(warningLine);
+  const warnings = warningsOf(expiries, now).map(lineBelowList);
   print(session, flags, { entries, warnings }, () => {
     const shown = entries.filter(
       ({ kind, state }) => flags.output === 'wide' || kind !== 'cap' || state !== 'ok',

@@ -296,7 +296,8 @@ export class LeapTracker {
 
   #reportExpiry(tai: TaiNs, findings: LeapFinding[]): void {
     const { list } = this.#knowledge;
-    const remedy = 'approve the current leap-seconds.list (taactl clock leap approve)';
+    const remedy =
+      'see taactl clock leap. Once you have the current leap-seconds.list, run taactl clock leap approve';
     const left = coveredDaysLeft(this.#knowledge, tai);
     if (left < 0) {
       if (this.#expiryReported) return;

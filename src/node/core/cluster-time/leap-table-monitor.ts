@@ -61,7 +61,7 @@ export class LeapTableMonitor {
     const message =
       `this node's leap-seconds.list has the check word ${this.#holder?.list.hash ?? ''}, approved is ` +
       `${approved === null ? 'none but the built-in one' : `${approved.hash} (${approved.source})`}; ` +
-      `it neither measures nor issues until ${approved === null ? 'a current list is approved (taactl clock leap approve)' : 'it has read the approved list from the log'}`;
+      `it neither measures nor issues until ${approved === null ? 'a current list is approved. See taactl clock leap. If you have the current list, run taactl clock leap approve' : 'it has read the approved list from the log'}`;
     this.#logger.notify({ severity: 'alarm', code: LEAP_TABLE_NOT_APPROVED.reason, message });
     nodeCommands.clockAnomaly('leapTableNotApproved', '', message);
   }

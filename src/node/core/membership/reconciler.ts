@@ -348,7 +348,7 @@ export class MembershipReconciler {
     } else if (reason === 'DIRECTORY_UNKNOWN' && isEmpty && !this.#stopped) {
       this.#stopped = true;
       this.#options.emptied(
-        `the cluster knows ${node} with another data directory than this one, which is empty: a member that lost its disk cannot come back under its name; put the old directory back, or replace the member (taactl node replace)`,
+        `the cluster knows ${node} with another data directory than this one, which is empty: a member that lost its disk cannot come back under its name; put the old directory back. If that directory is lost, and taactl status shows the other nodes as ok, replace the member (taactl node replace)`,
       );
     } else if (reason === 'NOT_A_MEMBER' && this.unready().length > 0) {
       // A peer that is only joining does not know everybody yet: its
@@ -359,7 +359,7 @@ export class MembershipReconciler {
       this.#options.logger.notify({
         severity: 'warning',
         code: 'NOT_A_MEMBER',
-        message: `${peer} says that ${node} is not a member; it joins by itself once an administrator has run taactl node add`,
+        message: `${peer} says that ${node} is not a member; see taactl node list. It joins by itself once an administrator has run taactl node add`,
       });
     }
   }

@@ -41,7 +41,7 @@ const HELD: Refusal = {
 
 const notOnRecord = ({ order }: StopOrderMessage): Refusal => ({
   reason: 'STOP_NOT_ON_RECORD',
-  detail: `the record of stop order ${order} was lost; the operator of the TAA must enter the stop again (taactl client stop) before it can be released`,
+  detail: `the record of stop order ${order} was lost; the operator of the TAA must enter the stop again before it can be released`,
 });
 
 /** Earlier SDKs show a reason that they do not know as an internal error or a fault of the network. They show the detail as it is. */

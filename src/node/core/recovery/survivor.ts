@@ -7,7 +7,7 @@ import type { Refusal } from '#platform/wire/messages.js';
 const ALONE: Refusal = {
   reason: 'SECOND_MEMBER_NEEDED',
   detail:
-    'the cluster was recovered with a single node, which cannot issue certificates alone; the operator must add a second member (taactl node add)',
+    'the cluster was recovered with a single node, which cannot issue certificates alone; unless taactl node list shows one joining, the operator must add a second member (taactl node add)',
 };
 
 /** Why the cluster cannot certify yet after a recovery, or null. That lasts until a checkpoint attests the second member. */

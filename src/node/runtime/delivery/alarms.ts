@@ -83,8 +83,8 @@ export class DeliveryAlarms {
       severity: 'alarm',
       code: 'NOTICE_REFUSED',
       message:
-        `notice ${notice} was refused for contact ${contact + 1} of subscriber ${subscriber} (${reply}); correct the address with ` +
-        `taactl subscriber set ${subscriber}, and --again ${notice} sends it there`,
+        `notice ${notice} was refused for contact ${contact + 1} of subscriber ${subscriber} (${reply}); see taactl subscriber show ${subscriber}. ` +
+        `If the address is wrong, correct it with taactl subscriber set ${subscriber}, and --again ${notice} sends it there`,
     });
   }
 

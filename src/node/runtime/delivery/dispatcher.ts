@@ -344,7 +344,7 @@ export class Dispatcher {
     this.#defer(target, lane, {
       way: lane.way ?? 'email',
       reply: 'unreadable on the leader',
-      cause: `the leader cannot read notice ${target.notice} or the details of subscriber ${target.subscriber}; let another node lead, or enter them again with taactl subscriber set`,
+      cause: `the leader cannot read notice ${target.notice} or the details of subscriber ${target.subscriber}; let another node lead. If taactl subscriber show ${target.subscriber} cannot read the details either, enter them again with taactl subscriber set`,
       isOperatorFault: true,
       isAlarming: true,
     });

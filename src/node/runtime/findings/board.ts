@@ -59,7 +59,7 @@ function endingOf(code: string): string {
   const lifetime = lifetimeOf(code);
   const dismiss = `run taactl doctor --dismiss ${code} --reason TEXT`;
   if (lifetime.kind === 'event' && !isAlwaysNote(code))
-    return `. This finding ends ${lifetime.durationMs / HOUR_MS} h after the last such event; to end it sooner, ${dismiss}`;
+    return `. This finding ends ${lifetime.durationMs / HOUR_MS} h after the last such event. If you have removed its cause, ${dismiss}`;
   return 'endsByItself' in lifetime && !lifetime.endsByItself ? `. Once this is dealt with, ${dismiss}` : '';
 }
 

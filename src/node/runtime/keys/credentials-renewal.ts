@@ -131,7 +131,7 @@ export class CredentialsRenewal {
       return `the certificate in ${file} ended at ${posixLabel(next.notAfter)}`;
     const registered = registeredKey();
     if (registered !== null && !equalBytes(registered, next.spki))
-      return `the certificate in ${file} is for a different key from the one with which ${config.node} was added to the cluster, and no peer would accept it; issue one for that key, or replace the node (taactl node replace)`;
+      return `the certificate in ${file} is for a different key from the one with which ${config.node} was added to the cluster, and no peer would accept it; issue one for that key. If that key is lost, and taactl status shows the other nodes as ok, replace the node (taactl node replace)`;
     return null;
   }
 

@@ -210,7 +210,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
     } catch (cause) {
       const due = this.#ordered?.toDestroy().find((digest) => spki === null || keyDigest(spki) === digest);
       if (due === undefined && this.#ordered !== null) return false;
-      const remedy = `If the token is lost for good, run: taactl key lost ${due ?? 'SHA256'} --reason TEXT`;
+      const remedy = `See taactl status. If the token is lost for good, run: taactl key lost ${due ?? 'SHA256'} --reason TEXT`;
       throw new Error(
         `the new issuing key is in force, but the old one cannot be destroyed (${operatorMessage(cause)}). ${remedy}`,
         { cause },

@@ -46,7 +46,7 @@ export class TrustedRoots {
     const isUsable =
       roots.length === genesis.trustAnchors.length ||
       isIssuedUnder(tls.chain, roots, Date.now() / 1000, nodeVerifier);
-    const message = `the TLS certificate of ${node} is issued under a distrusted root, so nodes and TSAs refuse it; have another root renew it with taactl ca renew, and put the new certificate in its place`;
+    const message = `the TLS certificate of ${node} is issued under a distrusted root, so nodes and TSAs refuse it; have another root renew it, and put the new certificate in its place (docs/guides/certificates.md)`;
     if (!isUsable && this.#warnings.length === 0)
       this.#logger.notify({ severity: 'alarm', code: 'ROOT_DISTRUSTED', message });
     this.#warnings = isUsable ? [] : [message];

@@ -302,7 +302,7 @@ const checkOf = (hasFailed: boolean, wasTried: boolean): StatusMessage['links'][
   hasFailed ? 'LINK_CHECK_FAILED' : wasTried ? 'LINK_CHECK_OK' : 'LINK_CHECK_UNSPECIFIED';
 
 const describeClone = (name: string, addresses: readonly string[]): string =>
-  `two processes use one name: ${name} runs at ${addresses.join(' and at ')}, as after a machine was cloned, and could vote and sign twice. Stop the copy and destroy its keys, then replace ${name} (taactl node replace)`;
+  `two processes use one name: ${name} runs at ${addresses.join(' and at ')}, as after a machine was cloned, and could vote and sign twice. Stop the copy and destroy its keys. Once taactl status shows the other nodes as ok, replace ${name} (taactl node replace)`;
 
 const describeSilentClock = ({ from, to }: BrokenLink, hasAnswered: boolean): string =>
   hasAnswered

@@ -167,7 +167,8 @@ export class PracticeMonitor {
     );
     const { why = '', wrongSince = null } = (examined && this.#served) ?? {};
     const isLong = wrongSince !== null && performance.now() - wrongSince >= this.#timing.alarmAfter;
-    const remedy = 'put the files of taactl practice export there, unchanged';
+    const remedy =
+      'see taactl practice list. If the web server runs, put the files of taactl practice export there, unchanged';
     // A web server may be down for a while.
     this.#logChange('PRACTICE_PAGE', isLong ? 'alarm' : 'note', wrongSince !== null && `${why}; ${remedy}`);
   }

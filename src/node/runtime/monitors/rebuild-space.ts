@@ -29,7 +29,9 @@ export class RebuildSpaceMonitor {
     } catch (error) {
       // A check that could not be made leaves the last finding standing.
       if (error instanceof StoreError)
-        this.#alarm.update(`${error.what}; enlarge the volume, and run sudo systemctl reload taad`);
+        this.#alarm.update(
+          `${error.what}; see df -h. Once you have enlarged the volume, run sudo systemctl reload taad`,
+        );
     }
   }
 

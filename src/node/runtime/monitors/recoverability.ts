@@ -27,9 +27,9 @@ function copyRemedy(safe: OwnSafe, hasHistory: boolean): string {
   const fill =
     safe?.hasLogKey === true
       ? 'Its safe is filled'
-      : `Run taad fill-safe there${safe === null ? '' : ' with --spare-log-key URI, because the log key is on a token'}`;
+      : `Fill its safe${safe === null ? '' : ' with --spare-log-key URI, because the log key is on a token'}`;
   const report = hasHistory
-    ? 'Its next backup reports the copy: sudo systemctl start taad-backup'
+    ? 'Its next backup reports the copy, and systemctl list-timers says when. If that is too late, run sudo systemctl start taad-backup'
     : 'The daily backup reports the copy once the history has arrived';
   return `${fill}. ${report} (docs/guides/backup.md)`;
 }
@@ -39,7 +39,7 @@ export function recoverabilityWarnings({ signer, stateMachine }: NodeCore): read
   const shortfall = signer.status().some(({ key }) => key === 'log') ? shortfallOf(stateMachine) : null;
   if (shortfall === null) return [];
   return [
-    `the log key is lost with its token, and ${shortfall}; keep a spare token elsewhere, and run taad backup with --spare-log-key URI`,
+    `the log key is lost with its token, and ${shortfall}; keep a spare token elsewhere, and make a backup with --spare-log-key URI`,
   ];
 }
 

@@ -17,7 +17,10 @@ import {
 } from '../backup/safe-note.js';
 
 const CHECK_MS = 5_000;
-const FILL = 'run sudo taad fill-safe there (docs/guides/backup.md)';
+const FILL = 'fill the safe again (docs/guides/backup.md)';
+/** A safe that is filled with an access that does not work would open nothing. */
+const FILL_WITH_ACCESS =
+  'See systemctl status taad-offsite. Once that backup works, run sudo taad fill-safe there (docs/guides/backup.md)';
 
 export interface SafeMonitorOptions {
   readonly configFile: string;
@@ -66,7 +69,7 @@ export class SafeMonitor {
     const run = readUsedAccess(dataDirectory);
     const access = safe === null || run === null ? null : lackedAccessOfRun(safe, run);
 
-    const copyAgain = safe === null ? 'run taad backup with --keys-passphrase-file FILE' : FILL;
+    const copyAgain = safe === null ? 'make a backup with --keys-passphrase-file FILE' : FILL;
     this.#stale.update(
       keys.length === 0
         ? null
@@ -75,7 +78,7 @@ export class SafeMonitor {
     );
     this.#stale.update(
       access &&
-        `the safe lacks ${access}, so it could not open the backup. The safe takes the access from /etc/taad-offsite.env; ${FILL}`,
+        `the safe lacks ${access}, so it could not open the backup. The safe takes the access from /etc/taad-offsite.env. ${FILL_WITH_ACCESS}`,
       'off-site',
     );
     const hasFailed = this.#checkTrial(safe);
@@ -84,7 +87,7 @@ export class SafeMonitor {
       isCurrent && safe.offsite === undefined && (accessFileWrittenMs(configFile) ?? 0) > safe.filledMs;
     this.#unchecked.update(
       mayBeStale
-        ? `the safe may be stale: /etc/taad-offsite.env has changed since an earlier release filled the safe. Fill it once: ${FILL}`
+        ? `the safe may be stale: /etc/taad-offsite.env has changed since an earlier release filled the safe. ${FILL_WITH_ACCESS}`
         : null,
     );
     this.#notes =
@@ -96,10 +99,12 @@ export class SafeMonitor {
   /** @returns whether the safe has failed its trial. That no longer matters once the off-site backup is given up. */
   #checkTrial(safe: SafeNote | null): boolean {
     const trial = accessFileWrittenMs(this.#options.configFile) === null ? undefined : safe?.offsite?.trial;
-    this.#cannotOpen.update(trial?.outcome === 'failed' ? `${cannotOpen(trial.cause)}, and ${FILL}` : null);
+    this.#cannotOpen.update(
+      trial?.outcome === 'failed' ? `${cannotOpen(trial.cause)}. ${FILL_WITH_ACCESS}` : null,
+    );
     this.#notTried.update(
       trial?.outcome === 'notTried'
-        ? `the safe was not tried, because the site itself could not open the off-site backup (${trial.cause}); when that backup works, ${FILL}`
+        ? `the safe was not tried, because the site itself could not open the off-site backup (${trial.cause}). ${FILL_WITH_ACCESS}`
         : null,
     );
     return trial?.outcome === 'failed';

@@ -85,7 +85,7 @@ export class NtpService {
       keys.path,
       () => readNtpKeys(keys),
       (cause) => {
-        this.#unreadable = `${cause}: no device gets time from this node; repair the file and restart, or issue new keys with taactl client ntp-keys`;
+        this.#unreadable = `${cause}: no device gets time from this node; repair the file and restart. If the keys are lost, taactl client list names the devices that need new ones from taactl client ntp-keys`;
       },
     );
     this.#outage.update(this.#unreadable);
@@ -134,13 +134,13 @@ export class NtpService {
     if (!hasFeature(node.stateMachine.stateMachineVersion(), 'ntpService'))
       throw new RpcError(
         'NTP_KEY_NOT_ISSUED',
-        `NTP needs version ${firstVersionWith.ntpService} of the state machine; run taactl node raise-version ${firstVersionWith.ntpService}`,
+        `NTP needs version ${firstVersionWith.ntpService} of the state machine; see taactl node list. Once every node runs this release, run taactl node raise-version ${firstVersionWith.ntpService}`,
       );
     // Admission has compared the key of a registered person, but lets others read with any certificate of the cluster's CA.
     if (personNamed(node.stateMachine.people(), identity.slice(identity.lastIndexOf('/') + 1)) === undefined)
       throw new RpcError(
         'CREDENTIAL_NOT_REGISTERED',
-        `only a registered person gets NTP keys; have ${identity} registered with taactl person register`,
+        `only a registered person gets NTP keys; see taactl person list. If ${identity} is missing there, have that person registered with taactl person register`,
       );
     const known = this.#keys.find((key) => key.device === device);
     const key = known === undefined || renew ? generateDeviceKey(device, this.#keys) : known;

@@ -67,7 +67,7 @@ export function wrongClockFinding({ offsetNs, uncertaintyNs }: HostClockOffset):
     detail:
       `the clock of this host is ${formatDuration(magnitude(offsetNs))} ${offsetNs > 0n ? 'ahead of' : 'behind'} the TAA clock. ` +
       'Audits and the log do not depend on it, but this journal, the dates of files and the checks of certificates do. ' +
-      'Correct it with "chronyc makestep", and see "chronyc sources" for why nothing else did',
+      'See "chronyc sources" for why nothing has corrected it. If chronyd has a good source, run "chronyc makestep"',
   };
 }
 

@@ -95,7 +95,7 @@ async function findAmongBodies(core: NodeCore, hash: string, source: string): Pr
 }
 
 const REMEDY =
-  'approve the current leap-seconds.list (taactl clock leap approve), or enter what was announced (taactl clock leap enter)';
+  'see taactl clock leap. Once you have the current leap-seconds.list, run taactl clock leap approve. If you have only the announcement, run taactl clock leap enter';
 
 const alarms: Partial<Record<LeapState, string>> = {
   infoStale: `it is uncertain whether this month ends with a leap second, so nothing will be issued in its last hour; ${REMEDY}`,

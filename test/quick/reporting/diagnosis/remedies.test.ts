@@ -7,28 +7,7 @@ import { toldStates } from '#operations/cluster-client/device-troubles.js';
 import { absenceTexts } from '#reporting/diagnosis/absences.js';
 import { catalogue } from '#reporting/diagnosis/catalogue.js';
 import { evidenceGaps } from '#state-machine/audits/conditions.js';
-
-/** Any other command counts as one that changes something. `notice test` sends a mail to the staff, and records nothing. */
-const READS = [
-  /^taactl (status|expiry|doctor$|notice test|audit tail|recovery review)/,
-  /^taactl \w+ (list|show|history|status|sources|leap$)/,
-  /^(journalctl|df|systemctl status|chronyc tracking)\b/,
-];
-const COMMAND = /`((?:sudo|taactl|taad|taa-agent|systemctl|journalctl|df|chronyc|rm|mv) [^`]*|df)`/g;
-
-const conditions = { en: /\b(If|Once|When|After)\b/, ja: /場合|たら|なら|れば|てから/ };
-const SENTENCE_END = /\. |。/;
-
-type Language = keyof typeof conditions;
-
-function faultsIn(remedy: string, language: Language): readonly string[] {
-  return [...remedy.matchAll(COMMAND)].flatMap(({ 1: command = '', index }, position) => {
-    if (READS.some((pattern) => pattern.test(command))) return [];
-    if (position === 0) return `its first command changes something: ${command}`;
-    const lead = remedy.slice(0, index).split(SENTENCE_END).at(-1) ?? '';
-    return conditions[language].test(lead) ? [] : `no condition comes before ${command}`;
-  });
-}
+import { faultsIn, type Language } from '../../../support/reporting/remedy-rule.js';
 
 /** With its commands between backticks, as in the catalogue. */
 const marked = (advice: Child): string =>

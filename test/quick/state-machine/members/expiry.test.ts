@@ -324,7 +324,10 @@ test('a device’s NTP keys are due by the age of the oldest key, and a key of u
   t.deepEqual(issue('n1', 300, false), [100]);
   t.deepEqual(issue('n1', 400, true), [200]);
   t.is(warnings('ntpKey', 1965), '');
-  t.regex(warnings('ntpKey', 1967), /NTP keys of client\/tsa .*: taactl client ntp-keys tsa --renew/);
+  t.regex(
+    warnings('ntpKey', 1967),
+    /NTP keys of client\/tsa .*See taactl expiry\. When .*, run taactl client ntp-keys tsa --renew/,
+  );
   const first = taiNs(cluster.now - S);
   cluster.propose('n3', {
     kind: 'ntpServed',

@@ -57,7 +57,7 @@ export function resticCommands(
       if (pausesLeft === 0)
         throw new BackupError(
           'OFFSITE_FAILED',
-          `restic ${command} has waited in vain for a lock (${withoutSecrets(lock)}); let that process finish or end it, and run systemctl start taad-offsite`,
+          `restic ${command} has waited in vain for a lock (${withoutSecrets(lock)}); see journalctl -u taad-offsite. Once that process has ended, run systemctl start taad-offsite`,
         );
       if (isFirst) say(`restic ${command} waits: ${withoutSecrets(lock)}`);
       pausesLeft -= 1;

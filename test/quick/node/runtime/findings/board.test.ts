@@ -72,7 +72,10 @@ test('a finding asks to be dismissed only if it would stay after its cause is re
     ['SERVICE_LOST', /: found$/],
     ['MEMBER_SUSPECT', /: found$/],
     ['ANCHOR_FAILED', /: found$/],
-    ['ACCEPT_FAILED', /found\. This finding ends 1 h after the last such event; to end it sooner, run/],
+    [
+      'ACCEPT_FAILED',
+      /found\. This finding ends 1 h after the last such event\. If you have removed its cause, run/,
+    ],
     ['FAILURE_NOT_RECORDED', /found\. Once this is dealt with, run taactl doctor --dismiss FAILURE_NOT/],
     ['CLOCK_MEMORY', /found\. Once this is dealt with/],
   ] as const) {

@@ -43,8 +43,8 @@ test('a node that replaces another warns until it has the backup and the copy of
 test('the advice for a new node names only the steps that are still missing', (t) => {
   const advice = (hasLogKey: boolean | null, hasHistory = true): string =>
     gapsOf('osaka-2', { osaka: true }, hasLogKey === null ? null : { hasLogKey }, hasHistory);
-  t.regex(advice(null), /^BACKUP_NOT_RESUMED: .*Run taad fill-safe there\. .*systemctl start taad-backup/);
-  t.regex(advice(false), /^BACKUP_NOT_RESUMED: .*fill-safe there with --spare-log-key/);
+  t.regex(advice(null), /^BACKUP_NOT_RESUMED: .*Fill its safe\. .*systemctl start taad-backup/);
+  t.regex(advice(false), /^BACKUP_NOT_RESUMED: .*Fill its safe with --spare-log-key/);
   t.regex(advice(true), /^BACKUP_NOT_RESUMED: .*Its safe is filled\. .*systemctl start taad-backup/);
   t.notRegex(advice(true), /fill-safe|Enable/);
   t.regex(advice(true, false), /^note .*once the history has arrived/, 'nobody can do anything yet');
