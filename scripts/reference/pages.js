@@ -200,9 +200,11 @@ To lock such a person out before the certificate expires, choose one of these wa
 
 Every node checks this when it applies the order, whoever submitted it. Everybody may suspend themselves and replace their own key; only
 administrators replace another person's, and only they and security officers suspend others. \`permits\` and \`routine\` take [as many signatures
-as the policy says](formats.md#orders-that-several-people-sign), of different people. Suspending somebody takes as many as \`permits\` if too
-few would remain to give them, and to confirm a suspension that one person signed; until then the suspended person can still read, and vote on
-orders about people. [How an order is signed](formats.md#a-persons-signed-command)
+as the policy says](formats.md#orders-that-several-people-sign), of different people. See [how an order is signed](formats.md#a-persons-signed-command).
+
+If the policy demands several signatures, a suspension that one person has signed is *unconfirmed*: the suspended person can still read, and
+vote on orders about people. To confirm the suspension, order it again, with as many signatures as \`permits\` takes. A first suspension also
+waits for that many signatures if too few people would remain to give them, as when one of two administrators suspends the other.
 
 For \`openEntry\`, \`changeEntry\` and \`closeEntry\` the table gives the usual class; the kind of the entry and its stage can ask for another.
 Closing takes \`permits\` for ${await kindsClosedByPermits()}.
