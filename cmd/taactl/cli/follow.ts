@@ -46,7 +46,6 @@ export async function followLog(
       take({ index: next - 1, leaf: new Uint8Array(message.leaf) });
       failed.clear();
     }
-    if (!ended.aborted) throw new RpcError('UNREACHABLE', 'The node has ended the stream');
     return 'ended';
   }
 
