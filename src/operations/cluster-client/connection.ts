@@ -181,7 +181,8 @@ export class Connection {
     for (const [at, node] of Array.from({ length: passes }, () => nodes)
       .flat()
       .entries()) {
-      if (at >= nodes.length && (failure.reason !== 'OUTCOME_UNKNOWN' || performance.now() > deadline)) break;
+      const isUndecided = answers.some(({ reason }) => reason === 'OUTCOME_UNKNOWN');
+      if (at >= nodes.length && (!isUndecided || performance.now() > deadline)) break;
       const reply = await this.#pool.ask(node, call);
       if (!('error' in reply)) {
         // Try this node first from now on; otherwise every page of a log would wait for the deadline of a dead node.

@@ -187,6 +187,6 @@ const hostClockHint = (cause: unknown): string =>
 const unusable = (file: string, problem: string, cause?: unknown): CredentialError =>
   new CredentialError(
     'TLS_CERTIFICATE_UNUSABLE',
-    `${file} (key "keys.tlsCertificate"): ${problem}; ${hostClockHint(cause)}put a certificate there that the cluster's authority issues for tls.key (docs/guides/certificates.md)`,
+    `${file} (key "keys.tlsCertificate"): ${problem}; ${hostClockHint(cause)}put a certificate there that the cluster's authority issues for tls.key (taactl ca issue)`,
     cause,
   );

@@ -201,6 +201,23 @@ test('an order whose outcome is unknown is sent again, unchanged, and its result
   t.deepEqual(sent, [sent[0], sent[0], sent[0]]);
 });
 
+test('an order is sent again through a slow election, although the leader has died under it', async (t) => {
+  const endpoints = ['n0', 'n1'].map((node) => ({ node, address: '127.0.0.1:1' }));
+  const connection = new Connection({ cluster: clusterId, endpoints, tls });
+  t.teardown(() => connection.close());
+  const failures = [
+    new RpcError('UNREACHABLE', 'Connection dropped'),
+    new RpcError('OUTCOME_UNKNOWN'),
+    new RpcError('UNREACHABLE', 'No connection established'),
+  ];
+  for (const { admin } of connection.nodes)
+    admin.SubmitCommand = ((...args: readonly unknown[]) => {
+      const done = args.at(-1) as (error: RpcError | null, value?: object) => void;
+      done(failures.shift() ?? null, { leafIndex: '7' });
+    }) as never;
+  t.like(await connection.call('SubmitCommand', {}), { node: 'n1', value: { leafIndex: '7' } });
+});
+
 test('an order does not expire at once when cluster time has stood still for a day', async (t) => {
   const now = taiFromPosixNs(BigInt(Date.now()) * 1_000_000n, builtinLeapTable);
   const day = 86_400n * NS_PER_S;

@@ -15,7 +15,8 @@ const source = join(findPackageRoot(), 'src');
 const excused: Readonly<Record<string, RegExp>> = {
   'the next step of a command that a person has just run':
     /^node\/(runtime\/backup\/(index|keys|recover|restore)\.|store\/(archive\/|backup|engines\/engine\.|restored-directory))/,
-  'a check of the configuration, before the node runs': /^node\/runtime\/config\/(clock|genesis-file)\./,
+  'a check of the configuration, before the node runs':
+    /^node\/runtime\/(config\/(clock|genesis-file)|keys\/credentials)\./,
   'the refusal of a call': /^platform\/wire\/(reasons|rpc-error)\./,
   'the help of a metric': /^node\/runtime\/metrics\//,
   'the dismissal, which ends the advice of a finding and follows a condition there':
