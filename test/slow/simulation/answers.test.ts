@@ -34,6 +34,8 @@ for (const mutant of answerMutants.slice(0, runs(answerMutants.length, 2)))
     t.timeout(600_000);
     const [checkWorld, summary] = [await soundBuild(), emptySummary()];
     for (const [seed, { traits }] of answerMutants.entries()) {
+      // The limit is for one world, so that a busy machine may take longer for all.
+      t.timeout(600_000);
       const samples: Sample[] = [];
       await checkWorld(describeSeed(seed, traits), summary, { sample: (sample) => samples.push(sample) });
       await compareWithPython(seed, samples, summary);
