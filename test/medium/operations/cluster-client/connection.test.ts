@@ -218,6 +218,35 @@ test('an order is sent again through a slow election, although the leader has di
   t.like(await connection.call('SubmitCommand', {}), { node: 'n1', value: { leafIndex: '7' } });
 });
 
+/** How often an order is sent to endpoints that always fail like this, each after 5 ms. */
+async function sendsWhere(deadlineMs: number, ...failures: readonly RpcError[]): Promise<number> {
+  const endpoints = failures.map((_, i) => ({ node: `n${i}`, address: '127.0.0.1:1' }));
+  const connection = new Connection({ cluster: clusterId, endpoints, tls });
+  let sends = 0;
+  connection.nodes.forEach(({ admin }, i) => {
+    admin.SubmitCommand = ((...args: readonly unknown[]) => {
+      sends += 1;
+      // Blocks, so that the answer comes before the call's own timer on any machine.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
+      (args.at(-1) as (error?: RpcError) => void)(failures[i]);
+    }) as never;
+  });
+  await connection.call('SubmitCommand', {}, deadlineMs).catch(() => {});
+  connection.close();
+  return sends;
+}
+
+test('an order gets further rounds only if some node does not know its outcome', async (t) => {
+  const [unknown, noQuorum] = [new RpcError('OUTCOME_UNKNOWN'), new RpcError('NO_QUORUM')];
+  t.is(await sendsWhere(600_000, noQuorum, unknown), 8, 'four rounds');
+  t.is(await sendsWhere(600_000, refused, noQuorum), 2);
+  t.is(await sendsWhere(600_000, refused, refused), 2);
+});
+
+test('an order gets no further round after its deadline', async (t) => {
+  t.is(await sendsWhere(1, new RpcError('OUTCOME_UNKNOWN'), refused), 2);
+});
+
 test('an order does not expire at once when cluster time has stood still for a day', async (t) => {
   const now = taiFromPosixNs(BigInt(Date.now()) * 1_000_000n, builtinLeapTable);
   const day = 86_400n * NS_PER_S;
