@@ -127,7 +127,9 @@ async function measureRound({ build, cluster, crowd }: Side, load: Load, scene: 
   const pids = cluster.names
     .filter((name) => cluster.isRunning(name))
     .map((name) => cluster.process(name).pid);
-  const [before, cpuBefore, begun] = [crowd.takeWork(), cpuSeconds(pids), performance.now()];
+  const before = crowd.takeWork();
+  const cpuBefore = cpuSeconds(pids);
+  const begun = performance.now();
   await sleep(ROUND_MS);
   const seconds = (performance.now() - begun) / 1000;
   const { certificates, recordedTokens, ...during } = crowd.takeWork();

@@ -142,7 +142,8 @@ function taaTarget(cluster: LabCluster): FailoverTarget {
       return names.indexOf(leader);
     },
     appendAt: (member, onAcknowledged) => {
-      const [number, stream] = [next++, streams.get(member) ?? new AppendStream(nodeOf(member).lab)];
+      const number = next++;
+      const stream = streams.get(member) ?? new AppendStream(nodeOf(member).lab);
       streams.set(member, stream);
       stream.append(recordOf(number), (error, leaf) => {
         if (error !== null) return;

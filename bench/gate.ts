@@ -51,8 +51,10 @@ export async function gate(args: readonly string[]): Promise<void> {
   const number = (name: keyof typeof given, least: number): number =>
     positive(name, given[name], least, USAGE);
   const runMs = 1000 * number('seconds', 0.1);
-  const [settleMs, idleMs] = [1000 * number('settle', 1), 1000 * number('idle', 1)];
-  const [rounds, connections] = [number('rounds', 1), number('connections', 1)];
+  const settleMs = 1000 * number('settle', 1);
+  const idleMs = 1000 * number('idle', 1);
+  const rounds = number('rounds', 1);
+  const connections = number('connections', 1);
   if (nginxPath === undefined) throw new BenchError('nginx is not on the PATH; on Debian: apt install nginx');
   const directory = workDirectory(given.dir);
   const cleanUp = (): void => {
@@ -64,7 +66,8 @@ export async function gate(args: readonly string[]): Promise<void> {
   try {
     const [direct = 0, secondTsa = 0, bareProxy = 0] = await freePorts(3);
     // A key records for all devices or for none, so the recording gate has a TSA of its own.
-    const [unit, secondUnit] = [join(directory, 'unit.der'), join(directory, 'second-unit.der')];
+    const unit = join(directory, 'unit.der');
+    const secondUnit = join(directory, 'second-unit.der');
     const [proxy, client, nginx] = await Promise.all([
       startPeer('bare-proxy', String(bareProxy), String(direct)),
       startClient(cluster, directory),
@@ -132,7 +135,8 @@ async function compareIdle(
 ): Promise<void> {
   const sum = (of: (pid: number) => number): number => bare.reduce((total, pid) => total + of(pid), 0);
   await sleep(settleMs);
-  const [agentBefore, bareBefore] = [processorMs(agent), sum(processorMs)];
+  const agentBefore = processorMs(agent);
+  const bareBefore = sum(processorMs);
   await sleep(idleMs);
   const perSecond = (ms: number): number => (1000 * ms) / idleMs;
   print({

@@ -52,7 +52,9 @@ export async function idle(args: readonly string[]): Promise<void> {
 /** The mean of the leader and its followers. */
 async function costOfOneNode(cluster: LabCluster, runMs: number): Promise<Figures> {
   const pids = cluster.names.map((name) => cluster.process(name).pid);
-  const [cpuBefore, wakeUps, begun] = [cpuSeconds(pids), watchWakeUps(pids), performance.now()];
+  const cpuBefore = cpuSeconds(pids);
+  const wakeUps = watchWakeUps(pids);
+  const begun = performance.now();
   await sleep(runMs);
   const nodeSeconds = (pids.length * (performance.now() - begun)) / 1000;
   return {

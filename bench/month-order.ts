@@ -84,7 +84,8 @@ async function compliance({ find }: MonthDirectory, { facts }: MonthOrder) {
 async function report({ log }: MonthDirectory, order: MonthOrder) {
   const pauses = monitorEventLoopDelay({ resolution: 1 });
   pauses.enable();
-  const [begun, before] = [performance.now(), process.cpuUsage()];
+  const begun = performance.now();
+  const before = process.cpuUsage();
   const derived = await deriveReport(log, order);
   if (typeof derived === 'string') throw new Error(derived);
   const derivedAt = performance.now();

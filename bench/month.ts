@@ -41,7 +41,8 @@ export async function month(args: readonly string[]): Promise<void> {
   try {
     const data = join(directory, 'month');
     const size = await write(records, data);
-    const [ledger, history] = [bytesIn(join(data, 'ledger')), bytesIn(historyDirectoryOf(data))];
+    const ledger = bytesIn(join(data, 'ledger'));
+    const history = bytesIn(historyDirectoryOf(data));
     print({
       ...{ bench: 'month', records: size, devices: records.devices.length },
       ...{ ledgerMiB: rounded(ledger / MIB), historyMiB: rounded(history / MIB) },

@@ -34,10 +34,8 @@ const AUDIT_POLICY = { interval: 10e9, lease: 30e9 };
 
 export async function tokenLog(args: readonly string[]): Promise<void> {
   const values = optionsOf(args, { rate: '5000', seconds: '60', dir: '/var/tmp' }, USAGE);
-  const [rate, seconds] = [
-    positive('rate', values.rate, 1, USAGE),
-    positive('seconds', values.seconds, 1, USAGE),
-  ];
+  const rate = positive('rate', values.rate, 1, USAGE);
+  const seconds = positive('seconds', values.seconds, 1, USAGE);
   const directory = workDirectory(values.dir);
   const removeDirectory = (): void => rmSync(directory, { recursive: true, force: true });
   const orderly = whenInterrupted(removeDirectory);
@@ -69,7 +67,8 @@ export async function tokenLog(args: readonly string[]): Promise<void> {
 
 async function recordingTsa(cluster: LabCluster): Promise<TsaClient> {
   const holder = await cluster.register('tsa-1');
-  const [{ device }, { operator, files }] = [holder, cluster];
+  const { device } = holder;
+  const { operator, files } = cluster;
   await registerUnit(cluster, device, { isRecording: true });
   await signAndSubmit(operator, files.administrator, {
     command: 'setTokenQuota',
@@ -83,16 +82,23 @@ async function recordingTsa(cluster: LabCluster): Promise<TsaClient> {
 
 async function measure(cluster: LabCluster, tsa: TsaClient, rate: number, seconds: number) {
   const pids = cluster.names.map((name) => cluster.process(name).pid);
-  const [term, cpuBefore, others] = [await termOf(cluster), cpuSeconds(pids), watchOthers(pids)];
-  const [begun, total] = [performance.now(), Math.floor(rate * seconds)];
-  let [tokens, closings, mostWaiting] = [0, 0, 0];
+  const term = await termOf(cluster);
+  const cpuBefore = cpuSeconds(pids);
+  const others = watchOthers(pids);
+  const begun = performance.now();
+  const total = Math.floor(rate * seconds);
+  let tokens = 0;
+  let closings = 0;
+  let mostWaiting = 0;
   tsa.on('state', ({ interlock: { open } }) => (closings += Number(!open)));
   while (tokens < total) {
     await sleep(BATCH_MS);
     const due = Math.min(total, Math.floor((rate * (performance.now() - begun)) / 1000)) - tokens;
-    const [at, now] = [process.hrtime.bigint(), tsa.now()];
+    const at = process.hrtime.bigint();
+    const now = tsa.now();
     if (now.state === 'unsynchronised') throw new BenchError(`the TSA lost its time: ${now.reason}`);
-    const [hashes, time] = [randomBytes(32 * due), now.best];
+    const hashes = randomBytes(32 * due);
+    const time = now.best;
     const check = { at, time, limit: tsa.limit() ?? 1n };
     tokens += due;
     await tsa.recordTokenHashes(
@@ -122,13 +128,15 @@ async function measure(cluster: LabCluster, tsa: TsaClient, rate: number, second
  * each with a copy of the last bundle that is not full.
  */
 async function ledgerUsage(cluster: LabCluster) {
-  const [[node = ''], log] = [cluster.names, new LogReader(cluster.operator)];
+  const [node = ''] = cluster.names;
+  const log = new LogReader(cluster.operator);
   const size = await log.size();
   let tokensInTree = 0;
   for await (const { leaf } of log.leaves(0, size - (size % TILE_WIDTH)))
     tokensInTree += recordAs('tokenList', recordOf(leaf))?.count ?? 0;
   await cluster.process(node).stop();
   const directory = cluster.dataDirectory(node);
-  const [tree, all] = [usageOf(treeOf(directory)).bytes, usageOf(join(directory, 'ledger')).bytes];
+  const tree = usageOf(treeOf(directory)).bytes;
+  const all = usageOf(join(directory, 'ledger')).bytes;
   return { treeBytesPerToken: rounded(tree / tokensInTree), otherLedgerBytes: all - tree };
 }

@@ -35,7 +35,8 @@ export async function verify(args: readonly string[]): Promise<void> {
   );
   const audits = Math.floor(positive('audits', values.audits, 100, USAGE));
   const replayed = Math.floor(positive('replayed', values.replayed, 1, USAGE));
-  const [tenth, more] = [Math.floor(audits / 10), audits + Math.ceil(audits / 100)];
+  const tenth = Math.floor(audits / 10);
+  const more = audits + Math.ceil(audits / 100);
   if (replayed > more - audits) throw optionError('--replayed is at most 1 % of --audits', USAGE);
   const threads = values.threads === '' ? [] : numbersOf('threads', values.threads, USAGE);
   const logs = keptLogs(values.dir, [tenth, audits, more], replayed);

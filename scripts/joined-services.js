@@ -15,7 +15,8 @@ export function servicesOf(services, Root, conversion) {
     };
   };
   const methodOf = ({ request, response, ...method }) => {
-    const [asked, answered] = [codecOf(request), codecOf(response)];
+    const asked = codecOf(request);
+    const answered = codecOf(response);
     return {
       ...method,
       requestSerialize: asked.write,

@@ -100,10 +100,13 @@ interface Day {
 }
 
 async function measureDay({ logs, scratch, configFile, day, audits, hasDrill }: Day): Promise<void> {
-  const [data, to, archive] = [join(scratch, 'data'), join(scratch, 'backup'), join(scratch, 'archive')];
+  const data = join(scratch, 'data');
+  const to = join(scratch, 'backup');
+  const archive = join(scratch, 'archive');
   const { engine } = await chooseEngine({});
   const measure = async (of: string, directory: string, task: () => Promise<unknown>): Promise<void> => {
-    const [start, cpuBefore] = [performance.now(), process.cpuUsage()];
+    const start = performance.now();
+    const cpuBefore = process.cpuUsage();
     const readMB = rounded((await bytesReadBy(task)) / 1e6);
     const { user, system } = process.cpuUsage(cpuBefore);
     const times = {

@@ -28,7 +28,8 @@ export async function measureFiles(directory: string, days: number): Promise<voi
     const path = `${directory}-${engine}`;
     const node = await openNode(path, engine);
     await addBodies(node.ledger, BODY_MEGABYTES);
-    const [before, writtenBefore] = [usageOf(path), bytesWritten()];
+    const before = usageOf(path);
+    const writtenBefore = bytesWritten();
     await ageLedger(node.ledger, bundlesIn(days));
     await node.close();
     const after = usageOf(path);
@@ -48,7 +49,8 @@ export async function measureFiles(directory: string, days: number): Promise<voi
 export async function measureMerge(directory: string, days: number): Promise<void> {
   const bundles = bundlesIn(days);
   await createFragmentedDirectory(directory, bundles);
-  const [tablesBefore, startedMs] = [treeTablesOf(directory).length, performance.now()];
+  const tablesBefore = treeTablesOf(directory).length;
+  const startedMs = performance.now();
   const tree = await openKeyValueStore(await engineAt('leveldb', treeOf(directory)));
   const index = await openKeyValueStore(memoryEngine());
   // The pauses of the merge do not keep a process alive.

@@ -41,7 +41,8 @@ export async function headRestore(args: readonly string[]): Promise<void> {
     USAGE,
   );
   const lengths = numbersOf('audits', values.audits, USAGE);
-  const [day, rounds] = [positive('day', values.day, 1, USAGE), positive('rounds', values.rounds, 1, USAGE)];
+  const day = positive('day', values.day, 1, USAGE);
+  const rounds = positive('rounds', values.rounds, 1, USAGE);
   if (lengths.some((audits) => audits <= day)) throw optionError('--audits must exceed --day', USAGE);
   const directory = workDirectory(values.dir);
   const opened: Omit<Site, 'tsa'>[] = [];
@@ -126,7 +127,8 @@ async function measure(lost: Awaited<ReturnType<typeof growAndLose>>, round: num
   const store = `store-${round}`;
   cpSync(sites.at('store'), sites.at(store), { recursive: true });
   const member = await sites.prepareMember(`second-${round}`);
-  const [begun, sentBefore] = [performance.now(), sent.bytes];
+  const begun = performance.now();
+  const sentBefore = sent.bytes;
   const elapsed = (): number => rounded((performance.now() - begun) / 1000);
   const size = Number(/the last \d+ of (\d+) records/.exec(await sites.restoreHead(secondCopy))?.[1]);
   const restoreSeconds = elapsed();

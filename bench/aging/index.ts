@@ -42,13 +42,13 @@ export async function aging(args: readonly string[]): Promise<void> {
   const number = (name: keyof typeof DEFAULTS, least = 1): number =>
     positive(name, values[name], least, USAGE);
   const cluster = { version: number('version', 5), timing: values.timing, tsas: number('tsas') };
-  const [minutes, days, devices, seconds] = [
-    number('minutes'),
-    number('days', 0.1),
-    number('devices'),
-    number('seconds'),
-  ];
-  const [years, audits, rounds] = [number('years', 0.01), number('audits', 1_000), number('rounds')];
+  const minutes = number('minutes');
+  const days = number('days', 0.1);
+  const devices = number('devices');
+  const seconds = number('seconds');
+  const years = number('years', 0.01);
+  const audits = number('audits', 1_000);
+  const rounds = number('rounds');
   const builds = buildsOf(values.beside);
   const parts = new Map<string, (directory: string) => Promise<void>>([
     ['writes', (directory) => measureWrites({ ...cluster, directory }, minutes)],

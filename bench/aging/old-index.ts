@@ -19,7 +19,8 @@ import { print } from '../support/print.js';
 
 const SEGMENTS_A_YEAR = 2_430;
 const RECORDS_A_MONTH = 13_700_000;
-const [ROUNDS, REPEATS] = [5, 30];
+const ROUNDS = 5;
+const REPEATS = 30;
 
 /** Only the segment in the middle is queried, so the other files hold just their table of contents. */
 function writeHistory(directory: string, segments: number): Readonly<Record<string, HistoryQuery>> {
@@ -30,11 +31,13 @@ function writeHistory(directory: string, segments: number): Readonly<Record<stri
   }
   const [encoded, ...parts] = model.encode();
   const contents = decodeContents(encoded as Uint8Array);
-  const [{ from, to }, middle] = [model.measured as Period, segments >> 1];
+  const { from, to } = model.measured as Period;
+  const middle = segments >> 1;
   const files = new SegmentFiles(directory, SEGMENT_LEAVES);
   mkdirSync(directory);
   for (let number = 0; number < segments; number++) {
-    const [first, shift] = [number * SEGMENT_LEAVES, BigInt(number - middle) * (to - from + 1n)];
+    const first = number * SEGMENT_LEAVES;
+    const shift = BigInt(number - middle) * (to - from + 1n);
     const own = encodeContents({
       ...contents,
       first,
@@ -44,7 +47,8 @@ function writeHistory(directory: string, segments: number): Readonly<Record<stri
     const name = files.nameOf(number);
     writeParts(join(directory, name), name, number === middle ? [own, ...parts] : [own]);
   }
-  const [device, period] = [contents.devices[0] as string, { from, to: from + MINUTE }];
+  const device = contents.devices[0] as string;
+  const period = { from, to: from + MINUTE };
   const records = (query: Partial<RecordQuery>): HistoryQuery => ({
     kind: 'records',
     records: { filter: {}, start: 0, end: segments * SEGMENT_LEAVES, limit: 8, newest: false, ...query },

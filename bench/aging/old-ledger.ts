@@ -19,7 +19,8 @@ import { padTables } from './padded-tables.js';
 
 const BYTES_A_YEAR = 35e9;
 /** Whole groups of merged tables. */
-const [NEW_BUNDLES, MORE_BUNDLES] = [6_144, 1_024];
+const NEW_BUNDLES = 6_144;
+const MORE_BUNDLES = 1_024;
 
 function cpuMs(): number {
   const { user, system } = process.cpuUsage();
@@ -36,7 +37,8 @@ async function untilIdle(): Promise<void> {
 
 async function costOfBundles(node: DataDirectory, first: number, count: number) {
   await untilIdle();
-  const [msBefore, bytesBefore] = [cpuMs(), bytesWritten()];
+  const msBefore = cpuMs();
+  const bytesBefore = bytesWritten();
   for (let index = first; index < first + count; index++) await write(node.ledger, bundleAt(index));
   await untilIdle();
   const cost = {

@@ -57,11 +57,9 @@ async function costOfStart(log: GrowingLog, name: string): Promise<Figures> {
 function operationsOn(log: GrowingLog, build: Build): Readonly<Record<string, () => Promise<Figures>>> {
   const { cluster, node } = log;
   const configuration = cluster.files.configurations.get(node) as string;
-  const [backup, dataDirectory, restoring] = [
-    log.path('backup'),
-    log.path('restored'),
-    `${configuration}.restore`,
-  ];
+  const backup = log.path('backup');
+  const dataDirectory = log.path('restored');
+  const restoring = `${configuration}.restore`;
   writeFileSync(
     restoring,
     stringify({ ...(parse(readFileSync(configuration, 'utf8')) as object), dataDirectory }),

@@ -6,7 +6,8 @@
 import { appendFileSync, copyFileSync, linkSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, extname, join } from 'node:path';
 
-const [BLOCK_BYTES, HEADER_BYTES] = [32_768, 7];
+const BLOCK_BYTES = 32_768;
+const HEADER_BYTES = 7;
 const FRAGMENT = { full: 1, first: 2, middle: 3, last: 4 };
 const TAG = { nextFileNumber: 3, levelDbFile: 7, rocksDbFile: 100 };
 /** ext4 allows 65,000 links to a file. */
@@ -31,7 +32,8 @@ function appendRecord(manifest: string, record: Buffer): void {
       continue;
     }
     const part = record.subarray(done, done + room - HEADER_BYTES);
-    const [isFirst, isLast] = [done === 0, (done += part.length) === record.length];
+    const isFirst = done === 0;
+    const isLast = (done += part.length) === record.length;
     const fragment = Buffer.concat([Buffer.alloc(HEADER_BYTES), part]);
     fragment.writeUInt16LE(part.length, 4);
     fragment[6] = isFirst ? FRAGMENT[isLast ? 'full' : 'first'] : FRAGMENT[isLast ? 'last' : 'middle'];
@@ -51,12 +53,14 @@ function internalKey(position: number, part: number): number[] {
 
 /** @param model the path of one of the tree's tables @param usedBytes of the real tables */
 export function padTables(model: string, count: number, usedBytes: number): void {
-  const [tree, { size }, isRocksDb] = [dirname(model), statSync(model), extname(model) === '.sst'];
+  const tree = dirname(model);
+  const { size } = statSync(model);
+  const isRocksDb = extname(model) === '.sst';
   const levelBytes = (level: number): number => (isRocksDb ? 256 : 10) * 2 ** 20 * 10 ** (level - 1);
   const first = Math.max(...readdirSync(tree).map((name) => Number(/\d+/.exec(name)?.[0] ?? 0))) + 10;
   const pathOf = (n: number): string => join(tree, String(first + n).padStart(6, '0') + extname(model));
   const edits = [[TAG.nextFileNumber, ...varint(first + count)]];
-  for (let [n, level, used] = [0, 1, usedBytes]; n < count; n++) {
+  for (let n = 0, level = 1, used = usedBytes; n < count; n++) {
     if (n % LINKS_PER_FILE === 0) copyFileSync(model, pathOf(n));
     else linkSync(pathOf(n - (n % LINKS_PER_FILE)), pathOf(n));
     for (used += size; used > levelBytes(level); level++) used -= levelBytes(level);

@@ -16,7 +16,8 @@ const clocks = () => ({
 
 if (isMainThread && file !== undefined) {
   let last = clocks();
-  let [pauseMs, pauseCpuMs] = [0, 0];
+  let pauseMs = 0;
+  let pauseCpuMs = 0;
   setInterval(() => {
     const now = clocks();
     pauseMs = Math.max(pauseMs, Math.round(now.wallMs - last.wallMs));

@@ -16,7 +16,8 @@ export const withGrowingLog: typeof GrowingLog.run = (options, work) =>
 
 /** @throws BenchError unless the program answers. An answer such as "not fully checked" has the exit code 6 */
 export async function runProgram({ root }: Build, program: 'taactl' | 'taad', args: readonly string[]) {
-  const [startedMs, cpuBefore] = [performance.now(), cpuSecondsOfChildren()];
+  const startedMs = performance.now();
+  const cpuBefore = cpuSecondsOfChildren();
   const child = spawn(process.execPath, [join(root, 'dist', 'cmd', `${program}.js`), ...args]);
   const [output, errors] = await Promise.all([
     text(child.stdout),

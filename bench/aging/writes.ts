@@ -67,7 +67,8 @@ export function measureRestart(options: ClusterOptions): Promise<void> {
       return result;
     };
     for (const node of lab.names) {
-      const [withReplay, withoutReplay] = [await start(node), await start(node)];
+      const withReplay = await start(node);
+      const withoutReplay = await start(node);
       print({ bench: 'aging', part: 'restart', engine: cluster.engineOf(node), withReplay, withoutReplay });
     }
   });

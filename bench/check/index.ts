@@ -77,7 +77,8 @@ export async function check(args: readonly string[]): Promise<void> {
 
 /** A subscriber checks recorded tokens, ten to an audit. Each build's `taactl` asks the same node, and must print the same rows. */
 async function measureBrackets(folder: string, files: number, builds: readonly Build[]): Promise<void> {
-  const [log, documents] = [new LongLog(), join(folder, 'documents')];
+  const log = new LongLog();
+  const documents = join(folder, 'documents');
   log.registerUnit(true);
   log.audits(2);
   for (let stamped = 0; stamped < files; log.audit())
@@ -177,7 +178,9 @@ async function serveMonth(
   isRecording: boolean,
   ends: (() => unknown)[],
 ): Promise<() => Promise<Figures>> {
-  const [log, documents, site] = [new LongLog(), join(folder, 'documents'), join(folder, 'site')];
+  const log = new LongLog();
+  const documents = join(folder, 'documents');
+  const site = join(folder, 'site');
   log.registerUnit(isRecording);
   optIn(log);
   if (isRecording)
@@ -227,10 +230,14 @@ async function writePdfs(
  * string cannot hold a gigabyte.
  */
 function writeLargePdf(path: string, megabytes: number, { ask }: CoveredTsa): void {
-  const [hash, filler, digits, tailBytes] = [createHash('sha256'), randomBytes(1e6), 8_192, 500];
+  const hash = createHash('sha256');
+  const filler = randomBytes(1e6);
+  const digits = 8_192;
+  const tailBytes = 500;
   const entryAt = (offset: number): string => `${String(offset).padStart(10, '0')} 00000 n \n`;
   const catalog = '1 0 obj << /Type /Catalog /Pages 2 0 R /AcroForm << /Fields [<< /FT /Sig /V 5 0 R >>] >>';
-  let [size, table] = [0, 'xref\n0 6\n0000000000 65535 f \n'];
+  let size = 0;
+  let table = 'xref\n0 6\n0000000000 65535 f \n';
   for (const piece of [
     '%PDF-1.7\n',
     `${catalog} >> endobj\n`,
@@ -250,7 +257,8 @@ function writeLargePdf(path: string, megabytes: number, { ask }: CoveredTsa): vo
     `trailer << /Size 6 /Root 1 0 R ${keys} >>\nstartxref\n${start}\n%%EOF\n`;
   const gapEnd = size + digits + 2;
   const range = `/ByteRange [0 ${size} ${gapEnd} ${tailBytes}] >> endobj\n`;
-  const [tableStart, stampedEnd] = [gapEnd + range.length, gapEnd + tailBytes];
+  const tableStart = gapEnd + range.length;
+  const stampedEnd = gapEnd + tailBytes;
   const tail = (range + table + ending(tableStart)).padEnd(tailBytes, '\n');
   const response = readTimeStampResponse(
     ask(encodeTimeStampRequest({ digest: hash.update(tail).digest(), nonce: 1n })),

@@ -132,7 +132,8 @@ function leapRow(change: 1 | -1): ClockRow {
   const start = taiNs((july2027 + 37n - 60n) * NS_PER_S);
   const simulated = new SimulatedWorld({ seed: 3, table, start });
   const labels: string[] = [];
-  let [backward, last] = [0, 0n];
+  let backward = 0;
+  let last = 0n;
   simulated.run(
     70n * NS_PER_S,
     ({ state, best }) => {

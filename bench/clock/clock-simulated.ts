@@ -114,7 +114,8 @@ function holdoverRow(): ClockRow {
   simulated.run(3n * HOUR);
   simulated.server().up = false;
   simulated.run(20n * 60n * NS_PER_S);
-  const [first, start] = [simulated.reading(), simulated.mono];
+  const first = simulated.reading();
+  const start = simulated.mono;
   simulated.run(HOUR / 2n);
   const second = simulated.reading();
   const grown = Number(second.latest - second.earliest - (first.latest - first.earliest)) / 2;

@@ -92,7 +92,8 @@ export class MonthRecords {
       let instant = time - BigInt(ms * 1_000_000);
       return [0, 1, 2, 3].map(() => (instant += BigInt(randomInt(1_500_000))));
     });
-    const [low, high] = [-randomInt(1_000_000, 3_000_000), randomInt(1_000_000, 3_000_000)];
+    const low = -randomInt(1_000_000, 3_000_000);
+    const high = randomInt(1_000_000, 3_000_000);
     const judged = this.#samples.get('measurement')?.get('judgement') as CborMap;
     const judgement = new Map<string, CborValue>([...judged, ['low', low], ['high', high]]);
     return { samples, judgement, taaLow: -randomInt(1_000_000), taaHigh: randomInt(1_000_000) };

@@ -22,7 +22,8 @@ export function medianInterval(values: readonly number[]): readonly [number, num
   const ascending = [...values].sort((a, b) => a - b);
   const { length } = ascending;
   // The median lies below the value at `outside` as often as at most that many of `length` coins show heads.
-  let [outside, exactly] = [0, 2 ** -length];
+  let outside = 0;
+  let exactly = 2 ** -length;
   for (let atMost = exactly; ; outside++) {
     exactly *= (length - outside) / (outside + 1);
     atMost += exactly;

@@ -211,7 +211,8 @@ function moduleOf(file) {
 export const boundaries = {
   create: (context) =>
     onImports(context, ({ source, file, target }) => {
-      const [own, other] = [moduleOf(file), moduleOf(target)];
+      const own = moduleOf(file);
+      const other = moduleOf(target);
       const allowed = forParts[own] ?? (own.startsWith('cmd/') ? forPrograms : (modules[own] ?? []));
       if (other !== own && !allowed.includes(other))
         context.report({

@@ -10,7 +10,8 @@ export class CannotPack extends Error {}
 export function requireTools(tools) {
   const missing = Object.entries(tools).filter(([path]) => !existsSync(path));
   if (missing.length === 0) return;
-  const [paths, packages] = [missing.map(([path]) => path), missing.map(([, name]) => name)];
+  const paths = missing.map(([path]) => path);
+  const packages = missing.map(([, name]) => name);
   throw new CannotPack(
     `missing: ${paths.join(', ')}. On Debian or Ubuntu: apt install ${packages.join(' ')}`,
   );

@@ -286,7 +286,8 @@ function probeIn(root: Section): ProbeConfig | null {
 function probeOf(probe: Section, target: TsaConfig): ProbeConfig {
   const tsa = new URL(target.tsa);
   const everyS = probe.seconds('every', 1, 3_600, 60);
-  const [path, policy] = [probe.optionalText('path'), probe.optionalText('policy')];
+  const path = probe.optionalText('path');
+  const policy = probe.optionalText('policy');
   if (path !== null && !keepsClientPath(tsa))
     throw probe.error('path', 'would probe another URL than the one that clients reach', 'remove it');
   if (policy !== null && !/^([01]\.[1-3]?\d|2\.(0|[1-9]\d*))(\.(0|[1-9]\d*))+$/.test(policy))

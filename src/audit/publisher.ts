@@ -70,7 +70,8 @@ export class Publisher {
     const policy = this.#deps.policyAt(boundary.size);
     const own = this.#ownCosignatures(policy, boundary.size);
     if (own.length + peers.candidates(policy, boundary) < policy.quorum) return null;
-    const [checkpoint, lines] = [checkpointOf(policy, boundary), [...own]];
+    const checkpoint = checkpointOf(policy, boundary);
+    const lines = [...own];
     if (isPublishable(policy, lines)) return noteOf(policy, checkpoint, lines);
     // Include no more cosignatures than are needed: every reader of a receipt verifies them again.
     for (const line of peers.valid(policy, checkpoint)) {

@@ -9,7 +9,8 @@ const STEP_BYTES = 16_384;
 /** Bytes after the last block are ignored, but only a few of them. The caller checks the checksum of its format. */
 export function inflate(deflated: Uint8Array, maxBytes: number): Uint8Array | 'tooLarge' | 'damaged' {
   const parts: Uint8Array[] = [];
-  let [size, inputAtLastOutput] = [0, 0];
+  let size = 0;
+  let inputAtLastOutput = 0;
   const inflater = new Inflate((part) => {
     parts.push(part);
     size += part.length;

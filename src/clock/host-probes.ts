@@ -73,7 +73,8 @@ export function watchVmClock(read: (buffer: Uint8Array) => number, close: () => 
   return () => {
     if (closed) return null;
     try {
-      const [first, second] = [head(buffers[0]), head(buffers[1])];
+      const first = head(buffers[0]);
+      const second = head(buffers[1]);
       if (first.kind !== 'unusable') return marker.check(first, second);
     } catch {
       // During a live migration reads fail with ETIMEDOUT. The first read that succeeds afterwards shows the new marker.

@@ -50,7 +50,8 @@ function exchange(
     timer = setTimeout(() => resolve(null), TIMEOUT_MS);
     socket.on('error', () => resolve(null));
     socket.on('message', (bytes) => {
-      const [received, answer] = [now(), decodeNtp(bytes)];
+      const received = now();
+      const answer = decodeNtp(bytes);
       if (!answer.ok || answer.packet.mode !== MODE_SERVER || answer.packet.origin !== nonce) return;
       const { receive, transmit } = answer.packet;
       if (sent === null || received === null || transmit === 0n) resolve(null);

@@ -99,7 +99,8 @@ export function reportConfirmedBy(
   const type = record.get('type');
   const isAnnouncement = type === 'notice' && record.get('kind') === 'reportMade';
   if (type !== 'reportConfirmed' && !isAnnouncement) return null;
-  const [report, node] = [record.get(isAnnouncement ? 'about' : 'report'), record.get('node')];
+  const report = record.get(isAnnouncement ? 'about' : 'report');
+  const node = record.get('node');
   return typeof report === 'number' && typeof node === 'string' ? { report, node } : null;
 }
 

@@ -54,7 +54,8 @@ export class GatedTsa {
   /** @param onClient is given the agent's SDK client before its first event */
   async start(device: RegisteredClient, onClient: (client: TsaClient) => void): Promise<void> {
     const directory = dirname(device.files.certificate);
-    const [cluster, unit] = [this.#cluster, openUnit(device)];
+    const cluster = this.#cluster;
+    const unit = openUnit(device);
     const client = await cluster.retry(() => clientOf(cluster.operator, device.device));
     // Before the first audit, because a token is tied to the units that the audit before it names.
     if (client.units.length === 0) await addUnit(cluster, device, unit, client.lastSequence === '0');

@@ -140,7 +140,8 @@ export class Laboratory {
   async startNodes(): Promise<void> {
     const ready = Promise.all(this.cluster.names.map((name) => this.cluster.startNode(name)));
     const isReady = ready.then(() => true);
-    const [begun, report] = [performance.now(), new StartReport()];
+    const begun = performance.now();
+    const report = new StartReport();
     while (!(await Promise.race([isReady, delay(HELD_POLL_INTERVAL_MS, false, { ref: false })]))) {
       const nodes = this.cluster.names.map((name) => ({
         name,
@@ -235,7 +236,8 @@ export class Laboratory {
   /** Summarises a run in which no control was used. */
   async report(): Promise<LaboratoryReport> {
     const { value } = await this.cluster.retry(() => this.cluster.status());
-    const [honest, wrong] = [this.honest.observation.certificates, this.wrong.observation.certificates];
+    const honest = this.honest.observation.certificates;
+    const wrong = this.wrong.observation.certificates;
     return {
       certificates: honest + wrong,
       logSize: Number(value.logSize),

@@ -97,7 +97,8 @@ export class Pipe {
   }
 
   deliver(now: number, maxBytes: number): void {
-    let [passed, left] = [0, maxBytes];
+    let passed = 0;
+    let left = maxBytes;
     for (const sent of this.#waiting) {
       if (sent.due > now) break;
       if (typeof sent.data === 'string') {

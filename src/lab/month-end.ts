@@ -43,7 +43,8 @@ export async function endMonth(lab: Laboratory, monitor: SkipMonitor): Promise<N
   // A running clock would take the skip for a fault of its own, and put its last ten minutes of certificates in doubt.
   await Promise.all(cluster.names.map((node) => cluster.process(node).stop()));
   await time.skipTo(arrival);
-  const [name, day] = [formatMonth(monthAt(today)), formatUtc(arrival, table).slice(0, 10)];
+  const name = formatMonth(monthAt(today));
+  const day = formatUtc(arrival, table).slice(0, 10);
   tell({
     en: `The nodes were stopped, and start again on ${day}, when the reports on ${name} are due. From now on the laboratory’s calendar is ahead of this computer’s.`,
     ja: `全ノードを止め、実験環境の日時を ${name} の月次レポートを作成する ${day} まで進めて、起動し直します。以後はこのコンピュータの時計より先に進んだままになります。`,

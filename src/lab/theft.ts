@@ -50,7 +50,8 @@ export async function stealKey(lab: Laboratory, { tell, signal }: SkipMonitor): 
   await submitSteps(cluster.access, steps);
   lab.site.outdate();
   await waitForAudits(lab, signal);
-  const [ofGenuine, ofForged] = [await answerFor(lab, genuine), await answerFor(lab, forged)];
+  const ofGenuine = await answerFor(lab, genuine);
+  const ofForged = await answerFor(lab, forged);
   const command = `taactl check ${paths.join(' ')}`;
   return {
     ending: isCovered(ofGenuine) && !isCovered(ofForged) && !isCovered(unreported) ? 'goesOn' : 'wrong',

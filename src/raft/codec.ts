@@ -239,10 +239,13 @@ function writeHeartbeatReply(writer: Writer, reply: HeartbeatReply): void {
 }
 
 function readHeartbeatReply(reader: Reader): Omit<HeartbeatReply, 'kind' | 'term'> {
-  const [matched, synced] = [index.read(reader), index.read(reader)];
-  const [round, durable] = [reader.varint(), index.read(reader)];
+  const matched = index.read(reader);
+  const synced = index.read(reader);
+  const round = reader.varint();
+  const durable = index.read(reader);
   const flags = replyFlags.read(reader);
-  const [ready, mayLead] = [(flags & 0b001) !== 0, (flags & 0b010) !== 0];
+  const ready = (flags & 0b001) !== 0;
+  const mayLead = (flags & 0b010) !== 0;
   return {
     matched,
     synced,

@@ -105,7 +105,8 @@ export class AuthInterceptor {
     request: object,
   ): Promise<Freshness> {
     if (!isPerson(this.callerOf(call))) return 'local';
-    const [{ log }, asked] = [this.#options.backend, freshnessIn(call.metadata)];
+    const { log } = this.#options.backend;
+    const asked = freshnessIn(call.metadata);
     if (isOld(asked)) throw new RpcError('MALFORMED_MESSAGE', 'the metadata taa-read is current or local');
     const needed = consistencyOf(call.getPath().replace(/.*\//, ''), request, log.size(), asked);
     if (needed === 'local') return needed;

@@ -115,7 +115,8 @@ const handlerOf =
   ): handleUnaryCall<object | Unreadable, object> =>
   (call, callback) => {
     const work = async (): Promise<object> => {
-      const [request, signal] = [requireReadable(call.request), signalOf(call)];
+      const request = requireReadable(call.request);
+      const signal = signalOf(call);
       const freshness = await auth.awaitState(call, request);
       if (signal.aborted) throw new RpcError('CANCELLED');
       call.sendMetadata(metadataOf(freshness));

@@ -264,7 +264,8 @@ export class TsaClient {
     if (requestedAt !== undefined) checkRequestedAt(requestedAt, monotonicNow());
     this.assertMayIssue();
     const at = monotonicNow();
-    const [now, limit] = [this.#clock.now(at), this.limit()];
+    const now = this.#clock.now(at);
+    const limit = this.limit();
     if (now.state === 'unsynchronised' || limit === null)
       throw new InterlockClosedError(
         'NOT_YET_AUDITED',

@@ -20,7 +20,9 @@ export class HostClock implements TsaClock {
 
   /** Unit: TAI ns. */
   now(): TaiNs {
-    const [before, wall, after] = [monotonicNow(), readWall(), monotonicNow()];
+    const before = monotonicNow();
+    const wall = readWall();
+    const after = monotonicNow();
     const known = this.#wallMinusMono;
     const lo = wall - after > known.lo ? wall - after : known.lo;
     const hi = wall + NS_PER_MS - before < known.hi ? wall + NS_PER_MS - before : known.hi;

@@ -17,7 +17,8 @@ test.serial('the programs run on the system that the tests mean', async (t) => {
 test.serial('check takes wildcards and Japanese names, and writes its CSV, report and proofs', async (t) => {
   const desktop = new Desktop(t);
   const { ask } = await coveredTsa(desktop.folder);
-  const [pdf, text] = [(await stampedPdf(ask)) ?? new Uint8Array(), Buffer.from('10000 yen')];
+  const pdf = (await stampedPdf(ask)) ?? new Uint8Array();
+  const text = Buffer.from('10000 yen');
   desktop.write('請求書/四月.pdf', pdf);
   desktop.write('請求書/五月.PDF', pdf);
   desktop.write('請求書/明細.txt', text);

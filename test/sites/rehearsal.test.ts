@@ -204,7 +204,8 @@ test.serial(
 test.serial(
   'operator.md: every site comes up with the time of ntp.nict.jp, and serves metrics',
   async (t) => {
-    const [up, started] = [await upCommand(), await startTimes([osaka])];
+    const up = await upCommand();
+    const started = await startTimes([osaka]);
     const outputs = await atEverySite(async (site) => {
       if (site === osaka) for (const step of ['backup +write', 'backup +send']) await killAt(site, up, step);
       return site.run(up);
@@ -352,7 +353,8 @@ test.serial(
   async (t) => {
     await atEverySite((site) => site.cutPower());
     await sleep(19_000);
-    const [begunMs, before] = [performance.now(), await sizeOfReceipts()];
+    const begunMs = performance.now();
+    const before = await sizeOfReceipts();
     await atEverySite(async (site) => site.boot(await rootFileSystem()));
     await until('a new certificate', async () => (await sizeOfReceipts()) !== before, 300_000);
     await untilSuccess(

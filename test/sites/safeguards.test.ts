@@ -93,7 +93,8 @@ test.serial('the variables of the access file are read as systemd reads them', a
 test.serial(
   'taad up refuses a forgotten mount and a hidden file before it changes the machine',
   async (t) => {
-    const [current, released] = [await currentPackage('taad'), await releasedPackage(RELEASE_0_8)];
+    const current = await currentPackage('taad');
+    const released = await releasedPackage(RELEASE_0_8);
     const others = [authority, secondAuthority, keeper, ...Object.values(administrators)];
     await Promise.all([
       ...others.map((machine) => install(machine, current)),

@@ -76,7 +76,8 @@ async function followRecipe(site: Machine, node = site.name): Promise<void> {
 const untilSound = (): Promise<string> => untilSuccess(office, 'sleep 6; taactl doctor', /^backups +ok/m);
 
 test.serial('backup.md: three sites follow the recipe for SFTP', async (t) => {
-  const [current, released] = [await currentPackage('taad'), await releasedPackage(RELEASE_0_9)];
+  const current = await currentPackage('taad');
+  const released = await releasedPackage(RELEASE_0_9);
   await Promise.all([
     ...[authority, secondAuthority, keeper, ...Object.values(administrators)].map((machine) =>
       install(machine, current),

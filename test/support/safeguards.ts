@@ -83,7 +83,8 @@ const quietLog: StaffOverviewFacts = {
 /** Two nodes that are sound but for what the second one has found, and what people see of them. */
 async function observer(t: ExecutionContext) {
   const { first, second, ask } = await twoNodes(t);
-  const [model, modelClock] = [first.backend.admin.status(), first.backend.admin.clock()];
+  const model = first.backend.admin.status();
+  const modelClock = first.backend.admin.clock();
   const soundStatus = (node: string, peer: string): StatusMessage => ({
     ...{ ...model, node, supportsVersion: SUPPORTED_VERSION },
     role: node === 'n1' ? 'RAFT_ROLE_LEADER' : 'RAFT_ROLE_FOLLOWER',
@@ -110,7 +111,8 @@ async function observer(t: ExecutionContext) {
       status: admin.status() as Status,
       clock: admin.clock() as Clock,
     }));
-    const [doctor, status] = [await ask('doctor'), await ask('status')];
+    const doctor = await ask('doctor');
+    const status = await ask('status');
     const { concerns } = assess(surveyOf(seen, []), [], quietLog);
     const quiet = { backups: [], oldestWaitingNoticeNs: 0n };
     const metrics = new Metrics().render({ ...snapshot, ...quiet, alarmAges, findings, ...computed.metrics });

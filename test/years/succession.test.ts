@@ -35,7 +35,8 @@ test('a TSA moves to a second TAA, the first TAA closes, and ten years later eve
   const first = await ProductionCluster.start(t, BIRTH, { records: true, policy });
   clock.now = () => first.now;
   const operator = new Operator(first);
-  const [front, inner] = [await startBalancer(t, first.gateUrl), await startBalancer(t, first.gateUrl)];
+  const front = await startBalancer(t, first.gateUrl);
+  const inner = await startBalancer(t, first.gateUrl);
 
   const keep = (folder: string, name: string, token: Uint8Array): void => {
     mkdirSync(first.path(folder), { recursive: true });
@@ -65,10 +66,8 @@ test('a TSA moves to a second TAA, the first TAA closes, and ten years later eve
   };
 
   // The TSA also has an older key, which does not record.
-  const [recording, plain] = [
-    first.tsa.unit,
-    createUnit('older', { notBefore: BIRTH - DAY_S, notAfter: BIRTH + 4_000 * DAY_S }),
-  ];
+  const recording = first.tsa.unit;
+  const plain = createUnit('older', { notBefore: BIRTH - DAY_S, notAfter: BIRTH + 4_000 * DAY_S });
   writeFileSync(first.path('older.crt'), encodePem('CERTIFICATE', plain.certificate));
   await operator.type('taactl client add-unit tsa-1 older.crt');
   await operator.type('taactl coverage enable tsa-1 --reason consent');

@@ -76,11 +76,13 @@ function linesBelow(
   columns: readonly { readonly title: string; readonly cells: readonly string[] }[],
   row: number,
 ): readonly string[] {
-  const [indent, lines] = [' '.repeat(GAP), [] as string[]];
+  const indent = ' '.repeat(GAP);
+  const lines = [] as string[];
   for (const { title, cells } of columns) {
     const cell = cells[row] ?? '';
     if (cell === '' || cell === '-') continue;
-    const [text, last] = [`${title}: ${cell}`, lines.at(-1)];
+    const text = `${title}: ${cell}`;
+    const last = lines.at(-1);
     if (last !== undefined && widthOf(`${last}; ${text}`) <= limit) lines.splice(-1, 1, `${last}; ${text}`);
     else lines.push(...wrapProse(indent + text, limit, indent));
   }
@@ -101,10 +103,8 @@ function linesOfRow(columns: readonly Shown[], row: number): readonly string[] {
       .map((cell) => pad(tooLong.includes(cell) ? '' : cell.text, cell.width, cell.right === true))
       .join(' '.repeat(GAP))
       .trimEnd();
-    const [before, after] = [
-      tooLong.filter((cell) => cell === cells[0]),
-      tooLong.filter((cell) => cell !== cells[0]),
-    ];
+    const before = tooLong.filter((cell) => cell === cells[0]);
+    const after = tooLong.filter((cell) => cell !== cells[0]);
     return [
       ...before.map(({ text }) => text),
       ...(others === '' && tooLong.length > 0 ? [] : [others]),

@@ -27,7 +27,8 @@ export async function discoverEndpoints(
   const connection = connect(isKnownFirst ? [...known, ...given] : [...given, ...known]);
   const { value } = await connection.call('GetStatus', {});
   const answered = { node: value.node, address: connection.inCallOrder()[0]?.endpoint.address ?? '' };
-  const [reported, named] = [reportedBy(value), namedAmong(given)];
+  const reported = reportedBy(value);
+  const named = namedAmong(given);
   // A subscriber's people do not get the list of members.
   return withAddresses([answered, ...reported, ...named], [...named, answered, ...reported, ...known]);
 }
@@ -80,7 +81,8 @@ export async function followMembers(
 ): Promise<void> {
   // When all known nodes are gone, one with a new name may answer at a configured address.
   const startOver = (): Promise<readonly Endpoint[]> => {
-    const [configured, known] = [open(given), connection.nodes.map(({ endpoint }) => endpoint)];
+    const configured = open(given);
+    const known = connection.nodes.map(({ endpoint }) => endpoint);
     return discoverEndpoints(() => configured, given, known).finally(() => configured.close());
   };
   while (await delay(FOLLOW_INTERVAL_MS, true, { signal: ended }).catch(() => false)) {

@@ -30,7 +30,8 @@ export function rememberNames(
 ): void {
   const folder = cacheFolder(environment);
   if (folder === null) return;
-  const [file, head] = [join(folder, FILE), `cluster ${cluster}`];
+  const file = join(folder, FILE);
+  const head = `cluster ${cluster}`;
   const before = readOrEmpty(file);
   const [first, ...lines] = before.trimEnd().split('\n');
   const kept = first === head ? lines.filter((line) => !isComplete || !line.startsWith(`${kind} `)) : [];

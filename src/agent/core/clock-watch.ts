@@ -61,7 +61,8 @@ export class ClockWatch {
     else if (until !== previous.until) this.#state = shifted(this.#unchecked, taiMinusMono);
 
     const readingTime = clocks.after - clocks.before;
-    const [low, high] = [reading - time.latest - readingTime, reading - time.earliest + readingTime];
+    const low = reading - time.latest - readingTime;
+    const high = reading - time.earliest + readingTime;
     const offset = low > 0n ? low : high < 0n ? high : 0n;
     if (abs(offset) < limit + (isNearLeapSecond(time) ? NS_PER_S : 0n)) {
       this.#reported.clockAgrees();

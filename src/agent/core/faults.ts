@@ -35,7 +35,8 @@ export function withFault(waiting: readonly TokenFault[], fault: TokenFault): re
 
 export function sumOfWrongTokens(earlier: WrongTokens | null, later: WrongTokens): WrongTokens {
   if (earlier === null) return later;
-  const [a, b] = [earlier.clock, later.clock];
+  const a = earlier.clock;
+  const b = later.clock;
   return {
     at: later.at,
     ...spanOf(earlier, later),
@@ -62,7 +63,8 @@ export class ReportedTimes {
     const run = this.#run !== null && gapBetween(this.#run, fault) <= 0n ? this.#run : null;
     if (run === null) this.#firstUntil = fault.until;
     const advance = clamp(fault.until - this.#firstUntil, 0n, MAX_ADVANCE);
-    const [from, until] = [fault.from - MARGIN, fault.until + MARGIN + advance];
+    const from = fault.from - MARGIN;
+    const until = fault.until + MARGIN + advance;
     this.#run = spanOf(run ?? fault, { from, until });
     this.#periods = [this.#run, ...this.#periods].slice(0, MAX_WAITING_FAULTS);
     return {

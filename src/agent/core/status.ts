@@ -235,7 +235,8 @@ export function timeAt(snapshot: Snapshot, now: HostClocks): KnownTime | null {
   const { time } = sdk;
   if (time.state === 'unsynchronised' || isStale(snapshot, now) || hasStepped(clocks, now)) return null;
   // The SDK was asked at some moment between the two readings of the snapshot.
-  const [least, most] = [now.after - clocks.after, now.after - clocks.before];
+  const least = now.after - clocks.after;
+  const most = now.after - clocks.before;
   const drift = (most * BigInt(DEFAULT_RATE_ERROR_PPB)) / NS_PER_S + 1n;
   const best = taiNs(time.best + least);
   const leaps = taiMinusUtcAt(best, builtinLeapTable) - taiMinusUtcAt(time.best, builtinLeapTable);

@@ -79,7 +79,8 @@ export class TokenCheck {
    * @param isLast no further probe will be sent
    */
   takeWrongTokens(isLast: boolean): WrongTokens | null {
-    const [taken, { lastResult }] = [this.#wrongTokens, this.probing];
+    const taken = this.#wrongTokens;
+    const { lastResult } = this.probing;
     if (!isLast && lastResult !== 'failed' && lastResult !== 'undecided') return null;
     this.#wrongTokens = null;
     return taken;

@@ -126,7 +126,8 @@ export class TokenMonitor {
     const status = serviceStatus(statusAt(snapshot, snapshot.clocks), snapshot);
     this.#now = snapshot.sdk.time.state === 'unsynchronised' ? null : snapshot.sdk.time.earliest;
     this.#otherProgram.update(snapshot.statistics);
-    const [code, unchecked] = [this.#closure?.code, this.#watch?.state];
+    const code = this.#closure?.code;
+    const unchecked = this.#watch?.state;
     const words = statusWords(this.#settings.isPlainClock === true);
     this.#closure = status.open
       ? null
@@ -144,7 +145,8 @@ export class TokenMonitor {
         ...this.#reports,
         laterWrongTokens: sumOfWrongTokens(this.#reports.laterWrongTokens ?? null, wrongTokens),
       };
-    const [before, after] = [wrongProbeField(this.probing), wrongProbeField(condition.probing)];
+    const before = wrongProbeField(this.probing);
+    const after = wrongProbeField(condition.probing);
     this.#tsa = condition;
     // Only an audit ends the doubt about a wrong probe, and new tokens are in doubt until then.
     if (before.wrongProbe !== undefined && after.wrongProbe === undefined) this.#ports.client.auditNow();
@@ -216,7 +218,8 @@ export class TokenMonitor {
   }
 
   #recordingFindings(device: DeviceStateMessage | null): readonly AgentFinding[] {
-    const [tokenLog, atMs] = [this.#ports.client.tokenLog(), this.#ports.timers.nowMs()];
+    const tokenLog = this.#ports.client.tokenLog();
+    const atMs = this.#ports.timers.nowMs();
     const { waiting, recorded } = tokenLog;
     if (waiting === 0 || recorded !== this.#progress.recorded) this.#progress = { recorded, atMs };
     const lacksGate = (device?.tokenLog?.units.length ?? 0) > 0 && !this.#settings.hasGate;

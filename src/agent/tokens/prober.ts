@@ -49,7 +49,8 @@ export class Prober {
   #cancelCheck: (() => void) | null = null;
 
   constructor(settings: ProberSettings, ports: ProberPorts) {
-    const [every, timeout] = [BigInt(settings.everyMs) * NS_PER_MS, BigInt(settings.timeoutMs) * NS_PER_MS];
+    const every = BigInt(settings.everyMs) * NS_PER_MS;
+    const timeout = BigInt(settings.timeoutMs) * NS_PER_MS;
     // Closed until `start`, because the last run may have left it so.
     this.check = new TokenCheck({ ...settings, every, timeout, uptime: ports.uptime }, ports.verifier, {
       isClosed: true,

@@ -24,7 +24,8 @@ export class StateWriter {
   }
 
   save(state: State): void {
-    const [saved, atMs] = [this.#saved, this.#ports.timers.nowMs()];
+    const saved = this.#saved;
+    const atMs = this.#ports.timers.nowMs();
     if (saved !== null && atMs - saved.atMs < REWRITE_MS && isDeepStrictEqual(state, saved.state)) return;
     this.#saved = { state, atMs };
     this.#next = state;

@@ -68,7 +68,8 @@ export const middleOf = ({ lo, hi }: Pick<Bound, 'lo' | 'hi'>): bigint => (lo + 
 /** Whether two bounds cannot both be true. They are compared at the later of their instants. */
 export function boundsExclude(a: Bound, b: Bound): boolean {
   const mono = a.mono > b.mono ? a.mono : b.mono;
-  const [first, second] = [boundAt(a, mono), boundAt(b, mono)];
+  const first = boundAt(a, mono);
+  const second = boundAt(b, mono);
   return first.lo > second.hi || second.lo > first.hi;
 }
 

@@ -71,7 +71,8 @@ export function isTooSlow(estimate: Estimate, window: readonly Sample[], sample:
  * it is constant.
  */
 export function delaysExplain(window: readonly Sample[], ratePpb: bigint): boolean {
-  const [oldest, newest] = [window[0], window.at(-1)];
+  const oldest = window[0];
+  const newest = window.at(-1);
   if (oldest === undefined || newest === undefined) return true;
   const least = leastDelay(window);
   const byDelay = (oldest.delay + newest.delay) / 2n - least + delaySpread(window, least);

@@ -161,7 +161,8 @@ function source(value: unknown): SourceMemory {
 
 function limits(value: unknown): PolicyLimits {
   const fields = object(value);
-  const [syncNs, holdNs] = [bigint(fields['syncNs']), bigint(fields['holdNs'])];
+  const syncNs = bigint(fields['syncNs']);
+  const holdNs = bigint(fields['holdNs']);
   if (syncNs <= 0n || holdNs < syncNs) throw new Malformed();
   const mayCarry = fields['mayCarry'] === undefined ? {} : { mayCarry: flag(fields['mayCarry']) };
   return { policyVersion: count(fields['policyVersion']), syncNs, holdNs, ...mayCarry };
@@ -169,7 +170,9 @@ function limits(value: unknown): PolicyLimits {
 
 function bound(value: unknown): Bound {
   const fields = object(value);
-  const [lo, hi, rhoPpb] = [bigint(fields['lo']), bigint(fields['hi']), bigint(fields['rhoPpb'])];
+  const lo = bigint(fields['lo']);
+  const hi = bigint(fields['hi']);
+  const rhoPpb = bigint(fields['rhoPpb']);
   if (lo > hi || rhoPpb < 0n) throw new Malformed();
   return { mono: monoNs(bigint(fields['mono'])), lo, hi, ratePpb: bigint(fields['ratePpb']), rhoPpb };
 }
@@ -196,7 +199,8 @@ function continuity(value: unknown): ContinuityMemory {
 
 function measurement(value: unknown): Measurement {
   const fields = object(value);
-  const [lo, hi] = [bigint(fields['lo']), bigint(fields['hi'])];
+  const lo = bigint(fields['lo']);
+  const hi = bigint(fields['hi']);
   if (lo > hi) throw new Malformed();
   return { at: bigint(fields['at']), lo, hi };
 }

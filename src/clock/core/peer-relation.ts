@@ -59,7 +59,8 @@ export const isServing = (state: ClockState): boolean => state === 'synchronised
  */
 export function peerViewAt(name: string, exchange: PeerExchange, at: MonoNs): NodeView {
   const { m1, m4, received, sent, state, epoch, ratePpb, rhoPpb } = exchange;
-  const [sinceAsked, sinceAnswered] = [at - m1, at - m4];
+  const sinceAsked = at - m1;
+  const sinceAnswered = at - m4;
   const known =
     sent.earliest !== NOTHING_KNOWN.earliest &&
     received.earliest !== NOTHING_KNOWN.earliest &&
@@ -119,7 +120,8 @@ export class OscillatorTrack {
     // The assumptions of a new epoch do not extend to the time before it.
     if (this.#last?.epochs[0] !== a.epoch || this.#last.epochs[1] !== b.epoch) this.#last = null;
     const rates = ratesOf(a, b);
-    const [expected, moved] = [this.#extend(this.#expected, at, rates), this.#extend(this.#moved, at, rates)];
+    const expected = this.#extend(this.#expected, at, rates);
+    const moved = this.#extend(this.#moved, at, rates);
     this.#last = { at, rates, epochs: [a.epoch, b.epoch] };
     const seen = intersect(moved ?? expected ?? measured, measured) ?? measured;
     if (expected === null || !excludes(expected, seen)) {

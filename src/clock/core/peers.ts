@@ -536,7 +536,8 @@ export class PeerMonitor {
     }
     const conflict = own.find(({ b }) => b === at);
     const before = peer.verdict;
-    const [self, view] = [views[0] as NodeView, views[at] as NodeView];
+    const self = views[0] as NodeView;
+    const view = views[at] as NodeView;
     peer.difference =
       self.claim === null || view.claim === null
         ? null

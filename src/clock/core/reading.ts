@@ -89,7 +89,8 @@ export function knownAt(
   const at = mono > known.bound.mono ? mono : known.bound.mono;
   const { lo, hi } = boundAt(known.bound, at);
   const best = overlayAt(known.overlay, at);
-  const [earliest, latest] = [at + lo, at + hi];
+  const earliest = at + lo;
+  const latest = at + hi;
   return {
     earliest: taiNs(earliest < best ? earliest : best),
     best,

@@ -67,14 +67,17 @@ export interface Line {
 
 /** Weighted least squares with the mean time removed, so that slope and mean are uncorrelated. At least 3 points. */
 export function fitLine(points: readonly Point[]): Line {
-  let [sw, st, sy] = [0, 0, 0];
+  let sw = 0;
+  let st = 0;
+  let sy = 0;
   for (const { t, y, w } of points) {
     sw += 1 / w;
     st += t / w;
     sy += y / w;
   }
   const u = st / sw;
-  let [stt, sty] = [0, 0];
+  let stt = 0;
+  let sty = 0;
   for (const { t, y, w } of points) {
     stt += (t - u) ** 2 / w;
     sty += (y * (t - u)) / w;
@@ -116,18 +119,22 @@ const CURVATURE_THRESHOLD = 2;
  * standard error.
  */
 export function isCurved(points: readonly Point[], { residuals }: Line): boolean {
-  let [sw, st] = [0, 0];
+  let sw = 0;
+  let st = 0;
   for (const { t, w } of points) {
     sw += 1 / w;
     st += t / w;
   }
   const u = st / sw;
-  let [s2, s3] = [0, 0];
+  let s2 = 0;
+  let s3 = 0;
   for (const { t, w } of points) {
     s2 += (t - u) ** 2 / w;
     s3 += (t - u) ** 3 / w;
   }
-  let [qq, qr, rr] = [0, 0, 0];
+  let qq = 0;
+  let qr = 0;
+  let rr = 0;
   points.forEach(({ t, w }, i) => {
     const residual = residuals[i] ?? 0;
     // The quadratic term, made orthogonal to the constant and linear ones.
@@ -165,7 +172,9 @@ function delayDirectionOf(samples: readonly Sample[], newest: Sample): DelayDire
     const { residuals } = fitLine(toPoints(samples, newest, direction));
     return median(residuals.map(Math.abs).sort((a, b) => a - b));
   };
-  const [there, back, plain] = [spread(1), spread(-1), spread(0)];
+  const there = spread(1);
+  const back = spread(-1);
+  const plain = spread(0);
   if (Math.min(there, back) >= CLEARLY_BETTER * plain) return 0;
   return there < back ? 1 : -1;
 }

@@ -54,7 +54,8 @@ export function makeSample(
   table: LeapTable,
   leastErrorNs = 0n,
 ): Sample {
-  const [t2, t3] = [taiFromPosixNs(times.t2, table), taiFromPosixNs(times.t3, table)];
+  const t2 = taiFromPosixNs(times.t2, table);
+  const t3 = taiFromPosixNs(times.t3, table);
   const stated = serverError(decoded);
   return sampleOf(exchange, decoded, { ...times, t2, t3 }, stated > leastErrorNs ? stated : leastErrorNs);
 }

@@ -139,7 +139,8 @@ export class Tracker {
 
   /** The bound, or its hull with a second time. */
   get servedBound(): Bound | null {
-    const [bound, rival] = [this.#bound, this.#rival];
+    const bound = this.#bound;
+    const rival = this.#rival;
     if (bound === null || rival === null) return bound;
     const mono = bound.mono > rival.mono ? bound.mono : rival.mono;
     return { ...bound, ...hull(boundAt(bound, mono), boundAt(rival, mono)), mono };
@@ -244,7 +245,8 @@ export class Tracker {
 
   /** Whether the sample would cut the estimate out of the bound. If its server is wrong, it would cut out the true time too. */
   excludesEstimate(sample: Sample): boolean {
-    const [estimated, bound] = [this.#estimate, this.#bound];
+    const estimated = this.#estimate;
+    const bound = this.#bound;
     if (estimated === null || bound === null) return false;
     // Without a recent line, the rate is only known to lie within the assumption.
     const age = sample.m4 - estimated.mono;
@@ -257,7 +259,8 @@ export class Tracker {
   /** The bound as it would be if these addresses had not answered lately. */
   boundWithout(addresses: readonly string[]): Bound | null {
     const first = this.#narrowings.findIndex(({ address }) => addresses.includes(address));
-    const [bound, before] = [this.#bound, this.#narrowings[first]?.before];
+    const bound = this.#bound;
+    const before = this.#narrowings[first]?.before;
     if (bound === null || before === undefined) return bound;
     const rebuilt = this.#narrowings
       .slice(first)
@@ -295,7 +298,8 @@ export class Tracker {
    * the bound grows at the rate of any oscillator until new samples prove a narrower one.
    */
   adoptHull(): void {
-    const [served, rival] = [this.servedBound, this.#rival];
+    const served = this.servedBound;
+    const rival = this.#rival;
     if (served !== null) {
       const { ratePpb, rhoPpb } = rival ?? served;
       this.rebuildFrom({ ...served, ratePpb, rhoPpb });

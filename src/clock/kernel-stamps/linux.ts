@@ -38,11 +38,20 @@ export interface Kernel {
 
 // These numbers are the same on x86-64 and on 64-bit ARM.
 const PROCESSORS: readonly string[] = ['x64', 'arm64'];
-const [AF_INET, AF_INET6] = [2, 10];
-const [SOCK_DGRAM, SOCK_NONBLOCK, SOCK_CLOEXEC] = [2, 0x800, 0x80000];
-const [SOL_SOCKET, SO_TIMESTAMPING] = [1, 37];
-const [TX_SOFTWARE, RX_SOFTWARE, SOFTWARE, OPT_TSONLY] = [0x2, 0x8, 0x10, 0x800];
-const [MSG_ERRQUEUE, EAGAIN, CLOCK_REALTIME] = [0x2000, 11, 0];
+const AF_INET = 2;
+const AF_INET6 = 10;
+const SOCK_DGRAM = 2;
+const SOCK_NONBLOCK = 0x800;
+const SOCK_CLOEXEC = 0x80000;
+const SOL_SOCKET = 1;
+const SO_TIMESTAMPING = 37;
+const TX_SOFTWARE = 0x2;
+const RX_SOFTWARE = 0x8;
+const SOFTWARE = 0x10;
+const OPT_TSONLY = 0x800;
+const MSG_ERRQUEUE = 0x2000;
+const EAGAIN = 11;
+const CLOCK_REALTIME = 0;
 /** Size of `struct cmsghdr`: a length of 8 bytes, a level and a type. Each message is padded to 8 bytes. */
 const CONTROL_HEADER = 16;
 
@@ -141,7 +150,8 @@ class LinuxKernel implements Kernel {
   }
 
   #read(socket: number, flags: number): number {
-    const [payload, control] = [this.#payload, this.#control.fill(0)];
+    const payload = this.#payload;
+    const control = this.#control.fill(0);
     const vectors = { base: payload, length: payload.length };
     const unused = { name: null, nameLength: 0, flags: 0 };
     const message = { ...unused, vectors, vectorCount: 1, control, controlLength: control.length };

@@ -71,10 +71,8 @@ export async function readClockHistory(
 
 function pointOf(fact: ClockHistoryFact): readonly ClockPoint[] {
   if (fact.kind !== 'comparison' || fact.role !== 'reference' || fact.time === null) return [];
-  const [offset, bound] = [
-    Number(fact.offsetNs),
-    fact.halfWidthNs === null ? null : Number(fact.halfWidthNs),
-  ];
+  const offset = Number(fact.offsetNs);
+  const bound = fact.halfWidthNs === null ? null : Number(fact.halfWidthNs);
   return [
     {
       at: posixMs(fact.time),

@@ -26,7 +26,8 @@ export async function readDeviceHistory(
   query: RequestFields<Window & { device: string; failed: boolean }>,
   connection: Connection,
 ): Promise<DeviceHistory> {
-  const [device, failed] = [query.text('device'), query.flag('failed')];
+  const device = query.text('device');
+  const failed = query.flag('failed');
   const { period, now } = periodOf(query, await survey(connection));
   const grid = gridOf(period, 1);
   const slices: Slice[] = [];
@@ -39,7 +40,8 @@ export async function readDeviceHistory(
   const listed = await listDoubts(connection);
   const doubts = listed?.doubts.filter((doubt) => !isWithdrawn(doubt) && concernsDevice(doubt, device)) ?? [];
   const shown = doubts.flatMap((doubt) => {
-    const [from, to] = [doubt.since === null ? 0 : posixMs(doubt.since), posixMs(doubt.until)];
+    const from = doubt.since === null ? 0 : posixMs(doubt.since);
+    const to = posixMs(doubt.until);
     const isShown = doubt.devices.length > 0 || (from <= period.to && period.from <= to);
     return isShown ? [{ ...matterOfDoubt(doubt, new Map()), devices: [], period: { from, to } }] : [];
   });
@@ -91,7 +93,8 @@ function beginningOfNewest(
   failed: boolean,
   wanted: number,
 ): bigint | null {
-  let [from, found] = [null as bigint | null, 0];
+  let from = null as bigint | null;
+  let found = 0;
   for (const step of steps.toReversed()) {
     if (found >= wanted) break;
     const count = failed ? step.faults + step.undecided : step.count;

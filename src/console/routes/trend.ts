@@ -42,7 +42,8 @@ export function gridOf(period: Period, grainMs: number): Grid {
   const wanted = (period.to - period.from) / MOST_POINTS;
   const stepMs = wanted > DAY / 4 ? DAY : Math.ceil(wanted / grainMs) * grainMs;
   const step = BigInt(stepMs) * NS_PER_MS;
-  const [from, to] = [taiOfMs(period.from), taiOfMs(period.to)];
+  const from = taiOfMs(period.from);
+  const to = taiOfMs(period.to);
   return { from: from - (from % step), to: to - (to % step) + step, step };
 }
 

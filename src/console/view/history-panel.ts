@@ -143,7 +143,8 @@ export class HistoryPanel<Answer extends HistoryAnswer> {
   /** Controls, plots of the same period, and their legend. */
   view(keys: readonly LegendKey[], plotsOf: (answer: Answer) => readonly LabelledPlot[]): Child {
     const { language } = this.#visit;
-    const [say, answer] = [messages[language], this.#answer];
+    const say = messages[language];
+    const answer = this.#answer;
     const loading = shellMessages[language].loading;
     const errorBanner = this.#failure && failureBanner(this.#failure, language);
     if (answer === null) return [this.#controls(), errorBanner ?? h('p', { class: 'loading plot' }, loading)];

@@ -95,10 +95,8 @@ function describeGroup(audits: Bilingual, anchor: AuditAnchor | null): Line {
         `指定したルート証明書で検証でき、${audits.ja} を対象とするものはありません。アンカーを設定した TAA は、1 日 1 回付与を受けます。`,
       ),
     );
-  const [at, signer] = [
-    wholeSecond(taiFromDate(1000 * anchor.time), builtinLeapTable),
-    bidiIsolate(anchor.signer),
-  ];
+  const at = wholeSecond(taiFromDate(1000 * anchor.time), builtinLeapTable);
+  const signer = bidiIsolate(anchor.signer);
   const existed = bilingual(
     `The log held ${audits.en} at ${at.en}, says "${signer}".`,
     `「${signer}」によれば、${audits.ja} は ${at.ja}の時点でログに存在していました。`,

@@ -143,7 +143,8 @@ export function basisLines({ basis, record }: JudgedMoment): readonly Line[] {
 export function accuracyLines({ disprovedAccuracy }: JudgedMoment): readonly Line[] {
   if (disprovedAccuracy === undefined) return [];
   const { stated, sequence, byProbes } = disprovedAccuracy;
-  const [low, high] = [length(disprovedAccuracy.low, true), length(disprovedAccuracy.high, true)];
+  const low = length(disprovedAccuracy.low, true);
+  const high = length(disprovedAccuracy.high, true);
   const text = joinSentences(
     stated === 0n
       ? bilingual('The token states no accuracy.', 'トークンに精度の記載はありません。')

@@ -16,7 +16,8 @@ import { joinClauses, joinSentences, bilingual, wholeSecond, type Line, type Bil
 export function doubtReason(doubt: Doubt, leapTable: LeapTable): Bilingual {
   if (doubt.proposed !== true) return causeOf(doubt, leapTable);
   const { cause, node, reported } = doubt;
-  const [on, period] = [wholeSecond(reported, leapTable), periodText(doubt, leapTable)];
+  const on = wholeSecond(reported, leapTable);
+  const period = periodText(doubt, leapTable);
   const clock =
     node === null
       ? bilingual("the TSA's clock", 'TSA の時計')
@@ -35,7 +36,8 @@ const beginningOf = (since: Doubt['since'], leapTable: LeapTable): Bilingual =>
   since === null ? bilingual('an unknown time', '不明な時点') : wholeSecond(since, leapTable);
 
 function periodText(period: DoubtPeriod, leapTable: LeapTable): Bilingual {
-  const [from, to] = [beginningOf(period.since, leapTable), wholeSecond(period.until, leapTable)];
+  const from = beginningOf(period.since, leapTable);
+  const to = wholeSecond(period.until, leapTable);
   return isOpenEnded(period)
     ? bilingual(`from ${from.en} on`, `${from.ja}以降`)
     : bilingual(`from ${from.en} to ${to.en}`, `${from.ja}から ${to.ja}まで`);
@@ -43,7 +45,8 @@ function periodText(period: DoubtPeriod, leapTable: LeapTable): Bilingual {
 
 function causeOf(doubt: Doubt, leapTable: LeapTable): Bilingual {
   const { cause, node, reported, since, until } = doubt;
-  const [on, to] = [wholeSecond(reported, leapTable), wholeSecond(until, leapTable)];
+  const on = wholeSecond(reported, leapTable);
+  const to = wholeSecond(until, leapTable);
   const from = beginningOf(since, leapTable);
   const period = periodText({ since, until }, leapTable);
   const stolen = (key: Bilingual): Bilingual =>

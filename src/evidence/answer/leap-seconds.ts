@@ -50,7 +50,8 @@ const sortByTime = (audits: readonly Audit[]): readonly Audit[] =>
 export function leapTableOf(audits: readonly Audit[]): LeapTable {
   let table = builtinLeapTable;
   for (const audit of sortByTime(audits)) {
-    const [posixSeconds, { taiMinusUtc }] = [monthOf(audit), audit.measuredAt];
+    const posixSeconds = monthOf(audit);
+    const { taiMinusUtc } = audit.measuredAt;
     if (taiMinusUtcAtPosix(posixSeconds, table) === taiMinusUtc) continue;
     const [first, ...later] = table.entries;
     const sinceTai = taiNs((posixSeconds + BigInt(taiMinusUtc)) * NS_PER_S);

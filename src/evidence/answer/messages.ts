@@ -67,7 +67,8 @@ const withHeadword = (word: Bilingual, { en, ja }: Bilingual): Bilingual =>
 export function describeMoment(judged: JudgedMoment, name: string | null = null): AnswerWords {
   const { moment, signer, leapTable } = judged;
   const own = decidingDevice(judged);
-  const [from, to] = [instant(moment.earliest, leapTable), instant(moment.latest, leapTable)];
+  const from = instant(moment.earliest, leapTable);
+  const to = instant(moment.latest, leapTable);
   const when =
     from.en === to.en ? to : bilingual(`Between ${from.en} and ${to.en}`, `${from.ja}から ${to.ja}の間`);
   const lines = [

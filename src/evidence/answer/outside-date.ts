@@ -100,7 +100,8 @@ const refusalClause = (why: string): Bilingual =>
   );
 
 function dateClause({ time, signer, timing }: AuditAnchor): Bilingual {
-  const [at, service] = [wholeSecond(taiFromDate(1000 * time), builtinLeapTable), bidiIsolate(signer)];
+  const at = wholeSecond(taiFromDate(1000 * time), builtinLeapTable);
+  const service = bidiIsolate(signer);
   const fault = {
     inTime: bilingual('', ''),
     late: bilingual(

@@ -126,7 +126,8 @@ const fetchBracket = bilingual(
 
 function describeClock(judged: JudgedMoment): PartMessage {
   const { clock, before, after } = judged;
-  const [first, next] = [numberOf(before), numberOf(after)];
+  const first = numberOf(before);
+  const next = numberOf(after);
   if (!clock.vouched && clock.soFar === true) return soFar(describeFailure(judged, 'no'));
   if (!clock.vouched) return describeClockGap(clock.because, judged);
   if (clock.by === 'confirmation')
@@ -181,8 +182,10 @@ type ClockGap = Extract<JudgedMoment['clock'], { vouched: false }>['because'];
 
 function describeClockGap(gap: ClockGap, judged: JudgedMoment): PartMessage {
   const { before, after } = judged;
-  const [first, next] = [numberOf(before), numberOf(after)];
-  const [leaseEnd, end] = [leaseEndOf(before, judged), validityEndOf(before, judged)];
+  const first = numberOf(before);
+  const next = numberOf(after);
+  const leaseEnd = leaseEndOf(before, judged);
+  const end = validityEndOf(before, judged);
   switch (gap) {
     case 'NO_AUDIT_BEFORE':
       return noAuditBefore;
@@ -295,7 +298,8 @@ function describeFailure(
 /** Null for a TSA without interlock that nothing forbade to issue: neither yes nor no would be true of it. */
 function describeIssuing(judged: JudgedMoment): PartMessage | null {
   const { issuing, before, after, inForce } = judged;
-  const [holder, end] = [numberOf(inForce), leaseEndOf(inForce, judged)];
+  const holder = numberOf(inForce);
+  const end = leaseEndOf(inForce, judged);
   if (issuing.permitted && issuing.inPart === true)
     return because(
       `audit ${holder} permitted the TSA to issue in a part of the moment, and the confirmed time shows that the token passed the gate then`,
@@ -379,7 +383,8 @@ function describeRestriction(
   { kind, from, by = from, reason, leaf }: Restriction,
   { leapTable }: JudgedMoment,
 ): PartMessage {
-  const [what, since] = [restrictionKinds[kind], instant(taiNs(by), leapTable)];
+  const what = restrictionKinds[kind];
+  const since = instant(taiNs(by), leapTable);
   const why = reason === '' ? '' : `: ${bidiIsolate(reason)}`;
   return because(
     `${what.en} since ${since.en} (record ${leaf}${why})`,
@@ -401,11 +406,9 @@ function describeNearbyRestriction(
   { kind, from, by, leaf }: Restriction,
   { leapTable }: JudgedMoment,
 ): PartMessage {
-  const [what, first, last] = [
-    restrictionEvents[kind],
-    instant(taiNs(from), leapTable),
-    instant(taiNs(by ?? from), leapTable),
-  ];
+  const what = restrictionEvents[kind];
+  const first = instant(taiNs(from), leapTable);
+  const last = instant(taiNs(by ?? from), leapTable);
   const when =
     by === undefined
       ? bilingual(`at ${first.en}`, first.ja)

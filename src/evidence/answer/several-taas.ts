@@ -88,7 +88,8 @@ export function combineAnswers(answers: readonly TaaAnswer[]): TokenVerdict | nu
 function withContradictionOf(combined: TokenVerdict, { taa, verdict }: TaaAnswer): TokenVerdict {
   const contradiction = verdict?.contradiction;
   if (contradiction === undefined) return combined;
-  const [{ en, ja }, { reason }] = [contradictionClause(contradiction), combined];
+  const { en, ja } = contradictionClause(contradiction);
+  const { reason } = combined;
   const named = bilingual(`${taa.name}: ${en}`, `${taa.name}：${ja}`);
   return { contradiction, ...combined, reason: reason.en.includes(en) ? reason : joinClauses(reason, named) };
 }
@@ -108,7 +109,8 @@ const bestFirst = (a: TokenVerdict, b: TokenVerdict): number =>
 
 /** The reason of the verdict may name only a theft, or a gap in the published periods. */
 function objecting(verdict: TokenVerdict): readonly TokenVerdict[] {
-  const [objection, { reason }] = [verdict.stance?.objection ?? null, verdict];
+  const objection = verdict.stance?.objection ?? null;
+  const { reason } = verdict;
   if (objection === null) return [];
   return [{ ...verdict, reason: reason.en.includes(objection.en) ? reason : joinClauses(objection, reason) }];
 }
@@ -141,7 +143,8 @@ function remarkOn(
 ): Bilingual {
   if (verdict === null) return bilingual(`no evidence from ${name}`, `別の TAA（${name}）の証拠はありません`);
   const { answer, reason, stance, device } = verdict;
-  const [other, word] = [`別の TAA（${name}）`, words[isYes(verdict) ? 'yes' : answer][1]];
+  const other = `別の TAA（${name}）`;
+  const word = words[isYes(verdict) ? 'yes' : answer][1];
   const says = bilingual(`${name} answers ${word.en}`, `${other}の判定は「${word.ja}」です`);
   if (isYes(verdict)) return says;
   if (device !== null && stance?.isServed !== true)

@@ -270,7 +270,8 @@ function recordAndFindings(
 }
 
 function answerWithin(cover: Cover, query: Query): Outcome {
-  const [{ unit, moment }, { evidence, token, lists }] = [cover, query];
+  const { unit, moment } = cover;
+  const { evidence, token, lists } = query;
   const files = evidence.doubts.filter(
     ({ device }) => device === evidence.device || unit.group.includes(device),
   );
@@ -278,7 +279,8 @@ function answerWithin(cover: Cover, query: Query): Outcome {
   const { record, doubts } = recordAndFindings(cover, query, files);
   const judged = conclude([recordAnswer({ record })], [], doubts, moment.latest, unit.withoutInterlock);
   const basis = judged.covered ? basisWithin(cover) : null;
-  const [[doubt], leapTable] = [doubts.standing, builtinLeapTable];
+  const [doubt] = doubts.standing;
+  const leapTable = builtinLeapTable;
   const beside = wrongClockBeside(basis, [...group.values()].flat());
   const key = sha256(cover.certificate.spki);
   const objection = objectionAmong(doubts.standing, key, leapTable);

@@ -122,7 +122,8 @@ export class DoubtsInLog {
 
   /** Before version 7 the record that refuses a device's key has no `since`, so it is taken from the following report of that key. */
   #dateDeviceKey(record: CborMap): void {
-    const [spki, since] = [record.get('spki'), instantIn(record, 'since')];
+    const spki = record.get('spki');
+    const since = instantIn(record, 'since');
     if (!(spki instanceof Uint8Array) || since === null) return;
     const key = sha256(spki);
     this.#changeEarlier((doubt) =>

@@ -39,7 +39,8 @@ function droppedDoubts(earlier: VerifiedDoubts, later: VerifiedDoubts): readonly
   return inForce(earlier).filter((doubt) => {
     const next = successors.get(identityOf(doubt));
     if (next === undefined) return true;
-    const [before, after] = [doubt.amendment, next.amendment];
+    const before = doubt.amendment;
+    const after = next.amendment;
     if (after?.leaf !== before?.leaf) return (after?.leaf ?? -1) <= earlier.leaf;
     // Audits restate the period of a wrong clock without an order.
     return after?.kind !== before?.kind || !(doubt.cause === 'wrongTime' || covers(next, doubt));

@@ -64,7 +64,8 @@ export class KeyHistory {
   inspect(leaf: number, record: CborMap): void {
     const type = record.get('type');
     const ended = { leaf, time: instantIn(record, 'time') ?? taiNs(0n) };
-    const [device, details] = [record.get('device'), record.get('details')];
+    const device = record.get('device');
+    const details = record.get('details');
     if (type === 'units' && typeof device === 'string') {
       const before = this.currentUnits.get(device);
       if (before !== undefined) before.ended ??= ended;
@@ -148,7 +149,8 @@ export class KeyHistory {
 }
 
 function renewedIssuerOf(record: CborMap): Issuer | null {
-  const [id, certificate] = [record.get('renewed'), record.get('certificate')];
+  const id = record.get('renewed');
+  const certificate = record.get('certificate');
   const issuingKey = certificate instanceof Uint8Array ? readUnitCertificate(certificate)?.spki : undefined;
   return typeof id === 'string' && issuingKey !== undefined ? { id, issuingKey } : null;
 }

@@ -84,7 +84,8 @@ export function withProvenAccuracy(
 ): JudgedMoment {
   const disproof = auditedOffsets(judged).find((offset) => disprovesAccuracy(stated || resolution, offset));
   if (disproof === undefined) return judged;
-  const [claimed, margin] = [judged.moment, widestLimit(...vouchingAudits(judged))];
+  const claimed = judged.moment;
+  const margin = widestLimit(...vouchingAudits(judged));
   return {
     ...judged,
     moment: { earliest: taiNs(claimed.earliest - margin), latest: taiNs(claimed.latest + margin) },

@@ -91,7 +91,8 @@ export interface AnchoredTree {
 
 /** @param roots DER certificates @returns what the token says, or a clause that says why it does not count; never throws */
 export function verifyAnchor(anchor: StampedCheckpoint, roots: readonly Uint8Array[]): AnchoredTree | string {
-  const [token, tree] = [readOutsideToken(anchor.token), readCheckpoint(anchor.checkpoint)?.checkpoint];
+  const token = readOutsideToken(anchor.token);
+  const tree = readCheckpoint(anchor.checkpoint)?.checkpoint;
   if (typeof token === 'string') return token;
   if (tree === undefined || tree.size === 0) return 'it names no checkpoint';
   if (token.hash === null || !equalBytes(token.digest, tokenDigest(token.hash, anchor.checkpoint)))
@@ -147,7 +148,8 @@ export function judgeAnchors(
   }
   return {
     audits: audits.map((audit) => {
-      const [found, { sequence, measuredAt }] = [earliest.get(audit), audit.statement];
+      const found = earliest.get(audit);
+      const { sequence, measuredAt } = audit.statement;
       const measured = posixSeconds(measuredAt.latest, measuredAt.taiMinusUtc);
       return { sequence, anchor: found ? anchorOf(measured, found) : null };
     }),

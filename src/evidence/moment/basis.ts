@@ -60,7 +60,8 @@ export function statedBasis(report: InterlockReport | null): Basis {
 
 /** @param audits those on which the answer rests, oldest first */
 export function basisOfAudits(audits: readonly PassedAudit[]): Basis {
-  const [first, last] = [audits[0], audits.at(-1)];
+  const first = audits[0];
+  const last = audits.at(-1);
   if (first === undefined || last === undefined) return 'unknown';
   if (first.tokenAudit !== null) return 'sampled';
   const stated = audits.map(({ interlock }) => statedBasis(interlock));

@@ -142,7 +142,8 @@ function judgePair(
 }
 
 function gapBetween(before: PassedAudit, after: PassedAudit, { wrongSigners }: Evidence) {
-  const [a, b] = [before.standing, after.standing];
+  const a = before.standing;
+  const b = after.standing;
   if (before.recoveries !== after.recoveries) return 'RECOVERY_BETWEEN';
   if (a === null || b === null) return 'AUDITS_TOO_OLD';
   if (

@@ -28,7 +28,8 @@ export interface DeviceStateRecord extends RecordedDeviceHistory {
 /** Null for any other record, and for measurements from before version 6. */
 export function readDeviceState(record: CborMap, leaf: number): DeviceStateRecord | null {
   const [type, changes, group] = ['type', 'changes', 'group'].map((key) => record.get(key));
-  const [history, time] = [readDeviceHistory(record), integerOf(record.get('time'))];
+  const history = readDeviceHistory(record);
+  const time = integerOf(record.get('time'));
   if ((type !== 'measurement' && type !== 'standing') || history === null || time === null) return null;
   return {
     ...history,
@@ -58,7 +59,8 @@ export interface Lapse {
 export function readLapse(record: CborMap): Lapse | null {
   const lapse = record.get('lapse') ?? null;
   if (!isMap(lapse)) return null;
-  const [since, until] = [integerOf(lapse.get('since')), integerOf(record.get('time'))];
+  const since = integerOf(lapse.get('since'));
+  const until = integerOf(record.get('time'));
   const certificates = lapse.get('certificates');
   return since === null || until === null || typeof certificates !== 'number'
     ? null
@@ -76,7 +78,8 @@ export interface StopAcknowledgement {
 }
 
 export function readStopAcknowledgement(record: CborMap): StopAcknowledgement | null {
-  const [order, time] = [record.get('order'), integerOf(record.get('time'))];
+  const order = record.get('order');
+  const time = integerOf(record.get('time'));
   return record.get('type') === 'stopAcknowledgement' && typeof order === 'number' && time !== null
     ? { order, time }
     : null;

@@ -235,7 +235,8 @@ function mayHideDoubt(
   relied: readonly PassedAudit[],
   asked: DeviceCase,
 ): boolean {
-  const [first, last] = [relied[0], relied.at(-1)];
+  const first = relied[0];
+  const last = relied.at(-1);
   // Without numbered certificates, nothing could show that the audits in between were voided.
   if (first?.number == null || last === undefined) return false;
   // Nothing shows that the former unit had no further audit.

@@ -209,10 +209,8 @@ function assembleEvidence(
 function beginningOf(measurement: CborMap): bigint | null {
   const firstOf = (value: CborValue | undefined): CborValue | undefined =>
     Array.isArray(value) ? (value as readonly CborValue[])[0] : undefined;
-  const [sent, ahead] = [
-    integerOf(firstOf(firstOf(measurement.get('samples')))),
-    integerOf(measurement.get('taaHigh')),
-  ];
+  const sent = integerOf(firstOf(firstOf(measurement.get('samples'))));
+  const ahead = integerOf(measurement.get('taaHigh'));
   return sent === null || ahead === null ? null : sent - ahead;
 }
 
@@ -282,7 +280,8 @@ export function areReadingsSigned(
   verifier: SignatureVerifier,
 ): boolean {
   const record = recordOf(measurement);
-  const [statement, signature] = [record?.get('clientStatement'), record?.get('clientSignature')];
+  const statement = record?.get('clientStatement');
+  const signature = record?.get('clientSignature');
   return (
     statement instanceof Uint8Array &&
     signature instanceof Uint8Array &&

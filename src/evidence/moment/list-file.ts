@@ -125,7 +125,8 @@ export const periodOfHour = (hour: number): TaiInterval => ({
 /** The hours for whose tokens a list can count. */
 export function hoursOf({ earliest, latest, since, until }: TokenListRecord): readonly number[] {
   const hourAt = (time: bigint): number => Number(posixNsFromTai(taiNs(time), builtinLeapTable) / HOUR);
-  const [from, to] = [earliest > since ? earliest : since, latest < until ? latest : until];
+  const from = earliest > since ? earliest : since;
+  const to = latest < until ? latest : until;
   if (from > to) return [];
   const first = hourAt(from - MARGIN);
   return Array.from({ length: hourAt(to + MARGIN) - first + 1 }, (_, i) => first + i);

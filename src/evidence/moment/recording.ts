@@ -61,7 +61,8 @@ export function judgeRecord(
   group: ReadonlyMap<string, readonly Doubt[]>,
   given: readonly VerifiedTokenLists[],
 ): RecordAnswer {
-  const [hash, genTime] = [tokenHash(token), taiNs(moment.earliest + token.accuracy)];
+  const hash = tokenHash(token);
+  const genTime = taiNs(moment.earliest + token.accuracy);
   const files = given.filter(({ device }) => group.has(device));
   const holding = files.flatMap(({ lists }) => lists.filter((list) => includesHash(list, hash)));
   const inWindow = holding.filter((list) => countsFor(list, genTime));

@@ -64,7 +64,9 @@ export class TaaPools {
     const names = geneses.map(({ genesis }) => genesis.clusterId);
     this.#origins = names.map(logOrigin);
     this.all = geneses.map(({ genesis, hash: bytes }) => {
-      const [trust, hash, id] = [trustOfGenesis(genesis), hexOf(bytes), genesis.clusterId];
+      const trust = trustOfGenesis(genesis);
+      const hash = hexOf(bytes);
+      const id = genesis.clusterId;
       const isUnique = names.indexOf(id) === names.lastIndexOf(id);
       const signers = { ...trust, verifier: cachingVerifier(verifier) };
       return {

@@ -31,7 +31,8 @@ export interface OutsideToken extends TimeStampToken {
 
 /** @returns the token, or a clause that says why it cannot be read; never throws */
 export function readOutsideToken(bytes: Uint8Array): OutsideToken | string {
-  const [token, envelope] = [readToken(bytes), openEnvelope(bytes)];
+  const token = readToken(bytes);
+  const envelope = openEnvelope(bytes);
   if ('fault' in token) return token.en;
   if ('fault' in envelope) return envelope.en;
   try {

@@ -95,7 +95,8 @@ function verifyStamp(
 
 function summarise(stamps: readonly VerifiedStamp[]): VerifiedRecord | null {
   const start = stamps.findLastIndex(({ time }, at) => time > (stamps[at - 1]?.expires ?? -Infinity));
-  const [first, last] = [stamps[start], stamps.at(-1)];
+  const first = stamps[start];
+  const last = stamps.at(-1);
   if (first === undefined || last === undefined) return null;
   const due = Math.max(last.time, Math.min(last.expires - RENEWAL_MARGIN, last.time + MAX_RENEWAL_INTERVAL));
   return { stamps, last, provenSince: first.time, hasLapsed: start > 0, due };

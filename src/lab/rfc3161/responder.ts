@@ -38,7 +38,8 @@ const failureBits = {
   unacceptedExtension: 16,
 } as const;
 
-const [GRANTED, REJECTION] = [0, 2];
+const GRANTED = 0;
+const REJECTION = 2;
 
 /** A TimeStampResp without a token. */
 export function rejection(failure: keyof typeof failureBits, text: string): Uint8Array {
@@ -86,7 +87,8 @@ function readRequest(bytes: Uint8Array): TimeStampRequest | Uint8Array {
 
 /** Parts that are zero are left out. */
 function encodeAccuracy(ms: number): Uint8Array {
-  const [seconds, millis] = [Math.floor(ms / 1000), ms % 1000];
+  const seconds = Math.floor(ms / 1000);
+  const millis = ms % 1000;
   return sequence(
     ...(seconds === 0 ? [] : [integer(seconds)]),
     ...(millis === 0 ? [] : [integer(millis, context(0, false))]),

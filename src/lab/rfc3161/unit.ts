@@ -22,7 +22,8 @@ function tenYearsFromYesterday(): Validity {
 }
 
 export function createUnit(name: string, validity: Validity = tenYearsFromYesterday()): TimeStampingUnit {
-  const [rootSigner, key] = [softwareSigner(generateKey('ecdsa-p256')), generateKey('ecdsa-p256')];
+  const rootSigner = softwareSigner(generateKey('ecdsa-p256'));
+  const key = generateKey('ecdsa-p256');
   const commonName = `${name} root`;
   const toBeSigned = certificateToBeSigned({
     ...validity,

@@ -202,7 +202,8 @@ export const startTrail = (lever: SimpleControl, before: LabObservation): Trail 
 });
 
 export function extendTrail(trail: Trail, now: LabObservation): Trail {
-  const [last, newest] = [trail.now.honest.certificate, now.honest.certificate];
+  const last = trail.now.honest.certificate;
+  const newest = now.honest.certificate;
   const pause = last === null || newest === null ? 0 : newest.receivedMs - last.receivedMs;
   const words = trail.effect === null ? scripts[trail.lever].effect(trail.before, now) : null;
   const effect = words === null ? trail.effect : { sight: now, words };
@@ -262,7 +263,8 @@ function aftermath(trail: Trail, effect: LabObservation): readonly LabMessage[] 
   const place = controlSlots[lever];
   if (place === 'tsa') return [{ en: 'tsa-honest was not affected.', ja: 'tsa-honest には影響しません。' }];
   const by = siteNameOf(certificate.node);
-  const [pause, number] = [(trail.longestPauseMs / 1000).toFixed(1), certificate.sequence];
+  const pause = (trail.longestPauseMs / 1000).toFixed(1);
+  const number = certificate.sequence;
   const wasInterrupted = !before.honest.mayIssue || now.honest.interruptions > before.honest.interruptions;
   const service = wasInterrupted
     ? {

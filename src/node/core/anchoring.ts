@@ -79,7 +79,8 @@ export class Anchoring {
     const { caughtUp, catchUp } = components();
     // Without the units of its devices, this node could take the token of an audited TSA for that of an outside service.
     if (!caughtUp.isReached || !catchUp.hasBodies) return;
-    const [services, reading] = [this.#namedServices(), env.clockReading()];
+    const services = this.#namedServices();
+    const reading = env.clockReading();
     // Without time nothing is known to be overdue, and nothing is known to be repaired.
     if (isServing(reading.state) || services.length === 0) this.#warnOfOverdue(services, reading.best);
     if (services.length === 0) return;
@@ -218,7 +219,9 @@ export class Anchoring {
     const lists = components()
       .stateMachine.devices()
       .flatMap(({ standing }) => standing?.units ?? []);
-    let [left, isAudited, isDamaged] = [lists.length, false, false];
+    let left = lists.length;
+    let isAudited = false;
+    let isDamaged = false;
     if (stamp === null || left === 0) {
       done(false);
       return;

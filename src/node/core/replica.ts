@@ -258,7 +258,8 @@ export class Replica {
   }
 
   #writePosition(): void {
-    const [index, term] = [this.#appliedIndex, this.#appliedTerm];
+    const index = this.#appliedIndex;
+    const term = this.#appliedTerm;
     const isStored = index <= Math.max(this.#positionIndex, this.#snapshot.index);
     if (term === null || isStored || this.#mono() < this.#positionDue) return;
     this.#positionIndex = index;

@@ -46,7 +46,8 @@ export function readSpool(bytes: Uint8Array): SpoolContents {
 
 /** The checksum does not cover the length, so lengths that differ in one bit are tried too. */
 function itemAt(file: Buffer, at: number): Buffer | undefined {
-  const [stated, checksum] = [file.readUInt32BE(at), file.readUInt32BE(at + 4)];
+  const stated = file.readUInt32BE(at);
+  const checksum = file.readUInt32BE(at + 4);
   const rest = file.subarray(at + HEAD_BYTES, at + HEAD_BYTES + MAX_ITEM_BYTES);
   return [stated, ...Array.from({ length: 32 }, (_, bit) => stated ^ (1 << bit))]
     .filter((length) => length > 0 && length <= rest.length)

@@ -113,7 +113,7 @@ export async function surveyAnchors(
 /** Whether the leaves up to this one form `tree`. In a tree that ends with a leaf, its path consists of its left siblings alone. */
 function endsTree({ index, leaf, path }: ProvenLeaf, size: number, tree: Tree): boolean {
   const isLeft: boolean[] = [];
-  for (let [at, last] = [index, size - 1]; last > 0; [at, last] = [Math.floor(at / 2), Math.floor(last / 2)])
+  for (let at = index, last = size - 1; last > 0; [at, last] = [Math.floor(at / 2), Math.floor(last / 2)])
     if (at % 2 === 1 || at < last) isLeft.push(at % 2 === 1);
   const left = path.filter((_, step) => isLeft[step]);
   const root = inclusionRoot(index, tree.size, leafHash(leaf), left);

@@ -26,7 +26,8 @@ export async function fetchLeapStatus(connected: ClusterAccess): Promise<readonl
 export function boundOf({ now }: Pick<GetClockResponse__Output, 'now'>): bigint | null {
   if (now === null || now.bestTaiNs === '0') return null;
   const best = BigInt(now.bestTaiNs);
-  const [below, above] = [best - BigInt(now.earliestTaiNs), BigInt(now.latestTaiNs) - best];
+  const below = best - BigInt(now.earliestTaiNs);
+  const above = BigInt(now.latestTaiNs) - best;
   return below > above ? below : above;
 }
 

@@ -175,7 +175,8 @@ export class Connection {
   async #failOver<M extends Method>(call: Call<M>): Promise<Reply<M>> {
     let failure = new RpcError('UNREACHABLE', 'no endpoint was given');
     let old: Reply<M> | null = null;
-    const [nodes, deadline] = [this.inCallOrder(), performance.now() + call.deadlineMs];
+    const nodes = this.inCallOrder();
+    const deadline = performance.now() + call.deadlineMs;
     const answers: RpcError[] = [];
     const passes = call.method === 'SubmitCommand' ? SUBMIT_PASSES : 1;
     for (const [at, node] of Array.from({ length: passes }, () => nodes)

@@ -18,7 +18,8 @@ const verdicts = {
 
 export function conditionFactsIn(client: Client__Output): ConditionFacts {
   const { keys, held, stopped, failed, tokenAudit } = client;
-  const [sequence, at] = [Number(client.certifiedSequence), BigInt(client.certifiedTaiNs)];
+  const sequence = Number(client.certifiedSequence);
+  const at = BigInt(client.certifiedTaiNs);
   return {
     keys,
     held,

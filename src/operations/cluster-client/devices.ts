@@ -25,7 +25,8 @@ export function deviceOf(client: Client__Output, present: Present, isConnected =
   // Missing audits show that a TSA is away only if it has no session, and the cluster could have audited it.
   const state = condition === 'silent' && (isConnected || present.isImpaired) ? 'expired' : condition;
   const audited = facts.lastAuditAt;
-  const [sequence, at] = [Number(client.certifiedSequence), taiNs(BigInt(client.certifiedTaiNs))];
+  const sequence = Number(client.certifiedSequence);
+  const at = taiNs(BigInt(client.certifiedTaiNs));
   const found = { low: Number(client.lastLowNs), high: Number(client.lastHighNs) };
   return {
     id: client.device,

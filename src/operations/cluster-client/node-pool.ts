@@ -157,7 +157,8 @@ export class NodePool {
     node: Node,
     { method, request, deadlineMs, consistency }: Call<M>,
   ): Promise<Reply<M>> {
-    const [{ endpoint, admin, log, own }, { signal }] = [node, this.#options];
+    const { endpoint, admin, log, own } = node;
+    const { signal } = this.#options;
     const client = (own ?? [admin, log]).find((each) => method in each) as
       | (Client & Record<M, Unary<M>>)
       | undefined;

@@ -19,7 +19,8 @@ export async function* readAhead<T>(
   const pending: Promise<T>[] = [];
   let depth = 1;
   const start = (index: number): void => {
-    const [startedMs, result] = [now(), fetch(index)];
+    const startedMs = now();
+    const result = fetch(index);
     result.then(
       () => (depth = now() - startedMs > SLOW_MS ? 1 : Math.min(depth + 1, MAX_IN_FLIGHT)),
       // The caller gets the error when its turn comes.

@@ -41,7 +41,8 @@ export class SubscriberLogReader extends LogReader {
   override async firstAt(time: bigint, size: number): Promise<number> {
     const told = await super.firstAt(time, size, this.#device);
     if (told !== null) return told;
-    let [low, high] = [0, size];
+    let low = 0;
+    let high = size;
     while (low < high) {
       const middle = Math.floor((low + high) / 2);
       const [next] = await this.#find(middle, high, 1);

@@ -38,7 +38,8 @@ export const tidied = (text: string): string =>
 
 /** A warning for each variable with an assignment that people see, and systemd does not. */
 export function ignoredAssignments(file: string, text: string): readonly string[] {
-  const [read, meant] = [assignmentsOf(text), assignmentsOf(tidied(text))];
+  const read = assignmentsOf(text);
+  const meant = assignmentsOf(tidied(text));
   const count = (all: readonly Assignment[], wanted: string): number =>
     all.filter(({ name }) => name === wanted).length;
   return [...new Set(meant.map(({ name }) => name))]

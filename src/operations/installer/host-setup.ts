@@ -62,7 +62,8 @@ export async function prepareHost(machine: Machine, chrony: string | null): Prom
 
 async function configureChrony(machine: Machine, given: string | null): Promise<void> {
   const { chrony: file, packagedChrony, state: stateDirectory } = machine.paths;
-  const [present, packaged] = [contentsOf(file), contentsOf(packagedChrony)];
+  const present = contentsOf(file);
+  const packaged = contentsOf(packagedChrony);
   const chosen =
     present === null || packaged?.equals(present) === true ? suppliedChrony() : present.toString();
   const wanted = given ?? chosen;

@@ -33,7 +33,8 @@ export class InstalledFiles {
 
   async write(file: string, bytes: Uint8Array, mode = 0o600): Promise<void> {
     for (const path of [this.#list, file]) await makeDirectory(dirname(path));
-    const [before, line] = [this.#lines(), lineOf(file, bytes)];
+    const before = this.#lines();
+    const line = lineOf(file, bytes);
     await this.#save([...before, line]);
     await writeFileAtomically(file, bytes, mode);
     // To go back to earlier contents is an edit too.

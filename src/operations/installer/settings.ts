@@ -54,7 +54,8 @@ export const suppliedChrony = (): string =>
  */
 export function readSettings(file: string, first: string): Settings {
   const text = readNamedText(file, fileKinds.configuration);
-  const [root, yaml] = [rootSection(file, text), readYaml(text)];
+  const root = rootSection(file, text);
+  const yaml = readYaml(text);
   const fixed = FIXED_KEYS.find((key) => root.has(key));
   if (fixed !== undefined) throw root.error(fixed, 'is set by taad up', 'remove the line');
   const { monitors, chronySources, ...given } = yaml.value as Values;

@@ -161,7 +161,8 @@ export async function submitDecisions(
   onSigned: (count: number) => void,
 ): Promise<BulkResult> {
   const decided: number[] = [];
-  const [waiting, skipped] = [[...plan.waiting], [...plan.skipped]];
+  const waiting = [...plan.waiting];
+  const skipped = [...plan.skipped];
   let present: readonly Candidate[] = [];
   let signed = 0;
   for (const [index, { doubt, order }] of plan.steps.entries()) {

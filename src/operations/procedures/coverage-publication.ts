@@ -99,7 +99,8 @@ export async function publishDevice(
   client: Client__Output,
   writesLists: boolean,
 ): Promise<PublishedCoverage> {
-  const [{ device }, name] = [client, nameOf(client)];
+  const { device } = client;
+  const name = nameOf(client);
   const { page, evidence } = filesOf(directory, name);
   const { file, statements } = await assemble(device);
   const verified = verifyEvidenceFile(file, trustOfGenesis(genesis), nodeVerifier);
@@ -147,7 +148,8 @@ export interface Publication extends Pick<Withdrawals, 'removed'> {
 
 /** @throws RpcError; ProofError */
 export async function publishCoverage(connection: Connection, site: CoverageSite): Promise<Publication> {
-  const [{ directory }, source] = [site, await coverageSourceOf(connection, site)];
+  const { directory } = site;
+  const source = await coverageSourceOf(connection, site);
   if (!existsSync(directory)) await mkdir(directory);
   const published: PublishedCoverage[] = [];
   const { removed, kept } = await removeWithdrawnFiles(source, directory);

@@ -83,7 +83,8 @@ export async function fetchDoubtListing(
       note: complete ? null : awaitsReview ? AWAITS_REVIEW : note,
     };
   }
-  const [known, missing] = [found.recorded, found.missing()];
+  const known = found.recorded;
+  const missing = found.missing();
   const listing = { doubts: [...withoutProposed(found.doubts()), ...proposed], missing, proposed };
   if (known === null) return { ...listing, note: DOUBTS_NOT_KEPT };
   if (known.unknownUntil !== null || missing.length > 0) return { ...listing, note: UNKNOWN_DOUBTS };
@@ -223,7 +224,8 @@ export function orderToEnter(
     history !== null && (found.recorded?.historyUnknownUntil !== undefined || !isEmptyHistory(history));
   if (missing.length === 0 && found.recorded?.unknownUntil === null && !isHistoryDue) return null;
   const doubts: Doubt[] = [];
-  let [bytes, isAll] = [0, true];
+  let bytes = 0;
+  let isAll = true;
   for (const whole of missing) {
     const doubt = { ...whole, devices: whole.devices.slice(0, MAX_DEVICES_EACH) };
     bytes += encode(doubtBody(doubt)).length;

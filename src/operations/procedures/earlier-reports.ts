@@ -67,12 +67,14 @@ export async function timesOfEarlierReports(
     }
   };
   let lastAudit: AuditRow | undefined;
-  let [lastWithheld, auditsSinceReport] = [0n, 0];
+  let lastWithheld = 0n;
+  let auditsSinceReport = 0;
   for (const [i, event] of events.entries()) {
     if ('report' in event) {
       const { leaf, report: record } = event;
       const { statement = new Uint8Array() } = fieldsOf('tokenFault', record);
-      const [report, time] = [decodeAnyDeviceReport(statement)?.report, commonOf(record).time ?? 0n];
+      const report = decodeAnyDeviceReport(statement)?.report;
+      const time = commonOf(record).time ?? 0n;
       if (report?.report === 'tokenFault') {
         const interlock = interlockIn(await recordOfAudit(lastAudit));
         replay(leaf, withFields(record, wrongClockOfFault(report, time, interlock)));

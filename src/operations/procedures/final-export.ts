@@ -73,7 +73,8 @@ export async function exportFinalEvidence(
   requireCurrent(connection.possiblyOld, NOT_EXPORTED);
   for (const [client, doubts] of finals) {
     progress(exported.length, finals.size);
-    const [{ subscriber, device }, name] = [client, nameOf(client)];
+    const { subscriber, device } = client;
+    const name = nameOf(client);
     const folder = join(site.directory, folderName(subscriber));
     await mkdir(folder, { recursive: true });
     await writeFileAtomically(join(folder, 'genesis'), site.genesisFile, READABLE_FOR_ALL);

@@ -28,9 +28,11 @@ export async function exportGapProofs(
   const pathOf = (number: number): string =>
     join(folder, `${request.source.name}.gaps${number === 1 ? '' : `-${number}`}.proof`);
   const signers = { ...trust, verifier: cachingVerifier(nodeVerifier) };
-  const [files, freeText] = [[] as string[], new Set<string>()];
+  const files = [] as string[];
+  const freeText = new Set<string>();
   const counts = await makeGapProofs(request, async (proof) => {
-    const [path, { files: parts }] = [pathOf(files.length + 1), decodeProofFile(proof)];
+    const path = pathOf(files.length + 1);
+    const { files: parts } = decodeProofFile(proof);
     // Each record was proved under its checkpoint when it was fetched.
     if (!parts.every((part) => isSignedCheckpoint(checkpointOf(part), signers)))
       throw new ProofError(`${path} does not verify with this genesis, and is not written; ask another node`);

@@ -143,7 +143,8 @@ const timelineTypes: readonly RecordType[] = [
 async function timelineOf(connection: Connection, entry: EntryWithTexts, from: bigint, onScan: () => void) {
   const log = new LogReader(connection);
   const size = await log.size();
-  const [start, end] = [await firstAt(log, from, size), entry.closed === null ? size : entry.changed + 1];
+  const start = await firstAt(log, from, size);
+  const end = entry.closed === null ? size : entry.changed + 1;
   const records: { readonly index: number; readonly leaf: Uint8Array }[] = [];
   const cut: RecordType[] = [];
   for (const type of timelineTypes) {

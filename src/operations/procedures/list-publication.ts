@@ -74,7 +74,8 @@ export class HourlyLists {
     hour: number,
     service?: string,
   ): Promise<{ readonly isOversized: boolean }> {
-    const [name, published] = [listFileName(device, hour), this.#published];
+    const name = listFileName(device, hour);
+    const published = this.#published;
     const whole = await listFileOfHour(this.#log, device, hour, published, this.#anchors, service);
     // A file that names no hour reads "list not given", and spares later runs the search.
     const file = whole ?? encodeTokenListsFile({ ...checkpointFields(published), device, records: [] });

@@ -152,10 +152,8 @@ function writePages(to: string, pages: readonly { name: string; contents: Uint8A
     const there = existsSync(file) && statSync(file).isFile() ? readFileSync(file) : null;
     return pages.some(({ contents }) => there?.equals(contents));
   };
-  const [earlier, fresh] = [
-    placed.filter(({ file }) => isOurs(file)),
-    placed.filter(({ file }) => !isOurs(file)),
-  ];
+  const earlier = placed.filter(({ file }) => isOurs(file));
+  const fresh = placed.filter(({ file }) => !isOurs(file));
   refuseExisting(fresh.map(({ file }) => file));
   writeTogether(fresh, to);
   for (const { file, contents } of earlier.filter((page) => !readFileSync(page.file).equals(page.contents))) {

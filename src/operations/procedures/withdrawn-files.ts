@@ -56,11 +56,13 @@ interface Unconsented {
 
 /** @throws RpcError */
 export async function removeWithdrawnFiles(source: ConsentSource, directory: string): Promise<Withdrawals> {
-  const [removed, kept] = [[] as Removal[], [] as NotUpdated[]];
+  const removed = [] as Removal[];
+  const kept = [] as NotUpdated[];
   const tsas = await findUnconsented(source, directory);
   const consentsToLists = tsas.some((tsa) => tsa.lacksListConsent) ? await listChoices(source.log) : null;
   for (const { name, device, lacksCoverage, lacksListConsent, lists, pages } of tsas) {
-    const [{ evidence }, choice] = [filesOf(directory, name), source.choices.get(device)];
+    const { evidence } = filesOf(directory, name);
+    const choice = source.choices.get(device);
     const held = await readPublished(evidence, source.genesis);
     const isWithdrawn = await withdraws(source.log, choice, held);
     const areListsWithdrawn =
@@ -82,7 +84,8 @@ export async function removeWithdrawnFiles(source: ConsentSource, directory: str
 
 async function findUnconsented(source: ConsentSource, directory: string): Promise<readonly Unconsented[]> {
   const names = await readdir(directory);
-  const [present, listsOf] = [new Set(names.map((name) => join(directory, name))), listFilesByDevice(names)];
+  const present = new Set(names.map((name) => join(directory, name)));
+  const listsOf = listFilesByDevice(names);
   return (await tsasIn(source, directory, names)).flatMap(({ name, device, publishesLists }) => {
     const lists = (listsOf.get(device) ?? []).map((file) => join(directory, file));
     const { page, evidence } = filesOf(directory, name);

@@ -18,7 +18,8 @@ export const expandWildcards = (paths: readonly string[]): readonly string[] =>
 
 function matchesOf(path: string): readonly string[] {
   if (existsSync(path)) return [path];
-  const [parent, name] = [dirname(path), basename(path)];
+  const parent = dirname(path);
+  const name = basename(path);
   if (!hasWildcard(path) || parent === path) return [];
   // `normalize` keeps `C:` relative to the drive's current folder, which `join` alone would make the drive's root.
   const folders = (hasWildcard(parent) ? matchesOf(parent) : [parent]).map(normalize);

@@ -63,7 +63,8 @@ export function readSpan(text: string, table: LeapTable): WrittenSpan {
     const from = readInstant(text, table);
     return { from, to: from };
   }
-  const [year, ofYear] = [Number(fields['year']), monthOf(fields)];
+  const year = Number(fields['year']);
+  const ofYear = monthOf(fields);
   if (day === undefined) {
     if (ofYear < 1 || ofYear > 12)
       throw new WrittenValueError(text, 'names a month that does not exist', 'write e.g. 2026-11');

@@ -205,7 +205,8 @@ function publish(temporary: string, file: string, contents: string): void {
  * call completes an interrupted rotation. Flash memory may retain the overwritten key, in encrypted form.
  */
 export function rotateKeyFile(directory: string, name: string, next: string): void {
-  const [present, successor] = [keyFile(directory, name), keyFile(directory, next)];
+  const present = keyFile(directory, name);
+  const successor = keyFile(directory, next);
   destroyRetiredKey(directory, name);
   if (!existsSync(successor)) return;
   linkSync(present, keyFile(directory, `${name}.spent`));
@@ -218,7 +219,8 @@ const keyFile = (directory: string, name: string): string => join(directory, `${
 
 /** Destroys the previous key's file, if a rotation has left it behind. */
 export function destroyRetiredKey(directory: string, name: string): void {
-  const [present, retired] = [keyFile(directory, name), keyFile(directory, `${name}.spent`)];
+  const present = keyFile(directory, name);
+  const retired = keyFile(directory, `${name}.spent`);
   if (!existsSync(retired)) return;
   // If the rotation was interrupted before the rename, this is still a hard link to the present key.
   if (statSync(retired).ino !== statSync(present).ino) withOpenFile(retired, overwrite);

@@ -8,7 +8,8 @@ import { minIterations, typedPassphrase } from './passphrase.js';
 const CIPHER = 'aes-256-cbc';
 const MAGIC = Buffer.from('Salted__');
 const SALT_BYTES = 8;
-const [KEY_BYTES, IV_BYTES] = [32, 16];
+const KEY_BYTES = 32;
+const IV_BYTES = 16;
 
 export const isSalted = (bytes: Uint8Array): boolean => MAGIC.equals(bytes.subarray(0, MAGIC.length));
 

@@ -29,9 +29,11 @@ export function unaryCall<Answer>(
   deadlineMs: number,
   start: (callback: requestCallback<Answer>) => ClientUnaryCall,
 ): Promise<Answer> {
-  const [sockets, stepMs] = [socketsOf(client), deadlineMs / CHECKS];
+  const sockets = socketsOf(client);
+  const stepMs = deadlineMs / CHECKS;
   const lastCounted = sockets.bytes + MAX_COUNTED_BYTES;
-  let [counted, checksLeft] = [sockets.bytes, CHECKS];
+  let counted = sockets.bytes;
+  let checksLeft = CHECKS;
   let timer: NodeJS.Timeout | undefined;
   return new Promise<Answer>((resolve, reject) => {
     const call = start((error, answer) =>

@@ -190,7 +190,8 @@ function forgetOldest(seen: Set<number>): void {
 }
 
 function resultOf(one: Waiting, log: RaftLog, leader: NodeId | null): ProposeResult {
-  const [first, last] = [log.termAt(one.first), log.termAt(one.index)];
+  const first = log.termAt(one.first);
+  const last = log.termAt(one.index);
   if (last === one.term) return { status: 'applied', index: logIndex(one.index) };
   // A batch travels in pieces, so its front may be committed although another leader's entry is at its last index. Entries that are already
   // trimmed may also have belonged to the batch.

@@ -39,6 +39,7 @@ export function wordingOf(texts: Bilingual): { readonly title: Bilingual; readon
     const text = texts[language].replace(LINK, '$1') + pages.map(references[language]).join('');
     return text.split(/(?:\.(?: |$)|。)(.*)/);
   };
-  const [[en = '', enRemedy = ''], [ja = '', jaRemedy = '']] = [partsIn('en'), partsIn('ja')];
+  const [en = '', enRemedy = ''] = partsIn('en');
+  const [ja = '', jaRemedy = ''] = partsIn('ja');
   return { title: { en, ja }, remedy: { en: enRemedy, ja: jaRemedy } };
 }

@@ -170,7 +170,8 @@ function foundIn(
 ): MeasuredOffset | null {
   const best = bestSample(reader.samples.map(readSample));
   if (best === null) return null;
-  const [taaLow, taaHigh] = [durNs(reader.taaLow), durNs(reader.taaHigh)];
+  const taaLow = durNs(reader.taaLow);
+  const taaHigh = durNs(reader.taaHigh);
   const at = measuredAt({ taaLow, taaHigh }, best);
   return {
     earliest: taiNs(at.earliest),

@@ -100,7 +100,8 @@ export function numbersIn(column: IntegerColumn): readonly number[] {
   const halves = halvesOf(column);
   const numbers: number[] = [];
   for (let at = 0; at < halves.length; at += 2) {
-    const [high, low] = [halves[at + HIGH] as number, halves[at + LOW] as number];
+    const high = halves[at + HIGH] as number;
+    const low = halves[at + LOW] as number;
     numbers.push(high === low >> 31 ? low : high * 2 ** 32 + (low >>> 0));
   }
   return numbers;

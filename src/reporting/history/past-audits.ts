@@ -94,7 +94,8 @@ class Page {
   }
 
   #add(facts: readonly AuditFact[], areInPeriod: boolean): void {
-    const [{ period, from }, waiting] = [this.#query, this.#waiting];
+    const { period, from } = this.#query;
+    const waiting = this.#waiting;
     for (const fact of facts) {
       if (fact.kind === 'ended') {
         const row = waiting.get(fact.sequence);

@@ -12,7 +12,8 @@ export interface ChangedSection {
 const MAX_PAIRS = 4_000_000;
 
 export function differenceOf(older: string, newer: string): readonly ChangedSection[] {
-  const [was, is] = [sectionsOf(older), sectionsOf(newer)];
+  const was = sectionsOf(older);
+  const is = sectionsOf(newer);
   return [...new Set([...is.keys(), ...was.keys()])].flatMap((name) => {
     const lines = changedLines(was.get(name) ?? [], is.get(name) ?? []);
     return lines.length === 0 ? [] : [{ heading: (is.get(name) ?? was.get(name))?.[0] ?? '', lines }];
@@ -44,8 +45,9 @@ function changedLines(was: readonly string[], is: readonly string[]): ChangedSec
     for (let j = is.length - 1; j >= 0; j--)
       common[i * width + j] = was[i] === is[j] ? at(i + 1, j + 1) + 1 : Math.max(at(i + 1, j), at(i, j + 1));
   const lines: ChangedSection['lines'][number][] = [];
-  for (let [i, j] = [0, 0]; i < was.length || j < is.length;) {
-    const [old, added] = [was[i], is[j]];
+  for (let i = 0, j = 0; i < was.length || j < is.length;) {
+    const old = was[i];
+    const added = is[j];
     if (old === added) [i, j] = [i + 1, j + 1];
     else if (old !== undefined && (added === undefined || at(i + 1, j) >= at(i, j + 1))) {
       lines.push({ mark: '-', text: old });

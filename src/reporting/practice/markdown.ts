@@ -40,7 +40,8 @@ export const markupFaultsOf = ({ sections }: PracticeSource): readonly PracticeF
     );
 
 function inline(text: string): string {
-  let [html, end] = ['', 0];
+  let html = '';
+  let end = 0;
   for (const match of text.matchAll(INLINE)) {
     html += escapeHtml(text.slice(end, match.index)) + spanOf(match);
     end = match.index + match[0].length;

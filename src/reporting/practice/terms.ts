@@ -67,7 +67,8 @@ const retention: Variable = {
   format: (_value, language) =>
     classes
       .map((name) => {
-        const [title, years] = [classNames[name][language], retentionClasses[name].minimumYears];
+        const title = classNames[name][language];
+        const years = retentionClasses[name].minimumYears;
         const types = recordCatalogue.flatMap(({ type, retention: of }) => (of === name ? [type] : []));
         return language === 'ja'
           ? `- ${title}（${years} 年以上）: ${types.join('、')}`

@@ -102,7 +102,8 @@ export class ReportDeriver {
     const outages = version < 4 ? [] : outagesOf(await this.#findSilences(log, period), builder.concerns);
     const facts = { clocks, ntp, tokens, outages };
     const report = builder.report(named, facts);
-    const [file, says] = [encodeReport(report), contentHash(report)];
+    const file = encodeReport(report);
+    const says = contentHash(report);
     const saysNothingNew =
       earlier !== null &&
       (inEarlierFormat === null
@@ -191,8 +192,12 @@ export const deriveReport = (
 ): Promise<DerivedReport | NoReport> => new ReportDeriver().derive(log, name);
 
 async function periodOf(log: ReportLog, month: Month): Promise<ReportContent['period'] | null> {
-  const [begin, end] = [await boundaryOf(log, month), await boundaryOf(log, month + 1)];
-  const [from, to, offsetFrom, offsetTo] = [begin.instant, end.instant, begin.offset, end.offset];
+  const begin = await boundaryOf(log, month);
+  const end = await boundaryOf(log, month + 1);
+  const from = begin.instant;
+  const to = end.instant;
+  const offsetFrom = begin.offset;
+  const offsetTo = end.offset;
   if (from === null || to === null || offsetFrom === null || offsetTo === null) return null;
   return { from, to, offsetFrom, offsetTo };
 }

@@ -50,7 +50,8 @@ export function scannedLog(read: ReadLeaves, size: number): ReportLog {
     },
     clocks: async ({ from, to }) => {
       const sums = new ClockSums();
-      const [start, end] = [await firstAt(leaf, from, size), await firstAt(leaf, to, size)];
+      const start = await firstAt(leaf, from, size);
+      const end = await firstAt(leaf, to, size);
       for await (const found of leavesOf(read, start, end, new Set(['clockComparison'])))
         sums.add(comparisonIn(found.index, comparison.pick(found.leaf)));
       return sums.all;
@@ -85,7 +86,8 @@ export async function firstAt(
   time: TaiNs,
   size: number,
 ): Promise<number> {
-  let [low, high] = [0, size];
+  let low = 0;
+  let high = size;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
     if (timeOfLeaf(await leaf(middle)) < time) low = middle + 1;

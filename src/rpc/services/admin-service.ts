@@ -148,7 +148,8 @@ export function adminHandlers(
     },
 
     DismissFinding: async (request, { identity }) => {
-      const [code, reason] = [textOf('code', request.code, 64), textOf('reason', request.reason, 500)];
+      const code = textOf('code', request.code, 64);
+      const reason = textOf('reason', request.reason, 500);
       if (reason.trim() === '')
         throw new RpcError('MALFORMED_MESSAGE', 'reason must say why the finding is dismissed');
       return { count: await admin.dismissFindings(code, reason, identity) };

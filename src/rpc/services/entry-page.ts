@@ -7,7 +7,8 @@ import type { RegisterBackend } from '../backend.js';
 /** A character takes at most three bytes, and a client accepts 16 MiB. */
 const MAX_PAGE_CHARACTERS = 4_000_000;
 /** The overhead of an entry and of a document besides their texts, in characters. */
-const [PER_ENTRY, PER_DOCUMENT] = [100, 16];
+const PER_ENTRY = 100;
+const PER_DOCUMENT = 16;
 
 type Listed = Awaited<ReturnType<RegisterBackend['entries']>>[number];
 

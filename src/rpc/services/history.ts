@@ -146,7 +146,8 @@ async function findListsOfTokens(
   }));
   const read = new Map<number, { readonly leaf: Uint8Array; readonly list: TokenListRecord | null }>();
   const bundles = new Set<number>();
-  let [size, bytes] = [log.size(), 0];
+  let size = log.size();
+  let bytes = 0;
   const mayRead = (index: number): boolean => {
     const bundle = Math.floor(index / BUNDLE_LEAVES);
     // The call itself pays for one bundle.

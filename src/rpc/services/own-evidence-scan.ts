@@ -27,7 +27,8 @@ export class OwnEvidenceScan implements Pick<HistoryBackend, 'records'> {
       return await history.records(search, options);
     } catch (error) {
       const size = log.size();
-      const [start, end] = [search.start, Math.min(search.end ?? size, size)];
+      const start = search.start;
+      const end = Math.min(search.end ?? size, size);
       if (indexProgressIn(RpcError.from(error)) === null || end - start > SCAN_LEAVES) throw error;
       const leaves = start < end ? await log.entries(start, end - start) : [];
       const found = queryRecords([lazySegment(start, leaves)], { ...search, end });

@@ -51,7 +51,8 @@ function requireOwnPeriod(
   scope: CallerScope,
 ): void {
   scope.requireDevice(textOf('device', request.device, 128));
-  const [from, to] = [instantOf('from_tai_ns', request.fromTaiNs), instantOf('to_tai_ns', request.toTaiNs)];
+  const from = instantOf('from_tai_ns', request.fromTaiNs);
+  const to = instantOf('to_tai_ns', request.toTaiNs);
   if (to === 0n || to - from > BigInt(OWN_AUDITS_DAYS) * 86_400n * NS_PER_S)
     throw new MalformedMessage('to_tai_ns', `one call covers at most ${OWN_AUDITS_DAYS} days`);
 }

@@ -106,7 +106,8 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
     }),
 
     GetDocument: queued(async (request, scope, caller) => {
-      const [hash, at] = [bytesOf('hash', request.hash, 32, 32), countOf('at', request.at)];
+      const hash = bytesOf('hash', request.hash, 32, 32);
+      const at = countOf('at', request.at);
       if (!(await documentsFor(backend, scope)).has(hexOf(hash))) throw notInScope('document');
       const { salt, size, bytes } = await register.read(hash, at, caller);
       return { salt, size, data: bytes };

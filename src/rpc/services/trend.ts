@@ -14,8 +14,10 @@ export async function handleGetTrend(
   request: GetTrendRequest__Output,
   signal: AbortSignal,
 ): Promise<GetTrendResponse> {
-  const [device, node] = [textOf('device', request.device, 128), textOf('node', request.node, 64)];
-  const [from, to] = [instantOf('from_tai_ns', request.fromTaiNs), instantOf('to_tai_ns', request.toTaiNs)];
+  const device = textOf('device', request.device, 128);
+  const node = textOf('node', request.node, 64);
+  const from = instantOf('from_tai_ns', request.fromTaiNs);
+  const to = instantOf('to_tai_ns', request.toTaiNs);
   const step = lengthOf('step_ns', request.stepNs);
   if ((device === '') === (node === ''))
     throw new MalformedMessage('device', 'give either this field or node');

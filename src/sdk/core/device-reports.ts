@@ -124,7 +124,8 @@ export class DeviceReports {
   ): void {
     const waiting = this.#faults.filter(({ at }) => at > lastFault);
     if (waiting.length < this.#faults.length) this.#setFaults(waiting);
-    const [[fault], wrong] = [waiting, this.#wrongTokens];
+    const [fault] = waiting;
+    const wrong = this.#wrongTokens;
     if (fault !== undefined)
       send({ report: 'tokenFault', ...(takesWrongTokens ? fault : cutToAnHourAhead(fault)) });
     if (takesWrongTokens && wrong !== null && wrong.at > (lastWrongTokens ?? 0n))
@@ -145,7 +146,8 @@ export class DeviceReports {
     const report = { report: 'unitReport', at: time, signerProblem } as const;
     if (announced.length === 0) send(report);
     else {
-      const [salt, body] = [this.#ports.random(16), encodeUnits(announced)];
+      const salt = this.#ports.random(16);
+      const body = encodeUnits(announced);
       send({ ...report, details: saltedHash(salt, body) }, salt, body);
     }
   }

@@ -159,7 +159,8 @@ export class DisciplinedClock {
 
   /** What the exchanges say, believed or not. It is cut to the best estimate ± `margin`, so that a wide interval hides no false one. */
   claim(mono: MonoNs): TaiInterval | null {
-    const [bound, best] = [this.#bound.at(mono), this.#bound.best(mono)];
+    const bound = this.#bound.at(mono);
+    const best = this.#bound.best(mono);
     if (bound === null || best === null || !this.#isAcquired) return bound;
     return {
       earliest: clamp(taiNs(best - this.margin), bound.earliest, best),
@@ -211,7 +212,9 @@ export class DisciplinedClock {
   }
 
   #isNarrow(mono: MonoNs): boolean {
-    const [bound, served, tolerance] = [this.#bound.at(mono), this.#served(mono), this.#tolerance];
+    const bound = this.#bound.at(mono);
+    const served = this.#served(mono);
+    const tolerance = this.#tolerance;
     if (bound === null || served === null) return false;
     return tolerance === null || (served - bound.earliest < tolerance && bound.latest - served < tolerance);
   }

@@ -174,7 +174,8 @@ export class LogWatch {
   }
 
   #proofFailed(failed: FailedProof, others: readonly string[], question: Omit<LogConflict, 'reason'>): void {
-    const [sites, proofs] = [this.#ports.sites(), [...question.proofs, failed]];
+    const sites = this.#ports.sites();
+    const proofs = [...question.proofs, failed];
     const elsewhere = others.filter((other) => sites.get(other) !== sites.get(failed.node));
     if (proofs.length === 1 && elsewhere.length > 0) {
       this.#ask(elsewhere, { ...question, proofs });
@@ -202,7 +203,8 @@ export class LogWatch {
   }
 
   #keep(seen: readonly Seen[]): void {
-    const [[base], [former]] = [seen, this.#seen];
+    const [base] = seen;
+    const [former] = this.#seen;
     this.#seen = seen;
     if (base === undefined || base === former) return;
     // Only here, or a node that proves everything but the base would never cause the warning.
@@ -214,7 +216,8 @@ export class LogWatch {
 
 /** Two recoveries from one backup differ only in their orders, so their dates decide which is newer. */
 function hasNewerRecovery(view: LogView, than: LogView): boolean {
-  const [own, other] = [view.recoveries.at(-1), than.recoveries.at(-1)];
+  const own = view.recoveries.at(-1);
+  const other = than.recoveries.at(-1);
   const includes = ({ recoveries }: LogView, nonce: Uint8Array): boolean =>
     recoveries.some((one) => equalBytes(one.nonce, nonce));
   if (own === undefined || includes(than, own.nonce)) return false;

@@ -81,9 +81,11 @@ export class OwnClockCheck {
 
   /** The bounds of the TSA's clock − distributed time, if they lie wholly outside the limit. */
   provenError(limit: DurNs, now: MonoNs): HostReport['wrongClock'] {
-    const [own, proven] = [this.#ownClock(), this.#distributed.proven(now)];
+    const own = this.#ownClock();
+    const proven = this.#distributed.proven(now);
     if (own === null || proven === null) return undefined;
-    const [low, high] = [own.tai - proven.latest, own.tai - proven.earliest];
+    const low = own.tai - proven.latest;
+    const high = own.tai - proven.earliest;
     const fits = [low, high].every((bound) => bound === BigInt.asIntN(64, bound));
     return fits && (low >= limit || high + limit <= 0n) ? { low, high } : undefined;
   }

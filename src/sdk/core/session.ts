@@ -590,7 +590,9 @@ export class ClientSession {
   }
 
   #settleInherited(time: TaiInterval): void {
-    const [own, { uptime }, { session }] = [this.#ports.ownClock(), this.#ports.clocks(), this.#link];
+    const own = this.#ports.ownClock();
+    const { uptime } = this.#ports.clocks();
+    const { session } = this.#link;
     if (own === null || uptime === null || session === null) return;
     const found = this.#ownClock.unconfirmed.settleInherited(time, own.tai, uptime, session.policy.limit);
     if (found !== null) this.#reportFalseTime(found);

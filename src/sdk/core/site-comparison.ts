@@ -168,7 +168,8 @@ export class SiteComparison {
 
   #count(round: Round, node: string, answer: DatedInterval, now: MonoNs): Majority | null {
     const { clock, sites } = this.#components;
-    const [claim, time] = [clock.claim(now), clock.carry(answer, now)];
+    const claim = clock.claim(now);
+    const time = clock.carry(answer, now);
     if (claim === null) return null;
     if (gapBetween(claim, time) === 0n) {
       if (time.latest - time.earliest > MAX_AGREEING_WIDTH) return null;

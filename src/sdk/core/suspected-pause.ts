@@ -44,7 +44,8 @@ export class SuspectedPause {
   /** The fault claims the least error that counts, and takes no date from a clock that may be the wrong one. */
   suspect(): void {
     if (this.#written === null) return;
-    const [{ from, until }, { limit }] = [withMargin(this.#written), this.#written.check];
+    const { from, until } = withMargin(this.#written);
+    const { limit } = this.#written.check;
     this.#fault ??= { at: until + limit + 1n, from, until, offset: -limit };
   }
 

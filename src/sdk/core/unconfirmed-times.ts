@@ -73,7 +73,9 @@ export class UnconfirmedTimes {
 
   /** Two sites agree that it is `time` now. */
   settle(time: TaiInterval, now: MonoNs): FalseTime | null {
-    const [written, last, agreed] = [this.#written, this.#last, this.#agreed];
+    const written = this.#written;
+    const last = this.#last;
+    const agreed = this.#agreed;
     this.#agreed = { ...time, at: now };
     this.#written = null;
     this.#last = null;

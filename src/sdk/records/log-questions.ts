@@ -81,7 +81,8 @@ export class LogQuestions {
 
   /** The size of the largest of these trees that the log provably begins with; 0 if there is none. @param trees of one history, ascending */
   async largestContained(trees: readonly Tree[]): Promise<number> {
-    let [low, high] = [0, trees.length];
+    let low = 0;
+    let high = trees.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       const tree = trees[middle];
@@ -97,7 +98,8 @@ export class LogQuestions {
     const sought = new Map<string, Sought>(
       tokens.map((token) => [hexOf(token.hash), { token, lackedBy: new Set() }]),
     );
-    const [found, lost]: [ProvenList[], TokenEntry[]] = [[], []];
+    const found: ProvenList[] = [];
+    const lost: TokenEntry[] = [];
     for (const [node, site] of sites) {
       if (sought.size === 0 || this.#silent.has(node)) continue;
       const unproven = await this.#search(node, sought, found);
@@ -119,9 +121,10 @@ export class LogQuestions {
   async #search(node: string, sought: Map<string, Sought>, found: ProvenList[]): Promise<Set<string> | null> {
     const { device, size, root, measuredAt } = this.log;
     const times = [...sought.values()].map(({ token }) => token.time);
-    const [from, to] = [times.reduce((a, b) => (a < b ? a : b)), times.reduce((a, b) => (a > b ? a : b))];
+    const from = times.reduce((a, b) => (a < b ? a : b));
+    const to = times.reduce((a, b) => (a > b ? a : b));
     const unproven = new Set<string>();
-    for (let [start, pages] = [0, 0]; pages < MAX_PAGES; pages++) {
+    for (let start = 0, pages = 0; pages < MAX_PAGES; pages++) {
       await delay(PAUSE_MS);
       const page = await this.#nodes.findLists(node, { device, from, to, start, proofSize: size });
       if (page === null) break;
@@ -154,7 +157,8 @@ function tokensIn(
   device: string,
   sought: ReadonlyMap<string, Sought>,
 ): ReadonlyMap<string, TokenEntry> {
-  const [list, held] = [tokenListIn(recordOf(leaf)), new Map<string, TokenEntry>()];
+  const list = tokenListIn(recordOf(leaf));
+  const held = new Map<string, TokenEntry>();
   if (list?.device !== device) return held;
   for (let at = 0; at < list.hashes.length; at += HASH_BYTES) {
     const hash = hexOf(list.hashes.subarray(at, at + HASH_BYTES));

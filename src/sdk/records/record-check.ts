@@ -153,7 +153,8 @@ export class RecordCheck {
   }
 
   async #round(log: CurrentLog, { node, requestedAt }: Arrival): Promise<void> {
-    const [questions, progress] = [new LogQuestions(this.#ports, log, node), this.#progress];
+    const questions = new LogQuestions(this.#ports, log, node);
+    const progress = this.#progress;
     // The checkpoint of an audit that was requested before a list was proven may be too old to contain that list.
     for (const file of this.#kept.closedFiles.filter(({ provenAt }) => provenAt < requestedAt))
       await this.#attempt(async () => {

@@ -60,7 +60,8 @@ export class CertificateStore {
 
   async #write(certificate: VerifiedCertificate): Promise<string> {
     const { year, month } = utcParts(certificate.measuredAt, builtinLeapTable);
-    const [yyyy, mm] = [year.toString().padStart(4, '0'), month.toString().padStart(2, '0')];
+    const yyyy = year.toString().padStart(4, '0');
+    const mm = month.toString().padStart(2, '0');
     const name = fileName(certificate.sequence);
     const file = join(this.directory, directoryName(certificate.device), yyyy, mm, name);
     try {

@@ -17,7 +17,11 @@ import { MAX_LIST_HASHES } from '#evidence/token-lists.js';
 import type { TokenEntry } from '../core/tokens/token-entry.js';
 import { nullIfMissing, removeDurably, writeDurably } from './durable-file.js';
 
-const [SIZE_AT, ROOT_AT, TIME_AT, COUNT_AT, TOKENS_AT] = [8, 16, 48, 56, 58];
+const SIZE_AT = 8;
+const ROOT_AT = 16;
+const TIME_AT = 48;
+const COUNT_AT = 56;
+const TOKENS_AT = 58;
 const TOKEN_BYTES = HASH_BYTES + 8;
 const CHECKSUM_BYTES = 4;
 

@@ -207,7 +207,8 @@ export class TokenJournal {
 async function listedAmong(tokens: readonly TokenEntry[], path: string): Promise<ReadonlySet<string>> {
   const file = await open(path);
   try {
-    const [sought, listed] = [new Set(tokens.map(({ hash }) => hexOf(hash))), new Set<string>()];
+    const sought = new Set(tokens.map(({ hash }) => hexOf(hash)));
+    const listed = new Set<string>();
     for await (const line of file.readLines())
       for (const hash of line.match(/[\da-f]{64}/g) ?? []) if (sought.has(hash)) listed.add(hash);
     return listed;

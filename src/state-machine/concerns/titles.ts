@@ -65,7 +65,8 @@ export function concernTitle(
   { kind, cause }: { readonly kind: string; readonly cause: string },
   language: Language,
 ): string {
-  const [title, why] = [kindTitle(kind, language), causeTitle(kind, cause, language)];
+  const title = kindTitle(kind, language);
+  const why = causeTitle(kind, cause, language);
   if (why === '') return title;
   return language === 'ja' ? `${title}（${why}）` : `${title}: ${why.charAt(0).toLowerCase()}${why.slice(1)}`;
 }

@@ -21,7 +21,8 @@ const withoutGrounds = ({ basis: _basis, askAgainAt: _at, ...rest }: TokenVerdic
 
 export function demandConfirmed(verdict: TokenVerdict): DemandedVerdict {
   if (!isCovered(verdict.answer) || verdict.isConfirmed === true) return verdict;
-  const [{ reason }, [, word]] = [verdict, headwords[shownAnswer(verdict.answer, false)]];
+  const { reason } = verdict;
+  const [, word] = headwords[shownAnswer(verdict.answer, false)];
   return {
     ...withoutGrounds(verdict),
     answer: 'notShown',

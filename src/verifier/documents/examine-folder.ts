@@ -36,7 +36,8 @@ export async function* examineFolder(
   { files, skipped, zips, containers }: Folder,
   { withHashes = false, onProgress }: Options,
 ): AsyncGenerator<ExaminedFile, void> {
-  const [digests, asked] = [new Digests(), files.filter(isAsked)];
+  const digests = new Digests();
+  const asked = files.filter(isAsked);
   const pairs = await pairFiles(files, digests, (done) => onProgress?.(done, asked.length));
   const links = new Map(pairs.links);
   const paired = new Set([...links.values()].flat().flatMap(({ stampFile, via }) => [stampFile, via]));
@@ -93,7 +94,8 @@ export async function* examineFolder(
   ): Promise<readonly ExaminedFile[]> => {
     const outer = await examine(zip);
     const stampsOfZip = outer.findings.filter(isStamp).map((stamp) => ({ ...stamp, remark: byStampOfZip }));
-    const [contents, lines]: [PackedFile[], ExaminedFile[]] = [[], []];
+    const contents: PackedFile[] = [];
+    const lines: ExaminedFile[] = [];
     const warnings: [file: string, DocumentWarning][] = [];
     let isAnyUnread = false;
     for (const entry of entries) {
@@ -126,7 +128,8 @@ export async function* examineFolder(
   for (const [entry, zip] of containers)
     if (links.get(zip)?.some(({ isMatched }) => isMatched) === true) addTo(stampedZips, zip, entry);
   for (const file of documents) {
-    const [entries, container] = [stampedZips.get(file), containers.get(file)];
+    const entries = stampedZips.get(file);
+    const container = containers.get(file);
     if (entries !== undefined) yield* await examineZip(file, entries);
     else if (container === undefined || !stampedZips.has(container)) {
       const examined = await examine(file);

@@ -78,7 +78,8 @@ export async function examineDocument(
       const inside: readonly Found[] = isSearched
         ? await examineSource(file.name, source).catch((error: unknown) => [outcomeOfError(error)])
         : [];
-      const [outer, inner] = [beside.filter(isFinding), inside.filter(isFinding)];
+      const outer = beside.filter(isFinding);
+      const inner = inside.filter(isFinding);
       const isMoot = (finding: StampFinding): boolean =>
         outer.some(isStamp) ? lacksOnlyStamp(finding) : isUnopened(finding) && inner.length > 1;
       const bare = (await examineLinks(bareLinks, { file, source, digests })).flatMap(asBareSignature);

@@ -78,7 +78,8 @@ export async function recordCheck(
   circumstances: Circumstances,
 ): Promise<CheckRecord> {
   const documents: DocumentResult[] = [];
-  const [hidden, skipped] = [{ documents: 0, stamps: 0 }, new Set(folder.skipped)];
+  const hidden = { documents: 0, stamps: 0 };
+  const skipped = new Set(folder.skipped);
   for (const file of folder.evidence) skipped.delete(file);
   for await (const { file, stamps, result } of checked) {
     skipped.delete(file);

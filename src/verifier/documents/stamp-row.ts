@@ -88,7 +88,8 @@ function additionsOf({ later }: StampFinding): Bilingual | undefined {
 
 /** What speaks against the document that people see; null if it is the stamped one. */
 function documentFault(finding: StampFinding, hasGoodStamp: boolean): Outcome | null {
-  const [fault, { later }] = [faultOf(finding), finding];
+  const fault = faultOf(finding);
+  const { later } = finding;
   if (later === undefined || later.verdict === 'unchanged') return fault;
   if ('reason' in later) return { answer: later.verdict, reason: later.reason };
   if (!hasGoodStamp) return outcomes.visibleSignature;
@@ -132,7 +133,8 @@ export function rowOf(
   clock: ClockVerdict | null,
   hasGoodStamp: boolean,
 ): JudgedFinding {
-  const [stamp, fault] = [isStamp(finding) ? finding : undefined, documentFault(finding, hasGoodStamp)];
+  const stamp = isStamp(finding) ? finding : undefined;
+  const fault = documentFault(finding, hasGoodStamp);
   const integrity = integrityOf(fault, clock);
   const remarks = [fault?.reason, finding.remark, clock?.reason, stamp && additionsOf(stamp)].filter(
     (one) => one !== undefined,

@@ -117,7 +117,8 @@ export function warningsOfContents(
   for (const entry of contents) addTo(byCode, entry[1].code, entry);
   return [...byCode.values()].flatMap((entries) =>
     entries.slice(0, 1).map(([file, { code, text }]) => {
-      const [name, more] = [bidiIsolate(file), entries.length - 1];
+      const name = bidiIsolate(file);
+      const more = entries.length - 1;
       return warning(
         code,
         `${name}${more === 0 ? '' : ` and ${counted(more, 'other file')}`}: ${text.en}`,

@@ -23,8 +23,10 @@ const MAX_COMMENT = 0xffff;
 /** A field with this value has its real one in the extra field of ZIP64. */
 const IN_EXTRA = 0xffffffff;
 /** The identifiers of extra fields. */
-const [ZIP_64, UNICODE_PATH] = [0x0001, 0x7075];
-const [STORED, DEFLATED] = [0, 8];
+const ZIP_64 = 0x0001;
+const UNICODE_PATH = 0x7075;
+const STORED = 0;
+const DEFLATED = 8;
 
 interface Entry {
   readonly name: Uint8Array;
@@ -66,7 +68,8 @@ export async function filesInZip(zip: DocumentFile): Promise<readonly DocumentFi
 
 /** APPNOTE §4.6.9: an extra field may give the name in UTF-8. Its checksum shows whether a program has renamed the file since. */
 function nameOf({ name, extra }: Entry): string {
-  const [plain, field] = [decodeName(name), extraField(extra, UNICODE_PATH)];
+  const plain = decodeName(name);
+  const field = extraField(extra, UNICODE_PATH);
   if (field.length <= 5 || field[0] !== 1 || numberAt(field, 1, 4) !== crc32(name)) return plain;
   const unicode = new TextDecoder().decode(field.subarray(5));
   // Many programs ignore the field, so it must not hide a file that they unpack as a document.
@@ -82,11 +85,9 @@ async function readDirectory(source: ByteSource): Promise<Uint8Array> {
   );
   const at = tail.findLastIndex((_, i) => isRecord(tail, i, END));
   if (at === -1) throw damaged();
-  let [length, start, end] = [
-    numberAt(tail, at + 12, 4),
-    numberAt(tail, at + 16, 4),
-    source.size - tail.length + at,
-  ];
+  let length = numberAt(tail, at + 12, 4);
+  let start = numberAt(tail, at + 16, 4);
+  let end = source.size - tail.length + at;
   if (isRecord(tail, at - LOCATOR_64.length, LOCATOR_64)) {
     end = numberAt(tail, at - LOCATOR_64.length + 8, 8);
     const record = await readBetween(source, end, end + END_64.length);

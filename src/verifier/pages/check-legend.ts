@@ -135,7 +135,8 @@ const yeses = ['yes', 'yesByAudits', 'yesWithoutInterlock'] as const;
 
 /** The totals count a document by both of its answers. */
 function totalsLine(answer: (typeof yeses)[number]): Line {
-  const [word, clock] = [resultWord(answer), headwords[answer][1]];
+  const word = resultWord(answer);
+  const clock = headwords[answer][1];
   return {
     label: bilingual(`${word.en} (in the totals)`, word.ja),
     text: bilingual(

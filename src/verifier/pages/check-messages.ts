@@ -122,7 +122,8 @@ function spanText({ span }: EvidenceSummary): Bilingual {
       'None yet. A time-stamp is covered within four days.',
       'まだありません。タイムスタンプは 4 日以内に対象になります。',
     );
-  const [from, to] = [timeText(span.earliest), timeText(span.latest)];
+  const from = timeText(span.earliest);
+  const to = timeText(span.latest);
   return bilingual(`${from.en} to ${to.en}`, `${from.ja} から ${to.ja} まで`);
 }
 

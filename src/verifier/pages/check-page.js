@@ -219,7 +219,8 @@ clear.addEventListener('click', () => {
   chosen.focus();
 });
 lists?.querySelector('button').addEventListener('click', () => {
-  const [run, names] = [current, current.missingLists];
+  const run = current;
+  const names = current.missingLists;
   run.missingLists = [];
   const onProgress = (done, count) => report(run, progressHeadline(done, count));
   onProgress(0, names.length);

@@ -205,7 +205,8 @@ function circumstancesOf(record: CheckRecord, version: string): Section {
 }
 
 function totalsMarkup(record: CheckRecord, language: Language): Tag {
-  const [{ documents }, warnings] = [record, withWarnings(record).length];
+  const { documents } = record;
+  const warnings = withWarnings(record).length;
   const row = (title: Markup, count: number): Tag =>
     tag('tr', {}, tag('th', { scope: 'row' }, title), tag('td', {}, count.toLocaleString('en')));
   const rows = countsOf(shownTotalsOf(documents)).map(([answer, count]) =>
@@ -321,7 +322,8 @@ export function reportMarkup(
   language: Language,
   { version, maxDocuments = Infinity }: ReportOptions,
 ): readonly Tag[] {
-  const [{ documents, checkedAt }, withTaa] = [record, hasSeveralTaas(record)];
+  const { documents, checkedAt } = record;
+  const withTaa = hasSeveralTaas(record);
   const lines = documents
     .toSorted(
       (a, b) =>

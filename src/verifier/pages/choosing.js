@@ -14,7 +14,8 @@ async function documentsBelow(entry) {
     return [
       { name, open: () => new Promise((resolve, reject) => entry.file(resolve, reject)).then(blobSource) },
     ];
-  const [reader, found] = [entry.createReader(), []];
+  const reader = entry.createReader();
+  const found = [];
   // A browser lists at most 100 entries at a time.
   for (;;) {
     const entries = await new Promise((resolve, reject) => reader.readEntries(resolve, reject));

@@ -198,7 +198,8 @@ const mgf1 = (hash: OfNode.TokenHash, seed: Uint8Array, length: number): Uint8Ar
  */
 function isEd25519Signed(key: Uint8Array, [message, signature]: Signed): boolean {
   const { Point } = ed25519;
-  const [r, s] = [signature.subarray(0, 32), bytesToNumberLE(signature.subarray(32))];
+  const r = signature.subarray(0, 32);
+  const s = bytesToNumberLE(signature.subarray(32));
   if (signature.length !== 64 || s >= Point.Fn.ORDER) return false;
   const k = bytesToNumberLE(sha2.sha512(concat([r, key, message]))) % Point.Fn.ORDER;
   const found = Point.BASE.multiplyUnsafe(s).subtract(Point.fromBytes(key, true).multiplyUnsafe(k));

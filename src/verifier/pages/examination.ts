@@ -185,7 +185,8 @@ export function subjectOf({
   files,
   builtIn,
 }: Pick<VerifyRequest, 'files' | 'builtIn'>): 'documents' | 'token' | 'audits' {
-  const [hasProof, hasOwnEvidence] = [hasKind(files, 'proof', 'evidence'), builtIn?.evidence !== undefined];
+  const hasProof = hasKind(files, 'proof', 'evidence');
+  const hasOwnEvidence = builtIn?.evidence !== undefined;
   if (files.some(isDocument) && (hasProof || hasOwnEvidence || !hasAudits(files))) return 'documents';
   return hasProof || (hasOwnEvidence && !hasAudits(files)) ? 'token' : 'audits';
 }
@@ -294,7 +295,8 @@ function trustOf(request: VerifyRequest): TrustedGeneses | VerifyOutcome {
   try {
     const own = verified(genesesIn(request.builtIn));
     const all = distinctGeneses([...own, ...verified(filesOf(request, 'genesis'))]);
-    const [[first, ...further], hashes] = [all, all.map(({ hash }) => hexOf(hash))];
+    const [first, ...further] = all;
+    const hashes = all.map(({ hash }) => hexOf(hash));
     if (first === undefined) return lacking('genesis');
     if (typed.join('') !== published) return lacking('readableHash');
     if (own.length > 0 && all.length > own.length) return lacking('ownGenesis');
@@ -353,7 +355,8 @@ function examineAudits(request: VerifyRequest, trusted: TrustedGenesis): VerifyO
     trust,
     nodeVerifier,
   );
-  const [anchors, roots] = [filesOf(request, 'anchors'), filesOf(request, 'roots')];
+  const anchors = filesOf(request, 'anchors');
+  const roots = filesOf(request, 'roots');
   const outside = {
     anchors: anchors.length === 0 ? null : anchors.flatMap((file) => readAnchorsFile(file) ?? []),
     roots: roots.length === 0 ? null : roots.flatMap(certificatesIn),

@@ -189,13 +189,14 @@ function auditSection({ statement, checkpoint, lines, recoveries }: VerifiedBund
   const { sequence, audited, auditor, measuredAt, result, limits, source, validity, verdict } = statement;
   const leapTable = leapTableOf([statement]);
   const at = instant(taiNs((measuredAt.earliest + measuredAt.latest) / 2n), leapTable);
-  const [from, to] = [instant(validity.from.tai, leapTable), instant(validity.to.tai, leapTable)];
-  const [low, high, limit] = [length(result.low, true), length(result.high, true), length(limits.offset)];
-  const [scale, site, signers] = [
-    bidiIsolate(source.name),
-    bidiIsolate(auditor.site),
-    lines.plain.join(', '),
-  ];
+  const from = instant(validity.from.tai, leapTable);
+  const to = instant(validity.to.tai, leapTable);
+  const low = length(result.low, true);
+  const high = length(result.high, true);
+  const limit = length(limits.offset);
+  const scale = bidiIsolate(source.name);
+  const site = bidiIsolate(auditor.site);
+  const signers = lines.plain.join(', ');
   const named = audited.distinguishedName === null ? '' : ` (${bidiIsolate(audited.distinguishedName)})`;
   return {
     heading: bilingual(`Audit ${sequence}`, `監査 ${sequence}`),

@@ -37,7 +37,8 @@ const head = (language: Language, title: string, policy: string, style: string):
 
 /** @param body markup from this file; external data may be included only as Base64 */
 function page(title: string, scriptName: string, about: string, body: string, mayFetch = false): string {
-  const [script, style] = [readBundle(scriptName), readBundle('page.css')];
+  const script = readBundle(scriptName);
+  const style = readBundle('page.css');
   const policy = `default-src 'none'; ${mayFetch ? "connect-src 'self'; " : ''}script-src ${cspHash(script)}; style-src ${cspHash(style)}; base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'`;
   return `${head('en', title, policy, style)}
 <body>
@@ -121,7 +122,9 @@ ${genesesIn({ genesis }).length === 0 ? `<div>${textField('published')}</div>` :
 
 /** The report of `taactl check`. It has no script, and loads nothing. */
 export function reportPage(record: CheckRecord, language: Language): string {
-  const [style, title, headline] = [readBundle('page.css'), reportTitle[language], resultHeadline(record)];
+  const style = readBundle('page.css');
+  const title = reportTitle[language];
+  const headline = resultHeadline(record);
   const verdict = tag('div', { id: 'verdict', class: headline.tone }, headlineMarkup(headline, language));
   return `${head(language, title, `default-src 'none'; style-src ${cspHash(style)}`, style)}
 <body>

@@ -53,7 +53,8 @@ export function statusSentences({
   made,
   stale,
 }: PublicStatus): readonly [state: Bilingual, age: Bilingual] {
-  const [from, until] = [when(made), when(stale)];
+  const from = when(made);
+  const until = when(stale);
   return [
     serviceMessages[service][1],
     bilingual(
@@ -106,7 +107,8 @@ export function statusAnswer(status: VerifiedStatus, now: TaiNs): Presentation {
 }
 
 function interruptionLine({ site, from, until, final }: PublicStatus['interruptions'][number]): Line {
-  const [begin, end] = [when(from), until === null ? null : when(until)];
+  const begin = when(from);
+  const end = until === null ? null : when(until);
   return {
     label: site === null ? bilingual('The whole service', 'サービス全体') : untranslated(bidiIsolate(site)),
     text: final

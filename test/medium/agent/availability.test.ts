@@ -72,7 +72,8 @@ test('only a token ends an outage, whatever a restarting TSA answers', (t) => {
 
 test('a TSA that grants one token in 5 s stays in service, and its clients get most tokens', (t) => {
   for (const status of [503, 429]) {
-    const [agent, tokens] = [servingGate(), { agent: 0, client: 0 }];
+    const agent = servingGate();
+    const tokens = { agent: 0, client: 0 };
     let grantedMs = 0;
     agent.mishap = (sender) => {
       if (agent.ms - grantedMs < 5_000) return answer(status);
@@ -135,7 +136,8 @@ test('a client that sends only bad requests takes no host out of service, and de
   const roundsOf = ({ requests }: SimulatedAgent) =>
     requests.filter(({ isInRound }) => isInRound).map(({ ms }) => ms);
   for (const maxPerDay of [5_760, 480]) {
-    const [quiet, pestered] = [servingGate(), servingGate()];
+    const quiet = servingGate();
+    const pestered = servingGate();
     for (const agent of [quiet, pestered]) Object.assign(agent, { probe: { maxPerDay } }).restart();
     pestered.mishap = (sender) => (sender === 'client' ? answer(500) : null);
     quiet.run(600);
@@ -166,7 +168,8 @@ test('rounds and checks together stay within the budget of a day', (t) => {
   // Rounds that take all they get, rounds that take little, and the one after the other.
   for (const greedyFrom of [0n, 23n * HOUR, DAY]) {
     const schedule = new ProbeSchedule(600n * NS_PER_S, 480, true);
-    let [tokens, checks] = [0, 0];
+    let tokens = 0;
+    let checks = 0;
     for (let now = DAY; now < 2n * DAY; now += 10n * NS_PER_S) {
       if (schedule.nextRoundAt(now) <= now) {
         const probes = now - DAY >= greedyFrom ? 10 : 1;
@@ -196,7 +199,8 @@ test('refusals count only once a probe with the present settings has got a token
 });
 
 test('a TSA that objects to the requests of the agent is not down, and without a gate none is', (t) => {
-  const [gate, prober] = [servingGate(), new SimulatedAgent({ hasGate: false, hasProbes: true })];
+  const gate = servingGate();
+  const prober = new SimulatedAgent({ hasGate: false, hasProbes: true });
   gate.mishap = (sender) => answer(sender === 'agent' ? 401 : 500);
   t.is(serve(gate, 70), null);
   prober.mishap = () => KILLED;

@@ -22,7 +22,8 @@ test('without the gate, a disagreement of any length puts in doubt what the cloc
       agent.run(70);
       stepHostClock(agent, offset, duration);
       agent.run(5);
-      const [first, last] = [69 + offset, 240 + offset];
+      const first = 69 + offset;
+      const last = 240 + offset;
       t.deepEqual(inDoubt(agent, first - 10, first, last, last + 10), [first, last]);
       t.is(agent.taa.faults.length, 1);
     }
@@ -214,7 +215,8 @@ test('an old token is not reported if a probe then finds the clock right', (t) =
 });
 
 test('the agent states only the checks that it makes at the moment', (t) => {
-  const [gate, probes] = [agentWith('gate'), agentWith('probes')];
+  const gate = agentWith('gate');
+  const probes = agentWith('probes');
   t.deepEqual(gate.monitor.interlockReport, { checks: 'token', probed: false, records: false });
   for (const agent of [gate, probes]) {
     agent.taa.hasRecordingUnit = true;

@@ -35,7 +35,8 @@ test('40 ms from NICT, a site whose oscillator swings by 3 ppm serves for 50 min
 test('40 ms from NICT, the supplied policy raises no alert about holdover in a day', (t) => {
   const world = distantSite({ seed: 0, roundTripMs: 40 });
   world.run(3n * HOUR);
-  let [unsynchronised, longest] = [0n, 0n];
+  let unsynchronised = 0n;
+  let longest = 0n;
   for (let minute = 0; minute < MINUTES_PER_DAY; minute++) {
     world.run(MINUTE);
     unsynchronised = world.reading().state === 'synchronised' ? 0n : unsynchronised + MINUTE;

@@ -128,7 +128,8 @@ test('leap indicators count only on the last day of a month, and a server may co
 });
 
 test('a midnight passed in doubt is settled by the reference’s label in the same epoch, a new table, or an operator', (t) => {
-  const [before, after] = [at('2026-06-30T23:59:59Z'), at('2026-07-01T00:00:00Z')];
+  const before = at('2026-06-30T23:59:59Z');
+  const after = at('2026-07-01T00:00:00Z');
   const through = (): LeapTracker => {
     const leap = keeper(expired);
     leap.collectFindings(before, 3);

@@ -55,7 +55,8 @@ const xor = (a: Uint8Array, b: Uint8Array): Uint8Array => a.map((octet, i) => oc
 
 /** RFC 5297 §2.4 and §2.6, written down as they stand there. */
 function sivModel(key: Uint8Array, associated: readonly Uint8Array[], plaintext: Uint8Array): Uint8Array {
-  const [k1, k2] = [key.subarray(0, 16), key.subarray(16)];
+  const k1 = key.subarray(0, 16);
+  const k2 = key.subarray(16);
   let d: Uint8Array = aesCmac(k1, new Uint8Array(16));
   for (const part of associated) d = xor(doubled(d), aesCmac(k1, part));
   let last: Uint8Array;
@@ -106,8 +107,10 @@ test('the model of AES-SIV gives the test vectors of RFC 5297', (t) => {
 test('AES-SIV seals as the model does, and opens only unchanged data', (t) => {
   const random = new Random(5297);
   for (let i = 0; i < 150; i++) {
-    const [key, nonce] = [random.bytes(32), random.bytes(16)];
-    const [associated, plaintext] = [random.bytes(random.below(300)), random.bytes(random.below(120))];
+    const key = random.bytes(32);
+    const nonce = random.bytes(16);
+    const associated = random.bytes(random.below(300));
+    const plaintext = random.bytes(random.below(120));
     const sealed = seal(key, nonce, associated, plaintext);
     t.deepEqual(sealed, sivModel(key, [associated, nonce], plaintext));
     t.deepEqual(open(key, nonce, associated, sealed), plaintext);
@@ -450,7 +453,8 @@ ntsTest('of two NTS servers under one name, the one that gave the keys is asked'
 ntsTest(
   'an NTS server with an untrusted certificate gives no keys, and is reported once with the reason',
   async (t) => {
-    const [server, other] = [await chronydServer(t, true), await chronydServer(t, true)];
+    const server = await chronydServer(t, true);
+    const other = await chronydServer(t, true);
     const { events, authenticated } = await watched(t, server, other.certificate);
     const trouble = (): ClockEvent[] =>
       events.filter((e) => e.kind === 'anomaly' && e.code === 'keysNotEstablished');

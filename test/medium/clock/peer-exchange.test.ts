@@ -152,7 +152,8 @@ function inVirtualTime(act: (advance: (ms: number) => void) => void): void {
 
 test('keys change every period, and no node uses a key before its peer has it', (t) => {
   const random = new Random(31);
-  const [delayMs, periodMs] = [20, 1_000];
+  const delayMs = 20;
+  const periodMs = 1_000;
   inVirtualTime((advance) => {
     for (let world = 0; world < 20; world++) {
       const held: Record<string, readonly PeerKey[]> = { a: [], b: [] };
@@ -295,7 +296,8 @@ async function compare(a: Node, b: Node): Promise<void> {
 }
 
 test('a node that listens on [::] compares clocks with one that has an IPv4 address', async (t) => {
-  const [portOfA, portOfB] = [await freePort(), await freePort()];
+  const portOfA = await freePort();
+  const portOfB = await freePort();
   const a = await node(t, 0n, portOfB, { host: '::', port: portOfA });
   const b = await node(t, 0n, portOfA, { port: portOfB });
   await t.notThrowsAsync(compare(a, b));

@@ -168,7 +168,8 @@ test('a passing queue on the line does not mark the oscillator as absurd, and th
       world.server().path = (random) => {
         const since = Number(world.mono - begins) / 1e9 / forS;
         const queue = most * Math.max(0, Math.min(since, 1, 3 - since));
-        const [there, back] = [2_000_000n, 2_000_000n + BigInt(Math.round(queue * 1e6))];
+        const there = 2_000_000n;
+        const back = 2_000_000n + BigInt(Math.round(queue * 1e6));
         return { there: there + random.ns(0n, 50_000n), back: back + random.ns(0n, 50_000n) };
       };
       let outside = 0;
@@ -342,7 +343,8 @@ test('a starting clock that has heard both addresses does not poll the remaining
   polling.setAddresses(['a', 'b']);
   let asked = '';
   for (let second = 0n; second < 90n; second++) {
-    const [now, heardBoth] = [second * NS_PER_S, second > 8n];
+    const now = second * NS_PER_S;
+    const heardBoth = second > 8n;
     const address = polling.due(now, now, true, 0.5, heardBoth ? 1 : 2);
     if (address === null) continue;
     asked += `${address}${second.toString()} `;

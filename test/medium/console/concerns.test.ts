@@ -317,7 +317,8 @@ test.serial(
         });
         return { name, bytes: new Uint8Array(Buffer.from(base64, 'base64')) };
       };
-      const [cbor, receipt] = [await file('cbor'), await file('receipt')];
+      const cbor = await file('cbor');
+      const receipt = await file('receipt');
       t.deepEqual([cbor.bytes, receipt.name], [original, `${cbor.name}.receipt`]);
       t.like(verifyReport(cbor.bytes, receipt.bytes, world.trust, nodeVerifier), { ok: true });
     }
@@ -329,7 +330,8 @@ test.serial(
   async (t) => {
     const { world } = audited();
     const behind = await nodeOf(t, world);
-    const [status, clients] = [behind.node.backend.admin.status(), behind.node.backend.admin.clients(null)];
+    const status = behind.node.backend.admin.status();
+    const clients = behind.node.backend.admin.clients(null);
     // Its lease ends between the last record that the first node has and the present.
     world.wait(178n * S);
     const frozenAt = String(world.cluster.now);

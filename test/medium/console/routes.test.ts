@@ -115,7 +115,8 @@ test.serial(
 test.serial(
   'the evidence page shows and offers the anchor when TSA root certificates are configured',
   async (t) => {
-    const [anchored, service] = [new TwoSubscribers(), 'https://outside.example/'];
+    const anchored = new TwoSubscribers();
+    const service = 'https://outside.example/';
     const unit = createUnit('Outside', { notBefore: 1_700_000_000, notAfter: 2_100_000_000 });
     anchored.order({ command: 'setClusterPolicy', basedOn: 1, change: { audit: {}, anchors: [service] } });
     const moment = { device: anchored.device, at: label(anchored.audit() + S) };

@@ -180,7 +180,8 @@ test.serial('closing ends idle connections and a question in the terminal', asyn
 
 test.serial('the browser is given a private file, and not the token', async (t) => {
   const directory = directoryFor(t, 'console-opener-');
-  const [browser, told] = [join(directory, 'browser'), join(directory, 'told')];
+  const browser = join(directory, 'browser');
+  const told = join(directory, 'told');
   writeFileSync(browser, `#!/bin/sh\nprintf %s "$*" >"${told}.new" && mv "${told}.new" "${told}"\n`, {
     mode: 0o700,
   });

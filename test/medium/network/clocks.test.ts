@@ -118,7 +118,8 @@ function ntp(cell: Cell, { host, port }: HostPort): Client {
 
 /** Keys are established on the TCP port with the same number. */
 function nts(cell: Cell, { host, port }: HostPort): Client {
-  const [ca, source] = [privateCa(directoryFor(cell)), new Source()];
+  const ca = privateCa(directoryFor(cell));
+  const source = new Source();
   const link = new NtsLink('nts', profiles['public-nict'], source);
   const keys = { server: host, port, ca: readFileSync(ca.file, 'utf8') };
   source.establish = () => void establishKeys(keys).then((result) => link.established(result));
@@ -149,7 +150,8 @@ function nts(cell: Cell, { host, port }: HostPort): Client {
 function peers(_cell: Cell, address: HostPort): Client {
   const key = { id: 1, outgoing: randomBytes(16), incoming: randomBytes(16), shared: true };
   const sockets: PeerSocket[] = [];
-  let [answers, unanswered] = [0, 0];
+  let answers = 0;
+  let unanswered = 0;
   const open = (at: HostPort, others: PeerSocketOptions['peers']): PeerSocket => {
     const socket = new PeerSocket({
       ...at,

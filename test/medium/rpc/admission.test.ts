@@ -19,12 +19,10 @@ import { Cluster, registration } from '../../support/state-machine/cluster.js';
 /** The fake node has a device of this name, which its handlers look up. */
 const NAME = 'tsa-1';
 type KeyEvent = 'registered' | 'suspended' | 'replaced' | 'reported';
-const [OK, REFUSED, UNKNOWN, NO_DEVICE] = [
-  'admitted',
-  'CREDENTIAL_SUSPENDED',
-  'CREDENTIAL_NOT_REGISTERED',
-  'CLIENT_NOT_REGISTERED',
-];
+const OK = 'admitted';
+const REFUSED = 'CREDENTIAL_SUSPENDED';
+const UNKNOWN = 'CREDENTIAL_NOT_REGISTERED';
+const NO_DEVICE = 'CLIENT_NOT_REGISTERED';
 
 /** What has happened to the key, and the answer for each kind of holder. No order registers or suspends a node's key for these calls. */
 const states: readonly (readonly [readonly KeyEvent[], Partial<Record<Role | 'staff', string>>])[] = [
@@ -38,7 +36,9 @@ const states: readonly (readonly [readonly KeyEvent[], Partial<Record<Role | 'st
 ];
 
 function ordersFor(event: KeyEvent, role: Role, spki: Uint8Array, device?: string): readonly Order[] {
-  const [name, reason, next] = [NAME, '', spkiOf(generateKey('ecdsa-p256'))];
+  const name = NAME;
+  const reason = '';
+  const next = spkiOf(generateKey('ecdsa-p256'));
   const report: Order = { command: 'compromiseKey', spki, since: null, reason };
   if (event === 'registered') {
     if (role === 'client' || role === 'node') return [{ ...registration(name), spki }];

@@ -104,7 +104,8 @@ async function twoPorts(): Promise<ReadonlyMap<string, number>> {
 
 test.serial('a member with an expired certificate is let back in, and the expiry is reported', async (t) => {
   const ports = await twoPorts();
-  const [key1, key2] = [keyOf('n1'), keyOf('n2')];
+  const key1 = keyOf('n1');
+  const key2 = keyOf('n2');
   // As after a restart of all: every certificate has ended, and nobody is connected.
   const n1 = await startNode(t, { name: 'n1', ports, tls: key1(ended), met: [['n2', key2(ended)]] });
   const n2 = await startNode(t, { name: 'n2', ports, tls: key2(ended), met: [['n1', key1(ended)]] });
@@ -136,7 +137,8 @@ test.serial(
   async (t) => {
     const ports = await twoPorts();
     const n1 = await startNode(t, { name: 'n1', ports, tls: keyOf('n1')(valid) });
-    const [former, next] = [keyOf('n2')(endsSoon), keyOf('n2')(valid)];
+    const former = keyOf('n2')(endsSoon);
+    const next = keyOf('n2')(valid);
     const n2 = await startNode(t, { name: 'n2', ports, tls: former });
     await until(() => n1.isConnected() && n2.isConnected(), 'all streams');
     t.deepEqual(n1.known.of('n2'), certificateOf(former));

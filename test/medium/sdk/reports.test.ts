@@ -59,7 +59,8 @@ test.serial(
   'a device gets the newest confirmed report of its subscriber, or the one that it names',
   async (t) => {
     const world = december();
-    const [first, second] = [bytesOf('the first'), new Uint8Array(600_000).map((_, i) => i % 251)];
+    const first = bytesOf('the first');
+    const second = new Uint8Array(600_000).map((_, i) => i % 251);
     world.report('s-1', first);
     world.report('s-1', second, 2);
     world.report('s-1', bytesOf('not confirmed yet'), 3, null);
@@ -90,7 +91,8 @@ test.serial('a report that a node altered is not stored; one that is on its way 
   const world = december();
   world.report('s-1', bytesOf('three failures'));
   const { client, nodes, store } = await deviceAt(t, world);
-  const [n1, n2] = [nodes[0].backend.register, nodes[1].backend.register];
+  const n1 = nodes[0].backend.register;
+  const n2 = nodes[1].backend.register;
   const honest = n1.read.bind(n1);
   n1.read = n2.read = async (...asked) => ({ ...(await honest(...asked)), bytes: bytesOf('never failures') });
   await t.throwsAsync(client.report(MONTH), { code: 'VERIFICATION_FAILED' });

@@ -88,7 +88,8 @@ test('a device’s stolen key is in doubt from the stated time until the report'
 
 test('a stolen key that several devices share raises one doubt, which a second report does not shorten', (t) => {
   const cluster = bornAt(7);
-  const [first, second] = [cluster.device('tsa1'), cluster.device('tsa2')];
+  const first = cluster.device('tsa1');
+  const second = cluster.device('tsa2');
   cluster.device('tsa3');
   cluster.order('ada', { command: 'addCredential', device: second, spki: keyOf('tsa1') });
   cluster.order('sven', revocation(first, 'tsa1'));

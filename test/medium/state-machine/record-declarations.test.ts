@@ -28,7 +28,8 @@ function misfitsOf(fields: FieldTable, map: CborMap, version: number, path: stri
     .filter((key) => !(key in fields))
     .map((key) => `${path}.${key} is undeclared`);
   const wrong = Object.entries(fields).flatMap(([key, field]) => {
-    const [value, at] = [map.get(key), `${path}.${key}`];
+    const value = map.get(key);
+    const at = `${path}.${key}`;
     if (value === undefined) return field.isOptional ? [] : [`${at} is missing`];
     if (field.read(value, at) === undefined) return [`${at} is no ${field.cbor}`];
     if ((field.since ?? 0) > version) return [`${at} exists in version ${version}`];
@@ -109,7 +110,8 @@ test('a tolerant reader gives undefined for a malformed field, and a strict one 
 
 /** Never called: the build fails if one of the marked lines compiles. */
 export function misuse(context: ApplyContext, record: CborMap, run: Uint8Array): unknown {
-  const [extra, happened] = [{ rum: run }, { earliest: 0n, latest: 0n, best: 0n }];
+  const extra = { rum: run };
+  const happened = { earliest: 0n, latest: 0n, best: 0n };
   // @ts-expect-error A key is missing.
   context.record('nodeStopping', {});
   // @ts-expect-error A value has the wrong type.

@@ -26,7 +26,9 @@ async function following(t: ExecutionContext) {
     endpoints,
     tls: cluster.material('admin', 'admin'),
   });
-  const [taken, warnings, ended] = [[] as number[], [] as string[], new AbortController()];
+  const taken = [] as number[];
+  const warnings = [] as string[];
+  const ended = new AbortController();
   const done = followLog(connection, 1, ended.signal, ({ index }) => taken.push(index), {
     warn: (text) => warnings.push(text),
     checkEveryMs: 20,

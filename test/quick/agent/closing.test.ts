@@ -13,7 +13,8 @@ import { needs } from '../../support/needs.js';
 /** An agent has started with a closing command that writes the line `old`. */
 async function afterStart(t: ExecutionContext, more: object = {}) {
   const directory = directoryFor(t);
-  const [file, ran] = [join(directory, 'agent.yaml'), join(directory, 'ran')];
+  const file = join(directory, 'agent.yaml');
+  const ran = join(directory, 'ran');
   const configure = (word: string): void =>
     writeFileSync(file, JSON.stringify({ onClose: ['sh', '-c', `echo ${word} >>"$0"`, ran], ...more }));
   const events: AgentEvent[] = [];

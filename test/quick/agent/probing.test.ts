@@ -70,7 +70,8 @@ test('a wrong probe is reported once, for the time since the last good round', (
   t.true(tsa.probing.isClosed);
   tsa.run(100_000, 1_200);
   const secondsOf = (tai = 0n): number => Number((tai - timeOf(NOON_MS).best) / NS_PER_S);
-  const [from, until] = [secondsOf(tsa.faults[0]?.from), secondsOf(tsa.faults[0]?.until)];
+  const from = secondsOf(tsa.faults[0]?.from);
+  const until = secondsOf(tsa.faults[0]?.until);
   t.is(tsa.faults.length, 1);
   t.true(from > 100 && from < 119 && until >= 150 && until < 154, `${from} to ${until}`);
 });
@@ -169,7 +170,8 @@ test('a day of probes costs what the guide says, and never more than the budget'
 });
 
 test('restarts do not renew the budget of probes', (t) => {
-  let [tsa, probes] = [new ProbedTsa(), 0];
+  let tsa = new ProbedTsa();
+  let probes = 0;
   while (tsa.ms < 3_600_000) {
     tsa = new ProbedTsa(tsa.ms, tsa.probing.state);
     tsa.run(4_000, 0);

@@ -62,7 +62,8 @@ test('each closure is counted once', (t) => {
 test('time that is carried forward widens by the rate error, and follows a leap second', (t) => {
   const start = Date.UTC(2017, 0, 1) - 100;
   const snapshot = snapshotOf(clocksAt(0, start));
-  const [then, now] = [timeOf(start), timeAt(snapshot, clocksAt(1_500, start))];
+  const then = timeOf(start);
+  const now = timeAt(snapshot, clocksAt(1_500, start));
   t.like(now, {
     best: then.best + 1_500n * NS_PER_MS,
     latest: then.latest + 1_500_900_001n,

@@ -85,7 +85,9 @@ test.serial(
   (t) => {
     const clock = new HostClock();
     const isHostPlus = (ns: bigint): boolean => {
-      const [before, read, after] = [taiFromDate(Date.now()), clock.now(), taiFromDate(Date.now())];
+      const before = taiFromDate(Date.now());
+      const read = clock.now();
+      const after = taiFromDate(Date.now());
       return before - NS_PER_MS <= read - ns && read - ns <= after + 2n * NS_PER_MS;
     };
     t.true(isHostPlus(0n));

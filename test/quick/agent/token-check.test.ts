@@ -30,7 +30,9 @@ import { inBer, makeToken, unitCertificate } from '../../support/evidence/token-
 const NOON_S = NOON_MS / 1000;
 const unitFor = (seconds: number): TimeStampingUnit =>
   createUnit('TSU', { notBefore: NOON_S - DAY_S, notAfter: NOON_S + seconds });
-const [unit, namesake, expiring] = [unitFor(99 * DAY_S), unitFor(99 * DAY_S), unitFor(10)];
+const unit = unitFor(99 * DAY_S);
+const namesake = unitFor(99 * DAY_S);
+const expiring = unitFor(10);
 const REQUEST = { digest: new Uint8Array(32), nonce: 5n, wantsCertificate: true };
 
 const openAt = (ms: number): Open => statusAt(snapshotOf(clocksAt(ms)), clocksAt(ms)) as Open;
@@ -145,7 +147,8 @@ test('a token that was wrong the first time is a finding each time', (t) => {
 });
 
 test('the gate forgets its oldest tokens first', (t) => {
-  const [seen, tokens] = [new SeenTokens(3), [1, 2, 3, 4].map((byte) => Uint8Array.of(byte))];
+  const seen = new SeenTokens(3);
+  const tokens = [1, 2, 3, 4].map((byte) => Uint8Array.of(byte));
   for (const token of tokens) seen.add(token);
   t.deepEqual(
     tokens.map((token) => seen.has(token)),

@@ -41,8 +41,10 @@ function sampleAt(mid: bigint, theta: bigint, delay = 100_000n, error = 1_000n):
 test('scaling rounds outward in both signs', (t) => {
   const random = new Random(1);
   for (let i = 0; i < 5000; i++) {
-    const [a, b] = [random.ns(0n, 10n ** 13n), random.ns(-100_000n, 100_000n)];
-    const [down, up] = [scaleDown(a, b) * 1_000_000_000n, scaleUp(a, b) * 1_000_000_000n];
+    const a = random.ns(0n, 10n ** 13n);
+    const b = random.ns(-100_000n, 100_000n);
+    const down = scaleDown(a, b) * 1_000_000_000n;
+    const up = scaleUp(a, b) * 1_000_000_000n;
     const exact = a * b;
     t.true(down <= exact && exact <= up && up - down < 2_000_000_000n, `${a.toString()} × ${b.toString()}`);
   }
@@ -72,7 +74,8 @@ test('metamorphic: more delay in either direction never moves an edge inward pas
   const random = new Random(3);
   const truth = 7n * 10n ** 17n;
   for (let i = 0; i < 2000; i++) {
-    const [there, back] = [random.ns(0n, 10n ** 8n), random.ns(0n, 10n ** 8n)];
+    const there = random.ns(0n, 10n ** 8n);
+    const back = random.ns(0n, 10n ** 8n);
     const m1 = 10n ** 12n;
     const sample: Sample = {
       ...sampleAt(m1, 0n),
@@ -106,7 +109,11 @@ test('the rate error from the regression is added to the minimum ρ, which the h
 
 /** Least squares by the normal equations, with weights written out as repeated points. */
 function naiveLine(points: readonly Point[]): { intercept: number; slope: number } {
-  let [n, st, sy, stt, sty] = [0, 0, 0, 0, 0];
+  let n = 0;
+  let st = 0;
+  let sy = 0;
+  let stt = 0;
+  let sty = 0;
   for (const { t, y, w } of points) {
     n += 1 / w;
     st += t / w;
@@ -126,7 +133,8 @@ test('the fitted line agrees with the normal equations', (t) => {
       y: random.unit() * 1e6 - 3e4 * k,
       w: 1 + random.unit() * 50,
     }));
-    const [fitted, naive] = [fitLine(points), naiveLine(points)];
+    const fitted = fitLine(points);
+    const naive = naiveLine(points);
     t.true(Math.abs(fitted.intercept - naive.intercept) < 1e-3 * (1 + Math.abs(naive.intercept)));
     t.true(Math.abs(fitted.slope - naive.slope) < 1e-3 * (1 + Math.abs(naive.slope)));
   }
@@ -236,7 +244,8 @@ test('the narrowest sample is used until a line can be fitted', (t) => {
 test('whatever it is steered to, served time never goes back and is bent by at most 100 ppm', (t) => {
   const random = new Random(7);
   let overlay = seedOverlay(monoNs(0n), taiNs(10n ** 18n), 0n);
-  let [mono, last] = [0n, 10n ** 18n];
+  let mono = 0n;
+  let last = 10n ** 18n;
   for (let i = 0; i < 20_000; i++) {
     mono += random.ns(0n, 10n ** 8n);
     const tai = overlayAt(overlay, monoNs(mono));

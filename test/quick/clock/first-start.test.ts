@@ -10,7 +10,8 @@ import type { SimulatedWorld } from '../../support/clock/simulated-world.js';
 import { runs } from '../../support/runs.js';
 
 const STEP = 20n * NS_PER_S;
-const [FIRST_CORRECTION, SETTLED] = [70n * MINUTE, 2n * HOUR];
+const FIRST_CORRECTION = 70n * MINUTE;
+const SETTLED = 2n * HOUR;
 
 /** A host whose crystal is off, with a chronyd that started with the node. */
 class NewHost {

@@ -119,7 +119,8 @@ test('a host that slews beyond ρ is disrupted within three samples once its err
       host.ratePpb = ppm * PPM;
       const slewing = host.discipline.published().known?.bound;
       const atHalf: number[] = [];
-      let [error, outside] = [0n, 0];
+      let error = 0n;
+      let outside = 0;
       host.run(120n * NS_PER_S, () => {
         const reading = host.reading();
         if (reading.epoch !== epoch) return false;

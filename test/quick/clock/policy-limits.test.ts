@@ -74,7 +74,8 @@ test('the clock takes a newer policy at once, and an older one only when the nod
     limits: { samplesNeeded: 8, addressesNeeded: 1, staleAfterNs: 1n, ...limitsOf(3, 30n, 100n) },
     setLimits: (limits: PolicyLimits) => void Object.assign(clock.limits, limits),
   };
-  let [policy, impairments] = [{ version: 1, taaAlarm: durNs(1n), taaStop: durNs(1n) }, ['NO_QUORUM']];
+  let policy = { version: 1, taaAlarm: durNs(1n), taaStop: durNs(1n) };
+  let impairments = ['NO_QUORUM'];
   let grown = (): void => undefined;
   const onGrowth = (listener: () => void) => ((grown = listener), () => undefined);
   followPolicy(

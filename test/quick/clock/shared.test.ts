@@ -50,7 +50,8 @@ function published(n: bigint): PublishedClockState {
 
 test('readers see exactly the published clock state, with or without a known time', (t) => {
   const buffer = createSharedState();
-  const [writer, reader] = [new SharedStateWriter(buffer), new SharedStateReader(buffer)];
+  const writer = new SharedStateWriter(buffer);
+  const reader = new SharedStateReader(buffer);
   t.is(reader.read().known, null);
   t.is(reader.read().state, 'unsynchronised');
   writer.publish(published(17n));
@@ -70,7 +71,8 @@ test('readers see exactly the published clock state, with or without a known tim
 
 test('when the count of writes comes round to 0 after years, readers go on seeing what is published', (t) => {
   const buffer = createSharedState();
-  const [writer, reader] = [new SharedStateWriter(buffer), new SharedStateReader(buffer)];
+  const writer = new SharedStateWriter(buffer);
+  const reader = new SharedStateReader(buffer);
   const generation = new Int32Array(buffer, 0, 1);
   Atomics.store(generation, 0, -4);
   for (const [n, expected] of [-2, 0, 2].entries()) {
@@ -82,7 +84,8 @@ test('when the count of writes comes round to 0 after years, readers go on seein
 
 test('a worker that died in the middle of a write leaves readers with the last whole state', (t) => {
   const buffer = createSharedState();
-  const [writer, reader] = [new SharedStateWriter(buffer), new SharedStateReader(buffer)];
+  const writer = new SharedStateWriter(buffer);
+  const reader = new SharedStateReader(buffer);
   writer.publish(published(5n));
   t.is(reader.read().samples, 5);
   Atomics.add(new Int32Array(buffer, 0, 1), 0, 1);
@@ -116,7 +119,9 @@ test.serial('under a writer that hardly rests, no reader ever sees half of a sta
     { eval: true, workerData: { buffer, progress } },
   );
   const reader = new SharedStateReader(buffer);
-  let [torn, seen, last] = [0, 0, -1];
+  let torn = 0;
+  let seen = 0;
+  let last = -1;
   const done = new Promise<number>((resolve) => worker.once('message', resolve));
   let written = 0;
   void done.then((n) => (written = n));

@@ -41,7 +41,9 @@ const inside: StaffOverviewFacts = {
   disruptions: [],
 };
 
-const [fukuoka, osaka, tokyo] = [seen('fukuoka'), seen('osaka'), seen('tokyo')];
+const fukuoka = seen('fukuoka');
+const osaka = seen('osaka');
+const tokyo = seen('tokyo');
 
 /** What needs a person, by the codes of doctor or else by kind. */
 const toldBy = ({ concerns }: Overview): readonly string[] =>
@@ -277,8 +279,8 @@ test('the overview does not say that all is well while doubts, incidents or disr
 
 test('the events of clocks are told in words, without codes or raw counter readings', (t) => {
   // The compiler misses a reason or an anomaly that has no sentence.
-  const [reasons, codes]: [Record<TransitionReason, unknown>, Record<AnomalyCode | HostClockCode, unknown>] =
-    [transitionReasons, anomalies];
+  const reasons: Record<TransitionReason, unknown> = transitionReasons;
+  const codes: Record<AnomalyCode | HostClockCode, unknown> = anomalies;
   t.true('firstSample' in reasons && 'peerSilent' in codes);
   const when = { node: 'tokyo', at: 0, label: '2026-11-24T12:00:00Z' };
   const events = [
@@ -507,10 +509,8 @@ test('the time that is left is rounded down, to two units', (t) => {
 
 test('the advice after a failed audit speaks only of the kinds of TSA that failed', (t) => {
   const nodes = [fukuoka, osaka, tokyo];
-  const [locked, open] = [
-    deviceWith({ failed: true }),
-    deviceWith({ failed: true, tokenAudit: { url: 'x' } }),
-  ];
+  const locked = deviceWith({ failed: true });
+  const open = deviceWith({ failed: true, tokenAudit: { url: 'x' } });
   t.deepEqual(
     [[locked], [open], [locked, open]].map((devices) =>
       overviewText(nodes, devices).match(/An interlock stops|goes on issuing/g),

@@ -150,7 +150,8 @@ test('compiling only the modules keeps current programs, and removes outdated on
     utimesSync(at(`dist/${name}`), seconds, seconds);
   };
   const { compileModules } = await load<{ compileModules: () => void }>(at('scripts/build.js'));
-  const [program, tomorrow] = [at('dist/cmd/taactl-joined.cjs'), Date.now() / 1000 + 86_400];
+  const program = at('dist/cmd/taactl-joined.cjs');
+  const tomorrow = Date.now() / 1000 + 86_400;
   writeFileSync(program, '');
   stampAt('.emitted', tomorrow);
   stampAt('.bundled', tomorrow);

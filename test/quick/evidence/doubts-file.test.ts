@@ -247,7 +247,8 @@ test('a damaged doubts file never verifies with other contents, and never crashe
   world.reportUnit('unit', world.device);
   world.wait(5n * S);
   const file = await world.file();
-  const [honest, random] = [world.verify(file), new Random(35)];
+  const honest = world.verify(file);
+  const random = new Random(35);
   for (let round = 0; round < runs(300); round++) {
     const changed = file.slice(0, round % 10 === 0 ? random.below(file.length) : file.length);
     const place = random.below(file.length);

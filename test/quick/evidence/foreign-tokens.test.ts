@@ -29,7 +29,8 @@ import { inBer, indefinite, makeToken, unitCertificate } from '../../support/evi
 
 const rsa = (modulusLength: number): KeyObject => generateKeyPairSync('rsa', { modulusLength }).privateKey;
 const ec = (namedCurve: string): KeyObject => generateKeyPairSync('ec', { namedCurve }).privateKey;
-const [p256, rsa2048] = [ec('P-256'), rsa(2048)];
+const p256 = ec('P-256');
+const rsa2048 = rsa(2048);
 const plain = makeToken(p256);
 
 const unitOf = (key: KeyObject): UnitCertificate =>
@@ -189,7 +190,8 @@ test('serial numbers with leading zeros, long fractions and a future leap second
   t.is(token(makeToken(p256, { serial: Uint8Array.of(2, 4, 0, 0, 1, 2) })).serial, 258n);
   const at = (genTime: string): TimeStampToken => token(makeToken(p256, { genTime }));
   t.deepEqual(at('20261223000626.123456789999Z').made, at('20261223000626.123456789Z').made);
-  const [before, leap] = [at('20301231235959.5Z'), at('20301231235960.5Z')];
+  const before = at('20301231235959.5Z');
+  const leap = at('20301231235960.5Z');
   t.deepEqual([leap.made.earliest, leap.seconds], [before.made.earliest + NS_PER_S, before.seconds]);
   t.is(at('20161231235960Z').made.earliest + NS_PER_S, at('20170101000000Z').made.earliest);
   for (const genTime of ['20301230235960Z', '20300230120000Z', '20301231120000'])

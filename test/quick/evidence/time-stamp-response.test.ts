@@ -78,7 +78,8 @@ test('a rejection names its reasons, and no damaged response throws or changes t
     reasons: ['timeNotAvailable', '"later"'],
   });
   const response = granted(makeToken(unit.key, { withoutCertificate: true }));
-  const [key, time] = [spkiOf(unit.key), stampIn(response)?.posixNs];
+  const key = spkiOf(unit.key);
+  const time = stampIn(response)?.posixNs;
   for (let at = 0; at < response.length; at++) {
     t.is(stampIn(response.subarray(0, at)), null);
     const stamp = stampIn(response.with(at, (response[at] ?? 0) ^ (1 << (at % 8))));

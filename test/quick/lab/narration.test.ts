@@ -25,7 +25,8 @@ import { NS_PER_MS, taiNs } from '#base/time/types.js';
 const NODES = ['tokyo', 'osaka', 'fukuoka'];
 const table = withNextLeap(builtinLeapTable, taiFromDate(Date.UTC(2031, 1, 10)));
 const leap = table.entries.at(-1) as LeapEntry;
-const [OLD, NEW] = [leap.taiMinusUtc - 1, leap.taiMinusUtc];
+const OLD = leap.taiMinusUtc - 1;
+const NEW = leap.taiMinusUtc;
 
 const certificate = (serial: number, ms = 0, taiMinusUtc: number | null = NEW): SeenCertificate => ({
   sequence: serial,

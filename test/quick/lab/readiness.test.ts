@@ -20,7 +20,8 @@ async function portAnswering(t: ExecutionContext, status: number, body: string):
 
 function nodeRunning(t: ExecutionContext, source: string, metricsPort: number): TaadProcess {
   const directory = directoryFor(t);
-  const [program, logFile] = [join(directory, 'node.js'), join(directory, 'log')];
+  const program = join(directory, 'node.js');
+  const logFile = join(directory, 'log');
   writeFileSync(program, source);
   const node = new TaadProcess({ name: 'osaka', configuration: '', metricsPort, logFile, program });
   t.teardown(() => node.kill());

@@ -142,7 +142,8 @@ test('a member cannot replace entries that it sent in the same term', (t) => {
   const world = new ScriptWorld();
   play(world, 'cluster 3', 'start', 'timeout n1', 'settle');
   const append = (entryTerm: number, count: number, commit: number): string[] => {
-    const [prevIndex, prevTerm] = [logIndex(1), term(1)];
+    const prevIndex = logIndex(1);
+    const prevTerm = term(1);
     const entries = Array.from({ length: count }, (_, at): Entry => {
       const index = logIndex(prevIndex + 1 + at);
       return { index, term: term(entryTerm), kind: 'noop', time: 0n, payload: new Uint8Array(0) };

@@ -31,7 +31,8 @@ test('connections beyond the limit are closed at once, and existing ones continu
 
 test('whoever holds one certificate cannot take the connections of all others', async (t) => {
   const { servers } = await startFake(t, { limits: { connectionsPerCertificate: 2 } });
-  const [greedy, modest] = [cluster.material('client', 'greedy'), cluster.material('client', 'modest')];
+  const greedy = cluster.material('client', 'greedy');
+  const modest = cluster.material('client', 'modest');
   const connected = async (material: typeof greedy) => {
     const socket = connectTls({
       ...secureContextOptions(material),
@@ -105,7 +106,8 @@ test('no handshake is begun for a client that has given up', async (t) => {
   const { port } = listener.address() as AddressInfo;
   const sockets = Array.from({ length: 30 }, () => connect(port, '127.0.0.1'));
   t.teardown(() => sockets.forEach((socket) => socket.destroy()));
-  const [gone, patient] = [sockets.slice(25), sockets.slice(0, 25)];
+  const gone = sockets.slice(25);
+  const patient = sockets.slice(0, 25);
   const ports = new Map<Socket, number | undefined>();
   await Promise.all(
     sockets.map(async (socket) => {

@@ -9,7 +9,8 @@ function afterCalls(calls: string) {
   const processes = new Map(['a', 'b', 'c'].map((letter) => [letter, new SharedNames('osaka', () => ms)]));
   for (const letter of calls) {
     ms += 1_000;
-    const [request, response] = [new Metadata(), new Metadata()];
+    const request = new Metadata();
+    const response = new Metadata();
     processes.get(letter)?.introduce(request);
     tokyo.accept('osaka', `host-${letter}`, request, response);
     processes.get(letter)?.accepted(response);

@@ -15,7 +15,8 @@ import { directoryFor } from '../../support/directory-for.js';
 import { clusterId, genesisFixture, signGenesis } from '../../support/evidence/genesis-fixture.js';
 import { nowSeconds } from '../../support/platform/pki/material.js';
 
-const [ours, theirs] = [genesisFixture(nowSeconds()), genesisFixture(nowSeconds())];
+const ours = genesisFixture(nowSeconds());
+const theirs = genesisFixture(nowSeconds());
 const endpoints = [{ node: 'n1', address: '127.0.0.1:7402', hint: true }];
 
 function enrolmentFor(request: string, cluster = ours, issuer = cluster): string {

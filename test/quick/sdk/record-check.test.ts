@@ -89,7 +89,8 @@ class Story {
 
   /** The TAA records the tokens. @param since the start of the list's window @returns the list as the TSA would keep it */
   record(tokens: readonly TokenEntry[], since = 0n) {
-    const [time, hashes] = [(this.now += 1n), concat(tokens.map(({ hash }) => hash))];
+    const time = (this.now += 1n);
+    const hashes = concat(tokens.map(({ hash }) => hash));
     const statement = encodeDeviceReport('taa', 'd1', {
       report: 'tokenList',
       at: time,
@@ -241,7 +242,8 @@ test('while no node has the old records all tokens are unchecked, and they are k
 
 test('a token whose list came too late is given up only if no earlier list counts for it, whatever one site says', async (t) => {
   const story = await new Story(t).start();
-  const [recorded, neverSent] = [story.issue(6), story.issue(1)];
+  const recorded = story.issue(6);
+  const neverSent = story.issue(1);
   for (const token of recorded) story.record([token]);
   story.record([...recorded, ...neverSent], story.now + 1n);
   Object.assign(story.states, { n1: 'hidesLists', n2: 'hidesLists' });
@@ -340,7 +342,8 @@ test('people may save the list of unchecked tokens with a spreadsheet, or delete
   const story = await afterLoss(t);
   story.states['n3'] = 'down';
   await story.audit(true);
-  const [folder, copy] = [join(story.store, 'unchecked-tokens'), join(story.store, 'copy')];
+  const folder = join(story.store, 'unchecked-tokens');
+  const copy = join(story.store, 'copy');
   const text = readFileSync(join(folder, '1.csv'), 'utf8');
   writeFileSync(
     join(folder, '1.csv'),

@@ -109,7 +109,8 @@ test('the notes of a segment that an earlier release has deleted are removed', a
 
 test('a mark is in its file when the call returns, and only marks from before are cleared', async (t) => {
   const store = directoryFor(t);
-  const [journal, file] = [new TokenJournal(store), join(store, 'CONTRADICTED')];
+  const journal = new TokenJournal(store);
+  const file = join(store, 'CONTRADICTED');
   writeFileSync(file, 'torn');
   const writes = [journal.clearMarks(), journal.mark([entry(2)])];
   t.is(readFileSync(file).length, 44);
@@ -121,7 +122,8 @@ test('a mark is in its file when the call returns, and only marks from before ar
 
 test('marks stay if their tokens cannot be listed, and a damaged mark stands for every token', async (t) => {
   const store = directoryFor(t);
-  const [journal, segments] = [new TokenJournal(store), new Map([[1, [entry(1), entry(2)]]])];
+  const journal = new TokenJournal(store);
+  const segments = new Map([[1, [entry(1), entry(2)]]]);
   mkdirSync(join(store, 'expired-tokens.csv'));
   await journal.mark([entry(2)]);
   await Promise.all([t.throwsAsync(journal.listExpired([entry(2)])), journal.clearMarks()]);
@@ -132,7 +134,8 @@ test('marks stay if their tokens cannot be listed, and a damaged mark stands for
 
 test('a refuted token does not come back from the journal, also if a spreadsheet has saved its list', async (t) => {
   const store = directoryFor(t);
-  const [journal, list] = [new TokenJournal(store), join(store, 'expired-tokens.csv')];
+  const journal = new TokenJournal(store);
+  const list = join(store, 'expired-tokens.csv');
   await journal.append(1, [entry(1), entry(2), entry(3)]);
   await journal.listExpired([entry(2)]);
   await journal.close();
@@ -176,7 +179,8 @@ test('faults stay in the store until none is left', async (t) => {
 });
 
 test('only a token that claims the present time is taken for the record', (t) => {
-  const [unit, posix] = [createUnit('TSU'), 1_795_000_000n * NS_PER_S];
+  const unit = createUnit('TSU');
+  const posix = 1_795_000_000n * NS_PER_S;
   const request = encodeTimeStampRequest({ digest: new Uint8Array(32), nonce: 1n });
   const check = (token: Uint8Array, taiMinusUtc = 37, requestedAt?: bigint): string | bigint => {
     const best = taiNs(posix + BigInt(taiMinusUtc) * NS_PER_S);

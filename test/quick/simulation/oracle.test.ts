@@ -47,10 +47,8 @@ function exceptionIn(scene: Scene): Exception | null | undefined {
     ...traits,
   });
   const time = new Timeline(0, false);
-  const [facts, unit] = [
-    new Facts(time),
-    createUnit(time, 1, { key: newKey(), records: description.records }),
-  ];
+  const facts = new Facts(time);
+  const unit = createUnit(time, 1, { key: newKey(), records: description.records });
   const host: Machine = { device: 'tsa', unitAt: () => unit };
   const fault = {
     host,

@@ -31,7 +31,8 @@ function rootOf(leaves: Leaves): Uint8Array {
 
 function pathOf(index: number, leaves: Leaves): Leaves {
   if (leaves.length === 1) return [];
-  const [left, right] = [leaves.slice(0, splitOf(leaves)), leaves.slice(splitOf(leaves))];
+  const left = leaves.slice(0, splitOf(leaves));
+  const right = leaves.slice(splitOf(leaves));
   return index < left.length
     ? [...pathOf(index, left), rootOf(right)]
     : [...pathOf(index - left.length, right), rootOf(left)];

@@ -28,7 +28,8 @@ function failureAt(t: ExecutionContext, type: RecordType, apply: () => void): st
 
 test('a failure in a batch names the entry, and the one command and device that met the bug', (t) => {
   const cluster = new Cluster();
-  const [a, b] = [cluster.device('a'), cluster.device('b')];
+  const a = cluster.device('a');
+  const b = cluster.device('b');
   const innocent = { kind: 'sessionClose', device: a, session: new Uint8Array(16), reason: 'GONE' } as const;
   const commands = [innocent, { kind: 'measure', facts: factsOf(b, 'b', 1, 0n) }, innocent] as const;
   const payload = joinPayloads(

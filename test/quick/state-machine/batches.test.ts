@@ -62,7 +62,8 @@ test('a batch of commands under one seal has a fixed encoding', (t) => {
 
 test('each command of a batch has its own outcome, and a refused one does not block the others', (t) => {
   const cluster = new Cluster();
-  const [one, two] = [cluster.device('tsa1'), cluster.device('tsa2')];
+  const one = cluster.device('tsa1');
+  const two = cluster.device('tsa2');
   const unknown: Command = { kind: 'void', device: one, sequence: 9, reason: 'CLOCK_DISRUPTED' };
   const step = cluster.applyPayload(together(cluster, [measure(one, 'tsa1'), unknown, measure(two, 'tsa2')]));
   t.deepEqual(answersOf(step), ['1 accepted', '2 AUDIT_UNKNOWN', '3 accepted']);
@@ -114,7 +115,8 @@ test('a batch that is committed twice takes effect once, and its seal expires be
 
 test('a batch holds only its own node’s commands, and none can be added or removed', (t) => {
   const cluster = new Cluster();
-  const [one, two] = [cluster.device('tsa1'), cluster.device('tsa2')];
+  const one = cluster.device('tsa1');
+  const two = cluster.device('tsa2');
   const commands = [measure(one, 'tsa1'), measure(two, 'tsa2')];
   const forged = cluster.applyPayload(together(cluster, commands, 'n1', 'n2'));
   t.deepEqual(answersOf(forged), ['1 NOT_SIGNED_BY_NODE', '2 NOT_SIGNED_BY_NODE']);

@@ -19,7 +19,8 @@ function levelsOf(
     sample: 0,
   } as const;
   return measured.map(([offsetMs, uncertaintyMs]) => {
-    const [offset, uncertainty] = [durNs(offsetMs * NS_PER_MS), durNs(uncertaintyMs * NS_PER_MS)];
+    const offset = durNs(offsetMs * NS_PER_MS);
+    const uncertainty = durNs(uncertaintyMs * NS_PER_MS);
     const step = cluster.propose('n1', {
       kind: 'clockComparison',
       ...same,

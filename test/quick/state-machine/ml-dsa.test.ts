@@ -18,7 +18,8 @@ function anchorOutcome(
   ...[set, changes]: readonly [MlDsaSet, Parameters<typeof answerWithMlDsa>[3]?]
 ): unknown {
   const tsa = new TokenAuditedDevice(keyedCluster(version));
-  const [{ keyed, cluster }, service] = [tsa, 'https://outside.example/'];
+  const { keyed, cluster } = tsa;
+  const service = 'https://outside.example/';
   keyed.order({ command: 'setClusterPolicy', basedOn: 1, change: { audit: {}, anchors: [service] } });
   const checkpoint = tsa.checkpoint();
   const request = encodeTimeStampRequest(anchorRequest(checkpoint));
@@ -44,7 +45,8 @@ test('version 10 does not compare a SHAKE256 digest, and so names another failur
 
 test('an audit by ML-DSA tokens is recorded from version 11 on', (t) => {
   const outcomeAt = (version: number): string => {
-    const [tsa, { der, spki }] = [new TokenAuditedDevice(keyedCluster(version)), mlDsaUnit('65')];
+    const tsa = new TokenAuditedDevice(keyedCluster(version));
+    const { der, spki } = mlDsaUnit('65');
     t.true(tsa.units([der]).accepted);
     const facts = tsa.facts({
       respond: (request, _, now, profile) => answerWithMlDsa('65', request, now, profile),

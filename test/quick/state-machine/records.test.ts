@@ -106,7 +106,8 @@ test('bulk appends: one command, many leaves, at consecutive positions', (t) => 
 
 test('the random part of one leaf does not tell that of its neighbour', (t) => {
   const digest = new Random(4).bytes(32);
-  const [a, b] = [leafRandom(digest, 9, 0), leafRandom(digest, 9, 1)];
+  const a = leafRandom(digest, 9, 0);
+  const b = leafRandom(digest, 9, 1);
   const equal = a.filter((byte, i) => byte === b[i]).length;
   t.true(equal < 4);
 });

@@ -12,7 +12,8 @@ test('the image of the state stays small however many audits a device has had', 
       cluster.measure('n1', factsOf(device, 'a', request, 1_000_000_000n));
     return cluster.stateMachine.snapshot().length;
   };
-  const [once, later] = [sizeAfter(20), sizeAfter(40)];
+  const once = sizeAfter(20);
+  const later = sizeAfter(40);
   t.true(later - once < 1_000, 'what came since took the place of what was remembered');
   t.true(later < 20_000, `${later} bytes`);
 });

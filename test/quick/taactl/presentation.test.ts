@@ -130,7 +130,8 @@ test('exit codes follow the reason', (t) => {
 
 test('a saved checkpoint is replaced atomically, so a full disk cannot destroy the old one', async (t) => {
   const directory = directoryFor(t, 'taactl-kept-');
-  const [file, link] = [join(directory, 'kept.txt'), join(directory, 'link')];
+  const file = join(directory, 'kept.txt');
+  const link = join(directory, 'link');
   symlinkSync('kept.txt', link);
   for (const named of [file, link]) {
     writeFileSync(file, 'old');
@@ -152,7 +153,8 @@ test('output to a device file writes to it, and never replaces it', async (t) =>
   await replaceFile(device, Buffer.from('a body'), 0o600);
   t.true(lstatSync(device).isSymbolicLink());
   // A link to a file that does not exist yet stays one, too.
-  const [link, file] = [join(directory, 'link'), join(directory, 'file')];
+  const link = join(directory, 'link');
+  const file = join(directory, 'file');
   symlinkSync(file, link);
   await replaceFile(link, Buffer.from('a body'), 0o600);
   t.true(lstatSync(link).isSymbolicLink());

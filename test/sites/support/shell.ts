@@ -13,7 +13,8 @@ export interface Result {
 export async function attempt(command: readonly string[], input: string | Uint8Array = ''): Promise<Result> {
   const [program = '', ...args] = command;
   const child = spawn(program, args);
-  let [stdout, output] = ['', ''];
+  let stdout = '';
+  let output = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     stdout += text;
     output += text;

@@ -140,7 +140,8 @@ async function addHost(name: string, subscriber: string, unit: ReturnType<typeof
 
   let documents = 0;
   const ask = async (): Promise<Stamp | null> => {
-    const [file, content] = [join(directory, `${++documents}.txt`), Buffer.from(`${name} ${documents}`)];
+    const file = join(directory, `${++documents}.txt`);
+    const content = Buffer.from(`${name} ${documents}`);
     const query = encodeTimeStampRequest({ digest: sha256(content), nonce: 1n, wantsCertificate: true });
     const response = await post(`http://${listen}`, query);
     const token = readResponse(response);
@@ -289,7 +290,8 @@ for (const [name, reached, signal] of [
 step('a standby that comes back with a wrong signer puts the times of its partner in doubt', async (t) => {
   t.timeout(TIMEOUT_MS);
   const unit = makeUnit(join(base, 'unit-2'), 'pair', 'ec');
-  const [active, standby] = [await addHost('active', 'pair', unit), await addHost('standby', 'pair', unit)];
+  const active = await addHost('active', 'pair', unit);
+  const standby = await addHost('standby', 'pair', unit);
   const first = standby.start();
   await first.logged('OPEN');
   await until('a good round of probes', () => readTokenState(standby.directory)?.probing.trustedAt != null);
@@ -314,10 +316,8 @@ step(
   async (t) => {
     t.timeout(TIMEOUT_MS);
     const unit = makeUnit(join(base, 'unit-3'), 'plain', 'ec');
-    const [active, standby] = [
-      await addHost('plain-a', 'plain', unit, false),
-      await addHost('plain-b', 'plain', unit, false),
-    ];
+    const active = await addHost('plain-a', 'plain', unit, false);
+    const standby = await addHost('plain-b', 'plain', unit, false);
     const first = standby.start();
     await first.logged('OPEN');
     await stop(first);
@@ -375,7 +375,8 @@ step('a month later the right tokens have a final Yes, and the wrong ones have n
 step('an archive, a backup and a data directory give those answers too', async (t) => {
   t.timeout(TIMEOUT_MS);
   const { files } = cluster as LabCluster;
-  const [archive, backup] = [join(base, 'archive'), join(base, 'backup')];
+  const archive = join(base, 'archive');
+  const backup = join(base, 'backup');
   await order('archive', 'export', archive);
   const silent = () => undefined;
   await backUp(

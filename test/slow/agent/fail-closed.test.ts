@@ -76,11 +76,9 @@ async function setUp(t: ExecutionContext) {
   const signServer = await SignServerStandIn.start(t);
   const [gate = 0, status = 0, ntp = 0] = await freePorts(3);
   const directory = directoryFor(t, 'taa-agent-');
-  const [running, hang, socket] = [
-    join(directory, 'running'),
-    join(directory, 'hang'),
-    join(directory, 'notify'),
-  ];
+  const running = join(directory, 'running');
+  const hang = join(directory, 'hang');
+  const socket = join(directory, 'notify');
   const config = writeAgentFiles(directory, options, {
     gate: { listen: `127.0.0.1:${gate}`, tsa },
     signServer: signServer.config,

@@ -31,7 +31,9 @@ const [joining = '', plainClockGuide = ''] = readGuide('joining.md').split('## A
 const guide = readGuide('agent.md') + joining;
 const base = mkdtempSync(join(tmpdir(), 'taa-agent-guide-'));
 const file = (name: string): string => join(base, name);
-const [first, second, third] = [createUnit('Unit 1'), createUnit('Unit 2'), createUnit('Unit 3')];
+const first = createUnit('Unit 1');
+const second = createUnit('Unit 2');
+const third = createUnit('Unit 3');
 const ends: (() => unknown)[] = [];
 const ports = { gate: 0, status: 0 };
 let cluster: LabCluster;

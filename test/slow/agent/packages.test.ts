@@ -171,7 +171,8 @@ testWith(
     t.is(machine.run('"$@"', ...asInUnit('ExecStopPost')), '');
     t.notRegex(unit, /env node/);
 
-    const [layout, image] = [join(folder, 'layout'), join(folder, 'image')];
+    const layout = join(folder, 'layout');
+    const image = join(folder, 'image');
     mkdirSync(layout);
     run('tar', '-xf', archive, '-C', layout);
     const [{ Config, RepoTags }] = JSON.parse(readFileSync(join(layout, 'manifest.json'), 'utf8')) as [

@@ -248,7 +248,8 @@ testWith(
   'openssl and curl',
   'the gate speaks HTTPS on both sides, and takes up a new certificate on SIGHUP',
   async (t) => {
-    const [certificate, key] = [join(directory, 'https.crt'), join(directory, 'https.key')];
+    const certificate = join(directory, 'https.crt');
+    const key = join(directory, 'https.key');
     const request =
       'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=gate -addext subjectAltName=IP:127.0.0.1';
     const renew = () =>

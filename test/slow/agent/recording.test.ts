@@ -58,7 +58,8 @@ async function countUnrecorded(
   tokens: readonly Uint8Array[],
   counts: (list: TokenListRecord) => boolean = () => true,
 ): Promise<number> {
-  const [log, lists] = [new LogReader(cluster.operator), [] as TokenListRecord[]];
+  const log = new LogReader(cluster.operator);
+  const lists = [] as TokenListRecord[];
   for await (const { leaf } of log.leaves(1, await log.size())) {
     const list = tokenListIn(decode(leaf) as CborMap);
     if (list !== null && counts(list)) lists.push(list);
@@ -117,7 +118,8 @@ async function recordingTsa(t: ExecutionContext, name: string, intervalS = 5n) {
       }),
     /** Clients keep asking from well before `event` until it has ended. */
     async underLoad(event: () => Promise<void>): Promise<void> {
-      const [enough, end] = [received.length + 300, new AbortController()];
+      const enough = received.length + 300;
+      const end = new AbortController();
       const clients = Array.from({ length: CLIENTS }, async () => {
         while (!end.signal.aborted) if ((await stamp()) !== 'token') await sleep(20);
       });

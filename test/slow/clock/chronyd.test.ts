@@ -36,7 +36,8 @@ async function started(
 
 /** TAI − monotonic of this host, as a range: where the millisecond of the wall clock changes is where it is known. */
 function truthRange(): { lo: bigint; hi: bigint } {
-  let [lo, hi] = [-(2n ** 63n), 2n ** 63n];
+  let lo = -(2n ** 63n);
+  let hi = 2n ** 63n;
   // A busy host interrupts the look at just the wrong moments: then it takes longer.
   const end = process.hrtime.bigint() + 5_000_000_000n;
   for (;;) {
@@ -57,7 +58,9 @@ chronyTest('10^4 readings against chronyd: the truth is in every one of them', a
   });
   await until('synchronised', inState(clock, 'synchronised'));
   const before = truthRange();
-  let [outside, wrongState, widest] = [0, 0, 0n];
+  let outside = 0;
+  let wrongState = 0;
+  let widest = 0n;
   for (let i = 0; i < 10_000; i++) {
     const reading = clock.reading();
     // Readings beyond what is known of the truth on both sides count as outside, to the nanosecond.
@@ -203,7 +206,8 @@ chronyTest(
     await until('synchronised', inState(clock, 'synchronised'));
     const before = truthRange();
     const { samples } = clock.reading();
-    let [outside, looks] = [0, 0];
+    let outside = 0;
+    let looks = 0;
     // Pieces of 1 to 10 ms without pause: nothing but microscopic gaps for anything else on this thread.
     for (let piece = 1; clock.reading().samples < samples + 8; piece = (piece % 10) + 1) {
       for (const end = performance.now() + piece; performance.now() < end;) {
@@ -241,7 +245,8 @@ chronyTest('the smoothed time of a chronyd is refused', async (t) => {
     events.filter((e) => e.kind === 'sampleRejected' && e.test === 'notSmeared').length;
   // chronyd marks an answer as smoothed only while its correction exceeds the precision of its clock. On loopback the correction
   // keeps crossing zero, and the unmarked answers of those moments are good samples.
-  let [samples, refusedBefore] = [0, 0];
+  let samples = 0;
+  let refusedBefore = 0;
   const fiveRefusedWithoutSample = (): boolean => {
     const current = clock.reading().samples;
     if (current !== samples) [samples, refusedBefore] = [current, refused()];
@@ -251,7 +256,8 @@ chronyTest('the smoothed time of a chronyd is refused', async (t) => {
 });
 
 chronyTest('a free-running chronyd carries the clock beyond the reach of its oscillator', async (t) => {
-  const [reference, port] = [await chronydServer(t), await freePort()];
+  const reference = await chronydServer(t);
+  const port = await freePort();
   // It has no source and no `local` line, so it says that it is not synchronised.
   await chronydWith(
     t,
@@ -278,7 +284,8 @@ chronyTest('a free-running chronyd carries the clock beyond the reach of its osc
     const { outage, state } = clock.reading();
     return state === 'holdover' && (outage?.ageNs ?? 0n) > 10_000_000_000n;
   });
-  const [reading, truth] = [clock.reading(), truthRange()];
+  const reading = clock.reading();
+  const truth = truthRange();
   t.true(reading.earliest <= reading.mono + truth.hi && reading.latest >= reading.mono + truth.lo);
   t.is(typeof reading.outage?.standardPpb, 'number');
   t.like((await clock.status()).sources[1], { role: 'standard', authenticated: true });

@@ -160,7 +160,8 @@ test('a hypervisor that paused the machine disrupts the clock before anything mo
 
 test('a change of the kernel’s clock source restarts the clock, and its memory is stored for the new source', async (t) => {
   const where = directoryFor(t);
-  const [clocksourcePath, memoryPath] = [join(where, 'current_clocksource'), join(where, 'memory')];
+  const clocksourcePath = join(where, 'current_clocksource');
+  const memoryPath = join(where, 'memory');
   writeFileSync(clocksourcePath, 'tsc\n');
   const { clock, events } = await laboratory(t, startClock, { clocksourcePath, memoryPath });
   const { epoch } = clock.reading();

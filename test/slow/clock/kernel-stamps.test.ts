@@ -65,7 +65,8 @@ chronyTest(
       t.teardown(() => clock.stop());
       await until('synchronised', inState(clock, 'synchronised'));
       const truth = measureWallOffsetRange();
-      let [outside, narrow] = [0, 0];
+      let outside = 0;
+      let narrow = 0;
       await until('twelve samples', () => {
         const { mono, earliest, latest, samples } = clock.reading();
         const tai = mono + 37_000_000_000n;

@@ -48,11 +48,9 @@ const pythonTest: typeof chronyTest =
 pythonTest(
   'with the supplied configuration chronyd serves a rubidium, and the node notices when the pulses end',
   async (t) => {
-    const [reference, port, socket] = [
-      await chronydServer(t),
-      await freePort(),
-      join(directoryFor(t), 'pps'),
-    ];
+    const reference = await chronydServer(t);
+    const port = await freePort();
+    const socket = join(directoryFor(t), 'pps');
     const recipe = read('deploy/chrony-standard.conf')
       .replace(/^refclock PPS \S+(.*)$/m, `refclock SOCK ${socket}$1 pps`)
       .replace(/^allow .*$/m, 'allow 127.0.0.1')
@@ -107,7 +105,9 @@ pythonTest(
 chronyTest(
   'a chronyd that has the key for MD5 gives no measurement, and the message names the type of the key',
   async (t) => {
-    const [reference, port, keys] = [await chronydServer(t), await freePort(), join(directoryFor(t), 'keys')];
+    const reference = await chronydServer(t);
+    const port = await freePort();
+    const keys = join(directoryFor(t), 'keys');
     writeFileSync(keys, `${KEY.id} MD5 HEX:${Buffer.from(KEY.secret).toString('hex')}\n`, { mode: 0o600 });
     await chronydWith(t, `port ${port}`, 'bindaddress 127.0.0.1', 'allow 127.0.0.1', `keyfile ${keys}`);
     const clock = await startClock({

@@ -301,7 +301,8 @@ test('readings are cheap: no message to the worker, a few looks at the monotonic
     for (let i = 0; i < 1_000; i++) work();
     return Number(process.hrtime.bigint() - start) / 1_000;
   };
-  let [reading, look] = [Infinity, Infinity];
+  let reading = Infinity;
+  let look = Infinity;
   for (let round = 0; round < 200; round++) {
     reading = Math.min(
       reading,

@@ -40,7 +40,8 @@ function slewed({ ppm, leg, warm }: Slew, seed: number): Outcome {
   const start = world.mono;
   // What the bound has been wrong by: the rate beyond what it assumes at each moment; it makes up for it when it may.
   let error = 0n;
-  let [atHalf, outside]: [number | null, number] = [null, 0];
+  let atHalf: number | null = null;
+  let outside: number = 0;
   let before = world.reading();
   while (world.mono - start < 60n * NS_PER_S) {
     world.run(STEP);

@@ -237,14 +237,17 @@ test('the same seed gives the same world, event for event', (t) => {
 test('a path with changing asymmetry does not distort the rate, and the bound contains the true time', (t) => {
   const limits = { syncNs: 50n * NS_PER_MS, holdNs: 100n * NS_PER_MS };
   const world = new SimulatedWorld({ seed: 1, limits });
-  const [begun, lasts, trip] = [world.mono, 120n * NS_PER_S, 20n * NS_PER_MS];
+  const begun = world.mono;
+  const lasts = 120n * NS_PER_S;
+  const trip = 20n * NS_PER_MS;
   // The round trip never changes, so that nothing tells this from an oscillator that is off by 83 ppm.
   world.server().path = () => {
     const left = begun + lasts - world.mono;
     const there = left > 0n ? (trip * left) / lasts : 0n;
     return { there, back: trip - there };
   };
-  let [looks, outside] = [0, 0];
+  let looks = 0;
+  let outside = 0;
   world.run(
     2n * lasts,
     ({ state, earliest, latest }) => {

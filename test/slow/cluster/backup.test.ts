@@ -58,11 +58,9 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   const backUp = (node: string, ...more: string[]): Promise<string> =>
     taad('backup', ...config(node), '--to', at(`backup-${node}`), ...more);
   const certificates: VerifiedCertificate[] = [];
-  const [plain, current, earlier] = [
-    await cluster.register('tsa'),
-    await cluster.register('new-sdk'),
-    await cluster.register('old-sdk'),
-  ];
+  const plain = await cluster.register('tsa');
+  const current = await cluster.register('new-sdk');
+  const earlier = await cluster.register('old-sdk');
   const { sdk } = await releasedProgram(RELEASES[6]);
   const storeOf = (name: string): string => at('clients', name, 'store');
   mkdirSync(storeOf('old-sdk'), { recursive: true });

@@ -52,10 +52,8 @@ test('a day’s file of a dual-frequency receiver is refused with a remedy at ve
   // As R2CGGTTS adds up its header.
   const summed = (lines: readonly string[]): string =>
     `${lines.map((line) => line.slice(0, 50).trimEnd()).join('')}KSUM = `;
-  const [own, nict] = [
-    path('own', cggtts('2E', 'TAA1', wholeDay(0), summed)),
-    path('nict', cggtts('2E', 'NICT', wholeDay(125), summed)),
-  ];
+  const own = path('own', cggtts('2E', 'TAA1', wholeDay(0), summed));
+  const nict = path('nict', cggtts('2E', 'NICT', wholeDay(125), summed));
   const imported = (theirs = nict) =>
     admin('clock', 'import', 'common-view', '--of', 'tokyo', '--own', own, '--nict', theirs);
   const below = path('cirt.206', circularT('namedBelow', 206, 53_399, [nictRow]));

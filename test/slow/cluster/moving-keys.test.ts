@@ -99,7 +99,8 @@ async function vouchedSecond(name: string): Promise<Date> {
 }
 
 async function stampFor(holder: string, unit: Unit, at: Date): Promise<string> {
-  const [file, label] = [join(base, `${holder}.txt`), at.toISOString()];
+  const file = join(base, `${holder}.txt`);
+  const label = at.toISOString();
   const query = encodeTimeStampRequest({
     digest: sha256(Buffer.from(holder)),
     nonce: 1n,
@@ -168,7 +169,8 @@ step(
     await cluster.close();
     hosts.clear();
     cluster = await LabCluster.start({ ...options, ahead: 5n * DAY });
-    const [site, genesis] = [join(base, 'site'), ['--genesis', cluster.files.genesisFile]];
+    const site = join(base, 'site');
+    const genesis = ['--genesis', cluster.files.genesisFile];
     await until('the statements', async () => {
       const { out } = await commandLine(cluster)('coverage', 'publish', '--out', site, '-o', 'json');
       const published: { name: string; lastDay: string | null }[] = JSON.parse(out || '{}').published ?? [];

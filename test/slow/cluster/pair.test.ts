@@ -21,7 +21,8 @@ test('hosts that share a unit become a group at version 8, and a stop of one cos
     stateMachineVersion: 7,
   });
   t.teardown(() => cluster.close());
-  const [admin, key] = [commandLine(cluster), generateKey('ecdsa-p256')];
+  const admin = commandLine(cluster);
+  const key = generateKey('ecdsa-p256');
   writeFileSync(file('unit.der'), unitCertificate(key));
   for (const name of ['east', 'west']) {
     const holder = cluster.files.enrol('client', name);

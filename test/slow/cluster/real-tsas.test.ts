@@ -146,7 +146,8 @@ async function followGuide(
   const registered = shell(registration);
   const first = await auditAfter(name, 0, 'passed');
   t.true(BigInt(first.lowNs) <= offset && offset <= BigInt(first.highNs), JSON.stringify(first));
-  let [passedAt, shown] = [Date.parse(first.utc), ''];
+  let passedAt = Date.parse(first.utc);
+  let shown = '';
   for (;;) {
     const before = passedAt;
     // A genTime in whole seconds stands for that whole second, so the audits around the token must keep clear of it.
@@ -213,7 +214,8 @@ needsJava(
   async (t) => {
     t.timeout(300_000);
     const { pem } = await cluster.register('gated', { lease: durNs(600_000n * MS) });
-    const [listen, clientPath] = [`127.0.0.1:${(await freePorts(1))[0]}`, 'gated?milliseconds'];
+    const listen = `127.0.0.1:${(await freePorts(1))[0]}`;
+    const clientPath = 'gated?milliseconds';
     // The probes ask a clock that stays right. One that found the planted offset first would close the gate, which then judges no token.
     const gate = { listen, tsa: bouncyCastle.url, probe: { path: '/probed?milliseconds' } };
     const identity = { trust: cluster.files.genesis, tls: pem, endpoints: cluster.clientEndpoints() };
@@ -265,7 +267,8 @@ const AUDITS = 200;
       await delay(900);
       for await (const { index, leaf } of log.leaves(read, await log.size())) {
         read = index + 1;
-        const [measured, issued] = [readMeasurementRecord(leaf), readCertificateRecord(leaf)];
+        const measured = readMeasurementRecord(leaf);
+        const issued = readCertificateRecord(leaf);
         if (measured?.judgement.verdict === 'fail') failed.push(index);
         if (issued !== null && planted.has(issued.device))
           certified.push(decodeStatement(readSignedData(issued.der).content));

@@ -24,7 +24,8 @@ test('a new key becomes a recording unit with a warning, and its TSA issues only
     stateMachineVersion: 8,
   });
   t.teardown(() => cluster.close());
-  const [admin, key] = [commandLine(cluster), generateKey('ecdsa-p256')];
+  const admin = commandLine(cluster);
+  const key = generateKey('ecdsa-p256');
   const client = (verb: string, ...args: string[]) => admin('client', verb, 'east', ...args);
   const listShows = (pattern: RegExp): Promise<void> =>
     until(String(pattern), async () => pattern.test((await admin('client', 'list')).out));

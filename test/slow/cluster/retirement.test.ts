@@ -31,7 +31,8 @@ const TIMEOUT_MS = 600_000;
 const base = mkdtempSync(join(tmpdir(), 'taa-retirement-'));
 const at = (...names: string[]): string => join(base, ...names);
 const validity = { notBefore: 1e9, notAfter: 4e9 };
-const [own, shared] = [createUnit('Solo TSA', validity), createUnit('Pair TSA', validity)];
+const own = createUnit('Solo TSA', validity);
+const shared = createUnit('Pair TSA', validity);
 const tsas = {
   solo: { subscriber: 'single', unit: own },
   p1: { subscriber: 'pair', unit: shared },

@@ -37,7 +37,8 @@ const base = mkdtempSync(join(tmpdir(), 'taa-stopped-tsa-'));
 const options = { directory: join(base, 'cluster'), policy: new Map() };
 const stamps: { file: string; at: string; answer: string }[] = [];
 let cluster: LabCluster;
-let [behindS, refusals] = [0, 0];
+let behindS = 0;
+let refusals = 0;
 
 const reply = (query: Uint8Array, clock = `-${behindS}`): Promise<Buffer> =>
   replyWithClock({ directory: join(base, 'behind') }, query, libfaketime, clock);

@@ -212,7 +212,8 @@ act('one looks up the failure, and nothing of the other', async (t) => {
   t.regex((await history('yamada-1')).err, /no device yamada-1/);
 
   const asSubscriber = commandLine(cluster, { holder });
-  const [pdf, html] = [join(directory, 'own.pdf'), join(directory, 'own.html')];
+  const pdf = join(directory, 'own.pdf');
+  const html = join(directory, 'own.html');
   await asSubscriber('report', 'get', 'acme', month, '--out', pdf);
   t.true(readFileSync(pdf).equals(readFileSync(join(directory, `report-acme-${month}-1.pdf`))), 'as mailed');
   await asSubscriber('report', 'get', 'acme', month, '--format', 'html', '--out', html);

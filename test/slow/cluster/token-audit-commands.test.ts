@@ -102,7 +102,8 @@ test.serial('the password is sent only once the registered URL is the configured
   t.is((await taactl('client', 'set-url', 'appliance', url)).code, 0);
   await until('a certificate of at most 100 ms', async () => {
     const { certifiedSequence, lastSequence, lastLowNs, lastHighNs } = await device();
-    const [low, high] = [Number(lastLowNs), Number(lastHighNs)];
+    const low = Number(lastLowNs);
+    const high = Number(lastHighNs);
     return certifiedSequence === lastSequence && low < 0 && high > 0 && high - low <= 100e6;
   });
   moment = new Date().toISOString();
@@ -154,7 +155,8 @@ test.serial(
     t.is(verified.code, 0, verified.out + verified.err);
     t.regex(verified.out, /leaves 0–\d+ existed at .*, says "Laboratory TSA" \(leaf \d+\)\n/);
     t.is((await taactl('archive', 'export', join(directory, 'archive'))).code, 0);
-    const [asked, out] = [['--at', moment, ...roots], join(directory, 'moment')];
+    const asked = ['--at', moment, ...roots];
+    const out = join(directory, 'moment');
     for (const command of [
       ['get', 'appliance', '--out', out],
       ['verify', `${out}.bracket`],

@@ -76,7 +76,8 @@ for (const product of products)
     async (t) => {
       t.timeout(900_000);
       const { name, flags, configuration } = product;
-      const [folder, files] = [directoryFor(t), Object.keys(configuration)];
+      const folder = directoryFor(t);
+      const files = Object.keys(configuration);
       const node = folderOfNode(folder, process.execPath);
       const current = join(
         folder,

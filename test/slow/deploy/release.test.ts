@@ -71,7 +71,8 @@ const canPack = ['/usr/bin/tini', '/usr/bin/dpkg-deb'].every(existsSync);
     t.is(packages.length, 7);
     t.is((await run(release, 'sha256sum', '--check', 'SHA256SUMS')).match(/: OK$/gm)?.length, 14);
     for (const name of packages) {
-      const [file, folder] = [join(release, name), join(work, name)];
+      const file = join(release, name);
+      const folder = join(work, name);
       await unpack(file, folder);
       const files = (await run(work, 'find', folder, '-type', 'f')).split('\n');
       const found = files.flatMap(componentsShownBy);

@@ -31,7 +31,8 @@ function refuseSearches({ history }: NodeBackend, detail = buildingIndex(4_096, 
 
 /** The log begins with a day of other TSAs' records, which is more than a check may scan. */
 function stage(t: ExecutionContext, version?: number) {
-  const [log, folder] = [new LongLog(version), directoryFor(t)];
+  const log = new LongLog(version);
+  const folder = directoryFor(t);
   const documents = join(folder, 'in');
   log.skip(1);
   const node = async (hasIndex: boolean) => {
@@ -223,7 +224,8 @@ test.serial('a check fails at once if no node has the old records', async (t) =>
 });
 
 test.serial('the console answers a subscriber, who gets nothing of another subscriber', async (t) => {
-  const [log, folder] = [new LongLog(), directoryFor(t)];
+  const log = new LongLog();
+  const folder = directoryFor(t);
   const rival = new AuditedDevice(undefined, undefined, log.keyed, 'neighbour', 'rival');
   log.registerUnit(true);
   rival.units([otherUnit]);

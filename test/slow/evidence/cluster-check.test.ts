@@ -23,7 +23,8 @@ async function check(path: string, flags: readonly string[], used = { calls: 0, 
 test('a bracket with its record takes at most 16 calls, in the tenth year as in the first', async (t) => {
   const costs = [];
   for (const years of [0.5, 5]) {
-    const [log, folder] = [new LongLog(), directoryFor(t)];
+    const log = new LongLog();
+    const folder = directoryFor(t);
     log.registerUnit(true);
     log.skip(1, years);
     log.audits(12);
@@ -47,7 +48,8 @@ test('a bracket with its record takes at most 16 calls, in the tenth year as in 
 });
 
 test('a token from years before its TSA joined is answered without a scan of the index', async (t) => {
-  const [log, folder] = [new LongLog(), directoryFor(t)];
+  const log = new LongLog();
+  const folder = directoryFor(t);
   log.skip(20, 3);
   log.stamp(join(folder, 'in'), 'early', log.cluster.now - 10n * DAY);
   const late = new AuditedDevice(9, undefined, log.keyed, 'late');
@@ -63,7 +65,8 @@ test('a token from years before its TSA joined is answered without a scan of the
 });
 
 test('a search that is cut short gives neither Yes nor No, and the other documents get their answers', async (t) => {
-  const [log, folder] = [new LongLog(), directoryFor(t)];
+  const log = new LongLog();
+  const folder = directoryFor(t);
   log.registerUnit();
   log.audits(2);
   log.stamp(join(folder, 'in'), 'a');
@@ -85,7 +88,8 @@ test('a search that is cut short gives neither Yes nor No, and the other documen
 });
 
 test('the documents of a covered TSA take calls for each day, and a bracket says why one gets no Yes', async (t) => {
-  const [log, folder] = [new LongLog(), directoryFor(t)];
+  const log = new LongLog();
+  const folder = directoryFor(t);
   log.registerUnit();
   optIn(log);
   for (let day = 0; day < 3; day++) {
@@ -109,7 +113,8 @@ test('the documents of a covered TSA take calls for each day, and a bracket says
 });
 
 test('the statement of a day is found although forty days were recorded at once', async (t) => {
-  const [log, folder] = [new LongLog(), directoryFor(t)];
+  const log = new LongLog();
+  const folder = directoryFor(t);
   log.registerUnit();
   optIn(log);
   log.audits(2);
@@ -127,7 +132,8 @@ test('the statement of a day is found although forty days were recorded at once'
 });
 
 test('for a covered TSA, exactly those stamps have a remark whose own audits disprove their accuracy', async (t) => {
-  const [log, folder] = [new LongLog(), directoryFor(t)];
+  const log = new LongLog();
+  const folder = directoryFor(t);
   log.registerUnit();
   optIn(log);
   for (const [name, offset, accuracyMs] of [
@@ -151,8 +157,10 @@ test('for a covered TSA, exactly those stamps have a remark whose own audits dis
 
 test('hourly lists are published only with their consent, once, and when they are settled', async (t) => {
   // From version 10 on, the days without audits in this story would count as an outage, in which no list settles.
-  const [log, folder] = [new LongLog(9), directoryFor(t)];
-  const [site, documents] = [join(folder, 'site'), join(folder, 'in')];
+  const log = new LongLog(9);
+  const folder = directoryFor(t);
+  const site = join(folder, 'site');
+  const documents = join(folder, 'in');
   log.registerUnit(true);
   optIn(log);
   log.audits(2);
@@ -195,7 +203,8 @@ test('hourly lists are published only with their consent, once, and when they ar
 });
 
 test('tokens between the same audits share their calls, and each gets the answer that it gets alone', async (t) => {
-  const [log, folder] = [new LongLog(), directoryFor(t)];
+  const log = new LongLog();
+  const folder = directoryFor(t);
   const documents = join(folder, 'in');
   const names: string[] = [];
   log.registerUnit(true);
@@ -230,7 +239,8 @@ test('tokens between the same audits share their calls, and each gets the answer
 });
 
 test('scattered tokens are searched side by side, and a search that fails ahead changes no answer', async (t) => {
-  const [log, folder] = [new LongLog(), directoryFor(t)];
+  const log = new LongLog();
+  const folder = directoryFor(t);
   const documents = join(folder, 'in');
   log.registerUnit(true);
   for (let i = 0; i < 12; i++) {
@@ -266,7 +276,8 @@ test('scattered tokens are searched side by side, and a search that fails ahead 
 });
 
 test('the recorded tokens of a covered TSA take one call for many documents', async (t) => {
-  const [log, folder] = [new LongLog(), directoryFor(t)];
+  const log = new LongLog();
+  const folder = directoryFor(t);
   log.registerUnit(true);
   optIn(log);
   log.audits(2);

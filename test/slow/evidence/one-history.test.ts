@@ -26,7 +26,8 @@ const TIMEOUT_MS = 900_000;
 
 function pythonFor(t: ExecutionContext) {
   t.timeout(TIMEOUT_MS);
-  const [python, directory] = [new SecondVerifier(), directoryFor(t)];
+  const python = new SecondVerifier();
+  const directory = directoryFor(t);
   t.teardown(() => python.close());
   /** Bytes among the arguments become files. */
   return async (

@@ -20,7 +20,8 @@ needsPython(`the second verifier accepts only sound ML-DSA tokens${withoutPython
     ['87', '87', '44'],
     ['shake256', '44', '65'],
   ] as const) {
-    const [token, { spki }] = [mlDsaSample(`${name}.tst`), mlDsaUnit(set)];
+    const token = mlDsaSample(`${name}.tst`);
+    const { spki } = mlDsaUnit(set);
     t.true(await isSigned(token, spki), name);
     t.false(await isSigned(token, mlDsaUnit(other).spki), name);
     t.false(await isSigned(resigned(token, set, { algorithm: sequence(oid(mlDsaOid(other))) }), spki), name);

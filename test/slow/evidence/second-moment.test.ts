@@ -111,7 +111,8 @@ for (const [title, between] of Object.entries({ ...stories, ...lateStories, ...d
     tsa.wait(2n * DAY + 50n * S);
     tsa.audit();
     const moments = [-10n, 10n, 90n, 190n, 250n, 370n, 90_000n].map((seconds) => first + seconds * S);
-    const [asked, doubts] = [instant(first + 10n * S), await tsa.doubtsFile()];
+    const asked = instant(first + 10n * S);
+    const doubts = await tsa.doubtsFile();
     const bracket = withDoubt(
       await bracketFromLog(tsa.log(), tsa.device, asked.at),
       doubts,
@@ -282,7 +283,8 @@ async function answerToProof(
   files?: readonly Uint8Array[],
   ...demand: readonly string[]
 ): Promise<unknown> {
-  const [{ tsa }, file] = [scene, writerFor(t)];
+  const { tsa } = scene;
+  const file = writerFor(t);
   const proof = encodeProofFile([{ token: scene.read, files: files ?? (await scene.files()) }]);
   const flags = ['--token', file('token', scene.token), '--now', String((tsa.cluster.now + age) / S)];
   return JSON.parse(

@@ -56,7 +56,8 @@ for (const [failure, source, change, minutes, finding, minutesToEnd = minutes] o
         ...(source === 'standard' && { standardPpb: 100n }),
       });
       const server = Object.assign(world.server(source), { authenticated: true });
-      const [sound, alarms] = [{ ...server }, new ClockAlarms(logger, world.mono)];
+      const sound = { ...server };
+      const alarms = new ClockAlarms(logger, world.mono);
       const runWith = (state: Partial<SimulatedServer>, duration = minutes): void => {
         Object.assign(server, state);
         world.run(BigInt(duration) * MINUTE);

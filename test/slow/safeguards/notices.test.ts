@@ -26,8 +26,10 @@ interface Server {
 }
 
 async function mailServer(t: ExecutionContext, failure: 'is away' | 'has another password') {
-  const [[port = 0], accountFile] = [await freePorts(1), join(directoryFor(t), 'account')];
-  let [server, password] = [await SmtpServer.start({ port }), 'old'];
+  const [port = 0] = await freePorts(1);
+  const accountFile = join(directoryFor(t), 'account');
+  let server = await SmtpServer.start({ port });
+  let password = 'old';
   t.teardown(() => server.close());
   server.replies.AUTH = (given) => (given.endsWith(password) ? undefined : '535 5.7.8 wrong password');
   const saveAccount = (): void => writeFileSync(accountFile, `taa\n${password}\n`);
@@ -52,7 +54,8 @@ function withNotice(
   server: Server,
   outcomes: string[],
 ): Safeguard {
-  let [waiting, sending] = [[] as number[], Promise.resolve<unknown>(null)];
+  let waiting = [] as number[];
+  let sending = Promise.resolve<unknown>(null);
   const watched: Transport = {
     send: (envelope) => (sending = transport.send(envelope)),
     close: () => transport.close(),
@@ -131,7 +134,8 @@ for (const [failure, cause] of [
   });
 
   test(`a notice that waits because the mail server ${failure} is reported, and arrives after the repair`, async (t) => {
-    const [server, outcomes] = [await mailServer(t, failure), [] as string[]];
+    const server = await mailServer(t, failure);
+    const outcomes = [] as string[];
     const contact = { way: 'email', address: 'ops@tsa.example' } as const;
     await checkSafeguard(t, new RegExp(`notices by email wait: .*${cause}`), (node) =>
       withNotice(node, contact, new SmtpTransport(server.smtp, 'taa.example'), server, outcomes),
@@ -141,7 +145,8 @@ for (const [failure, cause] of [
 }
 
 test('a mail server that is away for one login raises nothing', async (t) => {
-  const [{ smtp, fail, repair }, told] = [await mailServer(t, 'is away'), [] as string[]];
+  const { smtp, fail, repair } = await mailServer(t, 'is away');
+  const told = [] as string[];
   const account = new MailAccountCheck(smtp, { notify: ({ code }) => told.push(code) });
   account.close();
   const passed: boolean[] = [];
@@ -158,7 +163,8 @@ for (const [failure, status, finding, ...expected] of [
   ['was removed', 410, /NOTICE_REFUSED: notice 7 .* --again 7/, 'refused'],
 ] as const)
   test(`a webhook that ${failure} is reported while the notice can still be sent`, async (t) => {
-    const [answer, outcomes] = [{ status: 200 }, [] as string[]];
+    const answer = { status: 200 };
+    const outcomes = [] as string[];
     const { origin } = await httpServer(t, () => [answer.status]);
     const server = { fail: () => (answer.status = status), repair: () => (answer.status = 200) };
     const transport = new WebhookTransport({

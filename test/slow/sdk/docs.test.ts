@@ -77,7 +77,9 @@ test('the programs of the guides compile as they stand, and the clock tells TAI'
     [],
   );
   const { clock } = (await import(join(place, 'clock.mjs'))) as { clock: TsaClock };
-  const [before, now, after] = [Date.now(), clock.now() ?? 0n, Date.now()];
+  const before = Date.now();
+  const now = clock.now() ?? 0n;
+  const after = Date.now();
   const posixMs = Number(now / 1_000_000n) - 37_000;
   t.true(before - 1 <= posixMs && posixMs <= after + 1, `${posixMs} is not between ${before} and ${after}`);
   // A clock that stands still for a millisecond makes audits on a LAN inconclusive.

@@ -41,11 +41,9 @@ test('every token that recordToken let out reaches the log, through a failing di
   ]);
   const cluster = await LabCluster.start({ directory: join(directory, 'taa'), policy });
   t.teardown(() => cluster.close());
-  const [holder, store, units] = [
-    await cluster.register('tsa'),
-    join(directory, 'store'),
-    [unit.certificate],
-  ];
+  const holder = await cluster.register('tsa');
+  const store = join(directory, 'store');
+  const units = [unit.certificate];
   const details = detailsOf(encodeUnits(units));
   const change = {
     device: holder.device,
@@ -97,7 +95,8 @@ test('every token that recordToken let out reaches the log, through a failing di
   await tsa.permitted();
   await until(() => tsa.deviceState()?.lastFault === at, 'the record of the stored fault');
   await issue();
-  const [requestedAt, timed] = [process.hrtime.bigint(), stamp()];
+  const requestedAt = process.hrtime.bigint();
+  const timed = stamp();
   await t.throwsAsync(tsa.recordToken(timed, at), { code: 'OPTIONS_INVALID' });
   await t.throwsAsync(tsa.recordToken(stamp(-5_000), requestedAt), { code: 'TOKEN_TIME_WRONG' });
   await tsa.recordToken(timed, requestedAt);

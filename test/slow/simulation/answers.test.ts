@@ -20,7 +20,8 @@ const soundBuild = (): ReturnType<typeof loadBuild> => (sound ??= loadBuild());
 for (const mutant of answerMutants.slice(0, runs(answerMutants.length, 2)))
   test.serial(`"${mutant.property}" is violated if ${mutant.bug}`, async (t) => {
     t.timeout(600_000);
-    const [checkWorld, summary] = [await loadBuild([mutant]), emptySummary()];
+    const checkWorld = await loadBuild([mutant]);
+    const summary = emptySummary();
     const isFound = (): boolean =>
       failuresOf(summary).some((line) => line.includes(`violates "${mutant.property}"`));
     for (let seed = 1; seed <= MOST_SEEDS && !isFound(); seed++)
@@ -32,7 +33,8 @@ for (const mutant of answerMutants.slice(0, runs(answerMutants.length, 2)))
   `without the bugs, these worlds get true answers from both verifiers${withoutPython}`,
   async (t) => {
     t.timeout(600_000);
-    const [checkWorld, summary] = [await soundBuild(), emptySummary()];
+    const checkWorld = await soundBuild();
+    const summary = emptySummary();
     for (const [seed, { traits }] of answerMutants.entries()) {
       // The limit is for one world, so that a busy machine may take longer for all.
       t.timeout(600_000);
@@ -88,7 +90,8 @@ const keptWorlds: Readonly<Record<string, Traits>> = {
 for (const [title, traits] of Object.entries(keptWorlds))
   test.serial(title, async (t) => {
     t.timeout(600_000);
-    const [checkWorld, summary] = [await soundBuild(), emptySummary()];
+    const checkWorld = await soundBuild();
+    const summary = emptySummary();
     for (let seed = 1; seed <= runs(4); seed++)
       await checkWorld(describeSeed(seed, { ...PLAIN, ...traits }), summary);
     t.deepEqual(failuresOf(summary), []);
@@ -102,7 +105,8 @@ for (const [fault, event] of [
     `no wrong token gets a plain Yes if a host that reaches no node is paused, and ${event}`,
     async (t) => {
       t.timeout(600_000);
-      const [checkWorld, summary] = [await soundBuild(), emptySummary()];
+      const checkWorld = await soundBuild();
+      const summary = emptySummary();
       for (let seed = 1; seed <= runs(4); seed++)
         await checkWorld(describeSeed(seed, { ...UNSEEN_PAUSE, faults: [fault] }), summary);
       t.deepEqual(failuresOf(summary), []);
@@ -113,7 +117,8 @@ for (const [fault, event] of [
 
 test.serial('without faults, at least 99 % of the tokens of a recording gate get a plain Yes', async (t) => {
   t.timeout(600_000);
-  const [checkWorld, summary] = [await soundBuild(), emptySummary()];
+  const checkWorld = await soundBuild();
+  const summary = emptySummary();
   for (let seed = 1; seed <= runs(4); seed++)
     await checkWorld(
       describeSeed(seed, { ...PLAIN, method: 'agent', records: true, moves: [], hasLongOutage: false }),

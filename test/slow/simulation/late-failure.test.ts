@@ -12,7 +12,9 @@ import type { Story } from '../../support/answers/timeline.js';
 import { World } from '../../support/answers/world.js';
 import { S } from '../../support/simulation/units.js';
 
-const [INTERVAL, ERROR, OUTAGE] = [10 * S, -20 * S, 60 * 3600 * S];
+const INTERVAL = 10 * S;
+const ERROR = -20 * S;
+const OUTAGE = 60 * 3600 * S;
 /** Longer than the two minutes for which the last checkpoint before the outage counts as recent. */
 const AFTER_OUTAGE = 150 * S;
 

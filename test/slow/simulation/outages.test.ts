@@ -60,10 +60,8 @@ for (const seed of seeds) {
       .filter((record) => record.get('to') === 'outOfTolerance');
     for (const { facts, at } of noticesOf(notices, 'holdoverRunsOut')) {
       const stop = stops.find((record) => record.get('node') === facts.get('node'));
-      const [promised, stopped] = [
-        secondOf(facts.get('until')),
-        secondOf((stop?.get('clock') as CborMap).get('best')),
-      ];
+      const promised = secondOf(facts.get('until'));
+      const stopped = secondOf((stop?.get('clock') as CborMap).get('best'));
       t.true(
         promised - at > 6 && stopped >= promised && stopped < promised + 2,
         `told at ${at} of ${promised}, stopped at ${stopped}`,

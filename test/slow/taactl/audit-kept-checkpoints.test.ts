@@ -67,7 +67,8 @@ test('a file that is no checkpoint is a usage error', async (t) => {
 
 test('--save-checkpoint does not overwrite a checkpoint that proves a roll-back', async (t) => {
   const { file, verify, signed, size } = await copiedDirectory();
-  const [later, other] = [signed(size + 1, new Uint8Array(32)), signed(size, new Uint8Array(32))];
+  const later = signed(size + 1, new Uint8Array(32));
+  const other = signed(size, new Uint8Array(32));
   for (const [proof, code, found] of [
     [later, 6, 'beyondLog'],
     [other, 4, 'earlierMismatch'],

@@ -437,7 +437,8 @@ test.serial('a node accepts a certificate of ten years from the spare root', asy
 
 test.serial('a full disk leaves no keys or certificates in the way of the next attempt', async (t) => {
   const lab = ['--lab', '--name', 'x'];
-  const [authority, node] = [file('begun', 'ca'), file('begun', 'node')];
+  const authority = file('begun', 'ca');
+  const node = file('begun', 'node');
   const made = (...names: string[]): boolean => existsSync(file('begun', ...names));
   // The last file of each cannot be written: a link that leads nowhere has its name.
   mkdirSync(authority, { recursive: true });
@@ -468,7 +469,9 @@ test.serial('a file where a directory should be made is told as such', async (t)
   async (t) => {
     writeFileSync(file('p12.pass'), 'secret\n', { mode: 0o600 });
     const exported = (name: string, path: string, passphrase: string): string => {
-      const [key, certificate, p12] = [`${path}.key`, `${path}.crt`, file(`${name}.p12`)];
+      const key = `${path}.key`;
+      const certificate = `${path}.crt`;
+      const p12 = file(`${name}.p12`);
       const holds = ['-inkey', key, '-passin', `file:${file(passphrase)}`, '-in', certificate];
       const root = ['-certfile', file('ca', 'ca.crt'), '-passout', `file:${file('p12.pass')}`];
       execFileSync('openssl', ['pkcs12', '-export', ...holds, ...root, '-out', p12]);

@@ -26,7 +26,8 @@ const node = (env: NodeJS.ProcessEnv, ...args: string[]) =>
 /** Each run in a process of its own: V8 would remember the script. */
 function stage(t: ExecutionContext) {
   const place = folder(t);
-  const [program, cache] = [join(place, 'program.cjs'), join(place, 'caches', 'code')];
+  const program = join(place, 'program.cjs');
+  const cache = join(place, 'caches', 'code');
   const loader = new URL('../../../cmd/taactl/code-cache.js', import.meta.url).href;
   const script = `import { loadWithCache } from '${loader}';
     const { exports, saveCache } = loadWithCache(...process.argv.slice(1));

@@ -49,7 +49,8 @@ test('every screen says its answer, and fits a terminal of 80 columns', async (t
       if (!expected.test(screen)) throw new Error(`\n${screen}`);
       return true;
     });
-    const [file, prompt] = [join(KEPT, `${name}.txt`), `$ taactl ${command}\n`];
+    const file = join(KEPT, `${name}.txt`);
+    const prompt = `$ taactl ${command}\n`;
     if (process.env['TAA_WRITE_SCREENS'] === '1') writeFileSync(file, prompt + screen);
     t.regex(readFileSync(file, 'utf8').replace(prompt, ''), expected, `${file} is out of date`);
     // A terminal would break such a line inside a word.

@@ -15,7 +15,8 @@ const ENOUGH_BYTES = 1_000_000;
 for (const who of ['auditor', 'subscriber'] as const)
   test(`check gives every answer behind a line of 1 Mbit/s, as the ${who}`, async (t) => {
     t.timeout(10 * 60_000);
-    const [log, folder] = [new LongLog(), directoryFor(t)];
+    const log = new LongLog();
+    const folder = directoryFor(t);
     const documents = join(folder, 'in');
     log.registerUnit();
     for (let n = 0; n < DOCUMENTS; n++) {

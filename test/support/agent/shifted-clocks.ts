@@ -8,8 +8,10 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 
 const { openSync, readSync } = fs;
-const [shiftsFile, text] = [openSync(process.env['CLOCK_SHIFTS'] ?? '', 'r'), Buffer.alloc(64)];
-const [monotonic, wall] = [process.hrtime.bigint.bind(process.hrtime), Date.now];
+const shiftsFile = openSync(process.env['CLOCK_SHIFTS'] ?? '', 'r');
+const text = Buffer.alloc(64);
+const monotonic = process.hrtime.bigint.bind(process.hrtime);
+const wall = Date.now;
 
 function shifts(): { readonly lostMs: number; readonly wallMs: number; readonly bootMs: number } {
   const length = readSync(shiftsFile, text, 0, text.length, 0);

@@ -16,7 +16,8 @@ import { makeToken } from '../evidence/token-maker.js';
 export function timeOf(posixMs: number): KnownTime {
   const best = taiFromPosixNs(BigInt(posixMs) * NS_PER_MS, builtinLeapTable);
   const taiMinusUtc = taiMinusUtcAt(best, builtinLeapTable);
-  const [earliest, latest] = [taiNs(best - NS_PER_MS), taiNs(best + NS_PER_MS)];
+  const earliest = taiNs(best - NS_PER_MS);
+  const latest = taiNs(best + NS_PER_MS);
   return { state: 'synchronised', earliest, best, latest, taiMinusUtc, leap: 'none' };
 }
 

@@ -58,7 +58,8 @@ export class Agent {
 
   constructor(time: Timeline, prng: Prng, sdk: Sdk, host: AgentHost, description: Description) {
     const { method, interval, hasProbes, requiresUnit } = description;
-    const [hasGate, everyMs] = [method === 'agent', interval / MS];
+    const hasGate = method === 'agent';
+    const everyMs = interval / MS;
     this.hasGate = hasGate;
     this.#time = time;
     this.#sdk = sdk;
@@ -112,7 +113,9 @@ export class Agent {
 
   /** A client's request. @returns null unless the gate passes a token */
   *request(): Story<Token | null> {
-    const [before, { closings }, { check }] = [this.#status, this.#snapshot, this.#prober];
+    const before = this.#status;
+    const { closings } = this.#snapshot;
+    const { check } = this.#prober;
     if (!before.open || check.probing.isClosed) return null;
     const token = yield* this.#host.exchange('gate', CLIENT_REQUEST);
     const after = this.#status;
@@ -135,7 +138,8 @@ export class Agent {
   }
 
   #monitorPorts(timers: Timers, log: Log): MonitorPorts {
-    const [sdk, { disk }] = [this.#sdk, this.#host.installation];
+    const sdk = this.#sdk;
+    const { disk } = this.#host.installation;
     return {
       ...{ timers, log, wallMs: () => this.#host.wallMs() },
       uptime: () => this.#host.installation.clock.uptime(),

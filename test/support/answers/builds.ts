@@ -30,7 +30,9 @@ const memoised = [
 ] as const;
 
 export const memoisations = memoised.map(([module, declaration, arity], i): Alteration => {
-  const [file, find, name] = [`src/${module}.js`, `export ${declaration}(`, declaration.replace(/.* /, '')];
+  const file = `src/${module}.js`;
+  const find = `export ${declaration}(`;
+  const name = declaration.replace(/.* /, '');
   const from = relative(dirname(file), `${FOLDER}/memoise.js`);
   return {
     file,

@@ -115,7 +115,8 @@ class WorldCheck {
       const device = prng.pick(devices.filter((one) => !this.#oracle.isSeparate(one, token)));
       const files = await fetchFiles(log, device, token.bytes);
       const judged = judge(this.#world.cluster, files, token.bytes);
-      const [answer, isPlain] = [summarise(judged), isPlainYes(judged)];
+      const answer = summarise(judged);
+      const isPlain = isPlainYes(judged);
       this.#observer.print?.(`${describe(token)}: ${answer}${isPlain ? ', plain' : ''}`);
       this.#summary.tokens += 1;
       count(this.#summary.answers, judged.ok ? judged.answer : 'refused');

@@ -146,7 +146,8 @@ export class Cluster {
 
   /** Gives an order of the administrator, and repeats it until it is decided. @returns whether it was accepted */
   *tryOrder(order: Order, { detached, accepted }: OrderOptions = {}): Story<boolean> {
-    const [command, givenAt] = [this.sign(order, detached), this.#time.now];
+    const command = this.sign(order, detached);
+    const givenAt = this.#time.now;
     const result = yield* this.#commit((core, done) =>
       core.submitSigned(command, (answer) => {
         if (answer.status === 'accepted')
@@ -262,7 +263,8 @@ export class Cluster {
     for (const entry of backup.flatMap((one) => toApplicableEntry(one) ?? []))
       size += stateMachine.apply(entry, size).leaves.length;
     const { index: lastIndex, term: lastTerm, time: lastTime } = backup.at(-1) as Entry;
-    const [now, incarnation] = [this.#time.tai(), directoryOf('n1')];
+    const now = this.#time.tai();
+    const incarnation = directoryOf('n1');
     const statement = encodeRecoveryOrder(
       { cluster: clusterId, nonce: this.#prng.bytes(16), expires: taiNs(now + RECOVERY_VALID_FOR) },
       { command: 'recoverCluster', node: 'n1', incarnation, lastIndex, lastTerm, reason: 'fire' },
@@ -308,7 +310,9 @@ export class Cluster {
   }
 
   #boot(id: string, disk = this.#newDisk()): Node {
-    const [time, life, prng] = [this.#time, newLife(), this.#prng.fork()];
+    const time = this.#time;
+    const life = newLife();
+    const prng = this.#prng.fork();
     const { transportFor, applied, measured } = this.#surroundings;
     const core: NodeCore = new NodeCore({
       environment: {

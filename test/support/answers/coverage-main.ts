@@ -7,7 +7,8 @@ const line = new CommandLine('usage: npm run answers:coverage -- [--seeds 100] [
 const { values } = line.read({
   options: { seeds: { type: 'string', default: '100' }, from: { type: 'string', default: '1' } },
 });
-const [from, seeds] = [line.wholeNumber('from', values.from), line.wholeNumber('seeds', values.seeds, 1)];
+const from = line.wholeNumber('from', values.from);
+const seeds = line.wholeNumber('seeds', values.seeds, 1);
 const comparison = new CoverageComparison();
 for (let seed = from; seed < from + seeds; seed++) await comparison.addWorld(seed);
 console.log(comparison.report());

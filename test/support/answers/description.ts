@@ -247,7 +247,8 @@ function describeTsa(
   };
   const faults = traits.faults ?? drawFaults();
   const hasWrongClock = faults.includes('hostClock') || faults.includes('tsaClock');
-  const [isUnprobed, isFlapping] = [faults.includes('unprobedForDays'), faults.includes('manyFailures')];
+  const isUnprobed = faults.includes('unprobedForDays');
+  const isFlapping = faults.includes('manyFailures');
   // Idle time is what a world costs, so few have the default interval of a minute.
   const seconds = prng.chance(0.02) ? 60 : prng.pick(method === 'byToken' ? [5, 8] : [1, 2, 3, 5]);
   const interval = traits.interval ?? (isFlapping ? 2 : seconds) * S;

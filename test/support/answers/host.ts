@@ -177,7 +177,8 @@ export class Host implements AgentHost, Machine {
 
   /** A client's request. @returns null if it is refused */
   *request(): Story<Token | null> {
-    const [{ sdk }, agent] = [this, this.#agent];
+    const { sdk } = this;
+    const agent = this.#agent;
     if (!this.isRunning || !this.servesClients || this.installation.clock.isPaused) return null;
     if (sdk === null) return this.#respond(CLIENT_REQUEST);
     if (agent?.hasGate === false) {
@@ -225,7 +226,8 @@ export class Host implements AgentHost, Machine {
 
   #respond(request: Uint8Array, maker: Token['maker'] = 'tsa'): Token {
     const { time, description } = this.#world;
-    const [reading, { fault }] = [this.#read('tsa'), this];
+    const reading = this.#read('tsa');
+    const { fault } = this;
     // A TSA that writes distributed time is right again as soon as a node has told it of the pause.
     const isOver = fault?.pausedAt !== undefined && time.now - reading < description.limit;
     const response = respond(time, request, this.unit, reading, description);
@@ -233,7 +235,8 @@ export class Host implements AgentHost, Machine {
   }
 
   #readForSdk(): OwnReading {
-    const [{ time }, reading] = [this.#world, this.#read('host')];
+    const { time } = this.#world;
+    const reading = this.#read('host');
     return { tai: time.tai(time.isLeapSecond(reading) ? reading - S : reading), timescale: 'utc' };
   }
 

@@ -14,7 +14,8 @@ export async function compareWithPython(
   samples: readonly Sample[],
   summary: Summary,
 ): Promise<void> {
-  const [python, directory] = [new SecondVerifier(), mkdtempSync(join(tmpdir(), 'taa-answers-'))];
+  const python = new SecondVerifier();
+  const directory = mkdtempSync(join(tmpdir(), 'taa-answers-'));
   const save = (bytes: Uint8Array, name: string | number): string => {
     const path = join(directory, String(name));
     writeFileSync(path, bytes);

@@ -151,7 +151,9 @@ export class Sdk {
 
   /** The check of `recordToken`. @param statesRequest whether the TSA says when the request began @returns null if it refuses the token */
   entryOf({ bytes }: Token, statesRequest: boolean): TokenEntry | null {
-    const [now, { limit }, at] = [this.now(), this.session, this.#installation.clock.mono()];
+    const now = this.now();
+    const { limit } = this.session;
+    const at = this.#installation.clock.mono();
     if (now.state === 'unsynchronised' || limit === null) return null;
     const entry = entryOfFreshToken(bytes, now, limit, { at, requestedAt: statesRequest ? at : undefined });
     return 'code' in entry ? null : entry;

@@ -83,7 +83,8 @@ export function respond(
   const { decimals, accuracyMs, writesLeapSecond } = profile;
   const fields = DerReader.whole(request, Tag.sequence);
   fields.integer();
-  const [imprint, nonce] = [fields.element(Tag.sequence).bytes, fields.element(Tag.integer).bytes];
+  const imprint = fields.element(Tag.sequence).bytes;
+  const nonce = fields.element(Tag.integer).bytes;
   const genTime = encodeGenTime(time.posixNs(reading), decimals);
   const isLeap = time.isLeapSecond(reading);
   if (isLeap && writesLeapSecond) genTime.set(bytesOf('60'), 2 + 'YYYYMMDDhhmm'.length);

@@ -41,7 +41,8 @@ export class ArchivedLog {
   /** Fills the log with records that cost little, because they bypass the state machine. @param bytes of padding in each */
   growTo(size: number, bytes = 0): this {
     const { leaves, now: time, index } = this.tsa.cluster;
-    const [rnd, data] = [Buffer.alloc(16), new Uint8Array(bytes)];
+    const rnd = Buffer.alloc(16);
+    const data = new Uint8Array(bytes);
     while (leaves.length < size) {
       rnd.writeUInt32BE(leaves.length);
       leaves.push(encode({ v: 1, type: 'labItem', ret: 'laboratory', time, index, node: 'n1', rnd, data }));
@@ -51,11 +52,10 @@ export class ArchivedLog {
 
   /** Replaces the subscriber's details. @returns the hash of their body */
   nameSubscriber(name: string): Uint8Array {
-    const [body, bodySalt] = [
-      encodeDetails({ name, language: 'en', contacts: [] }),
-      this.tsa.cluster.random.bytes(16),
-    ];
-    const [replaces, details] = [this.#details, sha256(concat([bodySalt, body]))];
+    const body = encodeDetails({ name, language: 'en', contacts: [] });
+    const bodySalt = this.tsa.cluster.random.bytes(16);
+    const replaces = this.#details;
+    const details = sha256(concat([bodySalt, body]));
     this.tsa.order(
       { command: 'setSubscriber', subscriber: 's-1', replaces, details, again: null },
       { body, bodySalt },

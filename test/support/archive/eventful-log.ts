@@ -42,7 +42,9 @@ function orderAs(
   key: SynchronousSigner,
   order: Order,
 ): void {
-  const [nonce, expires, none] = [cluster.random.bytes(16), taiNs(cluster.now + 60n * S), new Uint8Array(0)];
+  const nonce = cluster.random.bytes(16);
+  const expires = taiNs(cluster.now + 60n * S);
+  const none = new Uint8Array(0);
   const statement = statementOf({ cluster: clusterId, nonce, expires, order });
   const signature = key.signNow(orderToBeSigned(statement));
   const signed = { statement, signature, signer, algorithm: key.algorithm, body: none, bodySalt: none };
@@ -98,7 +100,9 @@ export function logOfVersion8(): ArchivedLog {
     log.audit(1);
     byToken.audit({ offset });
   }
-  const [at, salt, body] = [cluster.now, cluster.random.bytes(16), encodeUnits([outsideUnit.certificate])];
+  const at = cluster.now;
+  const salt = cluster.random.bytes(16);
+  const body = encodeUnits([outsideUnit.certificate]);
   for (const report of [
     { report: 'tokenFault', at, from: at - 60n * S, until: at, offset: -S },
     { report: 'unitReport', at, details: sha256(concat([salt, body])), signerProblem: 'unregistered' },

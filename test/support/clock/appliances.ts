@@ -23,7 +23,8 @@ export function troubleWith(
   leastErrorUs: number,
   seconds: number,
 ): readonly string[] {
-  const [random, leastErrorNs] = [new Random(1), BigInt(leastErrorUs) * NS_PER_US];
+  const random = new Random(1);
+  const leastErrorNs = BigInt(leastErrorUs) * NS_PER_US;
   const profile = tolerantProfile({ ...profiles.leased, coldForNs: 60n * NS_PER_S }, leastErrorNs);
   const reference = { profile: fasterProfile(profile, FASTEST_POLL_NS), leastErrorNs };
   const options = { profile, reference, addresses: APPLIANCES };
@@ -36,7 +37,8 @@ export function troubleWith(
   const trouble = new Set<string>();
   for (let second = 0; second < seconds; second++) {
     for (const [at, { world }] of cluster.all.entries()) {
-      const [server, sign] = [world.server(), at % 2 === 0 ? 1 : -1];
+      const server = world.server();
+      const sign = at % 2 === 0 ? 1 : -1;
       const offs = [behaviour(0, second, random), behaviour(1, second, random)];
       Object.assign(server, { rootDispersion: 0, path: symmetricPath(3_000n, 4_000n) });
       for (const [index, address] of APPLIANCES.entries())

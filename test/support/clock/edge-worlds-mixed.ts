@@ -88,7 +88,8 @@ export function mixedWorld(seed: number, outcome: MixedOutcome): void {
 
 /** All that a clock is told by in one direction or both. */
 function drawPath(draw: Random): { readonly path: SimulatedServer['path']; readonly longest: bigint } {
-  const [there, back] = [draw.ns(100_000n, 15n * NS_PER_MS), draw.ns(100_000n, 15n * NS_PER_MS)];
+  const there = draw.ns(100_000n, 15n * NS_PER_MS);
+  const back = draw.ns(100_000n, 15n * NS_PER_MS);
   const jitter = draw.ns(0n, 2n * NS_PER_MS);
   return {
     path: (random) => ({ there: there + random.ns(0n, jitter), back: back + random.ns(0n, jitter) }),
@@ -134,8 +135,10 @@ class TroubledWorld {
 
   /** Within ±45 ppm all the time, and within ±6 ppm of wherever it is found: temperature in waves, ageing in one direction. */
   #oscillate(): void {
-    const [base, wave] = [this.#draw.ns(-38_000n, 38_000n), this.#draw.ns(0n, 5_000n)];
-    const [period, ageing] = [20 + 200 * this.#draw.unit(), this.#draw.ns(-10n, 10n)];
+    const base = this.#draw.ns(-38_000n, 38_000n);
+    const wave = this.#draw.ns(0n, 5_000n);
+    const period = 20 + 200 * this.#draw.unit();
+    const ageing = this.#draw.ns(-10n, 10n);
     const begun = this.#world.mono;
     const follow = (): void => {
       const seconds = Number(this.#world.mono - begun) / 1e9;
@@ -223,7 +226,8 @@ class TroubledWorld {
   }
 
   #trouble(kind: Trouble): void {
-    const [draw, world] = [this.#draw, this.#world];
+    const draw = this.#draw;
+    const world = this.#world;
     const reference = world.server();
     const monitor = this.#monitors.length === 0 ? null : world.server(draw.pick(this.#monitors));
     this.#outcome.troubles[kind]++;

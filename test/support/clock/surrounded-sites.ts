@@ -103,7 +103,8 @@ export class SurroundedSites {
     const { around } = this;
     const { path } = world.server();
     world.server().path = (random) => {
-      const [{ there, back }, detour] = [path(random), around.detours[name]];
+      const { there, back } = path(random);
+      const detour = around.detours[name];
       return { there: there + detour.there, back: back + detour.back };
     };
     world.send = (source, address) => {

@@ -136,7 +136,8 @@ export class ThreeSites<Each extends SimulatedSite> {
     for (const peer of SITES.filter((name) => name !== from && this.sites[name].isRunning)) {
       const asked = this.sites[peer];
       const least = (BigInt(Math.abs(ROUND_TRIPS_MS[from] - ROUND_TRIPS_MS[peer])) * NS_PER_MS) / 2n;
-      const [there, back] = [least + random.ns(0n, NS_PER_MS), least + random.ns(0n, NS_PER_MS)];
+      const there = least + random.ns(0n, NS_PER_MS);
+      const back = least + random.ns(0n, NS_PER_MS);
       // A paused machine does not answer. Its count would seem to go back, as after a reboot.
       if (asked.world.truth > truth + there + NS_PER_MS) continue;
       const { discipline, mono } = asked.world;

@@ -133,7 +133,8 @@ export const blockedWorker: Alteration = {
 };
 
 /** The offsets of reports that bring out one of the `plantedBugs`. */
-export const [IN_APPLY, IN_SESSION] = [666n, 667n];
+export const IN_APPLY = 666n;
+export const IN_SESSION = 667n;
 
 const plant = (file: string, before: string, condition = 'true'): Alteration => ({
   file: `src/${file}.js`,

@@ -72,7 +72,8 @@ function rootOf(leaves: readonly Uint8Array[]): Uint8Array {
   while (row.length > 1) {
     const next: Uint8Array[] = [];
     for (let i = 0; i < row.length; i += 2) {
-      const [left, right] = [row[i] as Uint8Array, row[i + 1]];
+      const left = row[i] as Uint8Array;
+      const right = row[i + 1];
       next.push(right === undefined ? left : nodeHash(left, right));
     }
     row = next;

@@ -141,10 +141,8 @@ export class LostSites {
 
   /** Leaves the signed file `recovery.taa` at the survivor. */
   async orderRecovery(survivor = SURVIVOR, cosigner = 'osaka'): Promise<void> {
-    const [outline, file] = [
-      this.at('nodes', survivor, 'outline.yaml'),
-      this.at('nodes', survivor, 'recovery.taa'),
-    ];
+    const outline = this.at('nodes', survivor, 'outline.yaml');
+    const file = this.at('nodes', survivor, 'recovery.taa');
     await this.type(survivor, 'rm -f recovery.taa\ntaad recover --config taad.yaml > outline.yaml');
     await this.taactl('recovery', 'order', outline, '--reason', 'flood', '--out', file);
     for (const member of [survivor, cosigner])

@@ -17,7 +17,8 @@ const stolenMs = (): number[] =>
 
 /** @returns whether the host took a processor away for so long during `action` that an election proves nothing */
 export async function isPausedDuring(action: () => Promise<void>): Promise<boolean> {
-  let [last, isPaused] = [stolenMs(), false];
+  let last = stolenMs();
+  let isPaused = false;
   const sample = (): void => {
     const now = stolenMs();
     isPaused ||= now.some((ms, cpu) => ms - (last[cpu] ?? ms) >= LONG_PAUSE_MS);

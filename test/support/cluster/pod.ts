@@ -75,7 +75,8 @@ export interface Image {
 
 /** By the name that the manifest has for it. umoci checks every hash. */
 export function unpackImage(archive: string, directory: string): Image {
-  const [layout, bundle] = [join(directory, 'layout'), join(directory, 'bundle')];
+  const layout = join(directory, 'layout');
+  const bundle = join(directory, 'bundle');
   const json = (...path: readonly string[]): unknown => JSON.parse(readFileSync(join(...path), 'utf8'));
   mkdirSync(layout, { recursive: true });
   execFileSync('tar', ['-xf', archive, '-C', layout]);

@@ -156,7 +156,8 @@ export class Newcomer {
     const { directory, elsewhere } = this.#places;
     const staying = elsewhere === directory ? [...stays, needsSecondVolume] : stays;
     for (let rounds = 0; ; rounds++) {
-      let [tasks, open]: [readonly Task[], readonly string[]] = [[], []];
+      let tasks: readonly Task[] = [];
+      let open: readonly string[] = [];
       const isNew = (finding: string): boolean => open.includes(finding) && !this.#seen.has(finding);
       await until('the table to show what was done', async () => {
         const { out, err } = await this.as()('compliance', 'status');

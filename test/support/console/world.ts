@@ -33,7 +33,8 @@ export async function nodeOf(t: ExecutionContext, world: TwoSubscribers, name = 
   const { stateMachine } = world.cluster;
   world.stand(node);
   const { admin } = node.backend;
-  const [refuse, clients] = [node.refuse, admin.clients.bind(admin)];
+  const refuse = node.refuse;
+  const clients = admin.clients.bind(admin);
   // The state machine knows the subscriber's person; the others have only their certificates.
   node.refuse = (caller, acts) => (caller.role === 'subscriber' ? refuse(caller, acts) : null);
   node.reading = world.cluster.now;

@@ -97,7 +97,8 @@ function recordEverySecond(client: TsaClient): void {
     const { recorded } = client.tokenLog();
     work.recordedTokens += recorded - reported;
     reported = recorded;
-    const [at, now] = [process.hrtime.bigint(), client.now()];
+    const at = process.hrtime.bigint();
+    const now = client.now();
     if (!client.state().interlock.open || now.state === 'unsynchronised') return;
     const check = { at, time: now.best, limit: client.limit() ?? 1n };
     client

@@ -60,7 +60,8 @@ function untruths(truth: Truth, { firstLine, table, text, exitCode }: Reading): 
   const states = Object.values(truth.nodes);
   const areAll = (...allowed: readonly string[]): boolean => states.every((state) => allowed.includes(state));
   const isOutage = outages.some(([pattern]) => pattern.test(firstLine));
-  const [served, lapsed] = [countOf(truth, 'served'), lapsedIn(truth)];
+  const served = countOf(truth, 'served');
+  const lapsed = lapsedIn(truth);
   const isNoneServed = truth.areListed && served === 0 && lapsed > 0;
   return [
     isNoneServed && !isOutage && 'no TSA is served, but the service is said to run',
@@ -113,7 +114,8 @@ export function checkSituations(count: number): {
   faults: readonly string[];
   firstLines: ReadonlySet<string>;
 } {
-  const [faults, firstLines] = [[] as string[], new Set<string>()];
+  const faults = [] as string[];
+  const firstLines = new Set<string>();
   for (let seed = 0; seed < count; seed += 1) {
     const truth = truthOf(seed);
     const observed = observationsOf(truth);

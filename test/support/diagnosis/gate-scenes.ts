@@ -74,7 +74,8 @@ class Stage {
         throw new Error(`${situation}: ${expected} interlocks did not stay open`);
       const gates = this.#gates;
       if (performance.now() - Math.max(begun, gates.since) < AGREE_AFTER_MS) continue;
-      const [status, doctor] = [await taactl('status'), await taactl('doctor')];
+      const status = await taactl('status');
+      const doctor = await taactl('doctor');
       if (gates !== this.#gates || LATE_ANSWER.test(status.out + doctor.out + status.err + doctor.err))
         continue;
       const open = gates.open.filter(Boolean).length;

@@ -63,7 +63,8 @@ export function pagedLog({ tsa }: RecordingScene): LogSource & Pick<LogReader, '
 
 /** As `taactl coverage publish` writes it. */
 export async function hourlyFileOf(scene: RecordingScene): Promise<Uint8Array> {
-  const [log, { tsa, read }] = [pagedLog(scene), scene];
+  const log = pagedLog(scene);
+  const { tsa, read } = scene;
   const file = await listFileOfHour(
     log,
     tsa.device,

@@ -183,7 +183,8 @@ export class AuditedDevice {
   }
 
   sendReport(report: DeviceReport): void {
-    const [{ cluster, device }, none] = [this, new Uint8Array(0)];
+    const { cluster, device } = this;
+    const none = new Uint8Array(0);
     const statement = encodeDeviceReport(clusterId, device, report);
     const signature = this.key.signNow(statement);
     const step = cluster.propose('n1', {
@@ -238,7 +239,8 @@ export class AuditedDevice {
   /** Take it before any change of the members. @returns puts the log back to where it is now */
   backup(): () => void {
     const { cluster } = this;
-    const [steps, now] = [[...cluster.steps], cluster.now];
+    const steps = [...cluster.steps];
+    const now = cluster.now;
     return () => {
       const { authority: stateMachine, leaves } = bootstrapStateMachine(cluster.genesis, cluster.deps);
       Object.assign(cluster, { stateMachine, leaves: [...leaves], index: 0, steps: [] });

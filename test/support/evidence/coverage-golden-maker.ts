@@ -8,7 +8,8 @@ import { optIn, publishedEvidence } from './coverage.js';
 import { fixture } from './fixtures.js';
 import { makeToken, unitCertificate } from './token-maker.js';
 
-const [tsa, key] = [new AuditedDevice(8), generateKey('ecdsa-p256')];
+const tsa = new AuditedDevice(8);
+const key = generateKey('ecdsa-p256');
 tsa.units([unitCertificate(key)]);
 optIn(tsa);
 // Read as UTC, this is 37 s after the audit.

@@ -51,7 +51,8 @@ export async function recordDueDays(tsa: AuditedDevice): Promise<void> {
 
 /** As `taactl service export-final` makes them. @param evidenceFile null for a TSA without public evidence */
 export async function gapProofsOf(tsa: AuditedDevice, evidenceFile: Uint8Array | null, maxBytes = Infinity) {
-  const [doubts, { cluster, device, genesisFile }] = [await tsa.doubtsFile(), tsa];
+  const doubts = await tsa.doubtsFile();
+  const { cluster, device, genesisFile } = tsa;
   const log = {
     ...tsa.log(),
     stateMachine: cluster.stateMachine,
@@ -60,7 +61,8 @@ export async function gapProofsOf(tsa: AuditedDevice, evidenceFile: Uint8Array |
   };
   const evidence = evidenceFile && verifyEvidenceFile(evidenceFile, tsa.trust, nodeVerifier);
   if (evidence?.ok === false) throw new Error(evidence.message);
-  const [source, proofs] = [directorySource(log, { device, identity: device }), [] as Uint8Array[]];
+  const source = directorySource(log, { device, identity: device });
+  const proofs = [] as Uint8Array[];
   const counts = await makeGapProofs(
     { log, source, evidence, doubts: new Map([[device, doubts]]), maxBytes },
     async (proof) => void proofs.push(proof),

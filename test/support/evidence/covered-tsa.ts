@@ -27,7 +27,8 @@ export async function coveredTsa(folder: string): Promise<CoveredTsa> {
     tsa.wait(MINUTE);
     tsa.audit();
   }
-  const [evidence, genesis] = [join(folder, 'tsa.evidence'), join(folder, 'genesis')];
+  const evidence = join(folder, 'tsa.evidence');
+  const genesis = join(folder, 'genesis');
   writeFileSync(evidence, await publishedEvidence(tsa));
   writeFileSync(genesis, tsa.genesisFile);
   return {

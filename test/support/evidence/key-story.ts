@@ -80,7 +80,8 @@ export class KeyStory extends WrongClockStory {
   /** The order of `taactl doubt enter`. */
   async entering(): Promise<Order<'enterDoubts'> | null> {
     const { genesis, cluster } = this.source;
-    const [log, size] = [this.source.log(), cluster.leaves.length];
+    const log = this.source.log();
+    const size = cluster.leaves.length;
     const found = await doubtsFromLog(log, size, genesis.members, () => undefined);
     return orderToEnter(found, size, await missingClockHistory(log, found, genesis));
   }

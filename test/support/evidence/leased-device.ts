@@ -45,11 +45,9 @@ export function measure(
 ): void {
   const { cluster, device, key } = tsa;
   tsa.wait(10n * S);
-  const [t1, t4, read] = [
-    taiNs(cluster.now - delay - roundTrip),
-    taiNs(cluster.now - delay),
-    taiNs(cluster.now - delay - (roundTrip - 2n * MS) / 2n + BigInt(error) * S),
-  ];
+  const t1 = taiNs(cluster.now - delay - roundTrip);
+  const t4 = taiNs(cluster.now - delay);
+  const read = taiNs(cluster.now - delay - (roundTrip - 2n * MS) / 2n + BigInt(error) * S);
   const unsigned = {
     ...factsOf(device, node, cluster.index, 0n, node),
     samples: [{ t1, t2: read, t3: read, t4 }],

@@ -111,7 +111,9 @@ export class LongLog extends TwoSubscribers {
     const doubts = new Map<string, Uint8Array>();
     for (const { id } of this.cluster.stateMachine.devices()) doubts.set(id, await this.doubtsFile(id));
     const { node, servers, metrics } = await startFake(t as ExecutionContext);
-    const [{ backend }, size, { genesisFile }] = [node, this.cluster.leaves.length, this];
+    const { backend } = node;
+    const size = this.cluster.leaves.length;
+    const { genesisFile } = this;
     const used = { calls: 0, files: 0 };
     const segments = this.#segments(otherType, () => (used.files += 1));
     this.stand(node);

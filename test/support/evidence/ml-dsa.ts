@@ -36,7 +36,8 @@ export function resigned(
   set: MlDsaSet,
   changes: Partial<TokenSigning> = {},
 ): Uint8Array {
-  const [token, { der, issuer, serial }] = [readToken(response), mlDsaUnit(set)];
+  const token = readToken(response);
+  const { der, issuer, serial } = mlDsaUnit(set);
   if ('fault' in token) throw new Error(token.en);
   return signToken(token.info, {
     hash: { name: 'sha512', oid: oids.sha512 },

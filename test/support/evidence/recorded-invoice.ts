@@ -22,11 +22,10 @@ export async function recordedInvoice(
   isAnchored = false,
   kind: 'plain' | 'confirmed' = 'plain',
 ) {
-  const [scene, unit] = [
-    new RecordingScene(version),
-    createUnit('Recording TSA', { notBefore: 1e9, notAfter: 4e9 }),
-  ];
-  const [{ tsa }, posixNs] = [scene, BigInt(scene.read.seconds) * NS_PER_S];
+  const scene = new RecordingScene(version);
+  const unit = createUnit('Recording TSA', { notBefore: 1e9, notAfter: 4e9 });
+  const { tsa } = scene;
+  const posixNs = BigInt(scene.read.seconds) * NS_PER_S;
   const spki = readUnitCertificate(unit.certificate)?.spki ?? unit.certificate;
   tsa.units([unit.certificate], [sha256(spki)]);
   const ask = (request: Uint8Array): Uint8Array =>
@@ -36,10 +35,8 @@ export async function recordedInvoice(
     return join(directory, name);
   };
   for (const folder of ['site', 'invoices']) mkdirSync(join(directory, folder), { recursive: true });
-  const [forged, genuine] = [
-    write('forged.pdf', await stampedPdf(ask, 'forged')),
-    write('invoices/genuine.pdf', await stampedPdf(ask)),
-  ];
+  const forged = write('forged.pdf', await stampedPdf(ask, 'forged'));
+  const genuine = write('invoices/genuine.pdf', await stampedPdf(ask));
   scene.pass(-30).at(10).recordTokens([scene.token], kind);
   scene.pass(30);
   if (reasonOfStop !== undefined)

@@ -281,10 +281,8 @@ export const recordStories: Readonly<Record<string, Story>> = {
     null,
     /not on record/,
     (scene) => {
-      const [stranger, key] = [
-        new AuditedDevice(SUPPORTED_VERSION, LEASE, scene.unrecorded().tsa.keyed, 'stranger'),
-        generateKey('ecdsa-p256'),
-      ];
+      const stranger = new AuditedDevice(SUPPORTED_VERSION, LEASE, scene.unrecorded().tsa.keyed, 'stranger');
+      const key = generateKey('ecdsa-p256');
       stranger.interlock = GATE;
       stranger.units([unitCertificate(key)], [sha256(spkiOf(key))]);
       stranger.audit();
@@ -635,7 +633,8 @@ export async function filesAroundSettlement(scene: RecordingScene) {
   const doubtsAt = (seconds: number): Promise<Uint8Array[]> =>
     Promise.all(scene.hosts.map((host) => scene.at(seconds, host).doubtsFile()));
   scene.pass(-30, 30);
-  const [early, inTime] = [await doubtsAt(2 * 86_400 - 10), await doubtsAt(2 * 86_400 + 10)];
+  const early = await doubtsAt(2 * 86_400 - 10);
+  const inTime = await doubtsAt(2 * 86_400 + 10);
   const brackets = (await scene.idle(1).fetch()).files.filter((file) => kindOfEvidence(file) !== 'doubts');
   return { brackets, early, inTime };
 }

@@ -318,7 +318,8 @@ const ofPairs: Readonly<Record<string, Story>> = {
 };
 
 const validity = { notBefore: 1_700_000_000, notAfter: 2_100_000_000 };
-const [own, other] = [createUnit('Unit 1', validity), createUnit('Unit 2', validity)];
+const own = createUnit('Unit 1', validity);
+const other = createUnit('Unit 2', validity);
 
 /** A TSA with two units behind its URL. `own` signed the token. */
 const byToken =
@@ -377,7 +378,8 @@ export function sceneOf(
   title: string,
   tsa = new AuditedDevice(ofVersion8.has(title) ? 8 : undefined),
 ): Scene {
-  const [scene, story] = [new Scene(tsa), tokenStories[title]];
+  const scene = new Scene(tsa);
+  const story = tokenStories[title];
   if (story === undefined) throw new Error(`there is no story "${title}"`);
   story[2](scene);
   return scene.idle(3);

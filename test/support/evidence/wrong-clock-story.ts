@@ -105,7 +105,8 @@ export function faultsOfLog({ cluster, genesis }: AuditedDevice, leaves = cluste
 }
 
 export function sendReport({ cluster, device, key }: AuditedDevice, report: DeviceReport): void {
-  const [statement, none] = [encodeDeviceReport(clusterId, device, report), new Uint8Array(0)];
+  const statement = encodeDeviceReport(clusterId, device, report);
+  const none = new Uint8Array(0);
   const step = cluster.propose('n1', {
     kind: 'deviceReport',
     device,

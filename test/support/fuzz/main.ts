@@ -24,7 +24,9 @@ const seed = line.wholeNumber('seed', values.seed);
 const stranger = names.find((name) => targets.every((target) => target.name !== name));
 if (stranger !== undefined) line.refuse(`there is no parser ${stranger}`);
 
-let [parsers, inputs, failures] = [0, 0, 0];
+let parsers = 0;
+let inputs = 0;
+let failures = 0;
 for (const target of targets) {
   if (names.length > 0 && !names.includes(target.name)) continue;
   const report = await fuzz(target, most, seed);

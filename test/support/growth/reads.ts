@@ -63,10 +63,8 @@ export const actions: readonly string[] = [
 ];
 
 const device = '$DEVICE';
-const [moment, token] = [
-  { device, at: '$AT' },
-  { device, token: '$TOKEN' },
-];
+const moment = { device, at: '$AT' };
+const token = { device, token: '$TOKEN' };
 
 /** @param end of the hour that the charts show, in POSIX ms */
 export const sweptRoutes = (end: number): Readonly<Record<string, object>> => ({

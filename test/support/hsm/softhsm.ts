@@ -40,7 +40,8 @@ export class SoftHsm {
     const pins = ['--pin', pin, '--so-pin', randomBytes(8).toString('hex')];
     execFileSync('softhsm2-util', ['--init-token', '--free', '--label', label, ...pins]);
     const name = readdirSync(this.tokens).find((each) => !before.includes(each)) ?? '';
-    const [plugged, unplugged] = [join(this.tokens, name), join(this.#directory, name)];
+    const plugged = join(this.tokens, name);
+    const unplugged = join(this.#directory, name);
     const pinFile = join(this.#directory, `${label}.pin`);
     writeFileSync(pinFile, `${pin}\n`, { mode: 0o600 });
     return {

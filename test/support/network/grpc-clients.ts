@@ -90,7 +90,8 @@ export const tsaSession: ClientKind = {
   connections: 1,
   middle: 8_000,
   async start(scene) {
-    const [world, node] = [new RealCluster(), fakeNode()];
+    const world = new RealCluster();
+    const node = fakeNode();
     world.auditsUpTo = 5;
     Object.assign(node.backend, { sessions: world.host('n1') });
     await serve(scene, 'clients', node, world.material('node', 'n1'));
@@ -118,7 +119,8 @@ const tsaReport: ClientKind = {
   name: 'the SDK’s download of a report',
   connections: 1,
   async start(scene) {
-    const [world, node] = [worldWithReport(scene.bytes), fakeNode()];
+    const world = worldWithReport(scene.bytes);
+    const node = fakeNode();
     world.stand(node);
     await serve(scene, 'clients', node, world.material('node', 'n1'));
     const tsa = connect({
@@ -257,7 +259,8 @@ export async function startLanes(
     onEvent: (event) => event.kind === 'subscribed' && onSubscribed(event.lane, sender),
   });
   await serve(scene, 'peers', fakeNode(), tls, sender);
-  const [events, received]: [PeerEvent[], number[]] = [[], []];
+  const events: PeerEvent[] = [];
+  const received: number[] = [];
   const receiver = createPeerNetwork({
     ...{ ...ids, node: 'n2', peers: [{ node: 'n1', ...scene.address }], tls: cluster.material('node', 'n2') },
     onEvent: (event) => events.push(event),

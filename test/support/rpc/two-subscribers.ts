@@ -64,7 +64,8 @@ export class TwoSubscribers extends AuditedDevice {
 
   /** Made by n1 and, unless `confirmer` is null, confirmed. @returns the hash of its document */
   report(subscriber: string, file: Uint8Array, number = 1, confirmer: string | null = 'n2'): Uint8Array {
-    const [hash, document] = [sha256(file), this.#keep(file)];
+    const hash = sha256(file);
+    const document = this.#keep(file);
     const name = { subscriber, month: parseMonth(MONTH) ?? 0, number, hash };
     const size = this.cluster.leaves.length;
     const made = this.cluster.propose('n1', { kind: 'report', ...name, says: hash, size, document });

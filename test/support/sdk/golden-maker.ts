@@ -21,7 +21,8 @@ async function proven(type: string) {
   return { index, ...(await log.inclusionProof(index, size)) };
 }
 
-const [report, confirmation] = [await proven('report'), await proven('reportConfirmed')];
+const report = await proven('report');
+const confirmation = await proven('reportConfirmed');
 const files = {
   'report-genesis.cbor': world.genesisFile,
   'report.cbor': file,

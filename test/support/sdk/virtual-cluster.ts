@@ -46,7 +46,9 @@ export const CLUSTER = 'taa.test';
 const EPOCH_TAI = 1_795_000_000n * S;
 const PROBES = 3;
 /** How a real node treats a slow client (src/node/core/sessions/client-measurement.ts). */
-const [MAX_PROBES, BUSY_PAUSE, ANSWER_DEADLINE] = [32, 200n * MS, 2n * S];
+const MAX_PROBES = 32;
+const BUSY_PAUSE = 200n * MS;
+const ANSWER_DEADLINE = 2n * S;
 /** After this long, gRPC gives up a silent connection, or an attempt to connect. */
 const SILENCE_LIMIT = 16n * S;
 const none = new Uint8Array(0);
@@ -260,7 +262,8 @@ export class VirtualNode {
   /** Carries a message of a session. Like TCP, it keeps the order when the latency falls. */
   carry(direction: 'toNode' | 'toClient', arrive: () => void): void {
     const { scheduler } = this.#cluster;
-    const [unhindered, last] = [scheduler.now + this.latency, this.#lastArrival[direction]];
+    const unhindered = scheduler.now + this.latency;
+    const last = this.#lastArrival[direction];
     this.#lastArrival[direction] = unhindered > last ? unhindered : last;
     scheduler.after(this.#lastArrival[direction] - scheduler.now, arrive);
   }

@@ -308,7 +308,8 @@ export const PATIENT_CRASH = 1000;
 function drawPatientCrash(prng: Prng, nodes: number): readonly Fault[] {
   if (!prng.chance(0.5)) return [];
   const on = prng.between(0, nodes - 1);
-  const [at, ms] = [prng.between(700, 1100), prng.between(100, 1200)];
+  const at = prng.between(700, 1100);
+  const ms = prng.between(100, 1200);
   return [{ kind: 'crashAt', at, on, ms, point: prng.pick(seldomReached), nth: 1, number: PATIENT_CRASH }];
 }
 

@@ -52,7 +52,8 @@ export class OutageCluster {
   readonly #reference = new Reference(this.#scheduler);
 
   constructor({ seed, taaStopMs, hasStandards, interval }: OutageSetup) {
-    const [scheduler, prng] = [this.#scheduler, new Prng(seed)];
+    const scheduler = this.#scheduler;
+    const prng = new Prng(seed);
     const born = makeGenesis(3, 'peers', SUPPORTED_VERSION);
     const limits = [
       ['taaAlarm', (taaStopMs * MS) / 2],

@@ -113,9 +113,11 @@ export class RandomCommands {
   #aboutDoubts(device: string): Command {
     const random = this.#random;
     const { doubts } = this.#cluster.stateMachine.doubts();
-    const [since, until] = [taiNs(START), taiNs(this.#cluster.now)];
+    const since = taiNs(START);
+    const until = taiNs(this.#cluster.now);
     const known = doubts.length === 0 ? null : random.pick(doubts);
-    const [doubt, reason] = [known?.id ?? 0, 'test'];
+    const doubt = known?.id ?? 0;
+    const reason = 'test';
     const uses = { units: [device], node: random.pick([null, ...nodes]), retired: until };
     const entered = known === null ? [] : [{ ...known, id: random.below(doubt), amendment: null }];
     const order = random.pick<Order | null>([

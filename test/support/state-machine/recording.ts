@@ -37,7 +37,8 @@ export function registerUnits(
   units: readonly Uint8Array[],
   recording?: readonly Uint8Array[],
 ): Step {
-  const [body, bodySalt] = [encodeUnits(units), cluster.random.bytes(16)];
+  const body = encodeUnits(units);
+  const bodySalt = cluster.random.bytes(16);
   const replaces = cluster.stateMachine.device(device)?.standing?.units ?? null;
   const order = {
     device,

@@ -150,7 +150,8 @@ export class TokenAuditedDevice {
     const { cluster, device } = this;
     const { lastSequence: request = 0, tokenAudit } = cluster.stateMachine.device(device) ?? {};
     const names = { device, session: tokenAudit?.session ?? new Uint8Array(16), request, run: runOf(node) };
-    const [seed, none] = [cluster.random.bytes(16), new Uint8Array(0)];
+    const seed = cluster.random.bytes(16);
+    const none = new Uint8Array(0);
     return {
       facts: {
         ...factsOf(device, '', request, 0n, node),

@@ -113,7 +113,9 @@ function withArguments(
   words: readonly string[],
 ): Pick<NamedCommand, 'args' | 'isWhole'> {
   const args = [...name];
-  let [given, hasValue, hasMoreFlags] = [0, false, false];
+  let given = 0;
+  let hasValue = false;
+  let hasMoreFlags = false;
   for (const [at, word] of words.entries()) {
     const flag = [...options, ...program.options].find(
       ({ name, value }) => value !== null && words[at - 1] === `--${name}`,

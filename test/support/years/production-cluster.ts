@@ -78,10 +78,8 @@ export class ProductionCluster {
     options: ClusterOptions = {},
   ): Promise<ProductionCluster> {
     const build = alteredBuild([promptRenewal]);
-    const [reference, tsa] = [
-      await startReferenceServer(),
-      options.sharing?.cluster.tsa ?? (await startTimeStampServer()),
-    ];
+    const reference = await startReferenceServer();
+    const tsa = options.sharing?.cluster.tsa ?? (await startTimeStampServer());
     const cluster = new ProductionCluster(directoryFor(t, 'taa-years-'), reference, tsa);
     t.teardown(async () => {
       await Promise.all([cluster.stop(), reference.stop(), tsa.close()]);

@@ -109,7 +109,8 @@ type Listed = Pick<VerifiedDoubts, 'device' | 'doubts' | 'asOf' | 'complete' | '
 function decodeDoubts(file: Uint8Array): Listed {
   const { record, common, own } = decodeDoubtsFile(file);
   const root = readDoubtRootRecord(record.leaf);
-  const [everybody, { device, doubts }] = [decodeDoubtList(common.leaf), decodeDoubtList(own.leaf)];
+  const everybody = decodeDoubtList(common.leaf);
+  const { device, doubts } = decodeDoubtList(own.leaf);
   if (root === null || device === null)
     throw new CborError('outOfRange', 'doubts', 'it lacks its record or the list of a device');
   const all = [...everybody.doubts, ...doubts].sort((a, b) => a.id - b.id);
@@ -176,7 +177,8 @@ function describeExcerpt(
 
 function describeRecord({ leaf, index }: ProvenLeaf, leapTable: LeapTable) {
   const time = commonOf(recordOf(leaf)).time ?? null;
-  const [measured, restriction] = [readMeasurementRecord(leaf), readRestriction(leaf, index)];
+  const measured = readMeasurementRecord(leaf);
+  const restriction = readRestriction(leaf, index);
   const summary = measured
     ? `audit ${measured.sequence} of ${measured.device}, verdict ${measured.judgement.verdict}`
     : restriction
@@ -191,7 +193,8 @@ function describeRecord({ leaf, index }: ProvenLeaf, leapTable: LeapTable) {
 
 function summariseState(leaf: Uint8Array): string {
   const record = recordOf(leaf) ?? new Map<string, never>();
-  const [deviceState, acknowledged] = [readDeviceState(record, 0), readStopAcknowledgement(record)];
+  const deviceState = readDeviceState(record, 0);
+  const acknowledged = readStopAcknowledgement(record);
   if (acknowledged !== null) return `acknowledgement of the stop in record ${acknowledged.order}`;
   if (deviceState === null) return 'a record that does not belong into a bracket';
   return [

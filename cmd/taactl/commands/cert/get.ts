@@ -196,7 +196,8 @@ async function getReceipt(flags: GetFlags, session: Session, sequence: number): 
 }
 
 async function getBracket(flags: GetFlags, session: Session, asked: Asked): Promise<void> {
-  const [file, anchorsFile] = [`${flags.out}.bracket`, `${flags.out}.anchors`];
+  const file = `${flags.out}.bracket`;
+  const anchorsFile = `${flags.out}.anchors`;
   requireNew(flags.tsaRoots === undefined ? [file] : [file, anchorsFile]);
   const question = readMomentQuery(asked);
   if ('ok' in question) {

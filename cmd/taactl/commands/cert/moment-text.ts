@@ -85,7 +85,8 @@ export function printAnswer(
   printFirstLine(session, flags, words);
   const width = terminalWidth(session, flags);
   const { language } = flags;
-  const [reasons, details] = [lineFields(words.lines, language), withNamesIn(language, fields)];
+  const reasons = lineFields(words.lines, language);
+  const details = withNamesIn(language, fields);
   const heading = language === 'ja' ? '詳細 ---' : 'Details ';
   print(session, flags, { ...document, summary: firstLine(words, language) }, () =>
     width === null
@@ -111,10 +112,8 @@ export const methodFields = ({ tokenAudit, legs }: TimeAuditStatement): Fields =
 
 export function auditText(statement: TimeAuditStatement, language: Language = 'en'): string {
   const { sequence, audited, measuredAt, auditor, result, limits } = statement;
-  const [offset, limit] = [
-    `[${formatNs(result.low, true)}, ${formatNs(result.high, true)}]`,
-    formatNs(limits.offset),
-  ];
+  const offset = `[${formatNs(result.low, true)}, ${formatNs(result.high, true)}]`;
+  const limit = formatNs(limits.offset);
   return language === 'ja'
     ? `${audited.device} の監査 ${sequence}。${measuredAt.utc} に ${auditor.node} が測定。TSA - UTC は ${offset}、許容範囲は ${limit}`
     : `${sequence} of ${audited.device}, measured ${measuredAt.utc} by ${auditor.node}: TSA - UTC in ${offset}, limit ${limit}`;

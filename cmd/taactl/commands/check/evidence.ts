@@ -65,7 +65,8 @@ export async function withEvidence(
 ): Promise<void> {
   const { evidence: named = [], dataDir: directories = [] } = flags;
   const resolved = resolveFlags(globalFlagsOf(flags), session);
-  const [hasCluster, isNamed] = [resolved.endpoints !== undefined, named.length + directories.length > 0];
+  const hasCluster = resolved.endpoints !== undefined;
+  const isNamed = named.length + directories.length > 0;
   const roots =
     flags.tsaRoots === undefined
       ? undefined
@@ -142,12 +143,14 @@ class Sources {
   }
 
   async open(found: readonly DocumentFile[], cluster?: OpenLog): Promise<Evidence & ProofSource> {
-    const [files, logs] = [this.#files, [...this.#logs, ...(cluster ? [cluster] : [])]];
+    const files = this.#files;
+    const logs = [...this.#logs, ...(cluster ? [cluster] : [])];
     for (const file of found) await files.add(file);
     for (const log of logs) if (!this.#geneses.some((one) => isOf(log, one))) this.#refuseLog(log);
     const demand = this.#outsideDateRoots && new OutsideDateDemand(this.#outsideDateRoots, this.#now);
     const taas = this.#pools.all.map((pool, i) => {
-      const [own, log] = [files.of(pool), this.#logOf(i, logs)];
+      const own = files.of(pool);
+      const log = this.#logOf(i, logs);
       if (log === undefined) return own;
       return withLog(own, pool, log, found.length > 0 || this.#withNamedFile.has(pool), demand);
     });

@@ -146,7 +146,8 @@ export async function prepareAddition(
   connected: ClusterAccess,
   added: Units,
 ): Promise<PreparedUnitsChange> {
-  const [warn, keys] = [warnerOf(session), unitKeysOf(added)];
+  const warn = warnerOf(session);
+  const keys = unitKeysOf(added);
   const client = await lookUpDevice(connected, flags.device);
   const change = await prepareUnitsChange(connected, client.device, (known) => withUnits(known, added));
   if (flags.recordTokens) {

@@ -223,7 +223,8 @@ const lengthOf = (ns: string): string => (ns === '-1' ? '-' : formatMs(BigInt(ns
 /** Middle and half-width of the interval that contains the difference. */
 function differenceOf(peer: GetClockResponse__Output['clockPeers'][number]): string {
   if (!peer.compared) return '-';
-  const [low, high] = [BigInt(peer.differenceLowNs), BigInt(peer.differenceHighNs)];
+  const low = BigInt(peer.differenceLowNs);
+  const high = BigInt(peer.differenceHighNs);
   return `${formatMs((low + high) / 2n, true)} ±${formatMs((high - low + 1n) / 2n)}`;
 }
 

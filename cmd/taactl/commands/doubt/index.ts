@@ -193,7 +193,8 @@ const add = command(
       throw usageError('give either --device or --faulty-node');
     return submitOrder(flags, session, async ({ connection }): Promise<Order> => {
       const leap = await approvedLeapTable(connection);
-      const [since, until] = [parsePeriodBound('--since', flags.since, leap), parseEnd(flags.until, leap)];
+      const since = parsePeriodBound('--since', flags.since, leap);
+      const until = parseEnd(flags.until, leap);
       if (since > until) throw usageError('--until is before --since');
       return {
         command: 'addDoubt',
@@ -324,7 +325,8 @@ const enter = command(
     }));
     const commandFor = ({ device, finding, leaf, since, until }: EarlierWrongTimes): string =>
       `taactl doubt add --device ${device} --since ${formatUtc(since, leap)} --until ${formatEnd(until, leap)} --reason '${finding} at leaf ${leaf}'`;
-    const [toAdd, candidates] = [earlier.byToken.map(commandFor), earlier.withLease.map(commandFor)];
+    const toAdd = earlier.byToken.map(commandFor);
+    const candidates = earlier.withLease.map(commandFor);
     if (next === null && toAdd.length + candidates.length > 0) {
       // A candidate may rightly stay as it is for ever.
       if (toAdd.length > 0) session.exitCode = exitCodes.notFullyChecked;

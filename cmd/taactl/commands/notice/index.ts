@@ -182,7 +182,8 @@ const showText = command(
   },
   (sub) => sub.positional('topic', topic).positional('language', language),
   (flags, session) => {
-    const [kind, of] = [flags.topic, flags.language];
+    const kind = flags.topic;
+    const of = flags.language;
     const document = { topic: kind, language: of, variables: variablesOf(kind), text: builtinText(kind, of) };
     print(session, flags, document, () => `${document.text}\n`);
   },

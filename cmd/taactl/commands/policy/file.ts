@@ -39,7 +39,8 @@ const keysIn = (
 ): CborObject =>
   Object.fromEntries(
     Object.entries(map).map(([name, value]: [string, unknown]) => {
-      const [place, entry] = [prefix + name, Object.hasOwn(known, name) ? known[name] : undefined];
+      const place = prefix + name;
+      const entry = Object.hasOwn(known, name) ? known[name] : undefined;
       if (entry === undefined)
         throw usageError(`${place} is not a known key; the keys are ${Object.keys(known).join(', ')}`);
       if (!isGroup(entry)) return [name, valueIn(place, name, entry, value)];

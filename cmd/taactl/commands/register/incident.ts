@@ -32,12 +32,14 @@ export const incidentCommand = command(
         period,
         timeline,
       } = await investigateIncident(connected, flags.number, () => warnOfLogScan(session));
-      const [records, cut] = [timeline.records.map(decodeLeaf), timeline.cut];
+      const records = timeline.records.map(decodeLeaf);
+      const cut = timeline.cut;
       const doubtful = listed?.devices ?? null;
       const leap = await approvedLeapTable(connected.connection);
       const timeText = (time: bigint | null): string | null =>
         time === null ? null : formatUtc(taiNs(time), leap);
-      const [since, until] = [timeText(period.since), timeText(period.until)];
+      const since = timeText(period.since);
+      const until = timeText(period.until);
       if (doubtful === null) session.exitCode = exitCodes.notFullyChecked;
       const document = {
         incident: entry.number,

@@ -51,7 +51,8 @@ export const statusCommand = command(
     withConnection(flags, session, async ({ connection }) => {
       const observations = await observe(connection);
       const { statuses: answers, expiry } = observations;
-      const [best, last] = [bestView(answers), answers.at(-1)];
+      const best = bestView(answers);
+      const last = answers.at(-1);
       if (best === undefined)
         throw last !== undefined && 'error' in last ? last.error : new RpcError('UNREACHABLE');
       connection.preferNode(best.node);
@@ -114,7 +115,8 @@ function statusText(
   isWide: boolean,
 ): string {
   const { statuses: answers, devices } = situation;
-  const [best, summary] = [bestView(answers), summarise(situation)];
+  const best = bestView(answers);
+  const summary = summarise(situation);
   const head = renderFields([
     ['cluster', `${document.cluster}${document.laboratory === true ? ' (laboratory: not UTC(NICT))' : ''}`],
     ['leader', document.leader ?? 'none: nothing can be committed'],

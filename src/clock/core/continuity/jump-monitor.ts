@@ -231,7 +231,8 @@ export class JumpMonitor {
   }
 
   #countVoters(views: RoundViews, newBound: Bound | null, now: MonoNs): void {
-    const [jump, earlier] = [this.#jump, this.#carried.bound];
+    const jump = this.#jump;
+    const earlier = this.#carried.bound;
     const says = jump === null ? newBound : jump.says;
     if (says === null) return;
     const after = claimAt(says, now);

@@ -49,7 +49,8 @@ export class Resumption {
 
   onRound(views: RoundViews): void {
     const { tracker, limits, now } = this.#time;
-    const [earlier, { lastSample, standardPpb }] = [this.#earlierBound(), this.#carried];
+    const earlier = this.#earlierBound();
+    const { lastSample, standardPpb } = this.#carried;
     if (earlier === null || lastSample === null) return;
     const own = claimAt(earlier, now.mono);
     const confirmed = confirmedBy(own, views);

@@ -61,7 +61,8 @@ export function coveredDaysLeft({ list, entries }: LeapKnowledge, tai: TaiNs): n
  */
 export function listVote({ list, entries }: LeapKnowledge, midnightPosix: bigint): ListVote {
   const at = list.entries.findIndex(({ posixSeconds }) => posixSeconds === midnightPosix);
-  const [entry, before] = [list.entries[at], list.entries[at - 1]];
+  const entry = list.entries[at];
+  const before = list.entries[at - 1];
   if (entry !== undefined && before !== undefined) {
     return entry.taiMinusUtc > before.taiMinusUtc ? 'insert' : 'remove';
   }

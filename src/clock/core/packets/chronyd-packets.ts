@@ -161,7 +161,8 @@ function trackingAt(view: DataView, at: number): ChronydTracking {
 
 const modes = ['client', 'peer', 'referenceClock'] as const;
 /** States of the selected source, and of those that are combined with it ("*" and "+" of chronyc). */
-const [STATE_SELECTED, STATE_COMBINED] = [0, 4];
+const STATE_SELECTED = 0;
+const STATE_COMBINED = 4;
 
 function sourceAt(view: DataView, at: number): ChronydSource | null {
   const mode = modes[view.getUint16(at + 26)];

@@ -47,7 +47,8 @@ export function observe(
  */
 export function looksSmeared(view: MonitorView, own: Bound): boolean {
   const at = own.mono > view.says.mono ? own.mono : view.says.mono;
-  const [said, known] = [boundAt(view.says, at), boundAt(own, at)];
+  const said = boundAt(view.says, at);
+  const known = boundAt(own, at);
   const apart = said.lo > known.hi ? said.lo - known.hi : known.lo - said.hi;
   return apart > 0n && apart <= tuning.smearMaxNs;
 }

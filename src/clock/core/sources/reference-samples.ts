@@ -116,7 +116,8 @@ export class ReferenceSamples {
   }
 
   #updateHull(): void {
-    const [aside, hull] = [this.#aside, this.#hull];
+    const aside = this.#aside;
+    const hull = this.#hull;
     if (aside === null || hull === null) return;
     const { continuity, profile } = this.#parts;
     const { isServing, tracker, limits, now } = this.#time;
@@ -199,7 +200,8 @@ export class ReferenceSamples {
   /** After an unannounced leap second the clock has served a wrong UTC, which only a disruption puts in doubt. */
   #mayBeLeapSecond(sample: Sample): boolean {
     const { tracker, instant, now } = this.#time;
-    const [offset, lastMono] = [tracker.compare(sample)?.offset, tracker.known?.lastSampleMono];
+    const offset = tracker.compare(sample)?.offset;
+    const lastMono = tracker.known?.lastSampleMono;
     if (offset === undefined || lastMono === undefined) return false;
     const fromSecond = (offset < 0n ? -offset : offset) - NS_PER_S;
     const lastSample = taiNs(instant - (now.mono - lastMono) - NS_PER_S);

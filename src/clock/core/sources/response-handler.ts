@@ -53,7 +53,8 @@ export class ResponseHandler {
     this.#rhoColdPpb = profile.rhoColdPpb;
     this.#smear = new SmearMonitor(driftPpb);
     this.#reports = new SampleReports(time, leap);
-    const [smear, reports] = [this.#smear, this.#reports];
+    const smear = this.#smear;
+    const reports = this.#reports;
     this.references = new ReferenceSamples({
       time,
       sources,

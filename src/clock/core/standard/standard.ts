@@ -236,7 +236,8 @@ export class FrequencyStandard {
 
   /** What a clock without a bound states to its peers, so that voters which have all restarted can confirm each other. */
   get claim(): Bound | null {
-    const [measured, count] = [this.#measured, this.#count];
+    const measured = this.#measured;
+    const count = this.#count;
     if (measured === null || count === null || this.#arbiter.isOpen || !this.#mayCarry) return null;
     // Standards that have all stepped for a leap second would confirm each other's wrong second.
     const [link, other] = this.#possibleLinks(measured, count);
@@ -259,7 +260,9 @@ export class FrequencyStandard {
    */
   servesUntil(byOscillator: MonoNs): MonoNs {
     const { limits, tracker, now } = this.#time;
-    const [link, count, { known }] = [this.#measured?.link, this.#count, tracker];
+    const link = this.#measured?.link;
+    const count = this.#count;
+    const { known } = tracker;
     if (link === undefined || count === null || known === null) return byOscillator;
     if (!this.#isConfirmed || limits.mayCarry !== true) return byOscillator;
     const { ratePpb, profile } = this.#config;
@@ -275,7 +278,8 @@ export class FrequencyStandard {
 
   status(): StandardStatus {
     const { name, ratePpb } = this.#config;
-    const [link, dropped] = [this.#measured?.link, this.#dropped];
+    const link = this.#measured?.link;
+    const dropped = this.#dropped;
     const stands = dropped !== null && (link === undefined || this.#time.now.mono - dropped.mono < DAY);
     return {
       name,

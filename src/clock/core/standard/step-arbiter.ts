@@ -49,7 +49,8 @@ const shiftOf = (from: Range, to: Range): bigint => (to.lo + to.hi - from.lo - f
 /** How far a reading lies outside what the earlier one allows; negative if it lies inside. */
 function gapOf(before: Bound, count: Bound): bigint {
   const expected = claimAt(before, count.mono);
-  const [above, below] = [count.lo - expected.hi, expected.lo - count.hi];
+  const above = count.lo - expected.hi;
+  const below = expected.lo - count.hi;
   return above > below ? above : below;
 }
 

@@ -134,10 +134,8 @@ export function clockPlot(
   limits: ClockLimits | null,
 ): LabelledPlot['plot'] {
   const all = withGaps(points);
-  const [lowest, highest] = [
-    all.map(({ point }) => point && drawnOffset(point.lowest, point, limits?.alarm)),
-    all.map(({ point }) => point && drawnOffset(point.highest, point, limits?.alarm)),
-  ];
+  const lowest = all.map(({ point }) => point && drawnOffset(point.lowest, point, limits?.alarm));
+  const highest = all.map(({ point }) => point && drawnOffset(point.highest, point, limits?.alarm));
   const bounds = all.map(({ point }) => point?.bound ?? null);
   return {
     times: all.map(({ at }) => at),

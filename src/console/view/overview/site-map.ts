@@ -5,7 +5,8 @@ import type { Language } from '../language.js';
 import type { Link, Member } from './api.js';
 import { messages } from './messages.js';
 
-const [WIDTH, HEIGHT] = [400, 250];
+const WIDTH = 400;
+const HEIGHT = 250;
 /** Longer names are cut in the picture; the list of clocks has them whole. */
 const MOST_LETTERS = 16;
 

@@ -124,7 +124,8 @@ function orderButton(
 
 export function deviceStatus(details: api.DeviceDetails, language: Language, isOfSubscriber: boolean): Child {
   const { state, stop, isHeld, found, byToken, recordedTokens } = details;
-  const [alert, evidenceGap] = [stateToTell(details), gapToTell(details)];
+  const alert = stateToTell(details);
+  const evidenceGap = gapToTell(details);
   const say = messages[language];
   return [
     alert !== null &&
@@ -216,7 +217,8 @@ function historyCard(
 export function auditPlot(points: readonly api.AuditPoint[], limit: number): Omit<Plot, 'period' | 'onZoom'> {
   const all = withGaps(points);
   const values = (of: (point: api.AuditPoint) => number | null) => all.map(({ point }) => point && of(point));
-  const [low, high] = [values(({ found }) => found?.low ?? null), values(({ found }) => found?.high ?? null)];
+  const low = values(({ found }) => found?.low ?? null);
+  const high = values(({ found }) => found?.high ?? null);
   const farthest = ({ found }: api.AuditPoint): number =>
     found === null ? 0 : -found.low > found.high ? found.low : found.high;
   return {

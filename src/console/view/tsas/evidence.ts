@@ -163,7 +163,8 @@ export function openTokenEvidence(visit: Visit, token: Token): void {
 
 /** @param caveat what the answer does not say @param command judges the downloaded files */
 export function answerView(shown: Evidence, caveat: Child, command: string, language: Language): Child {
-  const [say, own] = [messages[language], evidenceMessages[language]];
+  const say = messages[language];
+  const own = evidenceMessages[language];
   const lines = shown.lines.map(
     ({ label, text, exact, tone }) =>
       [

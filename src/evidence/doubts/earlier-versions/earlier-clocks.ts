@@ -69,7 +69,8 @@ export class EarlierClocks {
   /** Takes the records in the order of the log. Never throws. */
   inspect(leaf: number, record: CborMap): void {
     if (this.raise !== null) return;
-    const [type, time] = [record.get('type'), instantIn(record, 'time') ?? taiNs(0n)];
+    const type = record.get('type');
+    const time = instantIn(record, 'time') ?? taiNs(0n);
     if (type === 'versionRaised' && introducesFeature(record.get('version'), 'keyDoubts'))
       this.raise = { leaf, time };
     else if (type === 'measurement') this.#takeAudit(leaf, record);
@@ -163,7 +164,8 @@ export class EarlierClocks {
 
 function errorOfRecord(record: CborMap): MeasuredError | undefined {
   const at = (key: string): bigint => instantIn(record, key) ?? 0n;
-  const [failingSince, failingUntil] = [at('failingSince'), at('failingUntil')];
+  const failingSince = at('failingSince');
+  const failingUntil = at('failingUntil');
   return (
     measuredErrorIn(record) ??
     errorOfTimes({ since: at('since'), until: at('until'), failingSince, failingUntil })

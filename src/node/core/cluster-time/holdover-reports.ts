@@ -32,7 +32,8 @@ export class HoldoverReports {
       this.#finish();
       return;
     }
-    const [present, earlier] = [halfWidthOf(reading), this.#seen?.halfWidth ?? 0n];
+    const present = halfWidthOf(reading);
+    const earlier = this.#seen?.halfWidth ?? 0n;
     const holdover = {
       lastSample: taiNs(best - outage.ageNs),
       at: best,

@@ -70,7 +70,8 @@ export class RecordFloods {
   /** @param isServing false while this node is impaired, which makes sound TSAs go from node to node */
   count(leaf: Uint8Array, isServing: boolean): void {
     const record = picker.pick(leaf);
-    const [type, device] = [record.get('type'), record.get('device')];
+    const type = record.get('type');
+    const device = record.get('device');
     if (typeof device !== 'string' || record.has('signer') || NOT_COUNTED.has(type)) return;
     if (!isServing && (type === 'sessionOpened' || type === 'sessionClosed')) return;
     const tally = this.#tallies.get(device) ?? { records: 0, bytes: 0, audits: 0 };
@@ -122,7 +123,8 @@ function floodOf(device: string, excesses: readonly Excess[], interval: bigint):
   // The flood began somewhere within the first period, which would understate the pace.
   const [first, ...later] = excesses;
   const length = Number((later.at(-1)?.until ?? 0n) - (first?.until ?? 0n));
-  const [records, bytes] = [sumOf(later, 'records'), sumOf(later, 'bytes')];
+  const records = sumOf(later, 'records');
+  const bytes = sumOf(later, 'bytes');
   const perYear = (stored: number): number => ((stored + HASH_BYTES * records) * Number(365n * DAY)) / length;
   return {
     device,

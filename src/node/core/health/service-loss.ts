@@ -59,7 +59,8 @@ export function lastLeases(
     const { lease } = stateMachine.policyFor(device);
     if (lease === 0n || device.tokenAudit !== undefined) return [];
     const facts = conditionFactsOf(stateMachine, device, held.resultsOf(device));
-    const [{ certified }, condition] = [facts, conditionOf(facts, now)];
+    const { certified } = facts;
+    const condition = conditionOf(facts, now);
     if (certified?.lease === 0n || REFUSED.includes(condition)) return [];
     const isTurnedDown = condition === 'expired' && TURNED_DOWN.includes(stateMachine.evidenceGap(device.id));
     if (certified !== null)
@@ -93,7 +94,8 @@ export function findServiceLoss(
   for (const [begunLater, at] of starts.entries()) {
     if (at === starts[begunLater - 1]) continue;
     while ((ends[lasting] ?? -1n) >= at) lasting += 1;
-    const [lost, kept] = [lasting - begunLater, leased + begunLater];
+    const lost = lasting - begunLater;
+    const kept = leased + begunLater;
     if (lost > kept && (lost >= 2 || isAlone(leases, at))) return { at, lost, kept };
   }
   const isNoneServed = leased === 0 && lapsed.some(({ isTurnedDown = false }) => !isTurnedDown);

@@ -130,7 +130,8 @@ export class ClientMeasurement {
     const facts = this.#facts(statement, signature);
     const prober = { node, run, seed: this.#seed };
     const isSigned = isMeasurementSigned(cluster, facts, prober, [this.#client.spki], env.verifier);
-    const [report, { takesInterlock, takesProbedOffset }] = [interlockOfReadings(statement), this.#client];
+    const report = interlockOfReadings(statement);
+    const { takesInterlock, takesProbedOffset } = this.#client;
     const isReadable =
       report === null ||
       (featureOfReport(report) === 'probedOffsets' ? takesProbedOffset === true : takesInterlock);

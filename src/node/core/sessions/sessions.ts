@@ -75,7 +75,8 @@ export class Sessions {
   }
 
   get arrivals(): AdmissionCounts {
-    const [audited, moving] = [this.#admissionQueue.counts, this.#moveQueue.counts];
+    const audited = this.#admissionQueue.counts;
+    const moving = this.#moveQueue.counts;
     return {
       entering: audited.entering,
       waiting: audited.waiting + moving.waiting,

@@ -333,7 +333,8 @@ function checkResponse(
   if (token !== null && token.length > MAX_TOKEN_BYTES) return badResponse('the token is too large');
   const stamp = token === null ? null : readStamp(token, plan.version);
   if (token === null || stamp === null) return badResponse('the token is malformed');
-  const [{ scheme }, units] = [stamp.signer, plan.units()];
+  const { scheme } = stamp.signer;
+  const units = plan.units();
   if ('notJudged' in scheme && !excludesKeys(scheme.notJudged, units))
     return badResponse(`signed with ${scheme.notJudged}`);
   const matchAt = (seconds: number) => matchUnit(stamp.signer, seconds, units, verifier);

@@ -16,7 +16,8 @@ const CHECK_MS = 5_000;
 /** One daily run may be missed. */
 const OVERDUE_AFTER_MS = 2 * DAY_MS;
 
-const [EXPORT, STAMP] = ['taad-archive', 'taad-archive-stamp'];
+const EXPORT = 'taad-archive';
+const STAMP = 'taad-archive-stamp';
 
 export class ArchiveMonitor {
   readonly #dataDirectory: string;
@@ -38,7 +39,8 @@ export class ArchiveMonitor {
       problems.set(unit, `${problem}. If you have ended ${unit} on purpose, delete ${marks}`);
     };
     // The time-stamps follow each good export, so they have no timer that could be off.
-    const [done, now] = [await this.#touchedAt(`${EXPORT}.done`), this.#nowMs()];
+    const done = await this.#touchedAt(`${EXPORT}.done`);
+    const now = this.#nowMs();
     if (done !== null && now - done > OVERDUE_AFTER_MS) {
       const days = Math.floor((now - done) / DAY_MS);
       report(EXPORT, `the archive was last extended ${days} days ago. Check that ${EXPORT}.timer is enabled`);

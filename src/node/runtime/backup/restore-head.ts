@@ -66,7 +66,8 @@ async function lastBundleBefore(pieces: RestorePieces, time: TaiNs): Promise<num
   const { size, tail, appliedTime } = pieces.state.snapshot;
   const timeOf = ([leaf]: readonly Uint8Array[]): bigint =>
     (leaf && commonOf(recordOf(leaf)).time) ?? appliedTime;
-  let [index, begins] = [fullTiles(size, 0), timeOf(tail)];
+  let index = fullTiles(size, 0);
+  let begins = timeOf(tail);
   while (index > 0 && begins >= time) {
     const leaves = await pieces.bundle(index - 1);
     if (leaves === null) {

@@ -255,7 +255,8 @@ async function copyBackup(
     promisifyCall((done) => directory.ledger.write({ ...NO_WRITES, ...writes }, done));
   // The state is written first, because its version decides whether bundles are compressed.
   await write(kept === null ? { snapshot } : { snapshot, kept });
-  const [first, end] = [firstBundle ?? 0, fullTiles(snapshot.size, 0)];
+  const first = firstBundle ?? 0;
+  const end = fullTiles(snapshot.size, 0);
   if (first > 0) {
     await write({ origin: originOfHead(state, first) });
     // Up to release 0.8.0, an empty member takes a snapshot only with a proof that the tree begins with the record of the genesis.

@@ -124,7 +124,8 @@ export function requireMounted(dataDirectory: string, directory: string): void {
 }
 
 export async function rememberMount(dataDirectory: string, directory: string): Promise<void> {
-  const [known, mountPoint] = [knownMounts(dataDirectory), mountPointOf(directory)];
+  const known = knownMounts(dataDirectory);
+  const mountPoint = mountPointOf(directory);
   if (mountPoint === (known[directory] ?? sep)) return;
   const mounts = { ...known, [directory]: mountPoint };
   await writeLastBackupsFile(dataDirectory, MOUNTS, bytesOf(`${JSON.stringify(mounts)}\n`));

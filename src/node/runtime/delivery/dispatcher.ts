@@ -160,7 +160,8 @@ export class Dispatcher {
       this.#alarms.onLeadershipLost();
       return;
     }
-    const [subscribers, newest] = [this.#host.subscribers(), this.#host.newest()];
+    const subscribers = this.#host.subscribers();
+    const newest = this.#host.newest();
     for (const subscriber of this.#queues.keys())
       if (!subscribers.has(subscriber)) this.#queues.delete(subscriber);
     for (const [subscriber, state] of subscribers) {
@@ -329,7 +330,8 @@ export class Dispatcher {
 
   /** Defers the notice. The log records the first failure, each change of its cause, and one reminder a day. */
   #defer(target: Target, lane: ContactState, failure: Omit<PendingDelivery, keyof Target>): void {
-    const [now, { reply }] = [this.#now(), failure];
+    const now = this.#now();
+    const { reply } = failure;
     lane.failure = { ...target, ...failure, since: lane.failure?.since ?? now };
     const today = lane.recorded !== null && now - lane.recorded.since < DAY_MS ? lane.recorded : null;
     if (today !== null && (today.reply === reply || today.count >= MAX_DEFERRALS_A_DAY)) return;

@@ -23,7 +23,8 @@ export async function sendTestMail(
     return { server: '', recipient: '', reply: '', problem };
   }
   const tried = { server: addressText(smtp.server), recipient: to ?? senderAddress(smtp.sender) };
-  const [client, signal] = [new SmtpClient(smtp), AbortSignal.timeout(TIMEOUT_MS)];
+  const client = new SmtpClient(smtp);
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
   try {
     const response = await client.send({
       to: tried.recipient,

@@ -74,7 +74,8 @@ export class SmtpClient {
    * server delivers nothing without the final dot. Rejects like `send`.
    */
   async tryEnvelope(to: string): Promise<void> {
-    const [mailer, accepted] = [this.#createMailer(), new AbortController()];
+    const mailer = this.#createMailer();
+    const accepted = new AbortController();
     const own = { name: '', address: senderAddress(this.#config.sender) };
     mailer.use('stream', ({ message }, done) => {
       message.processFunc(() => new Readable({ read: () => accepted.abort() }));

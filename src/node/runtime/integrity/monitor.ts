@@ -284,7 +284,9 @@ export class IntegrityMonitor {
   async #scrubSlice(): Promise<void> {
     const { core, suspicions, periodMs, logger } = this.#options;
     const { isSalvaged } = suspicions;
-    const [state, bundles, endMs] = [this.#state, this.#bundles, performance.now() + MAX_SLICE_MS];
+    const state = this.#state;
+    const bundles = this.#bundles;
+    const endMs = performance.now() + MAX_SLICE_MS;
     const due = this.#bundlesDue;
     const documents = this.#documentsByBundle();
     while (state.nextBundle < due && this.#damaged.length < MAX_DAMAGED) {

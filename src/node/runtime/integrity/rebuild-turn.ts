@@ -31,7 +31,8 @@ export class RebuildTurn {
 
   /** @returns why this node must wait; null if it has the turn */
   async take(): Promise<string | null> {
-    const [voters, grants] = [this.#deps.otherVoters(), this.#grants];
+    const voters = this.#deps.otherVoters();
+    const grants = this.#grants;
     if (voters.length < 2) return 'the service would stop without this node; restart it to rebuild now';
     for (const peer of voters)
       if (!(await this.#deps.ask(peer))) return `it waits until ${peer} is ok and agrees`;

@@ -125,7 +125,8 @@ export class CredentialsRenewal {
 
   #problemWith(tls: TlsMaterial): string | null {
     const { config, registeredKey } = this.#options;
-    const [next, present] = [leafOf(tls), leafOf(this.#tls)];
+    const next = leafOf(tls);
+    const present = leafOf(this.#tls);
     const file = config.keys.tlsCertificate;
     if (next.notAfter < nowSeconds() && next.notAfter < present.notAfter)
       return `the certificate in ${file} ended at ${posixLabel(next.notAfter)}`;

@@ -19,7 +19,8 @@ export class DocumentSizes {
 
   /** In bytes; 0 if this node does not have it. */
   async of(hash: Uint8Array): Promise<number> {
-    const [store, cached] = [this.#store, this.#cache.get(hexOf(hash))];
+    const store = this.#store;
+    const cached = this.#cache.get(hexOf(hash));
     if (cached !== undefined || store === undefined) return cached ?? 0;
     const piece = await promisifyCall<DocumentPiece | null>((done) => store.read(hash, 0, 0, done));
     if (piece === null) return 0;

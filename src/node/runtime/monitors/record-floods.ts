@@ -37,14 +37,16 @@ export class RecordFloodMonitor {
 
   async check(): Promise<void> {
     if (this.#isReading) return;
-    const [from, to] = [this.#position, this.#present()];
+    const from = this.#position;
+    const to = this.#present();
     this.#position = to;
     this.#isReading = true;
     // Missing and damaged records have findings of their own.
     await this.#count(Math.max(from.size, to.size - MAX_LEAVES_PER_PERIOD), to.size).catch(() => undefined);
     this.#isReading = false;
     // A node that catches up applies hours in seconds, and cluster time stands still while no clock serves.
-    const [waited, logged] = [to.mono - from.mono, to.clusterTime - from.clusterTime];
+    const waited = to.mono - from.mono;
+    const logged = to.clusterTime - from.clusterTime;
     this.#report(this.#floods.endPeriod(waited > logged ? waited : logged));
   }
 
@@ -60,7 +62,8 @@ export class RecordFloodMonitor {
   async #count(start: number, end: number): Promise<void> {
     const isServing = this.#core.impairments().length === 0;
     for (let next = start; next < end;) {
-      const [first, count] = [next, Math.min(TILE_WIDTH - (next % TILE_WIDTH), end - next)];
+      const first = next;
+      const count = Math.min(TILE_WIDTH - (next % TILE_WIDTH), end - next);
       const leaves = await promisifyCall<readonly Uint8Array[]>((done) =>
         this.#core.ledger.leaves(first, count, done),
       );

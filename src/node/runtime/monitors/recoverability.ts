@@ -54,8 +54,10 @@ export function ownBackupGaps(
   safe: OwnSafe,
   hasHistory: boolean,
 ): { readonly warnings: readonly string[]; readonly notes: readonly string[] } {
-  const [{ current }, backups] = [stateMachine.membership(), stateMachine.backups()];
-  const [member, own] = [votersAmong(current, [node])[0], backups.get(node)];
+  const { current } = stateMachine.membership();
+  const backups = stateMachine.backups();
+  const member = votersAmong(current, [node])[0];
+  const own = backups.get(node);
   if (member === undefined || own?.keysCopied === true || shortfallOf(stateMachine) !== null)
     return { warnings: [], notes: [] };
   const lacks = own === undefined ? 'neither a backup nor a copy of its keys' : 'no copy of its keys';

@@ -14,7 +14,8 @@ import { sendsCredentialsInClear, type SmtpConfig } from '../config/notices.js';
  * @returns that secret's file; null if there is a TPM, or the file is no credential
  */
 function credentialSecret(file: string, root: string): string | null {
-  const [tpms, secret] = [join(root, 'sys/class/tpmrm'), join(root, 'var/lib/systemd/credential.secret')];
+  const tpms = join(root, 'sys/class/tpmrm');
+  const secret = join(root, 'var/lib/systemd/credential.secret');
   const hasTpm = existsSync(tpms) && readdirSync(tpms).length > 0;
   return file.startsWith(join(root, 'run/credentials/')) && !hasTpm && existsSync(secret) ? secret : null;
 }

@@ -9,7 +9,8 @@ const ENCRYPTING = /^CRYPT-(LUKS|PLAIN|BITLK|TCRYPT|LOOPAES)/;
 
 /** A logical volume or a RAID is encrypted if all devices beneath it are. */
 function isEncrypted(device: string): boolean {
-  const [uuid, slaves] = [join(device, 'dm', 'uuid'), join(device, 'slaves')];
+  const uuid = join(device, 'dm', 'uuid');
+  const slaves = join(device, 'slaves');
   if (existsSync(uuid) && ENCRYPTING.test(readFileSync(uuid, 'latin1'))) return true;
   const beneath = existsSync(slaves) ? readdirSync(slaves) : [];
   return beneath.length > 0 && beneath.every((name) => isEncrypted(join(slaves, name)));

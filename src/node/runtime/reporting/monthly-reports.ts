@@ -81,7 +81,9 @@ export class MonthlyReports {
 
   #next(): ReportTask | undefined {
     if (!isUpToDate(this.#core)) return undefined;
-    const [{ node }, at, now] = [this.#core.options, this.#now(), taiNs(this.#core.clusterTimeNow)];
+    const { node } = this.#core.options;
+    const at = this.#now();
+    const now = taiNs(this.#core.clusterTimeNow);
     return this.#tasks().find(
       (task) => (this.#retryAt.get(nameOf(task)) ?? 0) <= at && isScheduledFor(node, task, now),
     );
@@ -192,7 +194,8 @@ export class MonthlyReports {
 
   /** The first failure raises no finding unless it is a bug, because the retry usually succeeds. */
   #retryLater(task: ReportTask, reason: string, stack?: string): void {
-    const [name, { logger }] = [nameOf(task), this.#core.options.environment];
+    const name = nameOf(task);
+    const { logger } = this.#core.options.environment;
     const failures = this.#failures.get(name) ?? 0;
     const pauseMs = Math.min(MAX_RETRY_MS, SOON_MS * 2 ** failures);
     this.#failures.set(name, failures + 1);

@@ -38,7 +38,8 @@ const NICE = 10;
 lowerThreadPriority(NICE);
 const node = parentPort as MessagePort;
 const { file, language } = workerData as RenderRequest;
-const [report, hash] = [decodeReport(file), reportHash(file)];
+const report = decodeReport(file);
+const hash = reportHash(file);
 node.postMessage({
   devices: report.content.devices.map(({ device }) => device),
   notes: report.content.notes.map(({ details }) => details),

@@ -115,7 +115,8 @@ export class ClockRecorder {
    * @returns false if the clock has no time, or if the repetition would hide a later leap-second event
    */
   repeatDailyCheck(): boolean {
-    const [last, reading] = [this.#lastLeapEvent, this.#clock.reading()];
+    const last = this.#lastLeapEvent;
+    const reading = this.#clock.reading();
     if (last?.phase !== 'dailyCheck' || !isServing(reading.state)) return false;
     this.#core.nodeCommands.leapCheck(last, reading);
     return true;

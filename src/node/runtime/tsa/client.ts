@@ -131,7 +131,8 @@ export class TsaClient implements TsaTransport {
   async #connect(href: string, signal: AbortSignal): Promise<Link> {
     const url = new URL(href);
     const { headers, ca, secureContext } = this.#credentialsFor(url.href);
-    const [host, isTls] = [hostOf(url), url.protocol === 'https:'];
+    const host = hostOf(url);
+    const isTls = url.protocol === 'https:';
     const port = Number(url.port || (isTls ? 443 : 80));
     const proxy = proxyFor(url, this.#variables);
     const tunnel = proxy === null ? null : closedBy(signal, await openTunnel(proxy, url, { ca, signal }));

@@ -87,17 +87,16 @@ export class Archive {
 
   /** Like `optional`, but also null if the file contradicts SHA256SUMS. */
   unaltered(file: string): Uint8Array | null {
-    const [bytes, listed] = [this.optional(file), this.checksums?.get(file)];
+    const bytes = this.optional(file);
+    const listed = this.checksums?.get(file);
     return bytes === null || listed === undefined || listed === checksumOf(bytes) ? bytes : null;
   }
 
   /** The files in `bodies`, by hexadecimal hash. Afterwards `read` finds each by its full name, even if a medium has shortened that. */
   async bodies(): Promise<ReadonlyMap<string, SaltedName>> {
     const directory = join(this.path, 'bodies');
-    const [found, shortened] = [
-      new Map(await listSaltedFiles(directory)),
-      await listShortenedFiles(directory),
-    ];
+    const found = new Map(await listSaltedFiles(directory));
+    const shortened = await listShortenedFiles(directory);
     if (shortened.size === 0) return found;
     const listed = Buffer.from(this.optional(BODY_NAMES) ?? [])
       .toString('latin1')

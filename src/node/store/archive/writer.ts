@@ -132,7 +132,8 @@ export class ArchiveWriter {
    * and the next renewal corrects that.
    */
   async putEvidenceRecord(size: number, record: Uint8Array): Promise<void> {
-    const [file, list] = [exportPath(size, 'evidence.ers'), join(this.archive.path, CHECKSUMS)];
+    const file = exportPath(size, 'evidence.ers');
+    const list = join(this.archive.path, CHECKSUMS);
     const staged = `${list}.next`;
     const checksums = new Map([...(this.archive.checksums ?? []), ...this.#checksums]).set(
       file,

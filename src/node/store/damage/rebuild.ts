@@ -124,7 +124,7 @@ async function copyReadable(
     String(fullTiles(cosigned?.size ?? 0, 0)),
     stepFile,
   ];
-  for (let [step, aborts] = [0, 0]; ; aborts++) {
+  for (let step = 0, aborts = 0; ; aborts++) {
     try {
       const outcome = await runInSubprocess(
         '../damage/salvage-process.js',

@@ -60,10 +60,8 @@ async function readPayload(database: KeyValueStore, key: Uint8Array): Promise<Ui
 }
 
 async function requireSameOwner(source: KeyValueStore, target: KeyValueStore): Promise<void> {
-  const [found, expected] = [
-    await readPayload(source, INCARNATION_KEY),
-    await readPayload(target, INCARNATION_KEY),
-  ];
+  const found = await readPayload(source, INCARNATION_KEY);
+  const expected = await readPayload(target, INCARNATION_KEY);
   if (found !== null && expected !== null && !equalBytes(found, expected))
     throw new Error('it belongs to another node or incarnation');
 }
@@ -74,7 +72,8 @@ async function copyState(source: KeyValueStore, target: KeyValueStore): Promise<
     (await readPayload(source, SNAPSHOT_KEY)) ?? (await readPayload(source, SYNCED_SNAPSHOT_KEY));
   if (snapshot === null) return;
   const { appliedIndex } = decodeSnapshot(snapshot);
-  const [origin, kept] = [await readPayload(source, ORIGIN_KEY), await readPayload(source, KEPT_KEY)];
+  const origin = await readPayload(source, ORIGIN_KEY);
+  const kept = await readPayload(source, KEPT_KEY);
   // A damaged table can uncover an earlier snapshot, to which the other values do not belong.
   if (origin !== null && decodeOrigin(origin).appliedIndex > appliedIndex) return;
   const operations = [putSealed(SNAPSHOT_KEY, snapshot), putSealed(SYNCED_SNAPSHOT_KEY, snapshot)];

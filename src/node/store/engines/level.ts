@@ -139,7 +139,8 @@ async function copyForReading(location: string, place: PrivateCopy): Promise<Scr
   try {
     for (const name of names) {
       if (name === 'LOCK') continue;
-      const [from, to] = [join(location, name), join(copy.directory, name)];
+      const from = join(location, name);
+      const to = join(copy.directory, name);
       if (!mayLink(name)) await cp(from, to);
       else if (place === 'beside')
         await link(from, to).catch((cause: unknown) => refuseCopy(location, cause));

@@ -71,7 +71,8 @@ export class PartsFile {
 
   /** @throws PartsDamagedError, and errors of the file system */
   part(part: number): Uint8Array {
-    const [start, end] = [this.#offsets[part], this.#offsets[part + 1]];
+    const start = this.#offsets[part];
+    const end = this.#offsets[part + 1];
     if (start === undefined || end === undefined) throw this.#damage(`part ${part} is missing`);
     const payload = unseal(keyOf(this.#name, part), this.#bytes(start, end - start));
     if (payload === null) throw this.#damage(`part ${part} is damaged`);

@@ -238,7 +238,8 @@ class Journal {
    * Evidence of a loss is never overwritten.
    */
   async #rewriteTail({ file, firstFrame, frames }: LastFile): Promise<void> {
-    const [first, last] = [frames[0], frames.at(-1)];
+    const first = frames[0];
+    const last = frames.at(-1);
     if (first === undefined || last === undefined) return;
     // The only evidence of a loss after the last intact frame is a torn frame with a later number in this file.
     if (this.#loss !== null && last.number <= this.#loss.lastFrame) return;
@@ -417,7 +418,8 @@ function neighbours(
   start: number,
 ): readonly ValueLocation<JournalFile>[] {
   const run: ValueLocation<JournalFile>[] = [];
-  let [from, to] = [Infinity, 0];
+  let from = Infinity;
+  let to = 0;
   for (let next = start; next < places.length; next++) {
     const place = places[next];
     if (place === undefined || (run[0] !== undefined && place.file !== run[0].file)) break;

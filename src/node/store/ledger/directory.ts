@@ -95,7 +95,8 @@ export async function requireSpaceForMove(
 ): Promise<number> {
   const total = (await isDirectory(ledger)) ? await bytesIn(ledger) : 0;
   const { bavail, bsize } = await statfs(path);
-  const [free, needed] = [bavail * bsize, total + SPARE_BYTES];
+  const free = bavail * bsize;
+  const needed = total + SPARE_BYTES;
   const mib = (bytes: number): string => `${Math.ceil(bytes / 2 ** 20)} MiB`;
   if (free >= needed) return total;
   throw new StoreError(

@@ -177,7 +177,9 @@ async function copyLedger(
 ): Promise<Copied> {
   await mkdir(place, { mode: 0o700 });
   await createLedger(place, { ...identity, engine: to });
-  let [values, bytes, done] = [0, 0, 0];
+  let values = 0;
+  let bytes = 0;
+  let done = 0;
   // Everything is read twice: from the old ledger, and from the new one.
   const count = (size: number): void => progress({ done: (done += size), total: Math.max(2 * total, done) });
   const targets = ledgerDatabases(place);
@@ -225,7 +227,8 @@ async function scanStore(
   take: (page: readonly Operation[]) => Promise<void> = () => Promise.resolve(),
 ): Promise<Read> {
   const hash = createHash('sha256');
-  let [values, total] = [0, 0];
+  let values = 0;
+  let total = 0;
   let next: Uint8Array = new Uint8Array(0);
   for (;;) {
     const page: Operation[] = [];

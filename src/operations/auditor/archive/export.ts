@@ -248,7 +248,8 @@ async function copyBodies(writer: ArchiveWriter, source: ExportSource, { survey,
     const bytes = writer.archive.optional(saltedPath('bodies', name));
     return bytes !== null && isContentOf(name, bytes);
   };
-  const [files, missingBodies] = [new Set<string>(), new Array<string>()];
+  const files = new Set<string>();
+  const missingBodies = new Array<string>();
   for (const hash of survey.bodies.keys()) {
     const stored = present.get(hash);
     const name = stored !== undefined && isSound(stored) ? stored : await copyBody(writer, source, hash);

@@ -222,7 +222,8 @@ async function inspectBodies(archive: Archive, named: ReadonlyMap<string, number
     }
   return [...present].flatMap(([hash, name]) => {
     const file = saltedPath('bodies', name);
-    const [bytes, leaf] = [archive.read(file), named.get(hash)];
+    const bytes = archive.read(file);
+    const leaf = named.get(hash);
     if (typeof bytes === 'string' || !isContentOf(name, bytes)) {
       findings.addFault({
         file,

@@ -128,7 +128,8 @@ async function devicesIn(archive: Archive, log: ArchiveLog, size: number): Promi
     const [leaf] = await log.page(Number(position), 1);
     const record = leaf === undefined ? null : recordOf(leaf);
     const { type, device = '', details = null } = commonOf(record);
-    const [registration, known] = [recordAs('registration', record), devices.get(device)];
+    const registration = recordAs('registration', record);
+    const known = devices.get(device);
     if (type === 'deregistration') devices.delete(device);
     if (type === 'units' && known !== undefined)
       devices.set(device, {

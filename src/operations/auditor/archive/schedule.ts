@@ -27,7 +27,8 @@ export async function scheduleOf(
   { roots, now }: EvidenceTrust,
 ): Promise<Schedule> {
   const sizes = await archive.exportSizes();
-  const [due, kept] = [[] as number[], [] as VerifiedRecord[]];
+  const due = [] as number[];
+  const kept = [] as VerifiedRecord[];
   let newest = -Infinity;
   for (const size of sizes.filter((each) => archive.hasEvidenceRecord(each))) {
     const verified = verifiedRecordOf(archive, size, roots);

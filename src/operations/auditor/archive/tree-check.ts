@@ -143,7 +143,8 @@ class TreeCheck {
       hashes.forEach((hash, at) => this.#full(childOf(tile, at), hash));
       return;
     }
-    const [file, first] = [entriesPath(tile.index, tile.width), tile.index * TILE_WIDTH];
+    const file = entriesPath(tile.index, tile.width);
+    const first = tile.index * TILE_WIDTH;
     const leaves = readBundle(this.#archive, tile);
     if (typeof leaves === 'string') {
       this.#report(file, leaves);

@@ -38,7 +38,8 @@ export class ClosingInLog {
   }
 
   #close(record: CborMap, doubts: KnownDoubts | null): string | null {
-    const [at, { successor }] = [taiNs(commonOf(record).time ?? 0n), fieldsOf('serviceClosed', record)];
+    const at = taiNs(commonOf(record).time ?? 0n);
+    const { successor } = fieldsOf('serviceClosed', record);
     this.closed = { at, ...(successor && { successor }) };
     if (this.endedAt === null || at < this.endedAt + CLOSING_WAIT)
       return 'the cluster closed less than 30 days after its service had ended for all subscribers';

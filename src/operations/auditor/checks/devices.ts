@@ -129,7 +129,8 @@ export class DevicesInLog {
   }
 
   #report(type: string, record: CborMap, reader: CborReader): string | null {
-    const [device, statement] = [reader.text('device'), reader.bytes('statement')];
+    const device = reader.text('device');
+    const statement = reader.bytes('statement');
     const signed = decodeDeviceReport(this.clusterId, device, statement);
     const isList = type === 'tokenList';
     // The record of a list repeats nothing of its statement, and names the key.

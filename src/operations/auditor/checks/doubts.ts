@@ -120,7 +120,8 @@ export class DoubtChecks {
     const { doubts = [], proposed = [] } = this.found.recorded ?? {};
     const order = fieldsOf('doubtCorrected', record);
     const present = [...doubts, ...proposed].filter(({ id }) => id === order.doubt);
-    const [[doubt], until] = [present, instantIn(record, 'until')];
+    const [doubt] = present;
+    const until = instantIn(record, 'until');
     const clearsMeasured = order.clearsMeasured === true;
     const stated = until === null ? null : { since: instantIn(record, 'since'), until, clearsMeasured };
     const clocks = (doubt && this.clocks.get(sourceOf(doubt))) ?? [];
@@ -171,7 +172,8 @@ export class DoubtChecks {
 
   /** What the entry that has just ended should have recorded, and did not. */
   #omission(): string | null {
-    const [[times], [device]] = [this.due.splice(0), this.dueUnits];
+    const [times] = this.due.splice(0);
+    const [device] = this.dueUnits;
     if (times !== undefined)
       return `the wrong times of the failed audit at leaf ${times.doubt} should have been recorded before this record`;
     const [holder] = this.dueKeys.keys();
@@ -196,7 +198,8 @@ export class DoubtChecks {
     }
     if (type !== 'heldKeys') return null;
     const { subscriber, keys = [], units = new Uint8Array(0) } = fieldsOf(type, record);
-    const [list, due] = [hexOf(units), this.dueKeys.get(device)];
+    const list = hexOf(units);
+    const due = this.dueKeys.get(device);
     this.dueKeys.delete(device);
     this.heldKeys.set(list, [...(this.heldKeys.get(list) ?? []), { leaf, keys: nameOfSet(keys) }]);
     this.dueUnits.clear();
@@ -343,10 +346,8 @@ const hasField = (record: CborMap, key: string, expected: CborInput | undefined)
 
 function statesTimes(record: CborMap, expected: WrittenTimes | undefined): boolean {
   if (expected === undefined) return false;
-  const [stated, { unit = new Uint8Array(0), measured, ...values }] = [
-    fieldsOf('wrongTime', record),
-    expected,
-  ];
+  const stated = fieldsOf('wrongTime', record);
+  const { unit = new Uint8Array(0), measured, ...values } = expected;
   return (
     equalBytes(stated.unit ?? new Uint8Array(0), unit) &&
     hasField(record, 'measured', measured && { ...measured }) &&

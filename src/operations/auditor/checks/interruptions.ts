@@ -79,7 +79,8 @@ export class InterruptionsInLog {
   }
 
   #judge(type: string, record: CborMap): string | null {
-    const [service, device] = [fieldsOf('stopOrder', record).raw('service'), commonOf(record).raw('device')];
+    const service = fieldsOf('stopOrder', record).raw('service');
+    const device = commonOf(record).raw('device');
     const ordered = this.ordered.get(Number(service));
     const isRelease = type === 'stopRelease';
     const isDue = isRelease

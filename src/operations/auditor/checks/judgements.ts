@@ -100,7 +100,8 @@ export class JudgementsInLog {
     const id = reader.text('device');
     const device = this.devices.get(id);
     if (type === 'registration') {
-      const [subscriber, policy] = [reader.text('subscriber'), reader.map('policy', readAuditOverrides)];
+      const subscriber = reader.text('subscriber');
+      const policy = reader.map('policy', readAuditOverrides);
       this.devices.set(id, { subscriber, policy, isStopped: false, wasMeasured: false });
       return device === undefined ? null : `${id} is registered already`;
     }

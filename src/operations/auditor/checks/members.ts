@@ -149,7 +149,8 @@ export class MembersInLog {
     const { allowed } = fieldsOf('recovery', record);
     if (order === null || allowed === undefined) return 'the recovery cannot be read';
     const signatures = allowed.flatMap((item): MemberSignature[] => {
-      const [node, signature] = [item?.node, item?.signature];
+      const node = item?.node;
+      const signature = item?.signature;
       return node === undefined || signature === undefined ? [] : [{ node, signature }];
     });
     this.orders.set(index, { order, allowed: signatures, people: this.currentPeople });

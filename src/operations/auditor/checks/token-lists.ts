@@ -56,7 +56,8 @@ export class TokenListsInLog {
   }
 
   #followUnits(known: Followed, record: CborMap): boolean {
-    const [keys, { ordered, recording }] = [keysIn(record), known];
+    const keys = keysIn(record);
+    const { ordered, recording } = known;
     known.recording = keys.join();
     known.ordered = null;
     if (keys.length > 0) known.certifiedAt ??= timeOf(record);

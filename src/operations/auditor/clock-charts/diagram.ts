@@ -130,7 +130,8 @@ function placeSites(nodes: readonly DiagramNode[]): {
   for (const site of new Set(nodes.map((node) => node.site))) {
     const here = nodes.filter((node) => node.site === site);
     const height = SITE_TITLE + here.length * (NODE.height + NODE.gap) - NODE.gap + SITE_PADDING;
-    const [x, width] = [NODE.x - SITE_PADDING, NODE.width + 2 * SITE_PADDING];
+    const x = NODE.x - SITE_PADDING;
+    const width = NODE.width + 2 * SITE_PADDING;
     boxes.push(
       box(x, y, width, height, { fill: '#f4f4f4', dash: '6 3', round: 6 }),
       text(x + 10, y + 15, truncateToFit(`site ${site}`, width - 20, 11), { size: 11, grey: true }),
@@ -204,7 +205,8 @@ function origin(
       const below = placed.get(keyOf(source));
       if (below === undefined || source.role !== 'reference') return [];
       // This line passes the boxes on the left, because the lines to the nodes leave on the right.
-      const [x, to] = [SOURCE.x - 14, below.y + below.height / 2];
+      const x = SOURCE.x - 14;
+      const to = below.y + below.height / 2;
       return [
         line(SOURCE.x, y + ORIGIN_HEIGHT / 2, x, y + ORIGIN_HEIGHT / 2, { width: 2 }),
         line(x, y + ORIGIN_HEIGHT / 2, x, to, { width: 2 }),
@@ -314,7 +316,8 @@ function auditing(
     nodes
       .filter(({ node, kind }) => connectedTo?.includes(node) ?? kind === 'full')
       .flatMap(({ node }) => {
-        const [from, to] = [placed.get(node), targets.get(device)];
+        const from = placed.get(node);
+        const to = targets.get(device);
         return from === undefined || to === undefined
           ? []
           : [line(...right(from), ...left(to), { width: 1, arrow: true })];

@@ -169,7 +169,8 @@ const UNKNOWN = 1n << 62n;
 function middleOf(range: RecordJson | undefined): TaiNs | null {
   const { earliest, latest } = map(range);
   if (earliest === undefined || latest === undefined) return null;
-  const [low, high] = [integer(earliest), integer(latest)];
+  const low = integer(earliest);
+  const high = integer(latest);
   return low <= -UNKNOWN || high >= UNKNOWN ? null : taiNs((low + high) / 2n);
 }
 
@@ -342,7 +343,8 @@ export async function readClockHistory(
 
 async function* clockLeaves(reader: LogReader, period: Period): AsyncGenerator<IndexedLeaf> {
   const size = await reader.size();
-  const [start, end] = [await beginningOf(reader, size, period), await firstAt(reader, period.to, size)];
+  const start = await beginningOf(reader, size, period);
+  const end = await firstAt(reader, period.to, size);
   const types = [...factReaders.keys()];
   yield* candidateLeaves(reader, { types }, start, end);
   if (end === size) return;

@@ -246,7 +246,8 @@ function point(
 ): readonly Svg[] {
   if (!isIn(time, period)) return [];
   const x = xOf(time, period);
-  const [middle, reach] = [Number(offsetNs), Number(uncertaintyNs)];
+  const middle = Number(offsetNs);
+  const reach = Number(uncertaintyNs);
   return [
     line(x, yOf(middle - reach, scale), x, yOf(middle + reach, scale), { grey: true }),
     element('circle', {
@@ -284,7 +285,8 @@ function gaps(comparisons: readonly Timed<ComparisonFact>[], period: Period): re
   return edges.slice(1).flatMap((to, i) => {
     const from = edges[i] ?? to;
     if (to - from <= least) return [];
-    const [x1, x2] = [xOf(from, period), xOf(to, period)];
+    const x1 = xOf(from, period);
+    const x2 = xOf(to, period);
     return [
       gap(x1, x2, TOP, PLOT_HEIGHT),
       ...(x2 - x1 > 110 ? onWhite((x1 + x2) / 2, TOP + PLOT_HEIGHT - 10, 'no comparison', 'middle') : []),
@@ -348,7 +350,8 @@ function phaseBox(state: string | null, x1: number, x2: number): readonly Svg[] 
 function stateBand(facts: readonly Timed<ClockHistoryFact>[], period: Period): readonly Svg[] {
   const phases = phasesOf(facts, period);
   const pieces = phases.flatMap(({ since, state }, i) => {
-    const [x1, x2] = [xOf(since, period), xOf(phases[i + 1]?.since ?? period.to, period)];
+    const x1 = xOf(since, period);
+    const x2 = xOf(phases[i + 1]?.since ?? period.to, period);
     return x2 - x1 < 0.1 ? [] : phaseBox(state, x1, x2);
   });
   const late = facts

@@ -128,9 +128,11 @@ async function filesOfGroup(
   sourceOf: EvidenceSource['ofDevice'],
   span: TaiInterval,
 ): Promise<readonly Uint8Array[] | null> {
-  const [group, files] = [new Set([source.device]), [] as Uint8Array[]];
+  const group = new Set([source.device]);
+  const files = [] as Uint8Array[];
   for (const device of group) {
-    const [member, doubtsFile] = [await sourceOf(device), doubts.get(device)];
+    const member = await sourceOf(device);
+    const doubtsFile = doubts.get(device);
     if (member === null || doubtsFile === undefined) continue;
     const brackets = await bracketsDuring(member, span);
     if (brackets === null || files.push(...brackets, doubtsFile) > MAX_BRACKETS_OF_LIST) return null;

@@ -169,7 +169,8 @@ export class BracketSearch {
   }
 
   #complete(measurement: number): boolean {
-    const [measured, issued] = [this.#passes.get(measurement), this.#certificates.get(measurement)];
+    const measured = this.#passes.get(measurement);
+    const issued = this.#certificates.get(measurement);
     if (measured === undefined || issued === undefined) return false;
     const statement = decodeStatement(readSignedData(issued.der).content);
     const { sequence, tokenAudit } = measured;

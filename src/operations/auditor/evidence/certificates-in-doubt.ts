@@ -61,7 +61,8 @@ export async function newestCertificatesInDoubt(
     // Nodes select audits by the midpoint of the measurement, but any overlap with the doubt counts. So a wider period is fetched.
     const first =
       doubt.since === null || doubt.since < DATING_TOLERANCE ? 0n : doubt.since - DATING_TOLERANCE;
-    let [to, read] = [doubt.until + DATING_TOLERANCE, 0];
+    let to = doubt.until + DATING_TOLERANCE;
+    let read = 0;
     for (let step: bigint = HOUR; to > first && read <= budget; step *= 2n) {
       const period = { from: to - step > first ? to - step : first, to };
       for (const device of devices.filter((id) => concernsDevice(doubt, id))) {

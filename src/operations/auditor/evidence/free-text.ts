@@ -26,10 +26,8 @@ export function freeTextIn(file: Uint8Array): readonly FreeText[] {
 
 /** A file and the doubts in it each carry the changes up to their own checkpoint, so the longest list holds the others. */
 function membersIn(file: Uint8Array): readonly MembershipStep[] {
-  const [{ excerpt, lists, doubts }, evidence] = [
-    openMomentFile(file),
-    orNull(() => decodeEvidenceFile(file)),
-  ];
+  const { excerpt, lists, doubts } = openMomentFile(file);
+  const evidence = orNull(() => decodeEvidenceFile(file));
   const doubtsFiles = (evidence?.doubts ?? [doubts]).map((one) => one && orNull(() => decodeDoubtsFile(one)));
   return [excerpt, lists, evidence, ...doubtsFiles]
     .map((part) => part?.members ?? [])

@@ -65,7 +65,8 @@ async function readAudits(
     else if (resultOf(fact.row) === 'waiting') waiting.add(fact.row.sequence);
   }
   return rowsOf(facts).filter((row) => {
-    const [at, result] = [instantOf(row), resultOf(row)];
+    const at = instantOf(row);
+    const result = resultOf(row);
     return period.from <= at && at <= period.to && (!failed || !['passed', 'waiting'].includes(result));
   });
 }

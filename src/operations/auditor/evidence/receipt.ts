@@ -116,7 +116,8 @@ export async function firstAt(
 ): Promise<number> {
   const told = await reader.firstAt?.(time, size);
   if (told != null) return told;
-  let [low, high] = [0, size];
+  let low = 0;
+  let high = size;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
     if ((await timeAt(reader, middle)) < time) low = middle + 1;

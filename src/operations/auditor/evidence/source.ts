@@ -201,7 +201,8 @@ export async function currentDoubts(source: EvidenceSource, { members }: Genesis
  */
 export function knowsMore(held: Uint8Array, fetched: Uint8Array, genesisFile: Uint8Array): boolean {
   const trust = trustOfGenesis(verifyGenesis(genesisFile, nodeVerifier).genesis);
-  const [old, now] = [verifyDoubts(held, trust, nodeVerifier), verifyDoubts(fetched, trust, nodeVerifier)];
+  const old = verifyDoubts(held, trust, nodeVerifier);
+  const now = verifyDoubts(fetched, trust, nodeVerifier);
   return old.ok && (!now.ok || (old.device === now.device && addsToDoubts([old], now)));
 }
 

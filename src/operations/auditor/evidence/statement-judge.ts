@@ -41,7 +41,8 @@ export function statementJudge(
   trust: BundleTrust,
   verifier: SignatureVerifier,
 ): (device: string, token: TimeStampToken) => Promise<TokenVerdict | null> {
-  const [rootOf, unitLists] = [rootFinder(log), memoize(() => unitListsIn(log))];
+  const rootOf = rootFinder(log);
+  const unitLists = memoize(() => unitListsIn(log));
   const fetchDay = async (device: string, day: number): Promise<VerifiedEvidence | null> => {
     const root = await rootOf(day);
     if (root === null) return null;

@@ -68,7 +68,8 @@ function checkFolder(root: string, genesis: Genesis): Omit<VerifiedExport, 'resu
       null,
     );
   const manifest = read(MANIFEST);
-  const [listed, fingerprint] = [readManifest(manifest), hexOf(sha256(manifest))];
+  const listed = readManifest(manifest);
+  const fingerprint = hexOf(sha256(manifest));
   if ('kind' in listed) return verdict([{ file: MANIFEST, problem: describeChange(listed) }], fingerprint);
   const changed = [
     ...[...listed].flatMap(([path, summary]) =>
@@ -103,7 +104,8 @@ function faultOf(file: string, check: () => string | null): readonly ExportFault
 
 function changeOf(file: string | undefined, summary: string, read: () => Uint8Array): string | null {
   if (file === undefined) return 'it is missing';
-  const [was, is] = [lengthIn(summary), statSync(file).size];
+  const was = lengthIn(summary);
+  const is = statSync(file).size;
   const change = was === is ? changeIn(read(), summary) : ({ kind: 'length', was, is } as const);
   return change === null ? null : describeChange(change);
 }

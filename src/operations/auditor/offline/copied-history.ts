@@ -50,7 +50,8 @@ export class CopiedHistory {
     oldest = false,
   }: PastQuery): Promise<readonly { index: number; leaf: Uint8Array }[]> {
     let found: readonly number[] = [];
-    const [first, last] = [Math.floor(start / this.#length), Math.ceil(this.#size / this.#length) - 1];
+    const first = Math.floor(start / this.#length);
+    const last = Math.ceil(this.#size / this.#length) - 1;
     for (let read = 0; read <= last - first && found.length < limit; read++) {
       const leaves = (await this.#leavesIn(oldest ? first + read : last - read, filter)).filter(
         (leaf) => leaf >= start,

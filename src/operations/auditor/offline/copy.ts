@@ -62,7 +62,8 @@ export function copyInto(copy: string, path: string): void {
     mkdirSync(to, { mode: 0o700, recursive: true });
     for (const name of namesIn(from)) {
       if (name === 'LOCK') continue;
-      const [source, target] = [join(from, name), join(to, name)];
+      const source = join(from, name);
+      const target = join(to, name);
       if (!/\.(ldb|sst)$/.test(name) || !tryLink(source, target)) copyOne(source, target);
     }
   }

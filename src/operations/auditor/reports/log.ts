@@ -87,7 +87,8 @@ export async function listReportRecords(log: ReportSource): Promise<readonly Rep
   const types = ['report', 'reportConfirmed', 'reportDisputed'];
   for await (const { index, leaf } of log.upTo(log.size).records(types, { leaf: 0 })) {
     const record = new CborReader(recordOf(leaf) ?? new Map(), `leaf ${index}`);
-    const [type, node] = [record.text('type'), record.text('node')];
+    const type = record.text('type');
+    const node = record.text('node');
     if (type === 'report') {
       found.set(index, {
         subscriber: record.text('subscriber'),

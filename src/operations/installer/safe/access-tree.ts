@@ -71,7 +71,8 @@ export function layOutAccess(access: OffsiteAccess, place: Place, searchPath?: s
     const path = written.replace(HOME_PREFIX, home);
     return isTrial || access.files.has(path) || dirname(path) === join(home, '.ssh') ? below(path) : written;
   };
-  const [files, variables] = [new Map<string, Uint8Array>(), new Map<string, string>()];
+  const files = new Map<string, Uint8Array>();
+  const variables = new Map<string, string>();
   for (const [name, path] of given) {
     const bytes = access.files.get(path);
     if (bytes === undefined) continue;

@@ -148,7 +148,8 @@ export async function readSafe(folder: string, passphrase: Uint8Array, genesisHa
 
 /** What people have put into the folder by hand. */
 function looseContents(folder: string): SafeContents {
-  const [file, access] = [join(folder, 'taad.yaml'), join(folder, 'taad-offsite.env')];
+  const file = join(folder, 'taad.yaml');
+  const access = join(folder, 'taad-offsite.env');
   if (!existsSync(file))
     throw new SiteError(
       'SAFE_INCOMPLETE',

@@ -99,7 +99,8 @@ async function installKeys(
   { node, keys, contents }: Safe,
   passphrase: Uint8Array,
 ): Promise<readonly string[]> {
-  const [certificateFile, keyDirectory] = [join(directory, 'tls.crt'), join(directory, 'keys')];
+  const certificateFile = join(directory, 'tls.crt');
+  const keyDirectory = join(directory, 'keys');
   const certificate = keys.get('tls.crt') ?? new Uint8Array(0);
   // The certificate is written first, so it tells the keys of an interrupted run from those of another node.
   if (!(contentsOf(certificateFile)?.equals(certificate) ?? !existsSync(keyDirectory)))

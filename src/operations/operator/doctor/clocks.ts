@@ -38,7 +38,8 @@ function describeOutage(clock: GetClockResponse__Output): string {
 
 /** On a long path, the bound passes the limit between two polls, although the reference answers each of them. */
 function describeWideBound(clock: GetClockResponse__Output): string {
-  const [bound, limit] = [boundOf(clock) ?? 0n, BigInt(clock.syncLimitNs)];
+  const bound = boundOf(clock) ?? 0n;
+  const limit = BigInt(clock.syncLimitNs);
   if (clock.carriedBy !== 'reference' || bound <= limit) return '';
   return `: its bound of ${formatNs(bound)} is above taaAlarm (${formatNs(limit)}), and its reference last answered ${formatRoughly(BigInt(clock.referenceAgeNs))} ago`;
 }

@@ -34,7 +34,8 @@ export const valuesOf = <T>(answers: readonly NodeAnswer<T>[]): readonly T[] =>
 
 /** In the order of the areas. */
 export function diagnose({ statuses, clocks, expiry }: Observations): readonly DoctorFinding[] {
-  const [views, best] = [valuesOf(statuses), bestView(statuses)];
+  const views = valuesOf(statuses);
+  const best = bestView(statuses);
   const members = best?.nodes ?? [];
   const unasked = members.filter(({ node }) => statuses.every((answer) => answer.node !== node));
   const findings = [
@@ -179,7 +180,8 @@ export function linkStateOf({ links }: Status, peer: string): 'up' | 'down' | 'u
 function linkFindings(status: Status): readonly DoctorFinding[] {
   const { node, nodes, links } = status;
   return nodes.flatMap(({ node: peer }) => {
-    const [state, link] = [linkStateOf(status, peer), links.find((each) => each.peer === peer)];
+    const state = linkStateOf(status, peer);
+    const link = links.find((each) => each.peer === peer);
     if (peer === node || state === 'up') return [];
     const untried = linkChecks.flatMap(([check, name]) => (link?.[check] === 'LINK_CHECK_OK' ? [] : [name]));
     const finding =

@@ -73,7 +73,8 @@ function withOutage(findings: readonly DoctorFinding[], outage: Outage | null): 
 }
 
 export function summarise(situation: Situation): Summary {
-  const [diagnosed, survey] = [diagnose(situation), surveyIn(situation)];
+  const diagnosed = diagnose(situation);
+  const survey = surveyIn(situation);
   const devices = situation.devices ?? [];
   const ofBest = diagnosed.filter(({ node }) => node === survey?.best.node);
   const shutDown = shutDownTsas(ofBest);

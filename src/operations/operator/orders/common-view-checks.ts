@@ -24,7 +24,8 @@ export function explainNoCommonTrack(own: CggttsFile, nict: CggttsFile): string 
       'have the receiver write a line for each satellite'
     );
   }
-  const [ours, theirs] = [combinationsOf(own), combinationsOf(nict)];
+  const ours = combinationsOf(own);
+  const theirs = combinationsOf(nict);
   if (ours.some((combination) => theirs.includes(combination))) {
     return 'no satellite was seen by both receivers in the same track; are the files of the same days?';
   }

@@ -79,7 +79,8 @@ async function policyChanges(
   const { audit, maxTokens: usualTokens, tokenMaxDelayNs } = (await connection.call('GetPolicy', {})).value;
   if (now === null || audit === null) return [];
   const usual = tokenAudit === null ? audit : { ...audit, maxDelayNs: tokenMaxDelayNs, leaseNs: '0' };
-  const [fromTokens, toTokens] = [tokenAudit?.maxTokens, maxTokens ?? usualTokens];
+  const fromTokens = tokenAudit?.maxTokens;
+  const toTokens = maxTokens ?? usualTokens;
   const budget: readonly OrderChange[] =
     fromTokens === undefined || fromTokens === toTokens
       ? []

@@ -79,7 +79,8 @@ export function policyChanges(now: PolicyMessage, change: PolicyChange): readonl
   const changed = (what: string, key: PolicyKey, before: unknown, after: unknown): OrderChange[] => {
     if (after === undefined) return [];
     const unset = key.type.kind === 'approval' ? '1' : null;
-    const [from, to] = [before === undefined ? unset : valueText(key, before), valueText(key, after)];
+    const from = before === undefined ? unset : valueText(key, before);
+    const to = valueText(key, after);
     return from === to ? [] : [{ what, from, to }];
   };
   return policyEntries.flatMap(([name, entry]) => {

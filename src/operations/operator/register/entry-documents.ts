@@ -37,11 +37,9 @@ const composeMarks = (text: string): string => text.replace(/\P{M}\p{M}+/gu, (le
  * @throws CliError usage
  */
 export function textsDocument(texts: EntryTexts, make: DocumentMaker): Document {
-  const [title, people, note] = [
-    composeMarks(texts.title),
-    composeMarks(texts.people),
-    composeMarks(texts.note),
-  ];
+  const title = composeMarks(texts.title);
+  const people = composeMarks(texts.people);
+  const note = composeMarks(texts.note);
   const files = texts.files.map(composeMarks);
   const lengths = [
     ['the title has', title.length, 'characters', MAX_TITLE],

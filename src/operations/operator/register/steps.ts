@@ -28,7 +28,8 @@ export async function stepsOf(
     const record = await fetchRecord(connection, leaf);
     const { type = '', time = 0n, signer = '', node = '', reason = '' } = commonOf(record);
     const { stage, after: before } = fieldsOf('entryChanged', record);
-    const [outcome, cause] = [recordAs('entryClosed', record)?.outcome, recordAs('incident', record)?.cause];
+    const outcome = recordAs('entryClosed', record)?.outcome;
+    const cause = recordAs('incident', record)?.cause;
     const details = [stage ?? '', outcome ?? '', reason, cause ?? ''].filter((part) => part !== '');
     steps.unshift({
       leaf,

@@ -131,7 +131,8 @@ function tryKeys({ note }: DrillContext, membership: Membership, keys: LogKeys):
     if (member === undefined) throw drillFailed(`${directory} holds the log key of no member in the backup`);
     return member.id;
   });
-  const [names, { quorum, distinctSites }] = [holders.join(', '), membership];
+  const names = holders.join(', ');
+  const { quorum, distinctSites } = membership;
   if (!allowsRecovery(membership, holders))
     throw drillFailed(
       `a recovery needs the log keys of ${quorum} voters at ${distinctSites} sites, not only of ${names}`,

@@ -233,7 +233,8 @@ export function keyReportIn(leaf: Uint8Array): KeptEvidence['keys'] {
  * @throws UncomparedError
  */
 async function firstDifference(copy: Log, log: Log, size: number): Promise<number> {
-  let [low, high] = [0, size];
+  let low = 0;
+  let high = size;
   let unproved: UncomparedError | null = null;
   while (low < high) {
     const index = Math.floor((low + high) / 2);

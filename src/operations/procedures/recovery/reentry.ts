@@ -84,7 +84,8 @@ export async function planReentries(
   const clocks = new Set([...clients.map(({ device }) => device), ...known.nodes]);
   return lostReports(evidence, known).map((report): Reentry => {
     if (report.kind === 'key') {
-      const [spki, { since }] = [byHash.get(hexOf(report.key)), report];
+      const spki = byHash.get(hexOf(report.key));
+      const { since } = report;
       const description = `key ${hexOf(report.key).slice(0, 16)} was reported stolen, ${sinceText(since)}`;
       if (spki !== undefined) return { description, action: { spki, since } };
       const remedy = 'so give its certificate to taactl key compromise';

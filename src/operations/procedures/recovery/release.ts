@@ -162,7 +162,8 @@ export async function executeRelease(
   { connection, credentials }: ClusterAccess,
   { released, skipped, orders }: ReleasePlan,
 ): Promise<ReleaseResult> {
-  const [done, waiting] = [new Set<string>(), [] as string[]];
+  const done = new Set<string>();
+  const waiting = [] as string[];
   for (const order of orders) {
     const committed = await signAndSubmit(connection, credentials.person, order).catch((cause: unknown) => {
       if (!(cause instanceof RpcError) || !cause.detail.startsWith('TOO_MANY_WAITING')) throw cause;

@@ -44,7 +44,8 @@ export async function lostStoredStops(
   clients: readonly Client[],
 ): Promise<StoredStops> {
   const log = comparing(await cluster.size(), cluster);
-  const [byDevice, unassigned] = [new Map<string, StoredStop>(), [] as StoredStop[]];
+  const byDevice = new Map<string, StoredStop>();
+  const unassigned = [] as StoredStop[];
   let hasAny = false;
   for (const file of evidence.stops) {
     const stored = new StopStore(dirname(file), clusterId).read();

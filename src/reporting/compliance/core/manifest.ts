@@ -15,7 +15,8 @@ const LINE = /^([0-9a-f]{64}) ([0-9a-f]{10}) ([0-9a-f]{10}) ([0-9a-f]{10})$/;
 const SUMMARY_LENGTH = 64 + 3 * 11;
 
 function sumsOf(bytes: Uint8Array): readonly [sum: number, weighted: number] {
-  let [sum, weighted] = [0, 0];
+  let sum = 0;
+  let weighted = 0;
   for (let at = 0; at < bytes.length; at++) {
     const byte = bytes[at] as number;
     sum += byte;
@@ -79,7 +80,8 @@ export function changeIn(bytes: Uint8Array, summary: string): FileChange | null 
 /** The summaries by path, or what has changed in the manifest itself. */
 export function readManifest(bytes: Uint8Array): ReadonlyMap<string, string> | FileChange {
   const end = Math.max(0, bytes.length - SUMMARY_LENGTH - 1);
-  const [lines, last] = [bytes.subarray(0, end), bytes.subarray(end)];
+  const lines = bytes.subarray(0, end);
+  const last = bytes.subarray(end);
   const expected = bytesOf(`${summaryOf(lines)}\n`);
   const [at, ...others] = [...expected.keys()].filter((place) => expected[place] !== last[place]);
   const decoder = new TextDecoder();

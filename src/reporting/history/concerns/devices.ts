@@ -15,7 +15,8 @@ import { fieldsOf, strictFieldsOf } from '#state-machine/records/index.js';
 /** The time from which a delayed stop was certainly in force; null if it was recorded at once or the time is unknown. */
 export function stopEffectiveTime(stop: CborMap): TaiNs | null {
   const { happened } = fieldsOf('stopOrder', stop);
-  const [earliest, latest] = [happened?.earliest, happened?.latest];
+  const earliest = happened?.earliest;
+  const latest = happened?.latest;
   return earliest === undefined || latest === undefined || earliest <= 0n ? null : taiNs(latest);
 }
 

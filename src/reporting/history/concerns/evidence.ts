@@ -59,7 +59,9 @@ export class Doubts implements ConcernReader {
         const { id, since, reported, devices } = doubt;
         const cause = causeCodeOf(doubt);
         const until = hasFeature(this.log.version, 'lastingDoubts') ? endOfPeriod(doubt) : doubt.until;
-        const [node, withdrawn, revised] = [doubt.node ?? '', isWithdrawn(doubt), this.#revisionOf(doubt)];
+        const node = doubt.node ?? '';
+        const withdrawn = isWithdrawn(doubt);
+        const revised = this.#revisionOf(doubt);
         const said = { number: id, cause, node, since, until, open: !withdrawn, withdrawn, revised };
         return (devices.length === 0 ? [''] : devices).map((device) =>
           beginConcern({ leaf: id, time: reported }, { ...said, device }),

@@ -145,7 +145,8 @@ export class DeviceAvailability {
 
 /** Null if the audit explains nothing: it awaits its certificate, or met a restriction, whose own records have the exact times. */
 function causeOf(row: AuditRow): UnservedCause | null {
-  const [result, reason] = [resultOf(row), reasonOf(row)];
+  const result = resultOf(row);
+  const reason = reasonOf(row);
   if (result === 'failed') return 'failed';
   if (result === 'waiting' || reason === 'CLIENT_STOPPED' || reason === 'CREDENTIAL_SUSPENDED') return null;
   if (result === 'voided' || /^(CLOCK|LEAP)_/.test(reason)) return 'notCertified';

@@ -178,7 +178,8 @@ export class DeviceHistory {
 
   /** From one pass to another. A position outside the list leaves that end open. */
   #excerpt(low: number, high: number): Evidence {
-    const [first, last] = [this.passes[low]?.leaf ?? 0, this.passes[high]?.certificateLeaf ?? Infinity];
+    const first = this.passes[low]?.leaf ?? 0;
+    const last = this.passes[high]?.certificateLeaf ?? Infinity;
     const positionOf = (index: number): number => countWhile(this.#entries, ({ leaf }) => leaf < index);
     return this.#evidenceOf(this.passes.slice(Math.max(0, low), high + 1), [
       ...this.#entries.slice(positionOf(first), positionOf(last + 1)),
@@ -228,7 +229,8 @@ function entryOf(
 
 /** Binary search for the first item for which the condition no longer holds. */
 function countWhile<T>(items: readonly T[], holds: (item: T) => boolean): number {
-  let [low, high] = [0, items.length];
+  let low = 0;
+  let high = items.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (holds(items[middle] as T)) low = middle + 1;

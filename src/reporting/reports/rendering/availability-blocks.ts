@@ -18,7 +18,8 @@ export function availabilityText(devices: readonly DeviceReport[], shown: Render
   const { report, words, serviceEndOf } = shown;
   const { period } = report.content;
   const switchedOff = { from: laboratoryEndOf(report) ?? period.to, to: period.to };
-  let [due, unserved] = [0n, 0n];
+  let due = 0n;
+  let unserved = 0n;
   for (const device of devices) {
     const leftOut = [...serviceEndOf(device.device).notOwed];
     addSpan(leftOut, switchedOff);

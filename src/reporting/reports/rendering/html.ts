@@ -139,7 +139,8 @@ export function svgOf({ width, height, title, shapes }: Drawing): string {
 function shapeSvg(shape: Shape): string {
   switch (shape.kind) {
     case 'line': {
-      const [[x1, y1], [x2, y2]] = [shape.from, shape.to];
+      const [x1, y1] = shape.from;
+      const [x2, y2] = shape.to;
       return `<line x1="${figure(x1)}" y1="${figure(y1)}" x2="${figure(x2)}" y2="${figure(y2)}" ${styleAttributes(shape.style)}/>`;
     }
     case 'box': {

@@ -56,7 +56,8 @@ interface Scale {
  * values would flatten all the others.
  */
 function scaleOf(values: readonly DayValue[]): Scale {
-  let [low, high] = [-0.001, 0.001];
+  let low = -0.001;
+  let high = 0.001;
   const usual = values.filter(({ failed }) => !failed);
   for (const { offset } of usual.length > 0 ? usual : values) {
     if (offset === null) continue;

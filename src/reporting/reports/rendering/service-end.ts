@@ -38,7 +38,8 @@ export function serviceEndsOf(
   for (const { device, from, to } of background?.retirements ?? [])
     if (from < period.to) retirements.get(device)?.push({ from, to: to ?? period.to });
   return (device) => {
-    const [ownEnd, periods] = [ends.get(device) ?? null, retirements.get(device) ?? []];
+    const ownEnd = ends.get(device) ?? null;
+    const periods = retirements.get(device) ?? [];
     const ended = earliest([ownEnd, ends.get('') ?? null]);
     const withTimeAfter = (end: TaiNs | null): Spans => {
       const spans: Span[] = [];

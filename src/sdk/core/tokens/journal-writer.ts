@@ -91,7 +91,8 @@ export class JournalWriter {
   }
 
   #write(): void {
-    const [segment, appends] = [this.#segment, this.#waiting];
+    const segment = this.#segment;
+    const appends = this.#waiting;
     const tokens = appends.flatMap((append) => append.tokens);
     this.#waiting = [];
     this.#writing = { segment, appends };

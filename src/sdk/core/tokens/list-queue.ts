@@ -59,10 +59,8 @@ export class ListQueue {
       ...tokens.map(({ hash }) => hash),
     ]);
     const times = tokens.map(({ time }) => time);
-    const [earliest, latest] = [
-      times.reduce((a, b) => (a < b ? a : b)),
-      times.reduce((a, b) => (a > b ? a : b)),
-    ];
+    const earliest = times.reduce((a, b) => (a < b ? a : b));
+    const latest = times.reduce((a, b) => (a > b ? a : b));
     this.#lists.set({ kind, tokens, hashes, earliest, latest }, null);
     this.#open.delete(kind);
   }

@@ -39,7 +39,8 @@ const PAUSE = NS_PER_S;
 /** The least average time between two lists. A node ends a session that sends 200 messages a second. */
 const LIST_SPACING = NS_PER_S / 100n;
 /** A node that proves no list for this long is left. The time doubles with each session, because the cause may be the quota. */
-const [FIRST_TIMEOUT, LONGEST_TIMEOUT] = [10n * NS_PER_S, 160n * NS_PER_S];
+const FIRST_TIMEOUT = 10n * NS_PER_S;
+const LONGEST_TIMEOUT = 160n * NS_PER_S;
 /** Bounds memory. It is more than 5,000 tokens a second during a default lease. */
 const MAX_BACKLOG = 1_000_000;
 
@@ -379,7 +380,8 @@ export class TokenLog {
   holdsAuditsBack(time: TaiNs | null): boolean {
     if (this.#isUnitLost) return false;
     if (time === null) return this.#queue.hasLists || this.#awaitsComparison();
-    const [since, until] = [(this.#certificate?.measuredAt ?? 0n) - LIST_LOOKBACK, time - HOLD_AUDITS_AFTER];
+    const since = (this.#certificate?.measuredAt ?? 0n) - LIST_LOOKBACK;
+    const until = time - HOLD_AUDITS_AFTER;
     return (
       this.#queue.hasTokenIn(since, until) ||
       this.#awaitsComparison((token) => since <= token.time && token.time <= until)

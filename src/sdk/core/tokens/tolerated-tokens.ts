@@ -41,7 +41,8 @@ export class ToleratedTokens<T> {
 
   /** @returns the tokens that wait no longer */
   decide({ askedAt, time, onlyNode }: Comparison, now: MonoNs): readonly Decided<T>[] {
-    const [dated, lastChance] = [{ ...time, at: now }, now + COMPARISON_TIMEOUT];
+    const dated = { ...time, at: now };
+    const lastChance = now + COMPARISON_TIMEOUT;
     const decided: Decided<T>[] = [];
     this.#waiting = this.#waiting.filter((waiting) => {
       const { token, check, since } = waiting;

@@ -19,7 +19,8 @@ export function copyFinder(links: ReadonlyMap<DocumentFile, readonly Link[]>, di
   for (const [original, own] of links) {
     const known = digests.knownOf(original);
     if (known === undefined) continue;
-    const [key, matched] = [hexOf(known.digest), own.filter(({ isMatched }) => isMatched)];
+    const key = hexOf(known.digest);
+    const matched = own.filter(({ isMatched }) => isMatched);
     const others = linksByDigest.get(key) ?? [];
     if (matched.length === 0 || others.length >= ENOUGH_LINKS) continue;
     linksByDigest.set(key, [...others, ...matched]);

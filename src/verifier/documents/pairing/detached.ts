@@ -121,7 +121,8 @@ const otherLineEnds = (lineEnd: string): Bilingual =>
   );
 
 async function compareVia(imprint: Imprint, via: DocumentFile, document: OpenDocument): Promise<Comparison> {
-  const [part, file] = [await document.digests.match(imprint, via), await read(via)];
+  const part = await document.digests.match(imprint, via);
+  const file = await read(via);
   if (part === undefined) return { fault: outcomes.documentChanged };
   if (file.is === 'cades') {
     const { content, fault, ...rest } = (await signedContent(file.data, document)) ?? wholeOf(document);

@@ -75,7 +75,8 @@ export class Digests {
 
   /** The part of the file that has this digest. */
   async match(imprint: Imprint, file: DocumentFile): Promise<Part | undefined> {
-    const [hash, { digest }] = [hashOfImprint(imprint), imprint];
+    const hash = hashOfImprint(imprint);
+    const { digest } = imprint;
     const whole = hash && (await this.digestOf(file, hash));
     if (hash === undefined || whole === undefined) return undefined;
     return equalBytes(whole, digest)
@@ -87,7 +88,8 @@ export class Digests {
   searchAmong(files: readonly DocumentFile[], scope: 'whole' | 'parts'): FileSearch {
     const indexes = new Map<HashName, Promise<ReadonlyMap<string, readonly DocumentFile[]>>>();
     return async (imprint) => {
-      const [hash, { digest }] = [hashOfImprint(imprint), imprint];
+      const hash = hashOfImprint(imprint);
+      const { digest } = imprint;
       if (hash === undefined) return [];
       return (await cached(indexes, hash, () => this.#index(files, hash, scope))).get(hexOf(digest)) ?? [];
     };

@@ -76,7 +76,11 @@ async function* signatureValues(
   }
 }
 
-const [TAB, LF, CR, ESCAPE, SPACE] = [0x09, 0x0a, 0x0d, 0x1b, 0x20];
+const TAB = 0x09;
+const LF = 0x0a;
+const CR = 0x0d;
+const ESCAPE = 0x1b;
+const SPACE = 0x20;
 
 /** The line end with which a text file would match the imprint; null if there is none. @throws ReadError */
 export async function matchingLineEnd(
@@ -85,7 +89,8 @@ export async function matchingLineEnd(
 ): Promise<'LF' | 'CR LF' | null> {
   const hash = hashNameOf(hashOid);
   if (hash === undefined) return null;
-  const [withLf, withCrLf] = [createHasher(hash), createHasher(hash)];
+  const withLf = createHasher(hash);
+  const withCrLf = createHasher(hash);
   for (let at = 0; at < source.size; at += CHUNK_BYTES) {
     // One more byte shows whether a CR at the end of the chunk begins a line end.
     const bytes = await readBetween(source, at, at + CHUNK_BYTES + 1);

@@ -66,7 +66,8 @@ const numbersOf = (list: readonly Entry[]): Set<number> =>
  * that key. @throws PdfError
  */
 export async function findEncryptionDifference(before: Revision, after: Revision): Promise<Bilingual | null> {
-  const [old, current] = [before.trailer.get('Encrypt'), after.trailer.get('Encrypt')];
+  const old = before.trailer.get('Encrypt');
+  const current = after.trailer.get('Encrypt');
   if (old === undefined && current === undefined) return null;
   const equality = new GraphEquality(before, after, { isNeverEncrypted: true });
   const firstId = async (revision: Revision): Promise<Entry> =>
@@ -129,7 +130,8 @@ export class Comparison {
 
   /** @returns the first difference that no rule allows, or null @throws PdfError */
   async findDifference(): Promise<Bilingual | null> {
-    const [old, current] = [this.#before.trailer, this.#after.trailer];
+    const old = this.#before.trailer;
+    const current = this.#after.trailer;
     const { pages, pageNodes, extensibleFields } = this.#structure;
     const nodeRules = { ...this.#boxRules, ITXT: anyChange };
     const pageRules = { ...this.#boxRules, Annots: this.#gainsOnlySignatures };
@@ -193,7 +195,8 @@ export class Comparison {
 
   /** The old elements keep their order, which decides what is drawn on top. */
   readonly #gainsOnlySignatures: Rule = async (a, b) => {
-    const [old, current] = [await this.#before.list(a), await this.#after.list(b)];
+    const old = await this.#before.list(a);
+    const current = await this.#after.list(b);
     let matched = 0;
     for (const entry of current) {
       const expected = old[matched];

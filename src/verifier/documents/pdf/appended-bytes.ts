@@ -110,7 +110,8 @@ async function requireOnlyMarkers(file: PdfFile, start: number, end: number): Pr
 async function countKeywords(file: PdfFile, start: number, end: number): Promise<number> {
   let count = 0;
   for (let at = start; at < end; at += CHUNK_BYTES) {
-    const [from, to] = [Math.max(start, at - KEYWORD_CONTEXT_BYTES), Math.min(end, at + CHUNK_BYTES)];
+    const from = Math.max(start, at - KEYWORD_CONTEXT_BYTES);
+    const to = Math.min(end, at + CHUNK_BYTES);
     for (const { index } of latin1
       .decode(await file.read(from, to + KEYWORD_CONTEXT_BYTES))
       .matchAll(KEYWORD))

@@ -77,17 +77,16 @@ const ENTRY_BYTES = 20;
 function parseTable(parser: Parser, start: number): Section {
   const locations = new Map<number, Location>();
   while (!parser.accept('trailer')) {
-    const [first, count] = [parser.count(), parser.count()];
+    const first = parser.count();
+    const count = parser.count();
     parser.skipSpace();
     for (let number = first; number < first + count; number++) {
       const entry = parser.text(ENTRY_BYTES);
       if (!/^\d{10} \d{5} [fn]( \r| \n|\r\n)$/.test(entry))
         throw malformed('a cross-reference entry is not of 20 bytes');
-      const [offset, generation, isInUse] = [
-        Number(entry.slice(0, 10)),
-        Number(entry.slice(11, 16)),
-        entry[17] === 'n',
-      ];
+      const offset = Number(entry.slice(0, 10));
+      const generation = Number(entry.slice(11, 16));
+      const isInUse = entry[17] === 'n';
       // Viewers take this for a table that should begin at 0, and renumber its entries.
       if (first === 1 && number === 1 && !isInUse) throw ambiguous('a table begins with a free object 1');
       addLocation(locations, number, isInUse ? { offset, generation } : null);
@@ -108,7 +107,8 @@ export async function readStreamSection(file: PdfFile, start: number): Promise<S
     if (!isList(list)) throw malformed(`/${key} is not an array`);
     return list.map((element) => countOf(element, key));
   };
-  const [widths, index] = [counts('W', []), counts('Index', [0, countOf(trailer.get('Size'), 'Size')])];
+  const widths = counts('W', []);
+  const index = counts('Index', [0, countOf(trailer.get('Size'), 'Size')]);
   if (widths.length !== 3 || widths.some((width) => width > 8) || index.length % 2 !== 0)
     throw malformed('a wrong /W or /Index');
   const data = await file.decode(value);

@@ -64,7 +64,9 @@ export class Decryption {
   static async of(trailer: Dictionary, resolve: Resolve): Promise<Decryption> {
     const settings = await resolve(trailer.get('Encrypt'));
     const get = (key: string): Promise<Value> => entryOf(settings, key, resolve);
-    const [version, revision, permissions] = [await get('V'), await get('R'), await get('P')];
+    const version = await get('V');
+    const revision = await get('R');
+    const permissions = await get('P');
     const isKnown =
       (await get('Filter')) === 'Standard' &&
       typeof revision === 'number' &&
@@ -157,7 +159,8 @@ async function readCiphers(settings: Value, encryptsMetadata: boolean, resolve: 
     if (version === 5) return method === 'AESV3' ? 'aes256' : 'unknown';
     return method === 'AESV2' ? 'aes128' : method === 'V2' ? 'rc4' : 'unknown';
   };
-  const [strings, streams] = [await cipherOf(await get('StrF')), await cipherOf(await get('StmF'))];
+  const strings = await cipherOf(await get('StrF'));
+  const streams = await cipherOf(await get('StmF'));
   const attachments = await cipherOf((await get('EFF')) ?? (await get('StmF')));
   const byType = new Map<Value, Cipher>([
     ['XRef', 'identity'],

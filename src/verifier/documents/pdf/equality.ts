@@ -135,7 +135,8 @@ export class GraphEquality {
     if (isReference(a) || isReference(b)) {
       // Writers move values into objects of their own, and back.
       if (this.#hasIdentity(a) || this.#hasIdentity(b)) return false;
-      const [old, current] = [await this.#before.resolve(a), await this.#after.resolve(b)];
+      const old = await this.#before.resolve(a);
+      const current = await this.#after.resolve(b);
       if (isStream(old)) this.uncertainty ??= ambiguous('a stream was replaced by a copy');
       return this.#compare(
         a === undefined ? a : old,
@@ -153,7 +154,8 @@ export class GraphEquality {
     }
     if (isDictionary(a) && isDictionary(b)) {
       for (const name of keysOf(a, b)) {
-        const [old, current] = [a.get(name), b.get(name)];
+        const old = a.get(name);
+        const current = b.get(name);
         const isSignature = name === 'Contents' && a.has('ByteRange') && isString(old) && isString(current);
         const isEqual = isSignature
           ? this.#areEqualSignatures(old, current)
@@ -188,7 +190,8 @@ export class GraphEquality {
     this.#before.file.spendOnBytes(a.bytes.length);
     if (this.#haveSameKey(a, b) && equalBytes(a.bytes, b.bytes)) return true;
     if (this.#decryption === null) return false;
-    const [old, current] = [this.#before.plainBytes(a), this.#after.plainBytes(b)];
+    const old = this.#before.plainBytes(a);
+    const current = this.#after.plainBytes(b);
     return old === null || current === null ? this.#mayBeEqual() : equalBytes(old, current);
   }
 
@@ -202,7 +205,8 @@ export class GraphEquality {
     const { file } = this.#before;
     if (this.#haveSameKey(a, b) && (await file.haveEqualData(a, b))) return true;
     if (this.#decryption === null) return false;
-    const [old, current] = [await this.#before.decrypter(a), await this.#after.decrypter(b)];
+    const old = await this.#before.decrypter(a);
+    const current = await this.#after.decrypter(b);
     return old === null || current === null ? this.#mayBeEqual() : file.haveEqualData(a, b, old, current);
   }
 

@@ -186,7 +186,8 @@ export class PdfFile {
 }
 
 function parseUpToData(parser: Parser): IndirectObject & { readonly hasData: boolean } {
-  const [number, generation] = [parser.count(), parser.count()];
+  const number = parser.count();
+  const generation = parser.count();
   parser.expect('obj');
   const value = parser.value({ type: 'reference', number, generation });
   const hasData = isDictionary(value) && parser.accept('stream');

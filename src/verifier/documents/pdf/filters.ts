@@ -37,14 +37,16 @@ function inflateZlib(data: Uint8Array, maxBytes: number): Uint8Array {
   const inflated = hasHeader && data.length >= 8 ? inflate(data.subarray(2), maxBytes) : 'damaged';
   if (inflated === 'tooLarge') requireWithin('inflated bytes', Infinity);
   if (typeof inflated !== 'string') {
-    const [view, checksum] = [new DataView(data.buffer, data.byteOffset, data.length), adler32(inflated)];
+    const view = new DataView(data.buffer, data.byteOffset, data.length);
+    const checksum = adler32(inflated);
     if ([4, 5, 6].some((back) => view.getInt32(data.length - back) === checksum)) return inflated;
   }
   throw malformed('damaged compressed data');
 }
 
 function adler32(bytes: Uint8Array): number {
-  let [low, high] = [1, 0];
+  let low = 1;
+  let high = 0;
   for (let at = 0; at < bytes.length; at++) {
     low = (low + (bytes[at] as number)) % 65_521;
     high = (high + low) % 65_521;

@@ -4,12 +4,23 @@ import { latin1Of, shortAsciiText } from '#base/bytes.js';
 import { malformed, requireWithin } from './errors.js';
 import type { Dictionary, Reference, Value } from './objects.js';
 
-const [END, LF, CR] = [-1, 0x0a, 0x0d];
-const [PERCENT, OPEN, CLOSE, SLASH, LESS, GREATER] = [0x25, 0x28, 0x29, 0x2f, 0x3c, 0x3e];
-const [OPEN_ARRAY, BACKSLASH, CLOSE_ARRAY] = [0x5b, 0x5c, 0x5d];
+const END = -1;
+const LF = 0x0a;
+const CR = 0x0d;
+const PERCENT = 0x25;
+const OPEN = 0x28;
+const CLOSE = 0x29;
+const SLASH = 0x2f;
+const LESS = 0x3c;
+const GREATER = 0x3e;
+const OPEN_ARRAY = 0x5b;
+const BACKSLASH = 0x5c;
+const CLOSE_ARRAY = 0x5d;
 const MAX_WORD_BYTES = 1_024;
 
-const [REGULAR, SPACE, DELIMITER] = [0, 1, 2];
+const REGULAR = 0;
+const SPACE = 1;
+const DELIMITER = 2;
 const classes = Uint8Array.from({ length: 256 }, (_, byte) => {
   const character = String.fromCharCode(byte);
   return '\0\t\n\f\r '.includes(character) ? SPACE : '()<>[]{}/%'.includes(character) ? DELIMITER : REGULAR;
@@ -172,7 +183,8 @@ export class Parser {
   }
 
   #hexString(): Uint8Array {
-    const [from, to] = [this.#at, this.#bytes.indexOf(GREATER, this.#at)];
+    const from = this.#at;
+    const to = this.#bytes.indexOf(GREATER, this.#at);
     this.#at = to === -1 ? this.#bytes.length : to;
     this.#take();
     const bytes = new Uint8Array((to - from + 1) >> 1);

@@ -15,7 +15,8 @@ export function rc4(key: Uint8Array): (part: Uint8Array) => Uint8Array {
     j = (j + (state[i] as number) + (key[i % key.length] as number)) & 0xff;
     swap(i, j);
   }
-  let [i, j] = [0, 0];
+  let i = 0;
+  let j = 0;
   return (part) => {
     const result = new Uint8Array(part.length);
     for (let at = 0; at < part.length; at++) {

@@ -181,10 +181,12 @@ export class Revision {
 
 /** Viewers find a member by its index, its number or its turn, so all three must agree. */
 function indexObjectStream(span: string, dictionary: Dictionary, data: Uint8Array): ObjectStream {
-  const [count, first] = [countOf(dictionary.get('N'), 'N'), countOf(dictionary.get('First'), 'First')];
+  const count = countOf(dictionary.get('N'), 'N');
+  const first = countOf(dictionary.get('First'), 'First');
   requireWithin('values in one object', count);
   const parser = new Parser(data.subarray(0, first), 0, true);
-  const [numbers, offsets]: [number[], number[]] = [[], []];
+  const numbers: number[] = [];
+  const offsets: number[] = [];
   for (let i = 0; i < count; i++) {
     numbers.push(parser.count());
     offsets.push(first + parser.count());

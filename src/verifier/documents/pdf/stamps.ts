@@ -38,7 +38,8 @@ export async function examinePdf(source: ByteSource, headerAt: number): Promise<
   const ranges = await findRanges(source);
   const { signatures, usageRights, unopened } = await findHiddenStamps(source);
   const keyOf = (contents: Uint8Array): string => hexOf(sha256(contents));
-  const [all, seen] = [[] as Found[], new Set<string>()];
+  const all = [] as Found[];
+  const seen = new Set<string>();
   const examine = async (contents: Uint8Array, subject: Subject): Promise<readonly Found[]> => {
     if (signatures.length > 0) seen.add(keyOf(contents));
     const found = await examineContents(contents, subject);
@@ -191,7 +192,8 @@ async function revisionOf(source: ByteSource, range: ByteRange): Promise<Revisio
   };
 }
 
-const [WHITE_SPACE, OTHER] = [16, 17];
+const WHITE_SPACE = 16;
+const OTHER = 17;
 const digitValues = Uint8Array.from({ length: 256 }, (_, byte) => {
   const value = parseInt(String.fromCharCode(byte), 16);
   return !Number.isNaN(value) ? value : [0, 9, 10, 12, 13, 32].includes(byte) ? WHITE_SPACE : OTHER;

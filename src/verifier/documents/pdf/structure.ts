@@ -48,7 +48,9 @@ export interface Structure {
 }
 
 export async function readField(revision: Revision, entry: Entry): Promise<Field> {
-  const [chain, lineage, types]: [Dictionary[], number[], Value[]] = [[], [], []];
+  const chain: Dictionary[] = [];
+  const lineage: number[] = [];
+  const types: Value[] = [];
   const names: (string | null)[] = [];
   for (let next = entry; next != null; next = chain.at(-1)?.get('Parent')) {
     const node = await revision.dictionary(next);
@@ -102,7 +104,8 @@ export async function readStructure(revision: Revision): Promise<Structure> {
     viewerAppearances: new Set<string | null>(),
     attachedFiles: [] as Entry[],
   };
-  const [seenPages, seenFields] = [new Set<number>(), new Set<number>()];
+  const seenPages = new Set<number>();
+  const seenFields = new Set<number>();
 
   async function addFields(list: Entry, depth: number): Promise<void> {
     requireWithin('levels of nesting', depth);

@@ -110,7 +110,9 @@ test('a node answers NTP only to a request with the key of a device', async (t) 
   const answered = new Set<bigint>();
   // A response repeats the transmit time of its request as its origin time.
   socket.on('message', (response) => answered.add(response.readBigUInt64BE(24)));
-  const [unkeyed, forged, keyed] = [encodeRequest(1n), encodeRequest(2n), encodeRequest(3n)];
+  const unkeyed = encodeRequest(1n);
+  const forged = encodeRequest(2n);
+  const keyed = encodeRequest(3n);
   const guessed = { ...key, secret: generateDeviceKey('d-2', []).secret };
   const requests = [
     unkeyed,

@@ -66,7 +66,8 @@ test('yes takes both audits, the settlement and doubts that are dated after the 
   const early = await tsa.doubtsFile();
   let unsettled = Promise.resolve<Uint8Array>(new Uint8Array(0));
   audited(tsa, () => void (unsettled = bracketOf(tsa)));
-  const [bracket, doubts] = [await bracketOf(tsa), await tsa.doubtsFile()];
+  const bracket = await bracketOf(tsa);
+  const doubts = await tsa.doubtsFile();
   const now = tsa.cluster.now - (tsa.cluster.now % S);
   t.like(judge(tsa, [doubts, bracket]), { answer: 'yes', covered: true, knownAt: now });
   t.is(withDoubt(bracket, doubts, { token }, tsa.trust), bracket, 'without a doubt it stays as it was');
@@ -88,7 +89,8 @@ test('yes takes both audits, the settlement and doubts that are dated after the 
 for (const [cause, steal] of Object.entries(thefts))
   test(`evidence is in doubt once its ${cause} has been reported stolen`, async (t) => {
     const tsa = audited(new AuditedDevice());
-    const [old, receipt] = [await bracketOf(tsa), await receiptFromLog(tsa.log(), tsa.device, 1)];
+    const old = await bracketOf(tsa);
+    const receipt = await receiptFromLog(tsa.log(), tsa.device, 1);
     const before = await tsa.doubtsFile();
     tsa.wait(DAY);
     steal(tsa);
@@ -144,7 +146,8 @@ test('taking the doubt out of a bracket or out of its list never gives yes', asy
       codes: ['DOUBTS_ALTERED'],
     });
   t.is(answerOfRefusal(['DOUBTS_ALTERED']), 'altered');
-  const [identity, spki] = [`taa://${clusterId}/client/other`, new AuditedDevice().key.spki];
+  const identity = `taa://${clusterId}/client/other`;
+  const spki = new AuditedDevice().key.spki;
   tsa.order({ command: 'registerClient', subscriber: 's-2', identity, spki, policy: {}, details: null });
   const other = await tsa.doubtsFile(tsa.cluster.stateMachine.deviceByIdentity(identity)?.id);
   t.like(refusal(await bracketOf(tsa), other), { codes: ['DOUBTS_OF_ANOTHER_DEVICE'] });
@@ -294,7 +297,8 @@ test('a recovery puts the lost period in doubt, and is the only place where the 
   tsa.wait(60n * S);
   tsa.audit();
   tsa.wait(10n * S);
-  const [lost, stale] = [tsa.cluster.now, await tsa.doubtsFile()];
+  const lost = tsa.cluster.now;
+  const stale = await tsa.doubtsFile();
   tsa.recover(3600n * S);
   tsa.wait(10n * S);
   const again = tsa.audit();
@@ -364,7 +368,8 @@ test('a bracket knows a leap second that only the cluster knew, and answers for 
 test('the golden doubts file and the golden bracket with a doubt verify for ever', (t) => {
   const golden = (name: string) => new Uint8Array(readFileSync(fixture(`formats/${name}.cbor`)));
   const trust = trustOfGenesis(verifyGenesis(golden('doubts-genesis'), nodeVerifier).genesis);
-  const [bracket, doubts] = [golden('bracket-doubted'), golden('doubts')];
+  const bracket = golden('bracket-doubted');
+  const doubts = golden('doubts');
   t.deepEqual(encodeBracket(decodeBracket(bracket)), bracket);
   t.deepEqual(encodeDoubtsFile(decodeDoubtsFile(doubts)), doubts);
   t.like(judgeMoment([bracket], { at: made }, trust, nodeVerifier), { answer: 'inDoubt' });

@@ -86,7 +86,8 @@ test('once the evidence shows the closing, a token of a key that does not record
 });
 
 test('the closing changes neither a No nor the answer about a time', async (t) => {
-  const [stopped, sound] = [new RecordingScene(11), new RecordingScene(11).pass(-30, 30)];
+  const stopped = new RecordingScene(11);
+  const sound = new RecordingScene(11).pass(-30, 30);
   stop(stopped.pass(-30).at(-20));
   for (const { tsa } of [stopped, sound]) await close(tsa);
   t.like(await fromLog(stopped), { answer: 'no' });
@@ -116,7 +117,8 @@ test('a final file gives no lasting Yes beside a file of the log that a restored
   const { tsa } = scene;
   const other = new AuditedDevice(SUPPORTED_VERSION, LEASE, tsa.keyed, 'other');
   await prepareClosing(tsa);
-  const [restore, backedUpAt] = [tsa.backup(), tsa.cluster.now];
+  const restore = tsa.backup();
+  const backedUpAt = tsa.cluster.now;
   pass(tsa, 20n * DAY);
   tsa.order(CLOSE);
   const proof = await proofOf(scene);

@@ -97,7 +97,8 @@ test('a doubt about a partner counts although its interlock was closed, because 
   scene.at(-900, partner).audit();
   scene.pass(-30, 30).idle(3);
   t.like((await scene.fetch()).joint, { answer: 'yes' });
-  const [since, until] = [taiNs(made.earliest - 10n * S), taiNs(made.latest + 10n * S)];
+  const since = taiNs(made.earliest - 10n * S);
+  const until = taiNs(made.latest + 10n * S);
   scene.tsa.order({ command: 'addDoubt', device: partner.device, since, until, reason: 'its log' });
   t.like((await scene.fetch()).joint, { answer: 'inDoubt' });
 });

@@ -277,7 +277,8 @@ for (const [version, offset, accuracyMs, remark] of [
       accuracySeconds: undefined,
       accuracyMs,
     });
-    const [{ tsa }, token] = [scene, readTimeStampToken(scene.token)];
+    const { tsa } = scene;
+    const token = readTimeStampToken(scene.token);
     optIn(tsa);
     for (const time of [-90, -30, 30, 90, 150]) scene.at(time).audit(time === 30 ? offset * MS : 0n);
     const file = await publishedEvidence(tsa);

@@ -22,7 +22,8 @@ function judge({ token, tsa }: Scene, files: readonly Uint8Array[]): JudgedMomen
 }
 
 async function answerIf(title: string): Promise<JudgedMoment> {
-  const [scene, story] = [new Scene(), oldEvidenceStories[title]];
+  const scene = new Scene();
+  const story = oldEvidenceStories[title];
   if (story === undefined) throw new Error(`no story: ${title}`);
   return judge(scene, await story[2](scene));
 }

@@ -73,7 +73,9 @@ test('the two days are counted as by a walk back through every minute, and their
     const prng = new Prng(seed);
     const first = 100n * DAY;
     const inService = new Set<bigint>();
-    let [time, start, certifying] = [first, 0n, undefined as Certifying | undefined];
+    let time = first;
+    let start = 0n;
+    let certifying = undefined as Certifying | undefined;
     for (let i = 0; i < 150; i++) {
       certifying = certifyingAfter(certifying, time);
       for (let minute = time; minute < time + HOUR; minute += MINUTE) inService.add(minute);

@@ -76,7 +76,8 @@ test('the list in an old proof lifts the theft that a new evidence file reports,
 
 test('a Yes names the theft of its key, from a bracket and from a statement, until the report is withdrawn', async (t) => {
   const scene = new RecordingScene().recorded();
-  const [{ tsa }, early] = [scene, await proofOf(scene)];
+  const { tsa } = scene;
+  const early = await proofOf(scene);
   const verdicts = async () =>
     [[await publishedEvidence(tsa), early], [await proofOf(scene)]].map((files) =>
       poolOf(scene, ...files).judge(scene.read),
@@ -90,7 +91,9 @@ test('a Yes names the theft of its key, from a bracket and from a statement, unt
 
 test('a doubt in the proof of another document counts until a newer file withdraws it', async (t) => {
   const scene = new RecordingScene().pass(-30, 30).idle(3);
-  const [{ tsa }, evidence, proof] = [scene, await publishedEvidence(scene.tsa), await proofOf(scene)];
+  const { tsa } = scene;
+  const evidence = await publishedEvidence(scene.tsa);
+  const proof = await proofOf(scene);
   thefts.unitKey(tsa);
   const other = encodeProofFile([
     { token: { ...scene.read, info: Uint8Array.of(1) }, files: await scene.files() },
@@ -142,7 +145,8 @@ test('a proof with the bracket of another TSA does not turn a Yes into a No', as
 
 test('proofs from before and after a recovery add up, and keep a doubt that it lost', async (t) => {
   const scene = new RecordingScene().pass(-30, 30).idle(3);
-  const [clean, restore] = [await proofOf(scene), scene.tsa.backup()];
+  const clean = await proofOf(scene);
+  const restore = scene.tsa.backup();
   thefts.unitKey(scene.tsa);
   const doubted = await proofOf(scene);
   restore();
@@ -158,7 +162,8 @@ test('a verdict names the hourly file that it lacks, also beside a proof that wa
     { token: scene.read, files: poolOf(scene).partsFor(scene.read, scene.token, await scene.files()) },
   ]);
   scene.at(40).recordTokens([scene.token]);
-  const [evidence, lists] = [await publishedEvidence(scene.tsa), await scene.lists()];
+  const evidence = await publishedEvidence(scene.tsa);
+  const lists = await scene.lists();
   const ofOtherHour = lists.map((file) =>
     encodeTokenListsFile({ ...decodeTokenListsFile(file), hour: 1, records: [] }),
   );
@@ -174,13 +179,15 @@ test('a verdict names the hourly file that it lacks, also beside a proof that wa
 test('a proof holds one day and one list, and does not grow when it is saved again', async (t) => {
   const scene = new RecordingScene().unrecorded();
   scene.at(40).recordTokens([scene.token]);
-  const [evidence, lists] = [await publishedEvidence(scene.idle(5).tsa), await scene.lists()];
+  const evidence = await publishedEvidence(scene.idle(5).tsa);
+  const lists = await scene.lists();
   const parts = poolOf(scene, evidence, ...lists)
     .partsFor(scene.read)
     .map((part) => decode(part) as CborMap);
   const count = (key: string): number => parts.flatMap((part) => part.get(key) ?? []).length;
   t.deepEqual([count('days'), count('records')], [1, 1]);
-  const [first, second] = [await proofOf(scene), await proofOf(scene.idle(1))];
+  const first = await proofOf(scene);
+  const second = await proofOf(scene.idle(1));
   t.is(poolOf(scene, first, second).partsFor(scene.read).length, decodeProofFile(first).files.length);
 });
 
@@ -200,7 +207,8 @@ test('a damaged proof never gives Yes, Altered or "not on record"', async (t) =>
 
 test('a proof cannot bring its own genesis, and is refused under another', async (t) => {
   const scene = new RecordingScene().recorded();
-  const [proof, genesis] = [await proofOf(scene), scene.tsa.genesisFile];
+  const proof = await proofOf(scene);
+  const genesis = scene.tsa.genesisFile;
   const trust = trustOfGenesis(verifyGenesis(golden('genesis.cbor'), nodeVerifier).genesis);
   t.like(new EvidencePool(trust, nodeVerifier, made.latest).add(proof), { code: 'EVIDENCE_NOT_PROVEN' });
   for (const file of [
@@ -244,10 +252,8 @@ test('the golden proof, and the golden evidence file with its list, give the rec
 test('cert verify finds the list beside a bracket, takes a proof file, and answers in Japanese', async (t) => {
   const directory = directoryFor(t, 'taa-proof-');
   const path = (name: string): string => fixture(`formats/proof/${name}`);
-  const [genesis, token] = [
-    ['--genesis', path('genesis.cbor')],
-    ['--token', path('token.tst')],
-  ];
+  const genesis = ['--genesis', path('genesis.cbor')];
+  const token = ['--token', path('token.tst')];
   const verify = (...args: readonly string[]) => taactl(['cert', 'verify', ...args, ...genesis]);
   for (const file of decodeProofFile(golden('token.proof')).files)
     writeFileSync(join(directory, `case.${(decode(file) as CborMap).get('type') as string}`), file);

@@ -92,7 +92,8 @@ test('an audit in doubt cannot be skipped by choosing the audits on both sides o
   const scene = new Scene().pass(-60, 0, 60);
   reportClockFault(scene.tsa, 'n1');
   const doubt = scene.tsa.cluster.stateMachine.doubts().doubts[0]?.id ?? 0;
-  const [since, until] = [taiNs(made.earliest - S), taiNs(made.earliest + S)];
+  const since = taiNs(made.earliest - S);
+  const until = taiNs(made.earliest + S);
   scene.tsa.order({ command: 'correctDoubt', doubt, since, until, reason: 'the receiver’s log' });
   const { files } = await scene.idle(3).fetch();
   t.is(judge(scene, files).answer, 'inDoubt');
@@ -115,7 +116,8 @@ test('brackets of devices that are not one group are refused together', async (t
   const scene = new Scene();
   const stranger = new AuditedDevice(SUPPORTED_VERSION, LEASE, scene.tsa.keyed, 'stranger');
   scene.at(-40, stranger).audit();
-  const [own, other] = [await scene.pass(-30, 30).fetch(), await scene.fetch(stranger.device)];
+  const own = await scene.pass(-30, 30).fetch();
+  const other = await scene.fetch(stranger.device);
   t.like(tryJudge(scene, [...own.files, ...other.files]), { ok: false, codes: ['OTHER_DEVICE'] });
 });
 

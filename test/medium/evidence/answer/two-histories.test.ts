@@ -71,16 +71,20 @@ test('every output of check and cert verify names a contradiction, and a proof t
 });
 
 test('--checkpoint takes every checkpoint of a file of evidence, refuses foreign files, and overwrites no evidence', async (t) => {
-  const [scene, file] = [new RecordingScene(11).recorded(), join(directoryFor(t), 'kept')];
+  const scene = new RecordingScene(11).recorded();
+  const file = join(directoryFor(t), 'kept');
   const { tsa } = scene;
   const sizesIn = (bytes: Uint8Array | undefined, saveCheckpoint?: string) => {
     writeFileSync(file, bytes ?? '');
     const kept = readSavedCheckpoints({ checkpoint: [file], saveCheckpoint }, tsa.genesis);
     return [...new Set(kept.map(({ note }) => readCheckpoint(note)?.checkpoint.size))];
   };
-  const [{ bracket }, early] = [await scene.fetch(), tsa.cluster.leaves.length];
-  const [evidence, late] = [await publishedEvidence(tsa), tsa.cluster.leaves.length];
-  const [doubts, last] = [await scene.idle(1).tsa.doubtsFile(), tsa.cluster.leaves.length];
+  const { bracket } = await scene.fetch();
+  const early = tsa.cluster.leaves.length;
+  const evidence = await publishedEvidence(tsa);
+  const late = tsa.cluster.leaves.length;
+  const doubts = await scene.idle(1).tsa.doubtsFile();
+  const last = tsa.cluster.leaves.length;
   const foreign = await new RecordingScene(11).tsa.doubtsFile();
   const proof = encodeProofFile([{ token: scene.read, files: [bracket, foreign, doubts] }]);
   t.deepEqual(sizesIn(decodeBracket(bracket).receipts[0]), [early]);

@@ -85,7 +85,8 @@ test('at version 7, where a failed audit causes no doubt, the time around it is 
 test('at version 7, a failure that was recorded late is named as such, and leaves other times alone', async (t) => {
   const story = new TokenStory(undefined, 7).passAgain();
   const { tsa } = story;
-  const [time, facts] = [tsa.cluster.now, tsa.facts({ node: 'n3', offset: 700n * MS })];
+  const time = tsa.cluster.now;
+  const facts = tsa.facts({ node: 'n3', offset: 700n * MS });
   story.passAgain('n1');
   tsa.cluster.measure('n3', facts);
   story.settle();
@@ -99,7 +100,8 @@ test('at version 7, a failure that was recorded late is named as such, and leave
 test('a stop of a TSA without interlock that was recorded late gets a no', async (t) => {
   const story = new TokenStory();
   const { tsa } = story;
-  const [now, { device }] = [taiNs(tsa.cluster.now), tsa];
+  const now = taiNs(tsa.cluster.now);
+  const { device } = tsa;
   const order = tsa.keyed.signed({ command: 'stopClient', device, reason: 'unpaid' });
   story.passAgain();
   t.is((await answerAbout(story, instant(now + S))).answer, 'provisional');
@@ -108,7 +110,8 @@ test('a stop of a TSA without interlock that was recorded late gets a no', async
 });
 
 test('the answer without interlock says whether two sites audited', async (t) => {
-  const [two, one] = [new TokenStory().passAgain().settle(), new TokenStory().passAgain('n1').settle()];
+  const two = new TokenStory().passAgain().settle();
+  const one = new TokenStory().passAgain('n1').settle();
   const { title, tone } = describeMoment(await answerAbout(two));
   t.is(tone, 'good');
   t.regex(title.en, /^Yes, without interlock: .* from two sites/);
@@ -193,7 +196,8 @@ test('at version 7, a token gets a yes only if both audits measured its unit, an
 test('a certificate by token says that there is no interlock, also in verify.html', async (t) => {
   const story = new TokenStory().passAgain();
   const { source, tsa } = story;
-  const [receipt, [, doubts]] = [await receiptFromLog(source.log(), tsa.device, 1), await story.evidence()];
+  const receipt = await receiptFromLog(source.log(), tsa.device, 1);
+  const [, doubts] = await story.evidence();
   const audit = verifyCertificateBundle(null, receipt, source.trust, nodeVerifier);
   const judged = audit.ok ? judgeCertificate(audit, [doubts], source.trust, nodeVerifier) : audit;
   if (!judged.ok) throw new Error(judged.message);

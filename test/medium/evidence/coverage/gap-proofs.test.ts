@@ -56,10 +56,8 @@ for (const [title, [ofPublic, ofCluster, tell]] of Object.entries(stories))
       scene.tsa.order({ command: 'withdrawDoubt', doubt: id, reason: 'decided' });
     await close(scene.tsa);
     const evidence = await evidenceFileOf(scene.tsa);
-    const [published, { proofs }] = [
-      [evidence, ...(await scene.lists())],
-      await gapProofsOf(scene.tsa, evidence),
-    ];
+    const published = [evidence, ...(await scene.lists())];
+    const { proofs } = await gapProofsOf(scene.tsa, evidence);
     const judge = (files: readonly Uint8Array[]) =>
       poolOf(scene, files, { outsideDateRoots: [first.root] }).judge(scene.read);
     t.like((await scene.fetch()).joint, { answer: ofCluster });

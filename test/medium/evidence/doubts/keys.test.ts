@@ -59,7 +59,8 @@ test('at version 10, an agent’s report of a wrong clock also puts in doubt the
 
 test('a reported wrong clock also puts in doubt the holders of the device’s earlier and later keys', (t) => {
   const story = new KeyStory().audits(10);
-  const [agent, later] = [addAgent(story, 'agent'), story.addHost('later')];
+  const agent = addAgent(story, 'agent');
+  const later = story.addHost('later');
   agent.units([createUnit('Next', { notBefore: 1_700_000_000, notAfter: 2_100_000_000 }).certificate]);
   report(story, agent, 30, 60);
   t.deepEqual(story.newest.devices, idsOf(agent, story.tsa));

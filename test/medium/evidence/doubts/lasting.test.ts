@@ -219,7 +219,8 @@ test('a failed audit is recorded late even if the unit has been removed meanwhil
 /** A node sees a wrong signer at 100 s, and records it after `meanwhile`. @param margin the uncertainty of the date that it states */
 function delayedSigner(meanwhile: (story: WrongClockStory) => unknown, margin = 0n): WrongClockStory {
   const story = new WrongClockStory().audits(10);
-  const [{ cluster }, facts] = [story.tsa, story.tsa.failureFacts('TSA_WRONG_SIGNER', 'n2')];
+  const { cluster } = story.tsa;
+  const facts = story.tsa.failureFacts('TSA_WRONG_SIGNER', 'n2');
   const happened = { earliest: taiNs(cluster.now - margin), latest: taiNs(cluster.now + margin) };
   meanwhile(story.audits(20));
   cluster.propose('n2', { kind: 'tokenFailure', facts }, happened);
@@ -299,7 +300,8 @@ test('failed audits that got no full doubt under version 8 are listed until peop
 
 test('a doubt that a recovery has lost is entered again with its latest known end', (t) => {
   const story = failing();
-  const [open, ended] = [firstDoubt(story), firstDoubt(story.audits(1))];
+  const open = firstDoubt(story);
+  const ended = firstDoubt(story.audits(1));
   const lost = (doubts: Doubt[], known: Doubt[]) =>
     lostReports({ doubts, keys: [] }, { doubts: known, keys: [] });
   t.like(lost([ended, open], []), [{ order: { until: ended.until } }]);

@@ -22,7 +22,8 @@ import {
 } from '../../../support/evidence/wrong-clock-story.js';
 
 const WEEK = 604_800;
-const [plain, recording] = [newUnit('Plain').certificate, newUnit('Recording').certificate];
+const plain = newUnit('Plain').certificate;
+const recording = newUnit('Recording').certificate;
 
 /** It passes at 0, and has a lease for 180 s. */
 function leased(checks: 'token' | 'clock' | 'hostClock', units = [plain], version = SUPPORTED_VERSION) {
@@ -36,7 +37,8 @@ function leased(checks: 'token' | 'clock' | 'hostClock', units = [plain], versio
 /** A probe finds the clock wrong ten seconds from now. @param period that the agent reports */
 function report(tsa: AuditedDevice, start: bigint, error: number, period: readonly [number, number]): void {
   tsa.wait(10n * S);
-  const [from, until] = [start + BigInt(period[0]) * S, start + BigInt(period[1]) * S];
+  const from = start + BigInt(period[0]) * S;
+  const until = start + BigInt(period[1]) * S;
   tsa.sendReport({ report: 'tokenFault', at: tsa.cluster.now, from, until, offset: BigInt(error) * S });
 }
 
@@ -131,7 +133,8 @@ test('the report of an agent without the gate raises one doubt for the reported 
 
 test('a second report of nearly the same error does not move the beginning of the doubt', (t) => {
   const { tsa, start } = leased('hostClock');
-  const [from, until] = [start - 60n * S, start + 120n * S];
+  const from = start - 60n * S;
+  const until = start + 120n * S;
   for (const offset of [-60n * S, -60n * S - S / 10n]) {
     tsa.wait(10n * S);
     tsa.sendReport({ report: 'tokenFault', at: tsa.cluster.now, from, until, offset });
@@ -247,7 +250,8 @@ test('an auditor detects a failed audit whose record falsely claims that all uni
 /** The gate withholds a token ten seconds from now, and its probes are refused. */
 function withhold(tsa: AuditedDevice, error: number, clock?: WrongClock): void {
   tsa.wait(10n * S);
-  const [at, offset] = [tsa.cluster.now, BigInt(error) * S];
+  const at = tsa.cluster.now;
+  const offset = BigInt(error) * S;
   tsa.sendReport({ report: 'wrongTokens', at, from: at, until: at, offset, count: 1, clock });
 }
 

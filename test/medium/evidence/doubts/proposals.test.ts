@@ -186,7 +186,8 @@ function importView(tsa: AuditedDevice, errors: readonly (readonly number[])[]):
         ),
       ),
     );
-  const [body, bodySalt] = [encode({ own: file(1e7), nict: file(0) }), tsa.cluster.random.bytes(16)];
+  const body = encode({ own: file(1e7), nict: file(0) });
+  const bodySalt = tsa.cluster.random.bytes(16);
   tsa.order(
     { command: 'importCommonView', of: 'n2', details: sha256(concat([bodySalt, body])) },
     { body, bodySalt },
@@ -194,11 +195,9 @@ function importView(tsa: AuditedDevice, errors: readonly (readonly number[])[]):
 }
 
 test('a common view proposes one doubt for the hours in which most satellites prove the reference wrong', async (t) => {
-  const [right, outlier, wrong] = [
-    [49, 49, 49],
-    [0, 900, 0],
-    [-60, -60, 0],
-  ];
+  const right = [49, 49, 49];
+  const outlier = [0, 900, 0];
+  const wrong = [-60, -60, 0];
   for (const [version, expected] of [
     [8, []],
     [9, ['proposed 7200 to 18960']],
@@ -227,7 +226,8 @@ test('at version 9, withheld tokens raise no doubt, and people are notified at m
 });
 
 test('a token list is in doubt only if it was recorded while its signing key was in doubt', (t) => {
-  const [stolen, other] = [Uint8Array.of(1), Uint8Array.of(2)];
+  const stolen = Uint8Array.of(1);
+  const other = Uint8Array.of(2);
   const record = {
     type: 'credential',
     change: 'compromised',

@@ -119,7 +119,8 @@ test('a correction adds the error that an agent reported, and adds nothing to a 
   const story = new KeyStory();
   const { source } = story;
   source.wait(1000n * S);
-  const [from, until] = [story.at(100), story.at(900)];
+  const from = story.at(100);
+  const until = story.at(900);
   source.sendReport({ report: 'tokenFault', at: source.cluster.now, from, until, offset: 60n * S });
   t.deepEqual(story.correct({ until: 300 }).periods, [[100, 360]]);
   source.order({ command: 'addDoubt', device: source.device, since: from, until, reason: 'a call' });

@@ -67,7 +67,8 @@ class Stage {
 
   /** @param throwsAt the kind of message whose sending throws */
   connect(throwsAt?: SessionResponse['kind'], wait = S / 4n): Client {
-    const [received, ends]: [Client['received'], Client['ends']] = [[], []];
+    const received: Client['received'] = [];
+    const ends: Client['ends'] = [];
     const peer = this.core.openSession(
       caller,
       (message) => (message.kind === throwsAt ? planted() : received.push(message) > 0),
@@ -144,7 +145,8 @@ for (const [cause, connect] of Object.entries(throwingSessions)) {
 
 test('a session that throws at a stop order is closed, and the other sessions and the next one get the stop', (t) => {
   const stage = new Stage();
-  const [throwing, second] = [stage.connect('stopOrder'), stage.connect()];
+  const throwing = stage.connect('stopOrder');
+  const second = stage.connect();
   const order = stage.cluster.order(stop, 1);
   t.true(second.received.some(({ kind }) => kind === 'stopOrder'));
   second.peer.closed();
@@ -255,7 +257,8 @@ test('a throw while a report is attached gives a finding and no files', async (t
 });
 
 test('a throw in the tick or the clock is not contained', (t) => {
-  const [tick, clock] = [new Stage(), new Stage()];
+  const tick = new Stage();
+  const clock = new Stage();
   tick.core.publication.tick = planted;
   Object.assign(clock.cluster.leader?.clock ?? {}, { reading: planted });
   for (const { cluster } of [tick, clock])

@@ -32,7 +32,8 @@ import { S, SmallCluster, type SmallNode } from '../../../support/node/core/smal
 /** An order that makes this person the contact, with its detached body. */
 function naming(person: string, before: { readonly hash: Uint8Array } | null = null, subscriber = 's-1') {
   const contacts = [{ way: 'email', address: `${person}@tsa.example` }] as const;
-  const [body, bodySalt] = [encodeDetails({ name: 'TSA', language: 'en', contacts }), new Uint8Array(16)];
+  const body = encodeDetails({ name: 'TSA', language: 'en', contacts });
+  const bodySalt = new Uint8Array(16);
   const hash = sha256(concat([bodySalt, body]));
   const replaces = before?.hash ?? null;
   const order: Order = { command: 'setSubscriber', subscriber, replaces, details: hash, again: null };
@@ -61,7 +62,8 @@ test('an erasure takes earlier and rejected contacts, and spares those in force,
   cluster.order('ada', { command: 'setClusterPolicy', basedOn: 1, change: { audit: {}, approvals } });
   const proposed = (order: Order, detached = {}): Uint8Array =>
     cluster.order('ada', order, detached).records[0]?.get('waiting') as Uint8Array;
-  const [rejected, waits] = [naming('rejected', present), naming('waits', present)];
+  const rejected = naming('rejected', present);
+  const waits = naming('waits', present);
   proposed(waits.order, waits.detached);
   const evidence = { body: Buffer.from('a signed statement'), bodySalt: new Uint8Array(16) };
   const disguised = { ...waits.order, details: sha256(concat([evidence.bodySalt, evidence.body])) };
@@ -135,7 +137,8 @@ test('erased contacts leave a consensus log that had to be repaired first', (t) 
 
 test('a node that was killed when its database had only noted an erasure finishes it', async (t) => {
   const path = directoryFor(t, 'taa-erasure-');
-  const [tree, index] = [await openKeyValueStore(memoryEngine()), await openKeyValueStore(levelEngine(path))];
+  const tree = await openKeyValueStore(memoryEngine());
+  const index = await openKeyValueStore(levelEngine(path));
   t.teardown(() => index.close());
   const ledger = await openLedgerStore({ tree, index }, UNGUARDED);
   const bodies = [{ hash: former.hash, salt: former.bodySalt, bytes: former.body }];

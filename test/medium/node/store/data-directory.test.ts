@@ -211,7 +211,8 @@ test('a changed identity is noticed even where it still reads well', async (t) =
 });
 
 test("another incarnation's guard, witness or database under this identity is refused", async (t) => {
-  const [mine, other] = [temporaryDirectory(), temporaryDirectory()];
+  const mine = temporaryDirectory();
+  const other = temporaryDirectory();
   for (const path of [mine, other]) await (await openNode(path, engine)).close();
   for (const [name, code] of [
     ['guard', 'GUARD_DAMAGED'],
@@ -354,7 +355,8 @@ onUnix('the command for Node 20 has npm keep its files in a new private folder e
   writeFileSync(join(programs, 'npx'), '#!/bin/sh\nls -nd "$3"\nshift 6\necho "$*"\n', { mode: 0o755 });
   const env = { PATH: `${programs}:${process.env['PATH']}`, TMPDIR: programs };
   const run = (): string => execFileSync('sh', ['-c', command], { env, encoding: 'utf8' });
-  const [first, second] = [run(), run()];
+  const first = run();
+  const second = run();
   t.regex(first, /^drwx------.*\nnode .*taad\.js move-ledger --config FILE\n$/);
   t.false(command.includes('"'), 'it can be copied from a journal in JSON');
   t.not(first, second);

@@ -237,7 +237,8 @@ async function sendsWhere(deadlineMs: number, ...failures: readonly RpcError[]):
 }
 
 test('an order gets further rounds only if some node does not know its outcome', async (t) => {
-  const [unknown, noQuorum] = [new RpcError('OUTCOME_UNKNOWN'), new RpcError('NO_QUORUM')];
+  const unknown = new RpcError('OUTCOME_UNKNOWN');
+  const noQuorum = new RpcError('NO_QUORUM');
   t.is(await sendsWhere(600_000, noQuorum, unknown), 8, 'four rounds');
   t.is(await sendsWhere(600_000, refused, noQuorum), 2);
   t.is(await sendsWhere(600_000, refused, refused), 2);

@@ -16,7 +16,9 @@ const suspended = { reason: 'CREDENTIAL_SUSPENDED', detail: '' } as const;
 
 /** @param states for each node, what its reads come to, one after the other; the last one stays */
 async function connect(t: ExecutionContext, ...states: ('current' | OldState)[][]) {
-  const [nodes, waits, warnings] = [[] as FakeNode[], [] as boolean[], [] as PossiblyOld[]];
+  const nodes = [] as FakeNode[];
+  const waits = [] as boolean[];
+  const warnings = [] as PossiblyOld[];
   const endpoints = [];
   for (const [at, own] of states.entries()) {
     const { node, servers } = await startFake(t, { name: `n${at + 1}` });

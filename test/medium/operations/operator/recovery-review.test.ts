@@ -98,7 +98,9 @@ class Story extends TwoSubscribers {
     const { stateMachine, leaves } = this.cluster;
     // A restored head has at least the last records before the recovery.
     const head = (stateMachine.recoveries().at(-1)?.leaf ?? 0) - 2;
-    const [status, clients, isHead] = [admin.status(), admin.clients(null), kind === 'without old records'];
+    const status = admin.status();
+    const clients = admin.clients(null);
+    const isHead = kind === 'without old records';
     const nodes = status.nodes.map((one) => ({
       ...one,
       supportsVersion: 11,
@@ -377,10 +379,8 @@ test.serial(
     const tsa = new Story(t);
     await tsa.keepDoubts('early');
     audited(tsa).recoverAndHold(HOUR);
-    const [compared, findings] = [
-      await tsa.review('without an index'),
-      await tsa.review('without old records'),
-    ];
+    const compared = await tsa.review('without an index');
+    const findings = await tsa.review('without old records');
     t.deepEqual([compared.uncompared, findings.uncompared, findings.unusedFiles], [[], ['early'], []]);
     t.not(findings.confirmation, compared.confirmation);
     t.throws(() => planRelease(findings, null, 'checked'), {

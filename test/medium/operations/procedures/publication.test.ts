@@ -34,7 +34,8 @@ test('only a withdrawal in a current log removes published files, and an old sta
 });
 
 test('the files of a TSA that is no longer registered follow its consent', async (t) => {
-  const [world, directory] = [await PublishingWorld.start(t), directoryFor(t)];
+  const world = await PublishingWorld.start(t);
+  const directory = directoryFor(t);
   const { tsa } = world;
   const optedIn = (name: string): string => {
     const other = new AuditedDevice(undefined, undefined, tsa.keyed, name);

@@ -168,7 +168,8 @@ test('a device without a lease is unserved from its first missed audit, if the n
 test('a month without any interruption keeps format 2, and shows 100 % only if the log shows its rules', async (t) => {
   const log = new MonthLog('2026-10-30', 10);
   const device = log.register('tsa', '2026-10-30');
-  const [lease, certificateLife] = [durNs(20n * 86_400n * S), durNs(20n * 86_400n * S)];
+  const lease = durNs(20n * 86_400n * S);
+  const certificateLife = durNs(20n * 86_400n * S);
   log.order('2026-10-30', { command: 'setDevicePolicy', device, policy: { lease, certificateLife } });
   const first = -30 * 1_440;
   for (let number = first; number <= 240; number += 4)

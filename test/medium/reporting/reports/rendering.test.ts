@@ -79,7 +79,8 @@ test('in format 1, the table has a row for each device, day, failure and gap; no
 test('the same report gives the same PDF, with its font inside', async (t) => {
   const { derived, names } = await example;
   const page = reportPage(derived.report, derived.hash, names, 'ja');
-  const [one, other] = [await pdfOf(page, 0), await pdfOf(page, 0)];
+  const one = await pdfOf(page, 0);
+  const other = await pdfOf(page, 0);
   const text = Buffer.from(one).toString('latin1');
   t.is(text, Buffer.from(other).toString('latin1'));
   t.true(text.startsWith('%PDF-1.') && text.includes('/FontFile2'));

@@ -53,7 +53,8 @@ test('a month without audits is no good news', async (t) => {
 /** The second TSA fails on three days, and the TAA records nothing in between. */
 function failing(): MonthLog {
   const log = new MonthLog('2026-10-30');
-  const [first, second] = [log.register('a', '2026-10-30'), log.register('b', '2026-10-30')];
+  const first = log.register('a', '2026-10-30');
+  const second = log.register('b', '2026-10-30');
   log.audit(first, 'a', '2026-11-02');
   for (const day of ['03', '04', '05']) log.audit(second, 'b', `2026-11-${day}T12:00:00Z`, 2_000n);
   return log;

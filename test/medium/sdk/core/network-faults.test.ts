@@ -169,7 +169,8 @@ for (const [extra, auditsAnHour] of [
   test(`a network that stays ${delay} slower gets its planned audits, and at most 85 audits and sessions an hour`, (t) => {
     const scene = new Scene();
     scene.slowFor(HOUR, extra);
-    const [audits, sessions] = [scene.heard('auditRequest'), scene.heard('hello')];
+    const audits = scene.heard('auditRequest');
+    const sessions = scene.heard('hello');
     t.true(audits >= auditsAnHour && audits + sessions <= 85, `${audits} audits, ${sessions} sessions`);
   });
 }
@@ -180,7 +181,8 @@ test('fast time queries cause at most 85 audits and sessions an hour if all prob
   const scene = new Scene();
   scene.cluster.verdict = () => tooSlow;
   run(scene.cluster, HOUR);
-  const [audits, sessions] = [scene.heard('auditRequest'), scene.heard('hello')];
+  const audits = scene.heard('auditRequest');
+  const sessions = scene.heard('hello');
   t.true(audits >= 60 && audits + sessions <= 85, `${audits} audits, ${sessions} sessions`);
 });
 
@@ -193,7 +195,8 @@ test('a TSA whose own traffic slows down each node that it moves to causes at mo
   };
   scene.slow(200n * MS, ['n1']);
   run(scene.cluster, HOUR);
-  const [audits, sessions] = [scene.heard('auditRequest'), scene.heard('hello')];
+  const audits = scene.heard('auditRequest');
+  const sessions = scene.heard('hello');
   t.true(sessions > 5 && audits + sessions <= 85, `${audits} audits, ${sessions} sessions`);
 });
 

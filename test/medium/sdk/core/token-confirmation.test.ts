@@ -449,7 +449,8 @@ test('a busy TSA asks for the time once a second, and an idle one no more often 
 
 test('no order of pauses, outages and slow links confirms a wrong token or leaves one waiting', (t) => {
   for (let seed = 1; seed <= runs(40); seed++) {
-    const [story, random] = [new Story(), new Prng(seed)];
+    const story = new Story();
+    const random = new Prng(seed);
     const below = (limit: number): number => (random.bytes(1)[0] ?? 0) % limit;
     const node = (): string => `n${1 + below(3)}`;
     const faults = [

@@ -58,7 +58,8 @@ test('at version 7, two tokens around the edge of a second certify the offset, w
 });
 
 test('at version 7, subscribers are notified at once of a wrong clock or signer, and later audits refer to it', (t) => {
-  const [late, foreign] = [new TokenAuditedDevice(keyedCluster(7)), new TokenAuditedDevice(keyedCluster(7))];
+  const late = new TokenAuditedDevice(keyedCluster(7));
+  const foreign = new TokenAuditedDevice(keyedCluster(7));
   t.deepEqual(typesOf(late.audit({ offset: -700n * MS })), ['measurement', 'notice']);
   t.is(late.audit().records[0]?.get('lastFailure'), 1);
   t.deepEqual(typesOf(foreign.fail('TSA_WRONG_SIGNER')), ['measurement', 'notice']);
@@ -212,11 +213,9 @@ test('a checkpoint stays recent for a minute, however many records follow it', (
 test('of two audits by token at once only the first counts, unless the second fails; one proposed again counts once', (t) => {
   const tsa = new TokenAuditedDevice();
   const { cluster } = tsa;
-  const [first, second, wrong] = [
-    tsa.facts(),
-    tsa.facts({ node: 'n2' }),
-    tsa.facts({ node: 'n2', offset: 2n * S }),
-  ];
+  const first = tsa.facts();
+  const second = tsa.facts({ node: 'n2' });
+  const wrong = tsa.facts({ node: 'n2', offset: 2n * S });
   const { leaf } = cluster.measure('n1', first);
   t.is(cluster.measure('n2', second).reason, 'AUDIT_OVERTAKEN');
   const failed = cluster.measure('n2', wrong);
@@ -317,7 +316,8 @@ test('a URL is replaced by an order, stays out of the leaves, and never holds a 
     'http://tsa.example/#a',
   ])
     t.is(setUrl(url).reason, 'URL_NOT_ALLOWED', url);
-  const [underWay, wrong] = [tsa.facts(), tsa.facts({ offset: 2n * S })];
+  const underWay = tsa.facts();
+  const wrong = tsa.facts({ offset: 2n * S });
   t.true(setUrl('http://tsa.example:8080/signserver/tsa?workerName=TimeStampSigner').accepted);
   t.is(cluster.measure('n1', underWay).reason, 'AUDIT_OVERTAKEN');
   t.true(cluster.measure('n1', wrong).accepted, 'a failure at the old URL still counts');

@@ -270,7 +270,8 @@ test('an approver can read an order’s attachment, and one person’s attachmen
   const routine = { signatures: 2, roles: ['admin', 'operator'] } as const;
   const { cluster } = new Story({ ...admins(2), routine });
   const withFile = (who: string, order: Order, length: number): Step => {
-    const [body, bodySalt] = [new Uint8Array(length), cluster.random.bytes(16)];
+    const body = new Uint8Array(length);
+    const bodySalt = cluster.random.bytes(16);
     const details = sha256(concat([bodySalt, body]));
     return cluster.order(who, { ...order, details } as Order, { body, bodySalt });
   };

@@ -308,7 +308,8 @@ test('subscriber details without a usable contact are refused', (t) => {
 
 test('a person tells subscribers of a planned interruption, an expected recovery, or a new disclosure', (t) => {
   const cluster = new Cluster();
-  const [soon, later] = [taiNs(cluster.now + HOUR), taiNs(cluster.now + 2n * HOUR)];
+  const soon = taiNs(cluster.now + HOUR);
+  const later = taiNs(cluster.now + 2n * HOUR);
   const whole = { command: 'sendNotice', subscriber: null, site: null, details: null } as const;
   const planned = { ...whole, about: 'interruption', from: soon, until: later } as const;
   t.deepEqual(toldIn(cluster.order('olga', { ...planned, site: 'osaka' })), [

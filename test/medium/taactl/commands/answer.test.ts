@@ -59,7 +59,8 @@ async function onTerminal(args: readonly string[], environment = {}, columns = 0
 
 test('each answer has its exit code, and the same first line and colour in the terminal and in verify.html', async (t) => {
   const tsa = audited(new AuditedDevice());
-  const [bracket, clean] = [await bracketOf(tsa), await tsa.doubtsFile()];
+  const bracket = await bracketOf(tsa);
+  const clean = await tsa.doubtsFile();
   thefts.unitKey(tsa);
   const stolen = await tsa.doubtsFile();
   const stranger = generateKey('ecdsa-p256');
@@ -87,7 +88,8 @@ test('each answer has its exit code, and the same first line and colour in the t
       ...['--genesis', file('genesis', tsa.genesisFile)],
       ...(doubts === null ? [] : ['--doubts', file('today', doubts)]),
     ];
-    const [ran, final] = [await taactl(args), await taactl([...args, '--final', '-o', 'json'])];
+    const ran = await taactl(args);
+    const final = await taactl([...args, '--final', '-o', 'json']);
     const [line = ''] = ran.out.split('\n');
     t.deepEqual([ran.code, final.code], [...codes], line);
     t.regex(line, new RegExp(`^${word}`));
@@ -209,7 +211,8 @@ test('cert get, cert show --later and the console all know of a stolen key', asy
     t.like(shown, { answer: 'inDoubt', tone: 'bad' });
     const page = textOf(answerView(shown, null, '', 'en'));
     t.true(page.includes(line.replace('. TSA ', '.TSA ')), page);
-    const [bracket, list] = [await ask(api.evidenceFile, moment), await ask(api.doubtsFile, moment)];
+    const bracket = await ask(api.evidenceFile, moment);
+    const list = await ask(api.doubtsFile, moment);
     t.deepEqual(decodeBracket(Buffer.from(bracket.base64, 'base64')).doubts, doubts);
     t.is(list.name, bracket.name.replace('.bracket', '.doubts'));
   }
@@ -241,7 +244,8 @@ test('cert get writes the files of a group and names their free text; cert verif
     .pass(-30, 30)
     .tsa.cluster.propose('n1', { kind: 'labAppend', items: Array.from({ length: 300 }, () => token) });
   scene.idle(3);
-  const [own, other] = [await world.doubtsFile(), await partner.doubtsFile()];
+  const own = await world.doubtsFile();
+  const other = await partner.doubtsFile();
   const { file, cert, offline, started } = await served(t, world, own);
   started.node.backend.doubts.file = (device) => Promise.resolve(device === world.device ? own : other);
   const asked = ['--token', file('contract.tsr', token), '--final'];

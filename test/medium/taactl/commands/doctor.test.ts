@@ -25,7 +25,8 @@ interface Change {
 async function healthyNodes(t: ExecutionContext) {
   const nodes = await twoNodes(t);
   const { first, second, ask } = nodes;
-  const [model, modelClock] = [first.backend.admin.status(), first.backend.admin.clock()];
+  const model = first.backend.admin.status();
+  const modelClock = first.backend.admin.clock();
   const status = (node: string, peer: string): StatusMessage => ({
     ...model,
     node,

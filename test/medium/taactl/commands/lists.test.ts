@@ -44,7 +44,8 @@ test.serial('service list keeps the state and both dates of an interruption in i
 });
 
 test.serial('check keeps each answer whole in Japanese, however long the name of the file is', async (t) => {
-  const [log, folder] = [new LongLog(), directoryFor(t)];
+  const log = new LongLog();
+  const folder = directoryFor(t);
   log.registerUnit();
   optIn(log);
   log.audits(2);

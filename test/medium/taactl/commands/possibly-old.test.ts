@@ -11,13 +11,15 @@ import { LongLog } from '../../../support/evidence/long-log.js';
 import { taactl } from '../../../support/taactl/run.js';
 
 async function stage(t: ExecutionContext) {
-  const [log, folder] = [new LongLog(), directoryFor(t)];
+  const log = new LongLog();
+  const folder = directoryFor(t);
   const at = (...names: string[]): string => join(folder, ...names);
   log.registerUnit();
   optIn(log);
   log.audits(2);
   log.stamp(at('in'), 'a');
-  const [since, until] = [taiNs(log.cluster.now - MINUTE), taiNs(log.cluster.now + MINUTE)];
+  const since = taiNs(log.cluster.now - MINUTE);
+  const until = taiNs(log.cluster.now + MINUTE);
   log.audits(2);
   await publishedEvidence(log);
   /** A node with the log as it is now. */

@@ -86,7 +86,8 @@ test('an auditor lists, verifies and prints the reports of a copied directory', 
 test.serial(
   'the second language of a report is written beside the first, and no file is overwritten',
   async (t) => {
-    const [data, before] = [await right, process.cwd()];
+    const data = await right;
+    const before = process.cwd();
     process.chdir(scratch);
     t.teardown(() => process.chdir(before));
     const get = (language: string) =>
@@ -115,7 +116,8 @@ test.serial(
 );
 
 test('a report is derived from an archive as from the directory that was exported', async (t) => {
-  const [data, archive] = [await right, join(scratch, 'archive')];
+  const data = await right;
+  const archive = join(scratch, 'archive');
   // This log was made without its detached bodies.
   t.regex((await taactl(['archive', 'export', archive, '--data-dir', data])).out, /MISSING/);
   const verify = (path: string) => taactl(['report', 'verify', 's-1', '2026-11', '--data-dir', path]);

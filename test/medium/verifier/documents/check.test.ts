@@ -37,7 +37,9 @@ const flipped = (bytes: Uint8Array, at: number): Uint8Array =>
   bytes.map((byte, i) => (i === at ? byte ^ 1 : byte));
 const joined = (...parts: readonly (string | Uint8Array)[]): Buffer =>
   Buffer.concat(parts.map((part) => Buffer.from(part)));
-const [pdf, invoice, tsr] = [sample('stamped.pdf'), sample('invoice.txt'), sample('invoice.txt.tsr')];
+const pdf = sample('stamped.pdf');
+const invoice = sample('invoice.txt');
+const tsr = sample('invoice.txt.tsr');
 
 for (const [names, kinds, answer] of [
   [['stamped.pdf'], ['document'], 'yes'],
@@ -178,7 +180,8 @@ test('an RSA signature whose DigestInfo lacks the NULL parameter verifies, in No
 
 test('a flip of a stamped byte of a PDF is an alteration, unless it hides the stamp', async (t) => {
   for (const file of [pdf, sample('signed.pdf')]) {
-    const [key, range] = [file.indexOf('/Contents <'), file.indexOf('/ByteRange')];
+    const key = file.indexOf('/Contents <');
+    const range = file.indexOf('/ByteRange');
     const step = Math.ceil(2_000 / runs(2_000));
     for (let at = 0; at < file.length; at += step) {
       if (key + 10 <= at && at <= file.indexOf('>', key)) continue;

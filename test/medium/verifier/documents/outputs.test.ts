@@ -160,15 +160,15 @@ test('line, summary, exit code, CSV, JSON, report, page and period agree on the 
   const seen = new Set<string>();
   for (let seed = 1; seed <= SEEDS; seed++) {
     const history = historyOf(new Random(seed));
-    const [files, judge, [answer, day]] = [
-      { 'a.pdf': await pdfOf(history) },
-      judgeOf(history),
-      model(history),
-    ];
-    const [[inRows, state], story] = [words[answer], `seed ${seed}: ${JSON.stringify(history)}`];
+    const files = { 'a.pdf': await pdfOf(history) };
+    const judge = judgeOf(history);
+    const [answer, day] = model(history);
+    const [inRows, state] = words[answer];
+    const story = `seed ${seed}: ${JSON.stringify(history)}`;
     const word = answer === 'yes' && (day ?? 0) % 2 === 1 ? 'Yes, by audits' : inRows;
     const report = { ...(await recordOf(files, {}, judge)), fileCount: 1, proofs: [] };
-    const [isGood, date] = [day !== undefined, day === undefined ? '' : `2026-04-0${day} 00:00:00`];
+    const isGood = day !== undefined;
+    const date = day === undefined ? '' : `2026-04-0${day} 00:00:00`;
     seen.add(word);
 
     const [, line = '', summary] = printed(report, 'table').split('\n');

@@ -108,7 +108,8 @@ test('the confirmed stamp of a ZIP file dates a document in it that has only an 
 });
 
 test('of two judges that say yes, the one that knows the confirmation decides', async (t) => {
-  const [files, judges] = [{ 'a.pdf': await invoiceWith(1) }, [judgeOf('yes'), judgeOf('yes confirmed')]];
+  const files = { 'a.pdf': await invoiceWith(1) };
+  const judges = [judgeOf('yes'), judgeOf('yes confirmed')];
   for (const ordered of [judges, judges.toReversed()])
     t.like((await recordOf(files, {}, combineJudges(ordered))).documents, [{ isConfirmed: true }]);
 });
@@ -165,7 +166,8 @@ for (const [kind, en, ja, jaAtClosing] of [
   test(`the page gives a ${kind} token "${en}", and meets the demand only with a confirmed one`, async (t) => {
     const scene = sceneOf(kind);
     const published = [await publishedEvidence(scene.tsa), ...(await scene.lists())];
-    const [now, { files: parts }] = [taiNs(scene.tsa.cluster.now), await scene.fetch()];
+    const now = taiNs(scene.tsa.cluster.now);
+    const { files: parts } = await scene.fetch();
     const titleOf = (given: readonly Uint8Array[], confirmed: boolean, at = ''): string => {
       const files = [scene.tsa.genesisFile, ...given].map(recognise);
       const outcome = examine({ files, at, published: '', confirmed }, now);

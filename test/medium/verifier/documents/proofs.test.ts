@@ -158,7 +158,8 @@ test('no proof is saved over a foreign file, for an altered document, or without
 
 test('the documents in a ZIP file get one proof beside it, which also counts inside one', async (t) => {
   const { expect, genuine, saving } = await setUp(t);
-  const [zip, entry] = [join(dirname(genuine), 'x.zip'), ['../a.pdf', readFileSync(genuine)] as const];
+  const zip = join(dirname(genuine), 'x.zip');
+  const entry = ['../a.pdf', readFileSync(genuine)] as const;
   writeFileSync(zip, zipOf([entry]));
   await expect([zip, ...saving], 0, /^Saved \S+x\.zip\.proof\./m);
   await expect([zip], 0, ON_RECORD);
@@ -169,7 +170,8 @@ test('the documents in a ZIP file get one proof beside it, which also counts ins
 
 test('saving the proof of a ZIP file again keeps the evidence of the documents that this run passes over', async (t) => {
   const { expect, genuine, forged, saving } = await setUp(t);
-  const [zip, original] = [join(dirname(genuine), 'x.zip'), readFileSync(genuine)];
+  const zip = join(dirname(genuine), 'x.zip');
+  const original = readFileSync(genuine);
   const pack = (first: Uint8Array): void =>
     writeFileSync(
       zip,

@@ -120,7 +120,8 @@ const attaching = (...names: readonly string[]): Buffer =>
 function withMac(): Buffer {
   const space = ' '.repeat(20);
   const pdf = newPdf(contract, { trailer: `/Root 1 0 R /AuthCode << /ByteRange [${space}] /MAC <3000> >>` });
-  const [start, end] = [pdf.indexOf('<3000>'), pdf.indexOf('<3000>') + '<3000>'.length];
+  const start = pdf.indexOf('<3000>');
+  const end = pdf.indexOf('<3000>') + '<3000>'.length;
   pdf.write(`0 ${start} ${end} ${pdf.length - end}`, pdf.indexOf(space));
   return pdf;
 }
@@ -496,7 +497,8 @@ test('an old token says that it does not match the document after which it is na
 test('a text file with converted line ends is altered, with a hint', async (t) => {
   // The first line end lies across the border of two chunks.
   const lines = ['x'.repeat(CHUNK_BYTES - 1), '1,10000 yen', ''];
-  const [lf, crLf] = [Buffer.from(lines.join('\n')), Buffer.from(lines.join('\r\n'))];
+  const lf = Buffer.from(lines.join('\n'));
+  const crLf = Buffer.from(lines.join('\r\n'));
   for (const [stamped, file, hint] of [
     [lf, crLf, /stamped; only its line ends differ.*has LF$/],
     [crLf, lf, /stamped; only its line ends differ.*has CR LF$/],

@@ -150,7 +150,8 @@ test('an RSA key with damaged parameters or an even modulus verifies nothing', (
 test('an Ed25519 line that holds only with the cofactor, or with s beyond the order, is refused by both', (t) => {
   const { Point } = ed25519;
   const order = Point.Fn.ORDER;
-  const [secret, nonce] = [123_456_789n, 987_654_321n];
+  const secret = 123_456_789n;
+  const nonce = 987_654_321n;
   const key = Point.BASE.multiply(secret).toBytes();
   const spki = concat([spkiOf(keys.ed25519[0]).subarray(0, -32), key]);
   const line = (r: Uint8Array, beyond = 0n): Uint8Array => {

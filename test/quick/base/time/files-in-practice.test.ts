@@ -107,7 +107,8 @@ test('common view: one signal counts, and a code whose delay nobody measured doe
         { ...one, system: 'E', satellite: 8, refSys: l3p + 70 },
       ]),
     );
-  const [own, nict] = [file('TAA1', 0, 0), file('NICT', 125, 400)];
+  const own = file('TAA1', 0, 0);
+  const nict = file('NICT', 125, 400);
   t.like(commonView(own, nict, 'practice'), { signal: 'E L3P', count: 2, nictMinusOwnPs: 12_500n });
   t.like(commonView(own, nict, 'definition'), { signal: null, count: 6, nictMinusOwnPs: 26_250n });
 });
@@ -163,7 +164,8 @@ test('Circular T: an offset that is stated in two sections is one', (t) => {
 
 test('Circular T: a file with thousands of offsets is refused quickly, because every node must parse it', (t) => {
   const lines = Array.from({ length: 30_000 }, (_, i) => {
-    const [year, day] = [1000 + Math.floor(i / 28), 1 + (i % 28)];
+    const year = 1000 + Math.floor(i / 28);
+    const day = 1 + (i % 28);
     return `From ${year} May ${day}, 0h UTC, TAI-UTC = 37 s.`;
   });
   const text = `${circularT('before437', 456, 61_037, [nictRow])}\n${lines.join('\n')}\n`;

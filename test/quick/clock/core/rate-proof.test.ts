@@ -11,9 +11,11 @@ const ERROR = 1_000n;
 /** An exchange that began at `m1`, by an oscillator that is off by a constant rate. */
 function exchange(m1: bigint, there: bigint, back: bigint, ratePpb: bigint): Sample {
   const offsetAt = (mono: bigint): bigint => (mono * ratePpb) / 1_000_000_000n;
-  const [reached, m4] = [m1 + there, m1 + there + back];
+  const reached = m1 + there;
+  const m4 = m1 + there + back;
   const server = reached + offsetAt(reached);
-  const [hi, lo] = [server - m1, server - m4];
+  const hi = server - m1;
+  const lo = server - m4;
   return {
     m1: monoNs(m1),
     m4: monoNs(m4),
@@ -40,7 +42,8 @@ test('the proven rate bound holds for 20,000 oscillators behind paths of any del
       proof.add(exchange(mono, random.ns(0n, longest), random.ns(0n, longest), rate));
       mono += longest * 2n + random.ns(0n, 10n * MINUTE);
     }
-    const [proposed, rho] = [rate + random.ns(-40_000n, 40_000n), random.ns(2_000n, 50_000n)];
+    const proposed = rate + random.ns(-40_000n, 40_000n);
+    const rho = random.ns(2_000n, 50_000n);
     if (!proof.proves(proposed, rho)) continue;
     shown++;
     const off = rate > proposed ? rate - proposed : proposed - rate;
@@ -50,7 +53,8 @@ test('the proven rate bound holds for 20,000 oscillators behind paths of any del
 });
 
 test('a rate of 15 ppm behind an 8 ms round trip is proven within half an hour, but not within five minutes', (t) => {
-  const [rate, leg] = [17_000n, 4n * NS_PER_MS];
+  const rate = 17_000n;
+  const leg = 4n * NS_PER_MS;
   const proof = new RateProof(15n * MINUTE);
   const showsAfter = (minutes: bigint): boolean => {
     proof.add(exchange(minutes * MINUTE, leg, leg, rate));

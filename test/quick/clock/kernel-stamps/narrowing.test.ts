@@ -30,9 +30,11 @@ test("a stamp counts only inside the program's own two times, and in their order
 
 test("a step of the host's clock, of any size and at any instant, never puts a stamp on the wrong side of the packet", (t) => {
   const random = new Random(1);
-  let [used, wrong] = [0, 0];
+  let used = 0;
+  let wrong = 0;
   for (let exchange = 0; exchange < 20_000; exchange++) {
-    const [sent, arrived] = [random.ns(1_000n, 4_000n), random.ns(4_000n, 9_000n)];
+    const sent = random.ns(1_000n, 4_000n);
+    const arrived = random.ns(4_000n, 9_000n);
     const stepAt = random.ns(-2_000n, 12_000n);
     const stepNs = BigInt(Math.round(10 ** (9 * random.unit() ** 2))) * random.pick([-1n, 1n]);
     const offsetAt = (mono: bigint): bigint => WALL_NS + (mono >= stepAt ? stepNs : 0n);

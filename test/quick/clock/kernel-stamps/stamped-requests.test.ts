@@ -28,7 +28,8 @@ async function serverOf(t: ExecutionContext): Promise<(requests: StampedRequests
   ): void => done(null, address, 4);
   const server = createSocket({ type: 'udp4', lookup });
   t.teardown(() => server.close());
-  let [seen, freed] = [0n, 0n];
+  let seen = 0n;
+  let freed = 0n;
   server.on('message', (request, from) => {
     seen = readMono();
     server.send(echoOf(request), from.port, from.address);
@@ -101,7 +102,8 @@ stampsTest(
 );
 
 stampsTest("a step of the host's clock costs one exchange its stamps, and no more", async (t) => {
-  let [isStepping, stepNs] = [false, 0n];
+  let isStepping = false;
+  let stepNs = 0n;
   const requests = requestsOf(t, (real) => ({
     // The clock steps after the answer has arrived, and by so little that the stamp would still lie between the program's times.
     sentAt(socket): bigint | null {
@@ -109,7 +111,8 @@ stampsTest("a step of the host's clock costs one exchange its stamps, and no mor
       return real.sentAt(socket) && null;
     },
     wallOffset() {
-      const [{ lo, hi }, by] = [real.wallOffset(), stepNs];
+      const { lo, hi } = real.wallOffset();
+      const by = stepNs;
       stepNs = 0n;
       return { lo: lo + by, hi: hi + by };
     },

@@ -60,9 +60,11 @@ test('an outside time-stamp is flagged if it came more than two days after the a
 });
 
 test('an outside time-stamp of another log, or of another checkpoint, covers no audit', async (t) => {
-  const [story, other] = [new TokenStory().passAgain(), new TokenStory().passAgain()];
+  const story = new TokenStory().passAgain();
+  const other = new TokenStory().passAgain();
   for (const each of [story, other]) await anchor(each.source, HOUR, [first]);
-  const [own, foreign] = [await evidenceOf(story), await evidenceOf(other)];
+  const own = await evidenceOf(story);
+  const foreign = await evidenceOf(other);
   const swapped = own.anchors.map((each) => ({ ...each, token: foreign.anchors[0]?.token ?? each.token }));
   for (const [given, reason] of [
     [foreign.anchors, /does not hold audit 1: .* the log was rewritten/],
@@ -79,7 +81,8 @@ test('cert verify and verify.html name the same outside time-stamp, and ask for 
   const { files, file } = await evidenceOf(story.settle());
   const pem = both.toReversed().map((root) => new X509Certificate(root).toString());
   const roots = bytesOf(`\ufeff${pem.join('').replaceAll('\n', '\r\n')}`);
-  const [at, { genesisFile }] = [formatUtc(taiNs(story.moment), builtinLeapTable), story.source];
+  const at = formatUtc(taiNs(story.moment), builtinLeapTable);
+  const { genesisFile } = story.source;
   const directory = directoryFor(t, 'taa-anchors-');
   const write = (name: string, bytes: Uint8Array): string => {
     writeFileSync(join(directory, name), bytes);

@@ -7,7 +7,8 @@ import { combineAnswers, type TaaAnswer } from '#evidence/answer/several-taas.js
 import { untranslated } from '#evidence/answer/text.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 
-const [key, time] = [new Uint8Array(32), taiNs(1_800_000_000n * 10n ** 9n)];
+const key = new Uint8Array(32);
+const time = taiNs(1_800_000_000n * 10n ** 9n);
 const doubt: Doubt = {
   ...{ id: 1, cause: 'unitKey', devices: ['d-1'], node: null, key },
   ...{ since: null, until: time, reported: time, amendment: null },

@@ -25,7 +25,8 @@ const kindsOf = (doubts: readonly Doubt[]): readonly string[] =>
 function doubtedThrice(version: number) {
   const tsa = new AuditedDevice(version);
   const start = tsa.audit();
-  const [since, until] = [taiNs(start - 10n * S), taiNs(start + 5n * S)];
+  const since = taiNs(start - 10n * S);
+  const until = taiNs(start + 5n * S);
   reportWrongProbe(tsa, since, until, 10n * S);
   measure(tsa, 'n1', -60);
   tsa.order({ command: 'addDoubt', device: tsa.device, since, until, reason: 'its operator said so' });

@@ -111,7 +111,8 @@ test('every consistency proof of every pair up to 70 leaves verifies, and no for
   for (let second = 1; second <= 70; second++) {
     for (let first = 1; first <= second; first++) {
       const proof = tree.proof(first, second);
-      const [old, now] = [tree.root(first), tree.root(second)];
+      const old = tree.root(first);
+      const now = tree.root(second);
       if (!verifyConsistency(first, second, proof, old, now)) t.fail(`${first} in ${second}`);
       const flipped = proof.map((h, i) => (i === proof.length - 1 ? h.map((b) => b ^ 128) : h));
       const forgeries = [

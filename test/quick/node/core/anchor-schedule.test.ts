@@ -19,7 +19,8 @@ function run(
 ): readonly (readonly number[])[] {
   const asked = services.map((): number[] => []);
   const state = services.map(([pace, minute], i): NamedService => {
-    const [url, since] = [String(i), START + BigInt(minute) * MINUTE];
+    const url = String(i);
+    const since = START + BigInt(minute) * MINUTE;
     return { url, pace: BigInt(pace) * HOUR, last: { url, since, attempted: since, isFailing: false } };
   });
   for (let minute = 0; minute < days * 1_440; minute += 10) {

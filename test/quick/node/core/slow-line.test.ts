@@ -101,7 +101,8 @@ test('a log is repaired over a slow line', (t) => {
 
 test('a snapshot comes in parts over a slow line', (t) => {
   const part = new Uint8Array(1000);
-  const [digest, none] = [new Uint8Array(32), new Uint8Array(0)];
+  const digest = new Uint8Array(32);
+  const none = new Uint8Array(0);
   const leaf = encode({ v: 1, type: 'stateDigest', index: 2, time: 0n, term: 1, size: 0, state: digest });
   const proof = { leaf, leafIndex: 0, publication: { path: [], note: none, consistency: [] } };
   const length = (NEEDED - 1) * part.length;

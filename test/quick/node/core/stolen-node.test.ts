@@ -21,7 +21,8 @@ function firstFactsAt(node: SmallNode, cluster: SmallCluster): MeasurementFacts 
 test('the keys of one node cannot keep a device from being audited by the others', (t) => {
   const cluster = new SmallCluster(5);
   cluster.begin();
-  const [honest, stolen] = [cluster.node('n1'), cluster.node('n2')];
+  const honest = cluster.node('n1');
+  const stolen = cluster.node('n2');
   const tsa = tsaOf(cluster, honest);
   tsa.start();
   const facts = firstFactsAt(honest, cluster);
@@ -45,7 +46,8 @@ test('the keys of one node cannot keep a device from being audited by the others
 test('the keys of one node cannot make another one sign what it never measured', (t) => {
   const cluster = new SmallCluster(7);
   cluster.until(() => cluster.leader !== undefined, 10n * S, 'a leader');
-  const [honest, stolen] = [cluster.node('n1'), cluster.node('n2')];
+  const honest = cluster.node('n1');
+  const stolen = cluster.node('n2');
   const tsa = tsaOf(cluster, honest);
   tsa.start();
   const facts = firstFactsAt(honest, cluster);

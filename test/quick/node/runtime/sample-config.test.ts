@@ -23,7 +23,8 @@ function configurationOf(text: string): NodeConfig {
 }
 
 test('the sample is accepted, and the same with every default written out', (t) => {
-  const [short, long] = [configurationOf(sample), configurationOf(complete)];
+  const short = configurationOf(sample);
+  const long = configurationOf(complete);
   t.is(long.storeEngine, 'leveldb');
   t.is(long.clock.leapSeconds, join(directory, 'leap-seconds.list'));
   // These two have no default that could be written.

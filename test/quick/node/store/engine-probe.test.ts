@@ -24,7 +24,8 @@ test('a probe that cannot be started does not count against the engine', async (
 });
 
 test('the probe does not depend on the directory in which a command was typed', (t) => {
-  const [entry, cwd] = [join(directoryFor(t), 'engine.cjs'), directoryFor(t)];
+  const entry = join(directoryFor(t), 'engine.cjs');
+  const cwd = directoryFor(t);
   writeFileSync(entry, '');
   const program = join(directoryFor(t), 'probe.mjs');
   const engine = new URL('../../../../src/node/store/engines/engine.js', import.meta.url).href;

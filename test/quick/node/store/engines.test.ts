@@ -154,7 +154,8 @@ for (const [name, newDisk] of Object.entries(kinds)) {
         else model.set(key, Buffer.from(operation.value).toString());
       }
       if (round % 20 === 0) {
-        const [from, to] = [`k${random(120)}`, `k${random(120)}`];
+        const from = `k${random(120)}`;
+        const to = `k${random(120)}`;
         const expected = [...model]
           .filter(([key]) => key >= from && key < to)
           .sort(([a], [b]) => (a < b ? -1 : 1))

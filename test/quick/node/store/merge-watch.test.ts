@@ -7,7 +7,9 @@ const logLineOf = (cause: string): string =>
 
 /** Each state is that before one write: new tables, failures so far, and free megabytes beside a database of 100 MB. */
 function writeThrough(cause: string, ...states: readonly (readonly [number, number, number])[]) {
-  let [tables, failures, bavail] = [0, 0, 0];
+  let tables = 0;
+  let failures = 0;
+  let bavail = 0;
   const check = watchMerges(
     (name) =>
       ({ 'num-files-at-level0': tables, 'background-errors': failures, 'total-sst-files-size': 100e6 })[name],

@@ -111,11 +111,10 @@ test('the plot shows no state while a node was stopped or killed, and shows it s
     uncertaintyNs: 0n,
   };
   const change = (from: string, to: string) => ({ kind: 'transition', from, to });
-  const [first, acquired] = [change('unsynchronised', 'acquiring'), change('acquiring', 'synchronised')];
-  const [started, stopping] = [
-    { kind: 'run', phase: 'started' },
-    { kind: 'run', phase: 'stopping' },
-  ];
+  const first = change('unsynchronised', 'acquiring');
+  const acquired = change('acquiring', 'synchronised');
+  const started = { kind: 'run', phase: 'started' };
+  const stopping = { kind: 'run', phase: 'stopping' };
   const stopped = [
     [10, seen],
     [20, stopping],
@@ -172,10 +171,8 @@ test('the plot draws no bound across a restart', (t) => {
       },
     ] as const;
   const change = (from: string, to: string) => ({ kind: 'transition', from, to });
-  const [started, stopping] = [
-    { kind: 'run', phase: 'started' },
-    { kind: 'run', phase: 'stopping' },
-  ];
+  const started = { kind: 'run', phase: 'started' };
+  const stopping = { kind: 'run', phase: 'stopping' };
   const before = [100, 110, 120].map((second) => compared(second));
   const after = [150, 160, 170].map((second) => compared(second));
   const acquired = [

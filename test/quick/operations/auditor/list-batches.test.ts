@@ -66,7 +66,8 @@ test('the node searches one batch ahead, from the first token on whose lists are
 });
 
 test('a search ahead that failed is repeated, and only a failure of the repetition is reported', async (t) => {
-  const [once, twice] = [pairwiseNode([2]), pairwiseNode([2, 3])];
+  const once = pairwiseNode([2]);
+  const twice = pairwiseNode([2, 3]);
   t.deepEqual([await once.listOf(0), await once.listOf(2), await twice.listOf(0)], [0, 2, 0]);
   await t.throwsAsync(twice.listOf(2), { message: 'unreachable' });
 });

@@ -47,7 +47,8 @@ const withCertificates = (content: string | Uint8Array) => {
 };
 
 test('the holder’s certificate is found at any position in its file', (t) => {
-  const [own, root] = [textIn('yamada.crt'), textIn('ca.crt')];
+  const own = textIn('yamada.crt');
+  const root = textIn('ca.crt');
   const wanted = [...certificatesIn(file('yamada.crt')), ...certificatesIn(file('ca.crt'))];
   t.deepEqual(withCertificates(root + own).tls.chain, wanted);
   t.deepEqual(withCertificates(own + root).tls.chain, wanted);

@@ -15,7 +15,10 @@ function commandsBetween(guide: string, from: string, to: string): readonly stri
   return commandsIn(guideText(guide).slice(start, end));
 }
 
-const [SITES, ADMINISTRATORS, KEEPERS, ROOTS] = [3, 3, 1, 2];
+const SITES = 3;
+const ADMINISTRATORS = 3;
+const KEEPERS = 1;
+const ROOTS = 2;
 const PACKAGE = 1;
 /** `approval show` and `approval approve` */
 const APPROVAL = 2;

@@ -11,7 +11,8 @@ import { put } from '../../../support/operations/installer/machine.js';
 
 /** Runs the wrapper around a shell script that stands for ssh. A pause shows in the output, and takes no time. */
 function runAround(t: ExecutionContext, ssh: string) {
-  const [root, programs] = [directoryFor(t), directoryFor(t)];
+  const root = directoryFor(t);
+  const programs = directoryFor(t);
   const access = { environment: '', files: new Map(), ssh: new Map() };
   const { files, variables } = layOutAccess(access, { root, home: '/var/lib/taad', isTrial: true }, programs);
   const install = (path: string, text: string) => chmodSync(put(path, text), 0o700);

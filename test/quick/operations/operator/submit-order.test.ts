@@ -1,7 +1,8 @@
 import test from 'ava';
 import { expiryOf } from '#operations/operator/submit-order.js';
 
-const [MINUTE, HOUR] = [60n * 10n ** 9n, 3600n * 10n ** 9n];
+const MINUTE = 60n * 10n ** 9n;
+const HOUR = 3600n * 10n ** 9n;
 
 test('an order expires within what the cluster accepts, also while its time stands still or is ahead', (t) => {
   const now = 1000n * HOUR;

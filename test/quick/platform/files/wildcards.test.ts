@@ -20,7 +20,8 @@ function folderWith(t: ExecutionContext, ...names: readonly string[]): string {
 const systemError = (code: string): Error => Object.assign(new Error(code), { code });
 
 test('a wildcard stands for the files that Windows would mean, or for itself if there is none', (t) => {
-  const [decomposed, long] = ['ガス.pdf'.normalize('NFD'), 'x'.repeat(200)];
+  const decomposed = 'ガス.pdf'.normalize('NFD');
+  const long = 'x'.repeat(200);
   const names = [
     '4月/a.pdf',
     '4月/B.PDF',

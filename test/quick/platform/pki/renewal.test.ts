@@ -28,7 +28,9 @@ function newRoot(commonName: string, days: number): CertificateAuthority {
   );
 }
 
-const [first, second, foreign] = [newRoot('first', 500), newRoot('second', 5000), newRoot('first', 5000)];
+const first = newRoot('first', 500);
+const second = newRoot('second', 5000);
+const foreign = newRoot('first', 5000);
 const roots = [first.certificate.der, second.certificate.der];
 const identity = { clusterId: 'taa.test', role: 'node', name: 'tokyo' } as const;
 const spki = spkiOf(generateKey('ecdsa-p256'));

@@ -73,7 +73,8 @@ test('a TSA signs its readings and its stop; the node takes these readings and n
   t.deepEqual(readingsOf(file('tsa/readings.cbor'), readings), readings.readings);
   t.is(readingsOf(file('tsa/readings.cbor'), { ...readings, request: readings.request + 1 }), null);
   for (const name of ['tsa/readings', 'tsa/stopped']) {
-    const [statement, signature] = [file(`${name}.cbor`), file(`${name}.signature`)];
+    const statement = file(`${name}.cbor`);
+    const signature = file(`${name}.signature`);
     t.true(nodeVerifier.verify('ecdsa-p256-sha256', file('keys/tls.spki'), statement, signature), name);
   }
 });

@@ -16,7 +16,8 @@ async function hangingCall(t: ExecutionContext) {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const client = openClient('taa.v1.LogService', address, credentials.createInsecure());
-  const [nothing, ignore] = [() => Buffer.alloc(0), () => undefined];
+  const nothing = () => Buffer.alloc(0);
+  const ignore = () => undefined;
   client
     .makeServerStreamRequest('/other/Call', nothing, () => 1, null)
     .on('error', ignore)

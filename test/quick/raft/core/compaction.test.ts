@@ -105,7 +105,8 @@ test('the front stays for whoever fetches a snapshot, however fast the log grows
 });
 
 test('whoever follows while it waits for a snapshot does not keep in memory what is committed', (t) => {
-  const [self, leader] = [nodeId('n1'), nodeId('n2')];
+  const self = nodeId('n1');
+  const leader = nodeId('n2');
   const timers = { heartbeat: 50e6, electionMin: 300e6, electionMax: 600e6, quietLeader: null };
   const identity = { id: self, incarnation: incarnationNamed('n1') };
   const config = checkConfig({ ...identity, ...timers, ...DEFAULT_LIMITS, compaction: limits, seed: 1 });

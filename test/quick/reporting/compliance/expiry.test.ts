@@ -10,7 +10,8 @@ import { Story } from '../../../support/reporting/compliance/story.js';
 
 test('the criteria show an expired certificate, the age of its key, and a cap that fills up', async (t) => {
   const story = new Story();
-  const [{ facts, find }, { time }] = [await story.look(), await story.table()];
+  const { facts, find } = await story.look();
+  const { time } = await story.table();
   const expiries = [
     newExpiry('tsa', 'client/acme', { device: 'd-1', until: time - DAY_S, keySince: time - 900 * DAY_S }),
     newExpiry('cap', 'devices', { used: 3277, limit: 4096 }),
@@ -26,7 +27,8 @@ test('the criteria show an expired certificate, the age of its key, and a cap th
 
 test('the criteria state the lifetime of keys, turn amber 60 days before a key is due, and turn red when the key is overdue', async (t) => {
   const story = new Story();
-  const [{ facts, find }, { time }] = [await story.look(), await story.table()];
+  const { facts, find } = await story.look();
+  const { time } = await story.table();
   for (const kind of ['tlsKey', 'ntpKey'] as const)
     for (const [daysLeft, colours] of [
       [61, ['green']],

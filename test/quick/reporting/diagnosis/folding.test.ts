@@ -61,7 +61,8 @@ const withoutFukuoka = (atOsaka: GetStatusResponse = {}): readonly Answer[] => [
   deaf('osaka', ['fukuoka'], atOsaka),
   deaf('tokyo', ['fukuoka']),
 ];
-const [osaka, tokyo] = [seen('osaka'), seen('tokyo')];
+const osaka = seen('osaka');
+const tokyo = seen('tokyo');
 const inOutage = (role: string): SurveyedNode =>
   seen(
     'fukuoka',

@@ -172,7 +172,8 @@ const scenarios: { readonly [K in ConcernKind]: Scenario } = {
   },
   interruption: {
     run: (log) => {
-      const [from, until] = [at('2026-11-10'), at('2026-11-11')];
+      const from = at('2026-11-10');
+      const until = at('2026-11-11');
       log.order('2026-07-01', { command: 'suspendService', scope: own, from, until, reason: 'move' });
       log.synchronised('n1', '2026-11-10');
       log.synchronised('n1', '2026-11-11');

@@ -228,7 +228,8 @@ test('a search for many tokens ends at the rate limit, and says nothing about th
 
 test('each further bundle that a search for many tokens reads counts as a call', async (t) => {
   const leaf = leaves[lists[0] ?? 0] as Uint8Array;
-  let [searches, allowed] = [0, 2];
+  let searches = 0;
+  let allowed = 2;
   const scattered = {
     log: { size: () => 9000, entries: () => Promise.resolve([leaf]) },
     history: { records: () => Promise.resolve({ leaves: [256 * searches++], next: null, size: 9000 }) },

@@ -226,7 +226,8 @@ function groupsOf(segments: readonly Segment[], length: number): readonly Segmen
 
 for (const length of [2, 5])
   test(`groups of ${length} segments answer as their segments do`, (t) => {
-    const [{ device }, end] = [story, story.leaves.length - 2];
+    const { device } = story;
+    const end = story.leaves.length - 2;
     const single = stretchesOf(story.leaves, 1);
     const groups = groupsOf(single, length);
     const filters = [

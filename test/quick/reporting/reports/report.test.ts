@@ -166,7 +166,8 @@ test('an inserted second belongs to the month that it ends', async (t) => {
 
 test('a report states the standard in force, its changes, and the exceptions of a device', async (t) => {
   const log = new MonthLog();
-  const [usual, strict] = [log.register('usual', '2026-10-02'), log.register('strict', '2026-10-02')];
+  const usual = log.register('usual', '2026-10-02');
+  const strict = log.register('strict', '2026-10-02');
   const MS = 1_000_000n;
   log.cluster.now = at('2026-11-10');
   const changed = log.cluster.order('ada', {

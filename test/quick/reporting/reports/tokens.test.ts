@@ -60,10 +60,8 @@ test('a proposed doubt is named among the time anomalies, beside the audit that 
 
 test('a report counts the withheld and the recorded tokens of its own month, for each device', async (t) => {
   const log = new MonthLog('2026-10-01', 9);
-  const [first, second] = [
-    ListingDevice.recording(log.cluster),
-    ListingDevice.recording(log.cluster, 'tsa2'),
-  ];
+  const first = ListingDevice.recording(log.cluster);
+  const second = ListingDevice.recording(log.cluster, 'tsa2');
   for (const day of ['2026-10-31', '2026-11-02', '2026-11-30', '2026-12-02']) {
     t.true(first.propose(first.signed({ report: 'wrongTokens', count: 53, ...faultOn(log, day) })).accepted);
     t.true(first.list({ hashes: FULL_LIST }).accepted && second.list().accepted);

@@ -60,11 +60,9 @@ test.serial(
       if (answer instanceof RpcError) throw answer;
       return fileDescriptorCodec().decode(answer.fileDescriptorResponse?.fileDescriptorProto[0] as Buffer);
     };
-    const [taa, rpc, any] = [
-      await fileWith('taa.v1.TimeService'),
-      await fileWith('google.rpc.Status'),
-      await fileWith('google.protobuf.Any'),
-    ];
+    const taa = await fileWith('taa.v1.TimeService');
+    const rpc = await fileWith('google.rpc.Status');
+    const any = await fileWith('google.protobuf.Any');
     t.deepEqual([taa.dependency, rpc.dependency, any.dependency], [[], [any.name], []]);
 
     const maps = [...taa.messageType, ...rpc.messageType].flatMap(({ name, field, nestedType }) =>

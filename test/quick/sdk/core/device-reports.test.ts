@@ -8,7 +8,8 @@ import { S, run } from '../../../support/sdk/virtual-cluster.js';
 
 function reportedTo(takesWrongTokens: boolean, takesProbedOffset = false) {
   const { cluster, tsa } = scene();
-  const [node, at] = [cluster.node('n1'), taiNs(cluster.truth)];
+  const node = cluster.node('n1');
+  const at = taiNs(cluster.truth);
   node.deviceState = { takesWrongTokens, takesWrongClock: takesProbedOffset };
   node.takesProbedOffset = takesProbedOffset;
   const fault = { at, from: at, until: at + 9n * HOUR, offset: 9n * HOUR };

@@ -112,7 +112,8 @@ test('a root is distrusted only by a published record of that order, and stays s
     const checkpoint = fixture.note(policyOfMembership(fixture.first), 1, leafHash(inTree), signers);
     return encodeRecordProof({ checkpoint, members: [], record: { leaf, index: 0, path: [] } });
   };
-  const [order, other] = [recordOf('rootDistrusted'), recordOf('keyDestroyed')];
+  const order = recordOf('rootDistrusted');
+  const other = recordOf('keyDestroyed');
   const directory = directoryWith({ genesis });
   const quorum = ['n1', 'n2'];
   for (const wrong of [proofOf(order, ['n1']), proofOf(other, quorum), proofOf(order, quorum, other), order])

@@ -13,7 +13,8 @@ import {
 } from '../../../support/sdk/virtual-cluster.js';
 
 const THREE_SITES = ['n1', 'n2', 'n3'];
-const [PLAIN, RECORDING] = [Uint8Array.of(1), Uint8Array.of(2)];
+const PLAIN = Uint8Array.of(1);
+const RECORDING = Uint8Array.of(2);
 
 function sites(names: readonly string[], options: ClientOptions = {}) {
   const cluster = new VirtualCluster([...names]);

@@ -17,10 +17,8 @@ test('a client reports a node as failed after two failures in a row, and says no
 });
 
 test('a node is unreachable if most TSAs of the whole cluster have failed to reach it, counting those that report nothing', (t) => {
-  const [failing, silent] = [
-    { reached: [], failed: ['fukuoka'] },
-    { reached: [], failed: [] },
-  ];
+  const failing = { reached: [], failed: ['fukuoka'] };
+  const silent = { reached: [], failed: [] };
   const isLost = (atTokyo: (typeof failing)[], atOsaka: (typeof failing)[]): boolean => {
     const sent = { receptions: new Map(), contribution: null, reach: tallyReports('osaka', atOsaka) };
     const { reach } = decodeLinkReport(encodeLinkReport(sent));

@@ -57,7 +57,8 @@ test('in a cluster of one site, a right node is believed within seconds after on
   const { cluster, tsa } = scene();
   for (const node of cluster.nodes.values()) node.site = 'tokyo';
   run(cluster, 2n * S);
-  const [right, ahead] = [cluster.node('n1'), cluster.node('n2')];
+  const right = cluster.node('n1');
+  const ahead = cluster.node('n2');
   ahead.clockError = 10n * S;
   right.kill();
   run(cluster, 3n * S);

@@ -249,12 +249,15 @@ for (const direction of ['queries', 'answers'] as const)
   test(`no wrong time is served or audited after the first ${direction} were held for 2.5 s`, (t) => {
     const cluster = new VirtualCluster(['n1']);
     cluster.policy = rarelyAudited;
-    const [tsa, node, { scheduler }] = [new VirtualTsa(cluster), cluster.node('n1'), cluster];
+    const tsa = new VirtualTsa(cluster);
+    const node = cluster.node('n1');
+    const { scheduler } = cluster;
     const hold = (isHeld: boolean, deliver: () => void): void => {
       if (isHeld && scheduler.now < 2_500n * MS) scheduler.after(2_500n * MS - scheduler.now, deliver);
       else deliver();
     };
-    const [receive, handle] = [node.receive.bind(node), tsa.handle.bind(tsa)];
+    const receive = node.receive.bind(node);
+    const handle = tsa.handle.bind(tsa);
     const isAnswer = (event: ClientEvent): boolean =>
       event.kind === 'received' && event.message.kind === 'time';
     if (direction === 'answers') tsa.handle = (event) => hold(isAnswer(event), () => handle(event));
@@ -269,7 +272,8 @@ for (const direction of ['queries', 'answers'] as const)
 test('a clock that drifted ahead without nodes is set back while closed, and audited only afterwards', (t) => {
   const cluster = new VirtualCluster(['n1']);
   cluster.policy = { ...cluster.policy, limit: durNs(50n * MS) };
-  const [tsa, node] = [new VirtualTsa(cluster), cluster.node('n1')];
+  const tsa = new VirtualTsa(cluster);
+  const node = cluster.node('n1');
   run(cluster, 2n * S);
   node.kill();
   run(cluster, 200n * S);
@@ -297,7 +301,8 @@ test('a TSA whose path is always too slow for its limit is audited all the same'
 
 test('a fault is sent only to a node that takes reports, and again until it is on record', (t) => {
   const { cluster, tsa } = scene();
-  const [n1, n2] = [cluster.node('n1'), cluster.node('n2')];
+  const n1 = cluster.node('n1');
+  const n2 = cluster.node('n2');
   const state = {
     kind: 'deviceState',
     registered: [],

@@ -193,7 +193,8 @@ for (const end of ['is outvoted', 'is lost'])
     cutOff(false);
     if (end === 'is lost') n1.kill();
     while (tsa.state === 'open') run(cluster, MS);
-    const [first, last] = [start + (tsa.issued[0] ?? 0n) - 300n * S, cluster.truth - 300n * S];
+    const first = start + (tsa.issued[0] ?? 0n) - 300n * S;
+    const last = cluster.truth - 300n * S;
     run(cluster, 5n * S);
     t.is(tsa.storedFaults.length, 1);
     for (const { from, until, offset } of tsa.storedFaults) {

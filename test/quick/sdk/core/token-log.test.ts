@@ -285,7 +285,8 @@ test('a client that is being closed permits nothing, and sends its last tokens a
 
 test('no order of crashes, outages, full disks and lost answers loses a token that was let out', (t) => {
   for (let seed = 1; seed <= runs(60); seed++) {
-    const [story, random] = [new Recording(), new Prng(seed)];
+    const story = new Recording();
+    const random = new Prng(seed);
     const below = (limit: number): number => (random.bytes(1)[0] ?? 0) % limit;
     const faults = [
       () => story.restart(BigInt(below(2) * 3_600) * S),

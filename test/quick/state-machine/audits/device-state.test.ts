@@ -142,7 +142,8 @@ test('a stop that one node carried out before another recorded it gets its earli
   const { cluster, device, measure, said } = stage();
   measure();
   const act: Order = { command: 'stopClient', device, reason: 'no quorum' };
-  const [first, second] = [cluster.signed('olga', act), cluster.signed('olga', act)];
+  const first = cluster.signed('olga', act);
+  const second = cluster.signed('olga', act);
   const happened = { earliest: taiNs(cluster.now), latest: taiNs(cluster.now + S) };
   cluster.now += 40n * S;
   const stop = cluster.propose('n2', second);

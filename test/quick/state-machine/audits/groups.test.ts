@@ -22,7 +22,8 @@ const recordsOf = ({ cluster }: AuditedDevice): readonly CborMap[] =>
 
 test('devices that share keys are one group, also through a third, until the link is removed', (t) => {
   const { tsa } = new Scene();
-  const [link, far] = [beside(tsa, 'link'), beside(tsa, 'far')];
+  const link = beside(tsa, 'link');
+  const far = beside(tsa, 'far');
   far.units([second.certificate]);
   link.units([UNIT, second.certificate]);
   t.deepEqual(groupOf(far), [tsa.device, link.device].sort());
@@ -50,7 +51,8 @@ test('a group has at most 32 devices', (t) => {
 
 test('devices that shared a unit before version 8 become a group when a node enters their true lists', (t) => {
   const scene = new Scene(new AuditedDevice(7));
-  const [{ tsa }, partner] = [scene, scene.partner()];
+  const { tsa } = scene;
+  const partner = scene.partner();
   const { cluster } = tsa;
   tsa.raiseVersion(8);
   const enter = ({ device }: AuditedDevice, body = encodeUnits([UNIT])): boolean => {

@@ -47,7 +47,8 @@ test('withheld tokens go on record once, also across a restart', (t) => {
 
 test('the fault of a clock that is nine hours ahead is recorded', (t) => {
   const device = new ListingDevice();
-  const [at, offset] = [device.cluster.now, 9n * 3_600n * S];
+  const at = device.cluster.now;
+  const offset = 9n * 3_600n * S;
   const fault = device.signed({ report: 'tokenFault', at, from: at, until: at + offset, offset });
   t.true(typesOf(device.propose(fault)).includes('tokenFault'));
 });

@@ -346,7 +346,8 @@ test('a disruption that is recorded late voids earlier measurements, but not lat
     const cluster = raised();
     const device = cluster.device('tsa1');
     cluster.measure('n1', factsOf(device, 'tsa1', 1, 0n));
-    const [earliest, latest] = [taiNs(START + seconds * S), taiNs(START + (seconds + 1n) * S)];
+    const earliest = taiNs(START + seconds * S);
+    const latest = taiNs(START + (seconds + 1n) * S);
     transition(cluster, 'n1', 'disrupted', { earliest, latest });
     return cluster.audit(device, 1).outcome?.kind;
   };
@@ -359,7 +360,8 @@ const started = (cluster: Cluster, node: string, run: string) =>
 
 test('a node voids a measurement that was recorded too late to verify, unless only cluster time is ahead', (t) => {
   const cluster = new Cluster();
-  const [device, measured] = [cluster.device('tsa'), cluster.now];
+  const device = cluster.device('tsa');
+  const measured = cluster.now;
   cluster.now += 601n * S;
   cluster.measure('n1', factsOf(device, 'tsa', 0, 0n));
   const clock = { run: runOf('n1'), epoch: 1, samples: 11, peerRounds: 4, mayIssue: true };

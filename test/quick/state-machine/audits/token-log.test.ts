@@ -29,7 +29,8 @@ import {
 } from '../../../support/state-machine/recording.js';
 
 const { certificate: first, root } = newUnit('first');
-const [second, third] = [newUnit('second').certificate, newUnit('third').certificate];
+const second = newUnit('second').certificate;
+const third = newUnit('third').certificate;
 
 const recordingAfter = (step: Step) => recordingKeysIn(recordIn(step, 'standing'));
 const listOf = (step: Step) => tokenListIn(recordIn(step, 'tokenList'));
@@ -79,7 +80,8 @@ test('from version 11 on, a first hash of zeros marks a confirmed list and is no
 
 test('a device that is audited by token gets no recording unit', (t) => {
   const device = new ListingDevice();
-  const [{ cluster }, identity] = [device, `taa://${clusterId}/client/sampled`];
+  const { cluster } = device;
+  const identity = `taa://${clusterId}/client/sampled`;
   device.register([first], [first]);
   cluster.order('ada', {
     command: 'registerTokenClient',
@@ -108,7 +110,8 @@ test('a device with a recording unit passes only while it states that it records
 });
 
 test('an order is refused if a unit in use would stay only as the issuer of another', (t) => {
-  const [device, earlier] = [new ListingDevice(), new ListingDevice(bornAt(8))];
+  const device = new ListingDevice();
+  const earlier = new ListingDevice(bornAt(8));
   for (const each of [device, earlier]) each.register([root]);
   t.is(device.register([root, first]).reason, 'UNIT_IS_ISSUER');
   t.true(earlier.register([root, first]).accepted);

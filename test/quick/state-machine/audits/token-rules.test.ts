@@ -25,7 +25,9 @@ const respondWith =
   (genTime: string) =>
   (bytes: Uint8Array, { key }: TimeStampingUnit) => {
     const request = DerReader.whole(bytes, Tag.sequence);
-    const [version, imprint, nonce] = [request.any().bytes, request.any().bytes, request.any().bytes];
+    const version = request.any().bytes;
+    const imprint = request.any().bytes;
+    const nonce = request.any().bytes;
     const info = sequence(
       version,
       oid('2.999'),

@@ -98,7 +98,8 @@ test('an invalid entry is refused with the reason, and the order leaves no trace
 test('an entry cannot be changed or closed if it has changed since the signer saw it', (t) => {
   const { entry, change, close, by } = registerOf();
   by('olga', open({ kind: 'incident', fields: {} }));
-  const [seen, alsoSeen] = [change(1, {}, 'contained'), close(1)];
+  const seen = change(1, {}, 'contained');
+  const alsoSeen = close(1);
   t.true(by('olga', seen).accepted);
   t.is(by('ada', alsoSeen).reason, 'ENTRY_CHANGED');
   t.is(by('ada', change(1, {}, 'planned')).reason, 'ENTRY_NOT_ALLOWED');
@@ -124,7 +125,8 @@ test('the kind of an entry says how many must agree to a step', (t) => {
 
 test('subscribers hear of an incident that concerns them: its beginning, the expected recovery, its end', (t) => {
   const { cluster, change, close, by } = registerOf();
-  const [since, expected] = [cluster.now - 3600n * S, cluster.now + 7200n * S];
+  const since = cluster.now - 3600n * S;
+  const expected = cluster.now + 7200n * S;
   by('olga', open({ kind: 'incident', fields: {} }));
   const opened = by('olga', open({ kind: 'incident', fields: { subscribers: ['s-1'], since, expected } }));
   t.deepEqual(typesOf(opened), ['entryOpened', 'notice']);

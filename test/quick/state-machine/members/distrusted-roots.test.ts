@@ -17,7 +17,8 @@ import { born, clusterId, genesisFixture } from '../../../support/evidence/genes
 import { MembersFixture } from '../../../support/evidence/membership-fixture.js';
 
 const fixture = new MembersFixture();
-const [first, second] = [fixture.base, genesisFixture()];
+const first = fixture.base;
+const second = genesisFixture();
 const { members } = first.genesis;
 
 function clusterAt(stateMachineVersion: number): Cluster {

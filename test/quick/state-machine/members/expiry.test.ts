@@ -27,9 +27,12 @@ import {
 } from '../../../support/state-machine/cluster.js';
 import { born, clusterId, genesisFixture } from '../../../support/evidence/genesis-fixture.js';
 
-const [own, foreign] = [genesisFixture(), genesisFixture()];
+const own = genesisFixture();
+const foreign = genesisFixture();
 const newKey = (): Uint8Array => spkiOf(generateKey('ecdsa-p256'));
-const [tsaKey, personKey, otherKey] = [newKey(), newKey(), newKey()];
+const tsaKey = newKey();
+const personKey = newKey();
+const otherKey = newKey();
 const day = (days: number): number => born + days * DAY_S;
 
 const certificateOf = (
@@ -96,10 +99,8 @@ function setUp(stateMachineVersion = SUPPORTED_VERSION, signatures = 1) {
 
 test('the cluster warns from 60 days before a certificate expires until the holder connects with the renewed certificate', (t) => {
   const { cluster, present, upload, warnings, exported, list } = setUp();
-  const [first, second] = [
-    certificateOf('client/tsa', tsaKey, 0, 365),
-    certificateOf('client/tsa', tsaKey, 310, 735),
-  ];
+  const first = certificateOf('client/tsa', tsaKey, 0, 365);
+  const second = certificateOf('client/tsa', tsaKey, 310, 735);
   t.true(typesOf(present(first)).includes('tlsCertificate'));
   t.is(warnings('tsa', 305), '');
   t.regex(warnings('tsa', 306), /client\/tsa expires on .*: taactl expiry export/);
@@ -168,7 +169,8 @@ for (const [title, orderFor] of Object.entries(exclusions))
 
 test('only a founding node itself can report its new TLS key, and the certificate of the old key is then not renewed', (t) => {
   const { present, upload, list } = setUp();
-  const [old, next] = [newKey(), newKey()];
+  const old = newKey();
+  const next = newKey();
   present(certificateOf('node/n1', old, 0, 365));
   t.false(present(certificateOf('node/n1', next, 1, 366), 'n2').accepted);
   t.true(present(certificateOf('node/n1', next, 1, 366)).accepted);

@@ -211,10 +211,8 @@ test('a standby that dies during its promotion can be removed, and the members c
 
 test('if a standby is removed during its promotion, consensus completes the step and removes it without an anomaly', (t) => {
   const cluster = promoting();
-  const [before, after] = [
-    ['n1', 'n2', 'w1'],
-    ['n1', 'n2', 'w1', 's1'],
-  ] as const;
+  const before = ['n1', 'n2', 'w1'] as const;
+  const after = ['n1', 'n2', 'w1', 's1'] as const;
   cluster.configure(after, [], before);
   cluster.order('ada', removeNode('s1'));
   const steps = [cluster.configure(after), cluster.configure(before, [], after), cluster.configure(before)];

@@ -156,7 +156,9 @@ test('one fault needs one decision, and a clock that has served again needs anot
 });
 
 test('a fault proposes nothing outside an outage, after its end, or if the ten minutes cover it', (t) => {
-  const [none, ended, short] = [new Outage(), inOutage(), new Outage()];
+  const none = new Outage();
+  const ended = inOutage();
+  const short = new Outage();
   ended.at(2_500, sampleCommand('holdover'));
   // The last report of a holdover may follow the sample that ends it.
   ended.at(2_501, holdoverCommand(START, timeOf(2_500), timeOf(4_320)));
@@ -209,7 +211,8 @@ test('version 9 refuses outages and standards, and version 10 judges no standard
 
 test('a certificate of version 10 states the outage in its last extension, and version 9 refuses such a measurement', (t) => {
   for (const outage of [{ age: durNs(HOUR) }, { age: durNs(HOUR), standardPpb: 100 }]) {
-    const [cluster, older] = [bornAt(10), bornAt(9)];
+    const cluster = bornAt(10);
+    const older = bornAt(9);
     const facts = { ...factsOf(cluster.device('a'), 'a', 0, 0n), anomaly: 'none', outage } as const;
     cluster.measure('n1', facts);
     cluster.confirm(cluster.audit(facts.device, 1));

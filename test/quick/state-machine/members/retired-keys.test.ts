@@ -143,7 +143,8 @@ test('a key that was reported as compromised comes back in no role, by no order'
     renewal('n1', 'stolen'),
   ];
   for (const order of orders) t.is(cluster.order('ada', order).reason, 'KEY_COMPROMISED', order.command);
-  const [bodySalt, body] = [new Uint8Array(16), encodeUnits([rootDer, unit])];
+  const bodySalt = new Uint8Array(16);
+  const body = encodeUnits([rootDer, unit]);
   const details = sha256(concat([bodySalt, body]));
   const units = cluster.order(
     'ada',
@@ -229,7 +230,8 @@ test('the log key of a member cannot be refused alone: the node is replaced', (t
 
 test('from version 8 a replaced key can be recorded as lost, and its node need not destroy it', (t) => {
   const loss: Order = { command: 'recordKeyLoss', key: sha256(keyOf('n1')), reason: 'burnt' };
-  const [old, cluster] = [bornAt(7), bornAt(8)];
+  const old = bornAt(7);
+  const cluster = bornAt(8);
   old.order('ada', renewal('n1', 'second'));
   t.false(old.order('ada', loss).accepted);
   t.regex(cluster.order('ada', loss).reason, /KEY_NOT_RETIRED/);

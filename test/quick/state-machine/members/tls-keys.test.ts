@@ -8,7 +8,10 @@ import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import { Cluster, bornAt, clusterId, keyOf } from '../../../support/state-machine/cluster.js';
 
 const newKey = (): Uint8Array => spkiOf(generateKey('ecdsa-p256'));
-const [card, nextCard, file, nextFile] = [newKey(), newKey(), newKey(), newKey()];
+const card = newKey();
+const nextCard = newKey();
+const file = newKey();
+const nextFile = newKey();
 
 const tlsKey = (signingKey: Uint8Array, spki: Uint8Array, name = 'olga'): Order => ({
   command: 'setPersonTlsKey',

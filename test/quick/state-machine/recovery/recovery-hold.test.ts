@@ -29,7 +29,8 @@ const YEAR = 365n * DAY;
 function backedUp(version = SUPPORTED_VERSION) {
   const cluster = bornAt(version);
   cluster.configure(['n1', 'n2', 'w1']);
-  const [a, b] = [cluster.device('a'), cluster.device('b')];
+  const a = cluster.device('a');
+  const b = cluster.device('b');
   cluster.measure('n1', factsOf(a, 'a', 1, 0n));
   cluster.confirm(cluster.audit(a, 1));
   cluster.issue(cluster.audit(a, 1));
@@ -215,7 +216,8 @@ test('a second restore of the same backup uses higher audit and notice numbers t
     t.deepEqual(next, [first + 1, first], 'they count on, and a new device begins there as well');
     return { audit: first, notice: cluster.stateMachine.noticeNumber(leaves[0] as number) };
   };
-  const [once, twice] = [firstAfter(DAY), firstAfter(DAY + 3_600n * S)];
+  const once = firstAfter(DAY);
+  const twice = firstAfter(DAY + 3_600n * S);
   t.true(once.audit > 1 + 10 * 86_400, 'more than a device can be audited in the lost day');
   t.is(twice.audit - once.audit, 10 * 3_600);
   t.is(twice.notice - once.notice, 1_000_000 * 3_600);

@@ -152,7 +152,8 @@ test('after the closing, only a new doubt brings a newer final root', async (t) 
   optIn(tsa);
   await close(tsa);
   const { cluster } = tsa;
-  const [final, closedAt] = [cluster.stateMachine.doubts().lastRoot, cluster.now];
+  const final = cluster.stateMachine.doubts().lastRoot;
+  const closedAt = cluster.now;
   pass(tsa, 400n * DAY);
   cluster.propose('n1', { kind: 'doubtRoot' });
   t.is(cluster.stateMachine.doubts().lastRoot, final);

@@ -74,7 +74,8 @@ test('an emergency begins at once, opens an incident, and voids what was measure
 
 test('stopping a healthy device opens an incident', (t) => {
   const cluster = newCluster();
-  const [device, failing] = [cluster.device('tsa1'), cluster.device('tsa2')];
+  const device = cluster.device('tsa1');
+  const failing = cluster.device('tsa2');
   cluster.measure('n1', factsOf(device, 'tsa1', 0, 0n));
   cluster.confirm(cluster.audit(device, 1));
   cluster.issue(cluster.audit(device, 1));

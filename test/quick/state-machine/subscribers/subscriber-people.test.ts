@@ -19,7 +19,8 @@ function withReader(version = SUPPORTED_VERSION) {
 test('a person of a subscriber stays with it through suspension, a new key and a restart', (t) => {
   const { cluster, step } = withReader();
   t.is(step.records[0]?.get('subscriber'), 's-1');
-  const [name, reason] = ['s-1-a', 'a successor'];
+  const name = 's-1-a';
+  const reason = 'a successor';
   const orders: readonly Order[] = [
     { command: 'suspendPerson', name, reason },
     { command: 'rotatePerson', name, spki: personKey('next'), reason },

@@ -70,7 +70,8 @@ function evidence() {
       ['n1', 'n2'],
       null,
     );
-  const [receipt, other] = [receiptOf('n1'), receiptOf('n2')];
+  const receipt = receiptOf('n1');
+  const other = receiptOf('n2');
   const genesisBytes = signGenesis(fixture.genesis, fixture.base.admin);
   const genesisFile = file('genesis', genesisBytes);
   const receiptFile = file('audit.receipt', receipt);

@@ -98,7 +98,8 @@ test('check prints one line for each document, and CSV in Japanese with the tota
 
 test('check answers from an evidence file, but only under its own genesis', async (t) => {
   const folder = folderWith(t, { 'foreign.pdf': pdf });
-  const [own, foreign] = [join(folder, 'own.pdf'), join(folder, 'foreign.pdf')];
+  const own = join(folder, 'own.pdf');
+  const foreign = join(folder, 'foreign.pdf');
   const { ask, flags } = await coveredTsa(folder);
   const other = await coveredTsa(join(folder, 'inner'));
   writeFileSync(own, (await stampedPdf(ask)) ?? '');
@@ -122,7 +123,8 @@ test('check answers from an evidence file, but only under its own genesis', asyn
 
 test("check exits with 0 for a supplier's invoice under the company's own stamp", async (t) => {
   const folder = folderWith(t, {});
-  const [{ ask, flags }, file] = [await coveredTsa(folder), join(folder, 'a.pdf')];
+  const { ask, flags } = await coveredTsa(folder);
+  const file = join(folder, 'a.pdf');
   writeFileSync(file, await withStamp((await stampedPdf(askOn(1))) ?? pdf, ask));
   const ran = await taactl(['check', file, ...flags, '-o', 'json']);
   t.like(ran.json(), { totals: { noEvidence: 1 }, documents: [{ integrity: 'unchanged', rows: [0, 1] }] });
@@ -151,7 +153,8 @@ test('check counts a document and its token as one, passes over litter and its o
 
 test('check writes the CSV into a named file, which replaces an earlier result but never a document', async (t) => {
   const folder = folderWith(t, { '請求書.pdf': pdf, 'inner/sales.csv': Buffer.from('1,10000') });
-  const [file, sales] = [join(folder, '結果.csv'), join(folder, 'inner/sales.csv')];
+  const file = join(folder, '結果.csv');
+  const sales = join(folder, 'inner/sales.csv');
   for (const language of ['ja', 'en', 'ja']) {
     const { out } = await taactl(['check', folder, '--csv-file', file, '--language', language]);
     t.regex(out, /^(2 documents|文書 2 件)/m);

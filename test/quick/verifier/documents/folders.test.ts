@@ -43,8 +43,12 @@ const contentsOf = (file: Uint8Array): Buffer =>
 const overSignature = (cms: Uint8Array): Uint8Array =>
   tokenOver(readSignerInfo(readSignedData(cms).signers[0]).signature);
 
-const [invoice, tsr, p7s] = [sample('invoice.txt'), sample('invoice.txt.tsr'), sample('invoice.txt.p7s')];
-const [pdf, signed, other] = [sample('stamped.pdf'), sample('signed.pdf'), Buffer.from('other')];
+const invoice = sample('invoice.txt');
+const tsr = sample('invoice.txt.tsr');
+const p7s = sample('invoice.txt.p7s');
+const pdf = sample('stamped.pdf');
+const signed = sample('signed.pdf');
+const other = Buffer.from('other');
 const zip = zipOf([
   ['a.pdf', pdf],
   ['b.txt', other],
@@ -339,7 +343,8 @@ test('a ZIP file that cannot be unpacked is unreadable, with the cause', async (
 });
 
 test('damage to a ZIP file never loses a document in silence, and never accuses it', async (t) => {
-  const [small, token] = [zipOf([['a', other]]), tokenOver(other)];
+  const small = zipOf([['a', other]]);
+  const token = tokenOver(other);
   for (let at = 0; at < small.length; at++)
     for (const damaged of [small.subarray(0, at), small.map((byte, i) => (i === at ? ~byte : byte))])
       t.regex(

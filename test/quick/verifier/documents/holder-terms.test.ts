@@ -50,7 +50,8 @@ test('every reason that a verifier can give has plain words', (t) => {
 });
 
 test('a row gives its reason in plain words, but leaves what people wrote', async (t) => {
-  const [bytes, written] = [Buffer.from('a'), bidiIsolate('the unit is open')];
+  const bytes = Buffer.from('a');
+  const written = bidiIsolate('the unit is open');
   const reason = untranslated(`no registered time-stamping unit signed it; ${written}`);
   const judge: TokenJudge = () => ({ answer: 'no', reason, tsa: null, device: 'd-1', knownAt: null });
   const [row] = await rowsOf({ a: bytes, 'a.tsr': tokenOver(bytes) }, {}, judge);

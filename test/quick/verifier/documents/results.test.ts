@@ -260,7 +260,8 @@ const stories: readonly (readonly [
 ];
 for (const [title, steps, answers, expectedRows, result, line] of stories)
   test(`an invoice ${title}`, async (t) => {
-    const [files, judge] = [{ 'a.pdf': await invoiceAfter(...steps) }, judgeOf(...answers)];
+    const files = { 'a.pdf': await invoiceAfter(...steps) };
+    const judge = judgeOf(...answers);
     const { documents } = await recordOf(files, {}, judge);
     const rows = documents.flatMap((one) => one.rows);
     t.is(rows.map(({ answer }) => answer).join(' '), expectedRows);
@@ -277,7 +278,8 @@ test('a token beside an edited PDF does not hide the change', async (t) => {
 });
 
 test('a stamp whose imprint is not judged makes no visible signature good', async (t) => {
-  const [pdf, judge] = [await invoiceAfter(visibleStamp), judgeOf('yes', null, 'yes')];
+  const pdf = await invoiceAfter(visibleStamp);
+  const judge = judgeOf('yes', null, 'yes');
   const { findings } = await examineDocument(
     {
       file: { name: 'a.pdf', open: () => Promise.resolve(bytesSource(pdf)) },
@@ -336,7 +338,8 @@ test('a period shows a document whole if it is unchanged since a time inside, or
 });
 
 test("the period of an invoice is that of its good stamp, whatever a supplier's stamp claims", async (t) => {
-  const [files, judge] = [{ 'a.pdf': await invoiceAfter(stamp) }, judgeOf(null, 'yes')];
+  const files = { 'a.pdf': await invoiceAfter(stamp) };
+  const judge = judgeOf(null, 'yes');
   const countIn = async (from: number, until: number): Promise<number> =>
     (await recordOf(files, { from: april(from), until: april(until) }, judge)).documents.length;
   t.deepEqual([await countIn(1, 2), await countIn(2, 3), await countIn(3, 4)], [0, 1, 0]);
@@ -457,7 +460,8 @@ test('the report lists the files in a stamped ZIP file with their hashes', async
 
 test('a clause that several stamps of a PDF give stands once in its reason', async (t) => {
   // The stamps between the first and the last give the same clause.
-  const [few, many] = [await invoiceAfter(stamp, stamp), await invoiceAfter(stamp, stamp, stamp)];
+  const few = await invoiceAfter(stamp, stamp);
+  const many = await invoiceAfter(stamp, stamp, stamp);
   for (const language of ['en', 'ja'] as const) {
     const lineOf = (pdf: Uint8Array): Promise<string> =>
       linesOf({ 'invoice.pdf': pdf }, judgeOf('yes', null), language);

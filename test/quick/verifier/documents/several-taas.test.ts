@@ -145,8 +145,10 @@ test("a TAA's stop or failed audit outweighs the other's Yes while it serves, bu
 
 test('a pinned page trusts only its own geneses, and any other page needs the fingerprint of each', async (t) => {
   const tsa = await sharedMove();
-  const [files, geneses] = [{ ...tsa.documents(['switched']), ...(await tsa.published()) }, tsa.geneses];
-  const [old, next] = [tsa.fingerprint('old'), tsa.fingerprint('new')];
+  const files = { ...tsa.documents(['switched']), ...(await tsa.published()) };
+  const geneses = tsa.geneses;
+  const old = tsa.fingerprint('old');
+  const next = tsa.fingerprint('new');
   const outcomeOf = async (given: Files, builtIn: BuiltIn, typed = '') => {
     const record = await onPage(tsa, { ...files, ...given }, builtIn, typed);
     return typeof record === 'string' ? record : `${record.documents[0]?.answer} of ${record.geneses.length}`;
@@ -162,10 +164,12 @@ test('a pinned page trusts only its own geneses, and any other page needs the fi
 });
 
 test('a page with two geneses answers for a token alone, and for the bracket of either TAA', async (t) => {
-  const [tsa, name] = [await sharedMove(), 'switched'];
+  const tsa = await sharedMove();
+  const name = 'switched';
   const token = tsa.documents([name])[`${name}.tsr`] as Uint8Array;
   const shown = (...files: readonly Uint8Array[]): string => {
-    const [now, builtIn] = [taiNs(tsa.now), { genesis: Object.values(tsa.geneses) }];
+    const now = taiNs(tsa.now);
+    const builtIn = { genesis: Object.values(tsa.geneses) };
     const request = { builtIn, files: [token, ...files].map(recognise), at: '', published: '' };
     const { title, sections } = answerOf(examine(request, now), now);
     const fingerprint = sections.at(-1)?.lines.at(-1)?.exact;
@@ -211,11 +215,9 @@ function onDisk(t: ExecutionContext, tsa: MovedTsa, names = GENUINE) {
 test('check names the TAA of each answer in the table, the CSV file, the report and the JSON', async (t) => {
   const tsa = await wholeMove();
   const { root, genesis, archive, check } = onDisk(t, tsa);
-  const [archives, csv, report] = [
-    [...(await archive('new')), ...(await archive('old'))],
-    join(root, 'a.csv'),
-    join(root, 'a.html'),
-  ];
+  const archives = [...(await archive('new')), ...(await archive('old'))];
+  const csv = join(root, 'a.csv');
+  const report = join(root, 'a.html');
   const { text } = await check(archives, genesis.both, ['--final', '--csv-file', csv, '--report', report]);
   t.regex(
     text,
@@ -243,7 +245,8 @@ test('check names the TAA of each answer in the table, the CSV file, the report 
 test('evidence of an unknown TAA gives exit code 4 after the full report', async (t) => {
   const tsa = await wholeMove();
   const { write, genesis, archive, evidence, check } = onDisk(t, tsa, ['during']);
-  const [ofOld, ofNew] = [await evidence('old'), await evidence('new')];
+  const ofOld = await evidence('old');
+  const ofNew = await evidence('new');
   const list = (await tsa.published(['old']))['old-during.tokens'] as Uint8Array;
   const renamed = write('.', { 'a.tokens': replaced(list, 'taa.test/log\n', 'old.test/log\n') });
   for (const [foreign, error] of [
@@ -278,7 +281,8 @@ test('a saved proof holds the parts of each TAA that has a say, and still serves
 test('check asks the cluster of the new TAA beside the files of the old one, and stays offline if each TAA has files', async (t) => {
   const tsa = await wholeMove();
   const { root, genesis, evidence, check } = onDisk(t, tsa);
-  const [ofOld, ofNew] = [await evidence('old'), await evidence('new')];
+  const ofOld = await evidence('old');
+  const ofNew = await evidence('new');
   const { auditor, used } = await tsa.taas.new.listen(t, root);
   t.is((await check(auditor, genesis.old, ofOld, ofNew)).code, 0);
   t.is(used.calls, 0);

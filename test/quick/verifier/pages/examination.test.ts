@@ -26,11 +26,9 @@ import { fixture } from '../../../support/evidence/fixtures.js';
 import type { Language } from '#base/language.js';
 
 const golden = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture(name)));
-const [genesis, bracket, token] = [
-  golden('formats/bracket-genesis.cbor'),
-  golden('formats/bracket.cbor'),
-  golden('tokens/rsa.tsr'),
-];
+const genesis = golden('formats/bracket-genesis.cbor');
+const bracket = golden('formats/bracket.cbor');
+const token = golden('tokens/rsa.tsr');
 const [first = bracket, next = bracket] = decodeBracket(bracket).receipts;
 const { certificate } = decodeReceipt(first);
 
@@ -155,7 +153,8 @@ test('the page and taactl give the same answer for each moment of a story', asyn
   tsa.wait(3n * DAY);
   tsa.audit();
   const directory = directoryFor(t, 'taa-page-');
-  const [genesisFile, file] = [join(directory, 'genesis'), join(directory, 'bracket')];
+  const genesisFile = join(directory, 'genesis');
+  const file = join(directory, 'bracket');
   writeFileSync(genesisFile, tsa.genesisFile);
   const moments = [
     [again + 20n * S, 0, /^Provisional: the clock was vouched for/, /^暫定：時計は保証され/],

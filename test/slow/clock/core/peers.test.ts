@@ -47,7 +47,8 @@ test('three honest clocks at the edge of their assumptions agree, two rounds a s
   for (let seed = 1; seed <= 5; seed++) {
     const cluster = started(seed);
     const before = cluster.names.map((name) => cluster.node(name).reading().peerRounds);
-    let [looks, outside] = [0, 0];
+    let looks = 0;
+    let outside = 0;
     cluster.run(5n * second, () => {
       for (const name of cluster.names) {
         const { earliest, latest } = cluster.node(name).reading();
@@ -285,7 +286,8 @@ test('the last two clocks both stop if they disagree, and resume only after a re
   const cluster = started(11);
   cluster.silent.add('fukuoka');
   cluster.run(second);
-  const [tokyo, osaka] = [cluster.node('tokyo'), cluster.node('osaka')];
+  const tokyo = cluster.node('tokyo');
+  const osaka = cluster.node('osaka');
   t.is(tokyo.reading().peers, 'agree', 'two of three are a majority');
   for (const world of [tokyo, osaka]) world.server().up = false;
   cluster.run(second);
@@ -401,7 +403,8 @@ test('one lost datagram changes nothing, three rounds without a majority end the
 
 test('a stolen node that keeps claiming a dispute does not stop the others when a datagram is lost', (t) => {
   const cluster = started(61);
-  const [tokyo, osaka] = [cluster.node('tokyo'), cluster.node('osaka')];
+  const tokyo = cluster.node('tokyo');
+  const osaka = cluster.node('osaka');
   Object.assign(osaka.discipline, {
     ownState: () => {
       const epoch = 1000 + Number(osaka.mono / peerTuning.roundNs);

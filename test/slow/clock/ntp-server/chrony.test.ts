@@ -114,7 +114,8 @@ async function counted(node: string, outcome: string): Promise<number> {
 /** What chronyd prints with the two blocks of lines that taactl printed. */
 function chronyWith(name: string, lines: string): Promise<string> {
   const [keys = '', sources = ''] = lines.split('\n\n');
-  const [keyFile, configuration] = [join(directory, `${name}.keys`), join(directory, `${name}.conf`)];
+  const keyFile = join(directory, `${name}.keys`);
+  const configuration = join(directory, `${name}.conf`);
   writeFileSync(keyFile, `${keys}\n`, { mode: 0o600 });
   writeFileSync(configuration, `keyfile ${keyFile}\npidfile ${join(directory, `${name}.pid`)}\n${sources}`);
   const args = ['-Q', '-t', '60', '-u', userInfo().username, '-f', configuration];
@@ -164,7 +165,8 @@ test.serial('the true time lies within the root dispersion of a node', async (t)
     );
     if (exchange === undefined) throw new Error('no response');
     const [before, { transmit, rootDispersion, stratum }, after] = exchange;
-    const [onHost, bound] = [posixNsFromNtp(transmit) - AHEAD, nsFromShort(rootDispersion)];
+    const onHost = posixNsFromNtp(transmit) - AHEAD;
+    const bound = nsFromShort(rootDispersion);
     t.true(before <= onHost + bound && onHost - bound <= after + NS_PER_MS);
     t.is(stratum, 2);
   }

@@ -14,7 +14,9 @@ opensslTest('OpenSSL gives the file of NTP keys a new passphrase, as the guide s
     writeFileSync(join(directory, `${name}.pass`), `the ${name} passphrase\n`);
     return { path: join(directory, 'ntp-keys'), passphrase: Buffer.from(`the ${name} passphrase`) };
   };
-  const [before, after, key] = [withPassphrase('old'), withPassphrase('new'), generateDeviceKey('d-1', [])];
+  const before = withPassphrase('old');
+  const after = withPassphrase('new');
+  const key = generateDeviceKey('d-1', []);
   await writeNtpKeys(before, [key]);
   const [block = ''] = runnableBlocks('guides/ntp.md', 'run-with-openssl');
   t.deepEqual(runnableBlocks('ja/ntp.md', 'run-with-openssl'), [block]);

@@ -65,7 +65,8 @@ const routeRead =
 async function costOf(log: GrowingLog, read: Read) {
   const recordsRead = (): number =>
     Number(readFileSync(`${log.cluster.files.configurations.get(log.node)}.reads`, 'utf8'));
-  const [bytes, records] = [log.bytes, recordsRead()];
+  const bytes = log.bytes;
+  const records = recordsRead();
   const refusal = await read();
   return { refusal, bytes: log.bytes - bytes, records: recordsRead() - records };
 }

@@ -205,12 +205,15 @@ test.serial(
       writeFileSync(list, leapSecondsList(table));
       return asAdmin('clock', 'leap', 'approve', '--file', list, '--source', 'IERS Bulletin C 72', ...more);
     };
-    const [january, december] = [1_767_225_600n, 1_796_083_200n]; // of 2026
+    const january = 1_767_225_600n;
+    const december = 1_796_083_200n; // of 2026
     const old = withLeap(builtinLeapTable, january, 38, december, 'a list that has ended');
     const ended = await approve(old, '--dry-run');
     t.regex(ended.out, /2026-12-01: it HAS ENDED/, ended.err);
     // Two leap seconds at once cannot be derived from the earlier list, so the nodes must read the file from the log.
-    const [in2090, in2091, in2096] = [3_786_912_000n, 3_818_448_000n, 4_000_000_000n];
+    const in2090 = 3_786_912_000n;
+    const in2091 = 3_818_448_000n;
+    const in2096 = 4_000_000_000n;
     const current = withLeap(withLeap(builtinLeapTable, in2090, 38, in2096, ''), in2091, 39, in2096, '');
     const approved = await approve(current);
     t.is(approved.code, 0, approved.err);

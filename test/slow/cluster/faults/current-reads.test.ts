@@ -61,7 +61,8 @@ function restrictionsOf(
   const client = async (connection: Connection) =>
     (await connection.call('ListClients', { device })).value.clients[0];
   const command = ['client', 'show', device];
-  const [since, end] = [taiFromDate(Date.now() - 120_000), taiFromDate(Date.now() - 60_000)];
+  const since = taiFromDate(Date.now() - 120_000);
+  const end = taiFromDate(Date.now() - 60_000);
   return [
     {
       order: { command: 'addDoubt', device, since, until: end, reason },
@@ -116,7 +117,8 @@ function restrictionsOf(
 
 /** A reader with these endpoints, who always tries Tokyo first. */
 async function readerAt(t: ExecutionContext, nodes: readonly string[], holder = cluster.files.administrator) {
-  const [direct, ofConsole] = [cluster.connectTo(holder, nodes), cluster.connectTo(holder, nodes)];
+  const direct = cluster.connectTo(holder, nodes);
+  const ofConsole = cluster.connectTo(holder, nodes);
   const running = await startConsole({
     connected: { ...cluster.access, connection: ofConsole },
     ...{ pages: consolePages(undefined), port: 0, terminal: { confirm: () => Promise.resolve() } },
@@ -204,10 +206,8 @@ for (const [
       link.heal();
       link.delay(0);
     }
-    const [tsa, auditor] = [
-      await cluster.register(`tsa-${at}`),
-      cluster.files.enrol('auditor', `auditor-${at}`),
-    ];
+    const tsa = await cluster.register(`tsa-${at}`);
+    const auditor = cluster.files.enrol('auditor', `auditor-${at}`);
     const registered = await cluster.order({
       command: 'registerPerson',
       name: auditor.name,
@@ -219,7 +219,8 @@ for (const [
       return impairments.length === 0 && Number(publishedSize) > registered.leaf;
     });
     await handLeadershipTo(cluster, leader);
-    const [alone, withOthers] = [await readerAt(t, ['tokyo']), await readerAt(t, cluster.names)];
+    const alone = await readerAt(t, ['tokyo']);
+    const withOthers = await readerAt(t, cluster.names);
     begin?.();
 
     const expected = (isOld: boolean) => ({

@@ -98,7 +98,8 @@ test.serial(
   'a member that was rolled back stays suspect after restarts, until a person dismisses it',
   async (t) => {
     t.timeout(600_000);
-    const [data, snapshot] = [cluster.dataDirectory('osaka'), join(directory, 'snapshot')];
+    const data = cluster.dataDirectory('osaka');
+    const snapshot = join(directory, 'snapshot');
     await cluster.process('osaka').stop();
     cpSync(data, snapshot, { recursive: true });
     await cluster.startNode('osaka');

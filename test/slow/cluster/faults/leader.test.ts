@@ -148,7 +148,8 @@ withFailures(
     );
     rmSync(stallFile(stalled));
     await until('the stalled one caught up', async () => {
-      const [behind, ahead] = [await statusOf(cluster, stalled), await statusOf(cluster, leader)];
+      const behind = await statusOf(cluster, stalled);
+      const ahead = await statusOf(cluster, leader);
       // On a busy host there may have been another election.
       return behind.root.equals(ahead.root) && behind.leader !== '' && behind.leader === ahead.leader;
     });
@@ -173,7 +174,8 @@ withFailures(
     await append(cluster, other, 1, 100);
     await cluster.startNode(broken);
     await until('it has what was committed without it', async () => {
-      const [back, ahead] = [await statusOf(cluster, broken), await statusOf(cluster, other)];
+      const back = await statusOf(cluster, broken);
+      const ahead = await statusOf(cluster, other);
       return back.impairments.length === 0 && back.root.equals(ahead.root);
     });
   },
@@ -204,7 +206,8 @@ async function meetDamage(t: ExecutionContext): Promise<{ first: string; damaged
   cluster.launch(away);
   await until('the damage is met, or the node that was away has everything', async () => {
     if (!running.running) return true;
-    const [back, ahead] = [await statusOf(cluster, away), await statusOf(cluster, first)];
+    const back = await statusOf(cluster, away);
+    const ahead = await statusOf(cluster, first);
     return back.impairments.length === 0 && back.root.equals(ahead.root);
   });
   if (running.running) {

@@ -124,7 +124,8 @@ test('a leader whose entries do not reach followers of the last release steps do
 test('neither taactl nor a node keeps its sockets towards a site that drops all packets', async (t) => {
   t.timeout(10 * 60_000);
   const directory = mkdtempSync(join(tmpdir(), 'taa-silent-site-'));
-  const [peers, administration] = [await silentPort(), await silentPort()];
+  const peers = await silentPort();
+  const administration = await silentPort();
   const cluster = await LabCluster.prepare({
     directory,
     policy: LAB_POLICY,

@@ -11,7 +11,9 @@ import { append } from '../../../support/cluster/appender.js';
 import { handLeadershipTo } from '../../../support/cluster/one-node.js';
 import { until } from '../../../support/cluster/until.js';
 
-const [TOKYO, OSAKA, FUKUOKA] = ['tokyo', 'osaka', 'fukuoka'] as const;
+const TOKYO = 'tokyo';
+const OSAKA = 'osaka';
+const FUKUOKA = 'fukuoka';
 
 test('a node whose inbound port is closed is not ready until the port opens', async (t) => {
   t.timeout(10 * 60_000);

@@ -45,7 +45,8 @@ async function startFaulty(t: ExecutionContext) {
   t.teardown(() => cluster.close());
   const connect = async (name: string) => {
     const holder = await cluster.register(name);
-    const [errors, notices]: [string[], string[]] = [[], []];
+    const errors: string[] = [];
+    const notices: string[] = [];
     const tsa = cluster.connectTsa(holder);
     tsa.on('error', ({ code }) => errors.push(code)).on('notice', ({ subject }) => notices.push(subject));
     t.teardown(() => tsa.close());
@@ -57,7 +58,8 @@ async function startFaulty(t: ExecutionContext) {
       .flatMap((name) => readFileSync(cluster.logFile(name), 'utf8').split('\n'))
       .filter((line) => line.includes(`"code":"${code}"`))
       .map((line) => JSON.parse(line) as { node: string; message: string; stack: string });
-  const [unlucky, other] = [await connect('unlucky'), await connect('other')];
+  const unlucky = await connect('unlucky');
+  const other = await connect('other');
   /** Restarts the nodes as systemd would, until each has met the entry. */
   const crash = async (): Promise<void> => {
     unlucky.tsa.reportTokenFault(wrongTimes(cluster, IN_APPLY));

@@ -125,7 +125,8 @@ test.serial(
       });
     const base = (): string => readFileSync(at('agent', 'store', 'LOG-BASE'), 'hex');
     await startNodes();
-    const [before, { client, errors }] = [base(), connect(holders.released)];
+    const before = base();
+    const { client, errors } = connect(holders.released);
     await client.permitted();
     await until('a proof for the agent', () => base() !== before);
     await client.close();

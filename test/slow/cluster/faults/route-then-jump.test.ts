@@ -53,7 +53,8 @@ test('after a change of route and a jump, real nodes wait, and a TSA with the ju
     routes.push(route);
   }
   await Promise.all(cluster.names.map((name) => cluster.startNode(name)));
-  const [right, wrong] = [await cluster.register('right'), await cluster.register('wrong')];
+  const right = await cluster.register('right');
+  const wrong = await cluster.register('wrong');
   const rightTsa = cluster.connectTsa(right, { auditEveryNs: NS_PER_S, clock: cluster.hostClock() });
   t.teardown(() => rightTsa.close());
   await rightTsa.permitted(TIMEOUT_MS);

@@ -260,7 +260,9 @@ scene('the guide leads from empty tokens to a cluster that certifies', async (t)
   for (const site of sites)
     t.notRegex(readFileSync(`/proc/${nodeOf(site).pid}/maps`, 'utf8'), /koffi|softhsm/);
 
-  const [ca, cert, passphraseFile] = [at('roots.crt'), at('taactl/yamada/yamada.crt'), at('yamada.pass')];
+  const ca = at('roots.crt');
+  const cert = at('taactl/yamada/yamada.crt');
+  const passphraseFile = at('yamada.pass');
   connection = new Connection({
     cluster: 'taa.example.jp',
     endpoints: [{ node: 'tokyo', address: `${network}.1:7403` }],

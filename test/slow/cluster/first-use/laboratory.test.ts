@@ -61,9 +61,11 @@ test.serial(
   'npm start has a verified certificate, keeps its state, and Ctrl-C stops everything cleanly',
   async (t) => {
     const directory = mkdtempSync(join(tmpdir(), 'taa-lab-test-'));
-    const [begun, before] = [performance.now(), processorTime()];
+    const begun = performance.now();
+    const before = processorTime();
     const once = await ended(startOn('--once', '--dir', directory));
-    const [seconds, after] = [(performance.now() - begun) / 1000, processorTime()];
+    const seconds = (performance.now() - begun) / 1000;
+    const after = processorTime();
     t.is(once.code, 0, once.output);
     const report = JSON.parse(once.output.trim().split('\n').at(-1) ?? '') as Record<string, unknown>;
     t.true(report['verified'] === true && (report['certificates'] as number) >= 1, JSON.stringify(report));

@@ -45,7 +45,8 @@ withCards('a node replacement that two cards sign is followed by the SDKs of bot
     return { name: holder.name, card, withFile, withCard, rotate };
   };
   const second = cluster.files.enrol('admin', 'second');
-  const [ada, bob] = [personOf(cluster.files.administrator), personOf(second)];
+  const ada = personOf(cluster.files.administrator);
+  const bob = personOf(second);
   const approve = async (approver: typeof ada, proposal: Ran): Promise<void> => {
     t.is(proposal.code, 7, proposal.err);
     const number = /approval show (\d+)/.exec(proposal.out + proposal.err)?.[1] ?? '';

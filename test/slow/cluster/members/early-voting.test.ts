@@ -16,7 +16,8 @@ import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
 /** At the lowest rate, these records take over three minutes. */
-const [ENTRIES, RECORD_BYTES] = [420, 60_000];
+const ENTRIES = 420;
+const RECORD_BYTES = 60_000;
 
 test.serial(
   'a recovered cluster certifies while its second member fetches history, which later verifies',

@@ -36,10 +36,8 @@ async function start(t: ExecutionContext, program?: string) {
 
 test.serial('an auditor who was never registered reads until the key is reported', async (t) => {
   const { cluster, admin, reads, report } = await start(t);
-  const [guest, colleague] = [
-    cluster.files.enrol('auditor', 'guest'),
-    cluster.files.enrol('auditor', 'other'),
-  ];
+  const guest = cluster.files.enrol('auditor', 'guest');
+  const colleague = cluster.files.enrol('auditor', 'other');
   t.true(await reads(guest));
   const connection = cluster.connect(guest);
   t.teardown(() => connection.close());
@@ -85,7 +83,8 @@ test.serial(
   'the administrators outvote an officer who reports all their keys, and get new keys',
   async (t) => {
     const { cluster, as, admin, reads, report, appoint } = await start(t);
-    const [bob, cleo] = [await appoint('admin', 'bob'), await appoint('admin', 'cleo')];
+    const bob = await appoint('admin', 'bob');
+    const cleo = await appoint('admin', 'cleo');
     const officer = await appoint('security-officer', 'sven');
     const approvals = { permits: { signatures: 2, roles: ['admin'] } } as const;
     await cluster.order({ command: 'setClusterPolicy', basedOn: 1, change: { audit: {}, approvals } });

@@ -18,7 +18,8 @@ import { handLeadershipTo, leaderOf, statusOf, wholeLog } from '../../../support
 import { EAGER_TRIMMING, trimPast } from '../../../support/cluster/trimming.js';
 import { until } from '../../../support/cluster/until.js';
 
-const [older, newer] = [nodeBinary(20), nodeBinary(24)];
+const older = nodeBinary(20);
+const newer = nodeBinary(24);
 const program = join(process.cwd(), 'dist', 'cmd', 'taad.js');
 /** How the processes are started before and after the switch. */
 const before = { wrapper: runBy(older), program };

@@ -99,7 +99,8 @@ for (const [ending, offset, answer] of [
     async (t) => {
       t.timeout(900_000);
       const tsa = new AuditedDevice(10);
-      const [{ cluster }, lastSample] = [tsa, tsa.cluster.now];
+      const { cluster } = tsa;
+      const lastSample = tsa.cluster.now;
       cluster.propose('n1', sampleCommand());
       tsa.outage = { age: durNs(HOUR), standardPpb: 100 };
       audited(tsa, () =>

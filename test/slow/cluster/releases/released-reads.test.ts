@@ -16,7 +16,8 @@ test.serial(
   'the taactl of each release reads from the nodes of the other, also without a quorum',
   async (t) => {
     t.timeout(600_000);
-    const [released, directory] = [await releasedProgram(RELEASE_0_9), directoryFor(t)];
+    const released = await releasedProgram(RELEASE_0_9);
+    const directory = directoryFor(t);
     const { cluster, linksOf, close } = await linkedCluster({ directory, policy: LAB_POLICY });
     t.teardown(close);
     await Promise.all(

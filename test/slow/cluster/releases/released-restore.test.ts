@@ -34,7 +34,8 @@ for (const engine of diskEngines)
     async (t) => {
       t.timeout(600_000);
       const { directory: released } = await releasedProgram(LAST_RELEASE);
-      const [stage, logs] = [await backupStage(t), directoryFor(t)];
+      const stage = await backupStage(t);
+      const logs = directoryFor(t);
       const genesisBytes = readFileSync(writeAuditLogs(logs, [AUDITS], 10));
       const { genesis } = verifyGenesis(genesisBytes, nodeVerifier);
       const names = { clusterId: genesis.clusterId, nodeId: 'n1', engine };
@@ -48,7 +49,8 @@ for (const engine of diskEngines)
       };
 
       t.true(restoreThreadsFor(BUNDLES) > 0);
-      const [ours, theirs] = [stage.configuration('ours'), stage.configuration('theirs')];
+      const ours = stage.configuration('ours');
+      const theirs = stage.configuration('theirs');
       await restoreWith(restore, join(logs, String(AUDITS)), ours.data);
       await stage.backUp({ configFile: ours.file });
       await restoreWith(

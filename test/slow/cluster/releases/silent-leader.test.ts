@@ -51,7 +51,8 @@ async function silence(cluster: LabCluster, leader: string): Promise<number> {
   await append(cluster, successor, 1, 100);
   cluster.process(leader).signal('SIGCONT');
   await until('the former leader has caught up', async () => {
-    const [back, ahead] = [await statusOf(cluster, leader), await statusOf(cluster, successor)];
+    const back = await statusOf(cluster, leader);
+    const ahead = await statusOf(cluster, successor);
     return back.root.equals(ahead.root) && back.leader !== '' && back.leader === ahead.leader;
   });
   return givenUpMs;

@@ -22,8 +22,10 @@ test.serial(
       };
     const holder = cluster.files.enrol('subscriber', 'acme-1');
     const tries = commandLine(cluster, { holder });
-    const [admin, own] = [succeeding(commandLine(cluster)), succeeding(tries)];
-    const [ours, theirs] = [await cluster.register('acme'), await cluster.register('rival')];
+    const admin = succeeding(commandLine(cluster));
+    const own = succeeding(tries);
+    const ours = await cluster.register('acme');
+    const theirs = await cluster.register('rival');
     t.like(await tries('client', 'list'), { code: 5, out: '' }, 'not registered yet');
     await admin('person', 'register', holder.files.certificate, '--subscriber', 'subscriber-of-acme');
     await admin('subscriber', 'set', 'subscriber-of-acme', '--name', 'Acme 株式会社');
@@ -74,10 +76,8 @@ test.serial(
     await own('document', 'get', hash, '--out', file('fetched'));
     t.is(readFileSync(file('fetched'), 'utf8'), 'whom to call');
 
-    const [other, none] = [
-      await tries('client', 'history', 'rival'),
-      await tries('client', 'history', 'nobody'),
-    ];
+    const other = await tries('client', 'history', 'rival');
+    const none = await tries('client', 'history', 'nobody');
     t.deepEqual([other.code, other.err.replace('rival', 'nobody')], [1, none.err]);
     for (const args of [['status'], ['audit', 'tail'], ['client', 'stop', 'acme', '--reason', 'ours']]) {
       const { code, err } = await tries(...args);

@@ -134,7 +134,8 @@ test('a TSA that the cluster audits through the SDK or the agent gives no anchor
   const { cluster } = story;
   const { command, device } = registrationOf('honest');
   cluster.leader?.core?.submitSigned(command, () => undefined);
-  const [body, bodySalt] = [encodeUnits([unit.certificate]), new Uint8Array(16)];
+  const body = encodeUnits([unit.certificate]);
+  const bodySalt = new Uint8Array(16);
   const details = sha256(concat([bodySalt, body]));
   cluster.order({ command: 'registerUnits', device, replaces: null, details }, 99, { body, bodySalt });
   story.name([GOOD]);
@@ -147,7 +148,8 @@ test('a node that has not fetched the units of its devices yet does not take an 
   const { cluster } = story;
   const { command, device } = registrationOf('honest');
   cluster.leader?.core?.submitSigned(command, () => undefined);
-  const [body, bodySalt] = [encodeUnits([unit.certificate]), new Uint8Array(16)];
+  const body = encodeUnits([unit.certificate]);
+  const bodySalt = new Uint8Array(16);
   const details = sha256(concat([bodySalt, body]));
   cluster.order({ command: 'registerUnits', device, replaces: null, details }, 99, { body, bodySalt });
   for (let entries = 0; entries < 300; entries += 5) {

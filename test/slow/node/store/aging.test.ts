@@ -37,7 +37,8 @@ for (const engine of diskEngines) {
       const path = temporaryDirectory();
       const node = await openNode(path, engine);
       await addBodies(node.ledger, 50);
-      const [seconds, before] = [2 * 3600, bytesWritten()];
+      const seconds = 2 * 3600;
+      const before = bytesWritten();
       await ageLedger(node.ledger, seconds / SECONDS_PER_BUNDLE);
       await node.close();
       const perSecond = (bytesWritten() - before) / seconds;

@@ -103,7 +103,8 @@ test.serial('an unreadable page is reported even if the node does not need it', 
 
 test.serial('a file is not given up while one of its values cannot be read', async (t) => {
   const path = join(temporaryDirectory(), 'journal');
-  const [small, large] = [Uint8Array.of(1), Uint8Array.of(2)];
+  const small = Uint8Array.of(1);
+  const large = Uint8Array.of(2);
   let store = await openKeyValueStore(journalEngine(path));
   await store.batch([{ type: 'put', key: small, value: Uint8Array.of(7) }], true);
   // Too much to be written again by the next life.

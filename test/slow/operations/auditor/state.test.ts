@@ -37,7 +37,9 @@ const logs = mkdtempSync(join(tmpdir(), 'taa-logs-'));
 test.after.always(() => rmSync(logs, { recursive: true, force: true }));
 
 /** Numbers of audits. The second stage ends in the same bundle as the first. */
-const [EARLY, SOON, LATE] = [150, 160, 620];
+const EARLY = 150;
+const SOON = 160;
+const LATE = 620;
 const genesisFile = writeAuditLogs(logs, [EARLY, SOON, LATE], 2);
 const trusted = readGenesisFile(genesisFile);
 const stage = (audits: number): string => join(logs, String(audits));

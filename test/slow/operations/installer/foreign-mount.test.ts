@@ -14,7 +14,9 @@ const canMount = process.getuid?.() === 0 && spawnSync('bindfs', ['--version']).
 const withMount = hasRestic && canMount ? test : needs('root, restic and bindfs', test.skip);
 
 withMount('a mount that forbids chown gets its repository at the first attempt', async (t) => {
-  const [machine, storage, mountPoint] = [new FakeMachine(t), directoryFor(t), directoryFor(t)];
+  const machine = new FakeMachine(t);
+  const storage = directoryFor(t);
+  const mountPoint = directoryFor(t);
   execFileSync('bindfs', ['--chown-deny', storage, mountPoint]);
   t.teardown(() => void execFileSync('umount', [mountPoint]));
   const { attempt } = machine;

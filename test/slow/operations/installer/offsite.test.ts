@@ -26,7 +26,8 @@ test(`the password of a new repository survives every interruption${WITHOUT_REST
 
 test(`a repository with snapshots stays untouched, whatever its spelling and whoever named it${WITHOUT_RESTIC}`, async (t) => {
   const machine = new FakeMachine(t);
-  const [old, link] = [join(machine.root, 'old'), join(machine.root, 'link')];
+  const old = join(machine.root, 'old');
+  const link = join(machine.root, 'link');
   const { environment, restic } = await resticRepository(old);
   await restic('backup', machine.paths.chrony);
   symlinkSync(old, link);

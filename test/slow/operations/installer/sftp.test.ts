@@ -24,7 +24,8 @@ const test = hasPrograms ? anyTest.serial : needs('restic, sshd and rclone', any
 async function sftpSite(t: ExecutionContext) {
   t.timeout(600_000);
   const board = new FindingBoard({ notify: () => undefined });
-  const [site, server] = [await guardedSite(t, { logger: board }), await sftpServer(t)];
+  const site = await guardedSite(t, { logger: board });
+  const server = await sftpServer(t);
   const ssh = giveSsh(site.machine);
   server.admit(makeSshKey(join(ssh, 'id_ed25519')));
   put(join(ssh, 'known_hosts'), server.knownHost());

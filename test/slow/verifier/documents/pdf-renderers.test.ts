@@ -83,7 +83,8 @@ const VALUES = [
 /** An edit that knows nothing of the rules. */
 function editBlindly(draft: Draft, random: Random): void {
   const anyNumber = (): number => 1 + random.below(Object.keys(draft.objects).length);
-  const [number, reference] = [anyNumber(), `${anyNumber()} 0 R`];
+  const number = anyNumber();
+  const reference = `${anyNumber()} 0 R`;
   const parts = draft.objects[number]?.match(/\/\w+ (\d+ 0 R|\/?\w+|\[.*?\]|\(.*?\)|<<[^<]*?>>)/g);
   const value = random.chance(0.3) ? reference : random.pick(VALUES);
   if (parts == null || random.chance(0.5)) return draft.extend(number, random.pick(KEYS), value);
@@ -104,7 +105,8 @@ const KINDS = ['honest', 'edited', 'edited', 'blind', 'blind', 'prepared', 'move
 
 /** A stamped PDF, and the same with later revisions. Half of them are protected, and half of them end with a fresh stamp. */
 async function randomRevisions(seed: number) {
-  const [random, kind] = [new Random(seed), KINDS[seed % KINDS.length]];
+  const random = new Random(seed);
+  const kind = KINDS[seed % KINDS.length];
   const protection = random.chance(0.5) ? protect(random.pick(Object.values(handlers)), { seed }) : undefined;
   const options = (): RevisionOptions => ({ format: random.pick(xrefFormats), protection });
   const original = new Draft();
@@ -230,7 +232,8 @@ testWith('mutool', 'qpdf')(
 testWith('pdfsig', 'certutil')(
   'a signature by Poppler leaves a stamped PDF unchanged, and an attachment changes it',
   async (t) => {
-    const [cwd, stamped] = [directoryFor(t), sample('stamped.pdf')];
+    const cwd = directoryFor(t);
+    const stamped = sample('stamped.pdf');
     written(cwd, stamped, 'certutil -N -d . --empty-password', 'in.pdf');
     written(cwd, stamped, 'certutil -S -d . -x -n signer -s CN=signer.example -t u,u,u -z in.pdf', 'in.pdf');
     const sign = 'pdfsig -nssdir . -no-ocsp -add-signature -nick signer in.pdf out.pdf';

@@ -16,7 +16,8 @@ const TIMEOUT_MS = 100_000;
 test('a browser verifies the golden evidence and a status from a disk, and sends nothing', async (t) => {
   t.timeout(3 * TIMEOUT_MS);
   const directory = directoryFor(t, 'taa-pages-');
-  const [verifier, index] = [join(directory, 'verify.html'), join(directory, 'index.html')];
+  const verifier = join(directory, 'verify.html');
+  const index = join(directory, 'index.html');
   t.is((await taactl(['cert', 'page', '--out', verifier])).code, 0);
   const browser = await startBrowser();
   t.teardown(() => browser.close());

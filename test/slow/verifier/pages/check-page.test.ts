@@ -32,8 +32,10 @@ const TIMEOUT_MS = 100_000;
 const SERVED = 'http://taa.invalid/tsa.html';
 
 async function writeFiles(directory: string) {
-  const [file, invoices] = [join(directory, 'tsa.html'), join(directory, 'invoices')];
-  const [tsa, unit] = [new AuditedDevice(8), createUnit('Example TSA', { notBefore: 1e9, notAfter: 2e9 })];
+  const file = join(directory, 'tsa.html');
+  const invoices = join(directory, 'invoices');
+  const tsa = new AuditedDevice(8);
+  const unit = createUnit('Example TSA', { notBefore: 1e9, notAfter: 2e9 });
   tsa.units([unit.certificate, mlDsaUnit('65').der]);
   optIn(tsa);
   // Read as UTC, this is 37 s after the audit.
@@ -169,10 +171,8 @@ test.serial(
     const visit = (name: string) =>
       page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/taa/${name}.html`);
     const give = (...paths: readonly string[]) => page.getByLabel('Choose files').setInputFiles(paths);
-    const [button, listUrl] = [
-      page.getByRole('button', { name: 'Fetch the lists' }),
-      `/taa/${basename(list)}`,
-    ];
+    const button = page.getByRole('button', { name: 'Fetch the lists' });
+    const listUrl = `/taa/${basename(list)}`;
 
     await visit('consenting');
     await give(genuine, forged);
@@ -228,7 +228,8 @@ test.serial(
   'the page checks the documents of a TSA that has moved, with both geneses built in or both fingerprints typed',
   async (t) => {
     const { page, says } = await openPage(t, true);
-    const [tsa, file] = [await wholeMove(), join(directoryFor(t), 'verify.html')];
+    const tsa = await wholeMove();
+    const file = join(directoryFor(t), 'verify.html');
     const files = { ...tsa.documents(), ...(await tsa.proofs()) };
     const give = (given: typeof files) =>
       page.getByLabel('Choose files').setInputFiles(

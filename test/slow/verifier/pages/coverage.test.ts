@@ -20,7 +20,8 @@ import {
 
 const TIMEOUT_MS = 300_000;
 const directory = mkdtempSync(join(tmpdir(), 'taa-coverage-'));
-const [site, sample] = [join(directory, 'site'), join(directory, SAMPLE_PDF)];
+const site = join(directory, 'site');
+const sample = join(directory, SAMPLE_PDF);
 let lab: Laboratory;
 
 const run = (...words: readonly string[]) => commandLine(lab.cluster)(...words);

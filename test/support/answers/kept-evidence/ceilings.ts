@@ -22,7 +22,8 @@ const isOfUnit = (prohibition: Prohibition): boolean =>
 
 export function possibleDifferences({ events }: Facts, token: Token): readonly Difference[] {
   const prohibitions = new Prohibitions(events, true);
-  const [{ device }, moment] = [token.host, widened(token.claimed, CERTIFIED_WITHIN)];
+  const { device } = token.host;
+  const moment = widened(token.claimed, CERTIFIED_WITHIN);
   const holders = [moment.from, moment.to].flatMap((at) => prohibitions.holdersOf(token.unit, at));
   const hasOtherHolder = holders.some((holder) => holder !== device);
   const recoveredAt = events.find(({ kind }) => kind === 'held')?.at;

@@ -59,7 +59,8 @@ export class KeptEvidenceCheck {
   async addWorld(seed: number, traits?: Traits): Promise<void> {
     clearCaches();
     this.counts.worlds += 1;
-    const [world, snapshots] = [new World(describeSeed(seed, traits)), [] as Snapshot[]];
+    const world = new World(describeSeed(seed, traits));
+    const snapshots = [] as Snapshot[];
     try {
       world.time.start(keepSnapshots(world, snapshots));
       const log = await runUntilCovered(world);
@@ -122,11 +123,13 @@ export class KeptEvidenceCheck {
     for (const made of world.facts.tokens) {
       const { bytes, madeAt, host } = made;
       const files = await fetchFiles(log, host.device, bytes);
-      const [ofCluster, token] = [judge(world.cluster, files, bytes), readTimeStampToken(bytes)];
+      const ofCluster = judge(world.cluster, files, bytes);
+      const token = readTimeStampToken(bytes);
       const lists = files.filter((file) => kindOfEvidence(file) === 'lists');
       const answerOf = (pool: EvidencePool): string =>
         (token && pool.judge(token, bytes, lists))?.answer ?? 'noEvidence';
-      const [answer, isRecorded] = [answerOf(whole), ofCluster.ok && ofCluster.record?.recorded === true];
+      const answer = answerOf(whole);
+      const isRecorded = ofCluster.ok && ofCluster.record?.recorded === true;
       if (isRecorded) this.counts['recorded tokens'] += 1;
       if (isRecorded && answerOf(publicOnly) !== answer) this.counts['tokens that need their gap proof'] += 1;
       const expected = ofCluster.ok ? ofCluster.answer : 'refused';
@@ -179,7 +182,8 @@ async function exportedPools(
   log: LogCopy,
 ): Promise<Record<'publicOnly' | 'whole', EvidencePool>> {
   const newPool = (): EvidencePool => new EvidencePool(cluster.trust, verifier, time.tai());
-  const [publicOnly, whole] = [newPool(), newPool()];
+  const publicOnly = newPool();
+  const whole = newPool();
   const assemble = await evidenceAssembler(log, (device) => doubtsFileFromLog(log, device));
   const doubts = new Map([...(await doubtsFilesOf(log))].filter(([device]) => devices.includes(device)));
   for (const device of doubts.keys()) {

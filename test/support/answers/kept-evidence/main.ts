@@ -18,7 +18,8 @@ const { values } = line.read({
     recording: { type: 'boolean' },
   },
 });
-const [from, seeds] = [line.wholeNumber('from', values.from), line.wholeNumber('seeds', values.seeds, 1)];
+const from = line.wholeNumber('from', values.from);
+const seeds = line.wholeNumber('seeds', values.seeds, 1);
 const build = alteredBuild(memoisations, ['src', 'test/support']);
 const url = pathToFileURL(join(build.directory, 'dist/test/support/answers/kept-evidence/check.js'));
 const { KeptEvidenceCheck } = (await import(url.href).finally(() => build.remove())) as typeof Check;

@@ -23,7 +23,8 @@ export function* keepSnapshots({ time, cluster, description }: World, kept: Snap
   const lastAsked = new Map<Node, number>();
   while (time.now < DURATIONS_WATCHED * description.duration) {
     for (const node of cluster.nodes.filter(({ isReady }) => isReady)) {
-      const [published, last] = [node.core.publication.newest(), lastAsked.get(node) ?? 0];
+      const published = node.core.publication.newest();
+      const last = lastAsked.get(node) ?? 0;
       const root = node.core.stateMachine.doubts().lastRoot?.leaf ?? -1;
       if (published === null || published.size > node.core.ledger.size) continue;
       if (!(last <= root && root < published.size) && published.size < last + LEAVES_BETWEEN) continue;

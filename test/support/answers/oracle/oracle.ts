@@ -159,7 +159,8 @@ export class Oracle {
 
   /** Whether this host shared no unit with the token's holder during its moment. They are then two TSAs, each with its own answer. */
   isSeparate(device: string, token: Token): boolean {
-    const [{ claimed }, holder] = [token, this.#holderOf(token)];
+    const { claimed } = token;
+    const holder = this.#holderOf(token);
     const isPartner = device !== holder && this.#hosts.some((other) => other.device === device);
     return (
       isPartner &&
@@ -382,7 +383,8 @@ export class Oracle {
 
   /** Whether it claims a time in a long gap between the tokens that auditors received. Without an interlock, nothing else vouches. */
   #isUnsampled(asked: Token): boolean {
-    const [{ written }, holder] = [asked, this.#holderOf(asked)];
+    const { written } = asked;
+    const holder = this.#holderOf(asked);
     const { method, interval } = this.#description;
     if (method !== 'byToken') return false;
     const samples = this.#facts.exchanges.filter(({ token }) => token.host.device === holder);

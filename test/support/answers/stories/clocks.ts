@@ -30,7 +30,8 @@ export function setClock(
   host: Host,
   { scope, error, length, driftTime = 0, stepsAgainAfter = Infinity }: WrongClock,
 ): ClockFault {
-  const [from, to] = [time.now, time.now + length];
+  const from = time.now;
+  const to = time.now + length;
   const errorAt = (instant: number): number =>
     instant < from + driftTime
       ? Math.floor((error * (instant - from)) / driftTime)
@@ -101,12 +102,14 @@ export function* droppedFailures(world: World): Story {
 /** The time of the node that audits a host steps, and the host's clock may follow it. The host can reach the other sites. */
 export function* lyingNode(world: World): Story {
   const { prng, time, cluster, facts, description } = world;
-  const [host, node] = [prng.pick(world.hosts), cluster.follower];
+  const host = prng.pick(world.hosts);
+  const node = cluster.follower;
   host.start(node.id);
   yield prng.pick([0, 2 * S + world.intervals(0, 1)]);
   const error =
     prng.pick([1, -1]) * prng.pick([description.limit + 1200 * MS, world.intervals(2, 4), 300 * S]);
-  const [lie, endLie] = [{ from: time.now, to: Infinity }, facts.obstruct('lyingNode', null)];
+  const lie = { from: time.now, to: Infinity };
+  const endLie = facts.obstruct('lyingNode', null);
   const length = 8 * S + world.intervals(1, 3);
   facts.lies.push(lie);
   node.clockError = error;

@@ -94,7 +94,8 @@ function* beginLastDay(world: World): Story {
   const { time, allHosts: hosts, description } = world;
   yield* world.pauseUntil(description.lastDay);
   for (const host of hosts) host.start();
-  const [since, end] = [time.now, time.now + 8 * S + world.intervals(1, 1)];
+  const since = time.now;
+  const end = time.now + 8 * S + world.intervals(1, 1);
   const isCertified = (device: string): boolean =>
     world.facts.events.some((fact) => fact.device === device && fact.at > since);
   yield () => time.now > end || hosts.every(({ device, hasLeft }) => hasLeft || isCertified(device));

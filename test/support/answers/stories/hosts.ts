@@ -56,8 +56,10 @@ export function* pause(world: World): Story {
 export function* pauseInOutage(world: World): Story {
   const { prng, time, facts } = world;
   const host = prng.pick(world.hosts);
-  const [from, afterPause] = [time.now, world.intervals(0.5, 3)];
-  const [mend, endObstacle] = [host.cutOff(), facts.obstruct('disconnected', host)];
+  const from = time.now;
+  const afterPause = world.intervals(0.5, 3);
+  const mend = host.cutOff();
+  const endObstacle = facts.obstruct('disconnected', host);
   yield world.intervals(0, 0.7);
   yield* pauseMachine(world, host, afterPause);
   yield afterPause;
@@ -74,8 +76,10 @@ const STALL = 11 * S;
 function* pauseUnseen(world: World, whileCorrected: (host: Host, correct: () => void) => Story): Story {
   const { prng, time, facts } = world;
   const host = prng.pick(world.hosts);
-  const [from, afterPause] = [time.now, prng.between(1100, 1600) * MS];
-  const [mend, endObstacle] = [host.cutOff(), facts.obstruct('disconnected', host)];
+  const from = time.now;
+  const afterPause = prng.between(1100, 1600) * MS;
+  const mend = host.cutOff();
+  const endObstacle = facts.obstruct('disconnected', host);
   yield world.intervals(0, 0.3);
   yield* pauseMachine(world, host, afterPause + STALL);
   yield afterPause;
@@ -179,7 +183,8 @@ export function* wrongJoin(world: World): Story {
 export function* slowLink(world: World): Story {
   const { prng, time, facts } = world;
   const host = prng.pick(world.hosts);
-  const [from, { latency }] = [time.now, host.installation];
+  const from = time.now;
+  const { latency } = host.installation;
   const endObstacle = facts.obstruct('slowLink', host);
   host.installation.latency = SLOW_LATENCY;
   host.isBypassed = true;

@@ -10,7 +10,8 @@ import type { World } from '../world.js';
 export function* heldConnection(world: World): Story {
   const { prng, time } = world;
   const host = prng.pick(world.hosts);
-  const [{ sdk }, length] = [host, world.intervals(0.2, 4)];
+  const { sdk } = host;
+  const length = world.intervals(0.2, 4);
   world.facts.obstruct(
     world.facts.hasObstacle('hostDown', host, { from: time.now - S, to: time.now })
       ? 'uncertainTime'
@@ -67,7 +68,8 @@ export function* stopWithoutQuorum(world: World): Story {
   const { device } = prng.pick(world.hosts);
 
   const { core } = prng.pick(cluster.nodes);
-  const [mend, endObstacle] = [cluster.partition(), facts.obstruct('noQuorum', null)];
+  const mend = cluster.partition();
+  const endObstacle = facts.obstruct('noQuorum', null);
   yield () => !core.certified();
   facts.add({ kind: 'stopped', at: time.now, device });
   core.submitSigned(cluster.sign({ command: 'stopClient', device, reason }), () => undefined);
@@ -103,7 +105,8 @@ export function* slowSignatures(world: World): Story {
 /** The new URL leads to the same hosts, or to a new one with the same unit. Clients go on using the old URL. */
 export function* newUrl(world: World): Story {
   const { prng, time, facts, hosts } = world;
-  const [{ device, unit }, url] = [prng.pick(hosts), `http://moved.invalid/${time.now}`];
+  const { device, unit } = prng.pick(hosts);
+  const url = `http://moved.invalid/${time.now}`;
   const { detached, details } = world.detach(bytesOf(url));
   const accepted = (): void => {
     if (prng.chance(0.3)) for (const host of hosts) host.url = url;
@@ -120,7 +123,8 @@ export function* newUrl(world: World): Story {
 }
 
 export function* partition(world: World): Story {
-  const [mend, length] = [world.cluster.partition(), S + world.intervals(0, 3)];
+  const mend = world.cluster.partition();
+  const length = S + world.intervals(0, 3);
   world.facts.obstruct('noQuorum', null, length);
   yield length;
   mend();
@@ -157,7 +161,8 @@ export function* restoredHost(world: World): Story {
 
 /** The nodes take lists of tokens, and neither record nor answer them. */
 export function* withheldLists(world: World): Story {
-  const [{ nodes }, length] = [world.cluster, world.intervals(1, 4)];
+  const { nodes } = world.cluster;
+  const length = world.intervals(1, 4);
   world.facts.obstruct('withheldLists', null, length);
   for (const node of nodes) node.withholdsLists = true;
   yield length;

@@ -34,7 +34,8 @@ function restart(world: World, host: Host): void {
 
 /** It outlasts the operator's restart. */
 function* oneSite(world: World): Story {
-  const [from, hosts] = [world.time.now, [...world.hosts]];
+  const from = world.time.now;
+  const hosts = [...world.hosts];
   const endObstacle = world.facts.obstruct('oneSite', null);
   for (const host of hosts) host.onlyNode = host.sdk?.node ?? 'n1';
   yield* correctedHost(world);
@@ -70,7 +71,9 @@ function* kill(world: World): Story {
 /** A follower falls behind, while the other nodes give no consistency proofs, so that the TSAs turn to it. */
 function* laggingNode(world: World): Story {
   const { cluster, facts, time } = world;
-  const [from, { follower, nodes }, length] = [time.now, cluster, S + world.intervals(1, 2)];
+  const from = time.now;
+  const { follower, nodes } = cluster;
+  const length = S + world.intervals(1, 2);
   for (const node of nodes) node.refusesProofs = node !== follower;
   const mend = cluster.isolate(follower);
   facts.obstruct('noQuorum', null, length);

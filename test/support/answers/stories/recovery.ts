@@ -16,20 +16,23 @@ import { report, stealUnit } from './thefts.js';
 
 export function* recovery(world: World): Story {
   const { cluster, time, prng, facts } = world;
-  const [backup, backupAt] = [cluster.backUp(), time.now];
+  const backup = cluster.backUp();
+  const backupAt = time.now;
   world.disturb({ from: backupAt, to: Infinity });
   if (prng.chance(0.6)) {
     world.disturb(ALWAYS);
     yield* stealUnit(world, prng.pick(world.hosts).unit, true);
   }
   yield world.intervals(0, 2);
-  const [hasCopy, isReviewed] = [prng.chance(0.8), prng.chance(0.7)];
+  const hasCopy = prng.chance(0.8);
+  const isReviewed = prng.chance(0.7);
   const copiedAt = hasCopy ? time.now - 100 * MS : backupAt - S;
   const copy = hasCopy
     ? [...listedDoubts(cluster.stateMachine.doubts(), cluster.stateMachine.stateMachineVersion())]
     : [];
   for (const node of cluster.nodes) cluster.kill(node);
-  const [destroyedAt, endObstacle] = [time.now, facts.obstruct('nodeDown', null)];
+  const destroyedAt = time.now;
+  const endObstacle = facts.obstruct('nodeDown', null);
   time.trace('every site is lost');
   yield world.intervals(0, 1);
   // Until people have reviewed the recovery, no lost report excuses a Yes.

@@ -46,7 +46,8 @@ function forge({ time, prng, description }: World, host: Host, unit: Unit, theft
 /** The thief dates tokens at will, before the report and after it. */
 export function* stealUnit(world: World, unit: Unit, isReported: boolean): Story {
   const { time, prng, facts, hosts, devices } = world;
-  const [theft, since] = [newTheft(world, unit), prng.pick([time.tai(), time.tai(), null])];
+  const theft = newTheft(world, unit);
+  const since = prng.pick([time.tai(), time.tai(), null]);
   facts.tokens.push(...forge(world, prng.pick(hosts), unit, theft));
   yield world.intervals(0, 1);
   const uses = { units: devices.toSorted(), node: null, retired: null };
@@ -78,7 +79,9 @@ export function* stolenSpareKey(world: World): Story {
 /** The thief answers the audits with a right clock, while the TSA issues with a wrong one. */
 export function* stolenDeviceKey(world: World): Story {
   const { prng, time, description } = world;
-  const [host, theft, since] = [prng.pick(world.hosts), newTheft(world), time.tai()];
+  const host = prng.pick(world.hosts);
+  const theft = newTheft(world);
+  const since = time.tai();
   const { device, installation } = host;
   world.disturb({ from: time.now, to: Infinity });
   Object.assign(host, { theft, isBypassed: true });
@@ -100,8 +103,10 @@ export function* stolenDeviceKey(world: World): Story {
 export function* stolenNode(world: World): Story {
   const { prng, time, cluster, description } = world;
   const node = cluster.follower;
-  const [theft, since] = [newTheft(world), time.tai()];
-  const [error, length] = [description.limit + 1200 * MS, world.intervals(2, 4)];
+  const theft = newTheft(world);
+  const since = time.tai();
+  const error = description.limit + 1200 * MS;
+  const length = world.intervals(2, 4);
   world.disturb({ from: time.now, to: Infinity });
   const outvoted = cluster.nodes.length > 2 ? 4 * S + world.intervals(2, 2) : 0;
   theft.node = node.id;
@@ -157,7 +162,9 @@ export function* stolenHost(world: World): Story {
   const theftAt = time.now + pause;
   if (pause > 48 * 60 * MINUTE && prng.chance(0.5)) yield* certifyBystander(world, theftAt);
   yield* world.pauseUntil(theftAt);
-  const [unitTheft, theft, since] = [newTheft(world, host.unit), newTheft(world), time.tai()];
+  const unitTheft = newTheft(world, host.unit);
+  const theft = newTheft(world);
+  const since = time.tai();
   yield 7 * S;
   const installation = { ...host.installation, disk: structuredClone(host.installation.disk) };
   const sdk = new Sdk(

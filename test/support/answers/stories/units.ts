@@ -34,10 +34,8 @@ export function* foreignDevice(world: World): Story {
 
 /** People remove the unit in use. The TSA goes on with it for a while, or until it is registered again. */
 export function* removedUnit(world: World): Story {
-  const [{ unit }, next] = [
-    world.hosts.find(({ fault }) => fault !== null) ?? world.prng.pick(world.hosts),
-    world.newUnit(),
-  ];
+  const { unit } = world.hosts.find(({ fault }) => fault !== null) ?? world.prng.pick(world.hosts);
+  const next = world.newUnit();
   yield* world.changeUnits((units) => [...units.filter(({ key }) => key !== unit.key), next]);
   yield world.intervals(0, 6);
   if (world.prng.chance(0.7)) world.switchUnit(unit, next);

@@ -31,7 +31,10 @@ export interface Findings {
   readonly status: StampStatus;
 }
 
-const [FAR, PATIENT_MS, AT_ONCE, BATCH] = ['192.0.2.2', 60_000, 100, 2_500];
+const FAR = '192.0.2.2';
+const PATIENT_MS = 60_000;
+const AT_ONCE = 100;
+const BATCH = 2_500;
 
 const ip = (...lines: readonly string[]): void =>
   void execFileSync('ip', ['-batch', '-'], { input: lines.join('\n') });

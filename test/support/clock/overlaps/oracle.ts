@@ -42,7 +42,8 @@ const JUMPS = ['jump25', 'jump60', 'jump150', 'jump1000'] as const;
 const NOTICED_NS = 30n * MINUTE;
 
 /** The generated policy's `taaStop`, and the least rate error that a clock assumes. */
-const [STOP_NS, RHO_PPB] = [ms(100), 15_000n];
+const STOP_NS = ms(100);
+const RHO_PPB = 15_000n;
 /** Without samples, the bound grows by at least ρ, so no holdover lasts longer than this: 111 minutes. */
 const HOLDOVER_NS = (STOP_NS * NS_PER_S) / RHO_PPB;
 /** The truth leaves such a bound at the jump of the rate, plus the swing of the temperature, less ρ: 28 ppm, or 1.7 ms a minute. */

@@ -100,7 +100,8 @@ export class OverlapWorld extends SurroundedSites {
     this.#run(STEP_NS);
     this.#healsAt = gapsNs.reduce((sum, gap) => sum + gap, this.now);
     for (const [at, name] of this.#scene.events.entries()) {
-      const [site, sign] = [this.random.pick(SITES), this.random.pick([-1n, 1n])];
+      const site = this.random.pick(SITES);
+      const sign = this.random.pick([-1n, 1n]);
       this.tell(`${name} (${site}, ${sign > 0n ? '+' : '−'})`);
       events[name](this, site, sign);
       // The other sites catch up with one that was paused.

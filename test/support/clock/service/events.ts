@@ -37,7 +37,8 @@ const conditions = {
   /** One machine of NICT goes wrong, at one or both of its addresses. No site stops; each may pause while its addresses vote. */
   wrongAddresses(world: ServiceWorld, isAlone: boolean): void {
     const { random, around } = world;
-    const [ipv4, ipv6] = [`192.0.2.${1 + random.below(5)}`, `2001:db8::${1 + random.below(3)}`];
+    const ipv4 = `192.0.2.${1 + random.below(5)}`;
+    const ipv6 = `2001:db8::${1 + random.below(3)}`;
     const addresses = random.chance(0.7) ? [ipv4, ipv6] : [ipv4];
     world.after(random.ns(HOUR, WARM_UP_NS), () => {
       const size = ms(random.pick([5, 30, 30, 1000])) + 2n * detourOf(world);

@@ -8,7 +8,8 @@ import { S, SmallCluster, type SmallNode } from './small-cluster.js';
 
 export const unit = createUnit('Outside', { notBefore: 1_600_000_000, notAfter: 2_100_000_000 });
 const expired = createUnit('Outside', { notBefore: 1_500_000_000, notAfter: 1_600_000_000 });
-export const [GOOD, OTHER] = ['https://good.example/', 'https://other.example/'];
+export const GOOD = 'https://good.example/';
+export const OTHER = 'https://other.example/';
 
 export class AnchoredCluster {
   readonly cluster = new SmallCluster(1);

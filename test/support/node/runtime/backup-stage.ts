@@ -48,7 +48,8 @@ export interface Told {
 }
 
 async function told(work: (tell: BackupOutput) => Promise<void>): Promise<Told> {
-  const [said, warned]: [string[], string[]] = [[], []];
+  const said: string[] = [];
+  const warned: string[] = [];
   await work({
     say: (line) => said.push(line),
     warn: (line) => warned.push(line),
@@ -178,7 +179,8 @@ export async function backupStage(
     },
     /** A client whose registration has details beside the log. */
     register: (name: string): void => {
-      const [body, salt] = [Buffer.from(`papers of ${name}`), new Uint8Array(randomBytes(16))];
+      const body = Buffer.from(`papers of ${name}`);
+      const salt = new Uint8Array(randomBytes(16));
       const { identity, signer } = files.enrol('client', name);
       const details = sha256(concat([salt, body]));
       order(

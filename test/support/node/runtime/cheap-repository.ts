@@ -28,7 +28,8 @@ function seal(key: Buffer, value: object): Buffer {
 export function createCheapRepository(directory: string, password: string): void {
   for (const name of ['data', 'index', 'keys', 'locks', 'snapshots'])
     mkdirSync(join(directory, name), { recursive: true });
-  const [master, salt] = [randomBytes(64), randomBytes(64)];
+  const master = randomBytes(64);
+  const salt = randomBytes(64);
   const part = (from: number, to: number): string => master.toString('base64', from, to);
   const data = seal(scryptSync(password, salt, 64, SCRYPT), {
     encrypt: part(0, 32),

@@ -56,10 +56,11 @@ export async function flipInTable(
 
 /** The third varint of the footer. */
 function indexOffset(engine: DiskEngine, table: Buffer): number {
-  let [at, value] = [table.length - FOOTER_HANDLES[engine], 0];
+  let at = table.length - FOOTER_HANDLES[engine];
+  let value = 0;
   for (let read = 0; read < 3; read++) {
     value = 0;
-    for (let [byte, shift] = [0x80, 0]; byte >= 0x80; shift += 7) {
+    for (let byte = 0x80, shift = 0; byte >= 0x80; shift += 7) {
       byte = table.readUInt8(at++);
       value += (byte & 0x7f) * 2 ** shift;
     }

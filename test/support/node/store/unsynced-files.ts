@@ -37,7 +37,8 @@ export class UnsyncedFiles {
     work: () => Promise<unknown>,
     onSync?: (path: string) => void,
   ): Promise<readonly FolderState[]> {
-    const [{ fsyncSync }, { open }] = [fs, promises];
+    const { fsyncSync } = fs;
+    const { open } = promises;
     const sync = (descriptor: number): void => {
       const path = fs.readlinkSync(`/proc/self/fd/${descriptor}`);
       if (!path.startsWith(this.#folder)) return;

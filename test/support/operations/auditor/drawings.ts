@@ -15,7 +15,8 @@ const at = (label: string): TaiNs => parseUtc(label, builtinLeapTable) ?? taiNs(
 const MINUTE = 60_000_000_000n;
 const US = 1_000n;
 
-const [from, to] = [at('2016-12-31T18:00:00Z'), at('2017-01-01T06:00:00Z')];
+const from = at('2016-12-31T18:00:00Z');
+const to = at('2017-01-01T06:00:00Z');
 
 function comparisons(): readonly ClockHistoryFact[] {
   const facts: ClockHistoryFact[] = [];

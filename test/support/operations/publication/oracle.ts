@@ -9,7 +9,8 @@ import { directoryFor } from '../../directory-for.js';
 import { Random } from '../../evidence/random.js';
 import { PublishingWorld, type Consent, type LogState } from './world.js';
 
-const [PAGE, EVIDENCE] = ['tsa1.html', 'tsa1.evidence'];
+const PAGE = 'tsa1.html';
+const EVIDENCE = 'tsa1.evidence';
 const STEPS = 30;
 
 type Folder = ReadonlyMap<string, Buffer>;
@@ -121,13 +122,17 @@ export interface Outcome {
 }
 
 export async function checkPublications(t: ExecutionContext, seed: number): Promise<Outcome> {
-  const [world, random, directory] = [await PublishingWorld.start(t), new Random(seed), directoryFor(t)];
-  const [faults, seen] = [[] as string[], new Set<string>()];
+  const world = await PublishingWorld.start(t);
+  const random = new Random(seed);
+  const directory = directoryFor(t);
+  const faults = [] as string[];
+  const seen = new Set<string>();
   let shown: Run['shown'];
   const publish = async (old?: LogState): Promise<void> => {
     const before = read(directory);
     const { refused, removed, isComplete } = await world.publish(directory, old);
-    const [after, state] = [read(directory), old ?? world.current];
+    const after = read(directory);
+    const state = old ?? world.current;
     const warnings = refused.map(({ error }) => error.message).join('; ');
     const doubts = doubtsIn(world, after.get(EVIDENCE));
     const run = { state, isOld: old !== undefined, before, after, shown, warnings, isComplete, doubts };

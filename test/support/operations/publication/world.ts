@@ -74,8 +74,10 @@ export class PublishingWorld {
   }
 
   addDoubt(): void {
-    const [{ tsa, current }, at] = [this, this.#tick()];
-    const [since, until] = [taiNs(at - MINUTE), taiNs(at)];
+    const { tsa, current } = this;
+    const at = this.#tick();
+    const since = taiNs(at - MINUTE);
+    const until = taiNs(at);
     tsa.order({ command: 'addDoubt', device: tsa.device, since, until, reason: 'wrong' });
     this.#note({ ...current, doubts: [...current.doubts, at] });
   }
@@ -110,7 +112,8 @@ export class PublishingWorld {
   }
 
   #serve(isOld: boolean): Connection {
-    const [{ tsa }, { node, servers }] = [this, this.#served];
+    const { tsa } = this;
+    const { node, servers } = this.#served;
     const { stateMachine, leaves } = tsa.cluster;
     const log = { ...tsa.log(), stateMachine, published: leaves.length };
     tsa.stand(node);
@@ -137,11 +140,9 @@ export class PublishingWorld {
     const { cluster } = this.tsa;
     cluster.propose('n1', { kind: 'doubtRoot' });
     const { index, now, genesis, deps } = cluster;
-    const [snapshot, leaves, steps] = [
-      cluster.stateMachine.snapshot(),
-      [...cluster.leaves],
-      [...cluster.steps],
-    ];
+    const snapshot = cluster.stateMachine.snapshot();
+    const leaves = [...cluster.leaves];
+    const steps = [...cluster.steps];
     const restore = (): void => {
       const stateMachine = restoreStateMachine(snapshot, genesis, deps);
       Object.assign(cluster, { stateMachine, index, now, leaves: [...leaves], steps: [...steps] });

@@ -145,7 +145,8 @@ export class Story {
 
   /** Every node compares its clock, which is certain to 5 ms, with these monitors: each agrees exactly, to so many milliseconds. */
   hear(uncertaintiesMs: Readonly<Record<string, number>>, authenticated = true): void {
-    const [offset, halfWidth] = [durNs(0n), durNs(5_000_000n)];
+    const offset = durNs(0n);
+    const halfWidth = durNs(5_000_000n);
     const same = { address: 'a', role: 'monitor', state: 'synchronised', sample: 0, authenticated } as const;
     for (const node of nodes)
       for (const [source, ms] of Object.entries(uncertaintiesMs)) {
@@ -158,7 +159,8 @@ export class Story {
   /** @returns the hash of the details */
   giveContact(subscriber: string, address = 'noc@tsa.example', again: number | null = null): Uint8Array {
     const contacts = [{ way: 'email', address }] as const;
-    const [body, bodySalt] = [encodeDetails({ name: 'TSA', language: 'en', contacts }), new Uint8Array(16)];
+    const body = encodeDetails({ name: 'TSA', language: 'en', contacts });
+    const bodySalt = new Uint8Array(16);
     const details = sha256(concat([bodySalt, body]));
     const { details: replaces } = this.cluster.stateMachine.mailbox(subscriber);
     const order = { command: 'setSubscriber', subscriber, replaces, details, again } as const;

@@ -68,7 +68,9 @@ export class MonthLog {
     taiMinusUtc: number,
   ): void {
     const now = this.#reach(label);
-    const [earliest, best, latest] = [taiNs(now - MS), taiNs(now), taiNs(now + MS)];
+    const earliest = taiNs(now - MS);
+    const best = taiNs(now);
+    const latest = taiNs(now + MS);
     this.cluster.propose(node, {
       kind: 'clockTransition',
       ...change,

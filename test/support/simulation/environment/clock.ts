@@ -421,7 +421,8 @@ export class SimulatedClock implements PeerClock {
   #askStandard(): void {
     const { scheduler, prng, standard } = this.#host;
     if (standard === null) return;
-    const [m1, nonce] = [this.mono(), BigInt(prng.uint32()) + 1n];
+    const m1 = this.mono();
+    const nonce = BigInt(prng.uint32()) + 1n;
     scheduler.after(10 * US, () => {
       const bytes = answer(nonce, standard.now(), standard.now());
       scheduler.inLife(this.#life, 10 * US, () => {

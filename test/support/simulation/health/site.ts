@@ -105,7 +105,8 @@ export class Site {
     const { core } = this.node;
     if (core === null) throw new Error('the node does not run');
     (this.#service as ServiceMonitor | undefined)?.close();
-    const [replication, links] = [this.#replication, this.#links];
+    const replication = this.#replication;
+    const links = this.#links;
     this.#service = new ServiceMonitor({ core, findings: this.board, replication, links });
   }
 

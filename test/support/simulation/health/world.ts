@@ -45,7 +45,8 @@ const faultKinds = Object.keys(faults) as (keyof typeof faults)[];
 const sharedFaults = {
   closedClientPorts: (sites) => sites.forEach((site) => (site.isClientPortClosed = true)),
   stutteringVolumes: (sites, prng) => {
-    const [period, moment] = [prng.pick([4, 7, 12, 18]) * S, prng.pick([5, 30, 200]) * MS];
+    const period = prng.pick([4, 7, 12, 18]) * S;
+    const moment = prng.pick([5, 30, 200]) * MS;
     for (const site of sites) site.stutter(period, moment);
   },
 } satisfies Record<string, (sites: readonly Site[], prng: Prng) => unknown>;

@@ -248,7 +248,8 @@ export class RecoveryWorld {
   }
 
   #orderIn(id: string, replaced: SimulatedNode | null): SimulatedNode {
-    const [node, member] = [this.#history.spare(id), memberNamed(id)];
+    const node = this.#history.spare(id);
+    const member = memberNamed(id);
     this.#give(
       replaced === null
         ? { command: 'addNode', member }

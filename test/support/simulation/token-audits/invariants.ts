@@ -103,7 +103,8 @@ export class TokenInvariants {
    */
   #measured({ sequence, node, facts, policy, judgement }: Audit): void {
     const { failure, requests = Infinity } = facts.tokenAudit ?? {};
-    const [last, at] = [this.#last, this.#scheduler.now];
+    const last = this.#last;
+    const at = this.#scheduler.now;
     this.#last = { sequence, node, at };
     truthBehind(this.#tsa, node, facts);
     demand(policy.lease === 0n, 'NoLeaseByToken', () => `audit ${sequence} has a lease`);

@@ -41,7 +41,9 @@ export class LoneAuditor {
   /** One audit after a pause, aimed by the last one. */
   audit(maxTokens = 10, maxDelay = defaults.policy.maxDelay, version = Infinity): SingleAudit {
     const criteria = { ...defaults, policy: { ...defaults.policy, maxDelay } };
-    const [scheduler, prng, life] = [this.scheduler, this.#prng, newLife()];
+    const scheduler = this.scheduler;
+    const prng = this.#prng;
+    const life = newLife();
     // Often at the very edge of its bound, where a missing term would show.
     const error = BigInt(Math.trunc(prng.pick([-1, 1, prng.float() * 2 - 1]) * this.#boundNs));
     const env = {
@@ -87,7 +89,8 @@ export class LoneAuditor {
   }
 
   #reading(error: bigint): ClockReading {
-    const [best, bound] = [this.#truth() + error, BigInt(this.#boundNs)];
+    const best = this.#truth() + error;
+    const bound = BigInt(this.#boundNs);
     return {
       ...{
         earliest: taiNs(best - bound),

@@ -108,8 +108,10 @@ export class SimulatedTokenTsa {
   /** The orders that register it, one after the other. */
   registration(policy: Order<'registerTokenClient'>['policy'] = {}): readonly SignedCommandSubmission[] {
     const { device } = this;
-    const [identity, url] = [`taa://${CLUSTER}/client/by-token`, 'http://tsa.simulated/'];
-    const [body, bodySalt] = [encodeUnits(this.keys.map(certificateOf)), new Uint8Array(16)];
+    const identity = `taa://${CLUSTER}/client/by-token`;
+    const url = 'http://tsa.simulated/';
+    const body = encodeUnits(this.keys.map(certificateOf));
+    const bodySalt = new Uint8Array(16);
     const details = sha256(concat([bodySalt, body]));
     return [
       orderCommand(
@@ -144,7 +146,8 @@ export class SimulatedTokenTsa {
       this.requests += 1;
       const extra = (): number =>
         this.distanceMs * MS + (fault === 'slow' ? this.#prng.between(0, 450) * MS : 0);
-      const [there, back] = [this.#latency() + extra(), this.#latency() + extra()];
+      const there = this.#latency() + extra();
+      const back = this.#latency() + extra();
       if (fault === 'silent' || there + back > timeout)
         later(timeout, () => done({ failure: 'TSA_TIMEOUT', detail: '' }));
       else if (fault === 'down')
@@ -217,7 +220,8 @@ export class SimulatedTokenTsa {
     const request = DerReader.whole(bytes, Tag.sequence);
     request.integer();
     const imprint = request.element(Tag.sequence).bytes;
-    const [policy, nonce] = [request.nextTag === Tag.oid ? request.oid() : undefined, request.integer()];
+    const policy = request.nextTag === Tag.oid ? request.oid() : undefined;
+    const nonce = request.integer();
     const refusal = this.#refusal(imprint, policy);
     if (refusal !== null) return rejection(refusal, 'See our terms.');
     const unit = this.balancer();

@@ -58,7 +58,8 @@ function pack(unpacked: CborMap, applied: number): Uint8Array {
   const kind = map.get('kind') as Command['kind'];
   if (map.has('details')) set(['body'], encode(map.get('details') ?? null));
   if (kind === 'signed' && valueAt(map, ['inner', 'body', 'details']) instanceof Uint8Array) {
-    const [salt, body] = [map.get('bodySalt') ?? new Uint8Array(16), map.get('body') ?? text(AWKWARD_TEXT)];
+    const salt = map.get('bodySalt') ?? new Uint8Array(16);
+    const body = map.get('body') ?? text(AWKWARD_TEXT);
     set(['inner', 'body', 'details'], saltedHash(salt as Uint8Array, body as Uint8Array));
     set(['bodySalt'], salt);
     set(['body'], body);
@@ -79,7 +80,8 @@ function pack(unpacked: CborMap, applied: number): Uint8Array {
 const readerFor =
   (example: CborMap, version: number) =>
   (map: CborMap): void => {
-    const [kind, name] = [example.get('kind') as Command['kind'], nameIn(example)];
+    const kind = example.get('kind') as Command['kind'];
+    const name = nameIn(example);
     const envelope = new CborReader(map, 'command');
     if (kind !== 'signed' || name === 'stopClient') readHappened(envelope, kind);
     if (kind !== 'signed' && kind !== 'deviceReport')

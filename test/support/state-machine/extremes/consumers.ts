@@ -41,7 +41,8 @@ export function wordNotices(cluster: Cluster, from: number): readonly string[] {
   const bodies = new Map(
     cluster.steps.flatMap((step) => step.bodies).map((body) => [hexOf(body.hash), body]),
   );
-  const [faults, kinds]: [string[], string[]] = [[], []];
+  const faults: string[] = [];
+  const kinds: string[] = [];
   const renderer = new NoticeRenderer({
     cluster: cluster.genesis.clusterId,
     faults: faultsInto(faults),
@@ -118,10 +119,8 @@ export async function makeReports(
   for (const subscriber of new Set(stateMachine.devices().map((device) => device.subscriber))) {
     const derived = await deriver.derive(log, { subscriber, month });
     if (typeof derived === 'string') continue;
-    const [report, names] = [
-      decodeReport(derived.file),
-      { issuer: 'TAA', subscriber, devices: new Map(), notes: new Map() },
-    ];
+    const report = decodeReport(derived.file);
+    const names = { issuer: 'TAA', subscriber, devices: new Map(), notes: new Map() };
     for (const language of languages) {
       requireWorded(htmlOf(reportPage(report, derived.hash, names, language)));
       requireWorded(csvOf(report, derived.hash, names, language));

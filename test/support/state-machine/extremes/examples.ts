@@ -62,7 +62,8 @@ const stories: Readonly<Record<string, () => Cluster>> = {
     const { cluster } = recording;
     cluster.order('ada', { command: 'setTokenQuota', device: recording.id, rate: 10, burst: 100 });
     recording.list();
-    const [other, at] = [new ListingDevice(cluster, 'other'), cluster.now];
+    const other = new ListingDevice(cluster, 'other');
+    const at = cluster.now;
     other.audit();
     const clock = { from: at - S, low: S, high: 2n * S };
     other.propose(
@@ -107,11 +108,9 @@ const stories: Readonly<Record<string, () => Cluster>> = {
     return cluster;
   },
   'keys and roots': () => {
-    const [own, spare, spki] = [
-      genesisFixture(),
-      genesisFixture().rootDer,
-      spkiOf(generateKey('ecdsa-p256')),
-    ];
+    const own = genesisFixture();
+    const spare = genesisFixture().rootDer;
+    const spki = spkiOf(generateKey('ecdsa-p256'));
     const cluster = new Cluster(
       {
         ...genesisOf(),
@@ -132,7 +131,8 @@ const stories: Readonly<Record<string, () => Cluster>> = {
     });
     cluster.propose('n1', { kind: 'tlsCertificate', certificate, presented: true });
     cluster.order('ada', { command: 'distrustRoot', key: rootKeyHash(spare), reason: 'stolen' });
-    const [people, algorithm] = [['ada', 'olga'], 'ecdsa-p256-sha256' as const];
+    const people = ['ada', 'olga'];
+    const algorithm = 'ecdsa-p256-sha256' as const;
     const keys = [{ digest: sha256(spki), algorithm, storage: 'token', location: 'safe' }] as const;
     const body = encodeMinutes({
       act: 'generated',
@@ -188,10 +188,8 @@ export function examples(most: number): readonly Example[] {
         effectOf(step).includes('orderProposed')
       )
         continue;
-      const [name, key] = [
-        nameOfCommand(step.payload),
-        `${history.genesis.stateMachineVersion} ${effectOf(step)}`,
-      ];
+      const name = nameOfCommand(step.payload);
+      const key = `${history.genesis.stateMachineVersion} ${effectOf(step)}`;
       const known = byName.get(name) ?? new Map<string, Example>();
       // Only a history with a device has a report.
       if ((known.get(key)?.history.stateMachine.devices().length ?? 0) === 0)

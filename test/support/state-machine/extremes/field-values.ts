@@ -34,7 +34,8 @@ function replaced(
   if (key === undefined) return value;
   if (isList(old)) return old.map((item, i) => (i === key ? (replaced(item, rest, value) ?? null) : item));
   if (old === undefined || !isMap(old)) return old;
-  const [map, inner] = [new Map(old), replaced(old.get(String(key)), rest, value)];
+  const map = new Map(old);
+  const inner = replaced(old.get(String(key)), rest, value);
   if (inner === undefined) map.delete(String(key));
   else map.set(String(key), inner);
   return map;
@@ -105,7 +106,7 @@ function withField(map: CborMap, read: Reader, path: Path): CborMap | null {
 /** Bisects between an accepted and a wanted value. */
 function farthest(accepted: bigint, wanted: bigint, accepts: (value: bigint) => boolean): bigint {
   if (accepts(wanted)) return wanted;
-  for (let [good, bad] = [accepted, wanted]; ;) {
+  for (let good = accepted, bad = wanted; ;) {
     const middle = (good + bad) / 2n;
     if (middle === good || middle === bad) return good;
     if (accepts(middle)) good = middle;

@@ -36,10 +36,12 @@ export async function followVariants(
   seed: number,
   tally: Tally,
 ): Promise<void> {
-  const [{ genesis, steps }, deps] = [history, trusting(history.deps)];
+  const { genesis, steps } = history;
+  const deps = trusting(history.deps);
   const before = new Cluster(genesis, deps);
   replay(before, { entries: steps.slice(0, at) });
-  const [state, { payload, time }] = [before.stateMachine.snapshot(), steps[at] as Step];
+  const state = before.stateMachine.snapshot();
+  const { payload, time } = steps[at] as Step;
   const variants = variantsOf(payload, before.stateMachine.stateMachineVersion(), new Random(seed));
   for (let next = variants.next(); next.done !== true;) {
     const cluster = Object.assign(new Cluster(genesis, deps), {

@@ -42,7 +42,8 @@ function versionsOf(names: Iterable<string>): [string, string][] {
       places.add(nested in packages ? nested : `node_modules/${name}`);
     }
   return [...places].map((place) => {
-    const [name, version] = [place.replace('node_modules/', ''), packages[place]?.version];
+    const name = place.replace('node_modules/', '');
+    const version = packages[place]?.version;
     // Otherwise the code behind the import would be outside the seal.
     if (version === undefined)
       throw new Error(`the import of ${name} cannot be followed: no such package is locked`);

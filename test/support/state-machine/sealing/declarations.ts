@@ -29,7 +29,8 @@ const undated = (since: number, lines: readonly string[]): Declaration[] =>
 
 const ofFields = (parent: string, parentSince: number, fields: FieldTable = {}): Declaration[] =>
   Object.entries(fields).flatMap(([key, field]) => {
-    const [path, since] = [`${parent}.${key}`, Math.max(parentSince, field.since ?? 0)];
+    const path = `${parent}.${key}`;
+    const since = Math.max(parentSince, field.since ?? 0);
     return [
       { line: `${path}${field.isOptional ? '?' : ''}: ${field.cbor}`, since },
       ...undated(

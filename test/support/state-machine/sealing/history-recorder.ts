@@ -72,7 +72,8 @@ process.on('exit', () => {
   const known = new Set(kept.flatMap(({ story }) => traitsOf(story.records)));
   let number = kept.filter(({ title }) => title.startsWith(`${name}-`)).length;
   for (const cluster of candidates) {
-    const [traits, file] = [traitsOf(cluster.leaves), encodeStory(cluster)];
+    const traits = traitsOf(cluster.leaves);
+    const file = encodeStory(cluster);
     if (traits.every((trait) => known.has(trait)) || !replaysAlike(file)) continue;
     for (const trait of traits) known.add(trait);
     writeFileSync(join(folder, `${name}-${++number}.cbor`), file, { flag: 'wx' });

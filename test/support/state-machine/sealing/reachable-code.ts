@@ -174,7 +174,8 @@ class Walk {
 
   local({ file, name, methods }: Root): void {
     const { declarations, imports } = this.#module(file);
-    const [from, whole] = [imports.get(name), declarations.get(name)];
+    const from = imports.get(name);
+    const whole = declarations.get(name);
     if (from !== undefined) {
       if (this.#enter(file, name, () => from)) this.#export(from);
       return;

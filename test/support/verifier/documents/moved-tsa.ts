@@ -48,7 +48,8 @@ export class MovedTsa {
   }
 
   join(side: Side, key: 'recording' | 'ordinary'): this {
-    const [taa, records] = [this.taas[side], key === 'recording'];
+    const taa = this.taas[side];
+    const records = key === 'recording';
     taa.interlock = { checks: 'token', probed: true, records };
     taa.units([this.#unit.certificate], records ? [sha256(this.#spki)] : undefined);
     optIn(taa);
@@ -139,7 +140,8 @@ export class MovedTsa {
     const taa = this.taas[side];
     const { cluster, device } = taa;
     cluster.propose('n1', { kind: 'doubtRoot' });
-    const [{ stateMachine, leaves }, genesisFile] = [cluster, this.geneses[side]];
+    const { stateMachine, leaves } = cluster;
+    const genesisFile = this.geneses[side];
     const log = { ...taa.log(), stateMachine, published: leaves.length, genesisFile };
     const source = directorySource(log, { device, identity: device });
     try {

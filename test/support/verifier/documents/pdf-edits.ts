@@ -107,7 +107,8 @@ export class Draft {
 }
 
 export type Edit = (draft: Draft) => unknown;
-const [POINT, AREA] = ['0 0 0 0', '0 165 100 185'];
+const POINT = '0 0 0 0';
+const AREA = '0 165 100 185';
 
 export const edits: Record<LaterRevisions['verdict'], Record<string, Edit>> = {
   unchanged: {

@@ -59,7 +59,8 @@ function aes(key: Uint8Array, iv: Uint8Array, data: Uint8Array, isPadded = false
 }
 
 function hashOfRevision6(password: string, salt: Buffer): Buffer {
-  let [hash, last] = [digest('sha256', password, salt), 0];
+  let hash = digest('sha256', password, salt);
+  let last = 0;
   for (let round = 0; round < 64 || last > round - 32; round++) {
     const repeated = pdfBytes((password + pdfText(hash)).repeat(64));
     const mixed = aes(hash.subarray(0, 16), hash.subarray(16, 32), repeated);
@@ -74,11 +75,13 @@ function keyAndStrings(handler: Handler, password: string, id: Buffer): [Buffer,
   const { revision, bits, hasPlainMetadata = false } = handler;
   const O = digest(revision < 5 ? 'sha256' : 'sha384', id);
   if (revision >= 5) {
-    const [key, zeros] = [digest('sha256', 'key', id), Buffer.alloc(16)];
+    const key = digest('sha256', 'key', id);
+    const zeros = Buffer.alloc(16);
     const hash = (salt: Buffer): Buffer =>
       revision === 5 ? digest('sha256', password, salt) : hashOfRevision6(password, salt);
     const rights = pdfBytes(`${pdfText(PERMISSIONS)}\xff\xff\xff\xff${hasPlainMetadata ? 'F' : 'T'}adb0000`);
-    const [U, UE] = [Buffer.concat([hash(id.subarray(0, 8)), id]), aes(hash(id.subarray(8)), zeros, key)];
+    const U = Buffer.concat([hash(id.subarray(0, 8)), id]);
+    const UE = aes(hash(id.subarray(8)), zeros, key);
     return [key, { O, OE: O.subarray(0, 32), U, UE, Perms: aes(key, zeros, rights) }];
   }
   const padded = Buffer.concat([pdfBytes(password), PADDING], 32);

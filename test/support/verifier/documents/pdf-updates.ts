@@ -106,7 +106,8 @@ export function appendRevision(
   return pdfBytes(`${text}startxref\n${start}\n%%EOF\n`);
 }
 
-const [EMPTY_CONTENTS, EMPTY_RANGE] = [`<${'0'.repeat(8_192)}>`, `[${' '.repeat(40)}]`];
+const EMPTY_CONTENTS = `<${'0'.repeat(8_192)}>`;
+const EMPTY_RANGE = `[${' '.repeat(40)}]`;
 
 export const emptyStamp = `<< /Type /DocTimeStamp /Filter /Adobe.PPKLite /SubFilter /ETSI.RFC3161 /Contents ${EMPTY_CONTENTS} /ByteRange ${EMPTY_RANGE} >>`;
 

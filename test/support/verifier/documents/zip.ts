@@ -28,10 +28,12 @@ export function zipOf(
     readonly crc?: number;
   } = {},
 ): Buffer {
-  let [body, directory] = [Buffer.alloc(0), Buffer.alloc(0)];
+  let body = Buffer.alloc(0);
+  let directory = Buffer.alloc(0);
   for (const [text, bytes, extra = Buffer.alloc(0)] of entries) {
     const { flags = 0, method = 8, size = bytes.length, crc = crc32(bytes) } = claimed;
-    const [name, packed] = [Buffer.from(text, 'latin1'), method === 0 ? bytes : deflateRawSync(bytes)];
+    const name = Buffer.from(text, 'latin1');
+    const packed = method === 0 ? bytes : deflateRawSync(bytes);
     const header = [
       numbers(2, 20, flags, method, 0, 33),
       numbers(4, crc, packed.length, size),

@@ -94,7 +94,9 @@ function runOnce(args: readonly string[], options: ResticOptions): Promise<Resti
   return new Promise((resolve, reject) => {
     const child = spawn('restic', args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] }).on('error', reject);
     if (child.pid === undefined) return;
-    let [stdout, stderr, counter] = ['', '', ''];
+    let stdout = '';
+    let stderr = '';
+    let counter = '';
     createInterface(child.stdout).on('line', (line) => {
       const count = COUNTER.exec(line)?.[1];
       if (count === undefined) stdout += `${line}\n`;

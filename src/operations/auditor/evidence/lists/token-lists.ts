@@ -86,7 +86,8 @@ export function verifiedListsFinder(
 /** Null if the token claims a time that no list can have. */
 export function searchOfToken(token: TimeStampToken): TokenSearch | null {
   const genTime = token.made.earliest + token.accuracy;
-  const [from, to] = [genTime - MARGIN, genTime + MARGIN];
+  const from = genTime - MARGIN;
+  const to = genTime + MARGIN;
   return from <= 0n || to !== BigInt.asIntN(64, to) ? null : { from, to, hash: tokenHash(token) };
 }
 

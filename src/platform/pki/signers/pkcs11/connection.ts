@@ -39,7 +39,8 @@ export class TokenConnection {
   request(request: TokenRequest, done: Done): void {
     if (this.#isClosed) return;
     const { module, token, pinSource } = request.uri;
-    const [login, sentAt] = [JSON.stringify([module, token, pinSource]), Date.now()];
+    const login = JSON.stringify([module, token, pinSource]);
+    const sentAt = Date.now();
     const pinWorkedAt = firstSuccessAt.get(login);
     const answered: Done = (result) => {
       if (!(result instanceof TokenError) && !firstSuccessAt.has(login)) firstSuccessAt.set(login, sentAt);

@@ -257,7 +257,8 @@ export class Cryptoki {
 
   /** At most two objects, which is enough to tell one from several. */
   find(session: Handle, template: Template): readonly Handle[] {
-    const [found, count] = [[0, 0] as Handle[], output()];
+    const found = [0, 0] as Handle[];
+    const count = output();
     this.#call('C_FindObjectsInit', session, ...encodeTemplate(template));
     this.#call('C_FindObjects', session, found, found.length, count);
     this.#call('C_FindObjectsFinal', session);

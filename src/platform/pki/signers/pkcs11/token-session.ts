@@ -225,11 +225,13 @@ export class TokenSession {
     }
     const keyType = this.#library.number(this.#session, handle, CKA.KEY_TYPE);
     if (keyType === CKK.RSA) {
-      const [n, e] = [read(handle, CKA.MODULUS), read(handle, CKA.PUBLIC_EXPONENT)];
+      const n = read(handle, CKA.MODULUS);
+      const e = read(handle, CKA.PUBLIC_EXPONENT);
       const key = { kty: 'RSA', n: n.toString('base64url'), e: e.toString('base64url') };
       return spkiOf(createPublicKey({ key, format: 'jwk' }));
     }
-    const [parameters, point] = [read(handle, CKA.EC_PARAMS), read(handle, CKA.EC_POINT)];
+    const parameters = read(handle, CKA.EC_PARAMS);
+    const point = read(handle, CKA.EC_POINT);
     // Edwards curves are named by an OID or by a text, so the length of the point decides. Most tokens wrap it in an OCTET STRING.
     const curve = Object.values(curves).find(
       (each) =>

@@ -275,7 +275,8 @@ function stopsAcknowledged(
   const drill = (ids: readonly string[]) => ({
     remedy: ids.slice(0, MAX_NAMED_ITEMS).map((id) => `taactl drill stop ${id}`),
   });
-  const [never, soon] = [olderThan(YEAR), olderThan(YEAR - 30 * DAY_S)];
+  const never = olderThan(YEAR);
+  const soon = olderThan(YEAR - 30 * DAY_S);
   if (never.length > 0)
     return [
       red(
@@ -319,7 +320,8 @@ export const devicesWithinLimit = withDevices(({ facts, past, now }) => {
   const measurementOf = past.newestOfEach('measurement', facts.devices.length);
   return facts.devices.map((device) => {
     const { id, stopped, limit, lease } = device;
-    const [record, measured] = [certificateOf(id), measurementOf(id)];
+    const record = certificateOf(id);
+    const measured = measurementOf(id);
     const more = { records: [record], remedy: [`taactl client history ${id}`] };
     if (stopped) return amber(`${id} is ordered to stop`, `${id} は停止指示中です`, more);
     const tai = taiFromDate(now * 1_000);

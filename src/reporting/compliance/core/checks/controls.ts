@@ -268,7 +268,8 @@ export const backedUp = sinceVersion6((context) => {
         remedy: [BACKUP_WITH_KEYS],
       }),
     );
-  const [age, date] = [now - until(newest), dateOf(until(newest))];
+  const age = now - until(newest);
+  const date = dateOf(until(newest));
   const colour = age > BACKUP_AGE.red ? 'red' : age > BACKUP_AGE.amber ? 'amber' : 'green';
   return [
     finding(

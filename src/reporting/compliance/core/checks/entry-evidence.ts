@@ -16,7 +16,8 @@ export function signersOf(
 
 export function evidenceOf(context: CheckContext, entry: Pick<EntryFacts, 'number' | 'changed'>) {
   const { number, changed } = entry;
-  const [signers, history] = [signersOf(context, entry), context.histories.get(number)];
+  const signers = signersOf(context, entry);
+  const history = context.histories.get(number);
   // An automatically opened incident counts as observed until a person changes it.
   const basis = history !== undefined && signers.length === 0 ? {} : signedBy(signers);
   return { entries: [number], records: [{ leaf: changed }], ...basis };

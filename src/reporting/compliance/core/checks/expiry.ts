@@ -93,7 +93,8 @@ export const keyAges: Check = (context) =>
 export const keyLifeKept: Check = (context) => {
   const [oldest] = recorded(context, ['tlsKey', 'ntpKey']).toSorted((a, b) => a.until - b.until);
   if (oldest === undefined || oldest.until < context.now) return [];
-  const [days, date] = [Math.floor((oldest.until - oldest.keySince) / DAY_S), dateOf(oldest.until)];
+  const days = Math.floor((oldest.until - oldest.keySince) / DAY_S);
+  const date = dateOf(oldest.until);
   return [
     green(
       `the policy gives TLS and NTP keys a lifetime of ${days} days, which the oldest on record reaches on ${date}`,

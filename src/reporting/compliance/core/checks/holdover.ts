@@ -34,11 +34,9 @@ export function carriedByStandard(
   const isOver =
     (compared !== undefined && compared.time >= secondsOf(at)) || (to !== 'holdover' && time >= at);
   if (standardPpb === undefined || isOver) return null;
-  const [age, left, bound] = [
-    lengthOf(at - lastSample),
-    lengthOf(servesUntil - at),
-    millisecondsOf(halfWidth),
-  ];
+  const age = lengthOf(at - lastSample);
+  const left = lengthOf(servesUntil - at);
+  const bound = millisecondsOf(halfWidth);
   return amber(
     `its reference has been silent for ${age[0]}; a frequency standard carries the clock within ±${bound}, for another ${left[0]}`,
     `基準時刻源が ${age[1]}応答していません。周波数標準器が時計を ±${bound} 以内に保っています（残り ${left[1]}）`,
@@ -57,7 +55,8 @@ function availableHoldover({ past, now }: CheckContext, node: string): readonly 
   if (record === undefined || now - record.time > MAX_REPORT_AGE) return [];
   const { holdover } = record.fields('nodeReport');
   if (holdover === undefined) return [];
-  const [[en, ja], date] = [lengthOf(holdover), dateOf(record.time)];
+  const [en, ja] = lengthOf(holdover);
+  const date = dateOf(record.time);
   return [
     green(
       `on ${date}, its clock would have served for ${en} without its reference`,

@@ -159,10 +159,8 @@ const recoveryReported = sinceVersion6((context) => {
     records: [record, ...evidence.records],
     remedy: [closeCommand(incident.number)],
   };
-  const [en, ja] = [
-    `the cluster was recovered with its records up to ${date}`,
-    `${date} までの記録からクラスタを復旧しました`,
-  ];
+  const en = `the cluster was recovered with its records up to ${date}`;
+  const ja = `${date} までの記録からクラスタを復旧しました`;
   if (isOpen(incident))
     return [amber(`${en}; that incident is open`, `${ja}。その障害の記録は未了です`, more)];
   return context.now - lastStepOf(incident).time > YEAR

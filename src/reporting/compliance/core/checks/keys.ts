@@ -38,10 +38,8 @@ export const keysEncrypted = dailyReportCheck(({ keys: all, safeguards }, contex
   );
   const keys = all.filter(({ name }) => !onToken.includes(name));
   const names = keys.map(({ name }) => name).join(', ');
-  const [en, ja] = [
-    `its keys (${names}) are files encrypted with AES-256 under a passphrase`,
-    `鍵（${names}）はパスフレーズと AES-256 で暗号化したファイルです`,
-  ];
+  const en = `its keys (${names}) are files encrypted with AES-256 under a passphrase`;
+  const ja = `鍵（${names}）はパスフレーズと AES-256 で暗号化したファイルです`;
   const clear = keys.flatMap(({ name, encrypted }) => (encrypted ? [] : [name])).join(', ');
   if (clear !== '')
     return red(
@@ -155,7 +153,8 @@ const lostKeys = ({ past, now }: CheckContext): readonly CriterionFinding[] =>
     .records({ type: 'keyLost' }, ORDERS)
     .filter(({ time }) => now - time <= YEAR)
     .map((record) => {
-      const [key, date] = [hexOf(record.fields('keyLost').key).slice(0, 16), dateOf(record.time)];
+      const key = hexOf(record.fields('keyLost').key).slice(0, 16);
+      const date = dateOf(record.time);
       return amber(
         `key ${key} was recorded as lost on ${date}, and nobody saw it destroyed`,
         `鍵 ${key} は ${date} に紛失として記録されており、廃棄を確認できていません`,

@@ -46,11 +46,9 @@ interface Attempts {
 export function deliveryAttempts({ facts, past }: CheckContext): Attempts {
   const records = past.records({ type: 'noticesSent' }, RECORDS).toReversed();
   const details = new Map(facts.subscribers.map((subscriber) => [subscriber.id, subscriber.details]));
-  const [delivered, refused, latest] = [
-    new Map<string, PastRecord>(),
-    new Set<string>(),
-    new Map<string, DeliveryResult>(),
-  ];
+  const delivered = new Map<string, PastRecord>();
+  const refused = new Set<string>();
+  const latest = new Map<string, DeliveryResult>();
   for (const record of records)
     for (const result of record.reader.maps('results', readDeliveryResult)) {
       const { notice, subscriber, contact, outcome } = result;
@@ -161,7 +159,8 @@ function casesOf(context: CheckContext, attempts: Attempts): readonly Case[] {
 }
 
 function remedyOf({ fault, subscriber, notice }: Case): readonly string[] {
-  const [id, again] = [shellQuote(subscriber), notice === undefined ? '' : ` --again ${notice.leaf}`];
+  const id = shellQuote(subscriber);
+  const again = notice === undefined ? '' : ` --again ${notice.leaf}`;
   switch (fault) {
     case 'noContact':
       return [`taactl subscriber set ${id} --name COMPANY --email ADDRESS${again}`];
@@ -179,10 +178,8 @@ function remedyOf({ fault, subscriber, notice }: Case): readonly string[] {
 
 function findingOf(fault: Fault, cases: readonly Case[]): CriterionFinding {
   const [en, ja] = sentences[fault];
-  const [who, shown] = [
-    abbreviatedList(cases.map(({ subscriber }) => subscriber)),
-    cases.slice(0, MAX_NAMED_ITEMS),
-  ];
+  const who = abbreviatedList(cases.map(({ subscriber }) => subscriber));
+  const shown = cases.slice(0, MAX_NAMED_ITEMS);
   const oldest = Math.min(...cases.map(({ notice }) => notice?.time ?? Infinity));
   const since = Number.isFinite(oldest) ? dateOf(oldest) : null;
   return finding(

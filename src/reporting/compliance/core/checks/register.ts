@@ -272,7 +272,8 @@ function openCases(
   const open = entries.filter(({ closed }) => closed === null);
   if (open.length === 0) {
     const all = context.facts.entries.filter((entry) => entry.kind === kind);
-    const [newest, dismissed] = [all.at(-1), all.length - entries.length];
+    const newest = all.at(-1);
+    const dismissed = all.length - entries.length;
     const [en, ja] =
       dismissed === 0
         ? ['', '']

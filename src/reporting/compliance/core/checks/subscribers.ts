@@ -27,7 +27,8 @@ const LEAST_TERMINATION_DAYS = 30;
 
 export const noticePeriodsEnforced = sinceVersion6((context) => {
   const { suspensionNotice, terminationNotice } = context.facts.policy;
-  const [pause, end] = [daysOf(suspensionNotice), daysOf(terminationNotice)];
+  const pause = daysOf(suspensionNotice);
+  const end = daysOf(terminationNotice);
   const isShort = pause < 1 || end < LEAST_TERMINATION_DAYS;
   const [en, ja] = isShort
     ? [

@@ -87,7 +87,8 @@ function wrongClocks(devices: readonly DeviceReport[], phrases: Phrases): readon
   }
   const gated = devices.filter(({ withheldTokens }) => withheldTokens > 0);
   if (gated.length > 0) {
-    const [who, count] = [phrases.who(gated), totalOf(gated, ({ withheldTokens }) => withheldTokens)];
+    const who = phrases.who(gated);
+    const count = totalOf(gated, ({ withheldTokens }) => withheldTokens);
     faults.push({ sentence: say.withheld(who, count), advice: [say.advice.withheld(who)] });
   }
   return faults;

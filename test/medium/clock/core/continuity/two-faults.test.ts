@@ -124,7 +124,8 @@ test('standards carry the clocks on after one wrong answer in an outage', (t) =>
   t.deepEqual(auditing(world), SITES);
 });
 
-const [RIGHT, WRONG] = [NICT_ADDRESSES.slice(0, 4), NICT_ADDRESSES.slice(4)];
+const RIGHT = NICT_ADDRESSES.slice(0, 4);
+const WRONG = NICT_ADDRESSES.slice(4);
 
 function tied(world = warmWorld()): ServiceWorld {
   for (const address of WRONG) world.around.errorAt.set(address, ms(200));
@@ -159,7 +160,8 @@ test('a tie ends once the wrong servers are switched off, and a release hastens 
 for (const isRepaired of [true, false])
   test(`when all other addresses fall silent, excluded ones ${isRepaired ? 'that are right again take over' : 'that are still wrong change nothing'}`, (t) => {
     const world = warmWorld();
-    const [excluded, others] = [NICT_ADDRESSES.slice(6), NICT_ADDRESSES.slice(0, 6)];
+    const excluded = NICT_ADDRESSES.slice(6);
+    const others = NICT_ADDRESSES.slice(0, 6);
     for (const address of excluded) world.around.errorAt.set(address, ms(60));
     world.excuse(SITES, ['pause'], HOUR);
     world.run(HOUR);

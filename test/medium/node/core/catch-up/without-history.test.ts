@@ -93,7 +93,8 @@ test('a voter that restarts while it fetches old records needs no peer for its b
 
 test('a voter finds the approved leap-second list before the record of its approval has arrived', async (t) => {
   const { cluster, fetching } = stage(undefined, (early) => {
-    const [body, bodySalt] = [Buffer.from(leapSecondsList(withInsertion)), new Uint8Array(16)];
+    const body = Buffer.from(leapSecondsList(withInsertion));
+    const bodySalt = new Uint8Array(16);
     const details = saltedHash(bodySalt, body);
     early.order({ command: 'approveLeapTable', details, source: 'IERS' }, 9, { body, bodySalt });
   });

@@ -17,7 +17,8 @@ import { tsaOf } from '../../../../support/node/core/small-tsa.js';
 const fixedList = (hash: string): LeapListHolder => ({ list: { hash }, follow: () => undefined });
 
 function approve(cluster: SmallCluster): void {
-  const [body, bodySalt] = [text(leapSecondsList(withInsertion)), new Uint8Array(16).fill(3)];
+  const body = text(leapSecondsList(withInsertion));
+  const bodySalt = new Uint8Array(16).fill(3);
   const details = sha256(concat([bodySalt, body]));
   cluster.order({ command: 'approveLeapTable', details, source: 'IERS Bulletin C 73' }, 9, {
     body,

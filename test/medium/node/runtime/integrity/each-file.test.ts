@@ -32,7 +32,8 @@ for (const [how, harm] of harms) {
   });
 
   test(`a scrub whose file is ${how} begins again, and at once if it can see the loss`, async (t) => {
-    const [directory, nowMs] = [directoryFor(t), 20_000 * DAY_MS];
+    const directory = directoryFor(t);
+    const nowMs = 20_000 * DAY_MS;
     await writeScrubState(directory, { ...readScrubState(directory, nowMs), nextBundle: 7 });
     harm(join(directory, 'scrub'));
     const { nextBundle, passStartedMs } = readScrubState(directory, nowMs);

@@ -17,10 +17,8 @@ function served() {
   return { cluster, leader, one, other, reporting };
 }
 
-const [ALL, NONE] = [
-  [true, true, true],
-  [false, false, false],
-];
+const ALL = [true, true, true];
+const NONE = [false, false, false];
 
 test('a firewall before every client port is a loss of service until the TSAs are back, and every node stays ready', (t) => {
   const { cluster, leader, reporting } = served();

@@ -9,7 +9,8 @@ test('a report that cannot be laid out does not hold up the next, and closing en
   const renderer = new ReportRenderer();
   const render = (file: Uint8Array) =>
     renderer.render({ file, language: 'en' }, () => Promise.resolve(names));
-  const [damaged, whole] = [render(derived.file.subarray(1)), render(derived.file)];
+  const damaged = render(derived.file.subarray(1));
+  const whole = render(derived.file);
   await t.throwsAsync(damaged, { any: true, message: /^CBOR / });
   const { pdf, csv, result } = await whole;
   t.regex(result, /一号機" failed 3 audits on 12 November\.$/);

@@ -92,7 +92,8 @@ test('a bundle is compressed only if that makes it smaller', async (t) => {
 });
 
 test('audits are compressed although the sample of their bundle holds only token lists', async (t) => {
-  const [device, random] = [ListingDevice.recording(), new Random(1)];
+  const device = ListingDevice.recording();
+  const random = new Random(1);
   const [measurement] = device.audit(GATE).leaves;
   const mixed = Array.from(
     { length: 256 },
@@ -107,7 +108,8 @@ const quickly = (bytes: Uint8Array): Buffer =>
 const records = Array.from({ length: TILE_WIDTH }, (_, i) => Buffer.from(`record ${i} of a device`));
 
 test('a bundle that a peer compressed is stored and handed on as it came', async (t) => {
-  const [key, received] = [bundleKey(3), quickly(encodeBundle(records))];
+  const key = bundleKey(3);
+  const received = quickly(encodeBundle(records));
   const value = await sealBundle(key, records, true, received);
   t.deepEqual(compressedBundleOf(key, value), received);
   t.deepEqual(plain(unsealBundle(key, value)), plain(records));

@@ -81,7 +81,8 @@ test('an altered file of any kind is named, and an export repairs it', async (t)
 
 test('a list of registrations that hides a device is named, even if SHA256SUMS agrees with it', async (t) => {
   const path = await new ArchivedLog().audit(1).growTo(300).exported(t);
-  const [file, empty] = ['exports/300/registrations', new Uint8Array(0)];
+  const file = 'exports/300/registrations';
+  const empty = new Uint8Array(0);
   const checksums = new Map(new Archive(path).checksums).set(file, checksumOf(empty));
   writeFileSync(join(path, file), empty);
   writeFileSync(join(path, 'SHA256SUMS'), encodeChecksumList(checksums));
@@ -194,7 +195,8 @@ test('cert get and client history answer from an archive, also about doubts, and
   tsa.wait(3n * DAY);
   log.audit(1);
   const path = await log.exported(t);
-  const [data, out] = [['--data-dir', path, '--genesis', genesisBeside(path)], join(path, '..', 'out')];
+  const data = ['--data-dir', path, '--genesis', genesisBeside(path)];
+  const out = join(path, '..', 'out');
   const moment = utc(taiNs((log.audits[0] ?? 0n) + 30n * S));
   const ask = (name: string) =>
     taactl(['cert', 'get', 'tsa1', '--at', moment, '--out', `${out}${name}`, ...data, '-o', 'json']);

@@ -73,7 +73,8 @@ test('an archive keeps its first date through both renewals, an extension and an
   t.like(await verified(path), { code: 6, findings: [{ code: 'issuerUnchecked' }] });
   t.like(await renew(path, '--hash', 'sha256'), { code: 2 });
 
-  const [older, newer] = [join(path, 'exports/100/evidence.ers'), join(path, 'exports/300/evidence.ers')];
+  const older = join(path, 'exports/100/evidence.ers');
+  const newer = join(path, 'exports/300/evidence.ers');
   copyFileSync(newer, older);
   t.like(await verified(path, ...trust), {
     code: 4,
@@ -130,7 +131,8 @@ test('a damaged or unfinished archive is not time-stamped', async (t) => {
 test('the evidence record of a bracket covers its token, and notices a change of either', async (t) => {
   const { trust, renew } = await service(t);
   const directory = directoryFor(t);
-  const [bracket, token] = [join(directory, 'case.bracket'), join(directory, 'case.tst')];
+  const bracket = join(directory, 'case.bracket');
+  const token = join(directory, 'case.tst');
   for (const file of [bracket, token]) writeFileSync(file, file);
   const verify = () => taactl(['archive', 'verify', bracket, '--token', token, ...trust]);
   t.regex((await verify()).err, /there is no evidence record/);
@@ -155,7 +157,8 @@ test('the evidence record of a bracket covers its token, and notices a change of
 const day = (number: number): number => (21_000 + number) * DAY_S;
 const unitFor = (from: number, to: number) =>
   createUnit(`TSA ${from}`, { notBefore: day(from), notAfter: day(to) });
-const [early, late] = [unitFor(0, 400), unitFor(300, 9_000)];
+const early = unitFor(0, 400);
+const late = unitFor(300, 9_000);
 const roots = [early.root, late.root, mlDsaSample('root.crt')];
 
 const dataWith = (record: ProtectedData['record']): ProtectedData => ({

@@ -120,7 +120,8 @@ function administrators(signatures: number, names: readonly string[]) {
         expires,
         order: given,
       });
-      const [body, bodySalt] = [new Uint8Array(0), new Uint8Array(0)];
+      const body = new Uint8Array(0);
+      const bodySalt = new Uint8Array(0);
       const signature = key.signNow(orderToBeSigned(statement));
       const { algorithm } = key;
       const signed = { statement, signature, signer: name, algorithm, body, bodySalt };

@@ -28,7 +28,8 @@ test('bodies beyond the first hundred thousand are counted as unchecked', (t) =>
 
 test('the auditor looks for the signed statement of a registration beside the log', (t) => {
   const checks = new RecordChecks(genesisFixture().genesis);
-  const [details, statementHash] = [new Uint8Array(32).fill(1), new Uint8Array(32).fill(2)];
+  const details = new Uint8Array(32).fill(1);
+  const statementHash = new Uint8Array(32).fill(2);
   checks.inspect(1, encode({ v: 1, type: 'registration', details, statementHash }));
   t.deepEqual(
     [...checks.bodies],

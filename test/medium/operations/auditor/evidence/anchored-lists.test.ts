@@ -18,7 +18,8 @@ type Rounds = readonly (readonly [after: bigint, ...services: (typeof first)[]])
 async function exported(t: ExecutionContext, rounds: Rounds) {
   const scene = new RecordingScene(11).recorded();
   for (const [after, ...services] of rounds) await anchor(scene.tsa, after, services);
-  const [{ tsa, read }, folder] = [scene, directoryFor(t)];
+  const { tsa, read } = scene;
+  const folder = directoryFor(t);
   writeFileSync(join(folder, 'tsa.evidence'), await publishedEvidence(tsa));
   const log = pagedLog(scene);
   const lists = new HourlyLists(log, tsa.genesis, await log.checkpoint());

@@ -15,7 +15,8 @@ import { Cluster, S, factsOf } from '../../../../support/state-machine/cluster.j
 /** Two devices that are measured in turn, and both stopped and released in some of the rounds. */
 function story(rounds: number, stopped: ReadonlySet<number>): { cluster: Cluster; device: string } {
   const cluster = new Cluster();
-  const [device, other] = [cluster.device('tsa1'), cluster.device('tsa2')];
+  const device = cluster.device('tsa1');
+  const other = cluster.device('tsa2');
   for (let round = 1; round <= rounds; round++) {
     cluster.now += S;
     // For a while, the first one is switched off.

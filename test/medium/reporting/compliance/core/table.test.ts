@@ -52,7 +52,9 @@ test('documents alone do not turn green the rows that need a running service', a
 });
 
 test('every red finding has a remedy, and taactl knows each command of one', async (t) => {
-  const [born, old, later] = [new Story(), new Story(5), new Story()];
+  const born = new Story();
+  const old = new Story(5);
+  const later = new Story();
   later.cluster.device('tsa');
   for (const kind of entryKindNames.filter((name) => entryKinds[name].since === undefined))
     later.open(kind, { sites, subscribers: ['all'] });

@@ -40,7 +40,8 @@ interface Story extends RevisionOptions {
 function afterEdit(edit: Edit | undefined, { prepare, later, ...options }: Story): Promise<string> {
   const original = new Draft();
   prepare?.(original);
-  const [first, draft] = [newPdf(original.objects, options), new Draft(original.objects)];
+  const first = newPdf(original.objects, options);
+  const draft = new Draft(original.objects);
   edit?.(draft);
   return summary(first, draft.saveOnto(first, { ...options, ...later }));
 }

@@ -39,7 +39,8 @@ for (const [verdict, named] of Object.entries(edits))
   for (const [name, edit] of Object.entries(named))
     test(`a later revision with ${name} gets the verdict ${verdict}`, async (t) => {
       for (const format of xrefFormats) {
-        const [first, draft] = [newPdf(contract, { format }), new Draft()];
+        const first = newPdf(contract, { format });
+        const draft = new Draft();
         edit(draft);
         t.regex(await summary(draft.saveOnto(first, { format }), first), new RegExp(`^${verdict}`), format);
       }
@@ -142,7 +143,8 @@ test('an object changes with its object stream, although its own entry stays', a
 });
 
 test('the catalog may move, if its old number is not used for something else', async (t) => {
-  const [moved, trailer] = [{ 16: contract[1] ?? '' }, '/Root 16 0 R'];
+  const moved = { 16: contract[1] ?? '' };
+  const trailer = '/Root 16 0 R';
   t.regex(await summary(appendRevision(stamped, moved, { trailer })), /^unchanged/);
   t.regex(await summary(appendRevision(stamped, { ...moved, 1: '<< >>' }, { trailer })), /^changed/);
 });
@@ -250,7 +252,8 @@ test('every byte after a stamp must belong to a revision that builds on it', asy
 
 test('a section may be written both as a table and as a stream, if both say the same', async (t) => {
   const streamed = appendRevision(stamped, { 16: '(new)' }, { format: 'stream' });
-  const [text, previous] = [pdfText(streamed), stamped.lastIndexOf('\nxref') + 1];
+  const text = pdfText(streamed);
+  const previous = stamped.lastIndexOf('\nxref') + 1;
   const offset = text.indexOf('1000 0 obj');
   const entry = (number: number, at: number): string =>
     `${number} 1\n${String(at).padStart(10, '0')} 00000 n \n`;

@@ -29,7 +29,8 @@ function blamed(jumped: 'oscillator' | 'standard', ownPpb: bigint, voterPpb: big
     const voterAhead = seconds * (ownPpb - voterPpb) + (jumped === 'oscillator' ? stepNs : 0n);
     const mono = monoNs(seconds * NS_PER_S);
     const count = { mono, lo: standardAhead, hi: standardAhead, ratePpb: ownPpb, rhoPpb: 15_000n };
-    const [self, voter] = [viewOf('self', ownPpb, 0n), viewOf('osaka', voterPpb, voterAhead)];
+    const self = viewOf('self', ownPpb, 0n);
+    const voter = viewOf('osaka', voterPpb, voterAhead);
     arbiter.onRound({ self, selfVotes: true, voters: [voter], majority: 2 }, count, mono);
     return count;
   };

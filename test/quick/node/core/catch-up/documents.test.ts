@@ -137,7 +137,8 @@ test('a full disk at one site holds up no order, is told, and gets its documents
 
 test('a document is erased even if another one comes back at the same moment', (t) => {
   const world = new World();
-  const [gone, back] = [documentOf('gone', 10), documentOf('back', 10)];
+  const gone = documentOf('gone', 10);
+  const back = documentOf('back', 10);
   const { documents, erased } = world.register;
   world.at('n1').store.put(gone.hash, gone, () => undefined);
   world.name(gone.hash, 1);

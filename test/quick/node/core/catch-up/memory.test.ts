@@ -18,7 +18,8 @@ test('however slow the disk of a node that catches up, at most 16 bundles are be
   const bundles = { sent: 0, stored: 0, mostInMemory: 0 };
   for (const node of cluster.nodes) {
     const { storage, timers, transport } = (node.core as NodeCore).options.environment;
-    const [send, write] = [transport.send.bind(transport), storage.ledger.write.bind(storage.ledger)];
+    const send = transport.send.bind(transport);
+    const write = storage.ledger.write.bind(storage.ledger);
     transport.send = (to, lane, kind, bytes) => {
       const sent = lane === 'bulk' ? decodeSnapshotMessage(bytes)?.kind : undefined;
       if (sent === 'bundles' || sent === 'compressedBundle')

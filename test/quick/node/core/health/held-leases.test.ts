@@ -15,7 +15,8 @@ function oneDevice() {
           deadline: 0n,
           policy: { voidAfter: 0n, lease: 1n },
         } as AuditSummary);
-  const [ledger, publication] = [{ size: 0 }, { publishedSize: 0 }];
+  const ledger = { size: 0 };
+  const publication = { publishedSize: 0 };
   const held = new HeldLeases({
     ledger,
     publication,

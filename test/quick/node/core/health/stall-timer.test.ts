@@ -17,7 +17,8 @@ const stories: readonly (readonly [title: string, seconds: string, isStalled: bo
 for (const [title, seconds, expected] of stories)
   test(`work that ${title} is ${expected ? '' : 'not '}stalled`, (t) => {
     const timer = new StallTimer();
-    let [position, isStalled] = [0, false];
+    let position = 0;
+    let isStalled = false;
     for (const [at, event] of seconds.split('').entries()) {
       if (event === '+') position += 1;
       if (event !== ' ')

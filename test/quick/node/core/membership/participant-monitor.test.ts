@@ -39,7 +39,8 @@ test('a node that lost acknowledged entries is reported for replacement, once by
 test('a node that comes back with an older copy of its directory is told what its log had lost', (t) => {
   const told: string[] = [];
   const watch = new ParticipantMonitor('n1', { notify: ({ message }) => told.push(message) });
-  const [acknowledged, older] = [logIndex(2552), logIndex(2310)];
+  const acknowledged = logIndex(2552);
+  const older = logIndex(2310);
   watch.onEvent({ kind: 'matchRegressed', peer: nodeId('n2'), from: acknowledged, to: older });
   watch.onEvent({ kind: 'tailLost', from: acknowledged, to: older });
   watch.onEvent({ kind: 'tailLost', from: acknowledged, to: acknowledged });

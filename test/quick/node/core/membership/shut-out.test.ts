@@ -5,7 +5,8 @@ import { PeerAdmission } from '#rpc/peers/admission.js';
 
 test('a replaced TLS key of a member of the genesis is no longer admitted', (t) => {
   const admission = new PeerAdmission(['n2']);
-  const [stolen, fresh] = [Uint8Array.of(1), Uint8Array.of(2)];
+  const stolen = Uint8Array.of(1);
+  const fresh = Uint8Array.of(2);
   const member = { node: 'n2', votes: true, address: '', tlsKey: null, incarnation: null };
   const directory = {
     members: [member, { ...member, node: 'n3' }],

@@ -127,7 +127,8 @@ test('a proposal is answered only once', (t) => {
 
 test('the answer to another command with the same nonce does not end a proposal', (t) => {
   const bench = new Bench();
-  const [nonce, said] = [Uint8Array.of(1), Uint8Array.of(0xa5, 7)];
+  const nonce = Uint8Array.of(1);
+  const said = Uint8Array.of(0xa5, 7);
   const seal = (applied: number): Uint8Array =>
     encodeSignedCommand(said, applied, new Uint8Array(64).fill(applied));
   const told: CommandResult['status'][] = [];

@@ -24,7 +24,8 @@ function start() {
   });
   /** @returns the outcome, and after how many whole seconds it came */
   const read = (needsCheckpoint = false): string => {
-    const [since, told] = [mono(), [] as string[]];
+    const since = mono();
+    const told = [] as string[];
     barrier.wait(needsCheckpoint, (outcome: BarrierOutcome) =>
       told.push(`${outcome} ${(mono() - since + S / 100n) / S}`),
     );

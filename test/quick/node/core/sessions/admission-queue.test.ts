@@ -55,7 +55,10 @@ test('a single client is admitted at once', (t) => {
 
 test('when all places are taken, clients wait in order and are admitted as places become free', (t) => {
   const { come, pass } = entrance();
-  const [first, second, third, fourth] = [come(), come(), come(), come()];
+  const first = come();
+  const second = come();
+  const third = come();
+  const fourth = come();
   t.is(third.begunAt, null);
   pass(50);
   second.leave();
@@ -68,7 +71,8 @@ test('when all places are taken, clients wait in order and are admitted as place
 test('a client that waits too long is told when to retry, and one that disconnects delays nobody', (t) => {
   const { arrivals, come, pass } = entrance();
   const [first] = [come(), come()];
-  const [gone, late] = [come(), come()];
+  const gone = come();
+  const late = come();
   gone.leave();
   pass(100);
   first.leave();

@@ -13,7 +13,9 @@ import { Cluster } from '../../../../support/state-machine/cluster.js';
 import { AuditedDevice } from '../../../../support/evidence/audited-device.js';
 
 test('the units of a device include neither the authorities of their chain nor a stolen key', (t) => {
-  const [tsa, first, second] = [new AuditedDevice(), createUnit('First'), createUnit('Second')];
+  const tsa = new AuditedDevice();
+  const first = createUnit('First');
+  const second = createUnit('Second');
   const list = [first.certificate, first.root, second.certificate];
   tsa.units(list);
   const readBody = (_hash: Uint8Array, done: (error: null, body: object) => void): void =>
@@ -34,7 +36,8 @@ test('the units of a device include neither the authorities of their chain nor a
 test('a device hears when its service will end, that the order was cancelled, and that the end has come', (t) => {
   const cluster = new Cluster();
   cluster.configure(['n1', 'n2', 'w1']);
-  const [device, other] = [cluster.device('tsa'), cluster.device('other')];
+  const device = cluster.device('tsa');
+  const other = cluster.device('other');
   const heard: (readonly [bigint | undefined, boolean | undefined])[] = [];
   const reports = new SessionReports(
     { stateMachine: cluster.stateMachine } as unknown as ReportsNode,
@@ -52,7 +55,8 @@ test('a device hears when its service will end, that the order was cancelled, an
   const inDays = (days: bigint): TaiNs => taiNs(cluster.now + days * DAY);
   const terminate = (scope: ServiceScope, from: TaiNs): number =>
     give({ command: 'terminateService', scope, from, reason: 'closed' });
-  const [early, late] = [inDays(100n), inDays(200n)];
+  const early = inDays(100n);
+  const late = inDays(200n);
   const all = { of: 'all', name: '' } as const;
 
   terminate({ of: 'device', name: other }, early);

@@ -43,7 +43,8 @@ linuxTest('a directory that does not exist yet, or that is in memory, is lost wi
 linuxTest('a directory is refused only while the volume on which it was is not mounted', async (t) => {
   const data = directoryFor(t, 'taa-volumes-');
   writeFileSync(layoutOf(data).identity, '');
-  const [directory, other] = [join(data, 'mnt/backup'), join(data, 'other')];
+  const directory = join(data, 'mnt/backup');
+  const other = join(data, 'other');
   await rememberMount(data, directory);
   const volume = mountedAt(t, join(data, 'mnt'));
   t.notThrows(() => requireMounted(data, directory), 'a volume may be added');

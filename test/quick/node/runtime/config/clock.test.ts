@@ -171,7 +171,8 @@ test('an invalid clock configuration is refused with its line and the remedy', (
 test('a frequency standard needs a key and a declared rate, and a node has only one', (t) => {
   const folder = directoryFor(t);
   writeFileSync(join(folder, 'rb.key'), '00'.repeat(16), { mode: 0o600 });
-  const [at, key] = ['address: 192.0.2.50:123', 'key: { id: 1, file: rb.key }'];
+  const at = 'address: 192.0.2.50:123';
+  const key = 'key: { id: 1, file: rb.key }';
   const withSources = (...sources: readonly string[]): ClockConfig => {
     const more = sources.map((source, i) => `, { name: s${i}, ${source} }`).join('');
     return clockOf(

@@ -160,7 +160,8 @@ test('the successor of a leader goes on from what is on record', async (t) => {
   const { record, sent, notices, open, pass } = cluster(['a'], () => delivered);
   notices.push(1, 2, 3);
   let leader = 'first';
-  const [first, second] = [open(() => leader === 'first'), open(() => leader === 'second')];
+  const first = open(() => leader === 'first');
+  const second = open(() => leader === 'second');
   await pass(first, 20_000);
   leader = 'second';
   await pass(second, 60_000);

@@ -145,7 +145,8 @@ test('HTTPS_PROXY carries the request, with its account, and the subscriber sees
 
 test('NO_PROXY makes the request go directly', async (t) => {
   const ca = privateCa(directoryFor(t));
-  const [{ origin }, proxy] = [await httpServer(t, asNamed, ca.issue()), await proxyServer(t)];
+  const { origin } = await httpServer(t, asNamed, ca.issue());
+  const proxy = await proxyServer(t);
   t.like(await send(`${origin}/200`, ca.file, { HTTPS_PROXY: proxy.origin, NO_PROXY: '127.0.0.1' }), {
     kind: 'delivered',
   });

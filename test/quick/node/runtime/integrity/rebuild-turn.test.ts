@@ -3,7 +3,8 @@ import { RebuildTurn } from '#node/runtime/integrity/rebuild-turn.js';
 import { Prng } from '../../../../support/simulation/prng.js';
 
 function clusterOf(names: readonly string[], latency: () => Promise<void> = () => Promise.resolve()) {
-  const [waiting, impaired] = [new Set<string>(), new Set<string>()];
+  const waiting = new Set<string>();
+  const impaired = new Set<string>();
   const turns = new Map<string, RebuildTurn>();
   for (const node of names)
     turns.set(

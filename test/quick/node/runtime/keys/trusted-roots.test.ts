@@ -8,7 +8,8 @@ import type { NodeCore } from '#node/core/node.js';
 const rootUntil = (notAfter: number): Uint8Array =>
   createUnit('Root', { notBefore: 1_600_000_000, notAfter }).root;
 const now = Math.floor(Date.now() / 1000);
-const [first, second] = [rootUntil(now + 10 ** 8), rootUntil(now + 10 ** 8)];
+const first = rootUntil(now + 10 ** 8);
+const second = rootUntil(now + 10 ** 8);
 
 function notesOf(
   trustAnchors: readonly Uint8Array[],

@@ -14,7 +14,8 @@ const SESSION = [{ type: 'sessionOpened' }, { type: 'sessionClosed' }];
 
 function watch(t: ExecutionContext) {
   const cluster = new Cluster();
-  const [device, sound] = [cluster.device('noisy'), cluster.device('sound')];
+  const device = cluster.device('noisy');
+  const sound = cluster.device('sound');
   const leaves: Uint8Array[] = [];
   const journal: string[] = [];
   const impairments: string[] = [];

@@ -91,7 +91,8 @@ test('a link that fails in one direction is found by asking the leader for the e
 });
 
 test('a healthy follower probes every third second, and reports a failure as soon as if it probed every second', (t) => {
-  let [now, probes] = [0, 0];
+  let now = 0;
+  let probes = 0;
   let answer: ReadResult = { status: 'ready', index: logIndex(7) };
   const raft = {
     status: () => ({ leader: nodeId('tokyo') }),

@@ -30,7 +30,9 @@ async function reporting(
   answers: readonly CommandResult[],
   state: 'made' | 'confirmedMeanwhile' | 'notMade' = 'made',
 ) {
-  const [proposed, logged, clock] = [[] as number[], [] as LogEvent[], { ms: 0 }];
+  const proposed = [] as number[];
+  const logged = [] as LogEvent[];
+  const clock = { ms: 0 };
   const report = {
     ...{ subscriber: 's-1', month, number: 1, size: 1, leaf: 1, node: 'n1', recorded: now },
     ...{ hash: hashOfDerived('NO_TIME'), confirmed: null as number | null, disputed: null },

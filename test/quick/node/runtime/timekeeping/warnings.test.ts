@@ -55,7 +55,8 @@ test('a node warns when a restart would leave it waiting for its query budget', 
 
 test('waiting for the polling budget is logged once, and a refused source is a warning until it is used again', async (t) => {
   const journal: string[] = [];
-  let [state, wait]: [ClockState, bigint] = ['acquiring', 564n * NS_PER_S];
+  let state: ClockState = 'acquiring';
+  let wait: bigint = 564n * NS_PER_S;
   const sources = [{ name: 'nict', role: 'reference', questionsLeft: 0, refusals: [], lastMono: 0n }];
   const quiet = { sources, contradictingMonitors: [], waitsFor: null, referenceJumpNs: null, standard: null };
   const clock = {

@@ -130,7 +130,8 @@ for (const [how, harm] of harms)
   });
 
 test('many files reach a query as a few groups, also after one of them was rebuilt', (t) => {
-  const [directory, length] = [join(temporaryDirectory(), 'history'), 4];
+  const directory = join(temporaryDirectory(), 'history');
+  const length = 4;
   const history = new History(directory, length);
   const catchUp = (): void => {
     while (history.wanted + length <= leaves.length)

@@ -10,7 +10,8 @@ import { asked } from '../../../../support/node/store/harness.js';
 const sizes = Array.from({ length: 600 }, (_, n) => 10 * (n + 1));
 
 async function ledgerWithCheckpoints() {
-  const [tree, index] = [await openKeyValueStore(memoryEngine()), await openKeyValueStore(memoryEngine())];
+  const tree = await openKeyValueStore(memoryEngine());
+  const index = await openKeyValueStore(memoryEngine());
   const ledger = await openLedgerStore({ tree, index }, UNGUARDED);
   const add = (all: readonly number[]) =>
     write(ledger, {

@@ -18,7 +18,9 @@ test('after redundant checkpoints are removed, each record is still proven by th
     const spare = new RedundantCheckpoints();
     const all: { size: number; members: number; at: number }[] = [];
     const gone = new Set<number>();
-    let [size, at, members] = [0, random.below(100_000), 0];
+    let size = 0;
+    let at = random.below(100_000);
+    let members = 0;
     for (let step = 0; step < 60; step++) {
       at += random.below(random.pick([50, 3_000, 30_000]));
       if (random.below(15) === 0) members += 1;

@@ -34,7 +34,8 @@ type Values = readonly Uint8Array[];
 
 const FIRST = 1_800_000_000;
 const validity = { notBefore: FIRST - 1_000, notAfter: 2_100_000_000 };
-const [trusted, stranger] = [createUnit('TSA', validity), createUnit('TSA', validity)];
+const trusted = createUnit('TSA', validity);
+const stranger = createUnit('TSA', validity);
 const trust = { roots: [trusted.root], now: FIRST + 100 };
 const DATA = bytesOf('evidence');
 

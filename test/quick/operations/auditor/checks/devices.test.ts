@@ -120,7 +120,8 @@ test('a fault that its device did not report like this is found', (t) => {
     until: at,
     offset: 7n,
   });
-  const [signature, none] = [key.signNow(statement), new Uint8Array(0)];
+  const signature = key.signNow(statement);
+  const none = new Uint8Array(0);
   t.true(
     cluster.propose('n1', { kind: 'deviceReport', device, statement, signature, salt: none, body: none })
       .accepted,

@@ -215,7 +215,8 @@ for (const [what, forge] of forgeries)
       bytes: new Uint8Array(0),
     };
     const lists = forge(decodeDoubtLists(honest));
-    const [bytes, { root, size }] = [encodeDoubtLists(lists), new DoubtTree(lists)];
+    const bytes = encodeDoubtLists(lists);
+    const { root, size } = new DoubtTree(lists);
     const hash = sha256(concat([salt, bytes]));
     const forged = (fields: Readonly<Record<string, CborInput>>) => [
       ...leaves.slice(0, -1),

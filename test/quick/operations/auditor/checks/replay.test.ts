@@ -19,7 +19,8 @@ function trimmed(): ReplayOptions & { readonly kept: RecordedState } {
     return edge;
   };
   const { index, stateMachine } = cluster;
-  const [state, size] = [stateMachine.snapshot(), cluster.leaves.length];
+  const state = stateMachine.snapshot();
+  const size = cluster.leaves.length;
   cluster.propose('n1', { kind: 'stateDigest' });
   const kept = {
     index,

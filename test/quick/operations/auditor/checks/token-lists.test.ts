@@ -27,7 +27,8 @@ function faultWith(type = '', field = '', value?: CborValue): string {
   const forged = records.findLast((record) => record.get('type') === type);
   if (value === undefined) forged?.delete(field);
   else forged?.set(field, value);
-  const [histories, judgements] = [new DeviceHistoriesInLog(cluster.genesis), new JudgementsInLog()];
+  const histories = new DeviceHistoriesInLog(cluster.genesis);
+  const judgements = new JudgementsInLog();
   const faults = records.map((record, leaf) => {
     const kind = record.get('type') as string;
     return (

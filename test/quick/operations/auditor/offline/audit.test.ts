@@ -45,7 +45,8 @@ test('a copy that this account may not read is reported as unreadable, with the 
 });
 
 test('an interrupted verification removes the copies that LevelDB makes for itself', async (t) => {
-  const [path, scratch] = [temporaryDirectory(), temporaryDirectory()];
+  const path = temporaryDirectory();
+  const scratch = temporaryDirectory();
   await (await openNode(path, 'leveldb')).close();
   // The joined program, which taactl starts, has to find the storage engine from its own folder.
   const program = join(import.meta.dirname, '../../../../../cmd/verifier-joined/audit-process.js');

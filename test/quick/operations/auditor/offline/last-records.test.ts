@@ -22,7 +22,9 @@ const empty: LedgerReader = {
 function killed() {
   const { genesis, cluster } = keyedCluster();
   cluster.configure(['n1', 'n2', 'n3']);
-  const [state, appliedIndex, size] = [cluster.stateMachine.snapshot(), cluster.index, cluster.leaves.length];
+  const state = cluster.stateMachine.snapshot();
+  const appliedIndex = cluster.index;
+  const size = cluster.leaves.length;
   for (let i = 0; i < 5; i++)
     cluster.propose('n1', { kind: 'clockAnomaly', code: 'c', source: '', detail: '' });
   cluster.propose('n1', { kind: 'forkEvidence', detail: 'n2', evidence: Uint8Array.of(7) });

@@ -12,7 +12,7 @@ function settled<T>(devices: readonly string[], ask: (past: PastRecords) => T) {
     leaf: encode({ v: 1, type: 'measurement', time: 1_800_000_000_000_000_000n, device }),
   }));
   const past = new PastRecords();
-  for (let [questions, read] = [0, 0]; ;) {
+  for (let questions = 0, read = 0; ;) {
     const answer = ask(past);
     if (past.unanswered.length === 0) return { answer, questions, read };
     for (const question of past.unanswered) {

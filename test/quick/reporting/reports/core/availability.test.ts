@@ -29,11 +29,15 @@ const auditAt = (at: number, sequence: number, verdict: AuditRow['verdict'] = 'p
 });
 
 test('a device is unserved in exactly the seconds in which its interlock would be closed', (t) => {
-  const [begin, end] = [1_000, 4_000];
+  const begin = 1_000;
+  const end = 4_000;
   for (let seed = 1; seed <= runs(300); seed++) {
     const random = new Random(seed);
-    const [rows, stops, closed]: [AuditRow[], Stop[], number[]] = [[], [], []];
-    let [leaseEnd, passedAt] = [0, -9];
+    const rows: AuditRow[] = [];
+    const stops: Stop[] = [];
+    const closed: number[] = [];
+    let leaseEnd = 0;
+    let passedAt = -9;
     for (let now = 0; now < end; now++) {
       const stop = stops.find(({ to }) => to === null);
       if (passedAt === now - 1) leaseEnd = passedAt + 180;
@@ -88,7 +92,8 @@ test('the search for silences finds each one of more than five minutes, and read
         (times.at(-1) ?? 0) +
           (random.below(1_000) === 0 ? 299 + random.below(4) * random.below(300) : random.below(3)),
       );
-    const [from, to] = [1 + random.below(3_000), (times.at(-1) ?? 0) - random.below(3_000)];
+    const from = 1 + random.below(3_000);
+    const to = (times.at(-1) ?? 0) - random.below(3_000);
     const expected = times.flatMap((time, i) => {
       const before = times[i - 1] ?? time;
       return time - before > 300 && time > from && before < to

@@ -27,7 +27,8 @@ test('spans can be added in any order, and subtracted from others', (t) => {
     return spans;
   };
   for (let round = 0; round < 60; round++) {
-    const [all, others] = [some(), some()];
+    const all = some();
+    const others = some();
     const left = new Set([...membersOf(all)].filter((at) => !membersOf(others).has(at)));
     t.deepEqual(membersOf(subtractSpans(all, others)), left);
   }

@@ -116,7 +116,8 @@ test.serial('a backup waits until the node has stored the checkpoint that it cal
   const stage = await backedUp(t);
   stage.register('before');
   await stage.commit(false);
-  const [size, checkpoint] = [stage.ledger.size, stage.checkpoint()];
+  const size = stage.ledger.size;
+  const checkpoint = stage.checkpoint();
   const running = stage.backUp({ askCurrentSize: () => Promise.resolve(size) });
   const copy = join(stage.data, 'backup/ledger/tree');
   while (!existsSync(copy)) await nextTurn();

@@ -38,7 +38,8 @@ test.serial('a power cut in a later run leaves the old backup or the new one', a
   await stage.backUp();
   erased.erase();
   const size = await grow(stage, 'second');
-  const [disk, copy] = [watch(t, stage.to), stage.at('after-the-cut')];
+  const disk = watch(t, stage.to);
+  const copy = stage.at('after-the-cut');
   const sizes = new Set<number>();
   for (const state of await disk.statesDuring(() => stage.backUp())) {
     writeFolder(copy, state);
@@ -107,8 +108,10 @@ const onDisk = 'disks' in opened ? test.serial : needs('loop devices', test.seri
 
 onDisk('a backup on ext4 survives a power cut in a run, and one right after a run', async (t) => {
   if (!('disks' in opened)) return;
-  const [{ disks }, stage] = [opened, await backupStage(t)];
-  const [volume, to] = [stage.at('volume'), stage.at('volume/backup')];
+  const { disks } = opened;
+  const stage = await backupStage(t);
+  const volume = stage.at('volume');
+  const to = stage.at('volume/backup');
   const cycle = (): void => {
     disks.unmount('backup');
     disks.mount('backup', volume);

@@ -18,7 +18,8 @@ test.serial(
     stage.digest();
     await stage.commit();
     await stage.backUp();
-    const [second, inBackup] = [stage.at('second'), (name: string) => join(stage.to, name)];
+    const second = stage.at('second');
+    const inBackup = (name: string) => join(stage.to, name);
     cpSync(stage.to, second, { recursive: true });
     flipBit(inBackup('tile/entries/007'), 40);
     rmSync(inBackup('tile/0/019'));

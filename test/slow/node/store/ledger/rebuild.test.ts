@@ -93,10 +93,8 @@ for (const engine of diskEngines) {
 }
 
 test.serial('a database of another node is refused, and not copied into a new ledger', async (t) => {
-  const [{ layout, tree, start, failures }, other] = [
-    await stoppedNode(t, 'leveldb'),
-    await stoppedNode(t, 'leveldb'),
-  ];
+  const { layout, tree, start, failures } = await stoppedNode(t, 'leveldb');
+  const other = await stoppedNode(t, 'leveldb');
   rmSync(tree, { recursive: true });
   cpSync(other.tree, tree, { recursive: true });
   await t.throwsAsync(start(), { code: 'LEDGER_VALUE_DAMAGED' });

@@ -94,7 +94,9 @@ withPeers(
   `BouncyCastle accepts our record of a file, and of a bracket with its token, after each renewal${missing}`,
   async (t) => {
     t.timeout(240_000);
-    const [alone, bracket, token] = [written('alone'), written('ours.bracket'), written('ours.tst')];
+    const alone = written('alone');
+    const bracket = written('ours.bracket');
+    const token = written('ours.tst');
     for (const hash of renewals) {
       t.like(await renew(alone, '--hash', hash), { code: 0, err: '' });
       t.like(await renew(bracket, '--token', token, '--hash', hash), { code: 0, err: '' });
@@ -133,7 +135,9 @@ withPeers(
 
 withPeers(`we accept and renew the records of BouncyCastle, and it renews ours${missing}`, async (t) => {
   t.timeout(240_000);
-  const [bracket, token, shared] = [written('theirs.bracket'), written('theirs.tst'), written('shared')];
+  const bracket = written('theirs.bracket');
+  const token = written('theirs.tst');
+  const shared = written('shared');
   const others = ['a', 'b', 'c', 'd'].map((name) => written(name));
   const cases = [
     { start: ['make', bracket, token], files: [bracket, token], flags: [bracket, '--token', token] },

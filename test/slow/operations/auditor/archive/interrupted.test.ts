@@ -53,7 +53,8 @@ withVolume(
   async (t) => {
     t.timeout(240_000);
     const source = await largeLog().exported(t);
-    const [path, ballast] = [join(volume, 'archive'), join(volume, 'ballast')];
+    const path = join(volume, 'archive');
+    const ballast = join(volume, 'ballast');
     copyFileSync(genesisBeside(source), genesisBeside(path));
     const args = ['archive', 'export', path, '--data-dir', source];
     for (const free of [0, 100_000, 1_000_000]) {
@@ -78,11 +79,9 @@ withVolume(
   async (t) => {
     t.timeout(240_000);
     const log = new ArchivedLog().audit(1);
-    const [path, ballast, roots] = [
-      join(volume, 'renewed'),
-      join(volume, 'ballast'),
-      join(directory, 'roots.pem'),
-    ];
+    const path = join(volume, 'renewed');
+    const ballast = join(volume, 'ballast');
+    const roots = join(directory, 'roots.pem');
     const service = await startTimeStampServer();
     t.teardown(() => service.close());
     writeFileSync(roots, encodePem('CERTIFICATE', service.unit.root));
@@ -111,7 +110,8 @@ const withFuse =
 (withFuse ? test.serial : test.serial.skip)(
   `an export onto a FUSE volume finishes${withFuse ? '' : ' (no FUSE; Debian: apt install bindfs)'}`,
   async (t) => {
-    const [below, mount] = [join(directory, 'below'), join(directory, 'fuse')];
+    const below = join(directory, 'below');
+    const mount = join(directory, 'fuse');
     for (const path of [below, mount]) mkdirSync(path);
     t.is(spawnSync('bindfs', [below, mount]).status, 0);
     t.teardown(() => void spawnSync('umount', ['-l', mount]));

@@ -50,10 +50,8 @@ import { close } from '../../../../support/evidence/closing.js';
 const GOPATH = '/usr/share/gocode';
 const hasGo =
   spawnSync('go', ['version']).status === 0 && existsSync(`${GOPATH}/src/golang.org/x/mod/sumdb/tlog`);
-const [withPython, withGo] = [
-  hasPython ? test.serial : needs('python3', test.serial.skip),
-  hasGo ? test.serial : needs('Go', test.serial.skip),
-];
+const withPython = hasPython ? test.serial : needs('python3', test.serial.skip);
+const withGo = hasGo ? test.serial : needs('Go', test.serial.skip);
 const withoutGo = hasGo ? '' : ' (Debian: apt install golang-go golang-golang-x-mod-dev)';
 
 const second = new SecondVerifier();
@@ -160,7 +158,8 @@ withPython(`both verifiers name the same earliest and late anchors${withoutPytho
   t.timeout(240_000);
   const path = await (await eventfulLog()).exported(t);
   const roots = rootsBeside(path);
-  const [ours, theirs] = [await verified(path, ...roots), await python(path, ...roots)];
+  const ours = await verified(path, ...roots);
+  const theirs = await python(path, ...roots);
   t.like(ours, { code: 0, records: { certificates: '5' } });
   t.like(theirs, { code: 0, certificates: 5 });
   const coverageIn = (found: Verified) =>
@@ -330,7 +329,8 @@ withPython(`both verifiers refuse forged records under a valid checkpoint${witho
   t.timeout(240_000);
   const log = await eventfulLog();
   const { leaves } = log.tsa.cluster;
-  const [sound, records] = [[...leaves], leaves.map((leaf) => decode(leaf) as CborMap)];
+  const sound = [...leaves];
+  const records = leaves.map((leaf) => decode(leaf) as CborMap);
   const leafOf = (type: string, nth: number): number =>
     records.flatMap((record, at) => (record.get('type') === type ? [at] : [])).at(nth) ?? -1;
   const path = await log.exported(t);
@@ -343,7 +343,8 @@ withPython(`both verifiers refuse forged records under a valid checkpoint${witho
     return path;
   };
   for (const [type, nth, field, change, says] of forgeries) {
-    const [at, what] = [leafOf(type, nth), `${field} of ${type} ${nth}`];
+    const at = leafOf(type, nth);
+    const what = `${field} of ${type} ${nth}`;
     const found = await python(await forge(at, field, change));
     t.like(found, { code: 4, findings: [{ where: `leaf ${at}` }] }, what);
     t.regex(found.findings[0]?.detail ?? '', says, what);
@@ -396,7 +397,8 @@ withPython(`the Python verifier reads the tokens of every accepted algorithm${wi
   const ec = (namedCurve: string) => generateKeyPairSync('ec', { namedCurve }).privateKey;
   const isSigned = async (token: Uint8Array, key: KeyObject): Promise<boolean> =>
     (await second.run('check_token', hexOf(token), hexOf(spkiOf(key)))).code === 0;
-  const [usual, weak] = [rsa(2048), rsa(1024)];
+  const usual = rsa(2048);
+  const weak = rsa(1024);
   const cases: readonly (readonly [KeyObject, TokenOptions])[] = [
     [usual, { hash: 'sha512' }],
     [usual, { pssSaltBytes: 20 }],
@@ -479,7 +481,8 @@ withPython(
       t.deepEqual([code, findings], [0, []]);
 
     const { leaves } = cluster;
-    const [sound, records] = [[...leaves], leaves.map((leaf) => decode(leaf) as CborMap)];
+    const sound = [...leaves];
+    const records = leaves.map((leaf) => decode(leaf) as CborMap);
     for (const [type, field, change] of [
       ['tokenList', 'since', plus(-1n)],
       ['tokenList', 'until', plus(1n)],

@@ -19,7 +19,8 @@ export function privateCa(directory: string) {
   const notBefore = now - 10 * DAY_S;
   const signer = softwareSigner(generateKey('ecdsa-p256'));
   const root = createRoot({ commonName: 'Private CA', notBefore, notAfter: now + 10 * DAY_S }, signer);
-  const [file, derFile] = [join(directory, 'ca.crt'), join(directory, 'ca.cer')];
+  const file = join(directory, 'ca.crt');
+  const derFile = join(directory, 'ca.cer');
   writeFileSync(file, encodePem('CERTIFICATE', root));
   writeFileSync(derFile, root);
   const issue = ({

@@ -96,7 +96,8 @@ export class SmtpServer {
 
   #listen(session: Session): void {
     const { socket } = session;
-    let [rest, done] = ['', Promise.resolve()];
+    let rest = '';
+    let done = Promise.resolve();
     socket.on('error', () => socket.destroy());
     socket.on('data', (data: Buffer) => {
       const lines = (rest + data.toString('latin1')).split('\r\n');
