@@ -44,14 +44,21 @@ export async function month(args: readonly string[]): Promise<void> {
     const ledger = bytesIn(join(data, 'ledger'));
     const history = bytesIn(historyDirectoryOf(data));
     print({
-      ...{ bench: 'month', records: size, devices: records.devices.length },
-      ...{ ledgerMiB: rounded(ledger / MIB), historyMiB: rounded(history / MIB) },
+      bench: 'month',
+      records: size,
+      devices: records.devices.length,
+      ledgerMiB: rounded(ledger / MIB),
+      historyMiB: rounded(history / MIB),
       historyPercent: rounded((100 * history) / ledger),
       indexSeconds: await rebuildIndex(data),
     });
     const result = await inLeader(directory, {
-      ...{ directory: data, device: records.devices[0] as string, subscriber: SUBSCRIBER },
-      ...{ month: parseMonth(MONTH) as number, from: String(period.from), to: String(period.to) },
+      directory: data,
+      device: records.devices[0] as string,
+      subscriber: SUBSCRIBER,
+      month: parseMonth(MONTH) as number,
+      from: String(period.from),
+      to: String(period.to),
       facts: records.facts,
     });
     if (result.rows !== records.audits || result.certified !== records.audits)

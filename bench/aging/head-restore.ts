@@ -76,7 +76,11 @@ export async function headRestore(args: readonly string[]): Promise<void> {
       const of = (figure: keyof (typeof runs)[number], all = runs): number =>
         median(all.map((run) => run[figure]));
       print({
-        ...{ bench: 'head-restore', audits, wholeMB, fetchedMB: of('fetchedMB'), seconds: of('seconds') },
+        bench: 'head-restore',
+        audits,
+        wholeMB,
+        fetchedMB: of('fetchedMB'),
+        seconds: of('seconds'),
         shareOfWhole: rounded(of('fetchedMB') / wholeMB),
         bytesRatio: rounded(of('fetchedMB') / of('fetchedMB', shortest?.runs)),
         timeRatio: rounded(of('seconds') / of('seconds', shortest?.runs)),

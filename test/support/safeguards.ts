@@ -74,10 +74,15 @@ export async function checkSafeguard(
 const OK = 'LINK_CHECK_OK';
 const nothing = { count: 0, newest: [] };
 const quietLog: StaffOverviewFacts = {
-  ...{ limits: null, waitingOrders: 0, expiries: [], interruptions: [], incidents: nothing },
+  limits: null,
+  waitingOrders: 0,
+  expiries: [],
+  interruptions: [],
+  incidents: nothing,
   doubts: { ...nothing, isLasting: false, known: 'all' },
   proposedDoubts: { ...nothing, incidents: [] },
-  ...{ restatedWarnings: [], disruptions: [] },
+  restatedWarnings: [],
+  disruptions: [],
 };
 
 /** Two nodes that are sound but for what the second one has found, and what people see of them. */
@@ -86,12 +91,15 @@ async function observer(t: ExecutionContext) {
   const model = first.backend.admin.status();
   const modelClock = first.backend.admin.clock();
   const soundStatus = (node: string, peer: string): StatusMessage => ({
-    ...{ ...model, node, supportsVersion: SUPPORTED_VERSION },
+    ...model,
+    node,
+    supportsVersion: SUPPORTED_VERSION,
     role: node === 'n1' ? 'RAFT_ROLE_LEADER' : 'RAFT_ROLE_FOLLOWER',
     nodes: ['n1', 'n2'].flatMap((name) => model.nodes.map((member) => ({ ...member, node: name }))),
     links: [{ peer, connection: OK, largeMessages: OK, clockDatagrams: OK, problem: '' }],
     backups: [{ kind: 'local', ageSeconds: '7200', failed: false }],
-    ...{ diskFreeBytes: String(2 ** 36), diskSizeBytes: String(2 ** 37) },
+    diskFreeBytes: String(2 ** 36),
+    diskSizeBytes: String(2 ** 37),
   });
   first.backend.admin.status = () => soundStatus('n1', 'n2');
   first.backend.admin.clock = second.backend.admin.clock = () => modelClock;
@@ -117,7 +125,9 @@ async function observer(t: ExecutionContext) {
     const quiet = { backups: [], oldestWaitingNoticeNs: 0n };
     const metrics = new Metrics().render({ ...snapshot, ...quiet, alarmAges, findings, ...computed.metrics });
     return {
-      ...{ doctorExit: doctor.code, doctor: doctor.out, status: status.out },
+      doctorExit: doctor.code,
+      doctor: doctor.out,
+      status: status.out,
       console: concerns
         .flatMap((each) => (each.kind === 'finding' ? each.details.map(({ says }) => says) : each.kind))
         .join('\n'),

@@ -78,7 +78,9 @@ test('a TSA moves to a second TAA, the first TAA closes, and ten years later eve
   await awaitRecord(first, 'before');
 
   const second = await ProductionCluster.start(t, undefined, {
-    ...{ name: 'taa2.example.jp', rootYears: 30, records: true },
+    name: 'taa2.example.jp',
+    rootYears: 30,
+    records: true,
     sharing: { cluster: first, url: inner.url },
   });
   const endsAt = new Date((first.now + DAY_S + 3_600) * 1000).toISOString();

@@ -93,7 +93,11 @@ export function assess(
   ];
   const { interlocked, byToken } = tallyOf(devices);
   return {
-    ...{ leader, members, links, concerns, notes: groups('note') },
+    leader,
+    members,
+    links,
+    concerns,
+    notes: groups('note'),
     now: now === 0n ? null : label(now),
     laboratory: best.laboratory,
     verdict: summary === null ? ownVerdictOf(concerns, own?.onlyDoubts) : verdictOf(summary, concerns),
@@ -147,7 +151,9 @@ const summaryOf = (
   summarise({
     statuses: [...seen.map(({ node, status }) => ({ node, value: status })), ...silent],
     clocks: seen.map(({ node, clock }) => ({ node, value: clock })),
-    ...{ devices, expiry: staff.expiries, interruptions: staff.interruptions },
+    devices,
+    expiry: staff.expiries,
+    interruptions: staff.interruptions,
   });
 
 const distinct = (texts: readonly string[]): readonly string[] => [...new Set(texts)];
@@ -157,7 +163,10 @@ const grouped = (causes: readonly Cause[]): readonly FindingGroup[] =>
     const [{ state, title, remedy, declared }] = group;
     const told = group.filter(({ detail }) => detail !== '');
     return {
-      ...{ state, title, remedy, isOfClocks: declared.area === 'clocks' },
+      state,
+      title,
+      remedy,
+      isOfClocks: declared.area === 'clocks',
       codes: distinct(group.map(({ code }) => code)),
       names: distinct(group.flatMap(({ names }) => names)),
       consequences: groupsOf(

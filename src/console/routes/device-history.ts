@@ -112,7 +112,9 @@ function auditOf(row: PastAuditMessage, doubts: readonly Doubt[]): Omit<Audit, '
     ja: translate(reportMessagesIn('ja').reasons, code),
   };
   return {
-    ...{ sequence, leaf, node },
+    sequence,
+    leaf,
+    node,
     label: label(instantOf(row)),
     moment: label((row.end?.recorded ?? row.recorded) + NS_PER_MS),
     result: resultOf(row),

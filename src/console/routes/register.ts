@@ -73,7 +73,12 @@ async function fetchOpenEntries(
     const { en, ja } = entryKinds[entry.kind];
     return [
       {
-        ...{ number, title, changed, standing: status, kind: { en, ja }, lacks: unmetDemandsOf(entry) },
+        number,
+        title,
+        changed,
+        standing: status,
+        kind: { en, ja },
+        lacks: unmetDemandsOf(entry),
         incident: incidents.get(number) ?? null,
         responsible: responsible === UNREGISTERED_PERSON ? people : (responsible ?? ''),
         next: days.length === 0 ? null : dayText(Math.min(...days)),

@@ -96,7 +96,13 @@ function followUpTasks({ reports, members, now }: ReportSituation): readonly Rep
       const site = members.find(({ id }) => id === node)?.site ?? '';
       const nodes = confirmersOf(members, { id: node, site });
       const confirm: ReportTask = {
-        ...{ kind: 'confirm', subscriber, month, number, size, since: recorded, nodes },
+        kind: 'confirm',
+        subscriber,
+        month,
+        number,
+        size,
+        since: recorded,
+        nodes,
       };
       const again =
         disputed === null ? [] : [{ ...next, since: taiNs(disputed + DISPUTE_DELAY), nodes: others }];

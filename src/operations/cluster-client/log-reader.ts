@@ -181,7 +181,15 @@ export class LogReader {
   }: RecordSearch): Promise<{ readonly entries: readonly IndexedLeaf[]; readonly next: number | null }> {
     const { type = '', node = '', device = '', person = '', types = [] } = filter;
     const request = {
-      ...{ type, node, device, person, types: [...types], start, end, newest, proofSize },
+      type,
+      node,
+      device,
+      person,
+      types: [...types],
+      start,
+      end,
+      newest,
+      proofSize,
       count: Math.min(LEAVES_PER_CALL, limit),
       partial: true,
       ...(tokens && {
@@ -212,7 +220,12 @@ export class LogReader {
   ): Promise<readonly (readonly IndexedLeaf[])[]> {
     const request = {
       // An older node ignores the tokens, and sends only the device's first list.
-      ...{ type: 'tokenList', device, end, count: 1, partial: true, withProofs: true },
+      type: 'tokenList',
+      device,
+      end,
+      count: 1,
+      partial: true,
+      withProofs: true,
       tokens: tokens
         .slice(0, TOKENS_PER_CALL)
         .map(({ from, to, hash }) => ({ fromTaiNs: String(from), toTaiNs: String(to), hash })),

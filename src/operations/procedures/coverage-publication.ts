@@ -80,7 +80,10 @@ export async function coverageSourceOf(
 ): Promise<CoverageSource> {
   const log = new LogReader(connection);
   return {
-    ...{ connection, log, genesis, genesisFile },
+    connection,
+    log,
+    genesis,
+    genesisFile,
     closed: await fetchClosing(connection),
     choices: await coverageChoices(log),
     assemble: await evidenceAssembler(log, (device) => fetchDoubtsFile(connection, device)),
@@ -129,7 +132,11 @@ export async function publishDevice(
   const last = statements.at(-1);
   const nextDay = Math.max(dayOf(choices.get(device)?.time ?? 0n), last === undefined ? 0 : last.day + 1);
   return {
-    ...{ device, name, page, evidence, days: statements.length },
+    device,
+    name,
+    page,
+    evidence,
+    days: statements.length,
     ...lists,
     lastDay: last === undefined ? null : formatDay(last.day),
     isLastDayEmpty: closed === null && !client.retired && last?.units.length === 0,

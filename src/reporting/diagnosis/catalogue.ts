@@ -13,8 +13,16 @@ import { tsas } from './areas/tsas.js';
 import type { Declaration } from './declaration.js';
 
 export const catalogue = {
-  ...{ ...tsas, ...cluster, ...links, ...clocks, ...signers },
-  ...{ ...disks, ...backups, ...versions, ...expiry, ...service },
+  ...tsas,
+  ...cluster,
+  ...links,
+  ...clocks,
+  ...signers,
+  ...disks,
+  ...backups,
+  ...versions,
+  ...expiry,
+  ...service,
 };
 export type FindingName = keyof typeof catalogue;
 

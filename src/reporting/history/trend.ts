@@ -103,7 +103,9 @@ const sumsOf = (segment: Segment, node: string, { period, step }: TrendQuery): r
     .clocks(step % DAY === 0n && period.from % DAY === 0n ? 'day' : 'minutes')
     .filter((sum) => sum.node === node && period.from <= sum.from && sum.from <= period.to)
     .map(({ from, count, lowest, highest, bound, exceeded }) => ({
-      ...{ from, count, bound },
+      from,
+      count,
+      bound,
       range: { lowest, highest },
       faults: exceeded,
       undecided: 0,

@@ -201,7 +201,9 @@ const waitingToProto = ({
   signer,
   signatures,
 }: WaitingView): WaitingOrder => ({
-  ...{ command, signer, signatures },
+  command,
+  signer,
+  signatures,
   leafIndex: leaf,
   approvedBy: [...approvedBy],
   untilTaiNs: until.toString(),

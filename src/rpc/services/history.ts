@@ -181,7 +181,10 @@ async function findListsOfTokens(
     .sort((a, b) => a.index - b.index);
   return {
     entries: request.withProofs ? await withProofs(log, entries, request.end) : entries,
-    ...{ next: 0, size, timeIndexPlusOne: 0, tokenMatches },
+    next: 0,
+    size,
+    timeIndexPlusOne: 0,
+    tokenMatches,
   };
 }
 

@@ -26,17 +26,23 @@ export const ownTokenListHandlers = (
       // The TSA gives a token up on this answer. A node that lags must not give one, and the index refuses while old records are missing.
       await backend.log.current();
       const search = {
-        ...{ type: 'tokenList', types: [], device, node: '', person: '', fromTaiNs: '0' },
-        ...{ tokensFromTaiNs: fromTaiNs, tokensToTaiNs: toTaiNs, tokenHash: Buffer.alloc(0), tokens: [] },
-        ...{
-          start,
-          end: '0',
-          count: LISTS_PER_PAGE,
-          newest: false,
-          partial: true,
-          withProofs: false,
-          proofSize,
-        },
+        type: 'tokenList',
+        types: [],
+        device,
+        node: '',
+        person: '',
+        fromTaiNs: '0',
+        tokensFromTaiNs: fromTaiNs,
+        tokensToTaiNs: toTaiNs,
+        tokenHash: Buffer.alloc(0),
+        tokens: [],
+        start,
+        end: '0',
+        count: LISTS_PER_PAGE,
+        newest: false,
+        partial: true,
+        withProofs: false,
+        proofSize,
       };
       const { entries, next } = await queue.run(caller.identity, signal, () =>
         handleFindEntries(backend, search, signal),

@@ -29,7 +29,9 @@ export function addReflection(server: Server, services: readonly ServiceName[]):
   for (const path of PATHS) {
     const version = (): Version => (loaded ??= versions(services)).get(path) as Version;
     const method: Version['method'] = {
-      ...{ path, requestStream: true, responseStream: true },
+      path,
+      requestStream: true,
+      responseStream: true,
       requestSerialize: (message) => version().method.requestSerialize(message),
       requestDeserialize: (bytes) => version().method.requestDeserialize(bytes),
       responseSerialize: (message) => version().method.responseSerialize(message),

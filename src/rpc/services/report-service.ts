@@ -26,8 +26,13 @@ export function reportHandlers(
       return {
         subscriber,
         reports: reports.map(({ month, number, hash, leaf, node, confirmedBy, confirmedLeaf }) => ({
-          ...{ month: formatMonth(month), number, hash, node, confirmedBy },
-          ...{ leafIndex: leaf, confirmedLeafIndex: confirmedLeaf },
+          month: formatMonth(month),
+          number,
+          hash,
+          node,
+          confirmedBy,
+          leafIndex: leaf,
+          confirmedLeafIndex: confirmedLeaf,
         })),
       };
     },

@@ -151,11 +151,19 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
 
 /** TAA − UTC(NICT), without addresses and other details that would help an attacker to disturb the clock. */
 const measuredClock = ({ node, site, now, state, sourceName, sources }: ClockMessage): GetClockResponse => ({
-  ...{ node, site, now, state, sourceName },
+  node,
+  site,
+  now,
+  state,
+  sourceName,
   sources: sources
     .filter(({ role }) => role === 'reference')
     .map(({ name, role, lastOffsetNs, lastUncertaintyNs, lastAgeNs }) => ({
-      ...{ name, role, lastOffsetNs, lastUncertaintyNs, lastAgeNs },
+      name,
+      role,
+      lastOffsetNs,
+      lastUncertaintyNs,
+      lastAgeNs,
     })),
 });
 
@@ -177,7 +185,15 @@ function recentConcerns(all: readonly Concern[], now: bigint): readonly Concern[
 function concernToProto(concern: Concern): ConcernMessage {
   const { kind, device, node, site, number, cause, reason, open, withdrawn } = concern;
   return {
-    ...{ kind, device, node, site, number, cause, reason, open, withdrawn },
+    kind,
+    device,
+    node,
+    site,
+    number,
+    cause,
+    reason,
+    open,
+    withdrawn,
     leafIndex: concern.leaf,
     sinceTaiNs: String(concern.since ?? 0n),
     untilTaiNs: String(concern.until ?? 0n),

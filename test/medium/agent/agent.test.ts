@@ -80,7 +80,11 @@ test('the agent announces the end of the service, and afterwards advises another
   const untilLogged = (pattern: RegExp): Promise<void> =>
     until(pattern.source, () => logged.some((line) => pattern.test(line)));
   const state = {
-    ...{ registered: [], announced: [], signerProblem: '', lastFault: taiNs(0n), takesReports: false },
+    registered: [],
+    announced: [],
+    signerProblem: '',
+    lastFault: taiNs(0n),
+    takesReports: false,
     serviceEnd: taiNs((BigInt(Date.UTC(2031, 2, 31, 15)) + 37_000n) * NS_PER_MS),
   };
 

@@ -41,7 +41,11 @@ async function deviceAt(t: ExecutionContext, world: TwoSubscribers) {
     const servers = await startServers({
       listen: { peers: any, clients: any, administration: any, metrics: null },
       peers: createPeerNetwork({ node: name, clusterId, ...identity, peers: [], tls }),
-      ...{ clusterId, tls, backend: node.backend, unready: () => [], ...unobserved },
+      clusterId,
+      tls,
+      backend: node.backend,
+      unready: () => [],
+      ...unobserved,
     });
     t.teardown(() => servers.close(50));
     return { backend: node.backend, endpoint: { node: name, address: `127.0.0.1:${servers.ports.clients}` } };
@@ -144,6 +148,10 @@ test('the golden receipt of a report goes on verifying', (t) => {
   const golden = (name: string) => readFileSync(join(findPackageRoot(), 'test/fixtures/formats/tsa', name));
   const trust = trustOfGenesis(verifyGenesis(golden('report-genesis.cbor'), nodeVerifier).genesis);
   t.like(verifyReport(golden('report.cbor'), golden('report.cbor.receipt'), trust, nodeVerifier), {
-    ...{ ok: true, subscriber: 's-1', number: 1, node: 'n1', confirmedBy: 'n2' },
+    ok: true,
+    subscriber: 's-1',
+    number: 1,
+    node: 'n1',
+    confirmedBy: 'n2',
   });
 });

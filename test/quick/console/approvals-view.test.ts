@@ -6,7 +6,12 @@ import { approvalsCard, type LoadedOrder } from '#console/view/register/approval
 import type { Visit } from '#console/view/visit.js';
 
 const waiting: LoadedOrder = {
-  ...{ order: 7, command: 'setClusterPolicy', signer: 'ada', approvedBy: [], approvers: ['bob'], missing: 1 },
+  order: 7,
+  command: 'setClusterPolicy',
+  signer: 'ada',
+  approvedBy: [],
+  approvers: ['bob'],
+  missing: 1,
   until: '2026-12-26T00:00:00Z',
   seen: {
     sha256: 'ab12',

@@ -9,7 +9,11 @@ import { NS_PER_S, taiNs } from '#base/time/types.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const view = (n: number): LogView => ({
-  ...{ device: 'd1', sequence: n, serial: n, size: n, recoveries: [] },
+  device: 'd1',
+  sequence: n,
+  serial: n,
+  size: n,
+  recoveries: [],
   measuredAt: taiNs((1_800_000_037n + BigInt(n)) * NS_PER_S),
   root: new Uint8Array(32).fill(n),
   receipt: Buffer.from(`receipt ${n}`),

@@ -42,8 +42,14 @@ function exceptionIn(scene: Scene): Exception | null | undefined {
     ...traits
   } = scene;
   const description = describeSeed(1, {
-    ...{ method: 'byToken', hosts: 1, interval: 10 * S, limit: 500 * MS },
-    ...{ decimals: 3, records: false, hasProbes: false, lastDay: 3 * DAY },
+    method: 'byToken',
+    hosts: 1,
+    interval: 10 * S,
+    limit: 500 * MS,
+    decimals: 3,
+    records: false,
+    hasProbes: false,
+    lastDay: 3 * DAY,
     ...traits,
   });
   const time = new Timeline(0, false);
@@ -60,13 +66,11 @@ function exceptionIn(scene: Scene): Exception | null | undefined {
   const theft = { report: 'none', reportedAt: Infinity } as const;
   const token: Token = {
     ...respond(time, CLIENT_REQUEST, unit, WRONG_FROM - (isTimeRight ? 0 : 30 * S), description),
-    ...{
-      host,
-      maker,
-      fault: isTimeRight ? null : fault,
-      madeAt: WRONG_FROM,
-      theft: maker === 'thief' ? theft : null,
-    },
+    host,
+    maker,
+    fault: isTimeRight ? null : fault,
+    madeAt: WRONG_FROM,
+    theft: maker === 'thief' ? theft : null,
     ...(listedAt !== undefined && { listed: { at: listedAt, theft } }),
   };
   facts.activity.splice(0, 1, ...[0, description.lastDay].map((from) => ({ from, to: from + 100 * S })));

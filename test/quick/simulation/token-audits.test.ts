@@ -36,8 +36,17 @@ const overtaken: Audit = { ...sound, ...wrongSigner, sequence: 2 };
 
 const recordOf = ({ device, sequence, node, facts, judgement }: Audit, restriction?: number): Uint8Array =>
   encode({
-    ...{ v: 1, type: 'measurement', device, sequence, node, policyVersion: 1, restrictions: 0, restriction },
-    ...{ request: facts.request, judgement: { ...judgement }, tokenAudit: {} },
+    v: 1,
+    type: 'measurement',
+    device,
+    sequence,
+    node,
+    policyVersion: 1,
+    restrictions: 0,
+    restriction,
+    request: facts.request,
+    judgement: { ...judgement },
+    tokenAudit: {},
   });
 
 function check(audits: readonly Audit[], restriction?: number): void {

@@ -43,7 +43,11 @@ async function recordingDevice(t: ExecutionContext) {
   const store = join(directory, 'tsa', 'store');
   const expiredFile = join(store, 'expired-tokens.csv');
   return {
-    ...{ directory, cluster, operator, holder, store },
+    directory,
+    cluster,
+    operator,
+    holder,
+    store,
     expired: () =>
       existsSync(expiredFile)
         ? [...(readFileSync(expiredFile, 'utf8').match(/[\da-f]{64}/g) ?? [])].sort()

@@ -69,7 +69,11 @@ async function startHost(t: ExecutionContext, name: string) {
     return Number(new RegExp(`outcome="${outcome}"} (\\d+)`).exec(metrics)?.[1]);
   };
   return {
-    ...{ gate, status, tsa, startTsa, requests },
+    gate,
+    status,
+    tsa,
+    startTsa,
+    requests,
     wasDown: () => agent.events.some(({ code }) => code === 'TSA_DOWN'),
     check: () =>
       new Promise<string>((resolve) => {

@@ -109,7 +109,9 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   t.regex(failed.err, /FAILED: .*2 voters at 2 sites, not only of osaka\n.*add --entry 2\n/);
   await admin(...drill, '--keys', ...safes, '--entry', '2');
   t.like(JSON.parse(await admin('register', 'show', '2', '-o', 'json')), {
-    ...{ kind: 'drill-restore', stage: 'held', standing: 'closed' },
+    kind: 'drill-restore',
+    stage: 'held',
+    standing: 'closed',
     documents: [{ name: 'protocol-1.txt' }, { name: 'protocol-2.txt' }],
   });
 

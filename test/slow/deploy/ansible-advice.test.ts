@@ -13,8 +13,16 @@ const hasAnsible = spawnSync('sh', ['-c', 'command -v ansible-playbook']).status
 const withAnsible = hasAnsible ? test : needs('ansible-core', test.skip);
 
 const STATE = {
-  ...{ package: 'taad amd64', architecture: 'amd64', wanted: '1', installed: '1', is_downgrade: false },
-  ...{ is_enabled: false, is_running: false, configuration: '', has_safe: true, has_offsite: true },
+  package: 'taad amd64',
+  architecture: 'amd64',
+  wanted: '1',
+  installed: '1',
+  is_downgrade: false,
+  is_enabled: false,
+  is_running: false,
+  configuration: '',
+  has_safe: true,
+  has_offsite: true,
 };
 const MONITOR = { name: 'own', role: 'monitor', address: '127.0.0.1:123' };
 

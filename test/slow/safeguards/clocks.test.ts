@@ -47,12 +47,10 @@ for (const [failure, source, change, minutes, finding, minutesToEnd = minutes] o
   test(`${failure} is reported within ${minutes} minutes, and until the repair`, (t) =>
     checkSafeguard(t, finding, ({ logger }) => {
       const world = new SimulatedWorld({
-        ...{
-          seed: 1,
-          monitors: ['ptb'],
-          profile: profiles['public-nict'],
-          addresses: ['192.0.2.1', '192.0.2.2'],
-        },
+        seed: 1,
+        monitors: ['ptb'],
+        profile: profiles['public-nict'],
+        addresses: ['192.0.2.1', '192.0.2.2'],
         ...(source === 'standard' && { standardPpb: 100n }),
       });
       const server = Object.assign(world.server(source), { authenticated: true });

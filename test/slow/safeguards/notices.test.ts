@@ -62,12 +62,12 @@ function withNotice(
   };
   const dispatcher = new Dispatcher(
     {
-      ...{ isLeader: () => true, faults: faultsInto(outcomes), close: () => undefined },
-      ...{
-        subscribers: () => new Map([['s-1', waiting]]),
-        newest: () => waiting[0],
-        numberOf: (leaf) => leaf,
-      },
+      isLeader: () => true,
+      faults: faultsInto(outcomes),
+      close: () => undefined,
+      subscribers: () => new Map([['s-1', waiting]]),
+      newest: () => waiting[0],
+      numberOf: (leaf) => leaf,
       mailbox: () => ({
         details: Uint8Array.of(1),
         contacts: [waiting.map((leaf) => ({ leaf, subscribers: null, until: taiNs(0n) }))],
@@ -168,8 +168,12 @@ for (const [failure, status, finding, ...expected] of [
     const { origin } = await httpServer(t, () => [answer.status]);
     const server = { fail: () => (answer.status = status), repair: () => (answer.status = 200) };
     const transport = new WebhookTransport({
-      ...{ cluster: 'taa.example', node: 'n1', ca: null, variables: {} },
-      ...{ sign: () => Promise.resolve(new Uint8Array(64)), now: () => '2031-03-21T00:00:00Z' },
+      cluster: 'taa.example',
+      node: 'n1',
+      ca: null,
+      variables: {},
+      sign: () => Promise.resolve(new Uint8Array(64)),
+      now: () => '2031-03-21T00:00:00Z',
     });
     await checkSafeguard(t, finding, (node) =>
       withNotice(node, { way: 'webhook', address: origin }, transport, server, outcomes),

@@ -42,8 +42,15 @@ class Tsa {
       sign: (statement) => simulatedSign(clientKey(name), statement),
       // The simulator's worlds verify receipts; here only their arrival counts.
       verify: (receipt, { device, sequence }) => ({
-        ...{ device, sequence, receipt, serial: sequence, node: node.id, confirmation: null },
-        ...{ low: durNs(-MS), high: durNs(MS), lease: durNs(LEASE) },
+        device,
+        sequence,
+        receipt,
+        serial: sequence,
+        node: node.id,
+        confirmation: null,
+        low: durNs(-MS),
+        high: durNs(MS),
+        lease: durNs(LEASE),
         measuredAt: taiNs(WORLD_START_TAI + now()),
         recordedAt: taiNs(WORLD_START_TAI + now()),
         evidenceUntil: taiNs(WORLD_START_TAI + now() + 86_400n * S),

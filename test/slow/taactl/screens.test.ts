@@ -22,10 +22,15 @@ const KEPT = join(findPackageRoot(), 'test/fixtures/screens');
 async function screenOf({ cluster: { files, ports } }: Laboratory, command: string): Promise<string> {
   const { certificate, key, authority } = files.administrator.files;
   const env = {
-    ...{ PATH: process.env['PATH'], HOME: files.plan.directory, NODE: process.execPath },
+    PATH: process.env['PATH'],
+    HOME: files.plan.directory,
+    NODE: process.execPath,
     PROGRAM: join(findPackageRoot(), 'dist/cmd/taactl.js'),
     TAACTL_ENDPOINTS: [...ports].map(([node, port]) => `${node}=127.0.0.1:${port.administration}`).join(),
-    ...{ TAACTL_CA: authority, TAACTL_CERT: certificate, TAACTL_KEY: key, TAACTL_GENESIS: files.genesisFile },
+    TAACTL_CA: authority,
+    TAACTL_CERT: certificate,
+    TAACTL_KEY: key,
+    TAACTL_GENESIS: files.genesisFile,
   };
   const line = `stty cols ${COLUMNS}; "$NODE" "$PROGRAM" ${command}; echo "[exit code $?]"`;
   const { stdout } = await promisify(execFile)('script', ['-qec', line, '/dev/null'], {

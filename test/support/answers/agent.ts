@@ -141,7 +141,9 @@ export class Agent {
     const sdk = this.#sdk;
     const { disk } = this.#host.installation;
     return {
-      ...{ timers, log, wallMs: () => this.#host.wallMs() },
+      timers,
+      log,
+      wallMs: () => this.#host.wallMs(),
       uptime: () => this.#host.installation.clock.uptime(),
       client: {
         deviceState: () => sdk.deviceState,
@@ -167,7 +169,9 @@ export class Agent {
 
   #proberPorts(timers: Timers, log: Log, prng: Prng): ProberPorts {
     return {
-      ...{ timers, log, verifier },
+      timers,
+      log,
+      verifier,
       random: (length) => prng.bytes(length),
       uptime: () => this.#host.installation.clock.uptime(),
       observe: () => ({ status: this.#status, snapshot: this.#snapshot }),

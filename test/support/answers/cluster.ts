@@ -304,8 +304,12 @@ export class Cluster {
 
   #newDisk(): SimulatedDisk {
     return new SimulatedDisk(this.#time.scheduler, this.#prng.fork(), {
-      ...{ persistBegun: ignore, logDurable: ignore, persisted: ignore },
-      ...{ witnessSaved: ignore, snapshotWritten: ignore, wroteAfterFailure: ignore },
+      persistBegun: ignore,
+      logDurable: ignore,
+      persisted: ignore,
+      witnessSaved: ignore,
+      snapshotWritten: ignore,
+      wroteAfterFailure: ignore,
     });
   }
 
@@ -337,17 +341,17 @@ export class Cluster {
         },
         tsa: transportFor(life),
         verifier,
-        ...{ requestPeerRounds: ignore, releaseClock: ignore, releasesOnRecord: ignore },
+        requestPeerRounds: ignore,
+        releaseClock: ignore,
+        releasesOnRecord: ignore,
         clockReading: () => readClock(time, node.clockError),
         logger: { notify: ({ code }) => time.trace(`${id} logs ${code}`) },
       },
-      ...{
-        genesis: this.#genesis,
-        node: id,
-        incarnation: directoryOf(id),
-        timing: TIMING,
-        seed: prng.uint32(),
-      },
+      genesis: this.#genesis,
+      node: id,
+      incarnation: directoryOf(id),
+      timing: TIMING,
+      seed: prng.uint32(),
       version: 'simulated',
       statements: statementCodec,
       hooks: {

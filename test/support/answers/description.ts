@@ -253,7 +253,11 @@ function describeTsa(
   const seconds = prng.chance(0.02) ? 60 : prng.pick(method === 'byToken' ? [5, 8] : [1, 2, 3, 5]);
   const interval = traits.interval ?? (isFlapping ? 2 : seconds) * S;
   return {
-    ...{ seed, method, interval, faults, records },
+    seed,
+    method,
+    interval,
+    faults,
+    records,
     reactions: draw(reactionMethods, hasWrongClock ? prng.pick([0, 1, 1, 2]) : 0),
     changes: draw(changeMethods, faults.length === 0 ? prng.between(1, 2) : prng.between(0, 1)),
     isEndless: hasWrongClock && prng.chance(0.35),

@@ -27,7 +27,9 @@ export function treeOf(leaves: readonly Uint8Array[]): NaiveTree {
 export function copyOfLog({ leaves, note, bodies, stateMachine, genesis, genesisFile }: Contents): LogCopy {
   const tree = treeOf(leaves);
   return {
-    ...{ stateMachine, genesis, genesisFile },
+    stateMachine,
+    genesis,
+    genesisFile,
     ...upTo(leaves, note, stateMachine),
     devices: stateMachine.devices().map(({ id, identity, tokenAudit, standing }) => ({
       device: id,

@@ -15,14 +15,24 @@ export interface AnswerMutant extends Alteration {
 
 /** One host, to which nothing happens. */
 export const PLAIN: Traits = {
-  ...{ faults: [], reactions: [], changes: [], hosts: 1 },
-  ...{ records: false, isSlow: false, isEndless: false, hasLeapSecond: false },
+  faults: [],
+  reactions: [],
+  changes: [],
+  hosts: 1,
+  records: false,
+  isSlow: false,
+  isEndless: false,
+  hasLeapSecond: false,
 };
 
 /** A TSA that is audited by token, and whose clock stays a few intervals ahead. */
 const AHEAD: Traits = {
-  ...{ ...PLAIN, method: 'byToken', faults: ['hostClock'] },
-  ...{ isEndless: true, interval: 5 * S, clockStep: 12 * S },
+  ...PLAIN,
+  method: 'byToken',
+  faults: ['hostClock'],
+  isEndless: true,
+  interval: 5 * S,
+  clockStep: 12 * S,
 };
 
 /** A clock stays a few intervals behind, and clients reach its TSA directly. */
@@ -36,14 +46,21 @@ const BYPASSED: Traits = {
 
 /** A host that reaches one site is paused. Its operator corrects the clock, and restarts the agent. */
 export const CONTRADICTED: Traits = {
-  ...{ ...PLAIN, method: 'agent', interval: 5 * S },
-  ...{ faults: ['pause'], overlaps: ['oneSite', 'operatorRestart'] },
+  ...PLAIN,
+  method: 'agent',
+  interval: 5 * S,
+  faults: ['pause'],
+  overlaps: ['oneSite', 'operatorRestart'],
 };
 
 /** The host of a recording gate reaches no node, is paused, and issues. A reboot then takes all that knew of the error. */
 export const UNSEEN_PAUSE: Traits = {
-  ...{ ...PLAIN, method: 'agent', records: true, interval: 5 * S },
-  ...{ faults: ['pauseBeforeReboot'], limit: 500 * MS },
+  ...PLAIN,
+  method: 'agent',
+  records: true,
+  interval: 5 * S,
+  faults: ['pauseBeforeReboot'],
+  limit: 500 * MS,
 };
 
 /** A TSA is stopped, and later released. */

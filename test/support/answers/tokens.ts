@@ -58,7 +58,9 @@ export function createUnit(
     authority: null,
     keyUsage: ['digitalSignature'],
     extendedKeyUsage: [oids.timeStamping],
-    ...{ uris: [], dnsNames: [], addresses: [] },
+    uris: [],
+    dnsNames: [],
+    addresses: [],
   });
   const certificate = assembleSigned(toBeSigned, key.algorithm, key.signNow(toBeSigned));
   // X.509 cannot name 23:59:60, so a certificate that includes 23:59:59 includes it too.

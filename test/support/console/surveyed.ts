@@ -30,7 +30,12 @@ export function seen(
   };
   const own: Status = GetStatus.responseDeserialize(
     GetStatus.responseSerialize({
-      ...{ node, role, leader: 'tokyo', nodes, supportsVersion: SUPPORTED_VERSION, diskSizeBytes: '1' },
+      node,
+      role,
+      leader: 'tokyo',
+      nodes,
+      supportsVersion: SUPPORTED_VERSION,
+      diskSizeBytes: '1',
       links: names.filter((name) => name !== node).map(linkFrom),
       backups: [{ kind: 'local', ageSeconds: '60' }],
       service: {},

@@ -119,7 +119,11 @@ export async function consoleOf(
   const { port, origin, hash } = new URL(running.address);
   const headers = { origin, [TOKEN_HEADER]: hash.slice('#token='.length) };
   return {
-    ...{ running, port, headers, keyboard, screen },
+    running,
+    port,
+    headers,
+    keyboard,
+    screen,
     /** What the terminal shows next. */
     shown: async (): Promise<string> => {
       await once(written, 'text');

@@ -90,14 +90,12 @@ function consoleFaults(
   if (devices === null) return [];
   const none = { count: 0, newest: [] };
   const overview = assess(survey, devices, {
-    ...{
-      limits: null,
-      waitingOrders: 0,
-      expiries: [],
-      restatedWarnings: [],
-      disruptions: [],
-      incidents: none,
-    },
+    limits: null,
+    waitingOrders: 0,
+    expiries: [],
+    restatedWarnings: [],
+    disruptions: [],
+    incidents: none,
     interruptions: interruptions.map(({ scope }) => ({ scope, reason: 'by order' })),
     doubts: { ...none, isLasting: false, known: 'all' },
     proposedDoubts: { ...none, incidents: [] },

@@ -19,7 +19,9 @@ const LEASE = 3n * MINUTE;
 
 /** A TSA whose last certificate and last audit are so many minutes old. */
 const audited = (certified: bigint, last = certified, lease = LEASE): Client => ({
-  ...{ lastSequence: 9, certifiedSequence: 5, lastVerdict: 'VERDICT_PASS' },
+  lastSequence: 9,
+  certifiedSequence: 5,
+  lastVerdict: 'VERDICT_PASS',
   policy: { intervalNs: String(MINUTE), leaseNs: String(lease) },
   certifiedTaiNs: String(NOW - certified * MINUTE),
   leaseEndTaiNs: String(NOW - certified * MINUTE + lease),
@@ -74,7 +76,9 @@ export function truthOf(seed: number): Truth {
     nodes: Object.fromEntries(names.map((name) => [name, prng.chance(share) ? fault() : 'sound'])),
     hasWitness: prng.chance(0.3),
     tsas: Array.from({ length: prng.between(0, 4) }, tsa),
-    ...{ order, isFresh: prng.chance(0.5), areListed: prng.chance(0.95) },
+    order,
+    isFresh: prng.chance(0.5),
+    areListed: prng.chance(0.95),
   };
 }
 

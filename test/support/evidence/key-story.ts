@@ -66,7 +66,10 @@ export class KeyStory extends WrongClockStory {
   correction(ends: { since?: number; until?: number; clearsMeasured?: true }, doubt = this.newest): Order {
     const { since, until, ...flag } = ends;
     return {
-      ...{ command: 'correctDoubt', doubt: doubt.id, reason: 'the log of the host', ...flag },
+      command: 'correctDoubt',
+      doubt: doubt.id,
+      reason: 'the log of the host',
+      ...flag,
       since: since === undefined ? doubt.since : this.at(since),
       until: until === undefined ? doubt.until : this.at(until),
     };

@@ -148,7 +148,9 @@ export class LongLog extends TwoSubscribers {
       ...['--cert', file(`${name}.crt`, pems(chain)), '--key', file(`${name}.key`, key)],
     ];
     return {
-      ...{ backend, used, genesis },
+      backend,
+      used,
+      genesis,
       auditor: flagsOf('auditor', pki.material('auditor', 'auditor'), servers.ports.administration),
       subscriber: flagsOf('subscriber', this.person, servers.ports.clients),
     };

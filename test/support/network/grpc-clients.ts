@@ -74,7 +74,12 @@ async function serve(
   };
   const servers = await startServers({
     listen: { peers: ANY, clients: ANY, administration: ANY, metrics: null },
-    ...{ clusterId, tls, peers, backend: node.backend, unready: () => [], ...unobserved },
+    clusterId,
+    tls,
+    peers,
+    backend: node.backend,
+    unready: () => [],
+    ...unobserved,
   });
   scene.teardown(() => servers.close(0));
   scene.listening(servers.ports[listener]);
@@ -255,14 +260,20 @@ export async function startLanes(
 ): Promise<Lanes> {
   const tls = cluster.material('node', 'n1');
   const sender: PeerTransport = createPeerNetwork({
-    ...{ ...ids, node: 'n1', peers: [{ node: 'n2', ...ANY }], tls },
+    ...ids,
+    node: 'n1',
+    peers: [{ node: 'n2', ...ANY }],
+    tls,
     onEvent: (event) => event.kind === 'subscribed' && onSubscribed(event.lane, sender),
   });
   await serve(scene, 'peers', fakeNode(), tls, sender);
   const events: PeerEvent[] = [];
   const received: number[] = [];
   const receiver = createPeerNetwork({
-    ...{ ...ids, node: 'n2', peers: [{ node: 'n1', ...scene.address }], tls: cluster.material('node', 'n2') },
+    ...ids,
+    node: 'n2',
+    peers: [{ node: 'n1', ...scene.address }],
+    tls: cluster.material('node', 'n2'),
     onEvent: (event) => events.push(event),
   });
   receiver.onMessage((_from, _kind, bytes) => received.push(bytes.length));

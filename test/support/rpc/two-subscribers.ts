@@ -125,7 +125,9 @@ export class TwoSubscribers extends AuditedDevice {
     admin.subscribers = () =>
       stateMachine.devices().map(({ id, subscriber }) => ({
         ...subscriberStateOf(stateMachine.subscribers(), subscriber),
-        ...{ id: subscriber, devices: [id], details: sha256(bytesOf(`contacts of ${subscriber}`)) },
+        id: subscriber,
+        devices: [id],
+        details: sha256(bytesOf(`contacts of ${subscriber}`)),
       }));
     admin.clients = (id) =>
       stateMachine
@@ -164,7 +166,10 @@ export class TwoSubscribers extends AuditedDevice {
       documents: () =>
         Promise.resolve(
           [...this.files].map(([hash, file]) => ({
-            ...{ hash: Buffer.from(hash, 'hex'), leafIndex: '1', here: true, entry: '7' },
+            hash: Buffer.from(hash, 'hex'),
+            leafIndex: '1',
+            here: true,
+            entry: '7',
             name: Buffer.from(file.subarray(0, 40)).toString(),
           })),
         ),

@@ -155,7 +155,12 @@ export class TokenAuditedDevice {
     return {
       facts: {
         ...factsOf(device, '', request, 0n, node),
-        ...{ ...names, seed, samples: [], timescale: 'utc', clientStatement: none, clientSignature: none },
+        ...names,
+        seed,
+        samples: [],
+        timescale: 'utc',
+        clientStatement: none,
+        clientSignature: none,
       },
       bound: { ...names, cluster: clusterId, node, seed, checkpoint: this.checkpoint() },
     };

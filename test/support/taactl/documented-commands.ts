@@ -58,7 +58,10 @@ async function parse(args: readonly string[]): Promise<string | null> {
   const commands = await loadCommands(line.words[0]);
   const stream = { write: () => undefined };
   const session = {
-    ...{ stdout: stream, stderr: stream, environment: {}, exitCode: 0 },
+    stdout: stream,
+    stderr: stream,
+    environment: {},
+    exitCode: 0,
     interrupted: () => new AbortController().signal,
   };
   // After everything was validated, and before the command itself.

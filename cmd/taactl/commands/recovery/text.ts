@@ -66,7 +66,14 @@ export function findingsJson({ recovery, people, devices, lostReports, ...rest }
     people: people.map(({ name, role, spki }) => ({ name, role, keySha256: fingerprintOf(spki) })),
     devices: devices.map(
       ({ device, name, keys, isHeld, stop, report, lostStop, storedStop, lostAudits, waitingRelease }) => ({
-        ...{ device, name, keys, held: isHeld, stop, report, lostStop, waitingRelease },
+        device,
+        name,
+        keys,
+        held: isHeld,
+        stop,
+        report,
+        lostStop,
+        waitingRelease,
         storedStop: storedStop && { ...storedStop },
         lostAudits: lostAudits && { ...lostAudits, lastAt: utc(lostAudits.lastAt) },
       }),

@@ -283,7 +283,13 @@ export class TokenAuditRun {
     const { device, session, request, run, seed, checkpoint } = this.#plan.binding;
     const clock = this.#clock;
     return {
-      ...{ device, session, request, run, seed, samples, timescale: 'utc' },
+      device,
+      session,
+      request,
+      run,
+      seed,
+      samples,
+      timescale: 'utc',
       taaLow: durNs(this.#low),
       taaHigh: durNs(this.#high),
       clockState: clock.state,

@@ -43,8 +43,16 @@ export class WebhookTransport implements Transport {
     const { notice, topic, subject, text, values } = letter;
     const body = bytesOf(
       JSON.stringify({
-        ...{ cluster, notice, topic, subscriber, subject, text, values },
-        ...{ to: address, node, sent: now() },
+        cluster,
+        notice,
+        topic,
+        subscriber,
+        subject,
+        text,
+        values,
+        to: address,
+        node,
+        sent: now(),
       }),
     );
     let prepared: { readonly signature: string; readonly roots: string[] | undefined };

@@ -111,7 +111,10 @@ function diagramOf({ cluster, laboratory, reports, scene: { facts } }: Table): C
     nodes: facts.members.map(({ id, site, kind }) => {
       const reported = reports.find(({ member }) => member.id === id);
       const sources = (reported?.report.sources ?? []).map(({ name, address, role, authentication }) => ({
-        ...{ name, address, role, authenticated: authentication !== 'none' },
+        name,
+        address,
+        role,
+        authenticated: authentication !== 'none',
         gives:
           role === 'reference'
             ? `${facts.policy.sourceName}, as configured`

@@ -99,7 +99,9 @@ export async function listReportRecords(log: ReportSource): Promise<readonly Rep
         hash: record.bytes('hash'),
         size: record.uint('size'),
         document: record.bytes('document'),
-        ...{ confirmedBy: null, confirmedLeaf: null, disputedBy: null },
+        confirmedBy: null,
+        confirmedLeaf: null,
+        disputedBy: null,
       });
       continue;
     }

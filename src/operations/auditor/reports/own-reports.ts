@@ -39,8 +39,15 @@ export async function ownReports(
       `your certificate is for ${subscriber}, not for ${named}`,
     );
   return reports.map(({ month, number, hash, leafIndex, node, confirmedBy, confirmedLeafIndex }) => ({
-    ...{ subscriber, month: parseMonth(month) ?? 0, number, hash, node, confirmedBy, disputedBy: null },
-    ...{ leaf: Number(leafIndex), confirmedLeaf: Number(confirmedLeafIndex) },
+    subscriber,
+    month: parseMonth(month) ?? 0,
+    number,
+    hash,
+    node,
+    confirmedBy,
+    disputedBy: null,
+    leaf: Number(leafIndex),
+    confirmedLeaf: Number(confirmedLeafIndex),
   }));
 }
 

@@ -166,7 +166,9 @@ export async function fillSafe(machine: Machine, node: string, options: SafeOpti
     });
     const hasLogKey = existsSync(join(folder, 'keys', node, 'log.key'));
     await machine.asNode('noteSafe', {
-      ...{ node, hasLogKey, ...copied },
+      node,
+      hasLogKey,
+      ...copied,
       offsite: {
         hashes: await hashesOf(machine, present),
         hasOutsidePassword: lacksPassword,

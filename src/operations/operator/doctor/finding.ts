@@ -36,8 +36,15 @@ export const stateOf = (findings: readonly DoctorFinding[]): State =>
 
 /** A finding whose sentence already has its remedy, as those of the nodes do. */
 export const reported = (declared: Declaration, node: string | null, message: string): DoctorFinding => ({
-  ...{ area: declared.area, node, state: declared.severity, code: declared.code, message },
-  ...{ declared, ...wordingOf(declared), detail: message, names: node === null ? [] : [node] },
+  area: declared.area,
+  node,
+  state: declared.severity,
+  code: declared.code,
+  message,
+  declared,
+  ...wordingOf(declared),
+  detail: message,
+  names: node === null ? [] : [node],
 });
 
 /** @param detail what was found, without a remedy; if empty, the code and the title say it */

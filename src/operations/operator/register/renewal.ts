@@ -52,7 +52,10 @@ export async function orderNextRenewal(
   await sendDocuments(connected, [texts]);
   return signAndSubmit(connected.connection, connected.credentials.person, {
     command: 'changeEntry',
-    ...{ entry: number, kind, after, stage },
+    entry: number,
+    kind,
+    after,
+    stage,
     change: { due: next.due, texts: texts.hash },
   });
 }

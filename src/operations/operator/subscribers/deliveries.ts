@@ -38,7 +38,9 @@ export const undeliveredNotices = (
   contacts: readonly ContactState[],
 ): readonly Undelivered[] | null =>
   deliveries?.undelivered.map(({ notice, outcome, reply }) => ({
-    ...{ notice, outcome, reply },
+    notice,
+    outcome,
+    reply,
     isWaiting: contacts.some(({ waiting }) => waiting.includes(notice)),
     canResend: outcome !== 'lapsed' && notices.some((owed) => owed.notice === notice),
   })) ?? null;

@@ -171,7 +171,13 @@ export class DeviceMonth {
     if (current?.result !== result || current.reason !== reason) {
       const { sequence } = row;
       current = {
-        ...{ from: at, to: at, result, reason, first: sequence, last: sequence, count: 0 },
+        from: at,
+        to: at,
+        result,
+        reason,
+        first: sequence,
+        last: sequence,
+        count: 0,
         extents: new Extents(),
       };
       if (this.#failures.length < MAX_LISTED) this.#failures.push(current);

@@ -27,7 +27,17 @@ export function reportedConcern(concern: Concern, { to }: Span): ReportedConcern
     concern;
   const goesOn = kind !== 'doubt' && until !== null && until >= to;
   return {
-    ...{ kind, leaf, device, node, site, number, cause, reason, since, reported, withdrawn },
+    kind,
+    leaf,
+    device,
+    node,
+    site,
+    number,
+    cause,
+    reason,
+    since,
+    reported,
+    withdrawn,
     until: goesOn ? null : until,
   };
 }

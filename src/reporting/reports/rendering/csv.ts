@@ -96,7 +96,11 @@ function rowsOf(report: MonthlyReport, names: ReportNames): readonly Row[] {
   const { devices, clocks, concerns, outages, referenceOutages, period } = report.content;
   const utc = utcLabels(report);
   const row = (about: About, id: string, name: string, span: Span, more: Row): Row => ({
-    ...{ about, id, name, from: utc(span.from), to: utc(span.to) },
+    about,
+    id,
+    name,
+    from: utc(span.from),
+    to: utc(span.to),
     ...more,
   });
   return [
@@ -112,7 +116,10 @@ function rowsOf(report: MonthlyReport, names: ReportNames): readonly Row[] {
           withheldTokens: device.withheldTokens.toString(),
         }),
         ...device.days.map(({ day, offset, ...results }) => ({
-          ...{ about: 'device-day', id, name, ...dates(report, day) },
+          about: 'device-day',
+          id,
+          name,
+          ...dates(report, day),
           ...counts(results),
           ...range(offset),
         })),
@@ -141,7 +148,10 @@ function rowsOf(report: MonthlyReport, names: ReportNames): readonly Row[] {
     ...clocks.flatMap(({ node, site, comparisons, offset, days }): readonly Row[] => [
       row('clock', node, site, period, { comparisons: comparisons.toString(), ...range(offset) }),
       ...days.map((day) => ({
-        ...{ about: 'clock-day', id: node, name: site, ...dates(report, day.day) },
+        about: 'clock-day',
+        id: node,
+        name: site,
+        ...dates(report, day.day),
         comparisons: day.comparisons.toString(),
         ...range(day.offset),
       })),
@@ -162,10 +172,17 @@ function rowsOf(report: MonthlyReport, names: ReportNames): readonly Row[] {
     })),
     ...concerns.map(
       ({ kind, cause, reason, number, device, node, site, since, until, reported, withdrawn }) => ({
-        ...{ about: 'concern', id: device || node, name: device === '' ? site : nameOf(names, device) },
-        ...{ from: since === null ? '' : utc(since), to: until === null ? '' : utc(until) },
-        ...{ kind, cause, reason, number: number === 0 ? '' : number.toString() },
-        ...{ reported: utc(reported), withdrawn: String(withdrawn) },
+        about: 'concern',
+        id: device || node,
+        name: device === '' ? site : nameOf(names, device),
+        from: since === null ? '' : utc(since),
+        to: until === null ? '' : utc(until),
+        kind,
+        cause,
+        reason,
+        number: number === 0 ? '' : number.toString(),
+        reported: utc(reported),
+        withdrawn: String(withdrawn),
       }),
     ),
   ];

@@ -72,11 +72,20 @@ const yOf = (ms: number, { low, high }: Scale): number =>
   TOP + PLOT_HEIGHT - Math.min(1, Math.max(0, (ms - low) / (high - low))) * PLOT_HEIGHT;
 
 const text = (at: Point, content: string, anchor: 'start' | 'middle' | 'end' = 'middle'): Shape => ({
-  ...{ kind: 'text', at, text: content, size: SMALL, anchor, colour: colours.quiet },
+  kind: 'text',
+  at,
+  text: content,
+  size: SMALL,
+  anchor,
+  colour: colours.quiet,
 });
 const line = (from: Point, to: Point, style: ShapeStyle): Shape => ({ kind: 'line', from, to, style });
 const box = (at: Point, width: number, height: number, style: ShapeStyle): Shape => ({
-  ...{ kind: 'box', at, width, height, style },
+  kind: 'box',
+  at,
+  width,
+  height,
+  style,
 });
 
 export function monthPlot(plot: MonthPlot): Drawing {

@@ -147,7 +147,10 @@ class Sheets {
     this.#y = Math.max(right, MARGIN + 16 + this.#heightOf(addressee, WIDTH - side - 12, style)) + 20;
     this.#rule(this.#y, colours.accent, 1.5);
     this.#text(title, MARGIN, this.#y + 13, WIDTH, {
-      ...{ size: 18, colour: colours.accent, align: 'center', bold: true },
+      size: 18,
+      colour: colours.accent,
+      align: 'center',
+      bold: true,
     });
     this.#y += 47;
     this.#rule(this.#y, colours.accent, 0.7);

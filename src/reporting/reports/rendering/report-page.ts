@@ -264,7 +264,10 @@ function clocks({ report, words, reference }: RenderContext): readonly Block[] {
         days: daysOf(month),
         period: content.period,
         values: days.map(({ day, offset }) => ({ day, offset, failed: false })),
-        ...{ unserved: [], gaps: [], stops: [], legend: [] },
+        unserved: [],
+        gaps: [],
+        stops: [],
+        legend: [],
         dayName: words.dayOfMonth,
       };
       return { kind: 'drawing', drawing: monthPlot(plot) };

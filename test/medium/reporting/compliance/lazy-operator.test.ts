@@ -191,7 +191,9 @@ test('a business audit is valid for a year from the day on which it was held, wh
   });
   t.like((await story.row('O6.3')).findings.at(-1), {
     says: { en: 'Business audit: held on 2026-11-18, valid until 2027-11-19' },
-    ...{ colour: 'green', basis: 'signed', signers: ['ada', 'sven'] },
+    colour: 'green',
+    basis: 'signed',
+    signers: ['ada', 'sven'],
   });
 });
 
@@ -282,7 +284,9 @@ test('a drill that was entered by hand is declared, not run, with a file or with
     story.complete('drill-site-loss', { documents });
     for (const id of ['S4', 'O8.3'])
       t.like((await story.row(id)).findings.at(-1), {
-        ...{ colour: 'amber', basis: 'declared', signers: ['ada'] },
+        colour: 'amber',
+        basis: 'declared',
+        signers: ['ada'],
         says: { en: 'Drill: loss of a site: declared, not run' },
       });
   }

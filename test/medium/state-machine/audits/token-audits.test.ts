@@ -179,11 +179,9 @@ for (const [name, [forge, refusal, finding]] of Object.entries(forgeries))
     const { seed, samples, tokenAudit } = facts;
     const forged = encode({
       ...Object.fromEntries(record),
-      ...{
-        seed,
-        samples: samples.map(({ t1, t2, t3, t4 }) => [t1, t2, t3, t4]),
-        tokenAudit: { ...tokenAudit },
-      },
+      seed,
+      samples: samples.map(({ t1, t2, t3, t4 }) => [t1, t2, t3, t4]),
+      tokenAudit: { ...tokenAudit },
     });
     t.regex(findings(tsa, [...tsa.cluster.leaves.slice(0, leaf ?? 0), forged]).join('\n'), finding);
   });

@@ -34,8 +34,13 @@ test.serial('service list keeps the state and both dates of an interruption in i
   const reason = 'planned maintenance of the network';
   first.backend.admin.interruptions = () => [
     {
-      ...{ leaf: 84, scope: { of: 'subscriber', name: 's-0001' }, isFinal: false, hasBegun: true, reason },
-      ...{ from: at('2027-02-11T00:00Z'), until: at('2027-02-12T06:30Z') },
+      leaf: 84,
+      scope: { of: 'subscriber', name: 's-0001' },
+      isFinal: false,
+      hasBegun: true,
+      reason,
+      from: at('2027-02-11T00:00Z'),
+      until: at('2027-02-12T06:30Z'),
     },
   ];
   const [, row, below] = await screenOf('service', 'list', ...flags);

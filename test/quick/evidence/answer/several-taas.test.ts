@@ -10,8 +10,15 @@ import type { Doubt } from '#evidence/doubts/doubt.js';
 const key = new Uint8Array(32);
 const time = taiNs(1_800_000_000n * 10n ** 9n);
 const doubt: Doubt = {
-  ...{ id: 1, cause: 'unitKey', devices: ['d-1'], node: null, key },
-  ...{ since: null, until: time, reported: time, amendment: null },
+  id: 1,
+  cause: 'unitKey',
+  devices: ['d-1'],
+  node: null,
+  key,
+  since: null,
+  until: time,
+  reported: time,
+  amendment: null,
 };
 
 /**
@@ -21,13 +28,11 @@ const doubt: Doubt = {
 function answerOf(name: string, words: string): TaaAnswer {
   const [answer = '', ...facts] = words.split(' ');
   const verdict = {
-    ...{
-      answer: answer as Answer,
-      reason: untranslated(name === 'A' ? 'so' : 'why'),
-      tsa: 'TSA',
-      device: 'd-1',
-      knownAt: time,
-    },
+    answer: answer as Answer,
+    reason: untranslated(name === 'A' ? 'so' : 'why'),
+    tsa: 'TSA',
+    device: 'd-1',
+    knownAt: time,
     ...(facts.includes('recorded') && { recordedAt: time }),
     ...(facts.includes('confirmed') && { isConfirmed: true as const }),
     stance: {

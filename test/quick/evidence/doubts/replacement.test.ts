@@ -26,7 +26,9 @@ for (const [what, changes, may] of [
 
 test('published evidence loses neither a day nor a doubt of a partner', (t) => {
   const evidence = (days: readonly number[], partner: object = {}) => ({
-    ...{ device: 'd-1', recoveries: 1, statements: new Map(days.map((day) => [day, {}])) },
+    device: 'd-1',
+    recoveries: 1,
+    statements: new Map(days.map((day) => [day, {}])),
     doubts: [file(), file({ device: 'd-2', ...partner })],
   });
   const offered = [evidence([1, 2, 3]), evidence([1]), evidence([1, 2], { leaf: 11, doubts: [] })];

@@ -17,7 +17,9 @@ const summaryOf = (answers: readonly Answer[], devices: readonly Device[] = []):
   summarise({
     statuses: answers.map((one) => ('error' in one ? one : { node: one.node, value: one.status })),
     clocks: answers.map((one) => ('error' in one ? one : { node: one.node, value: one.clock })),
-    ...{ devices, expiry: [], interruptions: [] },
+    devices,
+    expiry: [],
+    interruptions: [],
   });
 
 /** The first line of each message. */
@@ -211,9 +213,20 @@ test('a refused certificate is told, although it cuts the node off', (t) => {
 });
 
 const tsa = (name: string, state: Device['state']): Device => ({
-  ...{ id: `d-${name}`, name, state, subscriber: '', retired: false, byToken: false, evidenceGap: null },
-  ...{ auditAgeS: null, certificate: null, leaseLeftS: null, recordedTokens: null, found: null },
-  ...{ retirementProposed: false, hadLease: false },
+  id: `d-${name}`,
+  name,
+  state,
+  subscriber: '',
+  retired: false,
+  byToken: false,
+  evidenceGap: null,
+  auditAgeS: null,
+  certificate: null,
+  leaseLeftS: null,
+  recordedTokens: null,
+  found: null,
+  retirementProposed: false,
+  hadLease: false,
 });
 
 test('TSAs that were shut down give one note, and one that has fallen silent gives its own message', (t) => {

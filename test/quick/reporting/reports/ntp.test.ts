@@ -66,8 +66,12 @@ test('a report adds up the NTP days of its month by node, counts a repeated one 
       : decodeReport(derived.file).content.devices.map(({ ntp }) => ntp);
   };
   const fromN2 = {
-    ...{ node: 'n2', days: 2, responses: 120, bound: 7n * MS },
-    ...{ first: at('2026-11-01T00:00:01Z'), last: at('2026-11-02T23:59:59Z') },
+    node: 'n2',
+    days: 2,
+    responses: 120,
+    bound: 7n * MS,
+    first: at('2026-11-01T00:00:01Z'),
+    last: at('2026-11-02T23:59:59Z'),
   };
   t.deepEqual(await derive(), [[fromN2]]);
   const { report, hash } = await log.report('2026-11');

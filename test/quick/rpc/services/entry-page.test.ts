@@ -6,9 +6,20 @@ import { MAX_NOTE } from '#state-machine/register/texts.js';
 import { fetchEntries } from '#operations/operator/register/entries.js';
 
 const all = Array.from({ length: 1_000 }, (_, n) => ({
-  ...{ number: String(2 * n + 1), kind: 'training', readers: 'team', title: '', people: '' },
-  ...{ note: '長'.repeat(MAX_NOTE), sites: [], subscribers: [], documents: [], texts: new Uint8Array(0) },
-  ...{ of: '0', sinceTaiNs: '0', expectedTaiNs: '0', closedTaiNs: '0' },
+  number: String(2 * n + 1),
+  kind: 'training',
+  readers: 'team',
+  title: '',
+  people: '',
+  note: '長'.repeat(MAX_NOTE),
+  sites: [],
+  subscribers: [],
+  documents: [],
+  texts: new Uint8Array(0),
+  of: '0',
+  sinceTaiNs: '0',
+  expectedTaiNs: '0',
+  closedTaiNs: '0',
 }));
 
 test('three hundred entries with long notes come in pages, each entry once', async (t) => {

@@ -14,8 +14,14 @@ const [first, second] = [0, 1].map((mark) => {
 
 /** Audit n is the last record of a log of 10 n records, an hour after the audit before. */
 const view = (tree: NaiveTree, sequence: number, changes: Partial<LogView> = {}): LogView => ({
-  ...{ device: 'd1', sequence, serial: 10 * sequence - 1, measuredAt: taiNs(BigInt(sequence) * HOUR) },
-  ...{ receipt: new Uint8Array(0), size: 10 * sequence, root: tree.root(10 * sequence), recoveries: [] },
+  device: 'd1',
+  sequence,
+  serial: 10 * sequence - 1,
+  measuredAt: taiNs(BigInt(sequence) * HOUR),
+  receipt: new Uint8Array(0),
+  size: 10 * sequence,
+  root: tree.root(10 * sequence),
+  recoveries: [],
   ...changes,
 });
 

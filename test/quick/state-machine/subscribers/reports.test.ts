@@ -42,8 +42,13 @@ function report(cluster: Cluster, node: string, said: Said = {}): Step {
   const hash = sha256(text(says));
   return cluster.propose(node, {
     kind: 'report',
-    ...{ subscriber: said.subscriber ?? 's-1', month: said.month ?? month, number, size },
-    ...{ hash, says: hash, document: sha256(concat([hash, hash])) },
+    subscriber: said.subscriber ?? 's-1',
+    month: said.month ?? month,
+    number,
+    size,
+    hash,
+    says: hash,
+    document: sha256(concat([hash, hash])),
   });
 }
 

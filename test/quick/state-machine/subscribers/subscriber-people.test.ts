@@ -67,7 +67,11 @@ test('a subscriber’s person cannot give orders, approve them, or be responsibl
 
 test('however many people subscribers have, there is room for an administrator', (t) => {
   const person = (name: string, role: Person['role']): Person => ({
-    ...{ name, role, spki: personKey(name), suspended: false, formerKeys: [] },
+    name,
+    role,
+    spki: personKey(name),
+    suspended: false,
+    formerKeys: [],
   });
   const ada = person('ada', 'admin');
   const many = (role: Person['role']) => [

@@ -37,7 +37,9 @@ test('only node replace and node remove advise --force', async (t) => {
   // By its status, this node leads and hears of no other.
   first.backend.admin.genesis = () => genesis;
   const member = stringify({
-    ...{ identity: n4.tlsIdentity, site: n4.site, kind: n4.kind },
+    identity: n4.tlsIdentity,
+    site: n4.site,
+    kind: n4.kind,
     logKey: Buffer.from(n4.logKey).toString('base64'),
     issuingCertificate: encodePem('CERTIFICATE', n4.issuingCertificate),
   });
@@ -90,7 +92,9 @@ test('after a recovery, a refused addition names what to wait for, and not the l
   });
   first.clockState = 'acquiring';
   const member = stringify({
-    ...{ identity: n4.tlsIdentity, site: n4.site, kind: n4.kind },
+    identity: n4.tlsIdentity,
+    site: n4.site,
+    kind: n4.kind,
     logKey: Buffer.from(n4.logKey).toString('base64'),
     issuingCertificate: encodePem('CERTIFICATE', n4.issuingCertificate),
   });

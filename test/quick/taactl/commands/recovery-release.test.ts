@@ -12,31 +12,39 @@ import { planRelease } from '#operations/procedures/recovery/release.js';
 const at = taiNs(1_800_000_000_000_000_000n);
 
 const held = (name: string, more: Partial<DeviceFindings> = {}): DeviceFindings => ({
-  ...{
-    device: `d-${name}`,
-    name,
-    subscriber: 's-1',
-    identity: name,
-    keys: [],
-    isHeld: true,
-    stop: null,
-    hasHoldStop: false,
-  },
-  ...{ report: 'notHeard', lostStop: null, storedStop: null, lostAudits: null, waitingRelease: null },
+  device: `d-${name}`,
+  name,
+  subscriber: 's-1',
+  identity: name,
+  keys: [],
+  isHeld: true,
+  stop: null,
+  hasHoldStop: false,
+  report: 'notHeard',
+  lostStop: null,
+  storedStop: null,
+  lostAudits: null,
+  waitingRelease: null,
   ...more,
 });
 
 const findings = (version: number, devices: readonly DeviceFindings[]): RecoveryFindings => ({
   recovery: { leaf: 9, survivor: 'n1', lostFrom: at, at, firstAudit: version < 7 ? null : 1_000_000 },
-  ...{ version, needsSecondMember: false, earlierPrograms: [], silentNodes: [], incident: 1, people: [] },
-  ...{ devices, unknownDevices: [], unassignedStops: [], confirmation: '0000-0000' },
-  ...{
-    lostReports: [],
-    lostRestrictions: [],
-    unusedFiles: [],
-    uncomparedFiles: [],
-    awaitsReview: version >= 8,
-  },
+  version,
+  needsSecondMember: false,
+  earlierPrograms: [],
+  silentNodes: [],
+  incident: 1,
+  people: [],
+  devices,
+  unknownDevices: [],
+  unassignedStops: [],
+  confirmation: '0000-0000',
+  lostReports: [],
+  lostRestrictions: [],
+  unusedFiles: [],
+  uncomparedFiles: [],
+  awaitsReview: version >= 8,
 });
 
 const devices = [

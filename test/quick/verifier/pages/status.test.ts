@@ -64,8 +64,14 @@ test('the state of the service follows from its members, and names nobody whom i
     return publicStatusOf({ members, views, interruptions });
   };
   const stop = (scope: string, name: string, inForce = true, final = false) => ({
-    ...{ leafIndex: '7', fromTaiNs: '1800000037000000000', untilTaiNs: '0', reason: 'for Secret Ltd' },
-    ...{ scope, name, inForce, final },
+    leafIndex: '7',
+    fromTaiNs: '1800000037000000000',
+    untilTaiNs: '0',
+    reason: 'for Secret Ltd',
+    scope,
+    name,
+    inForce,
+    final,
   });
   t.like(of('abcd'), { service: 'operating' });
   t.like(of('acd'), {

@@ -71,12 +71,15 @@ function restrictionsOf(
         (await connection.call('ListDoubts', {})).value.doubts.some(({ devices }) =>
           devices.includes(device),
         ),
-      ...{ command: ['doubt', 'list'], prints: new RegExp(device) },
+      command: ['doubt', 'list'],
+      prints: new RegExp(device),
     },
     {
       order: { command: 'stopClient', device, reason },
       shows: async (connection) => (await client(connection))?.stopped,
-      ...{ type: 'stopOrder', command, prints: new RegExp(reason) },
+      type: 'stopOrder',
+      command,
+      prints: new RegExp(reason),
     },
     {
       order: {
@@ -90,27 +93,31 @@ function restrictionsOf(
         (await connection.call('ListInterruptions', {})).value.interruptions.some(
           (one) => one.name === device,
         ),
-      ...{ type: 'serviceSuspended', command: ['service', 'list'], prints: new RegExp(reason) },
+      type: 'serviceSuspended',
+      command: ['service', 'list'],
+      prints: new RegExp(reason),
     },
     {
       order: { command: 'suspendCredential', device, spki, reason },
       shows: async (connection) => (await client(connection))?.keys[0]?.suspended,
-      ...{ type: 'credential', command, prints: /"suspended": true/ },
+      type: 'credential',
+      command,
+      prints: /"suspended": true/,
     },
     {
       order: { command: 'revokeCredential', device, spki, reason },
       shows: async (connection) => (await client(connection))?.keys[0]?.compromised,
-      ...{ type: 'credential', command, prints: /"compromised": true/ },
+      type: 'credential',
+      command,
+      prints: /"compromised": true/,
     },
     {
       order: { command: 'suspendPerson', name, reason },
       shows: async (connection) =>
         (await connection.call('ListPeople', {})).value.people.find((one) => one.name === name)?.suspended,
-      ...{
-        type: 'person',
-        command: ['person', 'list'],
-        prints: new RegExp(`"${name}"[^}]*"suspended": true`),
-      },
+      type: 'person',
+      command: ['person', 'list'],
+      prints: new RegExp(`"${name}"[^}]*"suspended": true`),
     },
   ];
 }
@@ -121,7 +128,9 @@ async function readerAt(t: ExecutionContext, nodes: readonly string[], holder = 
   const ofConsole = cluster.connectTo(holder, nodes);
   const running = await startConsole({
     connected: { ...cluster.access, connection: ofConsole },
-    ...{ pages: consolePages(undefined), port: 0, terminal: { confirm: () => Promise.resolve() } },
+    pages: consolePages(undefined),
+    port: 0,
+    terminal: { confirm: () => Promise.resolve() },
   });
   t.teardown(async () => {
     await running.close();

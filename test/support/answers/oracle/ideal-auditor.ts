@@ -191,7 +191,10 @@ export class IdealAuditor {
   #prove(fault: ClockFault): readonly Proof[] {
     const { host, errorAt } = fault;
     const proof = (by: Check, { from, to }: Period, at = from): Proof => ({
-      ...{ by, from, to, error: Math.abs(errorAt(at)) },
+      by,
+      from,
+      to,
+      error: Math.abs(errorAt(at)),
       recordedBy: this.recordedBy(by === 'probe' || by === 'comparison' ? 'reports' : 'audits', host, {
         from,
         to,

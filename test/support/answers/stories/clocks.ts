@@ -55,7 +55,9 @@ export function* wrongClock(world: World, scope: ClockFault['scope']): Story {
     prng.pick([1, -1, -1]) * (drifts ? 2 * small : prng.pick([small, world.intervals(2, 8)]));
   const length = 2 * S + world.intervals(0, 4);
   setClock(world, prng.pick(world.hosts), {
-    ...{ scope, error, driftTime: drifts ? length : 0 },
+    scope,
+    error,
+    driftTime: drifts ? length : 0,
     length: description.isEndless ? Infinity : length,
     ...(description.stepsAgain && !drifts && { stepsAgainAfter: world.intervals(2.5, 3.5) }),
   });

@@ -162,7 +162,18 @@ export async function backupStage(
   const to = at('backup');
   const configFile = files.configurations.get('tokyo') as string;
   return {
-    ...{ at, data, to, configFile, files, cluster, node, ledger, checkpoint, commit, order, configuration },
+    at,
+    data,
+    to,
+    configFile,
+    files,
+    cluster,
+    node,
+    ledger,
+    checkpoint,
+    commit,
+    order,
+    configuration,
     records: (count: number, detail = ''): void => {
       for (let left = count; left > 0; left -= 50) {
         const items = Array.from({ length: Math.min(left, 50) }, () => Buffer.from(`${detail} ${left}`));

@@ -36,8 +36,13 @@ export function createCheapRepository(directory: string, password: string): void
     mac: { k: part(32, 48), r: part(48, 64) },
   });
   const key = JSON.stringify({
-    ...{ created: new Date(), username: 'tester', hostname: 'test', kdf: 'scrypt', ...SCRYPT },
-    ...{ salt: salt.toString('base64'), data: data.toString('base64') },
+    created: new Date(),
+    username: 'tester',
+    hostname: 'test',
+    kdf: 'scrypt',
+    ...SCRYPT,
+    salt: salt.toString('base64'),
+    data: data.toString('base64'),
   });
   writeFileSync(join(directory, 'keys', createHash('sha256').update(key).digest('hex')), key);
   const config = { version: 2, id: randomBytes(32).toString('hex'), chunker_polynomial: '25b468838dcb75' };

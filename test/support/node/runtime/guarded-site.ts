@@ -54,7 +54,9 @@ export async function guardedSite(t: ExecutionContext, { logger }: Pick<Watching
   const spkiOf = (name: string): Uint8Array =>
     openKeyDirectory({ directory: keyDirectory, passphrase: null }).signer(name).spki;
   const safe = new SafeMonitor({
-    ...{ ...watched, node: 'tokyo', isClosed: () => false },
+    ...watched,
+    node: 'tokyo',
+    isClosed: () => false,
     publicKeys: () => ({ tls: spkiOf('tls'), issuing: spkiOf('issuing'), log: spkiOf('log') }),
   });
   for (const monitor of [backups, safe]) monitor.close();
@@ -73,7 +75,15 @@ export async function guardedSite(t: ExecutionContext, { logger }: Pick<Watching
   };
 
   return {
-    ...{ stage, machine, repository, storage, backupVolume, keyDirectory, assign, sendOffsite, journal },
+    stage,
+    machine,
+    repository,
+    storage,
+    backupVolume,
+    keyDirectory,
+    assign,
+    sendOffsite,
+    journal,
     accessesInSafe: async () =>
       (await readContents(join(medium, 'tokyo'), readPassphrase(passphraseFile))).offsite,
     /** @returns what the restore drill says of the safe */

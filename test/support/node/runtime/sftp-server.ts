@@ -84,7 +84,9 @@ export async function sftpServer(t: ExecutionContext) {
   };
   t.teardown(stop);
   return {
-    ...{ line, newHostKey, stop },
+    line,
+    newHostKey,
+    stop,
     variables: `RESTIC_REPOSITORY=sftp://${username}@127.0.0.1:${port}/${at('repository')}\nRESTIC_PASSWORD=password\n`,
     /** Its line for `known_hosts`. */
     knownHost: (): string => `[127.0.0.1]:${port} ${textAt(at('host.pub'))}`,

@@ -37,7 +37,12 @@ const folder = mkdtempSync(join(tmpdir(), 'taa-member-'));
 const { member } = issueNode({
   authority: testCluster().authority,
   identity: { clusterId: readings.cluster, role: 'node', name: 'tokyo' },
-  ...{ site: 'tokyo', kind: 'full', days: 7, passphrase, dnsNames: [], ipAddresses: [] },
+  site: 'tokyo',
+  kind: 'full',
+  days: 7,
+  passphrase,
+  dnsNames: [],
+  ipAddresses: [],
   out: join(folder, 'tokyo'),
 });
 write('member.yaml', readFileSync(member));

@@ -75,8 +75,16 @@ export class MonthLog {
       kind: 'clockTransition',
       ...change,
       clock: {
-        ...{ earliest, best, latest, epoch: 1, samples: 4, rhoPpb: 15_000, taiMinusUtc },
-        ...{ leap: 'none', unmonitored: true, peers: 'agree' },
+        earliest,
+        best,
+        latest,
+        epoch: 1,
+        samples: 4,
+        rhoPpb: 15_000,
+        taiMinusUtc,
+        leap: 'none',
+        unmonitored: true,
+        peers: 'agree',
       },
     });
   }

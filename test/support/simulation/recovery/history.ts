@@ -98,7 +98,12 @@ export class History {
     });
     this.#network = new SimulatedNetwork(scheduler, prng.fork(), first);
     this.faults = new Faults({
-      ...{ scheduler, reference, trace, network: this.#network, nodes: this.nodes, seed: description.seed },
+      scheduler,
+      reference,
+      trace,
+      network: this.#network,
+      nodes: this.nodes,
+      seed: description.seed,
       leader: () => this.leader,
       leaderChanges: () => this.invariants.leaderChanges,
       bears: () => false,
@@ -167,7 +172,12 @@ export class History {
       coldNs: BigInt(description.clockColdMs * MS),
     });
     const node = new SimulatedNode(nodeId(id), host, prng.fork(), {
-      ...{ scheduler, genesis, trace, issuingKey, network: this.#network, invariants: this.invariants },
+      scheduler,
+      genesis,
+      trace,
+      issuingKey,
+      network: this.#network,
+      invariants: this.invariants,
       timing: TIMING,
       logKey: ed25519Spki(logKey),
       mutation: {},

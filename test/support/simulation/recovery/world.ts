@@ -72,7 +72,11 @@ export class RecoveryWorld {
     this.#prng = new Prng(description.seed ^ 0x4ec0);
     const genesis = makeGenesis(3, 'reference', description.born, description.approvals);
     this.#around = {
-      ...{ description, scheduler, genesis, prng: this.#prng, reference: new Reference(scheduler) },
+      description,
+      scheduler,
+      genesis,
+      prng: this.#prng,
+      reference: new Reference(scheduler),
       trace: (who, what) => trace?.(scheduler.now, who, what),
     };
     this.#evidence = new EvidenceCheck(genesis);

@@ -56,7 +56,11 @@ export class LoneAuditor {
     };
     const id = new Uint8Array(16);
     const plan = {
-      ...{ ...criteria.policy, url: '', maxTokens, version, expected: this.#last },
+      ...criteria.policy,
+      url: '',
+      maxTokens,
+      version,
+      expected: this.#last,
       units: () => this.tsa.keys.map((spki) => ({ spki, serial: 1n, notBefore: 0, notAfter: this.notAfter })),
       binding: {
         cluster: 'c',
@@ -92,14 +96,20 @@ export class LoneAuditor {
     const best = this.#truth() + error;
     const bound = BigInt(this.#boundNs);
     return {
-      ...{
-        earliest: taiNs(best - bound),
-        best: taiNs(best),
-        latest: taiNs(best + bound),
-        mono: monoNs(best),
-      },
-      ...{ state: 'synchronised', epoch: 1, samples: 1, rhoPpb: 15_000, taiMinusUtc: 37, leap: 'none' },
-      ...{ unmonitored: true, anomaly: 'none', peers: 'agree', peerRounds: 1 },
+      earliest: taiNs(best - bound),
+      best: taiNs(best),
+      latest: taiNs(best + bound),
+      mono: monoNs(best),
+      state: 'synchronised',
+      epoch: 1,
+      samples: 1,
+      rhoPpb: 15_000,
+      taiMinusUtc: 37,
+      leap: 'none',
+      unmonitored: true,
+      anomaly: 'none',
+      peers: 'agree',
+      peerRounds: 1,
     };
   }
 }

@@ -45,8 +45,12 @@ export async function followVariants(
   const variants = variantsOf(payload, before.stateMachine.stateMachineVersion(), new Random(seed));
   for (let next = variants.next(); next.done !== true;) {
     const cluster = Object.assign(new Cluster(genesis, deps), {
-      ...{ stateMachine: restoreStateMachine(state, genesis, deps), index: at, now: time },
-      ...{ leaves: [...before.leaves], steps: [...before.steps], random: new Random(~seed) },
+      stateMachine: restoreStateMachine(state, genesis, deps),
+      index: at,
+      now: time,
+      leaves: [...before.leaves],
+      steps: [...before.steps],
+      random: new Random(~seed),
     });
     let isSound = false;
     try {
@@ -84,8 +88,16 @@ function passMonth(cluster: Cluster): void {
     from: 'holdover',
     to: 'synchronised',
     clock: {
-      ...{ earliest: taiNs(best - MS), best, latest: taiNs(best + MS), epoch: 1, samples: 4, rhoPpb: 15_000 },
-      ...{ taiMinusUtc: 37, leap: 'none', unmonitored: true, peers: 'agree' },
+      earliest: taiNs(best - MS),
+      best,
+      latest: taiNs(best + MS),
+      epoch: 1,
+      samples: 4,
+      rhoPpb: 15_000,
+      taiMinusUtc: 37,
+      leap: 'none',
+      unmonitored: true,
+      peers: 'agree',
     },
   });
 }

@@ -33,9 +33,16 @@ async function fetchedHead(t: ExecutionContext, version = SUPPORTED_VERSION, kee
   const lines: string[] = [];
   const note = (line: string | number): void => void lines.push(String(line));
   return {
-    ...{ stage, begun, configFile, data, lines },
+    stage,
+    begun,
+    configFile,
+    data,
+    lines,
     options: (secondCopy: SecondCopy, more: Partial<RestoreOptions> = {}): RestoreOptions => ({
-      ...{ configFile, from: at('copy'), checkpoints: [], head: { secondCopy, acceptsRisk: true } },
+      configFile,
+      from: at('copy'),
+      checkpoints: [],
+      head: { secondCopy, acceptsRisk: true },
       ...more,
     }),
     run: (options: RestoreOptions) => restore(options, { say: note, warn: note, progress: note }),

@@ -34,7 +34,11 @@ async function mailServer(t: ExecutionContext, options?: SmtpServerOptions) {
   t.teardown(() => server.close());
   const config: SmtpConfig = {
     server: { host: '127.0.0.1', port: server.port },
-    ...{ tls: 'none', ca: null, greeting: null, accountFile: null, oauth2: null },
+    tls: 'none',
+    ca: null,
+    greeting: null,
+    accountFile: null,
+    oauth2: null,
     sender: '"時刻監査局, TAA" <notices@taa.example>',
   };
   const transport = (
@@ -332,8 +336,11 @@ async function withOAuth(t: ExecutionContext, expiresIn: number | string = 3_599
   const clientSecretFile = join(directory, 'secret');
   writeFileSync(clientSecretFile, `${SECRET}\r\n`);
   const oauth2 = {
-    ...{ tokenUrl: `${endpoint.origin}/tenant/oauth2/v2.0/token`, clientId: 'client-1', clientSecretFile },
-    ...{ scope: 'https://mail.example/.default', user: 'box@taa.example' },
+    tokenUrl: `${endpoint.origin}/tenant/oauth2/v2.0/token`,
+    clientId: 'client-1',
+    clientSecretFile,
+    scope: 'https://mail.example/.default',
+    user: 'box@taa.example',
   };
   const open = (variables?: EnvironmentVariables) =>
     transport({ tls: 'starttls', ca: ca.file, oauth2 }, variables);

@@ -74,7 +74,10 @@ test('the auditor finds a certificate that contradicts its measurement, or is da
   const certified = (changes: Partial<TimeAuditStatement>, recordedAfter = 1n) => {
     const checks = new RecordChecks(genesis);
     const measurement = encode({
-      ...{ v: 1, type: 'measurement', ...subject, policyVersion: template.policy.version },
+      v: 1,
+      type: 'measurement',
+      ...subject,
+      policyVersion: template.policy.version,
       time: template.measuredAt.latest + recordedAfter,
       policy: { voidAfter: 300n * S },
       judgement: { verdict: 'pass', reason: '', ...judgement },
@@ -150,7 +153,9 @@ test('the auditor finds a certificate that is signed with a replaced or compromi
   const identity = { clusterId, role: 'node', name: 'n1' } as const;
   const validity = { notBefore: born, notAfter: born + 365 * 86_400 };
   const certificate = fixture.base.authority.issue({
-    ...{ identity, purpose: 'statement', spki: next.spki },
+    identity,
+    purpose: 'statement',
+    spki: next.spki,
     ...validity,
   });
   measure(1);

@@ -28,7 +28,9 @@ async function exported(t: ExecutionContext, rounds: Rounds) {
     [first, second].map(({ root }) => poolOf(scene, files, { outsideDateRoots: [root] }).judge(read)?.answer);
   const names = [listFileName(tsa.device, hourOf(read)), 'tsa.evidence'];
   return {
-    ...{ folder, names, ofCluster: answers([await proofOf(scene)]) },
+    folder,
+    names,
+    ofCluster: answers([await proofOf(scene)]),
     answersIn: (path: string) => answers(names.map((name) => readFileSync(join(path, name)))),
     addFolders: () => exportServiceFolders(lists, folder),
   };

@@ -18,7 +18,10 @@ function start() {
   const { mono, timers } = core.options.environment;
   const state = { canCosign: true };
   const barrier = new ReadBarrier({
-    ...{ mono, timers, raft: () => core.raft, logSize: () => core.ledger.size },
+    mono,
+    timers,
+    raft: () => core.raft,
+    logSize: () => core.ledger.size,
     publishedSize: () => (state.canCosign ? core.publication.publishedSize : 0),
     whenPublished: (size, done) => core.publication.whenPublished(state.canCosign ? size : Infinity, done),
   });

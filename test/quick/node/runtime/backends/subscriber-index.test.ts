@@ -7,7 +7,12 @@ import { fakeHistory } from '../../../../support/reporting/history/fake-history.
 
 const hash = (byte: number): Uint8Array => new Uint8Array(32).fill(byte);
 const report = (number: number) => ({
-  ...{ type: 'report', subscriber: 's-1', month: '2026-11', number, hash: hash(number), document: hash(0) },
+  type: 'report',
+  subscriber: 's-1',
+  month: '2026-11',
+  number,
+  hash: hash(number),
+  document: hash(0),
 });
 
 function logOf() {

@@ -26,7 +26,9 @@ function watchedBackups(t: ExecutionContext, recordedUntil: number | null = null
   });
   monitor.close();
   return {
-    ...{ clock, logged, monitor },
+    clock,
+    logged,
+    monitor,
     file: (name: string): string => join(dataDirectory, 'last-backups', name),
     succeed: (kind: 'local' | 'offsite', until = taiFromDate(clock.nowMs)): Promise<void> =>
       withOutcome(dataDirectory, kind, () => Promise.resolve({ until })),

@@ -257,7 +257,9 @@ test('a recipient whom the mail server blocks holds up nobody else', async (t) =
 
 test('Retry-After is honoured for up to a day, and a contact that fails for an hour raises the alarm', async (t) => {
   const { sent, told, notices, open, pass } = cluster(['hook', 'hook-for-ever'], ({ subscriber }) => ({
-    ...{ kind: 'deferred', reply: '429', cause: 'HTTP 429' },
+    kind: 'deferred',
+    reply: '429',
+    cause: 'HTTP 429',
     retryAfterMs: subscriber === 'hook' ? HOUR : Infinity,
   }));
   notices.push(1);
@@ -277,7 +279,8 @@ test('Retry-After is honoured for up to a day, and a contact that fails for an h
 
 test('a new cause is recorded at once, but a server cannot fill the log with causes', async (t) => {
   const { deferred, notices, open, pass } = cluster(['hook'], (_envelope, now) => ({
-    ...{ kind: 'deferred', cause: '' },
+    kind: 'deferred',
+    cause: '',
     reply: now === 0 ? 'unknown CA' : `${now} `.repeat(20),
   }));
   notices.push(1);

@@ -18,7 +18,8 @@ const accepted: CommandResult = { status: 'accepted', leaf: 9, raftIndex: 9 };
 const refused: CommandResult = { status: 'refused', reason: 'REPORT_UNKNOWN', detail: '' };
 
 const emptyLog = {
-  ...{ size: 1, leaf: () => Promise.resolve(Uint8Array.of(0xa0)) },
+  size: 1,
+  leaf: () => Promise.resolve(Uint8Array.of(0xa0)),
   records: () => ({ [Symbol.asyncIterator]: () => ({ next: () => Promise.resolve({ done: true }) }) }),
 } as unknown as ReportLog;
 
@@ -34,27 +35,37 @@ async function reporting(
   const logged = [] as LogEvent[];
   const clock = { ms: 0 };
   const report = {
-    ...{ subscriber: 's-1', month, number: 1, size: 1, leaf: 1, node: 'n1', recorded: now },
-    ...{ hash: hashOfDerived('NO_TIME'), confirmed: null as number | null, disputed: null },
+    subscriber: 's-1',
+    month,
+    number: 1,
+    size: 1,
+    leaf: 1,
+    node: 'n1',
+    recorded: now,
+    hash: hashOfDerived('NO_TIME'),
+    confirmed: null as number | null,
+    disputed: null,
   };
   const members = ['n1', 'n2'].map((id) => ({ id, site: id }));
   const core = {
-    ...{ clusterTimeNow: now, impairments: () => [], catchUp: { ledgerComplete: true } },
+    clusterTimeNow: now,
+    impairments: () => [],
+    catchUp: { ledgerComplete: true },
     ledger: emptyLog,
     stateMachine: {
-      ...{
-        stateMachineVersion: () => SUPPORTED_VERSION,
-        closing: () => null,
-        devices: () => [{ subscriber: 's-1' }],
-      },
-      ...{ membership: () => ({ current: { members } }), policy: () => ({ reportDay: 1 }) },
+      stateMachineVersion: () => SUPPORTED_VERSION,
+      closing: () => null,
+      devices: () => [{ subscriber: 's-1' }],
+      membership: () => ({ current: { members } }),
+      policy: () => ({ reportDay: 1 }),
       reports: () => ({
         made: new Map(state === 'notMade' ? [] : [[reportKey(report), report]]),
         later: new Map(),
       }),
     },
     options: {
-      ...{ node: 'n2', genesis: { createdAt: now - 2n * DAY } },
+      node: 'n2',
+      genesis: { createdAt: now - 2n * DAY },
       environment: {
         clockReading: () => ({ taiMinusUtc: 37 }),
         logger: { notify: (event: LogEvent) => logged.push(event) },

@@ -8,7 +8,8 @@ import { Random } from '../../../../support/evidence/random.js';
 /** What `ask` returns once nothing is unanswered, and how many records were read for it. @param devices of each record */
 function settled<T>(devices: readonly string[], ask: (past: PastRecords) => T) {
   const log = devices.map((device, index) => ({
-    ...{ index, device },
+    index,
+    device,
     leaf: encode({ v: 1, type: 'measurement', time: 1_800_000_000_000_000_000n, device }),
   }));
   const past = new PastRecords();

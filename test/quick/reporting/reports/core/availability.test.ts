@@ -15,15 +15,33 @@ const length = (seconds: number) => durNs(BigInt(seconds) * NS_PER_S);
 const span = (from: number, to: number) => ({ from: instant(from), to: instant(to) });
 
 const deviceWith = (stops: Stop[]): DeviceOnRecord => ({
-  ...{ device: 'd-1', subscriber: 's-1', byToken: false, registered: instant(0), removed: null },
-  ...{ overrides: [], stops, keys: new Set<string>(), keyless: [] },
+  device: 'd-1',
+  subscriber: 's-1',
+  byToken: false,
+  registered: instant(0),
+  removed: null,
+  overrides: [],
+  stops,
+  keys: new Set<string>(),
+  keyless: [],
 });
 
 /** It is certified a second after its measurement, with a lease of 180 s. */
 const auditAt = (at: number, sequence: number, verdict: AuditRow['verdict'] = 'pass'): AuditRow => ({
-  ...{ device: 'd-1', sequence, leaf: sequence, node: 'n1', taiMinusUtc: 37, policyVersion: 1, unitKey: '' },
-  ...{ limit: length(1), interval: length(60), lease: length(180), certificateLife: length(86_400) },
-  ...{ recorded: instant(at), verdict, reason: '' },
+  device: 'd-1',
+  sequence,
+  leaf: sequence,
+  node: 'n1',
+  taiMinusUtc: 37,
+  policyVersion: 1,
+  unitKey: '',
+  limit: length(1),
+  interval: length(60),
+  lease: length(180),
+  certificateLife: length(86_400),
+  recorded: instant(at),
+  verdict,
+  reason: '',
   found: { earliest: instant(at), latest: instant(at), low: length(0), high: length(0) },
   end: verdict === 'pass' ? { kind: 'certified', leaf: sequence, recorded: instant(at + 1) } : null,
 });

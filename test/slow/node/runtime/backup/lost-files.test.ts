@@ -31,7 +31,11 @@ async function backedUpTwice(t: ExecutionContext, records = 600) {
   const second = stage.at('second');
   cpSync(stage.to, second, { recursive: true });
   return {
-    ...{ ...stage, plan, firstSize, second, again: stage.configuration('again') },
+    ...stage,
+    plan,
+    firstSize,
+    second,
+    again: stage.configuration('again'),
     flip: (...names: string[]): void => names.forEach((name) => flipBit(join(stage.to, name), 40)),
     remove: (...names: string[]): void => names.forEach((name) => rmSync(join(stage.to, name))),
   };

@@ -17,8 +17,13 @@ import { readMail } from '../../../../support/node/runtime/read-mail.js';
     t.teardown(() => exim.stop());
     await exim.start();
     const config: SmtpConfig = {
-      ...{ server: { host: '127.0.0.1', port }, sender: 'notices@taa.example' },
-      ...{ tls: 'none', ca: null, greeting: null, accountFile: null, oauth2: null },
+      server: { host: '127.0.0.1', port },
+      sender: 'notices@taa.example',
+      tls: 'none',
+      ca: null,
+      greeting: null,
+      accountFile: null,
+      oauth2: null,
     };
     const transport = new SmtpTransport(config, 'taa.example', new SmtpClient(config, {}));
     t.teardown(() => transport.close());

@@ -51,7 +51,12 @@ function ledgerOf(size: number, published: readonly number[]) {
     heads: [headOf(300)],
   };
   return {
-    ...{ size, published, leaves, snapshot, headOf, noteOf },
+    size,
+    published,
+    leaves,
+    snapshot,
+    headOf,
+    noteOf,
     verify: (
       changed: Partial<LedgerStore> = {},
       expectations: Partial<LedgerExpectations> = {},

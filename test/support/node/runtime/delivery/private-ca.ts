@@ -33,7 +33,10 @@ export function privateCa(directory: string) {
       identity: { clusterId: 'servers.example', role: 'node', name: 'server' },
       purpose: 'tls',
       spki: spkiOf(key),
-      ...{ notBefore: notBefore + DAY_S, notAfter: now + daysLeft * DAY_S, dnsNames, ipAddresses },
+      notBefore: notBefore + DAY_S,
+      notAfter: now + daysLeft * DAY_S,
+      dnsNames,
+      ipAddresses,
     });
     return {
       key: key.export({ type: 'pkcs8', format: 'pem' }).toString(),
