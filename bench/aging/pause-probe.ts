@@ -28,6 +28,7 @@ if (isMainThread && file !== undefined) {
     const peakMB = Math.round((process.resourceUsage().maxRSS * 1024) / 1e6);
     writeFileSync(`${file}.new`, JSON.stringify({ pauseMs, pauseCpuMs, peakMB }));
     renameSync(`${file}.new`, file);
-    [pauseMs, pauseCpuMs] = [0, 0];
+    pauseMs = 0;
+    pauseCpuMs = 0;
   });
 }

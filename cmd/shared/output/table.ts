@@ -26,7 +26,8 @@ let isTerminal = false;
 /** Limits the width of every table that `render` makes, so that the code that defines a table need not know the terminal. */
 export function withMaxWidth(columns: number, render: () => string, forTerminal = false): string {
   const before = [limit, isTerminal] as const;
-  [limit, isTerminal] = [columns, forTerminal];
+  limit = columns;
+  isTerminal = forTerminal;
   try {
     return render();
   } finally {

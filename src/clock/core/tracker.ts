@@ -355,7 +355,10 @@ export class Tracker {
   resume({ bound, lastSampleMono, standardPpb, voters }: ResumedTime): void {
     this.rebuildFrom(bound);
     this.#resumedWith = voters;
-    if (this.#samples === 0) [this.#lastMono, this.#standardPpb] = [lastSampleMono, standardPpb];
+    if (this.#samples === 0) {
+      this.#lastMono = lastSampleMono;
+      this.#standardPpb = standardPpb;
+    }
     this.#serveTowards(bound.mono, (bound.lo + bound.hi) / 2n, bound, false);
   }
 

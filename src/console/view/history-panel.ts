@@ -128,7 +128,8 @@ export class HistoryPanel<Answer extends HistoryAnswer> {
         this.#reload();
         return;
       }
-      [this.#answer, this.#failure] = [answer, failure];
+      this.#answer = answer;
+      this.#failure = failure;
       this.#isLoading = this.#isOutdated = false;
       this.#loadedAt = performance.now();
       this.#redraw();

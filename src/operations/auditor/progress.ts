@@ -21,7 +21,10 @@ export function throttleProgress(
   let reported = 0;
   return (leaves, size) => {
     const at = now();
-    if (first === null) [first, reported] = [{ leaves, at }, at];
+    if (first === null) {
+      first = { leaves, at };
+      reported = at;
+    }
     if (at < reported + INTERVAL_MS) return;
     reported = at;
     // A data directory can hold more leaves than its ledger snapshot counts.

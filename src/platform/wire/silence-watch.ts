@@ -54,7 +54,8 @@ export class SilenceWatch {
     this.#backlog = Math.max(0, sending - SLOW_LINE_BYTES_PER_CHECK);
     if (bytesRead > this.#bytesRead) this.#silentChecks = 0;
     else if (this.#backlog === 0) this.#silentChecks += 1;
-    [this.#bytesRead, this.#bytesWritten] = [bytesRead, bytesWritten];
+    this.#bytesRead = bytesRead;
+    this.#bytesWritten = bytesWritten;
     if (this.#silentChecks * SILENCE_CHECK_MS < SILENCE_MS) return;
     clearInterval(this.#timer);
     const message = `the other side has sent nothing for ${SILENCE_MS / 1_000} s`;

@@ -48,8 +48,10 @@ function changedLines(was: readonly string[], is: readonly string[]): ChangedSec
   for (let i = 0, j = 0; i < was.length || j < is.length;) {
     const old = was[i];
     const added = is[j];
-    if (old === added) [i, j] = [i + 1, j + 1];
-    else if (old !== undefined && (added === undefined || at(i + 1, j) >= at(i, j + 1))) {
+    if (old === added) {
+      i = i + 1;
+      j = j + 1;
+    } else if (old !== undefined && (added === undefined || at(i + 1, j) >= at(i, j + 1))) {
       lines.push({ mark: '-', text: old });
       i += 1;
     } else {

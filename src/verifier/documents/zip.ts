@@ -92,7 +92,8 @@ async function readDirectory(source: ByteSource): Promise<Uint8Array> {
     end = numberAt(tail, at - LOCATOR_64.length + 8, 8);
     const record = await readBetween(source, end, end + END_64.length);
     if (!isRecord(record, 0, END_64)) throw damaged();
-    [length, start] = [numberAt(record, 40, 8), numberAt(record, 48, 8)];
+    length = numberAt(record, 40, 8);
+    start = numberAt(record, 48, 8);
   }
   // Programs differ in whether they find the directory by its start or by its end, and all must see the same files.
   if (start + length !== end) throw damaged();

@@ -538,7 +538,8 @@ test('a VMClock read that the hypervisor delays is not taken for a removed devic
   t.is(look(), null);
   isMoving = true;
   t.is(look(), null);
-  [isMoving, page] = [false, vmclock({ marker: 8n, sequence: 4 })];
+  isMoving = false;
+  page = vmclock({ marker: 8n, sequence: 4 });
   t.regex(look() ?? '', /from 7 to 8/);
   page = new Uint8Array(0);
   t.is(look(), null);

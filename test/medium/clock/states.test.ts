@@ -675,9 +675,11 @@ test('two RATE kisses delay the first synchronisation by little more than an hou
   const addresses = ['192.0.2.1', '192.0.2.2'];
   const world = new SimulatedWorld({ seed: 3, profile: profiles['public-nict'], addresses });
   const server = world.server();
-  [server.stratum, server.refid] = [0, 'RATE'];
+  server.stratum = 0;
+  server.refid = 'RATE';
   t.true(world.runUntil(() => world.events.filter(({ kind }) => kind === 'kod').length === 2, HOUR));
-  [server.stratum, server.refid] = [1, 'NICT'];
+  server.stratum = 1;
+  server.refid = 'NICT';
   t.true(world.runUntil(() => world.reading().state === 'synchronised', (HOUR * 7n) / 6n));
 });
 
@@ -688,9 +690,11 @@ test('after many RATE kisses the clock synchronises slowly, and then stays synch
     addresses: ['192.0.2.1', '192.0.2.2'],
   });
   const server = world.server();
-  [server.stratum, server.refid] = [0, 'RATE'];
+  server.stratum = 0;
+  server.refid = 'RATE';
   world.run(12n * HOUR);
-  [server.stratum, server.refid] = [1, 'NICT'];
+  server.stratum = 1;
+  server.refid = 'NICT';
   world.run(3n * HOUR);
   for (let minute = 0; minute < 12 * 60; minute++) {
     t.regex(world.reading().state, /synchronised|holdover/, `after ${minute} minutes`);

@@ -87,7 +87,8 @@ test('the clock takes a newer policy at once, and an older one only when the nod
     clock,
   );
   const stopAfter = (version: number, stopMs: bigint, ...now: string[]): bigint => {
-    [policy, impairments] = [{ ...policy, version, taaStop: durNs(stopMs * NS_PER_MS) }, now];
+    policy = { ...policy, version, taaStop: durNs(stopMs * NS_PER_MS) };
+    impairments = now;
     grown();
     return clock.limits.holdNs / NS_PER_MS;
   };

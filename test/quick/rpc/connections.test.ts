@@ -47,7 +47,8 @@ test('whoever holds one certificate cannot take the connections of all others', 
     await once(socket, 'secureConnect');
     return socket;
   };
-  const [first] = [await connected(greedy), await connected(greedy)];
+  const first = await connected(greedy);
+  await connected(greedy);
   await once(await connected(greedy), 'close');
   const other = await connected(modest);
   first.destroy();

@@ -82,7 +82,9 @@ test('a node holds one page for a reader that has stopped reading, and serves ot
     return () => session.request(headers).end(Uint8Array.of(0, 0, 0, 0, 2, 0x10, 1));
   };
   const frozen = reader();
-  const [first, cancelled, ...rest] = [frozen(), frozen(), frozen(), frozen()];
+  const first = frozen();
+  const cancelled = frozen();
+  const rest = [frozen(), frozen()] as const;
   await Promise.all([first, cancelled, ...rest].map((call) => once(call, 'response')));
   cancelled.close(constants.NGHTTP2_CANCEL);
   t.true((await buffer(reader()())).length > 1e6);

@@ -109,11 +109,8 @@ testWith(
     );
     const { answer, yaml, untilToken } = await setUp(t);
     const config = join(folder, 'agent.yaml');
-    const [program, ...options] = [
-      join(prefix, 'bin/taa-agent'),
-      '--directory',
-      join(folder, 'state'),
-    ] as const;
+    const program = join(prefix, 'bin/taa-agent');
+    const options = ['--directory', join(folder, 'state')];
     const agent = (...args: readonly string[]): string =>
       run(program, ...args, ...options, '--config', config);
     writeFileSync(config, '');

@@ -249,7 +249,10 @@ chronyTest('the smoothed time of a chronyd is refused', async (t) => {
   let refusedBefore = 0;
   const fiveRefusedWithoutSample = (): boolean => {
     const current = clock.reading().samples;
-    if (current !== samples) [samples, refusedBefore] = [current, refused()];
+    if (current !== samples) {
+      samples = current;
+      refusedBefore = refused();
+    }
     return refused() - refusedBefore >= 5;
   };
   await t.notThrowsAsync(until('five smoothed answers in a row', fiveRefusedWithoutSample));

@@ -243,7 +243,8 @@ class TroubledWorld {
         break;
       case 'route': {
         const { path, longest } = drawPath(draw);
-        [reference.path, this.#longest] = [path, longest];
+        reference.path = path;
+        this.#longest = longest;
         break;
       }
       case 'queues': {
@@ -327,7 +328,8 @@ function noticesLyingReference(seed: number, draw: Random): boolean {
   const world = new SimulatedWorld({ seed, monitors });
   for (const name of monitors) {
     const server = world.server(name);
-    [server.authenticated, server.path] = [true, drawPath(draw).path];
+    server.authenticated = true;
+    server.path = drawPath(draw).path;
   }
   const error = draw.ns(80n * NS_PER_MS, 5n * NS_PER_S);
   world.server().error = draw.chance(0.5) ? error : -error;

@@ -184,7 +184,10 @@ export class SimulatedWorld {
   /** What a thread would read now. */
   reading(heartbeat: MonoNs = this.#mono): ClockReading {
     const published = this.discipline.published();
-    if (published.epoch !== this.#floorEpoch) [this.#floorEpoch, this.#floor] = [published.epoch, null];
+    if (published.epoch !== this.#floorEpoch) {
+      this.#floorEpoch = published.epoch;
+      this.#floor = null;
+    }
     const reading = readingAt(published, this.#mono, heartbeat, this.discipline.table, this.#floor);
     if (reading.state === 'synchronised' || reading.state === 'holdover') this.#floor = reading.best;
     return reading;

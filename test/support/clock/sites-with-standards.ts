@@ -35,7 +35,9 @@ export class SimulatedStandard {
   }
 
   setRate(now: TaiNs, ppb: bigint): void {
-    [this.#offset, this.#since, this.#ratePpb] = [this.#errorAt(now), now, ppb];
+    this.#offset = this.#errorAt(now);
+    this.#since = now;
+    this.#ratePpb = ppb;
   }
 }
 

@@ -81,7 +81,8 @@ function watched(name: string, client: TsaClient): TsaClient {
     if (servedBy !== wasServedBy) changes.push({ name, servedBy, at: epochMs() });
     servedCount += Number(servedBy !== null) - Number(wasServedBy !== null);
     work.closings += Number(wasOpen && !interlock.open);
-    [wasServedBy, wasOpen] = [servedBy, interlock.open];
+    wasServedBy = servedBy;
+    wasOpen = interlock.open;
   });
   client.on('certificate', () => work.certificates++);
   client.on('error', ({ code, message }) => count(code, message));

@@ -163,7 +163,8 @@ export class ReferenceSamples {
     else if (isDisplaced && (this.#hull !== null || this.#isSteady)) this.#setAside(answer);
     else if (verdict.kind === 'suspect') this.#onSuspect(answer, verdict.inARow);
     else {
-      [this.#aside, this.#hull] = [null, null];
+      this.#aside = null;
+      this.#hull = null;
       this.#take(answer, verdict.bound);
       if (!this.#followUpIfDoubtful(answer)) this.#updateEstimate(sample);
     }
@@ -330,7 +331,8 @@ export class ReferenceSamples {
   /** The hull becomes the bound, which is right whether the path has changed or something has stepped. */
   #adoptRoute({ answers }: Side<Answer>): void {
     this.#time.tracker.adoptHull();
-    [this.#aside, this.#hull] = [null, null];
+    this.#aside = null;
+    this.#hull = null;
     for (const { sample } of answers) this.#updateEstimate(sample);
   }
 
@@ -434,7 +436,8 @@ export class ReferenceSamples {
   }
 
   #goOnWith(bound: Bound | null, answers: readonly Answer[]): void {
-    [this.#aside, this.#hull] = [null, null];
+    this.#aside = null;
+    this.#hull = null;
     if (bound !== null) this.#time.tracker.rebuildFrom(bound);
     // These answers fit the bound, but may still be a change of route, or a jump that is too small to prove.
     for (const answer of answers) if (answer.sample.m1 >= this.#time.disruptedMono) this.#judge(answer);

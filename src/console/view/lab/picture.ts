@@ -10,11 +10,9 @@ import { siteNameOf, messages } from './messages.js';
 type Point = readonly [x: number, y: number];
 
 const LINE = 19;
-const [TOKYO, OSAKA, FUKUOKA]: readonly [Point, Point, Point] = [
-  [190, 126],
-  [82, 212],
-  [298, 212],
-];
+const TOKYO: Point = [190, 126];
+const OSAKA: Point = [82, 212];
+const FUKUOKA: Point = [298, 212];
 
 const tones: Readonly<Record<LabNodeView['state'], Tone>> = {
   leads: 'good',

@@ -136,7 +136,8 @@ export class EarlierClocks {
   }
 
   #takeTimes(leaf: number, record: CborMap, time: TaiNs): void {
-    const [device, id = leaf] = [record.get('device'), record.get('doubt')];
+    const device = record.get('device');
+    const id = record.has('doubt') ? record.get('doubt') : leaf;
     if (typeof device !== 'string' || typeof id !== 'number') return;
     const run = this.runs.get(id) ?? this.#begin({ device, unit: provingKeyIn(record) }, id, record, time);
     if (run === null) return;

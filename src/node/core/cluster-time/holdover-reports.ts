@@ -71,6 +71,7 @@ export class HoldoverReports {
   #finish(): void {
     if (this.#seen !== null && this.#seen !== this.#reported?.holdover)
       this.#commands().clockHoldover(this.#seen, () => undefined);
-    [this.#seen, this.#reported] = [null, null];
+    this.#seen = null;
+    this.#reported = null;
   }
 }

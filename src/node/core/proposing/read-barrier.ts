@@ -77,7 +77,8 @@ export class ReadBarrier {
         this.#noteFailure(since);
         return;
       }
-      [this.#failingSince, this.#confirmedAt] = [null, this.#node.mono()];
+      this.#failingSince = null;
+      this.#confirmedAt = this.#node.mono();
       onCurrent();
     });
   }
@@ -89,7 +90,10 @@ export class ReadBarrier {
   /** A new leader ends an outage at once. Otherwise the first read after it would be called old. */
   #followLeader(): void {
     const leader = this.#node.raft()?.status().leader ?? null;
-    if (leader !== null && leader !== this.#leader) [this.#failingSince, this.#missed] = [null, null];
+    if (leader !== null && leader !== this.#leader) {
+      this.#failingSince = null;
+      this.#missed = null;
+    }
     this.#leader = leader;
   }
 

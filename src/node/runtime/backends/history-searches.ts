@@ -70,7 +70,8 @@ export async function searchTrend(
     requireCaller(signal);
     const { steps, next } = (await ask(() => ({ kind: 'trend', trend, earlier }))) as TrendAnswer;
     if (next === null) return steps;
-    [earlier, trend] = [steps, { ...query, from: next }];
+    earlier = steps;
+    trend = { ...query, from: next };
   }
 }
 

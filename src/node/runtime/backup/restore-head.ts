@@ -77,7 +77,8 @@ async function lastBundleBefore(pieces: RestorePieces, time: TaiNs): Promise<num
       );
       return Math.max(0, index - 1 - Math.ceil(factor * (size / TILE_WIDTH - index)));
     }
-    [index, begins] = [index - 1, timeOf(leaves)];
+    index = index - 1;
+    begins = timeOf(leaves);
   }
   return index;
 }

@@ -106,7 +106,8 @@ export class PracticeMonitor {
     if (entry.changed !== this.#registered?.step) {
       const registered = await this.#read(entry);
       if (registered === null) return this.#examined;
-      [this.#registered, this.#served] = [registered, null];
+      this.#registered = registered;
+      this.#served = null;
     }
     const { step, found } = this.#registered;
     if (found === null) return { step, version: 0, outdated: [], page: 'other' };

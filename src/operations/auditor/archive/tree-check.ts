@@ -112,7 +112,8 @@ class TreeCheck {
     const proven = choices.find((edge) => equalBytes(TreeEdge.restore(size, edge).root(), root));
     // Higher levels hold older leaves.
     for (const tile of tiles.filter(({ width }) => width > 0).reverse()) {
-      const [own = [], hashes] = [stored[tile.level], proven?.[tile.level]];
+      const own = stored[tile.level] ?? [];
+      const hashes = proven?.[tile.level];
       if (hashes === undefined) this.#unproven(tile, own);
       else {
         if (typeof own === 'string') this.#report(pathOf(tile), own);

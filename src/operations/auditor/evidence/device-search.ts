@@ -107,7 +107,8 @@ export class DeviceSearch {
     if (this.#hasIndex) {
       const page = await askIndex(() => log.findPage?.(search));
       if (page !== null && !(page instanceof RpcError)) return page;
-      [this.#hasIndex, this.#refusal] = [false, page];
+      this.#hasIndex = false;
+      this.#refusal = page;
     }
     return this.#scanPage(search);
   }

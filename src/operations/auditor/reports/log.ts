@@ -108,7 +108,10 @@ export async function listReportRecords(log: ReportSource): Promise<readonly Rep
     const report = found.get(record.uint('report'));
     if (report === undefined) continue;
     if (type === 'reportDisputed') report.disputedBy = node;
-    else [report.confirmedBy, report.confirmedLeaf] = [node, index];
+    else {
+      report.confirmedBy = node;
+      report.confirmedLeaf = index;
+    }
   }
   return [...found.values()];
 }

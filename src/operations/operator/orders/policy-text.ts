@@ -85,7 +85,8 @@ export function policyChanges(now: PolicyMessage, change: PolicyChange): readonl
   };
   return policyEntries.flatMap(([name, entry]) => {
     if (!isGroup(entry)) return changed(name, entry, values[name], change[name]);
-    const [before, after] = [values[name], change[name]] as (Record<string, unknown> | undefined)[];
+    const before = values[name] as Record<string, unknown> | undefined;
+    const after = change[name] as Record<string, unknown> | undefined;
     return Object.entries(entry.keys).flatMap(([inner, key]) =>
       changed(`${prefixes[name] ?? `${name}: `}${inner}`, key, before?.[inner], after?.[inner]),
     );

@@ -239,12 +239,14 @@ async function firstDifference(copy: Log, log: Log, size: number): Promise<numbe
   while (low < high) {
     const index = Math.floor((low + high) / 2);
     try {
-      if (await holdsLeaf(log, { index, leaf: await leafAt(copy, index) }))
-        [low, unproved] = [index + 1, null];
-      else high = index;
+      if (await holdsLeaf(log, { index, leaf: await leafAt(copy, index) })) {
+        low = index + 1;
+        unproved = null;
+      } else high = index;
     } catch (error) {
       if (!(error instanceof UncomparedError)) throw error;
-      [low, unproved] = [index + 1, error];
+      low = index + 1;
+      unproved = error;
     }
   }
   if (unproved !== null) throw unproved;

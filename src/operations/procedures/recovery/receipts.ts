@@ -68,7 +68,8 @@ export async function lostReceipts(
   const found = new Map<string, LostAudits>();
   for (const [device, audits] of await auditsNotInLog(log, evidence, kept, forks)) {
     const sorted = [...audits.values()].sort((a, b) => Number(a.at - b.at));
-    const [first, last] = [sorted[0], sorted.at(-1)] as [LostAudit, LostAudit];
+    const first = sorted[0] as LostAudit;
+    const last = sorted.at(-1) as LostAudit;
     const fork = forkToCompare(forks, last.at);
     const known = await (
       counters.get(fork)?.countOf(device) ?? restrictionsBefore(cluster, device, fork.leaf)

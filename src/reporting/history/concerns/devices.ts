@@ -52,7 +52,10 @@ export class Stops implements ConcernReader {
     const known = this.#byLeaf.get(fields.extends ?? -1);
     if (known !== undefined) {
       // Some node had carried out the order before it could be recorded.
-      if (since < (known.since ?? since)) [known.since, known.revised] = [since, leaf];
+      if (since < (known.since ?? since)) {
+        known.since = since;
+        known.revised = leaf;
+      }
       return;
     }
     const device = fields.device;

@@ -41,7 +41,10 @@ export class Incidents implements ConcernReader {
         return;
       }
       endConcern(known, time);
-      if (fields.outcome === 'mistaken') [known.withdrawn, known.revised] = [true, leaf];
+      if (fields.outcome === 'mistaken') {
+        known.withdrawn = true;
+        known.revised = leaf;
+      }
     }
   }
 

@@ -34,7 +34,9 @@ export class Interruptions implements ConcernReader {
       else endConcern(known, time);
     } else if (!known.open) {
       // It was called off before it began.
-      [known.until, known.withdrawn, known.revised] = [known.since, true, leaf];
+      known.until = known.since;
+      known.withdrawn = true;
+      known.revised = leaf;
     }
   }
 

@@ -128,8 +128,10 @@ export class DeviceMonth {
     const result = resultOf(row);
     this.#count(row, at, isInDoubt ? 'inDoubt' : keys[result]);
     if (result === 'waiting') return;
-    if (result === 'passed') [this.#current, this.#isOutsideLimit] = [null, false];
-    else this.#fail(row, at, result);
+    if (result === 'passed') {
+      this.#current = null;
+      this.#isOutsideLimit = false;
+    } else this.#fail(row, at, result);
   }
 
   #isInDoubt(row: AuditRow): boolean {

@@ -345,7 +345,10 @@ export class TokenLog {
     if (record?.device === device && equalBytes(record.hashes, list.hashes)) {
       this.#settle(list, record, proof, now);
       // Later lists are no progress, or a node could withhold one for ever.
-      if (isOldest) [this.#awaitedSince, this.#timeout] = [null, FIRST_TIMEOUT];
+      if (isOldest) {
+        this.#awaitedSince = null;
+        this.#timeout = FIRST_TIMEOUT;
+      }
       return;
     }
     this.#pausedUntil.lists = now + PAUSE;

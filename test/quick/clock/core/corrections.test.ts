@@ -29,7 +29,8 @@ test('a slew counts only the part that was carried out, however often it is repl
       const moved = overlayAt(piece, next) - next - free;
       const drifted = ((next - mono) * rate) / NS_PER_S;
       expected += moved - drifted < 0n ? drifted - moved : moved - drifted;
-      [mono, free] = [next, overlayAt(piece, next) - next];
+      mono = next;
+      free = overlayAt(piece, next) - next;
     }
     const off = corrections.total(mono) - expected;
     t.true(off >= -60n && off <= 60n, `${off.toString()} ns beside the sum of the parts`);

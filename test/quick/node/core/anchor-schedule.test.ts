@@ -28,7 +28,8 @@ function run(
     for (const { url, pace, last } of servicesToAsk(state, now)) {
       const outcome = answer(Number(url), minute);
       asked[Number(url)]?.push(minute);
-      const [isFailing, since = now] = [outcome === 'failure', last?.since];
+      const isFailing = outcome === 'failure';
+      const since = last?.since ?? now;
       if (outcome !== 'lost')
         state[Number(url)] = {
           url,

@@ -236,7 +236,8 @@ test('a notice from before a recovery keeps its number, and a later notice is ac
   cluster.order('olga', stopOf(a));
   recover(cluster);
   const owed = () => cluster.stateMachine.mailbox('s-1').devices.map(({ leaf }) => leaf);
-  const [old = 0, lost = 0] = [owed()[0], owed().at(-1)];
+  const old = owed()[0] ?? 0;
+  const lost = owed().at(-1) ?? 0;
   t.is(cluster.stateMachine.noticeNumber(old), old);
   const acknowledge = (notice: number): Step => {
     const statement = encode({ v: 1, cluster: clusterId, notice });

@@ -306,7 +306,10 @@ export class SimulatedClock implements PeerClock {
 
   reading(): ClockReading {
     const published = this.#published;
-    if (published.epoch !== this.#floorEpoch) [this.#floorEpoch, this.#floor] = [published.epoch, null];
+    if (published.epoch !== this.#floorEpoch) {
+      this.#floorEpoch = published.epoch;
+      this.#floor = null;
+    }
     const mono = this.mono();
     const reading = readingAt(published, mono, mono, builtinLeapTable, this.#floor);
     const serving = reading.state === 'synchronised' || reading.state === 'holdover';

@@ -75,9 +75,10 @@ function watch(
     const tree = processTree(pid);
     const now = { bytes: bytesMovedBy(tree), counter: counter() };
     const isUnknown = now.bytes === 0 && options.isBrief !== true;
-    if (isUnknown || Math.abs(now.bytes - last.bytes) >= PROGRESS_BYTES || now.counter !== last.counter)
-      [last, idleSamples] = [now, 0];
-    else if (++idleSamples === SAMPLES) {
+    if (isUnknown || Math.abs(now.bytes - last.bytes) >= PROGRESS_BYTES || now.counter !== last.counter) {
+      last = now;
+      idleSamples = 0;
+    } else if (++idleSamples === SAMPLES) {
       for (const member of tree) kill(member);
       onStall();
     }

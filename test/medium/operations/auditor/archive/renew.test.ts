@@ -282,7 +282,8 @@ test('a record from which a time-stamp or a chain was taken, or in which one was
     options,
   );
   const [old, renewal] = record.chains;
-  const [[one, two] = [], [foreign] = []] = [old?.stamps, (await start()).chains[0]?.stamps];
+  const [one, two] = old?.stamps ?? [];
+  const [foreign] = (await start()).chains[0]?.stamps ?? [];
   if (!old || !renewal || !one || !two || !foreign) throw new Error('the record lacks a time-stamp');
   const faultOf = (chains: EvidenceRecord['chains']) =>
     judgeEvidenceRecord(dataWith(readEvidenceRecord(encodeEvidenceRecord({ ...record, chains }))), options)

@@ -64,7 +64,8 @@ test('the search for late restrictions agrees with a full read, and reads little
     );
   }
   read = 0;
-  const [from, to] = [counted[0], counted[280]] as [RestrictionCount, RestrictionCount];
+  const from = counted[0] as RestrictionCount;
+  const to = counted[280] as RestrictionCount;
   t.is((await restrictionsBetween(new DeviceSearch(reader, device), from, to)).length, 4);
   t.true(read < 400, `${read} leaves were read`);
 });

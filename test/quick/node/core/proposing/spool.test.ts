@@ -111,7 +111,8 @@ test('a failed audit survives a node that is killed during its first proposal, o
     const cluster = new FakeCluster();
     const spool = cluster.start();
     for (let i = 0; i < waiting; i++) spool.record(anomaly('a'));
-    [cluster.leader, cluster.lastWords] = [true, 'tokenFailure'];
+    cluster.leader = true;
+    cluster.lastWords = 'tokenFailure';
     spool.record({ kind: 'tokenFailure', facts: factsOf('d-0123456789abcdef', 'tsa', 1, second) });
     cluster.lastWords = '';
     cluster.start().drain();

@@ -70,7 +70,8 @@ test('when all places are taken, clients wait in order and are admitted as place
 
 test('a client that waits too long is told when to retry, and one that disconnects delays nobody', (t) => {
   const { arrivals, come, pass } = entrance();
-  const [first] = [come(), come()];
+  const first = come();
+  come();
   const gone = come();
   const late = come();
   gone.leave();
@@ -86,7 +87,8 @@ test('a client that waits too long is told when to retry, and one that disconnec
 
 test('a client that can wait is told that it is in line', (t) => {
   const { arrivals, come, pass } = entrance();
-  const [first] = [come(), come()];
+  const first = come();
+  come();
   const told: number[] = [];
   let begunAt = 0;
   const inLine = (expected: bigint): void => void told.push(Number(expected / NS_PER_MS));
@@ -109,7 +111,9 @@ test('a client that can wait is told that it is in line', (t) => {
 
 test('when no session can be opened, waiting clients are turned away', (t) => {
   const { arrivals, come } = entrance();
-  const [, , third] = [come(), come(), come()];
+  come();
+  come();
+  const third = come();
   arrivals.dismiss();
   t.not(third.pauseMs, null);
   t.deepEqual(arrivals.counts, { entering: 2, waiting: 0, turnedAway: 1 });

@@ -20,7 +20,8 @@ function settled<T>(devices: readonly string[], ask: (past: PastRecords) => T) {
       const { device: wanted } = question.filter;
       const found = log.filter(({ device }) => (wanted ?? device) === device).slice(-question.limit);
       past.answer(question, found);
-      [questions, read] = [questions + 1, read + found.length];
+      questions = questions + 1;
+      read = read + found.length;
     }
   }
 }
