@@ -1,6 +1,7 @@
 // The project's own lint rules. .oxlintrc.json says to which files each applies, and test/slow/lint/rules.test.ts plants a violation
 // of each kind.
 import { boundaries } from './boundaries.js';
+import { noPackedDeclaration, noSpreadLiteral } from './packing.js';
 import { subpathImports } from './subpath-imports.js';
 
 /** @param messages for each forbidden syntax, by its selector */
@@ -24,6 +25,8 @@ export default {
   rules: {
     boundaries,
     'subpath-imports': subpathImports,
+    'no-packed-declaration': noPackedDeclaration,
+    'no-spread-literal': noSpreadLiteral,
     'pure-syntax': forbidding({ ...impureSyntax, AwaitExpression: 'pure code is synchronous' }),
     'pure-syntax-with-await': forbidding(impureSyntax),
     'no-top-level-await': forbidding({

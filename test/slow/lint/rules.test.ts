@@ -1,4 +1,4 @@
-/** Plants a violation of each rule on imports and purity in an empty project, and runs the linter with this project's configuration. */
+/** Plants a violation of each rule on imports, purity and packed code in an empty project, and runs the linter with this project's configuration. */
 
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -7,6 +7,7 @@ import { dirname, join, posix } from 'node:path';
 import test from 'ava';
 
 const root = process.cwd();
+const SEAL = 'test/fixtures/state-machine-code-seal.json';
 
 /** The text of each file. */
 const planted = new Map<string, string>();
@@ -14,7 +15,7 @@ let found: readonly { readonly filename: string; readonly code: string }[] | und
 
 function lint(): NonNullable<typeof found> {
   const project = mkdtempSync(join(tmpdir(), 'taa-lint-'));
-  for (const path of ['.oxlintrc.json', 'package.json', 'scripts/lint'])
+  for (const path of ['.oxlintrc.json', 'package.json', 'scripts/lint', SEAL])
     cpSync(join(root, path), join(project, path), { recursive: true });
   for (const [file, code] of planted) {
     mkdirSync(dirname(join(project, file)), { recursive: true });
@@ -138,3 +139,19 @@ plant(
 );
 plant('test/quick/late.test.ts', 'export const x = await Promise.resolve(1);', 'taa(no-top-level-await)');
 plant('test/quick/early.test.ts', 'export const f = async () => await Promise.resolve(1);', null);
+
+const packings: readonly (readonly [code: string, rule: string | null])[] = [
+  ['export const [a, b] = [1, 2];', 'taa(no-packed-declaration)'],
+  ['export const [a, b] = [1, 2] as const;', 'taa(no-packed-declaration)'],
+  ['for (let [a, b] = [1, 9]; a < b; a++) b--;', 'taa(no-packed-declaration)'],
+  ['export const [a, b] = [1, 2].map(String);', null],
+  ['export const [a, b] = [...new Set([1, 2])];', null],
+  ['export let a = 1; export let b = 2; [a, b] = [b, a];', null],
+  ['export const row = { ...{ a: 1 }, b: 2 };', 'taa(no-spread-literal)'],
+  ['export const row = (on: boolean) => ({ ...(on ? { a: 1 } : {}), b: 2 });', null],
+];
+
+for (const [code, rule] of packings) plant(beside('bench/packed.ts'), code, rule);
+
+// A sealed file.
+plant('src/audit/tiles.ts', 'export const [a, b] = [{ ...{ c: 1 } }, 2];', null);
