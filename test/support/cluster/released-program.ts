@@ -35,8 +35,15 @@ export const RELEASES = {
 /** The later releases kept the state machine version of 0.7.0. */
 export const RELEASE_0_8 = '9c19358b';
 export const RELEASE_0_9 = '6440d5b1';
-export const LAST_RELEASE = '8709e1f3';
-export const ALL_RELEASES = [...Object.values(RELEASES), RELEASE_0_8, RELEASE_0_9, LAST_RELEASE] as const;
+export const RELEASE_0_10 = '8709e1f3';
+export const LAST_RELEASE = '7184d90d8';
+export const ALL_RELEASES = [
+  ...Object.values(RELEASES),
+  RELEASE_0_8,
+  RELEASE_0_9,
+  RELEASE_0_10,
+  LAST_RELEASE,
+] as const;
 export type ReleasedVersion = keyof typeof RELEASES;
 export type Release = (typeof ALL_RELEASES)[number];
 export const releasedVersions = Object.keys(RELEASES).map(Number) as readonly ReleasedVersion[];
