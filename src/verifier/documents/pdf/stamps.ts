@@ -1,6 +1,9 @@
 /**
- * Finds the time-stamps of a PDF (ISO 32000-2 §12.8) by scanning for `/ByteRange`. A signature dictionary is never compressed, because
- * its range refers to its own place in the file. So no cross-reference table is needed, and a damaged or misleading one hides nothing.
+ * Finds the signatures and time-stamps of a PDF (ISO 32000-2 §12.8) for the check of documents, and compares each with the bytes it covers.
+ *
+ * A signature dictionary names those bytes in `/ByteRange`, and holds the signature in `/Contents`. The dictionary is never compressed,
+ * because its range refers to its own place in the file. So this file scans for `/ByteRange` and reads no cross-reference table, and a
+ * damaged or misleading table cannot hide a stamp.
  */
 
 import { bytesOf, equalBytes, hexOf, latin1Of } from '#base/bytes.js';
@@ -227,7 +230,9 @@ async function misplacedContents(
   const start = Math.max(0, at - reach);
   const bytes = await readBetween(source, start, at + reach);
   const text = new TextDecoder('latin1').decode(bytes);
-  const from = text.lastIndexOf('endobj', at - start) + 1;
+  // The object begins after the previous object or, if it is the first of its revision, after the trailer of the previous revision.
+  const from =
+    Math.max(text.lastIndexOf('endobj', at - start), text.lastIndexOf('startxref', at - start)) + 1;
   // The MAC of ISO/TS 32004 has its range in a trailer, which ends with its revision.
   const key = /\/Contents\s*(?=[<(])|endobj|startxref\s+\d+\s+%%EOF/.exec(text.slice(from));
   if (key?.[0].startsWith('/Contents') !== true) return null;
