@@ -1,20 +1,19 @@
 /**
- * An operator's or auditor's connection to a cluster, used by taactl, the console and the laboratory. Calls fail over between endpoints,
- * and any node forwards commands to the leader. A subscriber's users make the same calls to a separate service.
+ * The connection of `taactl`, the console and the laboratory to a cluster. A call goes to one node after the other until one answers
+ * (./failover.ts), and any node forwards a command to the leader. A subscriber's users make the same calls to a separate service.
  *
- * Invariant: a read of replicated state comes from a node that has proved to be current, or `possiblyOld` is set. The exceptions are a
- * local connection, and nodes of 0.9.0 and earlier, which prove nothing.
+ * This file adds the promise that reads are current. A read of replicated state comes from a node that has proved to be current, or else
+ * `possiblyOld` is set. A local connection and nodes of 0.9.0 and earlier prove nothing, so the promise does not cover them.
  */
 
-import { status } from '@grpc/grpc-js';
 import type { TlsMaterial } from '#platform/pki/tls.js';
 import { consistencyOf, isOld, type Consistency, type OldState } from '#platform/wire/consistency.js';
-import { indexProgressIn, isStillFetching } from '#platform/wire/missing-history.js';
+import { isStillFetching } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { NodeAnswer } from './answers.js';
 import type { Credentials } from './credentials.js';
+import { failOver, isAboutCaller, isFinal, isMutating } from './failover.js';
 import {
-  isConnecting,
   NodePool,
   type Answer,
   type Call,
@@ -28,6 +27,7 @@ import {
 import type { PossiblyOld } from './possibly-old.js';
 
 export type { Endpoint };
+export { mayHaveActed } from './failover.js';
 
 /** How long a call may go without progress before another endpoint is tried. */
 const CALL_DEADLINE_MS = 5_000;
@@ -48,18 +48,6 @@ export interface ConnectionOptions extends PoolOptions {
   /** Called at the first possibly old answer. */
   readonly onPossiblyOld?: ((old: PossiblyOld) => void) | undefined;
 }
-
-const mutatingMethods: readonly Method[] = [
-  'SubmitCommand',
-  'PutDocument',
-  'TransferLeadership',
-  'DismissFinding',
-  'TestMail',
-  'IssueNtpKey',
-];
-
-/** A node gives up on an order after five seconds, which one slow election can take. Sent again, a signed order still acts only once. */
-const SUBMIT_PASSES = 4;
 
 export class Connection {
   readonly cluster: string;
@@ -122,7 +110,7 @@ export class Connection {
   /**
    * Calls on the first node that answers. A read prefers a current node, and otherwise the node with the longest log.
    * @param asked replaces the consistency that the method declares
-   * @throws RpcError of a node that may have acted, or else of the last one asked; UNREACHABLE if none could be reached
+   * @throws RpcError, as `failOver` chooses it among the errors of the nodes
    */
   async call<M extends Method>(
     method: M,
@@ -130,8 +118,7 @@ export class Connection {
     deadlineMs: number = this.isOfSubscriber ? SUBSCRIBER_DEADLINE_MS : CALL_DEADLINE_MS,
     asked: Consistency | null = null,
   ): Promise<{ readonly value: Answer<M>; readonly node: string; readonly isOfEarlierRelease: boolean }> {
-    if (this.isReadOnly && mutatingMethods.includes(method))
-      throw new Error(`a dry run does not call ${method}`);
+    if (this.isReadOnly && isMutating(method)) throw new Error(`a dry run does not call ${method}`);
     const { isLocal = false } = this.#options;
     const call: Call<M> = { method, request, deadlineMs, consistency: isLocal ? 'local' : asked };
     const needsNewest = this.nodes.length > 1 && consistencyOf(method, request, Infinity, asked) !== 'local';
@@ -171,47 +158,13 @@ export class Connection {
     this.#pool.close();
   }
 
-  /** @returns the first value or final error; failing that, the error of a node with an old state @throws RpcError otherwise */
   async #failOver<M extends Method>(call: Call<M>): Promise<Reply<M>> {
-    let failure = new RpcError('UNREACHABLE', 'no endpoint was given');
-    let old: Reply<M> | null = null;
-    const nodes = this.inCallOrder();
-    const deadline = performance.now() + call.deadlineMs;
-    const answers: RpcError[] = [];
-    const passes = call.method === 'SubmitCommand' ? SUBMIT_PASSES : 1;
-    for (const [at, node] of Array.from({ length: passes }, () => nodes)
-      .flat()
-      .entries()) {
-      const isUndecided = answers.some(({ reason }) => reason === 'OUTCOME_UNKNOWN');
-      if (at >= nodes.length && (!isUndecided || performance.now() > deadline)) break;
-      const reply = await this.#pool.ask(node, call);
-      if (!('error' in reply)) {
-        // Try this node first from now on; otherwise every page of a log would wait for the deadline of a dead node.
-        // Without a failover the order stays, because another call may have found a newer node meanwhile.
-        if (at > 0) this.#pool.prefer((each) => each === node);
-        this.#pool.hasAnswered = true;
-        return reply;
-      }
-      const failed = reply.error;
-      // A caller who suspends themselves is refused by the next node when retrying. Report the earlier error then: the order may have
-      // taken effect.
-      if (!failed.retryable && isAboutCaller(failed)) throw mayHaveActed(failure) ? failure : failed;
-      if (!failed.retryable) return reply;
-      if (isOld(reply.freshness) && failed.reason !== 'CATCHING_UP') old ??= reply;
-      const isAbsent = failed.reason === 'UNREACHABLE' || isConnecting(node);
-      if (!isAbsent) answers.push(failed);
-      if (!mayHaveActed(failure)) failure = failed;
+    try {
+      return await failOver(this.#pool, call);
+    } catch (error) {
+      if (error instanceof RpcError && isStillFetching(error)) this.#options.onMissingHistory?.(error.detail);
+      throw error;
     }
-    if (old !== null) return old;
-    // The endpoints of lost sites must not hide what every remaining node says.
-    if (!mutatingMethods.includes(call.method) && answers.every(({ reason }) => isBehind(reason)))
-      failure =
-        // The progress of an index says more than a node that still fetches its records.
-        answers.find((one) => indexProgressIn(one) !== null) ??
-        answers.find(({ reason }) => reason === 'CATCHING_UP') ??
-        failure;
-    if (isStillFetching(failure)) this.#options.onMissingHistory?.(failure.detail);
-    throw failure;
   }
 
   /** Repeats a read at all nodes, for as long as an election may be under way. */
@@ -270,8 +223,6 @@ export class Connection {
 const oldStateOf = ({ freshness }: Pick<Reply<Method>, 'freshness'>): OldState | null =>
   isOld(freshness) ? freshness : null;
 
-const isFinal = <M extends Method>(reply: Reply<M>): boolean => !('error' in reply && reply.error.retryable);
-
 /** The first result that fits, without waiting for the others; null if none fits. */
 const firstOf = <T>(pending: readonly Promise<T>[], fits: (result: T) => boolean): Promise<T | null> =>
   new Promise((resolve) => {
@@ -281,21 +232,6 @@ const firstOf = <T>(pending: readonly Promise<T>[], fits: (result: T) => boolean
     });
     void Promise.all(checked).then(() => resolve(null));
   });
-
-const isBehind = (reason: string): boolean => reason === 'CATCHING_UP' || reason === 'BEYOND_LOG';
-
-const denials: readonly number[] = [status.PERMISSION_DENIED, status.UNAUTHENTICATED];
-
-const isAboutCaller = (error: RpcError): boolean => denials.includes(error.status);
-
-/** Matches the error details of a call that was never sent. */
-const NOT_SENT = /No connection established|Name resolution failed|no endpoint was given/;
-
-/** Whether a node that failed with this error may have carried out the call, or may still do so. */
-export const mayHaveActed = ({ reason, detail }: RpcError): boolean =>
-  reason === 'OUTCOME_UNKNOWN' ||
-  reason === 'DEADLINE_EXCEEDED' ||
-  (reason === 'UNREACHABLE' && !NOT_SENT.test(detail));
 
 export interface ClusterAccess {
   readonly connection: Connection;

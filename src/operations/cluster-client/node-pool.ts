@@ -1,5 +1,9 @@
-/** The gRPC clients of a cluster's nodes, the order in which calls try the nodes, and one call to one node. */
+/**
+ * Holds the gRPC clients with which a `Connection` reaches the nodes of a cluster, and makes single calls on them. The pool remembers the
+ * order in which calls try the nodes, and which nodes have let a call wait in vain, so that a command waits for a lost site only once.
+ */
 
+import { setTimeout as delay } from 'node:timers/promises';
 import {
   connectivityState,
   type ChannelCredentials,
@@ -19,7 +23,11 @@ import {
 } from '#platform/wire/consistency.js';
 import type { Services } from '#platform/wire/descriptor.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
-import { unaryCall } from '#platform/wire/unary-call.js';
+import { isLookingUp, NoConnection, unaryCall } from '#platform/wire/unary-call.js';
+
+/** The system's resolver repeats a lost query after 5 s. So this time lets a look-up lose two queries. */
+const LOOK_UP_MS = 12_000;
+const LOOK_UP_POLL_MS = 50;
 
 export interface Endpoint {
   /** Name of the node: its certificate must carry taa://<cluster>/node/<node>. Empty: any node of the cluster. */
@@ -54,6 +62,8 @@ type Unary<M extends Method> = (
   callback: (error: ServiceError | null, value?: Answer<M>) => void,
 ) => ClientUnaryCall;
 
+type ClientWith<M extends Method> = Client & Record<M, Unary<M>>;
+
 export interface Node {
   readonly endpoint: Endpoint;
   readonly admin: Clients['taa.v1.AdminService'];
@@ -73,10 +83,23 @@ export interface Call<M extends Method> {
 }
 
 /** An error has a freshness too: a node with an old state says NOT_FOUND of a new device. */
-export type Reply<M extends Method> = { readonly node: Node; readonly freshness: Freshness | null } & (
-  | { readonly value: Answer<M> }
-  | { readonly error: RpcError }
-);
+export interface Failure {
+  readonly node: Node;
+  readonly freshness: Freshness | null;
+  readonly error: RpcError;
+}
+
+export type Reply<M extends Method> =
+  | { readonly node: Node; readonly freshness: Freshness | null; readonly value: Answer<M> }
+  | Failure;
+
+/** A call that has waited in vain for a connection to its node. */
+interface VainWait {
+  /** The client goes on dialling, so its state shows when the node is back. */
+  readonly client: Client;
+  readonly deadlineMs: number;
+  readonly failure: Failure;
+}
 
 export class NodePool {
   /** Whether the first node in the call order has answered a call. */
@@ -84,10 +107,11 @@ export class NodePool {
   #options: PoolOptions;
   #nodes: readonly Node[];
   #callOrder: readonly Node[];
-  /** Also those with an earlier certificate or address, whose calls may still run. */
+  /** All nodes that `close` must close. A node with an earlier certificate or address stays here, because its calls may still run. */
   readonly #opened: Node[] = [];
-  /** How each node's last call of `askEach` timed out, if it did. */
-  readonly #timeouts = new WeakMap<Node, { readonly deadlineMs: number; readonly error: RpcError }>();
+  readonly #vainWaits = new WeakMap<Node, VainWait>();
+  /** When each client made its first call, and so began to look up its host name. */
+  readonly #firstCallAtMs = new WeakMap<Client, number>();
 
   constructor(options: PoolOptions) {
     this.#options = options;
@@ -152,24 +176,80 @@ export class NodePool {
     return nodes;
   }
 
-  /** Never rejects. */
-  async ask<M extends Method>(
+  /** Makes one call to one node. Never rejects. */
+  async ask<M extends Method>(node: Node, call: Call<M>): Promise<Reply<M>> {
+    const client = clientFor(node, call.method);
+    if (client === undefined) {
+      const error = new RpcError('ROLE_NOT_ALLOWED', `${call.method} is not allowed for this role`);
+      return { node, freshness: null, error };
+    }
+    if (!this.#firstCallAtMs.has(client)) this.#firstCallAtMs.set(client, performance.now());
+    const reply = await this.#send(node, client, call);
+    if ('error' in reply && reply.error instanceof NoConnection && reply.error.stage === 'dial')
+      this.#vainWaits.set(node, { client, deadlineMs: call.deadlineMs, failure: reply });
+    return reply;
+  }
+
+  /**
+   * Waits for the slow look-up that has made a call fail, and then repeats the call, which had not been sent. All calls of a client share
+   * one wait, which ends 12 s after the look-up began. Never rejects.
+   */
+  async askAfterLookUp<M extends Method>(failure: Failure, call: Call<M>): Promise<Reply<M>> {
+    const { node } = failure;
+    const client = clientFor(node, call.method);
+    if (client === undefined) return failure;
+    const endMs = (this.#firstCallAtMs.get(client) ?? 0) + LOOK_UP_MS;
+    const isPending = (): boolean => isLookingUp(client) && this.#options.signal?.aborted !== true;
+    while (isPending() && performance.now() < endMs) await delay(LOOK_UP_POLL_MS);
+    const reply = isPending() ? failure : await this.ask(node, call);
+    if ('error' in reply && isUnconnected(client))
+      this.#vainWaits.set(node, { client, deadlineMs: call.deadlineMs, failure: reply });
+    return reply;
+  }
+
+  /**
+   * Asks every node at once, in the order of the endpoints. For a node that is still lost, the reply is its earlier failure. For example,
+   * an order is checked in several such rounds, and only the first round waits for a site that drops all packets.
+   */
+  askEach<M extends Method>(call: Call<M>): readonly Promise<Reply<M>>[] {
+    return this.#nodes.map(async (node): Promise<Reply<M>> => {
+      const earlier = this.failureIfLost(node, call);
+      if (earlier !== null) return earlier;
+      const reply = await this.ask(node, call);
+      return 'error' in reply && isSlowLookUp(reply.error) ? this.askAfterLookUp(reply, call) : reply;
+    });
+  }
+
+  /**
+   * A node is lost if an earlier call has waited in vain for a connection, and no connection has been made since.
+   * @returns the failure of that earlier call, if this call would only repeat its wait; otherwise null
+   */
+  failureIfLost<M extends Method>(node: Node, { method, deadlineMs }: Call<M>): Failure | null {
+    const earlier = this.#vainWaits.get(node);
+    const client = clientFor(node, method);
+    if (earlier === undefined || client === undefined) return null;
+    if (!isUnconnected(earlier.client)) {
+      this.#vainWaits.delete(node);
+      return null;
+    }
+    // After a failed look-up, grpc-js tries again only when it is asked to connect.
+    earlier.client.getChannel().getConnectivityState(true);
+    return wouldWaitForDial(client) && deadlineMs <= earlier.deadlineMs ? earlier.failure : null;
+  }
+
+  async #send<M extends Method>(
     node: Node,
+    client: ClientWith<M>,
     { method, request, deadlineMs, consistency }: Call<M>,
   ): Promise<Reply<M>> {
-    const { endpoint, admin, log, own } = node;
+    const { endpoint, own } = node;
     const { signal } = this.#options;
-    const client = (own ?? [admin, log]).find((each) => method in each) as
-      | (Client & Record<M, Unary<M>>)
-      | undefined;
     let freshness: Freshness | null = null;
     let call: ClientUnaryCall | undefined;
     const cancel = (): void => call?.cancel();
     signal?.addEventListener('abort', cancel);
     try {
       if (signal?.aborted === true) throw new RpcError('CANCELLED');
-      if (client === undefined)
-        throw new RpcError('ROLE_NOT_ALLOWED', `${method} is not allowed for this role`);
       const value = await unaryCall<Answer<M>>(client, deadlineMs, (answered) => {
         call = client[method](request, metadataOf(consistency), answered);
         return call.once('metadata', (metadata: Metadata) => (freshness = freshnessIn(metadata)));
@@ -184,32 +264,28 @@ export class NodePool {
     }
   }
 
-  /**
-   * Asks every node at once, in the order of the endpoints.
-   * An order is checked in several such rounds, so only the first round waits for a lost site, which drops all packets.
-   */
-  askEach<M extends Method>(call: Call<M>): readonly Promise<Reply<M>>[] {
-    const { deadlineMs } = call;
-    return this.#nodes.map(async (node): Promise<Reply<M>> => {
-      const earlier = this.#timeouts.get(node);
-      if (earlier !== undefined && earlier.deadlineMs >= deadlineMs && isConnecting(node))
-        return { node, freshness: null, error: earlier.error };
-      this.#timeouts.delete(node);
-      const reply = await this.ask(node, call);
-      if ('error' in reply && reply.error.reason === 'DEADLINE_EXCEEDED' && isConnecting(node))
-        this.#timeouts.set(node, { deadlineMs, error: reply.error });
-      return reply;
-    });
-  }
-
   close(): void {
     for (const { admin, log, lab, own } of this.#opened)
       for (const client of [admin, log, lab, ...(own ?? [])]) client.close();
   }
 }
 
-export const isConnecting = ({ admin }: Node): boolean =>
-  admin.getChannel().getConnectivityState(false) === connectivityState.CONNECTING;
+/** Each service has a client with a connection of its own. Undefined if the caller's role has no service with this method. */
+const clientFor = <M extends Method>({ admin, log, own }: Node, method: M): ClientWith<M> | undefined =>
+  (own ?? [admin, log]).find((client) => method in client) as ClientWith<M> | undefined;
+
+const stateOf = (client: Client): connectivityState => client.getChannel().getConnectivityState(false);
+
+/** Whether the client wants a connection, and has none. */
+const isUnconnected = (client: Client): boolean =>
+  [connectivityState.CONNECTING, connectivityState.TRANSIENT_FAILURE].includes(stateOf(client));
+
+/** In the other states, a call is sent or fails at once. */
+const wouldWaitForDial = (client: Client): boolean =>
+  [connectivityState.IDLE, connectivityState.CONNECTING].includes(stateOf(client));
+
+export const isSlowLookUp = (error: RpcError): boolean =>
+  error instanceof NoConnection && error.stage === 'lookUp';
 
 const notForSubscribers = ({ address }: Endpoint): RpcError =>
   new RpcError(

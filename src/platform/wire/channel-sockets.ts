@@ -26,6 +26,7 @@ export class ChannelSockets extends ChannelCredentials {
   /** By their TCP socket. */
   readonly #open = new Map<Socket, Dialled>();
   #bytesOfClosed = 0;
+  #hasAddress = false;
   #ended = false;
 
   constructor(inner: ChannelCredentials) {
@@ -36,6 +37,11 @@ export class ChannelSockets extends ChannelCredentials {
   /** All bytes that the channel has sent and received. */
   get bytes(): number {
     return [...this.#open.keys()].reduce((sum, socket) => sum + bytesOf(socket), this.#bytesOfClosed);
+  }
+
+  /** Whether the channel has ever known an IP address of its server. grpc-js asks for a connector as soon as it has one. */
+  get hasAddress(): boolean {
+    return this.#hasAddress;
   }
 
   /** Whether no byte has arrived for a second or more. */
@@ -92,6 +98,7 @@ export class ChannelSockets extends ChannelCredentials {
   }
 
   override _createSecureConnector(...args: ConnectorArguments): SecureConnector {
+    this.#hasAddress = true;
     const inner = this.#inner._createSecureConnector(...args);
     return {
       waitForReady: () => inner.waitForReady().then(() => this.#allowDial()),

@@ -1,8 +1,9 @@
 /**
- * A unary call whose deadline stands still while its connection transfers data. A gRPC deadline limits the whole call, so it is either too
- * short for 3 MiB on a slow line, or too long for leaving a silent node.
+ * Makes one gRPC call for `taactl` or the SDK, and gives it up when it makes no progress.
  *
- * The bytes of other calls count too, because an answer may wait behind theirs.
+ * gRPC's own deadline limits the whole call, so it is either too short for 3 MiB on a slow line, or too long for leaving a silent node.
+ * The deadline here stands still while the connection transfers data. The bytes of other calls count too, because an answer may wait behind
+ * theirs.
  */
 
 import { connectivityState, type Client, type ClientUnaryCall, type requestCallback } from '@grpc/grpc-js';
@@ -16,13 +17,32 @@ const MAX_COUNTED_BYTES = 2 * MAX_ANSWER_BYTES;
 /** The deadline is counted in checks, so that a pause of this process does not look like a silent node. */
 const CHECKS = 20;
 
-const NO_CONNECTION_IN_TIME =
-  'No connection was established in time: the node is down or overloaded, or the network drops its packets';
+/** The deadline of a call has passed before its channel had a connection. */
+export class NoConnection extends RpcError {
+  /** What took the time: the look-up of the host name, or the handshakes with the node. */
+  readonly stage: 'lookUp' | 'dial';
+
+  constructor(stage: NoConnection['stage'], target: string) {
+    super(
+      'DEADLINE_EXCEEDED',
+      stage === 'lookUp'
+        ? `The look-up of ${target.replace(/^dns:|:\d+$/g, '')} got no answer in time: check the name servers of this host`
+        : 'No connection was established in time: the node is down or overloaded, or the network drops its packets',
+    );
+    this.stage = stage;
+  }
+}
+
+const isConnecting = (client: Client): boolean =>
+  client.getChannel().getConnectivityState(false) === connectivityState.CONNECTING;
+
+/** Whether the client waits for the first look-up of its host name. Later look-ups hold up no call. */
+export const isLookingUp = (client: Client): boolean => isConnecting(client) && !socketsOf(client).hasAddress;
 
 /**
  * @param deadlineMs how long the call may go without progress
  * @param start makes the call on this client, without a deadline of gRPC
- * @throws RpcError
+ * @throws RpcError, which is a NoConnection if the deadline passes without a connection
  */
 export function unaryCall<Answer>(
   client: Client,
@@ -34,6 +54,7 @@ export function unaryCall<Answer>(
   const lastCounted = sockets.bytes + MAX_COUNTED_BYTES;
   let counted = sockets.bytes;
   let checksLeft = CHECKS;
+  let checksInLookUp = 0;
   let timer: NodeJS.Timeout | undefined;
   return new Promise<Answer>((resolve, reject) => {
     const call = start((error, answer) =>
@@ -43,12 +64,15 @@ export function unaryCall<Answer>(
       const bytes = Math.min(sockets.bytes, lastCounted);
       checksLeft = Math.min(CHECKS, checksLeft - 1 + (bytes - counted) / (SLOWEST_BYTES_PER_MS * stepMs));
       counted = bytes;
+      if (isLookingUp(client)) checksInLookUp += 1;
       if (checksLeft > 0) return;
-      const isDialling = client.getChannel().getConnectivityState(false) === connectivityState.CONNECTING;
-      const detail = isDialling
-        ? NO_CONNECTION_IN_TIME
-        : `The node did not answer for ${deadlineMs / 1_000} s`;
-      reject(new RpcError('DEADLINE_EXCEEDED', detail));
+      // A resolver repeats a lost query after 5 s, which is also the usual deadline. So a look-up often ends just before the deadline,
+      // and the node must not be blamed for the time that the look-up took.
+      if (isConnecting(client)) {
+        const stage = checksInLookUp > CHECKS / 2 ? 'lookUp' : 'dial';
+        reject(new NoConnection(stage, client.getChannel().getTarget()));
+      } else if (checksLeft + checksInLookUp > 0) return;
+      else reject(new RpcError('DEADLINE_EXCEEDED', `The node did not answer for ${deadlineMs / 1_000} s`));
       call.cancel();
     }, stepMs);
   }).finally(() => clearInterval(timer));
