@@ -54,7 +54,8 @@ export class SourcePoller {
 
   /** Reports that a source cannot be polled at all, once per fault. */
   onSourceFault(name: string, code: SourceFaultCode, detail: string): void {
-    if (this.#sources.get(name)?.setFault(code) === true) this.#time.out.anomaly(code, name, detail);
+    if (this.#sources.get(name)?.setFault({ code, detail }) === true)
+      this.#time.out.anomaly(code, name, detail);
   }
 
   /**

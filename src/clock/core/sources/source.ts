@@ -36,6 +36,11 @@ export interface SourceConfig {
   readonly leastErrorNs?: bigint;
 }
 
+interface SourceFault {
+  readonly code: SourceFaultCode;
+  readonly detail: string;
+}
+
 export interface SourceStatus {
   readonly name: string;
   readonly role: SourceRole;
@@ -53,6 +58,8 @@ export interface SourceStatus {
   readonly leastDelayNs: bigint | null;
   /** Monotonic instant of the last accepted sample, null if there was none. */
   readonly lastMono: MonoNs | null;
+  /** Why the latest attempt to get an address or NTS keys failed. Absent once an attempt has succeeded. */
+  readonly fault?: string;
   readonly questionsLeft: number;
   /** The last eight requests, the newest in bit 0: 1 if the response gave a sample that was used. */
   readonly reach: number;
@@ -86,7 +93,7 @@ export class TimeSource {
   /** The source that chronyd followed last. */
   #follows: string | null = null;
   #isReceiver = false;
-  #fault: SourceFaultCode | null = null;
+  #fault: SourceFault | null = null;
   readonly #rejectedBy = new Map<RejectionTest, number>();
   #accepted = 0;
   #last: { readonly comparison: Comparison | null; readonly delay: bigint; readonly mono: MonoNs } | null =
@@ -159,8 +166,8 @@ export class TimeSource {
   }
 
   /** Sets the source's current fault; null clears it. @returns whether the fault is new and should be reported */
-  setFault(fault: SourceFaultCode | null): boolean {
-    const isNew = fault !== null && fault !== this.#fault;
+  setFault(fault: SourceFault | null): boolean {
+    const isNew = fault !== null && fault.code !== this.#fault?.code;
     this.#fault = fault;
     return isNew;
   }
@@ -211,6 +218,7 @@ export class TimeSource {
       lastDelayNs: this.#last?.delay ?? 0n,
       leastDelayNs: this.#leastDelay,
       lastMono: this.#last?.mono ?? null,
+      ...(this.#fault && { fault: this.#fault.detail }),
       questionsLeft: questionsLeft(this.polling.budget),
       reach: this.#reach,
       authenticated: this.#authenticated,

@@ -1,6 +1,7 @@
 /**
- * Checks that this node's work advances, whatever may hold it up, and tells the peers what the node can contribute to the service. From
- * their reports follows whether a site may fail. This only changes what is reported: elections and repairs do not depend on it.
+ * Checks that this node's work advances, whatever may hold it up, and raises DISK_STALLED, DISK_SLOW or WORK_STALLED otherwise. The
+ * monitor also tells the peers what this node can contribute to the service, so that the leader can work out which sites may fail. It only
+ * changes what operators are told: elections and repairs do not depend on it.
  */
 
 import type { ClockStatus, PeerStatus } from '#clock/index.js';
@@ -24,7 +25,7 @@ const IMPAIRED_INTERVAL = durNs(100n * NS_PER_MS);
 /** Short enough for the leader to know of a hung disk within 30 s. */
 const PROBE_INTERVAL = 3n * NS_PER_S;
 
-const LINKS_AND_DISKS = 'taactl doctor names the disks and links that are stalled or slow';
+const LINKS_AND_DISKS = 'look for a stalled or slow disk at each node, and for a slow link between the nodes';
 const stallTexts: Readonly<Record<Stage, string>> = {
   commit: `no entry was committed, because no majority makes it durable; ${LINKS_AND_DISKS}`,
   apply: 'no committed entry was applied; check the disk of this node, and restart it',

@@ -1,7 +1,8 @@
 /**
- * Checks that committed entries reach this node. Each direction has its own connections, so a node may hear its leader while the leader
- * does not hear it, and consensus does not notice. Entries are then never resent, and commands proposed here are lost. So the node
- * repeatedly requests a read index and waits until it is applied, which needs request, answer and entries to get through.
+ * Checks that committed entries reach this node, and makes the node unready if they do not. Each direction of a link has its own
+ * connections, so a node may hear its leader while the leader does not hear the node, and consensus does not notice. Entries are then never
+ * resent, and commands proposed here are lost. So the node repeatedly requests a read index and waits until that index is applied, which
+ * succeeds only if request, answer and entries all get through.
  */
 
 import type { Raft } from '#raft/driver-api.js';
@@ -25,6 +26,12 @@ const LATE_MS = 15_000;
 export interface Impairment {
   readonly reason: 'NO_QUORUM' | 'CATCHING_UP';
   readonly detail: string;
+}
+
+/** The same without the reason in its sentence, because a line of the journal has the code in a field of its own. */
+interface Fault {
+  readonly reason: Impairment['reason'];
+  readonly message: string;
 }
 
 export interface ReplicationMonitorOptions {
@@ -61,28 +68,8 @@ export class ReplicationMonitor {
 
   /** Null while replication works, and while there is no leader, which is reported elsewhere. */
   get impairment(): Impairment | null {
-    const leader = this.#options.raft()?.status().leader ?? null;
-    if (leader === null) return null;
-    const fault = this.#blockingFault();
-    const { links } = this.#options;
-    if (fault !== undefined && links !== undefined)
-      return {
-        reason: 'NO_QUORUM',
-        detail: `NO_QUORUM: records of this node cannot commit: ${links.describe(fault)}`,
-      };
-    if (this.#failingSince === null) return null;
-    const isHeard = this.#isHeardBy(leader);
-    if (this.#now() - this.#failingSince < (isHeard ? LATE_MS : UNHEARD_MS)) return null;
-    if (isHeard && this.#options.isCatchingUp()) return null;
-    return isHeard
-      ? {
-          reason: 'CATCHING_UP',
-          detail: `CATCHING_UP: what is committed does not arrive here from ${leader}, which leads, or too late; the link between the two is slow or loses packets, or one of the machines or its disk is busy`,
-        }
-      : {
-          reason: 'NO_QUORUM',
-          detail: `NO_QUORUM: ${leader} leads and does not hear this node: it has yet to connect to port ${this.#options.port} here (listen.peers); if this lasts for a minute, check that the other nodes may reach this port`,
-        };
+    const fault = this.#fault();
+    return fault && { reason: fault.reason, detail: `${fault.reason}: ${fault.message}` };
   }
 
   check(): void {
@@ -92,11 +79,36 @@ export class ReplicationMonitor {
     if (raft === null || leader === null || role === 'leader') this.#failingSince = null;
     else if (!this.#isProbing) this.#probeIfDue(raft, leader);
     // Without a leader nothing arrives either, so the alarm must not be cleared then.
-    if (leader !== null) this.#logChange(this.impairment);
+    if (leader !== null) this.#logChange(this.#fault());
   }
 
   close(): void {
     clearInterval(this.#timer);
+  }
+
+  #fault(): Fault | null {
+    const leader = this.#options.raft()?.status().leader ?? null;
+    if (leader === null) return null;
+    const fault = this.#blockingFault();
+    const { links } = this.#options;
+    if (fault !== undefined && links !== undefined)
+      return {
+        reason: 'NO_QUORUM',
+        message: `records of this node cannot commit: ${links.describe(fault)}`,
+      };
+    if (this.#failingSince === null) return null;
+    const isHeard = this.#isHeardBy(leader);
+    if (this.#now() - this.#failingSince < (isHeard ? LATE_MS : UNHEARD_MS)) return null;
+    if (isHeard && this.#options.isCatchingUp()) return null;
+    return isHeard
+      ? {
+          reason: 'CATCHING_UP',
+          message: `what is committed does not arrive here from ${leader}, which leads, or too late; the link between the two is slow or loses packets, or one of the machines or its disk is busy`,
+        }
+      : {
+          reason: 'NO_QUORUM',
+          message: `${leader} leads and does not hear this node: it has yet to connect to port ${this.#options.port} here (listen.peers); if this lasts for a minute, check that the other nodes may reach this port`,
+        };
   }
 
   #probeIfDue(raft: Pick<Raft, 'readIndex'>, leader: string): void {
@@ -143,19 +155,16 @@ export class ReplicationMonitor {
     return voters.map((peer) => faultTo(peer.id)).find((fault) => fault !== undefined);
   }
 
-  #logChange(impairment: Impairment | null): void {
+  #logChange(fault: Fault | null): void {
     const { logger } = this.#options;
-    if (impairment !== null && impairment.reason !== this.#loggedReason)
-      logger.notify({ severity: 'alarm', code: impairment.reason, message: impairment.detail });
-    if (this.#loggedReason !== null && impairment?.reason !== this.#loggedReason)
+    if (fault !== null && fault.reason !== this.#loggedReason)
+      logger.notify({ severity: 'alarm', code: fault.reason, message: fault.message });
+    if (this.#loggedReason !== null && fault?.reason !== this.#loggedReason)
       logger.notify({
         severity: 'info',
         code: this.#loggedReason,
-        message:
-          impairment === null
-            ? 'what is committed arrives here again'
-            : `the cause is now ${impairment.reason}`,
+        message: fault === null ? 'what is committed arrives here again' : `the cause is now ${fault.reason}`,
       });
-    this.#loggedReason = impairment?.reason ?? null;
+    this.#loggedReason = fault?.reason ?? null;
   }
 }

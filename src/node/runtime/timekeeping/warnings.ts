@@ -104,9 +104,7 @@ export class ClockWarnings {
     if (status === null) return;
     const { state, mono } = this.#clock.reading();
     this.#alarms.update(status, mono, BigInt(Date.now()) * NS_PER_MS);
-    for (const { name, lastMono } of status.sources)
-      if (lastMono !== null && lastMono > (this.#faults.get(name)?.mono ?? lastMono))
-        this.#faults.delete(name);
+    for (const source of status.sources) this.#updateFault(source);
     this.#sourceNotes = sourceNotes(status);
     const before = this.#budget;
     this.#budget = budgetWarning(status, state === 'synchronised' || state === 'holdover');
@@ -116,5 +114,16 @@ export class ClockWarnings {
 
   close(): void {
     clearInterval(this.#timer);
+  }
+
+  /**
+   * The clock reports a fault only when it begins, so its end and a change of its cause come from the status. A sample also ends the
+   * warning, because a source whose name no longer resolves is still asked at its known addresses.
+   */
+  #updateFault({ name, fault, lastMono }: ClockStatus['sources'][number]): void {
+    const since = this.#faults.get(name)?.mono;
+    if (since === undefined) return;
+    if (fault === undefined || (lastMono !== null && lastMono > since)) this.#faults.delete(name);
+    else this.#faults.set(name, { detail: fault, mono: since });
   }
 }

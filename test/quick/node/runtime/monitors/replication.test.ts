@@ -25,7 +25,7 @@ test('a node that hears its leader but is not heard is not ready', (t) => {
       { peer: 'osaka', lane: 'control', sending: true },
     ],
     port: 7401,
-    logger: { notify: ({ severity, message }) => told.push(`${severity} ${message}`) },
+    logger: { notify: ({ severity, code, message }) => told.push(`${severity} ${code} ${message}`) },
     now: () => now,
   });
   t.teardown(() => watch.close());
@@ -47,8 +47,9 @@ test('a node that hears its leader but is not heard is not ready', (t) => {
   answer = { status: 'ready', index: logIndex(7) };
   t.is(after(1), undefined);
   t.deepEqual(
-    told.map((text) => text.split(' ', 2).join(' ')),
-    ['alarm NO_QUORUM:', 'info what', 'alarm CATCHING_UP:', 'info what'],
+    told.map((text) => text.split(' ', 3).join(' ')),
+    ['alarm NO_QUORUM tokyo', 'info NO_QUORUM what', 'alarm CATCHING_UP what', 'info CATCHING_UP what'],
+    'a line of the journal has its code once',
   );
   answer = { status: 'notLeader', leader: null };
   leader = null;

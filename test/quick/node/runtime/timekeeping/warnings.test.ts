@@ -57,7 +57,8 @@ test('waiting for the polling budget is logged once, and a refused source is a w
   const journal: string[] = [];
   let state: ClockState = 'acquiring';
   let wait: bigint = 564n * NS_PER_S;
-  const sources = [{ name: 'nict', role: 'reference', questionsLeft: 0, refusals: [], lastMono: 0n }];
+  const fault = 'the name has no address';
+  const sources = [{ name: 'nict', role: 'reference', questionsLeft: 0, refusals: [], lastMono: 0n, fault }];
   const quiet = { sources, contradictingMonitors: [], waitsFor: null, referenceJumpNs: null, standard: null };
   const clock = {
     status: () => Promise.resolve({ ...quiet, toSynchronisationNs: wait, delayOfRestartNs: wait }),
@@ -102,6 +103,26 @@ test('waiting for the polling budget is logged once, and a refused source is a w
   for (const source of sources) source.lastMono = 1n;
   await concerns.check();
   t.deepEqual(concerns.warnings, []);
+});
+
+test('a warning about NTS keys names the latest cause, and ends with the keys, before the source is asked again', async (t) => {
+  const world = new SimulatedWorld({ seed: 1 });
+  world.run(60n * NS_PER_S);
+  const status = () => Promise.resolve({ ...world.discipline.status(), workerDelayMs: 0 });
+  const warnings = new ClockWarnings({ status, reading: () => world.reading() }, { notify: () => undefined });
+  t.teardown(() => warnings.close());
+  const after = async (input: Parameters<SimulatedWorld['inputAt']>[1]): Promise<readonly string[]> => {
+    const seen = world.events.length;
+    world.inputAt(world.reading().mono + 1n, input);
+    world.run(2n);
+    for (const event of world.events.slice(seen)) if (event.kind === 'anomaly') warnings.onAnomaly(event);
+    await warnings.check();
+    return warnings.warnings;
+  };
+  const trouble = { kind: 'trouble', source: 'nict', code: 'keysNotEstablished' } as const;
+  t.deepEqual(await after({ ...trouble, detail: 'no address' }), ['nict: no address']);
+  t.deepEqual(await after({ ...trouble, detail: 'refused' }), ['nict: refused']);
+  t.deepEqual(await after({ kind: 'addresses', source: 'nict', addresses: ['192.0.2.1'] }), []);
 });
 
 test('a host clock that is far from the TAA clock raises an alarm', (t) => {
