@@ -10,7 +10,7 @@ import { WrittenValueError } from '#platform/files/written-value.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { formatRoughly } from '#base/time/duration-text.js';
 import { NS_PER_MS } from '#base/time/types.js';
-import { parseOptions, usageError, type Action } from './options.js';
+import { parseOptions, missingArgument, usageError, type Action } from './options.js';
 
 const PROGRESS_INTERVAL_MS = 5_000;
 
@@ -49,7 +49,7 @@ export function backupCommand(args: readonly string[]): Action {
     'keys-passphrase-file': passphrase,
     'spare-log-key': spareLogKey,
   } = parseOptions({ args: [...args], options }).values;
-  if (!config || !to) throw usageError('give taad backup --config FILE --to DIRECTORY');
+  if (!config || !to) throw missingArgument('give taad backup --config FILE --to DIRECTORY');
   if (spareLogKey !== undefined && passphrase === undefined)
     throw usageError('--spare-log-key needs --keys-passphrase-file FILE, for the copy of the TLS key');
   return async () => {
@@ -73,7 +73,7 @@ export function offsiteCommand(args: readonly string[]): Action {
   const { values } = parseOptions({ args: [...args], options });
   const { 'data-dir': dataDirectory, from, 'keep-days': days, 'append-only': appendOnly } = values;
   if (!dataDirectory || !from || days === undefined)
-    throw usageError('give taad offsite --data-dir DIRECTORY --from DIRECTORY --keep-days DAYS');
+    throw missingArgument('give taad offsite --data-dir DIRECTORY --from DIRECTORY --keep-days DAYS');
   if (!isKeepDays(days)) throw usageError('--keep-days must be a whole number from 1 to 9999');
   return async () => {
     await copyOffsite(
@@ -101,7 +101,7 @@ export function restoreCommand(args: readonly string[]): Action {
   const { config, from, 'also-from': alsoFrom = [], checkpoint = [] } = values;
   // A shell turns `--checkpoint *.receipt` into one option and further words.
   if (!config || !from || (positionals.length > 0 && checkpoint.length === 0))
-    throw usageError('give taad restore --config FILE --from DIRECTORY');
+    throw missingArgument('give taad restore --config FILE --from DIRECTORY');
   const ofHead = (['second-copy', 'list-files', 'history-later'] as const).find((name) => name in values);
   if (ofHead !== undefined && !values['head-only']) throw usageError(`--${ofHead} belongs to --head-only`);
   const head = values['head-only']

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { packageVersion } from '#platform/program/version.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
-import { parseOptions, usageError, type Action } from './options.js';
+import { parseOptions, missingArgument, usageError, type Action } from './options.js';
 import type * as Run from './run.js';
 import { withHelpFlag } from '../shared/help/request.js';
 
@@ -50,8 +50,7 @@ export async function actionOf(given: readonly string[]): Promise<Action> {
   try {
     return await (tool === undefined ? nodeCommand(args) : tool(rest));
   } catch (error) {
-    // Each message about a missing argument begins with one of these verbs.
-    if (!(error instanceof Error && 'usage' in error && /^(give|name) /.test(error.message))) throw error;
+    if (!(error instanceof Error && 'needsExample' in error)) throw error;
     const { commandNamed, withExample } = await import('../shared/help/description.js');
     throw usageError(withExample(error.message, commandNamed((await import('./help.js')).taad, [first])));
   }
@@ -86,12 +85,12 @@ function nodeCommand(args: readonly string[]): Action {
   if (!['', 'recover', 'move-ledger'].includes(command))
     throw usageError(`there is no command ${command}: ${pointerFor(positionals[0] ?? '')}`);
   if (config !== undefined && checked !== undefined)
-    throw usageError('give either --config FILE or --check-config FILE');
+    throw missingArgument('give either --config FILE or --check-config FILE');
   if (gapFlag !== undefined && recovery === undefined)
     throw usageError(`--${gapFlag} belongs to taad recover --config FILE --recovery FILE`);
   if (command === 'move-ledger') {
     if (config === undefined || recovery !== undefined)
-      throw usageError('give taad move-ledger --config FILE');
+      throw missingArgument('give taad move-ledger --config FILE');
     return printing(async () => {
       const { moveNodeLedger } = await import('#node/runtime/backup/move-ledger.js');
       return moveNodeLedger(config, (line) => process.stdout.write(line));
@@ -105,10 +104,10 @@ function nodeCommand(args: readonly string[]): Action {
         : recover(config, recovery, gapFlag !== undefined);
     });
   if (command === 'recover' || recovery !== undefined)
-    throw usageError('give taad recover --config FILE, and --recovery FILE to carry it out');
+    throw missingArgument('give taad recover --config FILE, and --recovery FILE to carry it out');
   if (checked !== undefined)
     return printing(async () => (await import('#node/runtime/config/check.js')).checkConfiguration(checked));
-  if (config === undefined) throw usageError('give --config FILE or --check-config FILE');
+  if (config === undefined) throw missingArgument('give --config FILE or --check-config FILE');
   return async () => {
     // The same program in fewer files, made by scripts/join-programs.js.
     const { runNode } = (await import(new URL('../taad-joined/run.js', import.meta.url).href)) as typeof Run;

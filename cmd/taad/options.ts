@@ -7,6 +7,10 @@ export type Action = () => Promise<number | null>;
 
 export const usageError = (message: string): Error => Object.assign(new Error(message), { usage: true });
 
+/** A usage error after which `taad` shows an example of the command. */
+export const missingArgument = (message: string): Error =>
+  Object.assign(usageError(message), { needsExample: true });
+
 export function parseOptions<T extends ParseArgsConfig>(config: T): ReturnType<typeof parseArgs<T>> {
   try {
     return parseArgs(config);

@@ -8,7 +8,7 @@ import { unpackSafe } from '#operations/installer/safe/unpack.js';
 import { onThisMachine } from '#operations/installer/this-machine.js';
 import { bringUp, type UpOutcome } from '#operations/installer/up.js';
 import { addressText, parseHostPort } from '#platform/wire/host-port.js';
-import { parseOptions, usageError, type Action } from './options.js';
+import { parseOptions, missingArgument, usageError, type Action } from './options.js';
 import { DEFAULT_WAIT_SECONDS } from './site-help.js';
 
 const text = { type: 'string' } as const;
@@ -35,7 +35,7 @@ function asRoot(work: (machine: Machine) => Promise<number>, isDryRun = false): 
 function genesisHashOf(given: string | undefined): string {
   const hash = given?.trim() ?? '';
   if (hash !== '') return hash;
-  throw usageError(
+  throw missingArgument(
     'give --genesis-hash with the 64 digits that taactl ca enrol printed; take them from the published hash, not from the files that it checks',
   );
 }
@@ -50,7 +50,9 @@ function safeOptionsOf(
 ): SafeOptions {
   const passphraseFile = values['safe-passphrase-file'];
   if (!passphraseFile)
-    throw usageError('give --safe-passphrase-file FILE; a file that does not exist gets a random passphrase');
+    throw missingArgument(
+      'give --safe-passphrase-file FILE; a file that does not exist gets a random passphrase',
+    );
   return {
     medium,
     passphraseFile,
@@ -74,7 +76,7 @@ export function requestCommand(args: readonly string[]): Action {
     'existing-keys': flag,
   };
   const { name, address } = parseOptions({ args: [...args], options }).values;
-  if (!name || !address) throw usageError('give taad request --name NODE --address HOST');
+  if (!name || !address) throw missingArgument('give taad request --name NODE --address HOST');
   return asRoot(async (machine) => {
     const made = await requestSite(machine, name, args);
     if (typeof made === 'number') return made === 2 ? made : 1;
@@ -114,7 +116,7 @@ export function upCommand(args: readonly string[]): Action {
   const [answers, ...more] = positionals;
   const genesisHash = genesisHashOf(values['genesis-hash']);
   if (more.length > 0 || (answers === undefined && settings !== undefined))
-    throw usageError('name one folder of answers: see taad up --help');
+    throw missingArgument('name one folder of answers: see taad up --help');
   if (!/^\d{1,7}$/.test(wait)) throw usageError('--wait-seconds must be a whole number');
   const stray = Object.keys(safeFlags).find((name) => name in values);
   if (values.safe === undefined && stray !== undefined) throw usageError(`--${stray} needs --safe DIRECTORY`);
@@ -143,7 +145,7 @@ export function fillSafeCommand(args: readonly string[]): Action {
   });
   const [medium, ...more] = positionals;
   if (!medium || more.length > 0)
-    throw usageError('give taad fill-safe DIRECTORY --safe-passphrase-file FILE');
+    throw missingArgument('give taad fill-safe DIRECTORY --safe-passphrase-file FILE');
   const safe = safeOptionsOf(medium, values);
   return asRoot(async (machine) => {
     machine.step('safe');
@@ -161,7 +163,7 @@ export function unpackSafeCommand(args: readonly string[]): Action {
   const { 'safe-passphrase-file': passphraseFile, 'offsite-only': isOffsiteOnly = false } = values;
   const [folder, ...more] = positionals;
   if (!folder || more.length > 0 || !passphraseFile)
-    throw usageError('give taad unpack-safe DIRECTORY --genesis-hash HASH --safe-passphrase-file FILE');
+    throw missingArgument('give taad unpack-safe DIRECTORY --genesis-hash HASH --safe-passphrase-file FILE');
   const genesisHash = genesisHashOf(values['genesis-hash']);
   const host = values.address?.replace(/^\[(.*)\]$/, '$1') ?? null;
   if (host !== null && parseHostPort(addressText({ host, port: 1 })) === null)

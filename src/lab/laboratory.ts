@@ -227,7 +227,7 @@ export class Laboratory {
         .order({ command: 'releaseClock', clock, what: 'latch', reason })
         .catch((error: unknown) => {
           // Once two clocks serve, cluster time skips past the expiry of the last order, and the third clock follows the majority.
-          if (!(error instanceof RpcError && error.detail.startsWith('EXPIRED'))) throw error;
+          if (!(error instanceof RpcError && error.refusal === 'EXPIRED')) throw error;
         });
     await Promise.all(held.map(release));
     return held;

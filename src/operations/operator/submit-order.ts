@@ -131,12 +131,8 @@ export async function submitSigned(
     )
     .catch((error: unknown) => {
       const failed = RpcError.from(error);
-      if (failed.detail.startsWith('SIGNATURE_INVALID'))
-        throw new RpcError(
-          failed.reason,
-          `${failed.detail} If you sign with a card, name its key with --signing-key.`,
-          { cause: failed },
-        );
+      if (failed.refusal === 'SIGNATURE_INVALID')
+        throw failed.withDetail(`${failed.detail} If you sign with a card, name its key with --signing-key.`);
       throw mayHaveActed(failed)
         ? new RpcError('OUTCOME_UNKNOWN', OUTCOME_UNKNOWN_MESSAGE, { cause: failed })
         : failed;

@@ -255,7 +255,7 @@ export async function submitSteps(
 const step = (order: Order, whom: string, details: Details | null = null): Step => ({ order, whom, details });
 
 function nullIfAlreadyReported(error: unknown): null {
-  if (error instanceof RpcError && error.detail.startsWith('KEY_COMPROMISED')) return null;
+  if (error instanceof RpcError && error.refusal === 'KEY_COMPROMISED') return null;
   throw error;
 }
 
@@ -267,7 +267,7 @@ function failSuspension(error: unknown): never {
       ? 'Replace the key now: taactl person rotate'
       : 'Run this command again';
   const detail = `${error.detail.replace(/\.$/, '')}. The key is reported, but STILL WORKS while its holder's suspension is outstanding. ${remedy}`;
-  throw new RpcError(error.reason, detail, { cause: error });
+  throw error.withDetail(detail);
 }
 
 /** Removes only the time-stamping units that have this key from the device. */

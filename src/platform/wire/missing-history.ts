@@ -1,6 +1,8 @@
 /**
- * What people are told about old records that a node lacks. A node refuses with `CATCHING_UP`, because that reason makes the clients of
- * every release ask the next node. So only the detail tells whether waiting will help.
+ * What people are told about old records that a node lacks, and what a caller makes of that refusal. The node refuses with `CATCHING_UP`,
+ * because that reason makes the clients of every release ask the next node. The error's `missingHistory` tells whether waiting will help.
+ *
+ * Clients up to release 0.11.0 recognise `STILL_FETCHING`, `NO_SOURCE` and `buildingIndex` by their wording, so that wording must stay.
  */
 
 import type { RpcError } from './rpc-error.js';
@@ -19,7 +21,7 @@ export const ABANDONED_HISTORY =
   `Without these records ${WITHOUT_HISTORY}, and taactl audit verify fails. ` +
   `That lasts for ever unless a copy turns up, so the subscribers need a new TAA (${GUIDE})`;
 
-export const isStillFetching = ({ detail }: RpcError): boolean => detail.startsWith(STILL_FETCHING);
+export const isStillFetching = ({ missingHistory }: RpcError): boolean => missingHistory?.kind === 'fetching';
 
 /** While a node builds its index, it still answers a subscriber's search of at most this many leaves. That is the size of a bundle. */
 export const SCAN_LEAVES = 256;
@@ -27,12 +29,10 @@ export const SCAN_LEAVES = 256;
 export const buildingIndex = (read: number, size: number): string =>
   `this node is still building its index of past audits: ${read} of ${size} records are read`;
 
-/** Null unless the node refused with `buildingIndex`, or with the same sentence of an earlier release. */
-export function indexProgressIn({ reason, detail }: RpcError): { read: number; size: number } | null {
-  const [, read, size] = /of past audits: (\d+) of (\d+) records are read/.exec(detail) ?? [];
-  return reason === 'CATCHING_UP' && read !== undefined ? { read: Number(read), size: Number(size) } : null;
-}
+/** Null unless the node refused because it is building its index. */
+export const indexProgressIn = ({ missingHistory }: RpcError): { read: number; size: number } | null =>
+  missingHistory?.kind === 'indexing' ? missingHistory : null;
 
 /** Whether the same call may succeed within minutes. */
-export const isWorthRepeating = ({ retryable, detail }: RpcError): boolean =>
-  retryable && !detail.startsWith(NO_SOURCE);
+export const isWorthRepeating = ({ retryable, missingHistory }: RpcError): boolean =>
+  retryable && missingHistory?.kind !== 'noSource';

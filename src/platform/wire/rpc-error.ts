@@ -1,8 +1,11 @@
 /**
  * The error class of a remote call, for server and client. Its message begins with the reason and ends with the remedy, so that
- * a log line alone says what to do. Whatever was caught is converted by `RpcError.from`.
+ * a log line alone says what to do. The message is for people: programs decide by the other fields. `RpcError.from` converts whatever
+ * was caught.
  */
 
+import { decodeErrorFacts, encodeErrorFacts, type ErrorFacts, type MissingHistory } from './facts/errors.js';
+import { readOlderError } from './facts/older-nodes.js';
 import { MalformedMessage } from './malformed.js';
 import { isErrorReason, reasonInfo, statusCodes, type ErrorReason } from './reasons.js';
 import {
@@ -13,7 +16,7 @@ import {
   type StatusDetails,
 } from './status-details.js';
 
-export interface RpcErrorOptions extends ErrorOptions {
+export interface RpcErrorOptions extends ErrorOptions, Partial<ErrorFacts> {
   /** Name of the node to call instead. */
   readonly leader?: string | null;
   /** How long to wait before repeating the call; null if the other side does not say. Unit: ms. */
@@ -39,6 +42,10 @@ export class RpcError extends Error {
   readonly retryAfterMs: number | null;
   /** What happened in this case, without reason and remedy. */
   readonly detail: string;
+  /** With `COMMAND_REFUSED`: the state machine's code, such as `SIGNER_SUSPENDED`. Otherwise null. */
+  readonly refusal: string | null;
+  /** With `CATCHING_UP`: which old records the node lacks, if that is the cause. Otherwise null. */
+  readonly missingHistory: MissingHistory | null;
 
   constructor(reason: ErrorReason, detail?: string, options: RpcErrorOptions = {}) {
     const info = reasonInfo(reason);
@@ -52,6 +59,14 @@ export class RpcError extends Error {
     this.leader = options.leader ?? null;
     this.retryAfterMs = options.retryAfterMs ?? null;
     this.detail = detailText;
+    this.refusal = options.refusal ?? null;
+    this.missingHistory = options.missingHistory ?? null;
+  }
+
+  /** The same error in other words, for a caller that knows better what the person should do. */
+  withDetail(detail: string): RpcError {
+    const { leader, retryAfterMs, refusal, missingHistory } = this;
+    return new RpcError(this.reason, detail, { cause: this, leader, retryAfterMs, refusal, missingHistory });
   }
 
   /**
@@ -88,10 +103,15 @@ export class RpcError extends Error {
         retryable: String(this.retryable),
         ...(this.leader === null ? {} : { leader: this.leader }),
         ...(this.retryAfterMs === null ? {} : { retryAfterMs: String(this.retryAfterMs) }),
+        ...encodeErrorFacts(this),
       },
     });
   }
 }
+
+/** The state machine's refusal of an order. Released programs read the code from the start of the detail, so it stays there too. */
+export const commandRefused = (code: string, sentence: string): RpcError =>
+  new RpcError('COMMAND_REFUSED', `${code}: ${sentence}`, { refusal: code });
 
 function asRecord(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {};
@@ -114,6 +134,7 @@ function fromGrpc(caught: unknown, fields: Readonly<Record<string, unknown>>, co
       cause: caught,
       leader: details.metadata['leader'] ?? null,
       retryAfterMs: parseRetryAfter(details.metadata['retryAfterMs']),
+      ...(decodeErrorFacts(details.metadata) ?? readOlderError(details.reason, details.message)),
     });
   }
   const detailText = typeof fields['details'] === 'string' ? fields['details'] : '';

@@ -12,7 +12,7 @@ import { exitCodeOf, messageOf } from '../../../cmd/shared/outcome.js';
 import { printDocument, printStreamed, replaceFile } from '../../../cmd/shared/output/output.js';
 import { parseEndpoints, resolveFlags, type ProcessContext } from '../../../cmd/taactl/cli/settings.js';
 import { renderFields, renderTable, widthOf } from '../../../cmd/shared/output/table.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
+import { commandRefused, RpcError } from '#platform/wire/rpc-error.js';
 import { taactl } from '../../support/taactl/run.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { CliError } from '#operations/cluster-client/errors.js';
@@ -119,8 +119,8 @@ test('exit codes follow the reason', (t) => {
     [new RpcError('NO_QUORUM'), 3],
     [new RpcError('ROLE_NOT_ALLOWED'), 5],
     [new RpcError('CREDENTIAL_SUSPENDED'), 5],
-    [new RpcError('COMMAND_REFUSED', 'ROLE_NOT_ALLOWED: the role may not'), 5],
-    [new RpcError('COMMAND_REFUSED', 'DEVICE_UNKNOWN: no such device'), 1],
+    [commandRefused('ROLE_NOT_ALLOWED', 'the role may not'), 5],
+    [commandRefused('DEVICE_UNKNOWN', 'no such device'), 1],
     [new RpcError('NOT_FOUND'), 1],
     [new Error('anything'), 1],
     [Object.assign(new Error('no such file'), { code: 'ENOENT' }), 2],

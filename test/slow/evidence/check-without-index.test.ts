@@ -25,8 +25,12 @@ interface Row {
   readonly clock: string | null;
 }
 
-function refuseSearches({ history }: NodeBackend, detail = buildingIndex(4_096, 9_000_000)): void {
-  history.records = () => Promise.reject(new RpcError('CATCHING_UP', detail));
+const indexing = new RpcError('CATCHING_UP', buildingIndex(4_096, 9_000_000), {
+  missingHistory: { kind: 'indexing', read: 4_096, size: 9_000_000 },
+});
+
+function refuseSearches({ history }: NodeBackend, refusal = indexing): void {
+  history.records = () => Promise.reject(refusal);
 }
 
 /** The log begins with a day of other TSAs' records, which is more than a check may scan. */
@@ -217,7 +221,7 @@ test.serial('a check fails at once if no node has the old records', async (t) =>
   const { log, documents, node } = stage(t);
   log.stamp(documents, 'a');
   const { backend, auditor } = await node(true);
-  refuseSearches(backend, NO_SOURCE);
+  refuseSearches(backend, new RpcError('CATCHING_UP', NO_SOURCE, { missingHistory: { kind: 'noSource' } }));
   const { out, err } = await taactl(['check', documents, ...auditor]);
   t.is(out, '');
   t.regex(err, /lacks\s+old\s+records/);

@@ -21,7 +21,7 @@ import type { LeapTable } from '#base/time/leap-table.js';
 import { firstVersionWith, hasFeature } from '#evidence/features.js';
 import { parseIdentity } from '#evidence/identity.js';
 import { peerOf } from '#evidence/peer.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
+import { commandRefused, RpcError } from '#platform/wire/rpc-error.js';
 import type { CredentialsRenewal } from '../keys/credentials-renewal.js';
 import { operatorMessage } from '#platform/program/failure.js';
 
@@ -180,8 +180,5 @@ export function requireUnexpiredIssuer(statement: Uint8Array): void {
   const order = orNull(() => decodeOrderStatement(statement).order);
   const fault = order?.command === 'renewIssuer' ? dateFault(order.certificate) : null;
   if (fault !== null)
-    throw new RpcError(
-      'COMMAND_REFUSED',
-      `MEMBER_NOT_ALLOWED: the issuing certificate cannot be used, because ${fault}`,
-    );
+    throw commandRefused('MEMBER_NOT_ALLOWED', `the issuing certificate cannot be used, because ${fault}`);
 }

@@ -305,7 +305,9 @@ export class NodeHistory {
 
   #notReady(size: number): RpcError {
     const how = this.#lastProblem === '' ? '' : `, and cannot go on: ${this.#lastProblem}`;
-    return new RpcError('CATCHING_UP', `${buildingIndex(this.#read, size)}${how}`);
+    return new RpcError('CATCHING_UP', `${buildingIndex(this.#read, size)}${how}`, {
+      missingHistory: { kind: 'indexing', read: this.#read, size },
+    });
   }
 
   /** Resolves with null if the worker is busy or needs more bundles. */

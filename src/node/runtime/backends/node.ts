@@ -10,7 +10,7 @@ import type {
   NodeBackend,
   StatusMessage,
 } from '#rpc/backend.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
+import { commandRefused, RpcError } from '#platform/wire/rpc-error.js';
 import { LedgerError } from '#audit/errors.js';
 import { promisifyCall } from '../../store/index.js';
 import type { LeapTable } from '#base/time/leap-table.js';
@@ -425,8 +425,7 @@ export class NodeBackendAdapter {
 }
 
 function errorOf(result: Exclude<CommandResult, { status: 'accepted' }>): RpcError {
-  if (result.status === 'refused')
-    return new RpcError('COMMAND_REFUSED', `${result.reason}: ${result.detail}`);
+  if (result.status === 'refused') return commandRefused(result.reason, result.detail);
   if (result.status === 'overloaded') return new RpcError('OVERLOADED');
   return new RpcError('OUTCOME_UNKNOWN', undefined, { leader: result.leader });
 }

@@ -86,11 +86,11 @@ export function fetchingNotes({ catchUp: { progress } }: Pick<Node, 'catchUp'>):
 /** The answer to a question about a record that this node lacks. */
 export function stillFetching({ catchUp: { progress } }: Pick<Node, 'catchUp'>): RpcError {
   if (progress?.hasSource === false)
-    return new RpcError('CATCHING_UP', `${NO_SOURCE}; the operator must ${BRING_HISTORY}`);
-  return new RpcError(
-    'CATCHING_UP',
-    progress === null ? STILL_FETCHING : `${STILL_FETCHING}: ${progressText(progress)}`,
-  );
+    return new RpcError('CATCHING_UP', `${NO_SOURCE}; the operator must ${BRING_HISTORY}`, {
+      missingHistory: { kind: 'noSource' },
+    });
+  const detail = progress === null ? STILL_FETCHING : `${STILL_FETCHING}: ${progressText(progress)}`;
+  return new RpcError('CATCHING_UP', detail, { missingHistory: { kind: 'fetching' } });
 }
 
 /** Why the index must not answer; null if it may. A node that is only joining would find nothing, which looks like an answer. */

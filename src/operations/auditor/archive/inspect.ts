@@ -62,7 +62,7 @@ class Findings {
   }
 
   addFault({ file, problem }: FileFault): void {
-    this.add(damage(problem.startsWith('is missing') ? 'fileMissing' : 'fileDamaged', file, `it ${problem}`));
+    this.add(damage(problem === 'is missing' ? 'fileMissing' : 'fileDamaged', file, `it ${problem}`));
   }
 }
 

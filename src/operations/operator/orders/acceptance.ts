@@ -4,8 +4,8 @@ import type { Order } from '#state-machine/orders/index.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { prepareOrder, type Details } from '../submit-order.js';
 import type { CheckOrderResponse__Output } from '#platform/wire/gen/taa/v1/CheckOrderResponse.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
-import { rewordRefusal } from './refusal-advice.js';
+import { commandRefused, RpcError } from '#platform/wire/rpc-error.js';
+import { withAdvice } from './refusal-advice.js';
 
 export type OrderCheck = CheckOrderResponse__Output;
 
@@ -31,13 +31,13 @@ export const checkOrder = async (
   checkStatement(connection, (await prepareOrder(connection, order)).statement, details?.bytes);
 
 /** Null if the order would be accepted, or was not checked. */
-export const refusalText = (check: OrderCheck | null): string | null =>
-  check === null || check.refusal === '' ? null : `${check.refusal}: ${check.detail}`;
+export const refusalOf = (check: OrderCheck | null): RpcError | null =>
+  check === null || check.refusal === '' ? null : commandRefused(check.refusal, check.detail);
 
 /** @throws RpcError COMMAND_REFUSED, the same as if the order had been submitted */
 export function requireAccepted(check: OrderCheck | null): void {
-  const refusal = refusalText(check);
-  if (refusal !== null) throw new RpcError('COMMAND_REFUSED', refusal);
+  const refusal = refusalOf(check);
+  if (refusal !== null) throw refusal;
 }
 
 /** Refusals that waiting cannot cure. Any other cause may be gone by the time of the approval, for example through an earlier order. */
@@ -59,9 +59,9 @@ export async function checkBeforeProposing(
   const check = await checkOrder(connection, order, details).catch(() => null);
   if (check?.needsApproval !== true) return;
   if (finalRefusals.includes(check.refusal)) requireAccepted(check);
-  const refusal = refusalText(check);
+  const refusal = refusalOf(check);
   if (refusal !== null)
     warn(
-      `the cluster would refuse this order now, and will unless the cause is gone before it is approved: ${rewordRefusal(refusal, order)}`,
+      `the cluster would refuse this order now, and will unless the cause is gone before it is approved: ${withAdvice(refusal, order).detail}`,
     );
 }

@@ -1,6 +1,7 @@
 /** Better words for some refusals. The state machine's own sentences are sealed with its version, and advise what was possible then. */
 
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import type { RpcError } from '#platform/wire/rpc-error.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
 
@@ -9,6 +10,12 @@ export function rewordRefusal(refusal: string, order: Order, client?: Client__Ou
   const [code = ''] = refusal.split(':', 1);
   const advice = adviceOn(code, order, client);
   return advice === null ? refusal : `${code}: ${advice}`;
+}
+
+/** The error with better advice, if it is a refusal for which there is some. */
+export function withAdvice(error: RpcError, order: Order, client?: Client__Output): RpcError {
+  const advice = error.refusal === null ? null : adviceOn(error.refusal, order, client);
+  return advice === null ? error : error.withDetail(`${error.refusal}: ${advice}`);
 }
 
 function adviceOn(code: string, order: Order, client: Client__Output | undefined): string | null {

@@ -1,7 +1,7 @@
 /** Inspects a waiting order, and builds the orders that approve or end it. The command line and the console share this code. */
 
 import type { Order } from '#state-machine/orders/index.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
+import type { RpcError } from '#platform/wire/rpc-error.js';
 import { changesOf, type OrderChange } from './changes.js';
 import { requireHistoryKept } from './membership-checks.js';
 import { consequencesOf } from './checks.js';
@@ -10,9 +10,9 @@ import { fetchAttachment, fetchProposal, type Proposal } from './proposal.js';
 import { fetchOrderTexts } from '../register/steps.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { wholeNumber, CliError, exitCodes } from '../../cluster-client/errors.js';
-import { checkStatement, refusalText } from './acceptance.js';
+import { checkStatement, refusalOf } from './acceptance.js';
 import { consequenceFields, orderConsequences } from './consequences.js';
-import { rewordRefusal } from './refusal-advice.js';
+import { withAdvice } from './refusal-advice.js';
 import { fetchTarget, targetFields, type Target } from './target.js';
 
 interface InspectedOrder {
@@ -24,6 +24,8 @@ interface InspectedOrder {
   readonly attached: Fields;
   /** Why the cluster would refuse it if it were approved now; null if it would not, or if the node cannot tell. */
   readonly refusal: string | null;
+  /** The same refusal, as the error that the approval would meet. */
+  readonly refusalError: RpcError | null;
 }
 
 export async function inspectOrder({ connection }: ClusterAccess, number: number): Promise<InspectedOrder> {
@@ -31,14 +33,16 @@ export async function inspectOrder({ connection }: ClusterAccess, number: number
   const file = await fetchAttachment(connection, proposal.order);
   const isMissing = file === null && 'details' in proposal.order && proposal.order.details !== null;
   const target = await fetchTarget(connection, proposal.order);
-  const refusal = refusalText(await checkStatement(connection, proposal.statement));
+  const refused = refusalOf(await checkStatement(connection, proposal.statement));
+  const refusalError = refused && withAdvice(refused, proposal.order, target?.client);
   return {
     proposal,
     target,
     statement: statementFields(proposal.statement),
     changes: await changesOf(connection, proposal.order),
     file,
-    refusal: refusal === null ? null : rewordRefusal(refusal, proposal.order, target?.client),
+    refusal: refusalError?.detail ?? null,
+    refusalError,
     attached: isMissing
       ? [['attached file', 'no node shows it; ask whoever gave the order']]
       : file === null
@@ -97,8 +101,7 @@ export async function prepareApproval(
   const found = await inspectOrder(connected, wanted.order);
   const { proposal, file } = found;
   requireDigest(proposal, wanted.sha256);
-  if (found.refusal !== null && connected.connection.isReadOnly)
-    throw new RpcError('COMMAND_REFUSED', found.refusal);
+  if (found.refusalError !== null && connected.connection.isReadOnly) throw found.refusalError;
   await requireHistoryKept(
     connected.connection,
     proposal.order,

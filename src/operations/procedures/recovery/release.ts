@@ -166,7 +166,7 @@ export async function executeRelease(
   const waiting = [] as string[];
   for (const order of orders) {
     const committed = await signAndSubmit(connection, credentials.person, order).catch((cause: unknown) => {
-      if (!(cause instanceof RpcError) || !cause.detail.startsWith('TOO_MANY_WAITING')) throw cause;
+      if (!(cause instanceof RpcError) || cause.refusal !== 'TOO_MANY_WAITING') throw cause;
       const message =
         'as many releases wait for approval as one person may propose; have them approved (taactl approval list), then repeat this command for the rest';
       throw new CliError(exitCodes.waiting, 'TOO_MANY_WAITING', message, { cause });

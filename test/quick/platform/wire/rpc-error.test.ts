@@ -33,6 +33,20 @@ test('every reason travels whole: reason, status, retryable, leader, detail, rem
   }
 });
 
+test('the facts of an error travel whatever its sentence says, and outlast a rewording', (t) => {
+  for (const [reason, facts] of [
+    ['COMMAND_REFUSED', { refusal: 'SIGNER_SUSPENDED', missingHistory: null }],
+    ['CATCHING_UP', { refusal: null, missingHistory: { kind: 'fetching' } }],
+    ['CATCHING_UP', { refusal: null, missingHistory: { kind: 'noSource' } }],
+    ['CATCHING_UP', { refusal: null, missingHistory: { kind: 'indexing', read: 0, size: 9_000_000 } }],
+    ['CATCHING_UP', { refusal: null, missingHistory: null }],
+  ] as const) {
+    const got = received(new RpcError(reason, 'EXPIRED: any words', facts));
+    t.like(got, facts);
+    t.like(got.withDetail('other words'), { ...facts, reason, detail: 'other words' });
+  }
+});
+
 test('every error reason has a sentence and a remedy', (t) => {
   for (const reason of reasonNames) {
     const { meaning, remedy } = reasons[reason];

@@ -4,11 +4,12 @@ import test from 'ava';
 import { encode } from '#base/cbor.js';
 import { DeviceSearch, type SearchedLog } from '#operations/auditor/evidence/device-search.js';
 import { MAX_SCANNED_LEAVES, nextRecords } from '#operations/auditor/evidence/without-index.js';
-import { buildingIndex } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 
 const SIZE = 1e9;
-const refusal = new RpcError('CATCHING_UP', buildingIndex(0, SIZE));
+const refusal = new RpcError('CATCHING_UP', 'any words', {
+  missingHistory: { kind: 'indexing', read: 0, size: SIZE },
+});
 
 /** A subscriber's view of a log whose only matching record is at `index`. */
 function logWith(index: number, type: string): SearchedLog {
