@@ -11,6 +11,7 @@ import { Server as HttpsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hexOf } from '#base/bytes.js';
+import { limitConnections } from '#platform/wire/http/connection-limit.js';
 import type { TokenRefusal } from '#sdk/core/tokens/token-log.js';
 import { keepsClientPath } from './address.js';
 import type { GateConfig } from './config.js';
@@ -110,7 +111,6 @@ export class Gate {
   /** The chain that HTTPS uses, in PEM. */
   #certificate: string | undefined;
   #inFlight = 0;
-  #connections = 0;
   /** The connections that have sent a request. */
   readonly #clients = new Set<Socket>();
 
@@ -147,10 +147,13 @@ export class Gate {
           });
     // Some clients close their side right after the request. By default, Node then drops the response.
     Object.assign(this.server, { httpAllowHalfOpen: true });
-    this.server.maxConnections = config.maxConnections;
+    limitConnections(this.server, {
+      maxConnections: config.maxConnections,
+      isSilentIdle: false,
+      onRefused: () => this.#logFull(),
+    });
     // Ends a connection whose client never sends anything, or never reads the response.
     this.server.timeout = 2 * timeoutMs;
-    this.server.on('connection', (socket: Socket) => this.#connected(socket));
     this.server.on('request', (request, response) => this.#receive(request, response));
     this.server.on('close', () => this.#tsa.close());
   }
@@ -180,11 +183,9 @@ export class Gate {
     }
   }
 
-  /** Idle connections are kept for long, and must not use up the places of new clients. */
-  #connected(socket: Socket): void {
-    this.#connections += 1;
-    socket.once('close', () => (this.#connections -= 1));
-    if (this.#connections >= this.#config.maxConnections) this.server.closeIdleConnections();
+  #logFull(): void {
+    const message = `a client was turned away, because all ${this.#config.maxConnections} connections of the gate are in use. Check whether the TSA is slow, or raise gate.maxConnections`;
+    this.#log({ severity: 'warning', code: 'GATE_FULL', message });
   }
 
   #receive(request: IncomingMessage, response: ServerResponse): void {

@@ -63,6 +63,7 @@ export interface ServersOptions {
   readonly unreadyDetails?: () => readonly string[];
   readonly limits?: Partial<RpcLimits>;
   readonly onAcceptError?: AcceptErrorListener;
+  readonly onAnswerError?: (path: string, error: unknown) => void;
 }
 
 export interface RunningServers {

@@ -78,7 +78,7 @@ async function serve(node: RunningNode): Promise<Daemon> {
 }
 
 async function startListeners(node: RunningNode, components: Components): Promise<RunningServers> {
-  const { options, hostEnvironment, closers } = node;
+  const { options, core, hostEnvironment, closers } = node;
   const { config, logger } = options;
   const { served } = components;
   await components.ntp?.start();
@@ -95,6 +95,8 @@ async function startListeners(node: RunningNode, components: Components): Promis
     },
     unready: () => served.impairments(),
     unreadyDetails: () => served.impairmentDetails(),
+    onAnswerError: (path, error) =>
+      core.faults.report({ name: `the page ${path}`, consequence: 'The caller got the status 500' }, error),
     onAcceptError: (listener, error) =>
       logger.notify({
         severity: 'warning',

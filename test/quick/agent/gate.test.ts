@@ -403,14 +403,30 @@ test('the gate keeps an idle connection for longer than the ten minutes of a loa
   t.regex((await idleConnection(port)).response, /^Keep-Alive: timeout=620\r$/m);
 });
 
-test('idle connections to the gate give way to new clients', async (t) => {
+test('at the limit, the connection that has been idle for longest gives way to a new client', async (t) => {
   const { port } = await setUp(t, { maxConnections: 3 });
-  for (let round = 0; round < 3; round++) {
-    const { socket } = await idleConnection(port);
-    const closed = once(socket, 'close');
-    for (let more = 0; more < 2; more++) t.regex((await idleConnection(port)).response, /^HTTP\/1.1 200/);
+  const sockets: Socket[] = [];
+  for (let i = 0; i < 3; i++) sockets.push((await idleConnection(port)).socket);
+  for (const oldest of sockets) {
+    t.false(oldest.closed);
+    const closed = once(oldest, 'close');
+    t.regex((await idleConnection(port)).response, /^HTTP\/1.1 200/);
     await closed;
   }
+});
+
+test('a gate that is full of requests turns a client away and logs that, but admits one once they are answered', async (t) => {
+  const { scene, port } = await setUp(t, { maxConnections: 3 });
+  const held: ServerResponse[] = [];
+  scene.answer = (response) => held.push(response);
+  const burst = [idleConnection(port), idleConnection(port), idleConnection(port)];
+  await until('three requests at the TSA', () => held.length === 3);
+  await once(connect(port, '127.0.0.1').resume(), 'close');
+  t.like(scene.events, [{ severity: 'warning', code: 'GATE_FULL' }]);
+  scene.answer = (response) => response.end(TOKEN);
+  for (const response of held) response.end(TOKEN);
+  for (const { response } of await Promise.all(burst)) t.regex(response, /^HTTP\/1.1 200/);
+  t.regex((await idleConnection(port)).response, /^HTTP\/1.1 200/);
 });
 
 test('a client that closes its side after the request gets its token', async (t) => {

@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import test from 'ava';
 import { startOperationsListener } from '#rpc/http.js';
 import { Metrics } from '#node/runtime/metrics/index.js';
@@ -44,6 +46,35 @@ test.serial('/readyz says below the reasons what to do', async (t) => {
     status: 503,
     text: 'NO_QUORUM\n\nNO_QUORUM: open port 7401\n',
   });
+});
+
+test.serial('a metric that throws gives the status 500, and the node is told why', async (t) => {
+  const bug = new Error('a planted bug');
+  const told: unknown[] = [];
+  const listener = await startOperationsListener({
+    listen: { host: '127.0.0.1', port: 0 },
+    metrics: { contentType: 'text/plain', render: () => Promise.reject(bug) },
+    unready: () => [],
+    onAnswerError: (path, error) => told.push([path, error]),
+  });
+  t.teardown(() => listener.close());
+  const { status, text } = await get(listener.port, '/metrics');
+  t.is(status, 500);
+  t.false(text.includes(bug.message));
+  t.deepEqual(told, [['/metrics', bug]]);
+  t.like(await get(listener.port, '/readyz'), { status: 200 });
+});
+
+test.serial('connections that say nothing do not keep a supervisor from /readyz', async (t) => {
+  const listener = await startOperationsListener({
+    listen: { host: '127.0.0.1', port: 0 },
+    metrics: unobserved.metrics,
+    unready: () => [],
+  });
+  t.teardown(() => listener.close());
+  const silent = Array.from({ length: 64 }, () => connect(listener.port, '127.0.0.1').resume());
+  await Promise.all(silent.map((socket) => once(socket, 'connect')));
+  t.like(await get(listener.port, '/readyz'), { status: 200 });
 });
 
 test.serial('/metrics tells state, durations and refusals in the exposition format', async (t) => {
