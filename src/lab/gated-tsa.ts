@@ -18,6 +18,7 @@ import { clientOf } from '#operations/cluster-client/devices.js';
 import { readWall } from '#clock/monotonic.js';
 import { detailsOf } from '#operations/operator/submit-order.js';
 import { encodePem, pemContents } from '#platform/pki/pem.js';
+import { requestDirectly } from './direct-request.js';
 import { spkiOf } from '#platform/pki/signer.js';
 import type { TsaClient } from '#sdk/index.js';
 import { NS_PER_S } from '#base/time/types.js';
@@ -85,8 +86,8 @@ export class GatedTsa {
   /** Sends a time-stamp request through the gate, as a visitor would. */
   async ask(request: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
     const headers = { 'content-type': 'application/timestamp-query' };
-    const response = await fetch(this.url, { method: 'POST', headers, body: request, signal });
-    return new Uint8Array(await response.arrayBuffer());
+    const response = await requestDirectly(this.url, { method: 'POST', headers, body: request, signal });
+    return new Uint8Array(response.body);
   }
 
   get #running(): StartedTsa {

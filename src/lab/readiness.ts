@@ -1,7 +1,6 @@
-/** Whether a starting node is ready, and otherwise what it waits for, in words for a newcomer. */
+/** Asks a starting node of the laboratory whether it is ready, and tells the person who waits what the node still lacks. */
 
-import { get } from 'node:http';
-import { text } from 'node:stream/consumers';
+import { requestDirectly } from './direct-request.js';
 
 /** A busy machine may need seconds for one answer, and a node that never answers in time would never count as ready. */
 const ANSWER_TIMEOUT_MS = 5_000;
@@ -15,18 +14,17 @@ function inWords(code: string): string {
 }
 
 /** @returns what keeps the node from being ready, such as "waits for a leader"; null if /readyz succeeds */
-export function obstacleOf(metricsPort: number): Promise<string | null> {
-  return new Promise((resolve) => {
+export async function obstacleOf(metricsPort: number): Promise<string | null> {
+  try {
     const signal = AbortSignal.timeout(ANSWER_TIMEOUT_MS);
-    const failed = (error: NodeJS.ErrnoException): void =>
-      resolve(error.code === 'ECONNREFUSED' ? NOT_LISTENING : 'does not answer');
-    get({ host: '127.0.0.1', port: metricsPort, path: '/readyz', signal }, (response) => {
-      // An empty line separates the codes from their details.
-      const described = (body: string): string =>
-        (body.trim().split('\n\n')[0] ?? '').split('\n').map(inWords).join(', and ');
-      text(response).then((body) => resolve(response.statusCode === 200 ? null : described(body)), failed);
-    }).on('error', failed);
-  });
+    const { status, body } = await requestDirectly(`http://127.0.0.1:${metricsPort}/readyz`, { signal });
+    if (status === 200) return null;
+    // An empty line separates the codes from their details.
+    const [codes = ''] = body.toString().trim().split('\n\n');
+    return codes.split('\n').map(inWords).join(', and ');
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ECONNREFUSED' ? NOT_LISTENING : 'does not answer';
+  }
 }
 
 /** The code and the sentence in a node's log line. A line that is no JSON, or has no sentence, stays as it is. */

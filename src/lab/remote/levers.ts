@@ -3,6 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { TOKEN_HEADER, type Failure, type FlatJson, type Route } from '#console/view/api.js';
 import { labState, useControl, type LabControl, type Narration } from '#console/view/lab/api.js';
+import { requestDirectly } from '../direct-request.js';
 import { readConsoleAddress } from './settings.js';
 
 const POLL_INTERVAL_MS = 250;
@@ -27,15 +28,17 @@ async function ask<Asked extends FlatJson, Answer>(
   const address = readConsoleAddress(directory);
   if (address === null) throw new NoLaboratoryError(directory);
   const { origin, hash } = address;
-  const response = await fetch(`${origin}/api/${name}`, {
+  const response = await requestDirectly(`${origin}/api/${name}`, {
     method: 'POST',
     headers: { origin, [TOKEN_HEADER]: new URLSearchParams(hash.slice(1)).get('token') ?? '' },
     body: JSON.stringify(query),
     signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS),
   }).catch(() => null);
   // A killed laboratory leaves its settings behind, and another one may have got its port.
-  if (response?.ok !== true) throw new NoLaboratoryError(directory);
-  const said = (await response.json()) as { readonly answer: Answer } | { readonly failure: Failure };
+  if (response?.status !== 200) throw new NoLaboratoryError(directory);
+  const said = JSON.parse(response.body.toString()) as
+    | { readonly answer: Answer }
+    | { readonly failure: Failure };
   if ('failure' in said) throw new Error(said.failure.message);
   return said.answer;
 }

@@ -137,6 +137,11 @@ plant(
   "export { one } from '#base/typed.js'; export const at = Date.now();",
   null,
 );
+plant(
+  'src/lab/asking.ts',
+  "export const asked = fetch('http://127.0.0.1');",
+  'eslint(no-restricted-globals)',
+);
 plant('test/quick/late.test.ts', 'export const x = await Promise.resolve(1);', 'taa(no-top-level-await)');
 plant('test/quick/early.test.ts', 'export const f = async () => await Promise.resolve(1);', null);
 
