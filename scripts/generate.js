@@ -2,14 +2,14 @@
 // test/medium/platform/wire/generated.test.ts fails when they are not current. Without DIR it also writes the pages of reference/pages.js into
 // docs/, and adds what is new to test/fixtures/proto-outline.json.
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build } from './build.js';
-import { readCommandLine } from './command-line.js';
+import { readCommandLine, wrongUse } from './command-line.js';
 import { referencePages } from './reference/pages.js';
 
-// The directory is deleted first, so an option must not be taken for its name.
-const [directory] = readCommandLine('usage: npm run generate [-- DIR]').positionals;
+const usage = 'usage: npm run generate [-- DIR]; DIR is a new or empty directory for the types alone';
+const [directory] = readCommandLine(usage).positionals;
 const root = join(import.meta.dirname, '..');
 const protoDir = join(root, 'proto');
 const outDir = resolve(directory ?? join(root, 'src', 'platform', 'wire', 'gen'));
@@ -20,7 +20,12 @@ const named = (folder, ending) =>
     .filter((name) => name.endsWith(ending))
     .sort();
 
-rmSync(outDir, { recursive: true, force: true });
+const isUnused = (path) =>
+  !existsSync(path) || (statSync(path).isDirectory() && readdirSync(path).length === 0);
+
+// Only the project's own folder of types is emptied. Any other directory may hold somebody's work.
+if (directory === undefined) rmSync(outDir, { recursive: true, force: true });
+else if (!isUnused(outDir)) wrongUse(usage, `${directory} exists, and is not an empty directory`);
 const result = spawnSync(
   process.execPath,
   [

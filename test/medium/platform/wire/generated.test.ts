@@ -1,11 +1,12 @@
 /** What is made from proto/ and from tables is current, and what was published is not broken. */
 
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { findPackageRoot } from '#platform/files/package-root.js';
+import { directoryFor } from '../../../support/directory-for.js';
 import { breakingChanges, outlineOf } from '../../../support/platform/wire/proto-outline.js';
 import type { Outline } from '../../../support/platform/wire/proto-outline.js';
 
@@ -29,6 +30,20 @@ test('the types in src/platform/wire/gen are what npm run generate makes of prot
   t.deepEqual(files(checkedIn), files(folder));
   for (const name of files(folder)) {
     t.is(readFileSync(join(checkedIn, name), 'utf8'), readFileSync(join(folder, name), 'utf8'), name);
+  }
+});
+
+test('npm run generate refuses a directory that holds files, and a file, and deletes neither', (t) => {
+  const folder = directoryFor(t);
+  const notes = join(folder, 'notes.md');
+  writeFileSync(notes, 'a day of work');
+  for (const target of [folder, notes]) {
+    const { status, stderr } = spawnSync(process.execPath, [join(root, 'scripts/generate.js'), target], {
+      encoding: 'utf8',
+    });
+    t.is(status, 2);
+    t.regex(stderr, /exists, and is not an empty directory/);
+    t.is(readFileSync(notes, 'utf8'), 'a day of work');
   }
 });
 
