@@ -1,5 +1,6 @@
-/** Lays out what `--help` prints. */
+/** Lays out what `--help` prints, for the width of the reader's terminal. */
 
+import { widthOf } from '../output/text-width.js';
 import {
   commandNamed,
   examplesOf,
@@ -19,7 +20,7 @@ function wrap(text: string, width: number): readonly string[] {
   const lines: string[] = [];
   for (const word of text.split(' ')) {
     const last = lines.at(-1);
-    if (last === undefined || last.length + 1 + word.length > width) lines.push(word);
+    if (last === undefined || widthOf(`${last} ${word}`) > width) lines.push(word);
     else lines[lines.length - 1] = `${last} ${word}`;
   }
   return lines;

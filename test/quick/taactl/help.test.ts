@@ -75,8 +75,11 @@ test('the help fits into 100 columns, except for the commands of its examples', 
 
 test('the help of every command fits a terminal of 80 columns, except for its examples', async (t) => {
   for (const program of [await describeProgram(), taad, agent])
-    for (const { words } of everyCommand(program))
-      t.notRegex(helpText(program, words, 80).replace(/^EXAMPLES\n(.+\n)+/m, ''), /.{81}/);
+    for (const { words } of everyCommand(program)) {
+      const help = helpText(program, words, 80).replace(/^EXAMPLES\n(.+\n)+/m, '');
+      // A Japanese character takes two columns.
+      t.notRegex(help.replaceAll(/[\u3000-\u9fff\uff01-\uff60]/g, '..'), /.{81}/);
+    }
 });
 
 test("a command's help shows its own flags, then its examples, then the shared flags", async (t) => {
