@@ -7,6 +7,7 @@
  *    ROOT/bin/ssh, ROOT/ssh_config   lead ssh there. It ignores HOME, and restic has no variable for its options
  */
 
+import { isUtf8 } from 'node:buffer';
 import { existsSync } from 'node:fs';
 import { mkdir, rename } from 'node:fs/promises';
 import { basename, delimiter, dirname, join, posix } from 'node:path';
@@ -58,9 +59,14 @@ export interface AccessTree {
 
 export const sshProgramIn = (root: string): string => join(root, 'bin', 'ssh');
 
-/** Keeps every byte that `edit` leaves alone, whatever the encoding. */
-const edited = (bytes: Uint8Array, edit: (text: string) => string): Uint8Array =>
-  Buffer.from(edit(Buffer.from(bytes).toString('latin1')), 'latin1');
+/**
+ * Keeps every byte that `edit` leaves alone, whatever the encoding. A file in UTF-8 is edited as such, so that a path like /keys/加算 equals
+ * the name of that file. Any other file, such as one with a comment in Shift_JIS, is edited byte by byte.
+ */
+function edited(bytes: Uint8Array, edit: (text: string) => string): Uint8Array {
+  const encoding = isUtf8(bytes) ? 'utf8' : 'latin1';
+  return Buffer.from(edit(Buffer.from(bytes).toString(encoding)), encoding);
+}
 
 /** @param searchPath where restic finds its helper programs */
 export function layOutAccess(access: OffsiteAccess, place: Place, searchPath?: string): AccessTree {

@@ -63,3 +63,13 @@ withSsh('the ssh of a safe finds each key that ssh finds at the site, however it
     atSite.map((path) => root + path),
   );
 });
+
+test('a restore leads ssh to a key with a Japanese name, also below a Japanese directory', (t) => {
+  const files = new Map([['/keys/加算', Buffer.from('key')]]);
+  const ssh = new Map([['config', Buffer.from('IdentityFile /keys/加算\n')]]);
+  const place = { root: '/復旧', home: '/var/lib/taad', isTrial: false };
+  const config = layOutAccess({ environment: '', files, ssh }, place).files.get(
+    '/復旧/var/lib/taad/.ssh/config',
+  );
+  t.is(Buffer.from(config ?? []).toString(), 'IdentityFile "/復旧/keys/加算"\n');
+});
