@@ -30,6 +30,7 @@ import { typedPassphrase } from './passphrase.js';
 import { generateKey, softwareSigner, spkiOf, type KeyKind, type Signer } from './signer.js';
 import { isTokenUri } from './signers/pkcs11/uri.js';
 import { CodedError } from '#base/errors.js';
+import { shellQuote } from './foreign-files.js';
 
 export class KeyFileError extends CodedError<
   | 'KEY_FILE_MODE'
@@ -108,7 +109,7 @@ function requireUnwritableByOthers(directory: string): void {
   if (!HAS_FILE_MODES || (mode & 0o022) === 0 || (mode & 0o1000) !== 0) return;
   throw new KeyFileError(
     'KEY_FILE_MODE',
-    `${directory} can be written by others; run chmod 700 ${directory} and check the keys in it`,
+    `${directory} can be written by others; run chmod 700 ${shellQuote(directory)} and check the keys in it`,
   );
 }
 
@@ -152,7 +153,7 @@ function requirePrivate(file: string, found: Stats): void {
   const shown = (mode & 0o777).toString(8).padStart(4, '0');
   throw new KeyFileError(
     'KEY_FILE_MODE',
-    `${file} has mode ${shown}: others may have read it; replace the secret, or run chmod 600 ${file} if you are sure that nobody has (in Kubernetes: defaultMode: 0400)`,
+    `${file} has mode ${shown}: others may have read it; replace the secret, or run chmod 600 ${shellQuote(file)} if you are sure that nobody has (in Kubernetes: defaultMode: 0400)`,
   );
 }
 

@@ -17,6 +17,7 @@ import { fingerprintOf, openKeysInWorker } from './credentials-renewal.js';
 import type { KeyPlace, SigningKey, SigningKeys } from './signing-keys.js';
 import type { NodeConfig } from '../config/index.js';
 import { operatorMessage } from '#platform/program/failure.js';
+import { shellQuote } from '#platform/pki/foreign-files.js';
 
 const POLL_MS = 5_000;
 
@@ -186,7 +187,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
         codeOf(error) === 'EROFS'
           ? " (for a Kubernetes Secret, also remove issuing.next.key from the volume's items, and delete the pod)"
           : '';
-      return `the new issuing key is in force, and this process may not destroy the old one (${operatorMessage(error)}); do it as the owner of the files${inSecret}: mv ${from} ${to}`;
+      return `the new issuing key is in force, and this process may not destroy the old one (${operatorMessage(error)}); do it as the owner of the files${inSecret}: mv ${shellQuote(from)} ${shellQuote(to)}`;
     }
     this.#former = null;
     this.#present = next;

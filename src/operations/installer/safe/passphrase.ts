@@ -9,6 +9,7 @@ import { spellingThatOpens } from '#platform/pki/key-protection.js';
 import { isPrivate, passphraseIn } from '#platform/pki/key-store.js';
 import { passphraseSpellings, trimmedPassphrase } from '#platform/pki/passphrase.js';
 import { SiteError } from '../errors.js';
+import { shellQuote } from '#platform/pki/foreign-files.js';
 
 export const unfit = (message: string): SiteError => new SiteError('SAFE_PASSPHRASE_UNFIT', message);
 
@@ -20,7 +21,7 @@ export function readSafePassphrase(file: string, folder: string): Uint8Array {
   const bytes = readNamedFile(file, fileKinds.passphrase, (found) => {
     if (!isPrivate(found))
       throw unfit(
-        `${file} can be read by others; run chmod 600 ${file}, or if it is on a stick without file modes, copy it with install -m 600`,
+        `${file} can be read by others; run chmod 600 ${shellQuote(file)}, or if it is on a stick without file modes, copy it with install -m 600`,
       );
   });
   return spellingOfSafe(folder, passphraseIn(file, bytes));

@@ -16,7 +16,7 @@ import { directoryFor } from '../../../../support/directory-for.js';
 const message = Uint8Array.of(1, 2, 3);
 
 function world(t: ExecutionContext) {
-  const directory = directoryFor(t, 'taa-issuing-');
+  const directory = directoryFor(t, 'taa issuing-');
   const make = (name: string): Uint8Array =>
     openKeyDirectory({ directory, passphrase: null }).generate(name, 'ecdsa-p256');
   const old = make('issuing');
@@ -177,7 +177,7 @@ test('if the service cannot destroy the old key, the owner gets the command, and
   await looks(keys);
   t.true(signsWith(keys, next));
   t.deepEqual(log.destroyed, [], 'it is still there');
-  t.regex(told.join(), /ISSUING_KEY_NOT_REPLACED .*mv (\S*)\/issuing\.next\.key \1\/issuing\.key$/);
+  t.regex(told.join(), /ISSUING_KEY_NOT_REPLACED .*mv '(.*)\/issuing\.next\.key' '\1\/issuing\.key'$/);
   renameSync(join(directory, 'issuing.next.key'), join(directory, 'issuing.key'));
   rmdirSync(join(directory, 'issuing.spent.key'));
   await looks(keys);
