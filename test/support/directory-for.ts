@@ -13,3 +13,7 @@ export function directoryFor(
   t.teardown(() => rmSync(path, { recursive: true, force: true, maxRetries: 5 }));
   return path;
 }
+
+/** Like `directoryFor`, for a path in a file that separates its values by spaces, such as chrony.conf. */
+export const directoryWithoutSpaces = (t: Pick<ExecutionContext, 'teardown'>): string =>
+  directoryFor(t, 'taa-', /\s/.test(tmpdir()) ? '/tmp' : tmpdir());

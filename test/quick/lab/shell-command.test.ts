@@ -41,5 +41,5 @@ test('a program is called by its name where that leads to it, by npx in its proj
   t.is(from('other', '/nowhere', global), 'taactl');
   t.is(from('project', local), 'npx taactl');
   t.is(from('release', local), 'node dist/taactl.js', 'npm has its folder on the path, a terminal has not');
-  t.is(from('other', other, global), `node ${program}`, 'another program has that name');
+  t.is(from('other', other, global), `node ${shellQuote(program)}`, 'another program has that name');
 });

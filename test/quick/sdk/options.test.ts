@@ -4,6 +4,7 @@ import { createPrivateKey } from 'node:crypto';
 import { readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
+import { needs } from '../../support/needs.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { openCredential } from '#sdk/tls.js';
 import { SdkError, connect } from '#sdk/index.js';
@@ -229,7 +230,9 @@ test('the largest rate error that the message names is accepted', async (t) => {
   await t.notThrowsAsync(() => connect({ ...clientOptions(t, cluster, nowhere), rateErrorPpb: 1e8 }).close());
 });
 
-test('a full disk is told by connect, with path and cause, not by audits that permit nothing', (t) => {
+const linuxTest = process.platform === 'linux' ? test : needs('Linux', test.skip);
+
+linuxTest('a full disk is told by connect, with path and cause, not by audits that permit nothing', (t) => {
   const good = clientOptions(t, cluster, nowhere);
   // Whatever is written there finds no space left.
   symlinkSync('/dev/full', join(good.store, '.probe.tmp'));
@@ -240,7 +243,7 @@ test('a full disk is told by connect, with path and cause, not by audits that pe
   t.deepEqual(readdirSync(good.store), [], 'nothing is left behind');
 });
 
-test('connect refuses a store where no directory can be made', (t) => {
+linuxTest('connect refuses a store where no directory can be made', (t) => {
   const options = { ...clientOptions(t, cluster, nowhere), store: '/proc/store' };
   t.is(t.throws(() => connect(options), { instanceOf: SdkError }).code, 'STORE_UNUSABLE');
 });

@@ -49,7 +49,10 @@ test('a second program cannot take a store that is in use', async (t) => {
   const first = lockOf(t, place);
   const second = lockOf(t, place);
   t.is(await first.take(), null);
+  // Outside Linux, only its heartbeat shows that the holder lives.
+  const freeze = keepAlive(first);
   t.regex((await second.take()) ?? '', /^process \d+ on ./);
+  await freeze();
   t.is(await first.beat(), null);
   await second.release();
   t.is(await first.beat(), null, 'only its holder can release it');

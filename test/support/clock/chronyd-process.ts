@@ -4,7 +4,7 @@ import test from 'ava';
 import type { ExecutionContext } from 'ava';
 import { Chronyd, chronydPath, clientIn, freePort, serverIn } from './chronyd-launcher.js';
 import type { ServedAt, ServerFiles } from './chronyd-launcher.js';
-import { directoryFor } from '../directory-for.js';
+import { directoryWithoutSpaces } from '../directory-for.js';
 
 export { KEY, freePort } from './chronyd-launcher.js';
 
@@ -48,7 +48,7 @@ export async function chronydServer(
   nts = false,
   at: ServedAt = {},
 ): Promise<ChronydServer> {
-  const directory = directoryFor(t);
+  const directory = directoryWithoutSpaces(t);
   const { server, files } = await serverIn(directory, nts, at);
   await run(t, server);
   return { ...files, directory, stop: () => server.stop(), start: () => server.start() };
@@ -59,7 +59,7 @@ export async function chronydClient(
   t: ExecutionContext,
   serverPort: number,
 ): Promise<{ commandPort: number; stop(): Promise<void> }> {
-  const { client, commandPort } = await clientIn(directoryFor(t), serverPort);
+  const { client, commandPort } = await clientIn(directoryWithoutSpaces(t), serverPort);
   await run(t, client);
   return { commandPort, stop: () => client.stop() };
 }
@@ -70,7 +70,7 @@ export async function chronydWith(
   ...lines: readonly string[]
 ): Promise<{ commandPort: number; stop(): Promise<void> }> {
   const commandPort = await freePort();
-  const chronyd = new Chronyd(directoryFor(t), commandPort, ['port 0', ...lines]);
+  const chronyd = new Chronyd(directoryWithoutSpaces(t), commandPort, ['port 0', ...lines]);
   await run(t, chronyd);
   return { commandPort, stop: () => chronyd.stop() };
 }

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { variablesOf } from '#operations/installer/environment-file.js';
 import { checkOffsite, readOffsiteAccess } from '#operations/installer/offsite-setup.js';
+import { directoryWithoutSpaces } from '../../../support/directory-for.js';
 import { ENVIRONMENT_LINES } from '../../../support/operations/installer/environment-lines.js';
 import { FakeMachine, put } from '../../../support/operations/installer/machine.js';
 
@@ -14,27 +15,28 @@ test('variables are read as systemd reads them', (t) => {
 
 const REMOTE = 'RESTIC_REPOSITORY=s3:https://storage.example.jp/taa-osaka\n';
 
-/** Its unit hides the node's directory. */
+/** Its unit hides the directory `hidden`. */
 function newMachine(t: ExecutionContext) {
   const fake = new FakeMachine(t);
+  const hidden = directoryWithoutSpaces(t);
   const { attempt } = fake;
   fake.attempt = async (program, ...args) =>
     args.includes('--property=InaccessiblePaths')
-      ? { isOk: true, stdout: `-${fake.paths.node} -/var/lib/taad/keys\n`, stderr: '' }
+      ? { isOk: true, stdout: `-${hidden} -/var/lib/taad/keys\n`, stderr: '' }
       : attempt(program, ...args);
   const check = async (text: string): Promise<string> => {
     fake.output = '';
     await checkOffsite(fake, readOffsiteAccess(put(join(fake.root, 'offsite.env'), text)));
     return fake.output;
   };
-  return { fake, check };
+  return { fake, check, hidden };
 }
 
 test('an access file that cannot do what it seems to say is refused', async (t) => {
-  const { fake, check } = newMachine(t);
+  const { fake, check, hidden } = newMachine(t);
   const mountPoint = join(fake.root, 'mnt/nas');
   mkdirSync(mountPoint, { recursive: true });
-  const password = put(join(fake.paths.node, 'restic.pass'), 'secret');
+  const password = put(join(hidden, 'restic.pass'), 'secret');
   for (const [text, message] of [
     ['RESTIC_REPOSITORY=s3:https://storage.example.jp/taa-$HOSTNAME', /systemd does not replace/],
     ['RESTIC_REPOSITORY="sftp:nas:/taa/${HOSTNAME}"', /systemd does not replace/],
@@ -53,7 +55,7 @@ test('an access file that cannot do what it seems to say is refused', async (t) 
 });
 
 test('a surprise in a secret is named without the secret, and what is meant literally passes', async (t) => {
-  const { fake, check } = newMachine(t);
+  const { check, hidden } = newMachine(t);
   for (const [value, surprise] of [
     ['secret # new', /a # comment/],
     ['secret$word', /single quotes/],
@@ -65,7 +67,7 @@ test('a surprise in a secret is named without the secret, and what is meant lite
   }
   for (const text of [
     `${REMOTE}RESTIC_PASSWORD='secret$word # \\'`,
-    `${REMOTE}RESTIC_PASSWORD=#se#cret$\nKEEP_DAYS="58"\nTMPDIR=${fake.paths.node}`,
+    `${REMOTE}RESTIC_PASSWORD=#se#cret$\nKEEP_DAYS="58"\nTMPDIR=${hidden}`,
     'RESTIC_REPOSITORY=rest:https://osaka:pass$word@storage.example.jp/osaka',
   ])
     t.is(await check(text), '', text);
@@ -75,7 +77,7 @@ test('an access file that is in use gets warnings, and is never refused', async 
   const { fake, check } = newMachine(t);
   put(fake.paths.offsite, `RESTIC_REPOSITORY=${fake.root}/$HOSTNAME\n`);
   put(join(fake.paths.data, 'last-backups/offsite'), '{}');
-  t.regex(await check(REMOTE), /^warning: RESTIC_REPOSITORY in \S+taad-offsite\.env has a \$NAME/);
+  t.regex(await check(REMOTE), /^warning: RESTIC_REPOSITORY in .+taad-offsite\.env has a \$NAME/);
 });
 
 test('an assignment that systemd would ignore is mended in a new file, and named in the installed one', async (t) => {

@@ -193,7 +193,7 @@ test('each person signs the minutes with a key of their own, which may be a sepa
   t.deepEqual((await signAs('ada')).json()['unsigned'], ['sven']);
   t.regex(
     (await taactl(['ceremony', 'enter', at('minutes')])).err,
-    /sven must sign first: taactl ceremony sign \S+ sven$/m,
+    /sven must sign first: taactl ceremony sign .+ sven$/m,
   );
   t.regex((await signAs('sven')).err, /has signed as ada already/);
   t.deepEqual((await signAs('sven', '--signing-key', at('made.key'))).json()['unsigned'], []);

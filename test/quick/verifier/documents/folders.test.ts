@@ -11,6 +11,7 @@ import { CHUNK_BYTES } from '#verifier/documents/source.js';
 import { bytesSource, checkDocuments, type DocumentFile, type TokenJudge } from '#verifier/index.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { needs } from '../../../support/needs.js';
+import { hasOpenssl } from '../../../support/openssl.js';
 import {
   april,
   askOn,
@@ -370,7 +371,7 @@ with zipfile.ZipFile(sys.stdout.buffer, 'w', zipfile.ZIP_DEFLATED) as z:
   );
 });
 
-testWith('openssl', 'version')(
+(hasOpenssl ? test : needs('openssl', test.skip))(
   'a signature of openssl cms without -binary holds for text, and only for text',
   async (t) => {
     const cwd = directoryFor(t);

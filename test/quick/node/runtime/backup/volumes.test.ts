@@ -12,8 +12,9 @@ import {
 import { layoutOf } from '#node/store/directory-files.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { mountedAt } from '../../../../support/node/runtime/mounts.js';
+import { needs } from '../../../../support/needs.js';
 
-const linuxTest = existsSync('/dev/shm') ? test : test.skip;
+const linuxTest = existsSync('/dev/shm') ? test : needs('Linux', test.skip);
 
 test('a partition or a logical volume belongs to the disks beneath it', (t) => {
   const sys = directoryFor(t, 'taa-sys-');

@@ -1,6 +1,6 @@
 /** What the daily report of a node is gathered from. */
 
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -11,6 +11,7 @@ import { hostFacts } from '#node/runtime/reporting/host-facts.js';
 import { installedFiles } from '#node/runtime/reporting/installed-files.js';
 import { trackedSince } from '#node/runtime/reporting/node-report.js';
 import { startReferenceServer } from '#lab/reference-server.js';
+import { needs } from '../../../../support/needs.js';
 
 function folderWith(t: ExecutionContext, files: Readonly<Record<string, string>>): string {
   const root = mkdtempSync(join(tmpdir(), 'taa-node-report-'));
@@ -30,15 +31,21 @@ const release = {
   'node_modules/@s/b/index.js': 'b()',
 };
 
-test('the digest of the installed files is that of sha256sum, without tools for development', (t) => {
-  const root = folderWith(t, { ...release, 'node_modules/linter/package.json': '{}' });
-  const list = execFileSync('sha256sum', Object.keys(release).sort(), { cwd: root });
-  const { count, digest } = installedFiles(root);
-  t.deepEqual(
-    [count, hexOf(digest)],
-    [5, execFileSync('sha256sum', { input: list }).toString().slice(0, 64)],
-  );
-});
+const withSha256sum =
+  spawnSync('sha256sum', ['--version']).status === 0 ? test : needs('sha256sum', test.skip);
+
+withSha256sum(
+  'the digest of the installed files is that of sha256sum, without tools for development',
+  (t) => {
+    const root = folderWith(t, { ...release, 'node_modules/linter/package.json': '{}' });
+    const list = execFileSync('sha256sum', Object.keys(release).sort(), { cwd: root });
+    const { count, digest } = installedFiles(root);
+    t.deepEqual(
+      [count, hexOf(digest)],
+      [5, execFileSync('sha256sum', { input: list }).toString().slice(0, 64)],
+    );
+  },
+);
 
 test('a changed file of a needed package is told in every later report', (t) => {
   const before = installedFiles(folderWith(t, release));
