@@ -49,7 +49,7 @@ unpack() { # PROGRAM PACKAGE FOLDER
 # Everything that a test of either tier needs.
 install_test_programs() {
   local packages=(chromium chrony e2fsprogs gcc libc6-dev mount openssl openssh-client poppler-utils procps python3 strace)
-  packages+=(iproute2 systemd tzdata util-linux)
+  packages+=(iproute2 nftables systemd tzdata util-linux)
   # Of the Debian package and the image.
   packages+=(adduser mandoc runc tini umoci)
   # Other people's TSAs, tokens and verifiers.

@@ -1,6 +1,8 @@
 // `npm start` builds and runs the laboratory, like `taad lab`. The implementation is in cmd/taad/lab.ts and src/lab.
+import { requireLaboratoryHost } from './host.js';
 import { compile } from './build.js';
 
+requireLaboratoryHost();
 // npm may end while this compiles.
 const parent = process.ppid;
 // On standard error, because scripts read the output of --once and --pull.

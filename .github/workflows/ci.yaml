@@ -97,3 +97,9 @@ jobs:
           path: dist
       - name: Check documents, and make and use keys
         run: npx ava dist/test/desktop/offline.test.js
+      - name: Run the two commands of the README, as on a fresh clone
+        if: runner.os == 'macOS'
+        run: |
+          git clean -xdf
+          npm start -- --once
+          npm test
