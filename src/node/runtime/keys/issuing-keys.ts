@@ -181,7 +181,8 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
     try {
       rotateKeyFile(directory, 'issuing', 'issuing.next');
     } catch (error) {
-      const [from, to] = ['issuing.next.key', 'issuing.key'].map((name) => join(directory, name));
+      const from = join(directory, 'issuing.next.key');
+      const to = join(directory, 'issuing.key');
       // A pod does not start while its volume lists an item that the Secret lacks.
       const inSecret =
         codeOf(error) === 'EROFS'

@@ -75,7 +75,7 @@ chronyTest('a chronyd without a source is a note for three hours, and then a war
     return host.sentences().notes.length > 0;
   });
   t.regex(host.sentences().notes.join(), /^chronyd runs, but has no source/);
-  t.regex(host.sentences().warnings.join(), /^\S+ lets chronyd slew/);
+  t.regex(host.sentences().warnings.join(), /^.+chrony\.conf lets chronyd slew/);
   t.deepEqual(logged, ['info']);
   nowMs = 3 * HOUR_MS;
   await host.check();
