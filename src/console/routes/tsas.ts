@@ -24,7 +24,7 @@ const deviceOrderHandler = (route: typeof api.stop, command: 'stopClient' | 'rel
     const client = await clientOf(connection, query.text('device'));
     return {
       order: { command, device: client.device, reason },
-      notes: [['this device is', `${nameOf(client)}, of subscriber ${client.subscriber}`]],
+      notes: [['this TSA is', `${nameOf(client)}, of subscriber ${client.subscriber}`]],
     };
   });
 

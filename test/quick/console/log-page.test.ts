@@ -32,7 +32,7 @@ test('a record is shown in sentences, with the name of its device', (t) => {
   t.regex(said(last('measurement'), 'ja'), /tsa-1 の時計.*監査 2 不合格$/);
   t.regex(
     said(last('stopOrder'), 'en'),
-    /^A device was ordered to stop issuing\. It is about tsa-1\. .* signed it\. The order: stopClient\. The reason: <b>"open" & dark\.$/,
+    /^tsa-1 was ordered to stop issuing\. .* signed it\. The order: stopClient\. The reason: <b>"open" & dark\.$/,
   );
   t.is(last('stopOrder')?.fields['statement.command'], 'stopClient');
   const certificate = last('certificate');
@@ -46,6 +46,11 @@ test('every type of record has its sentence in both languages', (t) => {
   for (const { type } of recordCatalogue) {
     const record = recordOf(9, encode({ type }));
     t.notRegex(said(record, 'en'), /does not know/, type);
+    t.notRegex(
+      said(record, 'en'),
+      /device/i,
+      `give ${type} a sentence in src/console/view/log/tsa-sentences.ts`,
+    );
     t.regex(inJapanese[type]?.[1] ?? '', /。$/, type);
   }
 });
@@ -56,8 +61,13 @@ test('a record about a doubt names it, and the release of a hold its devices', (
   t.regex(said(withdrawn, 'ja'), /撤回.*疑義 7/);
   t.regex(
     said(recordOf(9, encode({ type: 'holdRelease', devices: [tsa.device, 'd-2'] })), 'en'),
-    /about tsa-1, d-2\./,
+    /ended the hold on tsa-1, d-2\./,
   );
+});
+
+test('a session is described with the names of its TSA and its node', (t) => {
+  const opened = recordOf(9, encode({ type: 'sessionOpened', device: tsa.device, node: 'tokyo' }));
+  t.is(said(opened, 'en'), 'tsa-1 opened a session with tokyo.');
 });
 
 test('a record about a silent clock names both the node that asked and the silent one', (t) => {

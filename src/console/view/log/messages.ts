@@ -63,7 +63,7 @@ export const messages = bilingual({
     ],
     atNode: (node: Child): Child => ['Node: ', node, '.'],
     closer: (what: Child): Child => ['In detail: ', what, '.'],
-    about: (device: Child): Child => ['It is about ', device, '.'],
+    about: (device: Child): Child => ['TSA: ', device, '.'],
     ofDoubt: (number: Child): Child => ['It is doubt ', number, '.'],
     signed: (person: Child): Child => [person, ' signed it.'],
     ordered: (command: Child): Child => ['The order: ', command, '.'],

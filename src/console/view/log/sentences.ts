@@ -10,6 +10,7 @@ import { badge, code, link, type Tone } from '../components.js';
 import type { FilterOptions, LogRecord } from './api.js';
 import { inJapanese } from './types.js';
 import { messages } from './messages.js';
+import { tsaSentences } from './tsa-sentences.js';
 
 const verdictTones: Readonly<Record<string, Tone>> = { pass: 'good', fail: 'bad' };
 
@@ -80,25 +81,29 @@ export function describeRecord(
       untrustedText(eventText(transitionReasons, fields['reason'], language));
     return spaced([say.moved(untrustedText(node), state(from), state(to)), why, detail], language);
   }
-  const general = (language === 'ja' ? inJapanese[type]?.[1] : undefined) ?? (says || say.unknown);
   const isOfNode = /^(node|clock|leapCheck|backup|diverged|storageDamage)/.test(type);
   const particular = particulars.map((name) => fields[name] ?? '').filter((value) => value !== '');
   const listed = Object.entries(fields)
     .filter(([path]) => /^devices\.\d+$/.test(path))
     .map(([, one = ''], at) => [at > 0 && ', ', named(one)]);
+  const concerned = device ?? (listed.length > 0 ? listed : null);
+  const tsaSentence = language === 'en' && Object.hasOwn(tsaSentences, type) ? tsaSentences[type] : undefined;
+  const general =
+    tsaSentence?.(concerned ?? 'no TSA', untrustedText(node)) ??
+    (language === 'ja' ? inJapanese[type]?.[1] : undefined) ??
+    (says || say.unknown);
   const command = fields['command'] ?? fields['statement.command'];
   const reason = fields['reason'] ?? fields['statement.body.reason'] ?? '';
   return spaced(
     [
       general,
       isOfNode && signer === undefined && say.atNode(untrustedText(node)),
-      device !== null && say.about(device),
+      concerned !== null && tsaSentence === undefined && say.about(concerned),
       device === null && identity !== undefined && say.ofIdentity(untrustedText(identity)),
       signer !== undefined && say.signed(untrustedText(signer)),
       type.startsWith('doubt') &&
         fields['doubt'] !== undefined &&
         say.ofDoubt(link(fields['doubt'], 'log', { leaf: fields['doubt'] })),
-      listed.length > 0 && say.about(listed),
       command !== undefined && say.ordered(code(command)),
       particular.length > 0 && say.closer(untrustedText(particular.join(', '))),
       reason !== '' && say.because(untrustedText(reason)),
