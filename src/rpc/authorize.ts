@@ -1,7 +1,9 @@
 /**
- * The auth interceptor of a listener. Before a call's message is read, it checks authentication (the identity in the certificate),
- * authorisation (method × role, and replicated state) and limits. A refused call ends with the reason. The node records refusals by
- * authentication or authorisation in the audit log.
+ * Decides whether a node serves a gRPC call. Each listener has one `AuthInterceptor`, which runs before the call's message is read. It checks
+ * who calls (the identity in the certificate), whether the role may call the method (./access.ts), whether the log still admits the
+ * caller's key, and whether the caller is within the limits (./limits.ts).
+ *
+ * A refused call ends with the reason. The node records refusals of an identity, a role or a key in the audit log, but not those of a limit.
  */
 
 import type { Http2Session } from 'node:http2';
@@ -13,7 +15,7 @@ import {
 } from '@grpc/grpc-js';
 import { callerOf } from '#platform/pki/tls.js';
 import { isErrorReason, reasonInfo } from '#platform/wire/reasons.js';
-import { mayCall, recordedReadMethods, type ListenerName } from './access.js';
+import { isAlwaysRecorded, mayCall, type ListenerName } from './access.js';
 import { hasExpired, whenExpired } from './certificate-expiry.js';
 import type { Caller, NodeBackend } from './backend.js';
 import { statusOf } from './errors.js';
@@ -23,6 +25,7 @@ import { IdentityLimits, type RpcLimits } from './limits.js';
 import { limitReceived } from './peers/received-messages.js';
 import { resetStreamNow, GRACE_MS } from './reset-stream.js';
 import type { Refusal } from '#platform/wire/messages.js';
+import { hexOf } from '#base/bytes.js';
 import { posixLabel, type PosixSeconds } from '#base/calendar.js';
 import type { Role } from '#evidence/identity.js';
 import { consistencyOf, freshnessIn, isOld, type Freshness } from '#platform/wire/consistency.js';
@@ -64,6 +67,8 @@ interface CertifiedCaller extends Caller {
   /** When the certificate expires. */
   readonly notAfter: PosixSeconds;
   readonly der: Uint8Array;
+  /** Names the identity together with its key, for limits that one key must not use up for another. */
+  readonly credential: string;
 }
 
 export class AuthInterceptor {
@@ -203,7 +208,9 @@ export class AuthInterceptor {
           onReceiveMetadata: (metadata, proceed) => {
             try {
               const known = this.#authorise(method.path, call);
-              if (!this.#mayBeRefusedWrongly(known, metadata)) admit(known, metadata, proceed);
+              const isRefused = this.#refusalOf(known, false) !== null;
+              this.#requireRate(known, isRefused);
+              if (!isRefused || !waitsBeforeRefusal(known, metadata)) admit(known, metadata, proceed);
               else
                 void this.#options.backend.log
                   .freshness(false)
@@ -243,19 +250,21 @@ export class AuthInterceptor {
         ),
       );
     }
-    if (!this.#identities.mayCall(caller.identity)) throw new RpcError('RATE_LIMITED');
     return caller;
   }
 
-  /** A node that lags has not applied a person's registration yet, so it first becomes current. */
-  #mayBeRefusedWrongly(caller: Caller, metadata: Metadata): boolean {
-    return isPerson(caller) && freshnessIn(metadata) !== 'local' && this.#refusalOf(caller, false) !== null;
+  /**
+   * The admitted keys of an identity share one rate, and each refused key has a rate of its own. For example, a stolen laptop that keeps
+   * calling with Yamada's replaced key is slowed down, while Yamada's new key keeps the full rate.
+   */
+  #requireRate({ identity, credential }: CertifiedCaller, isRefused: boolean): void {
+    if (!this.#identities.mayCall(isRefused ? credential : identity)) throw new RpcError('RATE_LIMITED');
   }
 
   #admit(method: string, caller: CertifiedCaller): void {
     const { listener } = this.#options;
     this.#requireAdmission(method, caller);
-    if (listener === 'administration' && recordedReadMethods.has(method)) this.#options.backend.read(caller);
+    if (isAlwaysRecorded(listener, method)) this.#options.backend.read(caller);
     this.#options.onAdmitted?.(caller.identity, caller.der);
   }
 
@@ -322,6 +331,7 @@ export class AuthInterceptor {
         address,
         notAfter: certificate.notAfter,
         der: certificate.der,
+        credential: `${uri} ${hexOf(certificate.spki)}`,
       };
       if (connection) this.#callersByConnection.set(connection, caller);
       return caller;
@@ -339,14 +349,19 @@ export class AuthInterceptor {
     throw new RpcError('SESSION_LIMIT');
   }
 
-  #openCall(caller: Caller): () => void {
-    const release = this.#identities.openCall(caller.identity);
+  /** Counted for each key, because the calls that a key opened before it was replaced can stay open for as long as the caller likes. */
+  #openCall(caller: CertifiedCaller): () => void {
+    const release = this.#identities.openCall(caller.credential);
     if (release) return release;
     throw new RpcError('RATE_LIMITED', 'too many calls of this identity wait for their answers');
   }
 }
 
 const isPerson = ({ role }: Caller): boolean => role !== 'client' && role !== 'node';
+
+/** A node that lags may not have applied a person's registration yet, so the node becomes current before it refuses a person. */
+const waitsBeforeRefusal = (caller: Caller, metadata: Metadata): boolean =>
+  isPerson(caller) && freshnessIn(metadata) !== 'local';
 
 const expiryOf = ({ identity, notAfter }: CertifiedCaller): RpcError =>
   new RpcError('CERTIFICATE_EXPIRED', `the certificate of ${identity} ended at ${posixLabel(notAfter)}`);

@@ -18,10 +18,10 @@ export interface RpcLimits {
   /** Open streams of one identity, and of all identities, per listener. */
   readonly streamsPerIdentity: number;
   readonly streams: number;
-  /** Calls per identity and listener: sustained rate per second, and burst. */
+  /** Calls per identity and listener: sustained rate per second, and burst. Each key that the node refuses is counted separately. */
   readonly callsPerSecond: number;
   readonly callBurst: number;
-  /** Open calls per identity and listener. Our own programs need a few; each can hold the memory of an incomplete message. */
+  /** Open calls per key of an identity, and listener. Our own programs need a few; each can hold the memory of an incomplete message. */
   readonly openCallsPerIdentity: number;
   /** Messages within one session: sustained rate per second, and burst. */
   readonly messagesPerSecond: number;

@@ -1,4 +1,7 @@
-/** taa.v1.AdminService: status and signed commands. A command is authorised by its signature, not by who submits it. */
+/**
+ * Answers the calls of taa.v1.AdminService, with which the TAA's staff read a node's state and submit orders. An order is authorised by its
+ * signature, and not by who submits it. ../access.ts says who may call each method, and which calls are recorded.
+ */
 
 import { maxBodyOf } from '#state-machine/file-rules.js';
 import type { WaitingView } from '#state-machine/api.js';
@@ -33,7 +36,7 @@ const commandLimits = {
 const MAX_PIECE = 1 << 20;
 
 export function adminHandlers(
-  backend: Pick<NodeBackend, 'admin' | 'register' | 'subscriberIndex'>,
+  backend: Pick<NodeBackend, 'admin' | 'register' | 'subscriberIndex' | 'read'>,
   auth: AuthInterceptor,
   certificates: SeenCertificates,
 ) {
@@ -79,19 +82,23 @@ export function adminHandlers(
 
     GetPolicy: () => policyToProto(admin.policy()),
 
-    ListPeople: () => ({
-      refusesReportedKeys: true,
-      people: admin.people().map(({ name, role, subscriber, spki, suspended, unconfirmed, formerKeys }) => ({
-        name,
-        role,
-        subscriber: subscriber ?? '',
-        spki,
-        suspended,
-        formerKeys: formerKeys.length,
-        unconfirmed: unconfirmed === true,
-        tlsKeys: admin.tlsKeys().filter((key) => key.name === name),
-      })),
-    }),
+    ListPeople: (_request, caller) => {
+      const people = admin.people();
+      if (people.some(({ role }) => role === 'subscriber')) backend.read(caller);
+      return {
+        refusesReportedKeys: true,
+        people: people.map(({ name, role, subscriber, spki, suspended, unconfirmed, formerKeys }) => ({
+          name,
+          role,
+          subscriber: subscriber ?? '',
+          spki,
+          suspended,
+          formerKeys: formerKeys.length,
+          unconfirmed: unconfirmed === true,
+          tlsKeys: admin.tlsKeys().filter((key) => key.name === name),
+        })),
+      };
+    },
 
     ListWaitingOrders: () => ({
       orders: admin.waitingOrders().map(waitingToProto),
@@ -134,11 +141,16 @@ export function adminHandlers(
     IssueNtpKey: async ({ device, renew }, { identity }) =>
       (await admin.issueNtpKey(textOf('device', device, 64), renew, identity)) ?? {},
 
-    ListInterruptions: () => ({
-      interruptions: admin.interruptions().map(interruptionToProto),
-      closedTaiNs: String(admin.closing()?.at ?? 0n),
-      successor: admin.closing()?.successor ?? new Uint8Array(0),
-    }),
+    ListInterruptions: (_request, caller) => {
+      const interruptions = admin.interruptions();
+      if (interruptions.some(({ scope }) => scope.of === 'subscriber' || scope.of === 'device'))
+        backend.read(caller);
+      return {
+        interruptions: interruptions.map(interruptionToProto),
+        closedTaiNs: String(admin.closing()?.at ?? 0n),
+        successor: admin.closing()?.successor ?? new Uint8Array(0),
+      };
+    },
 
     GetClock: () => admin.clock(),
 

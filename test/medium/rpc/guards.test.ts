@@ -1,0 +1,236 @@
+/** What a listener guards beyond the roles: the limits of a refused key, a suspension during a wait, lost trust, and the record of readers. */
+
+import { once } from 'node:events';
+import { connect } from 'node:tls';
+import { Client } from '@grpc/grpc-js';
+import test, { type ExecutionContext } from 'ava';
+import { bytesOf } from '#base/bytes.js';
+import { admissionRefusal } from '#node/core/sessions/admission.js';
+import { generateKey } from '#platform/pki/signer.js';
+import {
+  channelOptions,
+  clientCredentials,
+  secureContextOptions,
+  type TlsMaterial,
+} from '#platform/pki/tls.js';
+import { buildingIndex } from '#platform/wire/missing-history.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { access, type ListenerName } from '#rpc/access.js';
+import type { RpcLimits } from '#rpc/limits.js';
+import { AuditedDevice } from '../../support/evidence/audited-device.js';
+import { unitCertificate } from '../../support/evidence/token-maker.js';
+import { testCluster } from '../../support/platform/pki/material.js';
+import {
+  answerOf,
+  cluster as pki,
+  serverIdentity,
+  startFake,
+  until,
+  type TestServers,
+} from '../../support/rpc/fake-node.js';
+import { keyIn, TwoSubscribers } from '../../support/rpc/two-subscribers.js';
+import { Cluster } from '../../support/state-machine/cluster.js';
+
+const reasonOf = (answer: unknown): string => (answer instanceof RpcError ? answer.reason : 'OK');
+
+// ---- a replaced key ------------------------------------------------------------------------------------------------
+
+/** Yamada is registered with the key `stolen`, until `replaceKey` is called. */
+async function yamadaWithTwoKeys(t: ExecutionContext, limits: Partial<RpcLimits>) {
+  const stolen = pki.material('admin', 'yamada');
+  const fresh = pki.material('admin', 'yamada');
+  const cluster = new Cluster();
+  cluster.order('ada', { command: 'registerPerson', name: 'yamada', role: 'admin', spki: keyIn(stolen) });
+  const { node, client } = await startFake(t, { limits });
+  node.refuse = (caller, acts) => admissionRefusal(cluster.stateMachine, caller, acts);
+  const logAs = (who: TlsMaterial) => client('taa.v1.LogService', 'administration', who);
+  const replaceKey = (): void =>
+    void cluster.order('ada', { command: 'rotatePerson', name: 'yamada', spki: keyIn(fresh), reason: '' });
+  return { node, logAs, stolen: logAs(stolen), fresh: logAs(fresh), replaceKey };
+}
+
+type Log = Awaited<ReturnType<typeof yamadaWithTwoKeys>>['fresh'];
+
+async function callRepeatedly(log: Log, times: number): Promise<readonly string[]> {
+  const reasons: string[] = [];
+  while (reasons.length < times)
+    reasons.push(reasonOf(await answerOf((done) => log.GetCheckpoint({}, done))));
+  return reasons;
+}
+
+const TWO_CALLS = { callsPerSecond: 1e-6, callBurst: 2 };
+
+test.serial('a refused key is slowed down, and the rightful holder keeps the whole rate', async (t) => {
+  const { stolen, fresh, replaceKey } = await yamadaWithTwoKeys(t, TWO_CALLS);
+  replaceKey();
+  const refused = 'CREDENTIAL_NOT_REGISTERED';
+  t.deepEqual(await callRepeatedly(stolen, 3), [refused, refused, 'RATE_LIMITED']);
+  t.deepEqual(await callRepeatedly(fresh, 3), ['OK', 'OK', 'RATE_LIMITED']);
+});
+
+test.serial('the admitted keys of one identity share its rate', async (t) => {
+  const { logAs } = await yamadaWithTwoKeys(t, TWO_CALLS);
+  t.deepEqual(await callRepeatedly(logAs(pki.material('auditor', 'visitor')), 2), ['OK', 'OK']);
+  t.deepEqual(await callRepeatedly(logAs(pki.material('auditor', 'visitor')), 1), ['RATE_LIMITED']);
+});
+
+test.serial('the calls that a replaced key has left open cost the new key nothing', async (t) => {
+  const { stolen, fresh, replaceKey } = await yamadaWithTwoKeys(t, { openCallsPerIdentity: 1 });
+  // The fake node never publishes its third leaf.
+  const waiting = stolen.GetCheckpoint({ minSize: 3 }, () => undefined);
+  t.teardown(() => waiting.cancel());
+  t.deepEqual(await callRepeatedly(stolen, 1), ['RATE_LIMITED']);
+  replaceKey();
+  t.deepEqual(await callRepeatedly(fresh, 1), ['OK']);
+});
+
+test.serial(
+  'a read is refused if the state that it has waited for no longer admits the caller',
+  async (t) => {
+    const { node, stolen, replaceKey } = await yamadaWithTwoKeys(t, {});
+    t.deepEqual(await callRepeatedly(stolen, 1), ['OK']);
+    node.freshness = () => {
+      replaceKey();
+      return Promise.resolve('current');
+    };
+    t.deepEqual(await callRepeatedly(stolen, 1), ['CREDENTIAL_NOT_REGISTERED']);
+    t.like(node.denials, [{ reason: 'CREDENTIAL_NOT_REGISTERED' }]);
+  },
+);
+
+// ---- a distrusted root ---------------------------------------------------------------------------------------------
+
+test.serial('a distrusted root ends the connections of its people and nodes, and no others', async (t) => {
+  const second = testCluster();
+  const { servers } = await startFake(t);
+  servers.renew({ ...pki.material('node', 'n1'), trustAnchors: [pki.rootDer, second.rootDer] });
+  const open = async (listener: ListenerName, tls: TlsMaterial) => {
+    const socket = connect({
+      ...secureContextOptions({ ...tls, trustAnchors: [pki.rootDer] }),
+      host: '127.0.0.1',
+      port: servers.ports[listener],
+      ALPNProtocols: ['h2'],
+      checkServerIdentity: () => undefined,
+    }).on('error', () => undefined);
+    t.teardown(() => socket.destroy());
+    // The server begins HTTP/2 once it has admitted the connection.
+    await once(socket, 'data');
+    return socket.resume();
+  };
+  // A listener reviews its connections in the order of their arrival, so the ones that stay come first.
+  const staying = [
+    await open('administration', pki.material('admin', 'trusted')),
+    await open('peers', pki.material('node', 'n3')),
+    await open('clients', second.material('client', 'tsa-1')),
+  ];
+  const ending = [
+    await open('administration', second.material('admin', 'distrusted')),
+    await open('peers', second.material('node', 'n2')),
+  ];
+  servers.closeUntrusted([pki.rootDer]);
+  await until(() => ending.every(({ closed }) => closed), 'the connections to end', 20_000);
+  t.deepEqual(
+    staying.map(({ closed }) => closed),
+    [false, false, false],
+  );
+});
+
+// ---- lists of time-stamping units ----------------------------------------------------------------------------------
+
+test.serial(
+  'a subscriber gets an old list of units that a scan has met only if the list is its own',
+  async (t) => {
+    const world = new TwoSubscribers();
+    const other = new AuditedDevice(undefined, undefined, world.keyed, 'other', 's-2');
+    const staffOfOther = pki.material('subscriber', 's-2-a');
+    world.order({
+      command: 'registerSubscriberPerson',
+      name: 's-2-a',
+      subscriber: 's-2',
+      spki: keyIn(staffOfOther),
+    });
+    other.units([unitCertificate(generateKey('ecdsa-p256'), { serial: 1 })]);
+    const hash = world.cluster.stateMachine.device(other.device)?.standing?.units ?? bytesOf('');
+    other.audit();
+    other.units([unitCertificate(generateKey('ecdsa-p256'), { serial: 2 })]);
+
+    const { node, client } = await world.serve(t);
+    node.backend.history.records = () => Promise.reject(new RpcError('CATCHING_UP', buildingIndex(0, 9)));
+    node.backend.subscriberIndex.bodies = () => Promise.resolve([]);
+    const owner = client('taa.v1.SubscriberService', 'clients', staffOfOther);
+    const stranger = client('taa.v1.SubscriberService', 'clients', world.person);
+    const fetchList = async (as: typeof owner) =>
+      reasonOf(await answerOf((done) => as.GetBody({ hash }, done)));
+
+    t.is(await fetchList(owner), 'NOT_FOUND', 'no scan has met the list yet');
+    t.is(
+      reasonOf(await answerOf((done) => owner.FindEntries({ device: other.device, count: 10 }, done))),
+      'OK',
+    );
+    t.is(await fetchList(owner), 'OK');
+    t.is(await fetchList(stranger), 'NOT_FOUND');
+  },
+);
+
+// ---- the record of readers -----------------------------------------------------------------------------------------
+
+/** Calls each method of the listener with an empty request. @returns the names of the methods that put the caller on record */
+async function recordedMethods(
+  t: ExecutionContext,
+  { node, servers }: TestServers,
+  listener: ListenerName,
+  tls: TlsMaterial,
+): Promise<readonly string[]> {
+  const credentials = clientCredentials(tls, serverIdentity);
+  const client = new Client(
+    `127.0.0.1:${servers.ports[listener]}`,
+    credentials,
+    channelOptions(serverIdentity),
+  );
+  t.teardown(() => client.close());
+  const same = (bytes: Buffer): Buffer => bytes;
+  const recorded: string[] = [];
+  for (const method of Object.keys(access[listener])) {
+    const before = node.readers.length;
+    const call = client.makeBidiStreamRequest(method, same, same);
+    const ended = new Promise((resolve) => call.on('status', resolve));
+    call.on('data', () => call.cancel()).on('error', () => undefined);
+    call.end(Buffer.alloc(0));
+    await ended;
+    if (node.readers.length > before) recorded.push(method.replace(/.*\//, ''));
+  }
+  return recorded.sort();
+}
+
+const aboutSubscribers = [
+  ['ListClients', 'ListCertificates', 'ExportCertificates', 'GetRecoveryState'],
+  ['ListSubscribers', 'ListNotices', 'GetNotice', 'ListEntries', 'ListDocuments', 'GetDocument'],
+  ['GetEntries', 'FindEntries', 'Tail', 'GetInclusionProof', 'GetBody'],
+  ['ListAudits', 'GetTrend', 'GetReceipt', 'GetDoubts', 'ListDoubts'],
+].flat();
+
+test.serial(
+  "staff are recorded for each method that shows a subscriber's data, and for no other",
+  async (t) => {
+    const started = await startFake(t);
+    const olga = pki.material('operator', 'olga');
+    t.deepEqual(await recordedMethods(t, started, 'administration', olga), aboutSubscribers.toSorted());
+  },
+);
+
+test.serial('the lists of people and interruptions are recorded once they name a subscriber', async (t) => {
+  const world = new TwoSubscribers();
+  const started = await world.serve(t);
+  const scope = { of: 'subscriber', name: 's-1' } as const;
+  world.order({ command: 'suspendService', scope, from: null, until: null, reason: 'unpaid' });
+  started.node.backend.admin.interruptions = () => world.cluster.stateMachine.interruptions();
+  t.deepEqual(
+    await recordedMethods(t, started, 'administration', pki.material('operator', 'olga')),
+    [...aboutSubscribers, 'ListPeople', 'ListInterruptions'].sort(),
+  );
+});
+
+test.serial('a subscriber who reads its own data is not recorded', async (t) => {
+  const world = new TwoSubscribers();
+  t.deepEqual(await recordedMethods(t, await world.serve(t), 'clients', world.person), []);
+});
