@@ -5,11 +5,12 @@
 
 import { isServing } from '#clock/core/peer-relation.js';
 import { logIndex, nodeId } from '#raft/types.js';
-import { type ClockReading, HOUR, NS_PER_S } from '#base/time/types.js';
+import { type ClockReading, NS_PER_S } from '#base/time/types.js';
 import { memberOf, votersOf } from '#evidence/members/membership.js';
 import { ClockHandover } from './cluster-time/clock-handover.js';
 import { ClockStateMonitor, type ClockChange } from './cluster-time/clock-monitor.js';
 import { Denials, type Denial } from './sessions/denials.js';
+import { LogReads, type Reader } from './sessions/log-reads.js';
 import { FormerLedgerRemoval } from './catch-up/former-ledger.js';
 import { impairmentsOf } from './health/impairments.js';
 import { IdleEntryTimer } from './proposing/idle-entry.js';
@@ -28,8 +29,7 @@ export class PeriodicTasks {
   readonly #publicationTimer = new StallTimer();
   readonly #idleEntry = new IdleEntryTimer();
   readonly #denials: Denials;
-  /** Reads of the log, which are summarised in the same way as denials. */
-  readonly #logReads: Denials;
+  readonly #logReads: LogReads;
   readonly #formerRemoval: FormerLedgerRemoval;
   #hasBeenReady = false;
   #hasHandedOverForSigner = false;
@@ -41,11 +41,8 @@ export class PeriodicTasks {
     this.#denials = new Denials(env.mono, (denial, count) =>
       components().nodeCommands.accessDenied(denial, count),
     );
-    this.#logReads = new Denials(
-      env.mono,
-      (reading, count) => components().nodeCommands.logRead(reading, count),
-      // For reading, which is no incident, and which some programs do all day.
-      HOUR,
+    this.#logReads = new LogReads(env.mono, (reader, count, done) =>
+      components().nodeCommands.logRead(reader, count, done),
     );
     this.#formerRemoval = new FormerLedgerRemoval(env.storage.ledger, env.logger);
   }
@@ -55,9 +52,9 @@ export class PeriodicTasks {
     this.#denials.add(denial);
   }
 
-  /** Records that a person read log records about others. */
-  logRead(reader: Omit<Denial, 'reason'>): void {
-    this.#logReads.add({ ...reader, reason: '' });
+  /** Records that a person read other people's data. */
+  logRead(reader: Reader): void {
+    this.#logReads.add(reader);
   }
 
   /** Called when the clock reports a change of its state. */

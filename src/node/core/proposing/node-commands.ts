@@ -265,13 +265,13 @@ export class NodeCommands {
     this.#spool.record({ kind: 'clockAnomaly', code, source, detail: detail.slice(0, 1000) });
   }
 
-  /** Needs state machine version 6. */
-  logRead({ identity, address }: Omit<Denial, 'reason'>, count: number): void {
+  /** Needs state machine version 6. Under an earlier version, nothing is proposed and `done` is not called. */
+  logRead({ identity, address }: Omit<Denial, 'reason'>, count: number, done: Done): void {
     if (!hasFeature(this.#version(), 'nodeReports')) return;
     this.#propose(
       { kind: 'logRead', identity: identity.slice(0, 400), count, address },
       RECORD_TIMEOUT,
-      ignoreResult,
+      done,
     );
   }
 
