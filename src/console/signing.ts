@@ -1,7 +1,11 @@
-/** Turns the browser's proposal into a signed order. The browser can only propose; signing needs confirmation in the terminal. */
+/**
+ * Signs and submits an order that a person has proposed in the console's web page. The browser can only propose: the person confirms the
+ * order in the terminal in which the console runs.
+ */
 
 import { mayOrder, versionFor } from '#state-machine/orders/index.js';
 import { prepareOrder, submitSigned } from '#operations/operator/submit-order.js';
+import { withLiftingAdvice } from '#operations/operator/orders/lifting-orders.js';
 import { Refusal, type Proposal } from './route.js';
 import type { OrderResult } from './view/api.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
@@ -42,7 +46,11 @@ export async function signIfConfirmed(
     );
   const prepared = await prepareOrder(connection, order);
   await terminal.confirm({ ...proposal, person: person.name, statement: prepared.statement }, withdrawn);
-  const { leaf, waiting } = await submitSigned(connection, person, prepared, details);
+  const { leaf, waiting } = await submitSigned(connection, person, prepared, details).catch(
+    async (error: unknown) => {
+      throw await withLiftingAdvice(connection, order, error);
+    },
+  );
   return {
     leaf,
     missing: waiting === null ? 0 : Math.max(1, waiting.signatures - 1 - waiting.approvedBy.length),

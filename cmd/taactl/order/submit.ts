@@ -1,4 +1,7 @@
-/** Signs and submits a person's order, and prints the result as one document. */
+/**
+ * The steps that most `taactl` commands share to give an order: find its target, check it, sign and submit it, and print the result as one
+ * document. Under `--dry-run`, the order is only shown.
+ */
 
 import type { Order } from '#state-machine/orders/index.js';
 import type { CommittedOrder, Details } from '#operations/operator/submit-order.js';
@@ -50,8 +53,9 @@ export async function submitOrder(
     const { connection, credentials } = connected;
     const built = typeof given === 'function' ? await given(connected) : given;
     const { order, target } = await resolveTarget(flags, session, connected, built);
-    const explain = (error: unknown): never => {
-      throw explained(error, order, target);
+    const explain = async (error: unknown): Promise<never> => {
+      const { withLiftingAdvice } = await import('#operations/operator/orders/lifting-orders.js');
+      throw await withLiftingAdvice(connection, order, explained(error, order, target));
     };
     await requireVersion(connection, order);
     const said = typeof extraFields === 'function' ? await extraFields(connected) : extraFields;
@@ -70,6 +74,7 @@ export async function submitOrder(
       said: isDone ? said : [],
       results: isDone && fetchResults ? await fetchResults(connected, committed.leaf) : {},
     });
+    if (!isDone) await warnOfLiftingOrders(connection, session, order);
     const named = 'identity' in order ? order : target?.client;
     if (named !== undefined)
       rememberNames(session.environment, {
@@ -79,6 +84,13 @@ export async function submitOrder(
         isComplete: false,
       });
   });
+}
+
+/** A restriction that waits for approval, such as the confirmation of a suspension, does not yet end the orders that would lift it. */
+async function warnOfLiftingOrders(connection: Connection, session: Session, order: Order): Promise<void> {
+  const { fetchLiftingAdvice } = await import('#operations/operator/orders/lifting-orders.js');
+  const advice = await fetchLiftingAdvice(connection, order);
+  if (advice !== null) warnerOf(session)(`warning: ${advice}`);
 }
 
 interface TargetedOrder {

@@ -1,18 +1,15 @@
 /** What orders say about their target, and `taactl client retire`, against the real state machine. */
 
-import { Readable } from 'node:stream';
 import test, { type ExecutionContext } from 'ava';
 import { DAY, taiNs } from '#base/time/types.js';
 import { recoveryState } from '#node/runtime/backends/recovery-state.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { retirementsIn } from '#state-machine/subscribers/retirement.js';
-import { runTaactl } from '../../../../cmd/taactl/program.js';
 import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';
 import { Story } from '../../../support/reporting/compliance/story.js';
 import { TokenAuditedDevice } from '../../../support/state-machine/token-device.js';
-import { taactl, type Ran } from '../../../support/taactl/run.js';
-import { serveCluster } from '../../../support/taactl/served-cluster.js';
+import { commandLineOf, serveCluster } from '../../../support/taactl/served-cluster.js';
 
 async function scene(t: ExecutionContext, signatures = 1) {
   const tsa = new AuditedDevice(undefined, LEASE, undefined, 'acme-10', 'acme');
@@ -20,21 +17,10 @@ async function scene(t: ExecutionContext, signatures = 1) {
   const { cluster } = tsa;
   const { stateMachine } = cluster;
   const { node, appoint } = await serveCluster(t, tsa.keyed);
-  /** With an answer, the person sits at a terminal. */
-  const as =
-    (flags: readonly string[]) =>
-    (line: string, answer?: string): Promise<Ran> =>
-      taactl([...line.split(' '), ...flags], {}, undefined, (options, context) =>
-        runTaactl(options, {
-          ...context,
-          stdin: Object.assign(Readable.from([answer ?? '']), { isTTY: answer !== undefined }),
-          stdout: { write: (text) => context.stdout.write(text), isTTY: answer !== undefined },
-        }),
-      );
   const people = {
-    ann: as(appoint('ann', 'admin')),
-    bob: as(appoint('bob', 'admin')),
-    olga: as(appoint('olga', 'operator')),
+    ann: commandLineOf(appoint('ann', 'admin')),
+    bob: commandLineOf(appoint('bob', 'admin')),
+    olga: commandLineOf(appoint('olga', 'operator')),
   };
   const approvals = { permits: { signatures, roles: ['admin'] } } as const;
   tsa.order({ command: 'setClusterPolicy', basedOn: 1, change: { audit: {}, approvals } });
