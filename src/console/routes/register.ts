@@ -28,6 +28,7 @@ import {
   today,
   type EntryWithTexts,
 } from '#operations/operator/register/entries.js';
+import { downloadNameOf } from '#operations/operator/register/entry-documents.js';
 import {
   prepareApproval,
   prepareCancellation,
@@ -191,11 +192,10 @@ export const registerPage: ConsolePage = {
     fileHandler(api.documentFile, async (asked, { connection }) => {
       if (!/^[0-9a-f]{64}$/.test(asked.text('hash')))
         throw new Refusal('MALFORMED_MESSAGE', 'hash has 64 hexadecimal digits');
-      // The file name comes from another person, so it is sanitised.
-      const name = asked.text('name').replace(/[\\/\p{Cc}\p{Bidi_Control}]/gu, '_');
+      const hash = new Uint8Array(Buffer.from(asked.text('hash'), 'hex'));
       return {
-        name,
-        bytes: await fetchDocument(connection, new Uint8Array(Buffer.from(asked.text('hash'), 'hex'))),
+        name: downloadNameOf({ hash, name: asked.text('name') }),
+        bytes: await fetchDocument(connection, hash),
       };
     }),
     orderHandler(api.approve, (asked, connected) =>

@@ -4,7 +4,7 @@
  */
 
 import { noticeTime } from '#state-machine/subscribers/outbox.js';
-import { EVERYBODY } from '#state-machine/register/entry.js';
+import { isReadBySubscriber } from '#state-machine/register/readership.js';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import type { Concern } from '#reporting/history/concerns/concern.js';
 import { NS_PER_S } from '#base/time/types.js';
@@ -224,12 +224,8 @@ async function documentsFor(
   { register }: NodeBackend,
   scope: CallerScope,
 ): Promise<ReadonlyMap<string, string>> {
-  const isAboutThem = (subscribers: readonly string[]): boolean =>
-    subscribers.length === 0 || subscribers.includes(EVERYBODY) || subscribers.includes(scope.subscriber);
   const entries = (await register.entries()).filter(
-    ({ readers, subscribers, closedTaiNs }) =>
-      closedTaiNs === '0' &&
-      (readers === 'everybody' || (readers === 'subscribers' && isAboutThem(subscribers))),
+    (entry) => entry.closedTaiNs === '0' && isReadBySubscriber(entry, scope.subscriber),
   );
   return new Map(entries.flatMap(({ documents }) => documents.map(({ hash, name }) => [hexOf(hash), name])));
 }

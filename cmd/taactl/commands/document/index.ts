@@ -7,6 +7,7 @@ import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
 import {
+  downloadNameOf,
   readDocument,
   sendDocuments,
   listDocuments,
@@ -94,9 +95,7 @@ const get = command(
       const { refuseExisting, writeTogether } = await import('#operations/operator/new-files.js');
       const found = await lookUpDocument(connected, flags.hash);
       const contents = await fetchDocument(connected.connection, new Uint8Array(found.hash));
-      // The file name comes from another person, so it is sanitised.
-      const safe = found.name.replace(/[\\/\p{Cc}]/gu, '_').replace(/^\.+/, '');
-      const file = flags.out ?? (safe === '' ? `${hexOf(found.hash).slice(0, 16)}.bin` : safe);
+      const file = flags.out ?? downloadNameOf(found);
       refuseExisting([file]);
       writeTogether([{ file, contents }]);
       print(session, flags, { file, bytes: contents.length }, () => `${file}  ${contents.length} bytes\n`);

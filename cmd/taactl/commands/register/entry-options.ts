@@ -22,7 +22,11 @@ export const entryOptions = {
   file: optionalStrings('document that belongs to it, up to 20 MB each'),
   note: optionalString('free text'),
   of: { type: 'number', describe: 'entry to which it belongs, as a finding does to an audit' },
-  readers: { choices: readers, describe: 'who may read its documents; each choice includes those before it' },
+  readers: {
+    choices: readers,
+    describe:
+      'who may read its documents; each choice includes those before it. subscribers: those of --subscriber, or all if the entry names none',
+  },
 } as const;
 
 interface EntryFlags {

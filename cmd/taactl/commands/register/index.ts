@@ -1,4 +1,7 @@
-/** `taactl register …`: what a TAA must be able to show beside its measurements. Each change of an entry is a signed order. */
+/**
+ * `taactl register …` keeps the register: the documents, incidents, audits and drills that a TAA must be able to show beside its
+ * measurements. Opening, changing or closing an entry is a signed order.
+ */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { hexOf } from '#base/bytes.js';
@@ -12,6 +15,7 @@ import { taiNs } from '#base/time/types.js';
 import { documentMaker, entryOptions, plainFields } from './entry-options.js';
 import { describeIncidents } from './incident-titles.js';
 import { incidentCommand } from './incident.js';
+import { confirmSharings, warnOfSharings } from './sharing.js';
 import { submitOrder } from '../../order/submit.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
 import {
@@ -31,7 +35,8 @@ import { utc } from '#operations/operator/time-text.js';
 import { warnOfFiles, readDocument } from '#operations/operator/register/entry-documents.js';
 import { flag, requiredString, optionalString, requiredNumber } from '../../../shared/options.js';
 import { checkNewEntry, prepareOpening, prepareChange } from '#operations/operator/register/entry-orders.js';
-import { readEntryList, prepareImport } from '#operations/operator/register/list-import.js';
+import { readEntryList, prepareImport, sharingsOfList } from '#operations/operator/register/list-import.js';
+import { fetchSharings } from '#operations/operator/register/sharing.js';
 
 const number = requiredNumber('number of the entry (taactl register list)');
 
@@ -257,7 +262,11 @@ const open = command(
     const make = await documentMaker(flags, session);
     const files = (flags.file ?? []).map((path) => readDocument(path, make));
     warnOfFiles(warnerOf(session), [{ kind, files }]);
-    const prepare = (connected: ClusterAccess) => prepareOpening(connected, kind, input, files, make);
+    const prepare = async (connected: ClusterAccess): Promise<Order> => {
+      const order = await prepareOpening(connected, kind, input, files, make);
+      await confirmSharings(flags, session, await fetchSharings(connected.connection, order));
+      return order;
+    };
     await submitOrder(flags, session, prepare, { fetchResults: fetchOpenedNumbers });
   },
 );
@@ -284,9 +293,11 @@ const change = command(
     const make = await documentMaker(flags, session);
     const files = (flags.file ?? []).map((path) => readDocument(path, make));
     const input = { ...flags, fields: plainFields(flags) };
-    await submitOrder(flags, session, (connected) =>
-      prepareChange(connected, input, files, make, warnerOf(session)),
-    );
+    await submitOrder(flags, session, async (connected) => {
+      const order = await prepareChange(connected, input, files, make, warnerOf(session));
+      await confirmSharings(flags, session, await fetchSharings(connected.connection, order));
+      return order;
+    });
   },
 );
 
@@ -330,12 +341,17 @@ const importCommand = command(
     const rows = readEntryList(flags.list, make);
     const entries = rows.map(({ listed, files }) => ({ kind: listed.kind, files }));
     warnOfFiles(warnerOf(session), entries);
+    const sharings = sharingsOfList(rows);
     if (flags.check) {
+      warnOfSharings(session, sharings);
       session.stdout.write(`${rows.length} entries can be imported\n`);
       return;
     }
-    const prepare = (connected: ClusterAccess) =>
-      prepareImport(connected, flags.list, rows, flags.newSite, make);
+    const prepare = async (connected: ClusterAccess): Promise<Order> => {
+      const order = await prepareImport(connected, flags.list, rows, flags.newSite, make);
+      await confirmSharings(flags, session, sharings);
+      return order;
+    };
     await submitOrder(flags, session, prepare, { fetchResults: fetchOpenedNumbers });
   },
 );

@@ -1,4 +1,4 @@
-/** Lists the values that an order would change, before and after, for its approver. */
+/** Lists the values that an order would change, before and after. A dry run, `taactl approval show` and the console show this list. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { hexOf } from '#base/bytes.js';
@@ -65,6 +65,12 @@ export async function changesOf(connection: Connection, order: Order): Promise<r
     case 'withdrawDoubt':
     case 'enterDoubts':
       return (await import('./doubt-changes.js')).doubtChanges(connection, order);
+    case 'openEntry':
+    case 'changeEntry': {
+      const { fetchSharings, READ_BY_ALL } = await import('../register/sharing.js');
+      const sharings = await fetchSharings(connection, order);
+      return sharings.map(({ entry }) => ({ what: entry, from: null, to: READ_BY_ALL }));
+    }
     default:
       return deviceChanges(connection, order);
   }

@@ -114,11 +114,20 @@ export const keptDocuments = ({ documents, files, erased }: EntryWithTexts) =>
 export const fetchDrillDays = async ({ connection }: ClusterAccess): Promise<DrillDays> =>
   drillDaysIn((await connection.call('GetPolicy', {})).value.drillDays);
 
+/** Null if the entry does not exist, or was closed more than 400 days ago. */
+export async function findEntry(
+  connection: ClusterAccess['connection'],
+  number: number,
+): Promise<EntryWithTexts | null> {
+  const { value } = await connection.call('ListEntries', { start: number, count: 1 });
+  const [found] = value.entries.map(entryFromProto);
+  return found?.number === number ? found : null;
+}
+
 /** @throws CliError */
 export async function fetchEntry({ connection }: ClusterAccess, number: number): Promise<EntryWithTexts> {
-  const query = { start: entryNumber('NUMBER', number), count: 1 };
-  const [found] = (await connection.call('ListEntries', query)).value.entries.map(entryFromProto);
-  if (found?.number === number) return found;
+  const found = await findEntry(connection, entryNumber('NUMBER', number));
+  if (found !== null) return found;
   throw notFoundError(
     `entry ${number} is not open, nor closed within the last 400 days; the audit log has all earlier entries: taactl audit tail`,
   );

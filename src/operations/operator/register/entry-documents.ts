@@ -103,6 +103,15 @@ export function warnOfFiles(
   }
 }
 
+/**
+ * The name under which a downloaded document is saved. Another person chose the document's name, so the result names no other folder, is
+ * not hidden, and has no control characters. For example, with U+202E before `fdp.exe`, a file manager would show the end as `exe.pdf`.
+ */
+export function downloadNameOf({ hash, name }: { readonly hash: Uint8Array; readonly name: string }): string {
+  const safe = name.replace(/[\\/\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, '_').replace(/^\.+/, '');
+  return safe === '' ? `${hexOf(hash).slice(0, 16)}.bin` : safe;
+}
+
 export async function listDocuments({
   connection,
 }: ClusterAccess): Promise<readonly StoredDocument__Output[]> {

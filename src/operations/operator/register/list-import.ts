@@ -9,7 +9,7 @@ import { encode } from '#base/cbor.js';
 import { messageOf } from '#base/thrown.js';
 import type { Document, DocumentMaker } from '../../cluster-client/documents.js';
 import type { Entry, EntryFields } from '#state-machine/register/entry.js';
-import { entryOf, meansNone, type ListedEntry } from '#state-machine/register/entry-list.js';
+import { entryOf, meansNone, plain, type ListedEntry } from '#state-machine/register/entry-list.js';
 import { MAX_STATEMENT } from '#evidence/orders.js';
 import {
   resolveResponsible,
@@ -20,6 +20,7 @@ import {
 } from './entry-names.js';
 import { parseDay, fetchEntries } from './entries.js';
 import { faultAt, type EntryListRow, parseEntryList } from './list-file.js';
+import { sharingsOfNewEntries, type Sharing } from './sharing.js';
 import { usageError } from '../../cluster-client/errors.js';
 import { readDocument, textsDocument, type DocumentFile, sendDocuments } from './entry-documents.js';
 import { readNamedFile, fileKinds } from '#platform/files/named-file.js';
@@ -162,6 +163,16 @@ export function readEntryList(file: string, make: DocumentMaker): readonly Parse
   if (rows.length === 0 || rows.length > MAX_OPENED)
     throw usageError(`${file} has ${rows.length} entries; 1 to ${MAX_OPENED} are opened at once`);
   return rows.map((row) => parseRow(file, row, make));
+}
+
+/** The rows whose documents all subscribers could read, named by their lines. This needs no cluster, so that `--check` can warn too. */
+export function sharingsOfList(rows: readonly ParsedRow[]): readonly Sharing[] {
+  const entries = rows.map(({ listed: { kind, fields } }) => ({
+    kind,
+    // The import reads `ALL` and `ａｌｌ` as `all`.
+    fields: { ...fields, subscribers: (fields.subscribers ?? []).map(plain) },
+  }));
+  return sharingsOfNewEntries(entries, (position) => `the entry of line ${rows[position]?.line}`);
 }
 
 /** Sends the documents of the rows to the nodes. @returns the order that opens their entries @throws CliError usage */
