@@ -21,6 +21,17 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The agent keeps restarting. journalctl -u taa-agent says why it ended.
+      # The delay of an alert ("for") starts again whenever its condition pauses. Prometheus keeps in ALERTS_FOR_STATE when each condition
+      # began, so each change is a new beginning.
+      - alert: TaaAgentFaultRecurs
+        expr: >-
+          label_replace(
+            1 + changes(ALERTS_FOR_STATE{alertname=~"TaaAgent.+",alertname!="TaaAgentFaultRecurs"}[3h]) >= 10
+            and last_over_time(ALERTS_FOR_STATE{alertname=~"TaaAgent.+"}[30m]),
+            "fault", "$1", "alertname", "(.+)")
+        labels: { severity: warning }
+        annotations:
+          summary: A fault comes and goes, and began ten times in three hours. The label fault names its alert. Read the log of the agent.
       - alert: TaaAgentClosed
         expr: taa_agent_open == 0
         for: 1m
@@ -74,8 +85,9 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The log of the TAA was rewritten, so tokens may have lost their records. Run taa-agent check.
+      # Over five minutes, so that a missed scrape or a short pause does not start the hour again.
       - alert: TaaAgentFinding
-        expr: taa_agent_finding{level="note"} == 1
+        expr: last_over_time(taa_agent_finding{level="note"}[5m]) == 1
         for: 1h
         labels: { severity: warning }
         annotations:

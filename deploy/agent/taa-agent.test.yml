@@ -243,3 +243,28 @@ tests:
           - exp_labels: { job: tsa-agent, instance: ill, severity: warning }
             exp_annotations:
               summary: The agent keeps restarting. journalctl -u taa-agent says why it ended.
+  - name: a TSA is down at every second scrape, while another is restarted three times
+    interval: 1m
+    input_series:
+      - series: taa_agent_tsa_down{job="tsa-agent",instance="well"}
+        values: '0 1 0 1 0 1 0x24'
+      - series: taa_agent_tsa_down{job="tsa-agent",instance="ill"}
+        values: '1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0 1 0'
+    alert_rule_test:
+      - { eval_time: 22m, alertname: TaaAgentTsaDown, exp_alerts: [] }
+      - eval_time: 22m
+        alertname: TaaAgentFaultRecurs
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, fault: TaaAgentTsaDown, severity: warning }
+            exp_annotations:
+              summary: A fault comes and goes, and began ten times in three hours. The label fault names its alert. Read the log of the agent.
+      - { eval_time: 55m, alertname: TaaAgentFaultRecurs, exp_alerts: [] }
+  - name: a note that pauses once in each hour still raises its alert
+    interval: 1m
+    input_series:
+      - series: taa_agent_finding{job="tsa-agent",instance="ill",code="NO_SECOND_SITE",level="note"}
+        values: '1x50 stale 1x50'
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TaaAgentFinding",alertstate="firing"})
+        eval_time: 70m
+        exp_samples: [{ labels: '{instance="ill"}', value: 1 }]

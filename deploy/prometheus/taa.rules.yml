@@ -14,7 +14,12 @@
 #
 # A cluster's targets are "listen.metrics" of each node (taad.yaml), which must be an address that Prometheus reaches.
 # Severity "critical" wakes somebody up; "warning" can wait for the morning. Nobody is woken for a single node that serves again within
-# five minutes, as after a reboot: such alerts wait seven minutes, which allows for the scrapes. After a change: promtool test rules taa.test.yml
+# five minutes, as after a reboot: such alerts wait seven minutes, which allows for the scrapes.
+#
+# The delay of an alert ("for") starts again whenever its condition pauses. TaaFaultRecurs reports a fault that hides behind such pauses.
+# An alert that waits for an hour or longer asks all nodes, or the last ten minutes of one node, so that a missed scrape is no pause.
+#
+# After a change: promtool test rules taa.test.yml
 groups:
   - name: taa
     rules:
@@ -52,6 +57,20 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has restarted {{ $value }} times within an hour. journalctl -u taad there says why it ended.'
           runbook: docs/guides/troubleshooting.md#the-cluster
+      # Prometheus keeps in ALERTS_FOR_STATE when the condition of each alert began, so each change is a new beginning. A rolling upgrade
+      # makes fewer than ten. Waiting orders are no fault. A sound clock far from NICT has short holdovers, so the two alerts about those
+      # count only if their condition held for an hour of the three.
+      - alert: TaaFaultRecurs
+        expr: >-
+          label_replace(
+            1 + changes(ALERTS_FOR_STATE{alertname=~"Taa.+",alertname!~"TaaAgent.+|TaaFaultRecurs|TaaOrderWaits"}[3h]) >= 10
+            and last_over_time(ALERTS_FOR_STATE{alertname=~"Taa.+"}[30m])
+            unless count_over_time(ALERTS_FOR_STATE{alertname=~"TaaClockInHoldover|TaaClockBeyondAlarmLimit"}[3h:1m]) < 60,
+            "fault", "$1", "alertname", "(.+)")
+        labels: { severity: warning }
+        annotations:
+          summary: 'The fault that {{ $labels.fault }} watches comes and goes: it began {{ $value }} times in three hours. The labels say where; read the journals there.'
+          runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
       - alert: TaaNoLeader
         expr: max by (job) (taa_raft_has_leader) == 0 or max by (job) (up{job=~"taa.*"}) == 0
         for: 1m
@@ -120,7 +139,7 @@ groups:
           runbook: docs/guides/troubleshooting.md#findings
       # An upgrade of one node after another takes a few hours.
       - alert: TaaMixedVersions
-        expr: count by (job) (count by (job, version) (taa_node_info)) > 1
+        expr: count by (job) (count by (job, version) (last_over_time(taa_node_info[10m]))) > 1
         for: 6h
         labels: { severity: warning }
         annotations:
@@ -193,7 +212,7 @@ groups:
           summary: 'The clocks of {{ $labels.instance }} and {{ $labels.peer }} contradict each other. Compare their references.'
           runbook: docs/guides/troubleshooting.md#the-clock
       - alert: TaaLeapTableEnds
-        expr: taa_clock_leap_table_left_days < 60
+        expr: last_over_time(taa_clock_leap_table_left_days[10m]) < 60
         for: 1h
         labels: { severity: warning }
         annotations:
@@ -280,7 +299,7 @@ groups:
 
       # The limits at which the node itself begins to warn, and to raise alarms.
       - alert: TaaCertificateEnds
-        expr: taa_node_certificate_left_days < 60 and taa_node_certificate_left_days >= 30
+        expr: 30 <= last_over_time(taa_node_certificate_left_days[10m]) < 60
         for: 1h
         labels: { severity: warning }
         annotations:
@@ -335,7 +354,7 @@ groups:
           runbook: docs/guides/troubleshooting.md#backups
       # Only while every node answers, because the one that is down may have the backup.
       - alert: TaaNoBackup
-        expr: min by (job) (up{job=~"taa.*"}) == 1 unless on (job) taa_storage_backup_age_seconds{kind="local"}
+        expr: min by (job) (max_over_time(up{job=~"taa.*"}[10m])) == 1 unless on (job) last_over_time(taa_storage_backup_age_seconds{kind="local"}[10m])
         for: 1h
         labels: { severity: warning }
         annotations:

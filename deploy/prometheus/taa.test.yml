@@ -130,6 +130,7 @@ tests:
       - { alertname: TaaDeviceFillsLedger, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNodeDown, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNodeRestartsOften, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaFaultRecurs, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNoLeader, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaServiceLost, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaOneMoreLossStopsService, eval_time: 2h, exp_alerts: [] }
@@ -916,3 +917,90 @@ tests:
             exp_annotations:
               summary: The public evidence is out of date, or the job coverage-taa-unwatched does not fetch its metrics.txt. Check taa-coverage.service and the web server.
               runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
+
+  - name: a link is broken for five minutes of every six, until it is repaired after an hour
+    interval: 1m
+    input_series:
+      - series: 'taa_link_broken{job="taa",instance="tokyo",from="osaka",to="tokyo"}'
+        values: '1x4 stale 1x4 stale 1x4 stale 1x4 stale 1x4 stale 1x4 stale 1x4 stale 1x4 stale 1x4 stale 1x4 stale'
+    alert_rule_test:
+      - { alertname: TaaLinkBroken, eval_time: 58m, exp_alerts: [] }
+      - { alertname: TaaFaultRecurs, eval_time: 53m, exp_alerts: [] }
+      - alertname: TaaFaultRecurs
+        eval_time: 59m
+        exp_alerts:
+          - exp_labels: { job: taa, from: osaka, to: tokyo, fault: TaaLinkBroken, severity: warning }
+            exp_annotations:
+              summary: 'The fault that TaaLinkBroken watches comes and goes: it began 10 times in three hours. The labels say where; read the journals there.'
+              runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
+      - { alertname: TaaFaultRecurs, eval_time: 90m, exp_alerts: [] }
+
+  - name: a finding pauses once in each quarter of an hour, and a clock is in holdover for nine minutes of every ten
+    interval: 1m
+    input_series:
+      - series: 'taa_node_findings{job="taa",instance="tokyo",code="DISK_STALLED",level="problem"}'
+        values: '1x13 stale 1x13 stale 1x13 stale 1x13 stale 1x13 stale 1x13 stale 1x13 stale 1x13 stale 1x13 stale 1x13 stale'
+      - series: 'taa_clock_state{job="taa",instance="osaka",state="holdover"}'
+        values: '1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0 1x8 0'
+    alert_rule_test:
+      - alertname: TaaFaultRecurs
+        eval_time: 145m
+        exp_alerts:
+          - exp_labels:
+              {
+                job: taa,
+                instance: tokyo,
+                code: DISK_STALLED,
+                level: problem,
+                fault: TaaFindingStands,
+                severity: warning,
+              }
+            exp_annotations:
+              summary: 'The fault that TaaFindingStands watches comes and goes: it began 10 times in three hours. The labels say where; read the journals there.'
+              runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
+          - exp_labels:
+              { job: taa, instance: osaka, state: holdover, fault: TaaClockInHoldover, severity: warning }
+            exp_annotations:
+              summary: 'The fault that TaaClockInHoldover watches comes and goes: it began 15 times in three hours. The labels say where; read the journals there.'
+              runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
+
+  - name: the three nodes at other sites are each upgraded, rebooted and taken back, orders are approved, and a distant clock has short holdovers
+    interval: 1m
+    input_series:
+      - series: 'taa_raft_critical_site{job="taa",instance="tokyo",site="tokyo"}'
+        values: '1x4 stale _x4 1x4 stale _x4 1x4 stale _x4 1x4 stale _x4 1x4 stale _x4 1x4 stale _x4 1x4 stale _x4 1x4 stale _x4 1x4 stale _x4'
+      - series: 'taa_node_waiting_orders{job="taa",instance="tokyo"}'
+        values: '1x4 0x4 1x4 0x4 1x4 0x4 1x4 0x4 1x4 0x4 1x4 0x4 1x4 0x4 1x4 0x4 1x4 0x4 1x4 0x4 1x4 0x4 1x4 0x4'
+      - series: 'taa_clock_state{job="taa",instance="osaka",state="holdover"}'
+        values: '1x2 0x6 1x2 0x6 1x2 0x6 1x2 0x6 1x2 0x6 1x2 0x6 1x2 0x6 1x2 0x6 1x2 0x6 1x2 0x6 1x2 0x6 1x2 0x6'
+      - { series: 'up{job="taa",instance="tokyo"}', values: '1x120' }
+      - {
+          series: 'taa_storage_backup_age_seconds{job="taa",instance="tokyo",kind="local"}',
+          values: '60x120',
+        }
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[2h])
+        eval_time: 2h
+        exp_samples: []
+
+  - name: one scrape of osaka fails in each hour, and hides nothing that stands for hours
+    interval: 1m
+    input_series:
+      - { series: 'up{job="taa",instance="tokyo"}', values: '1x420' }
+      - { series: 'taa_node_info{job="taa",instance="tokyo",version="0.7.0"}', values: '1x420' }
+      - series: 'up{job="taa",instance="osaka"}'
+        values: '1x58 0 1x58 0 1x58 0 1x58 0 1x58 0 1x58 0 1x58 0'
+      - series: 'taa_node_info{job="taa",instance="osaka",version="0.6.0"}'
+        values: '1x58 stale 1x58 stale 1x58 stale 1x58 stale 1x58 stale 1x58 stale 1x58 stale'
+      - series: 'taa_clock_leap_table_left_days{job="taa",instance="osaka"}'
+        values: '50x58 stale 50x58 stale 50x58 stale 50x58 stale 50x58 stale 50x58 stale 50x58 stale'
+      - series: 'taa_node_certificate_left_days{job="taa",instance="osaka",certificate="tls"}'
+        values: '50x58 stale 50x58 stale 50x58 stale 50x58 stale 50x58 stale 50x58 stale 50x58 stale'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 400m
+        exp_samples:
+          - { labels: '{alertname="TaaCertificateEnds"}', value: 1 }
+          - { labels: '{alertname="TaaLeapTableEnds"}', value: 1 }
+          - { labels: '{alertname="TaaMixedVersions"}', value: 1 }
+          - { labels: '{alertname="TaaNoBackup"}', value: 1 }

@@ -20,6 +20,8 @@ const alertsOf = ({ discipline: { limits } }: SimulatedWorld) =>
 function faultsWithin(world: SimulatedWorld, duration: bigint): readonly string[] {
   const alerts = alertsOf(world);
   const faults = new Set<string>();
+  /** The minutes of the last three hours in which the clock was in holdover or beyond the alarm limit. */
+  let unsynchronised: readonly bigint[] = [];
   const properRate = world.ratePpb;
   for (let passed = 0n; passed < duration; passed += MINUTE) {
     // chronyd slews now and then, and the temperature changes.
@@ -31,6 +33,10 @@ function faultsWithin(world: SimulatedWorld, duration: bigint): readonly string[
     if (passed % (5n * MINUTE) === 0n && budgetWarning(world.discipline.status(), true) !== null)
       faults.add('a warning about the polling budget');
     const error = latest - best > best - earliest ? latest - best : best - earliest;
+    if (reading.state !== 'synchronised')
+      unsynchronised = [...unsynchronised.filter((minute) => passed - minute < 3n * HOUR), passed];
+    // Such a clock has up to ten short holdovers in three hours, which that alert excuses while they add up to less than an hour.
+    if (unsynchronised.length >= 60) faults.add('TaaFaultRecurs');
     for (const alert of alerts) {
       alert.since = alert.holds(reading, error) ? (alert.since ?? passed) : null;
       if (alert.since !== null && passed - alert.since >= alert.delay) faults.add(alert.name);
@@ -60,7 +66,8 @@ test('the alerts do fire when NICT falls silent', (t) => {
   const world = distantSite({ seed: 1, roundTripMs: 11 });
   world.run(3n * HOUR);
   world.server().up = false;
-  t.deepEqual(faultsWithin(world, 3n * HOUR), [
+  const faults = faultsWithin(world, 3n * HOUR).filter((name) => name !== 'TaaFaultRecurs');
+  t.deepEqual(faults, [
     'TaaClockInHoldover',
     'TaaClockBeyondAlarmLimit',
     'TaaClockNearStopLimit',
