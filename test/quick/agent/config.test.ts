@@ -57,6 +57,7 @@ for (const page of ['guides/tsa/agent-reference.md', 'ja/tsa/agent-reference.md'
     t.deepEqual(
       names.filter((name) => !new RegExp(`\`${name}[\`{]`).test(text)),
       [],
+      `Run npm run generate for a metric. Add a key or an alert to its table in docs/${page}`,
     );
   });
 
@@ -66,6 +67,7 @@ test("the agent's alerts ask only for metrics that it has", (t) => {
   t.deepEqual(
     named.filter((name) => !(name in agentMetrics)),
     [],
+    'Correct these names in deploy/agent/taa-agent.rules.yml, or declare them in src/agent/outputs/metrics.ts',
   );
 });
 

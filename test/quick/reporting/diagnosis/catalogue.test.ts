@@ -3,28 +3,18 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { parse } from 'yaml';
 import { catalogue, declarationOf, wordingOf } from '#reporting/diagnosis/catalogue.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
+import { NODE_RULES, readAlerts } from '../../../support/alert-rules.js';
 
 const read = (path: string): string => readFileSync(join(findPackageRoot(), path), 'utf8');
 
-interface Rule {
-  readonly alert?: string;
-  readonly expr: string;
-  readonly annotations?: { readonly runbook: string };
-}
-
-const { groups } = parse(read('deploy/prometheus/taa.rules.yml')) as {
-  readonly groups: readonly { readonly rules: readonly Rule[] }[];
-};
-const alerts = groups
-  .flatMap(({ rules }) => rules)
-  .flatMap(({ alert, ...rule }) => (alert === undefined ? [] : { alert, ...rule }));
+const alerts = readAlerts(NODE_RULES);
 const declarations = Object.values(catalogue);
 
-/** The first two watch every finding and impairment without an alert of its own. doctor does not check the others. */
+/** The first three watch faults of every kind. The others watch what doctor does not check. */
 const GENERAL = [
+  'TaaFaultRecurs',
   'TaaFindingStands',
   'TaaNodeImpaired',
   'TaaNotWatched',
@@ -34,7 +24,18 @@ const GENERAL = [
 
 test('every alert belongs to a declared finding, and every declared alert exists', (t) => {
   const declared = new Set([...GENERAL, ...declarations.flatMap((each) => each.alerts ?? [])]);
-  t.deepEqual(alerts.map(({ alert }) => alert).sort(), [...declared].sort());
+  const existing = alerts.map(({ alert }) => alert);
+  for (const alert of existing)
+    t.true(
+      declared.has(alert),
+      `Add ${alert} to "alerts" of the finding that it watches, in src/reporting/diagnosis/areas. If there is no such finding, add the alert to GENERAL in this test, and give it a row in both troubleshooting guides`,
+    );
+  for (const alert of declared)
+    t.true(
+      existing.includes(alert),
+      `Add ${alert} to ${NODE_RULES}, or correct the declaration that names it`,
+    );
+  t.is(new Set(existing).size, existing.length, `Two alerts of ${NODE_RULES} have one name`);
 });
 
 test('a code that an alert selects names that alert, and a code that a general alert leaves out has an alert of its own', (t) => {
@@ -47,7 +48,12 @@ test('a code that an alert selects names that alert, and a code that a general a
         const named = matching.map((each) => each.alerts ?? []);
         const isWatched = (names: readonly string[]): boolean =>
           operator === '!~' ? names.length > 0 : names.includes(alert);
-        t.true(named.some(isWatched), `${alert}: ${choice}`);
+        t.true(
+          named.some(isWatched),
+          operator === '!~'
+            ? `${alert} leaves out ${choice}, so that finding needs "alerts" in src/reporting/diagnosis/areas`
+            : `Add ${alert} to "alerts" of the finding ${choice} in src/reporting/diagnosis/areas`,
+        );
       }
   t.true(checked > 20);
 });
@@ -64,6 +70,7 @@ test('a problem that only doctor finds has an alert, because no general alert wo
     ),
     // The first is the node's MEMBERSHIP_NOT_POSSIBLE once it lasts. A source that matters ends in holdover or CLOCK_MONITOR_SILENT.
     ['membership', 'sourceUnusable'],
+    `Give the new finding an alert in ${NODE_RULES}, and name it in "alerts" in src/reporting/diagnosis/areas`,
   );
 });
 
@@ -84,8 +91,11 @@ const sectionsOf = (page: string): ReadonlyMap<string, string> =>
 
 test('the section of the guide to which an alert leads explains that alert', (t) => {
   for (const { alert, annotations } of alerts) {
-    const [page = '', anchor = ''] = annotations?.runbook.split('#') ?? [];
-    t.true(sectionsOf(page).get(anchor)?.includes(`\`${alert}\``), `${alert}: ${anchor}`);
+    const [page = '', anchor = ''] = annotations?.runbook?.split('#') ?? [];
+    t.true(
+      sectionsOf(page).get(anchor)?.includes(`\`${alert}\``),
+      `The runbook of ${alert} must lead to the section that names it, and #${anchor} does not. After declaring the alert with its finding, run npm run generate`,
+    );
   }
 });
 
@@ -99,19 +109,22 @@ for (const [language, folder] of [
       const { code, severity, [language]: text } = declared;
       t.true(
         guide.split('\n').some((row) => row.includes(`\`${code}\``) && row.includes(text)),
-        code,
+        `${code} has no current row in ${folder}/troubleshooting.md. Run npm run generate`,
       );
       const { title, remedy } = wordingOf(declared);
       t.regex(
         title[language],
         language === 'en' ? /^[A-Z][^`[]+$/ : /^[^`[]*\p{Script=Hiragana}[^`[]*$/u,
-        code,
+        `The first sentence of ${code} is its title, so write it without code and links`,
       );
-      t.true(severity === 'note' || remedy[language] !== '', code);
+      t.true(
+        severity === 'note' || remedy[language] !== '',
+        `Add a remedy to ${code}, after its first sentence`,
+      );
       for (const [, page = '', anchor = ''] of text.matchAll(/\]\(([^)#]*)#?([^)]*)\)/g))
         t.true(
           sectionsOf(`${folder}/${page || 'troubleshooting.md'}`).has(anchor),
-          `${code}: ${page}#${anchor}`,
+          `The remedy of ${code} links to ${page}#${anchor}, which ${folder} does not have`,
         );
     }
   });
