@@ -28,7 +28,10 @@ trailer \`grpc-status-details-bin\`: a \`google.rpc.ErrorInfo\` with the domain 
 
 - \`retryable\`: \`true\` (↻ below) if the same call may succeed later or on another node, and repeating it does no harm;
 - \`leader\`: the node to call instead, if it is known;
-- \`retryAfterMs\`: after how many milliseconds to come back, if the node says so.
+- \`retryAfterMs\`: after how many milliseconds to come back, if the node says so;
+- \`refusal\`: with \`COMMAND_REFUSED\`, the code of the refusal, such as \`SIGNER_SUSPENDED\`;
+- \`history\`: with \`CATCHING_UP\`, why the node cannot answer about old records: \`fetching\`, \`noSource\` (waiting does not help), or
+  \`indexing\`, for which \`indexedRecords\` and \`records\` give the progress. Nodes up to 0.11.0 send neither \`refusal\` nor \`history\`.
 
 A reason is never renamed, and its meaning never changes. Errors that a gRPC library makes by itself, for example for a message that is too
 large, have a status only.

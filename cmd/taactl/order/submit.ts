@@ -14,7 +14,7 @@ import { noteWaiting } from './waiting.js';
 import { requireVersion } from '#operations/cluster-client/answers.js';
 import type { Fields } from '#operations/operator/orders/text.js';
 import { consequenceFields, orderConsequences } from '#operations/operator/orders/consequences.js';
-import { rewordRefusal } from '#operations/operator/orders/refusal-advice.js';
+import { withAdvice } from '#operations/operator/orders/refusal-advice.js';
 import {
   deviceIn,
   deviceTarget,
@@ -120,8 +120,7 @@ async function resolveTarget(
 function explained(error: unknown, order: Order, target: Target | null): unknown {
   if (!(error instanceof RpcError)) return error;
   const { reason, detail } = error;
-  if (reason === 'COMMAND_REFUSED')
-    return new RpcError(reason, rewordRefusal(detail, order, target?.client), { cause: error });
+  if (reason === 'COMMAND_REFUSED') return withAdvice(error, order, target?.client);
   // A stop acts even without a majority, so the person must learn whom it hit.
   return reason === 'OUTCOME_UNKNOWN' && target !== null
     ? new RpcError(reason, `${detail}. Its target is ${target.text}`, { cause: error })

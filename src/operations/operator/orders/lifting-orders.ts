@@ -69,5 +69,5 @@ export async function withLiftingAdvice(
   if (!(error instanceof RpcError) || error.reason !== 'COMMAND_REFUSED') return error;
   const advice = await fetchLiftingAdvice(connection, order);
   if (advice === null) return error;
-  return new RpcError(error.reason, `${error.detail.replace(/\.$/, '')}. ${advice}`, { cause: error });
+  return error.withDetail(`${error.detail.replace(/\.$/, '')}. ${advice}`);
 }
