@@ -13,7 +13,6 @@ import {
   secureContextOptions,
   type TlsMaterial,
 } from '#platform/pki/tls.js';
-import { buildingIndex } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { access, type ListenerName } from '#rpc/access.js';
 import type { RpcLimits } from '#rpc/limits.js';
@@ -155,7 +154,9 @@ test.serial(
     other.units([unitCertificate(generateKey('ecdsa-p256'), { serial: 2 })]);
 
     const { node, client } = await world.serve(t);
-    node.backend.history.records = () => Promise.reject(new RpcError('CATCHING_UP', buildingIndex(0, 9)));
+    const missingHistory = { kind: 'indexing', read: 0, size: 9 } as const;
+    node.backend.history.records = () =>
+      Promise.reject(new RpcError('CATCHING_UP', undefined, { missingHistory }));
     node.backend.subscriberIndex.bodies = () => Promise.resolve([]);
     const owner = client('taa.v1.SubscriberService', 'clients', staffOfOther);
     const stranger = client('taa.v1.SubscriberService', 'clients', world.person);
