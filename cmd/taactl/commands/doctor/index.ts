@@ -5,7 +5,6 @@ import { dismissFindings } from '#operations/operator/doctor/dismiss.js';
 import { summarise } from '#operations/operator/doctor/summary.js';
 import { valuesOf } from '#operations/operator/doctor/findings.js';
 import { observe } from '#operations/operator/doctor/observe.js';
-import { CliError, exitCodes } from '#operations/cluster-client/errors.js';
 import { refuseExisting, writeTogether } from '#operations/operator/new-files.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { command } from '../../cli/options.js';
@@ -57,12 +56,6 @@ export const doctorCommand = command(
       }),
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
-      if (connection.isOfSubscriber)
-        throw new CliError(
-          exitCodes.denied,
-          'STAFF_ONLY',
-          'only the staff of the TAA may check its nodes; ask them',
-        );
       const { bundle = null, dismiss = null, reason = '' } = flags;
       if (bundle !== null) refuseExisting([bundle]);
       const dismissed = dismiss === null ? [] : await dismissFindings(connection, dismiss, reason);

@@ -81,13 +81,7 @@ export type ChronydDecodeResult =
   | { readonly ok: true; readonly sequence: number; readonly reply: ChronydReply }
   | { readonly ok: false; readonly reason: ChronydRefusal };
 
-export type ChronydRefusal =
-  | 'tooShort'
-  | 'notAReply'
-  | 'otherVersion'
-  | 'refused'
-  | 'unexpected'
-  | 'notANumber';
+export type ChronydRefusal = 'tooShort' | 'notAReply' | 'otherVersion' | 'refused' | 'unexpected';
 
 export function encodeChronydRequest(request: ChronydRequest, sequence: number): Uint8Array {
   const bytes = new Uint8Array(Math.max(REQUEST_HEADER_BYTES + 4, replyBytes[request.kind]));

@@ -93,7 +93,7 @@ export class AuditSession {
   readonly #caller: SessionCaller;
   readonly #deviceId: string;
   readonly #send: (message: SessionResponse) => boolean;
-  readonly #end: (reason: Refusal | null) => void;
+  readonly #end: (reason: Refusal) => void;
   #session: Uint8Array | null = null;
   #stopReport: StopReport | undefined;
   #opened = false;
@@ -131,7 +131,7 @@ export class AuditSession {
     device: Device,
     caller: SessionCaller,
     send: (message: SessionResponse) => boolean,
-    end: (reason: Refusal | null) => void,
+    end: (reason: Refusal) => void,
   ) {
     this.#node = node;
     this.#deviceId = device.id;

@@ -162,7 +162,7 @@ export class Sessions {
       caller,
       write,
       (reason) => {
-        ended(reason?.reason ?? 'ENDED_BY_NODE');
+        ended(reason.reason);
         end(reason);
       },
     );
