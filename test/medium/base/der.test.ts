@@ -108,7 +108,7 @@ for (const [why, bytes] of notDer) {
       inner.integer();
       inner.end();
     };
-    t.throws(read, { instanceOf: DerError });
+    t.throws(read, { instanceOf: DerError, code: 'DER_MALFORMED' });
   });
 }
 

@@ -6,7 +6,7 @@ import { LeapTracker } from '#clock/core/leap/leap-tracker.js';
 import { freshMemory } from '#clock/core/memory.js';
 import { effectiveTable, nearLeap, nextPossibleLeap } from '#clock/core/leap/leap-policy.js';
 import { profiles } from '#clock/core/profile.js';
-import { builtinLeapTable, posixNsFromTai, withLeap } from '#base/time/leap-table.js';
+import { builtinLeapTable, leapTableExpiry, posixNsFromTai, withLeap } from '#base/time/leap-table.js';
 import type { LeapTable } from '#base/time/leap-table.js';
 import { NS_PER_S, taiNs } from '#base/time/types.js';
 import type { ClockReading, LeapState, TaiNs } from '#base/time/types.js';
@@ -281,6 +281,16 @@ test('a clock whose table lacks a leap second stops when the server’s next tim
   const { epoch } = world.reading();
   world.run(34n * NS_PER_S);
   t.is(world.reading().epoch, epoch + 1);
+});
+
+test('a list that expires in a few days is announced once a day', (t) => {
+  const start = taiNs(leapTableExpiry(expired) - 3n * 86_400n * NS_PER_S - 3_600n * NS_PER_S);
+  const world = new SimulatedWorld({ seed: 9, table: expired, start });
+  t.true(world.runUntil(() => world.reading().state === 'synchronised'));
+  world.run(600n * NS_PER_S);
+  t.is(anomalies(world, 'leapTableExpiring'), 1);
+  world.run(3_600n * NS_PER_S);
+  t.is(anomalies(world, 'leapTableExpiring'), 2);
 });
 
 test('with an expired list nothing is issued across the month’s end, until the times after it settle the doubt', (t) => {

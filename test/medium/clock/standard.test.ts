@@ -105,6 +105,14 @@ test('a standard that runs outside its declared rate is dropped with an alarm, a
   t.true((node.status.standard?.assumedPpb ?? 0n) > 1_000n);
 });
 
+test('a standard without a declared stratum and refid is a warning', (t) => {
+  const node = new Node({ standardIdentity: { refid: null } }).run(10n * MINUTE);
+  const codes: string[] = [];
+  const alarms = new ClockAlarms({ notify: ({ code }) => codes.push(code) }, node.world.mono);
+  alarms.update(node.status, node.world.mono, node.world.truth);
+  t.deepEqual(codes, ['CLOCK_STANDARD_UNDECLARED']);
+});
+
 test('one false answer of the reference does not cost the measurement of the standard', (t) => {
   const node = new Node();
   const { world } = node;

@@ -8,6 +8,7 @@ import { decodeOrderStatement } from '#state-machine/orders/index.js';
 import { hexOf } from '#base/bytes.js';
 import { readAssets } from '#console/assets.js';
 import { openInBrowser } from '#console/opener.js';
+import { startConsole, type ConsoleOptions } from '#console/server.js';
 import { session, TOKEN_HEADER } from '#console/view/api.js';
 import { overview } from '#console/view/overview/api.js';
 import { release, stop } from '#console/view/tsas/api.js';
@@ -68,6 +69,7 @@ test.serial('the console answers only its own pages, and only with the token', a
     { ...headers, host: '127.0.0.1' },
   ])
     t.is(await statusWith(given), 403, JSON.stringify(given));
+  t.regex((await send(port, `/api/${session.name}`, { method: 'POST' })).text, /"UNAUTHENTICATED"/);
   for (const method of ['GET', 'OPTIONS']) t.is(await statusWith(headers, method), 404);
   t.is((await send(port, '/', { headers: { host: `taa.example:${port}` } })).status, 403);
 });
@@ -196,4 +198,10 @@ test.serial('the browser is given a private file, and not the token', async (t) 
   t.true(readFileSync(file, 'utf8').includes('#token=secret'));
   remove();
   t.false(existsSync(file));
+});
+
+test.serial('a console whose port is taken says so', async (t) => {
+  const world = new TwoSubscribers();
+  const { port } = await consoleOf(t, world, await nodeOf(t, world), 'auditor');
+  await t.throwsAsync(startConsole({ port: Number(port) } as ConsoleOptions), { code: 'PORT_UNUSABLE' });
 });

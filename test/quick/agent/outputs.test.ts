@@ -87,6 +87,13 @@ test('the status file has the newest status, and is removed if it cannot be repl
   file.update(stopped, clocksAt(0));
   await file.finish();
   t.deepEqual([existsSync(path), file.health.isFailing], [false, true]);
+  rmSync(`${path}.new`, { recursive: true });
+  file.update(open, clocksAt(0));
+  await file.finish();
+  t.deepEqual(
+    events.map(({ code }) => code),
+    ['OUTPUT_FAILED', 'OUTPUT_WORKS'],
+  );
 });
 
 test('NTP is served while the interlock is closed, but not in holdover, in doubt or from a stalled agent', (t) => {
@@ -122,8 +129,9 @@ function commandScene(t: ExecutionContext, scripts: { close?: string; open?: str
 }
 
 test('each command runs once for each change, and the closing one first', async (t) => {
-  const { ran, tell } = commandScene(t, {});
+  const { events, ran, tell } = commandScene(t, {});
   for (const status of [open, open, stopped, stopped, open]) await tell(status);
+  t.is(events.filter(({ code }) => code === 'COMMAND_DONE').length, 4);
   t.deepEqual(ran(), ['close OPEN', 'open OPEN', 'close STOPPED', 'open OPEN']);
 });
 

@@ -46,6 +46,12 @@ test('a clock warns at taaAlarm and stops at taaStop, below and above the defaul
   }
 });
 
+test('a taaAlarm below the present bound puts the clock into holdover at once', (t) => {
+  const world = servingWorld();
+  world.input({ kind: 'limits', limits: limitsOf(2, 1n, 100n) });
+  t.like(world.events.at(-1), { kind: 'transition', to: 'holdover', reason: 'boundAboveSyncLimit' });
+});
+
 test('a taaStop below the present bound stops the clock at once, and a higher one lets it acquire time again', (t) => {
   const world = servingWorld();
   world.input({ kind: 'limits', limits: limitsOf(2, 1n, 2n) });

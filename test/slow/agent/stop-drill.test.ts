@@ -31,6 +31,7 @@ test('the stop drill fails for an agent whose configuration stops nothing, and p
   const onlyAudited = await startAgent({});
   const failed = await admin('drill', 'stop', 'tsa-1', '--within', '3s');
   t.is(failed.code, 1);
+  t.regex(failed.err, /DRILL_FAILED/);
   t.regex(failed.out + failed.err, /configuration stops nothing.*FAILED: .*acknowledge its stop/s);
   t.regex(await criterion(), /no stop acknowledged within a year/);
   await onlyAudited.kill();

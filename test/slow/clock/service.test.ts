@@ -260,7 +260,7 @@ test('a dead worker: within two seconds holdover at best, and the bound grows by
   const grown = second.latest - second.earliest - (first.latest - first.earliest);
   const exact = (2n * (second.mono - first.mono) * BigInt(first.rhoPpb)) / 1_000_000_000n;
   t.true(grown >= exact - 2n && grown <= exact + 2n, `${grown.toString()} against ${exact.toString()}`);
-  await t.throwsAsync(clock.status(), { instanceOf: ClockError });
+  await t.throwsAsync(clock.status(), { instanceOf: ClockError, code: 'CLOCK_WORKER_FAILED' });
 });
 
 test('a worker that ends by itself says where it failed', async (t) => {

@@ -43,7 +43,10 @@ async function startService(
   const reader = new ClockReader({ ...clock, table: builtinLeapTable });
   const clients = [key.device];
   const impairments: string[] = [];
-  const node = { stateMachine: { device: () => ({}) }, impairments: () => impairments };
+  const node = {
+    stateMachine: { device: () => ({}), stateMachineVersion: () => 5 },
+    impairments: () => impairments,
+  };
   const service = new NtpService({
     listen: { host: '127.0.0.1', port },
     keys,
@@ -66,7 +69,7 @@ test('NTP keys that cannot be read raise an alarm that status shows', async (t) 
     notify: ({ severity, code }) => logged.push(`${severity} ${code}`),
   });
   t.deepEqual(logged, ['alarm NTP_FAILED']);
-  t.regex(service.warnings.join(), /^NTP_FAILED: .*ntp-keys cannot be used .*no device gets time/);
+  t.regex(JSON.stringify(service.warnings), /"NTP_FAILED: .*ntp-keys cannot be used .*no device gets time/);
 });
 
 test('a key that is on record but not in the file raises an alarm, until none is missing', async (t) => {
@@ -74,7 +77,7 @@ test('a key that is on record but not in the file raises an alarm, until none is
   clients.push('d-2', 'd-3');
   await until('the alarm', () => service.warnings.length > 0);
   t.regex(
-    service.warnings.join(),
+    JSON.stringify(service.warnings),
     /ntp-keys lacks the key of d-2 \(and 1 more\).*taactl client ntp-keys d-2/,
   );
   clients.splice(1);
@@ -124,4 +127,12 @@ test('a node answers NTP only to a request with the key of a device', async (t) 
     return answered.has(3n) && service.counts.unauthenticated >= 2;
   });
   t.deepEqual([...answered], [3n]);
+});
+
+test('no NTP key is issued while the state machine has a version that cannot record it', async (t) => {
+  const { service } = await startService(t, await fileInTheClear(t), { notify: () => undefined });
+  const error = await t.throwsAsync(service.issueKey(key.device, false, 'taa://taa.test/admin/ada'), {
+    message: /taactl node raise-version/,
+  });
+  t.like(error, { reason: 'NTP_KEY_NOT_ISSUED' });
 });

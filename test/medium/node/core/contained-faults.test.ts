@@ -143,6 +143,17 @@ for (const [cause, connect] of Object.entries(throwingSessions)) {
   });
 }
 
+test('the record of a closed session says that its client ended it', (t) => {
+  const stage = new Stage();
+  stage.connect().peer.closed();
+  stage.cluster.run(5n * S);
+  const closed = stage.cluster.records('sessionClosed').filter((record) => record.get('device') === device);
+  t.deepEqual(
+    closed.map((record) => record.get('reason')),
+    ['ENDED_BY_CLIENT'],
+  );
+});
+
 test('a session that throws at a stop order is closed, and the other sessions and the next one get the stop', (t) => {
   const stage = new Stage();
   const throwing = stage.connect('stopOrder');

@@ -55,7 +55,11 @@ test('CGGTTS: invalid files are refused, and unusable tracks are left out', (t) 
     ['longer than 1 MB', good + ' '.repeat(1_000_001), /longer than 1 MB/],
   ];
   for (const [what, text, message] of refused) {
-    t.throws(() => parseCggtts(text, 'definition'), { instanceOf: TimeTransferError, message }, what);
+    t.throws(
+      () => parseCggtts(text, 'definition'),
+      { instanceOf: TimeTransferError, code: 'TIME_TRANSFER_INVALID', message },
+      what,
+    );
   }
   const damaged = parseCggtts(good.replace('G08 FF', 'G09 FF'), 'definition');
   t.deepEqual(damaged.skipped, { incomplete: 0, wrongChecksum: 1 });

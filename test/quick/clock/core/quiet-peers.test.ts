@@ -9,16 +9,17 @@ const EXACT = { lo: 0n, hi: 0n };
 const CLOCK = { epoch: 1, ratePpb: 0n, rhoPpb: 15_000n };
 const SELF: NodeView = { ...CLOCK, name: 'self', serving: true, claim: EXACT, oscillator: EXACT };
 
-/** One letter for each round: the peer answers (`a`), does not (`-`), or only sends a request of its own (`q`). */
+/** One letter for each round: the peer answers (`a`), answers with a time that is 1 s ahead (`w`), does not (`-`), or only sends a request of its own (`q`). */
 function changesIn(rounds: string, what: 'quiet' | 'notes' = 'quiet'): readonly string[] {
   const monitor = new PeerMonitor({ peers: [{ name: 'osaka', votes: true }], votes: true }, monoNs(0n));
   return rounds.split('').flatMap((letter, at) => {
     const mono = monoNs(BigInt(at) * 500n * NS_PER_MS);
     const round = monitor.beginRoundIfDue(mono)?.number ?? 0;
-    const stamp = { mono, earliest: taiNs(mono), latest: taiNs(mono) };
+    const time = taiNs(letter === 'w' ? mono + 1000n * NS_PER_MS : mono);
+    const stamp = { mono, earliest: time, latest: time };
     const times = { m1: mono, m4: mono, received: stamp, sent: stamp };
     const exchange: PeerExchange = { ...CLOCK, ...times, state: 'synchronised', disputed: false };
-    if (letter === 'a') monitor.onResponse('osaka', round, exchange, mono);
+    if (letter === 'a' || letter === 'w') monitor.onResponse('osaka', round, exchange, mono);
     if (letter === 'q') monitor.askedBy('osaka', mono);
     const outcome = monitor.finishRoundIfOver(monoNs(mono + 150n * NS_PER_MS), () => SELF);
     if (what === 'notes') return outcome?.notes.map(({ code }) => `${code} in round ${at + 1}`) ?? [];
@@ -60,6 +61,11 @@ for (const [title, rounds, expected] of [
     'a peer that stops answering is silent at once',
     'a---a',
     ['peerSilent in round 3', 'peerBack in round 5'],
+  ],
+  [
+    'a peer whose time is wrong is recorded once, and again when it agrees',
+    'awwa',
+    ['peerDisagrees in round 2', 'peerAgrees in round 4'],
   ],
 ] as const)
   test(title, (t) => {

@@ -10,7 +10,7 @@ import { encodeStatement } from '#evidence/certificate/statement.js';
 import { openAuthority } from '#platform/pki/ca.js';
 import { assembleSigned, certificateToBeSigned, encodeName } from '#platform/pki/certificate-encoding.js';
 import { generateKey, softwareSigner, type SynchronousSigner } from '#platform/pki/signer.js';
-import { verifyCertificateBundle, verifyStatement } from '#verifier/index.js';
+import { verifyCertificateBundle, verifyReceipt, verifyStatement } from '#verifier/index.js';
 import {
   cluster,
   judgement,
@@ -44,6 +44,23 @@ test('a certificate is refused if its issuance record names another audit or ano
 
 test('a receipt whose checkpoint is no signed note is refused', (t) => {
   t.deepEqual(codesOf({ bundle: { checkpoint: text('no note') } }), ['CHECKPOINT_MALFORMED']);
+});
+
+test('a receipt whose change of the members is not signed is refused before its checkpoint is read', (t) => {
+  const order = {
+    statement: text('an order'),
+    signature: text('none'),
+    signer: 'root-admin',
+    algorithm: 'ecdsa-p256-sha256',
+  } as const;
+  const { receipt } = make({ bundle: { members: [{ order, note: text('no note') }] } });
+  const { policy, membership } = trust;
+  const verdict = verifyReceipt(receipt, {
+    policy,
+    verifier: nodeVerifier,
+    ...(membership && { membership }),
+  });
+  t.like(verdict, { ok: false, reasons: ['badMembers'] });
 });
 
 const validity = { notBefore: born, notAfter: born + 86_400 };

@@ -111,7 +111,7 @@ test('what is not exactly a note is refused', (t) => {
     `a\n1\n${root}`,
     `a\n1\nCsUYapGGPo4dkMgIAUqom/Xajj7h2fB2MPA3j2jxq2J=\n`,
   ]) {
-    t.throws(() => parseCheckpointText(body), { instanceOf: NoteError }, body);
+    t.throws(() => parseCheckpointText(body), { instanceOf: NoteError, code: 'NOTE_MALFORMED' }, body);
   }
 });
 
@@ -256,7 +256,11 @@ test('a trust policy that cannot be meant is refused where it enters', (t) => {
     ['a non-canonical point', { nodes: [tokyo, { ...osaka, key: unhex('ee' + 'ff'.repeat(30) + '7f') }] }],
   ];
   for (const [what, change] of bad) {
-    t.throws(() => checkpointPolicy({ ...facts, ...change }), { instanceOf: CheckpointPolicyError }, what);
+    t.throws(
+      () => checkpointPolicy({ ...facts, ...change }),
+      { instanceOf: CheckpointPolicyError, code: 'CHECKPOINT_POLICY_INVALID' },
+      what,
+    );
   }
   t.is(checkpointPolicy(facts).nodes.length, 2);
   const spki = checkpointPolicy({ ...facts, nodes: [tokyo, { ...osaka, key: logKey(2).spki }] });

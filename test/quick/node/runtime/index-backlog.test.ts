@@ -27,7 +27,7 @@ test('an index that is too far behind to answer says so, until it has caught up'
   });
   t.teardown(() => history.close());
   t.is(history.backlog, 5_000);
-  t.regex(history.warnings.join(), /^HISTORY_REBUILDING: .* 0 of 5000 records are read/);
+  t.regex(JSON.stringify(history.warnings), /"HISTORY_REBUILDING: .* 0 of 5000 records are read/);
   await until('the index', () => history.backlog === 0);
   t.deepEqual(history.warnings, []);
 });
@@ -78,4 +78,22 @@ test('a history thread that hangs is a finding, and its queries go to another no
   Atomics.notify(isHung, 0);
   await until('an answer again', async () => (await query()) === 'answered');
   t.deepEqual(told, ['alarm HISTORY_STALLED', 'info HISTORY_STALLED']);
+});
+
+test('an index that cannot be written is a warning', async (t) => {
+  const file = join(directoryFor(t), 'a file');
+  writeFileSync(file, '');
+  const ledger = Ledger.restore(null, new MemoryLedgerStore());
+  ledger.append(encode({ type: 'labRecord' }));
+  const codes: string[] = [];
+  const history = new NodeHistory({
+    directory: join(file, 'history'),
+    ledger: () => ledger,
+    store: { storedBundle: () => Promise.resolve(null) },
+    onGrowth: () => () => undefined,
+    logger: { notify: ({ code }) => codes.push(code) },
+  });
+  t.teardown(() => history.close());
+  await until('the warning', () => codes.length > 0);
+  t.deepEqual(codes, ['HISTORY_FAILED']);
 });

@@ -56,7 +56,10 @@ test('a document that does not match its hash is refused, and can be sent again'
   const { directory, store } = await storeIn(t);
   const { hash, salt, bytes } = documentOf('plan', 1000);
   const wrong = { salt, size: 1000, at: 0, bytes: new Uint8Array(1000) };
-  await t.throwsAsync(add(store, hash, wrong), { message: /contents are not what its hash says/ });
+  await t.throwsAsync(add(store, hash, wrong), {
+    code: 'DOCUMENT_DAMAGED',
+    message: /contents are not what its hash says/,
+  });
   t.deepEqual(readdirSync(directory), []);
   t.is(await add(store, hash, { ...wrong, bytes }), 1000);
   await t.throwsAsync(add(store, new Uint8Array(32), { ...wrong, size: MAX_DOCUMENT + 1 }), {
@@ -107,7 +110,10 @@ test('whoever sends documents that no order names cannot fill the disk', async (
   truncateSync(waiting, 2_000_000_000);
   const { hash, salt, bytes } = documentOf('one more', 100);
   const piece = { salt, size: bytes.length, at: 0, bytes };
-  await t.throwsAsync(add(store, hash, piece), { message: /wait for an order that names them/ });
+  await t.throwsAsync(add(store, hash, piece), {
+    code: 'DOCUMENTS_NO_ROOM',
+    message: /wait for an order that names them/,
+  });
   await promisifyCall((done) => store.tidy(() => true, done));
   t.is(await add(store, hash, piece), 100);
 });

@@ -50,7 +50,10 @@ test('chronyd is left alone beneath a running node', async (t) => {
 test('a host without the zone of the leap seconds is told the package', async (t) => {
   const machine = new FakeMachine(t);
   rmSync(machine.paths.leapZone);
-  await t.throwsAsync(requirePackages(machine, true), { message: /apt install tzdata-legacy$/ });
+  await t.throwsAsync(requirePackages(machine, true), {
+    code: 'SITE_NOT_PREPARED',
+    message: /apt install tzdata-legacy$/,
+  });
 });
 
 const answering =
@@ -61,7 +64,10 @@ const answering =
 test('the wait names the missing site once, and ends at its limit or with the node', async (t) => {
   const machine = new FakeMachine(t);
   machine.asNode = answering({ reasons: ['NO_QUORUM'], view: { isLeader: false, silent: ['osaka'] } });
-  await t.throwsAsync(awaitNode(machine, 60_000), { message: /does not keep running/ });
+  await t.throwsAsync(awaitNode(machine, 60_000), {
+    code: 'SITE_STEP_FAILED',
+    message: /does not keep running/,
+  });
   machine.start('taad');
   t.is(await awaitNode(machine, 60_000), 'waiting');
   t.is(machine.output, 'not ready: NO_QUORUM; no connection to osaka\n');

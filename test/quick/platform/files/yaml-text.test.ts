@@ -66,3 +66,7 @@ test('a YAML error is one sentence with its line', (t) => {
   t.is(fault('a: 1 # \ufffd\n'), 'none', 'nothing depends on a comment');
   t.regex(fault('a: [1,\nb: 2\n'), /^\d: [^\n]+$/);
 });
+
+test('a text that is not YAML is refused with its code', (t) => {
+  t.throws(() => readYaml('a: [1'), { instanceOf: YamlError, code: 'YAML_INVALID' });
+});

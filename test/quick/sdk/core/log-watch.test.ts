@@ -1,9 +1,14 @@
 /** What a TSA concludes from its receipts and from the nodes' consistency proofs, which a naive Merkle tree makes. */
 
+import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
+import type { SdkError } from '#sdk/errors.js';
+import { LogWatcher } from '#sdk/log-watcher.js';
+import type { RecordCheck } from '#sdk/records/record-check.js';
 import { LogWatch, type LogView } from '#sdk/core/log-watch.js';
 import { HOUR, monoNs, taiNs } from '#base/time/types.js';
 import { NaiveTree } from '../../../support/audit/naive-tree.js';
+import { directoryFor } from '../../../support/directory-for.js';
 
 /** Two histories that share their first 15 records. */
 const [first, second] = [0, 1].map((mark) => {
@@ -165,4 +170,23 @@ test('a crowded node is asked for no proof, and cannot put the proofs off for ev
     return seen.base;
   });
   t.deepEqual(bases, [2, 2, 2, 6]);
+});
+
+test('a day without a proof reaches the program as an error that it may retry', async (t) => {
+  const errors: SdkError[] = [];
+  const watcher = new LogWatcher(
+    { store: directoryFor(t) } as ConstructorParameters<typeof LogWatcher>[0],
+    { sites: new Map([['a', 'a']]) },
+    { fetchConsistencyProof: () => Promise.resolve(null) },
+    {} as RecordCheck,
+    (error) => errors.push(error),
+  );
+  t.teardown(() => watcher.close());
+  watcher.watch.restore(view(first, 2), view(first, 2));
+  for (let sequence = 3; sequence <= 26; sequence++) {
+    const now = monoNs(BigInt(sequence));
+    watcher.watch.certified(view(first, sequence), { node: 'a', requestedAt: now, arrivedAt: now });
+    await setImmediate();
+  }
+  t.like(errors, [{ code: 'LOG_UNCHECKED', retryable: true }]);
 });

@@ -197,6 +197,7 @@ for (const end of ['is outvoted', 'is lost'])
     const last = cluster.truth - 300n * S;
     run(cluster, 5n * S);
     t.is(tsa.storedFaults.length, 1);
+    t.true(tsa.errors().includes('FALSE_TIME_FOLLOWED'));
     for (const { from, until, offset } of tsa.storedFaults) {
       t.true(first - 5n * S < from && from < first);
       t.true(last < until && until < last + 5n * S);

@@ -55,7 +55,7 @@ for (const [what, file, line, says] of [
   ['another encoding', Uint8Array.of(...bytes('a,b\nc,'), 0xff, 0xfe), 2, /neither in UTF-8/],
 ] as const) {
   test(`${what} is refused with its line`, (t) => {
-    const error = t.throws(() => readTable(file), { instanceOf: TableError });
+    const error = t.throws(() => readTable(file), { instanceOf: TableError, code: 'TABLE_INVALID' });
     t.regex(error.message, says);
     t.is(error.line, line);
   });
@@ -75,7 +75,7 @@ test('a day is the same however it is written', (t) => {
     t.is(dayText(readDay(text)), '2027-03-31', text);
   t.is(dayText(readDay('平成元年1月8日')), '1989-01-08');
   for (const text of ['3/4/2027', '2027-02-30', 'next week', '2027年13月1日'])
-    t.throws(() => readDay(text), { instanceOf: WrittenValueError }, text);
+    t.throws(() => readDay(text), { instanceOf: WrittenValueError, code: 'VALUE_INVALID' }, text);
 });
 
 test('a weekday, a time of day or a zone beside a day never moves it', (t) => {

@@ -100,13 +100,13 @@ test.serial('taad up changes nothing before its input is right, and never overwr
   const mistakes: readonly (readonly [Partial<UpOptions>, RegExp])[] = [
     [{ genesisHash: '0'.repeat(64) }, /not that of --genesis-hash/],
     [{ enrolment: { answers: at('answers'), settings: undefined } }, /monitors: none/],
-    [{ safe: null }, /add --safe/],
     [{ safe: { ...safe, allowsUnmounted: false } }, /would be lost with this machine/],
     [{ safe: { ...safe, passphraseFile: at('medium/safe.pass') } }, /on the medium that it protects/],
     [{ safe: { ...safe, passphraseFile: put(at('weak.pass'), 'secret') } }, /is weak/],
   ];
   const before = snapshotOf(machine.root);
   for (const [changes, message] of mistakes) await t.throwsAsync(up(changes), { message });
+  await t.throwsAsync(up({ safe: null }), { code: 'SAFE_NOT_GIVEN', message: /add --safe/ });
   machine.isDryRun = true;
   t.is(await up({ starts: true }), 'dryRun');
   t.is(snapshotOf(machine.root), before);
@@ -306,7 +306,10 @@ test.serial('a backup with keys is a safe too, and the drill names what it lacks
       scratch: new FakeMachine(t).paths.node,
       isRetired: () => isRetired,
     });
-  await t.throwsAsync(drill(), { message: /copy the node's taad\.yaml into that folder/ });
+  await t.throwsAsync(drill(), {
+    code: 'SAFE_INCOMPLETE',
+    message: /copy the node's taad\.yaml into that folder/,
+  });
   put(
     join(stage.to, 'taad.yaml'),
     `${textAt(stage.configFile)}\ntsaAccess: [{ url: 'https://tsa.test/', accountFile: tsa.account }]\n`,

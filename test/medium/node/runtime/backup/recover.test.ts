@@ -13,6 +13,7 @@ import {
   recover,
   recoveryOutline,
   RecoveryError,
+  replayStoredLog,
   type RecoveryErrorCode,
 } from '#node/runtime/backup/recover.js';
 import {
@@ -25,6 +26,7 @@ import { openKeyDirectory } from '#platform/pki/key-store.js';
 import { decodeMembership, incarnationOf } from '#raft/membership.js';
 import { logIndex, term, type Entry } from '#raft/types.js';
 import { chooseEngine, openDataDirectory, promisifyCall, type DataDirectory } from '#node/store/index.js';
+import { taiFromDate } from '#base/time/leap-table.js';
 import { taiNs } from '#base/time/types.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { verifyGenesis } from '#evidence/genesis.js';
@@ -175,6 +177,37 @@ test('an invalid recovery is refused with its reason, and writes nothing', async
 
   await append('tokyo', 6, 1);
   await refused('RECOVERY_STALE', good, /it ends at 6/);
+});
+
+test('a recovery is refused if its order has expired, or was signed in the future, by the clock of the host', async (t) => {
+  const { files, configuration, ordered } = await stage(t);
+  const tokyo = configuration('tokyo');
+  const path = await ordered([]);
+  const { cluster, act } = readOutline('outline', await recoveryOutline(tokyo));
+  const { signer, name } = files.administrator;
+  const cases = [
+    [-1, 'RECOVERY_EXPIRED'],
+    [365, 'RECOVERY_CLOCKS_DIFFER'],
+  ] as const;
+  for (const [daysLeft, code] of cases) {
+    const expires = taiFromDate(Date.now() + daysLeft * 86_400_000);
+    const head = { cluster, nonce: new Uint8Array(16), expires };
+    const statement = encodeRecoveryOrder(head, { ...act, reason: 'fire' });
+    const signature = signer.signNow(orderToBeSigned(statement));
+    const order = { statement, signature, signer: name, algorithm: signer.algorithm };
+    writeFileSync(path, encodeRecovery({ order, signatures: [] }));
+    await t.throwsAsync(recover(tokyo, path), { code });
+  }
+});
+
+test('a log that begins after the end of its ledger is not replayed for a recovery', async (t) => {
+  const store = {
+    log: {
+      load: (done: (error: null, value: unknown) => void) => done(null, { firstIndex: 2, lastIndex: 5 }),
+    },
+    ledger: { loadSnapshot: (done: (error: null, value: unknown) => void) => done(null, null) },
+  } as unknown as DataDirectory;
+  await t.throwsAsync(replayStoredLog(store, keyedCluster().genesis), { code: 'RECOVERY_INCOMPLETE' });
 });
 
 test('a recovery appends its record and the new membership to the log in a new term, and cannot be repeated', async (t) => {

@@ -6,9 +6,15 @@ import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { restoreCommand } from '../../../../../cmd/taad/backup.js';
 import { recoveryOutline } from '#node/runtime/backup/recover.js';
 import { tilesAbove, type SecondCopy } from '#node/runtime/backup/restore-head.js';
-import { filesToFetch, restore, type RestoreOptions } from '#node/runtime/backup/restore.js';
+import {
+  openVerifiedBackup,
+  filesToFetch,
+  restore,
+  type RestoreOptions,
+} from '#node/runtime/backup/restore.js';
 import { HOUR, taiNs } from '#base/time/types.js';
 import { backupStage } from '../../../../support/node/runtime/backup-stage.js';
+import { genesisFixture, signGenesis } from '../../../../support/evidence/genesis-fixture.js';
 
 /** A backup of ten bundles, one of each hour, with a kept snapshot in bundle 8. Its copy has no tiles and no checkpoints yet. */
 async function fetchedHead(t: ExecutionContext, version = SUPPORTED_VERSION, keepsSnapshot = true) {
@@ -65,6 +71,7 @@ test('the head consists of the first tile and all that the second copy lacks, an
     names.map((name) => `tile/${name}`),
   );
   await t.throwsAsync(run(options(secondCopy, { head: { secondCopy, acceptsRisk: false } })), {
+    code: 'RESTORE_NOT_ACCEPTED',
     message: /deny every new token its Yes/,
   });
   t.false(existsSync(`${data}/VERSION`));
@@ -106,11 +113,20 @@ test('the head of a cluster that has kept no snapshot yet is its whole log', asy
 test('the head is refused for a new member, beside a newer second copy, and before version 11', async (t) => {
   const { stage, begun, options, run } = await fetchedHead(t);
   const configFile = stage.configuration('new', { node: 'nagoya', join: true }).file;
-  await t.throwsAsync(run(options({ records: 9 }, { configFile })), { message: /survivor of a recovery/ });
+  await t.throwsAsync(run(options({ records: 9 }, { configFile })), {
+    code: 'RESTORE_HEAD_UNFIT',
+    message: /survivor of a recovery/,
+  });
   for (const second of [{ records: 20_360_301 }, { time: taiNs(begun + 24n * HOUR) }])
-    await t.throwsAsync(run(options(second)), { message: /second copy would be newer/ });
+    await t.throwsAsync(run(options(second)), {
+      code: 'RESTORE_HEAD_UNFIT',
+      message: /second copy would be newer/,
+    });
   const earlier = await fetchedHead(t, 10);
-  await t.throwsAsync(earlier.run(earlier.options({ records: 9 })), { message: /version 11/ });
+  await t.throwsAsync(earlier.run(earlier.options({ records: 9 })), {
+    code: 'RESTORE_HEAD_UNFIT',
+    message: /version 11/,
+  });
 });
 
 test('a whole restore reports a damaged bundle before it goes on to the next', async (t) => {
@@ -138,4 +154,12 @@ test('the options of a restore of the head name what is wrong with them', (t) =>
   t.throws(parse('--head-only', '--second-copy', '3/1/2036'), { message: /could be two dates/ });
   for (const copy of ['412,870', '４１２８７０', '2036/3/1 9:00 JST'])
     t.notThrows(parse('--head-only', '--second-copy', copy));
+});
+
+test('a backup is refused if its genesis is not that of the node', async (t) => {
+  const { stage } = await fetchedHead(t);
+  const { genesis, admin } = genesisFixture();
+  await t.throwsAsync(openVerifiedBackup(stage.to, signGenesis(genesis, admin), genesis), {
+    code: 'RESTORE_OTHER_CLUSTER',
+  });
 });

@@ -128,6 +128,17 @@ test('a start only counts the criteria without evidence, and a criterion that lo
   t.regex(told.join(), /^warning criteria that have lost their evidence: O3\.2; [\w ]+$/);
 });
 
+test('a compliance table that cannot be computed is a warning', async (t) => {
+  const told: string[] = [];
+  const watch = new ComplianceMonitor(() => Promise.reject(new Error('the index is damaged')), {
+    notify: ({ severity, code }) => told.push(`${severity} ${code}`),
+  });
+  t.teardown(() => watch.close());
+  await watch.refresh();
+  t.deepEqual(told, ['warning COMPLIANCE_FAILED']);
+  t.is(watch.last, null);
+});
+
 test('the others are notified of an entry whose responsible person has left, until a successor is named', async (t) => {
   const story = new Story();
   const entry = story.open('training');

@@ -10,8 +10,14 @@ import { PdfFile } from '#verifier/documents/pdf/file.js';
 import type { Value } from '#verifier/documents/pdf/objects.js';
 import { Revision } from '#verifier/documents/pdf/revision.js';
 import { bytesSource } from '#verifier/documents/source.js';
+import { rowsOf } from '../../../../support/verifier/documents/documents.js';
 import { compared, contract } from '../../../../support/verifier/documents/pdf-edits.js';
-import { appendRevision, newPdf, stream } from '../../../../support/verifier/documents/pdf-updates.js';
+import {
+  appendRevision,
+  newPdf,
+  stream,
+  type Objects,
+} from '../../../../support/verifier/documents/pdf-updates.js';
 
 const stamped = newPdf(contract);
 
@@ -44,6 +50,22 @@ test('the large objects of a PDF share one budget of memory', async (t) => {
     appendRevision(stamped, Object.fromEntries(Array.from({ length: count }, (_, i) => [16 + i, large])));
   t.is(await verdictOn(withLargeObjects(1)), 'unchanged');
   t.is(await verdictOn(withLargeObjects(7)), exceeding('400000000 bytes of memory for large objects'));
+});
+
+const reasonOfRow = async (objects: Objects): Promise<string | undefined> =>
+  (await rowsOf({ 'a.pdf': appendRevision(stamped, objects) }))[0]?.reason.en;
+
+test('a PDF with more than 200 signatures is refused with the name of the limit', async (t) => {
+  const signatures = (count: number): Objects =>
+    Object.fromEntries(Array.from({ length: count }, (_, i) => [16 + i, `<< /ByteRange [0 0 0 ${i}] >>`]));
+  t.regex((await reasonOfRow(signatures(200))) ?? '', /no time-stamp was found/);
+  t.is(await reasonOfRow(signatures(201)), 'the file exceeds the limit of 200 signatures or stamps');
+});
+
+test('a signature of more than 10 MB is refused with the name of the limit', async (t) => {
+  const digits = 20_000_002;
+  const signature = `<< /ByteRange [0 0 ${digits} 0] /Contents <${'3'.repeat(digits)}> >>`;
+  t.is(await reasonOfRow({ 16: signature }), 'the file exceeds the limit of 10 MB for a signature');
 });
 
 // To take 50 million real steps would last many seconds. So each kind of work gets a file whose budget is nearly spent.

@@ -30,12 +30,15 @@ staff: [{ name: olga, email: ops@taa.example }, { email: desk@taa.example }]`);
   story.open('fire-alarm', { sites: ['osaka'], until: story.today + 10 });
   story.open('training', { responsible: '-', until: story.today + 10 });
   const told: string[] = [];
-  const logger = { notify: ({ message }: { readonly message: string }) => told.push(message) };
+  const logger = {
+    notify: ({ code, message }: { readonly code: string; readonly message: string }) =>
+      told.push(`${code} ${message}`),
+  };
   const mail = new StaffReminders(config, logger);
   const watch = new ComplianceMonitor(story.look, logger, (compliance) => mail.remind(compliance));
   t.teardown(() => watch.close());
   await watch.refresh();
-  t.regex(told.join('\n'), /ops@taa\.example cannot be told/);
+  t.regex(told.join('\n'), /STAFF_MAIL_FAILED .*ops@taa\.example cannot be told/);
   const server = await SmtpServer.start({ port });
   t.teardown(() => server.close());
   for (const days of [0, 1, 6, 1, 3]) {

@@ -233,6 +233,11 @@ test('unreadable parts and unreadable checkpoints are findings, not exceptions',
   );
 });
 
+test('a ledger that is shorter than a kept head is incomplete', async (t) => {
+  const report = await verify({}, { heads: [{ size: leaves.length + 1, root: EMPTY_ROOT }] });
+  t.like(report, { verdict: 'incomplete', findings: [{ code: 'behindHead' }] });
+});
+
 test('a ledger that its node would replay further is incomplete, not damaged', async (t) => {
   const early = Ledger.restore(null, new MemoryLedgerStore());
   for (const leaf of leaves.slice(0, 1000)) early.append(leaf);

@@ -1,0 +1,98 @@
+/** The codes with which the agent reports wrong files and failures around it. People search their logs for these codes. */
+
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { checkHost, checkHostFiles, checkOwnFiles } from '#agent/check.js';
+import { parseAgentConfig } from '#agent/config.js';
+import { failureOf } from '#agent/core/availability.js';
+import { tokenFindings } from '#agent/core/findings.js';
+import { Inbox } from '#agent/inbox.js';
+import { readCertificates } from '#agent/network.js';
+import { announcedFolder, readUnitFile, tokenFiles } from '#agent/tokens/files.js';
+import { taiNs } from '#base/time/types.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { directoryFor } from '../../support/directory-for.js';
+import { text } from '../../support/evidence/random.js';
+
+test('a file without a certificate is refused, for TLS and as a time-stamping unit', (t) => {
+  const file = join(directoryFor(t), 'letter.txt');
+  writeFileSync(file, 'Dear operator');
+  t.throws(() => readCertificates(file), { code: 'TLS_FILE_INVALID' });
+  t.throws(() => readUnitFile(file), { code: 'UNIT_INVALID' });
+});
+
+test('an announced unit is announced until it is registered, which is logged', (t) => {
+  const directory = directoryFor(t);
+  const { certificate } = createUnit('TSU');
+  const file = join(announcedFolder(directory), 'unit.crt');
+  mkdirSync(announcedFolder(directory));
+  writeFileSync(file, encodePem('CERTIFICATE', certificate));
+  const codes: string[] = [];
+  const files = tokenFiles(directory, ({ code }) => codes.push(code));
+  t.is(files.announcedUnits([]).length, 1);
+  t.deepEqual(files.announcedUnits([certificate]), []);
+  t.deepEqual(codes, ['UNIT_REGISTERED']);
+  t.false(existsSync(file));
+});
+
+test('the check names a missing credential, and a missing folder of the status file', (t) => {
+  const settings = 'directory: .\nstatusFile: missing/status.json\nchrony: { configuration: chrony.conf }';
+  const config = parseAgentConfig(join(directoryFor(t), 'agent.yaml'), settings);
+  t.like(checkOwnFiles(config), { level: 'problem', code: 'CREDENTIAL' });
+  t.true(checkHostFiles(config).some(({ level, code }) => level === 'note' && code === 'STATUS_FILE'));
+});
+
+test('a monthly report that cannot be fetched is an alarm, and is stored at the next try', async (t) => {
+  const directory = directoryFor(t);
+  mkdirSync(join(directory, 'pending-reports'));
+  writeFileSync(join(directory, 'pending-reports', '2026-11-1'), '');
+  let isReachable = false;
+  const report = (): Promise<never> =>
+    isReachable
+      ? Promise.resolve({ bytes: text('report'), receipt: text('receipt') } as never)
+      : Promise.reject(new Error('no node answers'));
+  const codes: string[] = [];
+  const inbox = new Inbox(directory, directory, { report }, ({ code }) => codes.push(code));
+  await inbox.catchUp();
+  isReachable = true;
+  await inbox.catchUp();
+  t.deepEqual(codes, ['INBOX_FAILED', 'REPORT_STORED']);
+  t.true(existsSync(join(directory, 'report-2026-11-1.cbor')));
+});
+
+test('a TSA that refuses the connection is told from one that gives no response', (t) => {
+  const failureWith = (code: string) => failureOf(Object.assign(new Error(code), { code }));
+  t.is(failureWith('ECONNREFUSED'), 'noConnection');
+  t.is(failureWith('ETIMEDOUT'), 'noResponse');
+});
+
+test('the check asks for care if the agent serves NTP and no chronyd says what it follows', async (t) => {
+  const silent = createSocket('udp4');
+  t.teardown(() => void silent.close());
+  await once(silent.bind(0, '127.0.0.1'), 'listening');
+  const chrony = `{ configuration: chrony.conf, commandPort: ${silent.address().port} }`;
+  const settings = `directory: .\nntp: 127.0.0.1:1123\nchrony: ${chrony}`;
+  const findings = await checkHost(parseAgentConfig(join(directoryFor(t), 'agent.yaml'), settings));
+  t.like(findings.at(-1), { level: 'note', code: 'CHRONY_SOURCES' });
+});
+
+test('a plain clock for which a unit is registered is a problem', (t) => {
+  const findingsWith = (registered: readonly Uint8Array[]): readonly string[] => {
+    const device = {
+      kind: 'deviceState',
+      registered,
+      announced: [],
+      signerProblem: '',
+      lastFault: taiNs(0n),
+      takesReports: true,
+    } as const;
+    const facts = { device, isPlainClock: true, tsa: null, awaitedUnits: [], unrecordedFaults: 0, now: 0 };
+    return tokenFindings(facts).map(({ level, code }) => `${level} ${code}`);
+  };
+  t.deepEqual(findingsWith([]), []);
+  t.deepEqual(findingsWith([createUnit('TSU').certificate]), ['problem PLAIN_CLOCK_HAS_UNIT']);
+});
