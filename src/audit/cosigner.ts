@@ -1,20 +1,29 @@
 /**
- * The cosigning state machine of one node: pure, inputs in, effects out. docs/reference/formats.md describes the signature lines of a checkpoint
- * (cosignatures); this file decides when they may be made, and ./publisher.ts when they are enough.
+ * Decides when a node signs a checkpoint of the audit log, and to which peers it sends the signature. A
+ * checkpoint states the size and the root hash of the Merkle tree, which together are called a *head*. One
+ * node's signature on a checkpoint is a *cosignature* (docs/reference/formats.md). ./publisher.ts decides
+ * when the cosignatures are enough to publish the checkpoint.
  *
- * Invariants:
- * - A node signs only heads of its own applied tree, and only after a witness state that covers the head is on disk. A crash between the
- *   two leaves a witness state without a signature, never the reverse.
- * - The sizes that a node signs only grow. If the witness state is not a prefix of the node's own tree, the disk or the state machine has
- *   diverged, and the node signs nothing more.
+ * The class is a pure state machine: it takes inputs and returns effects (./cosigner-api.ts).
+ * src/node/core/publication.ts carries the effects out.
  *
- * Progress: nodes must sign the same sizes. A node first follows the largest size that a peer has signed and that it has reached itself. It
- * starts a new size only when its last one is published, or after a tick without progress. The next size then covers all boundaries that
- * were reached meanwhile: a group commit.
+ * Safety: a node must never sign two different histories. It therefore keeps the last head that it set out to
+ * sign, the *witness state*, in a synced file.
+ * - A node signs only heads of the tree that it has applied itself, and only after a witness state that
+ *   covers the head is on disk. A crash between the two steps leaves a witness state without a signature,
+ *   never the reverse.
+ * - The sizes that a node signs only grow. If the witness state is not a prefix of the node's own tree, the
+ *   disk or the state machine has diverged, and the node signs nothing more.
  *
- * Cost (`onDemand`): each cosignature costs its signer a synced file, and each receiver a verification. So a node asks only as many peers
- * as it needs (./recipients.ts), and verifies cosignatures only while a local caller waits. Records that nobody waits for are published
- * within two seconds.
+ * Progress: cosignatures add up only if the nodes sign the same size. So nodes sign only at *boundaries*,
+ * which are sizes that the state machine marks alike on every node. A node first signs the largest size that
+ * a peer has signed and that the node has reached itself. The node starts a new size only when its last size
+ * is published, or after a tick without progress. The new size then covers all boundaries that were reached
+ * meanwhile, like a group commit in a database.
+ *
+ * Cost (`onDemand`): each cosignature costs its signer a synced file, and each receiver a verification. So a
+ * node asks only as many peers as it needs (./recipients.ts), and verifies cosignatures only while a local
+ * caller waits. Records that nobody waits for are published within two seconds.
  */
 
 import { equalBytes } from '#base/bytes.js';
@@ -55,24 +64,35 @@ import { Recipients } from './recipients.js';
 import type { WitnessState } from './storage.js';
 import type { TreeHead, TreeSize } from './types.js';
 
+/**
+ * A head that the witness file, a stored checkpoint or a quorum says this node's tree must have. The claim is
+ * *settled* by comparing its root with the root of the node's own tree at that size.
+ */
 interface Claim extends TreeHead {
   readonly by: ClaimSource;
   /** The checkpoint to publish if the claim proves true. */
   readonly note: Uint8Array | null;
+  /** Whether the driver was asked for our root at this size since the last tick. */
   asked: boolean;
 }
 
-/** A size being signed. */
+/** A head that this node is signing. The job is finished when the signer has returned its signatures. */
 interface Job {
   readonly head: TreeHead;
   plain: Uint8Array | null;
-  /** Null if the clock is not within policy, so that no time-stamp is made. */
+  /**
+   * Null if the node's clock is outside the limits of the policy. The node then makes only the plain
+   * signature.
+   */
   stamp: { readonly seconds: number; signature: Uint8Array | null } | null;
 }
 
 /** How many heads signed by this node are kept while nothing is published. */
 const KEPT_OWN = 2 * MAX_HEADS;
-/** Every so many ticks, records that nobody waits for are published, up to the tree size of the previous such tick. */
+/**
+ * The number of ticks between two periodic publications, which cover the records that nobody waits for. Each
+ * covers the tree as it was at the periodic publication before.
+ */
 const PERIODIC_PUBLICATION_TICKS = 10;
 
 export class Cosigner {
@@ -82,6 +102,7 @@ export class Cosigner {
   /** Size of this node's tree, as last reported. */
   #applied: TreeSize;
   #witness: WitnessState | null;
+  /** The witness state that is being written to disk. */
   #saving: WitnessState | null = null;
   #job: Job | null = null;
   /** Heads that this node has signed since its start, by size. Older ones are dropped once a checkpoint is published. */
@@ -89,7 +110,10 @@ export class Cosigner {
   readonly #publisher: Publisher;
   readonly #boundaries = new Boundaries();
   readonly #onDemand: boolean;
-  /** Publication is due up to this size, so this node may start signing on its own initiative. */
+  /**
+   * The size up to which a checkpoint is wanted. Until that size is published, this node may start to sign
+   * without being asked by a peer.
+   */
   #due: TreeSize;
   /** True if `#due` was raised by the periodic publication, and not for a waiting caller. */
   #isPeriodic = false;
@@ -106,10 +130,14 @@ export class Cosigner {
   /** The size signed last, if it was still unpublished at the last tick; otherwise 0. */
   #awaited: TreeSize = 0;
   #ticksAwaited = 0;
-  /** `#awaited` once it has stayed the same for two ticks and the signer's, otherwise 0. This node stops waiting for that size. */
+  /**
+   * The size for which this node has stopped waiting, or 0. `#awaited` becomes stale when it has stayed the
+   * same for two ticks, plus the ticks that a slow signer needs.
+   */
   #stale: TreeSize = 0;
   /** Signing failed: no further attempt before the next tick. */
   #isSigningPaused = false;
+  /** A fault that ends signing for the rest of this run. */
   #final: 'diverged' | 'wrongLogKey' | null = null;
   #keyProven = false;
   readonly #reportedForks = new Set<string>();
@@ -243,9 +271,12 @@ export class Cosigner {
     else if (this.#onDemand) this.#answer(from, message);
   }
 
-  /** A peer that sends a cosignature wants one in return, for that size or a larger one. */
+  /**
+   * Answers a peer's cosignature. A peer that sends one wants one in return, for the same size or a larger
+   * one.
+   */
   #answer(from: string, { heads, retry }: Extract<CheckpointMessage, { kind: 'lines' }>): void {
-    // The peer has waited in vain, perhaps for a checkpoint that this node could publish.
+    // A retry means that the peer has waited in vain, perhaps for a checkpoint that this node could publish.
     if (retry) this.#allowNewest();
     const asked = Math.max(0, ...heads.map(({ size }) => size));
     if (asked === 0) return;
@@ -257,26 +288,32 @@ export class Cosigner {
   }
 
   #takeHead(from: string, head: SignedHead): void {
-    // Signatures of a node that the policy does not name do not count. For a size that is not reached yet, the policy may still
-    // change and name it.
+    // Ignore the signature of a node that the policy does not name. But keep it if our tree has not reached
+    // that size yet, because the policy may still change and name the node.
     if (head.size <= this.#applied && this.#node(from, head.size) === undefined) return;
     const boundary = this.#boundaries.at(head.size);
     if (boundary !== undefined && !this.#compare(from, head, boundary)) return;
     if (head.size > this.#published) this.#peers.put(from, head);
   }
 
-  /** Handles a published checkpoint that this node does not know. It is adopted once our own tree has the same root. */
+  /**
+   * Handles a published checkpoint that a peer has sent. This node adopts it once its own tree has the same
+   * root at that size.
+   */
   #takeNote(note: Uint8Array): void {
     const size = readCheckpoint(note)?.checkpoint.size ?? 0;
     const policy = this.#policyAt(size);
-    // Only one at a time, and the first one stays: while this node catches up, newer ones would keep replacing it
-    // before it is reached.
+    // Only one such checkpoint waits at a time, and the first one stays. Otherwise, while this node catches
+    // up, newer checkpoints would keep replacing the waiting one before the tree reaches it.
     if (size <= this.#published || this.#claims.some(({ by }) => by === 'quorum')) return;
     const verdict = verifyCheckpoint(note, policy, this.#verifier, possibleMeasurers(policy));
     if (verdict.ok && hasOnlySignatures(note, verdict.lines)) this.#claim(verdict.checkpoint, 'quorum', note);
   }
 
-  /** Makes records that nobody waits for due after a delay, during which another node's checkpoint may cover them. */
+  /**
+   * Schedules the publication of records that nobody waits for. They become due after a delay, during which
+   * another node's checkpoint may cover them.
+   */
   #makeDue(newest: TreeSize): void {
     // No delay after a start, because a node that knows no checkpoint can prove nothing.
     if (!this.#hasPublished) this.#allowNewest();
@@ -303,7 +340,8 @@ export class Cosigner {
     this.#awaited = awaited;
     // The first tick after signing only starts the wait: the peers' cosignatures may still be on their way.
     if (!isAwaited || awaited !== this.#stale) return;
-    // A retry makes the peers begin sizes of their own. With slow signers that would only delay the size that is being signed here.
+    // A retry makes the peers begin sizes of their own. With slow signers, that would only delay the size
+    // that this node is signing.
     if (signerTicks > 0 && (this.#job !== null || this.#saving !== null)) return;
     this.#recipients.clearHelpers();
     this.#allowNewest();
@@ -354,6 +392,10 @@ export class Cosigner {
     }
   }
 
+  /**
+   * After a start, the node signs nothing until it has compared its tree with its witness state and its
+   * stored checkpoint.
+   */
   #mustWait(): boolean {
     return this.#claims.some(({ by }) => by !== 'quorum');
   }
@@ -375,7 +417,10 @@ export class Cosigner {
     }
   }
 
-  /** The next head to sign: never smaller than the witness state, never a published one, and none twice. */
+  /**
+   * The next head to sign, or null. That head is never smaller than the witness state, not published yet, and
+   * not yet signed in this run.
+   */
   #nextHead(): TreeHead | null {
     const witness = this.#witness?.size ?? 0;
     if (witness > this.#published && !this.#own.has(witness) && this.#witness !== null) return this.#witness;
@@ -392,8 +437,10 @@ export class Cosigner {
     return newest;
   }
 
+  /** Whether this node must wait for the publication of its last size before it starts a new size. */
   #waitsForOwn(witness: TreeSize): boolean {
-    // What was signed for a peer need not be published here.
+    // On demand, wait only for a size that this node began. A size that it signed for a peer may never be
+    // published here, because only that peer collects the cosignatures.
     if (this.#onDemand && this.#hasPublished) return this.#begun.size > this.#published && this.#stale === 0;
     return witness > this.#published && witness !== this.#stale;
   }
@@ -443,8 +490,9 @@ export class Cosigner {
   }
 
   /**
-   * Requests cosignatures from peers while a local caller waits, even if this node signed the size for a peer: under load, sizes that
-   * others started overtake the one that it started itself.
+   * Requests cosignatures from peers while a local caller waits. The node does so even for a size that it
+   * signed at a peer's request: under load, the sizes that peers started overtake the size that this node
+   * started itself.
    */
   #requestCosignatures(): void {
     const size = this.#latestOwn();

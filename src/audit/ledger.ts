@@ -1,9 +1,17 @@
 /**
- * The audit log of one node: appends leaves as entries are applied, makes proofs, and hands out what the store must write.
+ * The ledger is one node's copy of the audit log: a Merkle tree whose leaves are the records. The node
+ * appends records while it applies Raft entries, and asks the ledger for the proofs that TSAs and auditors
+ * need. The ledger itself writes nothing to disk. Its owner (src/node/core/replica.ts) collects what must be
+ * stored.
  *
- * Invariant: the tree is a function of the appended leaves. Full tiles and bundles are immutable and are handed out by `takeWrites`;
- * everything newer is in the ledger snapshot. A crash at any point leaves a snapshot, and tiles that are at least as new. Replaying the
- * entries after the snapshot appends the same leaves and writes the same tiles again.
+ * The tree is stored in pieces (./tiles.ts): a *bundle* holds 256 leaves, and a *tile* holds 256 hashes. A
+ * full piece never changes, and `takeWrites` hands it out once. The pieces at the right edge of the tree are
+ * still growing, and are stored in the ledger snapshot instead. For example, a tree of 600 leaves has two
+ * full bundles, and its snapshot holds the last 88 leaves.
+ *
+ * Invariant: the tree depends only on the appended leaves. A crash at any point leaves a snapshot, and tiles
+ * that are at least as new as that snapshot. Replaying the entries after the snapshot appends the same leaves
+ * and writes the same tiles again.
  */
 
 import { concat, equalBytes } from '#base/bytes.js';
@@ -29,11 +37,14 @@ export type LedgerParts = Pick<LedgerWrites, 'bundles' | 'tiles'>;
 export class Ledger {
   readonly #tree: TreeEdge;
   readonly #reader: TileReader;
-  /** Leaves of the partial bundle. A full array is handed out as the bundle and replaced by a new one, never emptied. */
+  /**
+   * The leaves of the bundle that is not full yet. Once full, this very array is handed out as the bundle, so
+   * it must be replaced by a new array and never emptied.
+   */
   #tail: Uint8Array[];
   /**
-   * Appended but not yet hashed into the tree. That happens when the tree is needed, so that an append does not wait
-   * for it.
+   * Leaves that are appended but not yet hashed into the tree. They are hashed when somebody needs the tree,
+   * so that `append` does not wait for the hashing.
    */
   #unhashed: Uint8Array[] = [];
   #bundles: { readonly index: number; readonly leaves: readonly Uint8Array[] }[] = [];
@@ -85,8 +96,8 @@ export class Ledger {
   }
 
   /**
-   * The tiles and bundles that became full since the last call. They stay readable from memory until `written` is
-   * called with them.
+   * Returns the tiles and bundles that became full since the last call, for the caller to store. The ledger
+   * serves them from memory until the caller passes them to `written`.
    */
   takeWrites(): LedgerParts {
     this.#edge();
@@ -96,13 +107,16 @@ export class Ledger {
     return parts;
   }
 
-  /** To be called once the store can return these parts. */
+  /** Releases these parts from memory. Call it once the store can return them. */
   written(parts: LedgerParts): void {
     for (const { index } of parts.bundles) this.#reader.releaseBundle(index);
     for (const { level, index } of parts.tiles) this.#reader.releaseTile(level, index);
   }
 
-  /** The current ledger snapshot. It must be stored in one write with the tiles and bundles taken so far. */
+  /**
+   * The current ledger snapshot. The snapshot relies on all tiles and bundles that `takeWrites` has returned
+   * so far, so the caller must store it in one write with those that are not stored yet.
+   */
   snapshot(appliedIndex: number, appliedTime: bigint, state: Uint8Array): LedgerSnapshot {
     return {
       appliedIndex,
@@ -135,7 +149,7 @@ export class Ledger {
     const last = Math.floor((start + count - 1) / TILE_WIDTH);
     const full = Math.floor(this.size / TILE_WIDTH);
     const parts: (readonly Uint8Array[])[] = [];
-    // Copied now, because the tail may become a full bundle before the reads return.
+    // Copy the tail now, because it may become a full bundle before the reads return.
     if (last >= full) parts[last - first] = [...this.#tail];
     const wanted = Array.from({ length: Math.min(last + 1, full) - first }, (_, position) => position);
     forAll(
@@ -158,7 +172,10 @@ export class Ledger {
     return [...this.#reader.cachedLeaves(), ...this.#tail];
   }
 
-  /** The hash that the tree holds for a leaf, to check a copy of the leaf without reading it here. */
+  /**
+   * The hash that the tree holds for a leaf. With it, a caller can check a copy of the leaf without reading
+   * the leaf from this ledger.
+   */
   leafHash(index: LeafIndex, done: Done<Uint8Array>): void {
     if (!isCount(index) || index >= this.size) {
       done(new LedgerError('outOfRange', `leaf ${index} of ${this.size}`));
@@ -257,7 +274,11 @@ export class Ledger {
   }
 }
 
-/** Describes what is inconsistent in a ledger snapshot, or returns null. The edge must fit the size, and the tail must hash to it. */
+/**
+ * Describes what is inconsistent in a ledger snapshot, or returns null. Each level of the right edge must
+ * have as many hashes as the tree size implies, and the leaves of the tail must have the hashes of the lowest
+ * level.
+ */
 export function ledgerSnapshotFault(snapshot: LedgerSnapshot): string | null {
   if (!isCount(snapshot.size)) return 'not a size';
   for (let level = 0; level <= MAX_TILE_LEVEL; level++) {

@@ -1,8 +1,13 @@
 /**
- * Decides which checkpoint a node publishes, from the cosignatures that the node has made and received (./cosigner.ts).
+ * Finds the newest checkpoint for which this node has enough cosignatures, its own and those of its peers.
+ * The cosigner (./cosigner.ts) collects the cosignatures, and asks this class whether it can publish.
  *
- * Invariant: a checkpoint is *published* if `verifyCheckpoint` accepts it whichever node measured: a quorum of plain signatures and the
- * time-stamps of two nodes. The published size never decreases, and covers every smaller size.
+ * A checkpoint is *published* if `verifyCheckpoint` accepts it for any audit, whichever node measured that
+ * audit. That takes plain signatures of a quorum, and time-stamps of two nodes, because the measuring node's
+ * own time-stamp does not count.
+ *
+ * Invariant: the published size never decreases. A checkpoint also proves all earlier records, so a smaller
+ * size needs no checkpoint of its own.
  */
 
 import { nodesOf, type CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
@@ -65,6 +70,7 @@ export class Publisher {
     return null;
   }
 
+  /** The signed note for this tree head, or null if the valid cosignatures are not enough yet. */
   #assemble(boundary: TreeHead): Uint8Array | null {
     const { self, peers, recipients } = this.#deps;
     const policy = this.#deps.policyAt(boundary.size);

@@ -1,6 +1,13 @@
 /**
- * Geometry of the stored tree: C2SP tlog-tiles. A tile of level L holds 256 nodes of height 8·L; an entry bundle holds
- * the 256 leaves under one level-0 tile. The geometry is part of the format, not a setting.
+ * How the Merkle tree of the audit log is cut into pieces, for the code that stores, serves or exports the
+ * tree. The layout is that of C2SP tlog-tiles.
+ *
+ * An *entry bundle* holds 256 leaves. A *tile* of level 0 holds the hashes of those 256 leaves. A tile of
+ * level 1 holds the root hashes of 256 full tiles of level 0, and so on: a tile of level L holds 256 nodes of
+ * height 8·L. For example, a tree of 600 leaves has two full tiles and a partial tile of 88 hashes at level
+ * 0, and a partial tile of 2 hashes at level 1.
+ *
+ * These numbers are part of the stored format, and cannot be configured.
  *
  * @see https://c2sp.org/tlog-tiles
  */
@@ -14,7 +21,7 @@ export const TILE_HEIGHT = 8;
 /** An entry bundle stores the length of each leaf in 16 bits. */
 export const MAX_LEAF_BYTES = 0xffff;
 export const MAX_BUNDLE_BYTES = TILE_WIDTH * (2 + MAX_LEAF_BYTES);
-/** Levels that trees below 2^53 leaves need. */
+/** The highest tile level that a tree with fewer than 2^53 leaves can have. */
 export const MAX_TILE_LEVEL = 6;
 
 export interface TileRef {
@@ -37,7 +44,10 @@ export function partialWidth(size: TreeSize, level: number): number {
   return nodesAtLevel(size, level) % TILE_WIDTH;
 }
 
-/** The tiles that become full together with this entry bundle, the lowest first. */
+/**
+ * The tiles that become full together with this entry bundle, the lowest first. For example, bundle 255
+ * completes tile 255 of level 0 and tile 0 of level 1.
+ */
 export function tilesWith(bundle: number): readonly TileRef[] {
   const tiles: TileRef[] = [];
   for (let level = 0, count = bundle + 1; Number.isInteger(count); level++, count /= TILE_WIDTH)
@@ -45,17 +55,20 @@ export function tilesWith(bundle: number): readonly TileRef[] {
   return tiles;
 }
 
-/** `tile/<L>/<N>[.p/<W>]`; width 256 names the full tile. */
+/** The path of a tile, `tile/<L>/<N>[.p/<W>]`. Only a partial tile has its width in the path. */
 export function tilePath(level: number, index: number, width: number = TILE_WIDTH): string {
   return `tile/${level}/${indexPath(index)}${widthSuffix(width)}`;
 }
 
-/** `tile/entries/<N>[.p/<W>]`. */
+/** The path of an entry bundle, `tile/entries/<N>[.p/<W>]`. */
 export function entriesPath(index: number, width: number = TILE_WIDTH): string {
   return `tile/entries/${indexPath(index)}${widthSuffix(width)}`;
 }
 
-/** Groups of three digits, all but the last behind an `x`: 1234067 is `x001/x234/067`. */
+/**
+ * Writes an index in groups of three digits, each but the last with the prefix `x`. For example, 1234067 is
+ * `x001/x234/067`.
+ */
 function indexPath(index: number): string {
   let path = (index % 1000).toString().padStart(3, '0');
   for (let rest = Math.floor(index / 1000); rest > 0; rest = Math.floor(rest / 1000)) {
@@ -68,7 +81,7 @@ function widthSuffix(width: number): string {
   return width === TILE_WIDTH ? '' : `.p/${width}`;
 }
 
-/** Entry bundle: each leaf behind its big-endian 16-bit length. */
+/** Encodes an entry bundle: for each leaf, its length in 16 bits (big-endian), and then the leaf. */
 export function encodeBundle(leaves: readonly Uint8Array[]): Uint8Array {
   const bundle = new Uint8Array(leaves.reduce((length, leaf) => length + 2 + leaf.length, 0));
   let at = 0;
@@ -83,7 +96,10 @@ export function encodeBundle(leaves: readonly Uint8Array[]): Uint8Array {
   return bundle;
 }
 
-/** The leaves of a bundle (views of it); null if the lengths do not fill it exactly. */
+/**
+ * The leaves of a bundle, which share the bundle's memory. Null if the stated lengths do not fill the bundle
+ * exactly.
+ */
 export function decodeBundle(bundle: Uint8Array): Uint8Array[] | null {
   const leaves: Uint8Array[] = [];
   let at = 0;

@@ -1,9 +1,13 @@
 /**
- * The allow-list: all cryptography that this system uses, and for what. It follows CRYPTREC LS-0001-2022R2, the ciphers
- * recommended for e-Government, and is checked at start-up, at every handshake and at every signature.
+ * Lists every cryptographic algorithm that the programs may use, and what each may be used for. The programs
+ * consult the list at start-up and when they handle keys, certificates and orders, and `tlsProfile` limits
+ * every TLS handshake. The list follows CRYPTREC LS-0001-2022R2, the ciphers that Japan recommends for
+ * e-Government.
  *
- * The criteria for Time Assessment Authorities name the list of 1 March 2013. Everything below except EdDSA is on that
- * edition too; EdDSA signs log checkpoints only, so that public transparency tools can verify them.
+ * The criteria for Time Assessment Authorities name an older CRYPTREC list, that of 1 March 2013. Every
+ * algorithm in `allowList` except EdDSA is on that edition too. EdDSA is the algorithm of a node's log key,
+ * so that public transparency tools can verify the checkpoints. The same key signs the node's commands and
+ * recovery files.
  */
 
 /** What an algorithm may be used for. */
@@ -20,7 +24,7 @@ export type CryptoUse =
 
 export interface AllowedAlgorithm {
   readonly name: string;
-  /** The entry of the CRYPTREC list that it belongs to. */
+  /** The name of the algorithm's entry in the CRYPTREC list. */
   readonly listed: string;
   readonly uses: readonly CryptoUse[];
   /** Also recommended by the edition of 1 March 2013. */

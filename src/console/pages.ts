@@ -1,4 +1,7 @@
-/** All pages of the console, in the order of its navigation. */
+/**
+ * Lists the pages of the web console, in the order of its navigation. The programs that start a console pass
+ * this list to the server (./server.ts). Each page and its requests are defined in ./routes.
+ */
 
 import type { ConsolePage } from './route.js';
 import { logPage } from './routes/log.js';
@@ -11,15 +14,17 @@ import { overviewPage } from './routes/overview.js';
 import { tsasPage } from './routes/tsas.js';
 
 /**
- * @param genesisFile the root of trust for proofs; if undefined, a node's genesis is used
- * @param tsaRoots DER roots of outside services; with them, the evidence of a moment names its outside time-stamps
+ * @param genesisFile the genesis against which the console verifies proofs; if undefined, the console uses
+ *   the genesis that a node sends
+ * @param tsaRoots the root certificates (DER) of outside time-stamping services. With them, the evidence
+ *   about a moment also names the outside time-stamps that cover it
  * @throws CliError
  */
 export function consolePages(
   genesisFile: string | undefined,
   tsaRoots: readonly Uint8Array[] | null = null,
 ): readonly ConsolePage[] {
-  // Report a wrong file now, instead of later as a failed proof.
+  // Report a wrong genesis file now. Later it would only show as a proof that fails.
   if (genesisFile !== undefined) readGenesisFile(genesisFile);
   const genesis = genesisFile === undefined ? null : readFileOf('--genesis', genesisFile, fileKinds.genesis);
   return [

@@ -1,4 +1,12 @@
-/** The console's HTTP server. It listens on loopback and answers requests through one user's connection to the cluster. */
+/**
+ * The HTTP server of the web console, which `taactl console` and the laboratory start on the user's own
+ * machine. The server listens on loopback, serves the pages' files, and answers the pages' requests through
+ * that user's connection to the cluster.
+ *
+ * Other users of the machine can reach loopback too. Each request to the API must therefore carry a random
+ * access token, which only the console's address contains (./origin-check.ts). An order is signed only after
+ * the user has confirmed it in the terminal (./signing.ts).
+ */
 
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -36,17 +44,21 @@ const MAX_REQUEST_BYTES = 64 * 1024;
 export interface ConsoleOptions {
   /** The user's own connection and credentials, which are the console's only access to the cluster. */
   readonly connected: ClusterAccess;
+  /** Where the user confirms an order before it is signed. */
   readonly terminal: Terminal;
-  /** In the order of the navigation. */
+  /** The pages, in the order in which the navigation shows them. */
   readonly pages: readonly ConsolePage[];
   /** 0 chooses any free port. */
   readonly port: number;
 }
 
 export interface RunningConsole {
-  /** The URL, with the token in its fragment, which browsers do not transmit. It grants all of the user's read access. */
+  /**
+   * The URL to open. Its fragment, which browsers do not transmit, holds the access token. Whoever has this
+   * URL can read everything that the user may read.
+   */
   readonly address: string;
-  /** Resolves when a page first presents the token. */
+  /** Resolves when a page first presents the access token. */
   readonly visited: Promise<void>;
   /** Closes all browser connections and withdraws any terminal prompt. The caller closes the cluster connection. */
   close(): Promise<void>;
@@ -135,6 +147,7 @@ async function replyTo(
   if (handler === undefined) return [404, json({ failure: unknown })];
   const connection = context.connected.connection.forTask(handler);
   const connected = { ...context.connected, connection };
+  // Tells the page if a node could not prove that its answer is current.
   const mark = (): object | null => connection.possiblyOld && { possiblyOld: connection.possiblyOld };
   try {
     const answer = await handler.handle(await fieldsOf(request), connected, (proposal) =>
@@ -152,7 +165,10 @@ const json = (value: object): Asset => ({
   bytes: Buffer.from(JSON.stringify(value)),
 });
 
-/** @throws Refusal */
+/**
+ * Reads the JSON object in the body of a request.
+ * @throws Refusal if the body is too long, or is not such an object
+ */
 async function fieldsOf(request: IncomingMessage): Promise<object> {
   const malformed = new Refusal(
     'MALFORMED_MESSAGE',

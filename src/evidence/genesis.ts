@@ -1,9 +1,12 @@
 /**
- * The genesis document, the only input from which a cluster is created. It names the first members with their keys and
- * sites, the administrators, the trust anchors, the first policy, and how many cosigners a checkpoint needs.
+ * Encodes, reads and verifies the *genesis*, the signed document from which a cluster is created. Nodes start
+ * from the genesis, and verifiers check all other evidence against it. The document names the first members
+ * with their keys and sites, the administrators, the root certificates (trust anchors), the first policy, and
+ * how many nodes must sign a checkpoint.
  *
- * The stored bytes are what is signed and hashed. The hash identifies the cluster, even if another one chose the same
- * name. A valid genesis is complete: a node needs no other file to know its cluster.
+ * Signatures and the hash cover the stored bytes of the document. The hash identifies the cluster, even if
+ * another cluster chose the same name. A valid genesis is complete: a node needs no other file to know its
+ * cluster.
  */
 
 import { taiNs, type TaiNs } from '#base/time/types.js';
@@ -24,7 +27,7 @@ export type MemberKind = 'full' | 'witness';
 export interface GenesisMember {
   readonly id: string;
   readonly site: string;
-  /** `witness`: log, vote and cosign; no TSAs and no reference clock. */
+  /** A `witness` keeps the log, votes and cosigns, but serves no TSAs and has no reference clock. */
   readonly kind: MemberKind;
   /** DER SubjectPublicKeyInfo, ECDSA P-256: signs time-audit statements. */
   readonly issuingKey: Uint8Array;
@@ -46,7 +49,10 @@ export interface GenesisAdministrator {
 /** The content of a cluster's founding document: its first members, administrators, root certificates and policy. */
 export interface Genesis {
   readonly clusterId: string;
-  /** A laboratory: keys may be plain, certificates carry the test policy. Cannot be changed later. */
+  /**
+   * True for a laboratory cluster, whose keys may be unencrypted, and whose audit certificates carry the test
+   * policy. This cannot be changed later.
+   */
   readonly lab: boolean;
   readonly createdAt: TaiNs;
   /** TAI − UTC at `createdAt`, seconds. */
@@ -57,9 +63,12 @@ export interface Genesis {
   readonly trustAnchors: readonly Uint8Array[];
   /** First cluster policy; src/state-machine interprets it. */
   readonly policy: CborMap;
-  /** How many plain signature lines a published checkpoint needs, and from how many sites. */
+  /** How many nodes must sign a checkpoint to publish it, and from how many different sites. */
   readonly trust: { readonly quorum: number; readonly distinctSites: number };
-  /** Version at which the cluster starts, so that a new cluster need not be raised to it step by step. Absent: 1. */
+  /**
+   * The state machine version at which the cluster starts, so that a new cluster need not be raised to it
+   * step by step. If absent, the version is 1.
+   */
   readonly stateMachineVersion?: number;
 }
 
@@ -68,7 +77,7 @@ export interface GenesisSignature {
   readonly signature: Uint8Array;
 }
 
-/** The file: the document's bytes as signed, beside the signatures. */
+/** The content of a genesis file: the bytes of the document, and the administrators' signatures over them. */
 export interface SignedGenesis {
   readonly document: Uint8Array;
   readonly signatures: readonly GenesisSignature[];
@@ -85,7 +94,10 @@ const formatVersion = 1;
 const signatureDomain = bytesOf('taa genesis v1\0');
 const maxMembers = 16;
 
-/** Deterministic bytes of a document. @throws GenesisError when it is not consistent in itself */
+/**
+ * Encodes a genesis as the bytes that are signed and hashed.
+ * @throws GenesisError if the genesis contradicts itself
+ */
 export function encodeGenesis(genesis: Genesis): Uint8Array {
   requireConsistent(genesis);
   return genesisDocument(genesis);
@@ -115,7 +127,10 @@ export function decodeGenesis(document: Uint8Array): Genesis {
   return genesis;
 }
 
-/** What administrators sign. */
+/**
+ * The message that administrators sign. Its prefix keeps the signature from being used for anything but a
+ * genesis.
+ */
 export const genesisToBeSigned = (document: Uint8Array): Uint8Array => concat([signatureDomain, document]);
 
 /** SHA-256 of the document: identifies the cluster. */
@@ -155,12 +170,12 @@ export interface VerifiedGenesis {
 }
 
 /**
- * Verifies a genesis file. At least one administrator with the role `admin` must have signed it, and every signature
- * must be a valid one of an administrator. Every member's issuing certificate must lead to a trust anchor and name that
- * member.
+ * Verifies a genesis file. At least one administrator with the role `admin` must have signed it, and every
+ * signature must be a valid one of an administrator. Every member's issuing certificate must lead to a trust
+ * anchor and name that member.
  * @param bytes the file
- * @param pinnedHash SHA-256 of the document, 32 bytes, as the operator published it. Without it anybody's genesis is
- *   accepted: the administrators who sign it are those that it names itself
+ * @param pinnedHash SHA-256 of the document, 32 bytes, as the operator published it. Without this hash,
+ *   anybody's genesis is accepted, because a genesis itself names the administrators who may sign it
  * @throws GenesisError
  */
 export function verifyGenesis(
@@ -259,7 +274,7 @@ function readAdministrator(reader: CborReader): GenesisAdministrator {
   };
 }
 
-/** Kept as it is: src/state-machine interprets its keys. */
+/** Checks only that the policy is a map. src/state-machine interprets its keys. */
 function asPolicy(value: CborValue): CborMap {
   if (!isMap(value)) throw new CborError('wrongType', 'genesis.policy', 'a map is expected');
   return value;
@@ -298,7 +313,8 @@ function requireConsistent(genesis: Genesis): void {
     'administrator',
     administrators.map((administrator) => administrator.name),
   );
-  // One person under two names could restore their own rights.
+  // A key must belong to one name. Otherwise a person who has lost their rights could restore them under the
+  // second name.
   requireDistinct(
     'key of an administrator',
     administrators.map((administrator) => administrator.spki.join(',')),

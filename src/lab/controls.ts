@@ -1,4 +1,9 @@
-/** The laboratory's fault-injection controls. Each causes a real fault or repair, which is then observed until its effect is clear. */
+/**
+ * The buttons with which a visitor of the laboratory (`npm start`) causes faults, such as stopping a node or
+ * cutting a link. The code also calls a button a *lever*. Each causes a real fault or repair in the running
+ * cluster. The class then watches the cluster until the effect is clear, and tells what it saw in a
+ * *narration*, which the console shows and the terminal prints.
+ */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import {
@@ -32,7 +37,10 @@ import { stealKey } from './theft.js';
 import { waitForAudits, type SkipMonitor } from './skipped-time/time-skip.js';
 
 const POLL_INTERVAL_MS = 250;
-/** Negative, because a positive error would put the wrong TSA exactly on the limit. */
+/**
+ * How far `move-reference` moves the reference. The TSA with the wrong clock is 700 ms ahead, so +200 ms
+ * would put that TSA exactly on the limit of 500 ms.
+ */
 const REFERENCE_ERROR = -200n * NS_PER_MS;
 /** A scenario blocks all other controls, so it must time out even if a node was killed by hand. */
 const SCENARIO_TIMEOUT_MS = 600_000;
@@ -56,7 +64,7 @@ const actions: Readonly<Record<SimpleControl, (lab: Laboratory) => unknown>> = {
 
 type Scenario = (lab: Laboratory, monitor: SkipMonitor) => Promise<Narration>;
 
-/** The controls that take several steps, and narrate them themselves. */
+/** The *scenarios* are the controls that take several steps. Each narrates its own steps. */
 const scenarios: Readonly<Record<Exclude<LabControl, SimpleControl>, Scenario>> = {
   'steal-key': stealKey,
   'leap-second': async (lab, monitor) => narrateLeapSecond(await passLeapSecond(lab, monitor)),
@@ -108,7 +116,10 @@ export class LabControls {
     return this.#narrations;
   }
 
-  /** The controls to show: from each pair, the one that would change the current state. */
+  /**
+   * The controls to show, each with the reason why it cannot be used now, if any. Of a pair such as
+   * `cut-link` and `mend-link`, only the one that would change the current state is shown.
+   */
   offers(observation: LabObservation): readonly ControlOffer[] {
     const { isNodeStopped, isLinkCut, isTsaRight, isReferenceMoved, isReferenceSilent } =
       observation.positions;
@@ -142,7 +153,7 @@ export class LabControls {
     if (observation.honest.isStopped || observation.wrong.isStopped) return blockers.stopped;
     if (place === 'tsa') return null;
     if (observation.positions.isReferenceSilent) return blockers.silent;
-    // A clock that is seeking the time has not yet decided about the last jump.
+    // A clock that is still acquiring the time has not yet decided about the last jump of the reference.
     if (place === 'reference')
       return allRunning(observation, ({ clock }) => clock !== 'searching') ? null : blockers.clocks;
     if (place === 'outage' || place === 'cluster')
@@ -179,7 +190,7 @@ export class LabControls {
     return this.#watching;
   }
 
-  /** Never rejects. */
+  /** Carries out a control, and narrates its effect. Never rejects. */
   async #follow(lever: LabControl, before: LabObservation, signal: AbortSignal): Promise<void> {
     try {
       await (isSimple(lever) ? this.#plain(lever, before, signal) : this.#runScenario(lever, signal));
@@ -211,7 +222,8 @@ export class LabControls {
   async #runScenario(lever: Exclude<LabControl, SimpleControl>, ended: AbortSignal): Promise<void> {
     const signal = AbortSignal.any([ended, AbortSignal.timeout(SCENARIO_TIMEOUT_MS)]);
     const tell = (step: LabMessage): void => this.#add({ ending: 'watching', sentences: [step] });
-    // A token that is not on record before a skip of days could never be recorded.
+    // Wait first, because a scenario may skip days. A token that is not on record before such a skip could
+    // never be recorded.
     await waitForAudits(this.#lab, signal);
     this.#add(await scenarios[lever](this.#lab, { tell, signal }));
   }

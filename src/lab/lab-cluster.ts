@@ -1,6 +1,7 @@
 /**
- * A cluster of real `taad` processes on loopback with a laboratory reference clock: what `npm start`, the cluster tests and
- * the benchmarks run on.
+ * Starts and controls a cluster of real `taad` processes on loopback, with a local time server in place of
+ * UTC(NICT). `npm start`, the cluster tests and the benchmarks run on such a cluster. The class also acts as
+ * the cluster's administrator: for example, it gives orders and registers TSAs.
  */
 
 import { existsSync, readdirSync } from 'node:fs';
@@ -43,7 +44,7 @@ const PORTS_PER_NODE = 4;
 
 export interface LabClusterOptions {
   readonly directory: string;
-  /** Sites, one node each, named alike. Default: three. */
+  /** The sites. Each has one node, which has the name of its site. Default: `LAB_SITES`. */
   readonly sites?: readonly string[];
   readonly policy: CborMap;
   readonly stateMachineVersion?: number;
@@ -64,7 +65,7 @@ export interface LabClusterOptions {
   readonly leapSeconds?: string;
   /** Added to the environment of one node's process. */
   readonly nodeEnvironment?: (name: string) => Readonly<Record<string, string>>;
-  /** Applied to how each process is started. */
+  /** Changes how each node's process is started, for example to run another release. */
   readonly process?: Partial<Pick<TaadOptions, 'environment' | 'program' | 'wrapper'>>;
 }
 
@@ -75,7 +76,11 @@ export interface RegisteredClient extends CertificateHolder {
 
 type TsaClock = NonNullable<ConnectOptions['clock']>;
 
-/** The monotonic clock as TAI. @param base POSIX time minus monotonic time. Unit: ns. */
+/**
+ * A TSA's clock that follows the monotonic clock, and reads TAI.
+ * @param base POSIX time minus monotonic time, in nanoseconds
+ * @param offset by how many nanoseconds the clock is ahead
+ */
 export const steadyClock = (base: bigint, offset = 0n): TsaClock => ({
   timescale: 'tai',
   now: () => taiNs(taiFromPosixNs(readMono() + base, builtinLeapTable) + offset),
@@ -120,7 +125,10 @@ export class LabCluster {
     return cluster;
   }
 
-  /** Writes the files (or takes those of an earlier run in the same directory) and starts the reference, but no node. */
+  /**
+   * Writes the cluster's files, or takes those of an earlier run in the same directory, and starts the
+   * reference time server. Starts no node.
+   */
   static async prepare(options: LabClusterOptions): Promise<LabCluster> {
     const outline = readOutline(options.directory);
     const sites = outline?.nodes.map(({ name }) => name) ?? options.sites ?? LAB_SITES;
@@ -154,16 +162,20 @@ export class LabCluster {
   }
 
   /**
-   * A TSA's clock on the timescale of this cluster's reference. The host's wall clock leaves that timescale when the machine is suspended.
-   * @param offset clock − host clock at the reference's start. Unit: ns.
+   * A clock for a TSA that keeps pace with this cluster's reference. The host's wall clock would not do,
+   * because the two drift apart when the machine is suspended.
+   * @param offset by how many nanoseconds the clock is ahead of the host's clock, as that was when the
+   *   reference started
    */
   hostClock(offset = 0n): TsaClock {
     return steadyClock(this.#reference.base, offset);
   }
 
   /**
-   * Lets time pass for the stopped nodes: when they start again, their hosts have been switched off meanwhile. A running node sees a jump.
-   * @param ahead how far the reference is then ahead of the host clock. Unit: ns.
+   * Simulates that time has passed while the nodes were stopped. When a stopped node starts again, it finds
+   * that its host was switched off meanwhile, and accepts the later time. A node that is running sees a jump
+   * of the reference instead.
+   * @param ahead how far the reference is then ahead of the host clock, in nanoseconds
    */
   skipAhead(ahead: bigint): void {
     // Members that joined later have a folder too.
@@ -174,8 +186,9 @@ export class LabCluster {
   }
 
   /**
-   * Moves only the reference. Every clock, also that of a stopped node, sees a jump and waits for its release.
-   * @param offset reference − host clock. Unit: ns.
+   * Simulates a false reference, by moving only the reference. Every node's clock, also that of a stopped
+   * node, sees a jump and waits for an operator's release.
+   * @param offset reference − host clock, in nanoseconds
    */
   jumpReference(offset: bigint): void {
     this.#reference.setOffset(offset);
@@ -286,7 +299,10 @@ export class LabCluster {
     });
   }
 
-  /** Connects a TSA, which the caller must close. By default its certificates are stored in its own directory, so that it can resume. */
+  /**
+   * Connects a TSA, which the caller must close. By default, its audit certificates are stored in its own
+   * directory, so that it can resume.
+   */
   connectTsa(holder: CertificateHolder, options: Partial<ConnectOptions> = {}): TsaClient {
     const store = options.store ?? join(this.#options.directory, 'clients', holder.name, 'store');
     makeDirectorySync(store);
@@ -307,20 +323,23 @@ export class LabCluster {
     }));
   }
 
-  /** Repeats a call that fails for a passing reason, while a majority of the nodes is running. */
+  /** Repeats a call that fails for a temporary reason, for as long as a majority of the nodes is running. */
   retry<T>(call: () => Promise<T>): Promise<T> {
     const hasMajority = (): boolean =>
       2 * this.names.filter((name) => this.isRunning(name)).length > this.names.length;
     return retry(call, () => !this.#closed && hasMajority());
   }
 
-  /** Gives an order as the administrator. If its outcome is unknown, the same statement is sent again: its nonce lets it take effect once. */
+  /**
+   * Gives an order as the administrator. If the outcome is unknown, the same statement is sent again. That is
+   * safe, because the statement's nonce lets the order take effect only once.
+   */
   async order(order: Order, details: Details | null = null): Promise<CommittedOrder> {
     const prepared = await this.retry(() => prepareOrder(this.#connection, order));
     return this.retry(() => submitSigned(this.#connection, this.files.administrator, prepared, details));
   }
 
-  /** Issues a certificate for a new TSA, and registers the TSA as the administrator. */
+  /** Issues a TLS certificate for a new TSA, and registers the TSA as the administrator. */
   async register(name: string, policy: Partial<AuditPolicy> = {}): Promise<RegisteredClient> {
     const holder = this.files.enrol('client', name);
     const known = await this.#deviceOf(holder.identity);

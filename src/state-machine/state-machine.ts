@@ -1,13 +1,19 @@
 /**
- * The replicated state machine: committed commands in; records, events and state out. Apply is a pure function of the
- * state and the entry, so that every node makes the same records and computes the same root.
+ * The rules that all nodes of a cluster share. Raft gives every node the same committed entries in the same
+ * order, and the node passes each entry to `apply`. An entry usually holds a *command*: a person's signed
+ * order, or something that a node observed, such as a measurement. `apply` updates the state (./state.ts),
+ * and returns the records for the audit log and the events to which the node reacts.
+ *
+ * The result depends only on the state and the entry, so every node writes the same records and computes the
+ * same Merkle root. The other methods only read the state, and ./api.ts describes them.
  *
  * Invariants:
- *
- *  - Apply never throws, whatever the command. The one exception is a state machine version that this program does not
- *    know, because continuing would produce another log. Any other throw is a bug, and becomes an `ApplyFailure`.
- *  - A refused command changes nothing; it only adds the record of its refusal.
- *  - A command that is committed twice takes effect once.
+ * - `apply` never throws, whatever the command. The one exception is a state machine version that this
+ *   program does not know, because continuing would produce another log. Any other throw is a bug, and
+ *   becomes an `ApplyFailure`.
+ * - A refused command changes nothing; it only adds the record of its refusal.
+ * - A command that is committed twice takes effect once. That can happen when a node proposes a command again
+ *   after a change of leader.
  */
 
 import { hasFeature } from '#evidence/features.js';
@@ -88,9 +94,10 @@ import { StateMachineError } from './errors.js';
 export type { StateMachineDeps } from './apply-context.js';
 
 /**
- * The shortest time between two checkpoint boundaries that laboratory records make. Each boundary costs every node a
- * synced file, a signature and the verification of the others' signatures: at one per 50 ms a quarter of a node's
- * processor time, and a benchmark would measure that instead of the log.
+ * The shortest time between two checkpoint boundaries that a laboratory's filler records (`labAppend`) cause.
+ * Each boundary costs every node a synced file, a signature, and the verification of the other nodes'
+ * signatures. One boundary every 50 ms would take a quarter of a node's processor time, and a benchmark would
+ * measure that instead of the log.
  */
 const LAB_BOUNDARY_INTERVAL = NS_PER_S;
 
@@ -144,7 +151,8 @@ class ReplicatedStateMachine implements StateMachine {
         : null;
     const isCommand = entry.configuration === undefined && batch === null;
     const decoded = isCommand ? decodeCommand(entry.payload, state.version) : null;
-    // The snapshot is taken first, because the time of the entry alone can change the state below.
+    // A `stateDigest` command records the hash of the state before its entry. Encode that state first,
+    // because the time of the entry alone can change the state below, for example by ending a deadline.
     const before = decoded !== null && recordsDigest(decoded) ? this.snapshot() : null;
     const context = new ApplyContext(
       state,
@@ -224,9 +232,11 @@ class ReplicatedStateMachine implements StateMachine {
   }
 
   /**
-   * The result of the same command if it was applied before; undefined if it is new. A restriction or fault can be
-   * proposed twice with different payloads: at once, and again later as delayed. It is recognised by its nonce, which
-   * is remembered for longer.
+   * Detects a command that was applied before. Most commands are recognised by the digest of their payload.
+   * But a node may propose a restriction or a fault twice with different payloads: at once, and again later,
+   * marked as delayed. Such a command is recognised by its nonce, which is remembered for longer.
+   * @returns the leaf of the earlier record; null if the command was applied but no leaf is known; undefined
+   *   if the command is new
    */
   #earlierResult(
     context: ApplyContext,
@@ -237,6 +247,12 @@ class ReplicatedStateMachine implements StateMachine {
     return isDelayable(command.kind) && isNonceRecorded(context.state, node, nonce) ? null : undefined;
   }
 
+  /**
+   * Decides whether the tree ends at a *checkpoint boundary* after this entry, which is a size at which the
+   * nodes may sign a checkpoint. Every entry that writes a record makes a boundary, except that a
+   * laboratory's filler records make at most one a second. A `checkpoint` command makes a boundary for the
+   * records that have none yet.
+   */
   #boundary(context: ApplyContext, kind: 'bulk' | 'checkpoint' | 'other'): boolean {
     const state = this.#state;
     state.uncovered += context.leaves.length;
@@ -485,7 +501,10 @@ class ReplicatedStateMachine implements StateMachine {
   }
 }
 
-/** Why the node's signature on a command is not accepted, or null. Non-members are refused later, with their own reason. */
+/**
+ * Why the sending node's signature on a command is refused, or null. An unknown sender also gives null here,
+ * because its command is refused later with a more exact reason.
+ */
 function checkNodeSignature(
   { state, deps, index }: ApplyContext,
   envelope: CommandEnvelope,
@@ -499,8 +518,9 @@ function checkNodeSignature(
 }
 
 /**
- * Applies a signed batch of one node's commands. Each command has its own outcome, and a refused one does not affect the others. The batch
- * is remembered as a whole and a duplicate is ignored, because the proposers got their answers the first time.
+ * Applies a signed batch of one node's commands. Each command has its own outcome, and a refused one does not
+ * affect the others. The batch is remembered as a whole. If the same batch is committed again, it is ignored
+ * without any event, because its proposers got their answers the first time.
  */
 function applyBatch(context: ApplyContext, batch: SignedBatch): 'other' {
   const { state } = context;
@@ -549,7 +569,11 @@ function applyConfigEntry(context: ApplyContext, { index, payload, configuration
 const recordsDigest = (decoded: DecodedCommand): boolean =>
   decoded.ok && decoded.envelope.command.kind === 'stateDigest';
 
-/** An order that is refused here is not remembered as used. That is safe, because its record will always be too long. */
+/**
+ * Carries out a command, and refuses it if its record would be too long for the log. An order that is refused
+ * here is not remembered as used, so it can be submitted again. That is safe, because its record will be too
+ * long again.
+ */
 function dispatchRecorded(context: ApplyContext, command: Command): CommandOutcome {
   try {
     return dispatch(context, command);
@@ -570,7 +594,10 @@ function refuseUnreadable(context: ApplyContext, { node, nonce, kind, error }: U
   recordRefusal(context, kind, nonce, refusal);
 }
 
-/** The detail text goes only to the proposer. If it were recorded, a release that words it differently would produce another tree. */
+/**
+ * Records a refusal by its reason code. The explanation in words goes only to the proposer: if it were
+ * recorded, a release that words it differently would produce another Merkle tree.
+ */
 function recordRefusal(
   context: ApplyContext,
   command: string,

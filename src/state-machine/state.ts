@@ -1,8 +1,14 @@
 /**
- * The replicated state and its limits. Only apply changes it. Values in it are replaced, never modified, so that a
- * value that was handed out stays as it was.
+ * Defines the replicated state, and the limits that keep it from growing without bound. The state is what
+ * every node must remember to apply the next command: for example the policy, the members, the people, and
+ * the *devices*, which are the TSAs and clocks that are registered for audits. The full history is in the
+ * audit log, and not here.
  *
- * Invariant: no result depends on the iteration order of a map. Where apply visits several entries, it sorts them.
+ * Only `apply` (./state-machine.ts) changes the state. It replaces a value, such as a `Device`, instead of
+ * modifying it, so a value that a caller has obtained stays as it was.
+ *
+ * Invariant: no result depends on the iteration order of a map. Where `apply` visits several entries, it
+ * sorts them first.
  */
 
 import { durNs, type TaiNs } from '#base/time/types.js';
@@ -38,10 +44,12 @@ import { tokenPolicyOf } from './policy.js';
 export const OLDEST_VERSION = 5;
 export const SUPPORTED_VERSION = 11;
 
+/** Sessions that are remembered per device. A further session replaces the oldest one. */
 export const MAX_SESSIONS = 8;
 /**
- * Finished audits that are kept per device, one for each session; the log has them all. They make up most of the state,
- * and a node does nothing else while it encodes the state.
+ * Finished audits that the state keeps per device, as many as the device can have sessions. The log has all
+ * audits. The number is small because these audits make up most of the state, and a node does nothing else
+ * while it encodes the state.
  */
 export const REMEMBERED_AUDITS = MAX_SESSIONS;
 /** Audits of one device that may be under way at once. */
@@ -50,13 +58,19 @@ export const MAX_PENDING = 64;
 export const MAX_DEVICES = 4_096;
 /** Keys per device. Suspended keys count, because they are kept so that they can never be registered as new. */
 export const MAX_CREDENTIALS = 256;
-/** Signed statements of one person that are remembered until they expire. */
+/** Signed orders of one person that are remembered until they expire, so that none can be used twice. */
 export const MAX_STATEMENTS = 4_096;
 /** Commands that are remembered, so that one proposed twice takes effect once. */
 export const MAX_COMMANDS = SIGNATURE_VALID_ENTRIES;
-/** Nonces of restrictions and faults that are remembered per node, because these can be recorded late. */
+/**
+ * Nonces of restrictions and faults that are remembered per node. Such a command may be proposed again long
+ * afterwards, and its nonce then shows that it is on record already.
+ */
 export const MAX_DELAYED = 512;
-/** Pairs of identity and reason that are counted separately within one minute of denials. */
+/**
+ * Refused calls are counted per minute, separately for each pair of caller and reason. This is the most pairs
+ * in one minute.
+ */
 export const MAX_DENIALS = 512;
 /** The most orders that may wait for approval: in total, and per person. */
 export const MAX_WAITING = 64;
@@ -80,12 +94,17 @@ export interface DeviceState {
   recent: readonly AuditSummary[];
 }
 
+/** What a node has reported about its running program. */
 export interface NodeState {
   readonly run: Uint8Array;
   readonly version: string;
+  /** The highest state machine version that the program can apply. */
   readonly supports: number;
 }
 
+/**
+ * A signed order that has been used. A second submission gets the same outcome, and has no further effect.
+ */
 export interface StatementMemory {
   /** SHA-256 of the signed statement. */
   readonly digest: Uint8Array;
@@ -106,7 +125,10 @@ export interface Denials {
 /** An order that waits for more signatures. */
 export interface WaitingOrder {
   readonly signed: SignedOrder;
-  /** The detached body that it names, with its salt; both empty if it names none. */
+  /**
+   * The data that the order names by its hash and that is stored beside the log (a *detached body*), with its
+   * salt. Both are empty if the order names none.
+   */
   readonly body: Uint8Array;
   readonly bodySalt: Uint8Array;
   /** The record of its proposal. */
@@ -117,7 +139,9 @@ export interface WaitingOrder {
   readonly approvedBy: readonly string[];
 }
 
-/** An operator released a latch of a node's clock; `leaf` is the record. */
+/**
+ * An operator has lifted a block of a node's clock, such as a quarantine. `leaf` is the record of that order.
+ */
 export interface ClockReleased {
   readonly what: ClockRelease;
   readonly leaf: number;
@@ -133,7 +157,7 @@ export interface State {
   /** Identity → device id. */
   readonly identities: Map<string, string>;
   readonly nodes: Map<string, NodeState>;
-  /** By node. */
+  /** What the log has shown of each node's clock, by node. */
   readonly clocks: Map<string, ClockOnRecord>;
   /** Audits without an outcome, by `auditKey`. Oldest first. */
   readonly pending: Map<string, Audit>;
@@ -141,29 +165,36 @@ export interface State {
   nextDeadline: TaiNs | null;
   /** Minute of cluster time for which `denials` counts. */
   minute: bigint;
-  /** Kept from version 7 on, for the checkpoints of audits by token. */
+  /**
+   * The sizes of the log when the previous and the present minute began. Audits by token use them to tell
+   * whether a checkpoint is recent. Kept from version 7 on.
+   */
   minuteSizes: MinuteSizes;
   /** The outside services that were asked for a time-stamp, in the order of their last attempts. */
   anchors: readonly AnchorService[];
   readonly denials: Map<string, Denials>;
-  /** By hexadecimal nonce. */
+  /** The signed orders that have been used, by hexadecimal nonce. */
   readonly statements: Map<string, StatementMemory>;
   readonly commands: CommandMemory;
   /** By node: nonces of its last restrictions and faults, 16 bytes each, oldest first. */
   readonly delayable: Map<string, Uint8Array>;
-  /** By node: the last release of each kind, in the order of their leaves. */
+  /** By node: the last release of each kind for that node's clock, in the order of their leaves. */
   readonly releases: Map<string, readonly ClockReleased[]>;
   readonly register: RegisterState;
   /** The notices that are still to be delivered to subscribers. */
   readonly outbox: Outbox;
   readonly reports: ReportsState;
+  /** Keys that are never accepted again, because they were compromised or replaced. */
   spentKeys: RetiredKeys;
   unitKeys?: UnitKeys;
-  /** When the two days for the record of a token have run. */
+  /**
+   * The periods in which the cluster was certifying. A token must be recorded within two days, and only these
+   * periods count towards the two days (src/evidence/token-lists.ts).
+   */
   certifying?: Certifying;
   /** In the order of their leaves. */
   distrustedRoots: readonly DistrustedRoot[];
-  /** Of people who sign with a card, in the order in which they were set. */
+  /** The TLS keys of the people who sign with a card, in the order in which the keys were set. */
   tlsKeys: readonly PersonTlsKey[];
   readonly certificates: CertificatesState;
   doubts: DoubtState;
@@ -174,19 +205,28 @@ export interface State {
   closed?: Closing;
   /** The recoveries since state machine version 7, oldest first. */
   recoveries: readonly Recovery[];
-  /** Leaves since the last checkpoint boundary, and when that was. */
+  /**
+   * The number of leaves since the last checkpoint boundary. `lastBoundary` is the cluster time of that
+   * boundary.
+   */
   uncovered: number;
   lastBoundary: TaiNs;
 }
 
-/** The newest accepted commands, by the digest of their payload. The oldest is dropped first. */
+/**
+ * Remembers the newest accepted commands by the digest of their payload, so that a command that is committed
+ * twice takes effect once. When the memory is full, the oldest command is dropped.
+ */
 export class CommandMemory {
   readonly #leaves = new Map<string, number | null>();
   /** The keys in a ring buffer. Taking the oldest key from the front of a Map gets slower with every deletion. */
   readonly #keys: string[] = [];
   #oldest = 0;
 
-  /** The leaf of an accepted command; undefined if it is not remembered. */
+  /**
+   * The leaf of an accepted command's record; null if the command is remembered without a leaf; undefined if
+   * it is not remembered.
+   */
   leafOf(digest: Uint8Array): number | null | undefined {
     return this.#leaves.get(keyOf(digest));
   }
@@ -204,7 +244,10 @@ export class CommandMemory {
     }
   }
 
-  /** 24 bytes per command, oldest first: 16 bytes of the digest, and the leaf plus one (0: no leaf) in 8. */
+  /**
+   * Encodes the memory for a snapshot, oldest command first. Each command takes 24 bytes: 16 bytes of its
+   * digest, and 8 bytes for its leaf plus one, where 0 means no leaf.
+   */
   pack(): Uint8Array {
     const packed = new Uint8Array(this.#keys.length * 24);
     const view = new DataView(packed.buffer);
@@ -234,7 +277,7 @@ export class CommandMemory {
   }
 }
 
-/** The first 16 bytes, one character each. */
+/** The key of a digest in the map: its first 16 bytes, as one character each. */
 function keyOf(digest: Uint8Array): string {
   let key = '';
   for (let i = 0; i < 16; i++) key += String.fromCharCode(digest[i] as number);
@@ -245,13 +288,14 @@ export const auditKey = (device: string, sequence: number): string => `${device}
 
 export const nonceKey = (nonce: Uint8Array): string => hexOf(nonce);
 
+/** The audit policy in force for a device: the cluster's policy with the device's own overrides. */
 export const policyFor = (
   policy: ClusterPolicy,
   device: Pick<Device, 'policy'> & { readonly tokenAudit?: unknown },
 ): AuditPolicy =>
   device.tokenAudit === undefined
     ? { ...policy.audit, ...device.policy }
-    : // No interlock could honour a lease, so none is given.
+    : // A device that is audited by token has no interlock that could honour a lease, so it gets none.
       { ...policy.audit, maxDelay: tokenPolicyOf(policy).maxDelay, ...device.policy, lease: durNs(0n) };
 
 export const keysInUse = ({ credentials }: Device): readonly Uint8Array[] =>

@@ -1,14 +1,19 @@
 /**
- * `taa/verify`: verifies evidence offline. It needs no server and trusts nothing but the keys that the caller provides. Pure:
- * no files, no network, no clock. To verify a certificate with its receipt:
+ * The public interface of `taa/verify`, the library with which other programs verify a TAA's evidence
+ * offline: audit certificates, time-stamped documents, monthly reports and the log. The library needs no
+ * server, and trusts only the keys that the caller provides. It reads no files, no network and no clock.
+ *
+ * To verify an audit certificate with its receipt:
  *
  *     const { genesis } = verifyGenesis(genesisFile, nodeVerifier, publishedHash);
  *     const result = verifyCertificateBundle(certificate, receipt, trustOfGenesis(genesis), nodeVerifier);
  *
- * That shows that it is genuine. `judgeCertificate` and `judgeMoment` also take a doubts file, and say whether it can be relied on.
+ * That shows that the certificate is genuine. A later finding, such as a stolen key, can still make a genuine
+ * certificate unreliable. `judgeCertificate` and `judgeMoment` therefore also take a *doubts file*, which
+ * lists such findings, and say whether the certificate can be relied on.
  */
 
-// Time-audit statements: what a certificate says, and that its node signed it.
+// Time-audit statements: what an audit certificate says, and whether its node signed it.
 export { decodeStatement, StatementError, type TimeAuditStatement } from '#evidence/certificate/statement.js';
 export type { ClockConfirmation } from '#evidence/certificate/confirmation.js';
 export type { StatedOutage } from '#evidence/certificate/outage.js';
@@ -22,7 +27,7 @@ export {
   type VerifiedStatement,
 } from '#evidence/certificate/signed-statement.js';
 
-// A certificate with its receipt, verified from the genesis alone.
+// An audit certificate with its receipt, verified from the genesis alone.
 export {
   trustOfGenesis,
   verifyCertificateBundle,
@@ -46,12 +51,12 @@ export {
   type ReceiptVerdict,
 } from '#evidence/log/receipt.js';
 
-// Monthly reports: that the cluster made and confirmed this very file.
+// Monthly reports: whether the cluster made and confirmed exactly this file.
 export { verifyReport, type ReportRefusal, type VerifiedReport } from '#evidence/report-receipt.js';
 
 export { opensslFiles, type OpensslFiles } from '#evidence/openssl-files.js';
 
-// A moment: whether a clock was vouched for then, and whether the TSA was allowed to issue.
+// A moment in time: whether audits vouch for a TSA's clock then, and whether the TSA was allowed to issue.
 export {
   judgeMoment,
   type Asked,
@@ -124,7 +129,8 @@ export {
 export { blobSource, bytesSource, type ByteSource, type DocumentFile } from './documents/source.js';
 export { columnTitles, notJudgedNote, rowCells, totalsText } from './documents/table.js';
 
-// Outside time-stamps: since when the audits of an answer have existed, under roots that the caller trusts.
+// Anchors: outside time-stamps that show since when the audits behind an answer have existed. They are
+// verified under roots that the caller trusts.
 export {
   judgeAnchors,
   readAnchorsFile,
@@ -171,7 +177,8 @@ export {
 } from '#evidence/log/note.js';
 export { formatTlogProof, parseTlogProof, type TlogProof } from '#evidence/log/tlog-proof.js';
 
-// The members and how they changed, followed from the genesis by signed orders and attesting checkpoints.
+// The members of a cluster, followed from the genesis through each change by its signed order and the
+// checkpoint that attests it.
 export {
   decodeMembershipSteps,
   followMembership,

@@ -1,6 +1,10 @@
 /**
- * The time types that all modules share. Instants are TAI nanoseconds since 1970-01-01T00:00:00 TAI; the monotonic scale is a node's own
- * oscillator and means nothing outside the process that read it. Brands keep the two apart: adding a TaiNs to a MonoNs does not compile.
+ * The types for instants, durations and clock readings that all modules share.
+ *
+ * There are two time scales. An instant (`TaiNs`) counts nanoseconds of International Atomic Time (TAI),
+ * which has no leap seconds, since 1970-01-01T00:00:00 TAI. Monotonic time (`MonoNs`) counts on the host's
+ * own oscillator, and means nothing outside the process that read it. Both are bigints at run time. Their
+ * types carry a brand, so the compiler refuses a `MonoNs` where a `TaiNs` is expected.
  */
 
 declare const brand: unique symbol;
@@ -29,13 +33,16 @@ export const NS_PER_S = 1_000_000_000n;
 export const NS_PER_MS = 1_000_000n;
 export const NS_PER_US = 1_000n;
 
-/** In nanoseconds, like every length of time whose name states no unit. A day has no leap second here. */
+/**
+ * These lengths are in nanoseconds, like every length of time whose name states no unit. `DAY` has no leap
+ * second.
+ */
 export const MINUTE = 60n * NS_PER_S;
 export const HOUR = 60n * MINUTE;
 export const DAY = 24n * HOUR;
 export const SECONDS_PER_DAY = 86_400n;
 
-/** For POSIX times and timers, which are numbers. */
+/** Lengths in seconds and milliseconds, for POSIX times and timers, which are numbers and not bigints. */
 export const HOUR_S = 3_600;
 export const DAY_S = 24 * HOUR_S;
 export const HOUR_MS = 1_000 * HOUR_S;
@@ -48,8 +55,11 @@ export interface TaiInterval {
 }
 
 /**
- * The states of a node's clock. Time is served only in `synchronised` and `holdover`. Datagrams, shared memory and
- * certificates carry a state as its index in this list, so it may only be appended to. The same holds for the lists below.
+ * The states of a node's clock (docs/internals/clock.md). The node serves time only in `synchronised` and
+ * `holdover`.
+ *
+ * Datagrams, shared memory and audit certificates carry a state as its index in this list, so a new state
+ * must go at the end. The same holds for `leapStates`, `peerVerdicts` and `referenceAnomalies`.
  */
 export const clockStates = [
   'unsynchronised',
@@ -62,7 +72,10 @@ export const clockStates = [
 ] as const;
 export type ClockState = (typeof clockStates)[number];
 
-/** Why a clock in this state serves no time, so that its node neither measures nor certifies; null if it does serve. */
+/**
+ * The error reason for a clock state in which no time is served, or null if time is served. A node whose
+ * clock serves no time neither measures nor certifies.
+ */
 export function clockReason(state: ClockState) {
   switch (state) {
     case 'synchronised':
@@ -81,15 +94,19 @@ export function clockReason(state: ClockState) {
 }
 
 /**
- * Whether a peer or an address of the reference contradicts a clock that still serves. Such a clock vouches for no other: it certifies
- * nothing, and answers neither NTP nor `GetTime`. Its sessions still get its time, which their clients hold against a second site.
+ * Whether the peers, or an address of the reference, contradict a clock that still serves time. A node with
+ * such a clock must not vouch for any other clock: it certifies nothing, and answers neither NTP nor
+ * `GetTime`. TSAs that have a session with the node still get its time, because they compare that time with a
+ * second site.
  */
 export const isContradicted = ({ peers, isQuestioned }: ClockReading): boolean =>
   peers === 'disagree' || isQuestioned === true;
 
 /**
- * `infoStale`: it is in doubt whether the next possible leap second comes. `doubtful`: that midnight is near, or has passed
- * in doubt, and nothing may be issued.
+ * What a clock can know about the next leap second.
+ * - `infoStale`: the clock cannot tell whether the next possible leap second will take place.
+ * - `doubtful`: the clock still cannot tell, and the midnight in question is near or has passed. Nothing may
+ *   be issued.
  */
 export const leapStates = ['none', 'announced', 'inProgress', 'infoStale', 'doubtful'] as const;
 /** What a clock knows about the next leap second. While it is `doubtful`, nothing may be issued. */
@@ -100,13 +117,20 @@ export const peerVerdicts = ['unknown', 'agree', 'disagree'] as const;
 export type PeerVerdict = (typeof peerVerdicts)[number];
 
 /**
- * What the monitor sources say of the reference. `none`: nothing against it. `suspected`: at least one contradicts it.
- * `confirmed`: several authenticated ones agree with each other and contradict it; the clock is then quarantined.
+ * What the monitors say about the reference. The *reference* is the time source that steers the clock, and a
+ * *monitor* is a time source that only checks the clock.
+ * - `none`: no monitor contradicts the reference.
+ * - `suspected`: at least one monitor contradicts the reference.
+ * - `confirmed`: several authenticated monitors agree with each other and contradict the reference. The clock
+ *   is then quarantined.
  */
 export const referenceAnomalies = ['none', 'suspected', 'confirmed'] as const;
 export type ReferenceAnomaly = (typeof referenceAnomalies)[number];
 
-/** One reading of a node's disciplined clock, with everything that a certificate has to say about it. */
+/**
+ * One reading of a node's disciplined clock, with everything that an audit certificate has to say about that
+ * clock.
+ */
 export interface ClockReading extends TaiInterval {
   /** Best estimate; `earliest ≤ best ≤ latest`. */
   readonly best: TaiNs;
@@ -115,7 +139,10 @@ export interface ClockReading extends TaiInterval {
   readonly state: ClockState;
   /** Grows by one at every disruption; two readings of different epochs must not be compared. */
   readonly epoch: number;
-  /** Accepted reference samples since start; a measurement is confirmed by a later one in the same epoch. */
+  /**
+   * The number of samples of the reference that the clock has accepted since its start. A later sample in the
+   * same epoch confirms a measurement.
+   */
   readonly samples: number;
   /** Assumed bound of the oscillator's rate error, parts per billion. */
   readonly rhoPpb: number;
@@ -126,9 +153,15 @@ export interface ClockReading extends TaiInterval {
   readonly unmonitored: boolean;
   readonly anomaly: ReferenceAnomaly;
   readonly peers: PeerVerdict;
-  /** Rounds among the peers, since start, in which a majority agreed; a measurement is confirmed by two later ones. */
+  /**
+   * The number of comparisons with the peers, since the start, in which a majority agreed with this clock.
+   * Two later rounds confirm a measurement.
+   */
   readonly peerRounds: number;
-  /** Present while an answer of the reference contradicts the clock, and its other addresses have not decided. Nobody is audited meanwhile. */
+  /**
+   * Present while an answer from one address of the reference contradicts the clock, and the other addresses
+   * have not yet decided which is right. The node audits nobody meanwhile.
+   */
   readonly isQuestioned?: true;
   /** Present while the reference is silent. */
   readonly outage?: ReferenceOutage;
@@ -137,7 +170,10 @@ export interface ClockReading extends TaiInterval {
 export interface ReferenceOutage {
   /** Time since the last accepted sample of the reference, which an earlier run of the node may have taken. */
   readonly ageNs: DurNs;
-  /** The rate error assumed for the frequency standard on which the bound rests, ppb; null if it rests on the host's oscillator alone. */
+  /**
+   * The rate error, in parts per billion, that is assumed for the frequency standard on which the error bound
+   * rests. Null if the bound rests on the host's oscillator alone.
+   */
   readonly standardPpb: number | null;
 }
 

@@ -1,12 +1,21 @@
 /**
- * The pure core of the clock: it turns inputs into effects, deterministically and without sockets. The worker feeds it real exchanges;
- * tests and the simulator feed it simulated ones.
+ * The logic of a node's clock. From the answers of time sources and peers, it works out the time, the error
+ * bound of that time, and whether the node may serve it. docs/internals/clock.md explains the method and the
+ * terms.
  *
- * ./sources/poller.ts decides which source to poll next, ./sources/response-handler.ts evaluates responses, ./peers.ts compares the clock
- * with those of the other nodes, ./continuity/ compares the reference with the time that was served before, and ./timekeeper.ts decides
- * whether time is served. This file connects them, and adds leap seconds and operators' releases.
+ * The class is deterministic and has no sockets or timers: it takes inputs and returns effects. The clock's
+ * thread (../worker.ts) feeds it real network exchanges, and tests and the simulator feed it simulated ones.
  *
- * Invariant: a restriction is published by the same call that found the reason for it.
+ * This file connects the following parts, and itself handles leap seconds and operators' releases:
+ * - ./sources/poller.ts decides which source to poll next.
+ * - ./sources/response-handler.ts evaluates the responses.
+ * - ./peers.ts compares the clock with the clocks of the other nodes.
+ * - ./continuity/ compares the reference with the time that was served before, to detect a jump.
+ * - ./timekeeper.ts decides whether time is served.
+ *
+ * Invariant: a restriction takes effect in the same call of `handle` that finds the reason for it. For
+ * example, if a round shows that the peers outvote this clock, `published` already shows a stopped clock when
+ * that call returns.
  */
 
 import { taiMinusUtcAt, type LeapTable } from '#base/time/leap-table.js';
@@ -35,7 +44,10 @@ import { FrequencyStandard, type StandardStatus } from './standard/standard.js';
 import { Timekeeper } from './timekeeper.js';
 import type { Tracker } from './tracker.js';
 
-/** While time is served the memory is written at least this often: twice per lease of the high-water mark. */
+/**
+ * How often the clock's memory is written to disk while time is served. The memory holds the high-water mark,
+ * which leads the served time by only `LEASE_NS` (./high-water.ts), so it is written twice in that time.
+ */
 const PERSIST_EVERY_NS = LEASE_NS / 2n;
 
 export interface DisciplineStatus {
@@ -50,13 +62,17 @@ export interface DisciplineStatus {
    * is served; null if an operator must act or no reference can be polled.
    */
   readonly toSynchronisationNs: bigint | null;
-  /** Nanoseconds by which the polling budgets would delay service after a restart now; null if no reference can be polled. */
+  /**
+   * How long a node that restarted now would have to wait for the references' polling budgets before it could
+   * serve time, in nanoseconds. Null if no reference can be polled.
+   */
   readonly delayOfRestartNs: bigint | null;
   /** Sum of the absolute slews and steps of the served time within the last 24 hours, nanoseconds. */
   readonly correctionsNs: bigint;
   /**
-   * When the present holdover began. In any other state it is the instant of this status, so that a holdover which only a reader sees,
-   * because the worker has stalled, has an age too.
+   * When the present holdover began. In any other state, this is the instant of this status. If the clock's
+   * thread stalls afterwards, readers see a holdover that the thread never entered, and can then tell its age
+   * too.
    */
   readonly holdoverSinceMono: MonoNs;
   /** Monotonic instant up to which time is served if no further sample of a reference comes; null while no time is served. */
@@ -65,9 +81,15 @@ export interface DisciplineStatus {
   readonly standard: StandardStatus | null;
   /** Names of the authenticated monitors that keep contradicting the reference. */
   readonly contradictingMonitors: readonly string[];
-  /** Reference − earlier time, while the clock waits because its reference has jumped; otherwise null. 0 if the size is unknown. */
+  /**
+   * The size of the jump (reference − earlier time) while the clock waits because its reference has jumped. 0
+   * if the size is unknown, and null if the clock does not wait.
+   */
   readonly referenceJumpNs: bigint | null;
-  /** Why the clock serves no time although it needs no release and may have samples; null if there is no such reason. */
+  /**
+   * What keeps the clock from serving time, in the cases where neither an operator's release nor missing
+   * samples explain it. Null otherwise.
+   */
   readonly waitsFor: 'chronyd' | 'narrowerBound' | 'disputedPeers' | null;
 }
 
@@ -82,7 +104,10 @@ export class Discipline {
   readonly #poller: SourcePoller;
   readonly #peers: PeerMonitor | null;
   #peerRounds = 0;
-  /** True if the memory does not say which releases earlier runs have carried out. */
+  /**
+   * True if the stored memory does not say which of the operators' releases the earlier runs of this node
+   * have carried out.
+   */
   readonly #forgotReleases: boolean;
   /** Number of the last release that was carried out, or is assumed to have been; null if there is none. */
   #released: number | null;
@@ -136,7 +161,8 @@ export class Discipline {
     const { references } = this.#responses;
     const wasQuestioned = references.isQuestioned;
     this.#dispatch(input);
-    // The oscillator may have jumped since the last round, and the peers would then stop this clock.
+    // The reference has just contradicted this clock. The cause may be that our own oscillator has jumped
+    // since the last round, so ask the peers at once: they would then stop this clock.
     if (references.isQuestioned && !wasQuestioned) this.#peers?.requestRounds(1);
     this.#compareWithPeers();
     this.#continuity.checkWait();
@@ -232,7 +258,7 @@ export class Discipline {
     this.#time.disrupt(evidence === 'machineDisrupted' ? evidence : 'emptyIntersection', detail);
   }
 
-  /** Whether the clock needs further `hostView` inputs. */
+  /** Whether the clock still waits for chronyd on the host, and so needs further `hostView` inputs. */
   get awaitsChronyd(): boolean {
     return this.#time.firstStart.isWaiting;
   }
@@ -249,7 +275,10 @@ export class Discipline {
     else this.#time.step({ kind: 'moved' }, detail);
   }
 
-  /** Measurements of peers and sources from before a new epoch cannot be compared with later ones. */
+  /**
+   * Tells all parts that a new epoch has begun. Earlier measurements of peers and sources cannot be compared
+   * with later ones.
+   */
   #epochEnded(): void {
     this.#peers?.reset();
     this.#responses.references.epochEnded();
@@ -273,6 +302,7 @@ export class Discipline {
     return next ?? this.#time.now.mono + NS_PER_S;
   }
 
+  /** The state from which any thread computes readings (./reading.ts). */
   published(): PublishedClockState {
     const { machine, accepted, tracker, instant, limits } = this.#time;
     return {
@@ -308,7 +338,8 @@ export class Discipline {
   /** State and assumptions of this clock, which are sent to peers with the time stamps. */
   ownClockState(): PeerClockState {
     const clock = toPeerClockState(this.#time.machine, this.#claim, this.#rhoColdPpb);
-    // A peer takes `synchronised` to mean that this clock has found nothing wrong with the reference.
+    // A peer takes `synchronised` to mean that this clock has found nothing wrong with the reference. So
+    // state `holdover` while the latest samples do not all fit the served time.
     const isReserved = clock.state === 'synchronised' && this.#responses.references.hasReservations;
     return this.#continuity.stated(isReserved ? { ...clock, state: 'holdover' } : clock);
   }
@@ -337,7 +368,8 @@ export class Discipline {
 
   #servesUntil(): MonoNs | null {
     const byOscillator = this.#time.servesUntil();
-    // A reference that has jumped is not silent, so the standard does not take over.
+    // The frequency standard extends the service only while the reference is silent, and a reference that has
+    // jumped is not silent.
     if (byOscillator === null || this.#time.waitsAfterJump) return byOscillator;
     return this.#standard?.servesUntil(byOscillator) ?? byOscillator;
   }
@@ -359,7 +391,10 @@ export class Discipline {
     return this.#leap.table;
   }
 
-  /** @param stopping true if no more time will be served after this call */
+  /**
+   * What the clock must remember across a restart, for the caller to write to disk.
+   * @param stopping true if no more time will be served after this call
+   */
   memory(stopping = false): ClockMemory {
     return {
       ...this.#time.memory(stopping),
@@ -394,7 +429,11 @@ export class Discipline {
     if (due !== null) out.push({ kind: 'askPeers', round: due.number, peers: due.peers });
   }
 
-  /** A clock that serves a hull is wrong only if its peers contradict the whole hull. */
+  /**
+   * This clock as it is compared with its peers. A clock that cannot decide between two bounds, as after a
+   * jump of the reference, serves their *hull*: the smallest interval that contains both. Such a clock is
+   * wrong only if its peers contradict the whole hull, so the comparison uses the served bound.
+   */
   #ownView(at: MonoNs): NodeView {
     const { isServing, tracker, machine } = this.#time;
     const claim = isServing ? tracker.servedBound : this.#claim;
@@ -402,12 +441,17 @@ export class Discipline {
   }
 
   /**
-   * Acts on the outcome of a peer round. A serving clock that is outvoted or disputed stops at once. A clock that does not serve yet is
-   * only kept from serving, unless its oscillator is in doubt: then its samples are inconsistent too, and it begins a new epoch.
+   * Acts on the outcome of a round of comparisons with the peers. ./peers.ts defines the verdicts. If this
+   * clock is outvoted or disputed:
+   * - A clock that serves time stops at once.
+   * - A clock that does not serve yet is only kept from serving. But if the round also puts its oscillator in
+   *   doubt, its samples are inconsistent too, and it begins a new epoch.
+   * - A clock without any time, such as a witness's, has nothing to stop. It still begins a new epoch
+   *   (`moved`) if it is outvoted because its oscillator moved. Otherwise its peers would find the same
+   *   movement in every round, and some of them could not rule out that their own oscillator had moved.
    *
-   * A clock without any time, such as a witness's, has nothing to stop but still begins a new epoch (`moved`). Otherwise its peers would
-   * keep finding that its oscillator moved, and some could not rule out their own. The same applies to a clock that only such a finding
-   * keeps from serving: every later comparison would refer to the old difference.
+   * A clock that has enough samples, and that only a doubt about its oscillator keeps from serving, also
+   * begins a new epoch. Otherwise every later comparison would refer to the old difference.
    */
   #onRound({ verdict, oscillators, deadlocked, detail }: RoundOutcome): void {
     const { isServing, tracker, limits } = this.#time;
@@ -426,15 +470,18 @@ export class Discipline {
   // ── leap seconds ─────────────────────────────────────────────────────────────────────────────────────────────────
 
   /**
-   * Applies a new leap table, which converts the UTC of samples to TAI. If the old table was wrong for the last sample, all samples are
-   * dropped before the doubt about that leap second is settled. This is not a disruption, because no assumption was broken. A sample read
-   * before the leap second was converted correctly and stays valid.
+   * Applies a new leap table. The table converts the UTC of each sample to TAI, so a wrong table gives wrong
+   * samples. If the old table was wrong for the last sample, all samples are dropped before the doubt about
+   * that leap second is settled. That does not count as a disruption, because no assumption about the clock
+   * was broken. If the last sample was read before the leap second, it was converted correctly, and the
+   * samples stay valid.
    */
   #onLeapKnowledge(knowledge: LeapKnowledge): void {
     const { now, instant, tracker, out } = this.#time;
     const since = now.mono - (tracker.known?.lastSampleMono ?? now.mono);
-    // A table that lacks an inserted second gives a TAI one second early, and servers differ in how they report that second. The margin
-    // makes an instant close to that midnight count as after it.
+    // `read` is when the last sample was read, plus a margin that makes an instant close to the leap second
+    // count as after it. The margin is needed because a table that lacks an inserted second gives a TAI one
+    // second early, and because servers differ in how they report that second.
     const read = taiNs(instant - since + tuning.leapGuardNs + NS_PER_S);
     const before = taiMinusUtcAt(read, this.#leap.table);
     this.#leap.learn(knowledge);
@@ -457,6 +504,11 @@ export class Discipline {
 
   // ── releases ─────────────────────────────────────────────────────────────────────────────────────────────────────
 
+  /**
+   * Carries out the releases that were on the node's disk at its start. A release is an operator's order that
+   * lifts a block of the clock, such as a quarantine. If the clock does not know which releases it has
+   * carried out, it treats all of them as done, so that an old release cannot lift a new block.
+   */
   #onReleasesOnRecord(releases: readonly ClockReleaseOrder[]): void {
     if (this.#forgotReleases) {
       this.#released = Math.max(this.#released ?? -1, ...releases.map(({ number }) => number));
@@ -484,16 +536,23 @@ export class Discipline {
     this.#time.out.requestPersist();
   }
 
+  /**
+   * Lifts the *latches*, which are the stops that last until an operator releases the clock, such as a
+   * quarantine.
+   */
   #releaseLatches(): void {
     const { waitsForOperator, waitsAfterJump, inDoubt } = this.#time;
     this.#responses.released();
     this.#continuity.released();
     this.#sources.forgetDenials();
-    // After a jump the samples are sound, and collecting them again would use up the polling budget.
+    // After a jump of the reference, keep the samples: they are sound, and collecting them again would use up
+    // the polling budget.
     this.#time.step({ kind: 'released', inDoubt: inDoubt && !waitsAfterJump }, 'released by an operator');
-    // The majority that outvoted an address may be the one that the operator has found wrong.
+    // Ask the excluded addresses again. The operator may have found that the majority which outvoted them was
+    // the wrong side.
     if (waitsForOperator) this.#sources.readmitAll();
-    // A release approves only a jump that the operator was shown.
+    // Accept the reference's new time only if the clock was already waiting after the jump. A release
+    // approves only a jump that the operator could see.
     if (waitsAfterJump) this.#continuity.acceptReference('release', 'released by an operator');
     if (this.#responses.references.isQuestioned && !this.#time.isServing)
       this.#time.step({ kind: 'reacquire' }, 'released by an operator');

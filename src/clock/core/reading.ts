@@ -1,6 +1,11 @@
 /**
- * Computes a reading at any later instant from the state that the clock's worker last published. Pure and cheap, because it
- * runs on every call of `reading()`, in every thread. So the bound grows and the state is lowered even if the worker is dead.
+ * Computes what the node's clock reads at a given instant, for every thread that needs the time. The clock's
+ * own thread, the *worker*, publishes its state from time to time, and a reader extrapolates from the last
+ * published state.
+ *
+ * The computation runs on every call of `reading()`, so it is pure and cheap. Because each reader does the
+ * computation itself, the error bound keeps growing and the state gets worse even if the worker has stalled
+ * or died.
  */
 
 import { taiMinusUtcAt, type LeapTable } from '#base/time/leap-table.js';
@@ -21,16 +26,22 @@ import { boundAt, type Bound } from './bound.js';
 import { servingState, type MachineLimits } from './machine.js';
 import { overlayAt, type Overlay } from './overlay.js';
 
+/** What the worker publishes for the readers. `ClockReading` explains the fields that have the same names. */
 export interface PublishedClockState {
   readonly state: ClockState;
   readonly epoch: number;
   readonly samples: number;
   /** Null until the first sample of an epoch. */
   readonly known: {
+    /** The interval that contains TAI − monotonic time, and how fast that interval grows. */
     readonly bound: Bound;
+    /** Gives the best estimate, which is the time that is served. */
     readonly overlay: Overlay;
     readonly lastSampleMono: MonoNs;
-    /** Present if a frequency standard has narrowed the bound since that sample: the rate error assumed for it. */
+    /**
+     * The rate error that is assumed for the frequency standard. Present only if the standard has narrowed
+     * the bound since the last sample.
+     */
     readonly standardPpb?: number;
   } | null;
   readonly limits: MachineLimits;
@@ -40,19 +51,21 @@ export interface PublishedClockState {
   readonly peers: PeerVerdict;
   /** Number of rounds since start in which a majority of the cluster agreed with this clock. */
   readonly peerRounds: number;
-  /** As in a reading. */
+  /** Present while an answer of the reference contradicts the clock, and the matter is undecided. */
   readonly isQuestioned?: true;
 }
 
 /**
- * After this time without a heartbeat (seven missed ones) the worker counts as stalled, and readings are in holdover at best. Together with
- * the check interval in ../stall-monitor.ts it is less than a second.
+ * After this time without a heartbeat, which is seven missed heartbeats, the worker counts as stalled, and a
+ * reading is in `holdover` at best. This time plus the check interval of ../stall-monitor.ts is less than a
+ * second.
  */
 export const WORKER_STALL_NS = 700_000_000n;
 
 const EARLIEST_UNKNOWN = taiNs(-(2n ** 63n));
 const LATEST_UNKNOWN = taiNs(2n ** 63n - 1n);
 
+/** The reading of a clock that has no sample: its interval contains every instant. */
 function unknownReading(
   published: PublishedClockState,
   mono: MonoNs,
@@ -78,14 +91,15 @@ function unknownReading(
 }
 
 /**
- * The instants of a reading, before its state is determined. If `best` lies outside the bound, the bound is widened; `best` is
- * never moved.
+ * The earliest, best and latest time at the instant `mono`. If `best` lies outside the bound, the interval is
+ * widened to include it; `best` is never moved.
  */
 export function knownAt(
   known: NonNullable<PublishedClockState['known']>,
   mono: MonoNs,
 ): { earliest: TaiNs; best: TaiNs; latest: TaiNs } {
-  // Another thread may have read its clock just before the worker published. Then the instant of the bound counts.
+  // Another thread may have read `mono` just before the worker published this bound. Use the bound's own
+  // instant then.
   const at = mono > known.bound.mono ? mono : known.bound.mono;
   const { lo, hi } = boundAt(known.bound, at);
   const best = overlayAt(known.overlay, at);
@@ -98,25 +112,35 @@ export function knownAt(
   };
 }
 
-/** The bound on TAA − UTC(NICT) that the policy limits: the longer side of the interval, since `best` need not be its middle. */
+/**
+ * The largest possible error of `best`, which is the bound on TAA − UTC(NICT) that the policy limits. It is
+ * the longer side of the interval, since `best` need not be the middle. For example, an interval from 2 ms
+ * before `best` to 5 ms after it gives 5 ms.
+ */
 export function halfWidthOf(reading: { earliest: TaiNs; best: TaiNs; latest: TaiNs }): bigint {
   const below = reading.best - reading.earliest;
   const above = reading.latest - reading.best;
   return below > above ? below : above;
 }
 
-/** The last instant, to a second and not before `from`, up to which the half-width stays within `limitNs` without further samples. */
+/**
+ * Predicts until when the half-width stays within `limitNs` if no further sample arrives. The result is exact
+ * to a second, and never before `from`.
+ */
 export function lastWithin(
   known: NonNullable<PublishedClockState['known']>,
   from: MonoNs,
   limitNs: bigint,
 ): MonoNs {
   const isWithin = (mono: bigint): boolean => halfWidthOf(knownAt(known, monoNs(mono))) <= limitNs;
-  // The half-width is convex while the served time is slewed, and again afterwards. So it crosses the limit once in each part at most.
+  // The half-width is a convex function of time while the served time is slewed, and again afterwards. So it
+  // crosses the limit at most once in each of the two parts, and a binary search in the right part finds the
+  // crossing.
   const slewEnds = known.overlay.untilMono;
   const endsInSlew = slewEnds > from && !isWithin(slewEnds);
   let within: bigint = slewEnds > from && !endsInSlew ? slewEnds : from;
-  // The interval grows by ρ on either side, whatever the served time does.
+  // The interval grows by the rate error ρ on either side, whatever the served time does. So the limit is
+  // exceeded after limit / ρ at the latest.
   let beyond = endsInSlew ? slewEnds : within + (limitNs * NS_PER_S) / known.bound.rhoPpb + NS_PER_S;
   while (beyond - within > NS_PER_S) {
     const middle = (within + beyond) / 2n;
@@ -127,8 +151,10 @@ export function lastWithin(
 }
 
 /**
- * @param heartbeat the worker's last heartbeat, monotonic
- * @param floor the last time served in this epoch, a lower limit for the reading; null if none
+ * The reading of the clock at the instant `mono`.
+ * @param heartbeat the monotonic time of the worker's last heartbeat
+ * @param floor the last time that was served in this epoch, or null. `best` is never earlier, so the time
+ *   never goes back
  */
 export function readingAt(
   published: PublishedClockState,
@@ -148,7 +174,8 @@ export function readingAt(
   const stalled = mono - heartbeat > WORKER_STALL_NS;
   if (state === 'synchronised' || state === 'holdover') {
     const serving = servingState(ageNs <= limits.staleAfterNs, halfWidthOf(instants), limits).state;
-    // A reader only lowers the state. Only the worker raises it, with a record.
+    // A reader may only make the state worse. Only the worker may improve the state, because that change must
+    // be recorded.
     if (serving === 'outOfTolerance' || state === 'synchronised') state = serving;
     if (state === 'synchronised' && stalled) state = 'holdover';
   }

@@ -1,10 +1,15 @@
 /**
- * Answers the auditor's question offline: is this certificate what the authority committed? Three things must hold. The
- * statement is signed by the node that it names, under the cluster's root. The receipt proves that its two records are
- * in a published checkpoint. Records, statement and receipt are about the same audit.
+ * Verifies offline, for a TSA or an auditor, that an audit certificate is the one that the cluster committed
+ * to its log. A *bundle* is the certificate together with its receipt. Three things must hold:
  *
- * Trust comes only from the genesis (or a policy that the verifier was given). Nothing in certificate or receipt can
- * widen it.
+ * 1. The certificate's content, the *statement*, is signed by the node that it names, with a key that is
+ *    certified under one of the cluster's roots.
+ * 2. The receipt proves that a published checkpoint contains two records: the measurement, and the issuance
+ *    of the certificate.
+ * 3. The two records, the statement and the receipt all describe the same audit.
+ *
+ * Trust comes only from the genesis, or from a checkpoint policy that the caller provides. Nothing in the
+ * certificate or the receipt can widen that trust.
  */
 
 import { builtinLeapTable, taiFromPosixNs } from '#base/time/leap-table.js';
@@ -42,7 +47,7 @@ export interface BundleTrust extends StatementTrust {
 }
 
 /**
- * The trust that follows from a genesis.
+ * Derives from a genesis what a verifier trusts: the root certificates, and the nodes that sign checkpoints.
  * @param genesis as returned by `verifyGenesis`
  * @param at when given, certificates must be valid as evidence at this instant, TAI ns
  */
@@ -73,7 +78,7 @@ export type BundleRefusalCode =
   | 'OTHER_POLICY'
   | 'DATE_CONTRADICTED';
 
-/** Why a certificate with its receipt did not verify. */
+/** Why an audit certificate with its receipt did not verify. */
 export interface BundleRefusal {
   readonly ok: false;
   /** Every reason found, the most fundamental first (docs/reference/formats.md, "A certificate with its receipt"). */
@@ -81,13 +86,19 @@ export interface BundleRefusal {
   readonly message: string;
 }
 
-/** A certificate whose signature and inclusion in the log are verified. `judgeCertificate` says whether it is in doubt. */
+/**
+ * An audit certificate whose signature and inclusion in the log are verified. `judgeCertificate` says whether
+ * it is in doubt.
+ */
 export interface VerifiedBundle extends Omit<VerifiedStatement, 'ok'> {
   readonly ok: true;
   readonly receipt: ReceiptBundle;
   readonly checkpoint: Checkpoint;
   readonly lines: CheckpointLines;
-  /** Recoveries after the loss of a majority, between genesis and checkpoint, oldest first. Show them to the reader. */
+  /**
+   * The recoveries from the loss of a majority that lie between the genesis and the checkpoint, oldest first.
+   * Show them to the reader.
+   */
   readonly recoveries: readonly RecoveredBoundary[];
 }
 
@@ -95,9 +106,10 @@ export interface VerifiedBundle extends Omit<VerifiedStatement, 'ok'> {
 export type BundleVerification = VerifiedBundle | BundleRefusal;
 
 /**
- * Verifies a certificate with its receipt.
+ * Verifies an audit certificate with its receipt.
  * @param certificate DER of CMS SignedData; null to take the one in the receipt
- * @param receipt the receipt bundle; null is refused, because nothing then shows that the certificate was committed
+ * @param receipt the receipt bundle; null is refused, because nothing then shows that the certificate was
+ *   committed
  * @returns the statement with its evidence, or the reasons for refusal; never throws, whatever the bytes
  */
 export function verifyCertificateBundle(
@@ -206,8 +218,9 @@ function datingFaults(
   { measurement }: ReceiptBundle,
   { timestamped }: CheckpointLines,
 ): readonly Fault[] {
-  // A node time-stamps only records that it already has, so the latest stamp bounds the date even if one clock is slow. The verified
-  // receipt has at least one stamp of another node.
+  // A node time-stamps a checkpoint only when it has the records, so the measurement cannot be later than the
+  // time-stamps of the other nodes. Take the latest of them, in case one clock is slow. A verified receipt
+  // has at least one time-stamp of another node.
   const stamp = Math.max(
     ...timestamped.filter(({ node }) => node !== auditor.node).map(({ seconds }) => seconds),
   );

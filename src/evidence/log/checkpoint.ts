@@ -1,8 +1,14 @@
 /**
- * Checkpoints of the log: C2SP tlog-checkpoint notes with two signature lines per node, both made with its log key. The plain
- * line (type 0x01) attests the order of the records and counts for the quorum. The time-stamped line (`cosignature/v1`, type
- * 0x04) adds that at this POSIX time it was the largest tree that the node had seen. The two signed messages begin
- * differently, so that neither signature can be taken for the other.
+ * Writes and verifies checkpoints, for the nodes that sign them and for everybody who verifies a receipt. A
+ * checkpoint states the size and the root hash of the audit log. It is stored as a C2SP *note*: a short text,
+ * followed by one line for each signature.
+ *
+ * A node adds up to two signature lines, both made with its log key:
+ * - The *plain* line (type 0x01) attests the order of the records, and counts for the quorum.
+ * - The *time-stamped* line (`cosignature/v1`, type 0x04) adds that, at the stated POSIX time, this was the
+ *   largest tree that the node had seen.
+ *
+ * The two signed messages begin differently, so that neither signature can be taken for the other.
  *
  * @see https://c2sp.org/tlog-checkpoint
  * @see https://c2sp.org/tlog-cosignature
@@ -26,7 +32,7 @@ export interface Checkpoint {
   readonly origin: string;
   readonly size: number;
   readonly root: Uint8Array;
-  /** The membership under which it was signed; absent or null for the first one of the cluster. */
+  /** The set of members that signed the checkpoint. Absent or null for the members of the genesis. */
   readonly membership?: MembershipLabel | null;
 }
 
@@ -132,7 +138,7 @@ export type CheckpointReason =
   | 'belowQuorum'
   /** Plain lines from too few sites. */
   | 'belowSites'
-  /** No time-stamped line of a node other than the measurer. */
+  /** No node has time-stamped the checkpoint, or only the node that measured. */
   | 'noIndependentTime';
 
 /** The result of `verifyCheckpoint`: the checkpoint with its signers, or the reasons for refusing it. */
@@ -148,8 +154,9 @@ export type CheckpointVerdict =
 /**
  * Verifies that the note is a published checkpoint of the policy's log. Never throws, whatever the bytes.
  * @param note the signed note
- * @param measurers nodes that measured something which this checkpoint is to prove. For each of them another node must have
- *   time-stamped it; if none is given, any one time-stamped line is enough
+ * @param measurers the nodes that measured an audit which this checkpoint is to prove. A node cannot vouch
+ *   for the date of its own measurement, so for each of these nodes, another node must have time-stamped the
+ *   checkpoint. If the list is empty, any one time-stamped line is enough
  */
 export function verifyCheckpoint(
   note: Uint8Array,
@@ -173,8 +180,9 @@ export function verifyCheckpoint(
 }
 
 /**
- * Why these signature lines do not suffice to *publish* the checkpoint; empty if they do. While a membership change is not attested, they
- * must suffice under the previous membership as well.
+ * The reasons why these signature lines are not enough to *publish* the checkpoint; empty if they are enough.
+ * After a change of the members, and until a checkpoint attests that change, the lines must also be enough
+ * under the previous membership. Otherwise new members could appoint themselves.
  */
 export function publicationFaults(
   policy: CheckpointPolicy,
@@ -203,9 +211,10 @@ function faultsUnder(
 }
 
 /**
- * The `measurers` with which a node publishes: all nodes, because any of them may have measured something that the checkpoint
- * covers. That takes time-stamps of two nodes, and the checkpoint then serves every receipt up to its size. In a cluster of one
- * there is no other node to ask.
+ * The `measurers` that a node assumes when it publishes a checkpoint. These are all nodes, because any node
+ * may have measured an audit that the checkpoint covers. The checkpoint then needs time-stamps of two nodes,
+ * and serves every receipt up to its size. The list is empty in a cluster of one node, where no other node
+ * could time-stamp.
  */
 export function possibleMeasurers(policy: CheckpointPolicy): readonly string[] {
   const alone = policy.nodes.length === 1 || policy.previous?.nodes.length === 1;
@@ -224,8 +233,9 @@ export function readCheckpoint(bytes: Uint8Array): { note: Note; checkpoint: Che
 }
 
 /**
- * Whether a note has no lines other than these. Verifiers ignore lines of unknown keys, but a note that is stored for
- * good must not have any: anybody could add them, and they would be copied into every later receipt.
+ * Whether a note has no signature lines besides the verified ones. Verifiers ignore lines of unknown keys,
+ * but a node must not store a note with such lines: anybody could add them, and they would be copied into
+ * every later receipt.
  */
 export const hasOnlySignatures = (note: Uint8Array, { plain, timestamped }: CheckpointLines): boolean =>
   readCheckpoint(note)?.note.signatures.length === plain.length + timestamped.length;

@@ -1,7 +1,12 @@
 /**
- * Applies committed entries to the state machine and appends their records to the tree. Everything here is a function of the log, so a
- * crash costs only the replay from the last ledger snapshot that reached the disk (./replay.ts). A snapshot rewrites the whole state, so
- * it is written only when that replay would take long, and after a digest, an erasure, a new version or a stop.
+ * Keeps one node's copy of the replicated data. The replica applies each committed Raft entry to the state
+ * machine, appends the resulting records to the ledger (the Merkle tree), and decides when all this is
+ * written to disk.
+ *
+ * Everything here can be computed again from the Raft log. So a crash only costs a replay of the entries
+ * after the last *ledger snapshot* that reached the disk (./replay.ts). A snapshot rewrites the whole state,
+ * so it is written only when that replay would take long, and on four occasions: after a digest of the state,
+ * before an erasure, after a change of the state machine version, and when the node stops.
  *
  * While the node runs, only this file appends to the ledger and writes the ledger's database.
  */
@@ -16,7 +21,10 @@ import { readStateDigestRecord } from '#evidence/log/audit-records.js';
 import { encodeKeptSnapshot, type RecordedState } from '#audit/kept-snapshot.js';
 import { type DurNs, type MonoNs, type Timers, NS_PER_S, clamp, durNs } from '#base/time/types.js';
 
-/** A ledger snapshot is due after this many entries or records. Records of audits cost the most: these take up to four seconds to replay. */
+/**
+ * A ledger snapshot is due after this many entries or records. Records of audits are the slowest to replay:
+ * this many take up to four seconds.
+ */
 export const MAX_REPLAY = 6144;
 const MIN_SNAPSHOT_INTERVAL = NS_PER_S;
 /** Writing snapshots may take at most a twentieth of the time and, to limit disk wear, a megabyte a second. */
@@ -28,14 +36,20 @@ const MAX_SNAPSHOT_INTERVAL = 60n * NS_PER_S;
 /** How often the position of the last applied entry is stored. */
 const POSITION_INTERVAL = NS_PER_S;
 
-/** The ledger is made durable this often: a log is trimmed no further than a majority of ledgers is synced. */
+/**
+ * How often the ledger is synced to disk. The Raft log can be trimmed only as far as the ledgers of a
+ * majority are synced.
+ */
 export const LEDGER_SYNC_INTERVAL = durNs(10n * NS_PER_S);
 
 export interface ReplicaListener {
   /** The tree ends at a checkpoint boundary with this head. */
   readonly boundary: (head: TreeHead) => void;
   readonly event: (event: StateMachineEvent, entry: Entry) => void;
-  /** An entry recorded the digest of the state before it. */
+  /**
+   * An entry has recorded the digest of the state before that entry. Once a checkpoint covers the record,
+   * that state can be proved to a peer that lags behind.
+   */
   readonly recorded: (state: RecordedState) => void;
   /** Leaves were appended. */
   readonly grown: (size: number) => void;
@@ -68,7 +82,10 @@ export class Replica {
   #snapshotDue: bigint | null;
   readonly #syncInterval: DurNs;
   #syncing = false;
-  /** The last entry of the stored snapshot for lagging peers. `#toKeep` is a newer one that waits to be written. */
+  /**
+   * The last entry in the *kept snapshot*, the stored snapshot for peers that lag behind. `#toKeep` is a
+   * newer one that waits to be written, and `#keptSynced` is the last entry in the newest one that is synced.
+   */
   #keptIndex: number;
   #toKeep: { readonly index: number; readonly encoded: Uint8Array } | null = null;
   #keptSynced: number;
@@ -111,8 +128,8 @@ export class Replica {
   }
 
   /**
-   * Up to this entry the log may be trimmed: its records are
-   * durable, and so is a snapshot for nodes that were left behind.
+   * The entry up to which the Raft log may be trimmed. The records up to this entry are synced to disk, and
+   * so is a snapshot for peers that would have needed the trimmed entries.
    */
   get durableIndex(): number {
     return Math.min(this.#syncedIndex, this.#keptSynced);
@@ -142,17 +159,22 @@ export class Replica {
   }
 
   /**
-   * Stores a snapshot that a published checkpoint proves, so that lagging peers can be served after a restart. It is written with the next
-   * ledger snapshot, whose tree holds the leaves of that checkpoint: a node without a quorum can then prove it from its disk alone.
+   * Stores a snapshot that a published checkpoint proves, so that the node can serve lagging peers also after
+   * a restart. The snapshot is written together with the next ledger snapshot, whose tree holds the leaves of
+   * that checkpoint. A node without a quorum can then prove the snapshot from its own disk alone.
    */
   keepSnapshot(snapshot: RecordedState): void {
     const { index } = snapshot;
-    // Encode it now: encoding a large one together with the ledger snapshot would block the thread for the sum of both.
+    // Encode the snapshot now. Encoding a large one together with the ledger snapshot would block the thread
+    // for the sum of both times.
     if (index > (this.#toKeep?.index ?? this.#keptIndex))
       this.#toKeep = { index, encoded: encodeKeptSnapshot(snapshot) };
   }
 
-  /** Deletes bodies. A snapshot is written first, so that the ledger holds the record that says why they are missing. */
+  /**
+   * Deletes detached bodies, the erasable data that is stored beside the log. A snapshot is written first, so
+   * that the stored ledger holds the record that says why the bodies are missing.
+   */
   erase(erased: readonly Uint8Array[]): void {
     this.#write(true);
     this.#submit({ ...NO_WRITES, erased });
@@ -165,14 +187,20 @@ export class Replica {
     this.#sync();
   }
 
-  /** Writes and syncs a last snapshot, so that the next start needs no replay, and an installed snapshot has a durable base. */
+  /**
+   * Writes and syncs a last snapshot, so that the next start needs no replay. The node also calls this before
+   * it installs a peer's snapshot, which relies on the local records being on disk.
+   */
   close(done: (error: Error | null) => void): void {
     this.#cancelWrite?.();
     this.#write(true);
     this.#store.sync(done);
   }
 
-  /** Writes are ordered, so after a sync everything up to the last snapshot is durable. */
+  /**
+   * Syncs the store if that is due. Writes are ordered, so after the sync everything up to the last snapshot
+   * is durable.
+   */
   #sync(): void {
     const covered = this.#snapshot.index;
     const kept = this.#keptIndex;
@@ -211,7 +239,10 @@ export class Replica {
     for (const event of applied.events) this.#listener.event(event, entry);
   }
 
-  /** Called before the entry's records are appended: the tree is still the one of the state. */
+  /**
+   * Hands the listener the state whose digest an entry has just recorded. Call this before the entry's
+   * records are appended, while the tree still matches that state.
+   */
   #keep(
     last: { readonly index: number; readonly term: number | null },
     state: Uint8Array,
@@ -227,7 +258,9 @@ export class Replica {
   #isSnapshotDue(): boolean {
     const { index, size, version } = this.#snapshot;
     const replay = Math.max(this.#appliedIndex - index, this.#ledger.size - size);
-    // Readers of a directory need a first snapshot, and the store and older programs go by its version.
+    // The first snapshot is due at once, because programs that read the data directory need one. A new state
+    // machine version also needs a snapshot, because the store and older programs take the version from
+    // there.
     return replay >= (index === 0 ? 1 : MAX_REPLAY) || version !== this.#stateMachine.stateMachineVersion();
   }
 
@@ -235,7 +268,10 @@ export class Replica {
     return this.#snapshotDue !== null && this.#mono() >= this.#snapshotDue;
   }
 
-  /** Writes after the replies have been sent: hashing the new leaves and handing them to the disk takes as long as applying them. */
+  /**
+   * Schedules the write for after the replies have been sent. Hashing the new leaves and handing them to the
+   * disk takes as long as applying them, and would delay those replies.
+   */
   #writeSoon(): void {
     this.#cancelWrite ??= this.#timers.after(durNs(0n), () => {
       this.#cancelWrite = null;
@@ -257,6 +293,7 @@ export class Replica {
     else this.#submit(writes, done);
   }
 
+  /** Stores how far this node has applied the log, so that a restart can replay that far without a leader. */
   #writePosition(): void {
     const index = this.#appliedIndex;
     const term = this.#appliedTerm;

@@ -1,6 +1,10 @@
 /**
- * Starts a production node: configuration, keys, disk, clock, network and listeners around one NodeCore. A failure during the start is
- * thrown with a code and a remedy; a later disk failure ends the process.
+ * Starts a node on a real host, for the program `taad`. The start has two stages. ./bootstrap.ts opens the
+ * genesis, the keys, the data directory and the clock. ./serve.ts then starts the node's logic (`NodeCore`),
+ * its network and its listeners.
+ *
+ * A failure during the start is thrown as an error with a code and a remedy. A disk failure after the start
+ * ends the process.
  */
 
 import { FindingBoard } from './findings/board.js';
@@ -13,6 +17,7 @@ import type { HostOptions } from './environment.js';
 export type { Daemon };
 
 export async function startDaemon(given: HostOptions): Promise<Daemon> {
+  // Both wrap the logger, so they see every warning and alarm that the node logs from here on.
   const alarms = new AlarmAges(given.logger);
   const findings = new FindingBoard(alarms);
   const options = { ...given, logger: findings };

@@ -1,7 +1,15 @@
 /**
- * Verifies a running node's log from outside. Every leaf is downloaded and hashed again, and the root must be the one that a majority of
- * sites signed. Only the auditor's genesis is trusted, and nothing that the node says. The other nodes must hold the same history: their
- * checkpoints are compared directly or linked by a consistency proof.
+ * Verifies a node's whole log from outside, for an auditor who runs `taactl audit verify`. The verification
+ * of an archive uses the same code, with the archive in place of the node. ("Audit" here means the audit of
+ * the log, and not that of a clock.)
+ *
+ * Only the auditor's own genesis is trusted, and nothing that the node says. Every record is downloaded,
+ * checked against the rules (./checks), and hashed again. The resulting root must be the one that a majority
+ * of the sites signed. The other nodes must hold the same history: a smaller checkpoint is compared with the
+ * computed tree directly, and a larger one is linked to it by a consistency proof.
+ *
+ * A finding is either `damage`, which shows that something is wrong, or a `gap`, which says that something
+ * could not be checked.
  */
 
 import { checkBody } from '#audit/fill.js';
@@ -47,17 +55,20 @@ export interface NodeAuditOptions {
   /** The node whose whole log is downloaded. */
   readonly primary: { readonly node: string; readonly reader: RemoteLog };
   readonly others: readonly { readonly node: string; readonly reader: RemoteLog }[];
-  /** Checkpoint notes kept from earlier: this log must contain their trees. */
+  /** Checkpoints that the auditor has kept from earlier. The log must still contain the tree of each. */
   readonly earlier: readonly KeptCheckpoint[];
   /** The primary node could not prove that it is current. */
   readonly isPossiblyOld?: boolean;
   /** Called for every leaf. */
   readonly progress?: ProgressCallback;
-  /** Continues from this file, and keeps it up to date. Its genesis must be the trusted one. */
+  /**
+   * Holds the progress of an earlier run. The verification continues from there, and keeps the file up to
+   * date. The file's genesis must be the trusted one.
+   */
   readonly state?: StateFile | undefined;
   /** The number of worker threads; by default one for each core. */
   readonly threads?: number | undefined;
-  /** Monotonic milliseconds, by which the state is saved at intervals. */
+  /** Returns monotonic milliseconds, which time the periodic saving of `state`. */
   readonly now?: () => number;
 }
 
@@ -80,10 +91,13 @@ class NodeAudit {
   readonly #earlier: KeptCheckpoints;
   readonly #findings: AuditFinding[] = [];
   readonly #keeper: StateKeeper | null;
+  /** The Merkle tree over the leaves that have been verified so far, of which only the right edge is kept. */
   #edge = new TreeEdge();
-  /** A head from the middle of the log, to check the node's proofs with. */
+  /**
+   * The size and root of the tree at a point within the log. The node's proofs are tested against this head.
+   */
   #sample: TreeHead | null = null;
-  /** Heads that the tree must pass through, sorted by descending size. */
+  /** The heads that the computed tree must match when it reaches their size, sorted by descending size. */
   #targets: (TreeHead & { readonly where: string; readonly code: string })[] = [];
 
   constructor(options: NodeAuditOptions) {
@@ -146,7 +160,10 @@ class NodeAudit {
     };
   }
 
-  /** @param heads of the other nodes, null where one did not answer */
+  /**
+   * Reports the auditor's earlier checkpoints that do not fit the verified tree.
+   * @param heads the newest checkpoints of the other nodes, with null where a node did not answer
+   */
   #compareEarlier(heads: readonly (OtherHead | null)[]): void {
     const { size } = this.#edge;
     const { node } = this.#options.primary;
@@ -157,7 +174,8 @@ class NodeAudit {
     const findings = this.#earlier.findings(size, this.#checks, (kept) => {
       const covers = `it covers ${kept.size} leaves, the verified tree has only ${size}`;
       const keep = 'Keep this checkpoint: it is the proof';
-      // One node may lag, but a quorum signed this tree, so not all members can be behind it.
+      // One node may lag behind. But a quorum signed the kept checkpoint, so if all members have a smaller
+      // tree, the log was rolled back.
       return haveAllAnswered && heads.every((head) => head !== null && head.checkpoint.size < kept.size)
         ? damage('rolledBack', kept.name, `${covers}, and no node has it any more. ${keep}`)
         : gap('beyondLog', kept.name, `${covers}: ${node} is behind, or the log was rolled back. ${keep}`);
@@ -165,6 +183,7 @@ class NodeAudit {
     for (const finding of findings) this.#addFinding(finding);
   }
 
+  /** Skips the part of the log that an earlier run has verified, if the state file allows that. */
   async #resume(newest: Checkpoint): Promise<void> {
     const { reader } = this.#options.primary;
     const log = { head: newest, consistencyProof: reader.consistencyProof.bind(reader) };
@@ -208,7 +227,10 @@ class NodeAudit {
     this.#options.progress?.(this.#edge.size, total);
   }
 
-  /** Before the end of the log nothing else shows that the node gave the leaves that were signed, so it has to prove that. */
+  /**
+   * Saves the progress, if the leaves so far are those that the cluster signed. Before the end of the log,
+   * the root cannot be compared with the checkpoint, so the node must show that with a consistency proof.
+   */
   async #saveState(newest: Checkpoint, note: Uint8Array): Promise<void> {
     if (this.#keeper === null || verdictOf(this.#findings) === 'damaged') return;
     const head = { size: this.#edge.size, root: this.#edge.root() };
@@ -217,7 +239,10 @@ class NodeAudit {
     if (isSigned) await this.#keeper.save(this.#checks, this.#edge, note);
   }
 
-  /** Detached bodies, among them the signed orders for registrations. */
+  /**
+   * Fetches and checks the *detached bodies*, which are stored beside the log and which records name by their
+   * hash. They include the signed orders for registrations.
+   */
   async #bodies(heads: readonly OtherHead[]): Promise<void> {
     const nodes = [this.#options.primary, ...heads];
     for (const [hash, leaf] of this.#checks.bodies) {
@@ -294,7 +319,11 @@ class NodeAudit {
     }
   }
 
-  /** @returns undefined for a former member that does not answer: a node stops when it is removed, so its silence hides nothing */
+  /**
+   * The newest checkpoint of another node, or null after reporting why there is none.
+   * @returns undefined for a former member that does not answer. That is no finding: a node stops when it is
+   *   removed, so its silence hides nothing
+   */
   async #otherHead(
     other: Omit<OtherHead, 'checkpoint'>,
     isFormer: boolean,
@@ -331,6 +360,7 @@ class NodeAudit {
     this.#targets.sort((a, b) => b.size - a.size);
   }
 
+  /** Compares the computed root with each target whose size the tree has just reached. */
   #compare(): void {
     for (;;) {
       const target = this.#targets.at(-1);

@@ -1,6 +1,10 @@
 /**
- * Replaces files atomically: temporary file, fsync, rename, fsync of the directory. A crash before the rename leaves the old file and a
- * leftover that the next write replaces; a crash after it leaves the new file.
+ * Writes files and creates directories so that they survive a crash or a power failure. A reader sees the
+ * whole old file or the whole new file, never a part.
+ *
+ * A write has four steps: write a temporary file, fsync it, rename it to its final name, and fsync the
+ * directory. A crash before the rename leaves the old file, and a temporary file that the next write
+ * replaces. A crash after the rename leaves the new file.
  */
 
 import { mkdir, open, rename, stat, unlink, type FileHandle } from 'node:fs/promises';
@@ -34,17 +38,19 @@ async function openNew(path: string, mode: number): Promise<FileHandle> {
     return await open(path, 'wx', mode);
   } catch (error) {
     if (!(error instanceof Error && 'code' in error && error.code === 'EEXIST')) throw error;
-    // A leftover from a crash could have another mode or be a link, so never write through it.
+    // A temporary file from a crash could have other permissions or be a link, so remove it instead of
+    // writing to it.
     await unlink(path);
     return open(path, 'wx', mode);
   }
 }
 
 /**
- * Creates a directory and its missing parents. A new directory is durable only once its parent was synced.
+ * Creates a directory and its missing parents, and syncs the parent of each new directory. Until then, a
+ * power failure could undo the creation.
  *
- * It works level by level, because `mkdir` with `recursive` loops for ever where no directory can be created, as below /proc (seen with
- * Node 20).
+ * The function creates one level at a time, because `mkdir` with `recursive` loops for ever where no
+ * directory can be created, as below /proc (seen with Node 20).
  */
 export async function makeDirectory(path: string): Promise<void> {
   // Sync in parallel: the disk can combine the syncs, whereas sequential ones would each wait for it.

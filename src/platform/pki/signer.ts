@@ -1,6 +1,9 @@
 /**
- * The signing interface, which hides where a key is kept. A software key signs at once; a key in a PKCS#11 token can answer later through
- * the same callback.
+ * The `Signer` interface, through which nodes and commands sign without knowing where the private key is
+ * kept. This file also generates keys, and makes signers for keys in the memory of this process.
+ *
+ * `sign` returns its result through a callback. A key in memory calls back at once. A key in a PKCS#11 token,
+ * such as an HSM, may call back later.
  */
 
 import { createPublicKey, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
@@ -73,7 +76,10 @@ export function synchronousSigner(
   };
 }
 
-/** A signer whose caller may wait: the key is in this process, or the caller is a command. */
+/**
+ * A signer that can also sign while the caller blocks. That suits a key in the memory of this process, and a
+ * command-line program, which has nothing else to do while a PKCS#11 token signs.
+ */
 export interface SynchronousSigner extends Signer {
   signNow(message: Uint8Array): Uint8Array;
 }

@@ -1,4 +1,11 @@
-/** Which calls are current, and the metadata that says so (docs/reference/access.md, "Current reads"). Nodes and clients share this table. */
+/**
+ * Says, for each gRPC method, whether a node must catch up with the cluster before it answers. A node can lag
+ * behind the leader. Without that wait, an operator could register a TSA at one node and then miss it in the
+ * list of another node.
+ *
+ * This file also defines the gRPC metadata in which a caller asks for a consistency, and in which a node says
+ * how current its answer is. Nodes and clients share both (docs/reference/access.md, "Current reads").
+ */
 
 import { Metadata } from '@grpc/grpc-js';
 import type { Services } from './descriptor.js';
@@ -9,14 +16,21 @@ export type Consistency =
   /** The node answers at once, from its own state. */
   | 'local';
 
-/** `published` is `current`, and also waits for a checkpoint of that state. A number is `local` if the node has so many records. */
+/**
+ * The rule of a method. `published` is like `current`, and also waits for a checkpoint of that state. A
+ * number is how many records the answer needs: the call is `local` if the node has that many, and `current`
+ * otherwise.
+ */
 type Rule = Consistency | 'published' | number;
 
 /** A service type without the index signature that gRPC adds. */
 export type Named<Service> = { readonly [M in keyof Service as string extends M ? never : M]: Service[M] };
 type MethodName = { [Name in keyof Services]: keyof Named<Services[Name]> }[keyof Services];
 
-/** A client leaves out what is 0, and a node gets 64-bit numbers as text. */
+/**
+ * Reads a numeric field of a request. A client leaves out a field that is 0, and a node gets 64-bit numbers
+ * as text.
+ */
 type Field = (name: string) => number;
 
 /** Only the first page waits, because the later pages continue what the first page found. */
@@ -52,7 +66,7 @@ const rules: Readonly<Record<MethodName, Rule | ((field: Field) => Rule)>> = {
   GetReport: firstPage('at'),
   ListAudits: firstPage('start'),
 
-  // Old records never change.
+  // Old records never change, so a node that has the requested records can answer at once.
   FindEntries: (field) => field('end') || 'current',
   GetConsistencyProof: (field) => field('secondSize'),
   // With `linearizable`, the method itself waits, and fails without a quorum.
@@ -63,14 +77,15 @@ const rules: Readonly<Record<MethodName, Rule | ((field: Field) => Rule)>> = {
   GetTile: 'local',
   Tail: 'local',
 
-  // About one node.
+  // These describe the node that answers.
   Check: 'local',
   GetClock: 'local',
   GetStatus: 'local',
   ListCertificates: 'local',
   Watch: 'local',
 
-  // For TSAs and peers. A renewed certificate is fetched weeks before it is needed.
+  // These serve TSAs and peers. An old answer to `GetOwnCertificate` does no harm, because a TSA fetches its
+  // renewed TLS certificate weeks before it needs it.
   FindOwnTokenLists: 'local',
   GetOwnCertificate: 'local',
   GetTime: 'local',
@@ -88,7 +103,11 @@ const rules: Readonly<Record<MethodName, Rule | ((field: Field) => Rule)>> = {
   TransferLeadership: 'local',
 };
 
-/** @param logSize of the node that answers @param asked what the caller has asked for in place of the method's rule */
+/**
+ * How current the answer to this request must be.
+ * @param logSize the number of records that the answering node has
+ * @param asked what the caller has asked for in place of the method's rule
+ */
 export function consistencyOf(
   method: string,
   request: object,
@@ -102,13 +121,16 @@ export function consistencyOf(
   return asked ?? (typeof rule !== 'number' ? rule : rule <= logSize ? 'local' : 'current');
 }
 
-/** The node could not prove that its answer is current. */
+/** Describes the state behind an answer if the node could not prove that this state is current. */
 export interface OldState {
   /** The number of records behind the answer. */
   readonly logSize: number;
   /** The age of the newest of these records; null if the node cannot tell. */
   readonly ageSeconds: number | null;
-  /** The failure is only seconds old, as in an election, so asking again is worth while. */
+  /**
+   * True if the node has been unable to prove it for only a few seconds, as in an election, so that asking
+   * again is worth while.
+   */
   readonly isWorthRetrying: boolean;
 }
 
@@ -124,7 +146,10 @@ const keys = {
   retry: 'taa-read-retry',
 } as const;
 
-/** For a request and for an answer. */
+/**
+ * Writes gRPC metadata: for a request the consistency that the caller wants, and for an answer how current it
+ * is.
+ */
 export function metadataOf(freshness: Freshness | null): Metadata {
   const metadata = new Metadata();
   if (isOld(freshness)) {
@@ -136,7 +161,10 @@ export function metadataOf(freshness: Freshness | null): Metadata {
   return metadata;
 }
 
-/** Null for a request that leaves the choice to the method, and for the answer of a node of 0.9.0 or earlier. */
+/**
+ * Reads what `metadataOf` writes. Null for a request that leaves the choice to the method, and for the answer
+ * of a node of 0.9.0 or earlier.
+ */
 export function freshnessIn(metadata: Metadata): Freshness | null {
   const [read] = metadata.get(keys.read);
   if (read === undefined) return null;

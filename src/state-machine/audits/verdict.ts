@@ -1,12 +1,17 @@
 /**
- * The verdict on a measurement: exact integer arithmetic over its facts, so that every node reaches the same one, also
- * years later.
+ * Decides whether an audited clock passes its audit. The state machine calls `judge` for every measurement.
+ * The rule uses only exact integer arithmetic over the recorded facts, so that every node reaches the same
+ * verdict, also years later.
  *
- * The auditor's clock reads t1 and t4, the audited clock t2 and t3. Causality alone bounds TSA − TAA: the probe was
- * sent before it arrived, so TSA − TAA is at most t2 − t1; the answer likewise makes it at least t3 − t4. TAA − UTC
- * lies in [taaLow, taaHigh]. The verdict is over the sum of both intervals: `pass` only if all of it lies inside the
- * open limits, `fail` only if all of it lies outside. Everything else, and any doubt about the readings, is
- * `inconclusive`.
+ * In one exchange, the auditing node sends a probe at t1 and receives the answer at t4, by its own clock
+ * (TAA). The audited clock (TSA) reads t2 when the probe arrives, and t3 when the answer leaves. Causality
+ * alone bounds TSA − TAA: the probe was sent before it arrived, so TSA − TAA is at most t2 − t1; the answer
+ * likewise makes it at least t3 − t4. The node's own error, TAA − UTC, lies in [taaLow, taaHigh]. The sum of
+ * both intervals contains TSA − UTC.
+ *
+ * The verdict is `pass` only if that whole sum lies strictly inside the limits, and `fail` only if all of it
+ * lies outside. Everything else, and any doubt about the readings, is `inconclusive`. For example, with a
+ * limit of ±500 ms, [−1, +2] ms passes, [+697, +701] ms fails, and [+498, +502] ms is inconclusive.
  */
 
 import { insideLimit, outsideLimit } from '#base/time/interval.js';
@@ -43,7 +48,10 @@ export interface VerdictCriteria {
   readonly taaStop: DurNs;
   /** Why no measurement of this device may pass at present (a stop order, no valid key, or unrecorded tokens), or null. */
   readonly barred: InconclusiveReason | null;
-  /** Before state machine version 11, signed readings with too long a round trip cannot fail. */
+  /**
+   * True before state machine version 11. A measurement whose round trip is too long is then inconclusive,
+   * even if its interval lies wholly outside the limits.
+   */
   readonly judgesDelayFirst?: boolean;
 }
 
@@ -80,7 +88,7 @@ export function judge(facts: MeasurementFacts, criteria: VerdictCriteria): Judge
   return { verdict, reason: '', ...bounds };
 }
 
-/** The rule itself, over TSA − UTC in [low, high]. */
+/** The verdict for an offset TSA − UTC that lies in [low, high], if nothing else is in doubt. */
 export function decide(low: DurNs, high: DurNs, limit: DurNs): AuditVerdict {
   if (insideLimit({ lo: low, hi: high }, limit)) return 'pass';
   if (outsideLimit({ lo: low, hi: high }, limit)) return 'fail';
@@ -106,6 +114,7 @@ const inconclusive = (reason: InconclusiveReason, bounds: Bounds): Judgement => 
   ...bounds,
 });
 
+/** Why the auditing node's own clock is not good enough for a verdict, or null if it is. */
 export function clockDoubt(facts: MeasurementFacts, { taaStop }: VerdictCriteria): InconclusiveReason | null {
   const reason = clockReason(facts.clockState);
   if (reason !== null) return reason;
@@ -133,13 +142,14 @@ function readingsDoubt({ samples, taaLow, taaHigh }: MeasurementFacts): Inconclu
 }
 
 /**
- * Around a leap second only TAI is unambiguous. Even a TAI reading is not accepted in the first second after midnight,
- * as counted with the stated TAI − UTC: the facts do not tell 23:59:60 from 00:00:00, and a certificate must not carry
- * a wrong label.
+ * Why a leap second prevents a verdict, or null. Around a leap second only TAI is unambiguous, so a clock
+ * that reads UTC gets no verdict. Even a TAI reading is not accepted in the first second after midnight, as
+ * counted with the stated TAI − UTC: the facts do not tell 23:59:60 from 00:00:00, and an audit certificate
+ * must not state the wrong one.
  */
 function leapDoubt(facts: MeasurementFacts, best: AuditSample): InconclusiveReason | null {
-  // It is not known whether a second was or will be inserted, so neither the label of this reading nor a lease could be
-  // trusted.
+  // The node does not know whether a leap second was or will be inserted, so neither the UTC time of this
+  // reading nor a lease could be trusted.
   if (facts.leap === 'doubtful') return 'LEAP_TABLE_STALE';
   if (facts.leap !== 'inProgress') return null;
   if (facts.timescale === 'utc') return 'NEAR_LEAP_SECOND';

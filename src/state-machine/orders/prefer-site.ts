@@ -1,9 +1,16 @@
+/**
+ * The order with which an administrator chooses the site at which the Raft leader should be; null means
+ * anywhere. Applying the order only stores the preference. The leader then transfers its leadership to that
+ * site (src/node/core/membership/raft-target.ts).
+ *
+ * This is a short example of how an order is declared. ./kind.ts explains the fields.
+ */
+
 import { orderFormat, orNull, text } from '#evidence/order-fields.js';
 import { viewOf } from '../members/members.js';
 import { accept, refuse } from '../refusals.js';
 import { orderKind } from './kind.js';
 
-/** Sets the preferred site of the leader (null: none). The leader then transfers leadership there (src/node/core/membership/raft-target.ts). */
 export const preferSite = orderKind(orderFormat('preferSite', { site: orNull(text({ min: 1, max: 64 })) }), {
   notes: { site: 'where the leader should be; `null`: anywhere' },
   roles: ['admin'],

@@ -1,4 +1,12 @@
-/** Checks time-stamped documents: is each unchanged, since when, and was the clock of its TSA vouched for? */
+/**
+ * Checks a set of time-stamped documents, for `taactl check`, the verification page in the browser, and users
+ * of `taa/verify`. For each document it answers three questions: is the document unchanged, since when, and
+ * do audits vouch for the clock of its TSA?
+ *
+ * ./examine-folder.ts finds the stamps of each document, a `TokenJudge` from the caller gives the answer for
+ * each time-stamp token, and ./result.ts combines the answers. This file connects those steps, and leaves out
+ * the documents that lie outside the period that the caller asks for.
+ */
 
 import type { TaiNs } from '#base/time/types.js';
 import { examineFolder, type ExaminedFile } from './examine-folder.js';
@@ -13,15 +21,20 @@ import { isStamp, type StampFinding, type FoundStamp } from './stamp.js';
 /** The options of `checkDocuments`: the period whose stamps are checked, which stamps count, and a callback for progress. */
 export interface CheckOptions {
   /**
-   * Leaves out a document that is unchanged since a time before this instant. Any other document is left out only if all its stamps lie
-   * before this instant, it matches them, and their TSA is in the evidence.
+   * The start of the period. A document that is unchanged since a time before this instant is left out. Any
+   * other document is left out only if it matches its stamps, all its stamps lie before this instant, and
+   * their TSA is in the evidence.
    */
   readonly from?: TaiNs | null;
-  /** The same for the stamps from this instant on. A document stays if a known TSA stamped an earlier version of it within the period. */
+  /**
+   * The end of the period, which is not part of it. Documents from this instant on are left out by the same
+   * rules as for `from`. A document stays if a known TSA stamped an earlier version of it within the period.
+   */
   readonly until?: TaiNs | null;
   /**
-   * Dates a document by its earliest confirmed stamp. Any other stamp gets `notShown` in place of a yes or a provisional answer, which is
-   * also the document's answer if it has no confirmed stamp.
+   * Counts only confirmed stamps, whose time two sites have agreed with. A document is then dated by its
+   * earliest confirmed stamp. Any other stamp gets `notShown` in place of a yes or a provisional answer, and
+   * so does a document without a confirmed stamp.
    */
   readonly confirmed?: boolean;
   /** Computes the SHA-256 of each document, which may take a second pass over it. */
@@ -58,7 +71,7 @@ export async function* documentResults(
 export interface CheckedDocument {
   readonly file: DocumentFile;
   readonly stamps: readonly FoundStamp[];
-  /** Null if the period hides the document. */
+  /** Null if the document is left out because it lies outside the period. */
   readonly result: DocumentResult | null;
 }
 
@@ -89,7 +102,10 @@ export async function* checkFolder(
   }
 }
 
-/** A document whose own stamps get no yes may get one by the stamp of its ZIP file, as it would by a token beside it. */
+/**
+ * Judges one document. If its own stamps give no yes or provisional answer, the stamp on the ZIP file that
+ * contains the document may give one, just as a token beside the document would.
+ */
 async function resultOf(
   examined: ExaminedFile,
   judge: TokenJudge,
@@ -108,20 +124,31 @@ async function resultOf(
   return isCovered(withZip.answer) ? withZip : own;
 }
 
-/** Anybody can write a date into a token, so only that of a known TSA decides about the period. */
+/**
+ * Whether the evidence knows the TSA that signed this stamp. Anybody can write a date into a token, so only
+ * the date of a known TSA may put a document outside the period.
+ */
 const isOfKnownTsa = ({ clock, device }: CheckRow): boolean =>
   clock !== 'noEvidence' && (clock !== 'notShown' || device !== null);
 
 const isDated = ({ integrity, rows }: DocumentResult): boolean =>
   integrity === 'matches' && rows.every(isOfKnownTsa);
 
-/** A stamp that draws on a page gives the document a later date, which must not remove it from the report of its first one. */
+/**
+ * The dates that decide whether an unchanged document lies in the period: the time since which it is
+ * unchanged, and its earlier stamps by known TSAs. For example, a PDF is stamped in March, and a second stamp
+ * in May draws on a page. The PDF is then unchanged only since May, but must still appear in the report for
+ * March.
+ */
 const datesOf = (since: TaiNs, rows: readonly CheckRow[]): readonly TaiNs[] => [
   since,
   ...rows.flatMap((row) => (row.time !== null && row.time < since && isOfKnownTsa(row) ? [row.time] : [])),
 ];
 
-/** Spares a slow judge the documents that the period hides whatever it says. */
+/**
+ * For a document whose stamps all lie outside the period: whether the document is left out whatever the
+ * verdicts are. A slow judge then need not judge it.
+ */
 async function needNoVerdict(
   stamps: readonly (StampFinding & FoundStamp)[],
   { knowsSigner }: TokenJudge,

@@ -1,6 +1,12 @@
 /**
- * Whether the safe would still bring this node back. Only a change of the keys or of the access to the off-site backup is worth a trip to
- * the vault. All other files can be written again after a recovery, so their changes are a note.
+ * Warns the operator when the contents of the site's safe could no longer restore this node. The safe holds a
+ * removable medium that `taad fill-safe` writes, with the node's keys, its configuration, and the credentials
+ * of the off-site backup (docs/guides/backup.md). The node cannot see the medium, so the monitor reads the
+ * note that `taad fill-safe` leaves on the host (../backup/safe-note.ts), and compares that note with what
+ * the node uses now.
+ *
+ * Only a change of the keys or of those credentials is worth a trip to the vault, and raises a warning. All
+ * other files can be written again after a recovery, so a change to one of them only leads to advice.
  */
 
 import type { Logger } from '../../core/environment.js';
@@ -18,7 +24,10 @@ import {
 
 const CHECK_MS = 5_000;
 const FILL = 'fill the safe again (docs/guides/backup.md)';
-/** A safe that is filled with an access that does not work would open nothing. */
+/**
+ * The safe keeps a copy of the credentials for the off-site backup. A copy of credentials that fail would be
+ * useless, so that backup must work first.
+ */
 const FILL_WITH_ACCESS =
   'See systemctl status taad-offsite. Once that backup works, run sudo taad fill-safe there (docs/guides/backup.md)';
 
@@ -26,8 +35,12 @@ export interface SafeMonitorOptions {
   readonly configFile: string;
   readonly dataDirectory: string;
   readonly node: string;
+  /** The public keys that the node uses now. They tell a new key from a key file with a new passphrase. */
   readonly publicKeys: () => Parameters<typeof replacedKeys>[1];
-  /** A closed cluster is never recovered, and its keys are to be destroyed. */
+  /**
+   * Once the cluster is closed, the safe is not checked: such a cluster is never recovered, and its keys are
+   * to be destroyed.
+   */
   readonly isClosed: () => boolean;
   readonly logger: Logger;
 }
@@ -51,11 +64,14 @@ export class SafeMonitor {
     this.check();
   }
 
-  /** Null if the safe of this node was never filled. */
+  /** The note that `taad fill-safe` left. Null if the safe of this node was never filled. */
   get note(): SafeNote | null {
     return this.#note;
   }
 
+  /**
+   * Advice for the operator: the safe is good enough for a recovery, but some of its files are out of date.
+   */
   get notes(): readonly string[] {
     return this.#notes;
   }
@@ -64,6 +80,7 @@ export class SafeMonitor {
     const { configFile, dataDirectory, node, publicKeys, isClosed } = this.#options;
     this.#note = readSafeNote(configFile, node);
     const safe = isClosed() ? null : this.#note;
+    // A site without a safe, such as a container, may have copied its keys into a backup instead.
     const copy = isClosed() ? null : (safe ?? readKeysInBackup(dataDirectory, node));
     const keys = copy === null ? [] : replacedKeys(copy, publicKeys());
     const run = readUsedAccess(dataDirectory);
@@ -83,6 +100,7 @@ export class SafeMonitor {
     );
     const hasFailed = this.#checkTrial(safe);
     const isCurrent = safe !== null && !hasFailed && keys.length === 0 && access === null;
+    // The note of an earlier release has no hash of the credentials, so only the dates can be compared.
     const mayBeStale =
       isCurrent && safe.offsite === undefined && (accessFileWrittenMs(configFile) ?? 0) > safe.filledMs;
     this.#unchecked.update(
@@ -96,7 +114,11 @@ export class SafeMonitor {
         : [];
   }
 
-  /** @returns whether the safe has failed its trial. That no longer matters once the off-site backup is given up. */
+  /**
+   * Reports the result of the trial, in which `taad fill-safe` tried to open the off-site backup with the
+   * contents of the safe alone. The result no longer matters once the site has given up its off-site backup.
+   * @returns whether the trial has failed
+   */
   #checkTrial(safe: SafeNote | null): boolean {
     const trial = accessFileWrittenMs(this.#options.configFile) === null ? undefined : safe?.offsite?.trial;
     this.#cannotOpen.update(

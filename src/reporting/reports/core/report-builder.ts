@@ -1,4 +1,11 @@
-/** Builds the report of one subscriber and month. The same log gives the same report, on every node and for every auditor. */
+/**
+ * Computes the monthly report that the TAA gives one subscriber: the audits and the availability of each of
+ * its devices, and what else concerned it in that month. The caller (../derive.ts) reads the log, passes each
+ * audit to `add`, and then calls `report`.
+ *
+ * The result depends only on the log. A second node can therefore confirm a report, and an auditor can derive
+ * the same report again.
+ */
 
 import type { AuditRow } from '../../history/audit-row.js';
 import type { Concern } from '../../history/concerns/concern.js';
@@ -23,10 +30,16 @@ import type { NtpMonth } from './ntp-month.js';
 import { intersectSpans } from './spans.js';
 import type { TokenMonth } from './token-month.js';
 
-/** Measurements are recorded within seconds, so a record that comes this long after the end of a month does not belong to it. */
+/**
+ * How long after its measurement an audit's record can follow. Measurements are recorded within seconds, so a
+ * record that comes this long after the end of a month does not belong to that month.
+ */
 const MAX_RECORDING_DELAY = 3_600_000_000_000n;
 
-/** The most periods without service that are listed for one device, and for all of them. A device may lose its lease every few minutes. */
+/**
+ * The most periods without service that a report lists for one device, and for all devices together. The
+ * limits are needed because a device may lose its lease every few minutes.
+ */
 const MAX_PERIODS = { ofDevice: 1_000, ofReport: 50_000 } as const;
 
 /** What a report takes from the log besides its context and its audits. */
@@ -50,11 +63,14 @@ export class MonthlyReportBuilder {
   readonly #version: ReportVersion;
   readonly #period: ReportContent['period'];
   readonly #devices: ReadonlyMap<string, readonly [DeviceOnRecord, DeviceMonth]>;
-  /** Empty before version 4. */
+  /** By device. Empty for reports before version 4. */
   readonly #availability: ReadonlyMap<string, DeviceAvailability>;
-  /** Measurements that were recorded in this span of cluster time count. */
+  /** The span of cluster time in which an audit must have been recorded to count for this report. */
   readonly window: Span;
-  /** The concerns of this month; empty in version 1. */
+  /**
+   * The restrictions, compromises and incidents that concern the subscriber in this month. Empty for reports
+   * of version 1.
+   */
   readonly concerns: readonly Concern[];
 
   /** @param context must have read the log up to the report's last leaf */
@@ -75,7 +91,7 @@ export class MonthlyReportBuilder {
     const longest = known
       .flatMap(({ standards }) => standards)
       .reduce<DurNs>((most, { certificateLife: life }) => (life > most ? life : most), durNs(0n));
-    // A certificate from before the month may be valid in it.
+    // Begin before the month, because an audit certificate from before the month may still be valid in it.
     this.window = { from: taiNs(period.from - longest - MAX_RECORDING_DELAY), to: ever.to };
     const doubts =
       version === 1
@@ -172,7 +188,10 @@ export class MonthlyReportBuilder {
   }
 }
 
-/** A report takes version 3 or 4 only if it needs the fields of that version. */
+/**
+ * The format version of a report. A report takes version 3 or 4 only if it needs the fields of that version,
+ * so that all other reports keep their bytes and need no newer reader.
+ */
 function leastVersionFor(
   { devices, outages, referenceOutages }: ReportContent,
   rules: ReportVersion,
