@@ -1,12 +1,14 @@
 /** What the agent's HTTP servers and clients have in common: TLS files, listening, and bodies of limited size. */
 
+import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
-import type { Server } from 'node:net';
+import { createServer, type AddressInfo, type Server } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { fileKinds, readNamedFile, readNamedText } from '#platform/files/named-file.js';
 import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { addressText, type HostPort } from '#platform/wire/host-port.js';
+import { openEachAddress, type OpenPort } from '#platform/wire/listen-addresses.js';
 import type { KeyPairFiles } from './config.js';
 import { AgentError, errorText } from './log.js';
 
@@ -45,13 +47,34 @@ export function listenError(key: string, address: HostPort, cause: unknown): Age
   });
 }
 
-/** @throws AgentError */
-export function listen(server: Server, key: string, address: HostPort): Promise<void> {
-  return new Promise((resolve, reject) => {
-    // The listener stays: a failure to accept one connection must not end the thread.
-    server.on('error', (cause) => reject(listenError(key, address, cause)));
-    server.listen(address.port, address.host, resolve);
+/**
+ * Lets an HTTP server take connections on each address of a host name. For example, Debian gives a host's own name the address 127.0.1.1
+ * beside its real one, and Node alone would listen only on the first.
+ * @throws AgentError
+ */
+export async function listen(server: Server, key: string, address: HostPort): Promise<void> {
+  const open = (at: HostPort): Promise<OpenPort> =>
+    listenAt(server.listening ? feederOf(server) : server, at);
+  await openEachAddress(address, open).catch((cause: unknown) => {
+    throw listenError(key, address, cause);
   });
+}
+
+async function listenAt(server: Server, { host, port }: HostPort): Promise<OpenPort> {
+  await once(server.listen(port, host), 'listening');
+  // A failure to accept one connection must not end the thread.
+  server.on('error', () => undefined);
+  return { port: (server.address() as AddressInfo).port, close: () => server.close() };
+}
+
+/** A server listens on one address. For each further address, a plain TCP server hands its connections over, until `server` closes. */
+function feederOf(server: Server): Server {
+  const feeder = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+    if (server.listening) server.emit('connection', socket);
+    else socket.destroy();
+  });
+  server.once('close', () => feeder.close());
+  return feeder;
 }
 
 /** Calls `done` with the whole body, or with null as soon as it exceeds the limit; never, if the connection breaks before. */

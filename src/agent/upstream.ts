@@ -1,8 +1,13 @@
-/** Requests to one HTTP server, the TSA or SignServer, over connections that are kept alive. Redirects are not followed. */
+/**
+ * Sends the agent's requests to one HTTP server: the TSA behind the gate, or SignServer. Connections are kept alive for later requests, and
+ * redirects are not followed.
+ */
 
-import { Agent, request as httpRequest, type ClientRequest } from 'node:http';
+import { Agent, request as httpRequest, type ClientRequest, type RequestOptions } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import type { Socket } from 'node:net';
 import { ANSWERED_WITHOUT_TLS, isAnsweredWithoutTls } from '#platform/program/plain-http.js';
+import { dial, withLateHandshake } from '#platform/wire/sockets/dial.js';
 import { hostOf, portOf } from './address.js';
 import type { KeyPairFiles } from './config.js';
 import { AgentError, errorText } from './log.js';
@@ -30,6 +35,29 @@ export class UpstreamTimeout extends Error {
   readonly code = 'ETIMEDOUT';
 }
 
+/** Node passes the options of a request on to the agent that opens a connection for it. */
+interface DiallingOptions extends RequestOptions {
+  /** Called only if the request needs a new connection. */
+  readonly openSocket: () => Promise<Socket>;
+}
+
+/** Makes the agent take its connections from the request's `openSocket`. An HTTPS agent adds TLS, and still resumes its sessions. */
+function withOwnDial(agent: Agent): Agent {
+  const addTls = agent instanceof HttpsAgent ? agent.createConnection.bind(agent) : null;
+  const createConnection = (
+    options: DiallingOptions,
+    done: (error: unknown, socket?: unknown) => void,
+  ): void => {
+    const secure = (socket: Socket): unknown =>
+      addTls === null ? socket : addTls({ ...options, socket: withLateHandshake(socket) } as RequestOptions);
+    options
+      .openSocket()
+      .then(secure)
+      .then((socket) => done(null, socket), done);
+  };
+  return Object.assign(agent, { createConnection });
+}
+
 export class Upstream {
   readonly #options: UpstreamOptions;
   readonly #pool: Agent;
@@ -38,6 +66,8 @@ export class Upstream {
   readonly #send: typeof httpRequest;
   readonly #host: string;
   readonly #port: number;
+  /** The dials under way, which `close` ends. */
+  readonly #dials = new Set<AbortController>();
 
   /** @throws NamedFileError, AgentError */
   constructor(options: UpstreamOptions) {
@@ -45,7 +75,7 @@ export class Upstream {
     const isTls = url.protocol === 'https:';
     const files = { ...(ca === null ? {} : { ca: readCertificates(ca) }), ...(tls && readKeyPair(tls)) };
     const agent = (keepAlive: boolean): Agent =>
-      isTls ? new HttpsAgent({ ...files, keepAlive }) : new Agent({ keepAlive });
+      withOwnDial(isTls ? new HttpsAgent({ ...files, keepAlive }) : new Agent({ keepAlive }));
     this.#options = options;
     this.#pool = agent(true);
     this.#fresh = agent(false);
@@ -81,8 +111,14 @@ export class Upstream {
   ): () => void {
     const { url, timeoutMs, maxResponseBytes } = this.#options;
     let current: ClientRequest | null = null;
+    let dialling: AbortController | null = null;
+    const openSocket = (): Promise<Socket> => {
+      dialling = new AbortController();
+      return this.#dial(dialling).finally(() => (dialling = null));
+    };
     const cancel = (): void => {
       clearTimeout(timer);
+      dialling?.abort();
       current?.destroy();
       current = null;
     };
@@ -93,17 +129,22 @@ export class Upstream {
     };
     const timer = setTimeout(() => {
       this.#closeIdleConnections();
-      fail(new UpstreamTimeout(`no response within ${timeoutMs} ms`));
+      const timeout = new UpstreamTimeout(`no response within ${timeoutMs} ms`);
+      // A dial that is ended fails the request by itself, and says so if the look-up of the name has taken the time.
+      if (dialling === null) fail(timeout);
+      else dialling.abort(timeout);
     }, timeoutMs);
     const attempt = (agent: Agent): void => {
-      const request = this.#send({
+      const options: DiallingOptions = {
         host: this.#host,
         port: this.#port,
         method: body === null ? 'GET' : 'POST',
         path,
         headers: ['Host', url.host, ...headers],
         agent,
-      });
+        openSocket,
+      };
+      const request = this.#send(options);
       let hasResponse = false;
       current = request;
       request.on('error', (error: NodeJS.ErrnoException) => {
@@ -140,12 +181,22 @@ export class Upstream {
     return cancel;
   }
 
+  async #dial(dialling: AbortController): Promise<Socket> {
+    this.#dials.add(dialling);
+    try {
+      return (await dial({ host: this.#host, port: this.#port }, dialling.signal)).socket;
+    } finally {
+      this.#dials.delete(dialling);
+    }
+  }
+
   /** A server that has moved, or a firewall that has forgotten its connections, sends no reset. Each idle one would cost another request. */
   #closeIdleConnections(): void {
     for (const socket of Object.values(this.#pool.freeSockets).flat()) socket?.destroy();
   }
 
   close(): void {
+    for (const dialling of this.#dials) dialling.abort();
     this.#pool.destroy();
     this.#fresh.destroy();
   }

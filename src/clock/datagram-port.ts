@@ -9,6 +9,8 @@ import type { OpenPort } from '#platform/wire/listen-addresses.js';
 export interface DatagramPort extends OpenPort {
   /** Sends only to IP addresses. */
   readonly socket: Socket;
+  /** The IP address to which the socket is bound. */
+  readonly host: string;
   /** 4 or 6. */
   readonly family: number;
 }
@@ -30,5 +32,5 @@ export async function openDatagramPort({ host, port }: HostPort): Promise<Datagr
   // A later error concerns one datagram, which counts as lost.
   socket.on('error', () => undefined);
   const close = (): Promise<void> => new Promise((resolve) => socket.close(resolve));
-  return { socket, family, port: socket.address().port, close };
+  return { socket, host, family, port: socket.address().port, close };
 }

@@ -1,9 +1,10 @@
 /**
- * The UDP socket with which a node queries its peers' clocks and answers their queries, in the clock's own thread.
+ * Exchanges the UDP datagrams with which the nodes compare their clocks. A node asks its peers and answers them here, in the clock's own
+ * thread.
  *
- * Every datagram carries an AES-CMAC under a key for this pair and direction (peer-keys.ts); a sequence number under that
- * key, so that replays are dropped; and a random nonce that ties a response to one request. A datagram that fails any of
- * these checks has no effect, and nothing is ever sent to a sender that has not proven that it holds the key.
+ * Every datagram carries three protections. An AES-CMAC proves the sender, with a key for this pair and direction (peer-keys.ts). A sequence
+ * number under that key lets the receiver drop replays. A random nonce ties a response to one request. A datagram that fails a check has no
+ * effect, and no response goes to a sender that has not proved that it holds the key.
  *
  * The comparison rests on the time stamps: `received` is taken first thing when a request has arrived, `sent` before its
  * response leaves, m1 right before the request leaves, m4 first thing when the response has arrived.
@@ -11,7 +12,7 @@
 
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import type { RemoteInfo, Socket } from 'node:dgram';
-import { isIP, isIPv4 } from 'node:net';
+import { isIPv4 } from 'node:net';
 import {
   PEER_PACKET_BYTES,
   PEER_PACKET_COVERED,
@@ -29,8 +30,9 @@ import { openEachAddress } from '#platform/wire/listen-addresses.js';
 import { openDatagramPort, type DatagramPort } from './datagram-port.js';
 import { aesCmac } from './mac.js';
 import { readMono } from './monotonic.js';
-import { PeerAddress } from './peer-address.js';
+import { PeerAddress } from './routes/peer-address.js';
 import type { PeerKey } from './peer-keys.js';
+import { canSend, SourcePort } from './routes/source-port.js';
 
 /** A request without a response is forgotten after this time; a later response is ignored. */
 const REQUEST_TIMEOUT_NS = 1_000_000_000n;
@@ -92,6 +94,7 @@ class KeyUse {
 
 interface Destination {
   readonly address: PeerAddress;
+  readonly source: SourcePort;
   /** Requests in a row that could not be sent. */
   unsent: number;
 }
@@ -125,7 +128,8 @@ export class PeerSocket {
     for (const peer of peers) {
       const known = this.#destinations.get(peer.name)?.address;
       if (known?.host === peer.host && known.port === peer.port) continue;
-      this.#destinations.set(peer.name, { address: new PeerAddress(peer, readMono()), unsent: 0 });
+      const address = new PeerAddress(peer, readMono());
+      this.#destinations.set(peer.name, { address, source: new SourcePort(), unsent: 0 });
     }
   }
 
@@ -165,12 +169,16 @@ export class PeerSocket {
   #askPeer(round: number, peer: string, use: KeyUse, to: Destination): void {
     const [anyPort] = this.#ports;
     if (anyPort === undefined) return;
-    const address = to.address.forRequest(readMono(), (each) => this.#portFor(each) !== undefined);
+    const address = to.address.forRequest(readMono(), (each) =>
+      this.#ports.some((port) => canSend(port, each)),
+    );
     if (typeof address !== 'string') {
       if (address !== null) this.#onSendResult(peer, to, address);
       return;
     }
-    const { socket, family } = this.#portFor(address) ?? anyPort;
+    // If no port can reach the peer, the kernel's refusal tells the operator why.
+    const { socket, family } =
+      to.source.choose(this.#ports, { host: address, port: to.address.port }, readMono()) ?? anyPort;
     // An IPv6 socket on [::] also reaches IPv4 addresses, in their mapped form.
     const target = family === 6 && isIPv4(address) ? `::ffff:${address}` : address;
     const nonce = randomBytes(8).readBigUInt64BE();
@@ -182,10 +190,6 @@ export class PeerSocket {
     });
     this.#pending.set(nonce, { peer, round, m1: readMono() });
     socket.send(bytes, to.address.port, target, (error) => this.#onSendResult(peer, to, error));
-  }
-
-  #portFor(address: string): DatagramPort | undefined {
-    return this.#ports.find(({ family }) => family === isIP(address) || this.#options.host === '::');
   }
 
   #onSendResult(peer: string, to: Destination, error: Error | null): void {

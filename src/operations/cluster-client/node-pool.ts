@@ -5,7 +5,6 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import {
-  connectivityState,
   type ChannelCredentials,
   type Client,
   type ClientUnaryCall,
@@ -23,7 +22,13 @@ import {
 } from '#platform/wire/consistency.js';
 import type { Services } from '#platform/wire/descriptor.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
-import { isLookingUp, NoConnection, unaryCall } from '#platform/wire/unary-call.js';
+import {
+  isLookingUp,
+  isUnconnected,
+  NoConnection,
+  unaryCall,
+  wouldWaitForConnection,
+} from '#platform/wire/unary-call.js';
 
 /** The system's resolver repeats a lost query after 5 s. So this time lets a look-up lose two queries. */
 const LOOK_UP_MS = 12_000;
@@ -234,7 +239,7 @@ export class NodePool {
     }
     // After a failed look-up, grpc-js tries again only when it is asked to connect.
     earlier.client.getChannel().getConnectivityState(true);
-    return wouldWaitForDial(client) && deadlineMs <= earlier.deadlineMs ? earlier.failure : null;
+    return wouldWaitForConnection(client) && deadlineMs <= earlier.deadlineMs ? earlier.failure : null;
   }
 
   async #send<M extends Method>(
@@ -273,16 +278,6 @@ export class NodePool {
 /** Each service has a client with a connection of its own. Undefined if the caller's role has no service with this method. */
 const clientFor = <M extends Method>({ admin, log, own }: Node, method: M): ClientWith<M> | undefined =>
   (own ?? [admin, log]).find((client) => method in client) as ClientWith<M> | undefined;
-
-const stateOf = (client: Client): connectivityState => client.getChannel().getConnectivityState(false);
-
-/** Whether the client wants a connection, and has none. */
-const isUnconnected = (client: Client): boolean =>
-  [connectivityState.CONNECTING, connectivityState.TRANSIENT_FAILURE].includes(stateOf(client));
-
-/** In the other states, a call is sent or fails at once. */
-const wouldWaitForDial = (client: Client): boolean =>
-  [connectivityState.IDLE, connectivityState.CONNECTING].includes(stateOf(client));
 
 export const isSlowLookUp = (error: RpcError): boolean =>
   error instanceof NoConnection && error.stage === 'lookUp';

@@ -14,7 +14,7 @@ import {
   type ServiceClientConstructor,
 } from '@grpc/grpc-js';
 import { serviceDefinition } from './descriptor.js';
-import { ChannelSockets } from './channel-sockets.js';
+import { ChannelSockets } from './sockets/channel-sockets.js';
 import type { HealthClient } from './gen/grpc/health/v1/Health.js';
 import type { AdminServiceClient } from './gen/taa/v1/AdminService.js';
 import type { LogServiceClient } from './gen/taa/v1/LogService.js';

@@ -1,4 +1,7 @@
-/** What a host name under `listen` means: all of its addresses, because a client may choose any of them. */
+/**
+ * Opens the ports of a listener of a node or an agent. A host name in the configuration stands for all of its addresses that this machine
+ * can listen on, because a client may choose any of them.
+ */
 
 import { promises as dns } from 'node:dns';
 import type { HostPort } from './host-port.js';
@@ -10,6 +13,15 @@ export interface OpenPort {
 
 /** For example, `localhost` may name `::1` on a machine without IPv6. No other program can listen on such an address either. */
 const NOT_OF_THIS_MACHINE: readonly unknown[] = ['EADDRNOTAVAIL', 'EAFNOSUPPORT'];
+
+/**
+ * systemd gives a host's own name also its link-local addresses, fe80::/10. Such an address needs the name of its interface, which
+ * `dns.lookup` drops, so it cannot be opened. No client in another network could use it anyway.
+ */
+const LINK_LOCAL = /^fe[89ab][0-9a-f]:/i;
+
+const isUnusable = (address: string, { code }: NodeJS.ErrnoException): boolean =>
+  NOT_OF_THIS_MACHINE.includes(code) || (code === 'EINVAL' && LINK_LOCAL.test(address));
 
 /**
  * Opens one port on each address of the host name that this machine has. With port 0, the first address chooses the port for all.
@@ -30,7 +42,7 @@ export async function openEachAddress<Open extends OpenPort>(
       opened.push(await open({ host: address, port: opened[0]?.port ?? port }));
     } catch (error) {
       missing ??= error;
-      if (NOT_OF_THIS_MACHINE.includes((error as NodeJS.ErrnoException).code)) continue;
+      if (isUnusable(address, error as NodeJS.ErrnoException)) continue;
       await closeAll(opened);
       throw error;
     }

@@ -33,11 +33,23 @@ export class NoConnection extends RpcError {
   }
 }
 
-const isConnecting = (client: Client): boolean =>
-  client.getChannel().getConnectivityState(false) === connectivityState.CONNECTING;
+const stateOf = (client: Client): connectivityState => client.getChannel().getConnectivityState(false);
 
-/** Whether the client waits for the first look-up of its host name. Later look-ups hold up no call. */
-export const isLookingUp = (client: Client): boolean => isConnecting(client) && !socketsOf(client).hasAddress;
+/** In the other states, a call is sent or fails at once. */
+export const wouldWaitForConnection = (client: Client): boolean =>
+  [connectivityState.IDLE, connectivityState.CONNECTING].includes(stateOf(client));
+
+/**
+ * Whether a client that has made a call still waits for the first look-up of its host name. Later look-ups hold up no call. The state alone
+ * does not tell: during a look-up, grpc-js changes between CONNECTING and IDLE.
+ */
+export const isLookingUp = (client: Client): boolean =>
+  !socketsOf(client).hasAddress && wouldWaitForConnection(client);
+
+/** Whether a client that has made a call has no connection, and is trying to get one. */
+export const isUnconnected = (client: Client): boolean =>
+  isLookingUp(client) ||
+  [connectivityState.CONNECTING, connectivityState.TRANSIENT_FAILURE].includes(stateOf(client));
 
 /**
  * @param deadlineMs how long the call may go without progress
@@ -68,7 +80,7 @@ export function unaryCall<Answer>(
       if (checksLeft > 0) return;
       // A resolver repeats a lost query after 5 s, which is also the usual deadline. So a look-up often ends just before the deadline,
       // and the node must not be blamed for the time that the look-up took.
-      if (isConnecting(client)) {
+      if (isUnconnected(client)) {
         const stage = checksInLookUp > CHECKS / 2 ? 'lookUp' : 'dial';
         reject(new NoConnection(stage, client.getChannel().getTarget()));
       } else if (checksLeft + checksInLookUp > 0) return;

@@ -357,7 +357,7 @@ test('a peer whose name cannot be resolved is reported once, with that reason', 
   });
   for (let round = 0; round < 1_000; round++) socket.ask(round, ['b']);
   t.is(told.length, 1);
-  t.regex(told[0] ?? '', /^b: getaddrinfo/);
+  t.regex(told[0] ?? '', /^b: the look-up of b+ has failed/);
 });
 
 test('an exchange brackets the difference of the two clocks, whatever the host was doing', async (t) => {

@@ -6,7 +6,7 @@ import { mock } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { NS_PER_S } from '#base/time/types.js';
-import { PeerAddress } from '#clock/peer-address.js';
+import { PeerAddress } from '#clock/routes/peer-address.js';
 
 /** A peer that is asked once a second. Null addresses stand for a name server that fails. */
 function namedPeer(t: ExecutionContext, addresses: readonly string[] | null) {

@@ -38,6 +38,8 @@ export interface Scene extends Pick<ExecutionContext, 'teardown'> {
   readonly listening: (port: number) => void;
   /** A call has reached the node, which has not answered it yet. */
   readonly called: () => void;
+  /** Is told what a client that tries again by itself says about a failed attempt. */
+  readonly failed?: (message: string) => void;
   readonly until: (condition: () => boolean | Promise<boolean>, what: string) => Promise<void>;
 }
 
@@ -103,7 +105,9 @@ export const tsaSession: ClientKind = {
     const endpoints = [{ node: 'n1', address: addressText(scene.address) }];
     const tsa = connect(clientOptions(scene, world, endpoints));
     let sequence = 0;
-    tsa.on('error', () => undefined).on('certificate', (certificate) => (sequence = certificate.sequence));
+    tsa
+      .on('error', ({ message }) => scene.failed?.(message))
+      .on('certificate', (certificate) => (sequence = certificate.sequence));
     return { done: scene.until(() => sequence === 5, 'the fifth certificate'), close: () => tsa.close() };
   },
 };
@@ -238,6 +242,7 @@ const webConsole: ClientKind = {
       const { text } = await send(port, `/api/${clocks.name}`, { method: 'POST', headers, body: '{}' });
       const { answer } = JSON.parse(text) as { answer?: { nodes: readonly { clock: unknown }[] } };
       if (answer?.nodes[0]?.clock != null) pages += 1;
+      else scene.failed?.(text);
       return pages === 6;
     };
     return { done: scene.until(refresh, 'six pages with the clock'), close: () => connection.close() };
@@ -274,7 +279,10 @@ export async function startLanes(
     node: 'n2',
     peers: [{ node: 'n1', ...scene.address }],
     tls: cluster.material('node', 'n2'),
-    onEvent: (event) => events.push(event),
+    onEvent: (event) => {
+      events.push(event);
+      if ('error' in event) scene.failed?.(event.error.message);
+    },
   });
   receiver.onMessage((_from, _kind, bytes) => received.push(bytes.length));
   receiver.start();

@@ -1,9 +1,14 @@
-/** Chooses the proxy for an https URL from the variables HTTPS_PROXY and NO_PROXY, and opens a tunnel through it (RFC 9110 §9.3.6). */
+/**
+ * Takes a node's HTTPS requests through a company's proxy. The variables HTTPS_PROXY and NO_PROXY say whether a URL needs the proxy, and a
+ * CONNECT request opens a tunnel through it (RFC 9110 §9.3.6).
+ */
 
 import { request as httpRequest } from 'node:http';
-import { request as httpsRequest } from 'node:https';
 import { BlockList, isIP, type Socket } from 'node:net';
 import { unescape } from 'node:querystring';
+import { connect, type ConnectionOptions } from 'node:tls';
+import type { HostPort } from '#platform/wire/host-port.js';
+import { dial, withLateHandshake } from '#platform/wire/sockets/dial.js';
 import { errorText, networkErrorSummary } from './network-errors.js';
 import type { DeliveryFailure } from './transport.js';
 
@@ -16,8 +21,8 @@ export class ProxyError extends Error implements Pick<DeliveryFailure, 'reply'> 
   /** True if the failure lasts until the operator changes the variable or the proxy's rules. */
   readonly isPermanent: boolean;
 
-  constructor(summary: string, message: string, isPermanent: boolean) {
-    super(message);
+  constructor(summary: string, message: string, isPermanent: boolean, options?: ErrorOptions) {
+    super(message, options);
     this.reply = `proxy ${summary}`;
     this.isPermanent = isPermanent;
   }
@@ -29,6 +34,21 @@ const variable = (variables: EnvironmentVariables, name: string): string =>
 
 /** A URL writes an IPv6 address in brackets; sockets and certificates do not. */
 export const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[(.*)\]$/, '$1');
+
+export const addressOf = (url: URL): HostPort => ({
+  host: hostOf(url),
+  port: Number(url.port || (url.protocol === 'https:' ? 443 : 80)),
+});
+
+/** RFC 6066 §3 allows no IP address as the server name. The certificate is checked against `host` in both cases. */
+export const tlsNamesOf = (host: string): ConnectionOptions => ({
+  host,
+  servername: isIP(host) === 0 ? host : '',
+});
+
+/** Begins TLS on a connected socket, for an HTTP request that takes the result at once. */
+export const tlsForRequest = (socket: Socket, host: string, trust: ConnectionOptions): Socket =>
+  connect({ ...trust, ...tlsNamesOf(host), socket: withLateHandshake(socket) });
 
 /**
  * The proxy to use, or null for a direct connection. Plain http is for laboratories and loopback only, and never uses a proxy.
@@ -66,40 +86,40 @@ function isInRange(address: string, range: string): boolean {
 }
 
 /** A socket that leads to the target's host and port. TLS then runs from end to end inside it. Rejects with a ProxyError. */
-export function openTunnel(
+export async function openTunnel(
   proxy: URL,
   target: URL,
-  options: { readonly ca: string[] | undefined; readonly signal: AbortSignal },
+  { ca, signal }: { readonly ca: string[] | undefined; readonly signal: AbortSignal },
 ): Promise<Socket> {
+  const { socket } = await dial(addressOf(proxy), signal).catch((error: unknown) => {
+    throw unusable(proxy, error);
+  });
   const authority = `${target.hostname}:${target.port || '443'}`;
   const account = Buffer.from(`${unescape(proxy.username)}:${unescape(proxy.password)}`).toString('base64');
-  const host = hostOf(proxy);
   return new Promise((resolve, reject) => {
-    const request = (proxy.protocol === 'https:' ? httpsRequest : httpRequest)({
-      ...options,
-      host,
-      port: proxy.port,
-      // Otherwise Node would check the proxy's certificate against the Host header.
-      servername: isIP(host) === 0 ? host : '',
+    const request = httpRequest({
+      createConnection: () =>
+        proxy.protocol === 'https:' ? tlsForRequest(socket, hostOf(proxy), { ca }) : socket,
       method: 'CONNECT',
       path: authority,
       headers: { Host: authority, ...(proxy.username && { 'Proxy-Authorization': `Basic ${account}` }) },
-      agent: false,
+      signal,
     });
-    request.on('connect', ({ statusCode = 0 }, socket) => {
+    request.on('connect', ({ statusCode = 0 }, tunnel) => {
       if (statusCode >= 200 && statusCode < 300) {
-        resolve(socket);
+        resolve(tunnel);
         return;
       }
-      socket.destroy();
+      tunnel.destroy();
       const message = `the proxy ${proxy.host} answers HTTP ${statusCode} to CONNECT ${authority}`;
       reject(new ProxyError(String(statusCode), message, [403, 405, 407].includes(statusCode)));
     });
-    request.on('error', (aborted) => {
-      const error: unknown = options.signal.aborted ? options.signal.reason : aborted;
-      const message = `the proxy ${proxy.host} cannot be used (${errorText(error)})`;
-      reject(new ProxyError(networkErrorSummary(error), message, false));
-    });
+    request.on('error', (error) => reject(unusable(proxy, signal.aborted ? signal.reason : error)));
     request.end();
   });
+}
+
+function unusable(proxy: URL, cause: unknown): ProxyError {
+  const message = `the proxy ${proxy.host} cannot be used (${errorText(cause)})`;
+  return new ProxyError(networkErrorSummary(cause), message, false, { cause });
 }

@@ -1,13 +1,13 @@
 /**
- * Sends time-stamp requests over HTTP or HTTPS (RFC 3161 §3.4). It follows no redirect, limits size and time, and uses the credentials that
- * are configured for exactly the requested URL.
+ * Sends a node's time-stamp requests to a TSA over HTTP or HTTPS (RFC 3161 §3.4), for audits by token and for anchors. The client
+ * follows no redirect, limits size and time, and uses the credentials that are configured for exactly the requested URL.
  *
  * Connecting is a step of its own, unlike in ../delivery/http-client.ts, because an audit must send its request at a chosen instant.
  */
 
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
-import { connect as connectTcp, isIP, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { httpDetail } from '../../core/token-audits/back-off.js';
@@ -20,9 +20,18 @@ import type {
 import { NS_PER_MS, type DurNs } from '#base/time/types.js';
 import type { TsaFailure } from '#evidence/token/audit.js';
 import { ANSWERED_WITHOUT_TLS, isAnsweredWithoutTls } from '#platform/program/plain-http.js';
+import { dial, LookUpError } from '#platform/wire/sockets/dial.js';
 import type { TsaAccess } from '../config/tsa-access.js';
 import { errorText, networkErrorSummary } from '../delivery/network-errors.js';
-import { hostOf, openTunnel, ProxyError, proxyFor, type EnvironmentVariables } from '../delivery/proxy.js';
+import {
+  addressOf,
+  hostOf,
+  openTunnel,
+  ProxyError,
+  proxyFor,
+  tlsNamesOf,
+  type EnvironmentVariables,
+} from '../delivery/proxy.js';
 import { readTsaCredentials, type TsaCredentials } from './credentials.js';
 
 /** A response with a whole certificate chain has about 10 kB. */
@@ -119,7 +128,9 @@ export class TsaClient implements TsaTransport {
     try {
       return await work();
     } catch (error) {
-      const failure = tsaErrorOf(signal.reason instanceof TsaError ? signal.reason : error);
+      // If the time has run out in the look-up of the name, the TSA was never asked.
+      const isTimeout = signal.reason instanceof TsaError && !isOfLookUp(error);
+      const failure = tsaErrorOf(isTimeout ? signal.reason : error);
       this.#credentials.delete(url);
       controller.abort();
       throw failure;
@@ -131,20 +142,18 @@ export class TsaClient implements TsaTransport {
   async #connect(href: string, signal: AbortSignal): Promise<Link> {
     const url = new URL(href);
     const { headers, ca, secureContext } = this.#credentialsFor(url.href);
-    const host = hostOf(url);
-    const isTls = url.protocol === 'https:';
-    const port = Number(url.port || (isTls ? 443 : 80));
     const proxy = proxyFor(url, this.#variables);
-    const tunnel = proxy === null ? null : closedBy(signal, await openTunnel(proxy, url, { ca, signal }));
+    const route = closedBy(
+      signal,
+      proxy === null
+        ? (await dial(addressOf(url), signal)).socket
+        : await openTunnel(proxy, url, { ca, signal }),
+    );
+    if (url.protocol !== 'https:') return { url, socket: route, headers };
     // Node 24 and 26 hang up on a socket with unread bytes, but do not look inside a plain stream.
-    const route = tunnel === null ? {} : { socket: Duplex.from({ readable: tunnel, writable: tunnel }) };
-    // RFC 6066 §3 allows no IP address as the server name.
-    const servername = isIP(host) === 0 ? host : '';
-    const socket = isTls
-      ? connectTls({ ...route, host, port, servername, secureContext })
-      : connectTcp({ host, port });
-    await once(closedBy(signal, socket), isTls ? 'secureConnect' : 'connect', { signal });
-    socket.setNoDelay(true);
+    const stream = proxy === null ? route : Duplex.from({ readable: route, writable: route });
+    const socket = connectTls({ ...tlsNamesOf(hostOf(url)), socket: stream, secureContext });
+    await once(closedBy(signal, socket), 'secureConnect', { signal });
     return { url, socket, headers };
   }
 
@@ -209,6 +218,9 @@ function retryAfterSeconds({
   const seconds = /^\d+(\.\d+)?$/.test(value) ? Number(value) : untilDate;
   return seconds > 0 ? Math.ceil(seconds) : null;
 }
+
+const isOfLookUp = (error: unknown): boolean =>
+  (error instanceof ProxyError ? error.cause : error) instanceof LookUpError;
 
 function tsaErrorOf(error: unknown): TsaError {
   if (error instanceof TsaError) return error;

@@ -12,6 +12,7 @@ import { RpcError } from '#platform/wire/rpc-error.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { LongLog } from '../../../support/evidence/long-log.js';
+import { heldName } from '../../../support/network/held-name.js';
 import { cluster, clusterId, startFake } from '../../../support/rpc/fake-node.js';
 import { taactl } from '../../../support/taactl/run.js';
 
@@ -157,4 +158,35 @@ test.serial('a token is checked without an index while two sites are lost', asyn
     t.is(code, 0, `${endpoints.join()}: ${err}`);
   });
   await Promise.all(runs);
+});
+
+/** The node n1 behind a name whose look-up is held. */
+async function namedNode(t: ExecutionContext) {
+  const { host, answer } = heldName(t);
+  const { servers } = await startFake(t, { name: 'n1' });
+  return { named: { node: 'n1', address: `${host}:${servers.ports.administration}` }, answer };
+}
+
+test.serial('a slow look-up is waited for only if no other node answers, or all are asked', async (t) => {
+  const { named, answer } = await namedNode(t);
+  const other = await refusingNode(t, 'n2', noIndex);
+  const down = { node: 'down', address: await lostSite(t, 'hangs up') };
+  const asLast = connect(t, [named, down]).call('GetStatus', {});
+  const ofAll = connect(t, [named, other]).callAll('GetStatus', {});
+  t.like(await connect(t, [named, other]).call('GetStatus', {}), { node: 'n2' });
+  answer();
+  t.like(await asLast, { node: 'n1' });
+  t.true((await ofAll).every((status) => 'value' in status));
+});
+
+test.serial('a silent name server is waited for once, and is named as the cause', async (t) => {
+  const { named } = await namedNode(t);
+  const connection = connect(t, [named, await refusingNode(t, 'n2', noIndex)]);
+  const callsToNamed = countCalls(connection, 'n1');
+  for (let round = 0; round < 2; round++) {
+    const [status] = await connection.callAll('GetStatus', {});
+    t.regex(status && 'error' in status ? status.error.message : '', /look-up of held\.taa\.test/);
+    t.is(await search(connection), noIndex.message);
+  }
+  t.is(callsToNamed(), 1);
 });

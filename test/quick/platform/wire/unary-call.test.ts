@@ -9,6 +9,7 @@ import test, { type ExecutionContext } from 'ava';
 import { openClient, socketsOf } from '#platform/wire/clients.js';
 import type { RpcError } from '#platform/wire/rpc-error.js';
 import { unaryCall } from '#platform/wire/unary-call.js';
+import { heldName } from '../../../support/network/held-name.js';
 
 /** A call with a deadline of 5 s that never gets its answer, and another call on its connection that gets data. */
 async function hangingCall(t: ExecutionContext) {
@@ -92,4 +93,44 @@ test.serial('a deadline says in plain words when there never was a connection', 
   await once(server, 'connection');
   mock.timers.tick(6_000);
   await t.throwsAsync(call, { message: /^DEADLINE_EXCEEDED: No connection was established in time/ });
+});
+
+/** A call with a deadline of 5 s to a name whose look-up is held. The server never answers the call. */
+async function callByName(t: ExecutionContext) {
+  const server = createServer().on('session', (session) => t.teardown(() => session.destroy()));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const name = heldName(t);
+  const address = `${name.host}:${(server.address() as AddressInfo).port}`;
+  const client = openClient('taa.v1.LogService', address, credentials.createInsecure());
+  mock.timers.enable({ apis: ['setInterval'] });
+  t.teardown(() => {
+    mock.timers.reset();
+    client.close();
+    server.close();
+  });
+  let failure = '';
+  unaryCall(client, 5_000, (answered) => client.GetBody({}, answered)).catch(
+    (error: unknown) => (failure = (error as RpcError).detail),
+  );
+  await new Promise(setImmediate);
+  const failureAfter = async (ms: number): Promise<string> => {
+    mock.timers.tick(ms);
+    await new Promise(setImmediate);
+    return failure;
+  };
+  return { name, server, failureAfter };
+}
+
+test.serial('a deadline names the look-up, if the name server has not answered', async (t) => {
+  const { failureAfter } = await callByName(t);
+  t.regex(await failureAfter(5_000), /^The look-up of held\.taa\.test got no answer in time/);
+});
+
+test.serial('a node that gets the call just before the deadline has its whole time to answer', async (t) => {
+  const { name, server, failureAfter } = await callByName(t);
+  t.is(await failureAfter(4_750), '');
+  name.answer();
+  await once(server, 'stream');
+  t.is(await failureAfter(4_750), '');
+  t.is(await failureAfter(500), 'The node did not answer for 5 s');
 });

@@ -10,7 +10,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
 import { ChannelCredentials } from '@grpc/grpc-js';
-import { SilenceWatch } from './silence-watch.js';
+import { SilenceWatch } from '../silence-watch.js';
 
 type SecureConnector = ReturnType<ChannelCredentials['_createSecureConnector']>;
 type ConnectorArguments = Parameters<ChannelCredentials['_createSecureConnector']>;

@@ -1,12 +1,14 @@
 /**
- * Where a peer's clock is asked. A host name is looked up every hour, and every few seconds while the peer is silent, because the peer may
- * have moved. Each such look-up also turns to the name's next address. While the name server fails, the known addresses stay in use.
+ * Finds the IP address at which a node asks a peer's clock. A host name is looked up every hour. While the peer is silent, the name is looked
+ * up every few seconds, because the peer may have moved, and each such look-up turns to the name's next address. While the name server
+ * fails, the known addresses stay in use.
  */
 
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { HOUR, NS_PER_S } from '#base/time/types.js';
 import type { HostPort } from '#platform/wire/host-port.js';
+import { LookUpError } from '#platform/wire/sockets/dial.js';
 
 /** Until a moved peer is found again, its clock confirms no audit. This is a small part of a lease. */
 const LOOK_UP_IN_SILENCE_NS = 5n * NS_PER_S;
@@ -66,7 +68,7 @@ export class PeerAddress implements HostPort {
       const first = used < 0 ? 0 : used + (this.#isSilent ? 1 : 0);
       this.#addresses = [...addresses.slice(first), ...addresses.slice(0, first)];
     } catch (error) {
-      this.#unresolved = error as Error;
+      this.#unresolved = new LookUpError(this.host, error as NodeJS.ErrnoException);
     }
     this.#isLookingUp = false;
   }
