@@ -11,6 +11,7 @@ import { MailAccountCheck } from './account-check.js';
 import { ReportAttachments, type FindBackground } from './report-attachments.js';
 import { Dispatcher, type DispatcherHost } from './dispatcher.js';
 import { sendTestMail } from './mail-test.js';
+import { SmtpClient } from './smtp-client.js';
 import { SmtpTransport } from './smtp.js';
 import { WebhookTransport } from './webhook.js';
 
@@ -46,10 +47,11 @@ export function startNoticeDelivery(
     variables: process.env,
   });
   const reports = new ReportAttachments(core, issuer ?? cluster, findBackground);
-  const email = smtp === null ? null : new SmtpTransport(smtp, cluster);
   const host = createDispatcherHost(core, reports);
+  const contacts = (): AsyncIterable<string> => mailContacts(host);
+  const email = smtp === null ? null : new SmtpTransport(smtp, cluster, new SmtpClient(smtp), contacts);
   const dispatcher = new Dispatcher(host, { email, webhook }, logger);
-  const account = smtp === null ? null : new MailAccountCheck(smtp, logger, () => mailContacts(host));
+  const account = smtp === null ? null : new MailAccountCheck(smtp, logger, contacts);
   const weaknesses = noticeConfigWarnings(config);
   for (const message of weaknesses) logger.notify({ severity: 'warning', code: 'MAIL_WITHOUT_TLS', message });
   return {

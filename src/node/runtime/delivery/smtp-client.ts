@@ -1,16 +1,20 @@
-/** Submits messages to the operator's mail server: connections, TLS, authentication and timeouts. */
+/**
+ * Hands messages to the operator's mail server, for notices, reminders to staff and the checks of the mail account. This file turns the
+ * node's configuration into Nodemailer's settings for connections, TLS, the login and timeouts.
+ */
 
 import { createRequire } from 'node:module';
-import { connect } from 'node:net';
 import { hostname } from 'node:os';
 import { Readable } from 'node:stream';
 import type * as Nodemailer from 'nodemailer';
 import type { SMTPTransportGetSocket } from 'nodemailer/lib/smtp-transport';
 import type { XOAuth2ProvisionCallback } from 'nodemailer/lib/xoauth2';
+import { dial } from '#platform/wire/sockets/dial.js';
 import { senderAddress, senderName, type OAuth2Config, type SmtpConfig } from '../config/notices.js';
 import { requestToken, type AccessToken } from './oauth2.js';
 import type { EnvironmentVariables } from './proxy.js';
 import { contextTrusting, readAccount, readClientSecret, trustedRoots } from './secrets.js';
+import { probeEnvelope } from './smtp-probe.js';
 
 const TIMEOUTS = {
   /** RFC 5321 §4.5.3.2.1. Nodemailer counts the connection and the TLS handshake into this time. */
@@ -38,18 +42,19 @@ interface Pool {
 
 export class SmtpClient {
   readonly #config: SmtpConfig;
-  readonly #createMailer: () => Pool['mailer'];
+  /** Reads the files of the account and the CA anew each time. */
+  readonly #readSettings: () => Settings;
   #pool: Pool | null = null;
 
   /** @param variables may name a proxy for the token endpoint */
   constructor(config: SmtpConfig, variables: EnvironmentVariables = process.env, timeouts = TIMEOUTS) {
     this.#config = config;
-    this.#createMailer = () => createMailer(config, variables, timeouts);
+    this.#readSettings = () => readSettings(config, variables, timeouts);
   }
 
   /** Resolves with the server's reply to the message. Rejects with an error that `classifySmtpError` explains. */
   async send({ to, headers, ...mail }: Mail): Promise<string> {
-    const pool = (this.#pool ??= { mailer: this.#createMailer(), pending: 0 });
+    const pool = (this.#pool ??= { mailer: createMailer(this.#readSettings()), pending: 0 });
     pool.pending += 1;
     try {
       const { response } = (await pool.mailer.sendMail({
@@ -70,11 +75,11 @@ export class SmtpClient {
   }
 
   /**
-   * Begins a message, and hangs up when the server asks for the content. Nodemailer cannot stop earlier, and a
-   * server delivers nothing without the final dot. Rejects like `send`.
+   * Begins a message, and hangs up when the server asks for the content. Some servers check the sending limit only at DATA, and a server
+   * delivers nothing without the final dot. Rejects like `send`.
    */
   async tryEnvelope(to: string): Promise<void> {
-    const mailer = this.#createMailer();
+    const mailer = createMailer(this.#readSettings());
     const accepted = new AbortController();
     const own = { name: '', address: senderAddress(this.#config.sender) };
     mailer.use('stream', ({ message }, done) => {
@@ -88,6 +93,14 @@ export class SmtpClient {
     } finally {
       mailer.close();
     }
+  }
+
+  /** Asks whether the server takes mail for this address, and hangs up before DATA. Rejects like `send`. */
+  async tryRecipient(to: string): Promise<void> {
+    const settings = this.#readSettings();
+    const { socket } = await dial(settings);
+    const from = senderAddress(this.#config.sender);
+    await probeEnvelope({ ...settings, connection: socket }, settings.auth, { from, to });
   }
 
   /** Ends the connections once their messages are sent. A later message reads the files again, and gets a new access token. */
@@ -104,17 +117,13 @@ export class SmtpClient {
 export const greetingOf = ({ greeting, sender }: SmtpConfig, host = hostname()): string =>
   greeting ?? (host.includes('.') ? host : senderAddress(sender).replace(/^.*@/, ''));
 
-function createMailer(config: SmtpConfig, variables: EnvironmentVariables, timeouts: typeof TIMEOUTS) {
+type Settings = ReturnType<typeof readSettings>;
+
+function readSettings(config: SmtpConfig, variables: EnvironmentVariables, timeouts: typeof TIMEOUTS) {
   const { server, tls, accountFile, oauth2 } = config;
   const ca = trustedRoots(config.ca);
-  // Loaded lazily, because it would take a tenth of every node's start time.
-  const { createTransport } = createRequire(import.meta.url)('nodemailer') as typeof Nodemailer;
-  return createTransport({
-    pool: true,
-    // Microsoft 365 allows three connections for each mailbox, and `taactl notice test` needs one.
-    maxConnections: 2,
+  return {
     ...server,
-    getSocket: dial(server),
     name: greetingOf(config),
     secure: tls === 'implicit',
     requireTLS: tls === 'starttls',
@@ -127,19 +136,19 @@ function createMailer(config: SmtpConfig, variables: EnvironmentVariables, timeo
     connectionTimeout: timeouts.greetingMs,
     greetingTimeout: timeouts.greetingMs,
     socketTimeout: timeouts.replyMs,
-  });
+  } as const;
 }
 
-/**
- * Connects through the system's resolver. Nodemailer's own passes over /etc/hosts, and keeps an address for five minutes, by which time
- * three attempts at a server that has moved have raised the alarm. The kernel gives up an unanswered dial after about two minutes.
- */
-const dial =
-  (server: SmtpConfig['server']): SMTPTransportGetSocket =>
-  (_options, done) => {
-    const connection = connect(server).once('error', done);
-    connection.once('connect', () => done(null, { connection: connection.off('error', done) }));
-  };
+function createMailer(settings: Settings) {
+  // Loaded lazily, because it would take a tenth of every node's start time.
+  const { createTransport } = createRequire(import.meta.url)('nodemailer') as typeof Nodemailer;
+  // Nodemailer's own resolver passes over /etc/hosts, and keeps an address for five minutes. By that time, three attempts at a server that
+  // has moved would have raised the alarm.
+  const getSocket: SMTPTransportGetSocket = (_options, done) =>
+    void dial(settings).then(({ socket }) => done(null, { connection: socket }), done);
+  // Microsoft 365 allows three connections for each mailbox, and `taactl notice test` needs one.
+  return createTransport({ ...settings, pool: true, maxConnections: 2, getSocket });
+}
 
 /** Nodemailer asks for a token for each connection, and with `renew` after the server has rejected one. */
 function tokenSource(

@@ -1,7 +1,9 @@
 /**
- * Classifies failed SMTP submissions. A 5xx reply alone does not mean that the recipient is wrong: servers answer the same way when the
- * operator's account is not authenticated, may not relay, or is over its quota. So retries stop only if the command was RCPT TO and the
- * reply is about the recipient. In every doubtful case the notice waits, and an alarm is raised.
+ * Explains why the mail server did not take a message, and decides whether the notice waits or is given up.
+ *
+ * A 5xx reply alone does not mean that the recipient is wrong. Servers answer in the same way when the operator's account is not
+ * authenticated, may not relay, or is over its quota. For example, OpenSMTPD says "550 Invalid recipient" when it will not relay. So a notice
+ * is given up only if the reply to RCPT TO blames the recipient beyond doubt. In every other case the notice waits, and an alarm is raised.
  */
 
 import { NamedFileError } from '#platform/files/named-file.js';
@@ -22,11 +24,13 @@ interface SmtpError {
 }
 
 /**
- * Enhanced status codes of a bad destination (RFC 3463 §3.2 and §3.3, RFC 7505): no such mailbox, no such system, bad syntax, ambiguous,
- * moved, null MX, disabled. 5.1.7 and 5.1.8 are about the sender, and a full mailbox (5.2.2) may be emptied.
+ * Enhanced status codes that can only mean a bad destination (RFC 3463 §3.2 and §3.3, RFC 7505): no such mailbox, bad syntax, moved, null
+ * MX, disabled. 5.1.7 and 5.1.8 are about the sender, and a full mailbox (5.2.2) may be emptied.
  */
-const BAD_RECIPIENT = ['5.1.1', '5.1.2', '5.1.3', '5.1.4', '5.1.6', '5.1.10', '5.2.1'];
-/** For servers without enhanced status codes, whose 550 also stands for "relay not permitted". */
+const BAD_RECIPIENT = ['5.1.1', '5.1.3', '5.1.6', '5.1.10', '5.2.1'];
+/** No such system, and an ambiguous address. Stalwart also answers 5.1.2 when it will not relay. */
+const DOUBTFUL_RECIPIENT = ['5.1.2', '5.1.4'];
+/** For servers without enhanced status codes. These words may stand for a refusal to relay, too. */
 const UNKNOWN_RECIPIENT =
   /(no such|unknown|invalid) (user|mailbox|recipient)|(user|recipient) (unknown|not found)/i;
 
@@ -39,18 +43,31 @@ export const statusCodes = (response: string): string =>
 
 const withoutAddresses = (text: string): string => text.replace(/[^\s<>]{1,64}@[^\s<>]+/g, '…');
 
-function isBadRecipient(response: string): boolean {
+/** Whether the server has answered RCPT TO with a 5xx, whatever its reason. */
+export function isRefusedAtRecipient(error: unknown): boolean {
+  const { command, responseCode = 0 } = error as SmtpError;
+  return command === 'RCPT TO' && responseCode >= 500;
+}
+
+/** Whether the reply says that the recipient's address is wrong. `perhaps` holds only if the server is known to relay for this node. */
+export function blamesRecipient(error: unknown): 'certainly' | 'perhaps' | 'no' {
+  const { response = '' } = error as SmtpError;
   const text = withoutAddresses(response);
   // Postfix and Exim report a rejected sender only at RCPT TO, sometimes with the code or the words for an unknown recipient.
-  if (/\bsender\b/i.test(text)) return false;
+  if (!isRefusedAtRecipient(error) || /\bsender\b/i.test(text)) return 'no';
   const code = enhancedCode(response);
-  return code === undefined ? UNKNOWN_RECIPIENT.test(text) : BAD_RECIPIENT.includes(code);
+  if (code === undefined) return UNKNOWN_RECIPIENT.test(text) ? 'perhaps' : 'no';
+  if (BAD_RECIPIENT.includes(code)) return 'certainly';
+  return DOUBTFUL_RECIPIENT.includes(code) ? 'perhaps' : 'no';
 }
 
 const RELAY_DENIED =
   /\brelay(ing)? (access )?(denied|not (permitted|allowed))|(unable to|credentials for) relay|client host rejected/i;
 
-/** Postfix and Exim answer RCPT TO also for the client and the sender, and then say so. Greylisting may use the same words. */
+/**
+ * Judges a reply by its words, where nothing better is known: whether the server might take mail for other recipients. Postfix and Exim answer
+ * RCPT TO also for the client and the sender, and then say so. Greylisting may use the same words.
+ */
 export function mayConcernOnlyRecipient(error: unknown): boolean {
   const { command, response = '', responseCode = 0 } = error as SmtpError;
   if (command !== 'RCPT TO' || responseCode === 421) return false;
@@ -108,10 +125,12 @@ function describe(error: unknown, config: SmtpConfig, recipient: string): string
   return `the mail server ${addressText(config.server)} ${what}${remedy === undefined ? '' : `; ${remedy}`}`;
 }
 
+/** @param isRelaying the server has just accepted another recipient outside the sender's domain */
 export function classifySmtpError(
   error: unknown,
   config: SmtpConfig,
   recipient: string,
+  isRelaying = false,
 ):
   | Exclude<DeliveryAttempt, { kind: 'delivered' | 'refused' }>
   | { kind: 'refused'; reply: string; cause: string } {
@@ -122,7 +141,9 @@ export function classifySmtpError(
   // 421 closes the connection, whatever the command was (RFC 5321 §3.8).
   if ((command === 'RCPT TO' || command === 'DATA') && responseCode !== 421) {
     if (!isPermanent) return { kind: 'deferred', reply: codes, cause };
-    if (command === 'RCPT TO' && isBadRecipient(response)) return { kind: 'refused', reply: codes, cause };
+    const blame = blamesRecipient(error);
+    if (blame === 'certainly' || (blame === 'perhaps' && isRelaying))
+      return { kind: 'refused', reply: codes, cause };
     return { kind: 'blocked', reply: `mail server ${codes}`, cause };
   }
   if (error instanceof TokenError)

@@ -177,6 +177,8 @@ const replies: readonly (readonly [Stage, string, DeliveryAttempt['kind'], strin
     'blocked',
     'mail server 554 5.2.252',
   ],
+  // The words blame the recipient, but the server refuses everybody else too.
+  ['RCPT', '550 No such user here', 'blocked', 'mail server 550'],
   // Neither the account nor a permanent refusal of the recipient.
   ['.', '554 5.7.1 Message rejected as spam', 'blocked', 'mail server 554 5.7.1'],
   ['RCPT', '552 5.2.2 Mailbox full', 'blocked', 'mail server 552 5.2.2'],
@@ -194,7 +196,7 @@ const replies: readonly (readonly [Stage, string, DeliveryAttempt['kind'], strin
   ['RCPT', '553 5.1.3 Bad recipient address syntax', 'refused', '553 5.1.3'],
   ['RCPT', '556 5.1.10 Domain does not accept mail', 'refused', '556 5.1.10'],
   ['RCPT', '550 5.2.1 The account is disabled', 'refused', '550 5.2.1'],
-  ['RCPT', '550 No such user here', 'refused', '550'],
+  ['RCPT', '551 5.1.6 The mailbox has moved', 'refused', '551 5.1.6'],
 ];
 
 for (const [stage, response, kind, reply] of replies)
@@ -503,6 +505,120 @@ for (const [subscribers, contacts, recipient, warning] of [
     t.regex(await warningsOfChecks(config, contacts), warning ?? /^$/);
     t.true(server.commands.includes(`RCPT TO:<${recipient}>`));
   });
+
+/** How mail servers say that they do not relay for this client. */
+const relayRefusals = {
+  Postfix: '554 5.7.1 Relay access denied',
+  OpenSMTPD: '550 Invalid recipient',
+  Stalwart: '550 5.1.2 Relay not allowed',
+  qmail: '553 that domain is not among the allowed rcpthosts (#5.7.1)',
+  Haraka: '550 cannot deliver mail for that address',
+};
+
+const recipientsAt = ({ commands }: SmtpServer): readonly string[] =>
+  commands
+    .filter((command) => command.startsWith('RCPT'))
+    .map((command) => command.slice('RCPT TO:<'.length, -1));
+
+async function sendAmong(t: ExecutionContext, config: SmtpConfig, contacts: readonly string[]) {
+  const smtp = new SmtpTransport(config, 'taa.example', new SmtpClient(config, {}), () => contacts);
+  t.teardown(() => smtp.close());
+  return smtp.send(envelope);
+}
+
+for (const [name, refusal] of Object.entries(relayRefusals))
+  test(`if the server refuses to relay in the words of ${name}, the daily check fails and the notice waits`, async (t) => {
+    const { server, config } = await mailServer(t);
+    server.replies.RCPT = (to) => (to.endsWith('@taa.example') ? undefined : refusal);
+    const contacts = ['staff@taa.example', envelope.address, 'ops@sato.example'];
+    const warnings = await warningsOfChecks(config, contacts);
+    t.true(warnings.includes(refusal), warnings);
+    t.like(await sendAmong(t, config, contacts), { kind: 'blocked' });
+  });
+
+for (const refusal of ['550 No such user here', '550 5.1.2 No such domain', '553 5.1.4 Ambiguous'])
+  for (const [accepted, contacts, otherwise, kind] of [
+    ['postmaster@yamada.example', [], refusal, 'refused'],
+    ['postmaster@example.com', [], refusal, 'refused'],
+    ['ops@sato.example', ['gone@kato.example', 'ops@sato.example'], refusal, 'refused'],
+    ['staff@taa.example', ['staff@taa.example'], refusal, 'blocked'],
+    ['nobody', ['ops@sato.example'], '451 4.7.1 Greylisted', 'blocked'],
+  ] as const)
+    test(`after "${refusal}", a notice ${kind === 'refused' ? 'is given up' : 'waits'} if the server accepts ${accepted}`, async (t) => {
+      const { server, config } = await mailServer(t);
+      server.replies.RCPT = (to) => {
+        if (to === accepted) return undefined;
+        return to === envelope.address ? refusal : otherwise;
+      };
+      t.like(await sendAmong(t, config, [envelope.address, ...contacts]), { kind });
+      t.is(server.commands.filter((command) => command === 'DATA').length, 1, 'only the notice has DATA');
+    });
+
+test('a notice to an address that is wrong beyond doubt is given up without a further question', async (t) => {
+  const { server, config } = await mailServer(t);
+  server.replies.RCPT = () => '550 5.1.1 User unknown';
+  t.like(await sendAmong(t, config, ['ops@sato.example']), { kind: 'refused' });
+  t.deepEqual(recipientsAt(server), [envelope.address]);
+});
+
+for (const [third, warning] of [
+  ['250 2.1.5 OK', null],
+  ['450 4.2.0 Greylisted', null],
+  ['454 4.7.1 <c@three.example>: Relay access denied', /"454 4\.7\.1 <…>: Relay access denied"/],
+  ['550 5.1.1 <c@three.example>: User unknown', /"550 5\.1\.1 <…>: User unknown"/],
+] as const)
+  test(`the daily check ${warning ? 'fails' : 'passes'} if postmaster and two contacts are refused, and the third gets "${third}"`, async (t) => {
+    const { server, config } = await mailServer(t);
+    server.replies.RCPT = (to) => (to === 'c@three.example' ? third : '554 5.7.1 Relay access denied');
+    const contacts = [
+      'a@one.example',
+      'a2@one.example',
+      'b@two.example',
+      'c@three.example',
+      'd@four.example',
+    ];
+    t.regex(await warningsOfChecks(config, contacts), warning ?? /^$/);
+    const tried = ['postmaster@one.example', 'a@one.example', 'b@two.example', 'c@three.example'];
+    t.deepEqual(recipientsAt(server), [...tried, ...tried]);
+    t.is(server.commands.filter((command) => command === 'DATA').length, 2, 'only postmaster gets DATA');
+  });
+
+for (const reply of ['250 2.1.5 OK', '450 4.2.0 Greylisted'])
+  test(`the daily check tries no real address if postmaster gets "${reply}"`, async (t) => {
+    const { server, config } = await mailServer(t);
+    server.replies.RCPT = () => reply;
+    t.is(await warningsOfChecks(config, ['a@one.example']), '');
+    t.deepEqual(recipientsAt(server), ['postmaster@one.example', 'postmaster@one.example']);
+  });
+
+for (const tls of ['starttls', 'implicit'] as const)
+  test(`a question about a recipient uses ${tls} TLS and the password, as a notice does`, async (t) => {
+    const directory = directoryFor(t);
+    const ca = privateCa(directory);
+    const { server, config } = await mailServer(t, {
+      tls: { ...ca.issue(), isImplicit: tls === 'implicit' },
+    });
+    const accountFile = join(directory, 'account');
+    writeFileSync(accountFile, 'taa\nright\n');
+    const ask = (changes: Partial<SmtpConfig>) =>
+      new SmtpClient({ ...config, tls, accountFile, ...changes }, {}).tryRecipient('ops@sato.example');
+    await t.throwsAsync(ask({}), { message: /certificate/ });
+    await ask({ ca: ca.file, sender: 'notices@時刻.example' });
+    t.deepEqual(server.commands.slice(-3), [
+      `AUTH PLAIN ${btoa('\0taa\0right')}`,
+      'MAIL FROM:<notices@xn--2cr010c.example>',
+      'RCPT TO:<ops@sato.example>',
+    ]);
+    server.replies.AUTH = () => '535 5.7.8 Bad credentials';
+    await t.throwsAsync(ask({ ca: ca.file }), { message: /535 5\.7\.8/ });
+  });
+
+test('XOAUTH2: the question about another recipient logs in with a token', async (t) => {
+  const { server, open } = await withOAuth(t);
+  server.replies.RCPT = (to) => (to === envelope.address ? '550 No such user here' : undefined);
+  t.like(await open().send(envelope), { kind: 'refused' });
+  t.is(server.commands.filter((command) => command.startsWith('AUTH XOAUTH2')).length, 2);
+});
 
 test('a node that uses OAuth is told to have SMTP AUTH allowed, and nothing about passwords', async (t) => {
   const { config } = await mailServer(t);

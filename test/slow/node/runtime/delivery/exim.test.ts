@@ -39,6 +39,10 @@ import { readMail } from '../../../../support/node/runtime/read-mail.js';
     await t.throwsAsync(new SmtpClient(config, {}).tryEnvelope('postmaster@other.example'), {
       message: /relay not permitted/,
     });
+    await new SmtpClient(config, {}).tryRecipient('ops@yamada.example');
+    await t.throwsAsync(new SmtpClient(config, {}).tryRecipient('ops@other.example'), {
+      message: /relay not permitted/,
+    });
     const outcomes = [];
     for (const mailbox of ['ops', 'gone', 'grey'])
       outcomes.push((await transport.send({ ...envelope, address: `${mailbox}@yamada.example` })).kind);
