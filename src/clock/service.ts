@@ -1,8 +1,12 @@
 /**
- * The clock as the rest of the node uses it: started once, readable at any time, with events for every change.
+ * The node's clock, as the rest of the node uses it. `startClock` starts a worker thread (./worker.ts), which
+ * talks to the time sources and the peers. The returned `ClockService` tells the time with its error bound,
+ * reports every change as an event, and passes the node's instructions to the worker. This side also writes
+ * the clock's *memory*, the file with what the clock must remember across a restart.
  *
- * `reading()` never waits for the worker. It takes the last published state and extends the bound to the instant of the call, so a stalled
- * or dead worker makes readings wider and lowers their state, but never makes them wrong.
+ * `reading()` never waits for the worker. It takes the state that the worker published last, and extends the
+ * error bound to the instant of the call. A stalled or dead worker therefore makes readings wider and their
+ * state worse, but never makes them wrong.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -35,19 +39,29 @@ import type {
 export interface ClockOptions {
   /** At least one with the role `reference`. */
   readonly sources: readonly ClockSourceOptions[];
-  /** A whole profile is for benchmarks, which cannot wait half an hour for the oscillator's rate. */
+  /**
+   * The name of a polling profile. Benchmarks pass a whole profile instead, because they cannot wait half an
+   * hour until the oscillator's rate is measured.
+   */
   readonly profile: ProfileName | ClockProfile;
   /** The limits until `setLimits` is first called, in this run or an earlier one. Default 10 ms and 50 ms. */
   readonly limits?: BoundLimits;
   /** Assumed bound of the oscillator's rate error, parts per billion. Default: the profile's 15 ppm. */
   readonly rho?: { readonly floorPpb: bigint };
-  /** File that keeps drift, high-water mark, budget, epoch and latches. Without it every start is a first start. */
+  /**
+   * The file for the clock's memory: the oscillator's drift, the highest time ever served, the polling
+   * budget, the epoch, and the stops that only an operator can release. Without this file, every start is a
+   * first start.
+   */
   readonly memoryPath?: string;
   /** If true, the memory file must exist, and the clock is quarantined if it is missing. Default: false. */
   readonly hasRunBefore?: boolean;
   /** UDP addresses at which this node and its peers compare clocks. Left out for a single clock. */
   readonly peering?: WorkerPeers;
-  /** Command interface of the chronyd that disciplines the host. At a first start, the clock trusts no rate until it has settled. */
+  /**
+   * The command interface of the chronyd that disciplines the host's clock. At a first start, the node's
+   * clock trusts no rate of the oscillator until that chronyd has settled.
+   */
   readonly hostChronyd?: { readonly address: string; readonly port: number } | null;
   /** VMClock device, which reports disruptions of a virtual machine. Default: /dev/vmclock0, if it exists. */
   readonly vmClockPath?: string;
@@ -65,14 +79,17 @@ export interface ClockService {
   /** Counters and last measurement of each source, what is known of each peer's clock, and the next possible leap second. */
   status(): Promise<ClockStatus>;
   /**
-   * Carries out an operator's release, which the caller has recorded first. It clears the latches (quarantine, dispute, absurd
-   * rate, DENY), a high-water mark that a forward jump has moved into the future, or a leap contradiction. `number` grows with every
-   * release of this node; one that is not larger than the last has been carried out already and does nothing.
+   * Carries out an operator's release, which the caller must have recorded first.
+   * @param what `latch` ends a quarantine, a dispute, a stop for an absurd rate, or the pause after a
+   *   server's DENY. `highWater` clears the highest time ever served, after a forward jump has moved it into
+   *   the future. `leap` clears a contradiction about a leap second
+   * @param number grows with every release for this node. A release whose number is not larger than the last
+   *   one has been carried out already, and does nothing
    */
   release(what: ReleaseWhat, number: number): void;
   /**
-   * Passes the releases that were on the node's disk when it started, so that those it missed are carried out. A clock that is
-   * new or has lost its memory treats all of them as carried out.
+   * Passes the releases that were on the node's disk when it started, so that the clock carries out those
+   * that it has missed. A clock that is new or has lost its memory treats all of them as carried out.
    */
   releasesOnRecord(releases: readonly ClockReleaseOrder[]): void;
   /** Sets the keys agreed with a peer, newest first. They are kept in the memory of this process only. */
@@ -94,7 +111,10 @@ export interface ClockService {
   readonly limits: MachineLimits;
   /** Applies the limits of a policy at once, and keeps them for the next start. */
   setLimits(limits: PolicyLimits): void;
-  /** With `leapTable`, this lets another thread make a `ClockReader`. */
+  /**
+   * The buffer in which the worker publishes its state. With this buffer and `leapTable`, another thread can
+   * make a `ClockReader`.
+   */
   readonly shared: SharedArrayBuffer;
 }
 
@@ -165,7 +185,8 @@ class RunningClock implements ClockService {
     this.shared = start.shared;
     this.#transports = new Map(start.sources.map(({ name, transport }) => [name, transport]));
     this.#writer = writer((failure) => this.#onMemoryWritten(failure));
-    // As in the worker, the persisted entries of operators count, because UTC is needed before the log has been replayed.
+    // Include the leap seconds that operators entered in earlier runs, as the worker does. UTC is needed
+    // before the node has replayed the log that holds those entries.
     this.#leap = mergeEarlierEntries(start.leap, start.memory.leapEntries);
     this.#leapTable = effectiveTable(this.#leap);
     this.#reader = new ClockReader({ shared: start.shared, table: this.#leapTable });
@@ -329,8 +350,8 @@ class RunningClock implements ClockService {
   }
 
   /**
-   * Reports only changes between failure and success, since a serving clock writes every second. Without a listener the report waits for
-   * the next write.
+   * Reports when writing the memory begins to fail, and when it works again. Only changes are reported,
+   * because a serving clock writes every second. If nobody listens yet, the report waits for the next write.
    */
   #onMemoryWritten(failure: Error | null): void {
     if (this.#cannotWrite === (failure !== null) || this.#listeners.size === 0) return;
@@ -340,8 +361,9 @@ class RunningClock implements ClockService {
   }
 
   /**
-   * The TLS handshake runs here, because its milliseconds of computation would delay the clock's thread. Loaded on demand: few
-   * nodes use NTS.
+   * Establishes the keys for a source that uses Network Time Security (NTS). The TLS handshake runs on this
+   * thread, because its milliseconds of computation would delay the worker. The code is loaded on demand,
+   * because few nodes use NTS.
    */
   #establish(source: string): void {
     const transport = this.#transports.get(source);
@@ -396,16 +418,19 @@ class RunningClock implements ClockService {
 }
 
 /**
- * The clock's heap holds about 7 MiB of live objects and gains half a MiB of garbage a minute. V8 collects when the heap is
- * half way to this limit. Without a limit the heap would grow for an hour.
+ * The limit of the worker's heap. That heap holds about 7 MiB of live objects, and gains half a MiB of
+ * garbage a minute. V8 collects when the heap is half way to this limit. Without a limit, the heap would grow
+ * for an hour.
  */
 const OLD_GENERATION_MIB = 32;
 
 /**
- * Starts the clock. Resolves when its worker runs, not when it is synchronised: watch `reading().state` or the events for that.
- * Subscribe at once, without waiting for anything else: events are not kept.
+ * Starts the clock. Resolves when the worker runs, which is before the clock is synchronised: watch
+ * `reading().state` or the events for that. Subscribe to the events before you await anything else, because
+ * events without a listener are lost.
  *
- * @throws ClockError `CLOCK_CONFIG_INVALID` for options that cannot work, `CLOCK_WORKER_FAILED` if the worker does not start
+ * @throws ClockError `CLOCK_CONFIG_INVALID` for options that cannot work, `CLOCK_WORKER_FAILED` if the worker
+ *   does not start
  */
 export async function startClock(options: ClockOptions): Promise<ClockService> {
   const identity = readOscillatorIdentity(options.clocksourcePath);
@@ -437,7 +462,7 @@ export async function startClock(options: ClockOptions): Promise<ClockService> {
       reject(new ClockError('CLOCK_WORKER_FAILED', 'the clock worker ended at its start')),
     );
   });
-  // The caller can subscribe only after this has returned.
+  // Defer the report, because the caller can subscribe only after this function has returned.
   const { problem } = loaded;
   if (problem !== null) setImmediate(() => clock.report('memoryRejected', problem));
   return clock;

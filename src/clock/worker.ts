@@ -1,6 +1,11 @@
 /**
- * The clock's own thread: sockets and timers around the pure discipline (core/). Nothing else runs on its event loop, so a busy
- * main thread does not delay time stamps. A new state is published to shared memory before any message about it is sent.
+ * The worker thread of a node's clock, which ./service.ts starts. The thread owns the sockets and timers: it
+ * passes each answer and tick to the clock's logic (./core/discipline.ts), and carries out the effects that
+ * come back. Nothing else runs on its event loop, so a busy main thread does not delay the time stamps of
+ * packets.
+ *
+ * Invariant: a new state is published to shared memory before any message about it is sent. A listener that
+ * reads the clock on an event therefore sees the change.
  */
 
 import { createHistogram } from 'node:perf_hooks';
@@ -23,6 +28,7 @@ import type { FromWorker, ToWorker, WorkerPeers, WorkerSource, WorkerStart } fro
 
 /** Longest time between two heartbeats. */
 const HEARTBEAT_MS = 100;
+/** How often the slower checks of the host run: for a new clocksource, and for a step of the wall clock. */
 const PROBE_EVERY_NS = 1_000_000_000n;
 /** If two ticks are further apart than this, the process or the machine was paused. */
 const PAUSED_NS = 500_000_000n;
@@ -91,9 +97,10 @@ class ClockWorker {
   }
 
   /**
-   * Two things are stored before anything else happens: the new epoch, before a reading can carry it, and the time of this
-   * start, before a server is asked. So a node that crashes again and again right after its start still keeps to its polling
-   * interval.
+   * Asks the main thread to store the clock's memory. The worker runs only after the answer `remembered`,
+   * because two things must be on disk first. The new epoch must be stored before a reading can carry it. The
+   * time of this start must be stored before a server is asked, so that a node that keeps crashing right
+   * after its start still keeps to its polling interval.
    */
   begin(): void {
     this.#send({ kind: 'begun', memory: this.#discipline.memory() });
@@ -163,7 +170,8 @@ class ClockWorker {
   }
 
   #stop(): void {
-    // Readers were served time since the last tick. The high-water mark in the memory must not be before it.
+    // Tick once more. Readers have been served time since the last tick, and the highest served time that is
+    // stored below must cover their readings.
     this.#handle({ kind: 'tick' });
     this.#stopped = true;
     this.#peers?.close();
@@ -228,7 +236,8 @@ class ClockWorker {
     const late = mono - this.#tickedMono;
     this.#tickedMono = mono;
     this.#nextTick = null;
-    // Probe first: any disruption since the last tick must be published before the heartbeat marks the state as current.
+    // Check the host first. A disruption since the last tick must be published before the heartbeat marks the
+    // state as current.
     this.#probe(mono, late > PAUSED_NS);
     if (late > PAUSED_NS) this.#handle({ kind: 'paused', forNs: late });
     this.#handle({ kind: 'tick' });
@@ -254,10 +263,14 @@ class ClockWorker {
     }, ms);
   }
 
+  /**
+   * Looks for signs that the host has disturbed the oscillator, such as a suspend or a moved virtual machine.
+   * @param now also runs the slower checks, even if they are not due
+   */
   #probe(mono: bigint, now: boolean): void {
     const disrupted = this.#probes.machineDisrupted();
     if (disrupted !== null) this.#handle({ kind: 'machineDisrupted', detail: disrupted });
-    // Checked at every tick, because the served time lags by the length of a suspend until it is noticed.
+    // Check for a suspend at every tick. Until the suspend is noticed, the served time lags by its length.
     const slept = this.#probes.slept();
     if (slept > 0n) this.#handle({ kind: 'suspended', forNs: slept });
     if (!now && slept === 0n && mono - this.#probedMono < PROBE_EVERY_NS) return;

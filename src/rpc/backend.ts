@@ -1,6 +1,7 @@
 /**
- * The backend interfaces that the gRPC services call; src/node/runtime implements them. The services themselves only authenticate, authorise, limit
- * and convert.
+ * Declares everything that the gRPC services (./services) need from a node. src/node/runtime implements these
+ * interfaces, and `NodeBackend` at the end of this file joins them. The services themselves only authenticate
+ * and authorise callers, limit requests, and convert messages.
  */
 
 import type { LastResults } from '#state-machine/audits/device-condition.js';
@@ -38,8 +39,8 @@ import type { Retirement } from '#state-machine/subscribers/retirement.js';
 import type { OldState } from '#platform/wire/consistency.js';
 
 /**
- * A message type in which every field is required, so that the compiler finds senders that miss a field newly added to proto/. `Output` is
- * the generated type of the received message.
+ * A message type in which every field is required. When a field is added to proto/, the compiler then finds
+ * each sender that does not set it. `Output` is the generated type of the received message.
  */
 type Complete<Output> = Output extends Uint8Array
   ? Uint8Array
@@ -59,10 +60,12 @@ export interface Caller {
   readonly address: string;
 }
 
+/** Opens the session of a TSA that has connected. */
 export interface SessionHost {
   /**
-   * @param send writes one message at once; false means that the session is over, or ends because the client does not read
-   * @param end ends the stream: with an error, or with null regularly
+   * @param send writes one message at once. It returns false if the session is over, or is ending because the
+   *   client does not read
+   * @param end ends the stream, with an error or, for null, normally
    */
   open(
     caller: Caller,
@@ -84,7 +87,11 @@ export interface LogBackend {
    * NO_QUORUM without a leader, OVERLOADED if too many such reads wait.
    */
   current(): Promise<void>;
-  /** Waits like `current` for at most two seconds, and never rejects. @param needsCheckpoint also waits for a checkpoint of that state */
+  /**
+   * Waits like `current`, but for at most two seconds, and never rejects. If the wait fails, the result
+   * describes the state that the node has.
+   * @param needsCheckpoint also waits for a checkpoint of that state
+   */
   freshness(needsCheckpoint: boolean): Promise<'current' | OldState>;
   /** The newest published checkpoint that covers at least `minSize` leaves; waits for one. Rejects when `signal` aborts. */
   checkpoint(
@@ -122,6 +129,7 @@ export interface SearchOptions {
   readonly isPartial?: boolean;
 }
 
+/** A monthly report that a second node has confirmed. */
 export interface ConfirmedReport extends RecordedReport {
   readonly leaf: number;
   /** The hash under which its file is kept among the documents. */
@@ -136,13 +144,19 @@ export interface ConfirmedReport extends RecordedReport {
 export interface SubscriberIndexBackend {
   /** All reports on record, oldest first. */
   reports(subscriber: string): Promise<readonly ConfirmedReport[]>;
-  /** What the pages of a report need from the first `size` leaves. */
+  /** What the pages of a report show besides the report's own data, from the first `size` leaves. */
   reportBackground(subscriber: string, size: number): Promise<ReportBackground>;
-  /** In the order in which they were recorded. */
+  /**
+   * The restrictions, compromises and incidents that concern the subscriber, in the order in which they were
+   * recorded.
+   */
   concerns(subscriber: string): Promise<readonly Concern[]>;
-  /** Hashes of detached bodies: the special notes for its reports, and the time-stamping units that these devices ever had. */
+  /**
+   * The hashes of the subscriber's detached bodies: the special notes for its reports, and the time-stamping
+   * units that these devices ever had.
+   */
   bodies(subscriber: string, devices: readonly string[]): Promise<readonly Uint8Array[]>;
-  /** @param details hexadecimal hash of the subscriber's present details */
+  /** @param details the hexadecimal hash of the subscriber's present details */
   deliveries(subscriber: string, details: string): Promise<SubscriberDeliveries>;
 }
 
@@ -161,24 +175,31 @@ export interface IssuedNtpKey {
 
 export interface ClientView extends Partial<Retirement> {
   readonly device: Device;
-  /** In force for this device: the cluster's with the device's own overrides. */
+  /** The audit policy in force for this device: the cluster's policy with the device's own overrides. */
   readonly policy: AuditPolicy;
   readonly connected: boolean;
   readonly lastAudit: AuditSummary | null;
   readonly evidenceGap?: string | null;
   readonly lastResults?: LastResults;
-  /** The budget of an audit by token that is in force for this device. */
+  /** The most tokens that one audit by token may request from this device. */
   readonly maxTokens?: number;
+  /** After a recovery, the device gets no audits until people release it. */
   readonly held?: boolean;
   /** An order that awaits approval would end the service of the device. */
   readonly terminationProposed?: boolean;
-  /** Undefined if the device has not tried to connect to this node since a recovery. */
+  /**
+   * What the device has said about its stop order. Undefined if it has not tried to connect to this node
+   * since a recovery.
+   */
   readonly reportedStop?: ReportedStop | undefined;
 }
 
 export interface AdminBackend {
   status(): StatusMessage;
-  /** Resolves when applied on this node; rejects with an RpcError (refused with its reason, not leader, overloaded, unknown). */
+  /**
+   * Submits a signed order. Resolves when this node has applied the order. Rejects with an RpcError if the
+   * order is refused, if there is no leader or the node is overloaded, or if the outcome is unknown.
+   */
   submit(command: SignedCommandSubmission): Promise<{
     leaf: number;
     raftIndex: number;
@@ -205,18 +226,25 @@ export interface AdminBackend {
   closing(): ReturnType<StateMachine['closing']>;
   clock(): ClockMessage;
   genesis(): Uint8Array;
-  /** The SHA-256 of the key of each. */
+  /** The SHA-256 of the key of each root certificate that is no longer trusted. */
   distrustedRoots(): Uint8Array[];
   /**
-   * Resolves with the new leader. Rejects if this node is not the leader, or nobody took over in time. @param to null for the best
-   * candidate
+   * Hands the Raft leadership over, and resolves with the new leader. Rejects if this node is not the leader,
+   * or if nobody took over in time.
+   * @param to null for the best candidate
    */
   transferLeadership(to: string | null): Promise<string | null>;
-  /** @param identity the caller's @returns how many findings of this node have ended */
+  /**
+   * @param identity the caller's identity
+   * @returns how many findings of this node have ended
+   */
   dismissFindings(code: string, reason: string, identity: string): Promise<number>;
 }
 
-/** The register and its documents. */
+/**
+ * The register (台帳) of documents, incidents and drills that accreditation requires, and the files of its
+ * documents.
+ */
 export interface RegisterBackend {
   /** By default all entries, with their texts. @param options `start` is an entry number */
   entries(options?: {
@@ -225,24 +253,39 @@ export interface RegisterBackend {
     readonly count: number;
   }): Promise<readonly Complete<RegisterEntry__Output>[]>;
   documents(): Promise<readonly Complete<StoredDocument__Output>[]>;
-  /** Rejects NOT_FOUND, and ROLE_NOT_ALLOWED if its entry is not for this caller. */
+  /**
+   * Reads a piece of a document. Rejects with NOT_FOUND, or with ROLE_NOT_ALLOWED if this caller may not read
+   * the document's entry.
+   */
   read(hash: Uint8Array, at: number, caller: Caller): Promise<DocumentPiece>;
-  /** Rejects DOCUMENT_NOT_TAKEN with the reason. */
+  /** Stores a piece of a document. Rejects with DOCUMENT_NOT_TAKEN and the reason. */
   write(hash: Uint8Array, piece: DocumentPiece): Promise<ReplicationProgress & { readonly have: number }>;
 }
 
-/** What ends or fills up, and the renewal of certificates, which are in DER. */
+/**
+ * Lists what will expire or reach a limit, and supports the renewal of X.509 certificates. All certificates
+ * here are in DER.
+ */
 export interface ExpiryBackend {
   list(): readonly Expiry[];
-  /** Called for each admitted call. */
+  /** Notes the TLS certificate with which a caller has connected. Called for each admitted call. */
   presented(identity: string, certificate: Uint8Array): void;
-  /** Records what has been presented, and takes up this node's own renewal. Never rejects. */
+  /**
+   * Records the certificates that callers have presented, and takes up this node's own renewed certificate.
+   * Never rejects.
+   */
   refresh(): Promise<void>;
-  /** @param time POSIX seconds */
+  /**
+   * The certificates that expire before this time.
+   * @param time POSIX seconds
+   */
   endingBefore(time: number): Promise<Uint8Array[]>;
-  /** Resolves with the reason for a refusal, which is empty if the certificate is on record. */
+  /**
+   * Puts a renewed certificate on record. Resolves with the reason for a refusal, or with an empty string if
+   * the certificate is on record.
+   */
   upload(certificate: Uint8Array): Promise<string>;
-  /** Empty if none is on record for the caller's name and key. */
+  /** The newest certificate on record for the caller's name and key; empty if there is none. */
   newest(caller: Caller): Promise<Uint8Array>;
 }
 
@@ -256,7 +299,10 @@ export interface LabBackend {
 
 export interface NodeBackend {
   readonly clockReading: () => ClockReading;
-  /** False while the node has no quorum, or if it does not measure: it serves time, but says that it cannot certify. */
+  /**
+   * False while the node has no quorum, or if it does not measure. The node then still serves time, but says
+   * that it cannot certify.
+   */
   readonly certified: () => boolean;
   readonly sessions: SessionHost;
   readonly log: LogBackend;
@@ -269,10 +315,11 @@ export interface NodeBackend {
   /** Null unless the genesis says that this cluster is a laboratory. */
   readonly lab: LabBackend | null;
   /**
-   * Why replicated state does not admit this caller; null if it does. Called at the start of every call, except those of nodes, so
-   * that a suspension takes effect as soon as it is committed. A client needs a registered key that is not suspended. A person who
-   * is registered needs the registered role and key, and must not be suspended.
-   * @param acts the call does more than read and submit signed orders
+   * Why the replicated state does not admit this caller; null if it does. A TSA needs a registered key that
+   * is not suspended. A person who is registered needs the registered role and key, and must not be
+   * suspended. This is checked at the start of every call, except the calls of nodes, so that a suspension
+   * takes effect as soon as it is committed.
+   * @param acts true if the call does more than read, or submit signed orders
    */
   readonly admission: (caller: Caller, acts: boolean) => Refusal | null;
   /**
@@ -282,6 +329,9 @@ export interface NodeBackend {
   readonly denied: (caller: Caller | null, identity: string, reason: string) => void;
   /** Records in the audit log, summarised, that a person was admitted to a call that reveals data about others. */
   readonly read: (caller: Caller) => void;
-  /** Raises the finding for a call that met a bug. @param caller null if it is not known at that point */
+  /**
+   * Raises the finding that a call has failed because of a bug.
+   * @param caller null if the caller is not known at that point
+   */
   readonly failed: (method: string, caller: Caller | null, thrown: unknown) => void;
 }

@@ -1,6 +1,10 @@
 /**
- * The I/O shell around the client's state machine (core/session.ts). It passes the effects to ./connections.ts and ./store/client-store.ts,
- * feeds in timer ticks and their events, and emits events to the program. It makes no decisions.
+ * `TsaClient` is the object through which a TSA's program uses the SDK: it tells the time, says whether a
+ * time-stamp may be issued, and records tokens.
+ *
+ * The decisions are made by a state machine without I/O (./core/session.ts). This file feeds it timer ticks
+ * and the events of the network and the disk, carries out its effects through ./connections.ts and
+ * ./store/client-store.ts, and emits events to the program.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -58,7 +62,7 @@ import { NS_PER_MS, durNs, DAY_MS, type DurNs } from '#base/time/types.js';
 import { Connections } from './connections.js';
 import { ClientStore } from './store/client-store.js';
 
-/** Shared by the clients of a program. */
+/** The signature verifier, whose cache all clients of a program share. */
 const verifier = cachingVerifier(nodeVerifier);
 /** How long `close` waits for the last tokens to be recorded. */
 const DRAIN_MS = 5_000;
@@ -158,13 +162,15 @@ export class TsaClient {
   }
 
   /**
-   * Returns distributed time. The true time lies in [earliest, latest]. `best` never goes back unless the state was `unsynchronised` in
-   * between, as it is until a node has answered. Returns at once and never throws. The instants count TAI: `dateOf` gives UTC.
-   * `JSON.stringify` writes them as decimal strings.
+   * Returns distributed time, which is the time that the client has learned from the TAA. The true time lies
+   * in [earliest, latest]. `best` never goes back, unless the state was `unsynchronised` in between. The
+   * state is also `unsynchronised` until a node has answered. Returns at once and never throws. The instants
+   * count TAI: `dateOf` gives UTC. `JSON.stringify` writes them as decimal strings.
    *
-   * The first time is served and audited once it is known to within half of the policy's limit, or else after eight slow answers in a row.
-   * A correction changes the rate by at most 5 %, but steps forward if it exceeds 128 ms. An error of more than half the limit is never
-   * corrected gradually: the time steps forward, or is `unsynchronised` for a moment and then set back.
+   * The client first serves the time, and has it audited, once the time is known to within half of the
+   * policy's limit, or else after eight slow answers in a row. A correction changes the rate by at most 5 %,
+   * but steps forward if it exceeds 128 ms. An error of more than half the limit is never corrected
+   * gradually: the time steps forward, or is `unsynchronised` for a moment and then set back.
    */
   now(): ServedTime {
     return withToJson(this.#clock.now(monotonicNow()));
@@ -200,7 +206,10 @@ export class TsaClient {
     return this.#session.secondSite;
   }
 
-  /** Resolves when this program holds the lock of the store, and never if the client is closed before. */
+  /**
+   * Resolves when this program holds the lock of the store. Never resolves if the client is closed before
+   * that.
+   */
   storeLocked(): Promise<void> {
     return this.#locked;
   }
@@ -210,15 +219,19 @@ export class TsaClient {
     return this.#options.credential.endMs();
   }
 
-  /** The registered units and the reports on record, as a node stated them last; null until one has. */
+  /**
+   * The device's registered units and its reports on record, as a node last stated them; null until a node
+   * has done so.
+   */
   deviceState(): DeviceStateMessage | null {
     return this.#deviceState;
   }
 
   /**
-   * States the certificates with which this TSA signs tokens, or soon will. Those that are not registered are announced to the TAA, four at
-   * a time, for people to approve. Each call replaces the previous one.
-   * @param signerProblem tells the TAA that tokens are being signed with such a certificate already
+   * States the X.509 certificates with which this TSA signs tokens, or soon will. The client announces those
+   * that are not registered to the TAA, four at a time, for people to approve. Each call replaces the
+   * previous one.
+   * @param signerProblem tells the TAA that tokens are already being signed with such a certificate
    * @throws SdkError OPTIONS_INVALID
    */
   announceUnits(units: UnitFiles, signerProblem: SignerProblem | null = null): void {
@@ -226,22 +239,28 @@ export class TsaClient {
   }
 
   /**
-   * Reports that tokens were issued with a wrong time, which puts them in doubt. The fault is on record once `lastFault` of `deviceState`
-   * has reached its `at`. Until then it is kept in the store.
+   * Reports that tokens were issued with a wrong time, which puts them in doubt. The client keeps the report
+   * in the store until it is on record. That is the case once `deviceState().lastFault` has reached
+   * `fault.at`.
    * @throws SdkError OPTIONS_INVALID
    */
   reportTokenFault(fault: TokenFault): void {
     this.#handle({ kind: 'tokenFault', fault: checkFault(fault) });
   }
 
-  /** Requests the next audit at once. Call it when `interlockReport` stops stating a wrong probe, because that audit ends the doubt. */
+  /**
+   * Requests the next audit at once. Call it when `interlockReport` no longer reports a probe with a wrong
+   * time, because the next audit ends the doubt that the probe has caused.
+   */
   auditNow(): void {
     this.#handle({ kind: 'auditNow' });
   }
 
   /**
-   * Reports that tokens were withheld for a wrong time. Unless all units record, the report proposes a doubt. Each call replaces the
-   * previous one, and is on record once `lastWrongTokens` of `deviceState` has reached its `at`. The report is not stored.
+   * Reports that tokens were withheld because their time was wrong. The report proposes a doubt, unless all
+   * units of the device record their tokens. Each call replaces the previous one. The report is on record
+   * once `deviceState().lastWrongTokens` has reached `report.at`. The client does not keep the report in the
+   * store.
    * @throws SdkError OPTIONS_INVALID
    */
   reportWrongTokens(report: WrongTokens): void {
@@ -249,13 +268,15 @@ export class TsaClient {
   }
 
   /**
-   * Puts a token on record. Call it right after signing, and send the token only if it resolves: the hash is then on disk, and reaches the
-   * log within about an audit interval. It checks the interlock and the token's time, and does only that until the device has a recording
-   * unit. Calls at the same time share one sync.
+   * Puts a token on record. Call it right after signing, and send the token only if the call resolves: the
+   * token's hash is then on disk, and reaches the log within about an audit interval. The call also checks
+   * the interlock and the token's time. Until the device has a recording unit, it makes only these checks.
+   * Calls at the same time share one sync of the disk.
    * @param token the token, or the TimeStampResp that holds it
-   * @param requestedAt `process.hrtime.bigint()` when the request arrived. With it, `genTime` must not be earlier, and the token can be
-   *   confirmed. Without it, ten seconds are allowed for signing
-   * @throws InterlockClosedError; SdkError TOKEN_INVALID, TOKEN_TIME_WRONG or a `TokenRefusal`; OPTIONS_INVALID without `recordsTokens`
+   * @param requestedAt `process.hrtime.bigint()` when the request arrived. If it is given, `genTime` must not
+   *   be earlier, and the token can be confirmed. Otherwise ten seconds are allowed for signing
+   * @throws InterlockClosedError; SdkError TOKEN_INVALID, TOKEN_TIME_WRONG or a `TokenRefusal`;
+   *   OPTIONS_INVALID without `recordsTokens`
    */
   async recordToken(token: Uint8Array, requestedAt?: bigint): Promise<void> {
     if (this.#options.interlockReport()?.records !== true)
@@ -296,7 +317,10 @@ export class TsaClient {
     });
   }
 
-  /** How many tokens wait for their record and have got it, and whether the next one would be refused. */
+  /**
+   * How many tokens are waiting to be recorded, how many have been recorded, and whether the next token would
+   * be refused.
+   */
   tokenLog(): TokenLogStatus {
     return this.#records.addTo(this.#session.tokenLog());
   }
@@ -309,14 +333,17 @@ export class TsaClient {
     return this.#log.files.conflicts();
   }
 
-  /** The nodes that this client connects to: the configured and the learnt ones, without those that were removed from the cluster. */
+  /**
+   * The nodes that this client connects to: those in the options and those that it has learnt from the
+   * cluster, except for nodes that were removed.
+   */
   endpoints(): readonly Endpoint[] {
     return this.#directory.endpoints;
   }
 
   /**
-   * The newest certificate of this run or, before the first, the newest one in the store that verifies; null if there is none. The
-   * first call may read the store.
+   * The newest audit certificate of this run. Before the first one arrives, it is the newest one in the store
+   * that verifies, or null if there is none. The first call may read the store.
    */
   lastCertificate(): VerifiedCertificate | null {
     return this.#newest.get();
@@ -384,9 +411,10 @@ export class TsaClient {
   }
 
   /**
-   * Closes the interlock for good, ends the session, and resolves when all received certificates are durable. A write that failed is
-   * tried once more; if it fails again, a last error, CERTIFICATE_NOT_STORED, says how many certificates are lost. It first
-   * waits up to five seconds for the record of the last tokens. Never rejects.
+   * Closes the interlock for good, and ends the session. The call first waits up to five seconds until the
+   * last tokens are on record. It resolves when all received audit certificates are on disk. A write that
+   * failed is tried once more; if it fails again, a last error, CERTIFICATE_NOT_STORED, says how many
+   * certificates are lost. Never rejects.
    */
   close(): Promise<void> {
     this.#closing ??= this.#close();
@@ -414,7 +442,10 @@ export class TsaClient {
     await this.#lastReport;
   }
 
-  /** A TSA that is shut down for days could not record its last tokens in time. */
+  /**
+   * Waits briefly until the last tokens are on record. If the TSA then stays shut down for days, it would be
+   * too late to record them at its next start.
+   */
   async #drain(): Promise<void> {
     this.#handle({ kind: 'drain' });
     const endMs = performance.now() + DRAIN_MS;
@@ -439,7 +470,8 @@ export class TsaClient {
 
   readonly #tick = (clocks: LocalClocks): void => {
     if (!this.#isStarted) {
-      // The wait for the store may take days, and must not look like a pause of this program.
+      // The wait for the store's lock may take days. Keep reading the clocks meanwhile, so that the wait does
+      // not look like a pause of this program.
       this.#session.interlock.observe(clocks);
       return;
     }
@@ -460,7 +492,8 @@ export class TsaClient {
       sites: () => this.#directory.sites,
       interlockReport: this.#options.interlockReport,
       verifyList: (proof) => verifyTokenListProof(proof, trust, verifier),
-      // Only a new certificate must rest on a root that is still trusted: earlier ones stay valid as evidence.
+      // Only a new audit certificate must rest on a root that is still trusted. Earlier ones stay valid as
+      // evidence.
       verify: (receipt, claim) => {
         const trustAnchors = this.#directory.remainingRoots ?? trust.trustAnchors;
         return verifyClaim(receipt, claim, { ...trust, trustAnchors }, verifier);
@@ -555,12 +588,15 @@ export class TsaClient {
     }
   }
 
-  /** Requests notices only if the program listens for them; otherwise they would be lost. */
+  /** Asks for notices in Hello only if the program listens for them. Otherwise they would be lost. */
   #withNotices(message: SessionRequest): SessionRequest {
     return message.kind === 'hello' ? { ...message, notices: this.#listeners.has('notice') } : message;
   }
 
-  /** Verifies and stores a missed certificate as evidence. It does not open the interlock. */
+  /**
+   * Verifies and stores an audit certificate that the client missed when it was issued. It is kept as
+   * evidence, and does not open the interlock.
+   */
   async #storeMissed(receipt: Uint8Array, device: string, sequence: number): Promise<void> {
     if (this.#closed) return;
     let certificate: VerifiedCertificate;
@@ -622,14 +658,20 @@ export class TsaClient {
     }
   }
 
-  /** The error is deferred, because the clock is read in the middle of a session's decision, which a listener must not re-enter. */
+  /**
+   * Reports that the TSA's clock cannot be read. The error is deferred, because the clock is read in the
+   * middle of a decision of the session, and a listener must not call into the session then.
+   */
   readonly #ownClockFailed = (detail: string, cause: unknown): void => {
     setImmediate(() =>
       this.#onNotification({ kind: 'error', code: 'CLOCK_UNREADABLE', detail, retryable: true, cause }),
     );
   };
 
-  /** The nodes will refuse the next handshake, which cannot say why. */
+  /**
+   * Warns if the TSA's TLS certificate was issued under a root that is now distrusted. The nodes will refuse
+   * the next TLS handshake, and a failed handshake cannot say why.
+   */
   readonly #warnOfOwnRoot = (): void => {
     const roots = this.#directory.remainingRoots;
     if (roots === null || isIssuedUnder(this.#options.credential.chain, roots, Date.now() / 1000, verifier))
@@ -647,7 +689,10 @@ export class TsaClient {
   };
 }
 
-/** Stricter than for configured addresses: these come from a node, and go into a gRPC target and into log lines. */
+/**
+ * Whether an address that a node has sent is usable. The check is stricter than for configured addresses,
+ * because the text goes into a gRPC target and into log lines.
+ */
 const isAddress = (text: string): boolean =>
   /^[\w.:[\]-]{1,259}$/.test(text) && (parseHostPort(text)?.port ?? 0) > 0;
 

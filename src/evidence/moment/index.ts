@@ -1,12 +1,26 @@
 /**
- * Answers what a court asks about one moment: was this TSA's clock vouched for at that time, and was the TSA allowed to issue?
+ * Answers, offline, what a court asks about one *moment*, usually the time in a time-stamp token: do audits
+ * vouch for this TSA's clock at that time, and was the TSA allowed to issue? This file verifies the given
+ * evidence files and sorts them by device. ./device.ts judges one device, and ../answer/answer.ts joins the
+ * parts into one answer.
  *
- * A pass alone answers for its lease. Two passes answer for the time between them, if their records say the same of failures
- * and restrictions: a *bracket*. It needs nobody else's records, and audits between them that decided
- * nothing do not break it. Permission is the lease only, and it is provisional until no stop can be recorded late any more.
- * A TSA that is audited by token has no lease, so only two passes close together answer for it, and the yes is "without interlock".
- * What was found out later about keys, clocks and lost records comes from a doubts file. ../answer/answer.ts joins the parts.
- * A yes and a no must both hold for the whole moment, which for a token is as wide as its accuracy.
+ * The clock:
+ * - One passed audit vouches for the clock during its lease.
+ * - Two passed audits vouch for the time between them, if their records say the same about failures and
+ *   restrictions. Such a pair is a *bracket*. A bracket needs no records of other devices, and inconclusive
+ *   audits between the two do not break it. For example, passes at 10:00 and 10:02 vouch for 10:01:30, even
+ *   if the audit at 10:01 was inconclusive.
+ *
+ * The permission to issue comes only from a lease. The permission stays provisional for as long as a stop
+ * order could still be recorded late.
+ *
+ * A TSA that is audited by token has no lease. Only two passes that lie close together vouch for its clock,
+ * and its yes is "without interlock".
+ *
+ * What was found out later about keys, clocks and lost records comes from a *doubts file*.
+ *
+ * A moment is an interval: for a token, it is as wide as the token's accuracy. A yes must hold for the whole
+ * interval, and so must a no.
  */
 
 import { sha256, type SignatureVerifier } from '#base/crypto.js';
@@ -41,14 +55,15 @@ export type { SignerAnswer } from './signer.js';
 
 /** The moment that the caller asks about. */
 export type Asked =
-  /** In TAI. */
+  /** An interval in TAI. */
   | { readonly at: TaiInterval }
   /**
-   * Read from UTC with the leap seconds that this program knows; the audits may know a newer one. With `isLeapSecond` it names a
-   * 23:59:60 that this program does not know, as one second after 23:59:59.
+   * An interval that was converted from UTC with the leap seconds that this program knows. The audits may
+   * know a newer leap second, and the interval is then corrected. `isLeapSecond` asks about a 23:59:60 that
+   * this program does not know; the interval is then one second after 23:59:59.
    */
   | { readonly atUtc: TaiInterval; readonly isLeapSecond?: boolean }
-  /** When this time-stamp token was made. */
+  /** The moment at which this time-stamp token was made. */
   | { readonly token: Uint8Array };
 
 /** What the audits say about a moment, before doubts are considered. */
@@ -60,36 +75,52 @@ export interface MomentParts {
   readonly signer: SignerAnswer | null;
   /** Null unless a token was given whose unit records its tokens. */
   readonly record: RecordAnswer | null;
-  /** The audits on which the answer rests, as verified. */
+  /** The verified audit before the moment. The answer rests on this audit and on `after`. */
   readonly before: VerifiedBundle | null;
   readonly after: VerifiedBundle | null;
-  /** The last audit that was certified before the moment: mostly `before`, but a certificate comes later than its measurement. */
+  /**
+   * The last audit that was certified before the moment. That is usually `before`. It is an earlier audit if
+   * `before` was measured before the moment, but certified only after it.
+   */
   readonly inForce: VerifiedBundle | null;
   readonly failure: FailedAudit | null;
 }
 
 /** The answer of `judgeMoment`, with the audits and findings that it rests on. */
 export interface JudgedMoment extends Judged, MomentParts {
-  /** A cause of doubt that the evidence itself shows, while no current doubts file gives its period. The answer is then `notShown`. */
+  /**
+   * A reason for doubt that the evidence itself shows, when no current doubts file says which period is
+   * affected. The answer is then `notShown`.
+   */
   readonly unexplained: 'deviceKey' | 'recovery' | null;
   /** Present if the answer would be no, but the evidence ends before the moment does. Evidence with this date or a later one can decide. */
   readonly askAgainAt?: TaiNs | undefined;
   /** The time-stamping units of the device at that time, if a bracket is given. Their subjects name the TSA. */
   readonly units: readonly UnitCertificate[];
   /**
-   * All devices that share the token's unit. The answer is for all of them; its parts are those of the device that decides it.
-   * Empty if the unit serves one device, or if the list of `device` holds the token.
+   * All devices that share the token's unit. The answer then holds for all of them, and its parts are those
+   * of the device that decides the answer. Empty if the unit serves one device, or if a token list of
+   * `device` holds the token.
    */
   readonly group: readonly GroupMember[];
-  /** What the answer rests on; null unless it is `covered`. */
+  /** What ties a token to the audited clock, such as the gate; null unless the answer is `covered`. */
   readonly basis: Basis | null;
   /** The newest doubt in force about a wrong clock with this key. Present only if the basis is `sampled`, `hostClock` or `unknown`. */
   readonly wrongClock?: Doubt | undefined;
-  /** Audits prove that the TAA served the device at the moment. Otherwise the TSA may have been with another TAA. */
+  /**
+   * Whether audits prove that this TAA served the device at the moment. If not, the TSA may have been with
+   * another TAA.
+   */
   readonly isServed: boolean;
-  /** The other devices with which this one shared units. An answer about a time says nothing of them. */
+  /**
+   * The other devices with which this device shared units. An answer about a time, without a token, says
+   * nothing about them.
+   */
   readonly partners: readonly string[];
-  /** Thefts of units that leave this answer standing: for a time those reported as of a later date, for a token that which its record lifts. */
+  /**
+   * Reported thefts of units that do not change this answer. For a time, these are the thefts that were
+   * reported as of a later date. For a token, it is the theft against which the token's record protects it.
+   */
   readonly stolenUnits: readonly Doubt[];
   /** The errors that the agent's probes had found before the audits that vouch for the clock; absent if they found none. */
   readonly probedOffsets?: readonly AuditedOffset[];
@@ -115,10 +146,12 @@ export type MomentRefusal =
   | MomentQueryRefusal;
 
 /**
- * Verifies evidence, and says whether a TSA's clock was vouched for at a moment and whether the TSA was permitted to issue.
- * @param files receipts of one device or its bracket and supplement, and its doubts file, in any order; for a token also those of the other
- *   devices of its group, and list files. Of several doubts files the newest counts
- * @param trust without `at`: the evidence is judged for its own moment
+ * Verifies evidence, and says whether a TSA's clock was vouched for at a moment and whether the TSA was
+ * permitted to issue.
+ * @param files in any order: the receipts of one device, or its bracket and supplement, and its doubts file.
+ *   For a token, also pass these files for the other devices of its group, and the list files. Of several
+ *   doubts files, the newest counts
+ * @param trust leave out its `at`, because the evidence is judged for its own moment
  * @param inLog doubts that the caller has read from the log of a cluster that has no complete doubts file
  * @returns the answer, or why the evidence does not hold; never throws, whatever the bytes
  */
@@ -142,7 +175,7 @@ export function judgeMoment(
   return judgeFiles(others, query, { trust, verifier, inLog, lists });
 }
 
-/** What is known apart from the brackets. */
+/** What the judgement needs besides the files of each device. */
 interface MomentContext extends Omit<DoubtSources, 'file'> {
   readonly trust: BundleTrust;
   readonly verifier: SignatureVerifier;
@@ -160,6 +193,7 @@ export function judgeFiles(
   return judged.ok && query.token !== null ? withProvenAccuracy(judged, query.token) : judged;
 }
 
+/** Judges the moment as it was asked, which for a token means with the accuracy that the token claims. */
 function judgeClaimedMoment(
   opened: readonly MomentFile[],
   query: MomentQuery,
@@ -171,20 +205,28 @@ function judgeClaimedMoment(
   if ('ok' in cases) return cases;
   const judged = query.token && judgeToken(query.token, cases, named, context);
   if (judged !== null) return judged;
-  // Files of devices that are not one group are refused when they are read together.
+  // Judge all files as those of one device. If they belong to several devices that are not one group, reading
+  // them together refuses them.
   const alone = named.length > 1 ? read([opened]) : cases;
   return 'ok' in alone ? alone : judgeDevice(alone[0] as DeviceCase);
 }
 
-/** Null unless a list holds the token, or the named devices have shared units. */
+/**
+ * Judges a token that several devices may have made, or that is on record. If a device's token list holds the
+ * token, that device answers. Otherwise the *group* of devices that share the token's unit answers together
+ * (./group.ts).
+ * @returns null if no list holds the token and the named devices have never shared units
+ */
 function judgeToken(
   token: TimeStampToken,
   cases: readonly DeviceCase[],
   named: readonly string[],
   { lists, verifier }: MomentContext,
 ): JudgedMoment | null {
-  // A host may use a unit that is registered only for its partner. Its list then says nothing about the signer, and the group answers.
-  // The evidence must prove which units the host had, or leaving out a record would get a second opinion.
+  // A device may have used a unit that is registered only for its partner. The device's list then says
+  // nothing about the signer, so the group answers instead. But the evidence must prove that the device
+  // lacked the unit. Otherwise somebody who dislikes the device's answer could leave out a record, and get
+  // the group's answer.
   const mayHaveUnit = ({ signer, standings }: DeviceCase): boolean =>
     signer?.registered !== false ||
     !standings.isProven ||
@@ -202,7 +244,8 @@ function judgeToken(
   const groups = cases.map(({ evidence }) => devicesLinkedTo(evidence.device, cases));
   const group = groups.find(isWhole);
   if (group !== undefined) return judgeGroup(group, cases);
-  // A device whose audits do not know of a leap second may name a partner that had left just before the true moment.
+  // The devices are not one group at the moment, but may have been one shortly before. If a device's audits
+  // do not know of a leap second, they may name a partner that had left just before the true moment.
   const formerPartnersOf = ({ evidence }: DeviceCase) => evidence.standings.flatMap((one) => one.group);
   const werePartners = cases.some(({ evidence }) =>
     isWhole(devicesLinkedTo(evidence.device, cases, formerPartnersOf)),
@@ -210,7 +253,8 @@ function judgeToken(
   if (named.length === 1 || !werePartners) return null;
   return bestOf(
     groups.map((devices) => {
-      // The list of a device that was not in the group then says nothing about a token of the group.
+      // Count only the lists of the group's members. The list of a device that was not in the group at that
+      // moment says nothing about a token of the group.
       const members = cases.filter(({ evidence }) => devices.includes(evidence.device));
       const own = members.map((one) => ({
         ...one,
@@ -221,7 +265,10 @@ function judgeToken(
   );
 }
 
-/** A no of one device says nothing against a token that another device made. */
+/**
+ * The order in which the answers of several devices are preferred. A no comes last, because a no for one
+ * device says nothing against a token that another device made.
+ */
 const bestFirst: readonly Answer[] = [
   'altered',
   'yes',
@@ -232,15 +279,18 @@ const bestFirst: readonly Answer[] = [
   'no',
 ];
 
-/** Of equal answers, that of a confirmed list comes first. */
+/** The rank of an answer; lower is better. Of two equal answers, the one for a confirmed token is better. */
 const rankOf = ({ answer, record }: JudgedMoment): number =>
   2 * bestFirst.indexOf(answer) + Number(!isConfirmed(record));
 
-/** @param answers at least one, each of which holds without the evidence of the others */
+/** @param answers at least one answer. Each must hold without the evidence behind the others */
 const bestOf = (answers: readonly JudgedMoment[]): JudgedMoment =>
   answers.reduce((a, b) => (rankOf(b) < rankOf(a) ? b : a));
 
-/** The files of each device that has more than a doubts file. An unreadable file goes to all, so that it is refused. */
+/**
+ * Sorts the files by device, and leaves out a device that has only a doubts file. A file whose device cannot
+ * be read is given to every device, so that it is refused and not ignored.
+ */
 function byDevice(
   files: readonly MomentFile[],
   devices: readonly string[],

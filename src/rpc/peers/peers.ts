@@ -1,9 +1,18 @@
 /**
- * PeerNetwork over gRPC. The receiver dials: each node subscribes to every peer, once per lane, and a message to a peer is
- * written to the stream that the peer has opened. So data flows from server to client, the only direction in which grpc-js can
- * set the flow-control window. Each lane has its own TCP connection, so that a vote never waits behind an append.
+ * Carries the messages between the nodes of a cluster, such as Raft's votes and the cosignatures of
+ * checkpoints. This is the `PeerNetwork` of a real node, over gRPC.
  *
- * A new subscription replaces an older one of the same peer and lane, whose connection must be dead.
+ * Messages travel in three *lanes*: `control` for votes and heartbeats, `append` for log entries, and `bulk`
+ * for a node that catches up. Each lane has its own TCP connection, so that a vote never waits behind an
+ * append.
+ *
+ * The receiver dials. Each node subscribes to every peer, once per lane, and a message to a peer is written
+ * to the stream that this peer has opened. For example, Tokyo's messages to Osaka travel on connections that
+ * Osaka has dialled. Data therefore flows from server to client, the only direction in which grpc-js can set
+ * the flow-control window.
+ *
+ * A new subscription replaces an older one of the same peer and lane, because a peer dials again only when it
+ * has given up the older connection.
  */
 
 import { Metadata } from '@grpc/grpc-js';
@@ -59,9 +68,9 @@ export interface PeerNetworkOptions {
   /** The other nodes in this node's configuration. */
   readonly peers: readonly PeerAddress[];
   readonly tls: TlsMaterial;
-  /** host:port of this node's administration listener, which the peers pass on to people who ask. */
+  /** The host:port of this node's administration listener. The peers pass it on to people who ask. */
   readonly administration?: string;
-  /** host:port at which TSAs reach this node, which the peers pass on to their own. */
+  /** The host:port at which TSAs reach this node. The peers pass it on to their own TSAs. */
   readonly clients?: string;
   /** Where the peers can reach this node if the address that they know fails. */
   readonly announcement?: Announcement | null;
@@ -91,14 +100,16 @@ export type PeerEvent =
       readonly expired: PosixSeconds | null;
     };
 
-/** The network, and what the server of the peers listener needs of it. */
+/** The peer network, plus the methods with which the node and its gRPC server for peers control it. */
 export interface PeerTransport extends PeerNetwork {
   /** Takes over the stream of an authenticated caller. @throws RpcError when it is not a peer of this cluster */
   accept(call: SubscribeCall, caller: Caller): void;
   /** Why a caller that the TLS library did not authorise is refused; null for a member whose certificate has merely expired. */
   refusalOf(caller: TLSSocket): Error | null;
   /**
-   * New connections present the new certificate. Open ones stay, except the bulk lane, which is redialled so that peers learn it at once.
+   * Changes this node's TLS certificate and roots. New connections present the new certificate. Open
+   * connections stay, except that the bulk lane is dialled again, so that the peers learn the certificate at
+   * once. If a root was distrusted, all lanes are dialled again.
    */
   renew(tls: TlsMaterial): void;
   /** Dials a lane from this peer again, unless bytes are arriving on it. */
@@ -110,11 +121,17 @@ export interface PeerTransport extends PeerNetwork {
   statistics(): readonly PeerLaneStatistics[];
   /** The host:port of a peer's administration listener, as last announced; null if not announced since this process began. */
   administrationOf(peer: string): string | null;
-  /** The same for its listener for TSAs. */
+  /** Like `administrationOf`, for the listener that TSAs connect to. */
   clientAddressOf(peer: string): string | null;
-  /** The address of a peer's clock if the peer is dialled where it has announced itself; otherwise null. */
+  /**
+   * The address that a peer has announced for its clock, if this node dials the peer at its announced
+   * address; otherwise null.
+   */
   announcedClockOf(peer: string): HostPort | null;
-  /** The members under whose name two processes run now, with the addresses of both. */
+  /**
+   * The members under whose name two processes are running now, as after a virtual machine was cloned, with
+   * the addresses of both processes.
+   */
   sharedNames(): ReadonlyMap<string, readonly string[]>;
 }
 
@@ -185,7 +202,8 @@ class GrpcPeerNetwork implements PeerTransport {
   }
 
   incarnationOf(peer: string): Uint8Array | null {
-    // On this lane a dead connection is detected first, and replaced first if the peer returns with another data directory.
+    // Ask the control lane. There, a dead connection is detected first, and is replaced first if the peer
+    // returns with another data directory.
     return this.#links.get(linkName(peer, 'control'))?.incarnation ?? null;
   }
 
@@ -248,7 +266,8 @@ class GrpcPeerNetwork implements PeerTransport {
     const { administration = '', clients = '' } = this.#options;
     if (canBeAnnounced(administration)) metadata.set(ADMINISTRATION_KEY, administration);
     if (canBeAnnounced(clients)) metadata.set(CLIENTS_KEY, clients);
-    // The host of the connection, because a clone may announce the address of its original.
+    // Pass the host that the connection comes from, and not the announced one, because a clone may announce
+    // the address of its original.
     this.#sharedNames.accept(name, caller.address.replace(/:\d+$/, ''), call.metadata, metadata);
     call.sendMetadata(metadata);
     link.subscription?.skipBackoff();
@@ -264,7 +283,8 @@ class GrpcPeerNetwork implements PeerTransport {
     const hadNoAddress = this.#addresses.of(peer) === null;
     this.#announcements.set(peer, { address, clock });
     if (!hadNoAddress) return;
-    // Links that were made without an address never dial.
+    // This is the first address known for the peer. Links that were made without an address never dial, so
+    // make them again.
     for (const lane of lanes) {
       this.#links.get(linkName(peer, lane))?.end(new RpcError('CANCELLED'));
       this.#links.delete(linkName(peer, lane));
@@ -310,7 +330,7 @@ class GrpcPeerNetwork implements PeerTransport {
     this.#links.get(linkName(peer, lane))?.subscription?.redialIfSilent();
   }
 
-  /** Sends the history of the members, from which the refused node can verify why it is refused. */
+  /** Sends the history of the members to a node that is being refused, so that this node can verify why. */
   #explain(call: SubscribeCall): void {
     const { history } = this.#admission;
     if (history.length > 0) call.write(encodePeerMessage({ kind: 'members', bytes: history }));
@@ -349,7 +369,10 @@ class GrpcPeerNetwork implements PeerTransport {
     return new PeerLink(peer, lane, address === null ? null : subscribe);
   }
 
-  /** This node's own configuration takes precedence over the address in the order, which cannot be changed any more. */
+  /**
+   * The address of a peer. This node's own configuration takes precedence over the address in the order that
+   * added the peer, because that order can no longer be changed.
+   */
   #addressOf(peer: string): PeerAddress | null {
     const configured = this.#options.peers.find(({ node }) => node === peer);
     if (configured !== undefined) return configured;
@@ -398,7 +421,8 @@ class GrpcPeerNetwork implements PeerTransport {
         this.#clientAddresses.set(peer.node, clients);
         this.#administration.set(peer.node, administration);
         onEvent?.({ kind: 'opened', peer: peer.node, lane });
-        // What ended the control lane, such as a firewall that forgot its connections, has probably ended the others too.
+        // The control lane has just been opened. Whatever ended its last connection, such as a firewall that
+        // forgot its connections, has probably ended the other lanes too.
         if (lane === 'control')
           for (const other of ['append', 'bulk'] as const) this.redialIfSilent(peer.node, other);
       },
@@ -426,10 +450,15 @@ const refusalDetails: Readonly<Record<PeerRefusal, (name: string) => string>> = 
   DIRECTORY_UNKNOWN: (name) => `the cluster knows ${name} with another data directory`,
 };
 
-/** Errors with which a peer refuses this node itself; all others concern the connection. */
+/**
+ * The errors with which a peer refuses this node as a member. All other errors concern only the connection.
+ */
 const refusals: ReadonlySet<string> = new Set(['NODE_REMOVED', 'NOT_A_MEMBER', 'DIRECTORY_UNKNOWN']);
 
-/** Whether existing links can be kept. Everything else about a member only matters for new connections. */
+/**
+ * Whether the existing links to a member can be kept, because its TLS key and address are unchanged.
+ * Everything else about a member only matters for new connections.
+ */
 function isSameMember(before: PeerMember | undefined, now: PeerMember | undefined): boolean {
   const keys = [before?.tlsKey ?? null, now?.tlsKey ?? null] as const;
   const sameKey = keys[0] === null || keys[1] === null ? keys[0] === keys[1] : equalBytes(keys[0], keys[1]);

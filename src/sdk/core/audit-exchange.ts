@@ -1,6 +1,11 @@
 /**
- * Handles the messages of an audit between this client and its node: request, probes, signed readings, outcome. An audit that one node
- * could not finish is resumed with the next, under the same number (./audit-schedule.ts).
+ * The TSA's side of one audit. The client requests an audit, answers the node's probes with readings of the
+ * TSA's clock, signs those readings, and receives the outcome. The outcome may close the interlock, or make
+ * the client move to another node. ./session.ts passes the messages in, and ./audit-schedule.ts decides when
+ * an audit is due.
+ *
+ * If a node cannot finish an audit, the client resumes the audit with the next node, under the same request
+ * number.
  */
 
 import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs } from '#base/time/types.js';
@@ -35,12 +40,18 @@ export interface AuditComponents {
   readonly evidence: PassEvidence;
   readonly slowPath: SlowPath;
   readonly effects: Effects;
-  /** False while distributed time is not believed, or is the audited clock and known so badly that an audit could fail. */
+  /**
+   * False while the time from the node (*distributed time*) is not believed. Also false while that time is
+   * itself the audited clock, and is still so inexact that an audit could fail.
+   */
   readonly isClockSettled: (now: MonoNs) => boolean;
-  /** True while a new certificate could keep unrecorded tokens from counting. */
+  /**
+   * True while no audit may be requested, because a new audit certificate could make it too late to record
+   * tokens that are still waiting.
+   */
   readonly isHeldBack: (now: MonoNs) => boolean;
   readonly hostReport: (limit: DurNs, now: MonoNs) => HostReport;
-  /** Sends what belongs into the log before the audit. */
+  /** Sends whatever must reach the log before the audit does, such as waiting token lists. */
   readonly beforeRequest: (now: MonoNs) => void;
 }
 
@@ -69,7 +80,10 @@ export class AuditExchange {
     this.#schedule = components.course;
   }
 
-  /** Detects that this process was starved of processor time. That delays its probe replies, and another node would not help. */
+  /**
+   * Notes if this process had to wait for the processor. Such a wait delays its probe replies, so moving to
+   * another node would not help.
+   */
   detectOwnDelay(cadence: DurNs, ticks: number, now: MonoNs): void {
     const latest = cadence * BigInt(ticks + LATE_TICKS);
     if (this.#tickedAt !== null && now - this.#tickedAt > latest) this.#delayedAt = now;
@@ -105,7 +119,10 @@ export class AuditExchange {
     this.#components.link.send({ kind: 'fetchOutcome', request: audit.request });
   }
 
-  /** @param own the clock as it was read when the probe arrived, before anything else was done */
+  /**
+   * Answers a probe with two readings of the TSA's clock: when the probe arrived, and when the reply leaves.
+   * @param own the first reading, which was taken before anything else was done with the probe
+   */
   probed(
     { request, nonce }: Extract<SessionResponse, { readonly kind: 'probe' }>,
     own: OwnReading | null,
@@ -199,7 +216,10 @@ export class AuditExchange {
     }
   }
 
-  /** A node can fake a failure, so another is tried after 2, 4, 8 … of them. */
+  /**
+   * Called when an audit has failed although the TSA's clock agrees with distributed time. A node can fake a
+   * failure, so the client tries another node after 2, 4, 8 … such failures.
+   */
   #seekSecondOpinion(session: LiveSession, reason: string, now: MonoNs): void {
     this.#unexplainedFailures += 1;
     const count = this.#unexplainedFailures;
@@ -246,7 +266,7 @@ const nodeSpecificReasons: ReadonlySet<string> = new Set<ErrorReason>([
   'COMMAND_REFUSED',
   'OFFSET_NOT_DECIDED',
   'TOO_FEW_SAMPLES',
-  // The node may have claimed that it takes no report of the interlock.
+  // A faulty node can cause this outcome by claiming that it takes no report of the interlock.
   'TOKENS_NOT_RECORDED',
 ]);
 

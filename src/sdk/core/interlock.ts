@@ -1,9 +1,19 @@
 /**
- * The interlock decides whether this TSA may issue a time-stamp now. Invariant: it is open only while the lease of a verified pass runs,
- * that audit was requested after the interlock last closed, and a session of this run has confirmed that no stop order is in force.
+ * The interlock decides whether this TSA may issue a time-stamp now. The TSA asks before each token, through
+ * `assertMayIssue`.
  *
- * Closing takes effect at once and needs no network; opening needs a session, an audit and a verification. A lease runs on the monotonic
- * clock from when the audit was requested, so a slow response makes it shorter, never longer.
+ * Invariant: the interlock is open only while all of these hold:
+ * - The lease of a passed audit is running, and the audit's receipt has been verified.
+ * - That audit was requested after the interlock last closed. The mere end of a lease does not count as
+ *   closing here.
+ * - A node has confirmed, since this program started, that no stop order is in force.
+ *
+ * Closing takes effect at once and needs no network. Opening needs a session, an audit and a verification.
+ *
+ * A lease runs on the monotonic clock from when the audit was requested, so a slow response makes the lease
+ * shorter, never longer. For example, if a lease of 180 s arrives 5 s after the request, 175 s are left. The
+ * monotonic clock stands still while the machine is suspended, so the interlock also watches this machine's
+ * clocks, and closes when they jump.
  */
 
 import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs } from '#base/time/types.js';
@@ -75,7 +85,7 @@ export class InterlockClosedError extends Error {
   }
 }
 
-/** Permission to issue time-stamps, by the certificate of one audit: `device` and `sequence` name it. */
+/** Permission to issue time-stamps. It comes from the audit certificate that `device` and `sequence` name. */
 export interface Permission {
   /**
    * The latest end of the permission, on the clock of `process.hrtime.bigint()`. Closing the interlock ends it at once, so check before
@@ -96,7 +106,10 @@ export type InterlockStatus =
       readonly code: ClosedCode;
       readonly reason: string;
       readonly remedy: string;
-      /** Only with `NO_LEASE`: the audit that certifies the clock, and when the next one is overdue. It permits no token. */
+      /**
+       * Only with `NO_LEASE`: the audit that certifies the clock, with `until` as the time when the next
+       * audit is overdue. This is no permission to issue.
+       */
       readonly certified?: Permission;
     };
 
@@ -133,7 +146,7 @@ export interface VerifiedPass extends Pick<Permission, 'device' | 'sequence'> {
   readonly lease: DurNs;
   /** The policy's time between two audits. */
   readonly interval: DurNs;
-  /** The certificate covers the time in a token from this instant on. */
+  /** The instant from which the audit certificate covers the time in a token. */
   readonly coversFrom: MonoNs;
 }
 
@@ -142,21 +155,21 @@ interface Lease {
   readonly coversFrom: MonoNs;
 }
 
-/** How much the offset between uptime and monotonic clock may change before it counts as a jump. */
+/** How much the difference between uptime and monotonic clock may change before that counts as a jump. */
 export const JUMP_TOLERANCE: DurNs = durNs(50n * NS_PER_MS);
 /** A process that did not run for longer than this was frozen: it cannot know what happened in the meantime. */
 export const LONGEST_GAP: DurNs = durNs(10n * NS_PER_S);
 const UPTIME_RESOLUTION = 10n * NS_PER_MS;
 /**
- * Timers and the monotonic clock are compared over this many ticks: a single one may fire up to 1 ms early, and is read late whenever
- * the process has to wait for the processor.
+ * The timers are compared with the monotonic clock over this many ticks. A single tick would not do: it may
+ * fire up to 1 ms early, and is seen late whenever the process has to wait for the processor.
  */
 const TICKS_COMPARED = 20;
 
 interface Closure {
   readonly code: ClosedCode;
   readonly reason: string;
-  /** In the place of the code's usual one. */
+  /** Replaces the usual remedy of the code. */
   readonly remedy?: string | undefined;
 }
 
@@ -177,13 +190,17 @@ export class Interlock {
   /** A session of this run has confirmed that no stop order is in force, and none has come since. */
   #confirmed = false;
   #hasServiceEnded = false;
+  /** Why the TSA's clock is taken to be too far from distributed time; null if it is not. */
   #disagreement: string | null = null;
   /** Why distributed time itself is not believed; null if it is. */
   #dispute: string | null = null;
   #finished = false;
   /** Leases, oldest first: the one whose certificate covers tokens now, if any, then those that soon will. */
   #leases: readonly Lease[] = [];
-  /** The last pass, if its policy grants no lease, as that of a plain clock does. It opens nothing. */
+  /**
+   * The last passed audit, if its policy grants no lease, as for a plain clock. It does not open the
+   * interlock.
+   */
   #certified: Permission | null = null;
   /** The last event that closed the interlock. It is shown as the reason unless a more important one applies. */
   #closed = NOT_CONFIRMED;
@@ -191,12 +208,18 @@ export class Interlock {
   /** Uptime − monotonic clock: the narrowest interval that the readings so far allow. */
   #uptimeOffset: UptimeOffset | null;
   #ticks = 0;
-  /** Earliest estimate of when tick 0 fired, from the current and the previous group of ticks; null if there is none. */
+  /**
+   * The earliest estimate of when tick 0 fired, from the current group of ticks; null if there is none yet.
+   * `#beganBefore` is the same for the previous group.
+   */
   #began: bigint | null = null;
   #beganBefore: bigint | null = null;
   /** Another program that uses the store, or null. With a shared store, neither the stop file nor the certificates are reliable. */
   #otherUser: string | null = null;
-  /** Set while a pass of that epoch cannot be written to disk. */
+  /**
+   * Set while the audit certificate of a pass cannot be written to disk, with the epoch in which that
+   * happened.
+   */
   #unstored: { readonly epoch: number; readonly reason: string } | null = null;
   /** A jump that `takeJump` has not returned yet. */
   #jump: string | null = null;
@@ -208,7 +231,10 @@ export class Interlock {
     this.#uptimeOffset = uptimeOffsetOf(clocks);
   }
 
-  /** Increases whenever the interlock closes, except when a lease expires. An audit from an older epoch cannot open it. */
+  /**
+   * A counter that increases whenever the interlock closes, except when a lease expires. An audit that was
+   * requested in an older epoch cannot open the interlock.
+   */
   get epoch(): number {
     return this.#epoch;
   }
@@ -235,7 +261,10 @@ export class Interlock {
     this.#confirmed = true;
   }
 
-  /** The TAA holds every device after a recovery. No session opens until its operator has released this one. */
+  /**
+   * Closes the interlock because the TAA has been recovered after a loss of records. The TAA then holds every
+   * device, and opens no session until its operator has released that device.
+   */
   held(): void {
     this.#confirmed = false;
     this.#close(
@@ -245,7 +274,10 @@ export class Interlock {
     );
   }
 
-  /** Changes only the remedy of a stop, which comes as an order of its own. */
+  /**
+   * Notes whether the TAA has ended its service. That changes only the remedy that is shown for a stop,
+   * because the stop itself arrives as an order.
+   */
   setServiceEnded(hasEnded: boolean): void {
     this.#hasServiceEnded = hasEnded;
   }
@@ -258,7 +290,8 @@ export class Interlock {
 
   /** Applies a node's release of a stop order, if it is the order in force. @returns whether a stop was released */
   stopReleased(order: number): boolean {
-    // Order 0 never got a number. It matches any stop, because only one can be in force.
+    // The number 0 stands for an order that was never committed. It matches any stop, because only one stop
+    // can be in force.
     if (this.#stop === null || (order !== 0 && order !== this.#stop.order)) return false;
     this.confirmNoStop();
     return true;
@@ -278,7 +311,10 @@ export class Interlock {
     return true;
   }
 
-  /** Whether a pass covers tokens by now. */
+  /**
+   * Whether the certificate of a passed audit covers tokens by now, so that `status` may find the interlock
+   * open.
+   */
   mayOpen(now: MonoNs): boolean {
     const [lease] = this.#leases;
     return lease !== undefined && lease.coversFrom <= now;
@@ -345,7 +381,10 @@ export class Interlock {
     this.#close('CLIENT_CLOSED', 'close() was called');
   }
 
-  /** Whether `observe` would find a jump. If not, the reading shows that the program runs, so that slow ticks do not add up to one pause. */
+  /**
+   * Whether `observe` would find a jump. If not, the reading is kept as proof that the program was running.
+   * Otherwise several slow ticks that the caller skips would add up, and look like one long pause.
+   */
   hasJumped(clocks: LocalClocks): boolean {
     if (this.#detectJump(clocks) !== null) return true;
     this.#last = clocks;
@@ -361,7 +400,10 @@ export class Interlock {
     this.#jumped(found);
   }
 
-  /** Like `observe`, but called by a timer after so many ticks: also finds a monotonic clock that runs slower than the timers. */
+  /**
+   * Like `observe`, but for the timer, which has fired `ticks` times since the last call. Also detects a
+   * monotonic clock that runs slower than the timers.
+   */
   tick(clocks: LocalClocks, cadence: DurNs, ticks = 1): void {
     this.observe(clocks);
     const group = Math.floor(this.#ticks / TICKS_COMPARED);
@@ -476,7 +518,8 @@ export class Interlock {
     const behind = this.#uptimeOffset.low - now.high;
     if (ahead > JUMP_TOLERANCE) return `this machine was suspended for about ${milliseconds(ahead)}`;
     if (behind > JUMP_TOLERANCE) return `the monotonic clock jumped ahead by ${milliseconds(behind)}`;
-    // The interval is only narrowed, never moved, so that many small suspends below the tolerance add up and are detected.
+    // Narrow the interval, but never move it. Many short suspends, each below the tolerance, then add up and
+    // are detected.
     if (ahead <= 0n && behind <= 0n) this.#uptimeOffset = intersection(this.#uptimeOffset, now);
     return null;
   }
@@ -495,7 +538,10 @@ const closed = (
   remedy,
 });
 
-/** The uptime was read somewhere between the two monotonic readings, and is truncated. */
+/**
+ * The bounds of uptime − monotonic clock. The uptime was read at some instant between the two monotonic
+ * readings, and is truncated.
+ */
 function uptimeOffsetOf({ before, uptime, after }: LocalClocks): UptimeOffset | null {
   if (uptime === null) return null;
   return { low: uptime - after, high: uptime + UPTIME_RESOLUTION - before };

@@ -1,16 +1,25 @@
 /**
- * The client as one state machine: events in, effects out. It keeps a session with one node, learns the time, has the TSA's clock audited,
- * verifies the receipts, and controls the interlock. This file dispatches events to the components:
+ * The logic of the SDK's client, as one state machine without I/O: it takes events and returns effects, which
+ * ../client.ts carries out. The client keeps a session with one node, learns the time from that node
+ * (*distributed time*), has the TSA's clock audited, verifies the receipts, and controls the interlock.
  *
+ * This file passes each event to the components that it concerns:
  * - ./link/node-link.ts: which node the client is connected to
- * - ./audit-exchange.ts: the messages of an audit; ./pass-evidence.ts: the receipt of a pass; ./link/slow-path.ts: audits that took too long
+ * - ./audit-exchange.ts: the messages of an audit
+ * - ./pass-evidence.ts: the receipt of a passed audit
+ * - ./link/slow-path.ts: audits that took too long
  * - ./own-clock-check.ts: the TSA's clock between two audits
- * - ./site-comparison.ts: whether the node's time is believed
- * - ./device-reports.ts: what the TSA reports about its tokens and units; ./tokens/token-log.ts: the record of each token
- * - ./stop-orders.ts: stop orders; ./interlock.ts: whether the TSA may issue
+ * - ./site-comparison.ts: whether a second site agrees with the node's time
+ * - ./device-reports.ts: what the TSA reports about its tokens and units
+ * - ./tokens/token-log.ts: the record of each token
+ * - ./stop-orders.ts: stop orders
+ * - ./interlock.ts: whether the TSA may issue
  *
- * Invariants: T2 is read before anything else is done with a probe, T3 right before the reply is sent. A stop order closes the interlock
- * before it is stored, and is acknowledged only once it is stored. A pass opens the interlock only once its receipt is verified and stored.
+ * Invariants:
+ * - When a probe arrives, the TSA's clock is read before anything else is done (T2), and again right before
+ *   the reply is sent (T3).
+ * - A stop order closes the interlock before the order is stored, and is acknowledged only once it is stored.
+ * - A passed audit opens the interlock only once its receipt is verified and stored.
  */
 
 import { type DurNs, type MonoNs, NS_PER_MS, clockReason, type TaiInterval } from '#base/time/types.js';
@@ -154,8 +163,9 @@ export class ClientSession {
   }
 
   /**
-   * Checks that a time-stamp may be issued now. The TSA's clock is checked again, because the token will carry its current time, not that
-   * of the last tick. @throws InterlockClosedError
+   * Checks that a time-stamp may be issued now. The TSA's clock is checked again, because the token will
+   * carry the clock's current time, and not that of the last tick.
+   * @throws InterlockClosedError
    */
   assertMayIssue(): Permission {
     const clocks = this.#ports.clocks();
@@ -163,15 +173,22 @@ export class ClientSession {
     return this.#interlock.assertMayIssue(clocks);
   }
 
-  /** To be called when `assertMayIssue` has thrown. @returns the writes that a kill must not prevent; no notifications */
+  /**
+   * Call this when `assertMayIssue` has thrown. That check may have found the TSA's clock ahead, which casts
+   * suspicion on earlier tokens. The suspicion must be stored at once, in case the program is killed before
+   * the next tick.
+   * @returns the writes to carry out, and no notifications
+   */
   refused(): readonly ClientEffect[] {
-    // The clock of a host that was suspended is ahead too, which says nothing against its tokens.
+    // After a suspend, the host's clock is ahead of distributed time too, but that says nothing against the
+    // earlier tokens.
     if (!this.#interlock.hasUntakenJump) this.#storeContradictions();
     return this.#effects.take();
   }
 
   handle(event: ClientEvent): readonly ClientEffect[] {
-    // T2 (and T4 of a time query) before anything else.
+    // Read the clocks before anything else, because the arrival times of a probe (T2) and of a time answer
+    // (T4) are measurements.
     const own = event.kind === 'received' && event.message.kind === 'probe' ? this.#ports.ownClock() : null;
     const clocks = this.#ports.clocks();
     if (event.kind === 'tick') this.#interlock.tick(clocks, this.#settings.cadence, event.ticks);
@@ -343,7 +360,8 @@ export class ClientSession {
 
   #maintainSession(session: LiveSession, now: MonoNs): void {
     const { node, queries } = session;
-    // The client stays with the only node that knows of a stop order. If that connection is dead, its keepalive ends it.
+    // Stay with a node that alone knows of a stop order, because any other node would lift the stop. If the
+    // connection is dead, its keepalive ends it.
     if (!this.#stops.isKnownHereAlone && queries.hasTimedOut(now)) {
       this.#link.leave(now, 'DEADLINE_EXCEEDED', `${node} does not answer time queries`);
       return;
@@ -352,7 +370,7 @@ export class ClientSession {
     if (this.#isTimeQueryDue(queries, now)) {
       if (this.#tokens.isComparisonDue(now)) {
         this.#tokens.comparisonBegun(now);
-        // The answer to this query then begins a round.
+        // The answer to this time query then begins a comparison with the other sites.
         this.#sites.scheduleNow();
       }
       const nonce = this.#ports.random(16);
@@ -360,14 +378,17 @@ export class ClientSession {
       this.#link.send({ kind: 'timeQuery', nonce });
     }
     const time = this.#clock.proven(now);
-    // Signing would delay the answer to a probe.
+    // Send no reports during a measurement, because signing them would delay the answer to a probe.
     if (time !== null && !this.#schedule.isMeasured) this.#reports.sendIfDue(session, time.earliest, now);
     this.#sendLists(now);
     this.#audits.askAgainIfDue(session, now);
     this.#audits.requestIfDue(session, now);
   }
 
-  /** @param isFlushed also the tokens that do not fill a list */
+  /**
+   * Sends the lists of token hashes that are due, unless a measurement is under way.
+   * @param isFlushed also sends the tokens that do not fill a list
+   */
   #sendLists(now: MonoNs, isFlushed = this.#isDraining): void {
     if (isFlushed) this.#tokens.flush();
     const { session } = this.#link;
@@ -380,7 +401,8 @@ export class ClientSession {
   #failOverIfNeeded({ node, policy, watch }: LiveSession, now: MonoNs): boolean {
     const stalled = this.#schedule.stalled(policy, now);
     if (this.#stops.isKnownHereAlone) {
-      // An audit requested before the stop cannot open the interlock.
+      // Give up a stalled audit: it was requested before the stop, and so could not open the interlock
+      // anyway.
       if (stalled) this.#schedule.abandon(now);
       watch.stopSearch();
       return false;
@@ -490,7 +512,8 @@ export class ClientSession {
     const { stop } = this.#interlock;
     if (stop === null) this.#interlock.confirmNoStop();
     else if (released !== null) this.#released(released, now);
-    // Older nodes do not name released stops. Their silence counts as a release only if no records were ever lost.
+    // Older nodes do not say in Welcome that a stop was released. If such a node names no stop, that counts
+    // as a release only if the cluster has never lost records, so check its history.
     else this.#effects.add({ kind: 'checkHistory', link, node, order: stop.order });
   }
 
@@ -514,7 +537,8 @@ export class ClientSession {
   }
 
   #linkLost(link: number, failure: LinkFailure | null, now: MonoNs): void {
-    // A lease from before the recovery may still run, but the log of the TAA says that this device is stopped.
+    // The TAA holds this device after a recovery. A lease from before the recovery may still be running, but
+    // the TAA's log says that the device is stopped, so close the interlock.
     if (failure?.code === 'CLIENT_HELD' && this.#link.isCurrent(link)) {
       this.#interlock.held();
       this.#schedule.scheduleNow(now);
@@ -548,6 +572,7 @@ export class ClientSession {
     if (this.#link.isCurrent(session.id)) this.#audits.requestIfDue(session, now);
   }
 
+  /** Handles the time that the session's node has just told, before another site has confirmed it. */
   #onClaim({ node, policy }: LiveSession, askedAt: MonoNs, now: MonoNs): void {
     this.#sites.claimed(node, askedAt, this.#schedule.interval(policy), now);
     const time = this.#clock.claim(now);
@@ -556,19 +581,26 @@ export class ClientSession {
     this.#settleInheritedByOneSite(now);
   }
 
+  /**
+   * Checks the times of earlier tokens against the time that nodes have just told. One node alone can only
+   * raise a suspicion. A fault is reported only once the time rests on two sites, or on the only site that
+   * the cluster has.
+   */
   #compared(comparison: Comparison, now: MonoNs): void {
     this.#tokens.compared(comparison, now);
     this.#sendLists(now);
     this.#ownClock.pause.compared(comparison.time, now);
     if (comparison.onlyNode !== null) return;
     const found = this.#ownClock.unconfirmed.settle(comparison.time, now);
-    // The tokens of a pause are refuted one by one, if all of them are recorded.
+    // A pause of this machine needs no report if all tokens are recorded, because the wrong ones are then
+    // refuted one by one.
     if (found !== null && !(found.isPause && this.#reports.recordsAllTokens)) this.#reportFalseTime(found);
     if (found === null) this.#reportSuspectedPause();
     else this.#ownClock.pause.take();
     this.#settleInherited(comparison.time);
   }
 
+  /** Stores every new sign that earlier tokens had a wrong time, so that a restart does not lose it. */
   #storeContradictions(): void {
     if (this.#closed) return;
     const { isAhead, pause } = this.#ownClock;
@@ -577,13 +609,20 @@ export class ClientSession {
     this.#reports.setSuspected(pause.fault === null || this.#reports.recordsAllTokens ? null : pause.fault);
   }
 
-  /** Nothing can clear the suspicion any more. */
+  /**
+   * Reports a suspected pause of this machine as a fault. Call it when nothing can clear the suspicion any
+   * more.
+   */
   #reportSuspectedPause(): void {
     const fault = this.#ownClock.pause.take();
     if (fault !== null && !this.#reports.recordsAllTokens) this.#reportFalseTime({ fault, isPause: true });
   }
 
-  /** The inherited tokens are recorded now, and the clock may be corrected before a second site answers. */
+  /**
+   * Checks the tokens that an earlier run left unrecorded against the time of one site, if no second site can
+   * be reached. The check cannot wait: those tokens are being recorded now, and the TSA's clock may be
+   * corrected before a second site answers.
+   */
   #settleInheritedByOneSite(now: MonoNs): void {
     const time = this.#sites.status === 'unreachable' ? this.#clock.proven(now) : null;
     if (time !== null) this.#settleInherited(time);
