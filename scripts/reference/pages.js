@@ -115,7 +115,11 @@ async function orderRows() {
 }
 
 async function accessRules() {
-  const { access } = await compiled('rpc/access.js');
+  const { access, administrationRules } = await compiled('rpc/access.js');
+  const recorded = (when) =>
+    methodsText(
+      Object.keys(administrationRules).filter((path) => administrationRules[path].recorded === when),
+    );
   const rows = Object.entries(access).flatMap(([listener, methods]) => {
     const own = Object.entries(methods).filter(([path]) => !path.startsWith('/grpc.reflection.'));
     const groups = [...new Set(own.map(([, roles]) => rolesText(roles)))];
@@ -145,12 +149,27 @@ The node then checks the caller against the state in the log:
   auditor, which works until its holder's suspension is confirmed. Otherwise one signature could lock out every administrator.
 - \`peers\` accepts the members that the log names, each with its TLS key and its data directory. A removed member is refused for good. A node
   that was away and hears no leader also accepts a member that its log does not name *yet*, if that member shows the administrator's order
-  that added it.
+  that added it. So that a running cluster cannot break apart, \`peers\` accepts a member until the member is removed, even if its key was
+  reported or its certificate has expired.
 
 This also holds while a stream is open. A caller who is suspended, or whose key is reported, receives no further record, and the stream ends
-within a second. When the certificate expires, the stream ends with \`CERTIFICATE_EXPIRED\`. Every refusal is recorded in the audit log.
+within a second. When the certificate expires, the stream ends with \`CERTIFICATE_EXPIRED\`.
+
+The admitted keys of an identity share one limit on the rate of calls. A refused key has a limit of its own, so a stolen key that was replaced
+cannot slow down its rightful holder.
 
 The metrics listener is plain HTTP and serves \`/livez\`, \`/readyz\` and \`/metrics\` to anyone who can connect: bind it to an internal interface.
+
+## What is recorded
+
+| Record | Written when |
+| --- | --- |
+| \`accessDenied\` | a call is refused for its identity, role or key. Repeated refusals are counted, and recorded once a minute |
+| \`logRead\` | a person calls one of these methods on \`administration\`: ${recorded('always')} |
+| \`logRead\` | the answer of one of these methods names a TSA, a subscriber or a subscriber's staff: ${recorded('byAnswer')} |
+
+A \`logRead\` record shows [who has read, and not what](../guides/audit/verify-log.md#who-has-read-subscribers-data). The log has no record of a
+failed TLS handshake, or of a call beyond a limit. A subscriber who asks for another's data gets \`NOT_FOUND\`, which is not recorded either.
 
 ## Current reads
 
@@ -201,7 +220,7 @@ To lock such a person out before the certificate expires, choose one of these wa
 
 ## Who may give which order
 
-Every node checks this when it applies the order, whoever submitted it. Everybody may suspend themselves and replace their own key; only
+Every node checks this when it applies the order, whoever submitted it. People may suspend themselves and replace their own key; only
 administrators replace another person's, and only they and security officers suspend others. \`permits\` and \`routine\` take [as many signatures
 as the policy says](formats.md#orders-that-several-people-sign), of different people. See [how an order is signed](formats.md#a-persons-signed-command).
 
