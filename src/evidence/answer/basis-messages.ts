@@ -1,4 +1,4 @@
-/** Messages about what a yes rests on, and about what it does not say. */
+/** The messages that tell a reader what a Yes rests on, such as the token's record, and what the Yes does not say. */
 
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { Doubt } from '../doubts/doubt.js';
@@ -6,9 +6,11 @@ import type { Basis } from '../moment/basis.js';
 import type { JudgedMoment } from '../moment/index.js';
 import { isConfirmed, type RecordAnswer } from '../moment/recording.js';
 import { doubtSentences } from './findings-messages.js';
+import { nextStep } from './reason.js';
 import {
   bidiIsolate,
   bilingual,
+  joinClauses,
   joinSentences,
   length,
   wholeSecond,
@@ -59,7 +61,7 @@ const basisDetails: Readonly<Record<Basis | 'confirmed', Bilingual>> = {
 
 const recordGaps = {
   LIST_NOT_GIVEN: bilingual(
-    "list not given, which would show the token's record",
+    "the list that would show the token's record is not given",
     'トークンの記録を示す一覧が指定されていません',
   ),
   NOT_ON_RECORD: bilingual(
@@ -76,17 +78,20 @@ const recordGaps = {
   ),
 } as const;
 
-/** A clause without a final stop. */
+/** Says since when the token is on record, or why it is not. The text has no final stop. */
 export function recordReason(record: RecordAnswer, leapTable: LeapTable): Bilingual {
   if (record.recorded) {
     const { en, ja } = wholeSecond(record.since, leapTable);
-    return bilingual(`on record since ${en}`, `トークンは ${ja}から記録されています`);
+    return bilingual(`the token has been on record since ${en}`, `トークンは ${ja}から記録されています`);
   }
   if (record.askAgainAt === undefined) return recordGaps[record.because];
   const { en, ja } = wholeSecond(record.askAgainAt, leapTable);
-  return bilingual(
-    `the token is not on record yet, but its time is so recent that its record may still be on its way; ask again after ${en}`,
-    `トークンはまだ記録されていませんが、示す時刻がごく最近のため、記録がこれから届く可能性があります。${ja}以降に確認し直してください`,
+  return joinClauses(
+    bilingual(
+      'the token is not on record yet, but its time is so recent that its record may still be on its way',
+      'トークンはまだ記録されていませんが、示す時刻がごく最近のため、記録がこれから届く可能性があります',
+    ),
+    nextStep(`check again after ${en}`, `${ja}以降に検証し直してください`),
   );
 }
 

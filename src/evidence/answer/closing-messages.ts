@@ -1,11 +1,12 @@
-/** Messages about a TAA that has closed. */
+/** The messages about a TAA that has closed, for the holders of documents and for auditors. */
 
 import { hexOf } from '#base/bytes.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { Closing } from '../doubts/closing.js';
+import { nextStep } from './reason.js';
 import { bilingual, joinSentences, wholeSecond, type Bilingual, type Line } from './text.js';
 
-/** The clause that every yes of a closed TAA carries. */
+/** The words that follow every Yes of a closed TAA. */
 export function asKnownAtClosing({ at }: Closing): Bilingual {
   const { en, ja } = wholeSecond(at, builtinLeapTable);
   return bilingual(`as known when the TAA closed on ${en}`, `TAA が閉鎖した ${ja}時点の情報による`);
@@ -20,14 +21,14 @@ export function theftUnreportable({ at }: Closing): Bilingual {
   );
 }
 
-/** Where a holder gets what the TAA can no longer give: clauses. */
+/** The next steps of a holder who needs evidence that the closed TAA can no longer give. */
 export const afterClosing = {
-  finalEvidence: bilingual(
-    "the TAA has closed, so add the TSA's final evidence file (NAME.evidence), or get a new proof file from the TSA or from the keeper of the TAA's archive",
+  finalEvidence: nextStep(
+    "add the TSA's final evidence file (NAME.evidence), because the TAA has closed, or get a new proof file from the TSA or from the keeper of the TAA's archive",
     'TAA は閉鎖しているため、TSA の最終版の証拠ファイル（NAME.evidence）を追加するか、TSA または TAA のアーカイブの保管者から新しい証明ファイルを入手してください',
   ),
-  gapProof: bilingual(
-    "the TAA has closed, so get the exact answer as a proof file from the TSA (NAME.gaps.proof) or from the keeper of the TAA's archive",
+  gapProof: nextStep(
+    "get the exact answer as a proof file from the TSA (NAME.gaps.proof) or from the keeper of the TAA's archive, because the TAA has closed",
     'TAA は閉鎖しているため、正確な判定には、TSA（NAME.gaps.proof）または TAA のアーカイブの保管者から証明ファイルを入手してください',
   ),
 } as const;

@@ -12,7 +12,7 @@ import { closingLines, fetchFromArchive, missingRecord } from './closing-message
 import { contradictionLines } from './contradiction-messages.js';
 import { joinClauses, joinSentences, bilingual, wholeSecond, type Line, type Bilingual } from './text.js';
 
-/** What happened and for which period: a clause without a final stop. */
+/** Says what caused a doubt, and which period the doubt covers. The text has no final stop. */
 export function doubtReason(doubt: Doubt, leapTable: LeapTable): Bilingual {
   if (doubt.proposed !== true) return causeOf(doubt, leapTable);
   const { cause, node, reported } = doubt;
@@ -29,7 +29,7 @@ export function doubtReason(doubt: Doubt, leapTable: LeapTable): Bilingual {
           `${on.ja}の報告により、${period.ja}の時刻について、${clock.ja}の誤りが疑われています`,
         )
       : causeOf(doubt, leapTable);
-  return joinClauses(bilingual('awaits a decision', 'TAA の判断を待っています'), report);
+  return joinClauses(report, bilingual('the doubt awaits a decision', 'この疑義は TAA の判断を待っています'));
 }
 
 const beginningOf = (since: Doubt['since'], leapTable: LeapTable): Bilingual =>

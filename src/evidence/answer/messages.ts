@@ -1,4 +1,7 @@
-/** Describes an answer as text and colour. Terminal, console and verify.html all show this, in English or Japanese. */
+/**
+ * Describes the answer about a moment or an audit certificate in full, as text and colour, for auditors. `taactl cert verify`, the console
+ * and verify.html all show this description, in English or Japanese.
+ */
 
 import { claimedMoment } from '../moment/accuracy.js';
 import type { JudgedMoment } from '../moment/index.js';
@@ -15,7 +18,8 @@ import { doubtLines, doubtReason, missingLines, missingNames } from './findings-
 import { groupLines, groupReason } from './group-messages.js';
 import { partsOf, type Part } from './part-messages.js';
 import { plainYes, shownAnswer, yesByAudits, type Shown } from './plain-yes.js';
-import { prospectsOf } from './prospects.js';
+import { checkAgain, prospectsOf } from './prospects.js';
+import { asSentences, nextStep } from './reason.js';
 import { refusalReason, type Refusal } from './refusal-messages.js';
 import {
   instant,
@@ -84,8 +88,9 @@ export function describeMoment(judged: JudgedMoment, name: string | null = null)
     ...(signer === null ? [] : [notChecked]),
   ];
   const shown = signer === null ? judged.answer : shownAnswer(judged.answer, isConfirmed(judged.record));
+  const prospects = signer === null ? [] : prospectsOf(judged, answers.yesWithoutInterlock[1]);
   const qualifiers = [
-    ...(signer === null ? [] : prospectsOf(judged, answers.yesWithoutInterlock[1])),
+    ...(prospects.length === 0 ? [] : [checkAgain, ...prospects]),
     ...qualifiersOf(judged),
     ...askAgainClauses(judged),
   ];
@@ -112,10 +117,8 @@ function askAgainClauses({ askAgainAt, leapTable }: JudgedMoment): readonly Bili
   if (askAgainAt === undefined) return [];
   const { en, ja } = wholeSecond(askAgainAt, leapTable);
   return [
-    bilingual(
-      `the TSA may have been forbidden to issue, so ask again with evidence from ${en} or later`,
-      `発行が禁止されていた可能性があるため、${ja}以降の証拠で確認し直してください`,
-    ),
+    bilingual('the TSA may have been forbidden to issue', '発行が禁止されていた可能性があります'),
+    nextStep(`check again with evidence from ${en} or later`, `${ja}以降の証拠で検証し直してください`),
   ];
 }
 
@@ -215,7 +218,10 @@ function describe(
   const contradiction = doubts.contradiction ? [contradictionClause(doubts.contradiction)] : [];
   return {
     tone,
-    title: withHeadword(headwordOf(judged, shown), joinClauses(title, ...qualifiers, ...contradiction)),
+    title: joinSentences(
+      withHeadword(headwordOf(judged, shown), title),
+      ...[...qualifiers, ...contradiction].map(asSentences),
+    ),
     scope: bilingual(`TSA ${tsa}, as known on ${date.en}.`, `TSA ${tsa}、${date.ja}時点の情報に基づきます。`),
     lines: [...lines.slice(0, 1), ...missingLines(judged), ...doubtLines(judged), ...lines.slice(1)],
   };

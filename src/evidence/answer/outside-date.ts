@@ -23,8 +23,15 @@ import {
 } from '../moment/anchors.js';
 import { filesHolding, type VerifiedTokenLists } from '../moment/list-file.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
+import { nextStep } from './reason.js';
 import { bidiIsolate, bilingual, joinClauses, wholeSecond, type Bilingual } from './text.js';
-import { asProvisional, withContradiction, type TokenVerdict } from './token-verdict.js';
+import {
+  asProvisional,
+  checkAgainAfter,
+  stampAgainWithRecord,
+  withContradiction,
+  type TokenVerdict,
+} from './token-verdict.js';
 
 export class OutsideDateDemand {
   readonly #roots: readonly Uint8Array[];
@@ -40,7 +47,8 @@ export class OutsideDateDemand {
 
   applyTo(verdict: TokenVerdict, token: TimeStampToken, lists: readonly VerifiedTokenLists[]): TokenVerdict {
     const isCovered = ['yes', 'yesWithoutInterlock', 'provisional'].includes(verdict.answer);
-    if (verdict.recordedAt === undefined) return isCovered ? notShown(verdict, reasons.noRecord) : verdict;
+    if (verdict.recordedAt === undefined)
+      return isCovered ? notShown(verdict, joinClauses(reasons.noRecord, stampAgainWithRecord)) : verdict;
     const anchors = filesHolding(lists, token).flatMap(({ checkpoint }) => this.#anchorsIn(checkpoint));
     const dates = anchors
       .flatMap((anchor) => (typeof anchor === 'string' ? [] : anchorOf(token.seconds, anchor)))
@@ -63,8 +71,10 @@ export class OutsideDateDemand {
   #withoutAnchor(verdict: TokenVerdict, token: TimeStampToken, refusal: string | undefined): TokenVerdict {
     const due = taiFromDate(1000 * (token.seconds + ANCHOR_LATE_AFTER_S));
     const refused = refusal === undefined ? [] : [refusalClause(refusal)];
-    if (this.#now > due) return notShown(verdict, refused[0] ?? reasons.noAnchor);
-    const reason = joinClauses(verdict.reason, reasons.awaited, ...refused);
+    if (this.#now > due) return notShown(verdict, refused[0] ?? joinClauses(reasons.noAnchor, getNewProof));
+    // A provisional answer already says when to check again.
+    const step = verdict.answer === 'provisional' ? [] : [checkAgainAfter(due)];
+    const reason = joinClauses(verdict.reason, reasons.awaited, ...refused, ...step);
     return { askAgainAt: due, ...asProvisional(verdict, reason) };
   }
 
@@ -83,15 +93,20 @@ const notShown = ({ basis: _basis, ...verdict }: TokenVerdict, reason: Bilingual
 
 const reasons = {
   noRecord: bilingual(
-    'no outside date, because this key does not record its tokens',
+    'there is no outside date, because this key does not record its tokens',
     'この鍵のトークンは記録されないため、外部による日付の証明がありません',
   ),
   noAnchor: bilingual(
-    "no outside time-stamp in this evidence shows the token's record within two days; if the TAA has one, a newly saved proof file holds it",
-    'この証拠には、トークンの記録を 2 日以内に証明する外部タイムスタンプがありません。TAA が取得済みであれば、証明ファイルを保存し直すと含まれます',
+    "no outside time-stamp in this evidence shows the token's record within two days",
+    'この証拠には、トークンの記録を 2 日以内に証明する外部タイムスタンプがありません',
   ),
-  awaited: bilingual('awaits an outside time-stamp', '外部タイムスタンプを待っています'),
+  awaited: bilingual('the answer awaits an outside time-stamp', '判定は外部タイムスタンプを待っています'),
 } as const;
+
+const getNewProof = nextStep(
+  'get a new proof file, which holds the outside time-stamp if the TAA has one',
+  '新しい証明ファイルを入手してください。TAA が外部タイムスタンプを取得済みであれば、そこに含まれます',
+);
 
 const refusalClause = (why: string): Bilingual =>
   bilingual(
@@ -114,7 +129,7 @@ function dateClause({ time, signer, timing }: AuditAnchor): Bilingual {
     ),
   }[timing];
   return bilingual(
-    `on record by ${at.en}, says "${service}"${fault.en}`,
+    `the token was on record by ${at.en}, says "${service}"${fault.en}`,
     `「${service}」によれば、${at.ja}までに記録されていました${fault.ja}`,
   );
 }

@@ -1,5 +1,6 @@
 /**
- * Makes one answer for a token of the answers of several TAAs (docs/reference/check.md, "Several TAAs").
+ * Combines the answers of several TAAs about one token into one answer, for a holder whose TSA has moved from one TAA to another
+ * (docs/reference/check.md, "Several TAAs").
  *
  *   the old TAA serves   [─────────────────────────]
  *   the new TAA serves                   [─────────────────────────]
@@ -81,7 +82,9 @@ export function combineAnswers(answers: readonly TaaAnswer[]): TokenVerdict | nu
       isServed: verdict?.stance?.isServed === true,
     })),
   };
-  return answers.reduce(withContradictionOf, combined);
+  // The reason of the deciding TAA already names the contradiction that its verdict has.
+  const unnamed = deciding.contradiction === undefined ? answers : others;
+  return unnamed.reduce(withContradictionOf, combined);
 }
 
 /** A contradiction is named whichever TAA decides. */
@@ -89,9 +92,8 @@ function withContradictionOf(combined: TokenVerdict, { taa, verdict }: TaaAnswer
   const contradiction = verdict?.contradiction;
   if (contradiction === undefined) return combined;
   const { en, ja } = contradictionClause(contradiction);
-  const { reason } = combined;
-  const named = bilingual(`${taa.name}: ${en}`, `${taa.name}：${ja}`);
-  return { contradiction, ...combined, reason: reason.en.includes(en) ? reason : joinClauses(reason, named) };
+  const named = bilingual(`at the TAA ${taa.name}, ${en}`, `${taa.name}：${ja}`);
+  return { contradiction, ...combined, reason: joinClauses(combined.reason, named) };
 }
 
 const isYes = ({ answer }: TokenVerdict): boolean => answer === 'yes' || answer === 'yesWithoutInterlock';
@@ -107,12 +109,11 @@ const bestFirst = (a: TokenVerdict, b: TokenVerdict): number =>
   Number(isOnRecord(b)) - Number(isOnRecord(a)) ||
   Number((b.knownAt ?? 0n) - (a.knownAt ?? 0n));
 
-/** The reason of the verdict may name only a theft, or a gap in the published periods. */
+/** Puts the objection first, because the verdict's own reason may name only a theft, or a gap in the published periods. */
 function objecting(verdict: TokenVerdict): readonly TokenVerdict[] {
   const objection = verdict.stance?.objection ?? null;
-  const { reason } = verdict;
   if (objection === null) return [];
-  return [{ ...verdict, reason: reason.en.includes(objection.en) ? reason : joinClauses(objection, reason) }];
+  return [{ ...verdict, reason: joinClauses(objection, verdict.reason) }];
 }
 
 const notOnRecord = bilingual(
@@ -141,11 +142,12 @@ function remarkOn(
   deciding: TokenVerdict,
   isRecorded: boolean,
 ): Bilingual {
-  if (verdict === null) return bilingual(`no evidence from ${name}`, `別の TAA（${name}）の証拠はありません`);
+  if (verdict === null)
+    return bilingual(`there is no evidence from ${name}`, `別の TAA（${name}）の証拠はありません`);
   const { answer, reason, stance, device } = verdict;
   const other = `別の TAA（${name}）`;
   const word = words[isYes(verdict) ? 'yes' : answer][1];
-  const says = bilingual(`${name} answers ${word.en}`, `${other}の判定は「${word.ja}」です`);
+  const says = bilingual(`the TAA ${name} answers ${word.en}`, `${other}の判定は「${word.ja}」です`);
   if (isYes(verdict)) return says;
   if (device !== null && stance?.isServed !== true)
     return answer === 'notShown'
@@ -157,10 +159,11 @@ function remarkOn(
           `${says.en}, but no evidence shows that it served the TSA then`,
           `${says.ja}が、当時この TSA を監査していたことを示す証拠はありません`,
         );
+  // The same words are not said twice.
   if (reason.en === deciding.reason.en || (isCovered(verdict) && answer === deciding.answer)) return says;
-  return isRecorded && stance?.objection === null && (stance.needsRecord || answer === 'inDoubt')
-    ? bilingual(`the record counts for ${name} too`, `トークンの記録は、${other}についても有効です`)
-    : bilingual(`${says.en} (${reason.en})`, `${says.ja}（${reason.ja}）`);
+  if (isRecorded && stance?.objection === null && (stance.needsRecord || answer === 'inDoubt'))
+    return bilingual(`the record counts for ${name} too`, `トークンの記録は、${other}についても有効です`);
+  return bilingual(`${says.en} (${reason.en})`, `${says.ja}（${reason.ja}）`);
 }
 
 /** An old file hides a later theft as well as no file does. */

@@ -1,4 +1,7 @@
-/** Bilingual text and its layout, shared by terminal, console and verify.html. Every string is plain text, never markup. */
+/**
+ * Builds texts in English and Japanese for the answers that the terminal, the console and verify.html show. Every string is plain text,
+ * never markup.
+ */
 
 import { safeText } from '#base/safe-text.js';
 import { formatNs } from '#base/time/duration-text.js';
@@ -18,11 +21,35 @@ export const joinSentences = (...parts: readonly (Bilingual | null)[]): Bilingua
   return bilingual(given.map(({ en }) => en).join(' '), given.map(({ ja }) => ja).join(''));
 };
 
-/** Joins clauses that have no final stop into one such clause. A clause that several stamps of a document give is said once. */
-export function joinClauses(...clauses: readonly Bilingual[]): Bilingual {
-  const distinct = [...new Map(clauses.map((clause) => [clause.en, clause])).values()];
-  return bilingual(distinct.map(({ en }) => en).join('; '), distinct.map(({ ja }) => ja).join('。'));
+/** A sentence without its capital letter and its final stop, so that it can also stand inside another sentence. */
+export interface Clause extends Bilingual {
+  /** The clause tells the reader what to do. ./reason.ts decides where such a clause goes. */
+  readonly isNextStep?: true;
 }
+
+/** The result of `joinClauses`. It keeps its clauses, so that no code has to search the text for them. */
+interface JoinedClauses extends Bilingual {
+  readonly clauses: readonly Clause[];
+}
+
+/** A text that `joinClauses` did not make is one clause. */
+export const clausesOf = (text: Bilingual | JoinedClauses): readonly Clause[] =>
+  'clauses' in text ? text.clauses : [text];
+
+/** Joins clauses into one text without a final stop. A clause that is given twice, such as by two stamps of a document, is said once. */
+export function joinClauses(...texts: readonly Bilingual[]): Bilingual {
+  const clauses = [...new Map(texts.flatMap(clausesOf).map((clause) => [clause.en, clause])).values()];
+  const joined: JoinedClauses = {
+    en: clauses.map(({ en }) => en).join('; '),
+    ja: clauses.map(({ ja }) => ja).join('。'),
+    clauses,
+  };
+  return joined;
+}
+
+/** Gives a clause its capital letter and its final stop. A clause must not begin with a name, whose spelling would change. */
+export const asSentence = ({ en, ja }: Bilingual): Bilingual =>
+  bilingual(`${en.charAt(0).toUpperCase()}${en.slice(1)}.`, `${ja}。`);
 
 /** Makes advice ready to paste. Evidence knows a device only by its id. */
 export function adviceFor({ en, ja }: Bilingual, device: string): Bilingual {

@@ -1,4 +1,7 @@
-/** The answer for one token in short, as a check of documents asks it of the evidence. */
+/**
+ * Shortens the answer about one token to what `taactl check` shows the holder of a document: the answer, its reason, and the facts that
+ * programs read. Every source of evidence gives its answers in this form.
+ */
 
 import type { PosixSeconds } from '#base/calendar.js';
 import { sha256 } from '#base/crypto.js';
@@ -13,7 +16,8 @@ import type { Contradiction } from '../doubts/histories.js';
 import type { AuditAnchor } from '../moment/anchors.js';
 import { missingNames, settlementOf } from '../answer/findings-messages.js';
 import { momentReason } from '../answer/messages.js';
-import { prospectClause, prospectsOf, type Prospects } from '../answer/prospects.js';
+import { checkAgain, prospectClause, prospectsOf, type Prospects } from '../answer/prospects.js';
+import { nextStep } from '../answer/reason.js';
 import { refusalReason } from '../answer/refusal-messages.js';
 import { objectionAmong, theftAmong, type Stance } from '../answer/stance.js';
 import { bilingual, joinClauses, wholeSecond, type Bilingual } from '../answer/text.js';
@@ -42,7 +46,7 @@ export interface OtherTaa extends TaaName {
 /** The answer for one token, with its reason and the TSA that made it. */
 export interface TokenVerdict {
   readonly answer: Answer;
-  /** A short clause without a final stop. */
+  /** Clauses without a final stop. A check of documents shows them as sentences. */
   readonly reason: Bilingual;
   readonly tsa: string | null;
   readonly device: string | null;
@@ -100,6 +104,27 @@ export const yesReasons = {
   confirmed: bilingual('the time was checked and confirmed', '時刻は検査され、確認済みです'),
 } as const;
 
+/** What the holder of a document can do about an answer that is not final. */
+const steps = {
+  fetchAgain: nextStep(
+    'get the evidence again from the TSA or its TAA',
+    'TSA または TAA から証拠を入手し直してください',
+  ),
+  addList: nextStep(
+    "add the TSA's list of tokens for that hour",
+    'その時間帯の TSA のトークン一覧を追加してください',
+  ),
+  askTsa: nextStep(
+    'ask the TSA whether it issued this token',
+    'このトークンを発行したかどうかを TSA に問い合わせてください',
+  ),
+} as const;
+
+export const stampAgainWithRecord = nextStep(
+  'have the document stamped again by a TSA that records its tokens',
+  'トークンを記録する TSA で、文書にタイムスタンプを付与し直してください',
+);
+
 const unattributed = { tsa: null, device: null, knownAt: null } as const;
 
 export const forgedToken: TokenVerdict = {
@@ -128,9 +153,12 @@ export const byPrecedence = (a: TokenVerdict, b: TokenVerdict): number =>
 export const unverifiedEvidence = ({ en, ja }: Bilingual, answer: Answer = 'notShown'): TokenVerdict => ({
   ...unattributed,
   answer,
-  reason: bilingual(
-    `the evidence does not verify: ${en.replace(/\.$/, '')}`,
-    `証拠を検証できません：${ja.replace(/。$/, '')}`,
+  reason: joinClauses(
+    bilingual(
+      `the evidence does not verify: ${en.replace(/\.$/, '')}`,
+      `証拠を検証できません：${ja.replace(/。$/, '')}`,
+    ),
+    steps.fetchAgain,
   ),
 });
 
@@ -143,7 +171,7 @@ export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerd
   const reason = judged.covered ? coveredReason(judged, finalOn(judged)) : momentReason(judged);
   const verdict = {
     ...(askAgainAt !== undefined && doubts.closed === undefined && { askAgainAt }),
-    ...outcomeOf(judged, reason),
+    ...outcomeOf(judged, lacksEvidence(judged) ? joinClauses(reason, checkAgain) : reason),
     ...stanceOf(judged, reason),
     tsa: tsaNameIn(judged),
     device,
@@ -154,6 +182,19 @@ export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerd
   return withContradiction(
     lacksFinalEvidence(judged) ? withAdviceAfterClosing(verdict, 'finalEvidence') : verdict,
     doubts.contradiction,
+  );
+}
+
+/** Whether the answer is Not shown because a part of the evidence is missing, which a newer proof file may have. */
+function lacksEvidence(judged: JudgedMoment): boolean {
+  const { answer, askAgainAt, clock, doubts, failure, group, signer, unexplained } = judged;
+  if (answer !== 'notShown' || askAgainAt !== undefined || doubts.closed !== undefined) return false;
+  return (
+    unexplained !== null ||
+    failure?.time === null ||
+    (!clock.vouched && clock.because === 'NO_AUDIT_AFTER') ||
+    (signer?.registered === false && signer.because === 'UNITS_NOT_GIVEN') ||
+    group.some(({ state }) => state === 'notGiven')
   );
 }
 
@@ -172,7 +213,7 @@ export const withAdviceAfterClosing = <T extends Outcome>(
   advice: keyof typeof afterClosing,
 ): T => ({
   ...outcome,
-  reason: joinClauses(outcome.reason, afterClosing[advice]),
+  reason: joinClauses(afterClosing[advice], outcome.reason),
   needsFinalEvidence: true,
 });
 
@@ -223,7 +264,7 @@ export function outcomeOf(judged: Grounds & Pick<Judged, 'doubts'>, reason: Bili
   const { answer, basis, record, doubts, disprovedAccuracy, wrongClock } = judged;
   return {
     answer,
-    reason: joinClauses(reason, ...qualifiersOf(judged)),
+    reason: joinClauses(reason, ...qualifiersOf(judged), ...stepsForRecord(judged)),
     ...(basis !== null && { basis }),
     ...(doubts.closed && { closed: doubts.closed }),
     ...(wrongClock && { wrongClockReportedAt: wrongClock.reported }),
@@ -231,6 +272,13 @@ export function outcomeOf(judged: Grounds & Pick<Judged, 'doubts'>, reason: Bili
     ...((disprovedAccuracy?.stated ?? 0n) > 0n && { isAccuracyDisproved: true }),
     ...(record && recordFields(record)),
   };
+}
+
+/** A token that is very new has its own step in `recordReason`. */
+function stepsForRecord({ answer, record }: Grounds): readonly Bilingual[] {
+  if (record?.recorded !== false || (answer !== 'notShown' && answer !== 'inDoubt')) return [];
+  if (record.because === 'LIST_NOT_GIVEN') return [steps.addList];
+  return record.because === 'NOT_ON_RECORD' && record.askAgainAt === undefined ? [steps.askTsa] : [];
 }
 
 function recordFields(record: RecordAnswer): Partial<Outcome> {
@@ -245,7 +293,10 @@ type Covered = Prospects & Pick<Judged, 'doubts'>;
 export const coveredReason = (judged: Covered, finalOn: TaiNs | null = null): Bilingual =>
   joinClauses(statusReason(judged, finalOn), ...prospectsOf(judged));
 
-/** Turns a covered answer into a provisional one. @param reason includes that of the verdict */
+/**
+ * Turns a Yes into a provisional answer.
+ * @param reason includes the reason of the verdict, and a next step
+ */
 export function asProvisional(verdict: TokenVerdict, reason: Bilingual): TokenVerdict {
   if (verdict.answer === 'provisional') return { ...verdict, reason };
   const prospect = prospectClause({
@@ -260,33 +311,52 @@ function statusReason(
   finalOn: TaiNs | null,
 ): Bilingual {
   const { closed } = doubts;
-  if (closed !== undefined && missing.includes('record')) return theftUnreportable(closed);
+  if (closed !== undefined && missing.includes('record'))
+    return joinClauses(stampAgainWithRecord, theftUnreportable(closed));
   if (missing.length === 0) {
     const reason =
       yesReasons[isConfirmed(record) ? 'confirmed' : withoutInterlock ? 'yesWithoutInterlock' : 'yes'];
-    return closed === undefined ? reason : joinClauses(asKnownAtClosing(closed), reason);
+    if (closed === undefined) return reason;
+    const { en, ja } = asKnownAtClosing(closed);
+    return bilingual(`${en}, ${reason.en}`, `${ja}と、${reason.ja}`);
   }
   if (closed !== undefined)
-    return bilingual(
-      'this evidence is too early for a final answer',
-      'この証拠は、判定が確定する前のものです',
+    return joinClauses(
+      afterClosing.finalEvidence,
+      bilingual('this evidence is too early for a final answer', 'この証拠は、判定が確定する前のものです'),
     );
   return doubts.isStale === true && missing.length === 1
-    ? bilingual(
-        'the list of doubts is more than seven days old, so get newer evidence',
-        '疑義の一覧が 7 日以上前のものです。新しい証拠を入手してください',
+    ? joinClauses(
+        checkAgain,
+        bilingual('the list of doubts is more than seven days old', '疑義の一覧が 7 日以上前のものです'),
       )
     : awaitedReason(missing, finalOn);
 }
 
 function awaitedReason(missing: readonly Missing[], finalOn: TaiNs | null): Bilingual {
   if (missing.every((one) => one === 'doubts'))
-    return bilingual(`awaits ${missingNames.doubts.en}`, `${missingNames.doubts.ja}を待っています`);
-  if (finalOn === null || !(missing.includes('settlement') || missing.includes('nextAudit')))
-    return bilingual(
-      'a final answer needs more evidence from the TAA',
-      '確定には、TAA からの追加の証拠が必要です',
+    return joinClauses(
+      checkAgain,
+      bilingual(
+        `the answer awaits ${missingNames.doubts.en}`,
+        `判定は${missingNames.doubts.ja}を待っています`,
+      ),
     );
-  const { en, ja } = wholeSecond(finalOn, builtinLeapTable);
-  return bilingual(`final on ${en}, with newer evidence`, `${ja}以降の新しい証拠で確定します`);
+  if (finalOn === null || !(missing.includes('settlement') || missing.includes('nextAudit')))
+    return joinClauses(
+      checkAgain,
+      bilingual(
+        'a final answer needs more evidence from the TAA',
+        '確定には、TAA からの追加の証拠が必要です',
+      ),
+    );
+  return checkAgainAfter(finalOn);
+}
+
+export function checkAgainAfter(time: TaiNs): Bilingual {
+  const { en, ja } = wholeSecond(time, builtinLeapTable);
+  return nextStep(
+    `check again with newer evidence after ${en}`,
+    `${ja}以降に、新しい証拠で検証し直してください`,
+  );
 }

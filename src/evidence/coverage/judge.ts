@@ -10,6 +10,7 @@ import { accuracyOfDay, recordReason } from '../answer/basis-messages.js';
 import { findingsOf, type Findings } from '../answer/findings.js';
 import { doubtReason } from '../answer/findings-messages.js';
 import { objectionAmong, theftAmong, type Stance } from '../answer/stance.js';
+import { nextStep } from '../answer/reason.js';
 import { bilingual, joinClauses, type Bilingual } from '../answer/text.js';
 import { unitName } from '../answer/tsa-name.js';
 import type { BundleTrust } from '../certificate/bundle.js';
@@ -368,10 +369,13 @@ function gapOf({ made }: TimeStampToken, span: TaiInterval | null, isFinal: bool
     return bilingual('the token states an accuracy of more than 2 s', 'トークンの精度が 2 秒を超えています');
   return !isFinal && (span === null || made.latest > span.latest)
     ? bilingual(
-        'not published yet, which takes up to four days',
+        'the evidence for this time is not published yet, which takes up to four days',
         'この時刻の証拠は未公開です（公開まで最長 4 日）',
       )
-    : bilingual('not covered by the published periods', '公開されている保証期間の対象外です');
+    : bilingual(
+        'the token is not covered by the published periods',
+        'このトークンは、公開されている保証期間の対象外です',
+      );
 }
 
 function answerInGap({ token, evidence, cluster, closed: ofOthers }: Query): Outcome {
@@ -381,7 +385,7 @@ function answerInGap({ token, evidence, cluster, closed: ofOthers }: Query): Out
     const advice = hasStatementFor(evidence, token) ? 'gapProof' : 'finalEvidence';
     return withAdviceAfterClosing<Outcome>({ answer: 'notShown', reason, closed }, advice);
   }
-  const advice = bilingual(
+  const advice = nextStep(
     `ask the TSA or its TAA (${cluster}) for a proof file`,
     `TSA または TAA（${cluster}）に証明ファイルを請求してください`,
   );

@@ -78,8 +78,8 @@ export function readNamedFile(
   try {
     const found = fstatSync(descriptor);
     checkStats(found);
-    if (found.size > kind.most && found.isFile()) throw tooLarge(path, kind, sizeText(found.size));
-    return readWhole(descriptor) ?? fail(tooLarge(path, kind, `more than ${sizeText(kind.most)}`));
+    if (found.size > kind.most && found.isFile()) throw tooLarge(path, kind, found.size);
+    return readWhole(descriptor) ?? fail(tooLarge(path, kind, null));
   } catch (cause) {
     throw (cause as NodeJS.ErrnoException).syscall === undefined ? cause : systemError(path, cause);
   } finally {
@@ -136,19 +136,21 @@ function targetOf(path: string): string | null {
   }
 }
 
-const tooLarge = (path: string, { name, most }: FileKind, size: string): NamedFileError =>
-  new NamedFileError(
-    'FILE_TOO_LARGE',
-    path,
-    `has ${size}, and ${name} has at most ${sizeText(most)}`,
-    'name another file',
-  );
+/** @param size null for a pipe or a device, of which only the beginning was read */
+function tooLarge(path: string, { name, most }: FileKind, size: number | null): NamedFileError {
+  // Rounding would overstate a limit such as 64 MiB, and a file just above that limit would seem to fit. Both are then given in bytes.
+  const isRoundLimit = sizeText(most) !== sizeText(most + 1);
+  const format = isRoundLimit ? sizeText : (bytes: number) => `${bytes.toLocaleString('en')} bytes`;
+  const has = size === null ? `more than ${format(most)}` : format(size);
+  const problem = `has ${has}, and ${name} has at most ${format(most)}`;
+  return new NamedFileError('FILE_TOO_LARGE', path, problem, 'name another file');
+}
 
 function fail(error: Error): never {
   throw error;
 }
 
-/** Formats a size, rounded up so that a size above a limit never looks equal to the limit. */
+/** Formats a size, rounded up. For example, 100,000 bytes are 100 kB, and one byte more is 101 kB. */
 export function sizeText(bytes: number): string {
   if (bytes < 10_000) return `${bytes} bytes`;
   if (bytes < 1_000_000) return `${Math.ceil(bytes / 1_000)} kB`;

@@ -1,13 +1,14 @@
 /**
- * The demand for confirmed stamps. An unconfirmed token then dates no document, but says nothing against one either: a supplier's
- * unconfirmed stamp must not fail an invoice that its holder has had stamped again.
+ * Applies `taactl check --confirmed`, with which a holder accepts only confirmed tokens. An unconfirmed token then dates no document, but
+ * says nothing against one either. For example, a supplier's unconfirmed stamp does not fail an invoice that its holder has had stamped again.
  *
  * Invariant: the demand makes no answer better, and leaves every answer that speaks against a token.
  */
 
 import { shownAnswer } from '#evidence/answer/plain-yes.js';
-import { bilingual } from '#evidence/answer/text.js';
-import type { TokenVerdict } from '#evidence/answer/token-verdict.js';
+import { causesOf } from '#evidence/answer/reason.js';
+import { bilingual, joinClauses } from '#evidence/answer/text.js';
+import { stampAgainWithRecord, type TokenVerdict } from '#evidence/answer/token-verdict.js';
 import { isCovered } from './rows.js';
 import { headwords } from './table.js';
 
@@ -21,14 +22,18 @@ const withoutGrounds = ({ basis: _basis, askAgainAt: _at, ...rest }: TokenVerdic
 
 export function demandConfirmed(verdict: TokenVerdict): DemandedVerdict {
   if (!isCovered(verdict.answer) || verdict.isConfirmed === true) return verdict;
-  const { reason } = verdict;
   const [, word] = headwords[shownAnswer(verdict.answer, false)];
   return {
     ...withoutGrounds(verdict),
     answer: 'notShown',
-    reason: bilingual(
-      `the stamp is not confirmed, which this check demands (otherwise "${word.en}": ${reason.en})`,
-      `確認済みのタイムスタンプではないため、この検証では採用しません（要求しない場合の判定は「${word.ja}」：${reason.ja}）`,
+    reason: joinClauses(
+      stampAgainWithRecord,
+      bilingual(
+        'the stamp is not confirmed, which this check demands',
+        '確認済みのタイムスタンプではないため、この検証では採用しません',
+      ),
+      bilingual(`the answer would otherwise be "${word.en}"`, `要求しない場合の判定は「${word.ja}」です`),
+      ...causesOf(verdict.reason),
     ),
     lacksConfirmation: true,
   };

@@ -144,7 +144,10 @@ export async function* examineFolder(
 }
 
 const notUnpacked = notSearched(bilingual('a file that could not be unpacked', '展開できないファイル'));
-const byStampOfZip = bilingual('by the stamp of its ZIP file', 'ZIP ファイルのタイムスタンプによります');
+const byStampOfZip = bilingual(
+  'the answer is given by the stamp of its ZIP file',
+  'ZIP ファイルのタイムスタンプによります',
+);
 
 function contentsRemark(count: number, isAnyUnread: boolean): Bilingual {
   const holds = bilingual(`it holds ${counted(count, 'file')}`, `${count} 個のファイルを含みます`);

@@ -4,12 +4,11 @@
  */
 
 import type { Language } from '#base/language.js';
-import { bilingual, type Bilingual } from '#evidence/answer/text.js';
+import { clausesOf, joinClauses, type Bilingual } from '#evidence/answer/text.js';
 
 /** Longer terms come first. */
 const plainTerms: Readonly<Record<Language, readonly (readonly [term: RegExp, plain: string])[]>> = {
   en: [
-    [/which would show the token's record/g, "so one more step is needed: add the TSA's list for that hour"],
     [/\bthe key of a time-stamping unit\b/g, 'a signing key of the TSA'],
     [/\bits unit records\b/g, 'its TSA records'],
     [/\b(?:time-stamping )?unit(s?)\b/g, 'signing key$1'],
@@ -18,10 +17,6 @@ const plainTerms: Readonly<Record<Language, readonly (readonly [term: RegExp, pl
     [/\blist file\b/g, 'list of tokens'],
   ],
   ja: [
-    [
-      /トークンの記録を示す一覧が指定されていません/g,
-      '一覧が指定されていません。その時間帯の TSA の一覧を追加すると判定できます',
-    ],
     [/タイムスタンプユニットの鍵/g, 'TSA の署名鍵'],
     [/このユニットはすべての/g, 'この TSA はすべての'],
     [/(?:タイムスタンプ)?ユニット/g, '署名鍵'],
@@ -38,5 +33,11 @@ export const reworded = (text: string, language: Language): string =>
       : plainTerms[language].reduce((done, [term, plain]) => done.replace(term, plain), part),
   );
 
-export const inHolderTerms = ({ en, ja }: Bilingual): Bilingual =>
-  bilingual(reworded(en, 'en'), reworded(ja, 'ja'));
+export const inHolderTerms = (reason: Bilingual): Bilingual =>
+  joinClauses(
+    ...clausesOf(reason).map((clause) => ({
+      ...clause,
+      en: reworded(clause.en, 'en'),
+      ja: reworded(clause.ja, 'ja'),
+    })),
+  );

@@ -1,5 +1,6 @@
 /**
- * Makes the one result of a document, which every output shows. One finding decides it, the first of these that exists:
+ * Makes one result for a document from the findings about its stamps. The terminal, the report and the CSV file all show this result.
+ * One finding decides the result, the first of these that exists:
  *
  * 1. One that shows an alteration or a change, or whose later revisions are not understood. A new stamp undoes none of these, or a forger
  *    could edit a file, confuse the reader and stamp again. A visible signature is the one change that a good stamp makes good.
@@ -10,6 +11,7 @@
  */
 
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
+import { explainAnswer } from '#evidence/answer/reason.js';
 import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
 import type { Examined } from './examine.js';
 import type { TokenJudge } from '#evidence/answer/token-verdict.js';
@@ -66,15 +68,17 @@ export async function judgeDocument(
   const thefts = clocked.flatMap(({ clock }) =>
     clock?.theftReportedAt !== undefined && isCovered(clock.answer) ? stolenKey(clock.theftReportedAt) : [],
   );
+  const answer = answerOf({ ...deciding.row, integrity });
+  const reason = joinClauses(
+    ...deciding.remarks,
+    ...byTime.flatMap((other) => remarkOn(other, deciding)),
+    ...(isMatching ? visibleSignatureRemark([...byTime.map(({ finding }) => finding), ...signatures]) : []),
+  );
   return {
     file,
     sha256,
-    answer: answerOf({ ...deciding.row, integrity }),
-    reason: joinClauses(
-      ...deciding.remarks,
-      ...byTime.flatMap((other) => remarkOn(other, deciding)),
-      ...(isMatching ? visibleSignatureRemark([...byTime.map(({ finding }) => finding), ...signatures]) : []),
-    ),
+    answer,
+    reason: explainAnswer(answer, reason),
     integrity,
     time,
     clock,
@@ -130,7 +134,7 @@ function visibleSignatureRemark(found: readonly Found[]): readonly Bilingual[] {
 
 /** Another finding is mentioned unless it says the same as the deciding one. */
 function remarkOn(
-  { row, isUnjudged }: JudgedFinding,
+  { row, reason, isUnjudged }: JudgedFinding,
   { row: deciding }: JudgedFinding,
 ): readonly Bilingual[] {
   const isSame =
@@ -142,17 +146,20 @@ function remarkOn(
   if (row.time === null && isUnjudged)
     return [
       bilingual(
-        `another stamp or signature: ${row.reason.en}`,
-        `別のタイムスタンプまたは署名：${row.reason.ja}`,
+        `there is another stamp or signature (${reason.en})`,
+        `別のタイムスタンプまたは署名があります（${reason.ja}）`,
       ),
     ];
-  if (row.time === null) return [row.reason];
+  if (row.time === null) return [reason];
   const { en, ja } = timeText(row.time);
   if (row.integrity === 'unchanged' && deciding.integrity !== 'unchanged')
     return [
       bilingual(`the present version was stamped on ${en}`, `現在の版には ${ja}のタイムスタンプがあります`),
     ];
   return [
-    bilingual(`another stamp, of ${en}: ${row.reason.en}`, `${ja}の別のタイムスタンプ：${row.reason.ja}`),
+    bilingual(
+      `there is another stamp, of ${en} (${reason.en})`,
+      `${ja}の別のタイムスタンプがあります（${reason.ja}）`,
+    ),
   ];
 }

@@ -43,7 +43,7 @@ export type RowAnswer =
 
 export interface Outcome {
   readonly answer: RowAnswer;
-  /** A short clause without a final stop. */
+  /** Sentences in a `CheckRow` or a `DocumentResult`. In a finding that is not yet a row, clauses without a final stop. */
   readonly reason: Bilingual;
 }
 

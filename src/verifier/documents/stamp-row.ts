@@ -1,6 +1,10 @@
-/** Joins the two answers about one stamp into its row: what became of the document, and what the evidence says of the token. */
+/**
+ * Makes the row that a check of documents shows for one time-stamp. The row joins two answers: whether the document is the one that was
+ * stamped, and what the evidence says about the token.
+ */
 
 import { taiFromDate } from '#base/time/leap-table.js';
+import { explainAnswer } from '#evidence/answer/reason.js';
 import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
 import { unitName } from '#evidence/answer/tsa-name.js';
 import type { Addition } from './pdf/revisions.js';
@@ -19,7 +23,9 @@ import { faultOf, isStamp, type StampFinding } from './stamp.js';
 
 export interface JudgedFinding {
   readonly row: Required<CheckRow>;
-  /** The reason of the row, without the words that only repeat its integrity. */
+  /** The reason of the row as clauses, for the result of a document that quotes the row. */
+  readonly reason: Bilingual;
+  /** The same clauses, without the one that only repeats the row's integrity. */
   readonly remarks: readonly Bilingual[];
   /**
    * Its TSA is not in the evidence, its algorithm or format is not judged, it cannot be read, or it lacks a demanded confirmation; and
@@ -81,8 +87,8 @@ function additionsOf({ later }: StampFinding): Bilingual | undefined {
   const names = later?.verdict === 'unchanged' ? later.additions.map((one) => additionNames[one]) : [];
   if (names.length === 0) return undefined;
   return bilingual(
-    `added later: ${names.map(({ en }) => en).join(', ')}`,
-    `後から追加：${names.map(({ ja }) => ja).join('、')}`,
+    `the file has later additions: ${names.map(({ en }) => en).join(', ')}`,
+    `後から${names.map(({ ja }) => ja).join('、')}が追加されています`,
   );
 }
 
@@ -120,11 +126,19 @@ function integrityOf(fault: Outcome | null, clock: ClockVerdict | null): Integri
   return clock !== null && isCovered(clock.answer) ? 'unchanged' : 'matches';
 }
 
-const leads: Partial<Record<Integrity, Bilingual>> = {
-  unchanged: bilingual('unchanged', '変更はありません'),
+const integrityClauses = {
+  unchanged: bilingual('the document is unchanged', '文書に変更はありません'),
   matches: bilingual('the document matches its stamp', '文書はタイムスタンプと一致します'),
-  changed: bilingual('changed after the stamp', '付与後に変更されています'),
-};
+  changed: bilingual('the document was changed after the stamp', '文書は付与後に変更されています'),
+} as const;
+
+/** A document that only matches its stamp fails by its token, so the clauses about the token come first. */
+function withIntegrity(integrity: Integrity, remarks: readonly Bilingual[]): Bilingual {
+  if (integrity === 'matches') return joinClauses(...remarks, integrityClauses.matches);
+  if (integrity === 'unchanged' || integrity === 'changed')
+    return joinClauses(integrityClauses[integrity], ...remarks);
+  return joinClauses(...remarks);
+}
 
 /** @param hasGoodStamp whether any stamp with a yes covers the document as it is now */
 export function rowOf(
@@ -144,6 +158,8 @@ export function rowOf(
     ? undefined
     : stamp && carriedCertificates(stamp.token).find((one) => isNamed(stamp.token.signer, one));
   const certificateEnds = clock?.certificateEnds ?? carried?.notAfter;
+  const answer = answerOf(fault, clock);
+  const reason = withIntegrity(integrity, remarks);
   const row = {
     file: finding.stampFile ?? document,
     document: finding.stampFile === undefined ? null : document,
@@ -152,8 +168,8 @@ export function rowOf(
     tsa: clock?.tsa ?? unitName(carried),
     device: clock?.device ?? null,
     knownAt: clock?.knownAt ?? null,
-    answer: answerOf(fault, clock),
-    reason: joinClauses(...[leads[integrity], ...remarks].filter((one) => one !== undefined)),
+    answer,
+    reason: explainAnswer(answer, reason),
     isExtended: stamp?.revisionEnd !== undefined,
     integrity,
     clock: clock?.answer ?? null,
@@ -174,5 +190,5 @@ export function rowOf(
     taa: clock?.taa ?? null,
     otherTaas: clock?.otherTaas ?? [],
   };
-  return { row, remarks, isUnjudged: isUnjudged(finding, clock) };
+  return { row, reason, remarks, isUnjudged: isUnjudged(finding, clock) };
 }

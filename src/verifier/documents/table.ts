@@ -1,4 +1,4 @@
-/** The results of a check as text, for the terminal, the report and the page alike. */
+/** Puts the results of a check into the cells of a table. The terminal, the report and the web page all show these cells. */
 
 import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
@@ -6,7 +6,15 @@ import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import { answers, type AnswerWords } from '#evidence/answer/messages.js';
 import { yesBySpotChecks, shownAnswer, type Shown } from '#evidence/answer/plain-yes.js';
-import { bilingual, joinClauses, wholeSecond, type Bilingual, type Tone } from '#evidence/answer/text.js';
+import { asSentences } from '#evidence/answer/reason.js';
+import {
+  bilingual,
+  joinClauses,
+  joinSentences,
+  wholeSecond,
+  type Bilingual,
+  type Tone,
+} from '#evidence/answer/text.js';
 import { baseName, withoutExtension } from './names.js';
 import {
   isCovered,
@@ -98,7 +106,7 @@ export const documentTitles = (withTaa: boolean): readonly Bilingual[] => [
   bilingual('Document', '文書の状態'),
   bilingual('Clock right?', '時計は正確か'),
   bilingual('TSA', 'TSA'),
-  bilingual('Certificate ends', '証明書の期限'),
+  bilingual("TSA's certificate ends", 'TSA の証明書の期限'),
   ...(withTaa ? [bilingual('TAA', 'TAA')] : []),
   bilingual('Reason', '理由'),
 ];
@@ -131,7 +139,7 @@ export const warned = ['doubt', bilingual('Warning', '警告')] as const;
 
 /** Empty without warnings. */
 export const warningsText = ({ warnings }: DocumentResult): Bilingual =>
-  joinClauses(...warnings.map(({ text }) => text));
+  asSentences(joinClauses(...warnings.map(({ text }) => text)));
 
 /** The line of one document. Its result is the answer about the clock if the document matches its stamp, and otherwise its state. */
 export function documentCells(
@@ -166,7 +174,7 @@ export function documentCells(
     ...(withTaa ? [cell(result.taa?.name ?? '-')] : []),
     result.warnings.length === 0
       ? cell(reason[language])
-      : cell(bilingual(': ', '：')[language] + joinClauses(warningsText(result), reason)[language], warned),
+      : cell(bilingual(': ', '：')[language] + joinSentences(warningsText(result), reason)[language], warned),
   ];
 }
 

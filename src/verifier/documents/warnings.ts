@@ -5,7 +5,7 @@
  */
 
 import type { TaiNs } from '#base/time/types.js';
-import { bidiIsolate, bilingual, type Bilingual } from '#evidence/answer/text.js';
+import { bidiIsolate, bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
 import { addTo } from './names.js';
 import type { DocumentWarning } from './rows.js';
 import { faultOf, isStamp, type BareSignature, type StampFinding } from './stamp.js';
@@ -40,11 +40,15 @@ export const notSearched = (part: Bilingual): DocumentWarning =>
 /** The CA revokes the certificate of a stolen key, so a holder must not wait for the day on which that certificate ends. */
 export function stolenKey(reportedAt: TaiNs): DocumentWarning {
   const { en, ja } = timeText(reportedAt);
-  return warning(
-    'stolenKey',
-    `the TSA's key was reported stolen on ${en}, so other programs may already refuse this stamp; its record still proves the date, so keep a proof file with the document`,
-    `TSA の鍵の盗難が ${ja}に報告されており、ほかのツールでは、証明書の期限前でも無効とされることがあります。日付は記録により証明できるため、証明ファイルを文書と一緒に保管してください`,
+  const theft = bilingual(
+    `the TSA's key was reported stolen on ${en}, so other programs may already refuse this stamp`,
+    `TSA の鍵の盗難が ${ja}に報告されており、ほかのツールでは、証明書の期限前でも無効とされることがあります`,
   );
+  const advice = bilingual(
+    'its record still proves the date, so keep a proof file with the document',
+    '日付は記録により証明できるため、証明ファイルを文書と一緒に保管してください',
+  );
+  return { code: 'stolenKey', text: joinClauses(theft, advice) };
 }
 
 /** A revision of a PDF is the beginning of its file, and is a PDF by itself. @param time of its stamp */
@@ -73,24 +77,20 @@ const pictures = [
 function ofPictures(earlier: StampFinding | BareSignature, time: TaiNs | null): readonly DocumentWarning[] {
   const { later, revisionEnd = 0 } = earlier;
   if (later?.verdict !== 'visibleSignature') return [];
-  const { en, ja } = versionToCompare(revisionEnd, time);
   return pictures
     .filter(({ code }) => later.additions.some((addition) => addition === code))
-    .map(({ code, text }) => warning(code, `${text.en}; ${en}`, `${text.ja}。${ja}`));
+    .map(({ code, text }) => ({ code, text: joinClauses(text, versionToCompare(revisionEnd, time)) }));
 }
 
 export function warningsOfSignature(signature: BareSignature): readonly DocumentWarning[] {
   const { comparison, later, revisionEnd = 0 } = signature;
   if (comparison === 'differs') return [signatureMismatch];
   if (later?.verdict === 'changed') {
-    const { en, ja } = versionToCompare(revisionEnd);
-    return [
-      warning(
-        'changedAfterSignature',
-        `the document was changed after it was signed (${later.reason.en}); ${en}`,
-        `署名の後に文書が変更されています（${later.reason.ja}）。${ja}`,
-      ),
-    ];
+    const change = bilingual(
+      `the document was changed after it was signed (${later.reason.en})`,
+      `署名の後に文書が変更されています（${later.reason.ja}）`,
+    );
+    return [{ code: 'changedAfterSignature', text: joinClauses(change, versionToCompare(revisionEnd)) }];
   }
   const isCompared = comparison === 'matches' && later?.verdict !== 'cannotTell';
   return [...(isCompared ? [] : [notCompared]), ...ofPictures(signature, null)];

@@ -29,6 +29,7 @@ import {
   describeRefusal,
   type AnswerWords,
 } from '#evidence/answer/messages.js';
+import { asSentences, explainAnswer } from '#evidence/answer/reason.js';
 import { inHolderTerms } from '../documents/holder-terms.js';
 import { outcomes } from '../documents/outcomes.js';
 import { shownAnswer } from '#evidence/answer/plain-yes.js';
@@ -147,12 +148,12 @@ function certificateAnswer(judged: JudgedCertificate): Presentation {
 function tokenAnswer({ genTime, verdict }: Extract<VerifyOutcome, { is: 'token' }>): Presentation {
   const found = verdict ?? outcomes.noEvidence;
   const [tone, word] = headwords[shownAnswer(found.answer, verdict?.isConfirmed)];
-  const reason = inHolderTerms(found.reason);
+  const reason = explainAnswer(found.answer, inHolderTerms(found.reason));
   const lines = [
     { label: bilingual('Time in the token', 'トークンに記載の時刻'), text: instant(genTime) },
     { label: untranslated('TSA'), text: untranslated(bidiIsolate(verdict?.tsa ?? '-')) },
     ...(verdict?.theftReportedAt !== undefined && isCovered(verdict.answer)
-      ? [{ label: warned[1], tone: warned[0], text: stolenKey(verdict.theftReportedAt).text }]
+      ? [{ label: warned[1], tone: warned[0], text: asSentences(stolenKey(verdict.theftReportedAt).text) }]
       : []),
     ...(verdict?.knownAt == null
       ? []
@@ -160,7 +161,7 @@ function tokenAnswer({ genTime, verdict }: Extract<VerifyOutcome, { is: 'token' 
   ];
   return {
     tone,
-    title: bilingual(`${word.en}: ${reason.en}.`, `${word.ja}：${reason.ja}。`),
+    title: bilingual(`${word.en}: ${reason.en}`, `${word.ja}：${reason.ja}`),
     lead: bilingual(
       'This is about the token alone. Add its document to check that too.',
       'トークンだけについての判定です。文書も検証するには、追加してください。',

@@ -361,7 +361,11 @@ step('a month later the right tokens have a final Yes, and the wrong ones have n
     const online = await operator(...check(stamp), '--save-proof');
     const offline = await taactl([...check(stamp), '--genesis', files.genesisFile]);
     for (const { out, err } of [online, offline])
-      t.regex(out, /"answer": ?"yes"[^]*the time was checked and confirmed; on record since/, out + err);
+      t.regex(
+        out,
+        /"answer": ?"yes"[^]*The time was checked and confirmed\. The token has been on record since/,
+        out + err,
+      );
   }
   for (const stamp of stamps.rightUnrecorded) {
     await until('the settlement', async () => !(await operator(...check(stamp))).out.includes('provisional'));

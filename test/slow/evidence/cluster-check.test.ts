@@ -183,7 +183,7 @@ test('hourly lists are published only with their consent, once, and when they ar
   };
   const consent = (choice: 'public' | 'private') =>
     log.order({ command: 'setListPublication', device: log.device, choice, reason: 'asked' });
-  t.regex((await publish()).reasons, /list not given.*\n.*list not given/);
+  t.regex((await publish()).reasons, /is not given.*\n.*is not given/);
   t.deepEqual(lists(), []);
   consent('public');
   const first = await publish();

@@ -105,16 +105,20 @@ const anchored =
 export const outsideDateStories: Readonly<Record<string, readonly [Answer, RegExp, Tell]>> = {
   'an anchor of the same day': [
     'yes',
-    /; on record by 2026-12-23 02:06:\d\d UTC, says ".First."$/,
+    /; the token was on record by 2026-12-23 02:06:\d\d UTC, says ".First."$/,
     anchored([2n * HOUR], [DAY]),
   ],
   'an anchor just within two days': ['yes', /on record by 2026-12-25/, anchored([2n * DAY - 40n * S])],
   'an anchor just after two days': [
     'notShown',
-    /^on record by .*more than two days/,
+    /^the token was on record by .*more than two days/,
     anchored([2n * DAY - 20n * S]),
   ],
-  'an anchor weeks later': ['notShown', /^on record by 2027-01-13 .*backdating/, anchored([21n * DAY])],
+  'an anchor weeks later': [
+    'notShown',
+    /^the token was on record by 2027-01-13 .*backdating/,
+    anchored([21n * DAY]),
+  ],
   'an anchor from before the token': ['notShown', /before the token's time/, anchored([HOUR, [first], -DAY])],
   'an anchor of another service': [
     'notShown',

@@ -136,19 +136,19 @@ const withPartner =
   };
 
 export const basisStories: Readonly<Record<string, Story>> = {
-  'a gate checked it': ['yes', 'gate', /each token was checked/, always(GATE)],
-  'the SDK checked the clock': ['yes', 'sdk', /the clock was checked before each token/, always(SDK)],
+  'a gate checked it': ['yes', 'gate', /each token was checked/i, always(GATE)],
+  'the SDK checked the clock': ['yes', 'sdk', /the clock was checked before each token/i, always(SDK)],
   'an agent without the gate probed the TSA': [
     'yes',
     'sampled',
     /sampled by token/,
     always({ ...NO_GATE, probed: true }),
   ],
-  'nobody saw a token of the TSA': ['yes', 'hostClock', /only its host's clock/, always(NO_GATE)],
+  'nobody saw a token of the TSA': ['yes', 'hostClock', /only its host's clock/i, always(NO_GATE)],
   'the device states nothing': ['yes', 'unknown', /^[^;]*$/, always()],
   'the gate was removed around it': ['yes', 'hostClock', /host's clock/, stating(GATE, GATE, NO_GATE)],
   'the gate was added around it': ['yes', 'hostClock', /host's clock/, stating(NO_GATE, NO_GATE, GATE)],
-  'the gate was there only around it': ['yes', 'gate', /each token/, stating(NO_GATE, GATE, GATE, NO_GATE)],
+  'the gate was there only around it': ['yes', 'gate', /each token/i, stating(NO_GATE, GATE, GATE, NO_GATE)],
   'the device went back to an older release': ['yes', 'unknown', /^[^;]*$/, stating(GATE, GATE, undefined)],
   'its partner had no gate': ['yes', 'hostClock', /host's clock/, withPartner(NO_GATE, -40)],
   'its partner without a gate closed within the accuracy': [
@@ -157,7 +157,7 @@ export const basisStories: Readonly<Record<string, Story>> = {
     /host's clock/,
     withPartner(NO_GATE, -180),
   ],
-  'its partner without a gate was closed': ['yes', 'gate', /each token/, withPartner(NO_GATE, -250)],
+  'its partner without a gate was closed': ['yes', 'gate', /each token/i, withPartner(NO_GATE, -250)],
 };
 
 const ON_RECORD = /on record since 2026-12-23 00:06:36 UTC/;
@@ -193,7 +193,7 @@ export const recordStories: Readonly<Record<string, Story>> = {
   'an ordinary unit beside the recording one signed it': [
     'yes',
     'gate',
-    /each token was checked/,
+    /each token was checked/i,
     (scene) => {
       const { token } = scene;
       scene.unrecorded().token = token;

@@ -5,7 +5,8 @@ import { cachingVerifier } from '#base/signature-cache.js';
 import { CliError } from '../../cluster-client/errors.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import type { OutsideDateDemand } from '#evidence/answer/outside-date.js';
-import { bilingual, type Bilingual } from '#evidence/answer/text.js';
+import { nextStep } from '#evidence/answer/reason.js';
+import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import {
   forgedToken,
@@ -219,19 +220,25 @@ function reasonOfGap(error: unknown): Bilingual | null {
   if (error instanceof RpcError && error.reason === 'NOT_FOUND')
     return bilingual('the log holds no audit around that time', 'その時点の前後の監査がログにありません');
   if (error instanceof RpcError && error.reason === 'NOT_YET_PUBLISHED')
-    return bilingual(
-      'no checkpoint covers its audits yet',
-      '監査の記録を含むチェックポイントがまだありません',
+    return joinClauses(
+      bilingual('no checkpoint covers its audits yet', '監査の記録を含むチェックポイントがまだありません'),
+      nextStep('check again later', '後でもう一度検証してください'),
     );
   if (error instanceof SearchCutShort)
-    return bilingual(
-      'the search for its audits ended at its limit; check it against an archive with --data-dir',
-      '監査の検索が上限に達しました。--data-dir でアーカイブを指定して確認してください',
+    return joinClauses(
+      bilingual('the search for its audits ended at its limit', '監査の検索が上限に達しました'),
+      nextStep(
+        'check the token against an archive with --data-dir',
+        '--data-dir でアーカイブを指定して確認してください',
+      ),
     );
   if (error instanceof CliError && error.code === 'USAGE')
-    return bilingual(
-      'several devices had this unit; ask for one with taactl cert get DEVICE --token FILE',
-      'このユニットは複数の機器に登録されていました。taactl cert get DEVICE --token FILE で機器を指定してください',
+    return joinClauses(
+      bilingual('several devices had this unit', 'このユニットは複数の機器に登録されていました'),
+      nextStep(
+        'ask about one device with taactl cert get DEVICE --token FILE',
+        'taactl cert get DEVICE --token FILE で機器を指定してください',
+      ),
     );
   return null;
 }

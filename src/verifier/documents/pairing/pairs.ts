@@ -136,7 +136,8 @@ class Pairing {
     const match = matches.find((file) => isAsked(file) && !this.#matched.has(file)) ?? matches[0];
     if (isFullName) {
       const remark =
-        match && bilingual(`${match.name} matches the stamp`, `${match.name} はタイムスタンプと一致します`);
+        match &&
+        bilingual(`the file ${match.name} matches the stamp`, `${match.name} はタイムスタンプと一致します`);
       for (const file of namesakes) addTo(this.links, file, { stampFile, remark });
     }
     if (match !== undefined && (!isFullName || isAsked(match))) this.#link(stamp, match);
@@ -246,7 +247,7 @@ class Pairing {
       this.remarks.set(
         other,
         bilingual(
-          `${baseName(stampFile.name)} is not for this file, but for ${document.name}`,
+          `the token ${baseName(stampFile.name)} is not for this file, but for ${document.name}`,
           `${baseName(stampFile.name)} の対象は、このファイルではなく ${document.name} です`,
         ),
       );

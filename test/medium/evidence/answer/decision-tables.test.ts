@@ -72,7 +72,13 @@ const sound: Tell = (scene) => scene.pass(-30, 30);
 const pools = [
   ['a settled bracket', 'a stop', stopped, 3, /^no: a stop order/],
   ['a settled bracket', 'a sound TSA', sound, 3, /^yes/],
-  ['a settled bracket', 'a failure', (scene) => fail(scene.pass(-30), 30), 3, /^inDoubt: awaits a decision/],
+  [
+    'a settled bracket',
+    'a failure',
+    (scene) => fail(scene.pass(-30), 30),
+    3,
+    /^inDoubt: .*awaits a decision/,
+  ],
   ['the statement', 'a sound TSA', sound, 0, /^yes/],
 ] as const satisfies readonly (readonly [string, string, Tell, number, RegExp])[];
 

@@ -165,7 +165,7 @@ test('a new token is not shown until it is recorded, and its row says when to as
   const scene = new RecordingScene().unrecorded();
   const before = verdictOfMoment(judge(scene, await scene.files()));
   t.like(before, { answer: 'notShown', askAgainAt: made.earliest + 300n * S });
-  t.regex(before.reason.en, /may still be on its way; ask again after 2026-12-23 00:11:26 UTC/);
+  t.regex(before.reason.en, /may still be on its way; check again after 2026-12-23 00:11:26 UTC/);
   t.notRegex(
     JSON.stringify(describeMoment(judge(scene, await scene.files()))),
     /not on record(?! yet)|outside the TSA/,
@@ -186,12 +186,15 @@ test('a record holds for every encoding of its token', async (t) => {
   });
 });
 
-test('without the list of one host, the answer is "list not given" and never "not on record"', async (t) => {
+test('without the list of one host, the answer says that the list is not given, and never "not on record"', async (t) => {
   const scene = new RecordingScene();
   scene.partner();
   const files = await scene.unrecorded().idle(3).withoutLists();
   for (const lists of [[], await scene.lists([scene.tsa])])
-    t.regex(describeMoment(judge(scene, [...files, ...lists])).title.en, /^Not shown: list not given/);
+    t.regex(
+      describeMoment(judge(scene, [...files, ...lists])).title.en,
+      /^Not shown: the list .* is not given/,
+    );
 });
 
 test('a recorded token of a stolen unit names the theft, and is in doubt without its list', async (t) => {
@@ -199,7 +202,10 @@ test('a recorded token of a stolen unit names the theft, and is in doubt without
   const judged = judge(scene, await scene.files());
   t.regex(lineOf(judged, 'stolen unit'), /reported stolen.*not backdated/);
   t.is(lineOf(judged, 'doubts'), '');
-  t.regex(describeMoment(judge(scene, await scene.withoutLists())).title.en, /^In doubt: .*list not given/);
+  t.regex(
+    describeMoment(judge(scene, await scene.withoutLists())).title.en,
+    /^In doubt: .*The list .* is not given/,
+  );
 });
 
 test('an answer about a time names the units that were stolen later, and the partners', async (t) => {
@@ -231,7 +237,7 @@ test('at version 9, a proposed doubt gives In doubt and awaits a decision, unles
   ];
   for (const verdict of await verdicts()) {
     t.like(verdict, { answer: 'inDoubt', awaitsDecision: true });
-    t.regex(verdict?.reason.en ?? '', /^awaits a decision; /);
+    t.regex(verdict?.reason.en ?? '', /; the doubt awaits a decision/);
   }
   thefts.unitKey(tsa);
   for (const verdict of await verdicts()) {
@@ -260,7 +266,7 @@ for (const [offset, accuracyMs, says] of [
     t.true(judged.moment.earliest <= trueTime && trueTime <= judged.moment.latest);
     t.regex(lineOf(judged, 'accuracy'), says);
     for (const { en } of [describeMoment(judged).title, verdictOfMoment(judged).reason])
-      t.is(en.includes('the stated accuracy is disproved'), says.source.includes('disproved'));
+      t.is(/the stated accuracy is disproved/i.test(en), says.source.includes('disproved'));
   });
 
 for (const [version, offset, accuracyMs, remark] of [

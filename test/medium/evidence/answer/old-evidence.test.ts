@@ -34,7 +34,7 @@ for (const [title, [answer, kind]] of Object.entries(oldEvidenceStories))
     t.is(judged.answer, answer);
     const { reason } = verdictOfMoment(judged);
     for (const { en } of [reason, describeMoment(judged).title])
-      t.is(en.includes('ask again with evidence from'), kind === 'premature', en);
+      t.is(/check again with evidence from/i.test(en), kind === 'premature', en);
   });
 
 test('a premature No names the stop, and the second from which evidence can decide', async (t) => {

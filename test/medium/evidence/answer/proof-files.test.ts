@@ -68,9 +68,9 @@ test('a proof gives Yes for seven days, and again with the doubts of a newer evi
 test('the list in an old proof lifts the theft that a new evidence file reports, and the statement settles the answer', async (t) => {
   const scene = new RecordingScene().recorded();
   const proof = await proofOf(scene);
-  t.regex(answerOf(scene, proof), /^provisional: final on 2026-12-25 /);
+  t.regex(answerOf(scene, proof), /^provisional: check again with newer evidence after 2026-12-25 /);
   const evidence = await publishedEvidence(scene.reportStolenUnit().tsa);
-  t.regex(answerOf(scene, evidence), /^inDoubt: .*list not given/);
+  t.regex(answerOf(scene, evidence), /^inDoubt: .*the list .* is not given/);
   t.regex(answerOf(scene, evidence, proof), /^yes/);
 });
 
@@ -118,7 +118,7 @@ test('at version 9, a proof that was saved before the next audit failed yields t
   t.regex(answerOf(scene, early), /^provisional/);
   scene.at(30).audit(700n * MS);
   t.regex(answerOf(scene, early, await proofOf(scene)), /^notShown: audit 2 failed/);
-  t.regex(answerOf(scene, early, await publishedEvidence(scene.tsa)), /^notShown: not covered/);
+  t.regex(answerOf(scene, early, await publishedEvidence(scene.tsa)), /^notShown: the token is not covered/);
 });
 
 test('a statement that settles a proof keeps the finding that the accuracy is disproved', async (t) => {
@@ -167,7 +167,7 @@ test('a verdict names the hourly file that it lacks, also beside a proof that wa
   const ofOtherHour = lists.map((file) =>
     encodeTokenListsFile({ ...decodeTokenListsFile(file), hour: 1, records: [] }),
   );
-  t.regex(answerOf(scene, evidence, ...ofOtherHour), /^notShown: list not given/);
+  t.regex(answerOf(scene, evidence, ...ofOtherHour), /^notShown: the list .* is not given/);
   for (const files of [[evidence], [evidence, early]]) {
     t.like(poolOf(scene, ...files).judge(scene.read), {
       missingLists: [`${scene.device}.2026-12-23T00.tokens`],
@@ -259,7 +259,7 @@ test('cert verify finds the list beside a bracket, takes a proof file, and answe
     writeFileSync(join(directory, `case.${(decode(file) as CborMap).get('type') as string}`), file);
   const bracket = join(directory, 'case.bracket');
   const without = await verify(bracket, ...token);
-  t.regex(`${without.code} ${without.out}`, /^6 Not shown: list not given/);
+  t.regex(`${without.code} ${without.out}`, /^6 Not shown: the list .* is not given/);
   writeFileSync(join(directory, 'case.tokens'), golden('hour.tokens'));
   const { out } = await verify(bracket, ...token, '--language', 'ja');
   t.regex(out, /^はい（監査による）：.*2026-12-23 09:06:36（日本時間）から記録されています。/);

@@ -16,18 +16,18 @@ function recorded(kind: 'plain' | 'confirmed'): Scene {
 }
 
 for (const [token, sceneOf, prospect, en, ja] of [
-  ['a confirmed token', () => recorded('confirmed'), 'can become "Yes"', 'Yes', 'はい'],
+  ['a confirmed token', () => recorded('confirmed'), 'can then become Yes', 'Yes', 'はい'],
   [
     'a recorded token without its confirmation',
     () => recorded('plain'),
-    'can become only "Yes, by audits"',
+    'can then become only "Yes, by audits"',
     'Yes, by audits',
     'はい（監査による）',
   ],
   [
     'a token without a record',
     () => new Scene().pass(-30, 30),
-    'can become only "Yes, by audits"',
+    'can then become only "Yes, by audits"',
     'Yes, by audits',
     'はい（監査による）',
   ],
@@ -38,7 +38,7 @@ for (const [token, sceneOf, prospect, en, ja] of [
     t.is(early.answer, 'provisional');
     const final = await answerOf(scene.idle(3));
     const { title } = describeMoment(final);
-    t.true(title.en.startsWith(`${en}:`) && !title.en.includes('can become'), title.en);
+    t.true(title.en.startsWith(`${en}:`) && !title.en.includes('become'), title.en);
     const held = asProvisional(verdictOfMoment(final), untranslated('the node is cut off'));
     for (const reason of [verdictOfMoment(early).reason, describeMoment(early).title, held.reason])
       t.true(reason.en.includes(prospect) && reason.ja.includes(`「${ja}」`), reason.en);

@@ -46,7 +46,7 @@ test('a contradiction is named in an answer from public evidence, and in the ans
     verdict: one,
     theft: null,
   }));
-  t.regex(combineAnswers(answers)?.reason.en ?? '', /taa1: two lists of doubts/);
+  t.regex(combineAnswers(answers)?.reason.en ?? '', /taa1, two lists of doubts/);
 });
 
 test('every output of check and cert verify names a contradiction, and a proof that is saved again keeps the doubt', async (t) => {

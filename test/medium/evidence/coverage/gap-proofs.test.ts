@@ -62,7 +62,7 @@ for (const [title, [ofPublic, ofCluster, tell]] of Object.entries(stories))
       poolOf(scene, files, { outsideDateRoots: [first.root] }).judge(scene.read);
     t.like((await scene.fetch()).joint, { answer: ofCluster });
     t.like(judge(published), { answer: ofPublic });
-    t.regex(judge(published)?.reason.en ?? '', /the TAA has closed, .*NAME\.gaps\.proof.* archive/);
+    t.regex(judge(published)?.reason.en ?? '', /NAME\.gaps\.proof.* archive, because the TAA has closed/);
     for (const files of [proofs, [...published, ...proofs]])
       t.like(judge(files), {
         answer: ofCluster,
@@ -121,9 +121,9 @@ test('after the closing, a proof from before the settlement names the final evid
   const early = await checkWith(await scene.tsa.doubtsFile());
   t.regex(
     early,
-    /Provisional .*add the TSA's final evidence file[^]*not final yet; save it again with the TSA's final files/,
+    /Provisional .*Add the TSA's final evidence file[^]*not final yet; save it again with the TSA's final files/,
   );
-  t.notRegex(early, /final on|newer evidence/);
+  t.notRegex(early, /newer evidence/);
   t.regex(await checkWith(await evidenceFileOf(scene.tsa)), /1 Yes[^]*^Saved \S+$/m);
 });
 

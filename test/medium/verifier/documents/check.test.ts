@@ -226,7 +226,7 @@ test('a range that leaves out more than the /Contents string gets no yes, althou
 
 test('the row of an earlier revision says what was added', async (t) => {
   const reasons = (await rowsOf(samples('signed-then-stamped.pdf'))).map((row) =>
-    rowCells(row, 'en')[4]?.includes('added later'),
+    rowCells(row, 'en')[4]?.includes('later additions'),
   );
   t.deepEqual(reasons, [true, false]);
 });

@@ -179,7 +179,7 @@ for (const [kind, en, ja, jaAtClosing] of [
         titleOf([scene.token, ...evidence], true),
         kind === 'confirmed'
           ? /^Yes: /
-          : /^Not shown: the stamp is not confirmed.*otherwise "Yes, by audits"/,
+          : /^Not shown: Have the document stamped again .* The stamp is not confirmed.*otherwise be "Yes, by audits"/,
       );
     }
     t.is(titleOf(parts, true, '2026-12-23 00:06:23'), 'Only a time-stamp can be confirmed');
@@ -191,7 +191,7 @@ for (const [kind, en, ja, jaAtClosing] of [
     const isConfirmed = kind === 'confirmed';
     const expectDemand = async (...more: string[]): Promise<void> => {
       const { code, out } = await check('--confirmed', ...more);
-      t.regex(out, isConfirmed ? /Unchanged since/ : /Not shown .*the stamp is not confirmed/);
+      t.regex(out, isConfirmed ? /Unchanged since/ : /Not shown .*The stamp is not confirmed/);
       t.regex(out, /^Confirmed stamps were demanded/m);
       t.is(code, isConfirmed ? 0 : 6);
     };

@@ -52,15 +52,15 @@ test('check finds the hourly list beside the evidence file, and never takes a mi
   await expect(
     [genuine, '--evidence', evidence],
     6,
-    /list not given.*\.tokens was not used as evidence.*web page/s,
+    /Add the TSA's list.*\.tokens was not used as evidence.*web page/s,
   );
   writeFileSync(list, '');
-  await expect([genuine, '--evidence', evidence], 6, /list not given.*is empty/s);
+  await expect([genuine, '--evidence', evidence], 6, /Add the TSA's list.*is empty/s);
   rmSync(list);
   await expect(
     [forged, '--evidence', evidence],
     6,
-    /list not given.*Lists not given: \S+2026-12-23T00\.tokens/s,
+    /Add the TSA's list.*Lists not given: \S+2026-12-23T00\.tokens/s,
   );
 });
 

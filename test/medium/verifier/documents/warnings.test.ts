@@ -442,18 +442,20 @@ test('table, CSV, JSON and report show a warning, the banner counts it, and the 
     );
     return text;
   };
-  const text = `a later time-stamp draws on a page, and may cover text; compare with the version of 2026-04-01 00:00:00 UTC, which is the first ${invoice.length} bytes of the file`;
+  const version = `with the version of 2026-04-01 00:00:00 UTC, which is the first ${invoice.length} bytes of the file`;
+  const text = `A later time-stamp draws on a page, and may cover text\\. Compare ${version}\\.`;
+  const clauses = `a later time-stamp draws on a page, and may cover text; compare ${version}`;
   t.regex(
     printed('table'),
     new RegExp(
-      `\nb\\.pdf .* Warning: ${text}; .*\n2 documents: 2 Yes, by audits\\. 1 document has a warning\\.`,
+      `\nb\\.pdf .* Warning: ${text} .*\n2 documents: 2 Yes, by audits\\. 1 document has a warning\\.`,
     ),
   );
   t.regex(printed('csv'), new RegExp(`,Warning\r\na\\.pdf.*,Yes,\r\n(b\\.pdf.*,Yes,"${text}"\r\n){2}$`));
   t.like(JSON.parse(printed('json')), {
     result: 'yes',
     documentsWithWarnings: 1,
-    documents: [{ warnings: { length: 0 } }, { warnings: [{ code: 'visibleStamp', text }] }],
+    documents: [{ warnings: { length: 0 } }, { warnings: [{ code: 'visibleStamp', text: clauses }] }],
   });
   t.is(exitCodeOfCheck(report, true), 0);
   const { tone, title, lead } = resultHeadline(record);
@@ -491,7 +493,7 @@ test('an old token says that it does not match the document after which it is na
   };
   const old = (await recordOf(files)).documents.find(({ file }) => file === 'x/a.tsr');
   t.is(old?.answer, 'contentMissing');
-  t.regex(plain(old?.reason.en ?? ''), /^it is named after a\.txt, which it does not match/);
+  t.regex(plain(old?.reason.en ?? ''), /^It is named after a\.txt, which it does not match/);
 });
 
 test('a text file with converted line ends is altered, with a hint', async (t) => {
@@ -500,9 +502,9 @@ test('a text file with converted line ends is altered, with a hint', async (t) =
   const lf = Buffer.from(lines.join('\n'));
   const crLf = Buffer.from(lines.join('\r\n'));
   for (const [stamped, file, hint] of [
-    [lf, crLf, /stamped; only its line ends differ.*has LF$/],
-    [crLf, lf, /stamped; only its line ends differ.*has CR LF$/],
-    [lf, edited(crLf), /that was stamped$/],
+    [lf, crLf, /stamped\. Only its line ends differ.*has LF\.$/],
+    [crLf, lf, /stamped\. Only its line ends differ.*has CR LF\.$/],
+    [lf, edited(crLf), /that was stamped\.$/],
   ] as const) {
     const [result] = (await recordOf({ 'a.csv': file, 'a.csv.tsr': tokenOver(stamped) })).documents;
     t.is(result?.answer, 'altered');

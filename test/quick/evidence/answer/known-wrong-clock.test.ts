@@ -12,7 +12,7 @@ import type { AuditedDevice } from '../../../support/evidence/audited-device.js'
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
 import { GATE, NO_GATE, RecordingScene } from '../../../support/evidence/recording-stories.js';
 
-const NAMED = /; a wrong clock was reported on 2026-12-23 02:06:26 UTC/;
+const NAMED = /a wrong clock was reported on 2026-12-23 02:06:26 UTC/i;
 
 function audited(report: InterlockReport | undefined): RecordingScene {
   const scene = new RecordingScene();

@@ -76,7 +76,7 @@ const table: readonly (readonly [a: string, b: string, result: string, reasonEnd
   ['yes recorded', 'notShown unrecorded', 'yes A', 'the record counts for B too'],
   ['yes recorded', 'inDoubt unrecorded theft', 'yes A', 'the record counts for B too'],
   ['yes recorded', 'silent theft', 'yes A', 'no evidence from B'],
-  ['yes', 'silent theft', 'inDoubt B', "no TAA shows the token's record; A answers Yes"],
+  ['yes', 'silent theft', 'inDoubt B', "no TAA shows the token's record; the TAA A answers Yes"],
   ['yes', 'no unserved theft', 'inDoubt B', 'A answers Yes'],
   ['notShown unrecorded', 'notShown unserved theft', 'inDoubt B', 'A answers Not shown (so)'],
   ['no', 'silent theft', 'no A', 'no evidence from B'],

@@ -33,6 +33,18 @@ test('a file of exactly the limit is read, and one byte more is refused', (t) =>
   });
 });
 
+test('a limit that is no round number is given in bytes, so that one byte more does not seem to fit', (t) => {
+  const evidence: FileKind = { name: 'an evidence file', most: 64 * 2 ** 20 };
+  const file = named('large.evidence');
+  truncateSync(file, evidence.most + 1);
+  t.throws(() => readNamedFile(file, evidence), {
+    message: /has 67,108,865 bytes, and an evidence file has at most 67,108,864 bytes;/,
+  });
+  t.throws(() => readNamedFile('/dev/zero', { name: 'a note', most: 65_536 }), {
+    message: /has more than 65,536 bytes, and a note has at most 65,536 bytes;/,
+  });
+});
+
 test('a file without a size is read up to the limit', (t) => {
   t.throws(() => readNamedFile('/dev/zero', receipt), { message: /has more than 100 kB/ });
   const module = new URL('../../../../src/platform/files/named-file.js', import.meta.url).href;

@@ -84,7 +84,7 @@ test('check prints one line for each document, and CSV in Japanese with the tota
   const table = await taactl(['check', folder, '-o', 'wide'], { TAACTL_COLUMNS: '60' });
   t.regex(
     table.out,
-    /^FILE +DOCUMENT +CLOCK RIGHT\? +TSA +CERTIFICATE ENDS +REASON\n.*a, \ufffd\.pdf +Matches its stamp, which claims [-\d]+ [:\d]+ UTC +No evidence +tsa\.example .*\n1 document: 1 No evidence\.(\nWarning: .*)?\nNot judged: .*\n$/,
+    /^FILE +DOCUMENT +CLOCK RIGHT\? +TSA +TSA'S CERTIFICATE ENDS +REASON\n.*a, \ufffd\.pdf +Matches its stamp, which claims [-\d]+ [:\d]+ UTC +No evidence +tsa\.example .*\n1 document: 1 No evidence\.(\nWarning: .*)?\nNot judged: .*\n$/,
   );
   const narrow = await taactl(['check', folder], { TAACTL_COLUMNS: '' });
   t.regex(narrow.out, /\.pdf +Matches its stamp.* No evidence\n {2}TSA: tsa\.example; /);

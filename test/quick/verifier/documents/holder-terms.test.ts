@@ -33,7 +33,7 @@ test('the page and the results of a check use only the terms of a holder', (t) =
     awaited,
   ];
   t.notRegex(JSON.stringify(texts), FOREIGN);
-  t.true(awaited.some(({ en }) => en.includes('final on 2026-04-03')));
+  t.true(awaited.some(({ en }) => en.includes('newer evidence after 2026-04-03')));
 });
 
 test('every reason that a verifier can give has plain words', (t) => {
@@ -55,5 +55,5 @@ test('a row gives its reason in plain words, but leaves what people wrote', asyn
   const reason = untranslated(`no registered time-stamping unit signed it; ${written}`);
   const judge: TokenJudge = () => ({ answer: 'no', reason, tsa: null, device: 'd-1', knownAt: null });
   const [row] = await rowsOf({ a: bytes, 'a.tsr': tokenOver(bytes) }, {}, judge);
-  t.true(row?.reason.en.endsWith(`no registered signing key signed it; ${written}`));
+  t.true(row?.reason.en.startsWith(`No registered signing key signed it; ${written}.`));
 });

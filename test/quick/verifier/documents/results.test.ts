@@ -87,7 +87,7 @@ const stories: readonly (readonly [
     ['yes'],
     'yes',
     'yes',
-    /^Unchanged since 2026-04-01 .*added later: validation data$/,
+    /^Unchanged since 2026-04-01 .*later additions: validation data\.$/,
   ],
   [
     'that was renewed is unchanged since its first stamp',
@@ -159,7 +159,7 @@ const stories: readonly (readonly [
     ['yes', 'yes'],
     'signedLater yes',
     'yes',
-    /^Unchanged since 2026-04-02 .*Warning: a later time-stamp draws on a page.*the version of 2026-04-01/,
+    /^Unchanged since 2026-04-02 .*Warning: A later time-stamp draws on a page.*the version of 2026-04-01/,
   ],
   [
     'with a visible signature under an unknown stamp is not unchanged',
@@ -207,7 +207,7 @@ const stories: readonly (readonly [
     ['notShown', 'yes'],
     'notShown yes',
     'incomplete',
-    /^Matches its stamp, which claims 2026-04-01 .* \| Not shown \| .*clock notShown; .*the present version was stamped on 2026-04-02/,
+    /^Matches its stamp, which claims 2026-04-01 .* \| Not shown \| .*Clock notShown\. .*The present version was stamped on 2026-04-02/,
   ],
   [
     "with a supplier's stamp under a good one is unchanged since the good one",
@@ -305,7 +305,7 @@ test('a stamp that is not for its signature is neither unchanged nor altered', a
   t.is((await recordOf({ 'a.p7m': sample('foreign-stamp.p7m') })).documents[0]?.answer, 'cannotTell');
   t.regex(
     await linesOf({ 'a.p7m': sample('foreign-stamp.p7m') }, () => verdict('yes')),
-    /^Cannot tell .*the stamp is not for this signature/,
+    /^Cannot tell .*The stamp is not for this signature/,
   );
 });
 

@@ -68,12 +68,15 @@ const each = (names: readonly string[], line: RegExp) =>
 
 test('documents from before, during and after a move get Yes in one offline check, and unrecorded ones do not', async (t) => {
   await expectAnswers(t, await sharedMove(), {
-    before: /^yes by OLD: .*on record since .*no evidence (from|shows that) NEW/,
-    switching: /^yes by OLD: .*the record counts for NEW too$/,
-    during: /^yes by \w+: .*answers Yes$/,
-    switched: /^yes by NEW: .*the record counts for OLD too$/,
-    after: /^yes by NEW: .*no evidence shows that (it|OLD) served the TSA then$/,
-    ...each(FORGED, /^notShown by \w+: the token is not on record/),
+    before: /^yes by OLD: .*on record since .*no evidence (from|shows that) NEW/i,
+    switching: /^yes by OLD: .*The record counts for NEW too\.$/,
+    during: /^yes by \w+: .*answers Yes\.$/,
+    switched: /^yes by NEW: .*The record counts for OLD too\.$/,
+    after: /^yes by NEW: .*no evidence shows that (it|OLD) served the TSA then\.$/i,
+    ...each(
+      FORGED,
+      /^notShown by \w+: Ask the TSA whether it issued this token\. The token is not on record/,
+    ),
   });
 });
 
@@ -95,7 +98,7 @@ test('a token that a thief dates before the move gets no Yes, although the TAA t
   const tsa = await moveOfOrdinaryKey('ordinary').settle();
   await expectAnswers(t, tsa, { before: /^yes by OLD/ });
   const ofOld = await tsa.proofs(['old']);
-  const stolen = /^inDoubt by NEW: .*reported stolen.*OLD answers Yes$/;
+  const stolen = /^inDoubt by NEW: .*reported stolen.*OLD answers Yes\.$/;
   await expectAnswers(t, tsa.reportTheft('new'), { before: stolen });
   const another = (await tsa.proofs(['new']))['during.txt.proof'] as Uint8Array;
   t.regex((await linesOf(tsa, { ...ofOld, 'during.txt.proof': another }))['before'] ?? '', stolen);
@@ -106,8 +109,8 @@ test("the new TAA's demand for a record counts only while it serves, and leaving
   await expectAnswers(t, tsa, { before: /^yes by OLD/, during: /^notShown by NEW: .*not on record/ });
   const ofOld = await tsa.published(['old']);
   const withoutList = { ...ofOld, 'new.evidence': (await tsa.published())['new.evidence'] as Uint8Array };
-  t.regex((await linesOf(tsa, withoutList))['during'] ?? '', /^notShown by NEW: list not given/);
-  t.regex((await linesOf(tsa, ofOld))['during'] ?? '', /^yes by OLD: .*; no evidence from NEW$/);
+  t.regex((await linesOf(tsa, withoutList))['during'] ?? '', /^notShown by NEW: Add the TSA's list/);
+  t.regex((await linesOf(tsa, ofOld))['during'] ?? '', /^yes by OLD: .* There is no evidence from NEW\.$/);
   const [note] = noteLines((await onPage(tsa, { ...tsa.documents(), ...ofOld })) as CheckRecord);
   t.regex(tsa.withSides(note?.en ?? ''), /^There is no evidence from NEW about 2 good documents\./);
 });
@@ -133,14 +136,14 @@ test("a TAA's stop or failed audit outweighs the other's Yes while it serves, bu
   const lines = await linesOf(tsa, await tsa.proofs());
   for (const [name, line] of Object.entries({
     paused: /^yes by OLD: .*NEW answers No, but no evidence shows that it served/,
-    stopped: /^no by NEW: a stop order stood.*OLD answers Yes$/,
-    ...each(['failed', 'failed-last', 'failing'], /^no by NEW: audit \d+ failed/),
+    stopped: /^no by NEW: A stop order stood.*OLD answers Yes\.$/,
+    ...each(['failed', 'failed-last', 'failing'], /^no by NEW: Audit \d+ failed/),
     left: /^yes by OLD: .*NEW answers No, but no evidence shows that it served/,
   }))
     t.regex(lines[name] ?? '', line, name);
   const published = await linesOf(tsa, await tsa.published());
-  t.regex(published['failed'] ?? '', /^notShown by NEW: .*the TSA's clock.*proof file/);
-  t.regex(published['stopped'] ?? '', /^yes by OLD: .*NEW answers Not shown \(not covered/);
+  t.regex(published['failed'] ?? '', /^notShown by NEW: Ask the TSA .*proof file\. .*the TSA's clock/i);
+  t.regex(published['stopped'] ?? '', /^yes by OLD: .*NEW answers Not shown \(the token is not covered/);
 });
 
 test('a pinned page trusts only its own geneses, and any other page needs the fingerprint of each', async (t) => {
@@ -266,15 +269,12 @@ test('a saved proof holds the parts of each TAA that has a say, and still serves
   const saving = await check(await archive('old'), await evidence('new'), genesis.both, ['--save-proof']);
   t.is(saving.text.match(/^Saved /gm)?.length, 5, saving.text);
   const offline = await check(genesis.both);
-  t.regex(offline.text, /^0\n[^]*switching.*the record counts for NEW too/);
+  t.regex(offline.text, /^0\n[^]*switching.*The record counts for NEW too/);
   const proof = readFileSync(join(root, 'in/during.txt.proof'));
   const { text } = await check(genesis.new, ['--save-proof']);
-  t.regex(
-    text,
-    new RegExp(`during\\.txt .* ${GOOD} [^]*Warning: a part of \\S+during\\.txt\\.proof was not`),
-  );
+  t.regex(text, new RegExp(`during\\.txt .* ${GOOD} [^]*Warning: a part of .+during\\.txt\\.proof was not`));
   t.notRegex(text, /Warning: .*after\.txt\.proof/);
-  t.regex(text, /Not saved: \S+during\.txt\.proof: .*also holds evidence of another TAA/);
+  t.regex(text, /Not saved: .+during\.txt\.proof: .*also holds evidence of another TAA/);
   t.deepEqual(readFileSync(join(root, 'in/during.txt.proof')), proof);
 });
 

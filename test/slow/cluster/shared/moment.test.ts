@@ -122,7 +122,7 @@ test.serial('a real token verifies offline, and gets In doubt once its unit is s
   rmSync(file('document.proof'));
   for (const source of [[], ['--data-dir', file('archive')]]) {
     const { code, out, err } = await admin('check', token, ...source);
-    t.regex(out, / In doubt .* a signing key of the TSA was reported stolen/, err);
+    t.regex(out, / In doubt .* A signing key of the TSA was reported stolen/, err);
     t.is(code, 6);
   }
   const audited = await admin('audit', 'verify');

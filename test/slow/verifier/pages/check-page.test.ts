@@ -133,7 +133,7 @@ test.serial('the published page checks files and folders without a network, and 
 
   await page.clock.setFixedTime(now + 8 * DAY_MS);
   await page.getByLabel('Last day').clear();
-  await says('the list of doubts is more than seven days old');
+  await says('The list of doubts is more than seven days old');
   await page.getByRole('link', { name: '日本語' }).click();
   await says('改変された文書');
   writeFileSync(file, readFileSync(file, 'utf8').replace('data-evidence="', 'data-evidence="AAAA'));
@@ -180,7 +180,7 @@ test.serial(
     t.deepEqual([requests, await barriersOf(page)], [[], []]);
     await button.click();
     await says('The server did not give them');
-    await says('list not given');
+    await says("Add the TSA's list");
     site.set(listUrl, readFileSync(list));
     await button.click();
     await says('2 documents: 1 Yes, by audits; 1 Not shown');
@@ -191,7 +191,7 @@ test.serial(
     await give(`${genuine}.zip`);
     await says('1 No evidence');
     await give(evidence);
-    await says('list not given');
+    await says("Add the TSA's list");
     t.false(await button.isVisible());
     await give(list);
     await says('on record since');
@@ -199,7 +199,7 @@ test.serial(
     await taactl(['check', genuine, '--evidence', evidence, '--genesis', genesis, '--save-proof']);
     await visit('silent');
     await give(genuine);
-    await says('list not given');
+    await says("Add the TSA's list");
     t.is(await button.count(), 0);
     await t.throwsAsync(page.evaluate(`fetch('${listUrl}')`));
     await give(`${genuine}.proof`);
@@ -274,7 +274,7 @@ test.serial(
     await page.goto(pathToFileURL(file).href);
     await page.getByLabel('Choose files').setInputFiles([genuine, forged, list]);
     await says('2 documents: 1 Yes, by audits; 1 Not shown');
-    await says(/as known when the TAA closed on/);
+    await says(/As known when the TAA closed on/);
     t.notRegex(await page.locator('main').innerText(), /seven days|get it again/);
   },
 );

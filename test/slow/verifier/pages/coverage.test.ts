@@ -121,7 +121,7 @@ test.serial(
       .setInputFiles(files.map(([name, buffer]) => ({ name, mimeType: 'application/pdf', buffer })));
     await page.getByRole('button', { name: /lists/ }).click();
     await page
-      .getByText(/on record since.*added later: validation data/)
+      .getByText(/on record since.*later additions: validation data/)
       .first()
       .waitFor();
     t.regex(await page.locator('tr', { hasText: 'extended.pdf' }).first().innerText(), /Unchanged/);

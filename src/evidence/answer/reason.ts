@@ -1,0 +1,36 @@
+/**
+ * Turns the reason of an answer into the sentences that the holder of a document reads, in the terminal, a report or a CSV file.
+ *
+ * The code that judges a token collects clauses with `joinClauses`, and marks with `nextStep` those that tell the reader what to do.
+ * Provisional and Not shown begin with the next step, because the reader has no final answer yet. Every other answer begins with its cause.
+ */
+
+import { asSentence, bilingual, clausesOf, joinSentences, type Bilingual, type Clause } from './text.js';
+
+/** Makes a clause that tells the reader what to do, such as "check again after 4 January". */
+export const nextStep = (en: string, ja: string): Clause => ({ en, ja, isNextStep: true });
+
+export const causesOf = (reason: Bilingual): readonly Clause[] =>
+  clausesOf(reason).filter((clause) => clause.isNextStep !== true);
+
+export const nextStepsOf = (reason: Bilingual): readonly Clause[] =>
+  clausesOf(reason).filter((clause) => clause.isNextStep === true);
+
+/** The next step after a Not shown that no further evidence is known to change. */
+const seekOtherProof = bilingual(
+  'look for other proof of the date, such as another time-stamp',
+  'ほかのタイムスタンプなど、日時を証明する別の手段を探してください',
+);
+
+/** Writes each clause of a text as a sentence, in the same order. */
+export const asSentences = (text: Bilingual): Bilingual => joinSentences(...clausesOf(text).map(asSentence));
+
+/** @param answer of the row or the document that gets this reason */
+export function explainAnswer(answer: string, reason: Bilingual): Bilingual {
+  const causes = causesOf(reason);
+  const steps = nextStepsOf(reason);
+  const givenSteps = answer === 'notShown' && steps.length === 0 ? [seekOtherProof] : steps;
+  const beginsWithStep = answer === 'provisional' || answer === 'notShown';
+  const clauses = beginsWithStep ? [...givenSteps, ...causes] : [...causes, ...givenSteps];
+  return joinSentences(...clauses.map(asSentence));
+}
