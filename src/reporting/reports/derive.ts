@@ -48,6 +48,8 @@ export interface ReportLog {
    * where the log has them.
    */
   readonly audits: (devices: readonly string[], window: Span, take: (row: AuditRow) => void) => Promise<void>;
+  /** The first `measurement` record of each of these devices. A device that was never audited has no result. */
+  readonly firstAudits: (devices: readonly string[]) => Promise<readonly PlacedLeaf[]>;
   /** At least the clock comparisons recorded in the period, which must have ended within this log. */
   readonly clocks: (period: Span) => Promise<readonly ClockSum[]>;
 }

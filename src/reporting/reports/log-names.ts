@@ -10,6 +10,7 @@ import { decodeUnits } from '#evidence/moment/units.js';
 import { BackgroundLog, backgroundRecordTypes } from './core/background.js';
 import type { MonthlyReport } from './core/format.js';
 import type { ReportLog } from './derive.js';
+import { findBackground } from './find-background.js';
 import type { DeviceNames, ReportNames } from './rendering/names.js';
 import type { Language } from '#base/language.js';
 import { commonOf, fieldsOf } from '#state-machine/records/index.js';
@@ -50,7 +51,7 @@ export async function readReportNames(
     const text = await body(hash);
     if (text !== null) notes.set(hexOf(hash), new TextDecoder().decode(text));
   }
-  const background = backgroundLog.of(report.subscriber, report.log.size);
+  const background = await findBackground(backgroundLog, log.firstAudits, report.subscriber, report.log.size);
   const names = {
     issuer: report.cluster,
     subscriber: subscriber?.name ?? report.subscriber,

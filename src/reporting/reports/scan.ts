@@ -1,4 +1,4 @@
-/** A ReportLog that scans any log sequentially. ./indexed.ts is faster where an index exists. */
+/** Finds what a report needs by reading a log from leaf to leaf, as in a copied data directory. A node has an index, and uses ./indexed.ts. */
 
 import { setImmediate as pause } from 'node:timers/promises';
 import { CborKeyPicker } from '#base/cbor-pick.js';
@@ -18,6 +18,7 @@ const PAGE = 64;
 const audit = new CborKeyPicker(auditKeys);
 const comparison = new CborKeyPicker(comparisonKeys);
 const typeIn = new CborKeyPicker(['type']);
+const deviceIn = new CborKeyPicker(['device']);
 const timeIn = new CborKeyPicker(['time']);
 
 /** @param size the number of leaves in the view */
@@ -47,6 +48,15 @@ export function scannedLog(read: ReadLeaves, size: number): ReportLog {
         if (fact !== null) queue.add(fact);
       }
       for (const queue of queues.values()) queue.finish();
+    },
+    firstAudits: async (devices) => {
+      const wanted = new Set(devices);
+      const found: PlacedLeaf[] = [];
+      for await (const measurement of records(['measurement'], { leaf: 0 })) {
+        if (wanted.delete(commonOf(deviceIn.pick(measurement.leaf)).device ?? '')) found.push(measurement);
+        if (wanted.size === 0) break;
+      }
+      return found;
     },
     clocks: async ({ from, to }) => {
       const sums = new ClockSums();

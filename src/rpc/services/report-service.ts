@@ -1,4 +1,7 @@
-/** taa.v1.ReportService: the monthly reports of the caller's subscriber. The file was derived once, and is read from the documents. */
+/**
+ * Serves taa.v1.ReportService, by which a subscriber lists and downloads its own monthly reports. A report is derived once and stored among
+ * the documents, so these calls only read it.
+ */
 
 import { formatMonth, parseMonth } from '#base/time/month.js';
 import { decodeMembershipSteps } from '#evidence/members/membership-chain.js';
@@ -8,6 +11,7 @@ import type { GetReportRequest__Output } from '#platform/wire/gen/taa/v1/GetRepo
 import type { ReportServiceDefinition } from '#platform/wire/gen/taa/v1/ReportService.js';
 import { MalformedMessage } from '#platform/wire/malformed.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
+import type { Period, ReportBackground } from '#reporting/reports/core/background.js';
 import { CallerScope } from './caller-scope.js';
 import type { ConfirmedReport, LogBackend, NodeBackend } from '../backend.js';
 import type { AuthInterceptor } from '../authorize.js';
@@ -50,21 +54,24 @@ export function reportHandlers(
         const { size, bytes } = await register.read(report.document, at, caller);
         const part = { number: report.number, size, data: bytes };
         if (published === null) return part;
-        const { rules, retirements } = await subscriberIndex.reportBackground(subscriber, report.size);
-        return {
-          ...part,
-          receipt: await receiptOf(log, report, published),
-          rules,
-          retirements: retirements.map(({ device, from, to }) => ({
-            device,
-            fromTaiNs: String(from),
-            toTaiNs: String(to ?? 0n),
-          })),
-        };
+        const background = await subscriberIndex.reportBackground(subscriber, report.size);
+        return { ...part, receipt: await receiptOf(log, report, published), ...backgroundFields(background) };
       });
     },
   });
 }
+
+const periodFields = ({ from, to }: Period) => ({ fromTaiNs: String(from), toTaiNs: String(to ?? 0n) });
+
+const backgroundFields = ({ rules, retirements, devices = [] }: ReportBackground) => ({
+  rules,
+  retirements: retirements.map((period) => ({ device: period.device, ...periodFields(period) })),
+  devices: devices.map(({ device, firstAudit, keyless }) => ({
+    device,
+    firstAuditTaiNs: String(firstAudit ?? 0n),
+    keyless: keyless.map(periodFields),
+  })),
+});
 
 /** @throws RpcError NOT_FOUND */
 function findRequestedReport(

@@ -1,7 +1,7 @@
 /**
- * Indexes the log by subscriber: concerns, reports and their notes, all time-stamping units that its devices ever had, and delivered
- * notices. Replicated state drops old items, and searching ten years is slow, so the history is searched once on the first query, and
- * incrementally afterwards.
+ * Lets a node answer questions about one subscriber's past: its concerns, its reports with their notes and background, all time-stamping
+ * units that its devices ever had, and the notices delivered to it. The replicated state drops old items, and searching ten years of log is
+ * slow. So the first query searches the whole history once, and later queries read only the new records.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -15,6 +15,8 @@ import {
   backgroundRecordTypes,
   type ReportBackground,
 } from '#reporting/reports/core/background.js';
+import type { PlacedLeaf } from '#reporting/reports/derive.js';
+import { findBackground } from '#reporting/reports/find-background.js';
 import type { ConfirmedReport, HistoryBackend, SubscriberIndexBackend, LogBackend } from '#rpc/backend.js';
 import { MAX_SEARCH_LEAVES } from '#rpc/services/own-evidence.js';
 import { recordOf } from '#evidence/log/audit-records.js';
@@ -66,7 +68,20 @@ export class SubscriberIndex implements SubscriberIndexBackend {
 
   async reportBackground(subscriber: string, size: number): Promise<ReportBackground> {
     await this.#catchUp();
-    return this.#background.of(subscriber, size);
+    return findBackground(this.#background, (devices) => this.#findFirstAudits(devices), subscriber, size);
+  }
+
+  async #findFirstAudits(devices: readonly string[]): Promise<readonly PlacedLeaf[]> {
+    const found: PlacedLeaf[] = [];
+    for (const device of devices) {
+      const filter = { type: 'measurement', device };
+      const query = { filter, start: 0, end: this.#read, limit: 1, newest: false };
+      const [index] = (await this.#history.records(query)).leaves;
+      if (index === undefined) continue;
+      const [leaf = new Uint8Array(0)] = await this.#log.entries(index, 1);
+      found.push({ index, leaf: copyOf(leaf) });
+    }
+    return found;
   }
 
   async concerns(subscriber: string): Promise<readonly Concern[]> {

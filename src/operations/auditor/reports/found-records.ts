@@ -1,9 +1,11 @@
-/** Finds records by type through a node's history index. Scanning the whole log would take hours after some years. */
+/**
+ * Lets `taactl` find the records that a report needs through a node's history index. Reading the whole log over a connection would take
+ * hours after some years.
+ */
 
-import type { LogReader } from '../../cluster-client/log-reader.js';
+import { fromHistory, type LogReader } from '../../cluster-client/log-reader.js';
 import type { PlacedLeaf, ReportLog } from '#reporting/reports/derive.js';
 import { firstAt } from '#reporting/reports/scan.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 
 /** Records of one type that are held at a time. The token lists of a month can take gigabytes. */
 const PAGE = 1_000;
@@ -23,19 +25,31 @@ export const withIndexedRecords = (scanned: ReportLog, reader: Pick<LogReader, '
       start = last.index + 1;
     }
   },
+  firstAudits: async (devices) =>
+    (await findFirstAudits(reader, devices, scanned.size)) ?? scanned.firstAudits(devices),
 });
 
-async function findIndexed(
+const findIndexed = (
   reader: Pick<LogReader, 'find'>,
   types: readonly string[],
   range: Readonly<{ start: number; end: number; limit: number }>,
-): Promise<readonly PlacedLeaf[] | null> {
-  try {
+): Promise<readonly PlacedLeaf[] | null> =>
+  fromHistory(async () => {
     const all: (readonly PlacedLeaf[])[] = [];
     for (const type of types) all.push(await reader.find({ filter: { type }, ...range, newest: false }));
     return all.flat().sort((a, b) => a.index - b.index);
-  } catch (error) {
-    if (error instanceof RpcError && ['CATCHING_UP', 'METHOD_UNKNOWN'].includes(error.reason)) return null;
-    throw error;
-  }
-}
+  });
+
+const findFirstAudits = (
+  reader: Pick<LogReader, 'find'>,
+  devices: readonly string[],
+  end: number,
+): Promise<readonly PlacedLeaf[] | null> =>
+  fromHistory(async () => {
+    const found: PlacedLeaf[] = [];
+    for (const device of devices) {
+      const filter = { type: 'measurement', device };
+      found.push(...(await reader.find({ filter, start: 0, end, limit: 1, newest: false })));
+    }
+    return found;
+  });

@@ -7,7 +7,7 @@ import { equalBytes, hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { saltedHash } from '#base/salted-hash.js';
 import { taiNs } from '#base/time/types.js';
-import type { ReportBackground } from '#reporting/reports/core/background.js';
+import type { Period, ReportBackground } from '#reporting/reports/core/background.js';
 import type { MonthlyReport } from '#reporting/reports/core/format.js';
 import type { DeviceNames, ReportNames } from '#reporting/reports/rendering/names.js';
 import { formatMonth, parseMonth, type Month } from '#base/time/month.js';
@@ -99,15 +99,25 @@ export async function ownReport(
   return { ...signed, ...requireSigned(signed, wanted, await trusted()), background };
 }
 
+const periodIn = ({ fromTaiNs, toTaiNs }: Readonly<{ fromTaiNs: string; toTaiNs: string }>): Period => ({
+  from: taiNs(BigInt(fromTaiNs)),
+  to: toTaiNs === '0' ? null : taiNs(BigInt(toTaiNs)),
+});
+
 /** Undefined for a later part of the file, and for a node of an earlier release. */
-function backgroundIn({ rules, retirements }: GetReportResponse__Output): ReportBackground | undefined {
+function backgroundIn({
+  rules,
+  retirements,
+  devices,
+}: GetReportResponse__Output): ReportBackground | undefined {
   if (rules === 0) return undefined;
   return {
     rules,
-    retirements: retirements.map(({ device, fromTaiNs, toTaiNs }) => ({
+    retirements: retirements.map((period) => ({ device: period.device, ...periodIn(period) })),
+    devices: devices.map(({ device, firstAuditTaiNs, keyless }) => ({
       device,
-      from: taiNs(BigInt(fromTaiNs)),
-      to: toTaiNs === '0' ? null : taiNs(BigInt(toTaiNs)),
+      firstAudit: firstAuditTaiNs === '0' ? null : taiNs(BigInt(firstAuditTaiNs)),
+      keyless: keyless.map(periodIn),
     })),
   };
 }

@@ -18,7 +18,7 @@ import {
 import { addSpan, endSpansAt, intersectSpans, longestSpans, subtractSpans, type Spans } from './spans.js';
 
 /** A device needs some time to connect and pass again after a cause has ended. Up to this much is put down to that cause. */
-const TIME_TO_RESUME = 300n * NS_PER_S;
+export const TIME_TO_RESUME = 300n * NS_PER_S;
 
 const least = (a: bigint, b: bigint): TaiNs => taiNs(a < b ? a : b);
 

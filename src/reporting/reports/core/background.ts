@@ -1,6 +1,8 @@
 /**
- * What the pages of a report need from the log, although the report's bytes do not hold it. Only records before the report's last leaf
- * count, so a report shows the same figures whenever it is rendered.
+ * Collects the *background* of a monthly report: the facts that its pages need from the log, because the report's own bytes lack them. For
+ * example, the bytes show a month without audits both for a spare TSA that was never started and for a TSA that broke down last year.
+ *
+ * Only the records from which the report was derived count, so a report shows the same figures whenever it is rendered.
  */
 
 import type { CborMap } from '#base/cbor.js';
@@ -9,18 +11,34 @@ import { commonOf, strictFieldsOf } from '#state-machine/records/index.js';
 import { DevicesOnRecord } from './devices-on-record.js';
 import { reportVersionFor } from './format.js';
 
-/** A period in which the device's own termination was ordered, and all its keys were suspended. */
-export interface RetiredPeriod {
-  readonly device: string;
+export interface Period {
   readonly from: TaiNs;
-  /** When the termination was cancelled or the device got a usable key; null if neither happened. */
+  /** Null if the period had not ended when the report was derived. */
   readonly to: TaiNs | null;
+}
+
+/**
+ * A period in which the device's own termination was ordered, and all its keys were suspended. The period ends when the termination is
+ * cancelled, or the device gets a usable key.
+ */
+export interface RetiredPeriod extends Period {
+  readonly device: string;
+}
+
+export interface DeviceBackground {
+  readonly device: string;
+  /** When the device's first audit was recorded, whether it passed or not; null if the log has no audit of the device. */
+  readonly firstAudit: TaiNs | null;
+  /** The periods in which every key of the device was suspended or reported as stolen. */
+  readonly keyless: readonly Period[];
 }
 
 export interface ReportBackground {
   /** The format by whose rules the report was derived. Under the rules of format 4, a report of format 2 or 3 means a faultless month. */
   readonly rules: number;
   readonly retirements: readonly RetiredPeriod[];
+  /** Nothing is known about a device that is missing here. A node of release 0.11.0 or earlier lists no device. */
+  readonly devices?: readonly DeviceBackground[];
 }
 
 export const backgroundRecordTypes = [
@@ -34,15 +52,39 @@ export const backgroundRecordTypes = [
 
 type Moment = Readonly<{ leaf: number; time: TaiNs }>;
 
+/** For each device, the periods in which some condition held. */
+class DevicePeriods {
+  readonly #byDevice = new Map<string, { readonly from: Moment; to: Moment | null }[]>();
+
+  /** Notes whether the condition holds from now on. */
+  set(device: string, holds: boolean, now: Moment): void {
+    const periods = this.#byDevice.get(device) ?? [];
+    const last = periods.at(-1);
+    if (last?.to === null) last.to = holds ? null : now;
+    else if (holds) this.#byDevice.set(device, [...periods, { from: now, to: null }]);
+  }
+
+  /** The periods as the first `size` leaves show them. */
+  of(device: string, size: number): readonly Period[] {
+    return (this.#byDevice.get(device) ?? [])
+      .filter(({ from }) => from.leaf < size)
+      .map(({ from, to }) => ({ from: from.time, to: to !== null && to.leaf < size ? to.time : null }));
+  }
+}
+
 export class BackgroundLog {
   readonly #versions: { readonly leaf: number; readonly version: number }[] = [];
   readonly #devices = new DevicesOnRecord();
+  /** By device: the leaf of its registration. */
+  readonly #registrations = new Map<string, number>();
   /** The device that each termination names, by the leaf of the order. */
   readonly #terminated = new Map<number, string>();
   /** By device: how many of its own terminations are not cancelled. */
   readonly #terminations = new Map<string, number>();
-  /** By device. */
-  readonly #retirements = new Map<string, { readonly from: Moment; to: Moment | null }[]>();
+  readonly #retirements = new DevicePeriods();
+  readonly #keyless = new DevicePeriods();
+  /** By device: the first audits that have been found so far. */
+  readonly #firstAudits = new Map<string, Moment>();
 
   /** Takes the records in the order of the log, and ignores those of other types. @throws CborError for one that cannot be read */
   add(leaf: number, record: CborMap): void {
@@ -53,19 +95,39 @@ export class BackgroundLog {
     if (changed !== null) this.#review(changed, { leaf, time: taiNs(commonOf(record).time ?? 0n) });
   }
 
-  /** @param size the number of leaves from which the report was derived */
+  /** The subscriber's devices for which `addFirstAudit` has not been called. */
+  withoutFirstAudit(subscriber: string): readonly string[] {
+    return this.#devices
+      .of(subscriber)
+      .map(({ device }) => device)
+      .filter((device) => !this.#firstAudits.has(device));
+  }
+
+  /** @param record the first `measurement` of a device */
+  addFirstAudit(leaf: number, record: CborMap): void {
+    const { device, time } = strictFieldsOf('measurement', record, leaf);
+    this.#firstAudits.set(device, { leaf, time: taiNs(time) });
+  }
+
+  /**
+   * Call this through `findBackground`, because a device without an added first audit counts as never audited.
+   * @param size the number of leaves from which the report was derived
+   */
   of(subscriber: string, size: number): ReportBackground {
-    const retirements = this.#devices.of(subscriber).flatMap(({ device }) =>
-      (this.#retirements.get(device) ?? [])
-        .filter(({ from }) => from.leaf < size)
-        .map(({ from, to }) => ({
-          device,
-          from: from.time,
-          to: to !== null && to.leaf < size ? to.time : null,
-        })),
+    const ids = this.#devices
+      .of(subscriber)
+      .map(({ device }) => device)
+      .filter((device) => (this.#registrations.get(device) ?? size) < size);
+    const devices = ids.map((device) => {
+      const first = this.#firstAudits.get(device);
+      const firstAudit = first !== undefined && first.leaf < size ? first.time : null;
+      return { device, firstAudit, keyless: this.#keyless.of(device, size) };
+    });
+    const retirements = ids.flatMap((device) =>
+      this.#retirements.of(device, size).map(({ from, to }) => ({ device, from, to })),
     );
     const version = this.#versions.findLast(({ leaf }) => leaf < size)?.version ?? 0;
-    return { rules: reportVersionFor(version), retirements };
+    return { rules: reportVersionFor(version), retirements, devices };
   }
 
   /** @returns the device whose keys or terminations the record changes */
@@ -78,9 +140,12 @@ export class BackgroundLog {
         this.#versions.push({ leaf, version: strictFieldsOf(type, record, leaf).version });
         return null;
       case 'registration':
-      case 'credential':
+      case 'credential': {
+        const { device } = strictFieldsOf(type, record, leaf);
         this.#devices.add(leaf, record);
-        return strictFieldsOf(type, record, leaf).device;
+        if (type === 'registration') this.#registrations.set(device, leaf);
+        return device;
+      }
       case 'serviceTerminated': {
         const { of, name } = strictFieldsOf(type, record, leaf).scope;
         if (of !== 'device') return null;
@@ -102,11 +167,8 @@ export class BackgroundLog {
   #review(id: string, now: Moment): void {
     const device = this.#devices.get(id);
     // A device that is audited by token has no keys, and is audited until its service ends.
-    const isShutOut = device !== undefined && !device.byToken && device.keys.size === 0;
-    const isRetired = isShutOut && (this.#terminations.get(id) ?? 0) > 0;
-    const periods = this.#retirements.get(id) ?? [];
-    const last = periods.at(-1);
-    if (last?.to === null) last.to = isRetired ? null : now;
-    else if (isRetired) this.#retirements.set(id, [...periods, { from: now, to: null }]);
+    const isKeyless = device !== undefined && !device.byToken && device.keys.size === 0;
+    this.#keyless.set(id, isKeyless, now);
+    this.#retirements.set(id, isKeyless && (this.#terminations.get(id) ?? 0) > 0, now);
   }
 }

@@ -1,4 +1,7 @@
-/** The tables of restrictions, stolen keys and incidents, and of retired TSAs. A new kind of concern appears in the first by itself. */
+/**
+ * Builds a report's table of restrictions, stolen keys and incidents, and its table of retired TSAs. A new kind of concern appears in the
+ * first table without a change here.
+ */
 
 import { concernKinds } from '#state-machine/concerns/table.js';
 import { concernTitle, kindTitle } from '#state-machine/concerns/titles.js';
@@ -69,7 +72,11 @@ export function concernBlocks(shown: RenderContext): readonly Block[] {
   // An outage is an incident to the reader, although no record of the log opens one.
   const outages = outageBlocks(shown);
   if (listed.length + outages.length === 0) return [heading, { kind: 'text', text: words.noNotes }];
-  return [heading, ...concernTable(listed, shown), ...outages];
+  const hasStolenUnit = listed.some(
+    ({ kind, cause, withdrawn }) => kind === 'doubt' && cause === 'unitKey' && !withdrawn,
+  );
+  const notes: readonly Block[] = hasStolenUnit ? [{ kind: 'text', text: words.stolenUnitText }] : [];
+  return [heading, ...concernTable(listed, shown), ...notes, ...outages];
 }
 
 export function retirementBlocks(shown: RenderContext): readonly Block[] {

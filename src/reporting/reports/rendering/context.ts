@@ -1,14 +1,19 @@
-/** What every part of a report's pages is written from. */
+/**
+ * Prepares what every part of a report's pages is written from: the report, the names, the words of the language, and what the log adds to
+ * the report's bytes. The CSV file does not use this, and shows the bytes as they are.
+ */
 
 import type { Language } from '#base/language.js';
-import type { MonthlyReport } from '../core/format.js';
+import type { DeviceBackground } from '../core/background.js';
+import type { MonthlyReport, Span } from '../core/format.js';
 import { utcLabels } from './figures.js';
+import { timeBeforeFirstAudit, withLateStart } from './first-audit.js';
 import { reportMessagesIn, type ReportMessages } from './messages.js';
 import { safeNames, type ReportNames } from './names.js';
 import { cutOut, serviceEndsOf, type ServiceEnd } from './service-end.js';
 
 export interface RenderContext {
-  /** Without the time in which a TSA was not owed the service. */
+  /** Without the time in which a TSA was not owed the service. The time before a TSA's first audit has the cause `notStarted`. */
   readonly report: MonthlyReport;
   readonly names: ReportNames;
   readonly language: Language;
@@ -17,15 +22,29 @@ export interface RenderContext {
   readonly reference: string;
   readonly utc: ReturnType<typeof utcLabels>;
   readonly serviceEndOf: (device: string) => ServiceEnd;
+  /** Undefined if the report is rendered without the log, or with the answer of an older node. */
+  readonly backgroundOf: (device: string) => DeviceBackground | undefined;
+  /** The part of the month before a TSA's first audit; null if none is known. */
+  readonly unstartedOf: (device: string) => Span | null;
   /** False if the report may be of an older cluster, which recorded neither outages nor time without service. */
   readonly hasAvailability: boolean;
 }
 
 export function renderContext(report: MonthlyReport, names: ReportNames, language: Language): RenderContext {
   const words = reportMessagesIn(language);
-  const { source } = report.content;
+  const { source, period } = report.content;
   const serviceEndOf = serviceEndsOf(report, names.background);
-  const devices = report.content.devices.map((one) => cutOut(one, serviceEndOf(one.device).notOwed));
+  const backgrounds = new Map(names.background?.devices?.map((known) => [known.device, known]));
+  const unstarted = new Map(
+    report.content.devices.map((one) => [
+      one.device,
+      timeBeforeFirstAudit(one, backgrounds.get(one.device), period),
+    ]),
+  );
+  const unstartedOf = (device: string): Span | null => unstarted.get(device) ?? null;
+  const devices = report.content.devices
+    .map((one) => withLateStart(one, unstartedOf(one.device)))
+    .map((one) => cutOut(one, serviceEndOf(one.device).notOwed));
   return {
     report: { ...report, content: { ...report.content, devices } },
     names: safeNames(names),
@@ -34,6 +53,8 @@ export function renderContext(report: MonthlyReport, names: ReportNames, languag
     reference: /^UTC\(\w+\)$/.test(source.name) ? source.name : words.reference,
     utc: utcLabels(report),
     serviceEndOf,
+    backgroundOf: (device) => backgrounds.get(device),
+    unstartedOf,
     hasAvailability: Math.max(report.version, names.background?.rules ?? 0) >= 4,
   };
 }

@@ -1,9 +1,9 @@
 /** Formats numbers and times for report pages. */
 
 import { posixLabel } from '#base/calendar.js';
-import { NS_PER_S, type TaiNs } from '#base/time/types.js';
+import { DAY, NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
 import { beginningOf } from '#base/time/month.js';
-import type { Extent, MonthlyReport, Results } from '../core/format.js';
+import type { DeviceReport, Extent, MonthlyReport, Results, Span } from '../core/format.js';
 import type { ReportMessages } from './messages.js';
 
 /** `43,200` */
@@ -12,6 +12,10 @@ export const countText = (count: number | bigint): string =>
 
 export const auditCount = (audits: Results): number =>
   Object.values(audits).reduce((sum, count) => sum + count, 0);
+
+/** The beginnings of the days on which a TSA got a certificate that is not in doubt. */
+export const certifiedDays = ({ days }: DeviceReport, month: Span): readonly TaiNs[] =>
+  days.filter(({ certified }) => certified > 0).map(({ day }) => taiNs(month.from + BigInt(day - 1) * DAY));
 
 /** `+1.250`: milliseconds, to the nearest microsecond. */
 export function msText(ns: bigint): string {

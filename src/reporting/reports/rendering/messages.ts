@@ -105,6 +105,8 @@ const english = {
   concerns: 'Restrictions, stolen keys and incidents',
   concernsNotListed:
     'This report has format 1, which does not list stolen keys, incidents or certificates in doubt. Stops are on the pages of the TSAs.',
+  stolenUnitText:
+    'The dates of a doubt about a time-stamping unit say when a thief may have had the key. A thief can write any date, so the doubt applies to every token of that key that is not on record.',
   event: 'Event',
   concerned: 'Concerns',
   numbered: (title: string, number: number): string => `${title} (no. ${number})`,
@@ -347,6 +349,8 @@ const japanese: ReportMessages = {
   concerns: '制限・鍵の危殆化・障害',
   concernsNotListed:
     'このレポートは形式1のため、鍵の危殆化、障害、疑義のある証明書は記載していません。停止指示はTSAごとのページにあります。',
+  stolenUnitText:
+    'タイムスタンプユニットの鍵についての疑義の日時は、第三者が鍵を持っていたおそれのある期間です。第三者は任意の日付を記載できるため、疑義は、その鍵のトークンのうち記録のないものすべてに及びます。',
   event: '事象',
   concerned: '対象',
   numbered: (title, number) => `${title} 第${number}号`,

@@ -45,7 +45,9 @@ test('a month without audits is no good news', async (t) => {
   t.like(await novemberPages(log), {
     tone: 'neutral',
     sentence: 'No TSA was audited in November 2026.',
-    others: ['The first audit of tsa-1 had not taken place by the end of the month.'],
+    others: [
+      'The first audit of tsa-1 had not taken place by the end of the month. The time before it does not count.',
+    ],
     rows: [{ Availability: 'not measured' }],
   });
 });
@@ -62,12 +64,12 @@ function failing(): MonthLog {
 
 test('failed audits come before the outages of the TAA, however long those were', async (t) => {
   const { tone, sentence, advice, others } = await novemberPages(failing());
-  t.deepEqual([tone, sentence], ['bad', 'tsa-2 failed 3 audits from 3 to 5 November.']);
+  t.deepEqual([tone, sentence], ['bad', 'tsa-2 failed 3 audits from 3 to 5 November (UTC).']);
   t.regex(advice[0] ?? '', /^Find out why the clock of tsa-2 was wrong/);
   t.regex(others.join('\n'), /The TAA had 5 outages from 1 to 30 November/);
   t.is(
     (await novemberPages(failing(), 'ja')).sentence,
-    'tsa-2 は、11月3日～5日の監査で3回不合格になりました。',
+    'tsa-2 は、11月3日～5日（UTC）の監査で3回不合格になりました。',
   );
 });
 
@@ -78,17 +80,17 @@ test('a stolen key comes before failed audits, and the advice covers both', asyn
   const { sentence, advice, others } = await novemberPages(log);
   t.regex(
     sentence,
-    /^A key of tsa-\d was reported as stolen on 15 November \(key of a time-stamping unit\)\.$/,
+    /^A key of tsa-\d was reported as stolen on 15 November \(UTC\): key of a time-stamping unit\.$/,
   );
   t.regex(others[0] ?? '', /^tsa-2 failed 3 audits/);
-  t.regex(advice.join('\n'), /^Replace the stolen key.*\nFind out why.*\nCheck important documents/);
+  t.regex(advice.join('\n'), /^Replace the stolen key.*\nCheck all documents.*\nFind out why/);
 });
 
 test('of two losses of service the longer is named first, whoever caused it', async (t) => {
   const interrupted = withOutage();
   interrupted.audits(240, 240);
   t.like(await novemberPages(interrupted), {
-    sentence: 'The TAA was out of service for 31 min 59 s on 30 November.',
+    sentence: 'The TAA was out of service for 31 min 59 s on 30 November (UTC).',
     others: ['tsa-1 was without service for 17 min 1 s: no audit on record (TSA off, or TAA not reached).'],
   });
   const log = new LastHours();
@@ -103,7 +105,7 @@ test('a restriction that outlasts the month is not given an end', async (t) => {
   log.audits(230, 238);
   log.order(minute(239), { command: 'stopClient', device: log.device, reason: 'unpaid' });
   t.like(await novemberPages(log), {
-    sentence: 'An order to stop applied to tsa-1 from 30 November on.',
+    sentence: 'An order to stop applied to tsa-1 from 30 November (UTC) on.',
     advice: ['If tsa-1 should be in service again, ask the TAA to lift the restriction.'],
   });
 });
@@ -115,7 +117,7 @@ test('a short loss of service does not hide an incident', async (t) => {
   log.order(minute(235), incident({ subscribers: ['s-1'] }));
   log.audits(236, 240);
   const { sentence, others } = await novemberPages(log);
-  t.is(sentence, 'The TAA recorded an incident on 30 November.');
+  t.is(sentence, 'The TAA recorded an incident on 30 November (UTC).');
   t.regex(others.join(), /without service for 2 min/);
 });
 
@@ -136,7 +138,10 @@ test('a TSA without an interlock is never said to have been stopped, or to have 
 test('no length of time exceeds the month, however many TSAs had no certificate', async (t) => {
   for (const version of [9, 11]) {
     const log = new MonthLog('2026-10-30', version);
-    for (const name of ['a', 'b', 'c', 'd']) log.register(name, '2026-10-30');
+    for (const [hour, name] of ['a', 'b', 'c', 'd'].entries()) {
+      const time = `2026-10-30T0${hour}:00:00Z`;
+      log.audit(log.register(name, time), name, time);
+    }
     const { text, rows, sentence } = await novemberPages(log);
     t.deepEqual(new Set(text.match(/\d+ d\b/g)), new Set(['30 d']));
     t.deepEqual(

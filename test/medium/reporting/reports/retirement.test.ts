@@ -50,7 +50,7 @@ test('a retirement is no incident, and the suspension stays listed with its reas
   const pages = await novemberPages(log);
   t.like(pages, {
     tone: 'good',
-    others: ['tsa-1 was retired on 30 November. Time in retirement does not count.'],
+    others: ['tsa-1 was retired on 30 November (UTC). Time in retirement does not count.'],
     rows: [{ TSA: 'tsa-1 (retired)', Availability: '100.000 %', 'Without service': 'none' }],
   });
   t.regex(pages.text, /Retirement of TSAs\nKey suspended\ntsa-1\n2026-11-30 23:31:00\n.*\nswitched off/);

@@ -2,6 +2,7 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { DeviceBackground } from '#reporting/reports/core/background.js';
 import test, { type ExecutionContext } from 'ava';
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { encodePem } from '#platform/pki/pem.js';
@@ -86,6 +87,25 @@ test('a subscriber gets the availability and the retirements, although only the 
   };
   t.regex(await pageWith(4), /\(retired\)<\/td><td class="right">retired</);
   t.notRegex(await pageWith(0), /retired/, 'a node of an earlier release sends no rules');
+});
+
+test('a subscriber learns from the node that a TSA was never started, and an older node proves no such thing', async (t) => {
+  const { derived, node, run, file } = await subscriberWithReport(t);
+  const device = derived.report.content.devices[1]?.device ?? '';
+  const pageWith = async (devices: readonly DeviceBackground[]): Promise<string> => {
+    node.backend.subscriberIndex.reportBackground = () =>
+      Promise.resolve({ rules: 4, retirements: [], devices });
+    const out = file(`${devices.length}-${devices[0]?.firstAudit}.html`);
+    await run('report', 'get', 's-1', MONTH, '--format', 'html', '--language', 'en', '--out', out);
+    return readFileSync(out, 'utf8');
+  };
+  const notStarted = /The first audit of .* had not taken place/;
+  t.regex(await pageWith([{ device, firstAudit: null, keyless: [] }]), notStarted);
+  t.notRegex(
+    await pageWith([{ device, firstAudit: derived.report.content.period.from, keyless: [] }]),
+    notStarted,
+  );
+  t.notRegex(await pageWith([]), notStarted);
 });
 
 test('a downloaded report names the issuer under which the node mails it, and warns of what its PDF cannot print', async (t) => {

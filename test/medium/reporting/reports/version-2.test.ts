@@ -134,7 +134,7 @@ test('from version 8 on a stolen unit spares certificates, and an earlier report
   const before = await log.report('2026-11');
   t.regex(
     htmlOf(reportPage(before.report, before.hash, withoutNames(before.report), 'en')),
-    /is in doubt for a period\b/,
+    /is in doubt, whatever its date/,
   );
   log.raise('2026-12-03', 8);
   t.like((await log.report('2026-11')).report.content.devices, [{ audits: { certified: 28, inDoubt: 0 } }]);

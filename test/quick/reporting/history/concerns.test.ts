@@ -160,6 +160,7 @@ const scenarios: { readonly [K in ConcernKind]: Scenario } = {
   },
   keySuspended: {
     run: (log, device) => {
+      log.audit(device, 'tsa', '2026-11-09');
       log.order('2026-11-10', {
         command: 'suspendCredential',
         device,
@@ -205,7 +206,7 @@ const inResult: Record<(typeof concernKinds)[number], Record<(typeof languages)[
   interruption: { en: /as announced/, ja: /計画停止しました/ },
   termination: {
     en: /ended its service for you on 10 November/,
-    ja: /11月10日に、TAAはサービスの提供を終了/,
+    ja: /11月10日（UTC）に、TAAはサービスの提供を終了/,
   },
 };
 

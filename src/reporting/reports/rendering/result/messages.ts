@@ -1,4 +1,7 @@
-/** The sentences of the box that opens a report, in English and Japanese. `who` names one or several TSAs, or counts them. */
+/**
+ * The sentences of the box that opens a report, in English and Japanese. The parameter `who` names one or several TSAs, or counts them. The
+ * parameter `when` names days with their time zone.
+ */
 
 import type { Language } from '#base/language.js';
 import type { ConcernKind } from '#state-machine/concerns/table.js';
@@ -14,7 +17,7 @@ export interface EventFacts {
   /** Null if the event names no TSA. */
   readonly who: string | null;
   readonly count: number;
-  /** The days of the events, with a preposition in English: "on 3 November". */
+  /** The days of the events, with a preposition in English: "on 3 November (UTC)". */
   readonly when: string;
   /** The title of the cause, if all the events have the same one; otherwise empty. */
   readonly cause: string;
@@ -29,14 +32,20 @@ const dayEn = ({ year, month, day }: CalendarDay, usualYear: number): string =>
   `${day} ${monthEn(month)}${year === usualYear ? '' : ` ${year}`}`;
 const dayJa = ({ year, month, day }: CalendarDay, usualYear: number): string =>
   `${year === usualYear ? '' : `${year}年`}${month}月${day}日`;
+const utcDayEn = (day: CalendarDay, usualYear: number): string => `${dayEn(day, usualYear)} (UTC)`;
+const utcDayJa = (day: CalendarDay, usualYear: number): string => `${dayJa(day, usualYear)}（UTC）`;
 const isSameMonth = (a: CalendarDay, b: CalendarDay): boolean => a.year === b.year && a.month === b.month;
 
 const plural = (count: string, noun: string): string => `${count} ${noun}${count === '1' ? '' : 's'}`;
 const times = (count: number): string => (count === 1 ? '' : ` ${count} times`);
 const timesJa = (count: number): string => (count === 1 ? '' : `${count}回`);
 const because = (cause: string): string =>
-  cause === '' ? '' : ` (${cause.charAt(0).toLowerCase()}${cause.slice(1)})`;
+  cause === '' ? '' : `: ${cause.charAt(0).toLowerCase()}${cause.slice(1)}`;
 const becauseJa = (cause: string): string => (cause === '' ? '' : `（${cause}）`);
+
+const CHECK_AGAIN_EN =
+  'Use taactl check, and stamp a document again if its answer is neither Yes nor Provisional.';
+const CHECK_AGAIN_JA = '判定が「はい」でも「暫定」でもない文書には、タイムスタンプを付け直してください。';
 
 const english = {
   whatToDo: 'What to do',
@@ -45,12 +54,14 @@ const english = {
     names.length === 1 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`,
   tsaCount: (count: string): string => `${count} TSAs`,
   month: ({ year, month }: CalendarDay): string => `${monthEn(month)} ${year}`,
-  day: dayEn,
+  day: utcDayEn,
   /** @param first null if unknown @param year the report's, which is left out */
   days: (first: CalendarDay | null, last: CalendarDay, year: number): string => {
-    if (first === null) return `until ${dayEn(last, year)}`;
-    if (!isSameMonth(first, last)) return `from ${dayEn(first, year)} to ${dayEn(last, year)}`;
-    return first.day === last.day ? `on ${dayEn(last, year)}` : `from ${first.day} to ${dayEn(last, year)}`;
+    if (first === null) return `until ${utcDayEn(last, year)}`;
+    if (!isSameMonth(first, last)) return `from ${dayEn(first, year)} to ${utcDayEn(last, year)}`;
+    return first.day === last.day
+      ? `on ${utcDayEn(last, year)}`
+      : `from ${first.day} to ${utcDayEn(last, year)}`;
   },
   fromDay: (day: string): string => `from ${day} on`,
   allPassed: (who: string, count: string, month: string): string =>
@@ -69,6 +80,12 @@ const english = {
     count === 1
       ? `The TAA was out of service for ${length} ${when}.`
       : `The TAA had ${count} outages ${when}, which lasted ${length} in all.`,
+  announcedOutages: (count: number, length: string, when: string): string =>
+    `The TAA was out of service as announced, for ${length}${count === 1 ? '' : ' in all'} ${when}.`,
+  causes: {
+    announced: 'service interrupted as announced',
+    resuming: 'waiting for the first audit after an interruption',
+  },
   unserved: (who: string, length: string, cause: string, several: boolean): string =>
     `${who} ${several ? `were without service for up to ${length} each` : `was without service for ${length}`}: ${cause}.`,
   unaudited: (who: string, length: string, cause: string, several: boolean): string =>
@@ -94,6 +111,12 @@ const english = {
       `The TAA interrupted its service${who === null ? '' : ` for ${who}`} as announced${times(count)} ${when}.`,
     termination: ({ when }) => `The TAA ended its service for you ${when}.`,
   } satisfies Record<ConcernKind, (facts: EventFacts) => string>,
+  stolenUnit: ({ who }: EventFacts): string =>
+    `The key of a time-stamping unit of ${who ?? 'your TSAs'} was reported as stolen, so every token of that key that is not on record is in doubt, whatever its date.`,
+  oldIncident: ({ count, when, cause }: EventFacts): string =>
+    `${count === 1 ? 'An incident' : `${count} incidents`} that the TAA recorded ${when} ${count === 1 ? 'was' : 'were'} still open when the month began${because(cause)}.`,
+  unneededKey: ({ who, count, when }: EventFacts): string =>
+    `${count === 1 ? 'A key' : `${count} keys`} of ${who ?? 'your TSAs'} ${count === 1 ? 'was' : 'were'} suspended ${when}, which cost no service.`,
   atSite: (sites: string): string => `the site ${sites}`,
   unknownEvent: (kind: string, when: string): string =>
     `The TAA recorded an event of the kind “${kind}” ${when}.`,
@@ -103,7 +126,7 @@ const english = {
   retired: (who: string, day: string | null): string =>
     `${who} ${day === null ? 'are retired' : `was retired on ${day}`}. Time in retirement does not count.`,
   notStarted: (who: string): string =>
-    `The first audit of ${who} had not taken place by the end of the month.`,
+    `The first audit of ${who} had not taken place by the end of the month. The time before it does not count.`,
   advice: {
     nothing: 'Nothing, except to keep this report.',
     ownKey: (who: string): string =>
@@ -113,8 +136,11 @@ const english = {
     withoutInterlock: (who: string): string =>
       `Check the tokens that ${who} issued in that time, because nothing stops a TSA without an interlock.`,
     withheld: (who: string): string => `Check where the TSA software of ${who} takes its time from.`,
-    doubt:
-      'Check important documents that were stamped in the period in doubt (taactl check), and stamp them again if they get no Yes.',
+    checkAll: `Check all documents that your TSAs stamped, whatever their date. ${CHECK_AGAIN_EN}`,
+    checkAllOf: (who: string): string =>
+      `Check all documents that ${who} stamped, whatever their date. ${CHECK_AGAIN_EN}`,
+    checkDated: (when: string): string =>
+      `Check all documents whose time-stamp is dated ${when}. ${CHECK_AGAIN_EN}`,
     gap: 'If you issued tokens in that time, check them (taactl check), and stamp the documents again if they get no Yes.',
     noAudit: (who: string): string =>
       `Unless you switched ${who} off on purpose, check the host and its connection to the TAA.`,
@@ -125,7 +151,7 @@ const english = {
     ended:
       'Keep your reports and certificates. Tokens that you issue after the end get no Yes from this TAA.',
     suspendedKey: (who: string): string =>
-      `If ${who} still needs the suspended key, ask the TAA to restore the key.`,
+      `If ${who} should be in service and still has no usable key, ask the TAA to restore the last key or to register a new one.`,
     restriction: (who: string): string =>
       `If ${who} should be in service again, ask the TAA to lift the restriction.`,
   },
@@ -139,11 +165,11 @@ const japanese: ResultMessages = {
   list: (names) => names.join('、'),
   tsaCount: (count) => `TSA ${count}台`,
   month: ({ year, month }) => `${year}年${month}月`,
-  day: dayJa,
+  day: utcDayJa,
   days: (first, last, year) => {
-    if (first === null) return `${dayJa(last, year)}まで`;
-    if (!isSameMonth(first, last)) return `${dayJa(first, year)}～${dayJa(last, year)}`;
-    return first.day === last.day ? dayJa(last, year) : `${dayJa(first, year)}～${last.day}日`;
+    if (first === null) return `${utcDayJa(last, year)}まで`;
+    if (!isSameMonth(first, last)) return `${dayJa(first, year)}～${utcDayJa(last, year)}`;
+    return first.day === last.day ? utcDayJa(last, year) : `${dayJa(first, year)}～${last.day}日（UTC）`;
   },
   fromDay: (day) => `${day}以降`,
   allPassed: (who, count, month) => `${who} は、${month}の監査${count}回すべてに合格しました。`,
@@ -160,6 +186,12 @@ const japanese: ResultMessages = {
     count === 1
       ? `${when}に、TAAが${length}停止しました。`
       : `${when}に、TAAが${count}回、合計${length}停止しました。`,
+  announcedOutages: (count, length, when) =>
+    `${when}に、TAAは予告どおり${count === 1 ? '' : '合計'}${length}停止しました。`,
+  causes: {
+    announced: '予告どおりの計画停止',
+    resuming: 'サービス再開後の監査待ち',
+  },
   unserved: (who, length, cause, several) =>
     `${who} に、${several ? '1台あたり最大' : ''}${length}の非稼働時間がありました。原因：${cause}。`,
   unaudited: (who, length, cause, several) =>
@@ -184,12 +216,19 @@ const japanese: ResultMessages = {
       `${when}に、TAAは${who === null ? '' : ` ${who} の`}サービスを${timesJa(count)}計画停止しました。`,
     termination: ({ when }) => `${when}に、TAAはサービスの提供を終了しました。`,
   },
+  stolenUnit: ({ who }) =>
+    `${who ?? 'ご利用のTSA'} のタイムスタンプユニットの鍵の危殆化が報告されたため、その鍵のトークンのうち記録のないものには、日付にかかわらずすべて疑義があります。`,
+  oldIncident: ({ count, when, cause }) =>
+    `${when}にTAAが記録した障害${count}件は、月初の時点で対応中でした${becauseJa(cause)}。`,
+  unneededKey: ({ who, count, when }) =>
+    `${when}、${who ?? 'ご利用のTSA'} の鍵${count}件が一時停止されていましたが、稼働への影響はありません。`,
   atSite: (sites) => `拠点 ${sites}`,
   unknownEvent: (kind, when) => `${when}に、TAAは種類「${kind}」の事象を記録しました。`,
   doubtsIncomplete: '過去の疑義の登録が完了していません。この月に該当するものがあれば、訂正版を発行します。',
   retired: (who, day) =>
     `${who} は${day === null ? '廃止済みです' : `${day}に廃止されました`}。廃止後の時間は集計に含めていません。`,
-  notStarted: (who) => `${who} は、月末の時点で初回の監査を受けていません。`,
+  notStarted: (who) =>
+    `${who} は、月末の時点で初回の監査を受けていません。初回の監査より前の時間は、稼働率に含めていません。`,
   advice: {
     nothing: 'ご対応は不要です。このレポートを保管してください。',
     ownKey: (who) => `${who} の危殆化した鍵が未交換であれば交換し、新しい鍵の登録をTAAに依頼してください。`,
@@ -197,8 +236,11 @@ const japanese: ResultMessages = {
     withoutInterlock: (who) =>
       `インターロックのないTSAは自動では停止しないため、その間に ${who} が発行したトークンを確認してください。`,
     withheld: (who) => `${who} のTSAソフトウェアが参照している時刻を確認してください。`,
-    doubt:
-      '疑義の期間にタイムスタンプを付けた重要な文書を、taactl check で検証してください。判定が「はい」でなければ、タイムスタンプを付け直してください。',
+    checkAll: `ご利用のTSAがタイムスタンプを付けた文書を、日付にかかわらずすべて taactl check で検証してください。${CHECK_AGAIN_JA}`,
+    checkAllOf: (who) =>
+      `${who} がタイムスタンプを付けた文書を、日付にかかわらずすべて taactl check で検証してください。${CHECK_AGAIN_JA}`,
+    checkDated: (when) =>
+      `タイムスタンプの日付が${when}の文書を、すべて taactl check で検証してください。${CHECK_AGAIN_JA}`,
     gap: 'その間に発行したトークンがあれば検証し（taactl check）、判定が「はい」でなければタイムスタンプを付け直してください。',
     noAudit: (who) => `${who} を意図して止めたのでなければ、ホストとTAAへの接続を確認してください。`,
     inconclusive: (who) => `${who} の時計と、TAAとの間の通信の遅延を確認してください。`,
@@ -207,7 +249,7 @@ const japanese: ResultMessages = {
     ended:
       'レポートと時刻差証明書を保管してください。終了後に発行したトークンは、このTAAの判定で「はい」になりません。',
     suspendedKey: (who) =>
-      `${who} が一時停止中の鍵を今後も使う場合は、一時停止の解除をTAAに依頼してください。`,
+      `${who} の運用を続ける場合で、使える鍵がまだなければ、直近の鍵の一時停止の解除か、新しい鍵の登録をTAAに依頼してください。`,
     restriction: (who) => `${who} の運用を再開する場合は、制限の解除をTAAに依頼してください。`,
   },
 };

@@ -1,4 +1,7 @@
-/** Names TSAs and days in the sentences of a report's result. */
+/**
+ * Names TSAs and days in the sentences of the box that opens a report. A report's days are those of UTC, which begin at 09:00 in Japan, so
+ * every date is followed by its time zone.
+ */
 
 import { DAY, taiNs, type TaiNs } from '#base/time/types.js';
 import type { RenderContext } from '../context.js';

@@ -1,6 +1,7 @@
 // Original file: proto/taa/v1/report.proto
 
 import type { RetiredPeriod as _taa_v1_RetiredPeriod, RetiredPeriod__Output as _taa_v1_RetiredPeriod__Output } from '../../taa/v1/RetiredPeriod.js';
+import type { DeviceBackground as _taa_v1_DeviceBackground, DeviceBackground__Output as _taa_v1_DeviceBackground__Output } from '../../taa/v1/DeviceBackground.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetReportResponse {
@@ -22,13 +23,17 @@ export interface GetReportResponse {
   'receipt'?: (Buffer | Uint8Array | string);
   /**
    * The format by whose rules the report was derived, which may be later than the file's own; 0 unless `at` is 0, and from older nodes.
-   * This field and the next are for rendering pages, and the receipt does not sign them.
+   * This field and the next two are for rendering pages, and the receipt does not sign them.
    */
   'rules'?: (number);
   /**
    * As far as the report's part of the log shows them; empty unless `at` is 0.
    */
   'retirements'?: (_taa_v1_RetiredPeriod)[];
+  /**
+   * The subscriber's devices in the report's part of the log; empty unless `at` is 0, and from older nodes.
+   */
+  'devices'?: (_taa_v1_DeviceBackground)[];
 }
 
 export interface GetReportResponse__Output {
@@ -50,11 +55,15 @@ export interface GetReportResponse__Output {
   'receipt': (Buffer);
   /**
    * The format by whose rules the report was derived, which may be later than the file's own; 0 unless `at` is 0, and from older nodes.
-   * This field and the next are for rendering pages, and the receipt does not sign them.
+   * This field and the next two are for rendering pages, and the receipt does not sign them.
    */
   'rules': (number);
   /**
    * As far as the report's part of the log shows them; empty unless `at` is 0.
    */
   'retirements': (_taa_v1_RetiredPeriod__Output)[];
+  /**
+   * The subscriber's devices in the report's part of the log; empty unless `at` is 0, and from older nodes.
+   */
+  'devices': (_taa_v1_DeviceBackground__Output)[];
 }
