@@ -5,9 +5,13 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { parseMonth, type Month } from '#base/time/month.js';
+import { requireSigned } from '#operations/auditor/reports/own-reports.js';
+import type { GetReportResponse__Output } from '#platform/wire/gen/taa/v1/GetReportResponse.js';
 import { createPeerNetwork } from '#rpc/peers/peers.js';
 import { startServers } from '#rpc/server.js';
 import { connect } from '#sdk/index.js';
+import { fetchReport } from '#sdk/reports.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { decodeReportReceipt, encodeReportReceipt, verifyReport } from '#evidence/report-receipt.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
@@ -143,6 +147,43 @@ test.serial('a receipt signs one file, and only with the confirmation of that re
   t.is(await verify('rival', world.genesisFile), 4);
   t.is(await verify('s-1', december().genesisFile), 4, 'another cluster');
 });
+
+test.serial(
+  'a sound report is refused if its subscriber, its month or its number is not the wanted one',
+  async (t) => {
+    const world = december();
+    world.report('s-1', bytesOf('the report'));
+    const { client, store } = await deviceAt(t, world);
+    const { bytes, receipt } = await client.report(MONTH);
+    const answer = { number: 1, size: String(bytes.length), data: bytes, receipt };
+    const right = { subscriber: 's-1', month: MONTH, number: 1 };
+    const bySdk = ({ subscriber, month, number }: typeof right): Promise<unknown> => {
+      const nodes = () => [() => Promise.resolve(answer as GetReportResponse__Output)];
+      const closed = new AbortController().signal;
+      const deps = {
+        store,
+        trust: world.trust,
+        verifier: nodeVerifier,
+        nodes,
+        subscriber: () => subscriber,
+        closed,
+      };
+      return fetchReport(deps, month, number);
+    };
+    const byTaactl = (wanted: typeof right): unknown =>
+      requireSigned(
+        { bytes, receipt },
+        { ...wanted, month: parseMonth(wanted.month) as Month },
+        world.genesis,
+      );
+    await t.notThrowsAsync(bySdk(right));
+    t.notThrows(() => byTaactl(right));
+    for (const change of [{ subscriber: 'rival' }, { month: '2026-10' }, { number: 2 }]) {
+      await t.throwsAsync(bySdk({ ...right, ...change }), { code: 'VERIFICATION_FAILED' });
+      t.throws(() => byTaactl({ ...right, ...change }), { code: 'REPORT_NOT_SIGNED' });
+    }
+  },
+);
 
 test('the golden receipt of a report goes on verifying', (t) => {
   const golden = (name: string) => readFileSync(join(findPackageRoot(), 'test/fixtures/formats/tsa', name));

@@ -272,14 +272,15 @@ test('a device acknowledges a notice, and all before it, with its signature', (t
   const released = cluster.order('ada', { command: 'releaseClient', device, reason: 'over' }).leaf as number;
   const owed = () => cluster.stateMachine.mailbox('s-1').devices.map(({ leaf }) => leaf);
   t.deepEqual(owed(), [stop + 1, released + 1]);
-  const acknowledge = (notice: number, key = 'a', said = notice): Step => {
-    const statement = encode({ v: 1, cluster: clusterId, notice: said });
+  const acknowledge = (notice: number, key = 'a', said = notice, saidCluster = clusterId): Step => {
+    const statement = encode({ v: 1, cluster: saidCluster, notice: said });
     const signature = sign(keyOf(key), statement);
     return cluster.propose('n2', { kind: 'noticeAcknowledged', device, notice, statement, signature });
   };
   t.is(acknowledge(released).reason, 'NOTICE_UNKNOWN');
   t.is(acknowledge(released + 1, 'b').reason, 'NOT_SIGNED_BY_DEVICE');
   t.is(acknowledge(released + 1, 'a', stop + 1).reason, 'NOT_SIGNED_BY_DEVICE');
+  t.is(acknowledge(released + 1, 'a', released + 1, 'other.test').reason, 'NOT_SIGNED_BY_DEVICE');
   t.deepEqual(typesOf(acknowledge(released + 1)), ['noticeAcknowledgement']);
   t.deepEqual(typesOf(acknowledge(stop + 1)), []);
   cluster.restart();

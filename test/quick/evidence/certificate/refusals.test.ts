@@ -10,11 +10,17 @@ import { encodeStatement } from '#evidence/certificate/statement.js';
 import { openAuthority } from '#platform/pki/ca.js';
 import { assembleSigned, certificateToBeSigned, encodeName } from '#platform/pki/certificate-encoding.js';
 import { generateKey, softwareSigner, type SynchronousSigner } from '#platform/pki/signer.js';
-import { verifyCertificateBundle, verifyReceipt, verifyStatement } from '#verifier/index.js';
+import {
+  verifyCertificateBundle,
+  verifyCheckpoint,
+  verifyReceipt,
+  verifyStatement,
+} from '#verifier/index.js';
 import {
   cluster,
   judgement,
   make,
+  note,
   trust,
   type Story,
 } from '../../../support/evidence/certificate-stories.js';
@@ -44,6 +50,18 @@ test('a certificate is refused if its issuance record names another audit or ano
 
 test('a receipt whose checkpoint is no signed note is refused', (t) => {
   t.deepEqual(codesOf({ bundle: { checkpoint: text('no note') } }), ['CHECKPOINT_MALFORMED']);
+});
+
+test('a checkpoint is refused if the version or the hash of its membership alone is another', (t) => {
+  const label = { version: 2, hash: new Uint8Array(32) };
+  const policy = { ...trust.policy, membership: label };
+  const verdictOnLabel = (membership: typeof label | null): unknown => {
+    const checkpoint = { origin: policy.origin, size: 1, root: new Uint8Array(32), membership };
+    return verifyCheckpoint(note({}, policy, checkpoint), policy, nodeVerifier);
+  };
+  t.like(verdictOnLabel(label), { ok: true });
+  for (const other of [null, { ...label, version: 3 }, { ...label, hash: new Uint8Array(32).fill(1) }])
+    t.like(verdictOnLabel(other), { ok: false, reasons: ['otherMembership'] });
 });
 
 test('a receipt whose change of the members is not signed is refused before its checkpoint is read', (t) => {
