@@ -11,7 +11,7 @@ import { surveyOf, type Clock, type Status } from '#operations/cluster-client/su
 import { assess, type StaffOverviewFacts } from '#console/routes/assessment.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { FindingBoard } from '#node/runtime/findings/board.js';
-import { joinFindings } from '#node/runtime/findings/shown.js';
+import { encodeFindings, joinFindings, type MonitorFindings } from '#node/runtime/findings/shown.js';
 import { AlarmAges } from '#node/runtime/metrics/alarm-ages.js';
 import { Metrics, type MetricsSnapshot } from '#node/runtime/metrics/index.js';
 import type { Logger } from '#node/core/environment.js';
@@ -23,8 +23,8 @@ import { twoNodes } from './taactl/two-nodes.js';
 /** What a node's monitors compute on demand, beside what they log. */
 export interface Computed {
   /** By subject, as `NodeBackendAdapter.findings` collects them. */
-  readonly warnings?: Readonly<Record<string, readonly string[]>>;
-  readonly notes?: Readonly<Record<string, readonly string[]>>;
+  readonly warnings?: MonitorFindings;
+  readonly notes?: MonitorFindings;
   readonly metrics?: Partial<MetricsSnapshot>;
 }
 
@@ -96,7 +96,7 @@ async function observer(t: ExecutionContext) {
     supportsVersion: SUPPORTED_VERSION,
     role: node === 'n1' ? 'RAFT_ROLE_LEADER' : 'RAFT_ROLE_FOLLOWER',
     nodes: ['n1', 'n2'].flatMap((name) => model.nodes.map((member) => ({ ...member, node: name }))),
-    links: [{ peer, connection: OK, largeMessages: OK, clockDatagrams: OK, problem: '' }],
+    links: [{ peer, connection: OK, largeMessages: OK, clockDatagrams: OK, problem: '', fault: '' }],
     backups: [{ kind: 'local', ageSeconds: '7200', failed: false }],
     diskFreeBytes: String(2 ** 36),
     diskSizeBytes: String(2 ** 37),
@@ -106,12 +106,9 @@ async function observer(t: ExecutionContext) {
 
   return async (board: FindingBoard, alarmAges: AlarmAges['ages'], computed: Computed) => {
     const findings = joinFindings({ warnings: {}, notes: {}, ...computed }, board.shown, []);
-    const problems = findings.filter(({ isNote }) => !isNote);
     second.backend.admin.status = () => ({
       ...soundStatus('n2', 'n1'),
-      warnings: problems.map(({ message }) => message),
-      warningSubjects: problems.map(({ subject }) => subject),
-      notes: findings.filter(({ isNote }) => isNote),
+      ...encodeFindings(findings),
       alarms: Object.entries(alarmAges).map(([code, age]) => ({ code, ageSeconds: String(Math.floor(age)) })),
     });
     const seen = [first, second].map(({ backend: { admin } }, i) => ({

@@ -30,6 +30,7 @@ import type {
 import { clockNowOf } from './clock-state.js';
 import { label } from './instants.js';
 import { nodeNames, type SurveyedNode, type Survey } from '#operations/cluster-client/survey.js';
+import type { DoubtWarning } from '#platform/wire/facts/findings.js';
 
 /** The facts that only TAA staff can see. */
 export interface StaffOverviewFacts {
@@ -44,7 +45,7 @@ export interface StaffOverviewFacts {
   readonly doubts: DoubtsInForce & { readonly known: 'all' | 'notKept' | 'notEntered' | 'notReviewed' };
   readonly proposedDoubts: ProposedDoubts;
   /** Warnings of the nodes that other concerns say in the console's own words. */
-  readonly restatedWarnings: readonly string[];
+  readonly restatedWarnings: readonly DoubtWarning[];
   /** The last day's clock disruptions, oldest first; null if the node cannot list them. */
   readonly disruptions: readonly Disruption[] | null;
 }
@@ -75,8 +76,8 @@ export function assess(
   const leader = leaderOf(survey);
   const links = staff && linksOf(members, survey.seen);
   const summary = staff && summaryOf(survey, devices, staff);
-  const causes =
-    summary?.causes.filter(({ message }) => staff?.restatedWarnings.includes(message) !== true) ?? [];
+  const restated = new Set<string | undefined>(staff?.restatedWarnings);
+  const causes = summary?.causes.filter(({ kind }) => !restated.has(kind)) ?? [];
   const groups = (state: DoctorFinding['state']): readonly FindingGroup[] =>
     grouped(causes.filter((each) => each.state === state));
   const concerns: readonly Concern[] = [
@@ -101,6 +102,7 @@ export function assess(
     now: now === 0n ? null : label(now),
     laboratory: best.laboratory,
     verdict: summary === null ? ownVerdictOf(concerns, own?.onlyDoubts) : verdictOf(summary, concerns),
+    isIdle: summary?.isIdle ?? false,
     otherMatters: own?.matters?.filter(({ status }) => status !== 'open') ?? [],
     limits: staff?.limits ?? null,
     devices: interlocked,

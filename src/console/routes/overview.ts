@@ -6,12 +6,7 @@ import { listDoubts, type DoubtsOfNode } from '#operations/cluster-client/doubts
 import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { isLasting, isWithdrawn, type Doubt } from '#evidence/doubts/doubt.js';
 import { withoutProposed } from '#evidence/doubts/proposals.js';
-import {
-  AWAITS_REVIEW,
-  DOUBTS_NOT_ENTERED,
-  openDoubtsAdvice,
-  proposedDoubtsText,
-} from '#platform/wire/doubts.js';
+import type { DoubtWarning } from '#platform/wire/facts/findings.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { RegisterEntry__Output } from '#platform/wire/gen/taa/v1/RegisterEntry.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
@@ -128,15 +123,14 @@ function doubtFactsOf(
       .map((doubt) => matterOfDoubt(doubt, names)),
   });
   const known = completenessOf(listed);
+  const restatedWarnings: DoubtWarning[] = [];
+  if (proposed.length > 0) restatedWarnings.push('proposed');
+  if (inForce.some(isLasting)) restatedWarnings.push('lasting');
+  if (known === 'notReviewed' || known === 'notEntered') restatedWarnings.push(known);
   return {
     doubts: { ...mattersOf(inForce), isLasting: inForce.some(isLasting), known },
     proposedDoubts: { ...mattersOf(proposed), incidents: asking.map(({ number }) => Number(number)) },
-    restatedWarnings: [
-      proposedDoubtsText(proposed.length),
-      ...openDoubtsAdvice(inForce),
-      ...(known === 'notReviewed' ? [AWAITS_REVIEW] : []),
-      ...(known === 'notEntered' ? [DOUBTS_NOT_ENTERED] : []),
-    ],
+    restatedWarnings,
   };
 }
 

@@ -21,7 +21,7 @@ import type { CatchUp } from './catch-up/catch-up.js';
 import type { ClockChange } from './cluster-time/clock-monitor.js';
 import { ClockGossip } from './cluster-time/clock-gossip.js';
 import { ClusterTime } from './cluster-time/cluster-time.js';
-import { CATCHING_UP, NodeCondition } from './health/condition.js';
+import { CATCHING_UP, NodeCondition, type ImpairmentDetail } from './health/condition.js';
 import { ContainedFaults } from './health/contained-faults.js';
 import { LeapTableMonitor, type LeapListHolder } from './cluster-time/leap-table-monitor.js';
 import type { Denial } from './sessions/denials.js';
@@ -264,7 +264,7 @@ export class NodeCore {
   }
 
   /** What was found and what to do about it: one sentence for each impairment that has one. */
-  impairmentDetails(): readonly string[] {
+  impairmentDetails(): readonly ImpairmentDetail[] {
     return impairmentDetailsOf(this.#node);
   }
 

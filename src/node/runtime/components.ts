@@ -38,6 +38,7 @@ import { NodeHistory } from './backends/node-history.js';
 import { startNoticeDelivery, oldestWaitingAge, type Delivery } from './delivery/index.js';
 import { ReplicationMonitor } from './monitors/replication.js';
 import { diskProbeIn } from './monitors/disk-probe.js';
+import type { NodeWarning } from '#platform/wire/facts/findings.js';
 import { ProgressMonitor } from './monitors/progress.js';
 import { RecordFloodMonitor } from './monitors/record-floods.js';
 import { ServiceMonitor } from './monitors/service.js';
@@ -231,7 +232,7 @@ export function openComponents(
       findings,
       findingFile,
       // Every node has the same table, and a laboratory seeks no accreditation.
-      criteriaNotes: (): readonly string[] =>
+      criteriaNotes: (): readonly NodeWarning[] =>
         hostEnvironment.genesis.lab || core.raft.status().role !== 'leader' ? [] : compliance.notes,
       disk,
       backups,

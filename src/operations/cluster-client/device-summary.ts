@@ -11,8 +11,8 @@ export interface Device {
   readonly retired: boolean;
   /** It will be retired once a waiting order is approved. Its keys are suspended already. */
   readonly retirementProposed: boolean;
-  /** Its policy gives a lease, and the node knows of one that it got. */
-  readonly hadLease: boolean;
+  /** The length of the lease that came with `certificate`. Null if its policy gives no lease, or the node knows of none that it got. */
+  readonly lastLeaseS: number | null;
   /** Why its tokens would get no Yes, whatever its state. */
   readonly evidenceGap: EvidenceGap | null;
   /** It is audited by its time-stamp tokens, and so has no interlock and no lease. */

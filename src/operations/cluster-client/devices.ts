@@ -27,6 +27,7 @@ export function deviceOf(client: Client__Output, present: Present, isConnected =
   const audited = facts.lastAuditAt;
   const sequence = Number(client.certifiedSequence);
   const at = taiNs(BigInt(client.certifiedTaiNs));
+  const lastLease = facts.certified?.lease ?? 0n;
   const found = { low: Number(client.lastLowNs), high: Number(client.lastHighNs) };
   return {
     id: client.device,
@@ -35,7 +36,7 @@ export function deviceOf(client: Client__Output, present: Present, isConnected =
     state,
     retired: client.retired,
     retirementProposed: client.retirementProposed,
-    hadLease: client.policy?.leaseNs !== '0' && (facts.certified?.lease ?? 0n) > 0n,
+    lastLeaseS: client.policy?.leaseNs !== '0' && lastLease > 0n ? seconds(lastLease) : null,
     evidenceGap: client.retired ? null : asEvidenceGap(client.evidenceGap),
     byToken: client.tokenAudit != null,
     auditAgeS: audited === null ? null : seconds(now - audited),

@@ -48,13 +48,13 @@ export function wholeNumber(name: string, value: number, min: number, max = Numb
 const PERMISSION_DENIED = 7;
 const UNAUTHENTICATED = 16;
 /** Refusals by the state machine that concern the signer. */
-const deniedByState = /^(SIGNER_UNKNOWN|SIGNER_SUSPENDED|SIGNATURE_INVALID|ROLE_NOT_ALLOWED)\b/;
+const deniedByState = ['SIGNER_UNKNOWN', 'SIGNER_SUSPENDED', 'SIGNATURE_INVALID', 'ROLE_NOT_ALLOWED'];
 
 /** Whether a node refused a call because of who made it. */
-export const isDenied = ({ status, reason, detail }: RpcError): boolean =>
+export const isDenied = ({ status, refusal }: RpcError): boolean =>
   status === PERMISSION_DENIED ||
   status === UNAUTHENTICATED ||
-  (reason === 'COMMAND_REFUSED' && deniedByState.test(detail));
+  (refusal !== null && deniedByState.includes(refusal));
 
 export const notFoundError = (message: string): CliError =>
   new CliError(exitCodes.failed, 'NOT_FOUND', message);

@@ -113,6 +113,15 @@ export class RpcError extends Error {
 export const commandRefused = (code: string, sentence: string): RpcError =>
   new RpcError('COMMAND_REFUSED', `${code}: ${sentence}`, { refusal: code });
 
+/** What grpc-js or OpenSSL said, also where `detail` has clearer words instead. They have no fields for the causes of a failed dial. */
+export function transportTextOf({ cause, detail }: RpcError): string {
+  const { details } = asRecord(cause);
+  return typeof details === 'string' ? details : detail;
+}
+
+export const isFailedHandshake = (error: RpcError): boolean =>
+  /certificate|handshake|\bSSL\b/i.test(transportTextOf(error));
+
 function asRecord(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {};
 }

@@ -30,9 +30,6 @@ export type FindingName = keyof typeof catalogue;
 export const declarationOf = (code: string): Declaration | undefined =>
   Object.hasOwn(catalogue, code) ? catalogue[code as FindingName] : undefined;
 
-/** A node's sentence about an alarm or an impairment begins with its code, also where the subject is only the word of a monitor. */
-export const codeIn = (sentence: string): string | undefined => /^([A-Z_]+): /.exec(sentence)?.[1];
-
 const LINK = /\[([^\]]+)\]\(([^)#]*)[^)]*\)/g;
 
 const references: Readonly<Record<Language, (page: string) => string>> = {

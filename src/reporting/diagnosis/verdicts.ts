@@ -42,3 +42,13 @@ const ja: typeof en = {
 };
 
 export const verdictTexts = { en, ja };
+
+/** Precedes a verdict that says that the service runs, while every TSA is stopped, shut down or otherwise without a lease. */
+export const idleTexts = {
+  en: 'No TSA that needs a lease may issue now. ',
+  ja: '現在、リースが必要な TSA は、いずれも発行できません。',
+};
+
+/** The first line of `taactl status` and `taactl doctor`. */
+export const verdictLine = ({ verdict, isIdle }: { verdict: ServiceVerdict; isIdle: boolean }): string =>
+  (isIdle ? idleTexts.en : '') + en[verdict];

@@ -63,7 +63,7 @@ test.serial(
     network.hasQuorum = true;
     world.wait(30n * S);
     t.like(await fetch(), { ok: true, device: world.device, asOf: START + 30n * S, complete: false });
-    t.regex(doubts.warnings.join(), /taactl doubt enter/);
+    t.regex(doubts.warnings[0]?.message ?? '', /taactl doubt enter/);
     world.order({ command: 'enterDoubts', doubts: [], logSize: world.cluster.leaves.length });
     t.deepEqual(doubts.warnings, []);
     world.wait(90n * S);

@@ -1,5 +1,6 @@
 /** Reads the output of `taactl doctor` and the console's overview as a person would, and holds its parts against each other and the truth. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { assess } from '#console/routes/assessment.js';
 import { textOf } from '#console/view/html.js';
 import { overviewView } from '#console/view/overview/page.js';
@@ -7,6 +8,7 @@ import type { Survey } from '#operations/cluster-client/survey.js';
 import { summarise, type Situation } from '#operations/operator/doctor/summary.js';
 import { doctorExitCode, doctorJson } from '../../../cmd/taactl/commands/doctor/result.js';
 import { doctorText } from '../../../cmd/taactl/commands/doctor/text.js';
+import { diagnosisOf, withMarkers } from './markers.js';
 import { countOf, hasMajority, lapsedIn, observationsOf, truthOf, type Truth } from './situations.js';
 
 interface Reading {
@@ -66,6 +68,10 @@ function untruths(truth: Truth, { firstLine, table, text, exitCode }: Reading): 
   return [
     isNoneServed && !isOutage && 'no TSA is served, but the service is said to run',
     isNoneServed && table['tsas'] === 'ok' && 'no TSA is served, but their area is ok',
+    /^tsas .* 0 of \d+ may issue(?!.*not known)/m.test(text) &&
+      /^The service runs/.test(firstLine) &&
+      'the first line hides that no TSA may issue',
+    served > 0 && firstLine.startsWith('No TSA') && 'the first line denies that a TSA may issue',
     !hasMajority(truth) &&
       !truth.isFresh &&
       !isOutage &&
@@ -133,6 +139,8 @@ export function checkSituations(count: number): {
     const found = [
       JSON.stringify(doctorJson(summary.findings).areas) !== JSON.stringify(table) &&
         'the JSON contradicts the table',
+      !isDeepStrictEqual(diagnosisOf(withMarkers(observed.situation)), diagnosisOf(observed.situation)) &&
+        "the diagnosis depends on the nodes' wording",
       ...contradictions(reading),
       ...untruths(truth, reading),
       ...consoleFaults(observed.survey, observed.situation, reading),

@@ -11,7 +11,7 @@ export interface Mutant {
 const inDoctor = (name: string, find: string, replace: string): readonly Alteration[] => [
   { file: `src/operations/operator/doctor/${name}.js`, find, replace },
 ];
-const silenceIsExcused = inDoctor('tsas', '&& !mayBeExcused', '&& false');
+const silenceIsExcused = inDoctor('tsas', 'isDismissed || hasUnnamed', 'true');
 
 export const situationMutants: Readonly<Record<string, Mutant>> = {
   'a silent TSA is no loss of service': {
@@ -22,8 +22,12 @@ export const situationMutants: Readonly<Record<string, Mutant>> = {
     alterations: inDoctor('summary', '...withOutage(diagnosed, outage)', '...diagnosed'),
     shows: /an outage is no problem in its area/,
   },
+  'a TSA that is too slow is no loss of service': {
+    alterations: inDoctor('tsas', 'isDismissed && isTurnedDown(one)', 'isTurnedDown(one)'),
+    shows: /the service is said to run/,
+  },
   'a TSA without a lease by policy is a loss of service': {
-    alterations: inDoctor('tsas', '({ hadLease }) => hadLease', '() => true'),
+    alterations: inDoctor('tsas', '&& lastLeaseS !== null', ''),
     shows: /a sound service is not ok/,
   },
 };

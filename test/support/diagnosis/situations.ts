@@ -30,7 +30,12 @@ const audited = (certified: bigint, last = certified, lease = LEASE): Client => 
 const inconclusive = { lastVerdict: 'VERDICT_INCONCLUSIVE' } as const;
 
 /** TSAs whose gates have closed for want of a certificate. */
-const lapsedTsas = { cutOff: audited(9n), askingInVain: audited(9n, 0n) };
+const lapsedTsas = {
+  cutOff: audited(9n),
+  askingInVain: audited(9n, 0n),
+  undecided: { ...audited(9n, 0n), ...inconclusive, evidenceGap: 'inconclusive' },
+  notRecording: { ...audited(9n, 0n), ...inconclusive, evidenceGap: 'notRecording' },
+} satisfies Record<string, Client>;
 /** TSAs that may not issue, through no fault of the service. */
 const excusedTsas = {
   neverAudited: { policy: audited(0n).policy ?? null },
@@ -40,8 +45,6 @@ const excusedTsas = {
   held: { ...audited(9n), held: true },
   retired: { ...audited(9n), retired: true, keys: [{ suspended: true }] },
   failing: { ...audited(9n, 0n), failed: true, lastVerdict: 'VERDICT_FAIL' },
-  undecided: { ...audited(9n, 0n), ...inconclusive, evidenceGap: 'inconclusive' },
-  notRecording: { ...audited(9n, 0n), ...inconclusive, evidenceGap: 'notRecording' },
   plainClock: audited(9n, 9n, 0n),
 } satisfies Record<string, Client>;
 const tsas = { served: audited(0n), ...lapsedTsas, ...excusedTsas };
@@ -92,15 +95,13 @@ export const lapsedIn = (truth: Truth): number => countOf(truth, ...Object.keys(
 
 function serviceStatus(truth: Truth): GetStatusResponse {
   const leased = countOf(truth, 'served');
-  const unleased =
-    lapsedIn(truth) + countOf(truth, 'neverAudited', 'neverPassed', 'shutDown', 'undecided', 'notRecording');
-  const note = (subject: string, text: string) => ({ subject, message: `${subject}: ${text}` });
+  const unleased = lapsedIn(truth) + countOf(truth, 'neverAudited', 'neverPassed', 'shutDown');
+  const note = (subject: string, text: string) => ({ subject, message: `${subject}: ${text}`, facts: {} });
+  const shutDown = truth.tsas.flatMap((kind, i) => (kind === 'shutDown' ? [`tsa-${i}`] : []));
   return {
-    service: { expected: leased + unleased, leased },
+    service: { expected: leased + unleased, leased, shutDowns: { tsas: shutDown } },
     notes: [
-      ...truth.tsas.flatMap((kind, i) =>
-        kind === 'shutDown' ? note('TSA_SHUT_DOWN', `taa://x/client/tsa-${i} was shut down`) : [],
-      ),
+      ...shutDown.map((name) => note('TSA_SHUT_DOWN', `taa://x/client/${name} was shut down`)),
       ...(truth.order === 'closing' ? [note('CLUSTER_CLOSED', 'by order')] : []),
     ],
   };
@@ -138,7 +139,12 @@ function answerOf(truth: Truth, node: string): SurveyedNode {
         .map((peer) =>
           active.includes(peer) && active.includes(node)
             ? linkFrom(peer)
-            : { peer, ...broken, problem: `the link from ${peer} to ${node} passes nothing` },
+            : {
+                peer,
+                ...broken,
+                problem: `the link from ${peer} to ${node} passes nothing`,
+                fault: 'passesNothing',
+              },
         ),
       impairments: [
         ...(leader === '' ? ['NO_QUORUM'] : []),
@@ -147,6 +153,7 @@ function answerOf(truth: Truth, node: string): SurveyedNode {
       ],
       criticalSites: !isFresh && active.length === 2 ? [...active] : [],
       warningSubjects: subjects,
+      warningFacts: subjects.map(() => ({})),
       warnings: subjects.map((subject) => `${subject}: so it is`),
     },
     state === 'noTime' || isWitness ? { state: 'CLOCK_STATE_ACQUIRING' } : {},

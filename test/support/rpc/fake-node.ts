@@ -174,7 +174,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
       admin: {
         status: () => ({
           ...GetStatus.responseDeserialize(Buffer.alloc(0)),
-          service: { expected: 0, leased: 0, connected: 0, reach: [] },
+          service: { expected: 0, leased: 0, connected: 0, reach: [], shutDowns: null },
           cluster: clusterId,
           laboratory: lab !== null,
           node: 'n1',

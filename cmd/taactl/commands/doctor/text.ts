@@ -6,7 +6,7 @@ import { areas, type Area } from '#reporting/diagnosis/declaration.js';
 import { stateOf } from '#operations/operator/doctor/finding.js';
 import { valuesOf } from '#operations/operator/doctor/findings.js';
 import type { Situation, Summary } from '#operations/operator/doctor/summary.js';
-import { verdictTexts } from '#reporting/diagnosis/verdicts.js';
+import { verdictLine } from '#reporting/diagnosis/verdicts.js';
 import { tsaSummary } from '#operations/operator/doctor/tsas.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { messageText } from './lines.js';
@@ -36,7 +36,7 @@ function subjectsOf({ statuses, devices }: Situation): Readonly<Record<Area, str
 }
 
 export function doctorText(situation: Situation, summary: Summary, isWide: boolean): string {
-  const { verdict, findings } = summary;
+  const { findings } = summary;
   const subjects = subjectsOf(situation);
   const table = renderTable<Area>(
     [
@@ -46,5 +46,5 @@ export function doctorText(situation: Situation, summary: Summary, isWide: boole
     ],
     areas,
   );
-  return `${verdictTexts.en[verdict]}\n\n${table}${messageText(summary, 'doctor', isWide)}`;
+  return `${verdictLine(summary)}\n\n${table}${messageText(summary, 'doctor', isWide)}`;
 }

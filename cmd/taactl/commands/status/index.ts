@@ -7,7 +7,7 @@ import type { Connection } from '#operations/cluster-client/connection.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { warningLine } from '#state-machine/expiry/texts.js';
 import { summarise, type Situation } from '#operations/operator/doctor/summary.js';
-import { verdictTexts } from '#reporting/diagnosis/verdicts.js';
+import { verdictLine } from '#reporting/diagnosis/verdicts.js';
 import { valuesOf } from '#operations/operator/doctor/findings.js';
 import { observe } from '#operations/operator/doctor/observe.js';
 import { messageText } from '../doctor/lines.js';
@@ -155,7 +155,7 @@ function statusText(
     ],
     answers,
   );
-  return `${verdictTexts.en[summary.verdict]}\n\n${head}\n${table}${messageText(summary, 'status', isWide)}`;
+  return `${verdictLine(summary)}\n\n${head}\n${table}${messageText(summary, 'status', isWide)}`;
 }
 
 /** A table cell, '-' for a node that did not answer. */

@@ -97,6 +97,8 @@ export interface Overview {
   readonly now: string | null;
   readonly laboratory: boolean;
   readonly verdict: Verdict;
+  /** No TSA may issue, although the verdict says that the service runs. */
+  readonly isIdle: boolean;
   readonly leader: string | null;
   readonly members: readonly Member[];
   /** Null for a subscriber. */

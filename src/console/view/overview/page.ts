@@ -32,6 +32,7 @@ import {
 } from './api.js';
 import { siteMap } from './site-map.js';
 import { messages } from './messages.js';
+import { idleTexts } from '../../../reporting/diagnosis/verdicts.js';
 
 export function open(visit: Visit): void {
   visit.live(
@@ -69,6 +70,7 @@ const verdictTones: Readonly<Record<Verdict, Tone>> = {
 export function overviewView(shown: Overview, language: Language): Child {
   const say = messages[language];
   const { verdict, members, links, devices, byToken, concerns, notes, otherMatters } = shown;
+  const idle = shown.isIdle ? idleTexts[language] : '';
   const answering = members.filter(({ clock }) => clock !== null);
   const bounds = answering.flatMap(({ clock }) => clock?.bound ?? []);
   const item = (concern: Concern): Tag =>
@@ -77,7 +79,7 @@ export function overviewView(shown: Overview, language: Language): Child {
       : concernItem(concern, language, links === null);
   return [
     heading(say.title, [shown.now !== null && time(shown.now), shown.laboratory && [' · ', say.laboratory]]),
-    h('div', { role: 'status' }, banner(verdictTones[verdict], say.verdicts[verdict])),
+    h('div', { role: 'status' }, banner(verdictTones[verdict], idle + say.verdicts[verdict])),
     figures([
       { name: say.issuing, value: say.of(count(devices.issuing), count(devices.all)) },
       ...(byToken.all === 0

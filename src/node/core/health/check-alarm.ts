@@ -4,6 +4,7 @@
  */
 
 import type { LogEvent, Logger } from '../environment.js';
+import { codedWarning, type NodeWarning } from '#platform/wire/facts/findings.js';
 
 /** Alarms and warnings are problems. A note is advice: a warning in the journal, which does not make `taactl doctor` fail. */
 export type AlarmLevel = 'alarm' | 'warning' | 'note';
@@ -21,9 +22,9 @@ export class CheckAlarm {
     this.#level = level;
   }
 
-  /** The findings as sentences that begin with the code; empty while the check passes. */
-  get warnings(): readonly string[] {
-    return [...this.#problems.values()].map((problem) => `${this.#code}: ${problem}`);
+  /** The findings that stand; empty while the check passes. */
+  get warnings(): readonly NodeWarning[] {
+    return [...this.#problems.values()].map((problem) => codedWarning(this.#code, problem));
   }
 
   /**

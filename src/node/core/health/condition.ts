@@ -25,6 +25,11 @@ export const SHUTTING_DOWN: Refusal = {
   detail: 'the node is stopping; connect to another',
 };
 
+export interface ImpairmentDetail {
+  readonly reason: string;
+  readonly detail: string;
+}
+
 export class NodeCondition {
   readonly #logger: Logger;
   /** Why this node refuses all requests; null if it accepts them. */
@@ -61,9 +66,9 @@ export class NodeCondition {
     return [...this.#impairments.keys()];
   }
 
-  /** One sentence per impairment. */
-  details(): readonly string[] {
-    return [...this.#impairments].sort().map(([reason, detail]) => `${reason}: ${detail}`);
+  /** What was found and what to do, for each impairment. */
+  details(): readonly ImpairmentDetail[] {
+    return [...this.#impairments].sort().map(([reason, detail]) => ({ reason, detail }));
   }
 
   get diverged(): boolean {

@@ -9,6 +9,7 @@ import { LEAP_TABLE_NOT_APPROVED } from '../cluster-time/leap-table-monitor.js';
 import { aloneRefusal } from '../recovery/survivor.js';
 import type { NodeContext } from '../components.js';
 import type { ServiceScope } from '#state-machine/subscribers/interruption-state.js';
+import type { ImpairmentDetail } from './condition.js';
 
 /** The reason codes; empty for a healthy node. `/readyz`, the health service, `taactl status` and the metrics all show them. */
 export function impairmentsOf(node: NodeContext): readonly string[] {
@@ -32,10 +33,17 @@ function hasEnoughRecords({ options, components }: NodeContext): boolean {
   return member !== undefined && isVoter(member) ? catchUp.hasEssentials : catchUp.ledgerComplete;
 }
 
-/** What was found and what to do, for each impairment that has such a sentence. */
-export function impairmentDetailsOf({ condition, components, signer }: NodeContext): readonly string[] {
+/** What was found and what to do, for each impairment that has such a sentence. Each sentence begins with its reason. */
+export function impairmentDetailsOf({
+  condition,
+  components,
+  signer,
+}: NodeContext): readonly ImpairmentDetail[] {
   const found = [signer.refusal(), aloneRefusal(components().stateMachine)].filter((each) => each !== null);
-  return [...condition.details(), ...found.map(({ reason, detail }) => `${reason}: ${detail}`)];
+  return [...condition.details(), ...found].map(({ reason, detail }) => ({
+    reason,
+    detail: `${reason}: ${detail}`,
+  }));
 }
 
 /** Whether this node is a full member, which audits clients and issues certificates. */

@@ -20,6 +20,7 @@ import {
   proposedDoubtsText,
 } from '#platform/wire/doubts.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
+import type { NodeWarning } from '#platform/wire/facts/findings.js';
 
 /** The ledger is written in the background, so a body can be missing for a moment after its record was published. */
 const BODY_ATTEMPTS = 20;
@@ -103,16 +104,18 @@ export class NodeDoubtsBackend implements DoubtsBackend {
   }
 
   /** For `taactl status`. An order that waited for approval prints nothing when it takes effect, so this is where operators learn of it. */
-  get warnings(): readonly string[] {
+  get warnings(): readonly NodeWarning[] {
     const known = this.known();
-    const { unknownUntil = null, awaitsReview, proposed = [], doubts = [] } = known ?? {};
-    return [
-      ...(unknownUntil === null ? [] : [DOUBTS_NOT_ENTERED]),
-      ...(known?.lacksClockHistory === true ? [LACKS_CLOCK_HISTORY] : []),
-      ...(awaitsReview === true ? [AWAITS_REVIEW] : []),
-      ...(proposed.length === 0 ? [] : [proposedDoubtsText(proposed.length)]),
-      ...openDoubtsAdvice(doubts),
-    ];
+    if (known === null) return [];
+    const { unknownUntil, lacksClockHistory, awaitsReview, proposed = [], doubts } = known;
+    const warnings: NodeWarning[] = [];
+    if (unknownUntil !== null) warnings.push({ kind: 'notEntered', message: DOUBTS_NOT_ENTERED });
+    if (lacksClockHistory) warnings.push({ message: LACKS_CLOCK_HISTORY });
+    if (awaitsReview) warnings.push({ kind: 'notReviewed', message: AWAITS_REVIEW });
+    if (proposed.length > 0)
+      warnings.push({ kind: 'proposed', message: proposedDoubtsText(proposed.length) });
+    for (const message of openDoubtsAdvice(doubts)) warnings.push({ kind: 'lasting', message });
+    return warnings;
   }
 
   async file(

@@ -28,6 +28,7 @@ import type {
 } from './history-messages.js';
 import { searchAudits, searchRecords, searchTrend } from './history-searches.js';
 import type { RecordSearch, SearchOptions } from '#rpc/backend.js';
+import { codedWarning, type NodeWarning } from '#platform/wire/facts/findings.js';
 
 export interface NodeHistoryDeps {
   readonly directory: string;
@@ -97,14 +98,22 @@ export class NodeHistory {
     return left > MAX_LEAVES_PER_QUERY ? left : 0;
   }
 
-  get warnings(): readonly string[] {
+  get warnings(): readonly NodeWarning[] {
     const effect = 'reports, the compliance table and some checks of tokens need another node';
     if (this.#lastProblem !== '')
-      return [`HISTORY_FAILED: the index of past audits cannot be written: ${this.#lastProblem}; ${effect}`];
+      return [
+        codedWarning(
+          'HISTORY_FAILED',
+          `the index of past audits cannot be written: ${this.#lastProblem}; ${effect}`,
+        ),
+      ];
     if (this.backlog === 0) return [];
     const progress = `${this.#read} of ${this.#deps.ledger().size} records are read`;
     return [
-      `HISTORY_REBUILDING: the index of past audits is being built, and ${progress}; until it is complete, ${effect}, so upgrade no other`,
+      codedWarning(
+        'HISTORY_REBUILDING',
+        `the index of past audits is being built, and ${progress}; until it is complete, ${effect}, so upgrade no other`,
+      ),
     ];
   }
 

@@ -25,6 +25,7 @@ type HostStatus = Pick<
   StatusMessage,
   | 'impairments'
   | 'impairmentDetails'
+  | 'impairmentDetailReasons'
   | 'storageEngine'
   | 'warnings'
   | 'reportIssuer'
@@ -36,6 +37,7 @@ type HostStatus = Pick<
   | 'backups'
   | 'alarms'
   | 'warningSubjects'
+  | 'warningFacts'
   | 'notes'
   | 'diskFreeBytes'
   | 'diskSizeBytes'

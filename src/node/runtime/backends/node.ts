@@ -42,7 +42,7 @@ import type { NtpService } from '../ntp/service.js';
 import type { AlarmAges } from '../metrics/alarm-ages.js';
 import type { FindingBoard, ShownFinding } from '../findings/board.js';
 import type { FindingFile } from '../findings/file.js';
-import { joinFindings } from '../findings/shown.js';
+import { encodeFindings, joinFindings } from '../findings/shown.js';
 import type { BackupMonitor } from '../monitors/backups.js';
 import type { LinkMonitor } from '../monitors/links.js';
 import type { PeerMonitor } from '../monitors/peers.js';
@@ -53,6 +53,8 @@ import { NodeRegisterBackend } from './register.js';
 import type { ReplicationMonitor } from '../monitors/replication.js';
 import { maxTokensFor } from '#state-machine/policy.js';
 import { retirementsIn } from '#state-machine/subscribers/retirement.js';
+import type { NodeWarning } from '#platform/wire/facts/findings.js';
+import type { ImpairmentDetail } from '../../core/health/condition.js';
 
 const CLOSED_NOTE =
   'CLUSTER_CLOSED: the cluster is closed, and accepts only anchors, erasures and new doubts (docs/guides/ending.md)';
@@ -72,7 +74,7 @@ export interface NodeBackendOptions {
   readonly alarms: Pick<AlarmAges, 'ages'>;
   readonly findings: FindingBoard;
   readonly findingFile: Pick<FindingFile, 'flush'>;
-  readonly criteriaNotes: () => readonly string[];
+  readonly criteriaNotes: () => readonly NodeWarning[];
   readonly disk: DiskMonitor;
   readonly backups: Pick<BackupMonitor, 'states' | 'warnings' | 'notes'>;
   readonly safe: Pick<SafeMonitor, 'note' | 'notes'>;
@@ -85,9 +87,9 @@ export interface NodeBackendOptions {
   readonly serving: Pick<ReplicationMonitor, 'impairment'>;
   readonly integrity: Pick<IntegrityMonitor, 'impairment' | 'suspect' | 'mayHaveLost'>;
   readonly progress: Pick<ProgressMonitor, 'impairments' | 'warnings' | 'contributionOf'>;
-  readonly service: Pick<ServiceMonitor, 'figures' | 'unreachable' | 'held'>;
-  readonly rebuildSpace: { readonly warnings: readonly string[] };
-  readonly history: HistoryBackend & { readonly warnings?: readonly string[] };
+  readonly service: Pick<ServiceMonitor, 'figures' | 'shutDowns' | 'unreachable' | 'held'>;
+  readonly rebuildSpace: { readonly warnings: readonly NodeWarning[] };
+  readonly history: HistoryBackend & { readonly warnings?: readonly NodeWarning[] };
   readonly ntp: Pick<NtpService, 'issueKey' | 'warnings'> | null;
 }
 
@@ -153,7 +155,7 @@ export class NodeBackendAdapter {
 
   /** One explanatory sentence for each impairment that has one. */
   impairmentDetails(): readonly string[] {
-    return [...this.#core.impairmentDetails(), ...this.#hostImpairments.map(({ detail }) => detail)];
+    return this.#explainedImpairments.map(({ detail }) => detail);
   }
 
   /** Whatever else this node knows to be wrong. No finding changes its readiness, or whom it admits. */
@@ -194,6 +196,10 @@ export class NodeBackendAdapter {
       ONE_ROOT_LEFT: this.#options.roots.notes ?? [],
     };
     return joinFindings({ warnings, notes }, findings.shown, this.impairments());
+  }
+
+  get #explainedImpairments(): readonly ImpairmentDetail[] {
+    return [...this.#core.impairmentDetails(), ...this.#hostImpairments];
   }
 
   get #hostImpairments(): readonly Pick<Refusal, 'reason' | 'detail'>[] {
@@ -391,22 +397,20 @@ export class NodeBackendAdapter {
   #nodeStatus(): StatusMessage {
     const { storageEngine, disk, backups, progress, links, service } = this.#options;
     const { figures } = service;
-    const findings = this.findings();
-    const problems = findings.filter(({ isNote }) => !isNote);
+    const explained = this.#explainedImpairments;
     return nodeStatus(
       this.#core,
       {
         impairments: [...this.impairments()],
-        impairmentDetails: [...this.impairmentDetails()],
+        impairmentDetails: explained.map(({ detail }) => detail),
+        impairmentDetailReasons: explained.map(({ reason }) => reason),
         storageEngine,
         links: links.statuses(this.#status?.peers ?? []),
         brokenLinks: [...links.broken],
         ...currentSiteSafety(this.#core, links, progress, service),
-        service: { ...figures, reach: [...figures.reach] },
+        service: { ...figures, reach: [...figures.reach], shutDowns: service.shutDowns },
         reportIssuer: this.#options.reportIssuer ?? '',
-        warnings: problems.map(({ message }) => message),
-        warningSubjects: problems.map(({ subject }) => subject),
-        notes: findings.flatMap(({ subject, message, isNote }) => (isNote ? { subject, message } : [])),
+        ...encodeFindings(this.findings()),
         backups: backups.states.map(({ kind, ageSeconds, failure }) => ({
           kind,
           ageSeconds: String(ageSeconds ?? -1),

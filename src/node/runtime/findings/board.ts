@@ -7,6 +7,7 @@ import type { LogEvent, Logger } from '../../core/environment.js';
 import { declarationOf } from '#reporting/diagnosis/catalogue.js';
 import { check, type Lifetime } from '#reporting/diagnosis/declaration.js';
 import { HOUR_MS } from '#base/time/types.js';
+import type { NodeWarning } from '#platform/wire/facts/findings.js';
 
 export interface ActiveFinding {
   readonly code: string;
@@ -24,10 +25,9 @@ export interface FindingStore {
 }
 
 /** A finding as the status and the metrics show it. */
-export interface ShownFinding {
+export interface ShownFinding extends NodeWarning {
   /** The code of the journal, or a word for all warnings of one monitor. */
   readonly subject: string;
-  readonly message: string;
   readonly isNote: boolean;
 }
 

@@ -1,26 +1,43 @@
 /** Joins the findings that stand on the board with those that monitors compute on demand, for the status and the metrics. */
 
 import type { PulledMetrics, Sample } from '#platform/program/pulled-metric.js';
-import { codeIn } from '#reporting/diagnosis/catalogue.js';
+import { encodeFacts, type NodeWarning } from '#platform/wire/facts/findings.js';
+import type { StatusMessage } from '#rpc/backend.js';
 import type { ShownFinding } from './board.js';
 
-/** Sentences with cause and remedy, by subject. */
-type Sentences = Readonly<Record<string, readonly string[]>>;
+/** What the monitors have found, by subject. A finding without facts for programs is a plain sentence with cause and remedy. */
+export type MonitorFindings = Readonly<Record<string, readonly (NodeWarning | string)[]>>;
 
-const findingsOf = (sentences: Sentences, isNote: boolean): readonly ShownFinding[] =>
-  Object.entries(sentences).flatMap(([subject, texts]) =>
-    texts.map((message) => ({ subject, message, isNote })),
+const findingsOf = (bySubject: MonitorFindings, isNote: boolean): readonly ShownFinding[] =>
+  Object.entries(bySubject).flatMap(([subject, findings]) =>
+    findings.map((one) =>
+      typeof one === 'string' ? { subject, message: one, isNote } : { ...one, subject, isNote },
+    ),
   );
 
 /** A finding of the board is left out if an impairment or a monitor reports its code. */
 export function joinFindings(
-  monitors: { readonly warnings: Sentences; readonly notes: Sentences },
+  monitors: { readonly warnings: MonitorFindings; readonly notes: MonitorFindings },
   board: readonly ShownFinding[],
   impairments: readonly string[],
 ): readonly ShownFinding[] {
   const computed = [...findingsOf(monitors.warnings, false), ...findingsOf(monitors.notes, true)];
-  const reported = new Set([...impairments, ...computed.map(({ message }) => codeIn(message))]);
+  const reported = new Set([...impairments, ...computed.map(({ code, subject }) => code ?? subject)]);
   return [...computed, ...board.filter(({ subject }) => !reported.has(subject))];
+}
+
+/** The fields of the status that hold the findings. */
+export function encodeFindings(
+  findings: readonly ShownFinding[],
+): Pick<StatusMessage, 'warnings' | 'warningSubjects' | 'warningFacts' | 'notes'> {
+  const problems = findings.filter(({ isNote }) => !isNote);
+  const notes = findings.filter(({ isNote }) => isNote);
+  return {
+    warnings: problems.map(({ message }) => message),
+    warningSubjects: problems.map(({ subject }) => subject),
+    warningFacts: problems.map(encodeFacts),
+    notes: notes.map((note) => ({ subject: note.subject, message: note.message, facts: encodeFacts(note) })),
+  };
 }
 
 export const findingMetrics: PulledMetrics<{ readonly findings?: readonly ShownFinding[] }> = {

@@ -10,6 +10,7 @@ import { DAY_S } from '#base/time/types.js';
 import { backupUnits, readLastRuns, type LastRuns } from '../backup/last-runs.js';
 import { accessFileWrittenMs } from '../backup/safe-note.js';
 import { flag, perItem, type PulledMetrics } from '#platform/program/pulled-metric.js';
+import { codedWarning, type NodeWarning } from '#platform/wire/facts/findings.js';
 
 const CHECK_MS = 5_000;
 /** Daily runs are at most 27 hours apart. The alert TaaBackupOverdue has the same limit. */
@@ -64,8 +65,10 @@ export class BackupMonitor {
     return this.#states;
   }
 
-  get warnings(): readonly string[] {
-    return [...this.#alarms].flatMap(([code, messages]) => messages.map((message) => `${code}: ${message}`));
+  get warnings(): readonly NodeWarning[] {
+    return [...this.#alarms].flatMap(([code, messages]) =>
+      messages.map((message) => codedWarning(code, message)),
+    );
   }
 
   get notes(): readonly string[] {

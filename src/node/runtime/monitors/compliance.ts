@@ -17,6 +17,7 @@ import { operatorMessage } from '#platform/program/failure.js';
 import { DocumentSizes } from './document-sizes.js';
 import type { NodeHistory } from '../backends/node-history.js';
 import type { PulledMetrics } from '#platform/program/pulled-metric.js';
+import { codedWarning, type NodeWarning } from '#platform/wire/facts/findings.js';
 
 /** Long enough for nodes that start together to record their first daily reports. */
 const FIRST_DELAY_MS = 120_000;
@@ -108,15 +109,15 @@ export class ComplianceMonitor {
   }
 
   /** What the journal says daily, in short. These are notes, because a cluster serves long before it meets every criterion. */
-  get notes(): readonly string[] {
+  get notes(): readonly NodeWarning[] {
     if (this.#last === null || !this.#hasRegister) return [];
-    const counts = {
-      'COMPLIANCE: criteria without evidence': redRows(this.#last).length,
-      'ENTRY_DUE: entries of the register that are due': this.#last.due.length,
-    };
-    return Object.entries(counts).flatMap(([what, count]) =>
-      count === 0 ? [] : `${what}: ${count}; ${REMEDIES}`,
-    );
+    const tallies = [
+      { code: 'COMPLIANCE', what: 'criteria without evidence', count: redRows(this.#last).length },
+      { code: 'ENTRY_DUE', what: 'entries of the register that are due', count: this.#last.due.length },
+    ];
+    return tallies
+      .filter(({ count }) => count > 0)
+      .map(({ code, what, count }) => codedWarning(code, `${what}: ${count}; ${REMEDIES}`));
   }
 
   async refresh(): Promise<void> {

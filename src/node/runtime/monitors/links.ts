@@ -3,6 +3,9 @@
  * heartbeats and pings, so every node sends each peer a small report on the control lane and a large probe on the append lane. A report
  * says what its sender receives, so that every node knows the links of the whole cluster.
  *
+ * `taactl` up to release 0.11.0 reads each sentence that begins with "the link from A to B" as far as its first colon or semicolon, so
+ * that wording must stay.
+ *
  * Delays are counted in checks and not in seconds: a pause of this process must not look like a fault of the network.
  */
 
@@ -21,6 +24,7 @@ import {
   type Reception,
 } from '#platform/wire/peers/link-report.js';
 import type { ReachTally } from '#platform/wire/peers/reach-tally.js';
+import type { LinkFault, NodeWarning } from '#platform/wire/facts/findings.js';
 
 const LINK_CHECK_MS = 2_000;
 /** More than two packets of an Ethernet, so that TCP sends at least one of the full size. */
@@ -45,6 +49,12 @@ interface Peer {
   hasSentLarge: boolean;
   /** The last two checks at which large messages came back; null before the first has arrived. It outlives connections. */
   returns: readonly number[] | null;
+}
+
+interface LinkProblem {
+  readonly kind: LinkFault;
+  /** The cause and the remedy, for the operator. */
+  readonly message: string;
 }
 
 export interface LinkMonitorOptions {
@@ -87,18 +97,22 @@ export class LinkMonitor {
   }
 
   /** About the links towards this node; the other nodes warn of theirs. */
-  get warnings(): readonly string[] {
-    return this.#broken.filter(({ to }) => to === this.#options.node).map((link) => this.describe(link));
+  get warnings(): readonly NodeWarning[] {
+    return this.#broken
+      .filter(({ to }) => to === this.#options.node)
+      .map((link) => ({ ...this.describe(link), peer: link.from }));
   }
 
-  /** The cause and the remedy, for the operator. */
-  describe(link: BrokenLink): string {
+  describe(link: BrokenLink): LinkProblem {
     const { from, to } = link;
     const clone = this.#cloneProblem(from, to);
     if (clone !== null) return clone;
     const [earlier, later] = this.#peers.get(from === this.#options.node ? to : from)?.returns ?? [];
     return earlier !== undefined && later !== undefined && this.#checks - earlier < UNSTEADY_CHECKS
-      ? `the link from ${from} to ${to} is slow or unsteady: it has failed and come back twice within a minute; check its bandwidth, and whether one of the two machines is overloaded or keeps restarting`
+      ? {
+          kind: 'unsteady',
+          message: `the link from ${from} to ${to} is slow or unsteady: it has failed and come back twice within a minute; check its bandwidth, and whether one of the two machines is overloaded or keeps restarting`,
+        }
       : this.#describeFault(link);
   }
 
@@ -184,19 +198,20 @@ export class LinkMonitor {
       const isClockSilent = clock?.silent === true && !isStarting;
       const isDialling = isStarting && !peer.isConnected;
       const fault = { from, to, passesSmallMessages: reception === 'small' };
+      let problem: LinkProblem | null = null;
+      // A peer that has crashed twice looks like a slow link, but a slow link still passes the datagrams of the clock.
+      if (isClockSilent && reception !== 'small')
+        problem =
+          this.#cloneProblem(from, to) ??
+          (reception === 'none' ? this.#describeFault(fault) : describeSilentClock(fault, hasAnswered));
+      else if (reception !== 'all' && !isDialling) problem = this.describe(fault);
       return {
         peer: from,
         connection: checkOf(!peer.isConnected && !isDialling, peer.isConnected),
         largeMessages: checkOf(reception === 'small', peer.hasSentLarge && peer.report !== null),
         clockDatagrams: checkOf(isClockSilent, hasAnswered),
-        // A peer that has crashed twice looks like a slow link, but a slow link still passes the datagrams of the clock.
-        problem:
-          isClockSilent && reception !== 'small'
-            ? (this.#cloneProblem(from, to) ??
-              (reception === 'none' ? this.#describeFault(fault) : describeSilentClock(fault, hasAnswered)))
-            : reception === 'all' || isDialling
-              ? ''
-              : this.describe(fault),
+        problem: problem?.message ?? '',
+        fault: problem?.kind ?? '',
       };
     });
   }
@@ -205,15 +220,21 @@ export class LinkMonitor {
     clearInterval(this.#timer);
   }
 
-  #describeFault(link: BrokenLink): string {
+  #describeFault(link: BrokenLink): LinkProblem {
     const { from, to } = link;
     if (link.passesSmallMessages)
-      return `the link from ${from} to ${to} passes small messages but not large ones; unless it is only slow, correct the MTU on that path, or set net.ipv4.tcp_mtu_probing = 1 at both ends`;
+      return {
+        kind: 'losesLargeMessages',
+        message: `the link from ${from} to ${to} passes small messages but not large ones; unless it is only slow, correct the MTU on that path, or set net.ipv4.tcp_mtu_probing = 1 at both ends`,
+      };
     // A link counts as broken only while some member hears its sender.
     const advice = this.#broken.some((broken) => nameOf(broken) === nameOf(link))
       ? `although ${from} runs; check that address, the firewalls and the MTU`
       : `so check first that ${from} runs, and then that address and the firewalls`;
-    return `the link from ${from} to ${to} passes nothing over TCP: ${to} cannot connect to listen.peers of ${from}, ${advice}`;
+    return {
+      kind: 'passesNothing',
+      message: `the link from ${from} to ${to} passes nothing over TCP: ${to} cannot connect to listen.peers of ${from}, ${advice}`,
+    };
   }
 
   #findClones(): void {
@@ -223,11 +244,14 @@ export class LinkMonitor {
   }
 
   /** Two processes that take each other's connections look like a slow link or a closed port, whose remedies would mislead. */
-  #cloneProblem(from: string, to: string): string | null {
+  #cloneProblem(from: string, to: string): LinkProblem | null {
     const name = [from, to].find((end) => this.#clones.has(end));
     return name === undefined
       ? null
-      : `the link from ${from} to ${to} fails, because two processes use the name ${name}; see NAME_SHARED`;
+      : {
+          kind: 'sharedName',
+          message: `the link from ${from} to ${to} fails, because two processes use the name ${name}; see NAME_SHARED`,
+        };
   }
 
   #receivedLarge(peer: Peer): void {
@@ -273,7 +297,7 @@ export class LinkMonitor {
   }
 
   #logChange(): void {
-    const message = this.warnings.join('. ');
+    const message = this.warnings.map((warning) => warning.message).join('. ');
     if (message === this.#logged) return;
     this.#logged = message;
     this.#options.logger.notify(
@@ -304,7 +328,9 @@ const checkOf = (hasFailed: boolean, wasTried: boolean): StatusMessage['links'][
 const describeClone = (name: string, addresses: readonly string[]): string =>
   `two processes use one name: ${name} runs at ${addresses.join(' and at ')}, as after a machine was cloned, and could vote and sign twice. Stop the copy and destroy its keys. Once taactl status shows the other nodes as ok, replace ${name} (taactl node replace)`;
 
-const describeSilentClock = ({ from, to }: BrokenLink, hasAnswered: boolean): string =>
-  hasAnswered
+const describeSilentClock = ({ from, to }: BrokenLink, hasAnswered: boolean): LinkProblem => ({
+  kind: 'silentClock',
+  message: hasAnswered
     ? `${from} does not answer the clock of ${to} any more, although TCP passes; check whether the link or the machine is slow, or a firewall now drops UDP on listen.peers`
-    : `${from} does not answer the clock of ${to}, although TCP passes; check that its port listen.peers is open for UDP as well`;
+    : `${from} does not answer the clock of ${to}, although TCP passes; check that its port listen.peers is open for UDP as well`,
+});

@@ -1,11 +1,14 @@
 /**
- * Reports members from which this node receives nothing, and why. As long as both reach the leader, nothing else shows that two nodes are
- * cut off from each other; when the leader's site is lost, they cannot form a majority. Only the dialling side learns why it is refused.
+ * Warns the operator of members from which this node has received nothing for a minute, and says why. As long as two nodes both reach the
+ * leader, nothing else shows that they are cut off from each other, but they could not form a majority once the leader's site is lost. The
+ * warning comes from the dialling node, because only that node learns why a connection is refused.
  */
 
 import type { PeerEvent } from '#rpc/peers/peers.js';
 import { posixLabel, type PosixSeconds } from '#base/calendar.js';
 import type { Logger } from '../../core/environment.js';
+import type { NodeWarning } from '#platform/wire/facts/findings.js';
+import { isFailedHandshake, type RpcError } from '#platform/wire/rpc-error.js';
 
 const CHECK_MS = 10_000;
 /** Long enough for a node to restart without causing a warning. */
@@ -13,7 +16,7 @@ const UNREACHABLE_AFTER_MS = 60_000;
 
 interface Lost {
   readonly since: number;
-  readonly why: string;
+  readonly why: RpcError;
   readonly told: boolean;
 }
 
@@ -34,7 +37,7 @@ export class PeerMonitor {
     this.#timer = setInterval(() => this.check(), CHECK_MS);
   }
 
-  get warnings(): readonly string[] {
+  get warnings(): readonly NodeWarning[] {
     return [...this.#lost].filter(([, { told }]) => told).map(([peer, { why }]) => warning(peer, why));
   }
 
@@ -49,7 +52,7 @@ export class PeerMonitor {
     const before = this.#lost.get(peer);
     if (event.kind === 'lost') {
       const { since = this.#now(), told = false } = before ?? {};
-      this.#lost.set(peer, { since, told, why: event.error.message });
+      this.#lost.set(peer, { since, told, why: event.error });
       return;
     }
     this.#lost.delete(peer);
@@ -78,7 +81,7 @@ export class PeerMonitor {
       if (!members.has(peer)) this.#lost.delete(peer);
       else if (!lost.told && this.#now() - lost.since >= UNREACHABLE_AFTER_MS) {
         this.#lost.set(peer, { ...lost, told: true });
-        const message = warning(peer, lost.why);
+        const { message } = warning(peer, lost.why);
         this.#logger.notify({ severity: 'warning', code: 'PEER_UNREACHABLE', message });
       }
     }
@@ -89,4 +92,12 @@ export class PeerMonitor {
   }
 }
 
-const warning = (peer: string, why: string): string => `nothing is heard from ${peer}: ${why}`;
+/** With any other reason, the peer itself has answered. */
+const SILENCES: readonly string[] = ['UNREACHABLE', 'DEADLINE_EXCEEDED', 'SHUTTING_DOWN', 'CANCELLED'];
+
+/** `taactl` up to release 0.11.0 reads the peer and the reason from this sentence, so its wording must stay. */
+const warning = (peer: string, why: RpcError): NodeWarning => ({
+  message: `nothing is heard from ${peer}: ${why.message}`,
+  peer,
+  kind: SILENCES.includes(why.reason) && !isFailedHandshake(why) ? 'unheard' : 'refused',
+});

@@ -18,6 +18,7 @@ import { clockObstacle } from '../timekeeping/restart-safety.js';
 import type { DiskProbe } from './disk-probe.js';
 import type { LinkMonitor } from './links.js';
 import type { ReplicationMonitor } from './replication.js';
+import type { NodeWarning } from '#platform/wire/facts/findings.js';
 
 const CHECK_INTERVAL = durNs(NS_PER_S);
 /** Whoever has waited for this node to be ready asks the leader next, which should know by then. */
@@ -74,20 +75,19 @@ export class ProgressMonitor {
   /** Each detail begins with its reason. */
   get impairments(): readonly Refusal[] {
     return (['DISK_STALLED', 'WORK_STALLED'] as const satisfies readonly ErrorReason[]).flatMap((reason) =>
-      this.#alarms[reason].warnings.map((detail) => ({ reason, detail })),
+      this.#alarms[reason].warnings.map(({ message }) => ({ reason, detail: message })),
     );
   }
 
   /** About disks. The leader speaks for members whose programs do not check their own. */
-  get warnings(): readonly string[] {
+  get warnings(): readonly NodeWarning[] {
     return [
       ...this.#alarms.DISK_SLOW.warnings,
       ...this.#stalledPeers
         .filter((peer) => this.#options.links.contributionOf(peer) === null)
-        .map(
-          (peer) =>
-            `${peer} answers, but has made no entry durable for ${STALL_SECONDS} s; check its disk, and the link to it`,
-        ),
+        .map((peer) => ({
+          message: `${peer} answers, but has made no entry durable for ${STALL_SECONDS} s; check its disk, and the link to it`,
+        })),
     ];
   }
 

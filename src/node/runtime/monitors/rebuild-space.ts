@@ -4,6 +4,7 @@ import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import { StoreError } from '../../store/errors.js';
 import { HOUR_MS } from '#base/time/types.js';
+import type { NodeWarning } from '#platform/wire/facts/findings.js';
 
 export class RebuildSpaceMonitor {
   readonly #requireSpace: () => Promise<unknown>;
@@ -18,7 +19,7 @@ export class RebuildSpaceMonitor {
     void this.check();
   }
 
-  get warnings(): readonly string[] {
+  get warnings(): readonly NodeWarning[] {
     return this.#alarm.warnings;
   }
 

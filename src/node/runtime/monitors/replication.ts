@@ -94,7 +94,7 @@ export class ReplicationMonitor {
     if (fault !== undefined && links !== undefined)
       return {
         reason: 'NO_QUORUM',
-        message: `records of this node cannot commit: ${links.describe(fault)}`,
+        message: `records of this node cannot commit: ${links.describe(fault).message}`,
       };
     if (this.#failingSince === null) return null;
     const isHeard = this.#isHeardBy(leader);

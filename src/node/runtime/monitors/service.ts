@@ -1,21 +1,24 @@
 /**
- * Watches the result of all the node's work: whether the TSAs have leases, and whether they can reach each site. This only changes what is
- * reported. If it made a node unready, a load balancer would keep the TSAs away, and they could never be served again.
+ * Raises SERVICE_LOST for the operator when the TSAs have lost their leases, and counts which sites the TSAs can reach. Every part of a
+ * node may work while a firewall keeps all TSAs away, so this monitor judges the result. It never makes the node unready, because a load
+ * balancer would then keep the TSAs away, and they could never be served again.
  */
 
 import { calledOff } from '../../core/health/check-alarm.js';
 import { HeldLeases } from '../../core/health/held-leases.js';
-import {
-  countLeased,
-  findServiceLoss,
-  lastLeases,
-  type DeviceLease,
-  type ServiceLoss,
-} from '../../core/health/service-loss.js';
+import { lastLeases, type DeviceLease } from './last-leases.js';
 import type { NodeCore } from '../../core/node.js';
 import { clockReason, durNs, NS_PER_S, type MonoNs } from '#base/time/types.js';
 import { countsFor, isUnreachable, sumTallies, type ReachCounts } from '#platform/wire/peers/reach-tally.js';
+import { parseIdentity } from '#evidence/identity.js';
+import {
+  countLeased,
+  findServiceLoss,
+  haveEndedBefore,
+  type ServiceLoss,
+} from '#reporting/diagnosis/service-loss.js';
 import type { FindingBoard } from '../findings/board.js';
+import { ShutDownNotes } from '../findings/shut-down-notes.js';
 import type { LinkMonitor } from './links.js';
 import type { ReplicationMonitor } from './replication.js';
 
@@ -26,8 +29,6 @@ const LOST_AFTER = 30n * NS_PER_S;
 const LOST = 'SERVICE_LOST';
 /** A note whose data is the time of the dismissal, so that a restart does not find the same loss again. */
 const DISMISSED = 'SERVICE_LOSS_DISMISSED';
-/** A note about one device, whose data is the time of its shutdown. A restarted node would not apply that record again. */
-const SHUT_DOWN = 'TSA_SHUT_DOWN';
 
 export interface ServiceFigures {
   /** The devices that should have a lease, and those of them that have one now. */
@@ -49,6 +50,7 @@ export interface ServiceMonitorOptions {
 export class ServiceMonitor {
   readonly held: HeldLeases;
   readonly #options: ServiceMonitorOptions;
+  readonly #shutDowns: ShutDownNotes;
   /** The newest cluster time, and when this node first saw it. */
   #seen: { readonly time: bigint; readonly at: MonoNs };
   #lostSince: MonoNs | null = null;
@@ -59,6 +61,7 @@ export class ServiceMonitor {
     const { environment } = core.options;
     this.#options = options;
     this.held = new HeldLeases(core);
+    this.#shutDowns = new ShutDownNotes(core, findings);
     this.#seen = { time: core.clusterTimeNow, at: environment.mono() };
     findings.onDismissed((code) => {
       if (code === LOST) this.#noteDismissal();
@@ -68,8 +71,20 @@ export class ServiceMonitor {
 
   get figures(): ServiceFigures {
     const now = this.#now();
-    const leases = lastLeases(this.#options.core.stateMachine, this.held, now);
+    const leases = this.#leases(now).filter(({ isRefused }) => !isRefused);
     return { expected: leases.length, leased: countLeased(leases, now), ...this.#reach() };
+  }
+
+  /** For `taactl doctor`, which reports a loss without this monitor's delay, and must excuse the same TSAs. */
+  get shutDowns(): { tsas: string[]; othersEndedBefore: boolean } {
+    const { ids, lastQuiet } = this.#shutDowns;
+    if (ids.size === 0) return { tsas: [], othersEndedBefore: false };
+    const now = this.#now();
+    const leases = this.#leases(now);
+    return {
+      tsas: leases.filter(({ id }) => ids.has(id)).map(({ device }) => parseIdentity(device.identity).name),
+      othersEndedBefore: haveEndedBefore(this.#ofRunningTsas(leases), now, lastQuiet),
+    };
   }
 
   /** The members that most connected TSAs have tried in vain. */
@@ -80,6 +95,16 @@ export class ServiceMonitor {
 
   close(): void {
     this.#cancel();
+  }
+
+  #leases(now: bigint): readonly DeviceLease[] {
+    return lastLeases(this.#options.core.stateMachine, this.held, now);
+  }
+
+  /** Leaves out the TSAs that nobody expects to have a lease: those that the TAA refuses one, and those that are shut down. */
+  #ofRunningTsas(leases: readonly DeviceLease[]): readonly DeviceLease[] {
+    const { ids } = this.#shutDowns;
+    return leases.filter(({ id, isRefused }) => !isRefused && !ids.has(id));
   }
 
   #reach(): Pick<ServiceFigures, 'connected' | 'reach'> {
@@ -116,12 +141,13 @@ export class ServiceMonitor {
 
   #judge(now: bigint): void {
     const { core, findings } = this.#options;
-    const leases = this.#withoutShutDown(lastLeases(core.stateMachine, this.held, now));
-    const [dismissal] = findings.active(DISMISSED);
+    const all = this.#leases(now);
+    this.#shutDowns.update(all, (running, at) => this.#findLoss(running, at) !== null);
+    const leases = this.#ofRunningTsas(all);
     const [raised] = findings.active(LOST);
-    if (dismissal !== undefined && findServiceLoss(leases, now) === null)
+    if (findings.active(DISMISSED).length > 0 && findServiceLoss(leases, now) === null)
       findings.notify(calledOff(DISMISSED));
-    const loss = findServiceLoss(leases, now, BigInt(dismissal?.data[0] ?? 0));
+    const loss = this.#findLoss(leases, now);
     if (loss === null) {
       this.#lostSince = null;
       if (raised !== undefined) findings.notify(calledOff(LOST));
@@ -134,28 +160,11 @@ export class ServiceMonitor {
       findings.notify({ severity: 'alarm', code: 'SERVICE_LOST', message });
   }
 
-  /** A TSA that its owner has shut down has not lost the service. Each such TSA is a note until it connects or is certified again. */
-  #withoutShutDown(leases: readonly DeviceLease[]): readonly DeviceLease[] {
-    const { core, findings } = this.#options;
-    const noted = new Map(findings.active(SHUT_DOWN).map(({ about, data }) => [about, BigInt(data[0] ?? 0)]));
-    const running: DeviceLease[] = [];
-    for (const lease of leases) {
-      const { id, identity } = lease.device;
-      const at = core.shutDowns.has(id) ? core.shutDowns.get(id) : noted.get(id);
-      if (at == null || at < lease.from) running.push(lease);
-      else if (!noted.delete(id)) {
-        const message = `${identity} was shut down by its owner, and issues nothing until it is started again`;
-        findings.notify({
-          severity: 'warning',
-          code: 'TSA_SHUT_DOWN',
-          about: id,
-          message,
-          data: [String(at)],
-        });
-      }
-    }
-    for (const id of noted.keys()) findings.notify(calledOff(SHUT_DOWN, id));
-    return running;
+  /** The loss that neither a dismissal nor an orderly shutdown accounts for. */
+  #findLoss(leases: readonly DeviceLease[], now: bigint): ServiceLoss | null {
+    const [dismissal] = this.#options.findings.active(DISMISSED);
+    const loss = findServiceLoss(leases, now, BigInt(dismissal?.data[0] ?? 0));
+    return loss !== null && haveEndedBefore(leases, now, this.#shutDowns.lastQuiet) ? null : loss;
   }
 
   #noteDismissal(): void {
@@ -181,5 +190,5 @@ const BEHIND: readonly string[] = [
 function describeLoss({ lost, kept }: ServiceLoss): string {
   const who =
     lost === 1 ? 'the only TSA has lost its lease' : `${lost} of ${lost + kept} TSAs have lost their leases`;
-  return `${who}, and may not issue. taactl client list shows since when. Unless taactl doctor names a cause, check that the TSAs run and can reach listen.clients of each site. This finding ends by itself when the TSAs are back`;
+  return `${who}, and may not issue. taactl client list shows since when. Mend any other problem first. Then check that the TSAs run and can reach listen.clients of each site. This finding ends by itself when the TSAs are back`;
 }

@@ -30,6 +30,7 @@ import { readNtpKeys, writeNtpKeys, type NtpKeyFile } from './key-file.js';
 import { generateDeviceKey, type DeviceKey } from './keys.js';
 import { decodeUsage, encodeUsage, NtpUsage } from './usage.js';
 import { noCounts, type FromNtpWorker, type NtpWorkerData, type ToNtpWorker } from './worker-protocol.js';
+import type { NodeWarning } from '#platform/wire/facts/findings.js';
 
 const SAVE_MS = 60_000;
 /** By then the NTP thread has reported the last responses of the day. */
@@ -74,7 +75,7 @@ export class NtpService {
     this.#outage = new CheckAlarm('NTP_FAILED', options.logger);
   }
 
-  get warnings(): readonly string[] {
+  get warnings(): readonly NodeWarning[] {
     return this.#outage.warnings;
   }
 

@@ -1,5 +1,6 @@
 /** Tells a node that is down from one that is cut off from its peers, or only from the person who asks. */
 
+import { isFailedHandshake, transportTextOf } from '#platform/wire/rpc-error.js';
 import type { Absence } from '#reporting/diagnosis/absences.js';
 import type { StatusAnswer } from '../../cluster-client/answers.js';
 import type { Status } from '../../cluster-client/survey.js';
@@ -20,8 +21,6 @@ function isAlone(node: Status, peers: readonly Status[], passes: typeof hears): 
   const hasPeer = (view: Status): boolean => view.links.some(({ peer }) => passes(view, peer));
   return !peers.some((view) => passes(view, node.node)) && !hasPeer(node) && peers.some(hasPeer);
 }
-
-export const isFailedHandshake = (detail: string): boolean => /certificate|handshake|\bSSL\b/i.test(detail);
 
 const isSilent = (answer: StatusAnswer): boolean =>
   'error' in answer && ['UNREACHABLE', 'DEADLINE_EXCEEDED'].includes(answer.error.reason);
@@ -47,9 +46,8 @@ export function absenceOf(answer: StatusAnswer, statuses: readonly StatusAnswer[
     return isAlone(answer.value, peers, isConnected) ? 'unconnected' : null;
   }
   if (!isSilent(answer)) return null;
-  const { detail } = answer.error;
   if (peers.some((view) => hears(view, answer.node))) return 'hidden';
   // A node whose handshake fails is running.
-  if (isFailedHandshake(detail)) return null;
-  return detail.includes('ECONNREFUSED') ? 'refuses' : 'silent';
+  if (isFailedHandshake(answer.error)) return null;
+  return transportTextOf(answer.error).includes('ECONNREFUSED') ? 'refuses' : 'silent';
 }

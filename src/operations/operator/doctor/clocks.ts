@@ -98,7 +98,10 @@ function sourceFindings(
   const hint =
     role === 'standard' ? '; if its server runs, check that it has the key as an AES-CMAC key' : '';
   return [
-    found('sourceUnusable', node, `the source ${name} gave no usable answer to its last queries${hint}`),
+    {
+      ...found('sourceUnusable', node, `the source ${name} gave no usable answer to its last queries${hint}`),
+      source: name,
+    },
   ];
 }
 

@@ -20,6 +20,10 @@ export interface DoctorFinding {
   readonly detail: string;
   /** The nodes, sites or TSAs that it is about. */
   readonly names: readonly string[];
+  /** For a link, a peer or a doubt: the `kind` that the node has stated, as in `#platform/wire/facts/findings.js`. */
+  readonly kind?: string;
+  /** For a time source: its name. */
+  readonly source?: string;
 }
 
 export const isOneOf = ({ declared }: DoctorFinding, ...kinds: readonly FindingName[]): boolean =>

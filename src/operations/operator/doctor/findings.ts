@@ -4,11 +4,18 @@
  */
 
 import type { Bilingual } from '#base/language.js';
-import { catalogue, codeIn, declarationOf } from '#reporting/diagnosis/catalogue.js';
+import { catalogue, declarationOf } from '#reporting/diagnosis/catalogue.js';
 import { areas, type Area, type Declaration, type Severity } from '#reporting/diagnosis/declaration.js';
 import { warningLine, type ExpiryWarning } from '#state-machine/expiry/texts.js';
 import { DAY_MS } from '#base/time/types.js';
 import { hasFeature } from '#evidence/features.js';
+import {
+  detailsOfImpairment,
+  faultOfLink,
+  notesIn,
+  warningsIn,
+  type ReportedFinding,
+} from '#platform/wire/facts/findings.js';
 import { explainReason } from '#platform/wire/reasons.js';
 import {
   bestView,
@@ -71,17 +78,26 @@ const silence = (node: string): DoctorFinding =>
 const declaredAs = (subject: string): Declaration =>
   declarationOf(subject) ?? { ...catalogue.warning, code: /^[A-Z_]+$/.test(subject) ? subject : 'warning' };
 
-/** The subject decides code and area. If the subject is only the word of a monitor, the sentence may name the fault more exactly. */
-function fromNode(node: string, subject: string, message: string, state: Severity): DoctorFinding {
+type NodeReport = Pick<ReportedFinding, 'subject' | 'message'> & Partial<ReportedFinding>;
+
+/** The subject decides code and area. If the subject is only the word of a monitor, the report's own code gives title and remedy. */
+function fromNode(node: string, report: NodeReport, state: Severity): DoctorFinding {
+  const { subject, message, code = '', peer = '', kind = '' } = report;
   const general = declaredAs(subject);
-  const exact = declarationOf(codeIn(message) ?? '') ?? general;
-  const peer = /^(?:nothing is heard|the link) from ([^\s:]+)/.exec(message)?.[1];
-  const names = peer === undefined ? [node] : [node, peer];
-  const finding = { ...reported(exact, node, message), area: general.area, code: general.code, state, names };
+  const exact = declarationOf(code) ?? general;
+  const names = peer === '' ? [node] : [node, peer];
+  const finding = {
+    ...reported(exact, node, message),
+    area: general.area,
+    code: general.code,
+    state,
+    names,
+    kind,
+  };
   return exact === catalogue.START_BLOCKED ? withFileInRemedy(finding) : finding;
 }
 
-/** The Japanese console folds the node's English message away, and only that message names the file. */
+/** The Japanese console folds the node's English message away, so the remedy repeats the first path in that message. */
 function withFileInRemedy(finding: DoctorFinding): DoctorFinding {
   const { message, remedy } = finding;
   const file = /(?<=[\s'"(])\/[^\s'"`():,;]*[^\s'"`():,;.]/.exec(message)?.[0];
@@ -90,13 +106,18 @@ function withFileInRemedy(finding: DoctorFinding): DoctorFinding {
     : { ...finding, remedy: { ...remedy, ja: `${remedy.ja}${finding.node} の対象ファイル：\`${file}\`` } };
 }
 
-function impairmentFindings({ node, impairments, impairmentDetails }: Status): readonly DoctorFinding[] {
+function impairmentFindings(status: Status): readonly DoctorFinding[] {
+  const { node, impairments } = status;
   return impairments.map((reason) => {
-    const details = impairmentDetails.filter((detail) => codeIn(detail) === reason);
+    const details = detailsOfImpairment(status, reason);
     const declared = declarationOf(reason);
     return declared !== undefined && details.length === 0
       ? found(declared, node)
-      : fromNode(node, reason, details.join('; ') || explainReason(reason, []), 'problem');
+      : fromNode(
+          node,
+          { subject: reason, message: details.join('; ') || explainReason(reason, []) },
+          'problem',
+        );
   });
 }
 
@@ -114,24 +135,25 @@ const alarmFindings = ({ node, alarms }: Status, shown: readonly DoctorFinding[]
     .filter(({ code }) => !shown.some((other) => [other.code, other.declared.code].includes(code)))
     .map(({ code, ageSeconds }) => {
       const message = `${code} was raised ${Math.floor(Number(ageSeconds) / 60)} min ago; journalctl -u taad -g ${code} there gives cause and remedy`;
-      return fromNode(node, code, message, 'problem');
+      return fromNode(node, { subject: code, message }, 'problem');
     });
 
 function nodeFindings(status: Status, clocks: Observations['clocks']): readonly DoctorFinding[] {
-  const { node, warnings, warningSubjects, notes, links } = status;
+  const { node, links } = status;
+  // `linkFindings` reports each link that is down, so the node's warning about the same fault would be a repetition.
+  const repeatsLink = ({ peer, kind }: ReportedFinding): boolean =>
+    links.some((link) => link.peer === peer && faultOfLink(link) === kind);
   const clock = clocks.find((answer) => answer.node === node);
   const problems = [
     ...impairmentFindings(status),
-    ...warnings.flatMap((message, i) =>
-      links.some((link) => link.problem === message)
-        ? []
-        : fromNode(node, warningSubjects[i] ?? '', message, 'problem'),
-    ),
+    ...warningsIn(status)
+      .filter((warning) => !repeatsLink(warning))
+      .map((warning) => fromNode(node, warning, 'problem')),
   ];
   return [
     ...problems,
     ...alarmFindings(status, problems),
-    ...notes.map(({ subject, message }) => fromNode(node, subject, message, 'note')),
+    ...notesIn(status).map((note) => fromNode(node, note, 'note')),
     // A program before release 0.4.0 reports neither its links, alarms, backups and disk, nor what its warnings are about.
     ...(status.backups.length === 0
       ? inAreas(
@@ -188,7 +210,7 @@ function linkFindings(status: Status): readonly DoctorFinding[] {
       state === 'down'
         ? reported(catalogue.link, node, link?.problem ?? '')
         : found('linkUntried', node, `the link from ${peer} has not been tried with ${untried.join(' or ')}`);
-    return { ...finding, names: [node, peer] };
+    return { ...finding, names: [node, peer], kind: link === undefined ? '' : faultOfLink(link) };
   });
 }
 

@@ -1,14 +1,15 @@
 /**
- * Folds each finding under the finding that explains it, so that one cause gives one message. A finding stays on its own unless a rule
- * here names it, and a problem is never folded under a note.
+ * Sorts the findings of `taactl doctor` into causes and their consequences, so that one cause gives one message. For example, a node that
+ * is down explains the broken links to that node. A finding stays on its own unless a rule here names it, and a problem is never folded
+ * under a note. The rules read only the fields of a finding, never its sentence.
  */
 
-import { reasonInfo } from '#platform/wire/reasons.js';
+import type { LinkFault, PeerFault } from '#platform/wire/facts/findings.js';
 import { absenceTexts, withoutMajority, type Absence } from '#reporting/diagnosis/absences.js';
 import type { FindingName } from '#reporting/diagnosis/catalogue.js';
 import { bestView, isLeader } from '../../cluster-client/answers.js';
 import type { Status } from '../../cluster-client/survey.js';
-import { absenceOf, isFailedHandshake } from './absences.js';
+import { absenceOf } from './absences.js';
 import { found, isOneOf, type DoctorFinding } from './finding.js';
 import { valuesOf, type Observations } from './findings.js';
 
@@ -28,10 +29,8 @@ export const votersIn = (view: Status | undefined): readonly string[] =>
 export const lostNode = ({ absence, node }: Candidate): string | null =>
   absence === undefined || absence === 'hidden' ? null : node;
 
-/** Why a peer refuses a node, as for its certificate, is said in this finding alone. */
-const isRefusalByPeer = ({ message }: DoctorFinding): boolean =>
-  /^nothing is heard from \S+ (?!UNREACHABLE|DEADLINE_EXCEEDED|SHUTTING_DOWN|CANCELLED)/.test(message) ||
-  isFailedHandshake(message.replace(reasonInfo('UNREACHABLE').remedy, ''));
+const isOfKind = ({ kind }: DoctorFinding, ...kinds: readonly (LinkFault | PeerFault)[]): boolean =>
+  kinds.some((one) => one === kind);
 
 const ofSilence: Rule = (effect, cause, { statuses }) =>
   isOneOf(cause, 'UNREACHABLE') &&
@@ -42,7 +41,9 @@ const ofSilence: Rule = (effect, cause, { statuses }) =>
 const ofLostNode: Rule = (effect, cause, { statuses }) => {
   const node = lostNode(cause);
   if (node === null) return false;
-  if (isOneOf(effect, 'link', 'linkUntried')) return effect.names.includes(node) && !isRefusalByPeer(effect);
+  // If a peer refuses a node, as for its certificate, no other finding says why.
+  if (isOneOf(effect, 'link', 'linkUntried'))
+    return effect.names.includes(node) && !isOfKind(effect, 'refused');
   // The TSAs use another port, which a cut between the peers leaves open.
   if (isOneOf(effect, 'unreachable', 'nodeUntried'))
     return effect.node === node && cause.absence !== 'cutOff' && cause.absence !== 'unconnected';
@@ -64,26 +65,23 @@ const ofWeakVoter: Rule = (effect, cause, { statuses }) =>
       ({ node, impairments }) => node === cause.node && impairments.includes(cause.code),
     ));
 
-/** The link monitor's sentence without its two nodes; null for any other finding. */
-const faultOf = (finding: DoctorFinding): string | null =>
-  isOneOf(finding, 'link') ? (/^the link from \S+ to \S+ ([^:;]+)/.exec(finding.message)?.[1] ?? null) : null;
+/** Whether the finding is about a link that fails to carry the messages of consensus. */
+const isBrokenLink = (finding: DoctorFinding): boolean =>
+  isOneOf(finding, 'link') &&
+  isOfKind(finding, 'passesNothing', 'losesLargeMessages', 'unsteady', 'sharedName');
 
 const isReverseOf = (effect: DoctorFinding, cause: DoctorFinding): boolean =>
-  faultOf(cause) !== null &&
-  faultOf(cause) === faultOf(effect) &&
+  isBrokenLink(cause) &&
+  cause.kind === effect.kind &&
   effect.node !== cause.node &&
   effect.names.toReversed().join() === cause.names.join();
 
+/** A broken link explains the same fault in the other direction, the node's alarm about it, and the silence of the peer. */
 const ofBrokenLink: Rule = (effect, cause) =>
-  isReverseOf(effect, cause) ||
-  (isOneOf(effect, 'LINK_BROKEN') &&
-    faultOf(cause) !== null &&
-    effect.node === cause.node &&
-    effect.message.startsWith('LINK_BROKEN')) ||
-  (faultOf(cause) !== null &&
-    effect.message.startsWith('nothing is heard') &&
-    !isRefusalByPeer(effect) &&
-    effect.names.join() === cause.names.join());
+  isBrokenLink(cause) &&
+  (isReverseOf(effect, cause) ||
+    (isOneOf(effect, 'LINK_BROKEN') && effect.node === cause.node) ||
+    (isOfKind(effect, 'unheard') && effect.names.join() === cause.names.join()));
 
 const clockRefusals = [
   ...(['CLOCK_NOT_SYNCHRONISED', 'CLOCK_OUT_OF_TOLERANCE', 'CLOCK_DISRUPTED'] as const),
@@ -104,14 +102,14 @@ const ofSameNode: Rule = (effect, cause) =>
 /** Only a link from a node that runs explains a lost quorum here: one missing node of three does not. */
 const ofLastLink: Rule = (effect, cause, { statuses }) =>
   isOneOf(effect, 'NO_QUORUM') &&
-  faultOf(cause) !== null &&
+  isBrokenLink(cause) &&
   [null, cause.node].includes(effect.node) &&
   cause.names.every((name) => valuesOf(statuses).some(({ node, leader }) => node === name && leader === ''));
 
 /** A node loses its leader with the link to that leader, even while the other nodes go on. */
 const ofLinkToLeader: Rule = (effect, cause, { statuses }) =>
   isOneOf(effect, 'NO_QUORUM') &&
-  faultOf(cause) !== null &&
+  isBrokenLink(cause) &&
   cause.names.includes(effect.node ?? '') &&
   valuesOf(statuses).some(
     (view) => isLeader(view) && view.node !== effect.node && cause.names.includes(view.node),
@@ -124,7 +122,7 @@ const ofOutage: Rule = (effect, cause, { clocks }) =>
   effect.node === cause.node &&
   valuesOf(clocks.filter(({ node }) => node === cause.node))
     .flatMap(({ sources }) => sources)
-    .some(({ name, role }) => role === 'reference' && effect.detail.startsWith(`the source ${name} gave `));
+    .some(({ name, role }) => role === 'reference' && name === effect.source);
 
 /** The first rule that finds a cause wins. */
 const rules = [

@@ -1,5 +1,9 @@
-/** What `taactl status`, `taactl doctor` and the console tell a person: one verdict, and one message for each cause. */
+/**
+ * Turns the nodes' answers into what `taactl status`, `taactl doctor` and the console tell a person: one verdict about the service, and one
+ * message for each cause. The verdict comes from the leases and the findings, and the choice of advice never changes it.
+ */
 
+import { shutDownsIn } from '#platform/wire/facts/findings.js';
 import type { FindingName } from '#reporting/diagnosis/catalogue.js';
 import type { ServiceVerdict } from '#reporting/diagnosis/verdicts.js';
 import type { Device } from '../../cluster-client/device-summary.js';
@@ -8,8 +12,8 @@ import { auditingNodes, servesTime, surveyOf, type Clock, type Survey } from '..
 import { byArea, found, isOneOf, stateOf, type DoctorFinding } from './finding.js';
 import { diagnose, valuesOf, type Observations } from './findings.js';
 import { fold, lostNode, votersIn, type Cause } from './folding.js';
-import { shutDownTsas, withTsaNames } from './tsa-names.js';
-import { lapseFindings, leasesUnknown, tsasUnlisted } from './tsas.js';
+import { withTsaNames } from './tsa-names.js';
+import { lapseFindings, leasesUnknown, mayNoneIssue, tsasUnlisted } from './tsas.js';
 
 export interface Situation extends Observations {
   /** Null if no node has listed them. */
@@ -20,6 +24,8 @@ export interface Situation extends Observations {
 
 export interface Summary {
   readonly verdict: ServiceVerdict;
+  /** No TSA may issue, although the verdict says that the service runs. For example, all TSAs are stopped or shut down. */
+  readonly isIdle: boolean;
   /** Every finding, for scripts and `-o wide`. */
   readonly findings: readonly DoctorFinding[];
   readonly causes: readonly Cause[];
@@ -52,6 +58,9 @@ const hasLapsed = ({ state }: Device): boolean =>
 /** Under these verdicts every lease ends, through no fault of a TSA. */
 const outages: readonly ServiceVerdict[] = ['minority', 'noMajority', 'closed', 'noTime', 'impaired'];
 
+/** These verdicts do not say that the service runs. */
+const stoppages: readonly ServiceVerdict[] = [...outages, 'noAnswer', 'interrupted', 'notServed'];
+
 /** The problem that each of these verdicts states. The nodes usually report it, or a more exact one, but may do so a moment later. */
 const outageFindings = {
   minority: 'NO_QUORUM',
@@ -76,13 +85,12 @@ export function summarise(situation: Situation): Summary {
   const diagnosed = diagnose(situation);
   const survey = surveyIn(situation);
   const devices = situation.devices ?? [];
-  const ofBest = diagnosed.filter(({ node }) => node === survey?.best.node);
-  const shutDown = shutDownTsas(ofBest);
-  const running = devices.filter((one) => !(hasLapsed(one) && shutDown.includes(one.name)));
+  const shutDown = new Set(survey && shutDownsIn(survey.best).tsas);
+  const running = devices.filter((one) => !(hasLapsed(one) && shutDown.has(one.name)));
   const outage = survey && outageOf(survey, situation, diagnosed);
   const hasLeader = survey !== null && (outage === null || outage === 'noTime');
   const findings = byArea([
-    ...(hasLeader && !has(diagnosed, 'SERVICE_LOST') ? lapseFindings(running, ofBest) : []),
+    ...(hasLeader && !has(diagnosed, 'SERVICE_LOST') ? lapseFindings(running, survey.best) : []),
     ...(hasLeader && situation.devices === null ? [tsasUnlisted] : []),
     ...withOutage(diagnosed, outage),
   ]);
@@ -90,20 +98,38 @@ export function summarise(situation: Situation): Summary {
   // The messages about those TSAs name them, where the note only counts them.
   const areNamed = devices.filter(hasLapsed).length >= expected - leased;
   const isLost = has(findings, 'SERVICE_LOST');
-  const causes = withTsaNames(fold(findings, situation), devices).filter(
+  const causes = withTsaNames(fold(findings, situation), devices, valuesOf(situation.statuses)).filter(
     (cause) => !((areNamed || isLost) && cause.state === 'note' && isOneOf(cause, 'withoutLease')),
   );
   const verdict =
     survey === null
       ? 'noAnswer'
       : verdictOf(survey, situation, { outage, findings, troubles: troublesOf(running) });
-  const isExplained = outages.includes(verdict) || isLost;
   return {
     verdict,
+    isIdle: !stoppages.includes(verdict) && mayNoneIssue(devices),
     findings,
     causes,
-    troubles: troublesOf(running.filter((one) => !(isExplained && hasLapsed(one)))),
+    troubles: unexplainedTroubles(running, verdict, isLost),
   };
+}
+
+/**
+ * An outage explains why leases have ended, so nothing more is said about those TSAs. SERVICE_LOST only states that leases have ended.
+ * It replaces the messages that say the same, but a gap, such as audits that are too slow, names the cause and stays.
+ */
+function unexplainedTroubles(
+  devices: readonly Device[],
+  verdict: ServiceVerdict,
+  isLost: boolean,
+): readonly DeviceTrouble[] {
+  if (outages.includes(verdict)) return troublesOf(devices.filter((one) => !hasLapsed(one)));
+  if (!isLost) return troublesOf(devices);
+  return troublesOf(devices)
+    .map((trouble) =>
+      'gap' in trouble ? trouble : { ...trouble, devices: trouble.devices.filter((one) => !hasLapsed(one)) },
+    )
+    .filter((trouble) => trouble.devices.length > 0);
 }
 
 function seesMinority({ seen, best }: Survey): boolean {

@@ -1,8 +1,13 @@
-/** Nodes speak of a TSA by its identity or its id. People know its name, and paste that into a command. */
+/**
+ * Puts the names of TSAs into the messages of `taactl doctor`. Nodes speak of a TSA by its identity or its id, but people know its name, and
+ * paste that name into a command. This changes only how a message reads, and never the diagnosis.
+ */
 
+import { shutDownsIn } from '#platform/wire/facts/findings.js';
 import { catalogue } from '#reporting/diagnosis/catalogue.js';
 import type { Device } from '../../cluster-client/device-summary.js';
 import { commandFor } from '../../cluster-client/device-troubles.js';
+import type { Status } from '../../cluster-client/survey.js';
 import { found, isOneOf, type DoctorFinding } from './finding.js';
 import type { Cause } from './folding.js';
 
@@ -21,13 +26,6 @@ const namesIn = ({ message }: DoctorFinding): readonly string[] =>
 const isShutDown = (finding: DoctorFinding): boolean =>
   isOneOf(finding, 'TSA_SHUT_DOWN') && finding.state === 'note';
 
-export const shutDownTsas = (findings: readonly DoctorFinding[]): readonly string[] =>
-  [...new Set(findings.filter(isShutDown).flatMap(namesIn))].sort();
-
-/** A node names only the first few TSAs that were shut down, and counts the others. */
-export const hasUnnamedShutDowns = (findings: readonly DoctorFinding[]): boolean =>
-  findings.some((one) => isShutDown(one) && namesIn(one).length === 0);
-
 function named(cause: Cause, names: readonly string[]): Cause {
   const [first] = names;
   if (first === undefined) return cause;
@@ -43,8 +41,12 @@ function named(cause: Cause, names: readonly string[]): Cause {
 }
 
 /** Every node notes every TSA that was shut down. Those notes become one. */
-export function withTsaNames(causes: readonly Cause[], devices: readonly Device[]): readonly Cause[] {
-  const shutDown = shutDownTsas(causes);
+export function withTsaNames(
+  causes: readonly Cause[],
+  devices: readonly Device[],
+  views: readonly Status[],
+): readonly Cause[] {
+  const shutDown = [...new Set(views.flatMap((view) => shutDownsIn(view).tsas))].sort();
   const others = causes
     .filter((cause) => shutDown.length === 0 || !isShutDown(cause))
     .map((cause) =>
@@ -57,6 +59,9 @@ export function withTsaNames(causes: readonly Cause[], devices: readonly Device[
   const detail = `TSA_SHUT_DOWN: ${someNames(shutDown)} ${shutDown.length === 1 ? 'was shut down by its owner' : 'were shut down by their owners'}`;
   return [
     ...others,
-    named({ ...found(catalogue.TSA_SHUT_DOWN, null, detail), detail: '', consequences: [] }, shutDown),
+    named(
+      { ...found(catalogue.TSA_SHUT_DOWN, null, detail), detail: '', consequences: [] },
+      shutDown.slice(0, MOST_NAMED),
+    ),
   ];
 }

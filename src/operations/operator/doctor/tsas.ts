@@ -1,12 +1,18 @@
-/** The first question of `taactl doctor`: are the TSAs served, and could each site take them over? The nodes report a loss of service. */
+/**
+ * Answers the first question of `taactl doctor`: are the TSAs served, and could each site take them over? The nodes report a loss of
+ * service only after half a minute, so this file applies their rule to the listed leases as soon as no TSA may issue.
+ */
 
 import { isLeader } from '../../cluster-client/answers.js';
 import type { Device } from '../../cluster-client/device-summary.js';
-import { stateToTell, tallyOf } from '../../cluster-client/device-troubles.js';
+import { tallyOf } from '../../cluster-client/device-troubles.js';
+import { NS_PER_MS } from '#base/time/types.js';
+import { shutDownsIn } from '#platform/wire/facts/findings.js';
 import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { isUnreachable } from '#platform/wire/peers/reach-tally.js';
-import { found, isOneOf, type DoctorFinding } from './finding.js';
-import { hasUnnamedShutDowns, someNames } from './tsa-names.js';
+import { findServiceLoss, turnsDown, type LastLease } from '#reporting/diagnosis/service-loss.js';
+import { found, type DoctorFinding } from './finding.js';
+import { someNames } from './tsa-names.js';
 
 type Status = GetStatusResponse__Output;
 
@@ -32,30 +38,47 @@ export function tsaSummary(devices: readonly Device[] | null): string {
   return parts.filter(Boolean).join('; ') || 'none in service';
 }
 
+/** Whether some TSAs need a lease, and it is certain that none has one. */
+export function mayNoneIssue(devices: readonly Device[]): boolean {
+  const { interlocked, unknown } = tallyOf(devices);
+  return interlocked.all > 0 && interlocked.issuing === 0 && unknown === 0;
+}
+
+/** The states of a TSA that lacks nothing but a new lease. A TSA that is stopped, suspended or failing has a state of its own. */
+const lacksLease = ({ state, retired, retirementProposed, lastLeaseS }: Device): boolean =>
+  (state === 'expired' || state === 'silent') && !retired && !retirementProposed && lastLeaseS !== null;
+
+const isTurnedDown = ({ state, evidenceGap }: Device): boolean =>
+  state === 'expired' && turnsDown(evidenceGap);
+
+/** A device knows only the age of its lease, so any instant can stand for the present. This one is later than every age. */
+const NOW = 2n ** 62n;
+
+function leaseOf(device: Device): LastLease {
+  const toNs = (seconds: number): bigint => BigInt(Math.round(seconds * 1000)) * NS_PER_MS;
+  const from = NOW - toNs(device.certificate?.ageS ?? 0);
+  const end = from + toNs(device.lastLeaseS ?? 0);
+  // The state says that the lease has ended, whatever the rounding says.
+  return { from, until: end < NOW ? end : NOW - 1n, isTurnedDown: isTurnedDown(device) };
+}
+
 /**
- * The loss of service if no TSA may issue, and one of them only lacks a new lease. The nodes report that loss only after a delay.
+ * The loss of service that the nodes are about to report, if no TSA may issue.
  * @param devices without those that their owners have shut down
- * @param reported the findings of the node that has listed them
+ * @param best the status of the node that has listed them
  */
-export function lapseFindings(
-  devices: readonly Device[],
-  reported: readonly DoctorFinding[],
-): readonly DoctorFinding[] {
-  if (tallyOf(devices).interlocked.issuing > 0) return [];
-  // Only the nodes know which silent TSAs these notes excuse, so their own report decides.
-  const mayBeExcused =
-    hasUnnamedShutDowns(reported) || reported.some((one) => isOneOf(one, 'SERVICE_LOSS_DISMISSED'));
-  const names = devices
-    .filter(({ hadLease }) => hadLease)
-    .filter((one) => stateToTell(one) === 'expired' || (stateToTell(one) === 'silent' && !mayBeExcused))
-    .map(({ name }) => name);
-  if (names.length === 0) return [];
+export function lapseFindings(devices: readonly Device[], best: Status): readonly DoctorFinding[] {
+  const { hasUnnamed, othersEndedBefore } = shutDownsIn(best);
+  if (tallyOf(devices).interlocked.issuing > 0 || othersEndedBefore) return [];
+  const isDismissed = best.notes.some(({ subject }) => subject === 'SERVICE_LOSS_DISMISSED');
+  // Only the nodes know which TSAs a dismissal covers, or which ones an older node has left unnamed. Their own report decides then.
+  const mayBeExcused = (one: Device): boolean =>
+    one.state === 'silent' ? isDismissed || hasUnnamed : isDismissed && isTurnedDown(one);
+  const lapsed = devices.filter(lacksLease).filter((one) => !mayBeExcused(one));
+  if (findServiceLoss(lapsed.map(leaseOf), NOW) === null) return [];
+  const names = someNames(lapsed.map(({ name }) => name));
   return [
-    found(
-      'SERVICE_LOST',
-      null,
-      `SERVICE_LOST: no TSA may issue, and no lease was renewed for ${someNames(names)}`,
-    ),
+    found('SERVICE_LOST', null, `SERVICE_LOST: no TSA may issue, and no lease was renewed for ${names}`),
   ];
 }
 

@@ -5,13 +5,6 @@ import type { RpcError } from '#platform/wire/rpc-error.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
 
-/** @param refusal `CODE: sentence`, as a node words it */
-export function rewordRefusal(refusal: string, order: Order, client?: Client__Output): string {
-  const [code = ''] = refusal.split(':', 1);
-  const advice = adviceOn(code, order, client);
-  return advice === null ? refusal : `${code}: ${advice}`;
-}
-
 /** The error with better advice, if it is a refusal for which there is some. */
 export function withAdvice(error: RpcError, order: Order, client?: Client__Output): RpcError {
   const advice = error.refusal === null ? null : adviceOn(error.refusal, order, client);

@@ -407,5 +407,8 @@ for (const [what, happen, warnings] of [
     happen(tsa);
     t.deepEqual(doubtsBackendOf(tsa).warnings, []);
     tsa.raiseVersion(10);
-    t.deepEqual(doubtsBackendOf(tsa).warnings, [...warnings]);
+    t.deepEqual(
+      doubtsBackendOf(tsa).warnings,
+      warnings.map((message) => ({ message })),
+    );
   });

@@ -147,7 +147,7 @@ test('the preview of a correction shows the period that the correction puts in f
 test('a doubt that ended before the upgrade can be corrected only after `doubt enter`, and nodes ask for that order', async (t) => {
   const story = failed(60, 9).audits(1);
   story.source.raiseVersion(10);
-  t.deepEqual(doubtsBackendOf(story.source).warnings, [LACKS_CLOCK_HISTORY]);
+  t.deepEqual(doubtsBackendOf(story.source).warnings, [{ message: LACKS_CLOCK_HISTORY }]);
   t.is(refusalOf(story, { until: 300 }), 'DOUBT_NOT_ALLOWED');
   story.source.order((await story.entering()) ?? story.correction({}));
   t.deepEqual(doubtsBackendOf(story.source).warnings, []);

@@ -11,7 +11,14 @@ import { RpcError } from '#platform/wire/rpc-error.js';
 import { twoNodes } from '../../../support/taactl/two-nodes.js';
 
 const OK = 'LINK_CHECK_OK';
-const link = { peer: 'n1', connection: OK, largeMessages: OK, clockDatagrams: OK, problem: '' } as const;
+const link = {
+  peer: 'n1',
+  connection: OK,
+  largeMessages: OK,
+  clockDatagrams: OK,
+  problem: '',
+  fault: '',
+} as const;
 const unreachable = (): never => {
   throw new RpcError('UNREACHABLE');
 };
@@ -60,11 +67,23 @@ test('doctor sorts what the nodes report, and never calls ok what they did not r
     ...clock,
     sources: clock.sources.slice(0, 1).map((source) => ({ ...source, reach: 0, unanswered: '8' })),
   });
-  const broken = { ...link, largeMessages: 'LINK_CHECK_FAILED', problem: 'check the MTU' } as const;
+  const broken = {
+    ...link,
+    largeMessages: 'LINK_CHECK_FAILED',
+    problem: 'check the MTU',
+    fault: 'losesLargeMessages',
+  } as const;
   const cases: readonly (readonly [Change, exitCode: number, ...findings: string[]])[] = [
     [{}, 0],
     [
-      { status: { links: [broken], warnings: [broken.problem], warningSubjects: ['link'] } },
+      {
+        status: {
+          links: [broken],
+          warnings: [broken.problem],
+          warningSubjects: ['link'],
+          warningFacts: [{ code: '', peer: 'n1', kind: broken.fault }],
+        },
+      },
       1,
       'links problem link',
     ],
@@ -150,7 +169,13 @@ test('doctor counts the leases, notes what single TSAs lack, and calls no site o
     [3, 0, 1, 6, /^\[tsas\] n2: not checked: no TSA reports/m],
     [3, 0, 0, 6, /^tsas +not checked/m],
   ] as const) {
-    const service = { expected: 3, leased, connected: 3, reach: [{ node: 'n2', reached, failed }] };
+    const service = {
+      expected: 3,
+      leased,
+      connected: 3,
+      reach: [{ node: 'n2', reached, failed }],
+      shutDowns: null,
+    };
     first.backend.admin.status = () => ({ ...status, service });
     const ran = await doctor({});
     t.is(ran.code, code);
@@ -301,7 +326,7 @@ test('the bundle of doctor holds codes and figures, and no text that could name 
   };
   const ran = await doctor(change, '--bundle', bundle, '-o', 'wide');
   for (const area of ['cluster', 'links', 'signers', 'expiry'])
-    t.regex(ran.out, new RegExp(`^\\[${area}\\] .*山田商事`, 'm'));
+    t.regex(ran.out, new RegExp(`^\\[(cluster, )?${area}\\] .*山田商事`, 'm'));
   const written = readFileSync(bundle, 'utf8');
   t.notRegex(written, /tsa-1|hunter2|yamada|山田|BEGIN|127\.0\.0\.1/);
   t.like(JSON.parse(written), {
@@ -318,7 +343,9 @@ test('a warning with a code of the journal is a problem in the area of that code
   const { doctor, ask } = await healthyNodes(t);
   const problem = await doctor({ status: warning('CLOCK_MEMORY') }, '-o', 'json');
   t.like(problem.json(), { state: 'problem', findings: [{ area: 'clocks', code: 'CLOCK_MEMORY' }] });
-  const noted = await doctor({ status: { notes: [{ subject: 'TSA_TIMEOUT', message: 'tsa-1 is silent' }] } });
+  const noted = await doctor({
+    status: { notes: [{ subject: 'TSA_TIMEOUT', message: 'tsa-1 is silent', facts: null }] },
+  });
   t.is(noted.code, 0);
   t.regex(noted.out, /^\[service\] n2: note: tsa-1 is silent$/m);
   t.regex((await ask('status')).out, /^n2: note: tsa-1 is silent$/m);
@@ -365,6 +392,7 @@ test('status prints the lines of doctor, except for advice about the set-up', as
     notes: ['FETCHING_HISTORY', 'ONE_ROOT_LEFT'].map((subject) => ({
       subject,
       message: `${subject}: so it is`,
+      facts: null,
     })),
   };
   const linesOf = ({ out }: { readonly out: string }): string[] =>

@@ -3,24 +3,27 @@
 import test from 'ava';
 import type { Device } from '#operations/cluster-client/device-summary.js';
 import type { Survey, SurveyedNode } from '#operations/cluster-client/survey.js';
-import { summarise, type Summary } from '#operations/operator/doctor/summary.js';
+import { summarise, type Situation, type Summary } from '#operations/operator/doctor/summary.js';
 import type { GetStatusResponse } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
+import { doctorExitCode } from '../../../../cmd/taactl/commands/doctor/result.js';
 import { catalogue } from '#reporting/diagnosis/catalogue.js';
-import type { ServiceVerdict } from '#reporting/diagnosis/verdicts.js';
+import { verdictLine, type ServiceVerdict } from '#reporting/diagnosis/verdicts.js';
 import { messageText } from '../../../../cmd/taactl/commands/doctor/lines.js';
+import { diagnosisOf, withMarkers } from '../../../support/diagnosis/markers.js';
 import { linkFrom, names, seen } from '../../../support/console/surveyed.js';
 
 type Answer = SurveyedNode | Survey['silent'][number];
 
-const summaryOf = (answers: readonly Answer[], devices: readonly Device[] = []): Summary =>
-  summarise({
-    statuses: answers.map((one) => ('error' in one ? one : { node: one.node, value: one.status })),
-    clocks: answers.map((one) => ('error' in one ? one : { node: one.node, value: one.clock })),
-    devices,
-    expiry: [],
-    interruptions: [],
-  });
+const situationOf = (answers: readonly Answer[], devices: readonly Device[] = []): Situation => ({
+  statuses: answers.map((one) => ('error' in one ? one : { node: one.node, value: one.status })),
+  clocks: answers.map((one) => ('error' in one ? one : { node: one.node, value: one.clock })),
+  devices,
+  expiry: [],
+  interruptions: [],
+});
+
+const summaryOf = (...given: Parameters<typeof situationOf>): Summary => summarise(situationOf(...given));
 
 /** The first line of each message. */
 const messagesOf = (summary: Summary, isWide = false): readonly string[] =>
@@ -44,11 +47,13 @@ const deaf = (node: string, peers: readonly string[], more: GetStatusResponse = 
               connection: FAILED,
               clockDatagrams: FAILED,
               problem: `the link from ${peer} to ${node} passes nothing: check it`,
+              fault: 'passesNothing',
             }
           : linkFrom(peer),
       ),
     warnings: peers.map((peer) => `nothing is heard from ${peer}: UNREACHABLE: ${REFUSED}`),
     warningSubjects: peers.map(() => 'link'),
+    warningFacts: peers.map((peer) => ({ peer, kind: 'unheard' })),
     ...more,
   });
 
@@ -81,6 +86,7 @@ const scenes: readonly (readonly [string, readonly Answer[], ServiceVerdict, ...
       ...withoutFukuoka({
         warnings: ['the link from fukuoka to osaka is slow: it works, but keeps timing out'],
         warningSubjects: ['link'],
+        warningFacts: [{ peer: 'fukuoka', kind: 'unsteady' }],
       }),
     ],
     'fragile',
@@ -167,6 +173,11 @@ for (const [story, answers, verdict, ...expected] of scenes)
     const summary = summaryOf(answers);
     const messages = messagesOf(summary);
     t.is(summary.verdict, verdict);
+    t.deepEqual(
+      diagnosisOf(withMarkers(situationOf(answers))),
+      diagnosisOf(situationOf(answers)),
+      'whatever the wording',
+    );
     t.is(messages.length, expected.length, messages.join('\n'));
     for (const [i, pattern] of expected.entries()) t.regex(messages[i] ?? '', pattern);
     const wide = messagesOf(summary, true).join('\n');
@@ -191,7 +202,11 @@ test('the Japanese remedy names the file that blocks a start', (t) => {
 
 test('a node that is down hides no warning that another node gives of itself', (t) => {
   const hidden = Object.keys(catalogue).filter((code) => {
-    const warned = withoutFukuoka({ warnings: ['its own fault'], warningSubjects: [code] });
+    const warned = withoutFukuoka({
+      warnings: ['its own fault'],
+      warningSubjects: [code],
+      warningFacts: [{}],
+    });
     return !messagesOf(summaryOf([dead('fukuoka'), ...warned])).includes('osaka: its own fault');
   });
   const ofSetUp = Object.entries(catalogue).flatMap(([code, { lifetime }]) =>
@@ -199,7 +214,7 @@ test('a node that is down hides no warning that another node gives of itself', (
   );
   t.deepEqual(
     hidden.filter((code) => !ofSetUp.includes(code)),
-    ['criticalSites'],
+    ['criticalSites', 'LINK_BROKEN'],
   );
 });
 
@@ -207,9 +222,11 @@ test('a refused certificate is told, although it cuts the node off', (t) => {
   const refused = {
     warnings: ['nothing is heard from osaka: IDENTITY_NOT_ACCEPTED: its key is unknown'],
     warningSubjects: ['link'],
+    warningFacts: [{ peer: 'osaka', kind: 'refused' }],
   };
   const answers = [deaf('fukuoka', ['osaka', 'tokyo'], { ...noQuorum, ...refused }), ...withoutFukuoka()];
   t.regex(messagesOf(summaryOf(answers)).join(), /its key is unknown/);
+  t.deepEqual(diagnosisOf(withMarkers(situationOf(answers))), diagnosisOf(situationOf(answers)));
 });
 
 const tsa = (name: string, state: Device['state']): Device => ({
@@ -226,15 +243,33 @@ const tsa = (name: string, state: Device['state']): Device => ({
   recordedTokens: null,
   found: null,
   retirementProposed: false,
-  hadLease: false,
+  lastLeaseS: null,
 });
+
+/** A TSA whose lease of three minutes has ended so many seconds ago. */
+const lapsed = (
+  name: string,
+  state: Device['state'],
+  seconds: number,
+  more: Partial<Device> = {},
+): Device => ({
+  ...tsa(name, state),
+  lastLeaseS: 180,
+  certificate: { sequence: 1, at: '', ageS: 180 + seconds },
+  ...more,
+});
+
+const everyNode = (status: GetStatusResponse = {}): readonly Answer[] =>
+  names.map((node) => seen(node, status));
 
 test('TSAs that were shut down give one note, and one that has fallen silent gives its own message', (t) => {
   const notes = ['a', 'b'].map((name) => ({
     subject: 'TSA_SHUT_DOWN',
     message: `TSA_SHUT_DOWN: taa://x/client/${name} was shut down`,
   }));
-  const nodes = names.map((node) => seen(node, { notes, service: { expected: 3 } }));
+  const nodes = names.map((node) =>
+    seen(node, { notes, service: { expected: 3, shutDowns: { tsas: ['a', 'b'] } } }),
+  );
   t.deepEqual(
     messagesOf(
       summaryOf(
@@ -256,18 +291,63 @@ test('nobody is advised to restore the key of a TSA whose retirement awaits appr
   t.deepEqual(text.match(/restore-key \w+/g), ['restore-key paused']);
 });
 
-test('a silent TSA is left to the nodes if it may be one whose shutdown or dismissal they know of', (t) => {
-  const verdictWith = (...notes: readonly (readonly [subject: string, text: string])[]): ServiceVerdict => {
-    const status = { notes: notes.map(([subject, text]) => ({ subject, message: `${subject}: ${text}` })) };
-    return summaryOf(
-      names.map((node) => seen(node, status)),
-      [{ ...tsa('a', 'silent'), hadLease: true }],
-    ).verdict;
-  };
-  t.is(verdictWith(['TSA_SHUT_DOWN', 'taa://x/client/b was shut down']), 'notServed');
-  t.is(verdictWith(['TSA_SHUT_DOWN', 'and 3 more']), 'tsas');
-  t.is(verdictWith(['SERVICE_LOSS_DISMISSED', 'by a person']), 'tsas');
+test('a silent TSA is a loss of service, unless the nodes excuse it by a shutdown or a dismissal', (t) => {
+  const verdictWith = (status: GetStatusResponse): ServiceVerdict =>
+    summaryOf(everyNode(status), [lapsed('a', 'silent', 600)]).verdict;
+  t.is(verdictWith({ service: { shutDowns: { tsas: ['b'] } } }), 'notServed');
+  t.is(verdictWith({ service: { shutDowns: { tsas: ['a'] } } }), 'well');
+  t.is(verdictWith({ service: { shutDowns: { tsas: ['b'], othersEndedBefore: true } } }), 'tsas');
+  t.is(verdictWith({ notes: [{ subject: 'SERVICE_LOSS_DISMISSED' }] }), 'tsas');
+  t.is(
+    verdictWith({ notes: [{ subject: 'TSA_SHUT_DOWN' }] }),
+    'tsas',
+    'an older node has left some TSAs unnamed',
+  );
 });
+
+const tooSlow = { evidenceGap: 'inconclusive' } as const;
+const lossReported = { warnings: ['it is lost'], warningSubjects: ['SERVICE_LOST'] };
+
+for (const [when, status] of [
+  ['before the nodes report it', {}],
+  ['after the nodes have reported it', lossReported],
+] as const)
+  test(`leases that slow audits have ended are a loss of service, and the cause is told, ${when}`, (t) => {
+    const summary = summaryOf(everyNode(status), [
+      lapsed('a', 'expired', 1, tooSlow),
+      lapsed('b', 'expired', 40, tooSlow),
+    ]);
+    t.is(summary.verdict, 'notServed');
+    t.is(doctorExitCode(summary.findings), 1);
+    t.like(summary.troubles, [{ gap: 'inconclusive', devices: [{ name: 'a' }, { name: 'b' }] }]);
+    t.is(summary.troubles.length, 1);
+  });
+
+for (const [story, status, devices] of [
+  ['is stopped', {}, [lapsed('a', 'stopped', 9)]],
+  ['fails its audits', {}, [lapsed('a', 'failed', 9)]],
+  ['is about to retire', {}, [lapsed('a', 'expired', 9, { retirementProposed: true })]],
+  ['is shut down', { service: { shutDowns: { tsas: ['a'] } } }, [lapsed('a', 'silent', 9)]],
+  [
+    'has become too slow at a time of its own',
+    {},
+    [lapsed('a', 'expired', 9, tooSlow), lapsed('b', 'expired', 900, tooSlow)],
+  ],
+  [
+    'is too slow, which a person has dismissed',
+    { notes: [{ subject: 'SERVICE_LOSS_DISMISSED' }] },
+    [lapsed('a', 'expired', 9, tooSlow)],
+  ],
+] satisfies [string, GetStatusResponse, Device[]][])
+  test(`the first line says that no TSA may issue, and the exit code is 0, if every TSA ${story}`, (t) => {
+    const summary = summaryOf(everyNode(status), devices);
+    t.regex(verdictLine(summary), /^No TSA that needs a lease may issue now\. The service runs/);
+    t.is(doctorExitCode(summary.findings), 0);
+    t.regex(
+      verdictLine(summaryOf(everyNode(status), [...devices, tsa('c', 'certified')])),
+      /^The service runs/,
+    );
+  });
 
 test('a lost quorum explains an ended lease, but not a failed audit', (t) => {
   const { troubles } = summaryOf(

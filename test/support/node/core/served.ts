@@ -48,6 +48,7 @@ export function doorsOf(
     progress: { impairments: [], warnings: [], contributionOf: () => null },
     service: {
       figures: { expected: 0, leased: 0, connected: 0, reach: [] },
+      shutDowns: { tsas: [], othersEndedBefore: false },
       unreachable: [],
       held: new HeldLeases(core as NodeCore),
     },

@@ -1,5 +1,6 @@
 /** Three simulated sites. Each has an honest TSA that asks only there, and whose certificates are the truth about that node's service. */
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
+import { SHUT_DOWN } from '#state-machine/audits/sessions.js';
 import { initialMembership } from '#node/core/membership/initial.js';
 import { LAN_TIMING } from '#raft/timing.js';
 import { NodeReach } from '#sdk/core/node-reach.js';
@@ -12,7 +13,7 @@ import { Host, Reference } from '../environment/clock.js';
 import { SimulatedNetwork } from '../environment/network.js';
 import { PeerDatagrams } from '../environment/peer-datagrams.js';
 import { simulatedSign } from '../environment/signatures.js';
-import { clientKey, CLUSTER, makeGenesis, registrationOf } from '../genesis.js';
+import { clientKey, CLUSTER, makeGenesis, orderCommand, registrationOf } from '../genesis.js';
 import { Prng } from '../prng.js';
 import { Scheduler } from '../scheduler.js';
 import type { SimulatedNode } from '../simulated-node.js';
@@ -39,6 +40,7 @@ export class MonitoredCluster {
   readonly #scheduler = new Scheduler();
   readonly #reference = new Reference(this.#scheduler);
   readonly #prng: Prng;
+  #orders = 0;
   /** When the TSA of each site last got a certificate, or began to ask. */
   readonly #servedAt = new Map<Site, number>();
 
@@ -133,10 +135,46 @@ export class MonitoredCluster {
     }
   }
 
+  /** The TSA of this site is switched off, and its node records that the TSA said so. */
+  shutDown(site: Site): void {
+    this.switchedOff.add(site);
+    this.run(1);
+    site.node.core?.nodeCommands.sessionClose(
+      registrationOf(site.node.id).device,
+      new Uint8Array(16),
+      SHUT_DOWN,
+    );
+  }
+
+  suspendService(): void {
+    const scope = { of: 'all', name: '' } as const;
+    this.#order({ command: 'suspendService', scope, from: null, until: null, reason: 'maintenance' });
+    demand(this.isSuspended, 'SoundIsOk', () => 'the service was not suspended');
+  }
+
+  resumeService(): void {
+    const [interruption] = this.leader?.node.core?.stateMachine.interruptions() ?? [];
+    this.#order({ command: 'resumeService', service: interruption?.leaf ?? 0, reason: 'done' });
+    demand(!this.isSuspended, 'SoundIsOk', () => 'the service was not resumed');
+  }
+
+  get isSuspended(): boolean {
+    return (this.leader?.node.core?.stateMachine.interruptions().length ?? 0) > 0;
+  }
+
   heal(): void {
     this.udp.heal();
     this.switchedOff.clear();
     for (const site of this.sites) site.heal();
+  }
+
+  #order(order: Parameters<typeof orderCommand>[0]): void {
+    this.#orders += 1;
+    this.leader?.node.core?.submitSigned(
+      orderCommand(order, new Uint8Array(16).fill(this.#orders)),
+      () => undefined,
+    );
+    this.run(2);
   }
 
   #diallerOf(site: Site): Dialler {

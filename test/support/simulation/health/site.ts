@@ -55,7 +55,7 @@ export class Site {
 
   /** All that `taactl doctor` would hold against this node. */
   get findings(): readonly string[] {
-    const warnings = [...this.#links.warnings, ...this.#progress.warnings];
+    const warnings = [...this.#links.warnings, ...this.#progress.warnings].map(({ message }) => message);
     return [...this.unready, ...warnings, ...Object.keys(this.alarms.ages), ...this.criticalSites];
   }
 
@@ -66,6 +66,10 @@ export class Site {
 
   get service(): ServiceFigures {
     return this.#service.figures;
+  }
+
+  get shutDowns(): ServiceMonitor['shutDowns'] {
+    return this.#service.shutDowns;
   }
 
   get reportsLostService(): boolean {
@@ -108,6 +112,12 @@ export class Site {
     const replication = this.#replication;
     const links = this.#links;
     this.#service = new ServiceMonitor({ core, findings: this.board, replication, links });
+  }
+
+  /** As after a restart of the node, which does not apply the records of earlier shutdowns again. */
+  restartServiceMonitor(): void {
+    (this.node.core?.shutDowns as Map<string, unknown> | undefined)?.clear();
+    this.startServiceMonitor();
   }
 
   freeze(): void {

@@ -1,8 +1,6 @@
 /** What simulated nodes report of the service as their TSAs see it. */
 
 import test from 'ava';
-import type { NodeCore } from '#node/core/node.js';
-import { SHUT_DOWN } from '#state-machine/audits/sessions.js';
 import { orderCommand, registrationOf } from '../../../../support/simulation/genesis.js';
 import { LEASE_S, MonitoredCluster } from '../../../../support/simulation/health/cluster.js';
 import type { Site } from '../../../../support/simulation/health/site.js';
@@ -54,29 +52,16 @@ test('a dismissed loss of service stays a note beyond a restart, until the TSAs 
   t.deepEqual(leader.board.shown, []);
 });
 
-/** The TSA of this site is switched off, and its node records that the TSA said so. */
-function shutDown(cluster: MonitoredCluster, site: Site): void {
-  cluster.switchedOff.add(site);
-  cluster.run(1);
-  site.node.core?.nodeCommands.sessionClose(
-    registrationOf(site.node.id).device,
-    new Uint8Array(16),
-    SHUT_DOWN,
-  );
-}
-
 test('TSAs that their owners shut down are notes and no loss of service, also after a restart of the node', (t) => {
   const { cluster, leader, reporting } = served();
-  for (const site of cluster.sites) shutDown(cluster, site);
+  for (const site of cluster.sites) cluster.shutDown(site);
   cluster.run(LEASE_S + 40);
   t.deepEqual(reporting(), NONE);
   t.like(
     leader.board.shown,
     cluster.sites.map(() => ({ subject: 'TSA_SHUT_DOWN', isNote: true })),
   );
-  // A new process knows only what the board has kept.
-  ((leader.node.core as NodeCore).shutDowns as Map<string, unknown>).clear();
-  leader.startServiceMonitor();
+  leader.restartServiceMonitor();
   cluster.run(40);
   t.false(leader.reportsLostService);
   cluster.heal();
@@ -89,9 +74,95 @@ test('TSAs that their owners shut down are notes and no loss of service, also af
 
 test('a firewall before the last TSA that runs is a loss of service, although the others were shut down', (t) => {
   const { cluster, leader, one, other, reporting } = served();
-  for (const site of [one, other]) shutDown(cluster, site);
+  for (const site of [one, other]) cluster.shutDown(site);
   leader.isClientPortClosed = true;
   cluster.run(LEASE_S + 40);
+  t.deepEqual(reporting(), ALL);
+});
+
+/** Long enough for a lease to end, and for the nodes to report that. */
+const SETTLED_S = LEASE_S + 40;
+
+test('the nightly shutdown of the last TSA is no loss of service if the others had gone before, also after a restart', (t) => {
+  const { cluster, leader, one, other, reporting } = served();
+  for (const site of [one, other]) {
+    cluster.switchedOff.add(site);
+    cluster.run(LEASE_S + 5);
+  }
+  for (const night of ['first', 'second']) {
+    cluster.shutDown(leader);
+    cluster.run(SETTLED_S);
+    t.deepEqual(reporting(), NONE, `in the ${night} night`);
+    one.restartServiceMonitor();
+    cluster.run(40);
+    t.deepEqual(reporting(), NONE);
+    t.deepEqual(one.shutDowns, { tsas: [leader.node.id], othersEndedBefore: true });
+    cluster.switchedOff.delete(leader);
+    cluster.run(20);
+    t.deepEqual(one.shutDowns, { tsas: [], othersEndedBefore: false });
+  }
+  cluster.switchedOff.add(leader);
+  cluster.run(SETTLED_S);
+  t.deepEqual(reporting(), ALL, 'the last TSA has gone without a word');
+});
+
+test('a TSA that has vanished with a lease that still ran at the last shutdown is a loss of service', (t) => {
+  const { cluster, leader, one, other, reporting } = served();
+  cluster.switchedOff.add(one);
+  for (const site of [leader, other]) cluster.shutDown(site);
+  cluster.run(SETTLED_S);
+  t.deepEqual(reporting(), ALL);
+  t.false(leader.shutDowns.othersEndedBefore);
+});
+
+test('the shutdown of the last TSA does not end a loss of service that stands', (t) => {
+  const { cluster, leader, one, other, reporting } = served();
+  for (const site of [one, other]) cluster.switchedOff.add(site);
+  cluster.run(SETTLED_S);
+  cluster.shutDown(leader);
+  cluster.run(20);
+  t.deepEqual(reporting(), ALL);
+});
+
+test('the note of a shutdown outlasts a suspension of the service and a restart of the nodes', (t) => {
+  const { cluster, reporting } = served();
+  for (const site of cluster.sites) cluster.shutDown(site);
+  cluster.run(10);
+  cluster.suspendService();
+  cluster.run(10);
+  for (const site of cluster.sites) site.restartServiceMonitor();
+  cluster.resumeService();
+  cluster.run(SETTLED_S);
+  t.deepEqual(reporting(), NONE);
+});
+
+test('a TSA that stays away after a resume is a loss of service, although the others were shut down after its lease had ended', (t) => {
+  const { cluster, leader, one, other, reporting } = served();
+  cluster.suspendService();
+  cluster.run(LEASE_S + 5);
+  cluster.switchedOff.add(one);
+  for (const site of [leader, other]) cluster.shutDown(site);
+  cluster.resumeService();
+  cluster.run(40);
+  t.deepEqual(reporting(), ALL);
+});
+
+test('a TSA that stays away after its release is a loss of service, although the last TSA was shut down during its stop', (t) => {
+  const { cluster, leader, one, other, reporting } = served();
+  const { device } = registrationOf(one.node.id);
+  const order = (command: 'stopClient' | 'releaseClient'): void =>
+    leader.node.core?.submitSigned(
+      orderCommand({ command, device, reason: 'a drill' }, new Uint8Array(16).fill(command.length)),
+      () => undefined,
+    );
+  order('stopClient');
+  cluster.switchedOff.add(one);
+  cluster.run(LEASE_S + 5);
+  for (const site of [leader, other]) cluster.shutDown(site);
+  cluster.run(SETTLED_S);
+  t.deepEqual(reporting(), NONE);
+  order('releaseClient');
+  cluster.run(40);
   t.deepEqual(reporting(), ALL);
 });
 

@@ -38,7 +38,7 @@ test('a suspect node says what is wrong, fetches what it lacks, and takes part a
   const until = damage(cluster, node, 25);
   cluster.until(() => node.ready, 5n * S, 'it is up');
   t.deepEqual(node.core?.impairments(), ['LOG_SUSPECT']);
-  t.regex(node.core?.impairmentDetails()[0] ?? '', /^LOG_SUSPECT: LOG_HOLE: entries are missing/);
+  t.regex(node.core?.impairmentDetails()[0]?.detail ?? '', /^LOG_SUSPECT: LOG_HOLE: entries are missing/);
   t.true(cluster.notices.some((notice) => notice.startsWith(`${node.id} LOG_SUSPECT`)));
   cluster.network.mend(links);
   cluster.append(30, 5);

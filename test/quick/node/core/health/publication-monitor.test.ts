@@ -44,7 +44,11 @@ test('while too few members sign a node says so, and who is missing, until they 
   const isStalled = (): boolean => leader.core?.impairments().includes('NOT_PUBLISHED') === true;
   t.false(isStalled());
   cluster.until(isStalled, 4n * S, 'it is said');
-  const told = leader.core?.impairmentDetails().join() ?? '';
+  const told =
+    leader.core
+      ?.impairmentDetails()
+      .map(({ detail }) => detail)
+      .join() ?? '';
   for (const { id } of others) t.true(told.includes(id), told);
   for (const node of others) {
     cluster.kill(node);
@@ -63,7 +67,11 @@ test('after all nodes restart without their reference, the clocks are named as t
   }
   for (const node of cluster.nodes) cluster.boot(node);
   cluster.append(5, 1);
-  const told = (): string => cluster.leader?.core?.impairmentDetails().join() ?? '';
+  const told = (): string =>
+    cluster.leader?.core
+      ?.impairmentDetails()
+      .map(({ detail }) => detail)
+      .join() ?? '';
   cluster.until(() => told().includes('NOT_PUBLISHED'), 60n * S, 'it is said');
   t.regex(
     told(),

@@ -39,7 +39,7 @@ function watchedBackups(t: ExecutionContext, recordedUntil: number | null = null
       t.throwsAsync(withOutcome(dataDirectory, kind, () => Promise.reject(new Error('the volume is full')))),
     warnings: async (): Promise<string> => {
       await monitor.check();
-      return monitor.warnings.join('\n');
+      return monitor.warnings.map(({ message }) => message).join('\n');
     },
   };
 }

@@ -75,7 +75,8 @@ test('the MTU is blamed only if a new connection loses large messages too', (t) 
   faults.set('ba', 'small');
   check(10);
   t.deepEqual(redials, ['ba']);
-  t.regex(a.warnings.join(), /MTU/);
+  t.like(a.warnings, [{ peer: 'b', kind: 'losesLargeMessages' }]);
+  t.regex(a.warnings[0]?.message ?? '', /MTU/);
 });
 
 test('a node that has just started reports no fault while it still dials its peers', (t) => {
@@ -140,7 +141,7 @@ test('a link that keeps coming back is called slow, and one that stays away is n
       check(2);
       faults.set('ba', fault);
       check(checks);
-      return a.warnings.join();
+      return a.warnings.map(({ message }) => message).join();
     };
     t.regex(warningAfter(7), cause);
     t.regex(warningAfter(7), cause);

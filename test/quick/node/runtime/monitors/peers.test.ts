@@ -36,7 +36,7 @@ test('a peer from which nothing is heard is reported, and so is its return', (t)
   after(3600);
   t.is(told.length, 1);
   t.regex(told[0] ?? '', /^warning PEER_UNREACHABLE nothing is heard from osaka: UNREACHABLE: certificate/);
-  t.is(watch.warnings.length, 1);
+  t.like(watch.warnings, [{ peer: 'osaka', kind: 'refused' }]);
 
   watch.onEvent({ kind: 'opened', peer: 'osaka', lane: 'control' });
   t.is(told[1], 'info PEER_UNREACHABLE osaka is heard again');

@@ -10,6 +10,7 @@ import type { AlarmStatus as _taa_v1_AlarmStatus, AlarmStatus__Output as _taa_v1
 import type { NodeNote as _taa_v1_NodeNote, NodeNote__Output as _taa_v1_NodeNote__Output } from '../../taa/v1/NodeNote.js';
 import type { ServiceStatus as _taa_v1_ServiceStatus, ServiceStatus__Output as _taa_v1_ServiceStatus__Output } from '../../taa/v1/ServiceStatus.js';
 import type { RestartObstacle as _taa_v1_RestartObstacle, RestartObstacle__Output as _taa_v1_RestartObstacle__Output } from '../../taa/v1/RestartObstacle.js';
+import type { FindingFacts as _taa_v1_FindingFacts, FindingFacts__Output as _taa_v1_FindingFacts__Output } from '../../taa/v1/FindingFacts.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetStatusResponse {
@@ -187,6 +188,14 @@ export interface GetStatusResponse {
    * The sites that are not safe to restart, once for each reason. Only the leader knows all of them. Empty up to release 0.6.0.
    */
   'restartObstacles'?: (_taa_v1_RestartObstacle)[];
+  /**
+   * For each of `warnings`, what programs need to know of it. Empty up to release 0.11.0.
+   */
+  'warningFacts'?: (_taa_v1_FindingFacts)[];
+  /**
+   * For each of `impairment_details`, the impairment that it explains. Empty up to release 0.11.0.
+   */
+  'impairmentDetailReasons'?: (string)[];
 }
 
 export interface GetStatusResponse__Output {
@@ -364,4 +373,12 @@ export interface GetStatusResponse__Output {
    * The sites that are not safe to restart, once for each reason. Only the leader knows all of them. Empty up to release 0.6.0.
    */
   'restartObstacles': (_taa_v1_RestartObstacle__Output)[];
+  /**
+   * For each of `warnings`, what programs need to know of it. Empty up to release 0.11.0.
+   */
+  'warningFacts': (_taa_v1_FindingFacts__Output)[];
+  /**
+   * For each of `impairment_details`, the impairment that it explains. Empty up to release 0.11.0.
+   */
+  'impairmentDetailReasons': (string)[];
 }

@@ -26,6 +26,11 @@ export interface LinkStatus {
    * What failed and what to do, as a sentence; empty if nothing failed.
    */
   'problem'?: (string);
+  /**
+   * The same for programs: `passesNothing`, `losesLargeMessages`, `unsteady`, `sharedName` or `silentClock`. Empty if nothing failed,
+   * and up to release 0.11.0.
+   */
+  'fault'?: (string);
 }
 
 /**
@@ -52,4 +57,9 @@ export interface LinkStatus__Output {
    * What failed and what to do, as a sentence; empty if nothing failed.
    */
   'problem': (string);
+  /**
+   * The same for programs: `passesNothing`, `losesLargeMessages`, `unsteady`, `sharedName` or `silentClock`. Empty if nothing failed,
+   * and up to release 0.11.0.
+   */
+  'fault': (string);
 }

@@ -1,5 +1,6 @@
 // Original file: proto/taa/v1/admin.proto
 
+import type { FindingFacts as _taa_v1_FindingFacts, FindingFacts__Output as _taa_v1_FindingFacts__Output } from '../../taa/v1/FindingFacts.js';
 
 export interface NodeNote {
   /**
@@ -10,6 +11,10 @@ export interface NodeNote {
    * A sentence with cause and remedy.
    */
   'message'?: (string);
+  /**
+   * Absent up to release 0.11.0.
+   */
+  'facts'?: (_taa_v1_FindingFacts | null);
 }
 
 export interface NodeNote__Output {
@@ -21,4 +26,8 @@ export interface NodeNote__Output {
    * A sentence with cause and remedy.
    */
   'message': (string);
+  /**
+   * Absent up to release 0.11.0.
+   */
+  'facts': (_taa_v1_FindingFacts__Output | null);
 }

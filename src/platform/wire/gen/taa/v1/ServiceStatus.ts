@@ -1,6 +1,7 @@
 // Original file: proto/taa/v1/admin.proto
 
 import type { NodeReach as _taa_v1_NodeReach, NodeReach__Output as _taa_v1_NodeReach__Output } from '../../taa/v1/NodeReach.js';
+import type { ShutDowns as _taa_v1_ShutDowns, ShutDowns__Output as _taa_v1_ShutDowns__Output } from '../../taa/v1/ShutDowns.js';
 
 export interface ServiceStatus {
   /**
@@ -19,6 +20,10 @@ export interface ServiceStatus {
    * One for each member that audits.
    */
   'reach'?: (_taa_v1_NodeReach)[];
+  /**
+   * Absent up to release 0.11.0.
+   */
+  'shutDowns'?: (_taa_v1_ShutDowns | null);
 }
 
 export interface ServiceStatus__Output {
@@ -38,4 +43,8 @@ export interface ServiceStatus__Output {
    * One for each member that audits.
    */
   'reach': (_taa_v1_NodeReach__Output)[];
+  /**
+   * Absent up to release 0.11.0.
+   */
+  'shutDowns': (_taa_v1_ShutDowns__Output | null);
 }

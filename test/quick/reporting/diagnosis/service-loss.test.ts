@@ -1,8 +1,8 @@
 import test from 'ava';
-import { countLeased, findServiceLoss } from '#node/core/health/service-loss.js';
+import { countLeased, findServiceLoss } from '#reporting/diagnosis/service-loss.js';
 import { NS_PER_S } from '#base/time/types.js';
-import { runs } from '../../../../support/runs.js';
-import { Prng } from '../../../../support/simulation/prng.js';
+import { runs } from '../../../support/runs.js';
+import { Prng } from '../../../support/simulation/prng.js';
 
 const NOW = 1_800_000_000;
 const DAY = 86_400;

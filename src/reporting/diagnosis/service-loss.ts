@@ -1,6 +1,7 @@
 /**
- * Judges the service by its result: which TSAs have a lease. A *loss of service* is a moment at which most of the TSAs that were being
- * served got their last certificate. Each bar runs from a device's last certificate to the end of that lease:
+ * Decides from the TSAs' leases whether the service is lost, for the nodes' alarm SERVICE_LOST and for `taactl doctor`. A *loss of
+ * service* is a moment at which most of the TSAs that were being served got their last certificate. Each bar runs from a device's last
+ * certificate to the end of that lease:
  *
  *   a   ├────┤                               a was switched off long before, and takes no part
  *   b                ├───────┤
@@ -9,17 +10,11 @@
  *   e                                 ├───────┤   e is served, but one is fewer than three
  *                        ▲                 now
  *
- * The service is also lost once no TSA has a lease, however far apart the leases ended. The loss follows from the log alone, so every
- * node finds the same one, also after a restart.
+ * The service is also lost once no TSA has a lease, however far apart the leases ended. The leases come from the log, so every node
+ * finds the same loss, also after a restart.
  */
 
-import type { StateMachine } from '#state-machine/api.js';
-import type { DeviceCondition, EvidenceGap } from '#state-machine/audits/conditions.js';
-import { conditionFactsOf, conditionOf, lastResultsOf } from '#state-machine/audits/device-condition.js';
-import { leasesOf } from '#state-machine/audits/leases.js';
-import type { Device } from '#state-machine/model.js';
 import { DAY_S, NS_PER_S } from '#base/time/types.js';
-import type { HeldLeases } from './held-leases.js';
 
 /** A device's newest lease, in TAI ns. Both are 0 if it never had one. */
 export interface LastLease {
@@ -29,9 +24,8 @@ export interface LastLease {
   readonly isTurnedDown?: boolean;
 }
 
-export interface DeviceLease extends LastLease {
-  readonly device: Pick<Device, 'id' | 'identity'>;
-}
+/** Whether this gap in a TSA's evidence keeps the TSA from getting a lease, although none of its audits fails. */
+export const turnsDown = (gap: string | null): boolean => gap === 'inconclusive' || gap === 'notRecording';
 
 export interface ServiceLoss {
   /** When the last of the devices was certified. Unit: TAI ns. */
@@ -41,37 +35,8 @@ export interface ServiceLoss {
   readonly kept: number;
 }
 
-/** In these conditions the TAA refuses a lease on purpose. */
-const REFUSED: readonly DeviceCondition[] = ['compromised', 'held', 'stopped', 'suspended', 'failed'];
-
-const TURNED_DOWN: readonly (EvidenceGap | null)[] = ['inconclusive', 'notRecording'];
-
 /** A device that has been away for so long no longer keeps another from being the only one. */
 const ABSENT_AFTER = BigInt(DAY_S) * NS_PER_S;
-
-/** One for each device that should have a lease. @param now TAI ns */
-export function lastLeases(
-  stateMachine: Pick<StateMachine, 'devices' | 'audit' | 'policyFor' | 'evidenceGap'>,
-  held: Pick<HeldLeases, 'resultsOf'>,
-  now: bigint,
-): readonly DeviceLease[] {
-  return stateMachine.devices().flatMap((device) => {
-    const { lease } = stateMachine.policyFor(device);
-    if (lease === 0n || device.tokenAudit !== undefined) return [];
-    const facts = conditionFactsOf(stateMachine, device, held.resultsOf(device));
-    const { certified } = facts;
-    const condition = conditionOf(facts, now);
-    if (certified?.lease === 0n || REFUSED.includes(condition)) return [];
-    const isTurnedDown = condition === 'expired' && TURNED_DOWN.includes(stateMachine.evidenceGap(device.id));
-    if (certified !== null)
-      return { device, isTurnedDown, from: certified.at, until: certified.at + certified.lease };
-    // The state's own end of the lease would be that of a certificate that is not published.
-    if (lastResultsOf(stateMachine, device).certified !== null) return { device, from: 0n, until: 0n };
-    // Audits without a certificate may have pushed the last certified one out of the state.
-    const { until } = leasesOf(device);
-    return { device, isTurnedDown, from: until === 0n ? 0n : until - lease, until };
-  });
-}
 
 export const countLeased = (leases: readonly LastLease[], now: bigint): number =>
   leases.filter(({ until }) => until >= now).length;
@@ -100,6 +65,30 @@ export function findServiceLoss(
   }
   const isNoneServed = leased === 0 && lapsed.some(({ isTurnedDown = false }) => !isTurnedDown);
   return isNoneServed ? { at: starts[0] ?? 0n, lost: lapsed.length, kept: 0 } : null;
+}
+
+/**
+ * A shutdown of a TSA by its owner at a time when the service was not lost, and this TSA was not stopped. Such a shutdown must start no
+ * alarm. For example, a and b above may have gone long ago, one after the other, and e is shut down each night. No TSA then has a lease,
+ * but nothing has happened to a and b that was not known in the day.
+ */
+export interface QuietShutDown {
+  /** Unit: TAI ns. */
+  readonly at: bigint;
+  /** The ids of the TSAs that the TAA refused a lease then, as during a suspension. They are expected back once they are released. */
+  readonly refused: readonly string[];
+}
+
+/** Whether every lease that has ended by `now` was already missing at the shutdown. There is then no loss of service. */
+export function haveEndedBefore(
+  leases: readonly (LastLease & { readonly id: string })[],
+  now: bigint,
+  shutDown: QuietShutDown | null,
+): boolean {
+  if (shutDown === null) return false;
+  const refused = new Set(shutDown.refused);
+  const ended = leases.filter(({ until }) => until > 0n && until < now);
+  return ended.every(({ id, until }) => until < shutDown.at && !refused.has(id));
 }
 
 const isAlone = (leases: readonly LastLease[], at: bigint): boolean =>

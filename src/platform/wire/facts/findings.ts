@@ -1,0 +1,93 @@
+/**
+ * The facts that a node's status carries beside the sentences of its findings, so that `taactl doctor` and the console need not read the
+ * sentences. The functions here give the same facts for a node of any release.
+ */
+
+import type { GetStatusResponse__Output as Status } from '../gen/taa/v1/GetStatusResponse.js';
+import { readOlderFinding, readOlderLinkFault, readOlderShutDowns } from './older-nodes.js';
+
+/** What is wrong with the link from a peer. */
+export type LinkFault =
+  | 'passesNothing'
+  | 'losesLargeMessages'
+  | 'unsteady'
+  /** Two processes run under the name of one end of the link. */
+  | 'sharedName'
+  /** TCP passes, but the peer does not answer the datagrams of the clock. */
+  | 'silentClock';
+
+/** Why a node has heard nothing from a peer for a minute: the peer does not answer, or turns the node away, as for its certificate. */
+export type PeerFault = 'unheard' | 'refused';
+
+/** The warnings about doubts that the console words itself. */
+export type DoubtWarning = 'notEntered' | 'notReviewed' | 'proposed' | 'lasting';
+
+/** A finding as a monitor of the node states it. */
+export interface NodeWarning {
+  /** Cause and remedy, for people. */
+  readonly message: string;
+  /** The code of the journal, where that is more exact than the subject: for example, `DISK_SLOW` under the subject `disk`. */
+  readonly code?: string;
+  /** The other end of a link. */
+  readonly peer?: string;
+  readonly kind?: LinkFault | PeerFault | DoubtWarning;
+}
+
+/** A warning whose sentence begins with its code, as in the journal. Released programs read the code from there. */
+export const codedWarning = (code: string, sentence: string): NodeWarning => ({
+  code,
+  message: `${code}: ${sentence}`,
+});
+
+/** The facts of a finding as they travel. Each is empty if it does not apply, and a later release may send other kinds. */
+export interface FindingFacts {
+  readonly code: string;
+  readonly peer: string;
+  readonly kind: string;
+}
+
+export const encodeFacts = ({ code = '', peer = '', kind }: NodeWarning): FindingFacts => ({
+  code,
+  peer,
+  kind: kind ?? '',
+});
+
+export interface ReportedFinding extends FindingFacts {
+  /** A code of the journal, or a word for all findings of one monitor. */
+  readonly subject: string;
+  readonly message: string;
+}
+
+export const warningsIn = ({ warnings, warningSubjects, warningFacts }: Status): readonly ReportedFinding[] =>
+  warnings.map((message, i) => ({
+    subject: warningSubjects[i] ?? '',
+    message,
+    ...(warningFacts[i] ?? readOlderFinding(message)),
+  }));
+
+export const notesIn = ({ notes }: Status): readonly ReportedFinding[] =>
+  notes.map(({ subject, message, facts }) => ({ subject, message, ...(facts ?? readOlderFinding(message)) }));
+
+/** What the node says about one of its impairments; empty if the reason says it all. */
+export const detailsOfImpairment = (status: Status, reason: string): readonly string[] =>
+  status.impairmentDetails.filter(
+    (detail, i) => (status.impairmentDetailReasons[i] ?? readOlderFinding(detail).code) === reason,
+  );
+
+/** A `LinkFault`, or empty for a link that works. */
+export const faultOfLink = ({ fault, problem }: Status['links'][number]): string =>
+  fault !== '' || problem === '' ? fault : readOlderLinkFault(problem);
+
+export interface ShutDowns {
+  /** The names of the TSAs that their owners have shut down. */
+  readonly tsas: readonly string[];
+  /** Whether there are more. An older node names only the first five. */
+  readonly hasUnnamed: boolean;
+  /** Every other TSA that has lost its lease had lost it before one of these shutdowns, without a loss of service. */
+  readonly othersEndedBefore: boolean;
+}
+
+export function shutDownsIn({ service, notes }: Status): ShutDowns {
+  const sent = service?.shutDowns ?? null;
+  return sent === null ? readOlderShutDowns(notes) : { ...sent, hasUnnamed: false };
+}
