@@ -9,6 +9,7 @@ import { durNs } from '#base/time/types.js';
 import type { SessionStream, NodeChannel } from './node-channel.js';
 import type { CheckedOptions } from './options.js';
 import type { ListPage, ListSearch } from './records/log-questions.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { SdkError } from './errors.js';
 
 /**
@@ -174,12 +175,15 @@ export class Connections {
   reportSources(): readonly NodeChannel['reportPart'][] {
     const first = this.#sessionNode;
     const names = new Set([...(first === null ? [] : [first]), ...this.#directory.nodes]);
-    return [...names].map(
-      (node) => (request) =>
-        this.#stopped
-          ? Promise.reject(new SdkError('CANCELLED', 'the client was closed'))
-          : this.#nodes.channelTo(node).reportPart(request),
-    );
+    return [...names].map((node) => async (request) => {
+      if (this.#stopped) throw new SdkError('CANCELLED', 'the client was closed');
+      try {
+        return await this.#nodes.channelTo(node).reportPart(request);
+      } catch (cause) {
+        const { reason, detail } = RpcError.from(cause);
+        throw new SdkError(reason, `${node}: ${detail}`, { cause });
+      }
+    });
   }
 
   get #sessionNode(): string | null {

@@ -80,6 +80,8 @@ export class SdkError extends Error {
   readonly code: SdkErrorCode;
   /** True if the error may go away by itself, false if somebody has to act. Either way, a running client keeps trying. */
   readonly retryable: boolean;
+  /** What happened, without the code, the remedy and a full stop. */
+  readonly detail: string;
   /** What to do about it, as a sentence. */
   readonly remedy: string;
 
@@ -89,8 +91,10 @@ export class SdkError extends Error {
     options: ErrorOptions & { readonly retryable?: boolean } = {},
   ) {
     const remedy = hasOwnRemedy(code) ? ownRemedies[code] : reasonInfo(code).remedy;
-    super(`${code}: ${detail.replace(/\.$/, '')}. ${remedy}`, options);
+    const happened = detail.replace(/\.$/, '');
+    super(`${code}: ${happened}. ${remedy}`, options);
     this.code = code;
+    this.detail = happened;
     this.retryable = options.retryable ?? (isErrorReason(code) && reasonInfo(code).retryable);
     this.remedy = remedy;
   }

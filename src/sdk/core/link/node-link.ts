@@ -1,6 +1,6 @@
 /**
- * The connection to one node at a time: dials the best node, waits for a busy one, and fails over to another. Invariant: there is no
- * connection while another program uses the store.
+ * Keeps the SDK connected to one node at a time. It dials the best node, waits for a busy node, and fails over to another node when the
+ * session is lost. Each error that it reports names the node. While another program uses the SDK's store, there is no connection at all.
  */
 
 import { type DurNs, type MonoNs, NS_PER_S, durNs } from '#base/time/types.js';
@@ -179,7 +179,7 @@ export class NodeLink {
     }
     this.#effects.error(
       failure?.code ?? 'SESSION_ENDED',
-      failure?.message ?? `${node} ended the session`,
+      failure === null ? `${node} ended the session` : `${node}: ${failure.message}`,
       failure?.retryable ?? true,
       failure?.cause,
     );
@@ -261,7 +261,7 @@ export class NodeLink {
     this.#busy ??= { since: now, told: false };
     if (!this.#busy.told && now - this.#busy.since > BUSY_ERROR_AFTER) {
       this.#busy.told = true;
-      this.#effects.error(failure.code, failure.message, true, failure.cause);
+      this.#effects.error(failure.code, `${node}: ${failure.message}`, true, failure.cause);
     }
     const until = this.#endpoints.busy(node, pause, now);
     if (pause <= MAX_BUSY_WAIT) this.#waitUntil = until;

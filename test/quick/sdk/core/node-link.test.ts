@@ -32,6 +32,15 @@ test('a node that falls silent without breaking the connection is left within ab
   t.is(tsa.state, 'open');
 });
 
+test('the error about a lost connection names its node, which the words of gRPC do not', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 3n * S);
+  const failure = { code: 'UNREACHABLE', message: 'Connection dropped', retryable: true, cause: null };
+  tsa.handle({ kind: 'linkLost', link: 1, failure });
+  const error = tsa.notices.map(({ notice }) => notice).find(({ kind }) => kind === 'error');
+  t.like(error, { code: 'UNREACHABLE', detail: 'n1: Connection dropped' });
+});
+
 test('a node without quorum is left for one that can certify', (t) => {
   const { cluster, tsa } = scene();
   run(cluster, 2n * S);
