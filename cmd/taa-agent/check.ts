@@ -9,7 +9,7 @@ export async function check(config: AgentConfig): Promise<number> {
   const findings = [
     checkOwnFiles(config),
     ...(await checkHost(config)),
-    ...checkTokens(config),
+    ...(await checkTokens(config)),
     ...(await checkLog(config)),
   ];
   for (const { level, code, message } of findings)

@@ -98,6 +98,13 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The TSA behind the gate gives no tokens, so a load balancer avoids this host. Run taa-agent check.
+      # A load balancer sends no clients to such a host, so the alerts on rejected requests would end while the fault lasts.
+      - alert: TaaAgentGateFault
+        expr: taa_agent_gate_fault == 1 and ignoring (code) taa_agent_open == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The gate lets no token out, so a load balancer avoids this host. Run taa-agent check.
       - alert: TaaAgentTsaFails
         expr: increase(taa_agent_gate_requests_total{outcome="tsaFailed"}[5m]) > 0
         for: 5m

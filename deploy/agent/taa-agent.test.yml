@@ -268,3 +268,21 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="TaaAgentFinding",alertstate="firing"})
         eval_time: 70m
         exp_samples: [{ labels: '{instance="ill"}', value: 1 }]
+  - name: a disk hangs for good, and another only for a moment
+    interval: 1m
+    input_series:
+      - series: taa_agent_open{job="tsa-agent",instance="well"}
+        values: '1x10'
+      - series: taa_agent_gate_fault{job="tsa-agent",instance="well",code="TOKEN_NOT_STORED"}
+        values: '_x9 1'
+      - series: taa_agent_open{job="tsa-agent",instance="ill"}
+        values: '1x10'
+      - series: taa_agent_gate_fault{job="tsa-agent",instance="ill",code="TOKEN_NOT_STORED"}
+        values: '1x10'
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: TaaAgentGateFault
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, code: TOKEN_NOT_STORED, severity: critical }
+            exp_annotations:
+              summary: The gate lets no token out, so a load balancer avoids this host. Run taa-agent check.

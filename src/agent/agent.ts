@@ -1,6 +1,7 @@
 /**
- * The agent (docs/guides/tsa/agent.md): the SDK as a program beside any TSA. This is its main thread, which answers the nodes' probes and
- * therefore serves no requests. It publishes the SDK's state twice a second, and at once when that changes.
+ * The main thread of `taa-agent` (docs/guides/tsa/agent.md), the program that runs the SDK beside any TSA. This thread answers the nodes'
+ * probes, and serves no requests, because those would delay the answers. It publishes the SDK's state to the two other threads twice a
+ * second, and at once when that state changes.
  *
  *   main thread ── snapshot in shared memory ──┬─► ./gate-worker.ts      the reverse proxy, and the probes of the TSA
  *   (SDK, inbox, pruning)                      └─► ./outputs-worker.ts   status, NTP, SignServer, commands, watchdog
@@ -25,6 +26,7 @@ import { pruneReceipts } from './pruning.js';
 import { SharedState } from './shared-state.js';
 import { startThread, type Thread } from './threads.js';
 import { tokenFiles } from './tokens/files.js';
+import { JournalWatch, tryJournalFolder } from './tokens/journal-watch.js';
 import { TokenMonitor } from './tokens/monitor.js';
 import { hostTimers, type GateUpdate } from './tokens/ports.js';
 import { unpackBatch } from './tokens/recorder.js';
@@ -67,6 +69,7 @@ export class Agent {
   readonly #shared = new SharedState();
   readonly #inbox: Inbox;
   readonly #tokens: TokenMonitor;
+  readonly #journal: JournalWatch;
   readonly #monitorStarted: Promise<void>;
   readonly #receipts: string;
   readonly #stopping = new AbortController();
@@ -80,6 +83,7 @@ export class Agent {
   /** When these jobs are next due, by `performance.now()`. */
   readonly #due = { inboxMs: 0, pruningMs: 0, conflictsMs: Infinity };
   #stopped: Promise<void> | null = null;
+  #isDraining = false;
 
   /** Use `startAgent`. @throws NamedFileError, AgentError, SdkError */
   constructor(config: AgentConfig, environment: AgentEnvironment) {
@@ -106,8 +110,18 @@ export class Agent {
       errors: {},
       logConflicts: 0,
     };
+    this.#journal = new JournalWatch({
+      timers: hostTimers,
+      tryWrite: () => tryJournalFolder(options.store),
+      changed: () => this.#publish(),
+    });
     this.#tokens = new TokenMonitor(
-      { hasGate: config.gate !== null, hasProbes: config.probe !== null, isPlainClock: config.plainClock },
+      {
+        hasGate: config.gate !== null,
+        hasProbes: config.probe !== null,
+        isPlainClock: config.plainClock,
+        requireRegisteredUnit: config.gate?.requireRegisteredUnit ?? false,
+      },
       {
         timers: hostTimers,
         wallMs: () => Date.now(),
@@ -115,6 +129,8 @@ export class Agent {
         log,
         client: this.client,
         store: tokenFiles(config.directory, log),
+        isJournalBroken: () => this.#journal.isBroken,
+        onFindings: () => this.#publish(),
       },
     );
     // The first audit may pass before the threads run, and must not open an agent that the last run left closed.
@@ -142,6 +158,7 @@ export class Agent {
       log: this.#environment.log,
       onGateUpdate,
       onBatch: (batch: Uint8Array) => void this.#recordTokens(batch),
+      onStall: (isStalled: boolean) => this.#journal.setStalled(isStalled),
     };
     const failed = (error: unknown): void => void this.fail(error);
     if (this.#config.probe !== null)
@@ -175,7 +192,10 @@ export class Agent {
   }
 
   async #stop(): Promise<void> {
+    this.#isDraining = true;
+    this.#publish();
     await this.#gate?.stop();
+    this.#journal.stop();
     this.#stopping.abort();
     this.#publish();
     // The clock is watched until the TSA has stopped, and the store stays locked until the last write.
@@ -187,6 +207,7 @@ export class Agent {
 
   async #recordTokens(batch: Uint8Array): Promise<void> {
     const result = await this.client.recordTokenHashes(unpackBatch(batch));
+    this.#journal.batchEnded(result);
     if (result.refusal !== null) this.#publish();
     this.#gate?.send(result);
   }
@@ -227,12 +248,12 @@ export class Agent {
       if (code === 'LOG_CONFLICT') void this.#countConflicts();
     });
     client.on('notice', (notice) => void this.#inbox.receive(notice));
-    client.on('error', ({ code, message, retryable }) =>
+    client.on('error', ({ code, detail, remedy, retryable }) =>
       this.#record(
         // A planned stop needs nobody here. If no other node takes over, that is an error of its own.
         code === 'SHUTTING_DOWN'
-          ? { severity: 'info', code, message: 'the node is shutting down, so the agent connects anew' }
-          : { severity: retryable ? 'warning' : 'alarm', code, message: message.slice(`${code}: `.length) },
+          ? { severity: 'info', code, message: `${detail}. The agent connects anew` }
+          : { severity: retryable ? 'warning' : 'alarm', code, message: `${detail}. ${remedy}` },
         true,
       ),
     );
@@ -298,6 +319,7 @@ export class Agent {
       sdk,
       statistics: { ...this.#statistics, credentialEndMs: this.client.credentialEndMs() },
       tokens: this.#tokens.status,
+      isDraining: this.#isDraining,
     });
     this.#shared.publish(this.#snapshot);
     this.#announce(serviceStatus(statusAt(this.#snapshot, clocks), this.#snapshot));

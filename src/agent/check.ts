@@ -1,4 +1,7 @@
-/** `taa-agent check`: what on this host would defeat the agent. It changes nothing, and runs none of the configured commands. */
+/**
+ * The checks of `taa-agent check`, which tell the operator of a TSA what on this host would defeat the agent, and whether today's tokens
+ * would get a Yes. The checks change nothing, and run none of the configured commands.
+ */
 
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
@@ -16,11 +19,12 @@ import { checkOptions } from '#sdk/options.js';
 import { addressText, type HostPort } from '#platform/wire/host-port.js';
 import { hostOf, isLoopback, portOf } from './address.js';
 import { canStopTsa, type AgentConfig, type Command, type GateConfig } from './config.js';
-import { finding, IF_NO_TSA } from './core/findings.js';
+import { closureFinding, finding, IF_NO_TSA } from './core/findings.js';
 import type { AgentFinding } from './core/status.js';
 import { connectOptionsOf } from './identity.js';
 import { errorText } from './log.js';
 import { readCertificates, readKeyPair } from './network.js';
+import { fetchStatus } from './status-client.js';
 import { listAnnouncedFiles, readTokenState } from './tokens/files.js';
 import { probeTransport } from './tokens/probe-transport.js';
 import { REWRITE_MS } from './tokens/state-writer.js';
@@ -59,20 +63,54 @@ export function checkOwnFiles(config: AgentConfig): AgentFinding {
   }
 }
 
-/** Whether today's tokens would get a Yes, or a plain clock is certified, as the running agent has noted it. */
-export function checkTokens({ directory, gate, probe, plainClock }: AgentConfig): readonly AgentFinding[] {
-  const [code, question] = plainClock
-    ? ['CLOCK', 'the clock is certified']
-    : ['TOKENS', 'tokens would get a Yes'];
+/** The findings of the running agent, from the file that it keeps for this purpose; null if no agent seems to run. */
+function readFindings(directory: string): readonly AgentFinding[] | null {
+  const state = readTokenState(directory);
+  if (state === null || Math.abs(Date.now() - state.writtenMs) > 1.5 * REWRITE_MS) return null;
+  return state.findings;
+}
+
+/** The findings of the running agent; null if no agent runs. The status port comes first, because the file may lie on a hung disk. */
+async function askAgent({
+  status,
+  directory,
+  plainClock,
+}: AgentConfig): Promise<readonly AgentFinding[] | null> {
+  if (status === null) return readFindings(directory);
+  const address = addressText(status);
+  let served;
   try {
-    // Listed first: the agent deletes a file here only once its unit is registered.
+    served = await fetchStatus(status);
+  } catch (error) {
+    const message = `the status at ${address} cannot be read: ${errorText(error)}. Check whether the agent hangs, or another program uses that port`;
+    return [finding('problem', 'STATUS_PORT', message)];
+  }
+  if (served?.open === true) return served.findings;
+  if (served !== null)
+    return [
+      closureFinding(served, plainClock),
+      ...served.findings.filter(({ code }) => code !== served.code),
+    ];
+  // The agent may still run with an earlier configuration, or in another container. But it may also have been killed, so this is no "ok".
+  const noted = readFindings(directory);
+  const message = `nothing listens at ${address}; start the agent, or restart it if you have changed "status"`;
+  return noted === null ? null : [finding('note', 'STATUS_PORT', message), ...noted];
+}
+
+/** Whether today's tokens would get a Yes, or a plain clock is certified, as the running agent sees it. */
+export async function checkTokens(config: AgentConfig): Promise<readonly AgentFinding[]> {
+  const { directory, gate, probe, plainClock } = config;
+  const code = plainClock ? 'CLOCK' : 'TOKENS';
+  const question = plainClock ? 'the clock is certified' : 'tokens would get a Yes';
+  try {
+    // The files are listed before the agent is asked, because the agent deletes the file of a unit once that unit is registered.
     const isAnnouncing = listAnnouncedFiles(directory).length > 0;
-    const state = readTokenState(directory);
-    if (!state?.findings || Math.abs(Date.now() - state.writtenMs) > 1.5 * REWRITE_MS)
+    const ofAgent = await askAgent(config);
+    if (ofAgent === null)
       return [
         finding('note', code, `only a running agent knows whether ${question}; check again while it runs`),
       ];
-    const findings = [...state.findings];
+    const findings = [...ofAgent];
     if (isAnnouncing && !findings.some(({ code }) => code === 'UNIT_AWAITS_APPROVAL'))
       findings.push(
         finding(
@@ -96,7 +134,7 @@ export function checkTokens({ directory, gate, probe, plainClock }: AgentConfig)
 /** Only a note: today's tokens are sound, and scripts take a host out of service for a problem. */
 export async function checkLog({ directory }: AgentConfig): Promise<readonly AgentFinding[]> {
   const error = await savedConflictsError(new LogWatchStore(join(directory, 'store')));
-  return error === null ? [] : [finding('note', error.code, error.message.slice(`${error.code}: `.length))];
+  return error === null ? [] : [finding('note', error.code, `${error.detail}. ${error.remedy}`)];
 }
 
 /** What files alone show. The agent logs these problems at every start. */

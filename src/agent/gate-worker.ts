@@ -14,7 +14,7 @@ import { Recorder } from './tokens/recorder.js';
 /** In a container, nobody sends a signal when the HTTPS certificate is renewed. */
 const RELOAD_MS = 60_000;
 
-await runThread(async ({ config, shared, log, onGateUpdate, onBatch }) => {
+await runThread(async ({ config, shared, log, onGateUpdate, onBatch, onStall }) => {
   if (config.probe === null) throw new Error('the thread of the gate was started without a TSA');
   const requireRegisteredUnit = config.gate?.requireRegisteredUnit ?? false;
   const prober = new Prober(
@@ -30,7 +30,7 @@ await runThread(async ({ config, shared, log, onGateUpdate, onBatch }) => {
       onGateUpdate,
     },
   );
-  const recorder = new Recorder(onBatch, config.probe.timeoutMs);
+  const recorder = new Recorder(onBatch, config.probe.timeoutMs, onStall);
   let gate: Gate | undefined;
   if (config.gate !== null) {
     const { check, availability } = prober;

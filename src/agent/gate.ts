@@ -1,9 +1,11 @@
 /**
- * The gate: a reverse proxy for RFC 3161 over HTTP (§3.4) in front of the TSA.
+ * The gate is the reverse proxy through which clients reach the TSA. It speaks RFC 3161 over HTTP (§3.4), checks each token that the TSA
+ * returns, and passes the token on byte for byte, or sends a rejection in its place.
  *
- * Invariant: a token leaves only if the agent was open from before the request went to the TSA until the whole response had arrived, and
- * ./core/token-check.ts has no objection. If the TSA records its tokens, the hash must be on disk too.
- * It then leaves byte for byte as the TSA sent it.
+ * A token leaves only if the agent was open from before the request went to the TSA until the whole response had arrived, and
+ * ./core/token-check.ts has no objection. If the TSA records its tokens, the token's hash must be on disk too.
+ *
+ * Each answer has an outcome, which the metrics count. ./core/health.ts says which outcomes can make the host unhealthy.
  */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
@@ -16,6 +18,7 @@ import type { TokenRefusal } from '#sdk/core/tokens/token-log.js';
 import { keepsClientPath } from './address.js';
 import type { GateConfig } from './config.js';
 import { failureOf, type TsaAvailability } from './core/availability.js';
+import type { GateOutcome } from './core/health.js';
 import type { Open } from './core/status.js';
 import type { TokenCheck, Withholding } from './core/token-check.js';
 import {
@@ -34,7 +37,7 @@ import { headersForClient, headersForTsa } from './headers.js';
 import { errorText, throttled, type Log } from './log.js';
 import { readBody, readKeyPair } from './network.js';
 import { TrustedProxies } from './proxies.js';
-import type { GateOutcome, SharedState } from './shared-state.js';
+import type { SharedState } from './shared-state.js';
 import type { Recorder } from './tokens/recorder.js';
 import { Upstream, UpstreamTimeout, type UpstreamResponse } from './upstream.js';
 
@@ -219,7 +222,7 @@ export class Gate {
       answer(rejection('closed', TIME_NOT_AVAILABLE));
       return;
     }
-    // Better now than after the TSA has signed.
+    // A token that cannot be recorded would be withheld, so the TSA is not asked to sign it.
     const refusal = this.#recorder.isStalled ? 'TOKEN_NOT_STORED' : snapshot.tokens?.recording?.refusal;
     if (refusal) {
       answer(notRecorded(refusal));

@@ -7,25 +7,8 @@
 
 import { deserialize, serialize } from 'node:v8';
 import { monotonicNow } from '#sdk/local-clocks.js';
+import { gateOutcomes, type GateOutcome } from './core/health.js';
 import { statusAt, type AgentStatus, type HostClocks, type Snapshot } from './core/status.js';
-
-/** How a request to the gate ended. docs/guides/tsa/agent-reference.md explains each. */
-export const gateOutcomes = [
-  'granted',
-  'rejectedByTsa',
-  'closed',
-  'closedMeanwhile',
-  'wrongTime',
-  'unreadable',
-  'tsaFailed',
-  'refused',
-  'wrongSigner',
-  'publicPath',
-  'overQuota',
-  'notRecorded',
-  'cached',
-] as const;
-export type GateOutcome = (typeof gateOutcomes)[number];
 
 /** A snapshot has about 1 kB; its texts are cut to length, and its error codes come from a closed list. */
 const SLOT_BYTES = 16_384;

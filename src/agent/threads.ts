@@ -14,7 +14,13 @@ type ToGate = { readonly units: Units } | { readonly probing: ProbingState } | A
 
 /** `changed`: look at the shared state now, and not at the next tick. `stop`: finish closing; the thread is ended afterwards. */
 export type ToThread = 'changed' | 'reload' | 'stop' | ToGate;
-type FromThread = 'ready' | 'stopped' | AgentEvent | GateUpdate | Uint8Array;
+type FromThread =
+  | 'ready'
+  | 'stopped'
+  | AgentEvent
+  | GateUpdate
+  | Uint8Array
+  | { readonly isStalled: boolean };
 
 interface ThreadData {
   readonly config: AgentConfig;
@@ -28,6 +34,8 @@ export interface ThreadContext {
   readonly onGateUpdate: (update: GateUpdate) => void;
   /** Tokens to record (./tokens/recorder.ts). */
   readonly onBatch: (batch: Uint8Array) => void;
+  /** The gate has given up waiting for a batch, or that batch has ended after all. */
+  readonly onStall: (isStalled: boolean) => void;
 }
 
 export interface ThreadHandlers {
@@ -49,7 +57,7 @@ export interface Thread {
  */
 export function startThread(
   file: URL,
-  { config, shared, log, onGateUpdate, onBatch }: ThreadContext,
+  { config, shared, log, onGateUpdate, onBatch, onStall }: ThreadContext,
   failed: (error: unknown) => void,
 ): Promise<Thread> {
   const data: ThreadData = { config, buffer: shared.buffer };
@@ -64,14 +72,14 @@ export function startThread(
     let onError = reject;
     worker.on('error', (error) => onError(error));
     worker.on('message', (message: FromThread) => {
-      if (message === 'stopped') void worker.terminate();
-      else if (message instanceof Uint8Array) onBatch(message);
-      else if (message !== 'ready' && 'condition' in message) onGateUpdate(message);
-      else if (message !== 'ready') log(message);
-      else {
+      if (message === 'ready') {
         onError = failed;
         resolve({ send, stop });
-      }
+      } else if (message === 'stopped') void worker.terminate();
+      else if (message instanceof Uint8Array) onBatch(message);
+      else if ('isStalled' in message) onStall(message.isStalled);
+      else if ('condition' in message) onGateUpdate(message);
+      else log(message);
     });
   });
 }
@@ -86,6 +94,7 @@ export async function runThread(start: (context: ThreadContext) => Promise<Threa
     log: post,
     onGateUpdate: post,
     onBatch: post,
+    onStall: (isStalled) => post({ isStalled }),
   });
   parentPort?.on('message', (message: ToThread) => {
     if (message === 'stop') void handlers.stop().then(() => post('stopped'));

@@ -1,4 +1,7 @@
-/** Whether a token that the TSA issues now would get a Yes, and if not, why. Status, metrics, log and `taa-agent check` all show this. */
+/**
+ * Words the agent's findings for the operator of the TSA: whether a token that the TSA issues now would get a Yes, and if not, why. The
+ * status, the metrics, the log and `taa-agent check` all show these findings.
+ */
 
 import { posixLabel, type PosixSeconds } from '#base/calendar.js';
 import type { SecondSite } from '#sdk/core/site-comparison.js';
@@ -11,7 +14,7 @@ import { MAX_ANNOUNCED_UNITS, type TokenFault } from '#evidence/device-reports.j
 import { readUnitCertificate } from '#evidence/time-stamp-token.js';
 import type { DeviceStateMessage } from '#platform/wire/messages.js';
 import type { SignerVerdict } from './signers.js';
-import { tsaDown, type AgentFinding } from './status.js';
+import { closedBy, statusWords, tsaDown, type AgentFinding, type TokenStatus } from './status.js';
 import type { TsaCondition } from './token-check.js';
 
 export const finding = (level: AgentFinding['level'], code: string, message: string): AgentFinding => ({
@@ -103,11 +106,25 @@ export function doubtFindings(reported: readonly TokenFault[], now: bigint | nul
   ];
 }
 
-/** Kept apart from the findings about tokens, whose alert would wake somebody at each restart of the TSA. */
-export function outageFindings(cause: string | undefined): readonly AgentFinding[] {
-  if (cause === undefined) return [];
-  const { code, reason, remedy } = tsaDown(cause);
-  return [finding('problem', code, `${reason}; ${remedy}`)];
+/** Why the agent is closed, as a finding for `taa-agent check`. */
+export const closureFinding = (
+  { code, reason, remedy }: Readonly<Record<'code' | 'reason' | 'remedy', string>>,
+  isPlainClock: boolean,
+): AgentFinding => finding('problem', code, `${statusWords(isPlainClock).closed}: ${reason}; ${remedy}`);
+
+/**
+ * Why clients get no tokens from an open agent. These findings are kept apart from the findings about tokens, whose alert has no delay,
+ * and would wake somebody at each restart of the TSA.
+ */
+export function serviceFindings({
+  outage,
+  gateFault,
+}: Pick<TokenStatus, 'outage' | 'gateFault'>): readonly AgentFinding[] {
+  const causes = [
+    ...(outage === undefined ? [] : [tsaDown(outage)]),
+    ...(gateFault === undefined ? [] : [closedBy(gateFault)]),
+  ];
+  return causes.map(({ code, reason, remedy }) => finding('problem', code, `${reason}; ${remedy}`));
 }
 
 const siteFindings: Partial<Record<SecondSite, readonly AgentFinding[]>> = {

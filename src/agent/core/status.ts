@@ -1,8 +1,9 @@
 /**
- * Whether the TSA may issue, as every thread of the agent decides it. The main thread publishes snapshots of the SDK's state, and the
- * other threads judge the newest one by their own reading of the clocks.
+ * Decides whether the TSA may issue, in the same way for every thread of the agent. The main thread publishes snapshots of the SDK's
+ * state, and each of the other threads judges the newest snapshot by its own reading of the clocks. ./health.ts adds what only a load
+ * balancer needs to know.
  *
- * Invariant: a snapshot permits nothing after `SNAPSHOT_LIFE`. So the agent closes without any action of a main thread that hangs.
+ * A snapshot permits nothing once it is older than `SNAPSHOT_LIFE`. So if the main thread hangs, the agent closes by itself after 2 s.
  */
 
 import type { ServedTime } from '#sdk/core/disciplined-clock.js';
@@ -23,9 +24,6 @@ const LEAP_MARGIN = 5n * NS_PER_S;
 const STALL_RECOVERY = 250n * NS_PER_MS;
 /** A larger step of the host's clock against the monotonic one may be a suspend, which the main thread has not seen yet. */
 const LARGEST_STEP = 100n * NS_PER_MS;
-
-/** A used-up quota has room for one more token every few milliseconds. A load balancer must see the flood, and not these moments. */
-const QUOTA_HOLD_MS = 3_000;
 
 /** The codes that the agent adds to those of the SDK's interlock, and those that it can find before the SDK does. */
 const closures = {
@@ -52,7 +50,7 @@ const closures = {
   ],
   TOKEN_NOT_STORED: [
     'the journal of tokens cannot be written',
-    "make room on the disk of the agent's directory; the gate then opens by itself",
+    "check whether the disk of the agent's directory is full or hangs; the gate serves again by itself once the disk works",
   ],
   TOKEN_QUOTA_EXCEEDED: [
     'the gate rejects requests, because the quota of this TSA is used up',
@@ -61,6 +59,10 @@ const closures = {
   TOKENS_NOT_RECORDED: [
     'the gate rejects requests, because no node has said that it records their tokens',
     'check that a node can be reached, and ask the operator of the TAA whether all nodes are upgraded',
+  ],
+  NO_REGISTERED_SIGNER: [
+    'the gate withholds every token, because gate.requireRegisteredUnit is set and the TSA is not known to sign with a valid registered unit',
+    'follow the finding about the unit or the signer; /healthz answers 200 again by itself',
   ],
   TSA_DOWN: [
     'the TSA behind the gate gives no tokens',
@@ -143,6 +145,9 @@ export interface AgentFinding {
   readonly message: string;
 }
 
+/** Why the gate lets no token out, although the TSA may issue and is up. */
+export type GateFault = 'TOKEN_NOT_STORED' | 'TOKENS_NOT_RECORDED' | 'NO_REGISTERED_SIGNER';
+
 /** What is known about the TSA's tokens, as opposed to the host's clock. */
 export interface TokenStatus {
   /** What a wrong probe has closed: the gate or, if there is none, the TSA itself. */
@@ -150,6 +155,7 @@ export interface TokenStatus {
   readonly findings: readonly AgentFinding[];
   /** Why the TSA behind the gate is down; absent unless it is. */
   readonly outage?: string | undefined;
+  readonly gateFault?: GateFault | undefined;
   /** Null unless the gate must record each token. */
   readonly recording: TokenLogStatus | null;
 }
@@ -164,6 +170,8 @@ export interface Snapshot {
   readonly resumedAt: MonoNs | null;
   readonly statistics: Statistics;
   readonly tokens?: TokenStatus;
+  /** The agent is ending, and its gate only finishes the requests under way. */
+  readonly isDraining?: boolean;
 }
 
 export const isStale = (snapshot: Snapshot, now: HostClocks): boolean =>
@@ -171,7 +179,7 @@ export const isStale = (snapshot: Snapshot, now: HostClocks): boolean =>
 
 export function nextSnapshot(
   previous: Snapshot | null,
-  current: Pick<Snapshot, 'clocks' | 'sdk' | 'statistics' | 'tokens'>,
+  current: Pick<Snapshot, 'clocks' | 'sdk' | 'statistics' | 'tokens' | 'isDraining'>,
 ): Snapshot {
   if (previous === null) return { ...current, closings: 0, resumedAt: null };
   const { clocks } = current;
@@ -209,20 +217,6 @@ export function serviceStatus(status: AgentStatus, { tokens }: Snapshot): AgentS
 export function tsaDown(cause: string): Closed {
   const closed = closedBy('TSA_DOWN');
   return { ...closed, reason: `${closed.reason}: ${cause}` };
-}
-
-/** The status for load balancers, which is closed too while the TSA is down, or the gate rejects requests that it could not record. */
-export function healthStatus(
-  status: AgentStatus,
-  { tokens, statistics }: Snapshot,
-  now: HostClocks,
-): AgentStatus {
-  if (status.open && tokens?.outage !== undefined) return tsaDown(tokens.outage);
-  if (!status.open || tokens?.recording == null) return status;
-  const sinceRefusalMs = Math.abs(now.wallMs - (statistics.errors['TOKEN_QUOTA_EXCEEDED'] ?? -Infinity));
-  const refusal =
-    tokens.recording.refusal ?? (sinceRefusalMs < QUOTA_HOLD_MS ? 'TOKEN_QUOTA_EXCEEDED' : null);
-  return refusal === null ? status : closedBy(refusal);
 }
 
 /** The status for the outputs that stop the TSA itself. Behind a closed gate it keeps running, so that it can be probed. */

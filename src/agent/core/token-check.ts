@@ -1,8 +1,12 @@
-/** All decisions of the gate about tokens: which of a client's may leave, and what those of its own probes mean. */
+/**
+ * Judges tokens for the gate: whether a client's token may leave, and what the token of one of the agent's own probes says about the
+ * TSA's clock and signer.
+ */
 
 import { equalBytes } from '#base/bytes.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import type { TokenFault, WrongTokens } from '#evidence/device-reports.js';
+import type { Units } from '#evidence/moment/units.js';
 import type { TimeStampRequest } from '#evidence/token/request.js';
 import type { ProbedClock } from './accuracy.js';
 import { max, min, sumOfWrongTokens, toInt64 } from './faults.js';
@@ -17,6 +21,9 @@ import { SeenTokens } from './seen-tokens.js';
 import { SignerCheck, type SignerSighting, type SignerVerdict } from './signers.js';
 import type { Open } from './status.js';
 import { contradiction, offsetBounds, readResponse, type OffsetBounds, type Token } from './tokens.js';
+
+/** A TSA may use several units in turn, so one probe with a wrong signer does not show that every token would be withheld. */
+const WRONG_SIGNERS_IN_A_ROW = 3;
 
 export interface TokenCheckSettings extends ProbingSettings {
   /** Withhold every token whose signer is not known to be a valid registered unit. */
@@ -42,6 +49,8 @@ export interface TsaCondition {
   readonly probed?: ProbedClock;
   /** Why the TSA behind the gate is down; absent unless it is. */
   readonly outage?: string;
+  /** The agent's own probes show that the gate withholds every token for its signer. */
+  readonly hasOnlyWrongSigners?: boolean;
 }
 
 export class TokenCheck {
@@ -55,6 +64,10 @@ export class TokenCheck {
   #closedAt: bigint | null = null;
   /** That of the last probe's token. */
   #statedAccuracy = 0n;
+  /** How many probes in a row had a signer whose tokens the gate withholds. */
+  #wrongSigners = 0;
+  /** A client's token has passed since the first of those probes, so the TSA signs probes with another unit than clients' requests. */
+  #hasClientPassed = false;
 
   constructor(settings: TokenCheckSettings, verifier: SignatureVerifier, stored?: ProbingState) {
     this.probing = new TsaProbing(settings, stored);
@@ -70,8 +83,16 @@ export class TokenCheck {
       lastRound: lastResult,
       hasWrongTokens,
       sightings: this.signers.sightings,
+      hasOnlyWrongSigners: this.#wrongSigners >= WRONG_SIGNERS_IN_A_ROW && !this.#hasClientPassed,
       ...(lastOffset && { probed: { offset: lastOffset, accuracy: this.#statedAccuracy } }),
     };
+  }
+
+  setUnits(registered: Units): void {
+    if (!this.signers.setUnits(registered)) return;
+    // The unit in use may have been approved or removed, so the probes begin anew.
+    this.#wrongSigners = 0;
+    this.probing.suspect();
   }
 
   /**
@@ -106,7 +127,23 @@ export class TokenCheck {
     const verdict = this.signers.judge(token, response, after.time.best);
     // A probe asks for the certificate, which the client's token may lack.
     if (this.signers.revision !== revision) this.probing.suspect();
-    return this.#requiresUnit && verdict !== 'registered' ? { outcome: 'wrongSigner', verdict } : null;
+    if (this.#isWithheld(verdict)) return { outcome: 'wrongSigner', verdict };
+    this.#hasClientPassed = true;
+    return null;
+  }
+
+  #isWithheld(verdict: SignerVerdict): boolean {
+    return this.#requiresUnit && verdict !== 'registered';
+  }
+
+  #noteProbeSigner(verdict: SignerVerdict): void {
+    if (!this.#isWithheld(verdict)) {
+      this.#wrongSigners = 0;
+      return;
+    }
+    if (this.#wrongSigners === 0) this.#hasClientPassed = false;
+    this.#wrongSigners += 1;
+    if (this.#wrongSigners < WRONG_SIGNERS_IN_A_ROW) this.probing.suspect();
   }
 
   #noteWrongToken(now: Open, offset: bigint, { low, high }: OffsetBounds): void {
@@ -144,7 +181,7 @@ export class TokenCheck {
     const { isClosed, isInRound, lastResult } = this.probing;
     if (isClosed || (!isInRound && confirmsClock(lastResult))) this.#wrongTokens = null;
     // With a wrong date, a valid certificate could seem expired.
-    if (!isClosed) this.signers.judge(token, response, after.time.best);
+    if (!isClosed) this.#noteProbeSigner(this.signers.judge(token, response, after.time.best));
     return fault;
   }
 }

@@ -7,8 +7,9 @@ import {
   type PulledMetrics,
   type Sample,
 } from '#platform/program/pulled-metric.js';
+import { gateOutcomes } from '../core/health.js';
 import { timeAt } from '../core/status.js';
-import { gateOutcomes, type Observation, type SharedState } from '../shared-state.js';
+import type { Observation, SharedState } from '../shared-state.js';
 import type { Output } from './output.js';
 
 interface Sources extends Observation {
@@ -63,6 +64,11 @@ export const agentMetrics: PulledMetrics<Sources> = {
   taa_agent_tsa_down: [
     "1 while the TSA behind the gate gives no tokens, not even for the agent's own requests.",
     ({ snapshot }) => flag(snapshot.tokens?.outage !== undefined),
+  ],
+  taa_agent_gate_fault: [
+    '1 for the code by which the gate lets no token out, although the TSA is up; absent otherwise.',
+    ({ snapshot: { tokens } }) => (tokens?.gateFault === undefined ? [] : [[{ code: tokens.gateFault }, 1]]),
+    ['code'],
   ],
   taa_agent_tokens_recorded_total: [
     "Tokens whose record in the TAA's log the agent has verified; absent unless the gate records.",

@@ -1,10 +1,14 @@
-/** The status over plain HTTP, for load balancers, nginx's auth_request, people and Prometheus. Each request judges the snapshot anew. */
+/**
+ * Serves the agent's status over plain HTTP: to load balancers, nginx's auth_request, Prometheus, `taa-agent check` and people. Each
+ * request judges the newest snapshot anew, from memory, so the answer is right even while the main thread or the disk hangs.
+ */
 
 import { createServer, type Server } from 'node:http';
 import { safeJson } from '#base/safe-text.js';
 import { formatUtcOf } from '#base/time/utc-label.js';
-import { outageFindings } from '../core/findings.js';
-import { healthStatus, isStale, serviceStatus, timeAt } from '../core/status.js';
+import { serviceFindings } from '../core/findings.js';
+import { healthStatus } from '../core/health.js';
+import { isStale, serviceStatus, timeAt } from '../core/status.js';
 import { REPLY_TYPE, TIME_NOT_AVAILABLE } from '../core/tokens.js';
 import type { Observation, SharedState } from '../shared-state.js';
 import { renderMetrics } from './metrics.js';
@@ -18,12 +22,15 @@ const TIMEOUT_MS = 10_000;
 function jsonOf(code: number, { snapshot, clocks, status }: Observation): Answer {
   const { connection } = snapshot.statistics;
   const time = timeAt(snapshot, clocks);
+  const health = healthStatus(status, snapshot, clocks);
+  const { tokens } = snapshot;
   const document = {
     ...statusDocument(status, clocks),
     node: connection.kind === 'connected' ? connection.node : null,
     time: time?.state ?? 'unsynchronised',
     utc: time === null || time.leap === 'doubtful' ? null : formatUtcOf(time),
-    findings: [...outageFindings(snapshot.tokens?.outage), ...(snapshot.tokens?.findings ?? [])],
+    findings: tokens === undefined ? [] : [...serviceFindings(tokens), ...tokens.findings],
+    health: health.open ? 'OPEN' : health.code,
   };
   return [code, 'application/json', `${safeJson(JSON.stringify(document))}\n`];
 }

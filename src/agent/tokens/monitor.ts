@@ -1,9 +1,12 @@
 /**
- * The main thread's part in the checks of tokens. It passes on to the TAA what gate, probes and the watch of the clock have found,
- * and which units people have announced. It keeps faults on disk until they are recorded, and logs each finding when it begins and ends.
+ * Collects on the agent's main thread what the gate, the probes and the watch of the clock have found about the TSA's tokens, and turns
+ * that into findings for people and reports for the TAA. It also tells the TAA which units people have announced. A fault stays on disk
+ * until the TAA has recorded it. Each finding is logged when it begins and when it ends.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { includesUnit } from '#sdk/core/device-reports.js';
+import type { TokenLogStatus } from '#sdk/core/tokens/token-log.js';
 import { builtinLeapTable, formatUtc, taiNs } from '#sdk/index.js';
 import type { TokenFault } from '#evidence/device-reports.js';
 import type { InterlockReport } from '#evidence/interlock-report.js';
@@ -12,11 +15,11 @@ import { accuracyFindings, probedOffsetField } from '../core/accuracy.js';
 import { ClockWatch } from '../core/clock-watch.js';
 import { sumOfWrongTokens, withFault } from '../core/faults.js';
 import {
+  closureFinding,
   doubtFindings,
-  finding,
-  outageFindings,
   recordingFindings,
   secondSiteFindings,
+  serviceFindings,
   tokenFindings,
 } from '../core/findings.js';
 import { OtherProgramWatch } from '../core/other-program.js';
@@ -26,8 +29,8 @@ import { signerProblemOf } from '../core/signers.js';
 import {
   serviceStatus,
   statusAt,
-  statusWords,
   type AgentFinding,
+  type GateFault,
   type Snapshot,
   type TokenStatus,
 } from '../core/status.js';
@@ -45,6 +48,7 @@ export interface MonitorSettings {
   /** A gate always has them. */
   readonly hasProbes: boolean;
   readonly isPlainClock?: boolean;
+  readonly requireRegisteredUnit?: boolean;
 }
 
 export class TokenMonitor {
@@ -89,7 +93,18 @@ export class TokenMonitor {
     const tokenLog = this.#ports.client.tokenLog();
     const recording = hasGate && tokenLog.isActive ? tokenLog : null;
     const closed = isClosed ? (hasGate ? 'gate' : 'tsa') : null;
-    return { closed, findings: this.#findings, outage: this.#tsa.outage, recording };
+    const gateFault = this.#gateFault(recording);
+    return { closed, findings: this.#findings, outage: this.#tsa.outage, gateFault, recording };
+  }
+
+  #gateFault(recording: TokenLogStatus | null): GateFault | undefined {
+    if (this.#ports.isJournalBroken?.() === true) return 'TOKEN_NOT_STORED';
+    const refusal = recording?.refusal ?? null;
+    // A used-up quota is no fault of the gate, and has a finding of its own.
+    if (refusal !== null && refusal !== 'TOKEN_QUOTA_EXCEEDED') return refusal;
+    if (this.#settings.requireRegisteredUnit !== true) return undefined;
+    const hasNoUnit = this.#findings.some(({ code }) => code === 'UNITS_UNKNOWN' || code === 'NO_VALID_UNIT');
+    return hasNoUnit || this.#tsa.hasOnlyWrongSigners === true ? 'NO_REGISTERED_SIGNER' : undefined;
   }
 
   /** What the agent does at this moment, and not what it could do: a node that hides a recording unit from it then gets it no lease. */
@@ -128,10 +143,7 @@ export class TokenMonitor {
     this.#otherProgram.update(snapshot.statistics);
     const code = this.#closure?.code;
     const unchecked = this.#watch?.state;
-    const words = statusWords(this.#settings.isPlainClock === true);
-    this.#closure = status.open
-      ? null
-      : finding('problem', status.code, `${words.closed}: ${status.reason}; ${status.remedy}`);
+    this.#closure = status.open ? null : closureFinding(status, this.#settings.isPlainClock === true);
     const fault = this.#watch?.compare(snapshot, reading) ?? null;
     if (fault !== null) this.#addFault(fault, 'the audited clock was');
     const hasChanged = fault !== null || code !== this.#closure?.code || unchecked !== this.#watch?.state;
@@ -179,6 +191,7 @@ export class TokenMonitor {
       unrecordedFaults: this.#reports.faults.length + (this.#reports.wrongTokens === undefined ? 0 : 1),
       now: Math.floor(this.#ports.wallMs() / 1000),
     });
+    const earlier = this.#findings;
     this.#findings = [
       ...aboutTokens,
       ...accuracyFindings(this.#tsa.probed),
@@ -187,9 +200,10 @@ export class TokenMonitor {
       ...secondSiteFindings(client.secondSite()),
       ...this.#otherProgram.findings,
     ];
-    const all = [...outageFindings(this.#tsa.outage), ...this.#findings];
+    const all = [...serviceFindings(this.status), ...this.#findings];
     if (this.#closure === null && !isSignerUnknown) this.#logChanges(all);
     this.#save(this.#closure === null ? all : [this.#closure, ...this.#findings]);
+    if (!isDeepStrictEqual(earlier, this.#findings)) this.#ports.onFindings?.();
   }
 
   #refreshAfter(ms: number): void {

@@ -68,6 +68,10 @@ export interface MonitorPorts {
   readonly log: Log;
   readonly client: MonitorClient;
   readonly store: TokenStore;
+  /** Whether the disk of the journal of tokens hangs or fails. */
+  readonly isJournalBroken?: () => boolean;
+  /** Called when the findings have changed. */
+  readonly onFindings?: () => void;
 }
 
 /** From the prober to the monitor. */

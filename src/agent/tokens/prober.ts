@@ -73,8 +73,7 @@ export class Prober {
   }
 
   setUnits(registered: Units): void {
-    // The unit in use may have been removed.
-    if (this.check.signers.setUnits(registered)) this.check.probing.suspect();
+    this.check.setUnits(registered);
   }
 
   /** Sends a probe if one is due, and goes on doing so until `stop`. A TSA that must not issue is not asked. */
@@ -174,7 +173,14 @@ export class Prober {
   #publish(fault: TokenFault | null): void {
     const { condition, signers } = this.check;
     const { outage, hasGrantedProbe } = this.availability;
-    const key = [condition.probing, condition.hasWrongTokens, signers.revision, outage, hasGrantedProbe];
+    const key = [
+      condition.probing,
+      condition.hasWrongTokens,
+      condition.hasOnlyWrongSigners,
+      signers.revision,
+      outage,
+      hasGrantedProbe,
+    ];
     const wrongTokens = this.check.takeWrongTokens(!this.#isRunning);
     if (fault === null && wrongTokens === null && key.every((part, i) => part === this.#published[i])) return;
     this.#published = key;

@@ -1,8 +1,9 @@
 /**
- * The gate's side of the token log. The journal belongs to the SDK on the main thread, which gets the hashes in batches. One batch is under
- * way at a time, and the next one fills meanwhile, so a token waits for at most two syncs.
+ * Has the hash of each token written to the journal before the gate passes the token on. The journal belongs to the SDK on the main
+ * thread, so this class sends the hashes there in batches. One batch is under way at a time, and the next one fills meanwhile, so a token
+ * waits for at most two syncs.
  *
- * Invariant: a token may leave only after the main thread has said that its hash is durable.
+ * A token may leave only after the main thread has said that its hash is durable.
  */
 
 import type { TokenEntry } from '#sdk/core/tokens/token-entry.js';
@@ -51,6 +52,7 @@ export function unpackBatch(batch: Uint8Array): readonly TokenEntry[] {
 export class Recorder {
   readonly #send: (batch: Uint8Array) => void;
   readonly #timeoutMs: number;
+  readonly #onStall: (isStalled: boolean) => void;
   readonly #entries: CheckedEntry[] = [];
   readonly #waiting: Callback[] = [];
   /** Those of the batch under way; null if there is none. */
@@ -58,8 +60,12 @@ export class Recorder {
   #timer: NodeJS.Timeout | undefined;
   #isStalled = false;
 
-  /** @param send must lead to one call of `stored` */
-  constructor(send: (batch: Uint8Array) => void, timeoutMs: number) {
+  /**
+   * @param send must lead to one call of `stored`
+   * @param onStall is told of each change of `isStalled`
+   */
+  constructor(send: (batch: Uint8Array) => void, timeoutMs: number, onStall: (isStalled: boolean) => void) {
+    this.#onStall = onStall;
     this.#send = send;
     this.#timeoutMs = timeoutMs;
   }
@@ -84,17 +90,22 @@ export class Recorder {
     const callbacks = this.#sent ?? [];
     clearTimeout(this.#timer);
     this.#sent = null;
-    this.#isStalled = false;
+    if (this.#isStalled) this.#setStalled(false);
     // First, so that the disk works while the clients are answered.
     if (this.#entries.length > 0) this.#sendBatch();
     for (const [i, done] of callbacks.entries()) done(i < accepted ? null : (refusal ?? 'TOKEN_NOT_STORED'));
+  }
+
+  #setStalled(isStalled: boolean): void {
+    this.#isStalled = isStalled;
+    this.#onStall(isStalled);
   }
 
   #sendBatch(): void {
     const sent = this.#waiting.splice(0);
     this.#sent = sent;
     this.#timer = setTimeout(() => {
-      this.#isStalled = true;
+      this.#setStalled(true);
       this.#entries.length = 0;
       for (const done of [...sent.splice(0), ...this.#waiting.splice(0)]) done('TOKEN_NOT_STORED');
     }, this.#timeoutMs);

@@ -8,7 +8,7 @@ import test, { type ExecutionContext } from 'ava';
 import { checkHostFiles } from '#agent/check.js';
 import { configKeys, parseAgentConfig } from '#agent/config.js';
 import { agentMetrics } from '#agent/outputs/metrics.js';
-import { gateOutcomes } from '#agent/shared-state.js';
+import { gateOutcomes } from '#agent/core/health.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { needs } from '../../support/needs.js';
@@ -57,7 +57,7 @@ for (const page of ['guides/tsa/agent-reference.md', 'ja/tsa/agent-reference.md'
     t.deepEqual(
       names.filter((name) => !new RegExp(`\`${name}[\`{]`).test(text)),
       [],
-      `Run npm run generate for a metric. Add a key or an alert to its table in docs/${page}`,
+      `Add a metric or an outcome to its table in docs/reference/agent-metrics.md, and a key or an alert to its table in docs/${page}`,
     );
   });
 

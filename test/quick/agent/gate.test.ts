@@ -13,7 +13,7 @@ import { TokenCheck } from '#agent/core/token-check.js';
 import { NOT_RECORDED, SYSTEM_FAILURE, TIME_NOT_AVAILABLE } from '#agent/core/tokens.js';
 import { Gate } from '#agent/gate.js';
 import type { AgentEvent } from '#agent/log.js';
-import type { GateOutcome } from '#agent/shared-state.js';
+import type { GateOutcome } from '#agent/core/health.js';
 import { Recorder, unpackBatch } from '#agent/tokens/recorder.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { integer, octetString, oid, sequence } from '#base/der.js';
@@ -67,7 +67,11 @@ async function setUp(t: ExecutionContext, change: Partial<GateConfig> = {}, path
   };
   const defaults = parseAgentConfig('agent.yaml', "gate: { listen: 127.0.0.1:1, tsa: 'http://127.0.0.1:2' }")
     .gate as GateConfig;
-  const recorder = new Recorder((batch) => scene.batches.push(batch), limits.timeoutMs);
+  const recorder = new Recorder(
+    (batch) => scene.batches.push(batch),
+    limits.timeoutMs,
+    () => undefined,
+  );
   const availability = new TsaAvailability(() => scene.clocks.wallMs);
   const gate = new Gate(
     { ...defaults, ...addresses, ...limits, ...change },

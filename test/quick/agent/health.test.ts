@@ -3,12 +3,13 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import test from 'ava';
+import { healthStatus } from '#agent/core/health.js';
 import { OtherProgramWatch } from '#agent/core/other-program.js';
-import { statusAt } from '#agent/core/status.js';
+import { outputStatus, statusAt } from '#agent/core/status.js';
 import { createStatusServer } from '#agent/outputs/status-server.js';
 import type { Observation, SharedState } from '#agent/shared-state.js';
 import type { TokenRefusal } from '#sdk/core/tokens/token-log.js';
-import { SimulatedAgent } from '../../support/agent/simulated-agent.js';
+import { createValidUnit, SimulatedAgent } from '../../support/agent/simulated-agent.js';
 import { NOON_MS, clocksAt, snapshotOf } from '../../support/agent/snapshots.js';
 
 /** An open agent whose quota last refused a token at noon. */
@@ -31,7 +32,6 @@ test('/healthz answers 503 while the gate rejects requests for its quota, and /a
     [60_000, 'TOKEN_QUOTA_EXCEEDED', '503 TOKEN_QUOTA_EXCEEDED'],
     // In a flood the quota has room for a single token again and again.
     [1_500, null, '503 TOKEN_QUOTA_EXCEEDED'],
-    [60_000, 'TOKENS_NOT_RECORDED', '503 TOKENS_NOT_RECORDED'],
     [3_000, null, '200 OPEN'],
   ] as const) {
     seen = observation(ms, refusal);
@@ -56,6 +56,109 @@ test('a TSA that is down shows in /healthz, /status and a metric, and leaves /au
   t.regex(await get('/status'), /^200 {"open":true.*"level":"problem","code":"TSA_DOWN"/);
   t.regex(await get('/metrics'), /^taa_agent_open 1$[^]*^taa_agent_tsa_down 1$/m);
   t.deepEqual([await get('/auth'), await get('/livez')], ['200 ', '200 ok\n']);
+});
+
+test('a fault of the gate shows in /healthz, /status and a metric, and leaves /auth, /livez and the outputs open', async (t) => {
+  let seen = observation(60_000, null);
+  const server = createStatusServer({ observe: () => seen, counted: () => 0 } as unknown as SharedState, []);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.teardown(() => server.close().closeAllConnections());
+  const get = (path: string) => fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`);
+  t.like(await (await get('/status')).json(), { health: 'OPEN' });
+  for (const code of ['TOKEN_NOT_STORED', 'TOKENS_NOT_RECORDED', 'NO_REGISTERED_SIGNER'] as const) {
+    const tokens = { closed: null, findings: [], recording: null, gateFault: code };
+    seen = { ...seen, snapshot: { ...seen.snapshot, tokens } };
+    const health = await get('/healthz');
+    t.is(health.status, 503);
+    t.like(await health.json(), { open: false, code });
+    const findings = [{ level: 'problem', code }];
+    t.like(await (await get('/status')).json(), { open: true, health: code, findings });
+    const metrics = (await (await get('/metrics')).text()).split('\n');
+    t.true(
+      metrics.includes('taa_agent_open 1') && metrics.includes(`taa_agent_gate_fault{code="${code}"} 1`),
+    );
+    for (const path of ['/auth', '/livez']) t.is((await get(path)).status, 200);
+    t.true(outputStatus(seen.status, seen.snapshot).open);
+  }
+});
+
+test('an agent that is ending is unhealthy while its gate finishes the last requests', (t) => {
+  const { status, snapshot, clocks } = observation(60_000, null);
+  t.like(healthStatus(status, { ...snapshot, isDraining: true }, clocks), { code: 'AGENT_STOPPED' });
+});
+
+test('a gate for which no node has named a quota is unhealthy', (t) => {
+  const agent = new SimulatedAgent({ hasGate: true, hasProbes: true });
+  const tokenLog = agent.client.tokenLog();
+  agent.client.tokenLog = () => ({ ...tokenLog, isActive: true, refusal: 'TOKENS_NOT_RECORDED' });
+  t.is(agent.health, 'TOKENS_NOT_RECORDED');
+});
+
+const approved = createValidUnit('approved');
+const unapproved = createValidUnit('unapproved');
+
+/** An agent whose TSA has signed with its registered unit for a while. */
+function agentWithUnit(requireRegisteredUnit: boolean): SimulatedAgent {
+  const agent = new SimulatedAgent({ hasGate: true, hasProbes: true, requireRegisteredUnit });
+  agent.unitFor = () => approved;
+  agent.register([approved.certificate]);
+  agent.run(10);
+  return agent;
+}
+
+/** Every code that a load balancer sees, if it asks once a second. */
+function healthFor(agent: SimulatedAgent, seconds: number): readonly string[] {
+  const codes = new Set<string>();
+  for (let second = 0; second < seconds; second++) {
+    agent.run(1);
+    codes.add(agent.health);
+  }
+  return [...codes];
+}
+
+test('a gate that withholds every token for its signer is unhealthy, until the unit is approved or replaced', (t) => {
+  for (const mend of ['approve', 'replace']) {
+    const agent = agentWithUnit(true);
+    agent.unitFor = () => unapproved;
+    t.is(agent.stamp(), 'wrongSigner');
+    t.is(agent.health, 'OPEN');
+    agent.run(4);
+    t.deepEqual(healthFor(agent, 70), ['NO_REGISTERED_SIGNER']);
+    if (mend === 'approve') agent.register([approved.certificate, unapproved.certificate]);
+    else agent.unitFor = () => approved;
+    agent.run(mend === 'approve' ? 0.25 : 60);
+    t.is(agent.health, 'OPEN', mend);
+  }
+});
+
+test('a gate that requires a registered unit is unhealthy as soon as none is registered', (t) => {
+  const agent = agentWithUnit(true);
+  agent.register([]);
+  t.is(agent.health, 'NO_REGISTERED_SIGNER');
+});
+
+test('a gate stays healthy while some of its tokens pass', (t) => {
+  const lenient = agentWithUnit(false);
+  lenient.unitFor = () => unapproved;
+  lenient.register([]);
+  t.deepEqual(healthFor(lenient, 70), ['OPEN'], 'no registered unit is required');
+
+  const alternating = agentWithUnit(true);
+  let signed = 0;
+  alternating.unitFor = () => (signed++ % 2 === 0 ? unapproved : approved);
+  t.deepEqual(healthFor(alternating, 200), ['OPEN'], 'the TSA uses two units in turn');
+
+  const oneClient = agentWithUnit(true);
+  oneClient.unitFor = (sender) => (sender === 'client' ? unapproved : approved);
+  for (let i = 0; i < 5; i++) t.is(oneClient.stamp(), 'wrongSigner');
+  t.deepEqual(healthFor(oneClient, 70), ['OPEN'], 'a client asks for the policy of another unit');
+
+  const onlyProbes = agentWithUnit(true);
+  onlyProbes.unitFor = (sender) => (sender === 'agent' ? unapproved : approved);
+  for (let second = 0; second < 70; second++) {
+    t.is(onlyProbes.stamp(), 'granted');
+    t.deepEqual(healthFor(onlyProbes, 1), ['OPEN'], 'only probes are signed with another unit');
+  }
 });
 
 test('a clone of the agent is a problem for as long as it is audited, and for three more audits', (t) => {

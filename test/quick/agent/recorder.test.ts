@@ -8,15 +8,17 @@ const check = { at: 2n, time: 3n, limit: 4n };
 
 function recorderWith(timeoutMs: number) {
   const batches: number[][] = [];
+  const stalls: boolean[] = [];
   const recorder = new Recorder(
     (batch) => batches.push(unpackBatch(batch).map(({ hash }) => hash[31] ?? 0)),
     timeoutMs,
+    (isStalled) => stalls.push(isStalled),
   );
   const record = (id: number): Promise<string | null> =>
     new Promise((resolve) =>
       recorder.record({ hash: new Uint8Array(32).fill(id), time: 1n, check }, resolve),
     );
-  return { recorder, batches, record };
+  return { recorder, batches, stalls, record };
 }
 
 test('tokens that arrive during a sync share the next one, and only the accepted ones leave', async (t) => {
@@ -33,11 +35,13 @@ test('tokens that arrive during a sync share the next one, and only the accepted
 });
 
 test('tokens are refused while the disk hangs, and its late answer releases no other token', async (t) => {
-  const { recorder, batches, record } = recorderWith(1);
+  const { recorder, batches, stalls, record } = recorderWith(1);
   const first = record(1);
   await nextTurn();
   t.deepEqual([await record(2), await first, await record(3)], Array(3).fill('TOKEN_NOT_STORED'));
+  t.deepEqual(stalls, [true]);
   recorder.stored({ accepted: 1, refusal: null });
+  t.deepEqual(stalls, [true, false]);
   const next = record(4);
   await nextTurn();
   recorder.stored({ accepted: 1, refusal: null });

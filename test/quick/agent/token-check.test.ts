@@ -231,10 +231,10 @@ test('a fault and the closed gate outlast restarts until the TAA has the record'
   await runAgent(0n, (monitor) => monitor.gateUpdated({ condition, fault, wrongTokens: null }));
   t.deepEqual(await runAgent(0n), [true, [fault]]);
   t.deepEqual(await runAgent(fault.at), [true, []]);
-  t.like(checkTokens(config), [{ level: 'note' }]);
+  t.like(await checkTokens(config), [{ level: 'note' }]);
   const file = join(directory, 'tokens.json');
   writeFileSync(file, readFileSync(file).subarray(0, 9));
-  t.like(checkTokens(config), [{ level: 'problem' }]);
+  t.like(await checkTokens(config), [{ level: 'problem' }]);
   t.deepEqual(await runAgent(0n), [true, []]);
 });
 

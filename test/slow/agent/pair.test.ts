@@ -14,6 +14,7 @@ import { freePorts } from '#lab/ports.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { readTimeStampResponse } from '#evidence/token/response.js';
 import { AgentProcess, agentProgram, post, writeAgentFiles } from '../../support/agent/setup.js';
+import { commandLine } from '../../support/cluster/command-line.js';
 import { until } from '../../support/cluster/until.js';
 import { needs } from '../../support/needs.js';
 
@@ -21,6 +22,7 @@ const hasHaproxy = spawnSync('haproxy', ['-v']).status === 0;
 const withHaproxy = hasHaproxy ? test.serial : needs('HAProxy', test.serial.skip);
 const directory = mkdtempSync(join(tmpdir(), 'taa-pair-'));
 const ends: (() => unknown)[] = [];
+const HANG_DISK = new URL('../../support/agent/hang-disk.js', import.meta.url).href;
 let cluster: LabCluster;
 let pairs = 0;
 
@@ -42,15 +44,23 @@ test.after.always(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-async function startHost(t: ExecutionContext, name: string) {
+/** @param isRecording the TSA's unit records its tokens, so the gate needs its disk */
+async function startHost(t: ExecutionContext, name: string, isRecording: boolean) {
   const [tsaPort = 0, gate = 0, status = 0] = await freePorts(3);
+  const unitFile = join(directory, `${name}.crt`);
+  const hangFile = join(directory, `${name}.hangs`);
   const startTsa = async (): Promise<ChildProcess> => {
     const tsa = fork(join(import.meta.dirname, '../../support/agent/tsa-main.js'), [String(tsaPort)]);
     t.teardown(() => void tsa.kill('SIGKILL'));
-    await once(tsa, 'message');
+    const [certificate] = (await once(tsa, 'message')) as [string];
+    writeFileSync(unitFile, certificate, 'base64');
     return tsa;
   };
   const [tsa, { pem }] = await Promise.all([startTsa(), cluster.register(name)]);
+  if (isRecording) {
+    const { code, err } = await commandLine(cluster)('client', 'add-unit', name, unitFile, '--record-tokens');
+    t.is(code, 0, err);
+  }
   const config = writeAgentFiles(
     join(directory, name),
     { trust: cluster.files.genesis, tls: pem, endpoints: cluster.clientEndpoints() },
@@ -59,7 +69,10 @@ async function startHost(t: ExecutionContext, name: string) {
       status: `127.0.0.1:${status}`,
     },
   );
-  const agent = new AgentProcess(config);
+  const agent = new AgentProcess(config, {
+    command: [process.execPath, '--import', HANG_DISK, agentProgram],
+    env: { TAA_TEST_HANG: hangFile },
+  });
   t.teardown(() => agent.kill());
   // The first audit may pass before /healthz listens. HAProxy would then drop the host, even after a first token from its gate.
   await agent.logged('STARTED');
@@ -74,6 +87,9 @@ async function startHost(t: ExecutionContext, name: string) {
     tsa,
     startTsa,
     requests,
+    hangDisk: () => writeFileSync(hangFile, ''),
+    releaseDisk: () => rmSync(hangFile),
+    statusOf: async (path: string) => (await fetch(`http://127.0.0.1:${status}${path}`)).status,
     wasDown: () => agent.events.some(({ code }) => code === 'TSA_DOWN'),
     check: () =>
       new Promise<string>((resolve) => {
@@ -87,10 +103,13 @@ async function startHost(t: ExecutionContext, name: string) {
 }
 
 /** @param change of the guide's configuration */
-async function startPair(t: ExecutionContext, change = (text: string): string => text) {
+async function startPair(t: ExecutionContext, change = (text: string): string => text, isRecording = false) {
   t.timeout(600_000);
   pairs += 1;
-  const [a, b] = await Promise.all([startHost(t, `tsa-${pairs}a`), startHost(t, `tsa-${pairs}b`)]);
+  const [a, b] = await Promise.all([
+    startHost(t, `tsa-${pairs}a`, isRecording),
+    startHost(t, `tsa-${pairs}b`, isRecording),
+  ]);
   const [port = 0] = await freePorts(1);
   const file = join(directory, `haproxy-${pairs}.cfg`);
   const text = configurationIn('guides/tsa/agent.md')
@@ -177,6 +196,31 @@ withHaproxy('a hung TSA gets no requests after 20 s, and serves again once it ru
   t.log(`${failures.length} requests failed, the last was sent after ${failures.at(-1)} ms`);
   t.true(failures.length > 0 && failures.every((ms) => ms <= 20_000));
 });
+
+withHaproxy(
+  'a host whose disk hangs gets no requests after 20 s, and is healthy again without a client',
+  async (t) => {
+    const { a, b, startClient } = await startPair(t, undefined, true);
+    const client = startClient(200);
+    a.hangDisk();
+    const hungMs = performance.now();
+    await until('the first rejection', async () => (await a.requests('notRecorded')) > 0);
+    await sleep(1_000);
+    t.deepEqual(await Promise.all(['/healthz', '/auth', '/livez'].map(a.statusOf)), [503, 200, 200]);
+    t.regex(await a.check(), /^problem TOKEN_NOT_STORED: .*hangs/m);
+    await sleep(hungMs + 25_000 - performance.now());
+    const failures = (await client.stop()).map((ms) => Math.round(ms - hungMs));
+    t.log(`${failures.length} requests failed, the last was sent after ${failures.at(-1)} ms`);
+    t.true(failures.length > 0 && failures.every((ms) => ms <= 20_000));
+    t.deepEqual([await a.statusOf('/healthz'), await b.statusOf('/healthz')], [503, 200]);
+    a.releaseDisk();
+    await until('health without a client', async () => (await a.statusOf('/healthz')) === 200);
+    t.notRegex(await a.check(), /TOKEN_NOT_STORED/);
+    const nextClient = startClient(200);
+    await a.servesAgain();
+    t.deepEqual(await nextClient.stop(), []);
+  },
+);
 
 withHaproxy('both hosts of an overloaded pair stay in service', async (t) => {
   const { a, b, startClient } = await startPair(t);

@@ -242,10 +242,11 @@ withDisks('with a full disk the gate rejects requests, and it serves again once 
   t.throws(fill, { code: 'ENOSPC' });
   await tsa.untilAnswered('notRecorded');
   await agent.logged('TOKEN_NOT_STORED');
-  await until('the status', async () => {
-    await tsa.untilAnswered('notRecorded');
-    return (await tsa.get('/healthz')).includes('"open":false');
-  });
+  // A load balancer now sends no more clients, and must not be told that the disk has room again.
+  for (let i = 0; i < 10; i++) {
+    t.regex(await tsa.get('/healthz'), /^{"open":false,"code":"TOKEN_NOT_STORED"/);
+    await sleep(300);
+  }
   rmSync(ballast);
   await until('health without any request', async () => (await tsa.get('/healthz')).includes('"open":true'));
   await tsa.untilAnswered('token');

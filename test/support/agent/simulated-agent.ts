@@ -2,7 +2,8 @@
 
 import { randomBytes } from 'node:crypto';
 import { failureOf, type TsaResult } from '#agent/core/availability.js';
-import { healthStatus, outputStatus, statusAt, type Open, type Snapshot } from '#agent/core/status.js';
+import { healthStatus } from '#agent/core/health.js';
+import { outputStatus, statusAt, type Open, type Snapshot } from '#agent/core/status.js';
 import { readResponse, type Token } from '#agent/core/tokens.js';
 import { TokenMonitor, type MonitorSettings } from '#agent/tokens/monitor.js';
 import type { MonitorClient, Timers, TokenState, TokenStore } from '#agent/tokens/ports.js';
@@ -12,6 +13,7 @@ import { answerTimeStampRequest, type TokenProfile } from '#lab/rfc3161/responde
 import { createUnit } from '#lab/rfc3161/unit.js';
 import { NS_PER_MS, taiNs } from '#base/time/types.js';
 import type { TokenFault, WrongTokens } from '#evidence/device-reports.js';
+import type { Units } from '#evidence/moment/units.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import type { DeviceStateMessage } from '#platform/wire/messages.js';
 import { NOON_MS, clocksAt, snapshotOf, stopped, timeOf } from './snapshots.js';
@@ -26,7 +28,8 @@ export const idleClient: MonitorClient = {
   tokenLog: () => ({ isActive: false, waiting: 0, recorded: 0, expired: 0, refusal: null }),
 };
 
-const unit = createUnit('TSU', { notBefore: 1e9, notAfter: 2e9 });
+export const createValidUnit = (name: string) => createUnit(name, { notBefore: 1e9, notAfter: 2e9 });
+const unit = createValidUnit('TSU');
 const log = (): void => undefined;
 
 /** What the TSA does with a request in place of signing it after 4 ms. With `result`, it gives that. */
@@ -42,6 +45,9 @@ export class SimulatedAgent {
   bootMs = -86_400_000;
   /** The TSA's offset comes on top of the host's. */
   readonly tsa = { offsetMs: 0, answersProbes: true, profile: {} as TokenProfile };
+  /** The unit with which the TSA signs the next token for this sender. */
+  unitFor: (sender: 'agent' | 'client') => typeof unit = () => unit;
+  #registered: Units = [unit.certificate];
   readonly taa = {
     isReachable: true,
     hasRecordingUnit: false,
@@ -109,7 +115,7 @@ export class SimulatedAgent {
         maxPerDay: 5_760,
         hash: 'sha256',
         policy: null,
-        requireRegisteredUnit: false,
+        requireRegisteredUnit: this.#settings.requireRegisteredUnit ?? false,
         ...this.probe,
       },
       {
@@ -134,6 +140,13 @@ export class SimulatedAgent {
       timers.after(500, publish);
     };
     publish();
+  }
+
+  /** A node says which units are registered. */
+  register(units: Units): void {
+    this.#registered = units;
+    this.#prober.setUnits(units);
+    this.monitor.refresh();
   }
 
   run(seconds: number): void {
@@ -179,7 +192,7 @@ export class SimulatedAgent {
 
   /** What the gate does with a client's token. */
   stamp(): string {
-    const response = this.#sign(encodeTimeStampRequest({ digest: new Uint8Array(32), nonce: 1n }));
+    const response = this.#sign(encodeTimeStampRequest({ digest: new Uint8Array(32), nonce: 1n }), 'client');
     const now = this.#observe().status as Open;
     return (
       this.#prober.check.judge(readResponse(response) as Token, response, now, now)?.outcome ?? 'granted'
@@ -188,14 +201,14 @@ export class SimulatedAgent {
 
   #answerProbe(request: Uint8Array): TsaResult {
     return this.tsa.answersProbes
-      ? { status: 200, body: this.#sign(request) }
+      ? { status: 200, body: this.#sign(request, 'agent') }
       : { status: 401, body: new Uint8Array(0) };
   }
 
-  #sign(request: Uint8Array): Uint8Array {
+  #sign(request: Uint8Array, sender: 'agent' | 'client'): Uint8Array {
     return answerTimeStampRequest(
       request,
-      unit,
+      this.unitFor(sender),
       BigInt(NOON_MS + this.ms + this.hostOffsetMs + this.tsa.offsetMs) * NS_PER_MS,
       this.tsa.profile,
     );
@@ -216,7 +229,7 @@ export class SimulatedAgent {
 
   #deviceState(): DeviceStateMessage {
     const { faults, wrongTokens, hasRecordingUnit } = this.taa;
-    const registered = [unit.certificate];
+    const registered = this.#registered;
     return {
       kind: 'deviceState',
       registered,

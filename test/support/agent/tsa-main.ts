@@ -1,6 +1,7 @@
 /**
  * A TSA in a process that a test can kill or freeze: `node tsa-main.js PORT`. It signs one request after the other, and answers HTTP status
- * 500 to the path /bad. Its parent can send it the milliseconds that each token takes; it then refuses requests beyond a queue of four.
+ * 500 to the path /bad. Once it listens, it sends its parent the certificate of its unit, in Base64.
+ * Its parent can send it the milliseconds that each token takes; it then refuses requests beyond a queue of four.
  */
 
 import { createServer } from 'node:http';
@@ -26,4 +27,6 @@ createServer((request, response) => {
       sign(request, response);
     });
   }
-}).listen(Number(process.argv[2]), '127.0.0.1', () => process.send?.('ready'));
+}).listen(Number(process.argv[2]), '127.0.0.1', () =>
+  process.send?.(Buffer.from(settings.unit.certificate).toString('base64')),
+);

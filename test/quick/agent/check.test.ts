@@ -1,0 +1,72 @@
+/** Where `taa-agent check` gets the findings of the running agent: from the status port if there is one, and otherwise from a file. */
+
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { checkTokens } from '#agent/check.js';
+import { parseAgentConfig } from '#agent/config.js';
+import { statusAt, type SdkState, type TokenStatus } from '#agent/core/status.js';
+import { createStatusServer } from '#agent/outputs/status-server.js';
+import type { SharedState } from '#agent/shared-state.js';
+import { clocksAt, snapshotOf, stopped } from '../../support/agent/snapshots.js';
+import { directoryFor } from '../../support/directory-for.js';
+
+function statusServer(tokens: Partial<TokenStatus>, sdk: Partial<SdkState> = {}): Server {
+  const clocks = clocksAt(0);
+  const snapshot = {
+    ...snapshotOf(clocks, sdk),
+    tokens: { closed: null, findings: [], recording: null, ...tokens },
+  };
+  const observe = () => ({ snapshot, clocks, status: statusAt(snapshot, clocks) });
+  return createStatusServer({ observe } as unknown as SharedState, []);
+}
+
+/** An agent whose file was written just now, and has no finding. @param server listens at the agent's `status` */
+async function agentWith(t: ExecutionContext, server: Server | null) {
+  const directory = directoryFor(t);
+  const probing = { isClosed: false, trustedAt: null };
+  const state = { probing, faults: [], findings: [], writtenMs: Date.now() };
+  writeFileSync(join(directory, 'tokens.json'), JSON.stringify(state));
+  let text = `directory: ${JSON.stringify(directory)}\n`;
+  if (server !== null) {
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.teardown(() => server.close());
+    text += `status: 127.0.0.1:${(server.address() as AddressInfo).port}\n`;
+  }
+  return async (): Promise<readonly string[]> => {
+    const findings = await checkTokens(parseAgentConfig('agent.yaml', text));
+    return findings.map(({ level, code }) => `${level} ${code}`);
+  };
+}
+
+const cases: readonly (readonly [string, () => Server | null, string])[] = [
+  ['reads the file of an agent without a status port', () => null, 'ok TOKENS'],
+  ['says ok if the status has no finding', () => statusServer({}), 'ok TOKENS'],
+  [
+    'believes the status, and not a file that a hung disk has left as it was',
+    () => statusServer({ gateFault: 'TOKEN_NOT_STORED' }),
+    'problem TOKEN_NOT_STORED',
+  ],
+  ['says why the agent is closed', () => statusServer({}, { interlock: stopped }), `problem ${stopped.code}`],
+  [
+    'takes no other program on the status port for the agent',
+    () => createServer((_, response) => response.end('<html>')),
+    'problem STATUS_PORT',
+  ],
+];
+
+for (const [title, server, expected] of cases)
+  test(`taa-agent check ${title}`, async (t) => {
+    const check = await agentWith(t, server());
+    t.deepEqual(await check(), [expected]);
+  });
+
+test('taa-agent check gives no ok for the fresh file of an agent that was killed', async (t) => {
+  const server = statusServer({});
+  const check = await agentWith(t, server);
+  await once(server.close(), 'close');
+  t.deepEqual(await check(), ['note STATUS_PORT']);
+});
