@@ -30,7 +30,7 @@ export class Host {
       'host.conf': 'multi on\n',
       'nsswitch.conf': 'hosts: files dns\n',
       // By default, a lost query is repeated after 5 s, and chance decides whether that is before or after the deadline of a call.
-      'resolv.conf': `nameserver ${NAME_SERVER}\nsearch .\noptions timeout:6\n`,
+      'resolv.conf': `nameserver ${NAME_SERVER}\noptions timeout:6\n`,
     };
     for (const [name, text] of Object.entries(files)) {
       writeFileSync(join(directory, name), text);
