@@ -16,8 +16,10 @@ import { heldName } from '../../../support/network/held-name.js';
 import { cluster, clusterId, startFake } from '../../../support/rpc/fake-node.js';
 import { taactl } from '../../../support/taactl/run.js';
 
-const noIndex = new RpcError('CATCHING_UP', buildingIndex(4_096, 9_000_000));
-const fetching = new RpcError('CATCHING_UP', STILL_FETCHING);
+const noIndex = new RpcError('CATCHING_UP', buildingIndex(4_096, 9_000_000), {
+  missingHistory: { kind: 'indexing', read: 4_096, size: 9_000_000 },
+});
+const fetching = new RpcError('CATCHING_UP', STILL_FETCHING, { missingHistory: { kind: 'fetching' } });
 const limited = new RpcError('RATE_LIMITED');
 
 const everyOrder = <T>([a, b, c]: readonly [T, T, T]): readonly (readonly T[])[] => [
@@ -84,7 +86,7 @@ const refusals = [
 ] as const;
 
 for (const [what, first, second, expected] of refusals)
-  test.serial(`a lost site is waited for once, and does not hide that of the others ${what}`, async (t) => {
+  test.serial(`a lost site is waited for once, and hides no refusal of two nodes: ${what}`, async (t) => {
     const orders = everyOrder([
       await refusingNode(t, 'n1', first),
       await refusingNode(t, 'n2', second),
@@ -145,17 +147,16 @@ test.serial('a token is checked without an index while two sites are lost', asyn
   log.audits(20);
   log.wait(3n * DAY);
   log.audits(2);
-  const { backend, auditor } = await log.listen(t, folder);
+  const { backend, auditor, subscriber } = await log.listen(t, folder);
   backend.history.records = () => Promise.reject(noIndex);
-  const at = auditor.indexOf('--endpoints') + 1;
-  const orders = everyOrder([
-    auditor[at],
-    `n2=${await lostSite(t, 'silent')}`,
-    `n3=${await lostSite(t, 'hangs up')}`,
-  ]);
-  const runs = orders.map(async (endpoints) => {
-    const { code, err } = await taactl(['check', documents, ...auditor.with(at, endpoints.join())]);
-    t.is(code, 0, `${endpoints.join()}: ${err}`);
+  const silent = `n2=${await lostSite(t, 'silent')}`;
+  const down = `n3=${await lostSite(t, 'hangs up')}`;
+  const runs = [auditor, subscriber].flatMap((flags) => {
+    const at = flags.indexOf('--endpoints') + 1;
+    return everyOrder([flags[at], silent, down]).map(async (endpoints) => {
+      const { code, err } = await taactl(['check', documents, ...flags.with(at, endpoints.join())]);
+      t.is(code, 0, `${endpoints.join()}: ${err}`);
+    });
   });
   await Promise.all(runs);
 });
