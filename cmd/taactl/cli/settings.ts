@@ -9,6 +9,7 @@ import type { Argv } from 'yargs';
 import { fileKinds, NamedFileError, readNamedText } from '#platform/files/named-file.js';
 import { readYaml, YamlError } from '#platform/files/yaml-text.js';
 import type { Connection, Endpoint, ClusterAccess } from '#operations/cluster-client/connection.js';
+import type { VainWaits } from '#operations/cluster-client/node-pool.js';
 import type { Credentials } from '#operations/cluster-client/credentials.js';
 import { hostPortFault, parseHostPort } from '#platform/wire/host-port.js';
 import { HOUR_MS } from '#base/time/types.js';
@@ -302,6 +303,7 @@ export async function withConnection<T>(
   const isOfSubscriber = credentials.identity.role === 'subscriber';
   if (isOfSubscriber) requireForSubscribers(flags._ ?? []);
   const opened: Connection[] = [];
+  const vainWaits: VainWaits = new Map();
   let hasToldOfHistory = false;
   const open = (to: readonly Endpoint[], signal = watching?.signal): Connection =>
     new Connecting({
@@ -313,6 +315,7 @@ export async function withConnection<T>(
       isLocal: readsLocally(flags._ ?? []),
       onPossiblyOld: (old) => warnerOf(session)(possiblyOldWarning(old)),
       signal,
+      vainWaits,
       onMissingHistory: (detail) => {
         if (!hasToldOfHistory) warnerOf(session)(detail);
         hasToldOfHistory = true;

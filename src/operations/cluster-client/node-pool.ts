@@ -49,6 +49,8 @@ export interface PoolOptions {
   readonly isOfSubscriber?: boolean;
   /** Cancels the calls that wait for their answer, and all later ones. */
   readonly signal?: AbortSignal | undefined;
+  /** Shared by the connections of one command, so that only the first of them waits for a lost site. */
+  readonly vainWaits?: VainWaits;
 }
 
 type Methods = Named<Services['taa.v1.AdminService']> &
@@ -103,8 +105,11 @@ interface VainWait {
   /** The client goes on dialling, so its state shows when the node is back. */
   readonly client: Client;
   readonly deadlineMs: number;
-  readonly failure: Failure;
+  readonly error: RpcError;
 }
+
+/** By the address of the node. */
+export type VainWaits = Map<string, VainWait>;
 
 export class NodePool {
   /** Whether the first node in the call order has answered a call. */
@@ -114,12 +119,13 @@ export class NodePool {
   #callOrder: readonly Node[];
   /** All nodes that `close` must close. A node with an earlier certificate or address stays here, because its calls may still run. */
   readonly #opened: Node[] = [];
-  readonly #vainWaits = new WeakMap<Node, VainWait>();
+  readonly #vainWaits: VainWaits;
   /** When each client made its first call, and so began to look up its host name. */
   readonly #firstCallAtMs = new WeakMap<Client, number>();
 
   constructor(options: PoolOptions) {
     this.#options = options;
+    this.#vainWaits = options.vainWaits ?? new Map<string, VainWait>();
     this.#nodes = this.#open(options);
     this.#callOrder = this.#nodes;
   }
@@ -191,7 +197,7 @@ export class NodePool {
     if (!this.#firstCallAtMs.has(client)) this.#firstCallAtMs.set(client, performance.now());
     const reply = await this.#send(node, client, call);
     if ('error' in reply && reply.error instanceof NoConnection && reply.error.stage === 'dial')
-      this.#vainWaits.set(node, { client, deadlineMs: call.deadlineMs, failure: reply });
+      this.#vainWaits.set(node.endpoint.address, { client, deadlineMs: call.deadlineMs, error: reply.error });
     return reply;
   }
 
@@ -208,7 +214,7 @@ export class NodePool {
     while (isPending() && performance.now() < endMs) await delay(LOOK_UP_POLL_MS);
     const reply = isPending() ? failure : await this.ask(node, call);
     if ('error' in reply && isUnconnected(client))
-      this.#vainWaits.set(node, { client, deadlineMs: call.deadlineMs, failure: reply });
+      this.#vainWaits.set(node.endpoint.address, { client, deadlineMs: call.deadlineMs, error: reply.error });
     return reply;
   }
 
@@ -230,16 +236,17 @@ export class NodePool {
    * @returns the failure of that earlier call, if this call would only repeat its wait; otherwise null
    */
   failureIfLost<M extends Method>(node: Node, { method, deadlineMs }: Call<M>): Failure | null {
-    const earlier = this.#vainWaits.get(node);
+    const earlier = this.#vainWaits.get(node.endpoint.address);
     const client = clientFor(node, method);
     if (earlier === undefined || client === undefined) return null;
     if (!isUnconnected(earlier.client)) {
-      this.#vainWaits.delete(node);
+      this.#vainWaits.delete(node.endpoint.address);
       return null;
     }
     // After a failed look-up, grpc-js tries again only when it is asked to connect.
     earlier.client.getChannel().getConnectivityState(true);
-    return wouldWaitForConnection(client) && deadlineMs <= earlier.deadlineMs ? earlier.failure : null;
+    const wouldRepeat = wouldWaitForConnection(client) && deadlineMs <= earlier.deadlineMs;
+    return wouldRepeat ? { node, freshness: null, error: earlier.error } : null;
   }
 
   async #send<M extends Method>(

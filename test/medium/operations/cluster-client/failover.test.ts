@@ -1,7 +1,7 @@
 /** Three endpoints in every order, of which one is a lost site that never answers. Real gRPC, with the default deadlines. */
 
 import { once } from 'node:events';
-import { createServer, type AddressInfo } from 'node:net';
+import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { DAY } from '#base/time/types.js';
@@ -32,9 +32,14 @@ const everyOrder = <T>([a, b, c]: readonly [T, T, T]): readonly (readonly T[])[]
 ];
 
 /** The address of a port that takes connections, and then either says nothing or hangs up. */
-async function lostSite(t: ExecutionContext, manner: 'silent' | 'hangs up'): Promise<string> {
+async function lostSite(
+  t: ExecutionContext,
+  manner: 'silent' | 'hangs up',
+  onDial?: (socket: Socket) => void,
+): Promise<string> {
   const server = createServer((socket) => {
     socket.on('error', () => undefined).resume();
+    onDial?.(socket);
     if (manner === 'hangs up') socket.destroy();
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -137,7 +142,8 @@ test.serial('a lost site is waited for again if no other node is there', async (
   }
 });
 
-test.serial('a token is checked without an index while two sites are lost', async (t) => {
+/** A node without an index, and a folder with one stamped document. */
+async function nodeWithoutIndex(t: ExecutionContext) {
   const folder = directoryFor(t);
   const documents = join(folder, 'in');
   const log = new LongLog();
@@ -149,6 +155,11 @@ test.serial('a token is checked without an index while two sites are lost', asyn
   log.audits(2);
   const { backend, auditor, subscriber } = await log.listen(t, folder);
   backend.history.records = () => Promise.reject(noIndex);
+  return { documents, auditor, subscriber };
+}
+
+test.serial('a token is checked without an index while two sites are lost', async (t) => {
+  const { documents, auditor, subscriber } = await nodeWithoutIndex(t);
   const silent = `n2=${await lostSite(t, 'silent')}`;
   const down = `n3=${await lostSite(t, 'hangs up')}`;
   const runs = [auditor, subscriber].flatMap((flags) => {
@@ -159,6 +170,21 @@ test.serial('a token is checked without an index while two sites are lost', asyn
     });
   });
   await Promise.all(runs);
+});
+
+test.serial('a site that the discovery of the nodes has found lost is not waited for again', async (t) => {
+  const { documents, auditor } = await nodeWithoutIndex(t);
+  const dials: Socket[] = [];
+  let mostAtOnce = 0;
+  const lost = await lostSite(t, 'silent', (socket) => {
+    dials.push(socket);
+    mostAtOnce = Math.max(mostAtOnce, dials.filter(({ destroyed }) => !destroyed).length);
+  });
+  const at = auditor.indexOf('--endpoints') + 1;
+  const endpoints = `n2=${lost},${auditor[at]?.replace('n1=', '')}`;
+  const { code, err } = await taactl(['check', documents, ...auditor.with(at, endpoints)]);
+  t.is(code, 0, err);
+  t.is(mostAtOnce, 1);
 });
 
 /** The node n1 behind a name whose look-up is held. */
