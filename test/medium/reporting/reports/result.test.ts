@@ -46,7 +46,7 @@ test('a month without audits is no good news', async (t) => {
     tone: 'neutral',
     sentence: 'No TSA was audited in November 2026.',
     others: [
-      'The first audit of tsa-1 had not taken place by the end of the month. The time before it does not count.',
+      'The first audit of tsa-1 had not taken place by the end of the month. The availability leaves out that time.',
     ],
     rows: [{ Availability: 'not measured' }],
   });

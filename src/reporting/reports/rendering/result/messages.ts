@@ -126,7 +126,7 @@ const english = {
   retired: (who: string, day: string | null): string =>
     `${who} ${day === null ? 'are retired' : `was retired on ${day}`}. Time in retirement does not count.`,
   notStarted: (who: string): string =>
-    `The first audit of ${who} had not taken place by the end of the month. The time before it does not count.`,
+    `The first audit of ${who} had not taken place by the end of the month. The availability leaves out that time.`,
   advice: {
     nothing: 'Nothing, except to keep this report.',
     ownKey: (who: string): string =>

@@ -13,7 +13,7 @@ test('a report that cannot be laid out does not hold up the next, and closing en
   const whole = render(derived.file);
   await t.throwsAsync(damaged, { any: true, message: /^CBOR / });
   const { pdf, csv, result } = await whole;
-  t.regex(result, /一号機" failed 3 audits on 12 November\.$/);
+  t.regex(result, /一号機" failed 3 audits on 12 November \(UTC\)\.$/);
   t.regex(Buffer.from(pdf).toString('latin1'), /^%PDF.*%%EOF\s*$/s);
   t.true(Buffer.from(csv).toString().includes('二号機'));
   const late = render(derived.file);
