@@ -3,7 +3,9 @@
 import { until } from '../cluster/until.js';
 import type { ProductionCluster } from './production-cluster.js';
 
-const commandsIn = (text: string): readonly string[] => text.match(/(?<=: |^to approve +)taactl .*$/gm) ?? [];
+/** A command ends its line, and follows a colon, a label, or a condition as in "If you have their certificates, run taactl …". */
+const commandsIn = (text: string): readonly string[] =>
+  text.match(/(?<=: |, run |^to approve +)taactl .*$/gm) ?? [];
 
 export class Operator {
   /** What was typed since `beginYear`. */
