@@ -17,7 +17,7 @@ const REFRESH_MS = 500;
 
 await runThread(async ({ config, shared, log }) => {
   const outputs = await createOutputs(config, log);
-  if (config.status !== null) await listen(createStatusServer(shared, outputs), 'status', config.status);
+  if (config.status !== null) await listen(createStatusServer(shared, outputs, log), 'status', config.status);
   if (config.ntp !== null) await serveNtp(config.ntp, shared);
   const watchdog = startWatchdog(log);
   let timer: NodeJS.Timeout | undefined;

@@ -6,10 +6,12 @@
 import { createServer, type Server } from 'node:http';
 import { safeJson } from '#base/safe-text.js';
 import { formatUtcOf } from '#base/time/utc-label.js';
+import { limitConnections } from '#platform/wire/http/connection-limit.js';
 import { serviceFindings } from '../core/findings.js';
 import { healthStatus } from '../core/health.js';
 import { isStale, serviceStatus, timeAt } from '../core/status.js';
 import { REPLY_TYPE, TIME_NOT_AVAILABLE } from '../core/tokens.js';
+import { errorText, throttled, type Log } from '../log.js';
 import type { Observation, SharedState } from '../shared-state.js';
 import { renderMetrics } from './metrics.js';
 import { statusDocument, type Output } from './output.js';
@@ -40,7 +42,7 @@ function healthOf(seen: Observation): Answer {
   return jsonOf(status.open ? 200 : 503, { ...seen, status });
 }
 
-export function createStatusServer(shared: SharedState, outputs: readonly Output[]): Server {
+export function createStatusServer(shared: SharedState, outputs: readonly Output[], log: Log): Server {
   const routes = new Map<string, (seen: Observation) => Answer>([
     ['/healthz', healthOf],
     ['/status', (seen) => jsonOf(200, seen)],
@@ -54,13 +56,22 @@ export function createStatusServer(shared: SharedState, outputs: readonly Output
     ['/metrics', (seen) => [200, 'text/plain; version=0.0.4', renderMetrics({ ...seen, shared, outputs })]],
   ]);
   const unknown: Answer = [404, TEXT, `The paths are ${[...routes.keys()].join(', ')}.\n`];
+  const logBug = throttled(log);
+  // An error that escaped would end the agent, and so stop the TSA for the sake of one metric.
+  const answerTo = (path: string): Answer => {
+    try {
+      const seen = shared.observe();
+      return routes.get(path)?.({ ...seen, status: serviceStatus(seen.status, seen.snapshot) }) ?? unknown;
+    } catch (error) {
+      logBug({ severity: 'alarm', code: 'INTERNAL_ERROR', message: `${path} failed: ${errorText(error)}` });
+      return [500, TEXT, 'The agent has met a bug; its log has the details.\n'];
+    }
+  };
   const server = createServer(
     { requestTimeout: TIMEOUT_MS, headersTimeout: TIMEOUT_MS },
     (request, response) => {
       const [path = ''] = (request.url ?? '').split('?', 1);
-      const seen = shared.observe();
-      const [status, type, body] =
-        routes.get(path)?.({ ...seen, status: serviceStatus(seen.status, seen.snapshot) }) ?? unknown;
+      const [status, type, body] = answerTo(path);
       const length = Buffer.byteLength(body);
       response.writeHead(status, {
         'Content-Type': type,
@@ -71,6 +82,6 @@ export function createStatusServer(shared: SharedState, outputs: readonly Output
     },
   );
   server.timeout = TIMEOUT_MS;
-  server.maxConnections = 4_096;
+  limitConnections(server, { maxConnections: 4_096, isSilentIdle: true });
   return server;
 }

@@ -21,7 +21,7 @@ function statusServer(tokens: Partial<TokenStatus>, sdk: Partial<SdkState> = {})
     tokens: { closed: null, findings: [], recording: null, ...tokens },
   };
   const observe = () => ({ snapshot, clocks, status: statusAt(snapshot, clocks) });
-  return createStatusServer({ observe } as unknown as SharedState, []);
+  return createStatusServer({ observe } as unknown as SharedState, [], () => undefined);
 }
 
 /** An agent whose file was written just now, and has no finding. @param server listens at the agent's `status` */

@@ -10,7 +10,7 @@ import { configKeys, parseAgentConfig } from '#agent/config.js';
 import { agentMetrics } from '#agent/outputs/metrics.js';
 import { gateOutcomes } from '#agent/core/health.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
-import { directoryFor } from '../../support/directory-for.js';
+import { directoryWithoutSpaces } from '../../support/directory-for.js';
 import { needs } from '../../support/needs.js';
 
 const read = (path: string): string => readFileSync(join(findPackageRoot(), path), 'utf8');
@@ -78,7 +78,7 @@ function problems(
   settings: object = {},
   wanted = 'problem',
 ): readonly string[] {
-  const directory = directoryFor(t);
+  const directory = directoryWithoutSpaces(t);
   mkdirSync(join(directory, 'sources.d'));
   writeFileSync(join(directory, 'sources.d', 'agent.sources'), 'server localhost port 1123\n');
   writeFileSync(join(directory, 'more.conf'), 'Server 127.0.0.1 iburst port 1123\r\n');

@@ -24,7 +24,7 @@ function observation(ms: number, refusal: TokenRefusal | null): Observation {
 
 test('/healthz answers 503 while the gate rejects requests for its quota, and /auth leaves them to the gate', async (t) => {
   let seen = observation(0, null);
-  const server = createStatusServer({ observe: () => seen } as SharedState, []);
+  const server = createStatusServer({ observe: () => seen } as SharedState, [], () => undefined);
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.teardown(() => server.close().closeAllConnections());
   const get = (path: string) => fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`);
@@ -45,7 +45,11 @@ test('a TSA that is down shows in /healthz, /status and a metric, and leaves /au
   const open = observation(60_000, null);
   const tokens = { closed: null, findings: [], recording: null, outage: 'HTTP status 500' };
   const seen = { ...open, snapshot: { ...open.snapshot, tokens } };
-  const server = createStatusServer({ observe: () => seen, counted: () => 0 } as unknown as SharedState, []);
+  const server = createStatusServer(
+    { observe: () => seen, counted: () => 0 } as unknown as SharedState,
+    [],
+    () => undefined,
+  );
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.teardown(() => server.close().closeAllConnections());
   const get = async (path: string): Promise<string> => {
@@ -60,7 +64,11 @@ test('a TSA that is down shows in /healthz, /status and a metric, and leaves /au
 
 test('a fault of the gate shows in /healthz, /status and a metric, and leaves /auth, /livez and the outputs open', async (t) => {
   let seen = observation(60_000, null);
-  const server = createStatusServer({ observe: () => seen, counted: () => 0 } as unknown as SharedState, []);
+  const server = createStatusServer(
+    { observe: () => seen, counted: () => 0 } as unknown as SharedState,
+    [],
+    () => undefined,
+  );
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.teardown(() => server.close().closeAllConnections());
   const get = (path: string) => fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`);
@@ -80,6 +88,22 @@ test('a fault of the gate shows in /healthz, /status and a metric, and leaves /a
     for (const path of ['/auth', '/livez']) t.is((await get(path)).status, 200);
     t.true(outputStatus(seen.status, seen.snapshot).open);
   }
+});
+
+test('a metric of the agent that throws gives the status 500 and one log line, and /healthz still answers', async (t) => {
+  const counted = (): never => {
+    throw new Error('a planted bug');
+  };
+  const shared = { observe: () => observation(60_000, null), counted } as unknown as SharedState;
+  const logged: string[] = [];
+  const server = createStatusServer(shared, [], ({ code, message }) => logged.push(`${code} ${message}`));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.teardown(() => server.close().closeAllConnections());
+  const statuses: number[] = [];
+  for (const path of ['/metrics', '/metrics', '/healthz'])
+    statuses.push((await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}${path}`)).status);
+  t.deepEqual(statuses, [500, 500, 200]);
+  t.deepEqual(logged, ['INTERNAL_ERROR /metrics failed: a planted bug']);
 });
 
 test('an agent that is ending is unhealthy while its gate finishes the last requests', (t) => {

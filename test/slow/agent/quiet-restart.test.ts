@@ -40,8 +40,6 @@ test('a start, and a restart of one node after another, log no warning at the no
       return statuses.every(({ criticalSites }) => criticalSites.length === 0);
     });
   }
-  agent.child.kill('SIGTERM');
-  await agent.exited;
 
   const journalOf = (node: string): readonly AgentEvent[] =>
     readFileSync(cluster.logFile(node), 'utf8')
@@ -49,6 +47,9 @@ test('a start, and a restart of one node after another, log no warning at the no
       .split('\n')
       .map((line) => JSON.parse(line) as AgentEvent);
   for (const node of cluster.names) t.deepEqual(warningsOf(journalOf(node)), [], node);
+  // The journals are read first, because the nodes note the shutdown of a TSA within seconds.
+  agent.child.kill('SIGTERM');
+  await agent.exited;
   t.deepEqual(warningsOf(agent.events), []);
   t.true(agent.events.some(({ code }) => code === 'SHUTTING_DOWN'));
 });
