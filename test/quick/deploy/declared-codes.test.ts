@@ -1,0 +1,119 @@
+/**
+ * Every code that the source declares is named by a test, so that no refusal, error or finding can be added without one. This test reads
+ * only text. The reviewer checks that the test which names a code also produces it.
+ */
+
+import { posix } from 'node:path';
+import test from 'ava';
+import { statusCodes } from '#platform/wire/reasons.js';
+import { codesIn, filesBelow, isOfSystem, wordsIn, type SourceFile } from '../../support/declared-codes.js';
+
+const THIS_FILE = 'test/quick/deploy/declared-codes.test.ts';
+
+/** Files whose capitals are the vocabulary of another standard, or are generated from `proto/`. */
+const FOREIGN_FILES =
+  /^src\/(platform\/wire\/gen\/|platform\/pki\/signers\/pkcs11\/cryptoki\.ts|base\/time\/circular-t\.ts)/;
+
+/** Words in capitals that are no codes of ours. */
+const NOT_CODES: Readonly<Record<string, RegExp>> = {
+  'variables of the environment': /^(TAA_\w+|(WAYLAND_)?DISPLAY|JOURNAL_STREAM)$/,
+  'placeholders and labels in printed text': /^(LEVER|DAYS|SHELL|CERTIFICATES|REPAIRED|DAMAGED)$/,
+  'names of algorithms': /^(ECDH|HMAC|SHAKE128|NFK?C)$/,
+  'values of the enumerations in proto/': /^((CLOCK_STATE|LEAP_STATE|TIMESCALE|LANE)_\w+|UNSPECIFIED)$/,
+  'words of HTTP, PDF, PKCS #11 and SignServer': /^(HEAD|CONNECT|SERVICE_UNKNOWN|EFF|CKR_\w+|NEGATIVE)$/,
+  'words for npm packages': /^(EMESSAGE|CONN|ENVELOPE|UNEXPECTED_TOKEN|MULTIPLE_DOCS|QUOTE_DOUBLE)$/,
+};
+
+/** Codes without a test, each with what a test would need. Remove a code from this table when it gets its test. */
+const UNTESTED: Readonly<Record<string, string>> = {
+  AUDIT_INCONCLUSIVE: 'a running agent with an inconclusive audit',
+  RECEIPTS_PRUNED: 'a running agent with old receipts',
+  PRUNING_FAILED: 'a running agent with old receipts that it cannot delete',
+  RELOAD_FAILED: 'a gate with HTTPS whose certificate file is damaged later',
+  TSA_FAILED: 'an assertion on the events of the gate, when it answers 502',
+  RESPONSE_UNREADABLE: 'an assertion on the events of the gate, when it withholds a response',
+  WATCHDOG_FAILED: 'an agent under systemd on a host without perl',
+  RESOLVED: 'the log of a simulated agent',
+  PROBE_FAILED: 'the log of a simulated agent',
+  CLOSED: 'a browser whose console has ended',
+  MEMBERSHIP_ANOMALY: 'a node that commits a configuration which nobody ordered',
+  COVERAGE_DIFFERS: 'two nodes that derive different coverage statements',
+  STORE_ENGINE: 'a ledger in RocksDB under a Node that cannot load RocksDB',
+  STORAGE_ENGINE_ENDED: 'a database that makes its storage engine abort',
+  ORDER_WAITS: 'the move to a card in a cluster that demands a second signature',
+  EVIDENCE_KEPT:
+    'a second final export with another history; taactl coverage publish prints only the message',
+  STOPPING: 'the log of a taad that gets a signal',
+  STOP_FAILED: 'a taad that throws while it stops',
+};
+
+const isCode = (word: string): boolean =>
+  !isOfSystem(word) &&
+  !Object.hasOwn(statusCodes, word) &&
+  !Object.values(NOT_CODES).some((pattern) => pattern.test(word));
+
+/** Each code, with the files that have it. */
+function declaredIn(sources: readonly SourceFile[]): ReadonlyMap<string, readonly string[]> {
+  const declared = new Map<string, string[]>();
+  for (const { path, text } of sources.filter((file) => !FOREIGN_FILES.test(file.path)))
+    for (const code of [...codesIn(text)].filter(isCode))
+      declared.set(code, [...(declared.get(code) ?? []), path]);
+  return declared;
+}
+
+/** The tables and scripts in test/support count, because tests run them. */
+function wordsOfTests(): ReadonlySet<string> {
+  const files = [...filesBelow('test', '.ts'), ...filesBelow('test/support/raft/scripts', '.txt')];
+  const words = new Set<string>();
+  for (const { text } of files.filter(({ path }) => !path.includes('/declared-codes.')))
+    for (const word of wordsIn(text)) words.add(word);
+  return words;
+}
+
+function adviceFor(code: string, paths: readonly string[]): string {
+  const [first = ''] = paths;
+  const folder = posix
+    .dirname(first)
+    .replace(/^src\//, '')
+    .replace(/^cmd\/?/, '')
+    .split('/', 1)[0];
+  return [
+    `No test names ${code}, which is in ${paths.join(', ')}.`,
+    `  Add a test to test/quick/${folder} that produces ${code} and asserts the code, or to test/medium/${folder} if the test is slow.`,
+    `  If nothing can produce ${code}, delete it, unless it is sealed or released.`,
+    `  If ${code} is no code of ours, add it to NOT_CODES in ${THIS_FILE}.`,
+  ].join('\n');
+}
+
+test('every declared code is named by a test', (t) => {
+  const declared = declaredIn([...filesBelow('src', '.ts'), ...filesBelow('cmd', '.ts')]);
+  const named = wordsOfTests();
+  const unnamed = [...declared].filter(([code]) => !named.has(code) && !Object.hasOwn(UNTESTED, code));
+  t.is(unnamed.length, 0, unnamed.map(([code, paths]) => adviceFor(code, paths)).join('\n'));
+
+  const outdated = Object.keys(UNTESTED).filter((code) => named.has(code) || !declared.has(code));
+  t.deepEqual(
+    outdated,
+    [],
+    `These codes have a test, or are gone. Remove them from UNTESTED in ${THIS_FILE}.`,
+  );
+});
+
+const declarations = [
+  ['a table', "export const reasons = {\n  NEW_CODE: call('UNAVAILABLE'),\n};", 'NEW_CODE'],
+  ['the argument of an error', "throw new CliError(exitCodes.failed, 'NEW_CODE', why);", 'NEW_CODE'],
+  ['a logged event', "log({ severity: 'alarm', code: 'STALLED', message });", 'STALLED'],
+  ['a union', "export type NewReason =\n  /** Why; and more. */\n  | 'newCode'\n  | OtherReason;", 'newCode'],
+  ['a list', "export const newFailures = ['newCode'] as const;", 'newCode'],
+  ['a field', "class NewError {\n  readonly code: 'newCode';\n}", 'newCode'],
+] as const;
+
+for (const [where, text, code] of declarations)
+  test(`a code that is declared in ${where} is found`, (t) => {
+    t.deepEqual([...declaredIn([{ path: 'src/new.ts', text }])], [[code, ['src/new.ts']]]);
+  });
+
+test('a comment or an import does not name a code, and neither does a longer code', (t) => {
+  const source = "import { ONE } from 'x';\n/** TWO */\n// THREE\nt.regex(said, /\\bNOT_FOUR/);";
+  t.deepEqual(wordsIn(source), ['t', 'regex', 'said', 'NOT_FOUR']);
+});
