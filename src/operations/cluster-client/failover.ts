@@ -6,7 +6,7 @@
 import { status } from '@grpc/grpc-js';
 import { isOld } from '#platform/wire/consistency.js';
 import { indexProgressIn } from '#platform/wire/missing-history.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
+import { RpcError, transportTextOf } from '#platform/wire/rpc-error.js';
 import { NoConnection } from '#platform/wire/unary-call.js';
 import {
   isSlowLookUp,
@@ -28,6 +28,12 @@ const mutatingMethods: readonly Method[] = [
   'TestMail',
   'IssueNtpKey',
 ];
+
+class NoEndpoint extends RpcError {
+  constructor() {
+    super('UNREACHABLE', 'no endpoint was given');
+  }
+}
 
 export const isMutating = (method: Method): boolean => mutatingMethods.includes(method);
 
@@ -102,7 +108,7 @@ function errorToReport(errors: readonly RpcError[]): RpcError {
     errors.find(({ reason }) => reason === 'CATCHING_UP') ??
     errors.find(mayHaveActed) ??
     errors.at(-1) ??
-    new RpcError('UNREACHABLE', 'no endpoint was given')
+    new NoEndpoint()
   );
 }
 
@@ -116,12 +122,13 @@ const denials: readonly number[] = [status.PERMISSION_DENIED, status.UNAUTHENTIC
 
 export const isAboutCaller = (error: RpcError): boolean => denials.includes(error.status);
 
-/** The words of a call that was never sent. grpc-js has no field for this. */
-const NOT_SENT = /No connection established|Name resolution failed|no endpoint was given/;
+/** How grpc-js words a call that it has never sent. It has no field for this. */
+const NOT_SENT = /No connection established|Name resolution failed/;
 
 /** Whether a node that failed with this error may have carried out the call, or may still do so. */
 export function mayHaveActed(error: RpcError): boolean {
-  if (error.reason === 'UNREACHABLE') return !NOT_SENT.test(error.detail);
+  if (error.reason === 'UNREACHABLE')
+    return !(error instanceof NoEndpoint) && !NOT_SENT.test(transportTextOf(error));
   if (error.reason === 'DEADLINE_EXCEEDED') return !isSlowLookUp(error);
   return error.reason === 'OUTCOME_UNKNOWN';
 }
