@@ -329,6 +329,7 @@ test('the gate passes a rejection by the TSA, and withholds a response that it c
     scene.answer = (response) => response.end(body);
     t.deepEqual(await stamp(), Buffer.from(SYSTEM_FAILURE));
   }
+  t.true(scene.events.some(({ code }) => code === 'RESPONSE_UNREADABLE'));
 });
 
 test('only time-stamp requests of limited size reach the TSA', async (t) => {
@@ -372,6 +373,7 @@ test('the gate answers 502 if the TSA redirects, sends too much, breaks off or i
     t.is((await send()).status, 502);
   }
   t.is((await send()).status, 502);
+  t.true(scene.events.some(({ code }) => code === 'TSA_FAILED'));
 });
 
 test('the gate times out on a silent TSA and on a silent client', async (t) => {

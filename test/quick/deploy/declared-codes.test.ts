@@ -30,8 +30,6 @@ const UNTESTED: Readonly<Record<string, string>> = {
   RECEIPTS_PRUNED: 'a running agent with old receipts',
   PRUNING_FAILED: 'a running agent with old receipts that it cannot delete',
   RELOAD_FAILED: 'a gate with HTTPS whose certificate file is damaged later',
-  TSA_FAILED: 'an assertion on the events of the gate, when it answers 502',
-  RESPONSE_UNREADABLE: 'an assertion on the events of the gate, when it withholds a response',
   WATCHDOG_FAILED: 'an agent under systemd on a host without perl',
   RESOLVED: 'the log of a simulated agent',
   PROBE_FAILED: 'the log of a simulated agent',

@@ -189,14 +189,26 @@ test('every metric is described, named by area with its unit, and scraping twice
   );
   t.true(helps.length >= 35);
   for (const [, name = '', help = ''] of helps) {
-    t.regex(name, /^taa_(node|raft|link|clock|audit|rpc|storage|compliance)_[a-z_]+$/);
-    t.true(help.length >= 15, `${name}: ${help}`);
-    t.is(types.get(name) === 'counter', name.endsWith('_total'), name);
+    t.regex(
+      name,
+      /^taa_(node|raft|link|clock|audit|rpc|storage|compliance)_[a-z_]+$/,
+      'Name the metric taa_AREA_WHAT_UNIT, or add its new area to this pattern',
+    );
+    t.true(help.length >= 15, `Say in a sentence what ${name} measures`);
+    t.is(
+      types.get(name) === 'counter',
+      name.endsWith('_total'),
+      `Only a counter's name ends in _total, so rename ${name}`,
+    );
   }
 });
 
 test('the meaning of every metric is a sentence that fits a table (docs/reference/metrics.md)', (t) => {
   for (const { name, help } of new Metrics().list()) {
-    t.regex(help, /^[A-Z0-9][^|\n]*\.$/, name);
+    t.regex(
+      help,
+      /^[A-Z0-9][^|\n]*\.$/,
+      `Describe ${name} in one line without |, from a capital to a full stop`,
+    );
   }
 });

@@ -147,5 +147,10 @@ test('released codes keep their areas', (t) => {
       'notice register criteria doubt index ntp ANCHOR_OVERDUE FAILURE_NOT_RECORDED HISTORY_STALLED PRACTICE_PAGE STOP_NOT_ON_RECORD TSA_TIMEOUT',
   };
   for (const [area, codes] of Object.entries(released))
-    for (const code of codes.split(' ')) t.like(declarationOf(code), { area, code }, code);
+    for (const code of codes.split(' '))
+      t.like(
+        declarationOf(code),
+        { area, code },
+        `${code} is released, so its declaration stays in the area ${area}`,
+      );
 });

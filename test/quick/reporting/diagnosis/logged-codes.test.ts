@@ -56,6 +56,7 @@ test('every warning and alarm of a node is declared in src/reporting/diagnosis',
   t.deepEqual(
     [...sources].flatMap(([file, source]) => bypassing(file, source)),
     [],
+    'Declare each of these codes in src/reporting/diagnosis/areas, and run npm run generate. For a computed code, list its values in computedCodes in this test',
   );
 });
 
@@ -82,5 +83,6 @@ test('every subject under which a node reports warnings and notes is declared', 
   t.deepEqual(
     subjects.filter((subject) => declarationOf(subject) === undefined),
     [],
+    'Declare each of these subjects in src/reporting/diagnosis/areas, and run npm run generate',
   );
 });
