@@ -6,14 +6,15 @@
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { LabCluster, LAB_SITES } from '#lab/lab-cluster.js';
 import { LinkProxy } from '#lab/link-proxy.js';
 import type { TsaClient } from '#sdk/index.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
 import { commandLine } from '../cluster/command-line.js';
 import { handLeadershipTo } from '../cluster/one-node.js';
-import { TIMEOUT_MS } from '../cluster/until.js';
+import { TIMEOUT_MS, until } from '../cluster/until.js';
 
 const [TOKYO, OSAKA, FUKUOKA] = LAB_SITES;
 
@@ -63,6 +64,11 @@ class Stage {
     const client = cluster.connectTsa(await cluster.register(name), { endpoints, discover: false });
     client.on('error', () => undefined);
     this.tsas.push({ client, links });
+    // A missing unit would be the first thing that doctor says about the TSA.
+    const unit = join(dirname(this.stallFile), `${name}.der`);
+    writeFileSync(unit, createUnit(name).certificate);
+    const added = await commandLine(cluster)('client', 'add-unit', name, unit);
+    if (added.code !== 0) throw new Error(added.err);
   }
 
   /** Judges the outputs until it has judged LOOKS of them while so many interlocks were open. */
@@ -117,6 +123,17 @@ const scenes = {
     }
     for (const link of stage.tsas.flatMap(({ links }) => links)) link.heal();
     await stage.watch('the TSAs are back', 2);
+  },
+  async slowUplinks(stage: Stage): Promise<void> {
+    const links = stage.tsas.flatMap((tsa) => tsa.links);
+    for (const link of links) link.delay(100);
+    await stage.watch('the audits of both TSAs are too slow to pass', 0);
+    const taactl = commandLine(stage.cluster);
+    await until('doctor names the slow audits beside the loss of service', async () =>
+      /SERVICE_LOST[^]*Audits decided nothing: a, b/.test((await taactl('doctor')).out),
+    );
+    for (const link of links) link.delay(0);
+    await stage.watch('the uplinks are fast again', 2);
   },
   async stalledCosigning(stage: Stage): Promise<void> {
     await handLeadershipTo(stage.cluster, FUKUOKA);

@@ -1,4 +1,7 @@
-/** Joins the findings that stand on the board with those that monitors compute on demand, for the status and the metrics. */
+/**
+ * Makes the one list of findings that a node shows in its status and its metrics. Findings have two sources: the board remembers what was
+ * logged, and some monitors compute their warnings each time that they are asked.
+ */
 
 import type { PulledMetrics, Sample } from '#platform/program/pulled-metric.js';
 import { encodeFacts, type NodeWarning } from '#platform/wire/facts/findings.js';

@@ -1,4 +1,7 @@
-/** Reports a ledger that still lacks old records, and a history of which only one member has all. */
+/**
+ * Tells the operator when this node still lacks old records, or when only one member has all of them. It also makes the refusal that a
+ * caller gets for a question about such a record.
+ */
 
 import type { FillProgress } from '../../core/catch-up/ledger-fill.js';
 import { knownMembers } from '../../core/membership/reconciler.js';

@@ -1,6 +1,6 @@
 /**
- * Warnings about the node's clock that need no alarm, or not yet: sources that give no usable time, and polling budgets that repeated
- * starts have used up. They appear in `taactl status` and the log output.
+ * Collects what the operator should know about the node's clock before the clock fails: sources that give no usable time, and polling
+ * budgets that repeated starts have used up. `taactl status` shows each warning for as long as its cause lasts.
  */
 
 import type { AnomalyEvent, ClockService, ClockStatus } from '#clock/index.js';

@@ -1,4 +1,7 @@
-/** Better words for some refusals. The state machine's own sentences are sealed with its version, and advise what was possible then. */
+/**
+ * Gives the person whose order was refused better advice than the refusal has. The state machine's own sentences are sealed with its
+ * version, so they cannot mention a command that came later, such as `taactl client retire`.
+ */
 
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { RpcError } from '#platform/wire/rpc-error.js';

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { playGateScenes } from '../../../support/diagnosis/gate-scenes.js';
 
-test('the verdict and the count of TSAs follow the interlocks through lost links, stalled cosigning and a lost majority', async (t) => {
+test('the verdict and the count of TSAs follow the interlocks through lost links, slow uplinks, stalled cosigning and a lost majority', async (t) => {
   t.timeout(15 * 60_000);
-  t.deepEqual(await playGateScenes(['cutOffInTurn', 'stalledCosigning', 'lostMajority']), []);
+  t.deepEqual(await playGateScenes(['cutOffInTurn', 'slowUplinks', 'stalledCosigning', 'lostMajority']), []);
 });
