@@ -7,7 +7,7 @@ import anyTest, { type ExecutionContext } from 'ava';
 import { FindingBoard } from '#node/runtime/findings/board.js';
 import { protectKey } from '#platform/pki/key-protection.js';
 import { reportSafe } from '#operations/installer/safe/fill.js';
-import { guardedSite, type GuardedSite } from '../../support/node/runtime/guarded-site.js';
+import { guardedSite, sentencesOf, type GuardedSite } from '../../support/node/runtime/guarded-site.js';
 import { hasRestic, resticRepository, WITHOUT_RESTIC } from '../../support/node/runtime/restic.js';
 import { needs } from '../../support/needs.js';
 import '../../support/platform/pki/decryption-cache.js';
@@ -222,9 +222,9 @@ async function watchedSite(t: ExecutionContext) {
     await perform(t, site, steps);
     const { warnings, notes } = await site.computed();
     return [
-      ...Object.values(warnings).flat(),
+      ...sentencesOf(warnings),
       ...board.shown.map(({ message, isNote }) => (isNote ? `note ${message}` : message)),
-      ...Object.values(notes).flatMap((texts) => texts.map((text) => `note ${text}`)),
+      ...sentencesOf(notes).map((text) => `note ${text}`),
     ].join('\n');
   };
 }

@@ -10,7 +10,7 @@ import { attemptRestic } from '#operations/installer/restic.js';
 import { accessIn } from '#operations/installer/safe/access-tree.js';
 import { installOwnAccess, installRestoreAccess } from '#operations/installer/safe/restore-access.js';
 import { until } from '../../../support/cluster/until.js';
-import { guardedSite } from '../../../support/node/runtime/guarded-site.js';
+import { guardedSite, sentencesOf } from '../../../support/node/runtime/guarded-site.js';
 import { hasRestic } from '../../../support/node/runtime/restic.js';
 import { giveSsh, hasSshd, makeSshKey, sftpServer } from '../../../support/node/runtime/sftp-server.js';
 import { needs } from '../../../support/needs.js';
@@ -33,7 +33,7 @@ async function sftpSite(t: ExecutionContext) {
   const shown = async (): Promise<string> => {
     const { warnings } = await site.computed();
     const findings = board.shown.map(({ message, isNote }) => (isNote ? `note ${message}` : message));
-    return [...Object.values(warnings).flat(), ...findings].join('\n');
+    return [...sentencesOf(warnings), ...findings].join('\n');
   };
   return { ...site, server, ssh, shown };
 }

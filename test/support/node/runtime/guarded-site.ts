@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { copyOffsite, type OffsiteOptions } from '#node/runtime/backup/offsite.js';
 import { BackupMonitor } from '#node/runtime/monitors/backups.js';
+import type { MonitorFindings } from '#node/runtime/findings/shown.js';
 import { SafeMonitor } from '#node/runtime/monitors/safe.js';
 import { variablesOf } from '#operations/installer/environment-file.js';
 import { fillSafe } from '#operations/installer/safe/fill.js';
@@ -124,3 +125,8 @@ export async function guardedSite(t: ExecutionContext, { logger }: Pick<Watching
     },
   };
 }
+
+export const sentencesOf = (findings: MonitorFindings): readonly string[] =>
+  Object.values(findings)
+    .flat()
+    .map((finding) => (typeof finding === 'string' ? finding : finding.message));
