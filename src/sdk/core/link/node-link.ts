@@ -179,7 +179,7 @@ export class NodeLink {
     }
     this.#effects.error(
       failure?.code ?? 'SESSION_ENDED',
-      failure === null ? `${node} ended the session` : `${node}: ${failure.message}`,
+      failure === null ? `${node} ended the session` : describeFailure(node, failure),
       failure?.retryable ?? true,
       failure?.cause,
     );
@@ -261,7 +261,7 @@ export class NodeLink {
     this.#busy ??= { since: now, told: false };
     if (!this.#busy.told && now - this.#busy.since > BUSY_ERROR_AFTER) {
       this.#busy.told = true;
-      this.#effects.error(failure.code, `${node}: ${failure.message}`, true, failure.cause);
+      this.#effects.error(failure.code, describeFailure(node, failure), true, failure.cause);
     }
     const until = this.#endpoints.busy(node, pause, now);
     if (pause <= MAX_BUSY_WAIT) this.#waitUntil = until;
@@ -279,4 +279,9 @@ export class NodeLink {
   #disconnected(): void {
     this.#effects.notify({ kind: 'connection', connection: { kind: 'disconnected' } });
   }
+}
+
+/** Neither gRPC's words nor a node's refusal say which node is meant. Our own objections to a server's certificate already do. */
+function describeFailure(node: string, { code, message }: LinkFailure): string {
+  return code === 'WRONG_NODE' || code === 'ROOT_DISTRUSTED' ? message : `${node}: ${message}`;
 }
