@@ -29,11 +29,12 @@ import { whenInterrupted } from '../support/interrupt.js';
 import { optionsOf, positive } from '../support/options.js';
 import { print, ratiosTo } from '../support/print.js';
 import { rounded } from '../support/statistics.js';
+import { measureFresh } from './fresh.js';
 import { measureScattered } from './scattered.js';
-import { TAACTL, timed, timedCheck } from './timed.js';
+import { TAACTL, timed, timedCheck, timedTaactl } from './timed.js';
 
 const USAGE =
-  '--files 10000, --large-mb 1000, --cluster-files 1000, --month-files 1000, --bracket-files 1720 (0 leaves a part out), --delay 0 (such as 0,10), --beside CHECKOUT, --dir /var/tmp';
+  '--files 10000, --large-mb 1000, --cluster-files 1000, --month-files 1000, --bracket-files 1720, --fresh-files 2000 (0 leaves a part out), --delay 0 (such as 0,10), --beside CHECKOUT, --dir /var/tmp';
 /** With the invoice and its stamp, this makes 100 kB. */
 const invoiceFiller = (): string => randomBytes(68_100).toString('base64');
 /** Three certificates, an OCSP response and a revocation list. */
@@ -49,14 +50,15 @@ export async function check(args: readonly string[]): Promise<void> {
       'cluster-files': '1000',
       'month-files': '1000',
       'bracket-files': '1720',
+      'fresh-files': '2000',
       delay: '0',
       beside: '',
       dir: '/var/tmp',
     },
     USAGE,
   );
-  const [files = 0, megabytes = 0, clusterFiles = 0, monthFiles = 0, bracketFiles = 0] = (
-    ['files', 'large-mb', 'cluster-files', 'month-files', 'bracket-files'] as const
+  const [files = 0, megabytes = 0, clusterFiles = 0, monthFiles = 0, bracketFiles = 0, freshFiles = 0] = (
+    ['files', 'large-mb', 'cluster-files', 'month-files', 'bracket-files', 'fresh-files'] as const
   ).map((name) => Math.floor(positive(name, values[name], 0, USAGE)));
   const delaysMs = values.delay.split(',').map((delay) => positive('delay', delay, 0, USAGE));
   const builds = buildsOf(values.beside);
@@ -73,9 +75,10 @@ export async function check(args: readonly string[]): Promise<void> {
     await measureScattered(mkdtempSync(join(folder, 'scattered-')), clusterFiles, builds, delaysMs);
   if (monthFiles > 0) await measureMonths(folder, monthFiles);
   if (bracketFiles > 0) await measureBrackets(mkdtempSync(join(folder, 'brackets-')), bracketFiles, builds);
+  if (freshFiles > 0) await measureFresh(mkdtempSync(join(folder, 'fresh-')), freshFiles, builds);
 }
 
-/** A subscriber checks recorded tokens, ten to an audit. Each build's `taactl` asks the same node, and must print the same rows. */
+/** A subscriber checks recorded tokens, ten to an audit. Each build's `taactl` asks the same node, and must give the same answers. */
 async function measureBrackets(folder: string, files: number, builds: readonly Build[]): Promise<void> {
   const log = new LongLog();
   const documents = join(folder, 'documents');
@@ -98,14 +101,19 @@ async function measureBrackets(folder: string, files: number, builds: readonly B
     const results = await inTurns(builds, 3, async ({ name, root }) => {
       used.calls = 0;
       const taactl = join(root, 'dist', 'cmd', 'taactl.js');
-      const args = [taactl, 'check', documents, '--output', 'json', ...subscriber];
-      const { seconds, output } = await timed(process.execPath, args);
+      const { output, ...figures } = await timedTaactl(taactl, [
+        'check',
+        documents,
+        '--output',
+        'json',
+        ...subscriber,
+      ]);
       const { rows } = JSON.parse(output) as { readonly rows: readonly Record<string, unknown>[] };
       answers.add(
-        JSON.stringify(rows.map(({ file, answer, basis, reason }) => [file, answer, basis, reason])),
+        JSON.stringify(rows.map(({ file, answer, basis, recordedAt }) => [file, answer, basis, recordedAt])),
       );
-      print({ bench: 'check', of: 'brackets', build: name, files, seconds, calls: used.calls });
-      return { seconds, calls: used.calls };
+      print({ bench: 'check', of: 'brackets', build: name, files, ...figures, calls: used.calls });
+      return { ...figures, calls: used.calls };
     });
     if (builds.length > 1)
       print({

@@ -93,7 +93,7 @@ async function stampBetweenAudits(cluster: LabCluster, folder: string, files: nu
   }
 }
 
-function flagsOf({ files, ports }: LabCluster, links: DelayedLinks | null): readonly string[] {
+export function flagsOf({ files, ports }: LabCluster, links: DelayedLinks | null): readonly string[] {
   const { authority, certificate, key } = files.administrator.files;
   const endpoints = [...ports].map(
     ([name, { administration }]) => `${name}=127.0.0.1:${links?.to(name, administration) ?? administration}`,

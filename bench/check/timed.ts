@@ -24,24 +24,34 @@ export async function timed(
   return { seconds: rounded((performance.now() - begun) / 1000), output };
 }
 
+type Usage = Readonly<Record<'seconds' | 'cpuSeconds' | 'peakMiB', number>>;
+
+/** Runs `taactl` with a probe that adds its processor time and its memory as a last line. */
+export async function timedTaactl(
+  taactl: string,
+  args: readonly string[],
+): Promise<Usage & { readonly output: string }> {
+  const probe = new URL('usage-probe.js', import.meta.url).href;
+  const { seconds, output } = await timed(process.execPath, ['--import', probe, taactl, ...args]);
+  const lastLine = output.lastIndexOf('\n');
+  const [cpuMicroseconds = 0, peakKiB = 0] = output.slice(lastLine).split(' ').map(Number);
+  return {
+    seconds,
+    cpuSeconds: rounded(cpuMicroseconds / 1e6),
+    peakMiB: rounded(peakKiB / 1024),
+    output: output.slice(0, lastLine),
+  };
+}
+
 /** @throws BenchError unless every file was vouched for */
 export async function timedCheck(
   path: string,
   files: number,
   flags: readonly string[],
   taactl = TAACTL,
-): Promise<{ readonly seconds: number; readonly cpuSeconds: number; readonly peakMiB: number }> {
-  const probe = new URL('usage-probe.js', import.meta.url).href;
-  const { seconds, output } = await timed(process.execPath, [
-    '--import',
-    probe,
-    taactl,
-    'check',
-    path,
-    ...flags,
-  ]);
+): Promise<Usage> {
+  const { output, ...usage } = await timedTaactl(taactl, ['check', path, ...flags]);
   if (!new RegExp(`: ${files} (Yes|Yes, by audits|Provisional)\\.`).test(output))
     throw new BenchError(`not every file was checked: ${output.slice(-1_000)}`);
-  const [cpuMicroseconds = 0, peakKiB = 0] = output.slice(output.lastIndexOf('\n')).split(' ').map(Number);
-  return { seconds, cpuSeconds: rounded(cpuMicroseconds / 1e6), peakMiB: rounded(peakKiB / 1024) };
+  return usage;
 }

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from audits import (Around, Moment, audits_around, ends_in_lapse, failure_between, is_failed_throughout, is_unbroken,
                     lapse_during, lease_end, may_have_passed, may_lie_between, pairs_of_unit, span)
-from bracket import ALTERED, IN_DOUBT, NO, NOT_SHOWN, YES, Audit, Evidence
+from bracket import ALTERED, IN_DOUBT, NO, NOT_SHOWN, YES, Audit, Evidence, File
 from doubts import applies, is_wrong_clock_in_force
 from statement import SECOND
 
@@ -44,10 +44,10 @@ def judge(question: Question) -> Judged:
     around = next((pair for pair in pairs if _clock(evidence, pair, moment, key) == YES), None) or \
         next((pair for pair in pairs if not pair.roll_over), None) or audits_around(evidence.audits, moment)
     holder = around.before if evidence.by_token else around.in_force
-    clock, issuing = _clock(evidence, around, moment, key), _issuing(question, around, holder)
-    clock = YES if question.is_confirmed else clock
-    if not reaches_past(evidence, moment):
-        clock, issuing = (NOT_SHOWN if part == NO else part for part in (clock, issuing))
+    is_whole = reaches_past(question)
+    has_releases, has_passes = is_whole or _shows_no_release(evidence, moment), is_whole or _shows_no_pass(evidence, moment)
+    clock, issuing = _clock(evidence, around, moment, key), _issuing(question, around, holder, has_releases, has_passes)
+    clock = YES if question.is_confirmed else NOT_SHOWN if clock == NO and not has_passes else clock
     since = around.after.latest if evidence.by_token and around.after else moment.latest
     settled = issuing == YES and any(record["time"] >= since + SETTLED_AFTER and _has_restrictions(evidence, holder, record)
                                      for _, record in evidence.standings)
@@ -75,14 +75,54 @@ def judge(question: Question) -> Judged:
     return Judged(clock == YES, permitted, permitted and settled, answer, bool(doubts), around, basis)
 
 
-def reaches_past(evidence: Evidence, moment: Moment) -> bool:
-    """Whether the evidence is new enough to hold each release and pass up to the end of the moment."""
-    times = [max(audit.end, audit.issued) for audit in evidence.audits] + \
-        [record["time"] for _, record in evidence.of_type("measurement", "standing")] + \
-        [_took_effect(record).latest for _, record in evidence.of_type("stopOrder", "stopRelease", "credential")]
+def reaches_past(question: Question) -> bool:
+    """Whether the evidence has an audit after the moment, or what may be the moment's own bracket and is new enough."""
+    evidence, moment = question.evidence, question.moment
+    return audits_around(evidence.audits, moment).after is not None or any(
+        _is_new_enough(_own_files(evidence, question.claimed or moment, checkpoint), evidence, moment)
+        for checkpoint in {file.checkpoint for file in evidence.files})
+
+
+def _own_files(evidence: Evidence, moment: Moment, checkpoint: bytes) -> list[File]:
+    """The files under this checkpoint that may have been fetched for the moment. Empty unless its bracket is among them."""
+    holder = audits_around(evidence.audits, moment).in_force
+    start = holder.leaf if holder else -1
+    failed = [one for one in evidence.of_type("measurement") if one.fields["judgement"]["verdict"] == "fail"]
+    wrong_signers = [one for one in evidence.of_type("measurement") if one.fields.get("tokenAudit", {}).get("failure") == "TSA_WRONG_SIGNER"]
+    routine = {leaf for leaf, record in evidence.standings if record["time"] <= moment.earliest and not record.get("changed")} - \
+        {leaf for leaf, _ in failed + wrong_signers}
+    since = {leaf: _took_effect(record).earliest for leaf, record in evidence.of_type("stopOrder", "stopRelease", "credential")} | \
+        {leaf: record["samples"][0][0] - record["taaHigh"] if record.get("samples") else record["time"] for leaf, record in failed}
+    prohibitions = {leaf for leaf, time in since.items() if leaf > start and time <= moment.latest}
+    files = [file for file in evidence.files if file.checkpoint == checkpoint]
+    fitting = [file for file in files if min(file.audits | file.records, default=start) >= start
+               and len(file.records & routine) <= (0 if holder else 1)]
+    has_bracket = any(not file.is_supplement and (not holder or start in file.audits) and (not prohibitions or prohibitions & file.records)
+                      for file in fitting)
+    has_more_brackets = 2 * sum(file.is_supplement for file in files) < len(files)
+    return fitting if has_bracket and (has_more_brackets or any(file.is_supplement for file in fitting)) else []
+
+
+def _is_new_enough(files: list[File], evidence: Evidence, moment: Moment) -> bool:
+    leaves = {leaf for file in files for leaf in file.audits | file.records}
+    times = [max(audit.end, audit.issued) for audit in evidence.audits if audit.leaf in leaves] + \
+        [record["time"] for leaf, record in evidence.of_type("measurement", "standing") if leaf in leaves] + \
+        [_took_effect(record).latest for leaf, record in evidence.of_type("stopOrder", "stopRelease", "credential") if leaf in leaves]
     closed_at = evidence.doubts and evidence.doubts.is_final and evidence.doubts.closed_at
-    return evidence.date > moment.latest or any(time >= moment.latest for time in times) or \
-        bool(closed_at) and evidence.date + SECOND > closed_at
+    return any(time >= moment.latest for time in times) or \
+        any(file.date > moment.latest or (closed_at and file.date + SECOND > closed_at) for file in files)
+
+
+def _shows_no_release(evidence: Evidence, moment: Moment) -> bool:
+    around = audits_around(evidence.audits, moment)
+    first = around.in_force or around.before
+    return first is not None and any(record["time"] >= moment.latest and _has_restrictions(evidence, first, record)
+                                     for _, record in evidence.standings)
+
+
+def _shows_no_pass(evidence: Evidence, moment: Moment) -> bool:
+    newest = evidence.audits[-1].number if evidence.audits else 0
+    return any(lapse["until"] >= moment.latest and lapse["certificates"] == newest for lapse in evidence.lapses)
 
 
 def weakest(bases) -> str | None:
@@ -191,7 +231,7 @@ def _permitted_until(question: Question) -> int:
     return question.moment.earliest if question.is_confirmed else question.moment.latest
 
 
-def _issuing(question: Question, around: Around, holder: Audit | None) -> str:
+def _issuing(question: Question, around: Around, holder: Audit | None, has_releases: bool, has_passes: bool) -> str:
     """For a TSA without interlock, YES says only that nothing forbade it to issue."""
     evidence, moment, after = question.evidence, question.moment, around.after
     lapse = lapse_during(evidence, moment)
@@ -201,11 +241,12 @@ def _issuing(question: Question, around: Around, holder: Audit | None) -> str:
     objections = []  # for each, whether it holds for the whole moment
     for leaf, record in _restrictions_at(evidence, holder, moment.latest):
         later = [audit for audit in evidence.audits if audit.leaf > (leaf if record["type"] == "stopRelease" else holder.leaf)]
-        lasts = is_told if record["type"] == "stopOrder" else not may_have_passed(later, evidence, around, moment)
+        lasts = is_told and has_releases if record["type"] == "stopOrder" else \
+            has_passes and not may_have_passed(later, evidence, around, moment)
         objections.append(lasts and _took_effect(record).latest <= moment.earliest)
     failure = failure_between(evidence, holder, after)
     if failure and (failure.record is None or failure.record["time"] <= _permitted_until(question)):
-        objections.append(is_failed_throughout(failure, evidence, around, moment))
+        objections.append(has_passes and is_failed_throughout(failure, evidence, around, moment))
     audits = span(evidence, holder, after)
     if not evidence.by_token and _permitted_until(question) > lease_end(audits):
         objections.append(lapse or (holder.number is None and after and is_unbroken(audits) and all(

@@ -58,13 +58,22 @@ class Record(NamedTuple):
     fields: dict
 
 
+class File(NamedTuple):
+    """What one bracket or supplement holds."""
+    is_supplement: bool
+    checkpoint: bytes
+    date: int
+    audits: set[int]  # the leaves of their measurements
+    records: set[int]  # the leaves of its further records
+
+
 class Evidence(NamedTuple):
     device: str | None  # None in a file without receipts and records
     audits: list[Audit]  # in their order
     records: list[Record]  # in their order, with those of the audits
     recoveries: list[int]  # before its checkpoint
     units: dict[bytes, list[Certificate]]  # by the hash of the list
-    date: int  # of its newest checkpoint
+    files: list[File]
     doubts: Doubts | None = None
 
     def of_type(self, *types: str) -> list[Record]:
@@ -106,7 +115,7 @@ def _join(parts: list[Evidence]) -> Evidence:
     for first, second in zip(audits, audits[1:]):
         if first.recoveries == second.recoveries and second.sequence - first.sequence > second.leaf - first.leaf:
             raise Refused("SEQUENCE_GAP", "the numbers of the audits jump without a recovery")
-    return parts[0]._replace(audits=audits, date=max(part.date for part in parts),
+    return parts[0]._replace(audits=audits, files=[file for part in parts for file in part.files],
                              records=sorted({one.leaf: one for part in parts for one in part.records}.values()))
 
 
@@ -124,7 +133,9 @@ def _verify(genesis: Genesis, fields: dict) -> Evidence:
     units = {hashlib.sha256(one["salt"] + one["body"]).digest(): readable_certificates(cbor.decode(one["body"])["certificates"])
              for one in fields["units"]}
     date = (min(lines.stamps.values()) + TAI_MINUS_UTC) * SECOND
-    return Evidence(min(devices, default=None), audits, records, recoveries, units, date)
+    file = File(fields["type"] == "supplement", fields["checkpoint"], date, {audit.leaf for audit in audits},
+                {entry["index"] for entry in fields["records"]})
+    return Evidence(min(devices, default=None), audits, records, recoveries, units, [file])
 
 
 def _read(data: bytes) -> dict:

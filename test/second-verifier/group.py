@@ -79,7 +79,7 @@ def _judge_group(group: set[str], questions: list[Question]) -> tuple[str, str |
     not_closed = [one for one, state in zip(judged, states) if state != CLOSED]
     if ALTERED in answers:
         return ALTERED, None
-    if is_complete and NO in answers and all(answer == NO or (state == CLOSED and reaches_past(question.evidence, question.moment))
+    if is_complete and NO in answers and all(answer == NO or (state == CLOSED and _stays_closed(question))
                                              for answer, state, question in zip(answers, states, questions)):
         return NO, None
     return IN_DOUBT if any(one.doubted for one in not_closed) else NOT_SHOWN, None
@@ -93,13 +93,23 @@ def _groups(links: dict[str, set[str]]) -> list[set[str]]:
     return groups
 
 
-def _clearance(question: Question) -> tuple[str, bool, str | None]:
-    """The state of a device that has no yes of its own, whether that is final, and its basis."""
+def _periods(question: Question) -> list[Moment]:
     evidence, (earliest, latest) = question.evidence, question.moment
     edges = {edge for audit in evidence.audits if not evidence.by_token for edge in (audit.issued, audit.lease_end + 1)}
     starts = [earliest, *sorted(edge for edge in edges if earliest < edge <= latest)]
-    state, is_final, basis = CLOSED, has_recent_doubts(question, latest), None
-    for part in map(Moment, starts, [start - 1 for start in starts[1:]] + [latest]):
+    return list(map(Moment, starts, [start - 1 for start in starts[1:]] + [latest]))
+
+
+def _stays_closed(question: Question) -> bool:
+    """Whether a device that is closed as far as its evidence goes cannot have been certified again."""
+    return reaches_past(question) or all(_closed(question.evidence, part) == YES for part in _periods(question))
+
+
+def _clearance(question: Question) -> tuple[str, bool, str | None]:
+    """The state of a device that has no yes of its own, whether that is final, and its basis."""
+    evidence = question.evidence
+    state, is_final, basis = CLOSED, has_recent_doubts(question, question.moment.latest), None
+    for part in _periods(question):
         answer = _closed(evidence, part)
         if answer == NOT_SHOWN:
             judged = judge(Question(evidence, part, question.key, recorded_at=question.recorded_at, is_confirmed=question.is_confirmed))

@@ -8,7 +8,7 @@ import type { Connection } from '#operations/cluster-client/connection.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { labelOf, parseTypedMoment, utcMomentOf } from '#evidence/answer/leap-seconds.js';
 import { describeAnchors } from '#evidence/answer/anchor-messages.js';
-import { describeMoment, describeRefusal } from '#evidence/answer/messages.js';
+import { asJustFetched, describeMoment, describeRefusal } from '#evidence/answer/messages.js';
 import { trustOfGenesis, type VerifiedBundle } from '#evidence/certificate/bundle.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { judgeAnchors, readAnchorsFile } from '#evidence/moment/anchors.js';
@@ -125,7 +125,7 @@ async function evidenceOf(
     if ('messageJa' in judged) return judged;
     throw new Refusal('PROOF_INVALID', `the evidence does not verify: ${judged.message}`);
   }
-  const { tone, title, scope, lines } = describeMoment(judged, name);
+  const { tone, title, scope, lines } = describeMoment(asJustFetched(judged), name);
   const anchors = roots && (await source.anchors(bracket, roots));
   const outside = roots
     ? describeAnchors(judgeAnchors(judged, (anchors && readAnchorsFile(anchors)) ?? [], roots))

@@ -112,15 +112,41 @@ const decidingDevice = (judged: JudgedMoment): JudgedMoment =>
 export const momentReason = (judged: JudgedMoment): Bilingual =>
   joinClauses(groupReason(judged, reasonOf(decidingDevice(judged))), ...askAgainClauses(judged));
 
-/** Empty unless the answer would be no with newer evidence that shows no release or pass. */
-function askAgainClauses({ askAgainAt, leapTable }: JudgedMoment): readonly Bilingual[] {
+/** The advice beside a No that a bracket of another moment could have caused. */
+export const checkOwnBracket = nextStep(
+  'if this evidence was fetched for another token or time, check again with the bracket for this one, which may show a later release or audit',
+  'この証拠が別のトークンや時点について取得されたものであれば、この時点のブラケットで検証し直してください。その後の解除や監査が含まれている場合があります',
+);
+
+/** Empty unless the evidence may lack a release or a pass that would take back a no. */
+function askAgainClauses(judged: JudgedMoment): readonly Bilingual[] {
+  const { askAgainAt, isOfAnotherMoment, assumesOwnBracket, signer, leapTable } = judged;
+  if (assumesOwnBracket) return [checkOwnBracket];
   if (askAgainAt === undefined) return [];
+  const suspicion = bilingual(
+    'the TSA may have been forbidden to issue',
+    '発行が禁止されていた可能性があります',
+  );
+  if (isOfAnotherMoment) {
+    const subject = signer === null ? bilingual('moment', '時点') : bilingual('token', 'トークン');
+    const step = nextStep(
+      `check again with a new bracket for this ${subject.en}`,
+      `この${subject.ja}のブラケットを新しく取得して、検証し直してください`,
+    );
+    return [suspicion, step];
+  }
   const { en, ja } = wholeSecond(askAgainAt, leapTable);
   return [
-    bilingual('the TSA may have been forbidden to issue', '発行が禁止されていた可能性があります'),
+    suspicion,
     nextStep(`check again with evidence from ${en} or later`, `${ja}以降の証拠で検証し直してください`),
   ];
 }
+
+/** The answer for a program that has just fetched the evidence for this very moment, and so needs no advice to fetch it. */
+export const asJustFetched = (judged: JudgedMoment): JudgedMoment => ({
+  ...judged,
+  assumesOwnBracket: undefined,
+});
 
 /** The reason for the answer of one device, as a clause. */
 function reasonOf(judged: JudgedMoment): Bilingual {

@@ -1,4 +1,7 @@
-/** Messages for the parts of an answer about a moment. They are worded for a court: "vouched for", never "was right". */
+/**
+ * The messages for the four parts of an answer about a moment: the clock, the permission to issue, the signer and the token's record. A court
+ * may read them, so they claim only what the evidence shows. For example, a clock was "vouched for", and never "was right".
+ */
 
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
@@ -19,7 +22,7 @@ export interface Part extends Pick<Line, 'field' | 'label' | 'exact'> {
   readonly reason: Bilingual;
   /** A sentence that says what to do, or what to keep in mind. */
   readonly remark?: Bilingual | undefined;
-  /** The part would be a no, but the evidence ends too early. */
+  /** The part would be a no, but the evidence may lack a later release or pass. */
   readonly isPrematureNo?: true;
 }
 
@@ -128,7 +131,7 @@ function describeClock(judged: JudgedMoment): PartMessage {
   const { clock, before, after } = judged;
   const first = numberOf(before);
   const next = numberOf(after);
-  if (!clock.vouched && clock.soFar === true) return soFar(describeFailure(judged, 'no'));
+  if (!clock.vouched && clock.soFar === true) return soFar(describeFailure(judged, 'no'), judged);
   if (!clock.vouched) return describeClockGap(clock.because, judged);
   if (clock.by === 'confirmation')
     return because(
@@ -169,14 +172,20 @@ const notThroughout = ({ reason, remark }: PartMessage): PartMessage =>
     remark,
   );
 
-/** For a reason that would be a no if the evidence were newer. */
-const soFar = ({ reason }: PartMessage): PartMessage => ({
-  reason: bilingual(
-    `${reason.en}, but this evidence is too old to show whether that still applied`,
-    `${reason.ja}。ただし、この証拠は古く、その状態が続いていたかはわかりません`,
-  ),
-  isPrematureNo: true,
-});
+/** For a reason that would be a no if the evidence showed that no release or pass followed. */
+function soFar({ reason }: PartMessage, { isOfAnotherMoment }: JudgedMoment): PartMessage {
+  const gap = isOfAnotherMoment
+    ? bilingual('was fetched for another moment, and does not show', '別の時点について取得されたもので')
+    : bilingual('is too old to show', '古く');
+  return {
+    reason: bilingual(
+      `${reason.en}, but this evidence ${gap.en} whether that still applied`,
+      `${reason.ja}。ただし、この証拠は${gap.ja}、その状態が続いていたかはわかりません`,
+    ),
+    remark: isOfAnotherMoment && fetchBracket,
+    isPrematureNo: true,
+  };
+}
 
 type ClockGap = Extract<JudgedMoment['clock'], { vouched: false }>['because'];
 
@@ -348,11 +357,11 @@ function describeIssuing(judged: JudgedMoment): PartMessage | null {
           );
     case 'AUDIT_FAILED':
       return issuing.soFar
-        ? soFar(describeFailure(judged, 'no'))
+        ? soFar(describeFailure(judged, 'no'), judged)
         : describeFailure(judged, issuingAnswer(judged));
     case 'RESTRICTED':
       if (issuing.restriction === null) return because('the TSA was stopped', 'TSA は停止されていました');
-      if (issuing.soFar) return soFar(describeRestriction(issuing.restriction, judged));
+      if (issuing.soFar) return soFar(describeRestriction(issuing.restriction, judged), judged);
       return (issuing.partly ? describeNearbyRestriction : describeRestriction)(issuing.restriction, judged);
     case 'RESTRICTED_BETWEEN':
       return because(

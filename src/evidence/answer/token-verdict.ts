@@ -15,12 +15,12 @@ import type { Closing } from '../doubts/closing.js';
 import type { Contradiction } from '../doubts/histories.js';
 import type { AuditAnchor } from '../moment/anchors.js';
 import { missingNames, settlementOf } from '../answer/findings-messages.js';
-import { momentReason } from '../answer/messages.js';
+import { checkOwnBracket, momentReason } from '../answer/messages.js';
 import { checkAgain, prospectClause, prospectsOf, type Prospects } from '../answer/prospects.js';
 import { nextStep } from '../answer/reason.js';
 import { refusalReason } from '../answer/refusal-messages.js';
 import { objectionAmong, theftAmong, type Stance } from '../answer/stance.js';
-import { bilingual, joinClauses, wholeSecond, type Bilingual } from '../answer/text.js';
+import { bilingual, clausesOf, joinClauses, wholeSecond, type Bilingual } from '../answer/text.js';
 import { tsaNameIn } from '../answer/tsa-name.js';
 import type { Basis } from '../moment/basis.js';
 import { countsRestrictions } from '../moment/facts.js';
@@ -184,6 +184,15 @@ export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerd
     doubts.contradiction,
   );
 }
+
+/** The verdict for a program that has just fetched the token's own bracket, and so needs no advice to fetch it. */
+export const verdictAsJustFetched = (verdict: TokenVerdict): TokenVerdict =>
+  verdict.answer === 'no'
+    ? {
+        ...verdict,
+        reason: joinClauses(...clausesOf(verdict.reason).filter((clause) => clause !== checkOwnBracket)),
+      }
+    : verdict;
 
 /** Whether the answer is Not shown because a part of the evidence is missing, which a newer proof file may have. */
 function lacksEvidence(judged: JudgedMoment): boolean {

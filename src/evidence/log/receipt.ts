@@ -179,7 +179,7 @@ function policyFor(members: ReceiptBundle['members'], trust: ReceiptTrust): Foll
   return followMembership(members, trust.membership, trust.verifier);
 }
 
-function isProven({ leaf, index, path }: ProvenLeaf, checkpoint: Checkpoint): boolean {
+export function isProven({ leaf, index, path }: ProvenLeaf, checkpoint: Checkpoint): boolean {
   return verifyInclusion(index, checkpoint.size, leafHash(leaf), path, checkpoint.root);
 }
 

@@ -1,4 +1,7 @@
-/** Judges a moment from the verified evidence of one device. */
+/**
+ * Answers the question about a moment for one device, from evidence that is already verified. This file asks the parts in turn (clock,
+ * permission, signer, record and doubts), and joins their answers. ./group.ts combines the answers of devices that share a key.
+ */
 
 import { equalBytes } from '#base/bytes.js';
 import { sha256, type SignatureVerifier } from '#base/crypto.js';
@@ -47,7 +50,15 @@ import { widestLimit } from './facts.js';
 import { gateOpeningDuring } from './gate-opening.js';
 import type { JudgedMoment, MomentParts } from './index.js';
 import { judgeIssuing, settlesAt } from './issuing.js';
-import { clockSoFar, issuingSoFar, newerEvidenceFrom } from './premature-no.js';
+import {
+  clockSoFar,
+  COMPLETE,
+  isOfAnotherMoment,
+  newerEvidenceFrom,
+  objectionSoFar,
+  provenCompleteness,
+  type Completeness,
+} from './premature-no.js';
 import { isConfirmed, keyAtRisk, type RecordAnswer } from './recording.js';
 import { isServed } from './service.js';
 import { judgeSigner, signingKeyOf, unitsIn, type SignerAnswer } from './signer.js';
@@ -97,17 +108,26 @@ export function sinceGateOpened(
 
 const BY_CONFIRMATION: ClockAnswer = { vouched: true, by: 'confirmation' };
 
+/** A No stands if the evidence may be the moment's own bracket. The answer then says whether the No depends on that assumption. */
 export function judgeDevice(asked: DeviceCase): JudgedMoment {
+  if (newerEvidenceFrom(asked) !== null) return judgeWith(asked, provenCompleteness(asked));
+  const judged = judgeWith(asked, COMPLETE);
+  const isAssumed = judged.answer === 'no' && judgeWith(asked, provenCompleteness(asked)).answer !== 'no';
+  return isAssumed ? { ...judged, assumesOwnBracket: true } : judged;
+}
+
+function judgeWith(asked: DeviceCase, completeness: Completeness): JudgedMoment {
   const { evidence, moment, standings, signer } = asked;
   const { around, clock } = bestAudits(asked);
   const lag = asked.tokenKey === null ? 0n : widestLimit(around.before?.bundle ?? null, null);
-  const issuing = judgeIssuing(around, evidence, moment, lag, isConfirmed(asked.record));
+  const issuing = judgeIssuing(around, evidence, moment, lag, isConfirmed(asked.record), (objection) =>
+    objectionSoFar(objection, completeness),
+  );
   const needsNoAudits = isConfirmed(asked.record) && !clock.answer.vouched;
-  const askAgainAt = newerEvidenceFrom(asked);
-  const permission = askAgainAt === null ? issuing.answer : issuingSoFar(issuing.answer);
+  const permission = issuing.answer;
   const parts: MomentParts = {
     moment: asked.claimed ?? moment,
-    clock: needsNoAudits ? BY_CONFIRMATION : askAgainAt === null ? clock.answer : clockSoFar(clock.answer),
+    clock: needsNoAudits ? BY_CONFIRMATION : clockSoFar(clock.answer, completeness),
     issuing: asked.claimed && permission.permitted ? { ...permission, inPart: true as const } : permission,
     signer,
     record: signer && asked.record,
@@ -149,7 +169,7 @@ export function judgeDevice(asked: DeviceCase): JudgedMoment {
     ...wrongClockBeside(basis, doubtsOfDevice(asked)),
     ...probedOffsetsOf(parts.clock, around),
     unexplained,
-    ...(askAgainAt !== null && wouldBeNo && { askAgainAt }),
+    ...(wouldBeNo && evidenceNeededForNo(asked)),
     ...parts,
     device: evidence.device,
     leapTable: leapTableOf(evidence.passes.map(({ bundle }) => bundle.statement)),
@@ -159,6 +179,15 @@ export function judgeDevice(asked: DeviceCase): JudgedMoment {
     partners: standings.group,
     stolenUnits: stolenUnitsOf(asked).filter((doubt) => !findings.standing.includes(doubt)),
   };
+}
+
+/** Tells the reader which evidence could decide a premature No. Empty if the evidence is good enough for a No. */
+export function evidenceNeededForNo(
+  asked: DeviceCase,
+): Pick<JudgedMoment, 'askAgainAt' | 'isOfAnotherMoment'> {
+  const askAgainAt = newerEvidenceFrom(asked);
+  if (askAgainAt === null) return {};
+  return isOfAnotherMoment(asked) ? { askAgainAt, isOfAnotherMoment: true } : { askAgainAt };
 }
 
 const basisOf = ({ record }: DeviceCase, relied: readonly PassedAudit[]): Basis =>

@@ -1,6 +1,7 @@
 /**
- * Reads and verifies the evidence about a moment: the audits that a device passed, and further records of failures and restrictions. All of
- * it must come from one device and one log history, because numbers can repeat after a recovery.
+ * Verifies the files that somebody gives as evidence about a moment, and sorts their contents for the code that judges the moment: the
+ * audits that a device passed, and further records of failures and restrictions. All files must come from one device and one history of the
+ * log, because the numbers of audits and records can repeat after a recovery.
  */
 
 import {
@@ -28,7 +29,6 @@ import type { CborMap, CborValue } from '#base/cbor.js';
 import { orNull } from '#base/cbor-reader.js';
 import {
   toBundleRefusal,
-  verifyCertificateBundle,
   type BundleRefusal,
   type BundleTrust,
   type VerifiedBundle,
@@ -77,6 +77,20 @@ export interface FailedAudit {
   readonly time: bigint | null;
 }
 
+/** What one bracket, supplement or receipt has added to the evidence. */
+export interface FileContents {
+  readonly isSupplement: boolean;
+  readonly checkpoint: Uint8Array;
+  /** When its checkpoint was cosigned, TAI ns. */
+  readonly signedAt: TaiNs;
+  /** The leaves of the measurements in its receipts, and those of its further records. */
+  readonly leaves: readonly number[];
+  /** The leaves of its further records alone. */
+  readonly recordLeaves: readonly number[];
+}
+
+type MeasurementInLog = MeasurementRecord & { readonly leaf: number };
+
 export interface Evidence {
   readonly ok: true;
   readonly device: string;
@@ -84,11 +98,12 @@ export interface Evidence {
   readonly signedAt: TaiNs;
   /** The recoveries of the cluster before its checkpoints, oldest first. */
   readonly recoveries: readonly RecoveredBoundary[];
+  readonly files: readonly FileContents[];
   /** Sorted by audit number. */
   readonly passes: readonly PassedAudit[];
   /** `began`: the earliest time at which the first probe may have left. */
-  readonly failures: readonly (MeasurementRecord & { readonly began: bigint | null })[];
-  readonly wrongSigners: readonly MeasurementRecord[];
+  readonly failures: readonly (MeasurementInLog & { readonly began: bigint | null })[];
+  readonly wrongSigners: readonly MeasurementInLog[];
   readonly restrictions: readonly Restriction[];
   /** The numbers of all restrictions whose records are given, including failures that were recorded late. */
   readonly restrictionNumbers: readonly number[];
@@ -119,52 +134,92 @@ interface Proof {
 
 type StampedProof = Proof & { readonly lines: CheckpointLines };
 
+/** A bracket, a supplement or a receipt whose signatures and proofs hold. */
+interface VerifiedFile extends FileContents, Proof {
+  readonly ok: true;
+  readonly passes: readonly PassedAudit[];
+  readonly records: readonly ProvenLeaf[];
+  readonly units: readonly SaltedUnits[];
+}
+
+type ReceiptVerifier = (receipt: Uint8Array) => VerifiedBundle | BundleRefusal;
+
+/**
+ * @param files those without a receipt or an excerpt, such as doubts files, are skipped
+ * @param verifyReceipt `verifyCertificateBundle` under the same trust. Neighbouring brackets share a receipt, so it may remember its results
+ */
 export function readEvidence(
   files: readonly MomentFile[],
   trust: BundleTrust,
   verifier: SignatureVerifier,
+  verifyReceipt: ReceiptVerifier,
 ): Evidence | EvidenceRefusal | BundleRefusal {
-  const brackets = files.flatMap(({ excerpt }) => excerpt ?? []);
-  if (!brackets.every(isUnderOneCheckpoint))
+  if (!files.every(({ excerpt }) => excerpt === null || isUnderOneCheckpoint(excerpt)))
     return refuse('NOT_ONE_CHECKPOINT', 'the receipts in the bracket are not under its own checkpoint');
+  const verified: VerifiedFile[] = [];
+  for (const file of files) {
+    const result = verifyFile(file, trust, verifier, verifyReceipt);
+    if (result?.ok === false) return result;
+    if (result !== null) verified.push(result);
+  }
+  if (!verified.every((file) => isOfOneLog(file, verified[0] ?? file)))
+    return refuse(
+      'NOT_ONE_CHECKPOINT',
+      'the cluster went on with one member between the parts of this evidence, and numbers may have repeated; fetch all of it anew under one checkpoint (taactl cert get DEVICE --at TIME)',
+    );
+  return assembleEvidence(verified);
+}
+
+/** Null for a file that has neither a receipt nor an excerpt. */
+function verifyFile(
+  { excerpt, isSupplement, receipts }: MomentFile,
+  trust: BundleTrust,
+  verifier: SignatureVerifier,
+  verifyReceipt: ReceiptVerifier,
+): VerifiedFile | BundleRefusal | null {
   const proofs: StampedProof[] = [];
   const passes: PassedAudit[] = [];
-  for (const receipt of files.flatMap(({ receipts }) => receipts)) {
-    const bundle = verifyCertificateBundle(null, receipt, trust, verifier);
+  for (const receipt of receipts) {
+    const bundle = verifyReceipt(receipt);
     if (!bundle.ok) return bundle;
-    if (!passes.some(({ leaf }) => leaf === bundle.receipt.measurement.index))
-      passes.push(passOf(bundle, verifier));
+    passes.push(passOf(bundle, verifier));
     proofs.push({
       checkpoint: bundle.receipt.checkpoint,
       recoveries: bundle.recoveries,
       lines: bundle.lines,
     });
   }
-  for (const bracket of brackets) {
-    const proven = verifyBracketRecords(bracket, trust, verifier);
+  if (excerpt !== null) {
+    const proven = verifyBracketRecords(excerpt, trust, verifier);
     if (!proven.ok) return proven;
     proofs.push(proven);
   }
-  if (!proofs.every((proof) => isOfOneLog(proof, proofs[0] ?? proof)))
-    return refuse(
-      'NOT_ONE_CHECKPOINT',
-      'the cluster went on with one member between the parts of this evidence, and numbers may have repeated; fetch all of it anew under one checkpoint (taactl cert get DEVICE --at TIME)',
-    );
-  passes.sort((a, b) => a.sequence - b.sequence);
-  return assembleEvidence(
+  const [proof] = proofs;
+  if (proof === undefined) return null;
+  const records = excerpt?.records ?? [];
+  const recordLeaves = records.map(({ index }) => index);
+  return {
+    ok: true,
+    isSupplement: isSupplement === true,
+    checkpoint: proof.checkpoint,
+    recoveries: proof.recoveries,
+    signedAt: latestOf(proofs.map(({ lines }) => signedAtOf(lines))),
+    leaves: [...passes.map(({ leaf }) => leaf), ...recordLeaves],
+    recordLeaves,
     passes,
-    brackets.flatMap(({ records }) => records),
-    brackets.flatMap(({ units }) => units),
-    proofs,
-  );
+    records,
+    units: excerpt?.units ?? [],
+  };
 }
 
-function assembleEvidence(
-  passes: readonly PassedAudit[],
-  records: readonly ProvenLeaf[],
-  units: readonly SaltedUnits[],
-  proofs: readonly StampedProof[],
-): Evidence | EvidenceRefusal {
+const latestOf = (times: readonly TaiNs[]): TaiNs => times.reduce((a, b) => (a > b ? a : b));
+
+function assembleEvidence(files: readonly VerifiedFile[]): Evidence | EvidenceRefusal {
+  const given = files.flatMap((file) => file.passes);
+  const passes = given
+    .filter((pass) => pass === given.find(({ leaf }) => leaf === pass.leaf))
+    .sort((a, b) => a.sequence - b.sequence);
+  const records = files.flatMap((file) => file.records);
   const devices = passes.map(({ bundle }) => bundle.statement.audited.device);
   const leaves = [
     ...passes.flatMap(({ bundle: { receipt } }) => [receipt.measurement, receipt.issuance]),
@@ -173,9 +228,9 @@ function assembleEvidence(
   const all = [...new Map(leaves.map(({ index, leaf }) => [index, recordOf(leaf)]))]
     .flatMap(([index, record]) => (record === null ? [] : { index, record }))
     .sort((a, b) => a.index - b.index);
-  const measured = all.flatMap(({ record }) => {
+  const measured = all.flatMap(({ index, record }) => {
     const measurement = record.get('type') === 'measurement' ? measurementIn(record) : null;
-    return measurement === null ? [] : { ...measurement, began: beginningOf(record) };
+    return measurement === null ? [] : { ...measurement, leaf: index, began: beginningOf(record) };
   });
   // A device that never passed still has records.
   const subjects = records.map(deviceOfRecord);
@@ -192,8 +247,9 @@ function assembleEvidence(
   return {
     ok: true,
     device,
-    signedAt: proofs.map(({ lines }) => signedAtOf(lines)).reduce((a, b) => (a > b ? a : b)),
-    recoveries: proofs[0]?.recoveries ?? [],
+    signedAt: latestOf(files.map(({ signedAt }) => signedAt)),
+    recoveries: files[0]?.recoveries ?? [],
+    files,
     passes,
     failures: measured.filter(({ judgement }) => judgement.verdict === 'fail'),
     wrongSigners: measured.filter(({ tokenAudit }) => tokenAudit?.isWrongSigner === true),
@@ -202,7 +258,7 @@ function assembleEvidence(
     standings: all.flatMap(({ index, record }) => readDeviceState(record, index) ?? []),
     lapses: all.flatMap(({ record }) => readLapse(record) ?? []),
     acknowledgements: all.flatMap(({ record }) => readStopAcknowledgement(record) ?? []),
-    units,
+    units: files.flatMap(({ units }) => units),
   };
 }
 

@@ -1,4 +1,7 @@
-/** Looks into the files about a moment without verifying them: which kind each is, and which device it is about. */
+/**
+ * Finds out which kind of evidence a file is, and which device the file is about, so that a user can give the files of a moment in any
+ * order. Nothing is verified here.
+ */
 
 import { orNull } from '#base/cbor-reader.js';
 import { decodeDoubtsFile } from '../doubts/file.js';
@@ -12,6 +15,7 @@ import { decodeSupplement, type Supplement } from './supplement.js';
 export interface MomentFile {
   /** The contents of a bracket or a supplement. */
   readonly excerpt: Supplement | null;
+  readonly isSupplement?: true;
   /** Any file of an unknown kind counts as a receipt, and is refused as one. */
   readonly receipts: readonly Uint8Array[];
   /** The doubts file that it is or carries. */
@@ -24,6 +28,12 @@ export interface MomentFile {
 
 export const isDoubtsFile = (file: Uint8Array): boolean => orNull(() => decodeDoubtsFile(file)) !== null;
 
+/** Null unless the bytes are a list file. */
+export function openTokenListsFile(bytes: Uint8Array): MomentFile | null {
+  const lists = orNull(() => decodeTokenListsFile(bytes));
+  return lists && { excerpt: null, receipts: [], doubts: null, lists, device: lists.device };
+}
+
 export function openMomentFile(bytes: Uint8Array): MomentFile {
   const bracket = orNull(() => decodeBracket(bytes));
   const doubts = bracket === null ? orNull(() => decodeDoubtsFile(bytes)) : null;
@@ -34,8 +44,8 @@ export function openMomentFile(bytes: Uint8Array): MomentFile {
   const excerpt = bracket
     ? { ...bracket, units: [bracket.units ?? []].flat() }
     : orNull(() => decodeSupplement(bytes));
-  const lists = excerpt === null ? orNull(() => decodeTokenListsFile(bytes)) : null;
-  if (lists !== null) return { excerpt, receipts: [], doubts: null, lists, device: lists.device };
+  const listFile = excerpt === null ? openTokenListsFile(bytes) : null;
+  if (listFile !== null) return listFile;
   const receipts = excerpt?.receipts ?? [bytes];
   const [receipt] = receipts;
   const record = excerpt?.records[0] ?? (receipt && orNull(() => decodeReceipt(receipt).issuance));
@@ -44,6 +54,7 @@ export function openMomentFile(bytes: Uint8Array): MomentFile {
     : bracket?.doubts && openMomentFile(bracket.doubts).device;
   return {
     excerpt,
+    ...(bracket === null && excerpt !== null && { isSupplement: true }),
     receipts,
     doubts: bracket?.doubts ?? null,
     device: typeof device === 'string' ? device : null,

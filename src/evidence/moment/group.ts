@@ -1,6 +1,7 @@
 /**
- * One answer for devices that share a time-stamping unit. Without a record, a token does not say which of them made it. So a yes needs a yes
- * of one device, and every other device must have been vouched for and permitted too, or closed by its interlock. A no must hold for all.
+ * Combines the answers of devices that share a time-stamping unit, such as a pair of hosts, into one answer about a token. Without a record,
+ * a token does not say which device made it. So a yes needs a yes of one device, and every other device must have been vouched for and
+ * permitted too, or closed by its interlock. A no must hold for all.
  *
  * A device is *open* unless its interlock is shown to be closed. Invariant: the basis of a yes (./basis.ts) holds for every device that was
  * open in any part of the moment.
@@ -14,11 +15,17 @@ import { taiNs, type TaiInterval } from '#base/time/types.js';
 import { coveredAnswer, missingByDoubts, type Answer, type Missing } from '../answer/answer.js';
 import { auditsAround, isUnbroken, passesBetween } from './audits.js';
 import { weakestBasis, wrongClockBeside, type Basis } from './basis.js';
-import { doubtsOfDevice, findingsAbout, isOlderThan, judgeDevice, type DeviceCase } from './device.js';
+import {
+  doubtsOfDevice,
+  evidenceNeededForNo,
+  findingsAbout,
+  isOlderThan,
+  judgeDevice,
+  type DeviceCase,
+} from './device.js';
 import type { Evidence } from './evidence.js';
 import type { JudgedMoment } from './index.js';
 import { settlesAt } from './issuing.js';
-import { newerEvidenceFrom } from './premature-no.js';
 import { lapseDuring } from './device-state.js';
 
 /** What is known of one of the devices that share a time-stamping unit, any of which may have made a token. */
@@ -85,11 +92,11 @@ export function judgeGroup(devices: readonly string[], cases: readonly DeviceCas
     .filter(({ judged }) => judged.covered)
     .sort((a, b) => Number(b.judged.withoutInterlock) - Number(a.judged.withoutInterlock));
   if (maker === undefined || group.some(({ state }) => state === 'notCleared' || state === 'notGiven')) {
-    const { answer, judged, askAgainAt } = objectionOf(members, members.length === group.length, cases);
+    const { answer, judged, ...advice } = objectionOf(members, members.length === group.length, cases);
     return {
-      ...judged,
+      ...withoutAdvice(judged),
       answer,
-      ...((askAgainAt ?? judged.askAgainAt) !== undefined && { askAgainAt }),
+      ...advice,
       covered: false,
       basis: null,
       ...(judged.wrongClock && { wrongClock: undefined }),
@@ -119,12 +126,25 @@ export function judgeGroup(devices: readonly string[], cases: readonly DeviceCas
   };
 }
 
+/** Which further evidence could change the answer is a question about the whole group, and not about the device that gives the reason. */
+const withoutAdvice = ({
+  askAgainAt: _at,
+  isOfAnotherMoment: _other,
+  assumesOwnBracket: _own,
+  ...parts
+}: JudgedMoment): JudgedMoment => parts;
+
+/** Whether the device counts as closed only because its evidence shows no later audit certificate. */
+const isClosedSoFar = ({ state, missing }: GroupMember): boolean =>
+  state === 'closed' && missing.includes('nextAudit');
+
 /** The answer if it is not a yes, and the answer of the device whose evidence gives the reason. */
 function objectionOf(
   members: readonly JudgedMember[],
   isComplete: boolean,
   cases: readonly DeviceCase[],
-): Pick<JudgedMoment, 'answer' | 'askAgainAt'> & Pick<JudgedMember, 'judged'> {
+): Pick<JudgedMoment, 'answer' | 'askAgainAt' | 'isOfAnotherMoment' | 'assumesOwnBracket'> &
+  Pick<JudgedMember, 'judged'> {
   const open = members.filter(({ state }) => state !== 'closed');
   const answering = (answer: Answer) => [...open, ...members].find(({ judged }) => judged.answer === answer);
   const altered = answering('altered');
@@ -133,14 +153,21 @@ function objectionOf(
     judged.answer === 'no' || judged.askAgainAt !== undefined;
   const objector = isComplete && open.every(objects) ? [...open, ...members].find(objects) : undefined;
   // A device that is closed only as far as its evidence goes may have been certified again, just as one that is stopped.
+  const withoutNo = members.filter(({ judged }) => judged.answer !== 'no');
+  const unproven =
+    withoutNo.length === members.length
+      ? members
+      : withoutNo.filter((member) => member.state !== 'closed' || isClosedSoFar(member));
   const [awaited] = cases.flatMap((asked) => {
-    const member = members.find(
-      ({ device, judged }) => device === asked.evidence.device && judged.answer !== 'no',
-    );
-    const askAgainAt = objector && member ? newerEvidenceFrom(asked) : null;
-    return member && askAgainAt !== null ? { judged: member.judged, askAgainAt } : [];
+    const member = unproven.find(({ device }) => device === asked.evidence.device);
+    if (objector === undefined || member === undefined) return [];
+    const needed = evidenceNeededForNo(asked);
+    return needed.askAgainAt === undefined ? [] : { judged: member.judged, ...needed };
   });
-  if (objector !== undefined && awaited === undefined) return { answer: 'no', judged: objector.judged };
+  if (objector !== undefined && awaited === undefined) {
+    const isAssumed = unproven.length > 0 || open.some(({ judged }) => judged.assumesOwnBracket === true);
+    return { answer: 'no', judged: objector.judged, ...(isAssumed && { assumesOwnBracket: true }) };
+  }
   const inDoubt = open.filter(({ judged }) => judged.doubts.standing.length > 0);
   const doubted = inDoubt.find(({ judged }) => judged.doubts.awaitsDecision !== true) ?? inDoubt[0];
   if (doubted !== undefined) return { ...awaited, answer: 'inDoubt', judged: doubted.judged };

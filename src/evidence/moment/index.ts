@@ -26,7 +26,7 @@
 import { sha256, type SignatureVerifier } from '#base/crypto.js';
 import type { TaiInterval, TaiNs } from '#base/time/types.js';
 import type { Answer, Judged } from '../answer/answer.js';
-import { knownDoubts, newestDoubts, type DoubtSources, type OtherDeviceRefusal } from '../answer/findings.js';
+import { knownDoubts, type DoubtSources, type OtherDeviceRefusal } from '../answer/findings.js';
 import { isLeapSecondRefuted, taiOf, utcMomentOf, type UtcMoment } from '../answer/leap-seconds.js';
 import type { BundleRefusal, BundleTrust, VerifiedBundle } from '../certificate/bundle.js';
 import type { Doubt } from '../doubts/doubt.js';
@@ -37,12 +37,13 @@ import { withProvenAccuracy, type AuditedOffset, type DisprovedAccuracy } from '
 import type { Basis } from './basis.js';
 import type { ClockAnswer } from './clock.js';
 import { caseOf, judgeDevice, sinceGateOpened, type DeviceCase } from './device.js';
-import { readEvidence, type EvidenceRefusal, type FailedAudit } from './evidence.js';
-import { openMomentFile, type MomentFile } from './files.js';
+import type { EvidenceRefusal, FailedAudit } from './evidence.js';
+import type { MomentFile } from './files.js';
 import { devicesLinkedTo, judgeGroup, type GroupMember } from './group.js';
 import type { IssuingAnswer } from './issuing.js';
-import { verifyTokenLists, type VerifiedTokenLists } from './list-file.js';
+import type { VerifiedTokenLists } from './list-file.js';
 import { isConfirmed, judgeRecord, type RecordAnswer } from './recording.js';
+import { sharedChecks, type SharedChecks } from './shared-checks.js';
 import type { SignerAnswer } from './signer.js';
 import { isRecordingKey } from './device-state.js';
 
@@ -93,8 +94,12 @@ export interface JudgedMoment extends Judged, MomentParts {
    * affected. The answer is then `notShown`.
    */
   readonly unexplained: 'deviceKey' | 'recovery' | null;
-  /** Present if the answer would be no, but the evidence ends before the moment does. Evidence with this date or a later one can decide. */
+  /** Present if the answer would be no, but the evidence may lack a later release or pass. The moment's own bracket with this date or a later one can decide. */
   readonly askAgainAt?: TaiNs | undefined;
+  /** Only with `askAgainAt`: the evidence is new enough, but it was fetched for another moment. */
+  readonly isOfAnotherMoment?: true | undefined;
+  /** Only with a no: the no is right if the bracket was fetched for this moment, which the bracket's contents neither prove nor rule out. */
+  readonly assumesOwnBracket?: true | undefined;
   /** The time-stamping units of the device at that time, if a bracket is given. Their subjects name the TSA. */
   readonly units: readonly UnitCertificate[];
   /**
@@ -163,21 +168,34 @@ export function judgeMoment(
   inLog: readonly Doubt[] = [],
 ): JudgedMoment | MomentRefusal {
   const query = readMomentQuery(asked);
-  if ('ok' in query) return query;
-  const opened = files.map(openMomentFile);
-  const lists: VerifiedTokenLists[] = [];
-  for (const file of opened.flatMap((one) => one.lists ?? [])) {
-    const verified = verifyTokenLists(file, trust, verifier);
-    if (!verified.ok) return verified;
-    lists.push(verified);
-  }
-  const others = opened.filter((file) => file.lists === undefined);
-  return judgeFiles(others, query, { trust, verifier, inLog, lists });
+  return 'ok' in query ? query : momentJudge(trust, verifier)(files, query, inLog);
+}
+
+export type MomentJudge = (
+  files: readonly Uint8Array[],
+  query: MomentQuery,
+  inLog?: readonly Doubt[],
+) => JudgedMoment | MomentRefusal;
+
+/** Makes a `judgeMoment` for many questions. It verifies the files that they share once, and judges each question in full. */
+export function momentJudge(trust: BundleTrust, verifier: SignatureVerifier): MomentJudge {
+  const checks = sharedChecks(trust, verifier);
+  return (files, query, inLog = []) => {
+    const opened = files.map(checks.open);
+    const lists: VerifiedTokenLists[] = [];
+    for (const file of opened.flatMap((one) => one.lists ?? [])) {
+      const verified = checks.lists(file);
+      if (!verified.ok) return verified;
+      lists.push(verified);
+    }
+    const others = opened.filter((file) => file.lists === undefined);
+    return judgeFiles(others, query, { checks, verifier, inLog, lists });
+  };
 }
 
 /** What the judgement needs besides the files of each device. */
 interface MomentContext extends Omit<DoubtSources, 'file'> {
-  readonly trust: BundleTrust;
+  readonly checks: SharedChecks;
   readonly verifier: SignatureVerifier;
   readonly lists: readonly VerifiedTokenLists[];
   /** Replaces the doubts in the files, for a caller that has merged them with others. */
@@ -309,19 +327,17 @@ function byDevice(
 function readCases(
   parts: readonly (readonly MomentFile[])[],
   { when, token }: MomentQuery,
-  { trust, verifier, lists, doubtsOf, ...sources }: MomentContext,
+  { checks, verifier, lists, doubtsOf, ...sources }: MomentContext,
 ): readonly DeviceCase[] | MomentRefusal {
   const devices: Pick<DeviceCase, 'evidence' | 'doubts'>[] = [];
   for (const files of parts) {
-    const evidence = readEvidence(files, trust, verifier);
+    const evidence = checks.evidence(files);
     if (!evidence.ok) return evidence;
     const file =
       doubtsOf?.(evidence.device) ??
-      newestDoubts(
+      checks.doubts(
         files.flatMap(({ doubts }) => doubts ?? []),
         evidence.device,
-        trust,
-        verifier,
       );
     if (file?.ok === false) return file;
     devices.push({ evidence, doubts: { file, ...sources } });

@@ -1,7 +1,7 @@
 /**
- * Decides whether the TSA was allowed to issue at a moment. Permission begins when an audit is certified, and ends with its lease or
- * earlier with a failed audit, a stop or a refused key. It is provisional as long as a stop that was in effect then could still be
- * recorded.
+ * Decides whether the TSA was allowed to issue at a moment, which is one part of the answer about a token. The permission begins when an
+ * audit is certified. It ends with the audit's lease, or earlier with a failed audit, a stop or a refused key. The permission is provisional
+ * for two days, because a node that was cut off may record a stop that late.
  *
  * A confirmed token passed a gate that knew the time and held a lease. So the end of the lease or a failed audit counts against that token
  * only if it came before the whole moment. A stop counts in any part of the moment.
@@ -50,7 +50,7 @@ export type IssuingAnswer =
       readonly restriction: Restriction | null;
       /** The reason is not shown to hold for the whole moment, so the TSA may have been permitted for a part of it. */
       readonly partly?: true;
-      /** Only with `partly`: the reason held when the evidence ended, but a release or a pass may have followed before the moment's end. */
+      /** Only with `partly`: the evidence shows the reason, but may lack a release or a pass that followed before the moment's end. */
       readonly soFar?: true;
       /** Only with `NO_INTERLOCK`: it is too late for a stop, a failed audit or a wrong signer of that time to be recorded. */
       readonly settled?: boolean;
@@ -60,7 +60,7 @@ export type IssuingAnswer =
 export const settlesAt = (moment: TaiInterval, tokenAuditAfter: TaiInterval | null): bigint =>
   (tokenAuditAfter ?? moment).latest + STOPS_SETTLE_AFTER;
 
-type NotPermitted = Extract<IssuingAnswer, { permitted: false }>;
+export type NotPermitted = Extract<IssuingAnswer, { permitted: false }>;
 
 const no = (
   because: NotPermitted['because'],
@@ -73,13 +73,17 @@ const no = (
   ...(!isThroughout && { partly: true }),
 });
 
-/** @param lag how far the clock that gave the moment may have been behind, in ns */
+/**
+ * @param lag how far the clock that gave the moment may have been behind, in ns
+ * @param weigh takes back an objection that the evidence is too old or too incomplete to support
+ */
 export function judgeIssuing(
   around: AuditsAround,
   evidence: Evidence,
   moment: TaiInterval,
   lag: bigint,
   isConfirmed: boolean,
+  weigh: (objection: NotPermitted) => NotPermitted,
 ): { readonly answer: IssuingAnswer; readonly failure: FailedAudit | null } {
   const { before, after, inForce } = around;
   // Without a lease it does not matter when the certificate came.
@@ -103,7 +107,9 @@ export function judgeIssuing(
     ({ because }) =>
       !isConfirmed || because === 'RESTRICTED' || atStart.some((one) => one.because === because),
   );
-  const objection = objections.find(({ partly }) => partly !== true) ?? objections[0];
+  const weighed = objections.map(weigh);
+  const objection =
+    weighed.find(({ partly }) => partly !== true) ?? weighed.find(({ soFar }) => soFar) ?? weighed[0];
   if (objection !== undefined) return { answer: objection, failure };
   const from = settlesAt(moment, isByToken ? (after?.measured ?? null) : null);
   const settled = evidence.standings.some(
@@ -183,7 +189,7 @@ const lacksRestriction = (evidence: Evidence, audit: PassedAudit, after: PassedA
  * Whether the evidence has the record of every restriction after the audit, up to number `count`. One recorded late may have taken effect
  * early.
  */
-function hasRestrictionsUpTo(count: number, evidence: Evidence, { standing }: PassedAudit): boolean {
+export function hasRestrictionsUpTo(count: number, evidence: Evidence, { standing }: PassedAudit): boolean {
   if (standing === null) return false;
   const isCounted = (number: number): boolean => number > standing.restrictions && number <= count;
   const given = new Set(evidence.restrictionNumbers.filter(isCounted));

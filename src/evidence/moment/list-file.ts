@@ -8,13 +8,14 @@ import { posixLabel } from '#base/calendar.js';
 import { encode } from '#base/cbor.js';
 import { decodeMap } from '#base/cbor-reader.js';
 import type { SignatureVerifier } from '#base/crypto.js';
+import { contentKey, remembering } from '#base/remember.js';
 import { builtinLeapTable, posixNsFromTai, taiFromPosixNs } from '#base/time/leap-table.js';
 import { HOUR, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
 import { toBundleRefusal, type BundleRefusal, type BundleTrust } from '../certificate/bundle.js';
 import { recordOf } from '../log/audit-records.js';
 import { HASH_BYTES } from '../log/merkle.js';
 import { MAX_NOTE_BYTES } from '../log/note.js';
-import { provenLeafBody, readProvenLeaf, verifyLeaves, type ProvenLeaf } from '../log/receipt.js';
+import { isProven, provenLeafBody, readProvenLeaf, verifyLeaves, type ProvenLeaf } from '../log/receipt.js';
 import { readSteps, stepBody } from '../members/membership-chain.js';
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
 import { includesHash, MAX_LIST_DELAY, tokenListIn, type TokenListRecord } from '../token-lists.js';
@@ -79,6 +80,29 @@ export function verifyTokenLists(
   const proven = verifyLeaves({ checkpoint, ...(members && { members }) }, records, { ...trust, verifier });
   if (!proven.ok) return toBundleRefusal(proven.reasons, proven.detail);
   return readProvenLists(file, signedAtOf(proven.lines));
+}
+
+/** A run sees a new checkpoint only when it catches up with the log, or reads another proof file. */
+const MAX_CHECKPOINTS = 8;
+
+/** Makes a `verifyTokenLists` for many files. It verifies each checkpoint once, and the proofs in every file. */
+export function tokenListsVerifier(
+  trust: BundleTrust,
+  verifier: SignatureVerifier,
+): (file: TokenListsFile) => ReturnType<typeof verifyTokenLists> {
+  const verifyCheckpointOf = remembering(
+    ({ checkpoint, members }: TokenListsFile) =>
+      verifyLeaves({ checkpoint, ...(members && { members }) }, [], { ...trust, verifier }),
+    ({ checkpoint, members }) => contentKey(encode([checkpoint, members?.map(stepBody) ?? null])),
+    MAX_CHECKPOINTS,
+  );
+  return (file) => {
+    const signed = verifyCheckpointOf(file);
+    if (signed.ok && file.records.every((record) => isProven(record, signed.checkpoint)))
+      return readProvenLists(file, signedAtOf(signed.lines));
+    // The full verification names everything that is wrong.
+    return verifyTokenLists(file, trust, verifier);
+  };
 }
 
 /** The last step of `verifyTokenLists`, for a caller that has verified the file's checkpoint and proofs itself. */

@@ -1,47 +1,103 @@
 /**
- * A stop, a refused key or a failed audit forbids issuing until a release or a pass follows. Evidence that ends before the moment does cannot
- * show that none followed, so its no is *premature*, and that part of the answer is not shown.
+ * Keeps a verifier from saying No to a good token. A stop, a refused key or a failed audit forbids issuing only until a release or a pass
+ * follows, so a No needs evidence that none followed before the moment ended. Without such evidence the No is *premature*, and that part
+ * of the answer is not shown.
  *
  *   the log            ── stop ───────────── release ── pass ── token ──────────▶
  *   old checkpoint     ──────────]                                  not shown
  *   new checkpoint     ───────────────────────────────────────────────]   yes
  *
- * The date of a doubts file does not count, because that file says nothing of releases and passes.
+ * Records from after the moment can prove that nothing followed, because they count the restrictions and the audit certificates. Otherwise
+ * the No needs the moment's own bracket (./own-bracket.ts), with a checkpoint from after the moment. The date of a doubts file does not
+ * count, because that file says nothing of releases and passes.
  */
 
 import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
-import { endOf } from './audits.js';
+import { auditsAround, endOf } from './audits.js';
 import type { ClockAnswer } from './clock.js';
 import type { DeviceCase } from './device.js';
-import type { IssuingAnswer } from './issuing.js';
+import type { FileContents } from './evidence.js';
+import { hasRestrictionsUpTo, type NotPermitted } from './issuing.js';
+import { possiblyOwnFiles } from './own-bracket.js';
+
+/** What a No may take for granted about the time up to the end of the moment. */
+export interface Completeness {
+  readonly holdsEveryRelease: boolean;
+  readonly holdsEveryPass: boolean;
+}
+
+export const COMPLETE: Completeness = { holdsEveryRelease: true, holdsEveryPass: true };
+
+/** What the records prove, whichever moment they were fetched for. */
+export function provenCompleteness({ evidence, moment }: DeviceCase): Completeness {
+  const { passes, standings, lapses } = evidence;
+  const { inForce, before, after } = auditsAround(passes, moment);
+  // The rules of ./issuing.ts and ./clock.ts then compare the numbers in the audits on both sides.
+  if (after !== null) return COMPLETE;
+  const first = inForce ?? before;
+  const lastCertificate = passes.length === 0 ? 0 : passes.at(-1)?.number;
+  return {
+    holdsEveryRelease:
+      first !== null &&
+      standings.some(
+        ({ time, restrictions }) =>
+          time >= moment.latest && hasRestrictionsUpTo(restrictions, evidence, first),
+      ),
+    holdsEveryPass: lapses.some(
+      ({ until, certificates }) => until >= moment.latest && certificates === lastCertificate,
+    ),
+  };
+}
+
+/** The earliest date of a checkpoint that can support a no. Null if the evidence has an audit after the moment, or an own bracket that is new enough. */
+export function newerEvidenceFrom(asked: DeviceCase): TaiNs | null {
+  const { evidence, moment, claimed = moment } = asked;
+  if (auditsAround(evidence.passes, moment).after !== null) return null;
+  const isNewEnough = possiblyOwnFiles(evidence, claimed).some((files) => reachesPast(files, asked));
+  return isNewEnough ? null : neededDate(asked);
+}
+
+/** Whether the evidence is new enough for a No, but only by files that were fetched for another moment. */
+export const isOfAnotherMoment = (asked: DeviceCase): boolean =>
+  newerEvidenceFrom(asked) !== null && reachesPast(asked.evidence.files, asked);
 
 /** Checkpoints are dated in whole seconds, rounded down. */
 const secondOf = (time: bigint): bigint => time - (time % NS_PER_S);
 
-/** The earliest date of a checkpoint that can support a no. Null if the evidence is new enough. */
-export function newerEvidenceFrom({ evidence, doubts, moment: { latest } }: DeviceCase): TaiNs | null {
-  const { signedAt, passes, failures, restrictions, standings } = evidence;
-  const recorded = [
-    ...passes.flatMap((pass) => [endOf(pass), pass.issued]),
-    ...[...failures, ...standings].flatMap(({ time }) => time ?? []),
-    ...restrictions.map(({ from, by = from }) => by),
-  ];
-  if (recorded.some((time) => time >= latest)) return null;
-  const afterMoment = secondOf(latest) + NS_PER_S;
+function neededDate({ doubts, moment }: DeviceCase): TaiNs {
+  const afterMoment = secondOf(moment.latest) + NS_PER_S;
   // Nothing is released or certified after the closing, and the last checkpoint may be years older than the moment.
   const closedAt = (doubts.file?.closed ?? doubts.closed)?.at ?? afterMoment;
-  const needed = closedAt < afterMoment ? secondOf(closedAt) : afterMoment;
-  return signedAt >= needed ? null : taiNs(needed);
+  return taiNs(closedAt < afterMoment ? secondOf(closedAt) : afterMoment);
 }
 
-/** The answer about the clock from evidence that is too old for a no. */
-export const clockSoFar = (clock: ClockAnswer): ClockAnswer =>
-  !clock.vouched && clock.throughout === true
+/** Whether a checkpoint or a record in these files is from after the moment. */
+function reachesPast(files: readonly FileContents[], asked: DeviceCase): boolean {
+  const { passes, failures, restrictions, standings } = asked.evidence;
+  const isGiven = ({ leaf }: { readonly leaf: number }): boolean =>
+    files.some(({ leaves }) => leaves.includes(leaf));
+  const recorded = [
+    ...passes.filter(isGiven).flatMap((pass) => [endOf(pass), pass.issued]),
+    ...[...failures, ...standings].filter(isGiven).flatMap(({ time }) => time ?? []),
+    ...restrictions.filter(isGiven).map(({ from, by = from }) => by),
+  ];
+  if (recorded.some((time) => time >= asked.moment.latest)) return true;
+  const needed = neededDate(asked);
+  return files.some(({ signedAt }) => signedAt >= needed);
+}
+
+/** Takes back a No about the clock if the evidence may lack a pass after the failed audit. */
+export const clockSoFar = (clock: ClockAnswer, { holdsEveryPass }: Completeness): ClockAnswer =>
+  !holdsEveryPass && !clock.vouched && clock.throughout === true
     ? { vouched: false, because: clock.because, soFar: true }
     : clock;
 
-/** The same for the permission. The end of a lease is a no only by a later record, so it is never premature. */
-export const issuingSoFar = (issuing: IssuingAnswer): IssuingAnswer =>
-  !issuing.permitted && issuing.partly !== true && ['RESTRICTED', 'AUDIT_FAILED'].includes(issuing.because)
-    ? { ...issuing, partly: true, soFar: true }
-    : issuing;
+/** The same for a reason against issuing. The end of a lease is a No only by a later record, so that reason is never premature. */
+export function objectionSoFar(objection: NotPermitted, completeness: Completeness): NotPermitted {
+  const { because, restriction, partly } = objection;
+  if (partly === true || (because !== 'RESTRICTED' && because !== 'AUDIT_FAILED')) return objection;
+  // Only a release ends a stop. The other prohibitions end with the next audit that is passed.
+  const lasts =
+    restriction?.kind === 'stopped' ? completeness.holdsEveryRelease : completeness.holdsEveryPass;
+  return lasts ? objection : { ...objection, partly: true, soFar: true };
+}

@@ -49,7 +49,7 @@ import {
   type MergedDoubts,
 } from '../doubts/histories.js';
 import { kindOfEvidence } from '../file-kinds.js';
-import { openMomentFile } from '../moment/files.js';
+import { sharedChecks, type SharedChecks } from '../moment/shared-checks.js';
 import {
   judgeFiles,
   queryOfToken,
@@ -57,13 +57,7 @@ import {
   type JudgedMoment,
   type MomentRefusal,
 } from '../moment/index.js';
-import {
-  filesHolding,
-  hourOf,
-  listFileName,
-  verifyTokenLists,
-  type VerifiedTokenLists,
-} from '../moment/list-file.js';
+import { filesHolding, hourOf, listFileName, type VerifiedTokenLists } from '../moment/list-file.js';
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
 import { decodeProofFile } from './file.js';
 import { excerptsOfLists } from './list-excerpts.js';
@@ -132,6 +126,7 @@ export class EvidencePool {
   readonly #verifier: SignatureVerifier;
   /** Without the cache, since a statement's judge verifies each token only once. */
   readonly #tokenVerifier: SignatureVerifier;
+  readonly #checks: SharedChecks;
   readonly #now: TaiNs;
   readonly #demand: OutsideDateDemand | undefined;
   readonly #general: Source[] = [];
@@ -151,6 +146,7 @@ export class EvidencePool {
   constructor(trust: BundleTrust, verifier: SignatureVerifier, now: TaiNs, options: PoolOptions = {}) {
     this.#trust = trust;
     this.#verifier = cachingVerifier(verifier);
+    this.#checks = sharedChecks(trust, this.#verifier);
     this.#tokenVerifier = verifier;
     this.#now = now;
     this.#demand = options.outsideDateRoots && new OutsideDateDemand(options.outsideDateRoots, now);
@@ -307,7 +303,7 @@ export class EvidencePool {
   }
 
   #openOther(file: Uint8Array, into: Source): EvidenceFileRefusal | null {
-    const { excerpt, doubts, lists } = openMomentFile(file);
+    const { excerpt, doubts, lists } = this.#checks.open(file);
     if (excerpt !== null) into.brackets.push(file);
     if (doubts !== null) {
       const verified = verifyDoubts(doubts, this.#trust, this.#verifier);
@@ -315,7 +311,7 @@ export class EvidencePool {
       this.#keepDoubts(verified, doubts);
     }
     if (lists !== undefined) {
-      const verified = verifyTokenLists(lists, this.#trust, this.#verifier);
+      const verified = this.#checks.lists(lists);
       if (!verified.ok) return notProven(verified);
       into.lists.push(verified);
     }
@@ -409,10 +405,10 @@ export class EvidencePool {
       doubtsOf: (device: string) => this.#doubtsOf(device),
     };
     const judge = ({ brackets }: Source): BracketCandidate => {
-      const opened = brackets.map(openMomentFile);
+      const opened = brackets.map(this.#checks.open);
       const judged = judgeFiles(opened, queryOfToken(token), {
         ...context,
-        trust: this.#trust,
+        checks: this.#checks,
         verifier: this.#verifier,
       });
       const devices = [...new Set(opened.flatMap(({ device }) => device ?? []))];

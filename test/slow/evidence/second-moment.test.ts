@@ -27,6 +27,7 @@ import {
   TokenStory,
 } from '../../support/evidence/token-audit-stories.js';
 import { oldEvidenceStories } from '../../support/evidence/old-evidence-stories.js';
+import { otherMomentStories } from '../../support/evidence/other-moment-stories.js';
 import { Scene, sceneOf, tokenStories as storiesOfTokens } from '../../support/evidence/token-stories.js';
 import {
   basisStories,
@@ -186,6 +187,16 @@ for (const [title, [answer, kind, tell]] of Object.entries(oldEvidenceStories))
     const scene = new Scene();
     t.like(await answerToToken(t, scene, await tell(scene)), { answer });
   });
+
+for (const [title, [answer, , , tell]] of Object.entries(otherMomentStories))
+  needsPython(
+    `the second verifier tells the moments of brackets apart, and says ${answer} if ${title}`,
+    async (t) => {
+      t.timeout(120_000);
+      const scene = new Scene();
+      t.like(await answerToToken(t, scene, await tell(scene)), { answer });
+    },
+  );
 
 for (const [title, [answer, basis, , tell]] of Object.entries({ ...basisStories, ...recordStories }))
   needsPython(

@@ -5,11 +5,13 @@ import { faultsWithoutPeople, type Description } from './description.js';
 import {
   assertionsOf,
   fetchFiles,
+  fetchFilesNear,
   isConfirmed,
   isFinalYes,
   isPlainYes,
   isPrematureNo,
   judge,
+  mostReceiptsIn,
   omissions,
   summarise,
   withDoubtsOf,
@@ -23,6 +25,7 @@ import type { LogCopy } from './log-copy.js';
 import { clearCaches } from './memoise.js';
 import { Oracle } from './oracle/oracle.js';
 import { Prefixes } from './prefixes.js';
+import { Prng } from '../simulation/prng.js';
 import { S } from '../simulation/units.js';
 import { count, type Property, type Summary } from './summary.js';
 import { formatInstant } from './timeline.js';
@@ -87,11 +90,16 @@ class WorldCheck {
   readonly #seen = new Set<string>();
   /** The evidence of the last token that got a final Yes. */
   #favourable: Files = [];
+  /** The evidence of the tokens so far, by the device that was named. */
+  readonly #earlier: { readonly device: string; readonly files: Files }[] = [];
+  /** Chooses other moments. It is not the world's, whose later choices would change. */
+  readonly #prng: Prng;
 
   constructor(world: World, summary: Summary, observer: Observer) {
     this.#world = world;
     this.#summary = summary;
     this.#observer = observer;
+    this.#prng = new Prng(world.description.seed);
     this.#oracle = new Oracle(world.facts, world.description, world.hosts);
   }
 
@@ -125,6 +133,8 @@ class WorldCheck {
       this.#checkLoss(token, judged);
       this.#checkNoIsKept(token, judged, this.#world.time.now);
       await this.#checkPrefixes(prefixes, log, token, device, judged);
+      await this.#checkOtherMoments(prefixes, log, token, device, files, judged);
+      this.#earlier.push({ device, files });
       const isNew = this.#sample(log, token, files, judged);
       if (isFinalYes(judged)) this.#favourable = files;
       else if (isNew || prng.chance(0.02) || (this.#world.earlyLog !== null && token.fault !== null))
@@ -217,6 +227,59 @@ class WorldCheck {
           );
       }
     }
+  }
+
+  /** Judges the token with the new evidence of an earlier token, and with that of a time around the last prohibition before the token. */
+  async #checkOtherMoments(
+    prefixes: Prefixes,
+    log: LogCopy,
+    token: Token,
+    device: string,
+    own: Files,
+    whole: Judgement,
+  ): Promise<void> {
+    const prefix = prefixes.lastProhibiting(token);
+    if (prefix === undefined || !whole.ok) return;
+    const old = await fetchFiles(prefix.log, device, token.bytes);
+    const instant = prefix.date + this.#prng.pick([-86_400, -600, -60, -10, -2, 0, 2]) * S;
+    const ofTokens = this.#earlier.filter((one) => one.device === device).map(({ files }) => files);
+    const others = [await fetchFilesNear(log, device, token.bytes, instant - token.claimed.from)];
+    if (ofTokens.length > 0) others.push(this.#prng.pick(ofTokens));
+    for (const other of others.filter((files) => files.length > 0)) {
+      if (whole.answer === 'no') this.#checkNoStays(log, token, [...other, ...own], whole);
+      if (!whole.covered) continue;
+      for (const files of [other, [...old, ...other]]) {
+        const judged = judge(this.#world.cluster, files, token.bytes);
+        if (!judged.ok) continue;
+        // With one receipt, the bracket of another moment may look exactly like the token's own. The No must then admit that.
+        const isAdmitted = judged.assumesOwnBracket === true && mostReceiptsIn(other) <= 1;
+        const isExcused = isAdmitted || (files !== other && prefixes.lacksPassByToken(prefix, token));
+        const answer = judged.isOfAnotherMoment
+          ? 'no withheld'
+          : judged.answer === 'no' && isExcused
+            ? 'no, excused'
+            : judged.answer;
+        count(this.#summary.ofOtherMoments, answer);
+        if (judged.answer === 'no' || isPrematureNo(judged)) this.#sample(log, token, files, judged, 'other');
+        if (judged.answer === 'no' && !isExcused)
+          this.#violate(
+            'no No of another moment',
+            `${describe(token)} gets "${summarise(whole)}", but "${summarise(judged)}" with the bracket of another moment`,
+          );
+      }
+    }
+  }
+
+  /** @param files those of the token, which give it a No, and others */
+  #checkNoStays(log: LogCopy, token: Token, files: Files, whole: Judgement): void {
+    const judged = judge(this.#world.cluster, files, token.bytes);
+    if (!judged.ok) return;
+    this.#sample(log, token, files, judged, 'beside');
+    if (isPrematureNo(judged))
+      this.#violate(
+        'no lost No',
+        `${describe(token)} gets "${summarise(whole)}", but "${summarise(judged)}" beside the bracket of another moment`,
+      );
   }
 
   /** @param date of the evidence. The margin is for a leap second, which widens the moment */

@@ -1,8 +1,10 @@
 /** Fetches the evidence for a token and judges it, as `taactl cert get` and `cert verify` do. */
 
+import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
 import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.js';
-import { directorySource, evidenceOfMoment } from '#operations/auditor/evidence/source.js';
+import { directorySource, evidenceOfMoment, sharedJudging } from '#operations/auditor/evidence/source.js';
 import { orNull } from '#base/cbor-reader.js';
+import { taiNs } from '#base/time/types.js';
 import { clockAnswer, issuingAnswer, signerAnswer } from '#evidence/answer/answer.js';
 import { describeMoment } from '#evidence/answer/messages.js';
 import { decodeBracket, encodeBracket, type LogExcerpt } from '#evidence/moment/bracket.js';
@@ -14,6 +16,7 @@ import {
 } from '#evidence/moment/index.js';
 import { decodeSupplement, encodeSupplement } from '#evidence/moment/supplement.js';
 import { isDoubtsFile, openMomentFile } from '#evidence/moment/files.js';
+import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Prng } from '../simulation/prng.js';
 import { verifier } from './signatures.js';
@@ -30,12 +33,35 @@ export async function fetchFiles(log: LogCopy, device: string, token: Uint8Array
   if ('ok' in query) throw new Error(query.message);
   try {
     const source = directorySource(log, { device, identity: device });
-    return (await evidenceOfMoment(source, { token }, query.when, verifier)).files;
+    return (await evidenceOfMoment(source, { token }, query.when, sharedJudging(verifier))).files;
   } catch (error) {
     if (error instanceof RpcError && error.reason === 'NOT_FOUND') return [];
     throw error;
   }
 }
+
+/** The bracket and the supplement for the time that lies so many nanoseconds after the token's moment began. */
+export async function fetchFilesNear(
+  log: LogCopy,
+  device: string,
+  token: Uint8Array,
+  offset: number,
+): Promise<Files> {
+  const time = taiNs(
+    (readTimeStampToken(token) as TimeStampToken).made.earliest + BigInt(Math.round(offset)),
+  );
+  try {
+    const { bracket, supplement } = await momentFilesFromLog(log, device, { earliest: time, latest: time });
+    return [bracket, supplement ?? []].flat();
+  } catch (error) {
+    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return [];
+    throw error;
+  }
+}
+
+/** The largest number of receipts in one bracket among the files. */
+export const mostReceiptsIn = (files: Files): number =>
+  Math.max(0, ...files.map((file) => orNull(() => decodeBracket(file))?.receipts.length ?? 0));
 
 export const judge = ({ trust }: Cluster, files: Files, token: Uint8Array): Judgement =>
   judgeMoment(files, { token }, trust, verifier);

@@ -521,8 +521,8 @@ export const answerMutants: readonly AnswerMutant[] = [
     property: 'no old No',
     traits: STOPPED,
     file: 'src/evidence/moment/premature-no.js',
-    find: 'signedAt >= needed ?',
-    replace: 'true ?',
+    find: '=> signedAt >= needed',
+    replace: '=> true',
   },
   {
     id: 'dated-by-doubts',
@@ -530,8 +530,8 @@ export const answerMutants: readonly AnswerMutant[] = [
     property: 'no old No',
     traits: STOPPED,
     file: 'src/evidence/moment/premature-no.js',
-    find: 'signedAt >= needed ?',
-    replace: 'signedAt >= needed || doubts.file?.asOf >= needed ?',
+    find: '=> signedAt >= needed',
+    replace: '=> signedAt >= needed || asked.doubts.file?.asOf >= needed',
   },
   {
     id: 'old-failure',
@@ -549,7 +549,16 @@ export const answerMutants: readonly AnswerMutant[] = [
     // Without an interlock, a TSA goes on issuing during its stop.
     traits: { ...STOPPED, method: 'byToken' },
     file: 'src/evidence/moment/premature-no.js',
-    find: 'if (recorded.some(',
-    replace: 'return latest; if (recorded.some(',
+    find: 'return isNewEnough ?',
+    replace: 'return false ?',
+  },
+  {
+    id: 'any-bracket-dates',
+    bug: 'the new checkpoint of the bracket of another moment supports a No',
+    property: 'no No of another moment',
+    traits: STOPPED,
+    file: 'src/evidence/moment/premature-no.js',
+    find: 'possiblyOwnFiles(evidence, claimed)',
+    replace: '[evidence.files]',
   },
 ];

@@ -69,6 +69,11 @@ export class Prefixes {
     return [...new Set(chosen)];
   }
 
+  /** The last prefix that ends in a prohibition before the token. */
+  lastProhibiting({ claimed }: Token): Prefix | undefined {
+    return this.#prohibiting.findLast(({ date }) => date <= claimed.from);
+  }
+
   /** The one excuse for a No: an audit by token counts from its measurement, and its certificate may come after a checkpoint. */
   lacksPassByToken(prefix: Prefix, { claimed }: Token): boolean {
     const { description, devices, facts } = this.#world;

@@ -7,6 +7,7 @@ export type Property =
   | 'no false No'
   | 'no old No'
   | 'no lost No'
+  | 'no No of another moment'
   | 'useful'
   | 'in service'
   | 'no person'
@@ -27,6 +28,8 @@ export interface Summary {
   compared: number;
   /** The answers from earlier prefixes of the log. */
   readonly ofPrefixes: Counts;
+  /** The answers from brackets that were fetched for other tokens and times, alone or beside an old bracket. */
+  readonly ofOtherMoments: Counts;
   readonly variations: Counts;
   readonly answers: Counts;
   /** The excuses of each wrong Yes that names its basis, and of each plain one. */
@@ -54,6 +57,7 @@ export const emptySummary = (): Summary => ({
   choices: 0,
   compared: 0,
   ofPrefixes: {},
+  ofOtherMoments: {},
   variations: {},
   answers: {},
   logWatches: {},
@@ -134,6 +138,7 @@ export function report(summary: Summary, failures = failuresOf(summary)): string
     `the TSAs' comparisons of the log: ${listed(summary.logWatches).join(', ')}`,
     `answers: ${listed(summary.answers).join(', ')}`,
     `answers from earlier prefixes of the log: ${listed(summary.ofPrefixes).join(', ')}`,
+    `answers from brackets of other moments: ${listed(summary.ofOtherMoments).join(', ')}`,
     `wrong Yes that names its basis, under an exception: ${listed(summary.exceptions).join(', ')}`,
     `wrong plain Yes under an exception: ${listed(summary.plainExceptions).join(', ') || 'none'}`,
     ...figures.flatMap(([name, where]) => useful(where, summary[name])),

@@ -116,10 +116,8 @@ export const oldEvidenceStories: Readonly<Record<string, Story>> = {
     'no',
     'lasting',
     async (scene) => {
-      await close(stopped(scene).tsa);
-      const { files } = await scene.fetch();
-      scene.signWith(unitKey, NEXT_YEAR);
-      return files;
+      await close(stopped(scene).idle(3).tsa);
+      return (await scene.signWith(unitKey, NEXT_YEAR).fetch()).files;
     },
   ],
   'its bracket is from before the closing of its TAA': [

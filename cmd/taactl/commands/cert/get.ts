@@ -236,6 +236,7 @@ async function getBracket(flags: GetFlags, session: Session, asked: Asked): Prom
     {
       names: new Map(devices.map(({ source }) => [source.device, source.name])),
       inLog,
+      isJustFetched: true,
       ...(roots && { outside: { roots, anchors } }),
       fields,
       document,

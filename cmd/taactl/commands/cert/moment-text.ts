@@ -246,5 +246,7 @@ export const momentJson = (judged: JudgedMoment): Json => {
     twoSites: isFromTwoSites(judged),
     failure: jsonOf(failure),
     ...(judged.askAgainAt !== undefined && { askAgainAt: formatUtc(judged.askAgainAt, judged.leapTable) }),
+    ...(judged.isOfAnotherMoment && { isOfAnotherMoment: true }),
+    ...(judged.assumesOwnBracket && { assumesOwnBracket: true }),
   };
 };

@@ -11,7 +11,12 @@ import { answerOfRefusal, type Judged } from '#evidence/answer/answer.js';
 import { judgeCertificate } from '#evidence/answer/certificate.js';
 import { parseTypedMoment } from '#evidence/answer/leap-seconds.js';
 import type { Refusal } from '#evidence/answer/refusal-messages.js';
-import { describeCertificate, describeMoment, describeRefusal } from '#evidence/answer/messages.js';
+import {
+  describeCertificate,
+  asJustFetched,
+  describeMoment,
+  describeRefusal,
+} from '#evidence/answer/messages.js';
 import {
   trustOfGenesis,
   verifyCertificateBundle,
@@ -201,6 +206,8 @@ export interface AnswerDetails {
   /** Doubts that the log shows and no file proves. */
   readonly inLog?: readonly Doubt[];
   readonly outside?: OutsideEvidence;
+  /** This run has fetched the evidence for the moment in question. */
+  readonly isJustFetched?: true;
 }
 
 /** The moment that the flags name, or null. */
@@ -235,7 +242,7 @@ export function answerMoment(
   details: AnswerDetails,
 ): void {
   const judged = judgeMoment(files, asked, trustOfGenesis(run.genesis), nodeVerifier, details.inLog);
-  printMoment(run, judged, details);
+  printMoment(run, judged.ok && details.isJustFetched ? asJustFetched(judged) : judged, details);
 }
 
 function judgeByProofs(

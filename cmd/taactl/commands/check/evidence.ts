@@ -15,7 +15,7 @@ import { reworded } from '#verifier/documents/holder-terms.js';
 import { OutsideDateDemand } from '#evidence/answer/outside-date.js';
 import type { Theft } from '#evidence/answer/several-taas.js';
 import { isTheftOf } from '#evidence/answer/stance.js';
-import type { TokenJudge } from '#evidence/answer/token-verdict.js';
+import { verdictAsJustFetched, type TokenJudge } from '#evidence/answer/token-verdict.js';
 import { trustedTaa, type Circumstances } from '#verifier/documents/record.js';
 import type { DocumentFile } from '#verifier/documents/source.js';
 import { isAboutKey, type Doubt } from '#evidence/doubts/doubt.js';
@@ -204,8 +204,10 @@ function withLog(
   const withFiles: TokenJudge = async (token, bytes) => {
     const isOnlyInLog = (await files.judge(token, bytes)) === null;
     if (isOnlyInLog && !(lacksDoubts ??= await knowsLess(opened, pool))) return log(token, bytes);
-    const verdict = await files.judge(token, bytes, await fetch(token, bytes));
-    if (verdict !== null && verdict.answer !== 'provisional') return verdict;
+    const fetched = await fetch(token, bytes);
+    const verdict = await files.judge(token, bytes, fetched);
+    if (verdict !== null && verdict.answer !== 'provisional')
+      return fetched.length > 0 ? verdictAsJustFetched(verdict) : verdict;
     // The log may hold a doubt that no file proves yet, and it knows why it has no evidence.
     const ofLog = await log(token, bytes);
     return verdict === null || (ofLog?.answer === 'inDoubt' && verdict.recordedAt === undefined)

@@ -57,6 +57,9 @@ export async function findSettlement(
   return first;
 }
 
+export const statementIn = (certificate: Uint8Array): TimeAuditStatement =>
+  decodeStatement(readSignedData(certificate).content);
+
 export class BracketSearch {
   readonly device: string;
   readonly moment: TaiInterval;
@@ -70,14 +73,24 @@ export class BracketSearch {
   readonly acknowledgements: number[] = [];
   hasRecordingUnit = false;
   readonly #isSigner: ((key: Uint8Array) => boolean) | null;
+  readonly #readStatement: typeof statementIn;
   /** Keyed by the leaf of the measurement. */
   readonly #certificates = new Map<number, WithLeafIndex<CertificateRecord>>();
   readonly #passes = new Map<number, WithLeafIndex<MeasurementRecord>>();
   /** The highest number of an audit so far. */
   #newest = 0;
 
-  /** @param isSigner whether a key signed the token; null without a token */
-  constructor(device: string, moment: TaiInterval, isSigner: ((key: Uint8Array) => boolean) | null) {
+  /**
+   * @param isSigner whether a key signed the token; null without a token
+   * @param readStatement `statementIn`, which may remember its results
+   */
+  constructor(
+    device: string,
+    moment: TaiInterval,
+    isSigner: ((key: Uint8Array) => boolean) | null,
+    readStatement: typeof statementIn,
+  ) {
+    this.#readStatement = readStatement;
     this.device = device;
     this.moment = moment;
     this.#isSigner = isSigner;
@@ -172,7 +185,7 @@ export class BracketSearch {
     const measured = this.#passes.get(measurement);
     const issued = this.#certificates.get(measurement);
     if (measured === undefined || issued === undefined) return false;
-    const statement = decodeStatement(readSignedData(issued.der).content);
+    const statement = this.#readStatement(issued.der);
     const { sequence, tokenAudit } = measured;
     this.audits.push({
       records: { measured, issued },

@@ -1,14 +1,21 @@
 /**
- * Builds the bracket around a moment from the log (src/evidence/moment/bracket.ts), and its supplement: the last audit that a device passed
- * before the moment, the first one after it, and the records between them. For a token of a recording unit it also builds the list file.
+ * Builds the evidence about a moment from the log, for `taactl check`, `taactl cert get` and the console. The bracket
+ * (src/evidence/moment/bracket.ts) and its supplement hold the last audit that a device passed before the moment, the first one after it, and
+ * the records between them. A token of a recording unit also gets its list file.
+ *
+ * A verifier recognises the bracket of another moment by records that this file would not choose (src/evidence/moment/own-bracket.ts).
+ * So a change of the choice must keep to the rules there.
  */
 
 import { hexOf } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
+import { contentKey, remembering } from '#base/remember.js';
 import type { LogReader } from '../../cluster-client/log-reader.js';
 import type { TaiInterval } from '#base/time/types.js';
 import { taiOf, type UtcMoment } from '#evidence/answer/leap-seconds.js';
 import { readMeasurementRecord } from '#evidence/log/audit-records.js';
+import { readCheckpoint } from '#evidence/log/checkpoint.js';
 import type { ProvenLeaf } from '#evidence/log/receipt.js';
 import { encodeBracket, MAX_BRACKET_RECEIPTS, MAX_BRACKET_RECORDS } from '#evidence/moment/bracket.js';
 import { settlesAt } from '#evidence/moment/issuing.js';
@@ -23,12 +30,19 @@ import type { SaltedUnits } from '#evidence/moment/units.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import { isStampSignedBy } from '#evidence/token/response.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
-import { BracketSearch, findSettlement, type FoundAudit, type FoundDeviceState } from './bracket-search.js';
-import { DeviceSearch, type SearchedLog } from './device-search.js';
+import {
+  BracketSearch,
+  findSettlement,
+  statementIn,
+  type FoundAudit,
+  type FoundDeviceState,
+} from './bracket-search.js';
+import { memoize } from './cached-log.js';
+import { decodeLeaf, DeviceSearch, type SearchedLog } from './device-search.js';
 import { restrictionsAfter, restrictionsBetween, restrictionsUntil } from './late-restrictions.js';
 import { checkpointFields, checkpointIn, fetchProvenLeaf } from './leaf-proof.js';
-import { firstAt, receiptUnder, witnessedCheckpoint } from './receipt.js';
-import { listFileOfToken } from './lists/token-lists.js';
+import { firstAt, receiptUnder, witnessedCheckpoint, type FetchedCheckpoint } from './receipt.js';
+import { TokenListFinder } from './lists/token-lists.js';
 
 export type BracketSource = SearchedLog & Pick<LogReader, 'body'>;
 
@@ -50,33 +64,134 @@ export interface BracketOptions {
   readonly lastSequence?: number;
 }
 
-/** @throws RpcError NOT_FOUND if the log says nothing of the device; ProofError if the node's answer does not verify; SearchCutShort */
-export async function momentFilesFromLog(
-  reader: BracketSource,
+/** The records that the search for one moment has chosen. Tokens between the same two audits mostly choose the same records. */
+interface Selection {
+  readonly main: readonly FoundAudit[];
+  readonly further: readonly FoundAudit[];
+  /** The leaves of the records beside the audits. */
+  readonly indexes: readonly number[];
+  readonly units: readonly (Uint8Array | null)[];
+  readonly moment: TaiInterval;
+}
+
+/** The first search may show only that a leap second was announced, and the second that it took place. */
+const MAX_SEARCHES = 3;
+/** The brackets that are kept for later tokens. */
+const MAX_BRACKETS = 64;
+/** The search for a bracket reads about eight records. */
+const MAX_RECORDS = 8 * MAX_BRACKETS;
+
+/** Builds the brackets of one device from one log. Each moment gets its own search, but what the searches share is decoded and proven once. */
+export class BracketBuilder {
+  readonly lists: TokenListFinder;
+  readonly #log: BracketSource;
+  readonly #device: string;
+  readonly #decode = remembering(decodeLeaf, contentKey, MAX_RECORDS);
+  readonly #readStatement = remembering(statementIn, contentKey, MAX_BRACKETS);
+  readonly #readNote = remembering(readCheckpoint, contentKey, 1);
+  readonly #prove = memoize(
+    (published: FetchedCheckpoint, selection: Selection) => prove(this.#log, published, selection),
+    keyOfSelection,
+    MAX_BRACKETS,
+  );
+
+  constructor(log: BracketSource, device: string) {
+    this.#log = log;
+    this.#device = device;
+    this.lists = new TokenListFinder(log, device);
+  }
+
+  /** @throws RpcError NOT_FOUND if the log says nothing of the device; ProofError if the node's answer does not verify; SearchCutShort */
+  async momentFiles(when: TaiInterval | UtcMoment, options: BracketOptions = {}): Promise<MomentFiles> {
+    const log = this.#log;
+    const size = await log.size();
+    const found = await this.#locate(when, size, options);
+    const { moment, standings } = found;
+    const [main, further] = selectAudits(found);
+    const audits = [...main, ...further].map(({ records }) => records);
+    const later = await laterRecords(log, this.#newSearch(), found, size);
+    const indexes = [...new Set([...recordsAround(found), ...later])];
+    if (audits.length + indexes.length === 0)
+      throw new RpcError('NOT_FOUND', `the log holds no audit of ${this.#device} around that time`);
+    const published = await witnessedCheckpoint(
+      log,
+      Math.max(...indexes, ...audits.map(({ issued }) => issued.index)) + 1,
+      audits.map(({ measured }) => measured.node),
+      this.#readNote,
+    );
+    return {
+      ...(await this.#prove(published, { main, further, indexes, units: unitHashes(found), moment })),
+      tokens: options.token && found.hasRecordingUnit ? await this.lists.fileOf(options.token) : null,
+      namesGroup: standings.findLast(({ time }) => time <= moment.earliest)?.changes != null,
+    };
+  }
+
+  #newSearch(): DeviceSearch {
+    return new DeviceSearch(this.#log, this.#device, this.#decode);
+  }
+
+  /** The TAI − UTC offset of a moment is known only from the audits around it, so the search is repeated if they shift the moment. */
+  async #locate(
+    when: TaiInterval | UtcMoment,
+    size: number,
+    { token = null, verifier = nodeVerifier, lastSequence = Infinity }: BracketOptions,
+  ): Promise<BracketSearch> {
+    const isSigner = token && signerTest(token, verifier);
+    let moment = 'read' in when ? when.read : when;
+    for (let search = 1; ; search++) {
+      const found = new BracketSearch(this.#device, moment, isSigner, this.#readStatement);
+      await found.read(
+        this.#newSearch(),
+        await firstAt(this.#log, moment.earliest, size),
+        size,
+        lastSequence,
+      );
+      const statements = found.audits.map(({ statement }) => statement);
+      const stated = 'read' in when ? taiOf(when, statements) : when;
+      const isSame = stated.earliest === moment.earliest && stated.latest === moment.latest;
+      if (isSame || search === MAX_SEARCHES) return found;
+      moment = stated;
+    }
+  }
+}
+
+/** The files for one moment alone. @throws as `BracketBuilder.momentFiles` */
+export const momentFilesFromLog = (
+  log: BracketSource,
   device: string,
   when: TaiInterval | UtcMoment,
-  options: BracketOptions = {},
-): Promise<MomentFiles> {
-  const size = await reader.size();
-  const found = await locate(reader, device, when, size, options);
-  const [main, further] = selectAudits(found);
-  const audits = [...main, ...further].map(({ records }) => records);
-  const indexes = [...new Set([...recordsAround(found), ...(await laterRecords(reader, found, size))])];
-  if (audits.length + indexes.length === 0)
-    throw new RpcError('NOT_FOUND', `the log holds no audit of ${device} around that time`);
-  const published = await witnessedCheckpoint(
-    reader,
-    Math.max(...indexes, ...audits.map(({ issued }) => issued.index)) + 1,
-    audits.map(({ measured }) => measured.node),
-  );
+  options?: BracketOptions,
+): Promise<MomentFiles> => new BracketBuilder(log, device).momentFiles(when, options);
+
+/** The bracket without its supplement. @throws as `momentFilesFromLog` */
+export const bracketFromLog = async (...query: Parameters<typeof momentFilesFromLog>): Promise<Uint8Array> =>
+  (await momentFilesFromLog(...query)).bracket;
+
+/** Names everything on which the result of `prove` depends. The checkpoint fixes the contents of the leaves. */
+function keyOfSelection({ note, members }: FetchedCheckpoint, selection: Selection): string {
+  const { main, further, indexes, units, moment } = selection;
+  const leavesOf = (audits: readonly FoundAudit[]) =>
+    audits.map(({ records }) => [records.measured.index, records.issued.index]);
+  // The moment decides only which records give way if the files have no room for all.
+  const isCrowded = indexes.length > Math.min(MAX_BRACKET_RECORDS, MAX_SUPPLEMENT_RECORDS);
+  const chosen = [leavesOf(main), leavesOf(further), indexes, units, isCrowded ? moment.latest : null];
+  return contentKey(encode([note, members, ...chosen]));
+}
+
+/** Fetches and verifies the proofs of the selected records under one checkpoint, and writes the two files. */
+async function prove(
+  reader: BracketSource,
+  published: FetchedCheckpoint,
+  { main, further, indexes, units: hashes, moment }: Selection,
+): Promise<Pick<MomentFiles, 'bracket' | 'supplement'>> {
   const checkpoint = checkpointIn(published.note);
   const proof = checkpointFields(published);
-  const receipts = await mapSequentially(audits, (audit) => receiptUnder(reader, published, audit));
-  const leaves = await mapSequentially(indexes, (index) => fetchProvenLeaf(reader, index, checkpoint));
-  const [records, furtherRecords] = divideRecords(leaves, found.moment);
-  const [units = null, ...lists] = await mapSequentially(unitHashes(found), (hash) =>
-    readUnits(reader, hash),
+  const receipts = await mapSequentially([...main, ...further], ({ records }) =>
+    receiptUnder(reader, published, records),
   );
+  const leaves = await mapSequentially(indexes, (index) => fetchProvenLeaf(reader, index, checkpoint));
+  const [records, furtherRecords] = divideRecords(leaves, moment);
+  const [units = null, ...lists] = await mapSequentially(hashes, (hash) => readUnits(reader, hash));
   const rest = {
     receipts: receipts.slice(main.length),
     records: furtherRecords,
@@ -87,48 +202,7 @@ export async function momentFilesFromLog(
     supplement: Object.values(rest).every(({ length }) => length === 0)
       ? null
       : encodeSupplement({ ...proof, ...rest }),
-    tokens:
-      options.token && found.hasRecordingUnit ? await listFileOfToken(reader, device, options.token) : null,
-    namesGroup: found.standings.findLast(({ time }) => time <= found.moment.earliest)?.changes != null,
   };
-}
-
-/** The bracket without its supplement. @throws as `momentFilesFromLog` */
-export const bracketFromLog = async (...query: Parameters<typeof momentFilesFromLog>): Promise<Uint8Array> =>
-  (await momentFilesFromLog(...query)).bracket;
-
-/** The first search may show only that a leap second was announced, and the second that it took place. */
-const MAX_SEARCHES = 3;
-
-/** The TAI − UTC offset of a moment is known only from the audits around it, so the search is repeated if they shift the moment. */
-async function locate(
-  reader: SearchedLog,
-  device: string,
-  when: TaiInterval | UtcMoment,
-  size: number,
-  { token = null, verifier = nodeVerifier, lastSequence = Infinity }: BracketOptions,
-): Promise<BracketSearch> {
-  const isSigner = token && signerTest(token, verifier);
-  let moment = 'read' in when ? when.read : when;
-  for (let search = 1; ; search++) {
-    const found = new BracketSearch(device, moment, isSigner);
-    await found.read(
-      new DeviceSearch(reader, device),
-      await firstAt(reader, moment.earliest, size),
-      size,
-      lastSequence,
-    );
-    const stated =
-      'read' in when
-        ? taiOf(
-            when,
-            found.audits.map(({ statement }) => statement),
-          )
-        : when;
-    const isSame = stated.earliest === moment.earliest && stated.latest === moment.latest;
-    if (isSame || search === MAX_SEARCHES) return found;
-    moment = stated;
-  }
 }
 
 /** Verifies the signature once for each key. */
@@ -214,7 +288,8 @@ function recordsAround(found: BracketSearch): readonly number[] {
 /** The leaves of the record that settles the answer, and of the restrictions that it counts. */
 async function laterRecords(
   reader: SearchedLog,
-  { device, moment, chosen, audits }: BracketSearch,
+  search: DeviceSearch,
+  { moment, chosen, audits }: BracketSearch,
   size: number,
 ): Promise<readonly number[]> {
   const { before, after, inForce } = chosen;
@@ -226,7 +301,6 @@ async function laterRecords(
   if (first === null) return [];
   const { standing, index } = first.records.measured;
   const end = await firstAt(reader, settlesAt(moment, isByToken ? (after?.measured ?? null) : null), size);
-  const search = new DeviceSearch(reader, device);
   if (standing === null) return restrictionsUntil(search, index, end);
   const from = { index, restrictions: standing.restrictions };
   const settlement = await findSettlement(search, end, size);

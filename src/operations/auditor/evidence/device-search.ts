@@ -1,4 +1,7 @@
-/** Reads the records of one device from a log. Against a cluster the search is bounded, so that no token can keep the nodes busy. */
+/**
+ * Reads the records of one device from a log, for the code that builds brackets and list files. The search uses the index of a cluster, and
+ * scans a log that has none. Against a cluster the search has limits, so that no token can keep the nodes busy.
+ */
 
 import type { CborMap } from '#base/cbor.js';
 import type { IndexedLeaf, LogReader, RecordSearch } from '../../cluster-client/log-reader.js';
@@ -8,7 +11,7 @@ import { SCAN_LEAVES } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
 import type { LogSource } from './receipt.js';
-import { askIndex, MAX_SCANNED_LEAVES, scanLeaves } from './without-index.js';
+import { askIndex, indexRefusalOf, MAX_SCANNED_LEAVES, scanLeaves } from './without-index.js';
 
 /** The log of a cluster has a history index, unless the nodes are still building it. A copy of a log has none. */
 export type SearchedLog = LogSource &
@@ -55,10 +58,13 @@ const MAX_SHORT_PAGES = 16;
 
 type Page = Awaited<ReturnType<LogReader['findPage']>>;
 
+export const decodeLeaf = (leaf: Uint8Array): CborMap => recordOf(leaf) ?? new Map();
+
 /** The limits apply to all reads of one instance together. */
 export class DeviceSearch {
   readonly device: string;
   readonly #log: SearchedLog;
+  readonly #decodeIndexed: typeof decodeLeaf;
   #hasIndex = true;
   /** Why the cluster's index cannot be used yet. */
   #refusal: RpcError | null = null;
@@ -67,7 +73,9 @@ export class DeviceSearch {
   #shortPages = 0;
   #registration: number | undefined;
 
-  constructor(log: SearchedLog, device: string) {
+  /** @param decodeIndexed may remember its results. A scan without an index does not use it, because a scan reads too many leaves */
+  constructor(log: SearchedLog, device: string, decodeIndexed = decodeLeaf) {
+    this.#decodeIndexed = decodeIndexed;
     this.#log = log;
     this.device = device;
   }
@@ -89,8 +97,9 @@ export class DeviceSearch {
       start = Math.max(start, this.#registration ?? 0);
       if (start >= end) return;
       const { entries, next } = await this.#page({ filter, tokens, start, end, limit, newest });
+      const decode = this.#hasIndex ? this.#decodeIndexed : decodeLeaf;
       for (const entry of newest ? entries.toReversed() : entries)
-        yield { ...entry, record: recordOf(entry.leaf) ?? new Map() };
+        yield { ...entry, record: decode(entry.leaf) };
       if (next === null) return;
       [start, end] = newest ? [start, next] : [next, end];
       if (entries.length >= limit || !this.#hasIndex) continue;
@@ -98,6 +107,14 @@ export class DeviceSearch {
       if (++this.#shortPages > MAX_SHORT_PAGES) throw new SearchCutShort(this.device);
       this.#registration ??= await this.#findRegistration();
     }
+  }
+
+  /** As `records`, but never through an index. An index that has become ready would answer only for the one token in the range. */
+  async *scan(range: SearchRange): AsyncGenerator<DecodedLeaf> {
+    const refusal = await indexRefusalOf(this.#log);
+    this.#hasIndex = false;
+    this.#refusal = refusal;
+    yield* this.records(range);
   }
 
   async #page(search: RecordSearch): Promise<Page> {

@@ -174,24 +174,25 @@ function isVoiding(leaf: Uint8Array, measurement: number): boolean {
  * The first checkpoint of at least this size that, for each measuring node, has a time-stamp from another node, as verifiers require. A
  * cluster that ran with one member may have published checkpoints without one. If none qualifies yet, the first checkpoint of at least this
  * size is returned.
+ * @param readNote `readCheckpoint`, which may remember its results
  */
 export async function witnessedCheckpoint(
   reader: LogSource,
   size: number,
   measurers: readonly string[],
+  readNote = readCheckpoint,
 ): Promise<FetchedCheckpoint> {
   const first = await reader.checkpoint(size);
   try {
     for (let next = first; ; next = await reader.checkpoint(next.size + 1))
-      if (measurers.every((measurer) => isStampedByAnother(next.note, measurer))) return next;
+      if (measurers.every((measurer) => isStampedByAnother(readNote(next.note), measurer))) return next;
   } catch (error) {
     if (error instanceof RpcError) return first;
     throw error;
   }
 }
 
-function isStampedByAnother(note: Uint8Array, measurer: string): boolean {
-  const read = readCheckpoint(note);
+function isStampedByAnother(read: ReturnType<typeof readCheckpoint>, measurer: string): boolean {
   // An unreadable note is refused when the proof is made.
   if (read === null) return true;
   const { origin } = read.checkpoint;

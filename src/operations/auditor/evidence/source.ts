@@ -1,7 +1,11 @@
-/** Fetches the evidence of one device from a running cluster or a copied data directory, for `taactl cert get` and the console. */
+/**
+ * Fetches the evidence about a moment from a running cluster or from a copy of its log, for `taactl check`, `taactl cert get` and the
+ * console. A source serves one device. If devices share the token's key, `evidenceOfMoment` asks the source of each.
+ */
 
 import { orNull } from '#base/cbor-reader.js';
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
+import { contentKey, remembering } from '#base/remember.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { fetchDoubtsFile, listDoubts } from '../../cluster-client/doubts.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
@@ -17,22 +21,23 @@ import { RpcError } from '#platform/wire/rpc-error.js';
 import { verifyGenesis, type Genesis } from '#evidence/genesis.js';
 import {
   judgeMoment,
+  momentJudge,
   queryOfToken,
   readMomentQuery,
   type Asked,
   type JudgedMoment,
+  type MomentJudge,
   type MomentQuery,
 } from '#evidence/moment/index.js';
 import { decodeSupplement, encodeSupplement, MAX_SUPPLEMENT_LISTS } from '#evidence/moment/supplement.js';
 import { ListAnchors } from './lists/anchored-lists.js';
 import { anchorsFileFromLog } from './anchors.js';
-import { momentFilesFromLog, type BracketOptions, type BracketSource, type MomentFiles } from './bracket.js';
+import { BracketBuilder, type BracketOptions, type BracketSource, type MomentFiles } from './bracket.js';
 import { cachedLog, type CachedLog } from './cached-log.js';
 import { deviceLog } from './device-log.js';
 import { doubtsFileFromLog, doubtsFromLog } from './doubts-from-log.js';
 import { ReadAhead } from './read-ahead.js';
 import { receiptFromLog, receiptOf, type LogSource } from './receipt.js';
-import { listFileOfToken } from './lists/token-lists.js';
 import { indexRefusalOf } from './without-index.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
 import { possiblyOldReason } from '../../cluster-client/possibly-old.js';
@@ -70,7 +75,7 @@ export interface EvidenceSource {
   readonly name: string;
   readonly receipt: (sequence: number) => Promise<Uint8Array>;
   readonly momentFiles: (when: MomentQuery['when'], options?: BracketOptions) => Promise<MomentFiles>;
-  /** Absent for a copy of the log, which answers each token quickly. */
+  /** Names the tokens that will be asked about next, so that the source can search for their lists together. */
   readonly expect?: CachedLog['expect'];
   /** Makes later brackets follow the log as it is now. Absent for a copy of the log, which does not grow. */
   readonly catchUp?: () => void;
@@ -103,9 +108,10 @@ export function clusterSource(
     ? new SubscriberLogReader(connection, device)
     : new LogReader(connection);
   const log = cachedLog(reader, device);
-  let ownRecords = deviceLog(log, device);
+  const first = new BracketBuilder(deviceLog(log, device), device);
+  let builder = first;
   const fetchFiles: EvidenceSource['momentFiles'] = (when, options) =>
-    momentFilesFromLog(ownRecords, device, when, { ...options, lastSequence: Number(lastSequence) });
+    builder.momentFiles(when, { ...options, lastSequence: Number(lastSequence) });
   let ahead = new ReadAhead<MomentFiles>();
   return {
     device,
@@ -117,10 +123,11 @@ export function clusterSource(
         : fetchFiles(when, options),
     expect: (tokens) => {
       log.expect(tokens);
+      builder.lists.expect(tokens);
       ahead.expect(tokens);
     },
     catchUp: () => {
-      ownRecords = deviceLog(cachedLog(reader, device), device);
+      builder = new BracketBuilder(deviceLog(cachedLog(reader, device), device), device);
       ahead = new ReadAhead();
     },
     ofDevice: async (id) => {
@@ -130,7 +137,7 @@ export function clusterSource(
     },
     doubts: () => currentDoubtsFile(connection, device),
     anchors: (bracket, roots) => anchorsFileFromLog(reader, bracket, roots),
-    listFile: (token) => listFileOfToken(log, device, token),
+    listFile: (token) => first.lists.fileOf(token),
     listAnchors: new ListAnchors(log),
     indexedLog: connection.isOfSubscriber ? null : log,
     wholeLog: connection.isOfSubscriber ? null : reader,
@@ -138,30 +145,37 @@ export function clusterSource(
   };
 }
 
-export const directorySource = (
+export function directorySource(
   log: BracketSource &
     Parameters<typeof doubtsFileFromLog>[0] & {
       readonly genesisFile: Uint8Array;
       readonly devices?: readonly Device[];
     },
   client: Device,
-): EvidenceSource => ({
-  device: client.device,
-  name: nameOf(client),
-  receipt: (sequence) => receiptFromLog(log, client.device, sequence),
-  momentFiles: (when, options) => momentFilesFromLog(log, client.device, when, options),
-  ofDevice: (device) =>
-    Promise.resolve(
-      directorySource(log, log.devices?.find((one) => one.device === device) ?? { device, identity: device }),
-    ),
-  doubts: () => doubtsFileFromLog(log, client.device),
-  anchors: (bracket, roots) => anchorsFileFromLog(log, bracket, roots),
-  listFile: (token) => listFileOfToken(log, client.device, token),
-  listAnchors: new ListAnchors(log),
-  indexedLog: null,
-  wholeLog: log,
-  genesisFile: () => Promise.resolve(log.genesisFile),
-});
+): EvidenceSource {
+  const builder = new BracketBuilder(log, client.device);
+  return {
+    device: client.device,
+    name: nameOf(client),
+    receipt: (sequence) => receiptFromLog(log, client.device, sequence),
+    momentFiles: (when, options) => builder.momentFiles(when, options),
+    expect: (tokens) => builder.lists.expect(tokens),
+    ofDevice: (device) =>
+      Promise.resolve(
+        directorySource(
+          log,
+          log.devices?.find((one) => one.device === device) ?? { device, identity: device },
+        ),
+      ),
+    doubts: () => doubtsFileFromLog(log, client.device),
+    anchors: (bracket, roots) => anchorsFileFromLog(log, bracket, roots),
+    listFile: (token) => builder.lists.fileOf(token),
+    listAnchors: new ListAnchors(log),
+    indexedLog: null,
+    wholeLog: log,
+    genesisFile: () => Promise.resolve(log.genesisFile),
+  };
+}
 
 export interface CurrentDoubts {
   readonly fetched: FetchedDoubts;
@@ -171,16 +185,23 @@ export interface CurrentDoubts {
   readonly indexRefusal?: RpcError;
 }
 
+function isCompleteDoubtsFile(bytes: Uint8Array): boolean {
+  const file = orNull(() => decodeDoubtsFile(bytes));
+  return file !== null && readDoubtRootRecord(file.record.leaf)?.complete === true;
+}
+
 /**
  * Falls back to the log: a cluster that cannot prove its doubts yet still has their causes on record, and the answer must not ignore them.
  */
-export async function currentDoubts(source: EvidenceSource, { members }: Genesis): Promise<CurrentDoubts> {
+export async function currentDoubts(
+  source: EvidenceSource,
+  { members }: Genesis,
+  isComplete = isCompleteDoubtsFile,
+): Promise<CurrentDoubts> {
   const { wholeLog } = source;
   const fetched = await source.doubts();
   if (!fetched.ok && fetched.known !== undefined) return { fetched, inLog: fetched.known };
-  const file = fetched.ok ? orNull(() => decodeDoubtsFile(fetched.file)) : null;
-  const isComplete = file !== null && readDoubtRootRecord(file.record.leaf)?.complete === true;
-  if (isComplete || wholeLog === null) return { fetched, inLog: [] };
+  if ((fetched.ok && isComplete(fetched.file)) || wholeLog === null) return { fetched, inLog: [] };
   const size = await wholeLog.size();
   try {
     const found = await doubtsFromLog(wholeLog, size, members, () => {
@@ -223,26 +244,51 @@ export interface MomentEvidence extends DeviceEvidence {
   readonly genesisFile: Uint8Array;
 }
 
+/** The work that the questions of one run share, such as all tokens of one `taactl check`. */
+export interface SharedJudging {
+  readonly verifier: SignatureVerifier;
+  /** Verifies a genesis file, and gives a judge that trusts this genesis alone. */
+  readonly under: (genesisFile: Uint8Array) => { readonly genesis: Genesis; readonly judge: MomentJudge };
+  readonly isComplete: (doubtsFile: Uint8Array) => boolean;
+}
+
+/** The hosts of a pair have a doubts file each, and a folder may have tokens of several TSAs. */
+const MAX_DOUBTS_FILES = 16;
+
+export function sharedJudging(verifier: SignatureVerifier = nodeVerifier): SharedJudging {
+  const under = (genesisFile: Uint8Array) => {
+    const { genesis } = verifyGenesis(genesisFile, verifier);
+    return { genesis, judge: momentJudge(trustOfGenesis(genesis), verifier) };
+  };
+  return {
+    verifier,
+    under: remembering(under, contentKey, 1),
+    isComplete: remembering(isCompleteDoubtsFile, contentKey, MAX_DOUBTS_FILES),
+  };
+}
+
 /**
+ * @param asked a caller that has read the token gives its query, so that the token is not read again
  * @param when the time that `asked` names
  * @throws RpcError; ProofError if the node's answer does not verify
  */
 export async function evidenceOfMoment(
   source: EvidenceSource,
-  asked: Asked,
+  asked: Asked | MomentQuery,
   when: MomentQuery['when'],
-  verifier: SignatureVerifier = nodeVerifier,
+  { verifier, under, isComplete }: SharedJudging = sharedJudging(),
 ): Promise<MomentEvidence> {
   const genesisFile = await source.genesisFile();
-  const { genesis } = verifyGenesis(genesisFile, verifier);
-  const query = readMomentQuery(asked);
+  const { genesis, judge } = under(genesisFile);
+  const query = 'when' in asked ? asked : readMomentQuery(asked);
+  const judgeAll = (files: readonly Uint8Array[]) => ('ok' in query ? query : judge(files, query));
   const fetchOnce = async (from: EvidenceSource): Promise<DeviceEvidence> => {
     const files = await from.momentFiles(when, { token: 'ok' in query ? null : query.token, verifier });
     // Fetched after the bracket, so that the doubts file covers every compromise that the bracket shows.
-    const { fetched, inLog, indexRefusal } = await currentDoubts(from, genesis);
+    const { fetched, inLog, indexRefusal } = await currentDoubts(from, genesis, isComplete);
     // The index may show a doubt that the file lacks.
     if (indexRefusal !== undefined) throw indexRefusal;
-    const judged = judgeMoment(filesOf({ ...files, fetched }), asked, trustOfGenesis(genesis), verifier);
+    const judged = judgeAll(filesOf({ ...files, fetched }));
     const bracket = fetched.ok ? embedDoubts(files.bracket, fetched.file, judged) : files.bracket;
     return { source: from, ...files, bracket, fetched, inLog, judged: judged.ok ? judged : null };
   };
@@ -265,10 +311,7 @@ export async function evidenceOfMoment(
     others.push(other);
     for (const member of groupOf(other)) group.add(member);
   }
-  const joint =
-    group.size === 0
-      ? own.judged
-      : judgeMoment([own, ...others].flatMap(filesOf), asked, trustOfGenesis(genesis), verifier);
+  const joint = group.size === 0 ? own.judged : judgeAll([own, ...others].flatMap(filesOf));
   const [first = own, ...rest] = [own, ...others].map((one) =>
     joint?.ok === true && isOverruled(one, joint) ? withUnitsInSupplement(one) : one,
   );

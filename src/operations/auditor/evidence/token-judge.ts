@@ -1,4 +1,7 @@
-/** Answers for the tokens of `taactl check` from a log: by its coverage statements where they give a yes, and otherwise by a bracket. */
+/**
+ * Gives `taactl check` the answer for each token from the log of a cluster, or from a copy of that log. A coverage statement answers if it
+ * gives a Yes, because one statement serves a whole day. Any other token gets its bracket.
+ */
 
 import { nodeVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/signature-cache.js';
@@ -10,11 +13,12 @@ import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import {
   forgedToken,
+  verdictAsJustFetched,
   verdictOfMoment,
   type TokenJudge,
   type TokenVerdict,
 } from '#evidence/answer/token-verdict.js';
-import { judgeMoment, queryOfToken, readMomentQuery } from '#evidence/moment/index.js';
+import { judgeMoment, queryOfToken } from '#evidence/moment/index.js';
 import { decodeTokenListsFile, verifyTokenLists } from '#evidence/moment/list-file.js';
 import { checkSignature, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { indexProgressIn, isWorthRepeating } from '#platform/wire/missing-history.js';
@@ -22,7 +26,7 @@ import { RpcError } from '#platform/wire/rpc-error.js';
 import { retrying, THROUGH_ELECTION, type RetryRule } from '../../cluster-client/retry.js';
 import { SearchCutShort } from './device-search.js';
 import { anchoredLists, proofPartsOf, withPartners, type FoundLists } from './proof-parts.js';
-import type { EvidenceSource, FetchedDoubts, MomentEvidence } from './source.js';
+import { sharedJudging, type EvidenceSource, type FetchedDoubts, type MomentEvidence } from './source.js';
 import { statementJudge } from './statement-judge.js';
 import { evidenceAmong, rulesOutOtherHolders, type UnitDirectory } from './token-signer.js';
 
@@ -49,11 +53,12 @@ export function logJudge<Device>(
   demand?: OutsideDateDemand,
 ): LogJudge {
   const verifier = cachingVerifier(nodeVerifier);
+  const shared = sharedJudging(verifier);
   const cached = sourceCache();
   // Finding the devices verifies the token's signature.
   const known = new WeakMap<TimeStampToken, readonly EvidenceSource[]>();
   const sourcesOf = (token: TimeStampToken): readonly EvidenceSource[] => {
-    const sources = known.get(token) ?? directory.devicesOf(token).map(sourceOf).map(cached);
+    const sources = known.get(token) ?? directory.devicesOf(token, verifier).map(sourceOf).map(cached);
     known.set(token, sources);
     return sources;
   };
@@ -65,9 +70,9 @@ export function logJudge<Device>(
   const brackets = async (
     sources: readonly EvidenceSource[],
     token: TimeStampToken,
-    bytes: Uint8Array,
   ): Promise<MomentEvidence> => {
-    const fetch = () => evidenceAmong(sources, { token: bytes }, queryOfToken(token).when, verifier);
+    const query = queryOfToken(token);
+    const fetch = () => evidenceAmong(sources, query, query.when, shared);
     if (indexRefusal === undefined) return fetch();
     // Whatever the present holders of the key cannot show, an earlier holder may.
     const evidence = sources.length === 0 ? null : await fetch().catch(nullIfGap);
@@ -91,14 +96,12 @@ export function logJudge<Device>(
       const verdict = await byStatement(source.device, token);
       if (verdict !== null) return verdict;
     }
-    const query = readMomentQuery({ token: bytes });
-    if ('ok' in query) return verdictOfMoment(query);
-    const { files, inLog, joint } = await brackets(sources, token, bytes);
-    return verdictOfMoment(
+    const { files, inLog, joint } = await brackets(sources, token);
+    const judged =
       joint !== null && inLog.length === 0
         ? joint
-        : judgeMoment(files, { token: bytes }, trust, verifier, inLog),
-    );
+        : judgeMoment(files, { token: bytes }, trust, verifier, inLog);
+    return verdictAsJustFetched(verdictOfMoment(judged));
   };
   const judgeWithDemand: typeof judge = async (token, bytes) => {
     const verdict = await judge(token, bytes);
@@ -106,7 +109,7 @@ export function logJudge<Device>(
     if (verdict.recordedAt === undefined) return demand.applyTo(verdict, token, []);
     let found: readonly FoundLists[] = await listsAmong(sourcesOf(token), token);
     // A host may record the tokens of a unit that is registered only for its partner.
-    if (found.length === 0) found = withPartners(await brackets(sourcesOf(token), token, bytes));
+    if (found.length === 0) found = withPartners(await brackets(sourcesOf(token), token));
     const lists = (await anchoredLists(found)).map((file) => verifyTokenLists(file, trust, verifier));
     return demand.applyTo(
       verdict,
@@ -119,12 +122,12 @@ export function logJudge<Device>(
     {
       knowsSigner: (token: TimeStampToken) => Promise.resolve(sourcesOf(token).length > 0),
       expect,
-      partsFor: (token: TimeStampToken, bytes: Uint8Array) =>
+      partsFor: (token: TimeStampToken) =>
         withRetries(
           async () => {
             const sources = sourcesOf(token);
             if (sources.length === 0 && indexRefusal === undefined) return [];
-            return proofPartsOf(await brackets(sources, token, bytes));
+            return proofPartsOf(await brackets(sources, token));
           },
           () => [],
         ),

@@ -15,7 +15,13 @@ import type { TimeStampToken, UnitCertificate } from '#evidence/time-stamp-token
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { NamedDevice, StoredLog } from '../offline/log.js';
-import { evidenceOfMoment, type EvidenceSource, type MomentEvidence } from './source.js';
+import {
+  evidenceOfMoment,
+  sharedJudging,
+  type EvidenceSource,
+  type MomentEvidence,
+  type SharedJudging,
+} from './source.js';
 import { askIndex } from './without-index.js';
 
 const NAME_THE_DEVICE = 'if you know the device, name it: taactl cert get DEVICE --token FILE';
@@ -30,7 +36,7 @@ interface UnitsOfDevice {
 export interface UnitDirectory<Device> {
   readonly units: readonly UnitCertificate[];
   /** The devices that have had the unit that signed the token. */
-  readonly devicesOf: (token: TimeStampToken) => readonly Device[];
+  readonly devicesOf: (token: TimeStampToken, verifier?: SignatureVerifier) => readonly Device[];
   /** Present if the directory has only the present units, because the nodes refused the search for the earlier ones in this way. */
   readonly indexRefusal?: RpcError;
 }
@@ -90,8 +96,8 @@ async function readDirectory<Device extends { readonly device: string }>(
       holders.set(key, (holders.get(key) ?? new Set<string>()).add(device));
     }
   const units = [...certificates.values()];
-  const devicesOf = ({ signer, seconds }: TimeStampToken): readonly Device[] => {
-    const match = matchUnit(signer, seconds, units, nodeVerifier);
+  const devicesOf = ({ signer, seconds }: TimeStampToken, verifier = nodeVerifier): readonly Device[] => {
+    const match = matchUnit(signer, seconds, units, verifier);
     const ids = match && holders.get(hexOf(match.unit.spki));
     return devices.filter(({ device }) => ids?.has(device));
   };
@@ -114,15 +120,15 @@ function requireDevice<Device>(found: readonly Device[]): readonly Device[] {
  */
 export async function evidenceAmong(
   sources: readonly EvidenceSource[],
-  asked: Asked,
+  asked: Asked | MomentQuery,
   when: MomentQuery['when'],
-  verifier: SignatureVerifier = nodeVerifier,
+  shared: SharedJudging = sharedJudging(),
 ): Promise<MomentEvidence> {
   const found: MomentEvidence[] = [];
   for (const source of sources) {
     if (found.some(({ others }) => others.some((other) => other.source.device === source.device))) continue;
     try {
-      found.push(await evidenceOfMoment(source, asked, when, verifier));
+      found.push(await evidenceOfMoment(source, asked, when, shared));
     } catch (error) {
       // Another device may answer if this one was never audited.
       if (!(error instanceof RpcError && error.reason === 'NOT_FOUND') || sources.length === 1) throw error;

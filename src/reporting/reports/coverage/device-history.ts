@@ -52,7 +52,7 @@ interface Entry {
   readonly lapse: Lapse | null;
   readonly acknowledgement: StopAcknowledgement | null;
   readonly failure: Evidence['failures'][number] | null;
-  readonly wrongSigner: MeasurementRecord | null;
+  readonly wrongSigner: Evidence['wrongSigners'][number] | null;
   readonly restriction: Restriction | null;
   readonly restrictionNumber: number | null;
 }
@@ -195,6 +195,8 @@ export class DeviceHistory {
       device: this.device,
       signedAt: this.#due,
       recoveries: [],
+      // The files only decide between No and Not shown.
+      files: [],
       passes,
       failures: all('failure'),
       wrongSigners: all('wrongSigner'),
@@ -220,8 +222,8 @@ function entryOf(
     lapse: readLapse(record),
     acknowledgement: readStopAcknowledgement(record),
     // `began` only decides between No and Not shown.
-    failure: measurement?.judgement.verdict === 'fail' ? { ...measurement, began: null } : null,
-    wrongSigner: measurement?.tokenAudit?.isWrongSigner === true ? measurement : null,
+    failure: measurement?.judgement.verdict === 'fail' ? { ...measurement, leaf: index, began: null } : null,
+    wrongSigner: measurement?.tokenAudit?.isWrongSigner === true ? { ...measurement, leaf: index } : null,
     restriction: number === undefined ? null : readRestriction(leaf, index),
     restrictionNumber: number ?? null,
   };

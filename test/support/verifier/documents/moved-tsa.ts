@@ -1,7 +1,7 @@
 /** A TSA that moves with its key from one TAA to another. The two clusters have their own keys and logs, and the same name. */
 
 import { directorySource, evidenceOfMoment } from '#operations/auditor/evidence/source.js';
-import { listFileOfToken } from '#operations/auditor/evidence/lists/token-lists.js';
+import { TokenListFinder } from '#operations/auditor/evidence/lists/token-lists.js';
 import { hexOf } from '#base/bytes.js';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
 import { parseCertificate } from '#base/x509.js';
@@ -131,7 +131,9 @@ export class MovedTsa {
       const taa = this.taas[side];
       files[`${side}.evidence`] = await evidenceFileOf(taa);
       for (const [name, token] of this.#tokens)
-        files[`${side}-${name}.tokens`] = await listFileOfToken(taa.log(), taa.device, read(token));
+        files[`${side}-${name}.tokens`] = await new TokenListFinder(taa.log(), taa.device).fileOf(
+          read(token),
+        );
     }
     return files;
   }

@@ -1,4 +1,7 @@
-/** Builds list files from the log (src/evidence/moment/list-file.ts): for one token, and for one hour. */
+/**
+ * Builds list files (src/evidence/moment/list-file.ts) from the log. A list file proves that a token is on record. `taactl check` and
+ * `taactl cert get` need the file of one token, and `taactl coverage publish` needs the file of one hour.
+ */
 
 import { commonOf, recordAs } from '#state-machine/records/index.js';
 import type { SignatureVerifier } from '#base/crypto.js';
@@ -8,7 +11,9 @@ import {
   type RecordSearch,
   type TokenSearch,
 } from '../../../cluster-client/log-reader.js';
-import { MINUTE, NS_PER_S } from '#base/time/types.js';
+import { encode } from '#base/cbor.js';
+import { contentKey, remembering } from '#base/remember.js';
+import { NS_PER_S } from '#base/time/types.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import { hasFeature, introducesFeature } from '#evidence/features.js';
 import type { Genesis } from '#evidence/genesis.js';
@@ -30,38 +35,71 @@ import {
   CERTIFYING_FOR,
   certifyingAfter,
   delayStart,
-  includesHash,
-  tokenListIn,
   windowStart,
   type Certifying,
 } from '#evidence/token-lists.js';
 import type { ListAnchors } from './anchored-lists.js';
-import { DeviceSearch, type SearchedLog } from '../device-search.js';
+import { ListScans, MAX_LISTS_OF_TOKEN } from './list-scans.js';
+import type { SearchedLog } from '../device-search.js';
 import { checkpointFields, checkpointIn, fetchProvenLeaf, requireProven } from '../leaf-proof.js';
 import { firstAt, timeAt, type FetchedCheckpoint } from '../receipt.js';
 
 /** Covers leap seconds that this program does not know. */
 const MARGIN = 3n * NS_PER_S;
-/** A token may be dated a little after the record of its list. */
-const MAX_LEAD = 2n * MINUTE;
-/** A hash is listed again only after a crash or a lost answer. */
-const MAX_LISTS_OF_TOKEN = 8;
 
-/** The published lists of a device that hold the token; the file is empty if there is none. @throws RpcError; ProofError; SearchCutShort */
-export async function listFileOfToken(
-  log: SearchedLog,
-  device: string,
-  token: TimeStampToken,
-): Promise<Uint8Array> {
-  const published = await log.checkpoint();
-  const records = await findLists(log, device, token, checkpointIn(published.note));
-  return encodeTokenListsFile({ ...checkpointFields(published), device, token: tokenHash(token), records });
+/** Finds the lists of one device that hold a token: through the index of the log, or else by a scan. */
+export class TokenListFinder {
+  readonly #log: SearchedLog;
+  readonly #device: string;
+  readonly #scans: ListScans;
+  readonly #read = remembering(
+    (published: FetchedCheckpoint) => ({
+      checkpoint: checkpointIn(published.note),
+      fields: checkpointFields(published),
+    }),
+    ({ note, members }) => contentKey(encode([note, members])),
+    1,
+  );
+
+  constructor(log: SearchedLog, device: string) {
+    this.#log = log;
+    this.#device = device;
+    this.#scans = new ListScans(log, device);
+  }
+
+  /** Names the tokens whose lists may be sought next, so that one scan can serve them all. */
+  expect(tokens: readonly TimeStampToken[]): void {
+    this.#scans.expect(tokens.flatMap((token) => searchOfToken(token) ?? []));
+  }
+
+  /** The list file with the published lists that hold the token; it is empty if there is none. @throws RpcError; ProofError; SearchCutShort */
+  async fileOf(token: TimeStampToken): Promise<Uint8Array> {
+    const { checkpoint, fields } = this.#read(await this.#log.checkpoint());
+    const records = await this.recordsOf(token, checkpoint);
+    return encodeTokenListsFile({ ...fields, device: this.#device, token: tokenHash(token), records });
+  }
+
+  /** The same lists, proven under this checkpoint. @throws as `fileOf` */
+  async recordsOf(token: TimeStampToken, checkpoint: Checkpoint): Promise<readonly ProvenLeaf[]> {
+    const end = checkpoint.size;
+    const tokens = searchOfToken(token);
+    if (tokens === null) return [];
+    const filter = { type: 'tokenList', device: this.#device };
+    const search = { filter, tokens, start: 0, end, limit: Infinity, newest: false };
+    const indexed = await fromHistory(() => this.#log.find?.(search));
+    if (indexed !== null)
+      return indexed.slice(0, MAX_LISTS_OF_TOKEN).map((entry) => requireProven(entry, checkpoint));
+    const found: ProvenLeaf[] = [];
+    for (const index of await this.#scans.leavesOf(tokens, end))
+      found.push(await fetchProvenLeaf(this.#log, index, checkpoint));
+    return found;
+  }
 }
 
 /**
  * Makes a function that finds and verifies the lists of a token. Each checkpoint is verified once, and each list is proved against that
  * checkpoint. The function gives null for a checkpoint that does not verify, or for a record that is no list of the device. It throws what
- * `listFileOfToken` throws, such as a ProofError for a wrong proof.
+ * `TokenListFinder` throws, such as a ProofError for a wrong proof.
  */
 export function verifiedListsFinder(
   trust: BundleTrust,
@@ -77,7 +115,7 @@ export function verifiedListsFinder(
     const { checkpoint, empty } = verified.get(published) ?? verify(published);
     verified.set(published, { checkpoint, empty });
     if (!empty.ok) return null;
-    const records = await findLists(log, device, token, checkpoint);
+    const records = await new TokenListFinder(log, device).recordsOf(token, checkpoint);
     const file = readProvenLists({ ...empty, device, token: tokenHash(token), records }, empty.signedAt);
     return file.ok ? file : null;
   };
@@ -89,43 +127,6 @@ export function searchOfToken(token: TimeStampToken): TokenSearch | null {
   const from = genTime - MARGIN;
   const to = genTime + MARGIN;
   return from <= 0n || to !== BigInt.asIntN(64, to) ? null : { from, to, hash: tokenHash(token) };
-}
-
-async function findLists(
-  log: SearchedLog,
-  device: string,
-  token: TimeStampToken,
-  checkpoint: Checkpoint,
-): Promise<readonly ProvenLeaf[]> {
-  const end = checkpoint.size;
-  const tokens = searchOfToken(token);
-  if (tokens === null) return [];
-  const search = {
-    filter: { type: 'tokenList', device },
-    tokens,
-    start: 0,
-    end,
-    limit: Infinity,
-    newest: false,
-  };
-  const indexed = await fromHistory(() => log.find?.(search));
-  if (indexed !== null)
-    return indexed.slice(0, MAX_LISTS_OF_TOKEN).map((entry) => requireProven(entry, checkpoint));
-  const found: ProvenLeaf[] = [];
-  const start = await firstAt(log, tokens.from + MARGIN - MAX_LEAD, end);
-  // Counting only the certificates that the search sees can end it too late, but never too early.
-  let certifying: Certifying = [];
-  for await (const { index, record } of new DeviceSearch(log, device).records({ start, end, tokens })) {
-    const { type, time = 0n, device: about } = commonOf(record);
-    if (type === 'certificate') certifying = certifyingAfter(certifying, time);
-    if (windowStart(about === device && type === 'certificate' ? time : 0n, certifying, time) > tokens.to)
-      break;
-    const list = about === device ? tokenListIn(record) : null;
-    if (list !== null && includesHash(list, tokens.hash))
-      found.push(await fetchProvenLeaf(log, index, checkpoint));
-    if (found.length === MAX_LISTS_OF_TOKEN) break;
-  }
-  return found;
 }
 
 /** The `since` of a list of the device that is recorded right after `end` leaves. No later list has an earlier one. @throws RpcError */

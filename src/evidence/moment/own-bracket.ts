@@ -1,0 +1,82 @@
+/**
+ * Tells the bracket of the moment in question from brackets that were fetched for other moments. ./premature-no.ts needs that, because
+ * only a moment's own bracket is sure to hold every release and pass up to that moment.
+ *
+ * A bracket does not name its moment, so its contents must tell. The own bracket begins with the audit that was in force at the moment, and
+ * skips the routine records between that audit and the moment. For example, a bracket that holds audits 5 and 6, both from before the
+ * token, was fetched for a time between those two audits. That bracket would not hold audit 7, however new its checkpoint is.
+ *
+ *   the log                ── pass 5 ── pass 6 ── stop ── release ── pass 7 ── token ──▶
+ *   of an earlier moment      pass 5    pass 6    stop    release
+ *   the token's own                                                  pass 7
+ *
+ * The rules here only rule files out. A file that passes them may still be of another moment.
+ */
+
+import { equalBytes } from '#base/bytes.js';
+import type { TaiInterval } from '#base/time/types.js';
+import { auditsAround } from './audits.js';
+import type { Evidence, FileContents, PassedAudit } from './evidence.js';
+
+/** The files that may have been fetched for this moment, in one group for each checkpoint. A bracket and its supplement share theirs. */
+export function possiblyOwnFiles(
+  evidence: Evidence,
+  moment: TaiInterval,
+): readonly (readonly FileContents[])[] {
+  const { inForce } = auditsAround(evidence.passes, moment);
+  const prohibitions = prohibitionsSince(inForce, evidence, moment);
+  const isPossiblyOwn = (file: FileContents): boolean =>
+    !holdsEarlierRecords(file, inForce, evidence, moment);
+  // The own bracket leaves out neither the audit in force nor what ended its permission.
+  const isComplete = ({ leaves }: FileContents): boolean =>
+    (inForce === null || leaves.includes(inForce.leaf)) &&
+    (prohibitions.length === 0 || prohibitions.some((leaf) => leaves.includes(leaf)));
+  return byCheckpoint(evidence.files).flatMap((files) => {
+    const brackets = files.filter(({ isSupplement }) => !isSupplement);
+    const supplements = files.filter(({ isSupplement }) => isSupplement);
+    // Each supplement came with one bracket, so a supplement of another moment gives away that bracket too.
+    if (supplements.length >= brackets.length && !supplements.some(isPossiblyOwn)) return [];
+    const hasOwnBracket = brackets.some((bracket) => isPossiblyOwn(bracket) && isComplete(bracket));
+    return hasOwnBracket ? [files.filter(isPossiblyOwn)] : [];
+  });
+}
+
+function byCheckpoint(files: readonly FileContents[]): readonly (readonly FileContents[])[] {
+  const groups: FileContents[][] = [];
+  for (const file of files) {
+    const group = groups.find(([first = file]) => equalBytes(first.checkpoint, file.checkpoint));
+    if (group === undefined) groups.push([file]);
+    else group.push(file);
+  }
+  return groups;
+}
+
+/** The leaves of the restrictions and failed audits between an audit and the end of the moment. */
+function prohibitionsSince(
+  audit: PassedAudit | null,
+  { restrictions, failures }: Evidence,
+  { latest }: TaiInterval,
+): readonly number[] {
+  const records = [
+    ...restrictions.filter(({ from }) => from <= latest),
+    ...failures.filter(({ began, time }) => (began ?? time ?? 0n) <= latest),
+  ];
+  return records.map(({ leaf }) => leaf).filter((leaf) => leaf > (audit?.leaf ?? -1));
+}
+
+/** Whether the file holds a receipt or a record that is too early for the bracket of this moment. */
+function holdsEarlierRecords(
+  { leaves, recordLeaves }: FileContents,
+  inForce: PassedAudit | null,
+  { standings, failures, wrongSigners }: Evidence,
+  { earliest }: TaiInterval,
+): boolean {
+  if (inForce !== null && leaves.some((leaf) => leaf < inForce.leaf)) return true;
+  const findings = [...failures, ...wrongSigners].map(({ leaf }) => leaf);
+  const routine = standings.filter(
+    ({ leaf, time, isChange }) =>
+      recordLeaves.includes(leaf) && time <= earliest && !isChange && !findings.includes(leaf),
+  );
+  // Without an audit in force, one routine record shows how the device stood before the moment.
+  return routine.length > (inForce === null ? 1 : 0);
+}

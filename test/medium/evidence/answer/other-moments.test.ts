@@ -1,0 +1,43 @@
+/** A bracket that was fetched for another moment gives no wrong No, and takes no true No away. */
+
+import test from 'ava';
+import { nodeVerifier } from '#base/crypto.js';
+import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
+import { directorySource } from '#operations/auditor/evidence/source.js';
+import { logJudge } from '#operations/auditor/evidence/token-judge.js';
+import { describeMoment, judgeMoment, verdictOfMoment } from '#verifier/index.js';
+import { otherMomentStories } from '../../../support/evidence/other-moment-stories.js';
+import { Scene, stop } from '../../../support/evidence/token-stories.js';
+
+const ADVICE = /if this evidence was fetched for another token or time, check again/i;
+
+for (const [title, [answer, kind, reason, tell]] of Object.entries(otherMomentStories))
+  test(`the answer is ${answer} (${kind}) if ${title}`, async (t) => {
+    const scene = new Scene();
+    const files = await tell(scene);
+    for (const given of [files, files.toReversed()]) {
+      const judged = judgeMoment(given, { token: scene.token }, scene.tsa.trust, nodeVerifier);
+      if (!judged.ok) throw new Error(judged.message);
+      for (const { en } of [verdictOfMoment(judged).reason, describeMoment(judged).title]) {
+        t.is(judged.answer, answer, en);
+        t.regex(en, reason);
+        t.is(ADVICE.test(en), kind === 'assumed', en);
+        t.is(/check again with a new bracket for this token/i.test(en), kind === 'ofAnotherMoment', en);
+      }
+    }
+  });
+
+test('a check that has just fetched the bracket does not advise fetching it', async (t) => {
+  const scene = new Scene();
+  const { tsa } = scene;
+  stop(scene.pass(-60).at(-40));
+  scene.at(600);
+  t.like((await scene.fetch()).joint, { answer: 'no', assumesOwnBracket: true });
+  const { stateMachine, leaves } = tsa.cluster;
+  const log = { ...tsa.log(), stateMachine, published: leaves.length, genesisFile: tsa.genesisFile };
+  const directory = { units: [], devicesOf: () => [{ device: tsa.device, identity: tsa.device }] };
+  const judge = logJudge(directory, (device) => directorySource(log, device), tsa.trust);
+  const verdict = await judge(readTimeStampToken(scene.token) as TimeStampToken, scene.token);
+  t.is(verdict?.answer, 'no');
+  t.regex(verdict?.reason.en ?? '', /^a stop order stood[^;]*$/);
+});

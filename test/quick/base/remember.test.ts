@@ -1,0 +1,21 @@
+/** A function that remembers its results keeps a bounded number of them. */
+
+import test from 'ava';
+import { remembering } from '#base/remember.js';
+
+test('a remembering function keeps only the results that were used last, and no failure', (t) => {
+  const asked: string[] = [];
+  const work = (name: string): string => {
+    asked.push(name);
+    if (name === '!') throw new Error('refused');
+    return name.toUpperCase();
+  };
+  const upper = remembering(work, (name) => name, 2);
+  t.deepEqual(
+    ['a', 'b', 'a', 'c', 'a', 'b'].map((name) => upper(name)),
+    ['A', 'B', 'A', 'C', 'A', 'B'],
+  );
+  t.throws(() => upper('!'));
+  t.throws(() => upper('!'));
+  t.deepEqual(asked, ['a', 'b', 'c', 'b', '!', '!']);
+});

@@ -1,0 +1,163 @@
+/** Honest brackets of other moments beside a token's own, with the answer that the token must get from them. For both verifiers. */
+
+import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
+import { taiNs } from '#base/time/types.js';
+import type { Answer } from '#verifier/index.js';
+import { MS, S } from '../state-machine/cluster.js';
+import { made } from './answer-stories.js';
+import { release, stop, type Scene } from './token-stories.js';
+
+type Files = readonly Uint8Array[];
+/** An `assumed` No advises fetching the token's own bracket. An answer that is `ofAnotherMoment` was a No by the dates alone. */
+type Kind = 'proven' | 'assumed' | 'ofAnotherMoment';
+type Story = readonly [answer: Answer, kind: Kind, reason: RegExp, tell: (scene: Scene) => Promise<Files>];
+
+const HOUR = 3_600;
+const DAY = 24 * HOUR;
+
+/** The bracket and the supplement for this second, from the log as it is now. The token is of second 0. */
+async function bracketAt(second: number, { tsa }: Scene, device = tsa.device): Promise<Files> {
+  const time = taiNs(made.earliest + BigInt(second) * S);
+  const { bracket, supplement } = await momentFilesFromLog(tsa.log(), device, {
+    earliest: time,
+    latest: time,
+  });
+  return [bracket, supplement ?? []].flat();
+}
+
+const own = async (scene: Scene): Promise<Files> => (await scene.fetch()).files;
+
+/** Audits five days and one hour before the token, and the last one a minute before it. */
+const audited = (scene: Scene): Scene =>
+  scene.pass(-5 * DAY - 30, -5 * DAY + 30, -2 * DAY, -HOUR - 30, -HOUR + 30, -60);
+
+function stopped(scene: Scene): Scene {
+  stop(audited(scene).at(-40));
+  return scene;
+}
+
+function released(scene: Scene): Scene {
+  release(stopped(scene).at(-15));
+  return scene;
+}
+
+function failed(scene: Scene): Scene {
+  audited(scene)
+    .at(-40)
+    .audit(700n * MS);
+  return scene;
+}
+
+/** The TSA is released, passes, and issues the token. @returns the token's files from the time of the stop */
+async function recovered(scene: Scene): Promise<Files> {
+  stopped(scene).at(-20);
+  const old = await own(scene);
+  release(scene.at(-15));
+  scene.pass(-10, 30).at(600);
+  return old;
+}
+
+/** Each story of a true No is told with the token's own bracket alone, and again beside two brackets of other moments. */
+function withAndWithoutOthers(
+  title: string,
+  kind: Kind,
+  reason: RegExp,
+  happen: (scene: Scene) => unknown,
+): Record<string, Story> {
+  const tell = (seconds: readonly number[]) => async (scene: Scene) => {
+    happen(scene);
+    const files = [...(await own(scene))];
+    for (const second of seconds) files.push(...(await bracketAt(second, scene)));
+    return files;
+  };
+  return {
+    [title]: ['no', kind, reason, tell([])],
+    [`${title}, and brackets of earlier moments are given too`]: [
+      'no',
+      kind,
+      reason,
+      tell([-5 * DAY, -HOUR]),
+    ],
+  };
+}
+
+export const otherMomentStories: Readonly<Record<string, Story>> = {
+  'an old bracket shows a stop, and a new one is of five days earlier': [
+    'notShown',
+    'ofAnotherMoment',
+    /a stop order stood/,
+    async (scene) => [...(await recovered(scene)), ...(await bracketAt(-5 * DAY, scene))],
+  ],
+  'a new bracket of an hour earlier shows the release, but not the pass after it': [
+    'notShown',
+    'ofAnotherMoment',
+    /a stop had been lifted/,
+    async (scene) => {
+      await recovered(scene);
+      return bracketAt(-HOUR, scene);
+    },
+  ],
+  'an old bracket shows a stop, and a new one is of the time before the only earlier audit': [
+    'notShown',
+    'ofAnotherMoment',
+    /a stop order stood/,
+    async (scene) => {
+      stop(scene.pass(-60).at(-40));
+      const old = await own(scene);
+      release(scene.at(-15));
+      scene.pass(-10, 30).at(600);
+      return [...old, ...(await bracketAt(-100, scene))];
+    },
+  ],
+  'a new bracket is of a moment in a stop of a week, which ended before the token': [
+    'notShown',
+    'ofAnotherMoment',
+    /which of 2 devices/,
+    async (scene) => {
+      // The cluster records the state of a host with a partner on every day of the stop, and the search for a bracket ends at such a record.
+      const partner = scene.partner();
+      stop(scene.pass(-8 * DAY).at(-8 * DAY + 10));
+      scene.idle(7);
+      release(scene.at(-15));
+      scene.pass(-10, 30).at(600);
+      return [...(await bracketAt(-8 * DAY + HOUR, scene)), ...(await bracketAt(0, scene, partner.device))];
+    },
+  ],
+  ...withAndWithoutOthers('the TSA is still stopped', 'assumed', /a stop order stood/, (scene) =>
+    stopped(scene).at(600),
+  ),
+  ...withAndWithoutOthers(
+    'the TSA is still stopped after three days',
+    'proven',
+    /a stop order stood/,
+    (scene) => stopped(scene).idle(3),
+  ),
+  ...withAndWithoutOthers(
+    'the TSA was released, and never passed',
+    'assumed',
+    /a stop had been lifted/,
+    (scene) => released(scene).at(600),
+  ),
+  ...withAndWithoutOthers(
+    'the TSA was released, and has not passed for three days',
+    'proven',
+    /a stop had been lifted/,
+    (scene) => released(scene).idle(3),
+  ),
+  ...withAndWithoutOthers('an audit failed, and none has followed', 'assumed', /audit 7 failed/, (scene) =>
+    failed(scene).at(600),
+  ),
+  'one host is stopped, and a new bracket of the other is of an earlier moment': [
+    'notShown',
+    'ofAnotherMoment',
+    /which of 2 devices/,
+    async (scene) => {
+      const partner = scene.partner();
+      for (const second of [-HOUR - 30, -HOUR + 30]) scene.at(second, partner).audit();
+      stop(scene.pass(-60).at(-40));
+      scene.at(-10, partner).audit();
+      scene.at(20);
+      return [...(await bracketAt(2, scene)), ...(await bracketAt(-HOUR, scene, partner.device))];
+    },
+  ],
+};
