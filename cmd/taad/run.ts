@@ -67,8 +67,10 @@ async function run(file: string, version: string): Promise<void> {
         if (!ending) process.exit(0);
       },
       (error: unknown) => {
-        log({ severity: 'alarm', code: 'STOP_FAILED', message: operatorMessage(error) });
-        if (!ending) process.exit(1);
+        const message = operatorMessage(error);
+        log({ severity: 'alarm', code: 'STOP_FAILED', message });
+        // The databases may still be open, and a plain exit could abort in their destructors.
+        if (!ending) endProcess(1, lastEnd?.recordExit(`with ${message}`));
       },
     );
   };

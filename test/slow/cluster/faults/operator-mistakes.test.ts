@@ -20,6 +20,7 @@ import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
 import { parse, stringify } from 'yaml';
@@ -567,6 +568,31 @@ test.serial('a node survives a signal to reload or to debug, and logs what to do
   t.is(await ended, 0, 'and stops cleanly');
   t.notRegex(said, /debugger|inspector/i);
 });
+
+test.serial(
+  'a node that fails while it stops says so, and does not exit as after a clean stop',
+  async (t) => {
+    const fault = `
+    import { Server } from 'node:http';
+    Server.prototype.close = () => { throw new Error('a planted fault'); };`;
+    const preload = `--import=data:text/javascript,${encodeURIComponent(fault)}`;
+    const folder = new Folder();
+    const node = spawn(process.execPath, [preload, taad, '--config', folder.config], {
+      stdio: ['ignore', 'pipe', 'ignore'],
+    });
+    t.teardown(() => node.kill('SIGKILL'));
+    const ended = new Promise<number | null>((resolve) => node.once('exit', resolve));
+    let said = '';
+    for await (const line of createInterface(node.stdout)) {
+      said += `${line}\n`;
+      if (line.includes('"STARTED"')) node.kill('SIGTERM');
+    }
+    t.regex(said, /"code":"STOPPING".*stopping on SIGTERM/);
+    t.regex(said, /"code":"STOP_FAILED".*a planted fault/);
+    t.is(await ended, 1);
+    t.regex(readFileSync(folder.at('data', 'last-end'), 'utf8'), /a planted fault/, 'for the next start');
+  },
+);
 
 test.serial('a node goes on when its log output can no longer be written', async (t) => {
   const node = spawn(process.execPath, [taad, '--config', new Folder().config], {
