@@ -64,6 +64,7 @@ test('the files of a TSA that is no longer registered follow its consent', async
     refused.map(({ name }) => name),
     ['lost'],
   );
+  t.like(refused[0]?.error, { code: 'EVIDENCE_KEPT', exitCode: 6 });
   t.deepEqual(readdirSync(directory), [
     'lost.evidence',
     'lost.html',

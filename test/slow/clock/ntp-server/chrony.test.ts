@@ -154,6 +154,14 @@ test.serial(
   },
 );
 
+test.serial('an operator who is not registered may list the devices, but gets no NTP key', async (t) => {
+  const visitor = commandLine(cluster, { holder: cluster.files.enrol('operator', 'visitor') });
+  t.regex((await visitor('client', 'list')).out, /appliance/);
+  const { code, err } = await visitor('client', 'ntp-keys', 'appliance');
+  t.not(code, 0);
+  t.regex(err, /CREDENTIAL_NOT_REGISTERED.*only a registered person gets NTP keys/);
+});
+
 test.serial('the true time lies within the root dispersion of a node', async (t) => {
   const all = await servers();
   await untilServing(all);

@@ -125,6 +125,7 @@ test.serial('three nodes with RocksDB are switched to a newer Node one by one, u
     }
     await cluster.process(name).ready();
     await until(`${name} has moved`, () => isMoved(cluster, name));
+    t.regex(journalOf(cluster, name), /"code":"STORE_ENGINE".*built anew in LevelDB/);
     t.is((await statusOf(cluster, name)).storageEngine, 'leveldb');
     t.is(await recordedEngine(cluster.dataDirectory(name)), 'leveldb');
     await load.continues();

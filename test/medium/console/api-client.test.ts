@@ -1,0 +1,25 @@
+/** The browser's client for the console's API. It runs in Node here, with stand-ins for the two globals that it uses. */
+
+import test from 'ava';
+import { session } from '#console/view/api.js';
+import { refusalOf } from '../../support/console/world.js';
+
+/** The module is compiled with the types of a browser, so a test cannot import it by name. */
+const API_CLIENT = new URL('../../../src/console/browser/api-client.js', import.meta.url);
+
+test.serial('a request that reaches no console fails as closed, which ends the polling', async (t) => {
+  const { callApi } = (await import(API_CLIENT.href)) as {
+    callApi: (route: typeof session, query: object) => Promise<unknown>;
+  };
+  const { fetch } = globalThis;
+  t.teardown(() => {
+    globalThis.fetch = fetch;
+    Reflect.deleteProperty(globalThis, 'sessionStorage');
+  });
+  globalThis.fetch = () => Promise.reject(new TypeError('Failed to fetch'));
+  Object.defineProperty(globalThis, 'sessionStorage', {
+    value: { getItem: () => 'a token' },
+    configurable: true,
+  });
+  t.is(await refusalOf(callApi(session, {})), 'closed CLOSED');
+});

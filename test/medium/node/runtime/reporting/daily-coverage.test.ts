@@ -1,0 +1,77 @@
+/** A node derives the coverage statements of a day, after other nodes have reported theirs to the real state machine. */
+
+import test from 'ava';
+import type { DetachedBody } from '#audit/types.js';
+import { equalBytes } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { HOUR } from '#base/time/types.js';
+import { decodeCoverageStatement, encodeCoverageStatement } from '#evidence/coverage/statement.js';
+import type { Logger } from '#node/core/environment.js';
+import type { NodeCore } from '#node/core/node.js';
+import { DailyCoverage } from '#node/runtime/reporting/daily-coverage.js';
+import { generateKey } from '#platform/pki/signer.js';
+import { AuditedDevice } from '../../../../support/evidence/audited-device.js';
+import { dueStatements, optIn, waitUntilDue } from '../../../../support/evidence/coverage.js';
+import { unitCertificate } from '../../../../support/evidence/token-maker.js';
+
+/** Lets n1 take its turn. @returns what it has logged by the time it proposes its statements */
+async function deriveOnN1({ cluster }: AuditedDevice): Promise<readonly string[]> {
+  const logged: string[] = [];
+  const bodies = cluster.steps.flatMap((step) => step.bodies);
+  const readBody = (hash: Uint8Array, done: (error: null, body: DetachedBody | null) => void): void =>
+    done(null, bodies.find((body) => equalBytes(body.hash, hash)) ?? null);
+  let daily: DailyCoverage | undefined;
+  await new Promise((resolve, reject) => {
+    const logger: Logger = {
+      notify: ({ severity, code, message }) => {
+        if (code === 'COVERAGE_FAILED') reject(new Error(message));
+        logged.push(`${severity} ${code} ${message}`);
+      },
+    };
+    daily = new DailyCoverage({
+      stateMachine: cluster.stateMachine,
+      clusterTimeNow: cluster.now + HOUR,
+      impairments: () => [],
+      catchUp: { ledgerComplete: true },
+      ledger: {
+        size: cluster.leaves.length,
+        leaves: (start: number, count: number, done: (error: null, leaves: readonly Uint8Array[]) => void) =>
+          done(null, cluster.leaves.slice(start, start + count)),
+      },
+      nodeCommands: { coverage: resolve },
+      faults: { report: (_job: unknown, error: Error) => reject(error) },
+      options: {
+        node: 'n1',
+        genesis: cluster.genesis,
+        environment: { verifier: nodeVerifier, logger, storage: { ledger: { readBody } } },
+      },
+    } as unknown as NodeCore);
+  }).finally(() => daily?.close());
+  return logged;
+}
+
+const withoutUnits = (statement: Uint8Array): Uint8Array =>
+  encodeCoverageStatement({ ...decodeCoverageStatement(statement), units: [] });
+
+/** A day with one audit, for which n2 has reported its statements. */
+async function dayReportedByN2(change: (statement: Uint8Array) => Uint8Array): Promise<AuditedDevice> {
+  const tsa = new AuditedDevice();
+  tsa.units([unitCertificate(generateKey('ecdsa-p256'))]);
+  optIn(tsa);
+  tsa.audit();
+  waitUntilDue(tsa);
+  const statements = ((await dueStatements(tsa)) ?? []).map(change);
+  const step = tsa.cluster.propose('n2', { kind: 'coverage', statements });
+  if (!step.accepted) throw new Error(step.reason);
+  return tsa;
+}
+
+test('a node raises an alarm that names the node which derived other coverage statements', async (t) => {
+  const logged = await deriveOnN1(await dayReportedByN2(withoutUnits));
+  t.is(logged.length, 1);
+  t.regex(logged[0] ?? '', /^alarm COVERAGE_DIFFERS n2 derived other coverage statements/);
+});
+
+test('a node logs nothing if another node derived the same coverage statements', async (t) => {
+  t.deepEqual(await deriveOnN1(await dayReportedByN2((statement) => statement)), []);
+});
