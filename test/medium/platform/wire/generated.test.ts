@@ -52,9 +52,10 @@ test('the pages of docs/ that list what the program knows are current (npm run g
     readonly referencePages: Readonly<Record<string, () => Promise<string>>>;
   };
   t.true(Object.keys(referencePages).length >= 6);
-  for (const [name, write] of Object.entries(referencePages)) {
-    t.is(readFileSync(join(root, 'docs', name), 'utf8'), await write(), name);
-  }
+  const stale: string[] = [];
+  for (const [name, write] of Object.entries(referencePages))
+    if (readFileSync(join(root, 'docs', name), 'utf8') !== (await write())) stale.push(`docs/${name}`);
+  t.deepEqual(stale, [], 'Run npm run generate, and commit these pages');
 });
 
 test('proto/ is compatible with the published outline, which lists all of it', (t) => {
