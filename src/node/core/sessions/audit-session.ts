@@ -1,6 +1,9 @@
 /**
- * The node's side of one client session: time distribution, audits and their outcomes, stop orders. It only reacts to messages, timers and
- * events of the state machine. The client's clock is measured in ./client-measurement.ts.
+ * Serves one connected TSA, which this file calls the client. The session tells the client the time, audits its clock on request, and sends
+ * it the outcomes of those audits and any stop order. A node has one AuditSession for each client's stream.
+ *
+ * The session does no I/O of its own. It reacts to the client's messages, to timers, and to events of the state machine. The client's
+ * first message is Hello, and the node answers with Welcome. The client's clock is measured in ./client-measurement.ts.
  */
 
 import type { StateMachine, StateMachineEvent } from '#state-machine/api.js';
@@ -100,7 +103,7 @@ export class AuditSession {
   #live = false;
   /** Unit: TAI ns. */
   #liveSince = 0n;
-  /** Whether the client was told of another program since its own last audit. */
+  /** Whether the client was told, since its last audit, that another program uses the same TLS certificate. */
   #knowsOfOtherProgram = false;
   #closed = false;
   #measuring: ClientMeasurement | null = null;
@@ -118,7 +121,7 @@ export class AuditSession {
   #follows = false;
   #waitingSince: MonoNs | null = null;
   #reach: ReachReport = { reached: [], failed: [] };
-  /** Null before Welcome, and for a client that does not follow the cluster. */
+  /** Null before Welcome, and for a client that wants no updates about the cluster's members. */
   #updates: ClusterUpdates | null = null;
   /**
    * Requests whose outcome is still awaited, each with its cancellation:
@@ -158,14 +161,14 @@ export class AuditSession {
     return this.#waitingSince;
   }
 
-  /** What the client has last reported of its way to the members. */
+  /** The client's last report of which members it can reach. */
   get reach(): ReachReport {
     return this.#reach;
   }
 
   receive(message: SessionRequest): void {
     if (this.#closed) return;
-    // Read T4 before anything else: the answer to a probe is a measurement.
+    // The message may answer a probe, so its time of arrival (T4) is read first. Any delay would widen the measured interval.
     const reading =
       message.kind === 'probeReply' || message.kind === 'timeQuery' ? this.#node.env.clockReading() : null;
     if (message.kind === 'hello') {
@@ -216,7 +219,7 @@ export class AuditSession {
   closed(): void {
     this.#closed = true;
     this.#live = false;
-    // First, because other clients wait for the place, and the rest may throw.
+    // The place in the admission queue is released first, because other clients wait for it, and the later steps may throw.
     this.#finishAdmission();
     this.#notices?.close();
     this.#reports?.close();
@@ -246,7 +249,7 @@ export class AuditSession {
       this.#write({ kind: 'otherProgram', node: event.node });
   }
 
-  /** At most once between two audits of this client, so that many programs with one certificate cause no flood. */
+  /** The client is warned of another program at most once between two audits, so that many programs with one certificate cause no flood. */
   #tellOfOtherProgram({ node, facts }: Audit): void {
     if (facts.device !== this.#deviceId || facts.tokenAudit !== undefined) return;
     if (equalBytes(facts.session, this.#session ?? facts.session)) this.#knowsOfOtherProgram = false;
@@ -286,7 +289,7 @@ export class AuditSession {
       this.#notices = this.#node.notices(this.#deviceId, this.#caller.spki, (message) =>
         this.#write(message),
       );
-    // A held device tries again and again, perhaps for days. Refused here, its attempts make no records.
+    // A TSA that is on hold after a recovery may retry for days. Refusing it here keeps those attempts out of the log.
     this.#unlessBarred('hello', () => this.#enter(hello));
   }
 
@@ -319,7 +322,7 @@ export class AuditSession {
         ? null
         : { maxWait, inLine: (expected) => this.#write({ kind: 'inLine', expected }) },
     );
-    // The session may have ended, or the move, before it had a place to release.
+    // The session, or the client's move to this node, may have ended before the admission queue gave it a place.
     if (this.#closed || (this.#isMoving && this.#live)) this.#finishAdmission();
   }
 
@@ -342,7 +345,7 @@ export class AuditSession {
     this.#releasePlace();
   }
 
-  /** Releases the place in time: a client may ask for no audit, and a stuck audit must not keep others out. */
+  /** Releases the place in the admission queue in any case, because a client may never ask for an audit, or its audit may be stuck. */
   #scheduleAdmissionCheck(checks: number): void {
     this.#cancelAdmissionCheck = this.#node.env.timers.after(ADMISSION_CHECK_INTERVAL, () => {
       const isAudited = this.#lastRequest > 0;
@@ -363,7 +366,7 @@ export class AuditSession {
       return;
     }
     this.#opened = true;
-    // Judged again, because this node may have been behind at Hello.
+    // The client is judged again, because this node's state may have been out of date when Hello arrived.
     this.#unlessBarred('opened', () => this.#welcome());
   }
 
@@ -490,7 +493,7 @@ export class AuditSession {
       if (this.#closed || foreseen !== null) return;
       const audit = stateMachine.auditOfRequest(this.#deviceId, session, request);
       if (audit !== undefined) {
-        // A pass now waits for the node's clock, and is certified together with others: no reason to keep the next client out.
+        // A passed audit now only waits until the node's clock is confirmed, so the next client of the admission queue may begin.
         if (audit.judgement.verdict === 'pass') this.#finishAdmission();
         this.#sendOutcome(audit, request);
       } else if (result.status === 'refused') this.#write(withoutVerdict(request, 'COMMAND_REFUSED'));
@@ -529,7 +532,7 @@ export class AuditSession {
       this.#fail(refusal('MALFORMED_MESSAGE', `the stop order is not acknowledged: ${fault}`));
       return;
     }
-    // An acknowledgement goes through consensus. One at a time is enough: the log is shared with others.
+    // Each acknowledgement costs an entry in the log that all clients share, so a client may have only one on its way.
     if (this.#acknowledging) return;
     this.#acknowledging = true;
     nodeCommands.stopAcknowledged(
