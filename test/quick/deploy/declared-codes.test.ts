@@ -24,27 +24,6 @@ const NOT_CODES: Readonly<Record<string, RegExp>> = {
   'words for npm packages': /^(EMESSAGE|CONN|ENVELOPE|UNEXPECTED_TOKEN|MULTIPLE_DOCS|QUOTE_DOUBLE)$/,
 };
 
-/** Codes without a test, each with what a test would need. Remove a code from this table when it gets its test. */
-const UNTESTED: Readonly<Record<string, string>> = {
-  AUDIT_INCONCLUSIVE: 'a running agent with an inconclusive audit',
-  RECEIPTS_PRUNED: 'a running agent with old receipts',
-  PRUNING_FAILED: 'a running agent with old receipts that it cannot delete',
-  RELOAD_FAILED: 'a gate with HTTPS whose certificate file is damaged later',
-  WATCHDOG_FAILED: 'an agent under systemd on a host without perl',
-  RESOLVED: 'the log of a simulated agent',
-  PROBE_FAILED: 'the log of a simulated agent',
-  CLOSED: 'a browser whose console has ended',
-  MEMBERSHIP_ANOMALY: 'a node that commits a configuration which nobody ordered',
-  COVERAGE_DIFFERS: 'two nodes that derive different coverage statements',
-  STORE_ENGINE: 'a ledger in RocksDB under a Node that cannot load RocksDB',
-  STORAGE_ENGINE_ENDED: 'a database that makes its storage engine abort',
-  ORDER_WAITS: 'the move to a card in a cluster that demands a second signature',
-  EVIDENCE_KEPT:
-    'a second final export with another history; taactl coverage publish prints only the message',
-  STOPPING: 'the log of a taad that gets a signal',
-  STOP_FAILED: 'a taad that throws while it stops',
-};
-
 const isCode = (word: string): boolean =>
   !isOfSystem(word) &&
   !Object.hasOwn(statusCodes, word) &&
@@ -86,15 +65,8 @@ function adviceFor(code: string, paths: readonly string[]): string {
 test('every declared code is named by a test', (t) => {
   const declared = declaredIn([...filesBelow('src', '.ts'), ...filesBelow('cmd', '.ts')]);
   const named = wordsOfTests();
-  const unnamed = [...declared].filter(([code]) => !named.has(code) && !Object.hasOwn(UNTESTED, code));
+  const unnamed = [...declared].filter(([code]) => !named.has(code));
   t.is(unnamed.length, 0, unnamed.map(([code, paths]) => adviceFor(code, paths)).join('\n'));
-
-  const outdated = Object.keys(UNTESTED).filter((code) => named.has(code) || !declared.has(code));
-  t.deepEqual(
-    outdated,
-    [],
-    `These codes have a test, or are gone. Remove them from UNTESTED in ${THIS_FILE}.`,
-  );
 });
 
 const declarations = [

@@ -26,7 +26,7 @@ test('a token that is named like a PDF is unreadable, and vouches for no file be
   t.false(rows.some(({ answer }) => answer === 'yes'));
   t.like(
     rows.find(({ file }) => file === 'a.pdf'),
-    { answer: 'unreadable', reason: { en: 'the file is named like a PDF, but is none' } },
+    { answer: 'unreadable', reason: { en: 'The file is named like a PDF, but is none.' } },
   );
 });
 
@@ -37,7 +37,7 @@ test('an empty document time-stamp is reported even without a range, unlike the 
   const reportsEmptySpace = async (dictionary: string): Promise<boolean> => {
     const placeholder = dictionary.replace(/\[ +\]/, '[0 0 0 0]');
     const reasons = await reasonsOf({ 'a.pdf': appendRevision(sound, { 30: placeholder }) });
-    return reasons.includes('noStamp: the space for a signature or a time-stamp is empty');
+    return reasons.includes('noStamp: The space for a signature or a time-stamp is empty.');
   };
   const emptySignature = emptyStamp.replace('DocTimeStamp', 'Sig').replace('RFC3161', 'CAdES.detached');
   t.true(await reportsEmptySpace(emptyStamp));
