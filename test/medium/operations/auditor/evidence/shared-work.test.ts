@@ -23,7 +23,7 @@ import { made, thefts, unitKey } from '../../../../support/evidence/answer-stori
 import { AuditedDevice, LEASE } from '../../../../support/evidence/audited-device.js';
 import { LongLog } from '../../../../support/evidence/long-log.js';
 import { RecordingScene } from '../../../../support/evidence/recording-stories.js';
-import { unitCertificate } from '../../../../support/evidence/token-maker.js';
+import { makeToken, unitCertificate } from '../../../../support/evidence/token-maker.js';
 import { release, Scene, stop } from '../../../../support/evidence/token-stories.js';
 
 const read = (bytes: Uint8Array): TimeStampToken => readTimeStampToken(bytes) as TimeStampToken;
@@ -100,6 +100,17 @@ test('each of many tokens gets the answer and the proof that it gets alone', asy
   t.deepEqual([...answers].sort(), ['no', 'notShown', 'provisional']);
 });
 
+test('a builder that reads through an index gives each token the files that a scan gives', async (t) => {
+  const { tsa, tokens } = busy;
+  const log = tsa.log();
+  const entries = tsa.cluster.leaves.map((leaf, index) => ({ index, leaf }));
+  const findPage: BracketSource['findPage'] = ({ start, end }) =>
+    Promise.resolve({ entries: entries.slice(start, end), next: null });
+  const builder = new BracketBuilder({ ...log, findPage }, tsa.device);
+  for (const { made: moment } of tokens.map(read).filter((_, i) => i % 4 === 0))
+    t.deepEqual(await builder.momentFiles(moment), await momentFilesFromLog(log, tsa.device, moment));
+});
+
 test('without an index, one pass over the log finds the lists of all expected tokens', async (t) => {
   const { log } = newJudge();
   let scanned = 0;
@@ -135,27 +146,26 @@ function instant(second: number) {
   return { earliest: time, latest: time };
 }
 
-/** In each scene, the moments -5 and 5 lie between the same two audits, and differ in one thing. */
+/** In each scene, the moments -5 and 5 lie between the same two audits, and their files differ in one thing. */
 const differences: Readonly<Record<string, (scene: Scene) => void>> = {
   'the units in force': (scene) => {
     scene
       .pass(-30)
       .at(0)
       .units([unitCertificate(unitKey, { serial: 2 })]);
+    scene.pass(30);
   },
-  'the records beside the audits': (scene) => {
-    scene.pass(-30);
-    for (const second of [-10, 0, 10]) scene.at(second).units([unitCertificate(unitKey)]);
-    scene.at(20).units([unitCertificate(unitKey, { serial: 2 })]);
+  'the records that settle their answers': (scene) => {
+    scene.pass(-30, 30, 2 * 86_400, 2 * 86_400 + 60);
   },
   'the records for which the bracket has room': (scene) => {
-    scene.pass(-30);
+    // This stop took effect between the moments, but its record comes after more restrictions than a bracket holds.
+    const recordStop = scene.pass(-30).at(0).stopUnrecorded('drill');
     for (let i = 0; i < MAX_BRACKET_RECORDS / 2; i++) {
-      stop(scene.at(-20));
+      stop(scene.at(20));
       release(scene.tsa);
     }
-    stop(scene.at(0));
-    release(scene.at(10));
+    recordStop();
   },
 };
 
@@ -163,16 +173,16 @@ for (const [difference, tell] of Object.entries(differences))
   test(`two moments between the same audits get their own files if ${difference} differ`, async (t) => {
     const scene = new Scene();
     tell(scene);
-    const log = scene.pass(30).tsa.log();
+    const log = scene.tsa.log();
     const builder = new BracketBuilder(log, scene.device);
-    for (const moment of [instant(-5), instant(5), instant(15)])
+    for (const moment of [instant(-5), instant(5)])
       t.deepEqual(await builder.momentFiles(moment), await momentFilesFromLog(log, scene.device, moment));
   });
 
 test('a bracket and a list file follow the log to its newer checkpoint', async (t) => {
   const scene = new RecordingScene().recording().pass(-30, 30);
   const builder = new BracketBuilder(growingLog(scene), scene.device);
-  builder.lists.expect([scene.read, read(new Scene().token)]);
+  builder.lists.expect([scene.read, read(makeToken(unitKey, { genTime: '20261223000627Z' }))]);
   const fetch = async () => {
     const { bracket, tokens } = await builder.momentFiles(made, { token: scene.read });
     const lists = decodeTokenListsFile(tokens as Uint8Array);
