@@ -28,13 +28,10 @@ export interface MomentFile {
 
 export const isDoubtsFile = (file: Uint8Array): boolean => orNull(() => decodeDoubtsFile(file)) !== null;
 
-/** Null unless the bytes are a list file. */
-export function openTokenListsFile(bytes: Uint8Array): MomentFile | null {
-  const lists = orNull(() => decodeTokenListsFile(bytes));
-  return lists && { excerpt: null, receipts: [], doubts: null, lists, device: lists.device };
-}
-
 export function openMomentFile(bytes: Uint8Array): MomentFile {
+  // Each token has a list file of its own, while many tokens share the other files. So this kind is opened most often, and is tried first.
+  const lists = orNull(() => decodeTokenListsFile(bytes));
+  if (lists !== null) return { excerpt: null, receipts: [], doubts: null, lists, device: lists.device };
   const bracket = orNull(() => decodeBracket(bytes));
   const doubts = bracket === null ? orNull(() => decodeDoubtsFile(bytes)) : null;
   if (doubts !== null) {
@@ -44,8 +41,6 @@ export function openMomentFile(bytes: Uint8Array): MomentFile {
   const excerpt = bracket
     ? { ...bracket, units: [bracket.units ?? []].flat() }
     : orNull(() => decodeSupplement(bytes));
-  const listFile = excerpt === null ? openTokenListsFile(bytes) : null;
-  if (listFile !== null) return listFile;
   const receipts = excerpt?.receipts ?? [bytes];
   const [receipt] = receipts;
   const record = excerpt?.records[0] ?? (receipt && orNull(() => decodeReceipt(receipt).issuance));

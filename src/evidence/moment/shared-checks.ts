@@ -12,11 +12,11 @@ import { contentKey, remembering } from '#base/remember.js';
 import { newestDoubts } from '../answer/findings.js';
 import { verifyCertificateBundle, type BundleTrust } from '../certificate/bundle.js';
 import { readEvidence } from './evidence.js';
-import { openMomentFile, openTokenListsFile, type MomentFile } from './files.js';
+import { openMomentFile, type MomentFile } from './files.js';
 import { tokenListsVerifier, type TokenListsFile, type verifyTokenLists } from './list-file.js';
 
 const MAX_BRACKETS = 64;
-/** Each bracket may have a supplement, and each device has a doubts file. */
+/** Beside the brackets there are supplements, doubts files and list files. */
 const MAX_FILES = 3 * MAX_BRACKETS;
 const MAX_DEVICES = 16;
 /** A usual bracket has 10 kB. One that carries a large doubts file is not kept, so that the memory stays small. */
@@ -49,10 +49,8 @@ export function sharedChecks(trust: BundleTrust, verifier: SignatureVerifier): S
   const read = (files: readonly MomentFile[]) => readEvidence(files, trust, verifier, verifyReceipt);
   const readAndKeep = remembering(read, (files) => files.map((file) => keys.get(file)).join(), MAX_BRACKETS);
   return {
-    // Each token has a list file of its own, which would only push the shared files out.
     open: (bytes) =>
-      openTokenListsFile(bytes) ??
-      (bytes.length > MAX_KEPT_FILE_BYTES ? openMomentFile(bytes) : openAndKeep(bytes, contentKey(bytes))),
+      bytes.length > MAX_KEPT_FILE_BYTES ? openMomentFile(bytes) : openAndKeep(bytes, contentKey(bytes)),
     evidence: (files) => {
       const withRecords = files.filter(({ excerpt, receipts }) => excerpt !== null || receipts.length > 0);
       return withRecords.every((file) => keys.has(file)) ? readAndKeep(withRecords) : read(withRecords);

@@ -134,6 +134,7 @@ class WorldCheck {
       this.#checkNoIsKept(token, judged, this.#world.time.now);
       await this.#checkPrefixes(prefixes, log, token, device, judged);
       await this.#checkOtherMoments(prefixes, log, token, device, files, judged);
+      if (judged.ok && judged.answer === 'no') await this.#checkStandingNo(prefixes, log, token, device);
       this.#earlier.push({ device, files });
       const isNew = this.#sample(log, token, files, judged);
       if (isFinalYes(judged)) this.#favourable = files;
@@ -268,6 +269,20 @@ class WorldCheck {
           );
       }
     }
+  }
+
+  /** While a prohibition stands, no later audit proves the No. The token's own bracket must give that No, also beside an earlier one. */
+  async #checkStandingNo(prefixes: Prefixes, log: LogCopy, token: Token, device: string): Promise<void> {
+    const prefix = prefixes.stillProhibiting(token);
+    if (prefix === undefined) return;
+    const own = await fetchFiles(prefix.log, device, token.bytes);
+    const judged = judge(this.#world.cluster, own, token.bytes);
+    this.#checkNoIsKept(token, judged, prefix.date);
+    if (!judged.ok || judged.answer !== 'no') return;
+    count(this.#summary.ofOtherMoments, 'no beside the own bracket');
+    const offset = this.#prng.pick([-600, -60, -10, -2]) * S;
+    const other = await fetchFilesNear(prefix.log, device, token.bytes, offset);
+    this.#checkNoStays(log, token, [...other, ...own], judged);
   }
 
   /** @param files those of the token, which give it a No, and others */

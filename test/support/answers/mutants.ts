@@ -544,10 +544,10 @@ export const answerMutants: readonly AnswerMutant[] = [
   },
   {
     id: 'never-new-enough',
-    bug: 'no evidence is new enough for the No of a stop',
+    bug: 'no evidence is new enough for the No of a failed audit that no pass has followed yet',
     property: 'no lost No',
-    // Without an interlock, a TSA goes on issuing during its stop.
-    traits: { ...STOPPED, method: 'byToken' },
+    // Without an interlock, a TSA goes on issuing while its audits fail.
+    traits: { ...PLAIN, method: 'byToken', faults: ['hostClock'], interval: 5 * S, clockStep: 2 * S },
     file: 'src/evidence/moment/premature-no.js',
     find: 'return isNewEnough ?',
     replace: 'return false ?',

@@ -74,6 +74,11 @@ export class Prefixes {
     return this.#prohibiting.findLast(({ date }) => date <= claimed.from);
   }
 
+  /** The first prefix that ends in a prohibition well after the token. If the prohibition began before the token, no audit follows it yet. */
+  stillProhibiting({ claimed }: Token): Prefix | undefined {
+    return this.#prohibiting.find(({ date }) => date > claimed.to + 2 * S);
+  }
+
   /** The one excuse for a No: an audit by token counts from its measurement, and its certificate may come after a checkpoint. */
   lacksPassByToken(prefix: Prefix, { claimed }: Token): boolean {
     const { description, devices, facts } = this.#world;
