@@ -11,7 +11,7 @@ import { SCAN_LEAVES } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
 import type { LogSource } from './receipt.js';
-import { askIndex, indexRefusalOf, MAX_SCANNED_LEAVES, scanLeaves } from './without-index.js';
+import { askIndex, MAX_SCANNED_LEAVES, scanLeaves } from './without-index.js';
 
 /** The log of a cluster has a history index, unless the nodes are still building it. A copy of a log has none. */
 export type SearchedLog = LogSource &
@@ -111,9 +111,15 @@ export class DeviceSearch {
 
   /** As `records`, but never through an index. An index that has become ready would answer only for the one token in the range. */
   async *scan(range: SearchRange): AsyncGenerator<DecodedLeaf> {
-    const refusal = await indexRefusalOf(this.#log);
+    const { start, end, tokens } = range;
+    if (start >= end) return;
+    // The refusal limits the scan. The question names the device, because a subscriber may ask nothing else.
+    const filter = { device: this.device, type: 'tokenList' };
+    const answer = await askIndex(() =>
+      this.#log.findPage?.({ filter, tokens, start, end, limit: 1, newest: false }),
+    );
     this.#hasIndex = false;
-    this.#refusal = refusal;
+    this.#refusal = answer instanceof RpcError ? answer : null;
     yield* this.records(range);
   }
 
