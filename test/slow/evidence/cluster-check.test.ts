@@ -150,7 +150,7 @@ test('for a covered TSA, exactly those stamps have a remark whose own audits dis
   await publishedEvidence(log);
   const { rows } = await check(join(folder, 'in'), (await log.listen(t, folder)).auditor);
   t.deepEqual(
-    rows.map(({ reason }) => reason.split('the stated accuracy is ')[1]),
+    rows.map(({ reason }) => /The stated accuracy is ([^.]*)/.exec(reason)?.[1]),
     ['disproved', 'disproved', undefined, undefined],
   );
 });
