@@ -85,8 +85,9 @@ def reaches_past(question: Question) -> bool:
 
 def _own_files(evidence: Evidence, moment: Moment, checkpoint: bytes) -> list[File]:
     """The files under this checkpoint that may have been fetched for the moment. Empty unless its bracket is among them."""
-    holder = audits_around(evidence.audits, moment).in_force
+    holder, before, _, _ = audits_around(evidence.audits, moment)
     start = holder.leaf if holder else -1
+    first = min(start, before.leaf) if before else start
     failed = [one for one in evidence.of_type("measurement") if one.fields["judgement"]["verdict"] == "fail"]
     wrong_signers = [one for one in evidence.of_type("measurement") if one.fields.get("tokenAudit", {}).get("failure") == "TSA_WRONG_SIGNER"]
     routine = {leaf for leaf, record in evidence.standings if record["time"] <= moment.earliest and not record.get("changed")} - \
@@ -95,7 +96,7 @@ def _own_files(evidence: Evidence, moment: Moment, checkpoint: bytes) -> list[Fi
         {leaf: record["samples"][0][0] - record["taaHigh"] if record.get("samples") else record["time"] for leaf, record in failed}
     prohibitions = {leaf for leaf, time in since.items() if leaf > start and time <= moment.latest}
     files = [file for file in evidence.files if file.checkpoint == checkpoint]
-    fitting = [file for file in files if min(file.audits | file.records, default=start) >= start
+    fitting = [file for file in files if min(file.audits | file.records, default=first) >= first
                and len(file.records & routine) <= (0 if holder else 1)]
     has_bracket = any(not file.is_supplement and (not holder or start in file.audits) and (not prohibitions or prohibitions & file.records)
                       for file in fitting)

@@ -68,14 +68,17 @@ function prohibitionsSince(
 function holdsEarlierRecords(
   { leaves, recordLeaves }: FileContents,
   inForce: PassedAudit | null,
-  { standings, failures, wrongSigners }: Evidence,
-  { earliest }: TaiInterval,
+  { passes, standings, failures, wrongSigners }: Evidence,
+  moment: TaiInterval,
 ): boolean {
-  if (inForce !== null && leaves.some((leaf) => leaf < inForce.leaf)) return true;
+  // A node with a wrong clock may date the audit in force after the moment. The own bracket then begins with the last audit dated before it.
+  const { before } = auditsAround(passes, moment);
+  const firstLeaf = inForce === null ? -1 : Math.min(inForce.leaf, before?.leaf ?? Infinity);
+  if (leaves.some((leaf) => leaf < firstLeaf)) return true;
   const findings = [...failures, ...wrongSigners].map(({ leaf }) => leaf);
   const routine = standings.filter(
     ({ leaf, time, isChange }) =>
-      recordLeaves.includes(leaf) && time <= earliest && !isChange && !findings.includes(leaf),
+      recordLeaves.includes(leaf) && time <= moment.earliest && !isChange && !findings.includes(leaf),
   );
   // Without an audit in force, one routine record shows how the device stood before the moment.
   return routine.length > (inForce === null ? 1 : 0);
