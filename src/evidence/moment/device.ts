@@ -58,7 +58,7 @@ import {
   objectionSoFar,
   provenCompleteness,
   type Completeness,
-} from './premature-no.js';
+} from './objections/premature-no.js';
 import { isConfirmed, keyAtRisk, type RecordAnswer } from './recording.js';
 import { isServed } from './service.js';
 import { judgeSigner, signingKeyOf, unitsIn, type SignerAnswer } from './signer.js';

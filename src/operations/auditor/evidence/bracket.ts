@@ -3,7 +3,7 @@
  * (src/evidence/moment/bracket.ts) and its supplement hold the last audit that a device passed before the moment, the first one after it, and
  * the records between them. A token of a recording unit also gets its list file.
  *
- * A verifier recognises the bracket of another moment by records that this file would not choose (src/evidence/moment/own-bracket.ts).
+ * A verifier recognises the bracket of another moment by records that this file would not choose (src/evidence/moment/objections/own-bracket.ts).
  * So a change of the choice must keep to the rules there.
  */
 

@@ -13,11 +13,11 @@
  */
 
 import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
-import { auditsAround, endOf } from './audits.js';
-import type { ClockAnswer } from './clock.js';
-import type { DeviceCase } from './device.js';
-import type { FileContents } from './evidence.js';
-import { hasRestrictionsUpTo, type NotPermitted } from './issuing.js';
+import { auditsAround, endOf } from '../audits.js';
+import type { ClockAnswer } from '../clock.js';
+import type { DeviceCase } from '../device.js';
+import type { FileContents } from '../evidence.js';
+import { hasRestrictionsUpTo, type NotPermitted } from '../issuing.js';
 import { possiblyOwnFiles } from './own-bracket.js';
 
 /** What a No may take for granted about the time up to the end of the moment. */

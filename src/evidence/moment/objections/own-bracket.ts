@@ -15,8 +15,8 @@
 
 import { equalBytes } from '#base/bytes.js';
 import type { TaiInterval } from '#base/time/types.js';
-import { auditsAround } from './audits.js';
-import type { Evidence, FileContents, PassedAudit } from './evidence.js';
+import { auditsAround } from '../audits.js';
+import type { Evidence, FileContents, PassedAudit } from '../evidence.js';
 
 /** The files that may have been fetched for this moment, in one group for each checkpoint. A bracket and its supplement share theirs. */
 export function possiblyOwnFiles(
