@@ -32,7 +32,7 @@ export const COMPLETE: Completeness = { holdsEveryRelease: true, holdsEveryPass:
 export function provenCompleteness({ evidence, moment }: DeviceCase): Completeness {
   const { passes, standings, lapses } = evidence;
   const { inForce, before, after } = auditsAround(passes, moment);
-  // The rules of ./issuing.ts and ./clock.ts then compare the numbers in the audits on both sides.
+  // The rules of ../issuing.ts and ../clock.ts then compare the numbers in the audits on both sides.
   if (after !== null) return COMPLETE;
   const first = inForce ?? before;
   const lastCertificate = passes.length === 0 ? 0 : passes.at(-1)?.number;

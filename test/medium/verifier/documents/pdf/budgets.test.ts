@@ -58,14 +58,14 @@ const reasonOfRow = async (objects: Objects): Promise<string | undefined> =>
 test('a PDF with more than 200 signatures is refused with the name of the limit', async (t) => {
   const signatures = (count: number): Objects =>
     Object.fromEntries(Array.from({ length: count }, (_, i) => [16 + i, `<< /ByteRange [0 0 0 ${i}] >>`]));
-  t.regex((await reasonOfRow(signatures(200))) ?? '', /no time-stamp was found/);
-  t.is(await reasonOfRow(signatures(201)), 'the file exceeds the limit of 200 signatures or stamps');
+  t.regex((await reasonOfRow(signatures(200))) ?? '', /No time-stamp was found/);
+  t.is(await reasonOfRow(signatures(201)), 'The file exceeds the limit of 200 signatures or stamps.');
 });
 
 test('a signature of more than 10 MB is refused with the name of the limit', async (t) => {
   const digits = 20_000_002;
   const signature = `<< /ByteRange [0 0 ${digits} 0] /Contents <${'3'.repeat(digits)}> >>`;
-  t.is(await reasonOfRow({ 16: signature }), 'the file exceeds the limit of 10 MB for a signature');
+  t.is(await reasonOfRow({ 16: signature }), 'The file exceeds the limit of 10 MB for a signature.');
 });
 
 // To take 50 million real steps would last many seconds. So each kind of work gets a file whose budget is nearly spent.
