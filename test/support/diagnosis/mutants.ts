@@ -36,7 +36,7 @@ export const sceneMutants: Readonly<Record<string, Mutant & { readonly scene: Sc
   'silence is reported only after the delay of the nodes': {
     alterations: silenceIsExcused,
     scene: 'cutOffInTurn',
-    shows: /0 open: the verdict is wrong/,
+    shows: /0 open: doctor finds no problem/,
   },
   'a certificate counts without a checkpoint': {
     alterations: [
