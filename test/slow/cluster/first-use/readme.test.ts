@@ -65,7 +65,7 @@ async function waitForNextAudit(): Promise<void> {
   await until('an audit after the token', async () => (await newest()) >= before + 2);
 }
 
-const withoutTimes = (text: string): string => text.replaceAll(/\d{4}-\d\d-\d\d(\s+[:\d]+ UTC)?/g, 'TIME');
+const withoutTimes = (text: string): string => text.replaceAll(/\d{4}-\d\d-\d\d(\s+[:\d]+\s+UTC)?/g, 'TIME');
 
 scene('the three commands of the README lead to the answer that it shows', async (t) => {
   await stampFile();
