@@ -1,4 +1,4 @@
-// Tests run from compiled code. scripts/test-job.js starts one ava for each job, and names the module that imports the job's files.
+// Tests run from compiled code. scripts/test/job.js starts one ava for each job, and names the module that imports the job's files.
 import { relative } from 'node:path';
 
 const entry = process.env.TAA_TEST_ENTRY;
@@ -16,5 +16,5 @@ export default {
   ],
   ...(entry === undefined
     ? { files: ['dist/test/**/*.test.js'], concurrency: 2 }
-    : { files: [relative('.', entry)], require: ['./scripts/test-setup.js'], cache: false }),
+    : { files: [relative('.', entry)], require: ['./scripts/test/setup.js'], cache: false }),
 };

@@ -36,7 +36,7 @@ interface Plan {
 
 const root = findPackageRoot();
 const load = async <Module>(path: string) => (await import(pathToFileURL(path).href)) as Module;
-const plan = () => load<Plan>(join(root, 'scripts', 'test-plan.js'));
+const plan = () => load<Plan>(join(root, 'scripts', 'test', 'plan.js'));
 
 test('the core and the rest together hold every medium and slow test file once', async (t) => {
   const { selections } = await plan();

@@ -1,9 +1,9 @@
 // Which test files run, in which processes and in what order. A file is named by its source, such as test/quick/raft/core/log.test.ts.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, posix, sep } from 'node:path';
-import { core } from './test-core.js';
+import { core } from './core.js';
 
-const root = join(import.meta.dirname, '..');
+const root = join(import.meta.dirname, '..', '..');
 const texts = new Map();
 
 function textOf(file) {

@@ -1,4 +1,4 @@
-// Runs one job of test-plan.js with ava, and prints each failed test as one block.
+// Runs one job of ./plan.js with ava, and prints each failed test as one block.
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { setImmediate } from 'node:timers';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
-const root = join(import.meta.dirname, '..');
+const root = join(import.meta.dirname, '..', '..');
 const ava = join(root, 'node_modules', 'ava', 'entrypoints', 'cli.mjs');
 const runners = new Set();
 
@@ -18,7 +18,7 @@ const figures = /\/(scene|laboratory)[^/]*$/;
 function writeEntry(files, profile) {
   const folder = join(root, 'dist', 'test', 'jobs');
   mkdirSync(folder, { recursive: true });
-  const profiler = pathToFileURL(join(import.meta.dirname, 'test-profile.js'));
+  const profiler = pathToFileURL(join(import.meta.dirname, 'profile.js'));
   const imports = files.flatMap((file) => [
     ...(profile ? [`${profiler.href}?file=${file}`] : []),
     pathToFileURL(join(root, 'dist', file.replace(/\.ts$/, '.js'))).href,

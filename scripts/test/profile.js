@@ -1,5 +1,5 @@
 // Measures test files for `npm test -- --profile`. A test process imports this module once before each of its files, as
-// `test-profile.js?file=FILE`. Each import declares marker tests, at which the time begins to count for that file.
+// `profile.js?file=FILE`. Each import declares marker tests, at which the time begins to count for that file.
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import test from 'ava';
 

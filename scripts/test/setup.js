@@ -1,5 +1,5 @@
 // ava loads this into each test process of `npm test`, before the tests. Reading the source maps of a thousand modules takes longer
-// than most test files run, so test-job.js applies them only to the stack traces of failures.
+// than most test files run, so ./job.js applies them only to the stack traces of failures.
 process.setSourceMapsEnabled(false);
 // Programs that a test forks would inherit the option.
 process.execArgv = process.execArgv.filter((option) => option !== '--enable-source-maps');

@@ -3,7 +3,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import { changedSince, SOURCES } from './changed-files.js';
+import { changedSince, SOURCES } from '../changed-files.js';
 
 const POLL_MS = 300;
 
