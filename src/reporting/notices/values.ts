@@ -58,7 +58,11 @@ export function valuesOf(
   }
   const changes = changesIn(facts, recipient.language);
   if (changes !== '') values['changes'] = changes;
-  if (facts.has('doubt')) values['period'] = periodText(values['since'], values['until'], recipient.language);
+  if (facts.has('doubt'))
+    values['period'] =
+      facts.get('cause') === 'unitKey'
+        ? everyDate[recipient.language]
+        : periodText(values['since'], values['until'], recipient.language);
   const { reason = '' } = commonOf(cause);
   if (reason.trim() !== '') values['reason'] = oneLine(reason);
   // A report has a `number` fact too, but `{number}` in a template is always the number of the notice.
@@ -108,6 +112,12 @@ function outcomeText(reason: string, language: Language): string {
   const known = tsaFailures.find((failure) => failure === reason);
   return known === undefined ? oneLine(reason) : `${tsaFailureTitles[language][known]} (${reason})`;
 }
+
+/** The doubt about a stolen time-stamping unit has a period too, but that period limits nothing. */
+const everyDate = {
+  en: 'every date, because the thief of the key can write any date into a time-stamp',
+  ja: 'すべての日時（鍵を入手した第三者は、タイムスタンプに任意の日時を記載できるため）',
+} as const;
 
 /** A line with an absent value is left out of a message, but the period of a doubt must be stated even if one end is open. */
 function periodText(since: string | undefined, until: string | undefined, language: Language): string {

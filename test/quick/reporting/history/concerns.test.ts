@@ -1,6 +1,8 @@
 /** Every kind of concern reaches the subscriber's notices, its console and the first page of its monthly report, and nobody else's. */
 
-import test from 'ava';
+import test, { type ExecutionContext } from 'ava';
+import type { Language } from '#base/language.js';
+import type { Order } from '#state-machine/orders/index.js';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { concernKinds, type ConcernKind } from '#state-machine/concerns/table.js';
 import { concernTitle, kindTitle } from '#state-machine/concerns/titles.js';
@@ -239,31 +241,53 @@ for (const kind of concernKinds) {
   });
 }
 
-test('the owner of a stolen unit is told which key it was, and the period in doubt', (t) => {
-  const lettersAfter = (since: string | null, language: 'en' | 'ja'): readonly string[] => {
-    const { log, device } = twoSubscribers();
-    log.order('2026-11-10', unitStolen(device, since));
-    const step = log.cluster.steps.at(-1) as Step;
-    t.deepEqual(noticesIn(step, 's-2'), []);
-    return noticesIn(step, 's-1').flatMap((record) => {
-      const notice = readNoticeRecord(1, record);
-      const reader = { language, leapTable: builtinLeapTable, nameOf: () => 'tsa-1' };
-      return notice === null
-        ? []
-        : messageOf(notice.kind, language, null, valuesOf(notice, null, reader)).text;
-    });
-  };
-  const [key = '', doubt = ''] = lettersAfter('2026-11-05', 'en');
+/** The texts that the owner of a device gets after a theft. No other subscriber gets any. */
+function lettersAfter(t: ExecutionContext, theft: (device: string) => Order, language: Language): string[] {
+  const { log, device } = twoSubscribers();
+  log.order('2026-11-10', theft(device));
+  const step = log.cluster.steps.at(-1) as Step;
+  t.deepEqual(noticesIn(step, 's-2'), []);
+  return noticesIn(step, 's-1').flatMap((record) => {
+    const notice = readNoticeRecord(1, record);
+    const reader = { language, leapTable: builtinLeapTable, nameOf: () => 'tsa-1' };
+    return notice === null ? [] : messageOf(notice.kind, language, null, valuesOf(notice, null, reader)).text;
+  });
+}
+
+test('the owner of a stolen unit is told which key it was, and that every date is in doubt', (t) => {
+  const theft = (device: string) => unitStolen(device, '2026-11-05');
+  const [key = '', doubt = ''] = lettersAfter(t, theft, 'en');
   t.regex(
     key,
     /Device: tsa-1 .*\nWhich key: key of a time-stamping unit\nPossibly since: 2026-11-05 09:00:00 JST/,
   );
-  t.regex(doubt, /Period: from 2026-11-05 09:00:00 JST \(.*\) until 2026-11-10 09:00:00 JST/);
-  t.regex(lettersAfter(null, 'en')[1] ?? '', /Period: from the first certificate until 2026-11-10/);
+  t.regex(doubt, /Period: every date/);
+  t.notRegex(doubt, /2026-11-05/);
   t.regex(
-    lettersAfter('2026-11-05', 'ja')[1] ?? '',
-    /タイムスタンプユニットの鍵の危殆化\n.*\n対象期間: 2026-11-05/,
+    lettersAfter(t, theft, 'ja')[1] ?? '',
+    /タイムスタンプユニットの鍵の危殆化\n.*\n対象期間: すべての日時/,
   );
+});
+
+test("the owner of a stolen TSA's key is told the period in doubt", (t) => {
+  const theftSince =
+    (since: string | null) =>
+    (device: string): Order => ({
+      command: 'revokeCredential',
+      device,
+      spki: keyOf('tsa'),
+      since: since === null ? undefined : at(since),
+      reason: '',
+    });
+  t.regex(
+    lettersAfter(t, theftSince('2026-11-05'), 'en').join(),
+    /Period: from 2026-11-05 09:00:00 JST \(.*\) until 2026-11-10 09:00:00 JST/,
+  );
+  t.regex(
+    lettersAfter(t, theftSince(null), 'en').join(),
+    /Period: from the first certificate until 2026-11-10/,
+  );
+  t.regex(lettersAfter(t, theftSince('2026-11-05'), 'ja').join(), /対象期間: 2026-11-05/);
 });
 
 test('a withdrawn doubt is no longer open, and the stolen key stays listed', async (t) => {
