@@ -86,8 +86,12 @@ export async function submitOrder(
   });
 }
 
-/** A restriction that waits for approval, such as the confirmation of a suspension, does not yet end the orders that would lift it. */
-async function warnOfLiftingOrders(connection: Connection, session: Session, order: Order): Promise<void> {
+/** Only a restriction that takes effect ends the orders that would lift it. One that waits for approval, or is left out, does not. */
+export async function warnOfLiftingOrders(
+  connection: Connection,
+  session: Session,
+  order: Order,
+): Promise<void> {
   const { fetchLiftingAdvice } = await import('#operations/operator/orders/lifting-orders.js');
   const advice = await fetchLiftingAdvice(connection, order);
   if (advice !== null) warnerOf(session)(`warning: ${advice}`);

@@ -26,7 +26,7 @@ import {
   type Session,
 } from '../../cli/settings.js';
 import { confirm, lookUpConfirmed } from '../../order/confirm.js';
-import { checkBeforeProposing, printDryRun } from '../../order/submit.js';
+import { checkBeforeProposing, printDryRun, warnOfLiftingOrders } from '../../order/submit.js';
 import { noteWaiting } from '../../order/waiting.js';
 
 interface GivenOrder extends Pick<CommittedOrder, 'leaf' | 'waiting'> {
@@ -66,6 +66,7 @@ export const retireCommand = command(
         warnerOf(session)(`--now suspends every key of ${deviceLabel(client)}. ${UNSENT_LISTS}`);
         await confirm(flags, session, 'Suspend its keys now?');
       }
+      for (const order of plan.needlessSuspensions) await warnOfLiftingOrders(connection, session, order);
       if (flags.dryRun === true) {
         if (plan.termination.earlier !== null)
           warnerOf(session)(

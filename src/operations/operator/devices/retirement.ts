@@ -29,6 +29,8 @@ export interface RetirementPlan {
   readonly termination: RetirementStep<Order<'terminateService'>>;
   /** One for each key in use; empty unless the TSA is to be shut out now. */
   readonly suspensions: readonly RetirementStep[];
+  /** The same for the keys that are suspended already. These orders are not given, so a waiting order can still restore such a key. */
+  readonly needlessSuspensions: readonly Order[];
 }
 
 interface Proposed {
@@ -52,18 +54,21 @@ export async function planRetirement(
   const proposed: Proposed[] = [];
   for await (const one of waitingOrdersOf(connected.connection, ['terminateService', 'suspendCredential']))
     if (deviceIn(one.order) === device) proposed.push(one);
-  const suspensions = keys
-    .filter(({ suspended }) => now && !suspended)
+  const shutOut = now ? keys : [];
+  const suspensionOf = (spki: Uint8Array): Order => ({ command: 'suspendCredential', device, spki, reason });
+  const suspensions = shutOut
+    .filter(({ suspended }) => !suspended)
     .map(({ spki }): RetirementStep => {
       const same = proposed.find(
         ({ order }) => order.command === 'suspendCredential' && equalBytes(order.spki, spki),
       );
-      return {
-        order: { command: 'suspendCredential', device, spki, reason },
-        earlier: same ? asEarlier(same) : null,
-      };
+      return { order: suspensionOf(spki), earlier: same ? asEarlier(same) : null };
     });
-  return { termination: await planTermination(connected, client, reason, proposed), suspensions };
+  return {
+    termination: await planTermination(connected, client, reason, proposed),
+    suspensions,
+    needlessSuspensions: shutOut.filter(({ suspended }) => suspended).map(({ spki }) => suspensionOf(spki)),
+  };
 }
 
 function requireRetirable(client: Client__Output, now: boolean): void {

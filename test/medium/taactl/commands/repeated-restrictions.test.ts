@@ -90,6 +90,16 @@ test.serial(
   },
 );
 
+test.serial('client retire --now names the waiting order that would restore a suspended key', async (t) => {
+  const { ann, sven, waiting, targets } = await scene(t);
+  await sven(`client suspend-key ${targets.key[0]} --reason first`);
+  await ann(`client restore-key ${targets.key[0]} --reason over`);
+  const [lifting] = waiting();
+  t.notRegex((await ann('client retire tsa1 --reason gone')).err, /would lift/, 'the TSA is still served');
+  const { err } = await ann('client retire tsa1 --now --reason gone');
+  t.regex(err, new RegExp(`warning: Order ${lifting} still waits, and would lift the suspension`));
+});
+
 test.serial('a second stop names every release that waits', async (t) => {
   const { ann, bob, sven, waiting } = await scene(t);
   await sven('client stop tsa1 --reason first');
