@@ -22,6 +22,7 @@ import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { made, thefts, unitKey } from '../../../../support/evidence/answer-stories.js';
 import { AuditedDevice, LEASE } from '../../../../support/evidence/audited-device.js';
 import { LongLog } from '../../../../support/evidence/long-log.js';
+import { MembersFixture } from '../../../../support/evidence/membership-fixture.js';
 import { RecordingScene } from '../../../../support/evidence/recording-stories.js';
 import { makeToken, unitCertificate } from '../../../../support/evidence/token-maker.js';
 import { release, Scene, stop } from '../../../../support/evidence/token-stories.js';
@@ -222,7 +223,9 @@ const flipped = (bytes: Uint8Array, fromEnd = 20): Uint8Array =>
 
 type Damage = (file: Uint8Array) => Uint8Array;
 
-/** Each damage throws for a file of another kind. All keep the length and the leaf numbers of their file. */
+const foreignChange = new MembersFixture().step();
+
+/** Each damage throws for a file of another kind. All keep the leaf numbers of their file. */
 const damages: Readonly<Record<string, Damage>> = {
   'a receipt': (file) => {
     const bracket = decodeBracket(file);
@@ -232,6 +235,8 @@ const damages: Readonly<Record<string, Damage>> = {
     const lists = decodeTokenListsFile(file);
     return encodeTokenListsFile({ ...lists, checkpoint: flipped(lists.checkpoint) });
   },
+  'the changes of members in a list file': (file) =>
+    encodeTokenListsFile({ ...decodeTokenListsFile(file), members: [foreignChange] }),
   'a list': (file) => {
     const lists = decodeTokenListsFile(file);
     return encodeTokenListsFile({
