@@ -1,4 +1,4 @@
-/** `taad --config FILE`: the process of a node, with its log output, signal handling and exit. */
+/** Runs a node as the process `taad --config FILE`: sets up the log output, answers signals, and decides how the process ends. */
 
 import { closeSync, openSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';

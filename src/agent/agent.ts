@@ -31,18 +31,18 @@ import { TokenMonitor } from './tokens/monitor.js';
 import { hostTimers, type GateUpdate } from './tokens/ports.js';
 import { unpackBatch } from './tokens/recorder.js';
 
-/** A quarter of the life of a snapshot. */
+/** A snapshot lives for 2 s, so the agent stays open even if a publication comes late. */
 const PUBLISH_EVERY = 500n * NS_PER_MS;
 const INBOX_RETRY_MS = 600_000;
 const CONFLICTS_EVERY_MS = 2_000;
-/** The reason of a stop order is a person's text, and the snapshot has a fixed size. */
+/** The reason of a stop order is cut to this length, because a person writes it and the snapshot has a fixed size. */
 const MAX_REASON = 2_000;
 
 export interface AgentEnvironment {
   readonly log: Log;
   /** A thread of the agent has failed. The agent has closed its outputs and stopped by then. */
   readonly fatal: (error: unknown) => void;
-  /** Audited instead of the clock that the configuration names. */
+  /** If given, the agent has this clock audited, instead of the clock that the configuration names. */
   readonly clock?: TsaClock;
 }
 
@@ -85,7 +85,7 @@ export class Agent {
   #stopped: Promise<void> | null = null;
   #isDraining = false;
 
-  /** Use `startAgent`. @throws NamedFileError, AgentError, SdkError */
+  /** Callers use `startAgent`, which also starts the threads. @throws NamedFileError, AgentError, SdkError */
   constructor(config: AgentConfig, environment: AgentEnvironment) {
     const options = connectOptionsOf(config);
     const clock = environment.clock ?? (config.clock === 'host' ? new HostClock() : null);
@@ -139,14 +139,14 @@ export class Agent {
     });
     this.#listen();
     this.#publish();
-    // On the SDK's own timer: a second one would wake an idle process more often.
+    // The agent uses the SDK's timer, because a second timer would wake an idle process more often.
     this.#endTicks = everyTick(({ after }) => {
       if (this.#isPublicationDue(after)) this.#publish();
       if (performance.now() >= this.#due.conflictsMs) void this.#countConflicts();
     });
   }
 
-  /** The gate first: the other thread tells systemd that the agent is ready. */
+  /** Starts the gate's thread first, because the thread of the outputs tells systemd that the agent is ready. */
   async startThreads(): Promise<void> {
     const onGateUpdate = (update: GateUpdate): void => {
       this.#tokens.gateUpdated(update);
@@ -239,7 +239,7 @@ export class Agent {
     });
     client.on('certificate', (certificate) => this.#certified(certificate));
     client.on('deviceState', () => {
-      // First, so that the gate records the tokens of a new unit as soon as it lets them pass.
+      // The snapshot is published first, so that the gate records the tokens of a new unit as soon as it lets them pass.
       this.#publish();
       this.#sendUnits();
       setImmediate(() => this.#tokens.refresh());
@@ -259,7 +259,10 @@ export class Agent {
     );
   }
 
-  /** Repeated from the first conflict on, because people move the evidence away, and a full disk may delay it. */
+  /**
+   * Counts the stored evidence of conflicts in the TAA's log. After the first conflict the count is repeated, because people may move that
+   * evidence away, and a full disk may delay its writing.
+   */
   async #countConflicts(): Promise<void> {
     this.#due.conflictsMs = Infinity;
     const folders = await this.client.logConflicts().catch(() => null);
@@ -277,7 +280,7 @@ export class Agent {
     (isRepeated ? this.#logThrottled : this.#environment.log)(event);
   }
 
-  /** A certificate shows that a node can be reached and that the time is right, which these jobs need. */
+  /** Runs the jobs that need a reachable node and the right time, which a new audit certificate proves. */
   #certified({ low, high, measuredAt }: VerifiedCertificate): void {
     this.#statistics = { ...this.#statistics, certificate: { low, high } };
     const nowMs = performance.now();
@@ -288,7 +291,7 @@ export class Agent {
     const { keepReceiptsS } = this.#config;
     if (keepReceiptsS === null || nowMs < this.#due.pruningMs) return;
     this.#due.pruningMs = nowMs + DAY_MS;
-    // By the earlier of two clocks, so that one wrong clock cannot delete evidence.
+    // Today's date is the earlier of the host's and the certificate's, so that one wrong clock cannot delete evidence.
     const todayMs = Math.min(Date.now(), Number(posixNsFromTai(measuredAt, builtinLeapTable) / NS_PER_MS));
     pruneReceipts(this.#receipts, todayMs - 1000 * keepReceiptsS, this.#stopping.signal).then(
       (folders) => {
@@ -334,7 +337,7 @@ export class Agent {
     if (news === this.#logged) return;
     const isRoutine = status.open || ['NOT_CONFIRMED', 'NOT_YET_AUDITED', 'AGENT_STOPPED'].includes(code);
     this.#logged = news;
-    // The outputs first: writing to the log may block.
+    // The outputs are told first, because writing to the log may block.
     this.#outputs?.send('changed');
     this.#gate?.send('changed');
     const words = statusWords(this.#config.plainClock);
@@ -347,7 +350,7 @@ export class Agent {
     });
   }
 
-  /** Not `state()`: only `assertMayIssue` compares the TSA's clock with distributed time once more. */
+  /** Asks `assertMayIssue` and not `state()`, because only the former compares the TSA's clock with distributed time once more. */
   #interlock(): SdkState['interlock'] {
     if (this.#stopping.signal.aborted) return closedBy('AGENT_STOPPED');
     try {

@@ -50,7 +50,7 @@ const KEEP_ALIVE_MS = 620_000;
 interface Answer {
   readonly outcome: GateOutcome;
   readonly status: number;
-  /** Names and values in turn. */
+  /** A header's name is followed by its value, as in `['Connection', 'close']`. */
   readonly headers: readonly string[];
   readonly body: Uint8Array;
 }
@@ -109,7 +109,7 @@ export class Gate {
   readonly #logAlways: Log;
   readonly #tsa: Upstream;
   readonly #proxies: TrustedProxies;
-  /** Null: the path that the client asked for. */
+  /** Null if the TSA gets the path that the client asked for. */
   readonly #path: string | null;
   /** The chain that HTTPS uses, in PEM. */
   #certificate: string | undefined;
@@ -344,7 +344,7 @@ export class Gate {
   /** @param answer what the client gets instead */
   #withhold({ serial, genTime }: Token, reason: string, answer: Answer): Answer {
     const message = `the token with serial number 0x${hexOf(serial)} and genTime ${genTime} was withheld: ${reason}`;
-    // Never throttled: the TSA has signed each of these tokens, and must be able to account for it.
+    // This log line is never throttled, because the TSA has signed each of these tokens, and must be able to account for it.
     this.#logAlways(
       answer.outcome === 'wrongTime'
         ? { severity: 'alarm', code: 'TOKEN_TIME_WRONG', message }

@@ -1,6 +1,7 @@
 /**
  * `npm start`: three nodes on loopback, a laboratory reference clock, and two TSAs: one issues tokens behind an agent's gate, and
- * the other's clock is 700 ms wrong. Shows what a cluster does for a TSA; proves nothing outside, and says so.
+ * the other's clock is 700 ms wrong. The laboratory shows a newcomer what a cluster does for a TSA. Its evidence proves nothing outside
+ * the laboratory, and says so.
  */
 
 import { existsSync } from 'node:fs';
@@ -195,7 +196,7 @@ export class Laboratory {
     while (!existsSync(path)) {
       await delay(SAMPLE_POLL_INTERVAL_MS);
       if (stopped.aborted) return null;
-      // A token from the very moment of the first certificate would get no yes.
+      // The stamp waits, because a token from the very moment of the first certificate would get no Yes.
       if (this.honest.observation.certificates < 2) continue;
       const pdf = await stampedPdf((request) => this.gate.ask(request, stopped)).catch(() => null);
       if (pdf !== null) await writeFileAtomically(path, pdf, 0o644);
@@ -246,7 +247,7 @@ export class Laboratory {
     };
   }
 
-  /** Idempotent. */
+  /** A second call does no harm. */
   async close(): Promise<void> {
     this.site.close();
     await Promise.all([this.gate.close(), this.wrong.close()]);

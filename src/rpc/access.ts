@@ -21,7 +21,7 @@ const people: readonly Role[] = ['admin', 'operator', 'security-officer', 'audit
 const subscribers: readonly Role[] = ['subscriber'];
 const everyone: readonly Role[] = [...nodes, ...clients, ...people];
 
-/** On every listener; reflection is served by a laboratory only. */
+/** These services are on every listener, but only a laboratory serves reflection. */
 const common = {
   '/grpc.health.v1.Health/Check': everyone,
   '/grpc.health.v1.Health/Watch': everyone,

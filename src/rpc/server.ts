@@ -49,7 +49,7 @@ import { ownTokenListHandlers } from './services/own-token-lists.js';
 import { historyHandlers } from './services/history.js';
 
 export interface ServersOptions {
-  /** Port 0 takes any free one. */
+  /** With port 0, a listener takes any free port. */
   readonly listen: Readonly<Record<ListenerName, HostPort>> & { readonly metrics: HostPort | null };
   readonly clusterId: string;
   readonly tls: TlsMaterial;
@@ -192,7 +192,7 @@ function createListener(
   const sendsLog = name !== 'clients';
   const server = new Server({
     interceptors: [withUploadWindow(auth.interceptor)],
-    // Twice our own limit: a slightly longer message is refused with a reason (./handlers.ts), a larger one by grpc-js without.
+    // grpc-js gives no reason when it refuses a message. Its limit is twice ours, so that ./handlers.ts can refuse most with a reason.
     'grpc.max_receive_message_length': 2 * largest,
     'grpc.max_concurrent_streams': 256,
     // Channelz would update statistics that nobody reads with every message.

@@ -14,13 +14,13 @@ import type { TokenLogStatus } from '#sdk/core/tokens/token-log.js';
 import { builtinLeapTable, nextLeap, taiMinusUtcAt } from '#base/time/leap-table.js';
 import { DAY, NS_PER_MS, NS_PER_S, monoNs, taiNs, type DurNs, type MonoNs } from '#base/time/types.js';
 
-/** Leaves one of the promised three seconds for the closing command. */
+/** The agent promises to stop the TSA within three seconds of a hang. A life of two seconds leaves one for the closing command. */
 export const SNAPSHOT_LIFE = 2n * NS_PER_S;
 /** How long the outputs may take to stop the TSA when a lease ends. */
 export const CLOSING_TIME = 3n * NS_PER_S;
-/** So close to a leap second, a right clock may repeat a second. */
+/** Within this distance of a leap second, a right clock may repeat a second. */
 const LEAP_MARGIN = 5n * NS_PER_S;
-/** After a stall, a stop order may be waiting in the socket. The agent stays closed for so long, in which the SDK reads it. */
+/** After a stall, a stop order may be waiting in the socket. The agent stays closed for this time, so that the SDK can read the order. */
 const STALL_RECOVERY = 250n * NS_PER_MS;
 /** A larger step of the host's clock against the monotonic one may be a suspend, which the main thread has not seen yet. */
 const LARGEST_STEP = 100n * NS_PER_MS;
@@ -92,7 +92,7 @@ export interface Open {
   readonly time: KnownTime;
   /** In nanoseconds. */
   readonly leaseLeft: bigint;
-  /** When it closes unless the main thread publishes again. */
+  /** When the agent closes unless the main thread publishes again. */
   readonly deadline: MonoNs;
 }
 
@@ -124,7 +124,7 @@ export interface SdkState {
   readonly limit: DurNs | null;
 }
 
-/** For the status and the metrics; no decision depends on it. */
+/** Figures for the status, the metrics and `/healthz`. Whether the TSA may issue never depends on them. */
 export interface Statistics {
   readonly connection: Connection;
   readonly audits: Readonly<Record<'pass' | 'fail' | 'inconclusive', number>>;
@@ -138,7 +138,7 @@ export interface Statistics {
   readonly credentialEndMs: number;
 }
 
-/** `problem`: it is wrong. `note`: it cannot be seen from here, or is not wrong yet, so somebody has to look. */
+/** A `problem` is a fault. A `note` is something that the agent cannot see, or that is not wrong yet, so somebody has to look. */
 export interface AgentFinding {
   readonly level: 'ok' | 'note' | 'problem';
   readonly code: string;
@@ -161,7 +161,7 @@ export interface TokenStatus {
 }
 
 export interface Snapshot {
-  /** Read around the SDK's state. */
+  /** The host's clocks, read just before and after the SDK was asked for its state. */
   readonly clocks: HostClocks;
   readonly sdk: SdkState;
   /** How often the agent has closed. The gate compares it, to find a closure that began and ended during one request. */
@@ -207,7 +207,7 @@ export function statusAt(snapshot: Snapshot, now: HostClocks): AgentStatus {
   return { open: true, permission, limit, time, leaseLeft: permission.until - now.after, deadline };
 }
 
-/** The status for people and proxies, which is closed too while only the gate is. */
+/** The status for people and proxies. This status is also closed while a wrong probe has closed only the gate. */
 export function serviceStatus(status: AgentStatus, { tokens }: Snapshot): AgentStatus {
   if (!status.open || tokens === undefined) return status;
   if (tokens.closed !== null) return closedBy('TSA_CLOCK_WRONG');
@@ -219,7 +219,7 @@ export function tsaDown(cause: string): Closed {
   return { ...closed, reason: `${closed.reason}: ${cause}` };
 }
 
-/** The status for the outputs that stop the TSA itself. Behind a closed gate it keeps running, so that it can be probed. */
+/** The status for the outputs that stop the TSA itself. A TSA behind a closed gate keeps running, so that it can be probed. */
 export const outputStatus = (status: AgentStatus, { tokens }: Snapshot): AgentStatus =>
   status.open && tokens?.closed === 'tsa' ? closedBy('TSA_CLOCK_WRONG') : status;
 

@@ -31,9 +31,9 @@ export { mayHaveActed } from './failover.js';
 
 /** How long a call may go without progress before another endpoint is tried. */
 const CALL_DEADLINE_MS = 5_000;
-/** Longer than for staff, because subscribers' queries wait in a fair queue at the node. */
+/** Subscribers get more time than staff, because subscribers' queries wait in a fair queue at the node. */
 const SUBSCRIBER_DEADLINE_MS = 20_000;
-/** In each round a node waits two seconds, so the rounds outlast a slow election. */
+/** The rounds of a search for a current node. In each round a node waits two seconds, so the search outlasts a slow election. */
 const SEARCH_ROUNDS = 4;
 /** A search for a current node may wait for a frozen one, so a failed search is not repeated for each read. */
 const SEARCH_PAUSE_MS = 5_000;
