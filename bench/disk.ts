@@ -15,7 +15,7 @@ import { findPackageRoot } from '#platform/files/package-root.js';
 import { type LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { promisifyCall } from '#node/store/promisify.js';
-import { directoryOpenerOf } from '../test/support/cluster/other-builds.js';
+import { directoryOpenerOf } from '../test/support/cluster/builds/other-builds.js';
 import { openForInspection } from '#node/store/data-directory.js';
 import { ledgerDatabases } from '#node/store/directory-files.js';
 import { chooseEngine, engineAt, type DiskEngine } from '#node/store/engines/engine.js';

@@ -18,7 +18,7 @@ import { whenInterrupted } from './support/interrupt.js';
 import { workDirectory } from './support/machine.js';
 import { optionError, optionsOf, positive } from './support/options.js';
 import { print, ratiosTo } from './support/print.js';
-import { setTiming } from '../test/support/cluster/other-builds.js';
+import { setTiming } from '../test/support/cluster/builds/other-builds.js';
 import { configureAsInProduction } from './support/production.js';
 import { recordOf } from './support/records.js';
 import { median, rounded } from './support/statistics.js';

@@ -13,7 +13,7 @@ import type * as Backup from '#node/runtime/backup/index.js';
 import type * as Restore from '#node/runtime/backup/restore.js';
 import type * as Flags from '#node/runtime/process/gc-flags.js';
 import type * as Store from '#node/store/index.js';
-import { importFrom } from '../../test/support/cluster/other-builds.js';
+import { importFrom } from '../../test/support/cluster/builds/other-builds.js';
 
 export interface BulkStep {
   readonly step: keyof typeof steps;

@@ -3,7 +3,7 @@
 import { rmSync, statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DataDirectory } from '#node/store/index.js';
-import { directoryOpenerOf } from '../../test/support/cluster/other-builds.js';
+import { directoryOpenerOf } from '../../test/support/cluster/builds/other-builds.js';
 import {
   bundleAt,
   bytesWritten,

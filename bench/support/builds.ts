@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import type * as Lab from '#lab/lab-cluster.js';
-import { importFrom, setTiming } from '../../test/support/cluster/other-builds.js';
+import { importFrom, setTiming } from '../../test/support/cluster/builds/other-builds.js';
 import { hasPackagedRocksdb } from './engine.js';
 import { BenchError } from './errors.js';
 import { whenInterrupted } from './interrupt.js';

@@ -4,7 +4,7 @@
  */
 
 import test from 'ava';
-import { RELEASE_0_8 } from '../support/cluster/released-program.js';
+import { RELEASE_0_8 } from '../support/cluster/builds/released-program.js';
 import { ENVIRONMENT_LINES } from '../support/operations/installer/environment-lines.js';
 import { currentPackage, releasedPackage, rootFileSystem } from './support/artifacts.js';
 import {

@@ -4,7 +4,7 @@
  */
 
 import test from 'ava';
-import { RELEASE_0_9 } from '../support/cluster/released-program.js';
+import { RELEASE_0_9 } from '../support/cluster/builds/released-program.js';
 import { currentPackage, releasedPackage } from './support/artifacts.js';
 import {
   CHRONY_SOURCE,

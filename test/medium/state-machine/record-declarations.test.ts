@@ -19,7 +19,7 @@ import { CborError, decode, encode, type CborInput, type CborMap, type CborValue
 import { orderFormat, uint } from '#evidence/order-fields.js';
 import { goldenStories } from '../../support/state-machine/recorded-story.js';
 import { runSeed } from '../../support/simulation/world.js';
-import { releasedVersions } from '../../support/cluster/released-program.js';
+import { releasedVersions } from '../../support/cluster/builds/released-program.js';
 
 const mapOf = (value: CborInput): CborMap => decode(encode(value)) as CborMap;
 

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test from 'ava';
-import { altered, alteredTexts, type Alteration } from '../../support/cluster/altered-build.js';
+import { altered, alteredTexts, type Alteration } from '../../support/cluster/builds/altered-build.js';
 
 const writesAlterations = (text: string): boolean =>
   /\bfind[:,]/.test(text) && /\breplace(?:[:,]| \})/.test(text);

@@ -5,7 +5,7 @@
 
 import test from 'ava';
 import { CommonViewFiles } from '#state-machine/common-view-files.js';
-import { releasedVersions } from '../../support/cluster/released-program.js';
+import { releasedVersions } from '../../support/cluster/builds/released-program.js';
 import { orderWith } from '../../support/state-machine/clock-evidence-story.js';
 import { bornAt, detailOf, type Step } from '../../support/state-machine/cluster.js';
 import { circularT, circularTRows, commonViewPair } from '../../support/base/time/transfer-files.js';

@@ -18,7 +18,7 @@ import { fixture } from '../../support/evidence/fixtures.js';
 import { hex } from '../../support/evidence/random.js';
 import { directoryOf } from '../../support/state-machine/cluster.js';
 import { goldenStories, newbornOf, replay } from '../../support/state-machine/recorded-story.js';
-import { releasedVersions } from '../../support/cluster/released-program.js';
+import { releasedVersions } from '../../support/cluster/builds/released-program.js';
 
 const stories = goldenStories(5);
 

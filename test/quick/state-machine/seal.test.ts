@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
-import { LAST_RELEASED_VERSION, releasedVersions } from '../../support/cluster/released-program.js';
+import { LAST_RELEASED_VERSION, releasedVersions } from '../../support/cluster/builds/released-program.js';
 import {
   adviceOn,
   codeOfApply,

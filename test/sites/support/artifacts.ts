@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { findPackageRoot } from '#platform/files/package-root.js';
-import { RELEASES, type Release } from '../../support/cluster/released-program.js';
+import { RELEASES, type Release } from '../../support/cluster/builds/released-program.js';
 import { bash, run } from './shell.js';
 
 export const CACHE = process.env['TAA_SITES_CACHE'] ?? '/var/cache/taa-sites';

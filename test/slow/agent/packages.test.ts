@@ -18,7 +18,7 @@ import { encodePem } from '#platform/pki/pem.js';
 import { clusterId } from '../../support/evidence/genesis-fixture.js';
 import { AgentProcess, post } from '../../support/agent/setup.js';
 import { startScriptedTsa } from '../../support/agent/snapshots.js';
-import { folderOfNode } from '../../support/cluster/node-binary.js';
+import { folderOfNode } from '../../support/cluster/builds/node-binary.js';
 import { OwnRoot } from '../../support/cluster/own-root.js';
 import type { ImageConfig } from '../../support/cluster/pod.js';
 import { until } from '../../support/cluster/until.js';

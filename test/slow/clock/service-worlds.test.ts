@@ -8,7 +8,7 @@ import { missingRules } from '../../support/clock/overlaps/fixes.js';
 import { allScenes, sweep } from '../../support/clock/overlaps/sweep.js';
 import { eventNames, eventsOf, serviceWorld } from '../../support/clock/service/events.js';
 import { missingFixes } from '../../support/clock/service/fixes.js';
-import { alteredBuild, type Alteration } from '../../support/cluster/altered-build.js';
+import { alteredBuild, type Alteration } from '../../support/cluster/builds/altered-build.js';
 import { runs } from '../../support/runs.js';
 
 const seeds = (count: number): readonly number[] => Array.from({ length: count }, (_, seed) => seed);

@@ -13,7 +13,7 @@ import type { TsaClient, VerifiedCertificate } from '#sdk/index.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { newNode } from '../../support/cluster/new-node.js';
-import { releasedProgram, RELEASES } from '../../support/cluster/released-program.js';
+import { releasedProgram, RELEASES } from '../../support/cluster/builds/released-program.js';
 import { until } from '../../support/cluster/until.js';
 import { hasRestic, resticRepository } from '../../support/node/runtime/restic.js';
 import '../../support/platform/pki/decryption-cache.js';

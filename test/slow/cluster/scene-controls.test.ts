@@ -2,8 +2,12 @@
 
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { unsyncedJournal, withoutCosigning, withoutFailures } from '../../support/cluster/alterations.js';
-import type { Alteration } from '../../support/cluster/altered-build.js';
+import {
+  unsyncedJournal,
+  withoutCosigning,
+  withoutFailures,
+} from '../../support/cluster/builds/alterations.js';
+import type { Alteration } from '../../support/cluster/builds/altered-build.js';
 import { complaints, play, powerTest, reason } from '../../support/cluster/scene-stage.js';
 
 const short = { kills: 0, steps: [], pauses: false, keep: false } as const;

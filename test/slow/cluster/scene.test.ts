@@ -1,5 +1,5 @@
 import test from 'ava';
-import { pipelineSteps } from '../../support/cluster/alterations.js';
+import { pipelineSteps } from '../../support/cluster/builds/alterations.js';
 import { complaints, play } from '../../support/cluster/scene-stage.js';
 import { median } from '../../support/cluster/scene.js';
 

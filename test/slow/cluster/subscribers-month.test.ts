@@ -18,7 +18,7 @@ import { readMail, type Mail } from '../../support/node/runtime/read-mail.js';
 import { taactl, type Ran } from '../../support/taactl/run.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { leaderOf } from '../../support/cluster/one-node.js';
-import { releasedProgram } from '../../support/cluster/released-program.js';
+import { releasedProgram } from '../../support/cluster/builds/released-program.js';
 import { until } from '../../support/cluster/until.js';
 import { withShortTimers } from '../../support/cluster/short-timers.js';
 

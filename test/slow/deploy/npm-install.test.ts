@@ -12,7 +12,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { findPackageRoot } from '#platform/files/package-root.js';
-import { npmEnvironment } from '../../support/cluster/npm-environment.js';
+import { npmEnvironment } from '../../support/cluster/builds/npm-environment.js';
 
 const root = findPackageRoot();
 const folder = mkdtempSync(join(tmpdir(), 'taa 導入 '));

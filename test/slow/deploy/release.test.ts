@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { folderOfNode, nodeBinary } from '../../support/cluster/node-binary.js';
+import { folderOfNode, nodeBinary } from '../../support/cluster/builds/node-binary.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { hasRocksdb, noRocksdb, rocksdbPackOptions } from '../../support/node/store/harness.js';
 

@@ -9,7 +9,7 @@ import test from 'ava';
 import { build } from 'esbuild';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { block, inlineCommand } from '../../sites/support/guides.js';
-import { npmEnvironment } from '../../support/cluster/npm-environment.js';
+import { npmEnvironment } from '../../support/cluster/builds/npm-environment.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';
 
 const run = promisify(execFile);

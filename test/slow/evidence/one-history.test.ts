@@ -7,7 +7,7 @@ import { posixLabel } from '#base/calendar.js';
 import { HOUR, NS_PER_S, taiNs } from '#base/time/types.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
 import { KeptEvidenceCheck } from '../../support/answers/kept-evidence/check.js';
-import { releasedProgram, RELEASES } from '../../support/cluster/released-program.js';
+import { releasedProgram, RELEASES } from '../../support/cluster/builds/released-program.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { anchor, first, hourlyFileOf, proofOf, second } from '../../support/evidence/anchoring.js';
 import type { AuditedDevice } from '../../support/evidence/audited-device.js';
@@ -17,8 +17,8 @@ import {
   forkStories,
   outsideDateStories,
   poolOf,
-} from '../../support/evidence/one-history-stories.js';
-import { RecordingScene } from '../../support/evidence/recording-stories.js';
+} from '../../support/evidence/stories/one-history-stories.js';
+import { RecordingScene } from '../../support/evidence/stories/recording-stories.js';
 import { hasPython, SecondVerifier, withoutPython } from '../../support/evidence/second-verifier.js';
 
 const withPython = hasPython ? test.serial : test.serial.skip;

@@ -15,8 +15,8 @@ import { encodeProofFile, judgeAnchors, judgeMoment, readAnchorsFile } from '#ve
 import { anchor, outsideUnit } from '../../support/archive/eventful-log.js';
 import { S } from '../../support/state-machine/cluster.js';
 import { needs } from '../../support/needs.js';
-import { reportClockFault, thefts, unitKey } from '../../support/evidence/answer-stories.js';
-import { minuteBehind } from '../../support/evidence/wrong-clock-story.js';
+import { reportClockFault, thefts, unitKey } from '../../support/evidence/stories/answer-stories.js';
+import { minuteBehind } from '../../support/evidence/stories/wrong-clock-story.js';
 import { unitCertificate } from '../../support/evidence/token-maker.js';
 import { AuditedDevice, DAY, LEASE, instant } from '../../support/evidence/audited-device.js';
 import { hasPython, SecondVerifier } from '../../support/evidence/second-verifier.js';
@@ -25,10 +25,14 @@ import {
   lateFailures,
   stealUnit,
   TokenStory,
-} from '../../support/evidence/token-audit-stories.js';
-import { oldEvidenceStories } from '../../support/evidence/old-evidence-stories.js';
-import { otherMomentStories } from '../../support/evidence/other-moment-stories.js';
-import { Scene, sceneOf, tokenStories as storiesOfTokens } from '../../support/evidence/token-stories.js';
+} from '../../support/evidence/stories/token-audit-stories.js';
+import { oldEvidenceStories } from '../../support/evidence/stories/old-evidence-stories.js';
+import { otherMomentStories } from '../../support/evidence/stories/other-moment-stories.js';
+import {
+  Scene,
+  sceneOf,
+  tokenStories as storiesOfTokens,
+} from '../../support/evidence/stories/token-stories.js';
 import {
   basisStories,
   CONFIRMED,
@@ -39,7 +43,7 @@ import {
   RecordingScene,
   recordStories,
   settledScene,
-} from '../../support/evidence/recording-stories.js';
+} from '../../support/evidence/stories/recording-stories.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { close } from '../../support/evidence/closing.js';
 

@@ -19,7 +19,7 @@ import {
   stories,
   witnessed,
   type CertificateStory,
-} from '../../support/evidence/certificate-stories.js';
+} from '../../support/evidence/stories/certificate-stories.js';
 import { fixture } from '../../support/evidence/fixtures.js';
 import { signGenesis } from '../../support/evidence/genesis-fixture.js';
 import { hasPython, SecondVerifier, withoutPython } from '../../support/evidence/second-verifier.js';

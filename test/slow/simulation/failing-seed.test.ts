@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { alteredBuild } from '../../support/cluster/altered-build.js';
+import { alteredBuild } from '../../support/cluster/builds/altered-build.js';
 import { mutants, simulatorParts } from '../../support/simulation/mutants.js';
 
 /** `npm run simulate` with this bug. */

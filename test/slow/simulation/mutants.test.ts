@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { transpileModule } from 'typescript';
-import { alteredTexts } from '../../support/cluster/altered-build.js';
+import { alteredTexts } from '../../support/cluster/builds/altered-build.js';
 import { figureOf, huntMutant } from '../../support/simulation/mutant-table.js';
 import { controls, mutants } from '../../support/simulation/mutants.js';
 

@@ -11,13 +11,13 @@ import { nodeCommands } from '#state-machine/commands/node-commands.js';
 import { decodeSignedCommand } from '#state-machine/commands/node-signature.js';
 import * as policy from '#state-machine/policy.js';
 import { factFields } from '#state-machine/records/audits.js';
-import { importFrom } from '../../support/cluster/other-builds.js';
+import { importFrom } from '../../support/cluster/builds/other-builds.js';
 import {
   LAST_RELEASE,
   LAST_RELEASED_VERSION,
   releasedProgram,
   releasedVersions,
-} from '../../support/cluster/released-program.js';
+} from '../../support/cluster/builds/released-program.js';
 import { filled } from '../../support/state-machine/filled-fields.js';
 import { goldenStories } from '../../support/state-machine/recorded-story.js';
 

@@ -5,7 +5,7 @@
 
 import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { alteredBuild, type Alteration } from '../cluster/altered-build.js';
+import { alteredBuild, type Alteration } from '../cluster/builds/altered-build.js';
 import type { checkWorld } from './check.js';
 
 const FOLDER = 'test/support/answers';

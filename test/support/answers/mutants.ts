@@ -1,6 +1,6 @@
 /** Bugs that give wrong answers, each with the kind of world that finds it and the property that it violates there. */
 
-import type { Alteration } from '../cluster/altered-build.js';
+import type { Alteration } from '../cluster/builds/altered-build.js';
 import { MS, S } from '../simulation/units.js';
 import type { Traits } from './description.js';
 import type { Property } from './summary.js';

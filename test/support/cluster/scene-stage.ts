@@ -2,9 +2,9 @@
 
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { killAtStep } from './alterations.js';
-import { alteredBuild } from './altered-build.js';
-import type { Alteration } from './altered-build.js';
+import { killAtStep } from './builds/alterations.js';
+import { alteredBuild } from './builds/altered-build.js';
+import type { Alteration } from './builds/altered-build.js';
 import { PowerCutDisks } from './power-cut.js';
 import { playScene } from './scene.js';
 import type { SceneOptions, SceneResult } from './scene.js';

@@ -16,7 +16,7 @@ import type { Examination } from './examination.js';
 import { handLeadershipTo, leaderOf, statusOf } from './one-node.js';
 import { until } from './until.js';
 import { LinkProxy } from '#lab/link-proxy.js';
-import type { pipelineSteps } from './alterations.js';
+import type { pipelineSteps } from './builds/alterations.js';
 import type { PowerCutDisks } from './power-cut.js';
 
 const AUDIT_EVERY = 600n * NS_PER_MS;

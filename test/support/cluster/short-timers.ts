@@ -6,8 +6,8 @@
 import { existsSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { shortTimers } from './alterations.js';
-import { alteredBuild } from './altered-build.js';
+import { shortTimers } from './builds/alterations.js';
+import { alteredBuild } from './builds/altered-build.js';
 
 /** For `process` of a cluster. The tests of one run share the build. */
 export function withShortTimers(): { readonly program: string } {

@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Alteration } from './altered-build.js';
+import type { Alteration } from './builds/altered-build.js';
 
 /** A path that does not exist: looking it up leaves a line in the trace and nothing else. */
 const MARK = '/taa-test-mark';

@@ -17,8 +17,8 @@ import { Appender } from './appender.js';
 import { commandLine, connection } from './command-line.js';
 import { wholeLog } from './one-node.js';
 import { missingPaths } from './json-paths.js';
-import { setTiming } from './other-builds.js';
-import { releasedProgram, RELEASES, type Release, type ReleasedProgram } from './released-program.js';
+import { setTiming } from './builds/other-builds.js';
+import { releasedProgram, RELEASES, type Release, type ReleasedProgram } from './builds/released-program.js';
 import { TIMEOUT_MS, until } from './until.js';
 
 const onlyNew = { program: join(process.cwd(), 'dist', 'cmd', 'taad.js') };

@@ -1,6 +1,6 @@
 /** Planted bugs that the two checks of the verdict must find, each with the fault by which it shows. */
 
-import type { Alteration } from '../cluster/altered-build.js';
+import type { Alteration } from '../cluster/builds/altered-build.js';
 import type { SceneName } from './gate-scenes.js';
 
 export interface Mutant {

@@ -14,7 +14,7 @@ import { encodeProofFile } from '#evidence/proof/file.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { S } from '../state-machine/cluster.js';
 import type { AuditedDevice } from './audited-device.js';
-import type { RecordingScene } from './recording-stories.js';
+import type { RecordingScene } from './stories/recording-stories.js';
 
 export const [first, second] = ['First', 'Second'].map((name) =>
   createUnit(name, { notBefore: 1_700_000_000, notAfter: 2_100_000_000 }),

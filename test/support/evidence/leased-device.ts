@@ -10,7 +10,7 @@ import type { InterlockReport } from '#evidence/interlock-report.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { factsOf, MS, S, signedFacts } from '../state-machine/cluster.js';
 import type { AuditedDevice } from './audited-device.js';
-import { periodsOf, recordsWith } from './wrong-clock-story.js';
+import { periodsOf, recordsWith } from './stories/wrong-clock-story.js';
 
 /** What the device's doubts file holds, in seconds since `start`. */
 export async function listed(tsa: AuditedDevice, start: bigint) {

@@ -12,7 +12,7 @@ import { hourOf, listFileName } from '#evidence/moment/list-file.js';
 import { readUnitCertificate } from '#evidence/time-stamp-token.js';
 import { anchor, hourlyFileOf, proofOf } from './anchoring.js';
 import { publishedEvidence } from './coverage.js';
-import { RecordingScene } from './recording-stories.js';
+import { RecordingScene } from './stories/recording-stories.js';
 
 /** @param reasonOfStop if the TSA is stopped soon afterwards */
 export async function recordedInvoice(

@@ -7,7 +7,7 @@ import { spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { alteredBuild, type Alteration } from '../cluster/altered-build.js';
+import { alteredBuild, type Alteration } from '../cluster/builds/altered-build.js';
 import { CommandLine } from '../command-line.js';
 import type { Found } from './hunt.js';
 import { controls, mutants, simulatorParts, type Mutant } from './mutants.js';

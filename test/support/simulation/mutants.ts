@@ -4,7 +4,7 @@
  *
  * Ids name the pitfall: E elections, L log and durability, M membership, R reads, C clients; O what is our own; K controls.
  */
-import type { Alteration } from '../cluster/altered-build.js';
+import type { Alteration } from '../cluster/builds/altered-build.js';
 
 export interface Mutant {
   readonly id: string;

@@ -27,8 +27,8 @@ import { encodePem } from '#platform/pki/pem.js';
 import { DAY_S, NS_PER_S } from '#base/time/types.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { post } from '../agent/setup.js';
-import { promptRenewal } from '../cluster/alterations.js';
-import { alteredBuild } from '../cluster/altered-build.js';
+import { promptRenewal } from '../cluster/builds/alterations.js';
+import { alteredBuild } from '../cluster/builds/altered-build.js';
 import { until } from '../cluster/until.js';
 import { directoryFor } from '../directory-for.js';
 

@@ -37,7 +37,7 @@ import {
   thefts,
   token,
   withCertificateLife,
-} from '../../../support/evidence/answer-stories.js';
+} from '../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice, DAY, instant, LEASE } from '../../../support/evidence/audited-device.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
 import { makeToken } from '../../../support/evidence/token-maker.js';

@@ -13,12 +13,12 @@ import {
   type JudgedMoment,
   type TokenVerdict,
 } from '#verifier/index.js';
-import { made } from '../../../support/evidence/answer-stories.js';
+import { made } from '../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice, DAY, LEASE } from '../../../support/evidence/audited-device.js';
 import { CLOSE, close, pass, prepareClosing } from '../../../support/evidence/closing.js';
 import { evidenceFileOf } from '../../../support/evidence/coverage.js';
-import { RecordingScene } from '../../../support/evidence/recording-stories.js';
-import { stop } from '../../../support/evidence/token-stories.js';
+import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
+import { stop } from '../../../support/evidence/stories/token-stories.js';
 
 const TEN_YEARS = 3_653n * DAY;
 

@@ -7,10 +7,10 @@ import { encodeProofFile, EvidencePool } from '#verifier/index.js';
 import { endsInLapse } from '#evidence/moment/audits.js';
 import type { Evidence, PassedAudit } from '#evidence/moment/evidence.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
-import { made } from '../../../support/evidence/answer-stories.js';
+import { made } from '../../../support/evidence/stories/answer-stories.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
-import { RecordingScene } from '../../../support/evidence/recording-stories.js';
-import { release, stop } from '../../../support/evidence/token-stories.js';
+import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
+import { release, stop } from '../../../support/evidence/stories/token-stories.js';
 
 type Tell = (scene: RecordingScene) => unknown;
 

@@ -18,7 +18,7 @@ import { verifyCoverage } from '#operations/auditor/coverage/verify.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { openMomentFile } from '#evidence/moment/files.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
-import { made, thefts, unitKey } from '../../../support/evidence/answer-stories.js';
+import { made, thefts, unitKey } from '../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice, DAY } from '../../../support/evidence/audited-device.js';
 import { optIn, publishedEvidence } from '../../../support/evidence/coverage.js';
 import {
@@ -31,9 +31,9 @@ import {
   RecordingScene,
   recordStories,
   settledScene,
-} from '../../../support/evidence/recording-stories.js';
+} from '../../../support/evidence/stories/recording-stories.js';
 import { inBer } from '../../../support/evidence/token-maker.js';
-import { Scene } from '../../../support/evidence/token-stories.js';
+import { Scene } from '../../../support/evidence/stories/token-stories.js';
 
 function judge(
   { tsa, token }: RecordingScene,

@@ -10,9 +10,9 @@ import {
   verdictOfMoment,
   type JudgedMoment,
 } from '#verifier/index.js';
-import { made } from '../../../support/evidence/answer-stories.js';
-import { oldEvidenceStories } from '../../../support/evidence/old-evidence-stories.js';
-import { Scene, stop } from '../../../support/evidence/token-stories.js';
+import { made } from '../../../support/evidence/stories/answer-stories.js';
+import { oldEvidenceStories } from '../../../support/evidence/stories/old-evidence-stories.js';
+import { Scene, stop } from '../../../support/evidence/stories/token-stories.js';
 import { S } from '../../../support/state-machine/cluster.js';
 
 function judge({ token, tsa }: Scene, files: readonly Uint8Array[]): JudgedMoment {

@@ -6,8 +6,8 @@ import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-to
 import { directorySource } from '#operations/auditor/evidence/source.js';
 import { logJudge } from '#operations/auditor/evidence/token-judge.js';
 import { describeMoment, judgeMoment, verdictOfMoment } from '#verifier/index.js';
-import { otherMomentStories } from '../../../support/evidence/other-moment-stories.js';
-import { Scene, stop } from '../../../support/evidence/token-stories.js';
+import { otherMomentStories } from '../../../support/evidence/stories/other-moment-stories.js';
+import { Scene, stop } from '../../../support/evidence/stories/token-stories.js';
 
 const ADVICE = /if this evidence was fetched for another token or time, check again/i;
 

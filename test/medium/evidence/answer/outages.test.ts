@@ -13,9 +13,9 @@ import { S } from '../../../support/state-machine/cluster.js';
 import { runs } from '../../../support/runs.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
-import { outageStories, recordedAfter } from '../../../support/evidence/outage-stories.js';
-import { RecordingScene } from '../../../support/evidence/recording-stories.js';
-import { faultsOfLog } from '../../../support/evidence/wrong-clock-story.js';
+import { outageStories, recordedAfter } from '../../../support/evidence/stories/outage-stories.js';
+import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
+import { faultsOfLog } from '../../../support/evidence/stories/wrong-clock-story.js';
 
 /** Searches as the history index of a node does. */
 function readerOf(tsa: AuditedDevice): LogReader {

@@ -16,9 +16,9 @@ import { directoryFor } from '../../../support/directory-for.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { anchor, first, hourlyFileOf, proofOf, second } from '../../../support/evidence/anchoring.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
-import { outsideDateStories, poolOf } from '../../../support/evidence/one-history-stories.js';
+import { outsideDateStories, poolOf } from '../../../support/evidence/stories/one-history-stories.js';
 import { recordedInvoice } from '../../../support/evidence/recorded-invoice.js';
-import { RecordingScene } from '../../../support/evidence/recording-stories.js';
+import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 
 const demand = { outsideDateRoots: [first.root] };
 

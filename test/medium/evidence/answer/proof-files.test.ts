@@ -22,13 +22,13 @@ import { decodeProofFile } from '#evidence/proof/file.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactl } from '../../../support/taactl/run.js';
-import { made, thefts, unitKey } from '../../../support/evidence/answer-stories.js';
+import { made, thefts, unitKey } from '../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice, DAY, LEASE } from '../../../support/evidence/audited-device.js';
 import { dueStatements, optIn, publishedEvidence, waitUntilDue } from '../../../support/evidence/coverage.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
-import { RecordingScene } from '../../../support/evidence/recording-stories.js';
+import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 import { unitCertificate } from '../../../support/evidence/token-maker.js';
-import { Scene } from '../../../support/evidence/token-stories.js';
+import { Scene } from '../../../support/evidence/stories/token-stories.js';
 
 const proofOf = async (scene: RecordingScene): Promise<Uint8Array> =>
   encodeProofFile([{ token: scene.read, files: await scene.files() }]);

@@ -4,8 +4,8 @@ import test from 'ava';
 import { untranslated } from '#evidence/answer/text.js';
 import { asProvisional } from '#evidence/answer/token-verdict.js';
 import { describeMoment, verdictOfMoment, type JudgedMoment } from '#verifier/index.js';
-import { RecordingScene } from '../../../support/evidence/recording-stories.js';
-import { Scene } from '../../../support/evidence/token-stories.js';
+import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
+import { Scene } from '../../../support/evidence/stories/token-stories.js';
 
 const answerOf = async (scene: Scene): Promise<JudgedMoment> => (await scene.fetch()).joint as JudgedMoment;
 

@@ -8,11 +8,11 @@ import { encodeDoubtsFile } from '#evidence/doubts/file.js';
 import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { judgeMoment, leafHash, nodeHash, verifyDoubts } from '#verifier/index.js';
 import { AuditedDevice, instant } from '../../../support/evidence/audited-device.js';
-import { note, trust } from '../../../support/evidence/certificate-stories.js';
+import { note, trust } from '../../../support/evidence/stories/certificate-stories.js';
 import { text } from '../../../support/evidence/random.js';
-import { RecordingScene } from '../../../support/evidence/recording-stories.js';
+import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 import { statement } from '../../../support/evidence/statement-fixture.js';
-import { sceneOf, type Scene } from '../../../support/evidence/token-stories.js';
+import { sceneOf, type Scene } from '../../../support/evidence/stories/token-stories.js';
 import { S } from '../../../support/state-machine/cluster.js';
 
 const judgeToken = (scene: Scene, files: readonly Uint8Array[]): ReturnType<typeof judgeMoment> =>

@@ -17,7 +17,7 @@ import {
 import { openMomentFile } from '#evidence/moment/files.js';
 import { encodeSupplement } from '#evidence/moment/supplement.js';
 import { S } from '../../../support/state-machine/cluster.js';
-import { made, reportClockFault } from '../../../support/evidence/answer-stories.js';
+import { made, reportClockFault } from '../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
 import {
@@ -25,7 +25,7 @@ import {
   sceneOf,
   storiesOfFailedAudits,
   tokenStories,
-} from '../../../support/evidence/token-stories.js';
+} from '../../../support/evidence/stories/token-stories.js';
 
 /** The same signatures are verified for many subsets of the evidence. */
 const results = new Map<string, boolean>();

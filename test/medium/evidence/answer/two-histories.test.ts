@@ -12,9 +12,9 @@ import { directoryFor } from '../../../support/directory-for.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { proofOf } from '../../../support/evidence/anchoring.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
-import { doubt, forked, forkStories, poolOf } from '../../../support/evidence/one-history-stories.js';
+import { doubt, forked, forkStories, poolOf } from '../../../support/evidence/stories/one-history-stories.js';
 import { recordedInvoice } from '../../../support/evidence/recorded-invoice.js';
-import { RecordingScene } from '../../../support/evidence/recording-stories.js';
+import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 
 const NAMED = /contradict each other about doubt \d+/;
 

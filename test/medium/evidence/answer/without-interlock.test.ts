@@ -27,7 +27,7 @@ import {
   overtaken,
   stealUnit,
   TokenStory,
-} from '../../../support/evidence/token-audit-stories.js';
+} from '../../../support/evidence/stories/token-audit-stories.js';
 
 function judge(
   story: TokenStory,

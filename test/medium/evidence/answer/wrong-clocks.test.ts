@@ -21,7 +21,7 @@ import type { Doubt } from '#evidence/doubts/doubt.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { judgeMoment } from '#evidence/moment/index.js';
 import { runOf, S, START } from '../../../support/state-machine/cluster.js';
-import { audited, bracketOf, made, token } from '../../../support/evidence/answer-stories.js';
+import { audited, bracketOf, made, token } from '../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import {
   faultsOfLog,
@@ -29,7 +29,7 @@ import {
   recordsWith,
   reportWrongProbe,
   WrongClockStory,
-} from '../../../support/evidence/wrong-clock-story.js';
+} from '../../../support/evidence/stories/wrong-clock-story.js';
 
 const YES = 'yesWithoutInterlock';
 

@@ -11,15 +11,15 @@ import { decodeProofFile, encodeProofFile } from '#evidence/proof/file.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { anchor, first } from '../../../support/evidence/anchoring.js';
-import { made } from '../../../support/evidence/answer-stories.js';
+import { made } from '../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';
 import { close } from '../../../support/evidence/closing.js';
 import { evidenceFileOf, gapProofsOf, publishedEvidence } from '../../../support/evidence/coverage.js';
-import { poolOf } from '../../../support/evidence/one-history-stories.js';
+import { poolOf } from '../../../support/evidence/stories/one-history-stories.js';
 import { recordedInvoice } from '../../../support/evidence/recorded-invoice.js';
-import { GATE, RecordingScene } from '../../../support/evidence/recording-stories.js';
+import { GATE, RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 import { unitCertificate } from '../../../support/evidence/token-maker.js';
-import { stop, UNIT } from '../../../support/evidence/token-stories.js';
+import { stop, UNIT } from '../../../support/evidence/stories/token-stories.js';
 
 const doubtAbout = (node: string) => (scene: RecordingScene) =>
   scene.recorded().tsa.order({ command: 'addDoubt', node, since: null, until: made.latest, reason: 'found' });

@@ -14,7 +14,7 @@ import { MS, S } from '../../../support/state-machine/cluster.js';
 import { newUnit, unitKeyOf } from '../../../support/state-machine/recording.js';
 import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';
 import { listed, measure, notices, type MeasureOptions } from '../../../support/evidence/leased-device.js';
-import { faultsOfLog, restart } from '../../../support/evidence/wrong-clock-story.js';
+import { faultsOfLog, restart } from '../../../support/evidence/stories/wrong-clock-story.js';
 
 const unit = newUnit('Shared').certificate;
 const SLOW = 320n * MS;

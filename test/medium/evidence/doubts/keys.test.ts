@@ -15,8 +15,8 @@ import { isFinalYes, omissions } from '../../../support/answers/evidence.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';
-import { joinedBehind, KeyStory, replacedWhileAhead } from '../../../support/evidence/key-story.js';
-import { faultsOfLog, recordsWith, restart } from '../../../support/evidence/wrong-clock-story.js';
+import { joinedBehind, KeyStory, replacedWhileAhead } from '../../../support/evidence/stories/key-story.js';
+import { faultsOfLog, recordsWith, restart } from '../../../support/evidence/stories/wrong-clock-story.js';
 
 const idsOf = (...hosts: readonly { readonly device: string }[]) => hosts.map(({ device }) => device).sort();
 

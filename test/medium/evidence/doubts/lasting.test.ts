@@ -18,7 +18,7 @@ import {
   recordsWith,
   restart,
   WrongClockStory,
-} from '../../../support/evidence/wrong-clock-story.js';
+} from '../../../support/evidence/stories/wrong-clock-story.js';
 
 const other = createUnit('Other', { notBefore: 1_700_000_000, notAfter: 2_100_000_000 });
 

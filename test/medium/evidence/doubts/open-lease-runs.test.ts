@@ -19,7 +19,7 @@ import {
   periodsOf,
   recordsWith,
   restart,
-} from '../../../support/evidence/wrong-clock-story.js';
+} from '../../../support/evidence/stories/wrong-clock-story.js';
 
 const WEEK = 604_800;
 const plain = newUnit('Plain').certificate;

@@ -24,7 +24,7 @@ import {
   restart,
   sendReport,
   WrongClockStory,
-} from '../../../support/evidence/wrong-clock-story.js';
+} from '../../../support/evidence/stories/wrong-clock-story.js';
 
 const firstProposal = ({ cluster }: AuditedDevice) => cluster.stateMachine.doubts().proposed?.[0] as Doubt;
 

@@ -8,8 +8,12 @@ import { amendmentKindOf, OPEN_END } from '#evidence/doubts/doubt.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { LACKS_CLOCK_HISTORY } from '#platform/wire/doubts.js';
 import { S } from '../../../support/state-machine/cluster.js';
-import { KeyStory } from '../../../support/evidence/key-story.js';
-import { doubtsBackendOf, faultsOfLog, restart } from '../../../support/evidence/wrong-clock-story.js';
+import { KeyStory } from '../../../support/evidence/stories/key-story.js';
+import {
+  doubtsBackendOf,
+  faultsOfLog,
+  restart,
+} from '../../../support/evidence/stories/wrong-clock-story.js';
 
 /** It passes from 0 to 90 s, gives no verdict for 100 s, and fails at 200, 210 and 220 s. It is 330 s now. */
 function failed(error: number, version = SUPPORTED_VERSION): KeyStory {

@@ -38,7 +38,7 @@ import {
   reportClockFault,
   thefts,
   token,
-} from '../../../support/evidence/answer-stories.js';
+} from '../../../support/evidence/stories/answer-stories.js';
 import { evidenceFileOf } from '../../../support/evidence/coverage.js';
 import { unitCertificate } from '../../../support/evidence/token-maker.js';
 

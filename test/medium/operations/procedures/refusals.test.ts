@@ -18,7 +18,7 @@ import type { KeptEvidence } from '#operations/procedures/recovery/kept-files.js
 import { lostReceipts } from '#operations/procedures/recovery/receipts.js';
 import { ArchivedLog } from '../../../support/archive/archived-log.js';
 import { directoryFor } from '../../../support/directory-for.js';
-import { cluster, make } from '../../../support/evidence/certificate-stories.js';
+import { cluster, make } from '../../../support/evidence/stories/certificate-stories.js';
 import { genesisFixture } from '../../../support/evidence/genesis-fixture.js';
 import { text } from '../../../support/evidence/random.js';
 

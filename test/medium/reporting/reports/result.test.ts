@@ -1,7 +1,7 @@
 /** The first page of a report tells a customer the result, and what to do. */
 
 import test from 'ava';
-import { TokenStory } from '../../../support/evidence/token-audit-stories.js';
+import { TokenStory } from '../../../support/evidence/stories/token-audit-stories.js';
 import { incident, unitStolen } from '../../../support/reporting/reports/concern-stories.js';
 import { LastHours, minute, withOutage } from '../../../support/reporting/reports/last-hours.js';
 import { MonthLog } from '../../../support/reporting/reports/month-log.js';

@@ -26,10 +26,10 @@ import { consoleOf, nodeOf } from '../../../support/console/world.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { cluster as pki } from '../../../support/rpc/fake-node.js';
 import { TwoSubscribers } from '../../../support/rpc/two-subscribers.js';
-import { audited, bracketOf, made, thefts, token } from '../../../support/evidence/answer-stories.js';
+import { audited, bracketOf, made, thefts, token } from '../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { makeToken, unitCertificate } from '../../../support/evidence/token-maker.js';
-import { Scene, stop } from '../../../support/evidence/token-stories.js';
+import { Scene, stop } from '../../../support/evidence/stories/token-stories.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';
 
 const AT = '2026-12-23T00:06:26Z';

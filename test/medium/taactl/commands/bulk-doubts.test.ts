@@ -12,7 +12,7 @@ import { newUnit } from '../../../support/state-machine/recording.js';
 import { taactl, type Ran } from '../../../support/taactl/run.js';
 import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';
 import { measure } from '../../../support/evidence/leased-device.js';
-import { faultsOfLog, reportWrongProbe } from '../../../support/evidence/wrong-clock-story.js';
+import { faultsOfLog, reportWrongProbe } from '../../../support/evidence/stories/wrong-clock-story.js';
 import { serveCluster } from '../../../support/taactl/served-cluster.js';
 
 const unit = newUnit('bulk').certificate;

@@ -32,7 +32,7 @@ import { proofOf } from '../../../support/evidence/anchoring.js';
 import { close } from '../../../support/evidence/closing.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
 import { recordedInvoice } from '../../../support/evidence/recorded-invoice.js';
-import { RecordingScene } from '../../../support/evidence/recording-stories.js';
+import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 
 /** @param stamps for those of 1 April, 2 April and so on: an answer, and `confirmed` if the token is; or `unknown` */
 const judgeOf =

@@ -10,7 +10,7 @@ import { DAY, taiNs } from '#base/time/types.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactl } from '../../../support/taactl/run.js';
-import { thefts } from '../../../support/evidence/answer-stories.js';
+import { thefts } from '../../../support/evidence/stories/answer-stories.js';
 import { evidenceFileOf } from '../../../support/evidence/coverage.js';
 import { replaced, sample } from '../../../support/verifier/documents/documents.js';
 import { fixture } from '../../../support/evidence/fixtures.js';

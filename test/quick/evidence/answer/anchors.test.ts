@@ -17,7 +17,7 @@ import { directoryFor } from '../../../support/directory-for.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { anchor, first, second } from '../../../support/evidence/anchoring.js';
 import { DAY, instant } from '../../../support/evidence/audited-device.js';
-import { TokenStory } from '../../../support/evidence/token-audit-stories.js';
+import { TokenStory } from '../../../support/evidence/stories/token-audit-stories.js';
 
 const both = [first.root, second.root];
 

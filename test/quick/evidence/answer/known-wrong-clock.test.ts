@@ -7,10 +7,10 @@ import { HOUR, taiNs } from '#base/time/types.js';
 import { describeMoment, encodeProofFile, EvidencePool, type JudgedMoment } from '#verifier/index.js';
 import type { InterlockReport } from '#evidence/interlock-report.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
-import { made } from '../../../support/evidence/answer-stories.js';
+import { made } from '../../../support/evidence/stories/answer-stories.js';
 import type { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
-import { GATE, NO_GATE, RecordingScene } from '../../../support/evidence/recording-stories.js';
+import { GATE, NO_GATE, RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 
 const NAMED = /a wrong clock was reported on 2026-12-23 02:06:26 UTC/i;
 

@@ -5,10 +5,10 @@ import { nodeVerifier } from '#base/crypto.js';
 import { taiNs } from '#base/time/types.js';
 import { describeMoment, EvidencePool, type JudgedMoment } from '#verifier/index.js';
 import { MS } from '../../../support/state-machine/cluster.js';
-import { made, unitKey } from '../../../support/evidence/answer-stories.js';
+import { made, unitKey } from '../../../support/evidence/stories/answer-stories.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
-import { GATE, RecordingScene } from '../../../support/evidence/recording-stories.js';
-import { faultsOfLog } from '../../../support/evidence/wrong-clock-story.js';
+import { GATE, RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
+import { faultsOfLog } from '../../../support/evidence/stories/wrong-clock-story.js';
 
 const AHEAD = { ...GATE, probedOffset: { low: 295n * MS, high: 305n * MS } };
 

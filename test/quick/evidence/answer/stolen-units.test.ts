@@ -21,10 +21,10 @@ import {
   thefts,
   token,
   unitKey,
-} from '../../../support/evidence/answer-stories.js';
+} from '../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { makeToken } from '../../../support/evidence/token-maker.js';
-import { WrongClockStory } from '../../../support/evidence/wrong-clock-story.js';
+import { WrongClockStory } from '../../../support/evidence/stories/wrong-clock-story.js';
 
 async function judge(tsa: AuditedDevice, asked: Asked = { token }) {
   const judged = judgeMoment([await bracketOf(tsa), await tsa.doubtsFile()], asked, tsa.trust, nodeVerifier);

@@ -29,7 +29,7 @@ import {
   trust,
   witnessed,
   type Story,
-} from '../../../support/evidence/certificate-stories.js';
+} from '../../../support/evidence/stories/certificate-stories.js';
 import { genesisFixture } from '../../../support/evidence/genesis-fixture.js';
 import { Random, text } from '../../../support/evidence/random.js';
 import { statement as template } from '../../../support/evidence/statement-fixture.js';

@@ -23,7 +23,7 @@ import {
   note,
   trust,
   type Story,
-} from '../../../support/evidence/certificate-stories.js';
+} from '../../../support/evidence/stories/certificate-stories.js';
 import { born, clusterId } from '../../../support/evidence/genesis-fixture.js';
 import { text } from '../../../support/evidence/random.js';
 import { statement } from '../../../support/evidence/statement-fixture.js';

@@ -4,7 +4,7 @@ import test from 'ava';
 import { taaOids } from '#base/oids.js';
 import { decodeStatement, encodeStatement } from '#evidence/certificate/statement.js';
 import { nodeVerifier, verifyCertificateBundle } from '#verifier/index.js';
-import { byToken, make, trust } from '../../../support/evidence/certificate-stories.js';
+import { byToken, make, trust } from '../../../support/evidence/stories/certificate-stories.js';
 import { ms, statement, tokenStatement } from '../../../support/evidence/statement-fixture.js';
 
 const { tokenAudit } = tokenStatement;

@@ -8,7 +8,11 @@ import { verifyDoubts } from '#evidence/doubts/file.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { AuditedDevice, instant } from '../../../support/evidence/audited-device.js';
 import { measure } from '../../../support/evidence/leased-device.js';
-import { faultsOfLog, reportWrongProbe, restart } from '../../../support/evidence/wrong-clock-story.js';
+import {
+  faultsOfLog,
+  reportWrongProbe,
+  restart,
+} from '../../../support/evidence/stories/wrong-clock-story.js';
 
 async function listed(tsa: AuditedDevice): Promise<readonly Doubt[]> {
   const file = verifyDoubts(await tsa.doubtsFile(), tsa.trust, nodeVerifier);

@@ -3,8 +3,8 @@
 import test from 'ava';
 import type { JudgedMoment } from '#evidence/moment/index.js';
 import { MS } from '../../../support/state-machine/cluster.js';
-import { unitKey } from '../../../support/evidence/answer-stories.js';
-import { Scene } from '../../../support/evidence/token-stories.js';
+import { unitKey } from '../../../support/evidence/stories/answer-stories.js';
+import { Scene } from '../../../support/evidence/stories/token-stories.js';
 
 async function answerAt300MsAhead(genTime: string): Promise<JudgedMoment> {
   const scene = new Scene().signWith(unitKey, { genTime, accuracySeconds: undefined });

@@ -3,7 +3,7 @@
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';
 import { decodeTokenListsFile, verifyTokenLists } from '#evidence/moment/list-file.js';
-import { RecordingScene } from '../../../support/evidence/recording-stories.js';
+import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 
 test('a list file is refused if it holds the token list of another device', async (t) => {
   const scene = new RecordingScene();

@@ -1,9 +1,9 @@
 /** Which certificate counts for a token, if an expired and a renewed certificate of its key are both registered. */
 
 import test from 'ava';
-import { unitKey } from '../../../support/evidence/answer-stories.js';
+import { unitKey } from '../../../support/evidence/stories/answer-stories.js';
 import { unitCertificate } from '../../../support/evidence/token-maker.js';
-import { Scene } from '../../../support/evidence/token-stories.js';
+import { Scene } from '../../../support/evidence/stories/token-stories.js';
 
 const EXPIRED = { serial: 7, notAfter: '20261201000000Z' };
 const RENEWED = { serial: 8 };

@@ -8,7 +8,7 @@ import { htmlOf } from '#reporting/reports/rendering/html.js';
 import { reportPage } from '#reporting/reports/rendering/report-page.js';
 import { MS } from '../../../support/state-machine/cluster.js';
 import { MonthLog } from '../../../support/reporting/reports/month-log.js';
-import { TokenStory } from '../../../support/evidence/token-audit-stories.js';
+import { TokenStory } from '../../../support/evidence/stories/token-audit-stories.js';
 import { withoutNames } from '../../../support/reporting/reports/example.js';
 
 test('a report marks a TSA without interlock, and names the outcomes of its audits', async (t) => {

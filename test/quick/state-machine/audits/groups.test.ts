@@ -10,7 +10,7 @@ import { createUnit } from '#lab/rfc3161/unit.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { encodeUnits, MAX_GROUP } from '#evidence/moment/units.js';
 import { AuditedDevice, LEASE } from '../../../support/evidence/audited-device.js';
-import { Scene, sceneOf, UNIT } from '../../../support/evidence/token-stories.js';
+import { Scene, sceneOf, UNIT } from '../../../support/evidence/stories/token-stories.js';
 
 const second = createUnit('Unit 2');
 

@@ -10,7 +10,7 @@ import { findPackageRoot } from '#platform/files/package-root.js';
 import { overallResult, type RowAnswer } from '#verifier/documents/rows.js';
 import { headwords, integrityWords } from '#verifier/documents/table.js';
 import { verdictOfMoment, type Answer, type JudgedMoment, type TokenVerdict } from '#verifier/index.js';
-import { RecordingScene } from '../../../support/evidence/recording-stories.js';
+import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 import { rowsOf, tokenOver } from '../../../support/verifier/documents/documents.js';
 
 const document = Buffer.from('an invoice');

@@ -7,7 +7,7 @@ import { LAB_POLICY } from '#lab/laboratory.js';
 import { observe } from '#operations/operator/doctor/observe.js';
 import { commandLine, connection } from '../../../support/cluster/command-line.js';
 import { linkedCluster } from '../../../support/cluster/linked-cluster.js';
-import { RELEASE_0_11, releasedProgram } from '../../../support/cluster/released-program.js';
+import { RELEASE_0_11, releasedProgram } from '../../../support/cluster/builds/released-program.js';
 import { TIMEOUT_MS, until } from '../../../support/cluster/until.js';
 import { diagnosisOf, withMarkers } from '../../../support/diagnosis/markers.js';
 import { directoryFor } from '../../../support/directory-for.js';

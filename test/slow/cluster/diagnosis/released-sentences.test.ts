@@ -20,8 +20,8 @@ import {
   readOlderShutDowns,
 } from '#platform/wire/facts/older-nodes.js';
 import { OPEN_END } from '#evidence/doubts/doubt.js';
-import { importFrom } from '../../../support/cluster/other-builds.js';
-import { RELEASE_0_11, releasedProgram } from '../../../support/cluster/released-program.js';
+import { importFrom } from '../../../support/cluster/builds/other-builds.js';
+import { RELEASE_0_11, releasedProgram } from '../../../support/cluster/builds/released-program.js';
 import { LeaseWorld, WatchingNode } from '../../../support/diagnosis/lease-world.js';
 
 type Load = <Module>(path: string) => Promise<Module>;

@@ -2,8 +2,8 @@
 
 import test from 'ava';
 import * as service from '#node/runtime/monitors/service.js';
-import { importFrom } from '../../../support/cluster/other-builds.js';
-import { RELEASE_0_11, releasedProgram } from '../../../support/cluster/released-program.js';
+import { importFrom } from '../../../support/cluster/builds/other-builds.js';
+import { RELEASE_0_11, releasedProgram } from '../../../support/cluster/builds/released-program.js';
 import { LEASE_S, LeaseWorld, WatchingNode, type Tsa } from '../../../support/diagnosis/lease-world.js';
 import { runs } from '../../../support/runs.js';
 import { Prng } from '../../../support/simulation/prng.js';

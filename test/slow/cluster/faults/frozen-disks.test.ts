@@ -10,7 +10,7 @@ import { append } from '../../../support/cluster/appender.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { handLeadershipTo, statusOf } from '../../../support/cluster/one-node.js';
 import { PowerCutDisks } from '../../../support/cluster/power-cut.js';
-import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
+import { releasedProgram, RELEASES } from '../../../support/cluster/builds/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 
 const [TOKYO, OSAKA, FUKUOKA] = LAB_SITES;

@@ -12,7 +12,7 @@ import { LinkProxy } from '#lab/link-proxy.js';
 import { append } from '../../../support/cluster/appender.js';
 import { commandLine, connection } from '../../../support/cluster/command-line.js';
 import { handLeadershipTo, statusOf } from '../../../support/cluster/one-node.js';
-import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
+import { releasedProgram, RELEASES } from '../../../support/cluster/builds/released-program.js';
 import { silentPort } from '../../../support/cluster/silent-port.js';
 import { until } from '../../../support/cluster/until.js';
 

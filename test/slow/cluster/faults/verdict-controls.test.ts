@@ -4,7 +4,7 @@ import { symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
-import { alteredBuild } from '../../../support/cluster/altered-build.js';
+import { alteredBuild } from '../../../support/cluster/builds/altered-build.js';
 import type * as agreement from '../../../support/diagnosis/agreement.js';
 import type * as gateScenes from '../../../support/diagnosis/gate-scenes.js';
 import { sceneMutants, situationMutants, type Mutant } from '../../../support/diagnosis/mutants.js';

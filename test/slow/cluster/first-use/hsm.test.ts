@@ -25,7 +25,7 @@ import { readKeyFile, readPassphrase } from '#platform/pki/key-store.js';
 import { spkiOf } from '#platform/pki/signer.js';
 import { tokenKeyAt } from '#platform/pki/signers/index.js';
 import { connect, type TsaClient, type VerifiedCertificate } from '#sdk/index.js';
-import { RELEASES, releasedProgram } from '../../../support/cluster/released-program.js';
+import { RELEASES, releasedProgram } from '../../../support/cluster/builds/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 import { hasCompiler, quirkyLibrary } from '../../../support/hsm/libraries.js';
 import { hasNss, hasTpm, nssToken, SimulatedTpm } from '../../../support/hsm/other-tokens.js';

@@ -16,7 +16,7 @@ import { findPackageRoot } from '#platform/files/package-root.js';
 import { startReferenceServer } from '#lab/reference-server.js';
 import { block, inlineCommand } from '../../../sites/support/guides.js';
 import { runnableBlocks } from '../../../support/taactl/documents.js';
-import { folderOfNode } from '../../../support/cluster/node-binary.js';
+import { folderOfNode } from '../../../support/cluster/builds/node-binary.js';
 import { OwnRoot } from '../../../support/cluster/own-root.js';
 import { container, Pod, podSpec, unpackImage, type Image } from '../../../support/cluster/pod.js';
 import { until } from '../../../support/cluster/until.js';

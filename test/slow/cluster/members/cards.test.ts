@@ -10,7 +10,7 @@ import { LAB_POLICY } from '#lab/laboratory.js';
 import { decodeReceipt } from '#evidence/log/receipt.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { newNode } from '../../../support/cluster/new-node.js';
-import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
+import { releasedProgram, RELEASES } from '../../../support/cluster/builds/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 import { SoftHsm, hasSoftHsm } from '../../../support/hsm/softhsm.js';
 import { needs } from '../../../support/needs.js';

@@ -6,7 +6,7 @@ import type { CertificateHolder } from '#lab/cluster-files.js';
 import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
-import { RELEASES, releasedProgram } from '../../../support/cluster/released-program.js';
+import { RELEASES, releasedProgram } from '../../../support/cluster/builds/released-program.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { endOf } from '../../../support/rpc/fake-node.js';
 

@@ -13,7 +13,7 @@ import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { recordedEngine } from '#node/store/index.js';
 import { Appender, append } from '../../../support/cluster/appender.js';
-import { nodeBinary, runBy } from '../../../support/cluster/node-binary.js';
+import { nodeBinary, runBy } from '../../../support/cluster/builds/node-binary.js';
 import { handLeadershipTo, leaderOf, statusOf, wholeLog } from '../../../support/cluster/one-node.js';
 import { EAGER_TRIMMING, trimPast } from '../../../support/cluster/trimming.js';
 import { until } from '../../../support/cluster/until.js';

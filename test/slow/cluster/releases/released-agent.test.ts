@@ -10,7 +10,7 @@ import { startTimeStampServer } from '#lab/rfc3161/server.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { AgentProcess, post, writeAgentFiles } from '../../../support/agent/setup.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
-import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
+import { releasedProgram, RELEASES } from '../../../support/cluster/builds/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
 

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { taiNs } from '#base/time/types.js';
-import { releasedProgram, RELEASES, type Release } from '../../../support/cluster/released-program.js';
+import { releasedProgram, RELEASES, type Release } from '../../../support/cluster/builds/released-program.js';
 import { AuditedDevice, DAY } from '../../../support/evidence/audited-device.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
 import {
@@ -11,8 +11,8 @@ import {
   GATE,
   RecordingScene,
   settledScene,
-} from '../../../support/evidence/recording-stories.js';
-import { Scene, tokenStories } from '../../../support/evidence/token-stories.js';
+} from '../../../support/evidence/stories/recording-stories.js';
+import { Scene, tokenStories } from '../../../support/evidence/stories/token-stories.js';
 import { close } from '../../../support/evidence/closing.js';
 
 /** Where it misses a yes, because the proof is new. */

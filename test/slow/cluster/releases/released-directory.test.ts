@@ -7,8 +7,8 @@ import { encode } from '#base/cbor.js';
 import { openDataDirectory, type DataDirectory } from '#node/store/data-directory.js';
 import { moveLedger } from '#node/store/ledger/move.js';
 import { asked, diskEngines, genesis, temporaryDirectory } from '../../../support/node/store/harness.js';
-import { directoryOpenerOf } from '../../../support/cluster/other-builds.js';
-import { releasedProgram } from '../../../support/cluster/released-program.js';
+import { directoryOpenerOf } from '../../../support/cluster/builds/other-builds.js';
+import { releasedProgram } from '../../../support/cluster/builds/released-program.js';
 
 const leafAt = (index: number): Uint8Array => Buffer.from(`record ${index} of the audited device`);
 

@@ -15,10 +15,10 @@ import {
   releasedVersions,
   RELEASES,
   type ReleasedVersion,
-} from '../../../support/cluster/released-program.js';
-import { audited, bracketOf, made, thefts, token } from '../../../support/evidence/answer-stories.js';
+} from '../../../support/cluster/builds/released-program.js';
+import { audited, bracketOf, made, thefts, token } from '../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
-import { minuteBehind, WrongClockStory } from '../../../support/evidence/wrong-clock-story.js';
+import { minuteBehind, WrongClockStory } from '../../../support/evidence/stories/wrong-clock-story.js';
 
 async function releasedAnswer(
   tsa: AuditedDevice,

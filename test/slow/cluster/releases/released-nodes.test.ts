@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { NS_PER_S, durNs } from '#base/time/types.js';
 import { connect, type TsaClient } from '#sdk/index.js';
-import { LAST_RELEASE, releasedProgram } from '../../../support/cluster/released-program.js';
+import { LAST_RELEASE, releasedProgram } from '../../../support/cluster/builds/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { proxiedEndpoints } from '../../../support/sdk/tsa-network.js';

@@ -8,7 +8,7 @@ import { LAB_POLICY } from '#lab/laboratory.js';
 import { commandLine, connection } from '../../../support/cluster/command-line.js';
 import { linkedCluster } from '../../../support/cluster/linked-cluster.js';
 import { handLeadershipTo } from '../../../support/cluster/one-node.js';
-import { RELEASE_0_9, releasedProgram } from '../../../support/cluster/released-program.js';
+import { RELEASE_0_9, releasedProgram } from '../../../support/cluster/builds/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
 

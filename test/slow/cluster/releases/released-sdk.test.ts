@@ -3,7 +3,7 @@
 import test from 'ava';
 import { until } from '../../../support/rpc/fake-node.js';
 import { RealCluster, startCluster } from '../../../support/sdk/real-cluster.js';
-import { ALL_RELEASES, releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
+import { ALL_RELEASES, releasedProgram, RELEASES } from '../../../support/cluster/builds/released-program.js';
 
 for (const release of ALL_RELEASES)
   test.serial(

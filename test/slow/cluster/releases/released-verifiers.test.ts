@@ -4,10 +4,10 @@ import test from 'ava';
 import { withDoubt } from '#operations/auditor/evidence/source.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { readCertificateRecord } from '#evidence/log/audit-records.js';
-import { audited, bracketOf, made, thefts, token } from '../../../support/evidence/answer-stories.js';
-import { TokenStory } from '../../../support/evidence/token-audit-stories.js';
+import { audited, bracketOf, made, thefts, token } from '../../../support/evidence/stories/answer-stories.js';
+import { TokenStory } from '../../../support/evidence/stories/token-audit-stories.js';
 import { AuditedDevice, instant } from '../../../support/evidence/audited-device.js';
-import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
+import { releasedProgram, RELEASES } from '../../../support/cluster/builds/released-program.js';
 
 for (const release of [RELEASES[5], RELEASES[6]])
   test.serial(

@@ -8,7 +8,7 @@ import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { append } from '../../../support/cluster/appender.js';
 import { handLeadershipTo, leaderOf, statusOf } from '../../../support/cluster/one-node.js';
-import { RELEASE_0_8, releasedProgram } from '../../../support/cluster/released-program.js';
+import { RELEASE_0_8, releasedProgram } from '../../../support/cluster/builds/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 
 /** No random timer ends sooner: 1.5 s after a heartbeat that came up to 0.2 s before the silence. */

@@ -1,4 +1,4 @@
-import { RELEASE_0_9, LAST_RELEASED_VERSION } from '../../../support/cluster/released-program.js';
+import { RELEASE_0_9, LAST_RELEASED_VERSION } from '../../../support/cluster/builds/released-program.js';
 import { testUpgradeFrom } from '../../../support/cluster/upgrade.js';
 
 testUpgradeFrom(LAST_RELEASED_VERSION, RELEASE_0_9);

@@ -1,4 +1,4 @@
-import { LAST_RELEASE, LAST_RELEASED_VERSION } from '../../../support/cluster/released-program.js';
+import { LAST_RELEASE, LAST_RELEASED_VERSION } from '../../../support/cluster/builds/released-program.js';
 import { testUpgradeFrom } from '../../../support/cluster/upgrade.js';
 
 testUpgradeFrom(LAST_RELEASED_VERSION, LAST_RELEASE);

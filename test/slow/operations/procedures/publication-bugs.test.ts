@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test from 'ava';
-import { alteredBuild } from '../../../support/cluster/altered-build.js';
+import { alteredBuild } from '../../../support/cluster/builds/altered-build.js';
 import type { checkPublications } from '../../../support/operations/publication/oracle.js';
 import { publicationBugs } from '../../../support/operations/publication/planted-bugs.js';
 

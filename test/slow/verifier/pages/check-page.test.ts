@@ -22,7 +22,7 @@ import { requestFor } from '../../../support/verifier/documents/documents.js';
 import { wholeMove } from '../../../support/verifier/documents/moved-tsa.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
 import { mlDsaUnit, resigned } from '../../../support/evidence/ml-dsa.js';
-import { doubt, forked } from '../../../support/evidence/one-history-stories.js';
+import { doubt, forked } from '../../../support/evidence/stories/one-history-stories.js';
 import { recordedInvoice } from '../../../support/evidence/recorded-invoice.js';
 import { zipOf } from '../../../support/verifier/documents/zip.js';
 import { taactl } from '../../../support/taactl/run.js';

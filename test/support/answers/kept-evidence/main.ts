@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { alteredBuild } from '../../cluster/altered-build.js';
+import { alteredBuild } from '../../cluster/builds/altered-build.js';
 import { CommandLine } from '../../command-line.js';
 import { memoisations } from '../builds.js';
 import { describeSeed } from '../description.js';

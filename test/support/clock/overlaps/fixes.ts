@@ -1,6 +1,6 @@
 /** The rules against two faults at once, each taken out of a copy of the compiled program, and where the sweep must then find what. */
 
-import type { Alteration } from '../../cluster/altered-build.js';
+import type { Alteration } from '../../cluster/builds/altered-build.js';
 import { core } from '../service/fixes.js';
 
 export interface MissingRule {

@@ -1,6 +1,6 @@
 /** The rules that keep a clock in service, each taken out of a copy of the compiled program, and the fault that the worlds must then find. */
 
-import type { Alteration } from '../../cluster/altered-build.js';
+import type { Alteration } from '../../cluster/builds/altered-build.js';
 import type { EventName } from './events.js';
 
 export interface MissingFix {

@@ -1,6 +1,6 @@
 /** Bugs of the publication that the oracle must find, each with the fault that it must name. */
 
-import type { Alteration } from '../../cluster/altered-build.js';
+import type { Alteration } from '../../cluster/builds/altered-build.js';
 
 const bug = (what: string, fault: RegExp, file: string, find: string, replace: string) => ({
   what,

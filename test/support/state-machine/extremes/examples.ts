@@ -16,7 +16,7 @@ import { taiNs } from '#base/time/types.js';
 import { encodeMinutes, encodeSignedMinutes } from '#state-machine/register/ceremony.js';
 import { periodToConfirm } from '#evidence/doubts/proposals.js';
 import { rootKeyHash } from '#evidence/roots.js';
-import { releasedVersions } from '../../cluster/released-program.js';
+import { releasedVersions } from '../../cluster/builds/released-program.js';
 import { born, genesisFixture } from '../../evidence/genesis-fixture.js';
 import { orderWith } from '../clock-evidence-story.js';
 import {

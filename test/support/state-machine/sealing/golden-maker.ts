@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
-import { LAST_RELEASED_VERSION } from '../../cluster/released-program.js';
+import { LAST_RELEASED_VERSION } from '../../cluster/builds/released-program.js';
 import { CommandLine } from '../../command-line.js';
 import {
   adviceOn,

@@ -10,8 +10,8 @@ import { hourOf, listFileName } from '#evidence/moment/list-file.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { anchor, first, pagedLog, proofOf, second, urlOf } from '../../../../support/evidence/anchoring.js';
 import { publishedEvidence } from '../../../../support/evidence/coverage.js';
-import { poolOf } from '../../../../support/evidence/one-history-stories.js';
-import { RecordingScene } from '../../../../support/evidence/recording-stories.js';
+import { poolOf } from '../../../../support/evidence/stories/one-history-stories.js';
+import { RecordingScene } from '../../../../support/evidence/stories/recording-stories.js';
 
 type Rounds = readonly (readonly [after: bigint, ...services: (typeof first)[]])[];
 

@@ -19,13 +19,13 @@ import { directorySource, sharedJudging } from '#operations/auditor/evidence/sou
 import { logJudge } from '#operations/auditor/evidence/token-judge.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
-import { made, thefts, unitKey } from '../../../../support/evidence/answer-stories.js';
+import { made, thefts, unitKey } from '../../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice, LEASE } from '../../../../support/evidence/audited-device.js';
 import { LongLog } from '../../../../support/evidence/long-log.js';
 import { MembersFixture } from '../../../../support/evidence/membership-fixture.js';
-import { RecordingScene } from '../../../../support/evidence/recording-stories.js';
+import { RecordingScene } from '../../../../support/evidence/stories/recording-stories.js';
 import { makeToken, unitCertificate } from '../../../../support/evidence/token-maker.js';
-import { release, Scene, stop } from '../../../../support/evidence/token-stories.js';
+import { release, Scene, stop } from '../../../../support/evidence/stories/token-stories.js';
 
 const read = (bytes: Uint8Array): TimeStampToken => readTimeStampToken(bytes) as TimeStampToken;
 

@@ -11,7 +11,7 @@ import { decode, encode, type CborMap, type CborValue } from '#base/cbor.js';
 import { DAY } from '#base/time/types.js';
 import { ArchivedLog, verified } from '../../../../support/archive/archived-log.js';
 import { fixture } from '../../../../support/evidence/fixtures.js';
-import { releasedVersions } from '../../../../support/cluster/released-program.js';
+import { releasedVersions } from '../../../../support/cluster/builds/released-program.js';
 
 function auditedOnce() {
   const { cluster, genesis } = new ArchivedLog().audit(1).tsa;

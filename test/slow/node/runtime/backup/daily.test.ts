@@ -17,7 +17,7 @@ import { bodyKey } from '#node/store/ledger/values.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { ArchivedLog, filesIn, verified } from '../../../../support/archive/archived-log.js';
 import { eventfulLog } from '../../../../support/archive/eventful-log.js';
-import { releasedProgram, RELEASES } from '../../../../support/cluster/released-program.js';
+import { releasedProgram, RELEASES } from '../../../../support/cluster/builds/released-program.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { backupStage, requireIntact } from '../../../../support/node/runtime/backup-stage.js';
 import { bytesReadBy, usageOf } from '../../../../support/node/store/bytes-read.js';

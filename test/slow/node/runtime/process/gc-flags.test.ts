@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
 import { messageGcFlags, threadGcFlags } from '#node/runtime/process/gc-flags.js';
-import { nodeBinary } from '../../../../support/cluster/node-binary.js';
+import { nodeBinary } from '../../../../support/cluster/builds/node-binary.js';
 
 test('a load of messages causes few full garbage collections', (t) => {
   const load = fileURLToPath(new URL('../../../../support/node/runtime/message-load.js', import.meta.url));

@@ -32,11 +32,11 @@ import { newerLog } from '../../../../support/archive/newer-log.js';
 import { bornAt, clusterId, S } from '../../../../support/state-machine/cluster.js';
 import { needs } from '../../../../support/needs.js';
 import { taactl } from '../../../../support/taactl/run.js';
-import { unitKey } from '../../../../support/evidence/answer-stories.js';
+import { unitKey } from '../../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice, DAY } from '../../../../support/evidence/audited-device.js';
 import { fixture } from '../../../../support/evidence/fixtures.js';
-import { outageStories, recordedAfter } from '../../../../support/evidence/outage-stories.js';
-import { GATE } from '../../../../support/evidence/recording-stories.js';
+import { outageStories, recordedAfter } from '../../../../support/evidence/stories/outage-stories.js';
+import { GATE } from '../../../../support/evidence/stories/recording-stories.js';
 import { hasPython, SecondVerifier, withoutPython } from '../../../../support/evidence/second-verifier.js';
 import {
   inBer,

@@ -2,10 +2,10 @@
 
 import { HOUR, taiNs } from '#base/time/types.js';
 import { EvidencePool, nodeVerifier, type Answer, type PoolOptions } from '#verifier/index.js';
-import { S } from '../state-machine/cluster.js';
-import { anchor, first, proofOf, second } from './anchoring.js';
+import { S } from '../../state-machine/cluster.js';
+import { anchor, first, proofOf, second } from '../anchoring.js';
 import { made } from './answer-stories.js';
-import { DAY, type AuditedDevice } from './audited-device.js';
+import { DAY, type AuditedDevice } from '../audited-device.js';
 import { RecordingScene } from './recording-stories.js';
 
 export function poolOf(

@@ -2,10 +2,10 @@
 
 import { isDoubtsFile } from '#evidence/moment/files.js';
 import type { Answer } from '#verifier/index.js';
-import { MS } from '../state-machine/cluster.js';
+import { MS } from '../../state-machine/cluster.js';
 import { thefts, unitKey } from './answer-stories.js';
-import { close } from './closing.js';
-import { unitCertificate } from './token-maker.js';
+import { close } from '../closing.js';
+import { unitCertificate } from '../token-maker.js';
 import { release, stop, type Scene } from './token-stories.js';
 
 type Files = readonly Uint8Array[];

@@ -4,9 +4,9 @@ import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import { durNs, taiNs, type TaiInterval } from '#base/time/types.js';
 import { readTimeStampToken } from '#evidence/time-stamp-token.js';
-import { S } from '../state-machine/cluster.js';
-import { DAY, type AuditedDevice } from './audited-device.js';
-import { makeToken, unitCertificate } from './token-maker.js';
+import { S } from '../../state-machine/cluster.js';
+import { DAY, type AuditedDevice } from '../audited-device.js';
+import { makeToken, unitCertificate } from '../token-maker.js';
 
 export const unitKey = generateKey('ecdsa-p256');
 export const token = makeToken(unitKey, { genTime: '20261223000626Z' });

@@ -17,7 +17,7 @@ import {
 import { join, posix } from 'node:path';
 import type * as LabModule from '#lab/lab-cluster.js';
 import type * as LaboratoryModule from '#lab/laboratory.js';
-import type * as TaactlModule from '../../../cmd/taactl/program.js';
+import type * as TaactlModule from '../../../../cmd/taactl/program.js';
 import type * as SdkModule from '#sdk/index.js';
 import type * as VerifyModule from '#verifier/index.js';
 import { builtPathIn, importFrom } from './other-builds.js';

@@ -3,7 +3,7 @@
 import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
 import { taiNs } from '#base/time/types.js';
 import type { Answer } from '#verifier/index.js';
-import { MS, S } from '../state-machine/cluster.js';
+import { MS, S } from '../../state-machine/cluster.js';
 import { made } from './answer-stories.js';
 import { release, stop, type Scene } from './token-stories.js';
 

@@ -16,10 +16,10 @@ import { formatNote } from '#evidence/log/note.js';
 import { encodeReceipt, type ReceiptBundle } from '#evidence/log/receipt.js';
 import { assembleStatement, statementToBeSigned } from '#evidence/certificate/signed-statement.js';
 import { encodeStatement, type TimeAuditStatement } from '#evidence/certificate/statement.js';
-import { NaiveTree } from '../audit/naive-tree.js';
-import { born, genesisFixture, type GenesisFixture } from './genesis-fixture.js';
-import { text } from './random.js';
-import { confirmedStatement, statement as template, tokenStatement, unitKey } from './statement-fixture.js';
+import { NaiveTree } from '../../audit/naive-tree.js';
+import { born, genesisFixture, type GenesisFixture } from '../genesis-fixture.js';
+import { text } from '../random.js';
+import { confirmedStatement, statement as template, tokenStatement, unitKey } from '../statement-fixture.js';
 
 export const cluster = genesisFixture();
 export const trust = trustOfGenesis(cluster.genesis);

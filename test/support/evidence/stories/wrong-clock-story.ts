@@ -14,9 +14,9 @@ import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { durNs, HOUR } from '#base/time/types.js';
 import { judgeMoment, readMomentQuery } from '#evidence/moment/index.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
-import { clusterId, S } from '../state-machine/cluster.js';
-import { TokenAuditedDevice } from '../state-machine/token-device.js';
-import { AuditedDevice, DAY } from './audited-device.js';
+import { clusterId, S } from '../../state-machine/cluster.js';
+import { TokenAuditedDevice } from '../../state-machine/token-device.js';
+import { AuditedDevice, DAY } from '../audited-device.js';
 
 export class WrongClockStory {
   readonly source: AuditedDevice;

@@ -6,9 +6,9 @@ import { spkiOf } from '#platform/pki/signer.js';
 import { taiNs } from '#base/time/types.js';
 import type { Answer, Asked } from '#verifier/index.js';
 import { readMomentQuery } from '#evidence/moment/index.js';
-import { MS, S } from '../state-machine/cluster.js';
-import { TokenAuditedDevice, type TokenMeasurementFacts } from '../state-machine/token-device.js';
-import { AuditedDevice, DAY, instant } from './audited-device.js';
+import { MS, S } from '../../state-machine/cluster.js';
+import { TokenAuditedDevice, type TokenMeasurementFacts } from '../../state-machine/token-device.js';
+import { AuditedDevice, DAY, instant } from '../audited-device.js';
 
 export class TokenStory {
   /** It serves the log and the doubts files of the cluster that both devices share. */

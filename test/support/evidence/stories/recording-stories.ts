@@ -10,11 +10,11 @@ import type { InterlockReport } from '#evidence/interlock-report.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { encodeTokenListsFile, hourOf } from '#evidence/moment/list-file.js';
 import { decodeMembershipSteps } from '#evidence/members/membership-chain.js';
-import { S } from '../state-machine/cluster.js';
+import { S } from '../../state-machine/cluster.js';
 import { made, reportClockFault, thefts } from './answer-stories.js';
-import { AuditedDevice, LEASE } from './audited-device.js';
-import { optIn } from './coverage.js';
-import { makeToken, unitCertificate } from './token-maker.js';
+import { AuditedDevice, LEASE } from '../audited-device.js';
+import { optIn } from '../coverage.js';
+import { makeToken, unitCertificate } from '../token-maker.js';
 import { Scene, UNIT, release, stop } from './token-stories.js';
 
 export const GATE: InterlockReport = { checks: 'token', probed: true, records: true };

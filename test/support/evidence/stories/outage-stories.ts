@@ -2,7 +2,7 @@
 
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import type { Answer } from '#verifier/index.js';
-import { AuditedDevice, LEASE } from './audited-device.js';
+import { AuditedDevice, LEASE } from '../audited-device.js';
 import { RecordingScene } from './recording-stories.js';
 
 const HOUR = 3_600;

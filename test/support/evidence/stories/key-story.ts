@@ -12,8 +12,8 @@ import { DAY, durNs, taiNs, type TaiNs } from '#base/time/types.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 import { judgeMoment, readMomentQuery } from '#evidence/moment/index.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
-import { S } from '../state-machine/cluster.js';
-import { TokenAuditedDevice } from '../state-machine/token-device.js';
+import { S } from '../../state-machine/cluster.js';
+import { TokenAuditedDevice } from '../../state-machine/token-device.js';
 import { WrongClockStory } from './wrong-clock-story.js';
 
 /** `tsa` is the first host, and its unit is the one whose key moves. */

@@ -11,11 +11,11 @@ import { createUnit, type TimeStampingUnit } from '#lab/rfc3161/unit.js';
 import { generateKey } from '#platform/pki/signer.js';
 import type { Answer } from '#verifier/index.js';
 import { readMomentQuery } from '#evidence/moment/index.js';
-import { MS, S } from '../state-machine/cluster.js';
-import { TokenAuditedDevice } from '../state-machine/token-device.js';
+import { MS, S } from '../../state-machine/cluster.js';
+import { TokenAuditedDevice } from '../../state-machine/token-device.js';
 import { made, reportClockFault, unitKey } from './answer-stories.js';
-import { AuditedDevice, DAY, LEASE } from './audited-device.js';
-import { makeToken, unitCertificate, type TokenOptions } from './token-maker.js';
+import { AuditedDevice, DAY, LEASE } from '../audited-device.js';
+import { makeToken, unitCertificate, type TokenOptions } from '../token-maker.js';
 
 export const UNIT = unitCertificate(unitKey);
 const ISSUED_BY_UNIT = unitCertificate(generateKey('ecdsa-p256'), { subject: Uint8Array.of(0x30, 0) });
