@@ -165,13 +165,16 @@ test.serial('another node leads when large packets do not reach the leader', asy
 
 test.serial('a broken link between the followers is named, and no longer may any site fail', async (t) => {
   await untilOutput('taactl node list', /one site may fail +yes, any/);
-  const [one, other] = othersThan(await separateFollowers()) as [Machine, Machine];
+  const between = await separateFollowers();
+  const [one, other] = othersThan(between) as [Machine, Machine];
   await untilOutput(
     'taactl doctor -o wide',
     new RegExp(`link from ${one.name} to ${other.name} passes nothing`),
   );
   await untilOutput('taactl node list', /one site may fail +no/);
-  t.regex(await metrics(one), /^taa_link_broken.* 1$/m);
+  // Each node judges the links at its own checks, so `taactl` may have heard of the fault from another node first.
+  await until(`the metric of ${one.name}`, async () => /^taa_link_broken.* 1$/m.test(await metrics(one)));
+  t.notRegex(await metrics(one), new RegExp(`^taa_link_broken.*"${between.name}"`, 'm'));
   await untilCertified();
 });
 
