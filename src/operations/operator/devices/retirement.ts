@@ -54,7 +54,8 @@ export async function planRetirement(
   const proposed: Proposed[] = [];
   for await (const one of waitingOrdersOf(connected.connection, ['terminateService', 'suspendCredential']))
     if (deviceIn(one.order) === device) proposed.push(one);
-  const shutOut = now ? keys : [];
+  // A key that was reported as stolen is refused for ever, so no order can restore it.
+  const shutOut = now ? keys.filter(({ compromised }) => !compromised) : [];
   const suspensionOf = (spki: Uint8Array): Order => ({ command: 'suspendCredential', device, spki, reason });
   const suspensions = shutOut
     .filter(({ suspended }) => !suspended)

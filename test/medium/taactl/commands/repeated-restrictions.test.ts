@@ -32,6 +32,8 @@ async function scene(t: ExecutionContext) {
     ...people,
     admin: node.backend.admin,
     waiting: () => tsa.cluster.stateMachine.waitingOrders().map(({ leaf }) => Number(leaf)),
+    revokeKey: () =>
+      tsa.order({ command: 'revokeCredential', device: tsa.device, spki: tsa.key.spki, reason: 'stolen' }),
     /** What is restricted, and another of its kind. */
     targets: { TSA: ['tsa1', 'other'], key: [keyOf(tsa), keyOf(other)], person: ['otto', 'olga'] },
   };
@@ -91,13 +93,18 @@ test.serial(
 );
 
 test.serial('client retire --now names the waiting order that would restore a suspended key', async (t) => {
-  const { ann, sven, waiting, targets } = await scene(t);
+  const { ann, sven, waiting, targets, revokeKey } = await scene(t);
   await sven(`client suspend-key ${targets.key[0]} --reason first`);
   await ann(`client restore-key ${targets.key[0]} --reason over`);
   const [lifting] = waiting();
   t.notRegex((await ann('client retire tsa1 --reason gone')).err, /would lift/, 'the TSA is still served');
   const { err } = await ann('client retire tsa1 --now --reason gone');
   t.regex(err, new RegExp(`warning: Order ${lifting} still waits, and would lift the suspension`));
+
+  revokeKey();
+  t.true(waiting().includes(lifting as number));
+  const afterTheft = await ann('client retire tsa1 --now --reason gone');
+  t.notRegex(afterTheft.err, /would lift/, 'no order can restore a stolen key');
 });
 
 test.serial('a second stop names every release that waits', async (t) => {
