@@ -4,7 +4,7 @@ import { bilingual } from '../language.js';
 export const messages = bilingual({
   en: {
     title: 'TSAs',
-    lead: 'A TSA may issue time-stamps while the lease of its last certificate runs.',
+    lead: 'A TSA may issue time-stamps while the lease of its last audit certificate runs.',
     search: 'Name, id or subscriber',
     all: 'All',
     name: 'Name',
@@ -12,7 +12,7 @@ export const messages = bilingual({
     subscriber: 'Subscriber',
     state: 'State',
     lastAudit: 'Last audit',
-    certificate: 'Last certificate',
+    certificate: 'Last audit certificate',
     ago: (length: string) => `${length} ago`,
     notRecent: 'none recently',
     leaseLeft: 'Lease left',
@@ -90,7 +90,7 @@ export const messages = bilingual({
   },
   ja: {
     title: 'TSA',
-    lead: 'TSA は、最新の証明書のリースが続く間、タイムスタンプを発行できます。',
+    lead: 'TSA は、最新の時刻差証明書のリースが続く間、タイムスタンプを発行できます。',
     search: '名前、ID、加入者',
     all: 'すべて',
     name: '名前',
@@ -98,7 +98,7 @@ export const messages = bilingual({
     subscriber: '加入者',
     state: '状態',
     lastAudit: '最新の監査',
-    certificate: '最新の証明書',
+    certificate: '最新の時刻差証明書',
     ago: (length) => `${length}前`,
     notRecent: '直近はなし',
     leaseLeft: 'リースの残り',
