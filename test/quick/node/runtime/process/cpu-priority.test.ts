@@ -2,6 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { getPriority } from 'node:os';
 import test from 'ava';
 import { needs } from '../../../../support/needs.js';
 
@@ -14,7 +15,9 @@ const program = `import { readFileSync } from 'node:fs';
 /** What the session of a node has in the end. @param own the node has a session of its own, as a service has */
 function niceOfSession(nice: number, own: boolean): number {
   const node = [process.execPath, '--input-type=module', '-e', program];
-  const command = ['nice', '-n', String(nice), ...(own ? ['setsid', '--wait'] : []), ...node];
+  // `nice` adds to the value that it inherits, and the tests may themselves run under `nice`.
+  const adjustment = nice - getPriority();
+  const command = ['nice', '-n', String(adjustment), ...(own ? ['setsid', '--wait'] : []), ...node];
   const { stdout } = spawnSync(command[0] as string, command.slice(1), { encoding: 'utf8' });
   return Number(/nice (-?\d+)/.exec(stdout)?.[1]);
 }
