@@ -37,12 +37,13 @@ export const RELEASE_0_8 = '9c19358b';
 export const RELEASE_0_9 = '6440d5b1';
 export const RELEASE_0_10 = '8709e1f3';
 export const RELEASE_0_11 = '7184d90d8';
-export const LAST_RELEASE = '7184d90d8';
+export const LAST_RELEASE = 'a4db64ff4';
 export const ALL_RELEASES = [
   ...Object.values(RELEASES),
   RELEASE_0_8,
   RELEASE_0_9,
   RELEASE_0_10,
+  RELEASE_0_11,
   LAST_RELEASE,
 ] as const;
 export type ReleasedVersion = keyof typeof RELEASES;
@@ -73,10 +74,15 @@ function verifyEntryIn(directory: string): string {
   return posix.relative('dist', exports['./verify'].default);
 }
 
-/** Builds it once for each clone. */
-export async function releasedProgram(release: Release = RELEASES[5]): Promise<ReleasedProgram> {
+/** Builds the release once for each clone. @returns the built checkout */
+export function buildRelease(release: Release): string {
   const directory = join(cache, `taa-${release}`);
   if (!existsSync(directory)) build(release, directory);
+  return directory;
+}
+
+export async function releasedProgram(release: Release = RELEASES[5]): Promise<ReleasedProgram> {
+  const directory = buildRelease(release);
   const load = (module: string): Promise<unknown> => importFrom(directory, module);
   return {
     directory,
