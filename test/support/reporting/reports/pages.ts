@@ -17,10 +17,18 @@ export async function namesIn(log: MonthLog, report: MonthlyReport): Promise<Rep
   return { ...names, devices: new Map(devices) };
 }
 
-/** The simulated cluster is a laboratory, whose reports leave out the end of the month. These pages are those of a real TAA. */
-export function pagesOf(report: MonthlyReport, names: ReportNames, language: Language = 'en') {
+/**
+ * The simulated cluster is a laboratory, whose reports leave out the end of the month. These pages are those of a real TAA.
+ * @param render that of a release, for a comparison
+ */
+export function pagesOf(
+  report: MonthlyReport,
+  names: ReportNames,
+  language: Language = 'en',
+  render = reportPage,
+) {
   const content = { ...report.content, source: { name: 'UTC(NICT)', oid: '1.2.3', policyOid: '1.2.4' } };
-  const page = reportPage({ ...report, content }, new Uint8Array(32), names, language);
+  const page = render({ ...report, content }, new Uint8Array(32), names, language);
   const [box] = page.blocks;
   const table = page.blocks.find((block) => block.kind === 'table');
   if (box?.kind !== 'result' || table === undefined) throw new Error('the report opens without its result');

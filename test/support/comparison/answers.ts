@@ -1,0 +1,121 @@
+/** Lets both programs fetch the evidence for a token from the same log, and judge the token with each choice of that evidence. */
+
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import type { BundleTrust } from '#evidence/certificate/bundle.js';
+import type { directorySource } from '#operations/auditor/evidence/source.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import {
+  differingFields,
+  type AnswerDifference,
+  type AnswerResult,
+  type Comparison,
+  type EvidenceChoice,
+} from './difference.js';
+import type { Program, Programs } from './program.js';
+
+export type EvidenceLog = Parameters<typeof directorySource>[0];
+type Files = readonly Uint8Array[];
+
+export interface Question {
+  readonly story: string;
+  readonly token: Uint8Array;
+  /** The TSA whose evidence is fetched. */
+  readonly device: string;
+  readonly trust: BundleTrust;
+  readonly log: EvidenceLog;
+  /** The token's evidence, as a program fetched it when the log was shorter. Empty if the history has none. */
+  readonly earlyFiles: (program: Program) => Promise<Files>;
+  readonly otherMoment: TaiNs;
+}
+
+export async function compareAnswers(
+  programs: Programs,
+  questions: readonly Question[],
+  replay: string,
+): Promise<Comparison> {
+  const verdicts: string[] = [];
+  const differences: AnswerDifference[] = [];
+  for (const question of questions) {
+    const { story } = question;
+    const ofRelease = await choicesOfEvidence(programs.released, question);
+    const ofTree = await choicesOfEvidence(programs.current, question);
+    for (const evidence of Object.keys(ofTree) as EvidenceChoice[]) {
+      const released = judge(programs.released, question, ofRelease[evidence]);
+      const current = judge(programs.current, question, ofTree[evidence]);
+      verdicts.push(current.answer);
+      const fields = differingFields(released, current);
+      if (fields.length > 0)
+        differences.push({ subject: 'answer', replay, story, evidence, fields, released, current });
+    }
+  }
+  return { verdicts, differences };
+}
+
+export async function choicesOfEvidence(
+  program: Program,
+  question: Question,
+): Promise<Readonly<Record<EvidenceChoice, Files>>> {
+  const own = await fetchOwnFiles(program, question);
+  const other = await fetchOtherFiles(program, question);
+  const early = await question.earlyFiles(program);
+  const both = (first: Files, second: Files): Files =>
+    first.length === 0 || second.length === 0 ? [] : [...first, ...second];
+  return {
+    own,
+    other,
+    early,
+    'own and other': both(own, other),
+    'early and own': both(early, own),
+    'early and other': both(early, other),
+  };
+}
+
+export function judge({ answers, crypto }: Program, { token, trust }: Question, files: Files): AnswerResult {
+  if (files.length === 0) return { answer: 'noEvidence', reason: '', judgement: null };
+  const judgement = answers.moment.judgeMoment(files, { token }, trust, crypto.nodeVerifier);
+  const { answer, reason } = answers.verdict.verdictOfMoment(judgement);
+  return { answer, reason: reason.en, judgement };
+}
+
+export function fetchOwnFiles(
+  program: Program,
+  { token, device, log }: Pick<Question, 'token' | 'device' | 'log'>,
+): Promise<Files> {
+  const { source, moment } = program.answers;
+  const query = moment.readMomentQuery({ token });
+  if ('ok' in query) throw new Error(query.message);
+  return emptyIfNotFound(program, async () => {
+    const from = source.directorySource(withErrorsOf(program, log), { device, identity: device });
+    return (await source.evidenceOfMoment(from, { token }, query.when)).files;
+  });
+}
+
+function fetchOtherFiles(program: Program, { device, log, otherMoment }: Question): Promise<Files> {
+  const { momentFilesFromLog } = program.answers.bracket;
+  const when = { earliest: taiNs(otherMoment), latest: taiNs(otherMoment) };
+  return emptyIfNotFound(program, async () => {
+    const { bracket, supplement } = await momentFilesFromLog(withErrorsOf(program, log), device, when);
+    return [bracket, supplement ?? []].flat();
+  });
+}
+
+async function emptyIfNotFound({ errors }: Program, fetch: () => Promise<Files>): Promise<Files> {
+  try {
+    return await fetch();
+  } catch (error) {
+    if (error instanceof errors.RpcError && error.reason === 'NOT_FOUND') return [];
+    throw error;
+  }
+}
+
+/** A program recognises a refusal by its own class, and the logs of the tests refuse with the class of the working tree. */
+function withErrorsOf({ errors }: Program, log: EvidenceLog): EvidenceLog {
+  const translate = (error: unknown): never => {
+    throw error instanceof RpcError ? new errors.RpcError(error.reason) : error;
+  };
+  return {
+    ...log,
+    body: (...request) => log.body(...request).catch(translate),
+    checkpoint: (...request) => log.checkpoint(...request).catch(translate),
+  };
+}

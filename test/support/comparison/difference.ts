@@ -1,0 +1,101 @@
+/** What two programs say about the same history, and where they differ. */
+
+import { isDeepStrictEqual } from 'node:util';
+import type { TokenVerdict } from '#evidence/answer/token-verdict.js';
+import type { JudgedMoment, MomentRefusal } from '#evidence/moment/index.js';
+import type { Colour } from '#reporting/compliance/core/finding.js';
+import type { MonthFacts } from './months.js';
+
+export interface AnswerResult {
+  readonly answer: TokenVerdict['answer'] | 'noEvidence';
+  /** In English. */
+  readonly reason: string;
+  readonly judgement: JudgedMoment | MomentRefusal | null;
+}
+
+export interface ReportResult {
+  readonly colour: string;
+  /** The colour for a reader who has the report's original, and no log. */
+  readonly colourWithoutLog: string;
+  /** By TSA, as the first table states it. */
+  readonly availability: readonly string[];
+  /** Keys of `advice` in the messages of the result box, sorted. */
+  readonly advice: readonly string[];
+  /** SHA-256 of the original. */
+  readonly cbor: string;
+  /** SHA-256 of the files in both languages. */
+  readonly csv: string;
+}
+
+export interface RowResult {
+  readonly colour: Colour | 'absent';
+}
+
+interface Compared<Result> {
+  /** The options of `npm run compare` that repeat this history. */
+  readonly replay: string;
+  /** What happened in the history, and what was asked. */
+  readonly story: string;
+  /** The fields of the two results that differ. */
+  readonly fields: readonly (keyof Result)[];
+  readonly released: Result;
+  readonly current: Result;
+}
+
+/**
+ * The files with which a token is judged. `own` is the token's fresh evidence, `other` is the bracket of another moment, and `early` is
+ * the token's evidence from an earlier state of the log.
+ */
+export type EvidenceChoice =
+  | 'own'
+  | 'other'
+  | 'early'
+  | 'own and other'
+  | 'early and own'
+  | 'early and other';
+
+export type AnswerDifference = Compared<AnswerResult> & {
+  readonly subject: 'answer';
+  readonly evidence: EvidenceChoice;
+};
+export type ReportDifference = Compared<ReportResult> & {
+  readonly subject: 'report';
+  readonly facts: MonthFacts;
+};
+export type RowDifference = Compared<RowResult> & { readonly subject: 'row'; readonly row: string };
+export type Difference = AnswerDifference | ReportDifference | RowDifference;
+
+/** What the comparison of one history found. */
+export interface Comparison {
+  /** The verdict of the working tree for each question, such as `yes`. The totals show what a run has reached. */
+  readonly verdicts: readonly string[];
+  readonly differences: readonly Difference[];
+}
+
+export function differingFields<Result extends object>(
+  released: Result,
+  current: Result,
+): readonly (keyof Result)[] {
+  const fields = Object.keys(released) as (keyof Result)[];
+  return fields.filter((field) => !isDeepStrictEqual(released[field], current[field]));
+}
+
+const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Uint8Array);
+
+const SHOWN_LENGTH = 400;
+
+function show(value: unknown): string {
+  const text = JSON.stringify(value, (_, part: unknown) => (typeof part === 'bigint' ? `${part}` : part));
+  return value === undefined ? 'absent' : text.slice(0, SHOWN_LENGTH);
+}
+
+/** One line for each innermost field that differs. */
+export function changesBetween(released: unknown, current: unknown, path = ''): readonly string[] {
+  if (isDeepStrictEqual(released, current)) return [];
+  if (!isRecord(released) || !isRecord(current)) return [`${path}: ${show(released)} -> ${show(current)}`];
+  const fields = new Set([...Object.keys(released), ...Object.keys(current)]);
+  return [...fields].flatMap((field) =>
+    changesBetween(released[field], current[field], path === '' ? field : `${path}.${field}`),
+  );
+}

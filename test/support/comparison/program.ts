@@ -1,0 +1,54 @@
+/** The modules that decide verdicts, loaded from one built checkout: the working tree, or a release. */
+
+import type * as CryptoModule from '#base/crypto.js';
+import type * as BracketModule from '#operations/auditor/evidence/bracket.js';
+import type * as SourceModule from '#operations/auditor/evidence/source.js';
+import type * as RpcErrorModule from '#platform/wire/rpc-error.js';
+import type * as FactsModule from '#reporting/compliance/core/cluster-facts.js';
+import type * as SchemesModule from '#reporting/compliance/core/schemes/index.js';
+import type * as TableModule from '#reporting/compliance/core/table.js';
+import type * as GatherModule from '#reporting/compliance/gather.js';
+import type * as DeriveModule from '#reporting/reports/derive.js';
+import type * as NamesModule from '#reporting/reports/log-names.js';
+import type * as CsvModule from '#reporting/reports/rendering/csv.js';
+import type * as PageModule from '#reporting/reports/rendering/report-page.js';
+import type * as MessagesModule from '#reporting/reports/rendering/result/messages.js';
+import type * as ScanModule from '#reporting/reports/scan.js';
+import type * as VerdictModule from '#evidence/answer/token-verdict.js';
+import type * as MomentModule from '#evidence/moment/index.js';
+import { importFrom } from '../cluster/builds/other-builds.js';
+
+export async function loadProgram(checkout: string) {
+  const load = <Module>(path: string): Promise<Module> => importFrom<Module>(checkout, `src/${path}.js`);
+  return {
+    crypto: await load<typeof CryptoModule>('base/crypto'),
+    errors: await load<typeof RpcErrorModule>('platform/wire/rpc-error'),
+    answers: {
+      bracket: await load<typeof BracketModule>('operations/auditor/evidence/bracket'),
+      source: await load<typeof SourceModule>('operations/auditor/evidence/source'),
+      moment: await load<typeof MomentModule>('evidence/moment/index'),
+      verdict: await load<typeof VerdictModule>('evidence/answer/token-verdict'),
+    },
+    reports: {
+      scan: await load<typeof ScanModule>('reporting/reports/scan'),
+      derive: await load<typeof DeriveModule>('reporting/reports/derive'),
+      names: await load<typeof NamesModule>('reporting/reports/log-names'),
+      page: await load<typeof PageModule>('reporting/reports/rendering/report-page'),
+      csv: await load<typeof CsvModule>('reporting/reports/rendering/csv'),
+      messages: await load<typeof MessagesModule>('reporting/reports/rendering/result/messages'),
+    },
+    compliance: {
+      facts: await load<typeof FactsModule>('reporting/compliance/core/cluster-facts'),
+      schemes: await load<typeof SchemesModule>('reporting/compliance/core/schemes/index'),
+      table: await load<typeof TableModule>('reporting/compliance/core/table'),
+      gather: await load<typeof GatherModule>('reporting/compliance/gather'),
+    },
+  };
+}
+
+export type Program = Awaited<ReturnType<typeof loadProgram>>;
+
+export interface Programs {
+  readonly released: Program;
+  readonly current: Program;
+}
