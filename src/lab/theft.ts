@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { clusterSource } from '#operations/auditor/evidence/source.js';
 import { logJudge } from '#operations/auditor/evidence/token-judge.js';
-import { unitsInCluster } from '#operations/auditor/evidence/token-signer.js';
+import { unitsInCluster } from '#operations/auditor/evidence/unit-directory.js';
 import type { Narration } from '#console/view/lab/api.js';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import { shellQuote } from '#platform/pki/foreign-files.js';

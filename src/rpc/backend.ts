@@ -140,6 +140,13 @@ export interface ConfirmedReport extends RecordedReport {
   readonly confirmedLeaf: number;
 }
 
+/** A list of time-stamping units that a device has or had. */
+export interface UnitList {
+  readonly device: string;
+  /** The hash of the detached body with the units' certificates. */
+  readonly units: Uint8Array;
+}
+
 /** A subscriber's records of any age. All methods reject with CATCHING_UP while the index is being built. */
 export interface SubscriberIndexBackend {
   /** All reports on record, oldest first. */
@@ -156,6 +163,8 @@ export interface SubscriberIndexBackend {
    * units that these devices ever had.
    */
   bodies(subscriber: string, devices: readonly string[]): Promise<readonly Uint8Array[]>;
+  /** The hashes of all lists of time-stamping units that these devices ever had. */
+  unitLists(devices: readonly string[]): Promise<readonly UnitList[]>;
   /** @param details the hexadecimal hash of the subscriber's present details */
   deliveries(subscriber: string, details: string): Promise<SubscriberDeliveries>;
 }

@@ -55,10 +55,15 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
     // Not queued: it may wait for a long time, and costs nothing meanwhile.
     GetCheckpoint: (request, _caller, signal) => handleGetCheckpoint(log, request, signal),
 
-    ListClients: queued((request, scope) => {
+    ListClients: queued(async (request, scope) => {
       const wanted = textOf('device', request.device, 128);
       if (wanted !== '') scope.requireDevice(wanted);
-      return { clients: (wanted === '' ? scope.devices() : admin.clients(wanted)).map(clientToProto) };
+      const clients = wanted === '' ? scope.devices() : admin.clients(wanted);
+      // Only on request, because the list of devices must not wait for the index.
+      const unitLists = request.withUnitLists
+        ? await backend.subscriberIndex.unitLists(clients.map(({ device }) => device.id))
+        : [];
+      return { clients: clients.map(clientToProto), unitLists: [...unitLists] };
     }),
 
     ListSubscribers: queued((_request, { subscriber }) => ({

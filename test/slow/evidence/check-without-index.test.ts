@@ -118,12 +118,10 @@ test.serial(
     successor.stamp(documents, 'present', log.cluster.now);
     new LongLog().stamp(documents, 'foreign', log.cluster.now);
     settle();
-    t.deepEqual(await answers('auditor', true), { removed: 'yes', present: 'yes', foreign: 'noEvidence' });
-    t.deepEqual(await answers('auditor', false), {
-      removed: NEEDS_INDEX,
-      present: 'yes',
-      foreign: NEEDS_INDEX,
-    });
+    for (const who of ['auditor', 'subscriber'] as const) {
+      t.deepEqual(await answers(who, true), { removed: 'yes', present: 'yes', foreign: 'noEvidence' });
+      t.deepEqual(await answers(who, false), { removed: NEEDS_INDEX, present: 'yes', foreign: NEEDS_INDEX });
+    }
 
     const { auditor } = await node(false);
     const saved = await taactl(['check', documents, '--save-proof', ...auditor]);
@@ -134,6 +132,9 @@ test.serial(
     );
     const fetched = await taactl(['cert', 'get', '--token', join(documents, 'removed.tsr'), ...auditor]);
     t.regex(fetched.err.replaceAll(/\s+/g, ' '), /4096 of 9000000 records are read; .* cert get DEVICE/);
+    const { subscriber } = await node(false);
+    const present = ['--token', join(documents, 'present.tsr'), '--out', join(documents, 'present')];
+    t.is((await taactl(['cert', 'get', ...present, ...subscriber])).code, 0);
   },
 );
 

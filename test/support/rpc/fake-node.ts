@@ -131,6 +131,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
         reportBackground: () => Promise.resolve({ rules: 4, retirements: [] }),
         concerns: () => Promise.resolve([]),
         bodies: () => Promise.resolve([]),
+        unitLists: () => Promise.resolve([]),
         deliveries: () => Promise.resolve({ latest: [], undelivered: [] }),
       },
       doubts: { known: () => null, file: (id) => Promise.resolve(Buffer.from(`doubts of ${id}`)) },

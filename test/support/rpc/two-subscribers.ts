@@ -111,6 +111,7 @@ export class TwoSubscribers extends AuditedDevice {
     backend.subscriberIndex.reports = (subscriber) => subscriberIndex.reports(subscriber);
     backend.subscriberIndex.concerns = (subscriber) => subscriberIndex.concerns(subscriber);
     backend.subscriberIndex.bodies = (subscriber, devices) => subscriberIndex.bodies(subscriber, devices);
+    backend.subscriberIndex.unitLists = (devices) => subscriberIndex.unitLists(devices);
     Object.assign(backend.register, this.#registerDoor());
     const { admin } = backend;
     admin.status = () => ({

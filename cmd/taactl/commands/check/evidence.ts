@@ -90,7 +90,7 @@ export async function withEvidence(
     if (!hasCluster || !isNamed || sources.isNamedForEachTaa) return work(await sources.open(found));
     return withCluster(async (cluster) => work(await sources.open(found, cluster)));
   };
-  if (directories.length > 0) return (await import('./logs.js')).withCopies(directories, workWith);
+  if (directories.length > 0) return (await import('./logs.js')).withCopies(directories, session, workWith);
   return hasCluster && !isNamed ? withCluster((cluster) => workWith([cluster])) : workWith([]);
 }
 

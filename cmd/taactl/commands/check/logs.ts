@@ -3,8 +3,9 @@
 import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.js';
 import { clusterSource, directorySource } from '#operations/auditor/evidence/source.js';
 import { logJudge, type LogJudge } from '#operations/auditor/evidence/token-judge.js';
-import { unitsInCluster, unitsInCopy } from '#operations/auditor/evidence/token-signer.js';
+import { unitsInCluster, unitsInCopy } from '#operations/auditor/evidence/unit-directory.js';
 import { nodeVerifier } from '#base/crypto.js';
+import { safeText } from '#base/safe-text.js';
 import { fetchDoubtsFile, listDoubts, type FetchedDoubts } from '#operations/cluster-client/doubts.js';
 import type { OutsideDateDemand } from '#evidence/answer/outside-date.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
@@ -52,15 +53,22 @@ export const withCluster = (
     });
   });
 
+function warnOfScan(path: string, { stderr }: Session): void {
+  stderr.write(
+    `taactl: reading the whole log in ${safeText(path)}, because a stamp may come from a removed unit; this can take long\n`,
+  );
+}
+
 export async function withCopies(
   [path, ...rest]: readonly string[],
+  session: Session,
   work: (logs: readonly OpenLog[]) => Promise<void>,
 ): Promise<void> {
   if (path === undefined) return work([]);
   const { withDirectoryLog } = await import('#operations/auditor/offline/log.js');
   return withDirectoryLog(path, async (log) => {
     const genesis = verifyGenesis(log.genesisFile, nodeVerifier);
-    const units = await unitsInCopy(log);
+    const units = await unitsInCopy(log, () => warnOfScan(path, session));
     const opened: OpenLog = {
       name: path,
       genesis,
@@ -70,6 +78,6 @@ export async function withCopies(
       doubtsFile: (device) => doubtsFileFromLog(log, device),
       possiblyOld: () => null,
     };
-    return withCopies(rest, (others) => work([opened, ...others]));
+    return withCopies(rest, session, (others) => work([opened, ...others]));
   });
 }

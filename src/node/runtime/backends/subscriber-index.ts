@@ -17,7 +17,13 @@ import {
 } from '#reporting/reports/core/background.js';
 import type { PlacedLeaf } from '#reporting/reports/derive.js';
 import { findBackground } from '#reporting/reports/find-background.js';
-import type { ConfirmedReport, HistoryBackend, SubscriberIndexBackend, LogBackend } from '#rpc/backend.js';
+import type {
+  ConfirmedReport,
+  HistoryBackend,
+  SubscriberIndexBackend,
+  LogBackend,
+  UnitList,
+} from '#rpc/backend.js';
 import { MAX_SEARCH_LEAVES } from '#rpc/services/own-evidence.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { readReportRecord, reportConfirmedBy } from '#evidence/report-receipt.js';
@@ -107,6 +113,11 @@ export class SubscriberIndex implements SubscriberIndexBackend {
       ...['', subscriber].flatMap((id) => this.#notes.get(id) ?? []),
       ...devices.flatMap((id) => this.#units.get(id) ?? []),
     ];
+  }
+
+  async unitLists(devices: readonly string[]): Promise<readonly UnitList[]> {
+    await this.#catchUp();
+    return devices.flatMap((device) => (this.#units.get(device) ?? []).map((units) => ({ device, units })));
   }
 
   async deliveries(subscriber: string, details: string): Promise<SubscriberDeliveries> {

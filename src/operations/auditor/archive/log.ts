@@ -139,7 +139,13 @@ async function devicesIn(archive: Archive, log: ArchiveLog, size: number): Promi
       });
     if (registration?.statementHash === undefined) continue;
     const identity = (await identityIn(log, registration.statementHash)) ?? device;
-    devices.set(device, { device, identity, byToken: registration.method === 'token', units: null });
+    devices.set(device, {
+      device,
+      identity,
+      byToken: registration.method === 'token',
+      units: null,
+      earlierUnits: [],
+    });
   }
   return [...devices.values()];
 }

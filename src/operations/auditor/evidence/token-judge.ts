@@ -3,13 +3,11 @@
  * gives a Yes, because one statement serves a whole day. Any other token gets its bracket.
  */
 
-import { nodeVerifier } from '#base/crypto.js';
+import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/signature-cache.js';
-import { CliError } from '../../cluster-client/errors.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import type { OutsideDateDemand } from '#evidence/answer/outside-date.js';
-import { nextStep } from '#evidence/answer/reason.js';
-import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
+import { bilingual, type Bilingual } from '#evidence/answer/text.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import {
   forgedToken,
@@ -24,11 +22,12 @@ import { checkSignature, type TimeStampToken } from '#evidence/time-stamp-token.
 import { indexProgressIn, isWorthRepeating } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { retrying, THROUGH_ELECTION, type RetryRule } from '../../cluster-client/retry.js';
-import { SearchCutShort } from './device-search.js';
+import { reasonOfGap } from './gaps.js';
 import { anchoredLists, proofPartsOf, withPartners, type FoundLists } from './proof-parts.js';
 import { sharedJudging, type EvidenceSource, type FetchedDoubts, type MomentEvidence } from './source.js';
 import { statementJudge } from './statement-judge.js';
-import { evidenceAmong, rulesOutOtherHolders, type UnitDirectory } from './token-signer.js';
+import { conclusiveEvidence, evidenceAmong } from './token-signer.js';
+import type { UnitDirectory } from './unit-directory.js';
 
 /** A gap in the evidence and a missing index outlast any election, so the run reports both at once. */
 const RETRY: RetryRule = {
@@ -55,36 +54,20 @@ export function logJudge<Device>(
   const verifier = cachingVerifier(nodeVerifier);
   const shared = sharedJudging(verifier);
   const cached = sourceCache();
-  // Finding the devices verifies the token's signature.
-  const known = new WeakMap<TimeStampToken, readonly EvidenceSource[]>();
-  const sourcesOf = (token: TimeStampToken): readonly EvidenceSource[] => {
-    const sources = known.get(token) ?? directory.devicesOf(token, verifier).map(sourceOf).map(cached);
-    known.set(token, sources);
-    return sources;
-  };
-  const expect = (tokens: readonly TimeStampToken[]): void => {
-    for (const source of new Set(tokens.flatMap(sourcesOf)))
-      source.expect?.(tokens.filter((token) => sourcesOf(token).includes(source)));
-  };
-  const { indexRefusal } = directory;
-  const brackets = async (
-    sources: readonly EvidenceSource[],
-    token: TimeStampToken,
-  ): Promise<MomentEvidence> => {
+  const holders = new UnitHolders(directory, (device) => cached(sourceOf(device)), verifier);
+  /** Null if no device has had the token's unit. */
+  const brackets = async (token: TimeStampToken): Promise<MomentEvidence | null> => {
     const query = queryOfToken(token);
-    const fetch = () => evidenceAmong(sources, query, query.when, shared);
-    if (indexRefusal === undefined) return fetch();
-    // Whatever the present holders of the key cannot show, an earlier holder may.
-    const evidence = sources.length === 0 ? null : await fetch().catch(nullIfGap);
-    if (evidence === null || !rulesOutOtherHolders(evidence)) throw needsIndex(indexRefusal);
-    return evidence;
+    if (directory.withEarlierUnits !== undefined) {
+      const evidence = await conclusiveEvidence(holders.atFirst(token), query, shared);
+      if (evidence !== null) return evidence;
+    }
+    const sources = await holders.ever(token);
+    return sources.length === 0 ? null : evidenceAmong(sources, query, query.when, shared);
   };
   let byStatement: ReturnType<typeof statementJudge> | undefined;
   const judge = async (token: TimeStampToken, bytes: Uint8Array): Promise<TokenVerdict | null> => {
-    const sources = sourcesOf(token);
-    if (sources.length === 0 && indexRefusal !== undefined) throw needsIndex(indexRefusal);
-    if (sources.length === 0) return checkSignature(token, directory.units) === 'wrong' ? forgedToken : null;
-    for (const source of sources) {
+    for (const source of holders.atFirst(token)) {
       if (source.indexedLog === null) break;
       byStatement ??= statementJudge(
         source.indexedLog,
@@ -96,7 +79,9 @@ export function logJudge<Device>(
       const verdict = await byStatement(source.device, token);
       if (verdict !== null) return verdict;
     }
-    const { files, inLog, joint } = await brackets(sources, token);
+    const evidence = await brackets(token);
+    if (evidence === null) return checkSignature(token, holders.units) === 'wrong' ? forgedToken : null;
+    const { files, inLog, joint } = evidence;
     const judged =
       joint !== null && inLog.length === 0
         ? joint
@@ -107,9 +92,10 @@ export function logJudge<Device>(
     const verdict = await judge(token, bytes);
     if (verdict === null || demand === undefined) return verdict;
     if (verdict.recordedAt === undefined) return demand.applyTo(verdict, token, []);
-    let found: readonly FoundLists[] = await listsAmong(sourcesOf(token), token);
+    let found: readonly FoundLists[] = await listsAmong(holders.known(token), token);
     // A host may record the tokens of a unit that is registered only for its partner.
-    if (found.length === 0) found = withPartners(await brackets(sourcesOf(token), token));
+    const evidence = found.length === 0 ? await brackets(token) : null;
+    if (evidence !== null) found = withPartners(evidence);
     const lists = (await anchoredLists(found)).map((file) => verifyTokenLists(file, trust, verifier));
     return demand.applyTo(
       verdict,
@@ -120,19 +106,86 @@ export function logJudge<Device>(
   return Object.assign(
     (token: TimeStampToken, bytes: Uint8Array) => withRetries(() => judgeWithDemand(token, bytes), notShown),
     {
-      knowsSigner: (token: TimeStampToken) => Promise.resolve(sourcesOf(token).length > 0),
-      expect,
+      knowsSigner: (token: TimeStampToken) => Promise.resolve(holders.known(token).length > 0),
+      expect: (tokens: readonly TimeStampToken[]) => holders.expect(tokens),
       partsFor: (token: TimeStampToken) =>
         withRetries(
           async () => {
-            const sources = sourcesOf(token);
-            if (sources.length === 0 && indexRefusal === undefined) return [];
-            return proofPartsOf(await brackets(sources, token));
+            const evidence = await brackets(token);
+            return evidence === null ? [] : proofPartsOf(evidence);
           },
           () => [],
         ),
     },
   );
+}
+
+/** Finds the sources of the devices that have had a token's unit, and tells each source which tokens it will be asked about. */
+class UnitHolders<Device> {
+  readonly #first: UnitDirectory<Device>;
+  /** The directory with the earlier units, once a token has needed them. */
+  #complete: UnitDirectory<Device> | null = null;
+  readonly #sourceOf: (device: Device) => EvidenceSource;
+  readonly #verifier: SignatureVerifier;
+  /** Finding the devices verifies the token's signature, so the results are kept. */
+  readonly #inFirst = new WeakMap<TimeStampToken, readonly EvidenceSource[]>();
+  readonly #inComplete = new WeakMap<TimeStampToken, readonly EvidenceSource[]>();
+  #expected: readonly TimeStampToken[] = [];
+
+  constructor(
+    directory: UnitDirectory<Device>,
+    sourceOf: (device: Device) => EvidenceSource,
+    verifier: SignatureVerifier,
+  ) {
+    this.#first = directory;
+    this.#sourceOf = sourceOf;
+    this.#verifier = verifier;
+  }
+
+  /** All units that are known so far. */
+  get units(): UnitDirectory<Device>['units'] {
+    return (this.#complete ?? this.#first).units;
+  }
+
+  /** The holders according to the directory that the run began with, whatever earlier tokens have made it fetch. */
+  atFirst(token: TimeStampToken): readonly EvidenceSource[] {
+    return this.#find(token, this.#first, this.#inFirst);
+  }
+
+  /** The holders that are known so far. */
+  known(token: TimeStampToken): readonly EvidenceSource[] {
+    return this.#complete === null
+      ? this.atFirst(token)
+      : this.#find(token, this.#complete, this.#inComplete);
+  }
+
+  /** All holders. @throws JudgeNotReady */
+  async ever(token: TimeStampToken): Promise<readonly EvidenceSource[]> {
+    const complete = (await this.#first.withEarlierUnits?.()) ?? null;
+    if (complete instanceof RpcError) throw needsIndex(complete);
+    if (complete !== this.#complete) {
+      this.#complete = complete;
+      // The other tokens of a removed unit can now share one search too.
+      this.expect(this.#expected);
+    }
+    return this.known(token);
+  }
+
+  expect(tokens: readonly TimeStampToken[]): void {
+    this.#expected = tokens;
+    for (const source of new Set(tokens.flatMap((token) => this.known(token))))
+      source.expect?.(tokens.filter((token) => this.known(token).includes(source)));
+  }
+
+  #find(
+    token: TimeStampToken,
+    directory: UnitDirectory<Device>,
+    found: WeakMap<TimeStampToken, readonly EvidenceSource[]>,
+  ): readonly EvidenceSource[] {
+    const sources = found.get(token) ?? directory.devicesOf(token, this.#verifier).map(this.#sourceOf);
+    found.set(token, sources);
+    return sources;
+  }
 }
 
 async function listsAmong(
@@ -211,37 +264,4 @@ function needsIndex(refusal: RpcError): JudgeNotReady {
     `このタイムスタンプの判定には、ノードが作成中のログの索引が必要です（${ja}）。後でもう一度検証してください`,
   );
   return new JudgeNotReady(reason, { cause: refusal });
-}
-
-function nullIfGap(error: unknown): null {
-  if (reasonOfGap(error) === null) throw error;
-  return null;
-}
-
-/** Null unless the error concerns only this token, so that the run can go on. */
-function reasonOfGap(error: unknown): Bilingual | null {
-  if (error instanceof RpcError && error.reason === 'NOT_FOUND')
-    return bilingual('the log holds no audit around that time', 'その時点の前後の監査がログにありません');
-  if (error instanceof RpcError && error.reason === 'NOT_YET_PUBLISHED')
-    return joinClauses(
-      bilingual('no checkpoint covers its audits yet', '監査の記録を含むチェックポイントがまだありません'),
-      nextStep('check again later', '後でもう一度検証してください'),
-    );
-  if (error instanceof SearchCutShort)
-    return joinClauses(
-      bilingual('the search for its audits ended at its limit', '監査の検索が上限に達しました'),
-      nextStep(
-        'check the token against an archive with --data-dir',
-        '--data-dir でアーカイブを指定して確認してください',
-      ),
-    );
-  if (error instanceof CliError && error.code === 'USAGE')
-    return joinClauses(
-      bilingual('several devices had this unit', 'このユニットは複数の機器に登録されていました'),
-      nextStep(
-        'ask about one device with taactl cert get DEVICE --token FILE',
-        'taactl cert get DEVICE --token FILE で機器を指定してください',
-      ),
-    );
-  return null;
 }

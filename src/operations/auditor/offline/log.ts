@@ -46,7 +46,7 @@ export interface NamedDevice {
   readonly byToken: boolean;
   /** The hash of the list of its time-stamping units at the end of the log. */
   readonly units: Uint8Array | null;
-  /** The hashes of its earlier lists, which only an archive knows. */
+  /** The hashes of its earlier lists, which only an archive knows without a scan of its log. */
   readonly earlierUnits?: readonly Uint8Array[];
 }
 

@@ -6,6 +6,10 @@ export interface ListClientsRequest {
    * Opaque device id, at most 128 characters; empty lists all.
    */
   'device'?: (string);
+  /**
+   * Asks SubscriberService for `unit_lists`. The call then fails with CATCHING_UP while the node builds its index.
+   */
+  'withUnitLists'?: (boolean);
 }
 
 export interface ListClientsRequest__Output {
@@ -13,4 +17,8 @@ export interface ListClientsRequest__Output {
    * Opaque device id, at most 128 characters; empty lists all.
    */
   'device': (string);
+  /**
+   * Asks SubscriberService for `unit_lists`. The call then fails with CATCHING_UP while the node builds its index.
+   */
+  'withUnitLists': (boolean);
 }

@@ -1,0 +1,35 @@
+/** Tells the errors that mean "the log has no evidence for this token" from those that end a run of `taactl check`. */
+
+import { nextStep } from '#evidence/answer/reason.js';
+import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { CliError } from '../../cluster-client/errors.js';
+import { SearchCutShort } from './device-search.js';
+
+/** Null unless the error concerns only this token, so that the run can go on. */
+export function reasonOfGap(error: unknown): Bilingual | null {
+  if (error instanceof RpcError && error.reason === 'NOT_FOUND')
+    return bilingual('the log holds no audit around that time', 'その時点の前後の監査がログにありません');
+  if (error instanceof RpcError && error.reason === 'NOT_YET_PUBLISHED')
+    return joinClauses(
+      bilingual('no checkpoint covers its audits yet', '監査の記録を含むチェックポイントがまだありません'),
+      nextStep('check again later', '後でもう一度検証してください'),
+    );
+  if (error instanceof SearchCutShort)
+    return joinClauses(
+      bilingual('the search for its audits ended at its limit', '監査の検索が上限に達しました'),
+      nextStep(
+        'check the token against an archive with --data-dir',
+        '--data-dir でアーカイブを指定して確認してください',
+      ),
+    );
+  if (error instanceof CliError && error.code === 'USAGE')
+    return joinClauses(
+      bilingual('several devices had this unit', 'このユニットは複数の機器に登録されていました'),
+      nextStep(
+        'ask about one device with taactl cert get DEVICE --token FILE',
+        'taactl cert get DEVICE --token FILE で機器を指定してください',
+      ),
+    );
+  return null;
+}

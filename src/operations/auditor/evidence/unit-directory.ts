@@ -1,0 +1,146 @@
+/**
+ * Lists the time-stamping units that the devices of a log have or had, so that a token leads to its device. The present units are part of
+ * the state. The earlier ones, such as a replaced or a stolen unit, must be sought in the log.
+ */
+
+import { recordAs } from '#state-machine/records/index.js';
+import { hexOf } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
+import { fetchClients } from '../../cluster-client/answers.js';
+import type { ClusterAccess } from '../../cluster-client/connection.js';
+import { LogReader } from '../../cluster-client/log-reader.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { unitCertificatesIn } from '#evidence/moment/units.js';
+import { matchUnit } from '#evidence/moment/unit-match.js';
+import type { TimeStampToken, UnitCertificate } from '#evidence/time-stamp-token.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import type { NamedDevice, StoredLog } from '../offline/log.js';
+import { memoize } from './cached-log.js';
+import { askIndex } from './without-index.js';
+
+/** A device, and the hash of a list of units that it has or had. */
+interface UnitsOfDevice {
+  readonly device: string;
+  readonly units: Uint8Array | null | undefined;
+}
+
+/** This only selects the evidence to fetch. Whether a unit was registered at the token's time is judged from that evidence. */
+export interface UnitDirectory<Device> {
+  readonly units: readonly UnitCertificate[];
+  /** The devices that have had the unit that signed the token. */
+  readonly devicesOf: (token: TimeStampToken, verifier?: SignatureVerifier) => readonly Device[];
+  /**
+   * Present if the directory has only the present units. The first call seeks the earlier ones, and later calls give the same result.
+   * @returns the directory of all units, or the refusal of nodes that are still building their index
+   */
+  readonly withEarlierUnits?: () => Promise<UnitDirectory<Device> | RpcError>;
+}
+
+/** A subscriber gets the units of its own devices only. */
+export async function unitsInCluster(access: ClusterAccess): Promise<UnitDirectory<Client__Output>> {
+  const { connection } = access;
+  const reader = new LogReader(connection);
+  const clients = await fetchClients(access, '');
+  const seekAll = async (): Promise<UnitDirectory<Client__Output> | RpcError> => {
+    const all = await askIndex(async () => {
+      const lists = connection.isOfSubscriber ? await ownUnitLists(access) : await unitListsInIndex(reader);
+      return readDirectory(clients, [...clients, ...lists], reader);
+    });
+    // Nodes that are too old to have an index know only the present units.
+    return all ?? readDirectory(clients, clients, reader);
+  };
+  const withEarlierUnits = memoize(seekAll);
+  // The first such question of a subscriber can make a node search its whole history, so it waits until a token needs the answer.
+  const all = connection.isOfSubscriber ? null : await withEarlierUnits();
+  if (all !== null && !(all instanceof RpcError)) return all;
+  return { ...(await readDirectory(clients, clients, reader)), withEarlierUnits };
+}
+
+/**
+ * An archive lists all units. A backup or a data directory has no index, so only a scan of its whole log finds the earlier ones.
+ * @param onFullScan called before that scan, which is slow
+ */
+export async function unitsInCopy(
+  log: StoredLog,
+  onFullScan: () => void = () => undefined,
+): Promise<UnitDirectory<NamedDevice>> {
+  const { devices } = log;
+  const listed = devices.flatMap(({ device, units, earlierUnits = [] }) =>
+    [units, ...earlierUnits].map((hash) => ({ device, units: hash })),
+  );
+  const directory = await readDirectory(devices, listed, log);
+  if (devices.every(({ earlierUnits }) => earlierUnits !== undefined)) return directory;
+  const scan = async (): Promise<UnitDirectory<NamedDevice>> => {
+    onFullScan();
+    return readDirectory(devices, [...listed, ...(await unitListsInLeaves(log))], log);
+  };
+  // A scan that fails is remembered too, or each further token would begin it again.
+  let scanned: ReturnType<typeof scan> | undefined;
+  return { ...directory, withEarlierUnits: () => (scanned ??= scan()) };
+}
+
+/** Empty if the node is of release 0.12.0 or earlier. */
+async function ownUnitLists({ connection }: ClusterAccess): Promise<readonly UnitsOfDevice[]> {
+  const { value } = await connection.call('ListClients', { device: '', withUnitLists: true });
+  return value.unitLists;
+}
+
+async function unitListsInIndex(reader: Pick<LogReader, 'find' | 'size'>): Promise<readonly UnitsOfDevice[]> {
+  const range = { start: 0, end: await reader.size(), limit: Infinity, newest: false };
+  const found = await reader.find({ filter: { type: 'units' }, ...range });
+  return found.map(({ leaf }) => unitListIn(leaf)).filter((list) => list !== null);
+}
+
+async function unitListsInLeaves(log: Pick<StoredLog, 'size' | 'leaves'>): Promise<readonly UnitsOfDevice[]> {
+  // Decoding would take most of the time, and few leaves have the name of this type in them.
+  const type = Buffer.from(encode('units'));
+  const lists: UnitsOfDevice[] = [];
+  for await (const { leaf } of log.leaves(0, await log.size())) {
+    const bytes = Buffer.from(leaf.buffer, leaf.byteOffset, leaf.length);
+    const list = bytes.includes(type) ? unitListIn(leaf) : null;
+    if (list !== null) lists.push(list);
+  }
+  return lists;
+}
+
+function unitListIn(leaf: Uint8Array): UnitsOfDevice | null {
+  const record = recordAs('units', recordOf(leaf));
+  return record?.device === undefined ? null : { device: record.device, units: record.details };
+}
+
+async function readDirectory<Device extends { readonly device: string }>(
+  devices: readonly Device[],
+  lists: readonly UnitsOfDevice[],
+  reader: Pick<LogReader, 'body'>,
+): Promise<UnitDirectory<Device>> {
+  const certificates = new Map<string, UnitCertificate>();
+  const holders = new Map<string, Set<string>>();
+  for (const { device, units } of lists)
+    for (const unit of units == null || units.length === 0 ? [] : await readUnits(reader, units)) {
+      const key = hexOf(unit.spki);
+      certificates.set(hexOf(unit.der), unit);
+      holders.set(key, (holders.get(key) ?? new Set<string>()).add(device));
+    }
+  const units = [...certificates.values()];
+  const devicesOf = ({ signer, seconds }: TimeStampToken, verifier = nodeVerifier): readonly Device[] => {
+    const match = matchUnit(signer, seconds, units, verifier);
+    const ids = match && holders.get(hexOf(match.unit.spki));
+    return devices.filter(({ device }) => ids?.has(device));
+  };
+  return { units, devicesOf };
+}
+
+async function readUnits(
+  reader: Pick<LogReader, 'body'>,
+  hash: Uint8Array,
+): Promise<readonly UnitCertificate[]> {
+  try {
+    return unitCertificatesIn((await reader.body(hash)).body);
+  } catch (error) {
+    // Detached bodies can be erased.
+    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return [];
+    throw error;
+  }
+}

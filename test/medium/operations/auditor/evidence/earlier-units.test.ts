@@ -1,0 +1,164 @@
+/** Staff, a subscriber and the reader of a backup get the same answers about the tokens of units that a TSA no longer has. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { DAY, MINUTE, taiNs } from '#base/time/types.js';
+import { parseCertificate } from '#base/x509.js';
+import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
+import { directorySource } from '#operations/auditor/evidence/source.js';
+import { logJudge } from '#operations/auditor/evidence/token-judge.js';
+import { devicesInCopy } from '#operations/auditor/evidence/token-signer.js';
+import { unitsInCopy } from '#operations/auditor/evidence/unit-directory.js';
+import type { StoredLog } from '#operations/auditor/offline/log.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { directoryFor } from '../../../../support/directory-for.js';
+import { AuditedDevice } from '../../../../support/evidence/audited-device.js';
+import { LongLog } from '../../../../support/evidence/long-log.js';
+import { taactl } from '../../../../support/taactl/run.js';
+
+const read = (bytes: Uint8Array): TimeStampToken => readTimeStampToken(bytes) as TimeStampToken;
+
+/** The log as a backup has it: without an index, and with only the present list of each device's units. */
+function backupOf(log: LongLog) {
+  const { stateMachine, leaves } = log.cluster;
+  log.cluster.propose('n1', { kind: 'doubtRoot' });
+  // The search for the doubts ends at their record, so only a scan reads from the first leaf to the last.
+  log.audits(1);
+  const source = log.log();
+  const scans = { count: 0 };
+  const stored = {
+    ...source,
+    leaves: (start: number, end: number) => {
+      if (start === 0 && end === leaves.length) scans.count += 1;
+      return source.leaves(start, end);
+    },
+    stateMachine,
+    published: leaves.length,
+    genesisFile: log.genesisFile,
+    devices: stateMachine
+      .devices()
+      .map(({ id, identity, standing }) => ({ device: id, identity, units: standing?.units ?? null })),
+  };
+  return { stored: stored as unknown as StoredLog, scans };
+}
+
+/**
+ * The subscriber's first host had a recording unit that was stolen, and then a unit that moved to a second host. Another subscriber has
+ * removed a unit too.
+ */
+function stage(t: ExecutionContext) {
+  const log = new LongLog();
+  const folder = directoryFor(t);
+  const documents = join(folder, 'in');
+  const second = new AuditedDevice(undefined, undefined, log.keyed, 'second');
+  const rival = new AuditedDevice(undefined, undefined, log.keyed, 'neighbour', 'rival');
+  const moving = new LongLog();
+  const present = new LongLog();
+  const ofRival = new LongLog();
+  const audits = (count: number): void => {
+    for (let n = 0; n < count; n++) {
+      log.audits(1);
+      second.audit();
+      rival.audit();
+    }
+    log.wait(MINUTE);
+  };
+  const stamp = (signer: LongLog, name: string): Uint8Array => signer.stamp(documents, name, log.cluster.now);
+
+  log.registerUnit(true);
+  rival.units([ofRival.unit.certificate]);
+  audits(2);
+  const recorded = stamp(log, 'recorded');
+  stamp(log, 'unrecorded');
+  stamp(ofRival, 'rival');
+  log.recordTokens([recorded]);
+  audits(20);
+  const { spki } = parseCertificate(log.unit.certificate);
+  const uses = { units: [log.device], node: null, retired: null };
+  log.order({ command: 'compromiseKey', spki, since: taiNs(log.cluster.now), uses, reason: 'stolen' });
+  log.units([moving.unit.certificate]);
+  rival.units([new LongLog().unit.certificate]);
+  audits(2);
+  stamp(moving, 'beforeMove');
+  audits(2);
+  log.units([present.unit.certificate]);
+  second.units([moving.unit.certificate]);
+  audits(2);
+  stamp(moving, 'afterMove');
+  stamp(present, 'present');
+  stamp(new LongLog(), 'foreign');
+  audits(2);
+  log.wait(3n * DAY);
+  audits(2);
+  const tokenOf = (name: string): Uint8Array => readFileSync(join(documents, `${name}.tsr`));
+  return { log, present, folder, documents, rival, tokenOf };
+}
+
+const staffAnswers = {
+  present: 'yes',
+  afterMove: 'yes',
+  beforeMove: 'yes',
+  recorded: 'yes',
+  unrecorded: 'inDoubt',
+  rival: 'yes',
+  foreign: 'noEvidence',
+};
+
+test('a subscriber gets the staff’s answers about removed, moved and stolen units of its own TSAs only', async (t) => {
+  const { log, folder, documents } = stage(t);
+  const served = await log.listen(t, folder);
+  const answersOf = async (flags: readonly string[]) => {
+    const checked = await taactl(['check', documents, '-o', 'json', ...flags]);
+    const { rows } = checked.json() as unknown as { rows: readonly { file: string; answer: string }[] };
+    return Object.fromEntries(rows.map(({ file, answer }) => [/(\w+)\.tsr$/.exec(file)?.[1], answer]));
+  };
+  t.deepEqual(await answersOf(served.auditor), staffAnswers);
+  t.deepEqual(await answersOf(served.subscriber), { ...staffAnswers, rival: 'noEvidence' });
+
+  const fetch = ['cert', 'get', '--token', join(documents, 'beforeMove.tsr'), '--out', join(folder, 'moved')];
+  t.like((await taactl([...fetch, '-o', 'json', ...served.subscriber])).json(), { answer: 'yes' });
+});
+
+test('a subscriber’s list of devices names no units of others, and waits for the index only if units are asked for', async (t) => {
+  const { log, rival } = stage(t);
+  const { node, connection } = await log.serve(t);
+  const list = async (device: string, withUnitLists: boolean) =>
+    (await connection.call('ListClients', { device, withUnitLists })).value;
+  const { clients, unitLists } = await list('', true);
+  t.is(unitLists.length, 4);
+  t.deepEqual(new Set(unitLists.map(({ device }) => device)), new Set(clients.map(({ device }) => device)));
+  await t.throwsAsync(list(rival.device, true), { code: 'NOT_FOUND' });
+
+  node.backend.subscriberIndex.unitLists = () => Promise.reject(new RpcError('CATCHING_UP'));
+  t.like(await list('', false), { clients, unitLists: [] });
+});
+
+test('a backup gives the staff’s answers, and is scanned once, for the first token that no present unit explains', async (t) => {
+  const { log, present, documents, tokenOf } = stage(t);
+  const { stored, scans } = backupOf(log);
+  const judge = logJudge(await unitsInCopy(stored), (device) => directorySource(stored, device), log.trust);
+  const answerOf = async (bytes: Uint8Array) => (await judge(read(bytes), bytes))?.answer ?? 'noEvidence';
+
+  // A folder often has documents that are newer than the backup.
+  const newer = present.stamp(documents, 'newer', log.cluster.now + DAY);
+  for (const bytes of [tokenOf('present'), tokenOf('afterMove'), newer]) await answerOf(bytes);
+  t.is(scans.count, 0);
+
+  const answers: Record<string, string> = {};
+  for (const name of Object.keys(staffAnswers)) answers[name] = await answerOf(tokenOf(name));
+  t.deepEqual(answers, staffAnswers);
+  t.is(scans.count, 1);
+});
+
+test('cert get finds the device of a removed or moved unit in a backup', async (t) => {
+  const { log, tokenOf } = stage(t);
+  const { stored, scans } = backupOf(log);
+  const hasFirstHost = async (name: string): Promise<boolean> =>
+    (await devicesInCopy(stored, read(tokenOf(name)))).some(({ device }) => device === log.device);
+  t.true(await hasFirstHost('present'));
+  t.is(scans.count, 0);
+  t.true(await hasFirstHost('recorded'));
+  t.true(await hasFirstHost('beforeMove'));
+  await t.throwsAsync(hasFirstHost('foreign'), { code: 'NOT_FOUND' });
+});
