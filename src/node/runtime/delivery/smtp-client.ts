@@ -60,7 +60,7 @@ export class SmtpClient {
       const { response } = (await pool.mailer.sendMail({
         ...mail,
         from: { name: senderName(this.#config.sender), address: senderAddress(this.#config.sender) },
-        to: { name: '', address: to },
+        to: { name: '', address: withQuotedMailbox(to) },
         // Base64 keeps the lines as they are: no relay rewraps or changes them.
         textEncoding: 'base64',
         headers: { 'Auto-Submitted': 'auto-generated', ...headers },
@@ -100,7 +100,10 @@ export class SmtpClient {
     const settings = this.#readSettings();
     const { socket } = await dial(settings);
     const from = senderAddress(this.#config.sender);
-    await probeEnvelope({ ...settings, connection: socket }, settings.auth, { from, to });
+    await probeEnvelope({ ...settings, connection: socket }, settings.auth, {
+      from,
+      to: withQuotedMailbox(to),
+    });
   }
 
   /** Ends the connections once their messages are sent. A later message reads the files again, and gets a new access token. */
@@ -108,6 +111,16 @@ export class SmtpClient {
     if (this.#pool?.pending === 0) this.#pool.mailer.close();
     this.#pool = null;
   }
+}
+
+/**
+ * Older Japanese addresses, such as `taro..yamada.@example.jp`, have dots where RFC 5321 §4.1.2 allows them only inside quotes. Nodemailer
+ * adds the quotes for some of these addresses, and refuses the others.
+ */
+function withQuotedMailbox(address: string): string {
+  return address.replace(/^[^"@]+(?=@)/, (mailbox) =>
+    mailbox.split('.').includes('') ? `"${mailbox}"` : mailbox,
+  );
 }
 
 /**

@@ -21,6 +21,8 @@ interface SmtpError {
   readonly command?: string;
   readonly response?: string;
   readonly responseCode?: number;
+  /** The recipients that the server, or Nodemailer itself, has refused. */
+  readonly rejected?: readonly string[];
 }
 
 /**
@@ -42,6 +44,12 @@ export const statusCodes = (response: string): string =>
   [/^\d{3}/.exec(response)?.[0], enhancedCode(response)].filter(Boolean).join(' ');
 
 const withoutAddresses = (text: string): string => text.replace(/[^\s<>]{1,64}@[^\s<>]+/g, '…');
+
+/** Nodemailer refuses an address such as `ops@tsa..example` without asking the server. */
+function isRecipientMalformed(error: unknown): boolean {
+  const { response, rejected = [] } = error as SmtpError;
+  return response === undefined && rejected.length > 0;
+}
 
 /** Whether the server has answered RCPT TO with a 5xx, whatever its reason. */
 export function isRefusedAtRecipient(error: unknown): boolean {
@@ -134,6 +142,12 @@ export function classifySmtpError(
 ):
   | Exclude<DeliveryAttempt, { kind: 'delivered' | 'refused' }>
   | { kind: 'refused'; reply: string; cause: string } {
+  if (isRecipientMalformed(error))
+    return {
+      kind: 'blocked',
+      reply: 'malformed address',
+      cause: "the recipient's address is malformed; correct the address",
+    };
   const { command, response = '', responseCode = 0 } = error as SmtpError;
   const cause = describe(error, config, recipient);
   const codes = statusCodes(response);

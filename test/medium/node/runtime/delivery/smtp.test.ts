@@ -86,6 +86,28 @@ test('an e-mail arrives unchanged, whatever it contains', async (t) => {
   t.is(mail.text.trim(), text.trim());
 });
 
+test('Japanese text has CRLF at the ends of its lines, also inside Base64', async (t) => {
+  const { server, transport } = await mailServer(t);
+  await transport().send({ ...envelope, letter: { ...envelope.letter, text: '停止\nしました\n' } });
+  const [, body = ''] = (server.received[0]?.raw ?? '').split('\n\n');
+  t.is(Buffer.from(body, 'base64').toString(), '停止\r\nしました\r\n');
+});
+
+for (const mailbox of ['taro..yamada', 'taro.', '.taro'])
+  test(`the mailbox ${mailbox} is quoted, in a notice and in a question about the recipient`, async (t) => {
+    const { server, config, transport } = await mailServer(t);
+    const address = `${mailbox}@yamada.example`;
+    t.like(await transport().send({ ...envelope, address }), { kind: 'delivered' });
+    await new SmtpClient(config, {}).tryRecipient(address);
+    t.deepEqual(recipientsAt(server), [`"${mailbox}"@yamada.example`, `"${mailbox}"@yamada.example`]);
+  });
+
+test('a malformed address is not taken for an outage of the mail server', async (t) => {
+  const { transport } = await mailServer(t);
+  const attempt = await transport().send({ ...envelope, address: 'ops@yamada..example' });
+  t.like(attempt, { kind: 'blocked', reply: 'malformed address' });
+});
+
 test('the name of the sender stays text', async (t) => {
   const { server, transport } = await mailServer(t);
   const names = ['(株)時刻', 'TAA: notices', 'TAA@Tokyo', '"Example, Inc."'];
