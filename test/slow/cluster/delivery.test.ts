@@ -59,8 +59,11 @@ test('a notice arrives, or the operator is told why it does not', async (t) => {
   await order('notice', 'send', 'disclosure', '--from', new Date(Date.now() + 86_400_000).toISOString());
   await shows(/ops@yamada\.example \(notice \d+ waits; .* failed: mail server 554 5\.2\.252\)/);
   await shows(/webhook .*nothing waits.*\nwebhook .*\(notice \d+ waits; .* failed: certificate expired\)/);
-  await says(/notices by email wait: .*SendAsDenied/, 'status');
-  t.regex(journals(), /"alarm","code":"NOTICES_WAIT","message":"notices by email wait: .*SendAsDenied/);
+  await says(/notices by email wait for subscriber s-1: .*SendAsDenied/, 'status');
+  t.regex(
+    journals(),
+    /"alarm","code":"NOTICES_WAIT","message":"notices by email wait for subscriber s-1: .*SendAsDenied/,
+  );
   t.regex(journals(), /\(webhook\) of subscriber s-1: .*certificate has expired/);
   t.notRegex(journals(), /NOTICE_REFUSED|ops@yamada/);
   t.true(proxy.tunnels.includes(`127.0.0.1:${hook.port}`));

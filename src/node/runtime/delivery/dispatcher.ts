@@ -63,11 +63,11 @@ const noMailServer = {
 };
 
 const failedAttempt = {
-  isOperatorFault: false,
+  scope: 'contact',
   isAlarming: true,
   reply: 'internal error',
   cause: 'the node has met a bug, which INTERNAL_ERROR names',
-};
+} as const;
 
 const DELIVERY: Job = { name: 'the delivery of notices', consequence: 'The node tries again' };
 const deliveryTo = (subscriber: string): Job => ({
@@ -118,6 +118,12 @@ const newContactState = (): ContactState => ({
   withoutFilesSince: null,
   unreadableSince: null,
 });
+
+/** One mail server answers for all contacts. A webhook answers for itself, unless the operator's proxy blocks the request. */
+function scopeOf(way: Channel, isBlocked: boolean): PendingDelivery['scope'] {
+  if (way === 'email') return 'reply';
+  return isBlocked ? 'transport' : 'contact';
+}
 
 export class Dispatcher {
   readonly #host: DispatcherHost;
@@ -289,7 +295,7 @@ export class Dispatcher {
     if (attempt.kind === 'deferred' || attempt.kind === 'blocked') {
       const { reply, cause } = attempt;
       const isBlocked = attempt.kind === 'blocked';
-      this.#defer(target, lane, { way, reply, cause, isOperatorFault: isBlocked, isAlarming: isBlocked });
+      this.#defer(target, lane, { way, reply, cause, scope: scopeOf(way, isBlocked), isAlarming: isBlocked });
       this.#backOff(lane, attempt.kind === 'deferred' ? attempt.retryAfterMs : 0);
       return;
     }
@@ -324,7 +330,7 @@ export class Dispatcher {
     lane: ContactState,
     { reply, cause, notBefore, isAlarming }: Outage,
   ): void {
-    this.#defer(target, lane, { way, reply, cause, isOperatorFault: true, isAlarming });
+    this.#defer(target, lane, { way, reply, cause, scope: 'transport', isAlarming });
     lane.notBefore = notBefore;
   }
 
@@ -347,7 +353,7 @@ export class Dispatcher {
       way: lane.way ?? 'email',
       reply: 'unreadable on the leader',
       cause: `the leader cannot read notice ${target.notice} or the details of subscriber ${target.subscriber}; let another node lead. If taactl subscriber show ${target.subscriber} cannot read the details either, enter them again with taactl subscriber set`,
-      isOperatorFault: true,
+      scope: 'transport',
       isAlarming: true,
     });
   }

@@ -11,7 +11,6 @@ import { MailAccountCheck } from './account-check.js';
 import { ReportAttachments, type FindBackground } from './report-attachments.js';
 import { Dispatcher, type DispatcherHost } from './dispatcher.js';
 import { sendTestMail } from './mail-test.js';
-import { SmtpClient } from './smtp-client.js';
 import { SmtpTransport } from './smtp.js';
 import { WebhookTransport } from './webhook.js';
 
@@ -48,10 +47,9 @@ export function startNoticeDelivery(
   });
   const reports = new ReportAttachments(core, issuer ?? cluster, findBackground);
   const host = createDispatcherHost(core, reports);
-  const contacts = (): AsyncIterable<string> => mailContacts(host);
-  const email = smtp === null ? null : new SmtpTransport(smtp, cluster, new SmtpClient(smtp), contacts);
+  const email = smtp === null ? null : new SmtpTransport(smtp, cluster);
   const dispatcher = new Dispatcher(host, { email, webhook }, logger);
-  const account = smtp === null ? null : new MailAccountCheck(smtp, logger, contacts);
+  const account = smtp === null ? null : new MailAccountCheck(smtp, logger, () => mailContacts(host));
   const weaknesses = noticeConfigWarnings(config);
   for (const message of weaknesses) logger.notify({ severity: 'warning', code: 'MAIL_WITHOUT_TLS', message });
   return {
@@ -63,7 +61,7 @@ export function startNoticeDelivery(
       if (result.problem === '') {
         dispatcher.retryNow('email');
         // A test message to the operator's own domain does not show that the server relays.
-        await account?.check();
+        await account?.checkOutOfTurn();
       }
       return { ...result, warnings: [...weaknesses] };
     },

@@ -1,8 +1,9 @@
 /**
- * Chooses the addresses with which a node tries whether its mail server relays. A server takes mail for its own domain from anybody, so only
- * an address outside the sender's domain shows that. The daily check and the transport of notices both use these addresses.
+ * Chooses the addresses with which a node tries whether its mail server relays. A server takes mail for its owner's domains from anybody, so
+ * only an address outside those domains shows that.
  */
 
+import { domainToASCII } from 'node:url';
 import { senderAddress, type SmtpConfig } from '../config/notices.js';
 
 /** The e-mail addresses of the subscribers. */
@@ -14,30 +15,39 @@ export const STAND_IN = 'postmaster@example.com';
 /** Servers hold many refused recipients against their client. */
 const MAX_TRIED = 3;
 
-const domainOf = (address: string): string => address.replace(/^.*@/, '').toLowerCase();
+function domainOf(address: string): string {
+  const domain = address.replace(/^.*@/, '').toLowerCase();
+  return domainToASCII(domain) || domain;
+}
 
-export const isOutside = (address: string, { sender }: SmtpConfig): boolean =>
-  domainOf(address) !== domainOf(senderAddress(sender));
+/** Whether one domain is the other, or lies below it. `a.co.jp` and `b.co.jp` are not related. */
+const areRelated = (a: string, b: string): boolean => `.${a}`.endsWith(`.${b}`) || `.${b}`.endsWith(`.${a}`);
 
 /** Every domain that takes mail should have this address (RFC 5321 §4.5.1), but not all do. */
 export const postmasterOf = (address: string): string => `postmaster@${domainOf(address)}`;
 
 /**
- * Up to three addresses of subscribers outside the sender's domain. Different domains come first, because a domain that has ended takes all
- * its addresses with it.
- * @param except an address to leave out
+ * Up to three addresses of subscribers outside the sender's domain, its parent domains and its subdomains. If there are none, notices need no
+ * relay to other organisations, and the addresses in those parent domains and subdomains are chosen.
  */
-export async function outsideContacts(
-  smtp: SmtpConfig,
+export async function contactsToTry(smtp: SmtpConfig, contacts: MailContacts): Promise<readonly string[]> {
+  const own = domainOf(senderAddress(smtp.sender));
+  const outside = await chooseContacts(contacts, (domain) => !areRelated(domain, own));
+  return outside.length > 0 ? outside : chooseContacts(contacts, (domain) => domain !== own);
+}
+
+/** Different domains come first, because a domain that has ended takes all its addresses with it. */
+async function chooseContacts(
   contacts: MailContacts,
-  except = '',
+  isWanted: (domain: string) => boolean,
 ): Promise<readonly string[]> {
   const firstOfDomain = new Map<string, string>();
   const others: string[] = [];
   for await (const address of contacts()) {
-    if (!isOutside(address, smtp) || address.toLowerCase() === except.toLowerCase()) continue;
-    if (firstOfDomain.has(domainOf(address))) others.push(address);
-    else firstOfDomain.set(domainOf(address), address);
+    const domain = domainOf(address);
+    if (!isWanted(domain)) continue;
+    if (firstOfDomain.has(domain)) others.push(address);
+    else firstOfDomain.set(domain, address);
     if (firstOfDomain.size === MAX_TRIED) break;
   }
   return [...new Set([...firstOfDomain.values(), ...others])].slice(0, MAX_TRIED);

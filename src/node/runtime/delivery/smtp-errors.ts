@@ -3,13 +3,13 @@
  *
  * A 5xx reply alone does not mean that the recipient is wrong. Servers answer in the same way when the operator's account is not
  * authenticated, may not relay, or is over its quota. For example, OpenSMTPD says "550 Invalid recipient" when it will not relay. So a notice
- * is given up only if the reply to RCPT TO blames the recipient beyond doubt. In every other case the notice waits, and an alarm is raised.
+ * is given up only if RCPT TO gets one of five enhanced status codes, and the reply does not mention the sender. Otherwise the notice waits.
  */
 
 import { NamedFileError } from '#platform/files/named-file.js';
 import { addressText } from '#platform/wire/host-port.js';
 import { ConfigError } from '#platform/program/config-section.js';
-import type { SmtpConfig } from '../config/notices.js';
+import { senderAddress, type SmtpConfig } from '../config/notices.js';
 import { errorText, networkErrorSummary } from './network-errors.js';
 import { TokenError } from './oauth2.js';
 import type { DeliveryAttempt } from './transport.js';
@@ -27,14 +27,10 @@ interface SmtpError {
 
 /**
  * Enhanced status codes that can only mean a bad destination (RFC 3463 §3.2 and §3.3, RFC 7505): no such mailbox, bad syntax, moved, null
- * MX, disabled. 5.1.7 and 5.1.8 are about the sender, and a full mailbox (5.2.2) may be emptied.
+ * MX, disabled. 5.1.7 and 5.1.8 are about the sender, a full mailbox (5.2.2) may be emptied, and Stalwart answers 5.1.2 (no such system)
+ * when it will not relay.
  */
 const BAD_RECIPIENT = ['5.1.1', '5.1.3', '5.1.6', '5.1.10', '5.2.1'];
-/** No such system, and an ambiguous address. Stalwart also answers 5.1.2 when it will not relay. */
-const DOUBTFUL_RECIPIENT = ['5.1.2', '5.1.4'];
-/** For servers without enhanced status codes. These words may stand for a refusal to relay, too. */
-const UNKNOWN_RECIPIENT =
-  /(no such|unknown|invalid) (user|mailbox|recipient)|(user|recipient) (unknown|not found)/i;
 
 const enhancedCode = (response: string): string | undefined =>
   /^\d{3}[ -](\d\.\d{1,3}\.\d{1,3})\b/.exec(response)?.[1];
@@ -43,7 +39,8 @@ const enhancedCode = (response: string): string | undefined =>
 export const statusCodes = (response: string): string =>
   [/^\d{3}/.exec(response)?.[0], enhancedCode(response)].filter(Boolean).join(' ');
 
-const withoutAddresses = (text: string): string => text.replace(/[^\s<>]{1,64}@[^\s<>]+/g, '…');
+const ADDRESS = /[^\s<>]{1,64}@[^\s<>]+/g;
+const withoutAddresses = (text: string): string => text.replace(ADDRESS, '…');
 
 /** Nodemailer refuses an address such as `ops@tsa..example` without asking the server. */
 function isRecipientMalformed(error: unknown): boolean {
@@ -51,37 +48,46 @@ function isRecipientMalformed(error: unknown): boolean {
   return response === undefined && rejected.length > 0;
 }
 
-/** Whether the server has answered RCPT TO with a 5xx, whatever its reason. */
+/** Whether this one recipient was refused, with a 4xx or a 5xx. The reply 421 closes the connection instead (RFC 5321 §3.8). */
 export function isRefusedAtRecipient(error: unknown): boolean {
-  const { command, responseCode = 0 } = error as SmtpError;
-  return command === 'RCPT TO' && responseCode >= 500;
+  const { command, responseCode } = error as SmtpError;
+  return (command === 'RCPT TO' && responseCode !== 421) || isRecipientMalformed(error);
 }
 
-/** Whether the reply says that the recipient's address is wrong. `perhaps` holds only if the server is known to relay for this node. */
-export function blamesRecipient(error: unknown): 'certainly' | 'perhaps' | 'no' {
-  const { response = '' } = error as SmtpError;
-  const text = withoutAddresses(response);
-  // Postfix and Exim report a rejected sender only at RCPT TO, sometimes with the code or the words for an unknown recipient.
-  if (!isRefusedAtRecipient(error) || /\bsender\b/i.test(text)) return 'no';
-  const code = enhancedCode(response);
-  if (code === undefined) return UNKNOWN_RECIPIENT.test(text) ? 'perhaps' : 'no';
-  if (BAD_RECIPIENT.includes(code)) return 'certainly';
-  return DOUBTFUL_RECIPIENT.includes(code) ? 'perhaps' : 'no';
+/** Postfix and Exim report a rejected sender only at RCPT TO, sometimes with the code for an unknown recipient. */
+function mentionsSender(response: string, { sender }: SmtpConfig): boolean {
+  const addresses: readonly string[] = response.toLowerCase().match(ADDRESS) ?? [];
+  return (
+    /\bsender\b/i.test(withoutAddresses(response)) || addresses.includes(senderAddress(sender).toLowerCase())
+  );
+}
+
+/** The one rule by which a notice is given up. */
+function isAddressWrong(error: unknown, config: SmtpConfig): boolean {
+  const { command, response = '' } = error as SmtpError;
+  const hasCode = BAD_RECIPIENT.includes(enhancedCode(response) ?? '');
+  return command === 'RCPT TO' && hasCode && !mentionsSender(response, config);
 }
 
 const RELAY_DENIED =
   /\brelay(ing)? (access )?(denied|not (permitted|allowed))|(unable to|credentials for) relay|client host rejected/i;
 
+/** Whether the reply says in words that the server does not relay for this node. */
+export function refusesToRelay(error: unknown): boolean {
+  const { response = '', responseCode = 0 } = error as SmtpError;
+  const text = withoutAddresses(response);
+  // Postfix defers a refusal to relay by default. Greylisting may use the other words in a 4xx.
+  return responseCode < 500 ? /relay access denied/i.test(text) : RELAY_DENIED.test(text);
+}
+
 /**
- * Judges a reply by its words, where nothing better is known: whether the server might take mail for other recipients. Postfix and Exim answer
- * RCPT TO also for the client and the sender, and then say so. Greylisting may use the same words.
+ * Judges a reply by its words, where there is no other address to try: whether the server might take mail for other recipients. Postfix and
+ * Exim answer RCPT TO also for the client and the sender, and then say so.
  */
 export function mayConcernOnlyRecipient(error: unknown): boolean {
-  const { command, response = '', responseCode = 0 } = error as SmtpError;
-  if (command !== 'RCPT TO' || responseCode === 421) return false;
-  const text = withoutAddresses(response);
-  if (responseCode < 500) return !/relay access denied/i.test(text);
-  return !RELAY_DENIED.test(text) && !/\bsender\b|authenticat/i.test(text);
+  const { response = '', responseCode = 0 } = error as SmtpError;
+  if (!isRefusedAtRecipient(error) || refusesToRelay(error)) return false;
+  return responseCode < 500 || !/\bsender\b|authenticat/i.test(withoutAddresses(response));
 }
 
 /** The sending limit, no right to send as that address, and failed authentication: a smaller message would fare no better. */
@@ -130,15 +136,22 @@ function describe(error: unknown, config: SmtpConfig, recipient: string): string
   const what = response === undefined ? `cannot be used (${quoted})` : `answers "${quoted}"${stage}`;
   const summary = response === undefined ? networkErrorSummary(error) : statusCodes(response);
   const remedy = remediesFor(config).find(([pattern]) => pattern.test(`${summary} ${what}`))?.[1];
-  return `the mail server ${addressText(config.server)} ${what}${remedy === undefined ? '' : `; ${remedy}`}`;
+  const problem = `the mail server ${addressText(config.server)} ${what}`;
+  if (isRefusedAtRecipient(error)) return `${problem}; ${bothCauses(remedy)}`;
+  return remedy === undefined ? problem : `${problem}; ${remedy}`;
 }
 
-/** @param isRelaying the server has just accepted another recipient outside the sender's domain */
+/** No reply to RCPT TO shows for certain who is at fault, because servers use the same words for both causes. */
+function bothCauses(remedy: string | undefined): string {
+  const causes = "either the recipient's address is wrong, or the server refuses mail from this node";
+  if (remedy === undefined) return `if this lasts, ${causes}. The server's log gives the reason`;
+  return `${causes}. If the address is right, ${remedy}`;
+}
+
 export function classifySmtpError(
   error: unknown,
   config: SmtpConfig,
   recipient: string,
-  isRelaying = false,
 ):
   | Exclude<DeliveryAttempt, { kind: 'delivered' | 'refused' }>
   | { kind: 'refused'; reply: string; cause: string } {
@@ -155,9 +168,7 @@ export function classifySmtpError(
   // 421 closes the connection, whatever the command was (RFC 5321 §3.8).
   if ((command === 'RCPT TO' || command === 'DATA') && responseCode !== 421) {
     if (!isPermanent) return { kind: 'deferred', reply: codes, cause };
-    const blame = blamesRecipient(error);
-    if (blame === 'certainly' || (blame === 'perhaps' && isRelaying))
-      return { kind: 'refused', reply: codes, cause };
+    if (isAddressWrong(error, config)) return { kind: 'refused', reply: codes, cause };
     return { kind: 'blocked', reply: `mail server ${codes}`, cause };
   }
   if (error instanceof TokenError)

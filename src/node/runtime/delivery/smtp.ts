@@ -6,21 +6,8 @@
 import { createHash } from 'node:crypto';
 import { missingAttachmentsText } from '#reporting/notices/index.js';
 import type { SmtpConfig } from '../config/notices.js';
-import {
-  isOutside,
-  outsideContacts,
-  postmasterOf,
-  STAND_IN,
-  type MailContacts,
-} from './outside-recipients.js';
 import { SmtpClient, type Mail } from './smtp-client.js';
-import {
-  blamesRecipient,
-  classifySmtpError,
-  isContentRejected,
-  isRefusedAtRecipient,
-  statusCodes,
-} from './smtp-errors.js';
+import { classifySmtpError, isContentRejected, statusCodes } from './smtp-errors.js';
 import type { Attachment, DeliveryAttempt, Envelope, Transport } from './transport.js';
 
 /** The total size of a message's attachments. Once encoded they stay below 10 MB, which nearly every relay accepts. */
@@ -30,15 +17,8 @@ export class SmtpTransport implements Transport {
   readonly #config: SmtpConfig;
   readonly #cluster: string;
   readonly #client: SmtpClient;
-  readonly #contacts: MailContacts;
 
-  constructor(
-    config: SmtpConfig,
-    cluster: string,
-    client = new SmtpClient(config),
-    contacts: MailContacts = () => [],
-  ) {
-    this.#contacts = contacts;
+  constructor(config: SmtpConfig, cluster: string, client = new SmtpClient(config)) {
     this.#config = config;
     this.#cluster = cluster;
     this.#client = client;
@@ -60,8 +40,7 @@ export class SmtpTransport implements Transport {
         return { kind: 'delivered', reply };
       } catch (error) {
         if (attached.length > 0 && isContentRejected(error)) continue;
-        const isRelaying = blamesRecipient(error) === 'perhaps' && (await this.#acceptsOtherThan(address));
-        const attempt = classifySmtpError(error, this.#config, address, isRelaying);
+        const attempt = classifySmtpError(error, this.#config, address);
         // The operator may have corrected the account by the next attempt.
         if (attempt.kind === 'unavailable' || attempt.kind === 'blocked') this.close();
         return attempt;
@@ -71,22 +50,6 @@ export class SmtpTransport implements Transport {
 
   close(): void {
     this.#client.close();
-  }
-
-  /** Whether the server accepts another outside recipient right now. Only then can its refusal of `address` be no refusal to relay. */
-  async #acceptsOtherThan(address: string): Promise<boolean> {
-    const contacts = await outsideContacts(this.#config, this.#contacts, address);
-    const others = new Set([postmasterOf(address), ...(contacts.length > 0 ? contacts : [STAND_IN])]);
-    for (const other of others) {
-      if (other === address.toLowerCase() || !isOutside(other, this.#config)) continue;
-      try {
-        await this.#client.tryRecipient(other);
-        return true;
-      } catch (error) {
-        if (!isRefusedAtRecipient(error)) return false;
-      }
-    }
-    return false;
   }
 
   #compose(envelope: Envelope, attached: readonly Attachment[]): Mail {

@@ -19,7 +19,7 @@ export type DeliveryAttempt =
   | { readonly kind: 'refused'; readonly reply: string }
   /** A transient failure. `retryAfterMs` is how long the server asked us to wait. */
   | ({ readonly kind: 'deferred'; readonly retryAfterMs?: number | undefined } & DeliveryFailure)
-  /** The operator's own mail server or proxy rejects this message until somebody acts. Other messages may pass. */
+  /** The operator's own mail server or proxy rejects this message or its address until somebody acts. Other messages may pass. */
   | ({ readonly kind: 'blocked' } & DeliveryFailure)
   /** The whole transport is down. `isPermanent` means that it stays down until somebody acts. */
   | ({ readonly kind: 'unavailable'; readonly isPermanent: boolean } & DeliveryFailure);

@@ -64,8 +64,8 @@ export const service = inArea('service', {
     ja: 'メールアカウントのパスワードが平文で送られています。`notices.smtp.tls` を `starttls` か `implicit` にしてノードを再起動し、パスワードを変更してください。',
   }),
   MAIL_ACCOUNT_FAILS: problem(check, {
-    en: 'A node cannot send mail. Check `notices.smtp`, and that the server admits the account and the node. Then run `taactl notice test`.',
-    ja: 'ノードがメールサーバに接続できないか、送信を拒否されています。`notices.smtp` の接続先と、パスワードまたはクライアントシークレットの期限を確認してください。サーバ側では、SMTP AUTH、ノードの IP アドレスからの中継、差出人アドレスの使用が許可されている必要があります。直したら `taactl notice test` を実行します。',
+    en: 'A node cannot send mail. Check `notices.smtp`, and that the server admits the account and the node. Then run `taactl notice test`. If the server refuses only the addresses of the subscribers, check those too.',
+    ja: 'ノードがメールサーバに接続できないか、送信を拒否されています。`notices.smtp` の接続先と、パスワードまたはクライアントシークレットの期限を確認してください。サーバ側では、SMTP AUTH、ノードの IP アドレスからの中継、差出人アドレスの使用が許可されている必要があります。直したら `taactl notice test` を実行します。加入者のアドレスだけが拒否される場合は、そのアドレスに誤りがないかも確認してください。',
   }),
   STAFF_MAIL_FAILED: problem(check, {
     en: 'Mail to the staff cannot be sent. Repair the mail account, and try it with `taactl notice test`.',

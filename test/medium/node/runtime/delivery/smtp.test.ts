@@ -6,11 +6,12 @@ import { writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
+import type { LogEvent } from '#node/core/environment.js';
 import { MailAccountCheck } from '#node/runtime/delivery/account-check.js';
 import { sendTestMail } from '#node/runtime/delivery/mail-test.js';
 import type { EnvironmentVariables } from '#node/runtime/delivery/proxy.js';
 import { greetingOf, SmtpClient } from '#node/runtime/delivery/smtp-client.js';
-import { classifySmtpError } from '#node/runtime/delivery/smtp-errors.js';
+import { classifySmtpError, statusCodes } from '#node/runtime/delivery/smtp-errors.js';
 import { MAX_ATTACHED_BYTES, SmtpTransport } from '#node/runtime/delivery/smtp.js';
 import type { Attachment, DeliveryAttempt, Envelope } from '#node/runtime/delivery/transport.js';
 import type { SmtpConfig } from '#node/runtime/config/notices.js';
@@ -199,8 +200,12 @@ const replies: readonly (readonly [Stage, string, DeliveryAttempt['kind'], strin
     'blocked',
     'mail server 554 5.2.252',
   ],
-  // The words blame the recipient, but the server refuses everybody else too.
+  ['RCPT', '550 5.1.1 <Notices@taa.example> is unknown', 'blocked', 'mail server 550 5.1.1'],
+  // The reply seems to blame the recipient, but some servers refuse to relay in the same way.
   ['RCPT', '550 No such user here', 'blocked', 'mail server 550'],
+  ['RCPT', '550 5.1.2 No such domain', 'blocked', 'mail server 550 5.1.2'],
+  ['RCPT', '553 5.1.4 Ambiguous', 'blocked', 'mail server 553 5.1.4'],
+  ['DATA', '550 5.1.1 User unknown', 'blocked', 'mail server 550 5.1.1'],
   // Neither the account nor a permanent refusal of the recipient.
   ['.', '554 5.7.1 Message rejected as spam', 'blocked', 'mail server 554 5.7.1'],
   ['RCPT', '552 5.2.2 Mailbox full', 'blocked', 'mail server 552 5.2.2'],
@@ -215,6 +220,7 @@ const replies: readonly (readonly [Stage, string, DeliveryAttempt['kind'], strin
     '550 5.1.1',
   ],
   ['RCPT', '550-5.1.1 The account does not exist.\r\n550 5.1.1 Check for typos.', 'refused', '550 5.1.1'],
+  ['RCPT', '550 5.1.1 <taa-notices@taa.example>: User unknown', 'refused', '550 5.1.1'],
   ['RCPT', '553 5.1.3 Bad recipient address syntax', 'refused', '553 5.1.3'],
   ['RCPT', '556 5.1.10 Domain does not accept mail', 'refused', '556 5.1.10'],
   ['RCPT', '550 5.2.1 The account is disabled', 'refused', '550 5.2.1'],
@@ -353,7 +359,7 @@ async function withOAuth(t: ExecutionContext, expiresIn: number | string = 3_599
     },
     ca.issue(),
   );
-  const { server, transport } = await mailServer(t, { tls: ca.issue() });
+  const { server, transport, config: plain } = await mailServer(t, { tls: ca.issue() });
   const isValid = (said: string): boolean =>
     said === `XOAUTH2 user=box@taa.example\x01auth=Bearer ${state.valid}\x01\x01`;
   server.replies.AUTH = (said) => (isValid(said) ? undefined : '535 5.7.3 Authentication unsuccessful');
@@ -366,8 +372,8 @@ async function withOAuth(t: ExecutionContext, expiresIn: number | string = 3_599
     scope: 'https://mail.example/.default',
     user: 'box@taa.example',
   };
-  const open = (variables?: EnvironmentVariables) =>
-    transport({ tls: 'starttls', ca: ca.file, oauth2 }, variables);
+  const config: SmtpConfig = { ...plain, tls: 'starttls', ca: ca.file, oauth2 };
+  const open = (variables?: EnvironmentVariables) => transport(config, variables);
   /** The next message needs a new connection, and so a new AUTH. */
   const hangUp = (): void => {
     server.replies.MAIL = () => {
@@ -375,7 +381,7 @@ async function withOAuth(t: ExecutionContext, expiresIn: number | string = 3_599
       return '421 4.4.2 Idle for too long';
     };
   };
-  return { state, endpoint, server, clientSecretFile, isValid, open, hangUp };
+  return { state, endpoint, server, config, clientSecretFile, isValid, open, hangUp };
 }
 
 test('XOAUTH2: a token is fetched with the client credentials, through the proxy, and serves later connections', async (t) => {
@@ -476,18 +482,24 @@ test('a bug in one e-mail is not taken for an outage of the mail server', async 
   await t.throwsAsync(transport().send({ ...envelope, letter }), { message: 'planted' });
 });
 
-/** What two daily checks in a row report. */
-async function warningsOfChecks(config: SmtpConfig, contacts: readonly string[] = []): Promise<string> {
-  const warnings: string[] = [];
+/** A daily check that runs only when the test says so. */
+function checkOf(config: SmtpConfig, contacts: readonly string[]) {
+  const events: LogEvent[] = [];
   const account = new MailAccountCheck(
     config,
-    { notify: ({ message }) => void warnings.push(message) },
+    { notify: (event) => void events.push(event) },
     () => contacts,
   );
   account.close();
+  return { account, events };
+}
+
+/** What two daily checks in a row report. */
+async function warningsOfChecks(config: SmtpConfig, contacts: readonly string[] = []): Promise<string> {
+  const { account, events } = checkOf(config, contacts);
   await account.check();
   await account.check();
-  return warnings.join();
+  return events.map(({ message }) => message).join();
 }
 
 for (const [stage, reply, warning] of [
@@ -542,56 +554,61 @@ const recipientsAt = ({ commands }: SmtpServer): readonly string[] =>
     .filter((command) => command.startsWith('RCPT'))
     .map((command) => command.slice('RCPT TO:<'.length, -1));
 
-async function sendAmong(t: ExecutionContext, config: SmtpConfig, contacts: readonly string[]) {
-  const smtp = new SmtpTransport(config, 'taa.example', new SmtpClient(config, {}), () => contacts);
-  t.teardown(() => smtp.close());
-  return smtp.send(envelope);
-}
-
 for (const [name, refusal] of Object.entries(relayRefusals))
   test(`if the server refuses to relay in the words of ${name}, the daily check fails and the notice waits`, async (t) => {
-    const { server, config } = await mailServer(t);
-    server.replies.RCPT = (to) => (to.endsWith('@taa.example') ? undefined : refusal);
-    const contacts = ['staff@taa.example', envelope.address, 'ops@sato.example'];
-    const warnings = await warningsOfChecks(config, contacts);
+    const { server, config, transport } = await mailServer(t);
+    server.replies.RCPT = (to) => (/[@.]corp\.example$/.test(to) ? undefined : refusal);
+    const sender = 'notices@taa.corp.example';
+    const inside = ['a@corp.example', 'b@taa.corp.example', 'c@lab.taa.corp.example'];
+    const warnings = await warningsOfChecks({ ...config, sender }, [...inside, envelope.address]);
     t.true(warnings.includes(refusal), warnings);
-    t.like(await sendAmong(t, config, contacts), { kind: 'blocked' });
+    t.like(await transport({ sender }).send(envelope), { kind: 'blocked' });
   });
 
-for (const refusal of ['550 No such user here', '550 5.1.2 No such domain', '553 5.1.4 Ambiguous'])
-  for (const [accepted, contacts, otherwise, kind] of [
-    ['postmaster@yamada.example', [], refusal, 'refused'],
-    ['postmaster@example.com', [], refusal, 'refused'],
-    ['ops@sato.example', ['gone@kato.example', 'ops@sato.example'], refusal, 'refused'],
-    ['staff@taa.example', ['staff@taa.example'], refusal, 'blocked'],
-    ['nobody', ['ops@sato.example'], '451 4.7.1 Greylisted', 'blocked'],
-  ] as const)
-    test(`after "${refusal}", a notice ${kind === 'refused' ? 'is given up' : 'waits'} if the server accepts ${accepted}`, async (t) => {
-      const { server, config } = await mailServer(t);
-      server.replies.RCPT = (to) => {
-        if (to === accepted) return undefined;
-        return to === envelope.address ? refusal : otherwise;
-      };
-      t.like(await sendAmong(t, config, [envelope.address, ...contacts]), { kind });
-      t.is(server.commands.filter((command) => command === 'DATA').length, 1, 'only the notice has DATA');
-    });
+for (const reply of ['550 No such user here', '450 4.1.2 Domain not found'])
+  test(`after "${reply}" the notice waits, both causes are named, and no other address is tried`, async (t) => {
+    const { server, transport } = await mailServer(t);
+    server.replies.RCPT = (to) => (to === envelope.address ? reply : undefined);
+    t.regex(
+      causeOf(await transport().send(envelope)),
+      /either the recipient's address is wrong, or the server refuses mail from this node/,
+    );
+    t.deepEqual(recipientsAt(server), [envelope.address]);
+  });
 
-test('a notice to an address that is wrong beyond doubt is given up without a further question', async (t) => {
-  const { server, config } = await mailServer(t);
-  server.replies.RCPT = () => '550 5.1.1 User unknown';
-  t.like(await sendAmong(t, config, ['ops@sato.example']), { kind: 'refused' });
-  t.deepEqual(recipientsAt(server), [envelope.address]);
-});
+const ACCEPTED = '250 2.1.5 OK';
+const GREYLISTED = '450 4.7.1 Client host rejected: greylisted';
+const DEAD_DOMAIN = '450 4.1.2 Recipient address rejected: Domain not found';
+const UNKNOWN = '550 5.1.1 User unknown';
+const NO_RELAY = '554 5.7.1 Relay access denied';
+const NO_RELAY_YET = '454 4.7.1 Relay access denied';
 
-for (const [third, warning] of [
-  ['250 2.1.5 OK', null],
-  ['450 4.2.0 Greylisted', null],
-  ['454 4.7.1 <c@three.example>: Relay access denied', /"454 4\.7\.1 <…>: Relay access denied"/],
-  ['550 5.1.1 <c@three.example>: User unknown', /"550 5\.1\.1 <…>: User unknown"/],
-] as const)
-  test(`the daily check ${warning ? 'fails' : 'passes'} if postmaster and two contacts are refused, and the third gets "${third}"`, async (t) => {
+/** The replies for postmaster and for three contacts, and the check in a row that warns. */
+const checks: readonly (readonly [readonly string[], 'first' | 'second' | 'no'])[] = [
+  [[UNKNOWN, ACCEPTED, ACCEPTED, ACCEPTED], 'no'],
+  [[UNKNOWN, UNKNOWN, UNKNOWN, ACCEPTED], 'no'],
+  [[DEAD_DOMAIN, DEAD_DOMAIN, ACCEPTED, ACCEPTED], 'no'],
+  [[GREYLISTED, GREYLISTED, ACCEPTED, GREYLISTED], 'no'],
+  // A relay that admits only the addresses of the subscribers.
+  [[NO_RELAY, ACCEPTED, ACCEPTED, ACCEPTED], 'no'],
+  // The first domain belongs to the server's owner.
+  [[UNKNOWN, ACCEPTED, NO_RELAY, NO_RELAY], 'first'],
+  [[NO_RELAY, NO_RELAY, NO_RELAY, ACCEPTED], 'first'],
+  [[UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN], 'first'],
+  [[NO_RELAY_YET, NO_RELAY_YET, ACCEPTED, ACCEPTED], 'second'],
+  [[UNKNOWN, UNKNOWN, GREYLISTED, UNKNOWN], 'second'],
+  ...[
+    '450 4.1.8 Sender address rejected: Domain not found',
+    '450 4.7.25 Client host rejected: cannot find your hostname',
+    '451 4.3.5 Server configuration problem',
+  ].map((reply) => [[reply, reply, reply, reply], 'second'] as const),
+];
+
+for (const [answers, expected] of checks)
+  test(`${expected} daily check warns of the replies ${answers.map(statusCodes).join(', ')}`, async (t) => {
     const { server, config } = await mailServer(t);
-    server.replies.RCPT = (to) => (to === 'c@three.example' ? third : '554 5.7.1 Relay access denied');
+    const asked = ['postmaster@one.example', 'a@one.example', 'b@two.example', 'c@three.example'];
+    server.replies.RCPT = (to) => answers[asked.indexOf(to)];
     const contacts = [
       'a@one.example',
       'a2@one.example',
@@ -599,18 +616,77 @@ for (const [third, warning] of [
       'c@three.example',
       'd@four.example',
     ];
-    t.regex(await warningsOfChecks(config, contacts), warning ?? /^$/);
-    const tried = ['postmaster@one.example', 'a@one.example', 'b@two.example', 'c@three.example'];
-    t.deepEqual(recipientsAt(server), [...tried, ...tried]);
+    const { account, events } = checkOf(config, contacts);
+    t.is(await account.check(), expected === 'no');
+    t.is(events.length, expected === 'first' ? 1 : 0);
+    await account.check();
+    t.is(events.length, expected === 'no' ? 0 : 1);
+    t.deepEqual(
+      recipientsAt(server).filter((to) => !asked.includes(to)),
+      [],
+    );
     t.is(server.commands.filter((command) => command === 'DATA').length, 2, 'only postmaster gets DATA');
   });
 
-for (const reply of ['250 2.1.5 OK', '450 4.2.0 Greylisted'])
-  test(`the daily check tries no real address if postmaster gets "${reply}"`, async (t) => {
+test('the daily check tries no real address if postmaster is accepted', async (t) => {
+  const { server, config } = await mailServer(t);
+  t.true(await checkOf(config, ['a@one.example']).account.check());
+  t.deepEqual(recipientsAt(server), ['postmaster@one.example']);
+});
+
+test('the daily check warns although the first contact is in a second domain of the server', async (t) => {
+  const { server, config } = await mailServer(t);
+  server.replies.RCPT = (to) => (to.endsWith('@brand.example') ? undefined : NO_RELAY);
+  t.regex(await warningsOfChecks(config, ['a@brand.example', 'b@two.example']), /Relay access denied/);
+});
+
+test('the warning of the daily check names no address', async (t) => {
+  const { server, config } = await mailServer(t);
+  server.replies.RCPT = (to) => `554 5.7.1 <${to}>: Relay access denied`;
+  t.regex(await warningsOfChecks(config, ['a@one.example']), /"554 5\.7\.1 <…>: Relay access denied"/);
+});
+
+test('one malformed address does not fail the daily check', async (t) => {
+  const { server, config } = await mailServer(t);
+  server.replies.RCPT = (to) => (to.includes('..') ? '501 5.1.3 Bad recipient address syntax' : undefined);
+  t.is(await warningsOfChecks(config, ['a@one..example', 'b@two.example']), '');
+});
+
+test('greylisting raises no warning, also if mail tests follow the daily check at once', async (t) => {
+  const { server, config } = await mailServer(t);
+  const { account, events } = checkOf(config, ['a@one.example']);
+  for (let day = 0; day < 2; day++) {
+    server.replies.RCPT = () => GREYLISTED;
+    await account.checkOutOfTurn();
+    t.false(await account.check());
+    await account.checkOutOfTurn();
+    server.replies = {};
+    t.true(await account.check());
+  }
+  t.deepEqual(events, []);
+});
+
+test('the check after a mail test warns of a 5xx, and ends the warning after the repair', async (t) => {
+  const { server, config } = await mailServer(t);
+  const { account, events } = checkOf(config, ['a@one.example']);
+  server.replies.RCPT = () => NO_RELAY;
+  await account.checkOutOfTurn();
+  server.replies = {};
+  await account.checkOutOfTurn();
+  t.like(events, [{ severity: 'warning' }, { severity: 'info' }]);
+});
+
+for (const [sender, contacts, recipient] of [
+  ['notices@a.co.jp', ['x@a.co.jp', 'x@b.co.jp'], 'postmaster@b.co.jp'],
+  ['notices@taa.example', ['x@lab.taa.example', 'x@mytaa.example'], 'postmaster@mytaa.example'],
+  ['notices@時刻.example', ['x@xn--2cr010c.example', 'x@tsa.example'], 'postmaster@tsa.example'],
+  // Without outside contacts, the server must still take mail for the parent domain.
+  ['notices@taa.corp.example', ['x@taa.corp.example', 'x@corp.example'], 'postmaster@corp.example'],
+] as const)
+  test(`the daily check of ${sender} tries ${recipient}`, async (t) => {
     const { server, config } = await mailServer(t);
-    server.replies.RCPT = () => reply;
-    t.is(await warningsOfChecks(config, ['a@one.example']), '');
-    t.deepEqual(recipientsAt(server), ['postmaster@one.example', 'postmaster@one.example']);
+    await checkOf({ ...config, sender }, contacts).account.check();
+    t.deepEqual(recipientsAt(server), [recipient]);
   });
 
 for (const tls of ['starttls', 'implicit'] as const)
@@ -635,11 +711,10 @@ for (const tls of ['starttls', 'implicit'] as const)
     await t.throwsAsync(ask({ ca: ca.file }), { message: /535 5\.7\.8/ });
   });
 
-test('XOAUTH2: the question about another recipient logs in with a token', async (t) => {
-  const { server, open } = await withOAuth(t);
-  server.replies.RCPT = (to) => (to === envelope.address ? '550 No such user here' : undefined);
-  t.like(await open().send(envelope), { kind: 'refused' });
-  t.is(server.commands.filter((command) => command.startsWith('AUTH XOAUTH2')).length, 2);
+test('XOAUTH2: the question about a recipient logs in with a token', async (t) => {
+  const { server, config } = await withOAuth(t);
+  await new SmtpClient(config, {}).tryRecipient(envelope.address);
+  t.is(server.commands.filter((command) => command.startsWith('AUTH XOAUTH2')).length, 1);
 });
 
 test('a node that uses OAuth is told to have SMTP AUTH allowed, and nothing about passwords', async (t) => {

@@ -229,7 +229,10 @@ for (const fault of accountFaults)
     t.deepEqual(told, ['alarm NOTICES_WAIT']);
     await pass(dispatcher, 3 * HOUR);
     t.deepEqual([record, told], [[], ['alarm NOTICES_WAIT']]);
-    t.regex(dispatcher.warnings.join('\n'), /^notices by email wait: (not authenticated|relay denied)$/);
+    t.regex(
+      dispatcher.warnings.join('\n'),
+      /^notices by email wait(: not authenticated| for subscribers a, b, c: relay denied)$/,
+    );
     dispatcher.retryNow('email');
     await pass(dispatcher, 5_000, 1_000);
     t.deepEqual(
@@ -239,6 +242,37 @@ for (const fault of accountFaults)
     t.deepEqual([dispatcher.warnings, told.at(-1)], [[], 'info NOTICES_WAIT']);
     dispatcher.close();
   });
+
+for (const kind of ['blocked', 'deferred'] as const)
+  test(`e-mail that is ${kind} has one finding for each reply, which names up to three subscribers`, async (t) => {
+    const { notices, open, pass } = cluster(['a', 'b', 'c', 'd', 'e', 'full'], ({ subscriber }) =>
+      subscriber === 'full'
+        ? { kind, reply: 'x.2.2', cause: 'full' }
+        : { kind, reply: 'x.1.2', cause: 'unknown' },
+    );
+    notices.push(1);
+    const dispatcher = open(() => true);
+    await pass(dispatcher, 3_000, 1_000);
+    t.deepEqual(dispatcher.warnings, [
+      'notices by email wait for subscribers a, b, c and 2 more: unknown',
+      'notices by email wait for subscriber full: full',
+    ]);
+    dispatcher.close();
+  });
+
+test('the alarm is logged again once the subscribers that it names no longer wait', async (t) => {
+  const { told, notices, open, pass } = cluster(['a', 'b', 'c', 'd'], ({ subscriber }, now) =>
+    subscriber === 'd' || now < HOUR ? { kind: 'blocked', reply: '550', cause: 'unknown' } : delivered,
+  );
+  notices.push(1);
+  const dispatcher = open(() => true);
+  await pass(dispatcher, HOUR);
+  t.deepEqual(told, ['alarm NOTICES_WAIT']);
+  await pass(dispatcher, 2 * HOUR);
+  t.deepEqual(told, ['alarm NOTICES_WAIT', 'alarm NOTICES_WAIT']);
+  t.deepEqual(dispatcher.warnings, ['notices by email wait for subscriber d: unknown']);
+  dispatcher.close();
+});
 
 test('a recipient whom the mail server blocks holds up nobody else', async (t) => {
   const { record, notices, open, pass } = cluster(['outside', 'well'], ({ subscriber }) =>
