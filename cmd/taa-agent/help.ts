@@ -61,7 +61,11 @@ export const agent: ProgramDescription = {
         { name: 'file', value: 'FILE', describe: "the operator's answer, or - for standard input" },
       ],
       options: [
-        { name: 'genesis-hash', value: 'HEX', describe: 'refuse the file unless its genesis has this hash' },
+        {
+          name: 'genesis-hash',
+          value: 'HEX',
+          describe: "the TAA's fingerprint; any other genesis is refused",
+        },
       ],
       examples: ['taa-agent enrol tsa-1.enrolment --genesis-hash "$GENESIS_HASH"'],
     }),

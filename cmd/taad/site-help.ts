@@ -8,7 +8,7 @@ const genesisHash = {
   name: 'genesis-hash',
   value: 'HASH',
   isRequired: true,
-  describe: 'refuse any genesis but the one with this hash',
+  describe: "the TAA's fingerprint; any other genesis is refused",
 };
 const passphrase = {
   name: 'safe-passphrase-file',

@@ -36,7 +36,7 @@ function genesisHashOf(given: string | undefined): string {
   const hash = given?.trim() ?? '';
   if (hash !== '') return hash;
   throw missingArgument(
-    'give --genesis-hash with the 64 digits that taactl ca enrol printed; take them from the published hash, not from the files that it checks',
+    "give --genesis-hash with the TAA's fingerprint, the 64 digits that taactl ca enrol printed; take the published value, not one from the files that it checks",
   );
 }
 

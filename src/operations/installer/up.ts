@@ -69,7 +69,7 @@ export async function bringUp(machine: Machine, options: UpOptions): Promise<UpO
       'no backup can be restored without what goes into the safe; mount its medium, and add --safe DIRECTORY --safe-passphrase-file FILE',
     );
   await checkOffsite(machine, offsite);
-  machine.say(`this is ${node}, and its genesis has the given hash`);
+  machine.say(`this is ${node}, and its genesis has the given fingerprint`);
 
   // Also with --no-start, after which a restore may write there.
   if (!machine.isDryRun) await giveVolume(machine, machine.paths.data);
@@ -130,8 +130,8 @@ async function checkNewNode(
 
 /** With an empty data directory, the keys from a safe could begin a second log. @returns the node's name */
 async function checkInstalledNode(machine: Machine, options: UpOptions): Promise<string> {
-  const { node, genesisHash } = await machine.asNode('identity');
-  requireGenesisHash(machine.paths.node, genesisHash, options.genesisHash);
+  const { node, genesis } = await machine.asNode('identity');
+  requireGenesisHash(machine.paths.node, genesis, options.genesisHash);
   if (await machine.asNode('hasData')) return node;
   throw new SiteError(
     'SITE_NOT_RESTORED',

@@ -12,6 +12,7 @@ import {
   parseEnrolment,
   type EnrolmentFile,
 } from '#platform/files/enrolment-file.js';
+import { findFingerprintMismatch, hashGenesisFile } from '#evidence/fingerprint.js';
 import type { Genesis } from '#evidence/genesis.js';
 import { SdkError, type SdkErrorCode } from '../errors.js';
 import { checkOptions, openGenesis, type ConnectOptions, type Endpoint } from '../options.js';
@@ -27,7 +28,7 @@ export interface EnrolOptions {
   readonly file: string;
   /** Of the key, if it is encrypted. */
   readonly passphrase?: string;
-  /** The hash of the genesis in hexadecimal, as the operator told it by another channel. A file with another genesis is refused. */
+  /** The TAA's fingerprint in hexadecimal, as the operator told it by another channel. A file with another genesis is refused. */
   readonly genesisHash?: string;
 }
 
@@ -38,7 +39,7 @@ export interface Enrolment {
   readonly cluster: string;
   /** `taa://<cluster>/client/<name>` */
   readonly identity: string;
-  /** The hash of the genesis, which this TSA trusts from now on, in hexadecimal. */
+  /** The TAA's fingerprint in hexadecimal. It identifies the genesis that this TSA trusts from now on. */
   readonly genesisHash: string;
   /** The cluster is a laboratory, whose certificates are no evidence. */
   readonly laboratory: boolean;
@@ -63,8 +64,10 @@ export function enrol(wanted: EnrolOptions): Enrolment {
   const files = filesIn(directory);
   const given = readEnrolment(file, 'ENROLMENT_INVALID');
   const { genesis, hash } = openGenesis(given.genesis);
-  if (genesisHash !== undefined && genesisHash.trim().toLowerCase() !== hexOf(hash))
-    throw invalid(`the genesis in ${file} has the hash ${hexOf(hash)}, not the expected ${genesisHash}`);
+  if (genesisHash !== undefined) {
+    const mismatch = findFingerprintMismatch(hashGenesisFile(given.genesis), genesisHash, file);
+    if (mismatch !== null) throw invalid(mismatch);
+  }
   requireSameCluster(files.enrolment, hash);
   const options = optionsOf(given, files.key, passphrase);
   const chain = ownChain(

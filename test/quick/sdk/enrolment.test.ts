@@ -70,6 +70,18 @@ test('a passphrase protects the key as strongly as those of the nodes', (t) => {
   t.throws(() => requestEnrolment({ directory, name: 'tsa-1' }), { message: /`passphrase` is missing/ });
 });
 
+test('an enrolment with the SHA-256 of the genesis file is told the fingerprint that it needs', (t) => {
+  const { request, enrolWith } = requested(t);
+  const text = enrolmentFor(request);
+  const fileHash = hexOf(sha256(Buffer.from((JSON.parse(text) as { genesis: string }).genesis, 'base64')));
+  const { genesisHash } = enrolWith(text);
+  t.throws(() => enrolWith(text, { genesisHash: fileHash }), {
+    code: 'ENROLMENT_INVALID',
+    message: new RegExp(`is the SHA-256 of the genesis file .* which is ${genesisHash}`),
+  });
+  t.notThrows(() => enrolWith(text, { genesisHash }));
+});
+
 test('a wrong enrolment file is refused with its cause, and the stored one stays', (t) => {
   const { directory, request, enrolWith } = requested(t);
   const text = enrolmentFor(request);

@@ -164,7 +164,7 @@ test.serial('a node takes the genesis only after an administrator has signed it'
   t.regex((await run(enrol)).err, /no administrator has signed/);
   t.regex(
     (await run(`person enrol @answers --genesis-hash ${'a'.repeat(64)}`)).err,
-    /not that of --genesis-hash/,
+    /--genesis-hash: .* not the expected/,
   );
   t.regex((await run(enrol)).err, /no administrator has signed/);
   t.false(existsSync(at('tokyo', 'genesis')));

@@ -92,7 +92,7 @@ export const enrolCommand = command(
   (sub) =>
     sub
       .positional('path', requiredString('the enrolment file, or the folder of taactl ca enrol'))
-      .option('genesis-hash', optionalString('refuse any genesis but the one with this hash'))
+      .option('genesis-hash', optionalString("the TAA's fingerprint; any other genesis is refused"))
       .option('directory', directoryOption),
   async (flags, session) => {
     const { enrolNode } = await import('#operations/operator/enrolment/install-enrolment.js');

@@ -62,7 +62,7 @@ export const enrolCommand = command(
   (sub) =>
     sub
       .positional('path', requiredString('your enrolment file, or the folder of taactl ca enrol'))
-      .option('genesis-hash', optionalString('refuse any genesis but the one with this hash'))
+      .option('genesis-hash', optionalString("the TAA's fingerprint; any other genesis is refused"))
       .option('directory', directoryOption),
   async (flags, session) => {
     const { enrolPerson } = await import('#operations/operator/enrolment/install-enrolment.js');

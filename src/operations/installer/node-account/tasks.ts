@@ -3,7 +3,8 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { bytesOf, hexOf } from '#base/bytes.js';
+import { hashGenesisFile } from '#evidence/fingerprint.js';
+import { bytesOf } from '#base/bytes.js';
 import { codeOf, messageOf } from '#base/thrown.js';
 import { fileKinds, readNamedText } from '#platform/files/named-file.js';
 import { lastBackupsFile, readLastRuns } from '#node/runtime/backup/last-runs.js';
@@ -55,7 +56,7 @@ function tasksIn({ node: directory, data: home }: NodePaths) {
           `${configFile} does not exist; give taad up the answers of the certificate authority, or run taad unpack-safe first`,
         );
       const config = readConfig(configFile);
-      return { node: config.node, genesisHash: hexOf(readGenesis(config).genesis.hash) };
+      return { node: config.node, genesis: hashGenesisFile(readGenesis(config).genesisBytes) };
     },
     readText: (file: string) => readNamedText(file, fileKinds.pem),
     compareFile: (file: string, wanted: Uint8Array, untouched: string) =>

@@ -223,8 +223,8 @@ async function tryAccess(machine: Machine, access: OffsiteAccess): Promise<Acces
 
 async function hashesOf(machine: Machine, access: OffsiteAccess | null): Promise<AccessHashes | null> {
   if (access === null) return null;
-  const { node, genesisHash } = await machine.asNode('identity');
-  return hashAccess({ ...access, variables: variablesOf(access.environment) }, genesisHash, node);
+  const { node, genesis } = await machine.asNode('identity');
+  return hashAccess({ ...access, variables: variablesOf(access.environment) }, genesis.fingerprint, node);
 }
 
 async function offsiteAccesses(

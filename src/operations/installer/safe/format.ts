@@ -12,7 +12,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { bytesOf, hexOf } from '#base/bytes.js';
+import { bytesOf } from '#base/bytes.js';
 import { decodeMap, type CborReader } from '#base/cbor-reader.js';
 import { encode, type CborObject } from '#base/cbor.js';
 import { nodeVerifier } from '#base/crypto.js';
@@ -20,6 +20,7 @@ import { verifyChecksums } from '#platform/files/checksums.js';
 import { fileKinds, readNamedFile, readNamedText, textOf } from '#platform/files/named-file.js';
 import { KEYS } from '#node/runtime/backup/keys.js';
 import { decryptSalted, encryptSalted } from '#platform/pki/salted-file.js';
+import { findFingerprintMismatch, hashGenesisFile, type GenesisHashes } from '#evidence/fingerprint.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { namedFiles, readValues } from '../configuration.js';
 import { SiteError } from '../errors.js';
@@ -131,7 +132,8 @@ export async function readSafe(folder: string, passphrase: Uint8Array, genesisHa
     );
   requireIntact(folder, ['genesis']);
   const genesis = readNamedFile(join(folder, 'genesis'), fileKinds.genesis);
-  requireGenesisHash(folder, hexOf(verifyGenesis(genesis, nodeVerifier).hash), genesisHash);
+  verifyGenesis(genesis, nodeVerifier);
+  requireGenesisHash(folder, hashGenesisFile(genesis), genesisHash);
   const contents = existsSync(join(folder, CONTENTS_FILE))
     ? await readContents(folder, passphrase)
     : looseContents(folder);
@@ -182,10 +184,7 @@ function requireIntact(directory: string, names: readonly string[]): void {
 }
 
 /** @throws SiteError */
-export function requireGenesisHash(folder: string, found: string, expected: string): void {
-  if (found !== expected.toLowerCase())
-    throw new SiteError(
-      'SITE_OTHER_GENESIS',
-      `the genesis in ${folder} has the hash ${found}, not ${expected}; check the hash, and use nothing of another cluster`,
-    );
+export function requireGenesisHash(folder: string, found: GenesisHashes, expected: string): void {
+  const mismatch = findFingerprintMismatch(found, expected, folder);
+  if (mismatch !== null) throw new SiteError('SITE_OTHER_GENESIS', mismatch);
 }

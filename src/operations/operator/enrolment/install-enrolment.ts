@@ -17,6 +17,7 @@ import { readPassphrase } from '#platform/pki/key-store.js';
 import { encodePem, pemContents } from '#platform/pki/pem.js';
 import { rawEd25519 } from '#platform/pki/signer.js';
 import { openSigner } from '#platform/pki/signers/index.js';
+import { findFingerprintMismatch, hashGenesisFile } from '#evidence/fingerprint.js';
 import { decodeSignedGenesis, verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
 import { formatIdentity, type Identity } from '#evidence/identity.js';
 import { identityOf, readCertificateFile } from '../../cluster-client/credentials.js';
@@ -228,11 +229,10 @@ function verifyAnswer(
   { directory, genesisHash }: EnrolOptions,
 ): VerifiedGenesis {
   const verified = verifyGenesis(enrolment.genesis, nodeVerifier);
-  const hash = hexOf(verified.hash);
-  if (genesisHash !== undefined && genesisHash.toLowerCase() !== hash)
-    throw usageError(
-      `the genesis in ${file} has the hash ${hash}, not that of --genesis-hash; do not use this file`,
-    );
+  if (genesisHash !== undefined) {
+    const mismatch = findFingerprintMismatch(hashGenesisFile(enrolment.genesis), genesisHash, file);
+    if (mismatch !== null) throw usageError(`--genesis-hash: ${mismatch}`);
+  }
   const installed = join(directory, 'genesis');
   if (existsSync(installed) && !equalBytes(readGenesisFile(installed).hash, verified.hash))
     throw usageError(

@@ -98,7 +98,7 @@ const snapshotOf = (directory: string): string =>
 test.serial('taad up changes nothing before its input is right, and never overwrites an edit', async (t) => {
   const { machine, at, safe, up } = await newSite(t);
   const mistakes: readonly (readonly [Partial<UpOptions>, RegExp])[] = [
-    [{ genesisHash: '0'.repeat(64) }, /not that of --genesis-hash/],
+    [{ genesisHash: '0'.repeat(64) }, /--genesis-hash: .* not the expected/],
     [{ enrolment: { answers: at('answers'), settings: undefined } }, /monitors: none/],
     [{ safe: { ...safe, allowsUnmounted: false } }, /would be lost with this machine/],
     [{ safe: { ...safe, passphraseFile: at('medium/safe.pass') } }, /on the medium that it protects/],
