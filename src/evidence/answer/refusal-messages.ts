@@ -160,8 +160,8 @@ const refusalMessages: Readonly<Record<RefusalCode, Bilingual>> = {
   GENESIS_INCONSISTENT: genesis,
   GENESIS_NOT_SIGNED: genesis,
   OTHER_GENESIS: bilingual(
-    'This genesis is not the one whose hash you typed.',
-    'このジェネシスは、入力されたハッシュのものではありません。',
+    'The fingerprint of this genesis is not the one that you typed.',
+    'ジェネシスの識別値が入力値と一致しません。',
   ),
   STATUS_NOT_SIGNED: bilingual(
     'This status was altered, or not signed by the staff of this TAA.',

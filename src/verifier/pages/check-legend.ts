@@ -8,7 +8,7 @@ const meanings: readonly (readonly [word: readonly [unknown, Bilingual], en: str
   [
     integrityWords.unchanged,
     'The document that you see existed at that time. At most stamps, invisible signatures, data for checking them and file properties were added.',
-    'いま見える文書が、その時刻に存在していました。後から追加されたものがあっても、タイムスタンプ、不可視署名、検証情報、文書のプロパティだけです。',
+    '現在の内容の文書が、その時刻に存在していました。その後の追加は、タイムスタンプ、不可視署名、検証情報、文書のプロパティに限られます。',
   ],
   [
     integrityWords.matches,
@@ -18,12 +18,12 @@ const meanings: readonly (readonly [word: readonly [unknown, Bilingual], en: str
   [
     headwords.changed,
     'An earlier version was stamped, and the file was edited afterwards. That date does not hold for what you see.',
-    '以前の版にタイムスタンプが付与され、その後に編集されています。いま見える内容は、その時刻のものではありません。',
+    '以前の版にタイムスタンプが付与され、その後に編集されています。現在の内容がその時刻に存在したことは証明されません。',
   ],
   [
     headwords.visibleSignature,
     'A signature with a picture was added after the stamp. Such a picture can cover any part of the page.',
-    'タイムスタンプの後に、印影などの表示を持つ署名が追加されています。その表示で、ページの内容を覆い隠すこともできます。',
+    'タイムスタンプの後に、印影などの表示を持つ署名が追加されています。その表示によって、ページの内容が隠されているおそれがあります。',
   ],
   [
     headwords.altered,
@@ -53,12 +53,12 @@ const meanings: readonly (readonly [word: readonly [unknown, Bilingual], en: str
   [
     headwords.notOpened,
     'The file may hold documents or stamps that were not checked.',
-    'このファイルの中に、検証していない文書やタイムスタンプがあるかもしれません。',
+    'このファイルの中に、検証していない文書やタイムスタンプが含まれている可能性があります。',
   ],
   [
     headwords.unreadable,
     'The file is damaged, protected or too large.',
-    'ファイルが破損しているか、保護されているか、大きすぎます。',
+    'ファイルが破損しているか、保護されているか、サイズの上限を超えています。',
   ],
   [
     headwords.unsupported,
@@ -73,17 +73,17 @@ const meanings: readonly (readonly [word: readonly [unknown, Bilingual], en: str
   [
     headwords.yesByAudits,
     'Independent measurements vouch for the clock that made the stamp, but this stamp was not confirmed by itself. That is a normal, good answer.',
-    'タイムスタンプを作成した時計の正確さが、第三者の測定によって保証されています。タイムスタンプ 1 件ごとの確認はありませんが、通常の、問題のない判定です。',
+    'タイムスタンプを作成した時計の正確さが、第三者の測定によって保証されています。タイムスタンプ 1 件ごとの確認は行われていませんが、正常な判定結果です。',
   ],
   [
     headwords.yesWithoutInterlock,
     'The clock was measured before and after the stamp. The service does not stop by itself if its clock goes wrong.',
-    '付与の前後の測定で、時計は正確でした。ただし、時計がずれたときに発行を自動で止める仕組みはありません。',
+    '付与の前後の測定で、時計は正確でした。ただし、時計がずれたときに発行を自動停止する機能はありません。',
   ],
   [
     headwords.provisional,
     'Nothing speaks against the clock, but newer evidence is needed for a final answer: later measurements, or a current list of reported faults and thefts (“doubts”). If the TAA has closed, a stamp that is not on record stays provisional.',
-    '時計に問題は見つかっていませんが、確定には、その後の測定結果か、異常や盗難の報告（疑義）の最新の一覧が必要です。TAA が閉鎖した後は、記録のないタイムスタンプは暫定のままです。',
+    '時計に問題は見つかっていませんが、確定には、その後の測定結果か、異常や盗難の報告（疑義）の最新の一覧が必要です。TAA が業務を終了した後は、記録のないタイムスタンプは暫定のままです。',
   ],
   [
     headwords.inDoubt,
@@ -98,7 +98,7 @@ const meanings: readonly (readonly [word: readonly [unknown, Bilingual], en: str
   [
     headwords.notShown,
     'The evidence says neither yes nor no about this stamp.',
-    '手元の証拠では、時刻が正しいとも誤りとも言えません。',
+    '指定された証拠からは、時刻が正しいかどうかを判定できません。',
   ],
   [
     headwords.noEvidence,
@@ -108,12 +108,12 @@ const meanings: readonly (readonly [word: readonly [unknown, Bilingual], en: str
   [
     warned,
     'The document matches its stamp, and the answer holds. If the warning names a stolen key, keep a proof file. Otherwise the document may have been edited before that stamp: if an earlier date or signature matters, ask the sender for the original.',
-    '文書はタイムスタンプと一致し、判定は有効です。鍵の盗難についての警告であれば、証明ファイルを保管してください。それ以外の警告では、付与より前に編集されている可能性があります。それ以前の日付や署名が重要であれば、送り主に原本を求めてください。',
+    '文書はタイムスタンプと一致し、判定は有効です。鍵の盗難についての警告であれば、証明ファイルを保管してください。それ以外の警告では、付与より前に編集されている可能性があります。それ以前の日付や署名が重要であれば、送付元に原本を請求してください。',
   ],
   [
     expired,
     'The certificate of the newest stamp has ended. The answers here still hold, but other programs may refuse the stamp.',
-    '最新のタイムスタンプの証明書が期限を過ぎています。ここでの判定は変わりませんが、ほかのツールでは無効とされることがあります。',
+    '最新のタイムスタンプの証明書は、有効期限が切れています。ここでの判定は変わりませんが、ほかのツールでは無効とされることがあります。',
   ],
 ];
 

@@ -16,6 +16,7 @@ import { timeText } from '../documents/table.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { reportTitle } from './check-report.js';
 import type { Headline } from './markup.js';
+import { fingerprintLabel } from './page-messages.js';
 import { closingLines } from '#evidence/answer/closing-messages.js';
 
 export const checkWords = {
@@ -23,29 +24,29 @@ export const checkWords = {
   reportTitle,
   about: bilingual(
     'This page works without a network. Your files stay on this computer.',
-    'このページはネットワークなしで動作します。ファイルがこの端末の外に送られることはありません。',
+    'このページはネットワークなしで動作します。ファイルが外部に送信されることはありません。',
   ),
   aboutLists: bilingual(
     'Your files stay on this computer. This page uses the network only when you ask it to.',
-    'ファイルがこの端末の外に送られることはありません。通信は、取得のボタンを押したときにだけ行います。',
+    'ファイルが外部に送信されることはありません。通信を行うのは、「一覧を取得」を押したときだけです。',
   ),
   drop: bilingual(
     'Drop documents, folders or ZIP files here, with their proof files (.proof) and stamp files (.tsr, .tst, .p7s) if they have any. Other evidence from the TAA works too.',
-    '文書、フォルダ、ZIP ファイルをここにドロップしてください。証明ファイル（.proof）やタイムスタンプのファイル（.tsr、.tst、.p7s）があれば添えてください。TAA から受け取ったほかの証拠も検証できます。',
+    '文書、フォルダ、ZIP ファイルをここにドロップしてください。証明ファイル（.proof）やタイムスタンプのファイル（.tsr、.tst、.p7s）があれば、あわせて指定してください。TAA から受け取ったほかの証拠も検証できます。',
   ),
   choose: bilingual('Choose files', 'ファイルを選択'),
   chooseFolder: bilingual('Choose a folder', 'フォルダを選択'),
   from: bilingual('First day (UTC, optional)', '開始日（日本時間、任意）'),
   until: bilingual('Last day (UTC, optional)', '終了日（日本時間、任意）'),
-  at: bilingual('Moment (optional)', '調べる時点（任意）'),
+  at: bilingual('Moment (optional)', '検証する時点（任意）'),
   atHint: bilingual(
     'For example 2026-11-24 21:00:00 JST. Without a zone it is UTC.',
-    '例: 2026-11-24 21:00:00 JST。タイムゾーンを省くと UTC です。',
+    '例: 2026-11-24 21:00:00 JST。タイムゾーンを省略すると UTC として扱います。',
   ),
   published: bilingual('Fingerprint of the TAA (optional)', 'TAA の識別値（任意）'),
   publishedHint: bilingual(
     'Take it from the TAA, not from whoever gave you the files. For several TAAs, type each one.',
-    'ファイルの提供者からではなく、TAA の公表資料から転記してください。TAA が複数あれば、すべて入力します。',
+    'ファイルの提供者からではなく、運用規程など TAA の公表資料から転記してください。TAA が複数ある場合は、すべて入力してください。',
   ),
   confirmed: bilingual('Demand confirmed stamps', '確認済みのタイムスタンプを要求'),
   confirmedHint: bilingual(
@@ -55,7 +56,7 @@ export const checkWords = {
   outside: bilingual('Demand an outside date (optional)', '外部による日付の証明を要求（任意）'),
   outsideHint: bilingual(
     'Choose the root certificates of the TAA’s outside time-stamping services, not those of the documents’ TSA. A Yes then needs their time-stamp within two days.',
-    '文書の TSA ではなく、TAA が利用する外部のタイムスタンプサービスのルート証明書を選択します。「はい」には、そのサービスによる 2 日以内のタイムスタンプが必要になります。',
+    '文書の TSA ではなく、TAA が利用する外部のタイムスタンプサービスのルート証明書を選択します。「はい」の判定には、そのサービスによる 2 日以内のタイムスタンプが必要になります。',
   ),
   options: bilingual('More options', '詳細設定'),
   verify: bilingual('Verify', '検証する'),
@@ -79,17 +80,17 @@ export const headlines = {
   wrongPeriod: {
     tone: 'doubt',
     title: bilingual('The period ends before it begins', '終了日が開始日より前です'),
-    lead: bilingual('Correct or clear one of the two days.', 'どちらかの日付を直すか、消してください。'),
+    lead: bilingual(
+      'Correct or clear one of the two days.',
+      'いずれかの日付を修正するか、空欄にしてください。',
+    ),
   },
   folderRefused: {
     tone: 'doubt',
-    title: bilingual(
-      'The browser does not open this dropped folder',
-      'ドロップされたフォルダをブラウザが開けません',
-    ),
+    title: bilingual('The browser does not open this dropped folder', 'ドロップされたフォルダを開けません'),
     lead: bilingual(
       'Use the button “Choose a folder” instead.',
-      '「フォルダを選択」ボタンを使ってください。',
+      '「フォルダを選択」ボタンから指定してください。',
     ),
   },
   damaged: {
@@ -105,7 +106,7 @@ export const headlines = {
     title: bilingual('This page has failed', 'このページでエラーが発生しました'),
     lead: bilingual(
       'That says nothing about your files. Check them with taactl check or taactl cert verify.',
-      'ファイルの真偽とは関係ありません。taactl check か taactl cert verify で検証してください。',
+      'ファイルに問題があることを示すものではありません。taactl check か taactl cert verify で検証してください。',
     ),
   },
 } as const satisfies Record<string, Headline>;
@@ -120,7 +121,7 @@ function spanText({ span }: EvidenceSummary): Bilingual {
   if (span === null)
     return bilingual(
       'None yet. A time-stamp is covered within four days.',
-      'まだありません。タイムスタンプは 4 日以内に対象になります。',
+      'まだありません。タイムスタンプの発行から 4 日以内に公開されます。',
     );
   const from = timeText(span.earliest);
   const to = timeText(span.latest);
@@ -161,11 +162,11 @@ export function taaSection(geneses: readonly VerifiedGenesis[]): Section {
         label: untranslated('TAA'),
         text: bilingual(
           `This page trusts only ${names.join(' and ')}, which ${names.length === 1 ? 'measures' : 'measure'} the clocks of TSAs. Take the page from there, not from whoever gave you the documents.`,
-          `このページは、TSA の時計を測定している ${names.join(' と ')} だけを信頼します。ページは、文書の提供者からではなく TAA から入手してください。`,
+          `このページの検証の対象は、TSA の時計を測定している ${names.join(' と ')} の証拠に限ります。ページは、文書の提供者からではなく TAA から入手してください。`,
         ),
       },
       ...geneses.map(({ genesis, hash }) => ({
-        label: bilingual('Fingerprint', '識別値'),
+        label: fingerprintLabel,
         text: untranslated(isOne ? '' : genesis.clusterId),
         exact: hexOf(hash),
       })),

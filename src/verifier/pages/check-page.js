@@ -23,7 +23,7 @@ import { isInFolder, readGivenFile, readRoots, withFiles } from './given-files.j
 import { kindWords } from './input-messages.js';
 import { fetchLists, findFetchedList, wasAskedFor } from './list-fetching.js';
 import { awaitsList, listsRequest, oneMoreStep } from './missing-lists.js';
-import { answerOf } from './outcome-messages.js';
+import { answerOf, fileHashSections } from './outcome-messages.js';
 import { showReport } from './report-drawing.js';
 
 const PROGRESS_EVERY_MS = 500;
@@ -118,7 +118,10 @@ async function checkDocuments(run, { pools, evidence }, trusted) {
   });
   if (checked === null) return report(run, answerOf({ is: 'lacking', lack: 'genesis' }, run.now));
   const { record, further } = checked;
-  run.sections.push(...further.map((summary) => evidenceSection(summary, run.now)));
+  run.sections.push(
+    ...further.map((summary) => evidenceSection(summary, run.now)),
+    ...fileHashSections(trusted),
+  );
   // The server of this TSA's page is not told about the stamps of other TSAs.
   const ownRows = record.documents
     .flatMap(({ rows }) => rows)

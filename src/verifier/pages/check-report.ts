@@ -72,7 +72,7 @@ const results = {
   provisional: { tone: 'doubt', title: bilingual('The result is provisional', '結果は暫定です') },
   incomplete: {
     tone: 'doubt',
-    title: bilingual('Not everything could be confirmed', '確認できなかったものがあります'),
+    title: bilingual('Not everything could be confirmed', '一部の項目を確認できませんでした'),
   },
   changed: {
     tone: 'bad',
@@ -285,7 +285,7 @@ function contentsMarkup(
       row(tag('bdi', {}, safeText(file)), sha256 === null ? notUnpacked : hashMarkup(sha256)),
     );
   const rest = contents.length - rows.length;
-  const more = bilingual(`${rest} more are in the printout.`, `残りの ${rest} 個は、印刷に入ります。`);
+  const more = bilingual(`${rest} more are in the printout.`, `残りの ${rest} 個は、印刷時に出力されます。`);
   return [tag('tbody', { class: 'contents' }, rows, rest === 0 ? [] : row(more[language]))];
 }
 
@@ -353,7 +353,7 @@ export function reportMarkup(
   ]);
   const shortened = bilingual(
     `The table shows ${lines.length} documents, first those that need attention. The printout and the CSV file have all.`,
-    `表には、確認が必要なものから順に ${lines.length} 件を表示しています。印刷と CSV にはすべて入ります。`,
+    `表には、確認が必要なものから順に ${lines.length} 件を表示しています。印刷と CSV には全件を出力します。`,
   );
   const table = tag(
     'section',

@@ -29,6 +29,7 @@ import {
   kindOfEvidence,
   looksLikeToken,
 } from '#evidence/file-kinds.js';
+import { hashGenesisFile } from '#evidence/fingerprint.js';
 import { decodeSignedGenesis, GenesisError, verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
 import { isDoubtsFile, judgeMoment, type Asked, type JudgedMoment } from '#evidence/moment/index.js';
 import { decodeReceipt } from '#evidence/log/receipt.js';
@@ -103,8 +104,8 @@ export type InputProblem =
   | 'tokenForConfirmed';
 
 export interface TrustedGenesis extends VerifiedGenesis {
-  /** Null if the genesis only came with the other files. */
-  readonly pinnedBy: 'typedHash' | 'page' | 'pageOfSeveral' | null;
+  /** Null if the genesis only came with the other files. `typedFileHash`: the visitor typed the SHA-256 of the whole file. */
+  readonly pinnedBy: 'typedHash' | 'typedFileHash' | 'page' | 'pageOfSeveral' | null;
 }
 
 export type VerifyOutcome =
@@ -282,14 +283,14 @@ type TrustedGeneses = readonly [TrustedGenesis, ...TrustedGenesis[]];
 
 /**
  * A forger can put a genesis among the documents, and nothing shows which of two files the visitor got from a TAA. So of several geneses,
- * each needs its typed fingerprint.
+ * each needs its typed fingerprint. The SHA-256 of a genesis file identifies that genesis as surely, so it counts as its fingerprint.
  */
 function trustOf(request: VerifyRequest): TrustedGeneses | VerifyOutcome {
   const published = request.published
     .normalize('NFKC')
     .toLowerCase()
     .replace(/[\s:,;、-]/g, '');
-  const typed: readonly string[] = published.match(/[0-9a-f]{64}/g) ?? [];
+  const values: readonly string[] = published.match(/[0-9a-f]{64}/g) ?? [];
   const verified = (files: readonly Uint8Array[]) =>
     distinctGeneses(files.map((file) => verifyGenesis(file, nodeVerifier)));
   try {
@@ -298,17 +299,26 @@ function trustOf(request: VerifyRequest): TrustedGeneses | VerifyOutcome {
     const [first, ...further] = all;
     const hashes = all.map(({ hash }) => hexOf(hash));
     if (first === undefined) return lacking('genesis');
-    if (typed.join('') !== published) return lacking('readableHash');
+    if (values.join('') !== published) return lacking('readableHash');
+    const files = [...genesesIn(request.builtIn), ...filesOf(request, 'genesis')].map(hashGenesisFile);
+    const typed = values.map(
+      (value) => files.find(({ fileHash }) => fileHash === value)?.fingerprint ?? value,
+    );
     if (own.length > 0 && all.length > own.length) return lacking('ownGenesis');
     if (own.length === 0 && all.length > 1 && !hashes.every((hash) => typed.includes(hash)))
       return lacking('fingerprints');
     if (typed.length > 0 && !typed.includes(hexOf(first.hash)))
-      return refused({ codes: ['OTHER_GENESIS'], message: `its hash is ${hexOf(first.hash)}` });
+      return refused({ codes: ['OTHER_GENESIS'], message: `its fingerprint is ${hexOf(first.hash)}` });
     // The visitor means a further TAA, which could object.
     if (!typed.every((hash) => hashes.includes(hash))) return lacking('genesis');
     const byPage = own.length === 0 ? null : own.length === 1 ? 'page' : 'pageOfSeveral';
-    const pinnedBy = typed.length > 0 ? 'typedHash' : byPage;
-    return [{ ...first, pinnedBy }, ...further.map((one): TrustedGenesis => ({ ...one, pinnedBy }))];
+    const pin = (one: VerifiedGenesis): TrustedGenesis => {
+      if (typed.length === 0) return { ...one, pinnedBy: byPage };
+      const fingerprint = hexOf(one.hash);
+      const isByFile = typed.includes(fingerprint) && !values.includes(fingerprint);
+      return { ...one, pinnedBy: isByFile ? 'typedFileHash' : 'typedHash' };
+    };
+    return [pin(first), ...further.map(pin)];
   } catch (error) {
     if (error instanceof GenesisError) return refused({ codes: [error.code], message: error.message });
     throw error;

@@ -40,7 +40,7 @@ export const inputProblemMessages: Readonly<
     ),
     bilingual(
       'Give the document with its proof file, or start again without the demand.',
-      '文書とその証明ファイルを指定するか、選択を解除して、証明を要求せずにやり直してください。',
+      '文書とその証明ファイルを指定してください。外部による証明が不要な場合は、「選択を解除」を押してやり直してください。',
     ),
   ],
   tokenForConfirmed: [
@@ -54,14 +54,14 @@ export const inputProblemMessages: Readonly<
     ),
   ],
   knownFiles: [
-    bilingual('A file is not understood', '扱えないファイルがあります'),
+    bilingual('A file is not understood', '検証できないファイルがあります'),
     bilingual(
       'The marked file is damaged, of a newer version, or no evidence of a TAA. Remove it to verify the others. If it is a document, add its proof file.',
-      '印の付いたファイルは、破損しているか、新しい版の形式であるか、TAA の証拠ではありません。一覧から外すと、残りを検証します。文書の場合は、その証明ファイルを追加してください。',
+      '印の付いたファイルは、破損しているか、新しい版の形式であるか、TAA の証拠ではありません。一覧から外すと、残りのファイルを検証します。文書の場合は、その証明ファイルを追加してください。',
     ),
   ],
   evidence: [
-    bilingual('Nothing to verify yet', '検証するものがまだありません'),
+    bilingual('Nothing to verify yet', '検証するファイルを追加してください'),
     bilingual(
       'Add the document with its proof file, or the evidence that you got from the TAA.',
       '文書とその証明ファイル、または TAA から受け取った証拠を追加してください。',
@@ -75,10 +75,10 @@ export const inputProblemMessages: Readonly<
     ),
   ],
   ownGenesis: [
-    bilingual('This page trusts another TAA', 'このページが信頼する TAA とは別のものです'),
+    bilingual('This page trusts another TAA', 'このページの対象ではない TAA のジェネシスです'),
     bilingual(
       'The genesis file that you added is not that of the TAA of this page. Remove it, or use the page of its TAA.',
-      '追加されたジェネシスは、このページの TAA のものではありません。一覧から外すか、その TAA のページを使ってください。',
+      '追加されたジェネシスは、このページの TAA のものではありません。一覧から外すか、その TAA のページをご利用ください。',
     ),
   ],
   fingerprints: [
@@ -92,7 +92,7 @@ export const inputProblemMessages: Readonly<
     bilingual('Which moment?', '時点を指定してください'),
     bilingual(
       'This evidence answers for a moment. Add the time-stamp token, or type the moment.',
-      'この証拠は、ある時点についての判定に使います。タイムスタンプトークンを追加するか、時点を入力してください。',
+      'この証拠による判定には、対象の時点が必要です。タイムスタンプトークンを追加するか、時点を入力してください。',
     ),
   ],
   document: [
@@ -106,32 +106,32 @@ export const inputProblemMessages: Readonly<
     bilingual('These files do not go together', 'この組み合わせは検証できません'),
     bilingual(
       'A proof file holds all that is needed. Verify the other evidence without it.',
-      '証明ファイルには、必要な証拠がすべて入っています。ほかの証拠は、証明ファイルを外して検証してください。',
+      '証明ファイルには、必要な証拠がすべて含まれています。ほかの証拠は、証明ファイルを外して検証してください。',
     ),
   ],
   oneQuestion: [
-    bilingual('A token or a moment, not both', 'トークンと時点は、どちらか一方です'),
+    bilingual('A token or a moment, not both', 'トークンと時点は同時に指定できません'),
     bilingual(
       'A token says itself when it was made. Remove it, or clear the moment.',
-      'トークンには作成時刻が含まれています。トークンを外すか、時点の入力を消してください。',
+      'トークンには作成時刻が含まれています。トークンを外すか、時点を空欄にしてください。',
     ),
   ],
   oneOfEach: [
     bilingual('Too many files', 'ファイルが多すぎます'),
     bilingual(
       'Give at most one certificate and one token; and a status with the genesis alone.',
-      '時刻差証明書とトークンは、それぞれ 1 つまでです。稼働状況は、ジェネシスとだけ組み合わせてください。',
+      '時刻差証明書とトークンは、それぞれ 1 つまでです。稼働状況を検証する場合は、ジェネシス以外のファイルを外してください。',
     ),
   ],
   readableMoment: [
-    bilingual('The moment is not understood', '時点を解釈できません'),
+    bilingual('The moment is not understood', '時点の形式が正しくありません'),
     bilingual(
       'Write a date that exists, the year first: 2026-11-24 21:00:00 JST. Without a zone it is UTC.',
-      '実在する日時を、2026-11-24 21:00:00 JST のように年から書いてください。タイムゾーンを省くと UTC とみなします。',
+      '実在する日時を、2026-11-24 21:00:00 JST の形式で入力してください。タイムゾーンを省略すると UTC として扱います。',
     ),
   ],
   readableHash: [
-    bilingual('The fingerprint is not understood', '識別値を解釈できません'),
+    bilingual('The fingerprint is not understood', '識別値の形式が正しくありません'),
     bilingual(
       'Each fingerprint has 64 characters: digits, and letters from a to f.',
       '識別値は、数字と a〜f からなる 64 文字です。',

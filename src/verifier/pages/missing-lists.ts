@@ -40,7 +40,7 @@ export function oneMoreStep(record: CheckRecord, step: keyof typeof steps): Head
   );
   return {
     tone: 'plain',
-    title: bilingual('One more step', 'あと 1 つ操作が必要です'),
+    title: bilingual('One more step', '追加の操作が必要です'),
     lead: joinSentences(found, steps[step], warningsLine(record), laboratoryLine(record)),
   };
 }

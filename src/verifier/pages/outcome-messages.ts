@@ -38,6 +38,7 @@ import { isCovered } from '../documents/rows.js';
 import { stolenKey } from '../documents/warnings.js';
 import type { VerifyOutcome, TrustedGenesis } from './examination.js';
 import { inputProblemMessages } from './input-messages.js';
+import { fingerprintLabel } from './page-messages.js';
 import { statusAnswer } from './status-messages.js';
 
 export function answerOf(finding: VerifyOutcome, now: TaiNs): Presentation {
@@ -84,31 +85,44 @@ export function refusalOf(refusal: Refusal): Presentation {
 
 const fingerprintSources = {
   typedHash: bilingual('It is the one that you typed.', '入力された値と一致します。'),
-  page: bilingual('This page trusts this TAA only.', 'このページは、この TAA だけを信頼します。'),
-  pageOfSeveral: bilingual('This page trusts this TAA.', 'このページは、この TAA を信頼します。'),
+  typedFileHash: bilingual(
+    'The value that you typed is the SHA-256 of this genesis file, so the genesis is the one that you mean. The fingerprint leaves out the file’s signatures, and is:',
+    '入力された値は、このジェネシスのファイル全体の SHA-256 と一致します。TAA の識別値は署名を除いた部分から求めるため、次の値になります。',
+  ),
+  page: bilingual('This page trusts this TAA only.', 'このページは、この TAA 専用です。'),
+  pageOfSeveral: bilingual('This page trusts this TAA.', 'このページに登録されている TAA です。'),
   files: bilingual(
     'Anybody can make a genesis file. Compare this fingerprint with the one that the TAA publishes:',
     'ジェネシスは誰でも作成できます。次の識別値を、TAA の公表値と照合してください。',
   ),
 } as const;
 
-/** Adds the caveat that anybody can create a genesis and evidence under it. Every answer gets it; one about evidence has it in its lead. */
-function withGenesisCaveat(
-  answer: Presentation,
-  { genesis, hash, pinnedBy }: TrustedGenesis,
-  isEvidence = true,
-): Presentation {
-  const ofHash: Line = {
-    label: bilingual('Fingerprint', '識別値'),
-    tone: pinnedBy === null ? 'doubt' : 'good',
-    text: fingerprintSources[pinnedBy ?? 'files'],
-    exact: hexOf(hash),
+function trustSection({ genesis, hash, pinnedBy }: TrustedGenesis): Section {
+  return {
+    heading: bilingual('Where trust starts', '信頼の起点'),
+    lines: [
+      { label: untranslated('TAA'), text: untranslated(genesis.clusterId) },
+      {
+        label: fingerprintLabel,
+        tone: pinnedBy === null ? 'doubt' : 'good',
+        text: fingerprintSources[pinnedBy ?? 'files'],
+        exact: hexOf(hash),
+      },
+    ],
   };
+}
+
+/** For a check of documents, whose report shows each fingerprint but does not say why the visitor typed another value. */
+export const fileHashSections = (trusted: readonly TrustedGenesis[]): readonly Section[] =>
+  trusted.filter(({ pinnedBy }) => pinnedBy === 'typedFileHash').map(trustSection);
+
+/** Adds the caveat that anybody can create a genesis and evidence under it. Every answer gets it; one about evidence has it in its lead. */
+function withGenesisCaveat(answer: Presentation, trusted: TrustedGenesis, isEvidence = true): Presentation {
+  const { genesis, pinnedBy } = trusted;
   const condition = bilingual(
     'All this holds if the fingerprint of the TAA, below, is the published one.',
     'いずれも、下記の TAA の識別値が、公表されたものと一致することが前提です。',
   );
-  const lines = [{ label: untranslated('TAA'), text: untranslated(genesis.clusterId) }, ofHash];
   return {
     ...answer,
     lead: joinSentences(
@@ -116,14 +130,14 @@ function withGenesisCaveat(
       isEvidence && pinnedBy === null ? condition : null,
       genesis.lab ? laboratoryCaveat : null,
     ),
-    sections: [...answer.sections, { heading: bilingual('Where trust starts', '信頼の起点'), lines }],
+    sections: [...answer.sections, trustSection(trusted)],
   };
 }
 
 const verdictMessages = {
-  pass: bilingual('the audit was passed', '監査は合格です'),
-  fail: bilingual('the audit FAILED', '監査は不合格です'),
-  inconclusive: bilingual('the audit decided nothing', '監査は判定不能です'),
+  pass: bilingual('the audit was passed', '判定は合格です'),
+  fail: bilingual('the audit FAILED', '判定は不合格です'),
+  inconclusive: bilingual('the audit decided nothing', '合否は判定できませんでした'),
 } as const;
 
 const toPresentation = (
@@ -140,7 +154,7 @@ function certificateAnswer(judged: JudgedCertificate): Presentation {
   const shown = toPresentation(describeCertificate(judged), [judged.audit]);
   const hint = bilingual(
     'It proves one measurement. To ask about another moment, type it, or add a time-stamp token.',
-    '証明されるのは 1 回の測定です。別の時点について調べるには、時点を入力するか、タイムスタンプトークンを追加してください。',
+    'この証明書が証明するのは、1 回の測定の結果です。別の時点について検証するには、時点を入力するか、タイムスタンプトークンを追加してください。',
   );
   return { ...shown, lead: joinSentences(shown.lead, hint) };
 }
@@ -164,7 +178,7 @@ function tokenAnswer({ genTime, verdict }: Extract<VerifyOutcome, { is: 'token' 
     title: bilingual(`${word.en}: ${reason.en}`, `${word.ja}：${reason.ja}`),
     lead: bilingual(
       'This is about the token alone. Add its document to check that too.',
-      'トークンだけについての判定です。文書も検証するには、追加してください。',
+      'トークンのみの判定です。文書も検証する場合は、文書を追加してください。',
     ),
     sections: [{ heading: bilingual('The answer', '判定'), lines }],
   };
@@ -200,14 +214,17 @@ function auditSection({ statement, checkpoint, lines, recoveries }: VerifiedBund
   const signers = lines.plain.join(', ');
   const named = audited.distinguishedName === null ? '' : ` (${bidiIsolate(audited.distinguishedName)})`;
   return {
-    heading: bilingual(`Audit ${sequence}`, `監査 ${sequence}`),
+    heading: bilingual(`Audit ${sequence}`, `時刻監査 ${sequence}`),
     lines: [
-      { label: bilingual('Device', '機器'), text: untranslated(`${bidiIsolate(audited.device)}${named}`) },
+      {
+        label: bilingual('Device', '対象機器'),
+        text: untranslated(`${bidiIsolate(audited.device)}${named}`),
+      },
       {
         label: bilingual('Measured', '測定'),
         text: bilingual(
           `${at.en}, by node ${auditor.node} at ${site}.`,
-          `${at.ja}、拠点 ${site} のノード ${auditor.node} による。`,
+          `${at.ja}、拠点 ${site} のノード ${auditor.node} が測定しました。`,
         ),
       },
       {
@@ -215,11 +232,14 @@ function auditSection({ statement, checkpoint, lines, recoveries }: VerifiedBund
         tone: verdict === 'pass' ? 'good' : 'bad',
         text: bilingual(
           `The clock of the TSA differed from ${scale} by between ${low} and ${high}. The limit is ±${limit}: ${verdictMessages[verdict].en}.`,
-          `TSA の時計と ${scale} との差は ${low} から ${high} の間でした。許容範囲は ±${limit} で、${verdictMessages[verdict].ja}。`,
+          `TSA の時計と ${scale} との時刻差は ${low} から ${high} の間でした。許容範囲は ±${limit} で、${verdictMessages[verdict].ja}。`,
         ),
       },
       ...(statement.tokenAudit ? [methodLine(statement.tokenAudit, statement.legs.tsaMinusTaa.samples)] : []),
-      { label: bilingual('The clock that measured', '測定に使った時計'), text: confirmationOf(statement) },
+      {
+        label: bilingual('The clock that measured', '測定に使用した TAA 時計'),
+        text: confirmationOf(statement),
+      },
       {
         label: bilingual('Evidence', '証拠の有効期間'),
         text: bilingual(`From ${from.en} until ${to.en}.`, `${from.ja}から ${to.ja}まで。`),
@@ -245,11 +265,11 @@ const confirmations = {
     'Two later rounds among the nodes confirmed it.',
     'その後 2 回のノード間の比較で確認されました。',
   ),
-  agree: bilingual('A majority of the nodes agreed with it.', '過半数のノードと一致しました。'),
-  disagree: bilingual('The other nodes disagreed with it.', 'ほかのノードと一致しませんでした。'),
+  agree: bilingual('A majority of the nodes agreed with it.', '過半数のノードと時刻が一致しました。'),
+  disagree: bilingual('The other nodes disagreed with it.', 'ほかのノードと時刻が一致しませんでした。'),
   unknown: bilingual(
     'Too few other nodes answered to compare it.',
-    '応答したノードが少なく、比較できませんでした。',
+    '応答したノードが不足し、比較できませんでした。',
   ),
   unmonitored: bilingual('No monitor source was heard.', '監視用時刻源からの応答はありませんでした。'),
   none: bilingual(

@@ -1,4 +1,4 @@
-/** The static messages of the status page, and the marks of all pages. */
+/** The static messages of the status page, and what all pages share. */
 
 import { bilingual } from '#evidence/answer/text.js';
 
@@ -6,13 +6,15 @@ export const statusWords = {
   title: bilingual('Service status', '稼働状況'),
   check: bilingual(
     'Your browser has checked the signature, but with a script and a genesis from this same server. To be independent of it, give status.json and your own copy of the genesis to your own copy of verify.html.',
-    '署名はこのブラウザで確認しましたが、スクリプトとジェネシスは同じサーバから届いたものです。サーバに頼らず確かめるには、お手元の verify.html に、status.json とお手元のジェネシスを指定してください。',
+    '署名はこのブラウザで確認しましたが、スクリプトとジェネシスは同じサーバから取得したものです。サーバに依存せずに検証するには、お手元の verify.html に、status.json とお手元のジェネシスを指定してください。',
   ),
   unchecked: bilingual(
     'Without scripts the signature is not checked.',
     'スクリプトが無効なため、署名は確認していません。',
   ),
 } as const;
+
+export const fingerprintLabel = bilingual('Fingerprint of the TAA', 'TAA の識別値');
 
 /** Symbols for readers who cannot distinguish the colours. */
 export const toneMarks = { good: '✓', doubt: '!', bad: '✕', plain: '' } as const;

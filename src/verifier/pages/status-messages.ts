@@ -36,14 +36,17 @@ const serviceMessages: Readonly<Record<ServiceState, readonly [Tone, Bilingual]>
 const siteMessages: Readonly<Record<SiteState, readonly [Tone, Bilingual]>> = {
   measuring: [
     'good',
-    bilingual('In service: it measures and certifies.', '稼働中。測定と証明を行っています。'),
+    bilingual(
+      'In service: it measures and certifies.',
+      '稼働中です。時刻監査と時刻差証明書の発行を行っています。',
+    ),
   ],
   supporting: [
     'good',
-    bilingual('In service: it keeps a copy of the log.', '稼働中。ログの複製を保持しています。'),
+    bilingual('In service: it keeps a copy of the log.', '稼働中です。ログの複製を保持しています。'),
   ],
-  interrupted: ['doubt', bilingual('Interrupted by order.', '指示により停止中です。')],
-  impaired: ['bad', bilingual('It cannot do all of its work.', '一部の機能が使えません。')],
+  interrupted: ['doubt', bilingual('Interrupted by order.', '運用者の指示により一時停止中です。')],
+  impaired: ['bad', bilingual('It cannot do all of its work.', '一部の機能が停止しています。')],
   silent: ['bad', bilingual('No answer.', '応答がありません。')],
 };
 
@@ -59,7 +62,7 @@ export function statusSentences({
     serviceMessages[service][1],
     bilingual(
       `As of ${from.en}. This is out of date from ${until.en} on.`,
-      `${from.ja}時点の情報です。${until.ja}を過ぎると古い情報になります。`,
+      `${from.ja}時点の情報です。${until.ja}まで有効です。`,
     ),
   ];
 }
@@ -92,14 +95,14 @@ export function statusAnswer(status: VerifiedStatus, now: TaiNs): Presentation {
     `On ${made.en} it said: “${title.en}”.`,
     `${made.ja}時点では「${title.ja}」でした。`,
   );
-  const unknown = bilingual('How the service stands now is not known.', '現在の稼働状況はわかりません。');
+  const unknown = bilingual('How the service stands now is not known.', '現在の稼働状況は確認できません。');
   return {
     tone: 'doubt',
     title: isStale
       ? bilingual('This status is out of date', 'この情報は古くなっています')
       : bilingual(
           'This status is dated later than your clock',
-          'この情報の日時は、お使いの端末の時計より先です',
+          'この情報の日時が、お使いの端末の時刻より後になっています',
         ),
     lead: joinSentences(then, unknown),
     sections,
@@ -132,7 +135,7 @@ const signatureLines = ({ signer }: VerifiedStatus): readonly Line[] => [
     label: bilingual('What that proves', '証明される範囲'),
     text: bilingual(
       'That this key signed the states and times above, as the word of the staff. It does not show whether the signer has been suspended, and it is no evidence about the clock of any TSA.',
-      '上記の状態と日時に、担当者がこの鍵で署名したことだけです。署名者の権限が停止されていないことは示さず、個々の TSA の時計についての証拠でもありません。',
+      '上記の状態と日時に、担当者がこの鍵で署名したことに限ります。署名者の権限が現在も有効であることや、個々の TSA の時計の正確さを証明するものではありません。',
     ),
   },
 ];

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import test from 'ava';
 import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { bytesOf, hexOf } from '#base/bytes.js';
-import { nodeVerifier } from '#base/crypto.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
 import { encodePem } from '#platform/pki/pem.js';
 import type { Presentation } from '#evidence/answer/text.js';
 import { examine, recognise } from '#verifier/pages/examination.js';
 import { readGivenFile, withFiles } from '#verifier/pages/given-files.js';
-import { answerOf } from '#verifier/pages/outcome-messages.js';
+import { answerOf, fileHashSections } from '#verifier/pages/outcome-messages.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { taiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
@@ -90,7 +90,32 @@ test('an answer depends on the genesis, and says so until its published hash is 
   const lead = (published: string): string => shown(published).lead.en;
   t.regex(lead(''), /if the fingerprint of the TAA, below, is the published one.*laboratory/);
   t.notRegex(lead(hash.toUpperCase().replace(/../g, '$&:')), /the published one|not the one/);
-  t.regex(shown('0'.repeat(64)).title.en, /^Not verified: this genesis is not the one whose hash you typed/);
+  t.regex(shown('0'.repeat(64)).title.en, /^Not verified: the fingerprint of this genesis is not the one/);
+});
+
+test('the SHA-256 of the genesis file is accepted and explained, and that of any other file is refused', (t) => {
+  const fingerprint = hexOf(verifyGenesis(genesis, nodeVerifier).hash);
+  const fileHash = hexOf(sha256(genesis));
+  const shown = (published: string) => answerOf(findingOf([genesis, first], { published }), taiNs(0n));
+  const explained = shown(fileHash.toUpperCase());
+  t.deepEqual({ ...explained, sections: [] }, { ...shown(fingerprint), sections: [] });
+  t.like(explained.sections.at(-1)?.lines.at(-1), { tone: 'good', exact: fingerprint });
+  t.regex(wordsOf(explained, 'en'), /value that you typed is the SHA-256 of this genesis file/);
+  t.notRegex(wordsOf(shown(fingerprint), 'en'), /SHA-256/);
+  t.throws(() => verifyGenesis(genesis, nodeVerifier, sha256(genesis)), { code: 'GENESIS_INCONSISTENT' });
+
+  const other = golden('formats/members-genesis.cbor');
+  for (const file of [other, first])
+    t.like(findingOf([genesis, first], { published: hexOf(sha256(file)) }), { codes: ['OTHER_GENESIS'] });
+  const withBoth = (published: string) => findingOf([bytesOf('%PDF-1.7'), genesis, other], { published });
+  t.like(withBoth(fileHash), { is: 'lacking', lack: 'fingerprints' });
+  const both = withBoth(`${fingerprint} ${hexOf(sha256(other))}`);
+  const trusted = both.is === 'documents' ? both.trusted : [];
+  t.deepEqual(
+    trusted.map(({ pinnedBy }) => pinnedBy),
+    ['typedHash', 'typedFileHash'],
+  );
+  t.is(fileHashSections(trusted).length, 1);
 });
 
 test('a page with a genesis needs no other, and trusts no other', (t) => {

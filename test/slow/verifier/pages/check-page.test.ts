@@ -7,6 +7,8 @@ import type { AddressInfo } from 'node:net';
 import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
@@ -256,6 +258,11 @@ test.serial(
     const field = page.getByLabel('Fingerprint of the TAA');
     await field.fill(`${tsa.fingerprint('old')} ${tsa.fingerprint('new')}`);
     await field.blur();
+    await says('8 documents: 5 Yes, by audits; 3 Not shown');
+    const fileHashes = Object.values(tsa.geneses).map((genesis) => hexOf(sha256(genesis)));
+    await field.fill(fileHashes.join(' '));
+    await field.blur();
+    await says('The value that you typed is the SHA-256 of this genesis file');
     await says('8 documents: 5 Yes, by audits; 3 Not shown');
   },
 );
