@@ -117,6 +117,7 @@ const modules = {
     'state-machine/register',
     'reporting/history',
     'reporting/compliance',
+    'reporting/practice',
     'audit',
     'raft',
     'node/store',

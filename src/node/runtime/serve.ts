@@ -2,8 +2,7 @@
 
 import { setFlagsFromString } from 'node:v8';
 import { startServers, type RunningServers } from '#rpc/server.js';
-import { hexOf } from '#base/bytes.js';
-import { sha256 } from '#base/crypto.js';
+import { hashGenesisFile } from '#evidence/fingerprint.js';
 import type { NodeCore } from '../core/node.js';
 import { StateChecks } from './findings/state-checks.js';
 import { StartCheck } from './monitors/start-check.js';
@@ -140,7 +139,7 @@ function startJobs(
       stateMachine: () => core.stateMachine,
       identity: {
         cluster: hostEnvironment.genesis.clusterId,
-        genesis: hexOf(sha256(hostEnvironment.genesisBytes)),
+        genesis: hashGenesisFile(hostEnvironment.genesisBytes),
       },
       documents: hostEnvironment.documents,
       logger,

@@ -2,6 +2,7 @@
 
 import { fetchCurrentStatus } from '../cluster-client/answers.js';
 import type { ExportSource } from './export/write.js';
+import { withPublishedPolicy } from './published-policy.js';
 import { hexOf } from '#base/bytes.js';
 import { conditionFactsIn } from '../cluster-client/device-condition.js';
 import { type ClusterFacts, factsOf } from '#reporting/compliance/core/cluster-facts.js';
@@ -9,7 +10,7 @@ import { type FindRecords, gather } from '#reporting/compliance/gather.js';
 import type { Connection } from '../cluster-client/connection.js';
 import { nameOf } from '../cluster-client/device-lookup.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
-import { fetchSalted } from '../cluster-client/documents.js';
+import { fetchDocument, fetchSalted } from '../cluster-client/documents.js';
 import { fetchExpiries } from '../operator/renewal/list.js';
 import { LogReader } from '../cluster-client/log-reader.js';
 import { withinRate } from '../cluster-client/retry.js';
@@ -32,7 +33,9 @@ export const withDeviceNames = (text: string, names: ComplianceSource['deviceNam
 export async function clusterComplianceSource(connection: Connection): Promise<ComplianceSource> {
   const log = new LogReader(connection);
   const { clients } = (await connection.call('ListClients', {})).value;
-  const facts = await fetchFacts(connection, clients);
+  const facts = await withPublishedPolicy(await fetchFacts(connection, clients), (hash) =>
+    withinRate(() => fetchDocument(connection, hash)),
+  );
   const deviceNames = new Map(clients.map((client) => [client.device, nameOf(client)]));
   // The log size is read after the state, so that the log has every record that the state refers to.
   return {
@@ -126,13 +129,16 @@ export async function withCopiedComplianceSource<T>(
 ): Promise<T> {
   const { withDirectoryState } = await import('./offline/log.js');
   const { CopiedHistory } = await import('./offline/copied-history.js');
-  const { keptSizes } = await import('./offline/copied-documents.js');
+  const { keptDocuments, keptSizes } = await import('./offline/copied-documents.js');
   return withDirectoryState(path, async (log) => {
     const history = new CopiedHistory(path, log, Math.max(1, Math.min(await log.size(), log.published)));
     const named = log.stateMachine.register().documents;
     try {
       return await work({
-        facts: factsOf(log.stateMachine, log.genesis.lab, keptSizes(path)),
+        facts: await withPublishedPolicy(
+          factsOf(log.stateMachine, log.genesis.lab, keptSizes(path)),
+          (hash) => keptDocuments(path)(hash).bytes,
+        ),
         deviceNames: new Map(log.stateMachine.devices().map((device) => [device.id, nameOf(device)])),
         find: (query) => history.newest(query),
         evidence: async () => ({

@@ -2,8 +2,7 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { hexOf } from '#base/bytes.js';
-import { sha256 } from '#base/crypto.js';
+import { hashGenesisFile } from '#evidence/fingerprint.js';
 import { readWrittenText } from '#platform/files/written-text.js';
 import { markupFaultsOf } from '#reporting/practice/markdown.js';
 import { fetchDocument } from '../cluster-client/documents.js';
@@ -73,7 +72,7 @@ export async function fetchPracticeTerms({ connection }: ClusterAccess): Promise
     throw new CliError(exitCodes.failed, 'PROGRAM_OLDER', 'the node runs an older program; upgrade it first');
   return {
     cluster: status.cluster,
-    genesis: hexOf(sha256(genesis)),
+    genesis: hashGenesisFile(new Uint8Array(genesis)),
     sites: status.nodes.map(({ site }) => site),
     policyOid: policy.policyOid,
     sourceName: policy.sourceName,

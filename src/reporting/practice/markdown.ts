@@ -181,7 +181,8 @@ class BlockReader {
         .join('')}</tr>`;
     const rows: string[] = [];
     if (isDelimiterRow(this.#peek(1))) {
-      rows.push(row('th'));
+      // In print, a browser repeats the <thead> on each page.
+      rows.push(`<thead>${row('th')}</thead>`);
       this.#take();
     }
     while (isRow(this.#peek())) rows.push(row('td'));

@@ -4,7 +4,7 @@ import { bytesOf, equalBytes } from '#base/bytes.js';
 import { colours } from '../reports/rendering/colours.js';
 import { civilFromDays } from '#base/time/utc-label.js';
 import { renderMarkdown } from './markdown.js';
-import { readSource, type Section } from './source.js';
+import { readSource, shownHeading, type Section } from './source.js';
 import type { PracticeText, Revision, PracticeVersion } from './version.js';
 import type { Language } from '#base/language.js';
 import { escapeHtml } from '#base/safe-text.js';
@@ -28,7 +28,8 @@ const messages = {
 
 const style = `
 body { font-family: "BIZ UDPGothic", "Noto Sans JP", "Noto Sans CJK JP", "Yu Gothic", "Hiragino Sans", Meiryo, Arial, sans-serif;
-  line-height: 1.7; color: ${colours.text}; background: #fff; max-width: 46rem; margin: 0 auto; padding: 1rem 1.25rem 4rem; overflow-wrap: anywhere; }
+  line-height: 1.7; color: ${colours.text}; background: #fff; max-width: 46rem; margin: 0 auto; padding: 1rem 1.25rem 4rem; overflow-wrap: anywhere;
+  line-break: strict; }
 a, h1, h2 { color: ${colours.accent}; }
 h1 { font-size: 1.7rem; line-height: 1.3; margin: 2rem 0 .25rem; }
 h2 { font-size: 1.15rem; margin: 2.25rem 0 .5rem; padding-bottom: .2rem; border-bottom: 1px solid ${colours.rule}; break-after: avoid; }
@@ -48,8 +49,27 @@ th, td { text-align: left; vertical-align: top; padding: .3rem 1rem .3rem 0; bor
 ol { list-style: none; }
 .number { display: inline-block; min-width: 2em; margin-left: -2.25em; }
 blockquote { margin: 1rem 0; padding-left: 1rem; border-left: 3px solid ${colours.rule}; }
+code { font-family: ui-monospace, Consolas, "DejaVu Sans Mono", monospace; font-size: .95em; }
 th { font-weight: normal; color: ${colours.quiet}; }
-@media print { header, nav { display: none; } }
+@page { size: A4; margin: 20mm 20mm 22mm; @bottom-center { content: counter(page); font: 9pt sans-serif; } }
+@page cover { @bottom-center { content: none; } }
+@media print {
+  body { font-size: 10pt; max-width: none; padding: 0; }
+  header { display: none; }
+  a { color: inherit; text-decoration: none; }
+  article + article { margin-top: 0; border-top: none; }
+  main:has(> article:target) > article:not(:target) { display: none; }
+  .cover { page: cover; padding-top: 70mm; text-align: center; break-after: page; word-break: keep-all; text-wrap: balance; }
+  .cover h1 { margin-bottom: 12mm; }
+  .cover p { font-size: 13pt; margin: 8mm 0; }
+  nav { background: none; padding: 0; break-after: page; }
+  nav ul { columns: auto; }
+  h2 { font-size: 12.5pt; margin-top: 8mm; }
+  h3 { font-size: 10.5pt; break-after: avoid; }
+  tr { break-inside: avoid; }
+  .table { overflow: visible; break-before: avoid; }
+  .table :is(th, td) { min-width: 9em; padding-block: .2rem; }
+}
 `;
 
 /** The permanent file name of a version's page, in the same folder as the newest page. */
@@ -94,7 +114,7 @@ function articleOf({ language, text }: PracticeText, version: PracticeVersion): 
   const { contents, history, columns, inForce } = messages[language];
   const idOf = ({ item }: Section, at: number): string => `${language}-${item ?? at + 1}`;
   const entries = headed.map(
-    (one, at) => `<li><a href="#${idOf(one, at)}">${escapeHtml(one.heading)}</a></li>`,
+    (one, at) => `<li><a href="#${idOf(one, at)}">${escapeHtml(shownHeading(one))}</a></li>`,
   );
   const rowOf = ({ number, from, summary }: Revision): string => {
     const name = number === version.number ? number : `<a href="${pageName(number)}">${number}</a>`;
@@ -102,18 +122,21 @@ function articleOf({ language, text }: PracticeText, version: PracticeVersion): 
   };
   return [
     `<article id="${language}" lang="${language}">`,
+    '<div class="cover">',
     `<h1>${escapeHtml(title)}</h1>`,
     `<p class="version">${inForce(version.number, dayText(version.from, language))}</p>`,
     ...(preface === undefined ? [] : renderMarkdown(preface.lines)),
-    `<nav aria-label="${contents}"><ul>${entries.join('')}</ul></nav>`,
-    ...headed.flatMap((one, at) => [
-      `<h2 id="${idOf(one, at)}">${escapeHtml(one.heading)}</h2>`,
-      ...renderMarkdown(one.lines),
-    ]),
+    '</div>',
     `<h2>${history}</h2>`,
     `<table class="history"><tr>${columns.map((name) => `<th scope="col">${name}</th>`).join('')}</tr>`,
     ...[version, ...version.earlier].map(rowOf),
     '</table>',
+    `<h2>${contents}</h2>`,
+    `<nav aria-label="${contents}"><ul>${entries.join('')}</ul></nav>`,
+    ...headed.flatMap((one, at) => [
+      `<h2 id="${idOf(one, at)}">${escapeHtml(shownHeading(one))}</h2>`,
+      ...renderMarkdown(one.lines),
+    ]),
     '</article>',
   ];
 }

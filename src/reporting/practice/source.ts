@@ -76,6 +76,13 @@ function itemIn(heading: string): string | null {
   return number === undefined ? null : `D1.${Number(number)}`;
 }
 
+/** The heading as readers see it. The mark of an item is left out if a chapter's own number follows, as in "D1.4 Chapter 5". */
+export function shownHeading({ item, heading }: Section): string {
+  const [, chapter] =
+    /^\S+\s+((?:第\s?[\d０-９一二三四五六七八九十]+\s?章|Chapter\s\d).*)$/i.exec(heading) ?? [];
+  return item !== null && chapter !== undefined ? chapter : heading;
+}
+
 const variableIn = (found: string): VariableName | undefined =>
   variableNames.find((name) => `{${name}}`.toLowerCase() === found.replace(/\s/g, '').toLowerCase());
 
@@ -85,6 +92,10 @@ const variablesIn = (lines: readonly Line[]): readonly VariableName[] =>
 export const variablesUsedBy = ({ sections }: PracticeSource): readonly VariableName[] => [
   ...new Set(sections.flatMap(({ lines }) => variablesIn(lines))),
 ];
+
+/** Whether the text states the TAA's fingerprint without calling it that, as the drafts of release 0.12 and earlier do. */
+export const misnamesFingerprint = (text: string): boolean =>
+  variablesUsedBy(readSource(text)).includes('genesis') && !/fingerprint|識別値/i.test(text);
 
 /** All faults that prevent publication, in the order of the lines. */
 export function faultsOf({ title, sections }: PracticeSource): readonly PracticeFault[] {
@@ -142,7 +153,5 @@ function faultsOfLine(text: string): readonly string[] {
 export const fillPlaceholders = (text: string, terms: PracticeTerms, language: Language): string =>
   text.replace(placeholder, (found) => {
     const name = variableIn(found);
-    return name === undefined
-      ? found.charAt(0)
-      : variables[name].format(variables[name].value(terms), language);
+    return name === undefined ? found.charAt(0) : variables[name].format(terms, language);
   });

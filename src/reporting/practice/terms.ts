@@ -1,16 +1,17 @@
 /** The cluster's values that a TAA policy can use as variables: `{limit}` in a text stands for the limit in force. */
 
 import type { AuditPolicy } from '#state-machine/model.js';
-import { recordCatalogue, retentionClasses, type RetentionClass } from '#state-machine/records.js';
+import { retentionClasses, type RetentionClass } from '#state-machine/records.js';
 import { formatNs } from '#base/time/duration-text.js';
 import { NS_PER_S } from '#base/time/types.js';
 import type { Language } from '#base/language.js';
+import type { GenesisHashes } from '#evidence/fingerprint.js';
+import { retentionTable } from './retention.js';
 
 /** Durations are in ns. */
 export interface PracticeTerms extends Readonly<Record<Exclude<keyof AuditPolicy, 'voidAfter'>, bigint>> {
   readonly cluster: string;
-  /** SHA-256 of the genesis, hexadecimal. */
-  readonly genesis: string;
+  readonly genesis: GenesisHashes;
   readonly sites: readonly string[];
   readonly policyOid: string;
   readonly sourceName: string;
@@ -28,16 +29,17 @@ export interface PracticeTerms extends Readonly<Record<Exclude<keyof AuditPolicy
 interface Variable {
   /** The canonical value, the same in every language and release. It is used to compare a published policy with the one in force. */
   readonly value: (terms: PracticeTerms) => string;
-  readonly format: (value: string, language: Language) => string;
+  /** What the reader sees. */
+  readonly format: (terms: PracticeTerms, language: Language) => string;
 }
 
 type Of<T> = { [K in keyof PracticeTerms]: PracticeTerms[K] extends T ? K : never }[keyof PracticeTerms];
 
-const plain = (value: Variable['value']): Variable => ({ value, format: (text) => text });
+const plain = (value: Variable['value']): Variable => ({ value, format: value });
 const verbatim = (name: Of<string | number>): Variable => plain((terms) => String(terms[name]));
 const length = (name: Of<bigint>): Variable => ({
   value: (terms) => String(terms[name]),
-  format: (ns, language) => lengthText(BigInt(ns), language),
+  format: (terms, language) => lengthText(terms[name], language),
 });
 
 const spans = [
@@ -54,33 +56,30 @@ function lengthText(ns: bigint, language: Language): string {
   return language === 'ja' ? `${count} ${span.ja}` : `${count} ${span.en}${count === 1n ? '' : 's'}`;
 }
 
-const classNames: Readonly<Record<Exclude<RetentionClass, 'laboratory'>, Record<Language, string>>> = {
-  evidence: { en: 'Evidence', ja: '証拠記録' },
-  operation: { en: 'Operation', ja: '運用記録' },
-  access: { en: 'Access', ja: 'アクセス記録' },
-};
-const classes = Object.keys(classNames) as (keyof typeof classNames)[];
+const statedClasses: readonly RetentionClass[] = ['evidence', 'operation', 'access'];
 
-/** Renders one list item per retention class. The canonical value omits the record types, so a new type does not outdate a policy. */
+/** The canonical value omits the kinds of records, so a new kind does not outdate a policy. */
 const retention: Variable = {
-  value: () => classes.map((name) => `${name} ${retentionClasses[name].minimumYears}`).join(', '),
-  format: (_value, language) =>
-    classes
-      .map((name) => {
-        const title = classNames[name][language];
-        const years = retentionClasses[name].minimumYears;
-        const types = recordCatalogue.flatMap(({ type, retention: of }) => (of === name ? [type] : []));
-        return language === 'ja'
-          ? `- ${title}（${years} 年以上）: ${types.join('、')}`
-          : `- ${title} (at least ${years} years): ${types.join(', ')}`;
-      })
-      .join('\n'),
+  value: () => statedClasses.map((name) => `${name} ${retentionClasses[name].minimumYears}`).join(', '),
+  format: (_terms, language) => retentionTable(language),
+};
+
+/** Prints the fingerprint. The canonical value stays the hash of the file, because nodes of release 0.12 and earlier compare that. */
+const genesis: Variable = {
+  value: ({ genesis: { fileHash } }) => fileHash,
+  format: ({ genesis: { fingerprint } }) => fingerprint,
+};
+
+const siteNames = ({ sites }: PracticeTerms): readonly string[] => [...new Set(sites)].sort();
+const sites: Variable = {
+  value: (terms) => siteNames(terms).join(', '),
+  format: (terms, language) => siteNames(terms).join(language === 'ja' ? '、' : ', '),
 };
 
 export const variables = {
   cluster: verbatim('cluster'),
-  genesis: verbatim('genesis'),
-  sites: plain(({ sites }) => [...new Set(sites)].sort().join(', ')),
+  genesis,
+  sites,
   policyOid: verbatim('policyOid'),
   source: plain(({ sourceName, sourceOid }) =>
     sourceOid === '' ? sourceName : `${sourceName} (OID ${sourceOid})`,

@@ -20,7 +20,7 @@ export interface PracticeText {
   readonly text: string;
 }
 
-/** One row of the revision history at the end of every page. */
+/** One row of the revision history on every page. */
 export interface Revision {
   readonly number: number;
   /** The day, in Japanese time, from which the version is in force. */
@@ -71,6 +71,15 @@ const revisionOf = ({ number, from, summary }: Revision): Revision => ({ number,
 /** Whether every language has all items. */
 export const isComplete = ({ texts }: PracticeVersion): boolean =>
   texts.length > 0 && texts.every(({ source }) => faultsOf(readSource(source)).length === 0);
+
+/**
+ * Whether a text shows the SHA-256 of the genesis file, as releases up to 0.12 filled it in. Its readers would compare that value with the
+ * fingerprint that the verifiers show.
+ */
+export function statesFileHash({ texts, stated }: PracticeVersion): boolean {
+  const fileHash = stated.get('genesis');
+  return fileHash !== undefined && texts.some(({ text }) => text.includes(fileHash));
+}
 
 export const encodeVersion = (version: RegisteredVersion): Uint8Array =>
   encode({

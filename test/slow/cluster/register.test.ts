@@ -115,7 +115,7 @@ test.serial('the TAA policy is published once it is complete, and again when a l
   const first = ['publish', file('policy'), '--url', 'http://127.0.0.1:9/', '--responsible', 'administrator'];
   const early = await practice(...first);
   t.is(early.code, 2);
-  t.regex(early.err, /policy\.ja\.md:8: something is still to be filled in/);
+  t.regex(early.err, /policy\.ja\.md:3: something is still to be filled in/);
   for (const name of ['ja', 'en'].map((language) => file(`policy/policy.${language}.md`)))
     // As Windows PowerShell saves it.
     writeFileSync(name, `\ufeff${filledIn(readFileSync(name, 'utf8')).replaceAll('\n', '\r\n')}`, 'utf16le');
@@ -129,7 +129,7 @@ test.serial('the TAA policy is published once it is complete, and again when a l
   t.is((await practice('draft', '--published', '--out', file('next'))).code, 0);
   const again = await practice('publish', file('next'), '--summary', 'A narrower limit');
   t.is(again.code, 0, again.err);
-  t.regex((await practice('diff')).out, /^D1\.4 配信ポリシー\n- .*±500 ms.*\n\+ .*±400 ms/);
+  t.regex((await practice('diff')).out, /^D1\.4 第5章 配信ポリシー\n- .*±500 ms.*\n\+ .*±400 ms/);
   t.is((await practice('export', '--out', file('site'))).code, 0);
   t.deepEqual(readdirSync(file('site')).sort(), ['index.html', 'version-1.html', 'version-2.html']);
   t.regex(readFileSync(file('site/index.html'), 'utf8'), /Version 2, .*less than ±400 ms/s);

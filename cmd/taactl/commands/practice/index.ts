@@ -26,8 +26,15 @@ const printFiles = (session: Session, flags: GlobalFlags, files: readonly string
   print(session, flags, { files: [...files] }, () => `${files.map(printable).join('\n')}\n${next}\n`);
 
 async function readSourcesForSession(session: Session, from: string) {
-  const { readPracticeSources } = await import('#operations/procedures/practice-versions.js');
-  return readPracticeSources(from, (fault) => session.stderr.write(`${printable(fault)}\n`));
+  const { fileOf, readPracticeSources } = await import('#operations/procedures/practice-versions.js');
+  const { misnamesFingerprint } = await import('#reporting/practice/source.js');
+  const tell = (line: string): void => void session.stderr.write(`${printable(line)}\n`);
+  const written = readPracticeSources(from, tell);
+  for (const { language } of written.filter(({ source }) => misnamesFingerprint(source)))
+    tell(
+      `${fileOf(from, language)}: note: {genesis} prints the TAA's fingerprint (TAA の識別値); call it that, because it is not the SHA-256 of the file`,
+    );
+  return written;
 }
 
 const draft = command(
@@ -142,6 +149,12 @@ const publish = command(
   },
 );
 
+const fileHashNote = (version: number, fingerprint: string): string =>
+  `Version ${version} states the SHA-256 of the genesis file. Verifiers show another value,
+the TAA's fingerprint, which the next version that you publish will state:
+${fingerprint}
+`;
+
 const list = command(
   'list',
   {
@@ -154,8 +167,12 @@ const list = command(
       const { fetchPracticeTerms, fetchVersions } =
         await import('#operations/procedures/practice-versions.js');
       const { findOutdatedVariables } = await import('#reporting/practice/terms.js');
+      const { statesFileHash } = await import('#reporting/practice/version.js');
       const [newest] = await fetchVersions(connected, Infinity);
-      const outdated = [...findOutdatedVariables(newest.stated, await fetchPracticeTerms(connected))];
+      const terms = await fetchPracticeTerms(connected);
+      const outdated = [...findOutdatedVariables(newest.stated, terms)];
+      const { fingerprint } = terms.genesis;
+      const hasFileHash = statesFileHash(newest);
       const versions = [newest, ...newest.earlier].map(({ number, from, summary }) => ({
         number,
         from: dayText(from),
@@ -163,7 +180,9 @@ const list = command(
       }));
       const outdatedLine =
         outdated.length === 0 ? '' : `OUTDATED: ${outdated.join(', ')} changed since; publish it again\n`;
-      print(session, flags, { url: newest.url, outdated, versions }, () => {
+      const json = { url: newest.url, outdated, versions, fingerprint, statesFileHash: hasFileHash };
+      const fileHashLines = hasFileHash ? fileHashNote(newest.number, fingerprint) : '';
+      print(session, flags, json, () => {
         const table = renderTable(
           [
             { title: 'version', value: ({ number }) => String(number), right: true },
@@ -172,7 +191,7 @@ const list = command(
           ],
           versions,
         );
-        return `${table}\n${printable(newest.url)}\n${outdatedLine}`;
+        return `${table}\n${printable(newest.url)}\n${outdatedLine}${fileHashLines}`;
       });
     }),
 );

@@ -43,6 +43,8 @@ export interface ClusterFacts {
   readonly subscribers: readonly SubscriberFacts[];
   readonly entries: readonly EntryFacts[];
   readonly expiries: readonly Expiry[];
+  /** Set if the published TAA policy shows the SHA-256 of the genesis file, and not the TAA's fingerprint. It decides no colour. */
+  readonly policyStatesFileHash?: true;
 }
 
 export interface MemberFacts {

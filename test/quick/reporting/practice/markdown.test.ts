@@ -8,7 +8,7 @@ import { readSource } from '#reporting/practice/source.js';
 const render = (text: string): string =>
   renderMarkdown(readSource(text).sections[0]?.lines ?? [])
     .join('')
-    .replace(/\n|<\/?(span|div)[^>]*>/g, '');
+    .replace(/\n|<\/?(span|div|thead)[^>]*>/g, '');
 
 for (const [what, text, html] of [
   ['the numbers of a list', 'Do:\n3. a\n   b\n\n5. c', '<p>Do:</p><ol><li>3. a b</li><li>5. c</li></ol>'],

@@ -1,7 +1,6 @@
 /** The TAA policy: what keeps a text from being published, what it becomes, and how versions differ. */
 
 import test from 'ava';
-import { recordCatalogue } from '#state-machine/records.js';
 import { differenceOf } from '#reporting/practice/difference.js';
 import { englishDraft } from '#reporting/practice/draft-en.js';
 import { japaneseDraft } from '#reporting/practice/draft-ja.js';
@@ -30,7 +29,7 @@ test('a draft lacks only what the operator knows, and both languages state the s
 test('each of the fourteen items is reported if it is absent or empty', (t) => {
   t.is(items.length, 14);
   for (const { id } of items) {
-    const section = new RegExp(`(## ${id} .*\\n)[^#]*`);
+    const section = new RegExp(`(## ${id} .*\\n)[^]*?(?=\\n## )`);
     t.regex(problems(english.replace(section, '')).join(), new RegExp(`^${id} is missing`));
     t.deepEqual(problems(english.replace(section, '$1\n')), [`${id} says nothing`]);
   }
@@ -64,16 +63,14 @@ test('the values in force stand in the text, in the words of its language', (t) 
   const [ja = '', en = ''] = first.texts.map(({ text }) => text);
   for (const words of [
     '±500 ms 未満',
-    '監査の間隔は 1 分です',
+    '| 時刻監査の間隔 | 1 分 |',
     '7 日前までに',
     '91 日前までに',
-    'osaka, tokyo。',
+    '拠点：osaka、tokyo',
   ])
     t.true(ja.includes(words), words);
-  for (const words of ['at most ±50 ms', 'evidence for 1 day,', 'issue for 3 minutes', 'OID 1.2.3.4.'])
+  for (const words of ['at most ±50 ms', 'certificate | 1 day |', 'Lease | 3 minutes', 'Sites: osaka, tokyo'])
     t.true(en.includes(words), words);
-  for (const { type, retention } of recordCatalogue)
-    if (retention !== 'laboratory') t.regex(en, new RegExp(`[:,] ${type}(,|\\n)`));
   t.notRegex(ja + en, /[{}]/);
 });
 
@@ -103,19 +100,19 @@ test('a policy version round-trips, and another document is not read as one', (t
 });
 
 test('the difference of two versions lists the removed and added lines of each section', (t) => {
-  const source = `${english.replace('- Address: Example\n', '')}\n## Annex\n\nNew.\n`;
+  const source = `${english.replace('(2) Address: Example\n', '')}\n## Annex\n\nNew.\n`;
   const [newer] = nextVersion(first, said, [{ language: 'en', source }], {
     ...terms,
     limit: 250_000_000n,
   }).texts;
-  const passes = '- It passes if its difference from UTC(NICT), with all uncertainty, is less than';
+  const passes = '| Limit of the difference from UTC(NICT) | less than';
   t.deepEqual(differenceOf(first.texts[1]?.text ?? '', newer?.text ?? ''), [
-    { heading: 'D1.1 The operator', lines: [{ mark: '-', text: '- Address: Example' }] },
+    { heading: 'D1.1 Chapter 2. The operator', lines: [{ mark: '-', text: '(2) Address: Example' }] },
     {
-      heading: 'D1.4 Distribution policy',
+      heading: 'D1.4 Chapter 5. Distribution policy',
       lines: [
-        { mark: '-', text: `${passes} ±500 ms.` },
-        { mark: '+', text: `${passes} ±250 ms.` },
+        { mark: '-', text: `${passes} ±500 ms |` },
+        { mark: '+', text: `${passes} ±250 ms |` },
       ],
     },
     { heading: 'Annex', lines: ['Annex', 'New.'].map((text) => ({ mark: '+', text })) },
@@ -133,7 +130,7 @@ test('text on the page of a TAA policy is escaped', (t) => {
     ),
   );
   t.false(page.includes('<script'));
-  t.true(page.includes('<li>Name: &lt;script&gt;&quot;&amp;&#39; {x}</li>'));
+  t.true(page.includes('</span> Name: &lt;script&gt;&quot;&amp;&#39; {x}</li>'));
   t.true(page.includes('<a href="version-1.html">1</a></td><td>2027-01-01</td>'));
 });
 

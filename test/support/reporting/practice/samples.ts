@@ -3,6 +3,7 @@
 import { englishDraft } from '#reporting/practice/draft-en.js';
 import { japaneseDraft } from '#reporting/practice/draft-ja.js';
 import type { PracticeTerms } from '#reporting/practice/terms.js';
+import type { PracticeVersion } from '#reporting/practice/version.js';
 
 export const filledIn = (draft: string): string =>
   draft.replace(/\[FILL IN: [^\]]*\]|【記入: [^】]*】/g, 'Example');
@@ -17,7 +18,7 @@ const DAY = 86_400_000n * MS;
 
 export const terms: PracticeTerms = {
   cluster: 'taa.example.jp',
-  genesis: 'ab'.repeat(32),
+  genesis: { fingerprint: 'ab'.repeat(32), fileHash: 'cd'.repeat(32) },
   sites: ['tokyo', 'osaka', 'tokyo'],
   policyOid: '1.2.3.4',
   sourceName: 'UTC(NICT)',
@@ -36,3 +37,19 @@ export const terms: PracticeTerms = {
 };
 
 export const said = { from: 20_819, summary: '', url: 'https://taa.example.jp/policy/' };
+
+const earlierText = (genesis: string): string =>
+  `# TAA policy\n## D1.7 Technical information\nCertificates are verified from the genesis. Its SHA-256 is ${genesis}.\n`;
+
+/** A part of a policy as release 0.12 published it for these terms. */
+export const earlierVersion: PracticeVersion = {
+  ...said,
+  number: 1,
+  texts: [{ language: 'en', source: earlierText('{genesis}'), text: earlierText(terms.genesis.fileHash) }],
+  stated: new Map([
+    ['genesis', terms.genesis.fileHash],
+    ['sites', 'osaka, tokyo'],
+    ['retention', 'evidence 10, operation 5, access 3'],
+  ]),
+  earlier: [],
+};

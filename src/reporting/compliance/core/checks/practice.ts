@@ -82,6 +82,19 @@ export const policyWhole = examinationCheck(({ version, outdated, record }) => {
       );
 });
 
+/** The verification page accepts the hash of the file too, so this finding is only a remark. */
+export const policyFingerprint: Check = ({ facts }) => {
+  const entry = facts.entries.find(({ kind, closed }) => kind === 'taa-policy' && closed === null);
+  if (entry === undefined || facts.policyStatesFileHash !== true) return [];
+  return [
+    green(
+      "the policy states the SHA-256 of the genesis file; its next version will state the TAA's fingerprint, which verifiers show",
+      '運用規程にはジェネシスのファイル全体の SHA-256 が記載されています。次の版からは、検証プログラムが表示する TAA の識別値が記載されます',
+      { entries: [entry.number] },
+    ),
+  ];
+};
+
 /** Not every node can reach the web, so the newest examination that fetched a page decides. */
 export const policyOnPage = examinationCheck((newest, all, context) => {
   const { page, record, url } = all.find((one) => one.page !== 'unreachable') ?? newest;

@@ -408,7 +408,14 @@ export const japanTaa: Scheme = {
         row('D1.4', 'enforces', 'Policy: distribution', '運用規程：配信ポリシー', 'policyWhole'),
         row('D1.5', 'enforces', 'Policy: service and duties', '運用規程：サービス内容と義務', 'policyWhole'),
         row('D1.6', 'enforces', 'Policy: liability', '運用規程：責任範囲', 'policyWhole'),
-        row('D1.7', 'enforces', 'Policy: technical information', '運用規程：技術情報', 'policyWhole'),
+        row(
+          'D1.7',
+          'enforces',
+          'Policy: technical information',
+          '運用規程：技術情報',
+          'policyWhole',
+          'policyFingerprint',
+        ),
         row('D1.8', 'enforces', 'Policy: rules of operation', '運用規程：運用規定', 'policyWhole'),
         row(
           'D1.9',
