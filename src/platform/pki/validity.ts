@@ -1,0 +1,31 @@
+/** When people are warned of the end of a certificate that ./key-pair.ts has read. The caller supplies the time. */
+
+import { posixLabel, type PosixSeconds } from '#base/calendar.js';
+import { DAY_S } from '#base/time/types.js';
+
+export interface ValidityPeriod {
+  readonly notBefore: PosixSeconds;
+  readonly notAfter: PosixSeconds;
+}
+
+/** `invalid`: the certificate has expired, or is not valid yet. */
+export type ValidityState = 'valid' | 'ending' | 'invalid';
+
+/**
+ * Programs such as certbot renew a certificate when a third of its lifetime is left. A warning in the last sixth leaves them time to retry,
+ * however short the lifetime is. For example, a certificate of 90 days warns 15 days ahead.
+ */
+const WARNING_SHARE = 1 / 6;
+const LONGEST_WARNING_S = 30 * DAY_S;
+
+export function validityAt({ notBefore, notAfter }: ValidityPeriod, now: PosixSeconds): ValidityState {
+  if (now < notBefore || now > notAfter) return 'invalid';
+  const warningS = Math.min(WARNING_SHARE * (notAfter - notBefore), LONGEST_WARNING_S);
+  return notAfter - now < warningS ? 'ending' : 'valid';
+}
+
+/** Completes a sentence about the certificate. The words stay the same from day to day, so that a log has them only once. */
+export function describeValidity({ notBefore, notAfter }: ValidityPeriod, now: PosixSeconds): string {
+  if (now < notBefore) return `is not valid before ${posixLabel(notBefore)}, by this host's clock`;
+  return `${now > notAfter ? 'expired' : 'expires'} at ${posixLabel(notAfter)}`;
+}

@@ -1,0 +1,82 @@
+/** The one check of the TLS certificates that people install as files: whether the key fits, and when the end is announced. */
+
+import { generateKeyPairSync } from 'node:crypto';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { checkKeyPair, ReloadableKeyPair } from '#platform/pki/key-pair.js';
+import { describeValidity, validityAt } from '#platform/pki/validity.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { privateCa } from '../../../support/node/runtime/delivery/private-ca.js';
+
+const HOUR_S = 3_600;
+const DAY_S = 86_400;
+
+test('an outside certificate warns in the last sixth of its lifetime, and at most 30 days ahead', (t) => {
+  for (const [lifetime, warning] of [
+    [DAY_S, 4 * HOUR_S],
+    [6 * DAY_S, DAY_S],
+    [90 * DAY_S, 15 * DAY_S],
+    [3_650 * DAY_S, 30 * DAY_S],
+  ] as const) {
+    const period = { notBefore: 0, notAfter: lifetime };
+    const moments = [-1, 0, lifetime - warning, lifetime - warning + 1, lifetime, lifetime + 1];
+    t.deepEqual(
+      moments.map((now) => validityAt(period, now)),
+      ['invalid', 'valid', 'valid', 'ending', 'ending', 'invalid'],
+    );
+  }
+});
+
+test('the words about an outside certificate tell its end from a start that has not come', (t) => {
+  const period = { notBefore: DAY_S, notAfter: 2 * DAY_S };
+  t.regex(describeValidity(period, 0), /^is not valid before 1970-01-02.*clock/);
+  t.regex(describeValidity(period, DAY_S), /^expires at 1970-01-03/);
+  t.regex(describeValidity(period, 3 * DAY_S), /^expired at 1970-01-03/);
+});
+
+test('a TLS key must belong to its certificate, whatever its type', (t) => {
+  const ca = privateCa(directoryFor(t));
+  const { cert, key } = ca.issue();
+  const rsa = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey;
+  t.notThrows(() => checkKeyPair({ cert, key }));
+  t.notThrows(() => checkKeyPair({ cert, key: cert + key }), 'one file holds both');
+  t.throws(() => checkKeyPair({ cert, key: ca.issue().key }));
+  t.throws(() => checkKeyPair({ cert, key: rsa.export({ type: 'pkcs8', format: 'pem' }) }));
+});
+
+test('the validity of a pair is that of its own certificate, although the chain holds an expired one', (t) => {
+  const ca = privateCa(directoryFor(t));
+  const { cert, key } = ca.issue({ daysLeft: 5 });
+  const { validity } = checkKeyPair({ cert: cert + ca.issue({ daysLeft: -1 }).cert, key });
+  t.is(Math.round((validity.notAfter - validity.notBefore) / DAY_S), 14);
+});
+
+test('a pair is opened again only if one of its files has changed, and stays while the files do not fit', (t) => {
+  const directory = directoryFor(t);
+  const ca = privateCa(directory);
+  const files = { cert: join(directory, 'tls.crt'), key: join(directory, 'tls.key') };
+  let openings = 0;
+  const pair = new ReloadableKeyPair([files.cert, files.key], () => {
+    openings += 1;
+    return checkKeyPair({ cert: readFileSync(files.cert, 'utf8'), key: readFileSync(files.key, 'utf8') });
+  });
+  for (const order of [
+    ['cert', 'key'],
+    ['key', 'cert'],
+    ['cert', 'key'],
+  ] as const) {
+    const before = pair.inUse;
+    const next = ca.issue();
+    writeFileSync(files[order[0]], next[order[0]]);
+    for (let i = 0; i < 2; i++) t.throws(() => pair.reload());
+    t.is(pair.inUse, before);
+    writeFileSync(files[order[1]], next[order[1]]);
+    t.deepEqual(pair.reload().options, next);
+    t.is(pair.reload(), pair.reload());
+  }
+  t.is(openings, 5, 'once for each state of the files in which both exist');
+  rmSync(files.key);
+  t.throws(() => pair.reload());
+  t.not(pair.inUse, null);
+});
