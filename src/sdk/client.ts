@@ -417,7 +417,16 @@ export class TsaClient {
    * certificates are lost. Never rejects.
    */
   close(): Promise<void> {
-    this.#closing ??= this.#close();
+    this.#closing ??= this.#close({ shutsDown: true });
+    return this.#closing;
+  }
+
+  /**
+   * Like `close`, for a program that ends because of an error. `close` tells the TAA that the owner has shut
+   * the TSA down, so that the TAA raises no alarm. After this call, the TAA goes on expecting the TSA.
+   */
+  closeAfterFailure(): Promise<void> {
+    this.#closing ??= this.#close({ shutsDown: false });
     return this.#closing;
   }
 
@@ -426,10 +435,11 @@ export class TsaClient {
     return this.close();
   }
 
-  async #close(): Promise<void> {
+  async #close({ shutsDown }: { readonly shutsDown: boolean }): Promise<void> {
     if (this.tokenLog().waiting > 0) await this.#drain();
     this.#closed = true;
     this.#ended.abort();
+    if (shutsDown) this.#connections.announceShutDown();
     const signedOff = this.#connections.signOff();
     this.#handle({ kind: 'close' });
     for (const timer of this.#timers) clearInterval(timer);

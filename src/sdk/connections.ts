@@ -58,12 +58,16 @@ export class Connections {
     if (!this.#stopped) this.#scheduleSurvey((1 + Math.random()) * SURVEY_MS, SURVEY_MS);
   }
 
-  /** Ends the session, and tells its node that this is on purpose. Otherwise the TAA could not tell a shutdown from a firewall. */
+  /** Tells the node that the session is about to end on purpose. Otherwise the TAA could not tell a shutdown from a firewall. */
+  announceShutDown(): void {
+    for (const stream of this.#streams.values())
+      stream.send({ kind: 'timeQuery', nonce: new Uint8Array(8), shutsDown: true });
+  }
+
+  /** Ends the session, once its node has got the last messages. */
   async signOff(): Promise<void> {
     const streams = [...this.#streams.values()];
     this.#streams.clear();
-    for (const stream of streams)
-      stream.send({ kind: 'timeQuery', nonce: new Uint8Array(8), shutsDown: true });
     await Promise.all(streams.map((stream) => stream.flushAndHangUp()));
   }
 

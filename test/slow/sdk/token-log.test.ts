@@ -100,7 +100,8 @@ test('every token that recordToken let out reaches the log, through a failing di
   await t.throwsAsync(tsa.recordToken(timed, at), { code: 'OPTIONS_INVALID' });
   await t.throwsAsync(tsa.recordToken(stamp(-5_000), requestedAt), { code: 'TOKEN_TIME_WRONG' });
   await tsa.recordToken(timed, requestedAt);
-  await tsa.close();
+  // A program that fails hands in its last tokens too.
+  await tsa.closeAfterFailure();
   t.like(tsa.tokenLog(), { waiting: 0, recorded: 302, expired: 0 });
   t.deepEqual(readdirSync(join(store, 'tokens')), []);
 
