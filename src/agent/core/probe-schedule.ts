@@ -18,6 +18,8 @@ const PAUSE_WHEN_SUSPECTED = NS_PER_S;
 const PAUSE_WHEN_UNCONFIRMED = 5n * NS_PER_S;
 /** A TSA that the agent has just started needs a moment. After so many rounds, each pause is twice the last. */
 const QUICK_RETRIES = 3;
+/** So many doublings of a second exceed the longest pause that the configuration allows. */
+const MAX_DOUBLINGS = 12;
 
 /**
  * How many checks may be unpaid when one more is sent. A client that keeps provoking refusals thus leaves checks for a TSA that hangs. No
@@ -36,6 +38,8 @@ const RESERVED_FOR_CHECKS = MAX_UNPAID + 25n;
 export const defaultDailyBudget = (every: bigint): number =>
   Math.max(LEAST_DAILY_BUDGET, Number((4n * DAY) / max(every, NS_PER_S)));
 
+const doubled = (pause: bigint, times: number): bigint => pause << BigInt(Math.min(times, MAX_DOUBLINGS));
+
 /** Instants are TAI ns. */
 export class ProbeSchedule {
   readonly #every: bigint;
@@ -47,6 +51,8 @@ export class ProbeSchedule {
   #endedAt: bigint | null = null;
   #unconfirmedRounds = 0;
   #isSuspected = false;
+  /** The rounds that have begun since the probes made the host unhealthy for their signer; null unless they do. */
+  #roundsWithWrongSigner: number | null = null;
   /** The cost of the checks as refill time, which only a full bucket pays off. */
   #unpaid = { cost: 0n, at: 0n };
   #checkedAt = 0n;
@@ -61,20 +67,34 @@ export class ProbeSchedule {
     this.#isSuspected = true;
   }
 
+  /**
+   * Only a probe can end the 503 that probes with a wrong signer have caused, because a balancer then sends no clients. So rounds follow
+   * each other at doubling pauses meanwhile. A fixed short pause would spend the budget on a fault that lasts.
+   */
+  setSignerWrong(isWrong: boolean): void {
+    this.#roundsWithWrongSigner = isWrong ? (this.#roundsWithWrongSigner ?? 0) : null;
+  }
+
   probeSent(now: bigint, isFirstOfRound: boolean): void {
     this.#unpaid = { cost: this.#unpaidAt(now), at: now };
     this.budgetFullAt = max(this.budgetFullAt, now) + this.#refill;
-    if (isFirstOfRound) this.#isSuspected = false;
+    if (isFirstOfRound) this.#roundBegan();
   }
 
   /** The TSA is down, and has signed nothing. */
   probeFailed(): void {
+    this.#roundBegan();
+  }
+
+  #roundBegan(): void {
     this.#isSuspected = false;
+    if (this.#roundsWithWrongSigner !== null) this.#roundsWithWrongSigner += 1;
   }
 
   /** The TSA is back, so the pauses that grew while it was down end. */
   resume(): void {
     this.#unconfirmedRounds = 0;
+    if (this.#roundsWithWrongSigner !== null) this.#roundsWithWrongSigner = 0;
     this.#isSuspected = true;
   }
 
@@ -108,11 +128,13 @@ export class ProbeSchedule {
   }
 
   #pause(): bigint {
-    if (!this.#isSuspected && this.#unconfirmedRounds === 0) return this.#every;
-    const doublings = Math.min(Math.max(0, this.#unconfirmedRounds - QUICK_RETRIES), 12);
-    return min(
-      this.#every,
-      (this.#isSuspected ? PAUSE_WHEN_SUSPECTED : PAUSE_WHEN_UNCONFIRMED) << BigInt(doublings),
-    );
+    let pause = this.#every;
+    if (this.#isSuspected || this.#unconfirmedRounds > 0) {
+      const first = this.#isSuspected ? PAUSE_WHEN_SUSPECTED : PAUSE_WHEN_UNCONFIRMED;
+      pause = min(pause, doubled(first, Math.max(0, this.#unconfirmedRounds - QUICK_RETRIES)));
+    }
+    if (this.#roundsWithWrongSigner !== null)
+      pause = min(pause, doubled(PAUSE_WHEN_SUSPECTED, this.#roundsWithWrongSigner));
+    return pause;
   }
 }

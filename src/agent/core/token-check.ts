@@ -83,15 +83,19 @@ export class TokenCheck {
       lastRound: lastResult,
       hasWrongTokens,
       sightings: this.signers.sightings,
-      hasOnlyWrongSigners: this.#wrongSigners >= WRONG_SIGNERS_IN_A_ROW && !this.#hasClientPassed,
+      hasOnlyWrongSigners: this.#hasOnlyWrongSigners,
       ...(lastOffset && { probed: { offset: lastOffset, accuracy: this.#statedAccuracy } }),
     };
+  }
+
+  get #hasOnlyWrongSigners(): boolean {
+    return this.#wrongSigners >= WRONG_SIGNERS_IN_A_ROW && !this.#hasClientPassed;
   }
 
   setUnits(registered: Units): void {
     if (!this.signers.setUnits(registered)) return;
     // The unit in use may have been approved or removed, so the probes begin anew.
-    this.#wrongSigners = 0;
+    this.#countWrongSigners(0);
     this.probing.suspect();
   }
 
@@ -129,6 +133,7 @@ export class TokenCheck {
     if (this.signers.revision !== revision) this.probing.suspect();
     if (this.#isWithheld(verdict)) return { outcome: 'wrongSigner', verdict };
     this.#hasClientPassed = true;
+    this.probing.schedule.setSignerWrong(false);
     return null;
   }
 
@@ -138,12 +143,17 @@ export class TokenCheck {
 
   #noteProbeSigner(verdict: SignerVerdict): void {
     if (!this.#isWithheld(verdict)) {
-      this.#wrongSigners = 0;
+      this.#countWrongSigners(0);
       return;
     }
     if (this.#wrongSigners === 0) this.#hasClientPassed = false;
-    this.#wrongSigners += 1;
+    this.#countWrongSigners(this.#wrongSigners + 1);
     if (this.#wrongSigners < WRONG_SIGNERS_IN_A_ROW) this.probing.suspect();
+  }
+
+  #countWrongSigners(count: number): void {
+    this.#wrongSigners = count;
+    this.probing.schedule.setSignerWrong(this.#hasOnlyWrongSigners);
   }
 
   #noteWrongToken(now: Open, offset: bigint, { low, high }: OffsetBounds): void {
