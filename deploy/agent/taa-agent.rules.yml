@@ -127,3 +127,16 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The certificate of the agent expires within 30 days. Enrol it again.
+      # The agent warns in the last sixth of the certificate's lifetime, and at most 30 days ahead.
+      - alert: TaaAgentCertificateEnds
+        expr: taa_agent_certificate_state{state="ending"} == 1
+        labels: { severity: warning }
+        annotations:
+          summary: The certificate of the gate or for SignServer ends soon. Run taa-agent check, which names the file.
+      # A new certificate may begin a moment after this host's time.
+      - alert: TaaAgentCertificateExpired
+        expr: taa_agent_certificate_state{state="invalid"} == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The certificate of the gate or for SignServer has expired or is not valid yet, so clients may get no tokens. Run taa-agent check.

@@ -286,3 +286,28 @@ tests:
           - exp_labels: { job: tsa-agent, instance: ill, code: TOKEN_NOT_STORED, severity: critical }
             exp_annotations:
               summary: The gate lets no token out, so a load balancer avoids this host. Run taa-agent check.
+  - name: the certificate of a gate nears its end, and then expires
+    interval: 1m
+    input_series:
+      - series: taa_agent_certificate_state{job="tsa-agent",instance="well",certificate="gate",state="valid"}
+        values: '1x20'
+      - series: taa_agent_certificate_state{job="tsa-agent",instance="ill",certificate="gate",state="ending"}
+        values: '1x9 stale'
+      - series: taa_agent_certificate_state{job="tsa-agent",instance="ill",certificate="gate",state="invalid"}
+        values: '_x10 1x10'
+    alert_rule_test:
+      - { eval_time: 5m, alertname: TaaAgentCertificateExpired, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: TaaAgentCertificateEnds
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, certificate: gate, state: ending, severity: warning }
+            exp_annotations:
+              summary: The certificate of the gate or for SignServer ends soon. Run taa-agent check, which names the file.
+      - { eval_time: 15m, alertname: TaaAgentCertificateEnds, exp_alerts: [] }
+      - eval_time: 15m
+        alertname: TaaAgentCertificateExpired
+        exp_alerts:
+          - exp_labels:
+              { job: tsa-agent, instance: ill, certificate: gate, state: invalid, severity: critical }
+            exp_annotations:
+              summary: The certificate of the gate or for SignServer has expired or is not valid yet, so clients may get no tokens. Run taa-agent check.

@@ -16,9 +16,10 @@ import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
 import { DAY_MS, NS_PER_MS, type MonoNs } from '#base/time/types.js';
 import { noteOutputs } from './closing.js';
 import { canStopTsa, type AgentConfig } from './config.js';
+import type { CertificateInUse } from './core/certificates.js';
 import { closedBy, nextSnapshot, serviceStatus, statusAt, statusWords } from './core/status.js';
 import type { AgentStatus, SdkState, Snapshot, Statistics } from './core/status.js';
-import { connectOptionsOf } from './identity.js';
+import { connectOptionsOf, readIdentity } from './identity.js';
 import { Inbox } from './inbox.js';
 import { errorText, throttled, type AgentEvent, type Log } from './log.js';
 import { closeOutputs } from './outputs/index.js';
@@ -53,7 +54,7 @@ export async function startAgent(config: AgentConfig, environment: AgentEnvironm
     await noteOutputs(config);
     await agent.startThreads();
   } catch (error) {
-    await agent.stop();
+    await agent.stopAfterFailure();
     throw error;
   }
   return agent;
@@ -63,6 +64,7 @@ export class Agent {
   readonly client: TsaClient;
   readonly #config: AgentConfig;
   readonly #environment: AgentEnvironment;
+  readonly #identity: string;
   readonly #logThrottled: Log;
   /** Null if the TSA reads distributed time. */
   readonly #auditedClock: TsaClock | null;
@@ -93,6 +95,7 @@ export class Agent {
     this.#auditedClock = clock;
     this.#config = config;
     this.#environment = environment;
+    this.#identity = readIdentity(options);
     this.#logThrottled = throttled(environment.log);
     this.client = connect({
       ...options,
@@ -159,6 +162,10 @@ export class Agent {
       onGateUpdate,
       onBatch: (batch: Uint8Array) => void this.#recordTokens(batch),
       onStall: (isStalled: boolean) => this.#journal.setStalled(isStalled),
+      onCertificate: (certificate: CertificateInUse) => {
+        this.#tokens.certificateLoaded(certificate);
+        this.#publish();
+      },
     };
     const failed = (error: unknown): void => void this.fail(error);
     if (this.#config.probe !== null)
@@ -170,14 +177,24 @@ export class Agent {
     this.#outputs = await startThread(new URL('./outputs-worker.js', import.meta.url), context, failed);
   }
 
-  /** Reads the gate's HTTPS certificate again. */
+  /** Reads the certificates of the gate and for SignServer again. */
   reload(): void {
     this.#gate?.send('reload');
+    this.#outputs?.send('reload');
   }
 
-  /** Lets the gate finish its requests, closes all outputs, waits for the closing command, and ends the session. Never rejects. */
+  /**
+   * The stop that the owner has asked for. Lets the gate finish its requests, closes all outputs, waits for the closing command, and tells
+   * the nodes that the TSA is shut down on purpose. Never rejects.
+   */
   stop(): Promise<void> {
-    this.#stopped ??= this.#stop();
+    this.#stopped ??= this.#stop(() => this.client.close());
+    return this.#stopped;
+  }
+
+  /** Like `stop`, but the nodes go on expecting this TSA, so that its failure can raise their alarms. */
+  stopAfterFailure(): Promise<void> {
+    this.#stopped ??= this.#stop(() => this.client.closeAfterFailure());
     return this.#stopped;
   }
 
@@ -185,13 +202,13 @@ export class Agent {
   async fail(error: unknown): Promise<void> {
     this.#stopping.abort();
     this.#publish();
-    const stopped = this.stop();
+    const stopped = this.stopAfterFailure();
     await this.#outputs?.stop();
     await Promise.all([stopped, closeOutputs(this.#config, this.#environment.log)]);
     this.#environment.fatal(error);
   }
 
-  async #stop(): Promise<void> {
+  async #stop(closeClient: () => Promise<void>): Promise<void> {
     this.#isDraining = true;
     this.#publish();
     await this.#gate?.stop();
@@ -201,7 +218,7 @@ export class Agent {
     // The clock is watched until the TSA has stopped, and the store stays locked until the last write.
     await this.#outputs?.stop();
     await new Promise<void>((resolve) => this.#tokens.stop(resolve));
-    await this.client.close();
+    await closeClient();
     this.#endTicks();
   }
 
@@ -323,6 +340,7 @@ export class Agent {
       statistics: { ...this.#statistics, credentialEndMs: this.client.credentialEndMs() },
       tokens: this.#tokens.status,
       isDraining: this.#isDraining,
+      identity: this.#identity,
     });
     this.#shared.publish(this.#snapshot);
     this.#announce(serviceStatus(statusAt(this.#snapshot, clocks), this.#snapshot));

@@ -18,13 +18,15 @@ import { ALARM_DAYS, expiryWarning } from '#evidence/certificate-expiry.js';
 import { checkOptions } from '#sdk/options.js';
 import { addressText, type HostPort } from '#platform/wire/host-port.js';
 import { hostOf, isLoopback, portOf } from './address.js';
-import { canStopTsa, type AgentConfig, type Command, type GateConfig } from './config.js';
+import { canStopTsa, type AgentConfig, type Command, type GateConfig, type KeyPairFiles } from './config.js';
+import { isCertificateNote, judgeCertificate, type CertificateUser } from './core/certificates.js';
 import { closureFinding, finding, IF_NO_TSA } from './core/findings.js';
 import type { AgentFinding } from './core/status.js';
-import { connectOptionsOf } from './identity.js';
+import { connectOptionsOf, readIdentity } from './identity.js';
+import { presentedFiles, readKeyPair } from './key-pairs.js';
 import { errorText } from './log.js';
-import { readCertificates, readKeyPair } from './network.js';
-import { fetchStatus } from './status-client.js';
+import { readCertificates } from './network.js';
+import { fetchStatus, type ServedStatus } from './status-client.js';
 import { listAnnouncedFiles, readTokenState } from './tokens/files.js';
 import { probeTransport } from './tokens/probe-transport.js';
 import { REWRITE_MS } from './tokens/state-writer.js';
@@ -42,10 +44,9 @@ export function checkOwnFiles(config: AgentConfig): AgentFinding {
   try {
     const { credential } = checkOptions(connectOptionsOf(config));
     if (config.probe !== null) probeTransport(config.probe);
-    for (const section of [config.gate, config.signServer]) {
-      if (section?.tls) readKeyPair(section.tls);
+    for (const files of keyPairFilesIn(config).values()) readKeyPair(files);
+    for (const section of [config.gate, config.signServer])
       if (typeof section?.ca === 'string') readCertificates(section.ca);
-    }
     const warning = expiryWarning(credential.daysLeft());
     if (warning !== null)
       return finding(
@@ -63,6 +64,30 @@ export function checkOwnFiles(config: AgentConfig): AgentFinding {
   }
 }
 
+function keyPairFilesIn({ gate, signServer }: AgentConfig): ReadonlyMap<CertificateUser, KeyPairFiles> {
+  const pairs = new Map<CertificateUser, KeyPairFiles>();
+  const forSignServer = signServer && presentedFiles(signServer);
+  if (gate?.tls) pairs.set('gate', gate.tls);
+  if (forSignServer !== null) pairs.set('signServer', forSignServer);
+  return pairs;
+}
+
+/** The ends of the certificates of the gate and for SignServer, as their files have them. */
+function checkCertificateFiles(config: AgentConfig): readonly AgentFinding[] {
+  const now = Math.floor(Date.now() / 1000);
+  const findings: AgentFinding[] = [];
+  for (const [user, files] of keyPairFilesIn(config)) {
+    try {
+      const { validity } = readKeyPair(files);
+      const found = judgeCertificate({ user, file: files.certificate, validity }, now).finding;
+      if (found !== null) findings.push(found);
+    } catch {
+      // `checkOwnFiles` reports a pair that cannot be used.
+    }
+  }
+  return findings;
+}
+
 /** The findings of the running agent, from the file that it keeps for this purpose; null if no agent seems to run. */
 function readFindings(directory: string): readonly AgentFinding[] | null {
   const state = readTokenState(directory);
@@ -71,11 +96,8 @@ function readFindings(directory: string): readonly AgentFinding[] | null {
 }
 
 /** The findings of the running agent; null if no agent runs. The status port comes first, because the file may lie on a hung disk. */
-async function askAgent({
-  status,
-  directory,
-  plainClock,
-}: AgentConfig): Promise<readonly AgentFinding[] | null> {
+async function askAgent(config: AgentConfig): Promise<readonly AgentFinding[] | null> {
+  const { status, directory, plainClock } = config;
   if (status === null) return readFindings(directory);
   const address = addressText(status);
   let served;
@@ -85,20 +107,59 @@ async function askAgent({
     const message = `the status at ${address} cannot be read: ${errorText(error)}. Check whether the agent hangs, or another program uses that port`;
     return [finding('problem', 'STATUS_PORT', message)];
   }
-  if (served?.open === true) return served.findings;
-  if (served !== null)
-    return [
-      closureFinding(served, plainClock),
-      ...served.findings.filter(({ code }) => code !== served.code),
-    ];
+  if (served !== null) {
+    const findings = listFindings(served, plainClock);
+    return served.identity === undefined
+      ? findings
+      : keepIfOwnAgent(findings, served.identity, address, config);
+  }
   // The agent may still run with an earlier configuration, or in another container. But it may also have been killed, so this is no "ok".
   const noted = readFindings(directory);
   const message = `nothing listens at ${address}; start the agent, or restart it if you have changed "status"`;
   return noted === null ? null : [finding('note', 'STATUS_PORT', message), ...noted];
 }
 
-/** Whether today's tokens would get a Yes, or a plain clock is certified, as the running agent sees it. */
+function listFindings(served: ServedStatus, isPlainClock: boolean): readonly AgentFinding[] {
+  if (served.open) return served.findings;
+  return [
+    closureFinding(served, isPlainClock),
+    ...served.findings.filter(({ code }) => code !== served.code),
+  ];
+}
+
+/** Two agents of one host may name the same status port. The first to start then answers for both. */
+function keepIfOwnAgent(
+  findings: readonly AgentFinding[],
+  running: string,
+  address: string,
+  config: AgentConfig,
+): readonly AgentFinding[] {
+  let own: string;
+  try {
+    own = readIdentity(connectOptionsOf(config));
+  } catch {
+    const message = `the agent at ${address} is ${running}, and may be another one than that of this configuration; mend CREDENTIAL, and check again`;
+    return [finding('note', 'STATUS_PORT', message), ...findings];
+  }
+  if (own === running) return findings;
+  const message = `the agent at ${address} is ${running}, and not ${own}; give each agent its own "status" port, or restart the agent if you have enrolled it anew`;
+  return [finding('problem', 'STATUS_PORT', message)];
+}
+
+/**
+ * Whether clients get tokens, and these would get a Yes. The files of the certificates are judged too, because the agent may not run, or
+ * may not have read them yet.
+ */
 export async function checkTokens(config: AgentConfig): Promise<readonly AgentFinding[]> {
+  const ofAgent = await checkRunningAgent(config);
+  const ofFiles = checkCertificateFiles(config).filter(
+    ({ code }) => !ofAgent.some((found) => found.code === code),
+  );
+  return [...ofFiles, ...ofAgent];
+}
+
+/** Whether today's tokens would get a Yes, or a plain clock is certified, as the running agent sees it. */
+async function checkRunningAgent(config: AgentConfig): Promise<readonly AgentFinding[]> {
   const { directory, gate, probe, plainClock } = config;
   const code = plainClock ? 'CLOCK' : 'TOKENS';
   const question = plainClock ? 'the clock is certified' : 'tokens would get a Yes';
@@ -119,13 +180,13 @@ export async function checkTokens(config: AgentConfig): Promise<readonly AgentFi
           'the agent has not loaded the new unit yet; check again, and see its log',
         ),
       );
-    if (findings.length > 0) return findings;
+    if (!findings.every(isCertificateNote)) return findings;
     if (plainClock) return [finding('ok', code, question)];
     const message =
       probe === null
         ? 'the clock is certified and a valid unit is registered; only gate or probe could see whether the TSA uses them'
         : `${gate === null ? 'in its answers to probes, ' : ''}the TSA writes the right time, and signs with a registered unit`;
-    return [finding('ok', code, message)];
+    return [...findings, finding('ok', code, message)];
   } catch (error) {
     return [finding('problem', code, errorText(error))];
   }

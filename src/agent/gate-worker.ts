@@ -2,8 +2,10 @@
 
 import { randomBytes } from 'node:crypto';
 import { nodeVerifier } from '#base/crypto.js';
+import { closeAll, type OpenPort } from '#platform/wire/listen-addresses.js';
 import { readLocalClocks } from '#sdk/local-clocks.js';
 import { Gate } from './gate.js';
+import { RELOAD_MS } from './key-pairs.js';
 import { listen } from './network.js';
 import { runThread } from './threads.js';
 import { hostTimers } from './tokens/ports.js';
@@ -11,10 +13,7 @@ import { probeTransport } from './tokens/probe-transport.js';
 import { Prober } from './tokens/prober.js';
 import { Recorder } from './tokens/recorder.js';
 
-/** In a container, nobody sends a signal when the HTTPS certificate is renewed. */
-const RELOAD_MS = 60_000;
-
-await runThread(async ({ config, shared, log, onGateUpdate, onBatch, onStall }) => {
+await runThread(async ({ config, shared, log, onGateUpdate, onBatch, onStall, onCertificate }) => {
   if (config.probe === null) throw new Error('the thread of the gate was started without a TSA');
   const requireRegisteredUnit = config.gate?.requireRegisteredUnit ?? false;
   const prober = new Prober(
@@ -32,21 +31,29 @@ await runThread(async ({ config, shared, log, onGateUpdate, onBatch, onStall }) 
   );
   const recorder = new Recorder(onBatch, config.probe.timeoutMs, onStall);
   let gate: Gate | undefined;
+  let ports: readonly OpenPort[] = [];
+  const reload = (): void => {
+    gate?.reload();
+    if (gate?.certificate) onCertificate(gate.certificate);
+  };
   if (config.gate !== null) {
     const { check, availability } = prober;
     gate = new Gate(config.gate, { shared, check, availability, recorder, log });
-    setInterval(() => gate?.reload(), RELOAD_MS);
-    await listen(gate.server, 'gate.listen', config.gate.listen);
+    reload();
+    setInterval(reload, RELOAD_MS);
+    ports = await listen(gate.server, 'gate.listen', config.gate.listen, log);
   }
   return {
     changed: () => prober.poll(),
-    reload: () => gate?.reload(),
+    reload,
     receive: (message) => {
       if ('accepted' in message) recorder.stored(message);
       else if ('probing' in message) prober.start(message.probing);
       else prober.setUnits(message.units);
     },
     stop: async () => {
+      // Every address refuses new clients at once, so that a load balancer tries another host.
+      await closeAll(ports);
       await gate?.drain();
       prober.stop();
     },

@@ -18,6 +18,7 @@ import type { TokenRefusal } from '#sdk/core/tokens/token-log.js';
 import { keepsClientPath } from './address.js';
 import type { GateConfig } from './config.js';
 import { failureOf, type TsaAvailability } from './core/availability.js';
+import type { CertificateInUse } from './core/certificates.js';
 import type { GateOutcome } from './core/health.js';
 import type { Open } from './core/status.js';
 import type { TokenCheck, Withholding } from './core/token-check.js';
@@ -34,8 +35,9 @@ import {
 } from './core/tokens.js';
 import type { Token, TsaResponse } from './core/tokens.js';
 import { headersForClient, headersForTsa } from './headers.js';
+import { KeyPairInUse } from './key-pairs.js';
 import { errorText, throttled, type Log } from './log.js';
-import { readBody, readKeyPair } from './network.js';
+import { readBody } from './network.js';
 import { TrustedProxies } from './proxies.js';
 import type { SharedState } from './shared-state.js';
 import type { Recorder } from './tokens/recorder.js';
@@ -111,8 +113,8 @@ export class Gate {
   readonly #proxies: TrustedProxies;
   /** Null if the TSA gets the path that the client asked for. */
   readonly #path: string | null;
-  /** The chain that HTTPS uses, in PEM. */
-  #certificate: string | undefined;
+  /** Null for plain HTTP. */
+  readonly #keyPair: KeyPairInUse | null;
   #inFlight = 0;
   /** The connections that have sent a request. */
   readonly #clients = new Set<Socket>();
@@ -128,7 +130,7 @@ export class Gate {
     this.#recorder = recorder;
     this.#log = throttled(log);
     this.#logAlways = log;
-    this.#tsa = new Upstream({ ...config, url, tls: null });
+    this.#tsa = new Upstream({ ...config, url });
     this.#proxies = new TrustedProxies(config.trustedProxies);
     this.#path = keepsClientPath(url) ? null : url.pathname + url.search;
     const limits = {
@@ -137,14 +139,13 @@ export class Gate {
       keepAliveTimeout: KEEP_ALIVE_MS,
       connectionsCheckingInterval: timeoutMs / 2,
     };
-    const pair = tls && readKeyPair(tls);
-    this.#certificate = pair?.cert;
+    this.#keyPair = tls && new KeyPairInUse('gate', tls, log);
     this.server =
-      pair === null
+      this.#keyPair === null
         ? createServer(limits)
         : new HttpsServer({
             ...limits,
-            ...pair,
+            ...this.#keyPair.options,
             handshakeTimeout: timeoutMs,
             allowHalfOpen: true,
           });
@@ -158,22 +159,17 @@ export class Gate {
     // Ends a connection whose client never sends anything, or never reads the response.
     this.server.timeout = 2 * timeoutMs;
     this.server.on('request', (request, response) => this.#receive(request, response));
-    this.server.on('close', () => this.#tsa.close());
   }
 
-  /** Reads the HTTPS certificate again, and uses it if it has changed. If that fails, the one in use stays. */
+  /** Null for plain HTTP. */
+  get certificate(): CertificateInUse | null {
+    return this.#keyPair?.certificate ?? null;
+  }
+
+  /** Reads the HTTPS certificate and its key again, and uses them for new connections if they have changed and fit together. */
   reload(): void {
-    const { tls } = this.#config;
-    if (tls === null || !(this.server instanceof HttpsServer)) return;
-    try {
-      const pair = readKeyPair(tls);
-      if (pair.cert === this.#certificate) return;
-      this.server.setSecureContext(pair);
-      this.#certificate = pair.cert;
-      this.#logAlways({ severity: 'info', code: 'RELOADED', message: `the gate uses ${tls.certificate}` });
-    } catch (error) {
-      this.#log({ severity: 'alarm', code: 'RELOAD_FAILED', message: errorText(error) });
-    }
+    if (this.server instanceof HttpsServer && this.#keyPair?.reload() === true)
+      this.server.setSecureContext(this.#keyPair.options);
   }
 
   /** Takes no more connections, and resolves when the requests under way have their responses, or their time is up. */
@@ -184,6 +180,8 @@ export class Gate {
       this.server.closeIdleConnections();
       await sleep(10);
     }
+    // The server's own event `close` would come too early, because it waits only for the connections at the first address.
+    this.#tsa.close();
   }
 
   #logFull(): void {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { nodeVerifier } from '#base/crypto.js';
 import { fileKinds, readNamedFile, readNamedText } from '#platform/files/named-file.js';
 import { SdkError, enrolledOptions, type ConnectOptions } from '#sdk/index.js';
+import { checkOptions } from '#sdk/options.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import type { AgentConfig } from './config.js';
 import { errorText } from './log.js';
@@ -33,6 +34,9 @@ export function connectOptionsOf(config: AgentConfig): ConnectOptions {
   };
   return { cluster: clusterOf(trust), trust, endpoints, discover, tls, store };
 }
+
+/** The name in the agent's certificate, such as `taa://taa.example.jp/client/tsa-1`. @throws SdkError */
+export const readIdentity = (options: ConnectOptions): string => checkOptions(options).credential.identity;
 
 function clusterOf(genesis: Uint8Array): string {
   try {

@@ -1,16 +1,14 @@
-/** What the agent's HTTP servers and clients have in common: TLS files, listening, and bodies of limited size. */
+/** What the agent's HTTP servers and clients have in common: certificate files, listening, and bodies of limited size. */
 
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
-import { createServer, type AddressInfo, type Server } from 'node:net';
-import { createSecureContext } from 'node:tls';
-import { fileKinds, readNamedFile, readNamedText } from '#platform/files/named-file.js';
+import { createServer, isIP, type AddressInfo, type Server } from 'node:net';
+import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
 import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { addressText, type HostPort } from '#platform/wire/host-port.js';
 import { openEachAddress, type OpenPort } from '#platform/wire/listen-addresses.js';
-import type { KeyPairFiles } from './config.js';
-import { AgentError, errorText } from './log.js';
+import { AgentError, errorText, type Log } from './log.js';
 
 /** Every certificate in a PEM or DER file, as PEM. @throws NamedFileError, AgentError */
 export function readCertificates(file: string): string {
@@ -19,18 +17,6 @@ export function readCertificates(file: string): string {
   if (certificates.length === 0)
     throw new AgentError('TLS_FILE_INVALID', `${file} ${explainWrongFile('certificate', file, bytes)}`);
   return certificates.map((der) => encodePem('CERTIFICATE', der)).join('');
-}
-
-/** @throws NamedFileError, AgentError */
-export function readKeyPair(files: KeyPairFiles): { readonly cert: string; readonly key: string } {
-  const pair = { cert: readCertificates(files.certificate), key: readNamedText(files.key, fileKinds.pem) };
-  try {
-    createSecureContext(pair);
-  } catch (cause) {
-    const problem = `${files.key} is not the unencrypted PEM key of the first certificate in ${files.certificate}`;
-    throw new AgentError('TLS_FILE_INVALID', `${problem} (${errorText(cause)})`, { cause });
-  }
-  return pair;
 }
 
 const listenRemedies: Readonly<Record<string, string>> = {
@@ -49,22 +35,33 @@ export function listenError(key: string, address: HostPort, cause: unknown): Age
 
 /**
  * Lets an HTTP server take connections on each address of a host name. For example, Debian gives a host's own name the address 127.0.1.1
- * beside its real one, and Node alone would listen only on the first.
+ * beside its real one, and Node alone would listen only on the first. The log names these addresses, because the configuration does not
+ * show them, and the status has no authentication.
  * @throws AgentError
  */
-export async function listen(server: Server, key: string, address: HostPort): Promise<void> {
-  const open = (at: HostPort): Promise<OpenPort> =>
+export async function listen(
+  server: Server,
+  key: string,
+  address: HostPort,
+  log?: Log,
+): Promise<readonly OpenPort[]> {
+  const open = (at: HostPort): Promise<OpenPort & HostPort> =>
     listenAt(server.listening ? feederOf(server) : server, at);
-  await openEachAddress(address, open).catch((cause: unknown) => {
+  const ports = await openEachAddress(address, open).catch((cause: unknown) => {
     throw listenError(key, address, cause);
   });
+  if (isIP(address.host) === 0) {
+    const message = `${key}: ${addressText(address)} is open at ${ports.map(addressText).join(' and ')}`;
+    log?.({ severity: 'info', code: 'LISTENING', message });
+  }
+  return ports;
 }
 
-async function listenAt(server: Server, { host, port }: HostPort): Promise<OpenPort> {
+async function listenAt(server: Server, { host, port }: HostPort): Promise<OpenPort & HostPort> {
   await once(server.listen(port, host), 'listening');
   // A failure to accept one connection must not end the thread.
   server.on('error', () => undefined);
-  return { port: (server.address() as AddressInfo).port, close: () => server.close() };
+  return { host, port: (server.address() as AddressInfo).port, close: () => server.close() };
 }
 
 /** A server listens on one address. For each further address, a plain TCP server hands its connections over, until `server` closes. */

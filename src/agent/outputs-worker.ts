@@ -5,6 +5,7 @@
 
 import { NS_PER_MS } from '#base/time/types.js';
 import { isStale, outputStatus } from './core/status.js';
+import { RELOAD_MS } from './key-pairs.js';
 import { listen } from './network.js';
 import { createOutputs } from './outputs/index.js';
 import { serveNtp } from './outputs/ntp.js';
@@ -15,9 +16,18 @@ import { runThread } from './threads.js';
 /** What is told lasts for at least 1.5 s, so one refresh may be lost and the next one late. */
 const REFRESH_MS = 500;
 
-await runThread(async ({ config, shared, log }) => {
+await runThread(async ({ config, shared, log, onCertificate }) => {
   const outputs = await createOutputs(config, log);
-  if (config.status !== null) await listen(createStatusServer(shared, outputs, log), 'status', config.status);
+  const reload = (): void => {
+    for (const { keyPair } of outputs) {
+      keyPair?.reload();
+      if (keyPair) onCertificate(keyPair.certificate);
+    }
+  };
+  reload();
+  setInterval(reload, RELOAD_MS);
+  if (config.status !== null)
+    await listen(createStatusServer(shared, outputs, log), 'status', config.status, log);
   if (config.ntp !== null) await serveNtp(config.ntp, shared);
   const watchdog = startWatchdog(log);
   let timer: NodeJS.Timeout | undefined;
@@ -34,6 +44,7 @@ await runThread(async ({ config, shared, log }) => {
   refresh();
   return {
     changed: refresh,
+    reload,
     stop: async () => {
       refresh();
       clearTimeout(timer);

@@ -4,6 +4,7 @@ import { Worker, parentPort, workerData } from 'node:worker_threads';
 import type { AcceptedTokens } from '#sdk/core/tokens/token-log.js';
 import type { Units } from '#evidence/moment/units.js';
 import type { AgentConfig } from './config.js';
+import type { CertificateInUse } from './core/certificates.js';
 import type { ProbingState } from './core/probing.js';
 import type { AgentEvent, Log } from './log.js';
 import { SharedState } from './shared-state.js';
@@ -18,6 +19,7 @@ type FromThread =
   | 'ready'
   | 'stopped'
   | AgentEvent
+  | CertificateInUse
   | GateUpdate
   | Uint8Array
   | { readonly isStalled: boolean };
@@ -36,6 +38,8 @@ export interface ThreadContext {
   readonly onBatch: (batch: Uint8Array) => void;
   /** The gate has given up waiting for a batch, or that batch has ended after all. */
   readonly onStall: (isStalled: boolean) => void;
+  /** The certificate that a thread uses, at its start and after each reload. */
+  readonly onCertificate: (certificate: CertificateInUse) => void;
 }
 
 export interface ThreadHandlers {
@@ -57,7 +61,7 @@ export interface Thread {
  */
 export function startThread(
   file: URL,
-  { config, shared, log, onGateUpdate, onBatch, onStall }: ThreadContext,
+  { config, shared, log, onGateUpdate, onBatch, onStall, onCertificate }: ThreadContext,
   failed: (error: unknown) => void,
 ): Promise<Thread> {
   const data: ThreadData = { config, buffer: shared.buffer };
@@ -79,6 +83,7 @@ export function startThread(
       else if (message instanceof Uint8Array) onBatch(message);
       else if ('isStalled' in message) onStall(message.isStalled);
       else if ('condition' in message) onGateUpdate(message);
+      else if ('validity' in message) onCertificate(message);
       else log(message);
     });
   });
@@ -95,6 +100,7 @@ export async function runThread(start: (context: ThreadContext) => Promise<Threa
     onGateUpdate: post,
     onBatch: post,
     onStall: (isStalled) => post({ isStalled }),
+    onCertificate: post,
   });
   parentPort?.on('message', (message: ToThread) => {
     if (message === 'stop') void handlers.stop().then(() => post('stopped'));

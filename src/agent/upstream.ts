@@ -9,16 +9,16 @@ import type { Socket } from 'node:net';
 import { ANSWERED_WITHOUT_TLS, isAnsweredWithoutTls } from '#platform/program/plain-http.js';
 import { dial, withLateHandshake } from '#platform/wire/sockets/dial.js';
 import { hostOf, portOf } from './address.js';
-import type { KeyPairFiles } from './config.js';
+import type { KeyPairInUse } from './key-pairs.js';
 import { AgentError, errorText } from './log.js';
-import { readBody, readCertificates, readKeyPair } from './network.js';
+import { readBody, readCertificates } from './network.js';
 
 export interface UpstreamOptions {
   readonly url: URL;
   /** The file with the trusted roots; null for those of Node. */
   readonly ca: string | null;
-  /** A client certificate. */
-  readonly tls: KeyPairFiles | null;
+  /** A client certificate. Each request takes the pair that is in use then, and no connection that was made with another pair. */
+  readonly keyPair?: Pick<KeyPairInUse, 'options'> | null;
   /** For the whole exchange, from the connection to the last byte. */
   readonly timeoutMs: number;
   readonly maxResponseBytes: number;
@@ -71,11 +71,11 @@ export class Upstream {
 
   /** @throws NamedFileError, AgentError */
   constructor(options: UpstreamOptions) {
-    const { url, ca, tls } = options;
+    const { url, ca } = options;
     const isTls = url.protocol === 'https:';
-    const files = { ...(ca === null ? {} : { ca: readCertificates(ca) }), ...(tls && readKeyPair(tls)) };
+    const roots = ca === null ? {} : { ca: readCertificates(ca) };
     const agent = (keepAlive: boolean): Agent =>
-      withOwnDial(isTls ? new HttpsAgent({ ...files, keepAlive }) : new Agent({ keepAlive }));
+      withOwnDial(isTls ? new HttpsAgent({ ...roots, keepAlive }) : new Agent({ keepAlive }));
     this.#options = options;
     this.#pool = agent(true);
     this.#fresh = agent(false);
@@ -109,7 +109,7 @@ export class Upstream {
     body: Uint8Array | null,
     done: (result: UpstreamResponse | Error) => void,
   ): () => void {
-    const { url, timeoutMs, maxResponseBytes } = this.#options;
+    const { url, keyPair, timeoutMs, maxResponseBytes } = this.#options;
     let current: ClientRequest | null = null;
     let dialling: AbortController | null = null;
     const openSocket = (): Promise<Socket> => {
@@ -136,6 +136,7 @@ export class Upstream {
     }, timeoutMs);
     const attempt = (agent: Agent): void => {
       const options: DiallingOptions = {
+        ...keyPair?.options,
         host: this.#host,
         port: this.#port,
         method: body === null ? 'GET' : 'POST',

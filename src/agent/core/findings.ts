@@ -113,18 +113,22 @@ export const closureFinding = (
 ): AgentFinding => finding('problem', code, `${statusWords(isPlainClock).closed}: ${reason}; ${remedy}`);
 
 /**
- * Why clients get no tokens from an open agent. These findings are kept apart from the findings about tokens, whose alert has no delay,
- * and would wake somebody at each restart of the TSA.
+ * Why clients get no tokens from an open agent, now or soon. These findings are kept apart from the findings about tokens, whose alert says
+ * that tokens get no Yes. That alert also has no delay, and would wake somebody at each restart of the TSA.
  */
 export function serviceFindings({
   outage,
   gateFault,
-}: Pick<TokenStatus, 'outage' | 'gateFault'>): readonly AgentFinding[] {
+  certificates = [],
+}: Pick<TokenStatus, 'outage' | 'gateFault' | 'certificates'>): readonly AgentFinding[] {
   const causes = [
     ...(outage === undefined ? [] : [tsaDown(outage)]),
     ...(gateFault === undefined ? [] : [closedBy(gateFault)]),
   ];
-  return causes.map(({ code, reason, remedy }) => finding('problem', code, `${reason}; ${remedy}`));
+  return [
+    ...causes.map(({ code, reason, remedy }) => finding('problem', code, `${reason}; ${remedy}`)),
+    ...certificates.map((certificate) => certificate.finding).filter((found) => found !== null),
+  ];
 }
 
 const siteFindings: Partial<Record<SecondSite, readonly AgentFinding[]>> = {

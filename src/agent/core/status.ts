@@ -13,6 +13,7 @@ import { DEFAULT_RATE_ERROR_PPB } from '#sdk/core/time-bound.js';
 import type { TokenLogStatus } from '#sdk/core/tokens/token-log.js';
 import { builtinLeapTable, nextLeap, taiMinusUtcAt } from '#base/time/leap-table.js';
 import { DAY, NS_PER_MS, NS_PER_S, monoNs, taiNs, type DurNs, type MonoNs } from '#base/time/types.js';
+import type { CertificateStatus } from './certificates.js';
 
 /** The agent promises to stop the TSA within three seconds of a hang. A life of two seconds leaves one for the closing command. */
 export const SNAPSHOT_LIFE = 2n * NS_PER_S;
@@ -62,7 +63,7 @@ const closures = {
   ],
   NO_REGISTERED_SIGNER: [
     'the gate withholds every token, because gate.requireRegisteredUnit is set and the TSA is not known to sign with a valid registered unit',
-    'follow the finding about the unit or the signer; /healthz answers 200 again by itself',
+    "follow the finding about the unit or the signer. If the TSA has two units, set gate.probe.policy so that a registered unit signs the agent's probes. /healthz answers 200 again by itself",
   ],
   TSA_DOWN: [
     'the TSA behind the gate gives no tokens',
@@ -156,6 +157,8 @@ export interface TokenStatus {
   /** Why the TSA behind the gate is down; absent unless it is. */
   readonly outage?: string | undefined;
   readonly gateFault?: GateFault | undefined;
+  /** Those of the gate and of the output to SignServer. */
+  readonly certificates?: readonly CertificateStatus[];
   /** Null unless the gate must record each token. */
   readonly recording: TokenLogStatus | null;
 }
@@ -172,6 +175,8 @@ export interface Snapshot {
   readonly tokens?: TokenStatus;
   /** The agent is ending, and its gate only finishes the requests under way. */
   readonly isDraining?: boolean;
+  /** The name in the agent's own certificate, such as `taa://taa.example.jp/client/tsa-1`. */
+  readonly identity?: string;
 }
 
 export const isStale = (snapshot: Snapshot, now: HostClocks): boolean =>
@@ -179,7 +184,7 @@ export const isStale = (snapshot: Snapshot, now: HostClocks): boolean =>
 
 export function nextSnapshot(
   previous: Snapshot | null,
-  current: Pick<Snapshot, 'clocks' | 'sdk' | 'statistics' | 'tokens' | 'isDraining'>,
+  current: Pick<Snapshot, 'clocks' | 'sdk' | 'statistics' | 'tokens' | 'isDraining' | 'identity'>,
 ): Snapshot {
   if (previous === null) return { ...current, closings: 0, resumedAt: null };
   const { clocks } = current;

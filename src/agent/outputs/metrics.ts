@@ -109,6 +109,18 @@ export const agentMetrics: PulledMetrics<Sources> = {
     'When the certificate expires with which the agent connects to the nodes.',
     ({ snapshot }) => snapshot.statistics.credentialEndMs / 1000,
   ],
+  taa_agent_certificate_expiry_timestamp_seconds: [
+    'When the certificate expires that the agent uses for this section of its configuration: gate or signServer.',
+    ({ snapshot }) =>
+      (snapshot.tokens?.certificates ?? []).map(({ user, notAfter }) => [{ certificate: user }, notAfter]),
+    ['certificate'],
+  ],
+  taa_agent_certificate_state: [
+    '1 for the state of that certificate: valid, ending (in the last sixth of its lifetime, at most 30 days) or invalid.',
+    ({ snapshot }) =>
+      (snapshot.tokens?.certificates ?? []).map(({ user, state }) => [{ certificate: user, state }, 1]),
+    ['certificate', 'state'],
+  ],
   process_start_time_seconds: ['When the agent started.', () => Math.round(performance.timeOrigin / 1000)],
 };
 

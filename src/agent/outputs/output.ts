@@ -2,10 +2,13 @@
 
 import { NS_PER_MS } from '#base/time/types.js';
 import type { AgentStatus, HostClocks } from '../core/status.js';
+import type { KeyPairInUse } from '../key-pairs.js';
 import { throttled, type Log } from '../log.js';
 
 export interface Output {
   readonly health: OutputHealth;
+  /** The client certificate that the output presents, if any. */
+  readonly keyPair?: KeyPairInUse | null;
   /** Called at every change, and twice a second. Returns at once. */
   update(status: AgentStatus, clocks: HostClocks): void;
   /** Resolves when the last update has been carried out, or has failed. No update follows. */

@@ -7,6 +7,7 @@
 
 import type { SignServerConfig } from '../config.js';
 import { leapToday, type AgentStatus, type HostClocks } from '../core/status.js';
+import { KeyPairInUse, presentedFiles } from '../key-pairs.js';
 import { errorText, type Log } from '../log.js';
 import { Upstream, type UpstreamResponse } from '../upstream.js';
 import { OutputHealth, expiryMs, type Output } from './output.js';
@@ -19,6 +20,7 @@ const FORM = ['Content-Type', 'application/x-www-form-urlencoded'];
 
 export class SignServerStatus implements Output {
   readonly health: OutputHealth;
+  readonly keyPair: KeyPairInUse | null;
   readonly #config: SignServerConfig;
   readonly #server: Upstream;
   readonly #path: string;
@@ -31,7 +33,15 @@ export class SignServerStatus implements Output {
     const url = new URL(config.url);
     this.health = new OutputHealth('signServer', log);
     this.#config = config;
-    this.#server = new Upstream({ ...config, url, timeoutMs: TIMEOUT_MS, maxResponseBytes: 1_000_000 });
+    const files = presentedFiles(config);
+    this.keyPair = files && new KeyPairInUse('signServer', files, log);
+    this.#server = new Upstream({
+      url,
+      ca: config.ca,
+      keyPair: this.keyPair,
+      timeoutMs: TIMEOUT_MS,
+      maxResponseBytes: 1_000_000,
+    });
     this.#path = url.pathname + url.search;
   }
 

@@ -33,6 +33,7 @@ function jsonOf(code: number, { snapshot, clocks, status }: Observation): Answer
     utc: time === null || time.leap === 'doubtful' ? null : formatUtcOf(time),
     findings: tokens === undefined ? [] : [...serviceFindings(tokens), ...tokens.findings],
     health: health.open ? 'OPEN' : health.code,
+    identity: snapshot.identity,
   };
   return [code, 'application/json', `${safeJson(JSON.stringify(document))}\n`];
 }

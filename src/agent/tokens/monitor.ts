@@ -12,6 +12,7 @@ import type { TokenFault } from '#evidence/device-reports.js';
 import type { InterlockReport } from '#evidence/interlock-report.js';
 import type { DeviceStateMessage } from '#platform/wire/messages.js';
 import { accuracyFindings, probedOffsetField } from '../core/accuracy.js';
+import { judgeCertificate, type CertificateInUse, type CertificateUser } from '../core/certificates.js';
 import { ClockWatch } from '../core/clock-watch.js';
 import { sumOfWrongTokens, withFault } from '../core/faults.js';
 import {
@@ -56,6 +57,7 @@ export class TokenMonitor {
   readonly #ports: MonitorPorts;
   readonly #writer: StateWriter;
   readonly #otherProgram = new OtherProgramWatch();
+  readonly #certificates = new Map<CertificateUser, CertificateInUse>();
   #tsa: TsaCondition = {
     probing: { isClosed: false, trustedAt: null },
     lastRound: null,
@@ -94,7 +96,9 @@ export class TokenMonitor {
     const recording = hasGate && tokenLog.isActive ? tokenLog : null;
     const closed = isClosed ? (hasGate ? 'gate' : 'tsa') : null;
     const gateFault = this.#gateFault(recording);
-    return { closed, findings: this.#findings, outage: this.#tsa.outage, gateFault, recording };
+    const now = Math.floor(this.#ports.wallMs() / 1000);
+    const certificates = [...this.#certificates.values()].map((inUse) => judgeCertificate(inUse, now));
+    return { closed, findings: this.#findings, outage: this.#tsa.outage, gateFault, certificates, recording };
   }
 
   #gateFault(recording: TokenLogStatus | null): GateFault | undefined {
@@ -163,6 +167,11 @@ export class TokenMonitor {
     // Only an audit ends the doubt about a wrong probe, and new tokens are in doubt until then.
     if (before.wrongProbe !== undefined && after.wrongProbe === undefined) this.#ports.client.auditNow();
     if (fault !== null) this.#addFault(fault, 'a probe found the TSA');
+    this.refresh();
+  }
+
+  certificateLoaded(certificate: CertificateInUse): void {
+    this.#certificates.set(certificate.user, certificate);
     this.refresh();
   }
 

@@ -24,7 +24,7 @@ function readProbeHeaders({ headersFile }: ProbeConfig): readonly string[] {
 
 /** Connects only with the first probe. @throws NamedFileError, AgentError */
 export function probeTransport(config: ProbeConfig): ProberPorts['send'] {
-  const tsa = new Upstream({ ...config, url: new URL(config.tsa), tls: null });
+  const tsa = new Upstream({ ...config, url: new URL(config.tsa) });
   const headers = ['Content-Type', 'application/timestamp-query', ...readProbeHeaders(config)];
   return (request, done) => tsa.post(config.path, headers, request, done);
 }

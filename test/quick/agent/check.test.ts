@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { checkTokens } from '#agent/check.js';
 import { parseAgentConfig } from '#agent/config.js';
+import { judgeCertificate } from '#agent/core/certificates.js';
 import { statusAt, type SdkState, type TokenStatus } from '#agent/core/status.js';
 import { createStatusServer } from '#agent/outputs/status-server.js';
 import type { SharedState } from '#agent/shared-state.js';
@@ -44,7 +45,11 @@ async function agentWith(t: ExecutionContext, server: Server | null) {
 
 const cases: readonly (readonly [string, () => Server | null, string])[] = [
   ['reads the file of an agent without a status port', () => null, 'ok TOKENS'],
-  ['says ok if the status has no finding', () => statusServer({}), 'ok TOKENS'],
+  [
+    'says ok if the status has no finding, and names no identity as in release 0.12',
+    () => statusServer({}),
+    'ok TOKENS',
+  ],
   [
     'believes the status, and not a file that a hung disk has left as it was',
     () => statusServer({ gateFault: 'TOKEN_NOT_STORED' }),
@@ -63,6 +68,17 @@ for (const [title, server, expected] of cases)
     const check = await agentWith(t, server());
     t.deepEqual(await check(), [expected]);
   });
+
+test('taa-agent check keeps its ok beside a certificate that ends soon, and not beside one that has ended', async (t) => {
+  const certificate = { user: 'gate', file: 'gate.crt', validity: { notBefore: 0, notAfter: 60 } } as const;
+  const checkAt = async (now: number): Promise<readonly string[]> => {
+    const check = await agentWith(t, statusServer({ certificates: [judgeCertificate(certificate, now)] }));
+    return check();
+  };
+  t.deepEqual(await checkAt(30), ['ok TOKENS']);
+  t.deepEqual(await checkAt(55), ['note GATE_CERTIFICATE_ENDS', 'ok TOKENS']);
+  t.deepEqual(await checkAt(61), ['problem GATE_CERTIFICATE_EXPIRED']);
+});
 
 test('taa-agent check gives no ok for the fresh file of an agent that was killed', async (t) => {
   const server = statusServer({});
