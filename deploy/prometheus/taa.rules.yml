@@ -29,6 +29,8 @@ groups:
       # Only the leader surely knows the newest audits.
       - record: job_state:taa_audit_devices:leader
         expr: max by (job, state) (taa_audit_devices and on (job, instance) taa_raft_role{role="leader"} == 1)
+      - record: job:taa_audit_shut_down_devices:leader
+        expr: max by (job) (taa_audit_shut_down_devices and on (job, instance) taa_raft_role{role="leader"} == 1)
       # While another node is healthy, an impairment counts only once it has lasted.
       - record: instance_reason:taa_node_impairment:pressing
         expr: taa_node_impairment == 1 and (taa_node_impairment offset 6m or taa_node_impairment unless on (job) taa_node_impairments == 0)
@@ -59,11 +61,12 @@ groups:
           runbook: docs/guides/troubleshooting.md#the-cluster
       # Prometheus keeps in ALERTS_FOR_STATE when the condition of each alert began, so each change is a new beginning. A rolling upgrade
       # makes fewer than ten. Waiting orders are no fault. A sound clock far from NICT has short holdovers, so the two alerts about those
-      # count only if their condition held for an hour of the three.
+      # count only if their condition held for an hour of the three. TaaTsaWithoutCertificate begins anew with each TSA that reboots,
+      # and TaaPublicEvidenceStale with each missed scrape of the web server, although no fault recurs.
       - alert: TaaFaultRecurs
         expr: >-
           label_replace(
-            1 + changes(ALERTS_FOR_STATE{alertname=~"Taa.+",alertname!~"TaaAgent.+|TaaFaultRecurs|TaaOrderWaits"}[3h]) >= 10
+            1 + changes(ALERTS_FOR_STATE{alertname=~"Taa.+",alertname!~"TaaAgent.+|TaaFaultRecurs|TaaOrderWaits|TaaTsaWithoutCertificate|TaaPublicEvidenceStale"}[3h]) >= 10
             and last_over_time(ALERTS_FOR_STATE{alertname=~"Taa.+"}[30m])
             unless count_over_time(ALERTS_FOR_STATE{alertname=~"TaaClockInHoldover|TaaClockBeyondAlarmLimit"}[3h:1m]) < 60,
             "fault", "$1", "alertname", "(.+)")
@@ -131,7 +134,7 @@ groups:
           runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
       # Whatever else a node knows to be wrong. The codes that are left out have alerts of their own.
       - alert: TaaFindingStands
-        expr: taa_node_findings{level="problem",code!~"backup|certificate|index|link|notice|DEVICE_FILLS_LEDGER|SERVICE_LOST"}
+        expr: taa_node_findings{level="problem",code!~"backup|certificate|index|link|notice|DEVICE_FILLS_LEDGER|SERVICE_LOST|TSA_ACCESS_CERTIFICATE_EXPIRED"}
         for: 15m
         labels: { severity: warning }
         annotations:
@@ -226,8 +229,11 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} saw a member break the rules ({{ $labels.code }}). Its journal says which one.'
           runbook: docs/guides/troubleshooting.md#the-cluster
+      # Not for a TSA that its owner shut down less than three days ago. A leader of release 0.12 or earlier does not count those.
       - alert: TaaTsaWithoutCertificate
-        expr: job_state:taa_audit_devices:leader{state=~"expired|failed"} > 0
+        expr: >-
+          (job_state:taa_audit_devices:leader{state="expired"} - on (job) group_left () job:taa_audit_shut_down_devices:leader
+            or job_state:taa_audit_devices:leader{state=~"expired|failed"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -310,6 +316,21 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value }} days. Renew it now.'
+          runbook: docs/guides/troubleshooting.md#expiry
+      # The node warns in the last sixth of the certificate's lifetime, and at most 30 days ahead.
+      - alert: TaaTsaAccessCertificateEnds
+        expr: taa_node_findings{code="TSA_ACCESS_CERTIFICATE_ENDS"} > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'A client certificate in tsaAccess of {{ $labels.instance }} ends soon. taactl status names the file.'
+          runbook: docs/guides/troubleshooting.md#expiry
+      # TaaTokenAuditsFail and TaaAnchorOverdue tell whether the TSA minds.
+      - alert: TaaTsaAccessCertificateExpired
+        expr: taa_node_findings{code="TSA_ACCESS_CERTIFICATE_EXPIRED"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A client certificate in tsaAccess of {{ $labels.instance }} has expired, or is not valid yet. taactl status names the file.'
           runbook: docs/guides/troubleshooting.md#expiry
       - alert: TaaExpiryDue
         expr: max by (job, kind) (taa_compliance_expiry_entries{urgency="soon"}) > 0

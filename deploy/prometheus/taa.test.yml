@@ -151,6 +151,8 @@ tests:
       - { alertname: TaaIndexIncomplete, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaMembersContradict, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaTsaWithoutCertificate, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaTsaAccessCertificateEnds, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaTsaAccessCertificateExpired, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaTokenAuditsFail, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaAnchorOverdue, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaCertificateEnds, eval_time: 2h, exp_alerts: [] }
@@ -1004,3 +1006,75 @@ tests:
           - { labels: '{alertname="TaaLeapTableEnds"}', value: 1 }
           - { labels: '{alertname="TaaMixedVersions"}', value: 1 }
           - { labels: '{alertname="TaaNoBackup"}', value: 1 }
+
+  - name: eleven TSAs reboot in turn, and eleven scrapes of the public web server fail
+    interval: 1m
+    input_series:
+      - { series: 'taa_raft_role{job="taa",instance="tokyo",role="leader"}', values: '1x130' }
+      - series: 'taa_audit_devices{job="taa",instance="tokyo",state="expired"}'
+        values: '0x7 1x1 0x7 1x1 0x7 1x1 0x7 1x1 0x7 1x1 0x7 1x1 0x7 1x1 0x7 1x1 0x7 1x1 0x7 1x1 0x7 1x1 0x20'
+      - { series: 'taa_audit_shut_down_devices{job="taa",instance="tokyo"}', values: '0x130' }
+      - { series: 'taa_audit_public_devices{job="taa"}', values: '1x130' }
+      - series: 'taa_coverage_published_timestamp_seconds{job="coverage-taa"}'
+        values: '0x8 stale 0x8 stale 0x8 stale 0x8 stale 0x8 stale 0x8 stale 0x8 stale 0x8 stale 0x8 stale 0x8 stale 0x8 stale 0x20'
+      - series: 'taa_coverage_overdue_devices{job="coverage-taa"}'
+        values: '0x8 stale 0x8 stale 0x8 stale 0x8 stale 0x8 stale 0x8 stale 0x8 stale 0x8 stale 0x8 stale 0x8 stale 0x8 stale 0x20'
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing",alertname!="TaaNotWatched"}[130m])
+        eval_time: 130m
+        exp_samples: []
+
+  - name: a TSA is shut down in order; later another one vanishes, and a third fails its audits
+    interval: 1m
+    input_series:
+      - { series: 'taa_raft_role{job="taa",instance="tokyo",role="leader"}', values: '1x90' }
+      - { series: 'taa_raft_role{job="taa",instance="osaka",role="leader"}', values: '0x90' }
+      - { series: 'taa_audit_devices{job="taa",instance="tokyo",state="expired"}', values: '1x59 2x30' }
+      - { series: 'taa_audit_devices{job="taa",instance="tokyo",state="failed"}', values: '0x59 1x30' }
+      - { series: 'taa_audit_shut_down_devices{job="taa",instance="tokyo"}', values: '1x90' }
+      - { series: 'taa_audit_shut_down_devices{job="taa",instance="osaka"}', values: '2x90' }
+    alert_rule_test:
+      - { alertname: TaaTsaWithoutCertificate, eval_time: 59m, exp_alerts: [] }
+      - alertname: TaaTsaWithoutCertificate
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: { job: taa, state: expired, severity: warning }
+            exp_annotations:
+              summary: 'TSAs of taa without a certificate in force, which may not issue: 1 (expired).'
+              runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
+          - exp_labels: { job: taa, state: failed, severity: warning }
+            exp_annotations:
+              summary: 'TSAs of taa without a certificate in force, which may not issue: 1 (failed).'
+              runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
+
+  - name: a client certificate of tsaAccess nears its end, and then expires
+    interval: 1m
+    input_series:
+      - series: 'taa_node_findings{job="taa",instance="tokyo",code="TSA_ACCESS_CERTIFICATE_ENDS",level="note"}'
+        values: '1x9 stale'
+      - series: 'taa_node_findings{job="taa",instance="tokyo",code="TSA_ACCESS_CERTIFICATE_EXPIRED",level="problem"}'
+        values: '_x10 1x30'
+    alert_rule_test:
+      - alertname: TaaTsaAccessCertificateEnds
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels:
+              { job: taa, instance: tokyo, code: TSA_ACCESS_CERTIFICATE_ENDS, level: note, severity: warning }
+            exp_annotations:
+              summary: 'A client certificate in tsaAccess of tokyo ends soon. taactl status names the file.'
+              runbook: docs/guides/troubleshooting.md#expiry
+      - alertname: TaaTsaAccessCertificateExpired
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels:
+              {
+                job: taa,
+                instance: tokyo,
+                code: TSA_ACCESS_CERTIFICATE_EXPIRED,
+                level: problem,
+                severity: warning,
+              }
+            exp_annotations:
+              summary: 'A client certificate in tsaAccess of tokyo has expired, or is not valid yet. taactl status names the file.'
+              runbook: docs/guides/troubleshooting.md#expiry
+      - { alertname: TaaFindingStands, eval_time: 35m, exp_alerts: [] }

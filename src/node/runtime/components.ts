@@ -49,6 +49,7 @@ import { parseCertificateCached } from '#base/x509.js';
 import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
 import { TrustedRoots } from './keys/trusted-roots.js';
 import { StaffReminders } from './delivery/staff-mail.js';
+import { TsaCertificateMonitor } from './tsa/certificate-monitor.js';
 import type { HostEnvironment, HostOptions } from './environment.js';
 import type { Closers } from './process/closers.js';
 
@@ -143,6 +144,7 @@ export function openComponents(
     }),
   );
   closers.add(new ArchiveMonitor(config.dataDirectory, logger));
+  const tsaCertificates = closers.add(new TsaCertificateMonitor(hostEnvironment.tsaClient, logger));
   const integrity = new IntegrityMonitor({
     core,
     store: hostEnvironment.store,
@@ -282,6 +284,7 @@ export function openComponents(
     roots,
     useTls,
     ends: expiries,
+    tsaCertificates,
     disk,
     backups,
     safe,
@@ -303,6 +306,7 @@ export function renderMetrics(
     counts,
     leap,
     ends,
+    tsaCertificates,
     disk,
     backups,
     integrity,
@@ -328,13 +332,14 @@ export function renderMetrics(
     engine: hostEnvironment.store.identity.engine,
     impairments: served.impairments(),
     certificates: ends(),
+    tsaCertificates: tsaCertificates.ends,
     expiries: served.backend.expiry.list(),
     alarmAges: alarms.ages,
     findings: served.findings(),
     space: disk.space,
     backups: backups.states,
     integrity: integrity.figures,
-    devices: countDevices(core.stateMachine, now, service.held),
+    devices: countDevices(core.stateMachine, now, service.held, service.shutDownTimes),
     oldestWaitingNoticeNs: oldestWaitingAge(core.stateMachine, now),
     clock: {
       reading,

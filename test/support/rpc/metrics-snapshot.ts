@@ -171,8 +171,10 @@ export const snapshot: MetricsSnapshot = {
   publishedSize: 2,
   pending: 1,
   waitingOrders: 2,
+  tsaCertificates: [{ file: '/etc/taad/example-tsa.p12', notAfter: 1_900_000_000 }],
   devices: {
     states: { certified: 2, expired: 1, failed: 0, stopped: 0, new: 0 },
+    shutDown: 1,
     recordedTokens: { 'd-1': 512 },
     oldestCertificate: 61_000_000_000n,
   },

@@ -39,6 +39,12 @@ export class ShutDownNotes {
     return new Set(this.#board.active(SHUT_DOWN).map(({ about }) => about));
   }
 
+  /** When each TSA was shut down, by id. A plain clock has no lease and gets no note, so only a process that saw its shutdown knows it. */
+  get times(): ReadonlyMap<string, bigint | null> {
+    const noted = this.#board.active(SHUT_DOWN).map((note) => [note.about, timeOf(note)] as const);
+    return new Map([...noted, ...this.#core.shutDowns]);
+  }
+
   /** The newest quiet shutdown of a TSA that is still shut down; null if there is none. */
   get lastQuiet(): QuietShutDown | null {
     let last: ActiveFinding | null = null;

@@ -34,6 +34,7 @@ import { backupMetrics, type BackupState } from '../monitors/backups.js';
 import type { DiskSpace } from '../monitors/disk-space.js';
 import { complianceMetrics, type Compliance } from '../monitors/compliance.js';
 import type { NtpCounts } from '../ntp/worker-protocol.js';
+import { tsaCertificateMetrics, type ClientCertificateEnd } from '../tsa/certificate-monitor.js';
 import { flag, perItem, seconds, type PulledMetrics, type Sample } from '#platform/program/pulled-metric.js';
 import { tsaFailures } from '#evidence/token/audit.js';
 
@@ -47,6 +48,7 @@ export interface MetricsSnapshot {
   /** Impairment reasons, from a fixed list; empty when the node is healthy. */
   readonly impairments: readonly string[];
   readonly certificates: readonly Pick<CertificateExpiry, 'certificate' | 'daysLeft'>[];
+  readonly tsaCertificates?: readonly ClientCertificateEnd[];
   /** Seconds since each active alarm was raised, by code. */
   readonly alarmAges: Readonly<Record<string, number>>;
   readonly findings?: readonly ShownFinding[];
@@ -148,6 +150,7 @@ const pulled: PulledMetrics<MetricsSnapshot> = {
       certificates.map(({ certificate, daysLeft }) => [{ certificate }, daysLeft * 86_400] as const),
     ['certificate'],
   ],
+  ...tsaCertificateMetrics,
   ...perTokenKey({
     taa_node_signer_available: [
       '1 while this key (issuing or log) signs on its PKCS#11 token. A key in a file has no value.',
@@ -256,6 +259,10 @@ const pulled: PulledMetrics<MetricsSnapshot> = {
     'TSAs by state: certified (a current certificate), expired, failed (a wrong clock or signer), stopped, or new (never audited).',
     ({ devices }) => Object.entries(devices.states).map(([state, count]) => [{ state }, count] as const),
     ['state'],
+  ],
+  taa_audit_shut_down_devices: [
+    'TSAs in the state expired of taa_audit_devices that their owners shut down in order less than three days ago.',
+    ({ devices }) => devices.shutDown,
   ],
   taa_audit_expected_leases: [
     'TSAs that should have a lease: their policy gives one, and they are not stopped, suspended or failing their audits.',

@@ -87,6 +87,11 @@ export class ServiceMonitor {
     };
   }
 
+  /** When each TSA was shut down by its owner, by id, in TAI ns. A TSA that runs is absent or null. */
+  get shutDownTimes(): ReadonlyMap<string, bigint | null> {
+    return this.#shutDowns.times;
+  }
+
   /** The members that most connected TSAs have tried in vain. */
   get unreachable(): readonly string[] {
     const { connected, reach } = this.#reach();

@@ -19,6 +19,8 @@ import type {
 } from '../../core/token-audits/transport.js';
 import { NS_PER_MS, type DurNs } from '#base/time/types.js';
 import type { TsaFailure } from '#evidence/token/audit.js';
+import type { KeyPair, ReloadableKeyPair } from '#platform/pki/key-pair.js';
+import type { ValidityPeriod } from '#platform/pki/validity.js';
 import { ANSWERED_WITHOUT_TLS, isAnsweredWithoutTls } from '#platform/program/plain-http.js';
 import { dial, LookUpError } from '#platform/wire/sockets/dial.js';
 import type { TsaAccess } from '../config/tsa-access.js';
@@ -32,7 +34,7 @@ import {
   tlsNamesOf,
   type EnvironmentVariables,
 } from '../delivery/proxy.js';
-import { readTsaCredentials, type TsaCredentials } from './credentials.js';
+import { clientKeyPairFor, readTsaCredentials, type TsaCredentials } from './credentials.js';
 
 /** A response with a whole certificate chain has about 10 kB. */
 export const MAX_RESPONSE_BYTES = 256 * 1024;
@@ -57,17 +59,32 @@ interface Link {
   readonly headers: TsaCredentials['headers'];
 }
 
+/** A client certificate of `tsaAccess`, after its files were read again. */
+export interface ReloadedCertificate {
+  readonly file: string;
+  /** That of the certificate in use; null if the files have never been usable. */
+  readonly validity: ValidityPeriod | null;
+  /** Why the present files cannot be used; null if they are in use. */
+  readonly error: Error | null;
+}
+
 export class TsaClient implements TsaTransport {
   readonly #access: readonly TsaAccess[];
   readonly #variables: EnvironmentVariables;
   /** By URL. They are read again after every failure, so a corrected file needs no restart. */
   readonly #credentials = new Map<string, TsaCredentials>();
+  /** By URL, for the entries that have a client certificate. */
+  readonly #keyPairs = new Map<string, ReloadableKeyPair>();
   readonly #open = new Set<AbortController>();
 
   /** @param variables the environment, which may name a proxy for https */
   constructor(access: readonly TsaAccess[], variables: EnvironmentVariables) {
     this.#access = access;
     this.#variables = variables;
+    for (const entry of access) {
+      const keyPair = clientKeyPairFor(entry);
+      if (keyPair !== null) this.#keyPairs.set(entry.url, keyPair);
+    }
   }
 
   /** One whole exchange. @param request DER TimeStampReq @returns the body of the response; rejects with a TsaError */
@@ -99,6 +116,30 @@ export class TsaClient implements TsaTransport {
       (link) => done(connection(link)),
       (error: unknown) => done(problemOf(error)),
     );
+  }
+
+  /** Reads the files of the client certificates again. Later connections use a new pair as soon as its files fit together. */
+  reloadCertificates(): readonly ReloadedCertificate[] {
+    const certificates: ReloadedCertificate[] = [];
+    for (const { url, clientCertificate } of this.#access) {
+      if (clientCertificate === null) continue;
+      const { keyPair, error } = this.#reloadKeyPair(url);
+      certificates.push({ file: clientCertificate, validity: keyPair?.validity ?? null, error });
+    }
+    return certificates;
+  }
+
+  /** @returns the pair in use, which is an earlier one or none if there is an error */
+  #reloadKeyPair(url: string): { readonly keyPair: KeyPair | null; readonly error: Error | null } {
+    const source = this.#keyPairs.get(url);
+    const before = source?.inUse ?? null;
+    try {
+      const keyPair = source?.reload() ?? null;
+      if (keyPair !== before) this.#credentials.delete(url);
+      return { keyPair, error: null };
+    } catch (error) {
+      return { keyPair: before, error: error as Error };
+    }
   }
 
   /** Ends every exchange that is under way. */
@@ -161,12 +202,18 @@ export class TsaClient implements TsaTransport {
     const access = this.#access.find((entry) => entry.url === url);
     if (access === undefined) return {};
     try {
-      const credentials = this.#credentials.get(url) ?? readTsaCredentials(access);
+      const credentials = this.#credentials.get(url) ?? this.#readCredentials(access);
       this.#credentials.set(url, credentials);
       return credentials;
     } catch (error) {
       throw new TsaError('TSA_ACCESS_DENIED', 'a file of tsaAccess cannot be used', errorText(error));
     }
+  }
+
+  #readCredentials(access: TsaAccess): TsaCredentials {
+    const { keyPair, error } = this.#reloadKeyPair(access.url);
+    if (keyPair === null && error !== null) throw error;
+    return readTsaCredentials(access, keyPair);
   }
 }
 

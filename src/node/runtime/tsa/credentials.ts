@@ -1,10 +1,18 @@
 /** Reads the files that the section `tsaAccess` names. */
 
 import { createPrivateKey } from 'node:crypto';
-import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
+import { createSecureContext, type SecureContext } from 'node:tls';
+import type { PosixSeconds } from '#base/calendar.js';
 import { fileKinds, readNamedFile, readNamedText, textOf } from '#platform/files/named-file.js';
 import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js';
+import {
+  checkKeyPair,
+  ReloadableKeyPair,
+  type KeyPair,
+  type KeyPairOptions,
+} from '#platform/pki/key-pair.js';
 import { encodePem } from '#platform/pki/pem.js';
+import { describeValidity, validityAt, type ValidityPeriod } from '#platform/pki/validity.js';
 import { ConfigError } from '#platform/program/config-section.js';
 import type { TsaAccess } from '../config/tsa-access.js';
 import { errorText } from '../delivery/network-errors.js';
@@ -18,8 +26,16 @@ export interface TsaCredentials {
   readonly secureContext?: SecureContext | undefined;
 }
 
+/** Null without a client certificate. Nothing is read before the first `reload`, whose errors name the file and contain no secret. */
+export function clientKeyPairFor(access: TsaAccess): ReloadableKeyPair | null {
+  const { clientCertificate, clientKey, passphraseFile } = access;
+  if (clientCertificate === null) return null;
+  const files = [clientCertificate, clientKey, passphraseFile].filter((file) => file !== null);
+  return new ReloadableKeyPair(files, () => readKeyPair(clientCertificate, access));
+}
+
 /** @throws an error whose message names the file and never contains a secret */
-export function readTsaCredentials(access: TsaAccess): TsaCredentials {
+export function readTsaCredentials(access: TsaAccess, keyPair: KeyPair | null): TsaCredentials {
   const account = access.accountFile === null ? null : readAccount(access.accountFile);
   const ca = trustedRoots(access.ca);
   const headers = {
@@ -28,17 +44,21 @@ export function readTsaCredentials(access: TsaAccess): TsaCredentials {
       Authorization: `Basic ${Buffer.from(`${account.user}:${account.pass}`).toString('base64')}`,
     }),
   };
-  const { clientCertificate, clientKey } = access;
-  if (clientCertificate === null) return { headers, ca, secureContext: contextTrusting(ca) };
-  const identity = clientIdentity(clientCertificate, access);
+  const secureContext =
+    keyPair === null ? contextTrusting(ca) : createSecureContext({ ...keyPair.options, ca });
+  return { headers, ca, secureContext };
+}
+
+function readKeyPair(file: string, access: TsaAccess): KeyPair {
+  const options = readKeyPairFiles(file, access);
   try {
-    return { headers, ca, secureContext: createSecureContext({ ...identity, ca }) };
+    return checkKeyPair(options);
   } catch (cause) {
     const problem =
-      clientKey === null
+      'pfx' in options
         ? 'cannot be opened as PKCS#12; check passphraseFile, or export it again with AES'
-        : `does not belong to the key ${clientKey}`;
-    throw new ConfigError(`${clientCertificate} ${problem} (${errorText(cause)})`, { cause });
+        : `does not belong to the key ${access.clientKey ?? 'in that file'}`;
+    throw new ConfigError(`${file} ${problem} (${errorText(cause)})`, { cause });
   }
 }
 
@@ -60,7 +80,7 @@ function readHeaders(file: string): Record<string, string> {
   );
 }
 
-function clientIdentity(file: string, { clientKey, passphraseFile }: TsaAccess): SecureContextOptions {
+function readKeyPairFiles(file: string, { clientKey, passphraseFile }: TsaAccess): KeyPairOptions {
   const passphrase =
     passphraseFile === null ? '' : readNamedText(passphraseFile, fileKinds.passphrase).replace(/\r?\n$/, '');
   const bytes = readNamedFile(file, fileKinds.pem);
@@ -87,16 +107,27 @@ function privateKeyIn(file: string, passphrase: string): string | Buffer {
   }
 }
 
+/** For a certificate that ends soon, or is not valid. */
+export const certificateWarning = (file: string, validity: ValidityPeriod, now: PosixSeconds): string =>
+  `the client certificate ${file} of tsaAccess ${describeValidity(validity, now)}; renew the file and its key, which the node reads again within a minute`;
+
 /** For `taad --check-config`. A node starts in spite of these problems, because it must go on auditing the other devices. */
-export const tsaAccessWarnings = (entries: readonly TsaAccess[]): readonly string[] =>
-  entries.flatMap((access) => {
-    try {
-      readTsaCredentials(access);
-    } catch (error) {
-      return [`${access.url} cannot be asked for tokens, because of tsaAccess: ${errorText(error)}`];
-    }
-    const isInClear = (access.accountFile ?? access.headerFile) != null && access.url.startsWith('http:');
-    return isInClear
-      ? [`the password for ${access.url} is sent unencrypted; use https if the TSA offers it`]
-      : [];
-  });
+export const tsaAccessWarnings = (
+  entries: readonly TsaAccess[],
+  now: PosixSeconds = Math.floor(Date.now() / 1000),
+): readonly string[] => entries.flatMap((access) => checkAccess(access, now));
+
+function checkAccess(access: TsaAccess, now: PosixSeconds): readonly string[] {
+  const { url, clientCertificate, accountFile, headerFile } = access;
+  let keyPair: KeyPair | null;
+  try {
+    keyPair = clientKeyPairFor(access)?.reload() ?? null;
+    readTsaCredentials(access, keyPair);
+  } catch (error) {
+    return [`${url} cannot be asked for tokens, because of tsaAccess: ${errorText(error)}`];
+  }
+  if (clientCertificate !== null && keyPair !== null && validityAt(keyPair.validity, now) !== 'valid')
+    return [certificateWarning(clientCertificate, keyPair.validity, now)];
+  const isInClear = (accountFile ?? headerFile) != null && url.startsWith('http:');
+  return isInClear ? [`the password for ${url} is sent unencrypted; use https if the TSA offers it`] : [];
+}

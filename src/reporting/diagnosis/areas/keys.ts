@@ -55,6 +55,20 @@ export const expiry = inArea('expiry', {
     en: 'A node cannot load, fetch or record a renewed certificate. Remove the named cause; the node goes on with the certificate that it has.',
     ja: 'ノードが、更新された証明書を読み込み、取得、または記録できません。証明書がノードの鍵と名前に合っていることと、ファイルの権限を確認してください。ノードは現在の証明書で動作を続けます。',
   }),
+  TSA_ACCESS_CERTIFICATE_ENDS: note(check, {
+    alerts: ['TaaTsaAccessCertificateEnds'],
+    en: 'A client certificate with which a node asks a TSA for tokens ends soon. Get a new certificate from the operator of that TSA, and [replace the files](token-audits.md#passwords-client-certificates-and-private-cas) on every full node.',
+    ja: 'ノードが TSA への接続に使うクライアント証明書の有効期限が近づいています。その TSA の運用者から新しい証明書を受け取り、すべてのフルノードで[ファイルを置き換えて](token-audits.md#パスワードクライアント証明書プライベート-ca)ください。',
+  }),
+  TSA_ACCESS_CERTIFICATE_EXPIRED: problem(check, {
+    alerts: ['TaaTsaAccessCertificateExpired'],
+    en: 'A client certificate with which a node asks a TSA for tokens has expired, or is not valid yet. [Replace the files](token-audits.md#passwords-client-certificates-and-private-cas) that the message names. If the node no longer asks that TSA, remove its entry from `tsaAccess`, and restart the node.',
+    ja: 'ノードが TSA への接続に使うクライアント証明書が、有効期間外です。表示された[ファイルを置き換えて](token-audits.md#パスワードクライアント証明書プライベート-ca)ください。その TSA をもう利用しない場合は、`tsaAccess` から項目を削除し、ノードを再起動します。',
+  }),
+  TSA_ACCESS_CERTIFICATE_UNUSABLE: note(check, {
+    en: 'A node cannot use the files of a client certificate for a TSA. Check that certificate, key and passphrase belong together; the node keeps the last pair that did.',
+    ja: 'ノードが、TSA への接続に使うクライアント証明書のファイルを読み込めません。証明書、秘密鍵、パスフレーズの組み合わせを確認してください。読み込み済みの証明書があれば、ノードはそれを使い続けます。',
+  }),
   root: problem(status, distrusted),
   ROOT_DISTRUSTED: problem(status, distrusted),
   ONE_ROOT_LEFT: note(setUp, {

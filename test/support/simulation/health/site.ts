@@ -72,6 +72,10 @@ export class Site {
     return this.#service.shutDowns;
   }
 
+  get shutDownTimes(): ServiceMonitor['shutDownTimes'] {
+    return this.#service.shutDownTimes;
+  }
+
   get reportsLostService(): boolean {
     return this.node.life.alive && this.board.active('SERVICE_LOST').length > 0;
   }

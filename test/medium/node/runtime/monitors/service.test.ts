@@ -61,12 +61,17 @@ test('TSAs that their owners shut down are notes and no loss of service, also af
     leader.board.shown,
     cluster.sites.map(() => ({ subject: 'TSA_SHUT_DOWN', isNote: true })),
   );
+  const shutDownTimes = () => [...leader.shutDownTimes.values()].filter((at) => at !== null);
+  const times = shutDownTimes();
+  t.is(times.length, 3);
   leader.restartServiceMonitor();
   cluster.run(40);
   t.false(leader.reportsLostService);
+  t.deepEqual(shutDownTimes(), times);
   cluster.heal();
   cluster.run(20);
   t.deepEqual(leader.board.shown, []);
+  t.deepEqual(shutDownTimes(), []);
   for (const site of cluster.sites) site.isClientPortClosed = true;
   cluster.run(LEASE_S + 40);
   t.deepEqual(reporting(), ALL, 'an earlier shutdown hides no later loss');

@@ -20,6 +20,7 @@ test('TSAs are counted by whether they may issue', (t) => {
   cluster.device('never');
   t.deepEqual(countDevices(cluster.stateMachine, cluster.now), {
     states: { certified: 0, expired: 0, failed: 0, stopped: 0, new: 5 },
+    shutDown: 0,
     recordedTokens: {},
     oldestCertificate: null,
   });
@@ -37,14 +38,40 @@ test('TSAs are counted by whether they may issue', (t) => {
   const { lease } = cluster.audit(right, 1).policy;
   t.deepEqual(countDevices(cluster.stateMachine, cluster.now + 61n * S), {
     states: { certified: 1, expired: 0, failed: 1, stopped: 2, new: 1 },
+    shutDown: 0,
     recordedTokens: {},
     oldestCertificate: 61n * S,
   });
   t.deepEqual(countDevices(cluster.stateMachine, cluster.now + lease + 1n), {
     states: { certified: 0, expired: 1, failed: 1, stopped: 2, new: 1 },
+    shutDown: 0,
     recordedTokens: {},
     oldestCertificate: null,
   });
+});
+
+test('a TSA counts as shut down from the end of its lease until three days after the shutdown', (t) => {
+  const cluster = new Cluster();
+  const [resting, lost, wrong, returned] = ['resting', 'lost', 'wrong', 'returned'].map((name) => {
+    const device = cluster.device(name);
+    audited(cluster, name, device, 1, name === 'wrong' ? 700n * MS : 0n);
+    return device;
+  }) as [string, string, string, string];
+  const at = cluster.now + S;
+  const times = new Map([
+    [resting, at],
+    [lost, null],
+    [wrong, at],
+    [returned, at - 3_600n * S],
+  ]);
+  const countsAfter = (seconds: bigint): readonly number[] => {
+    const { states, shutDown } = countDevices(cluster.stateMachine, at + seconds * S, undefined, times);
+    return [states.expired, shutDown];
+  };
+  t.deepEqual(countsAfter(0n), [0, 0]);
+  t.deepEqual(countsAfter(3_600n), [3, 1]);
+  t.deepEqual(countsAfter(3n * 86_400n - 1n), [3, 1]);
+  t.deepEqual(countsAfter(3n * 86_400n), [3, 0]);
 });
 
 test('recorded tokens are counted for each TSA that has had a recording unit', (t) => {

@@ -1,0 +1,90 @@
+/**
+ * Reloads the client certificates of `tsaAccess`, and warns the operator before one of them ends. Without its certificate, the node can
+ * neither audit that TSA by token nor get an anchor from it. The node goes on with all other work.
+ */
+
+import type { PosixSeconds } from '#base/calendar.js';
+import { validityAt } from '#platform/pki/validity.js';
+import type { PulledMetrics } from '#platform/program/pulled-metric.js';
+import type { Logger } from '../../core/environment.js';
+import { CheckAlarm } from '../../core/health/check-alarm.js';
+import { errorText } from '../delivery/network-errors.js';
+import type { TsaClient } from './client.js';
+import { certificateWarning } from './credentials.js';
+
+const CHECK_MS = 60_000;
+
+export interface ClientCertificateEnd {
+  readonly file: string;
+  readonly notAfter: PosixSeconds;
+}
+
+export class TsaCertificateMonitor {
+  readonly #client: Pick<TsaClient, 'reloadCertificates'>;
+  readonly #now: () => PosixSeconds;
+  readonly #ending: CheckAlarm;
+  readonly #invalid: CheckAlarm;
+  readonly #unusable: CheckAlarm;
+  readonly #timer = setInterval(() => this.check(), CHECK_MS);
+  #ends: readonly ClientCertificateEnd[] = [];
+
+  constructor(
+    client: Pick<TsaClient, 'reloadCertificates'>,
+    logger: Logger,
+    now = (): PosixSeconds => Math.floor(Date.now() / 1000),
+  ) {
+    this.#client = client;
+    this.#now = now;
+    this.#ending = new CheckAlarm('TSA_ACCESS_CERTIFICATE_ENDS', logger, 'note');
+    this.#invalid = new CheckAlarm('TSA_ACCESS_CERTIFICATE_EXPIRED', logger, 'alarm');
+    // Only a note, because a check may fall between the copying of a certificate and its key. Requests that fail have their own findings.
+    this.#unusable = new CheckAlarm('TSA_ACCESS_CERTIFICATE_UNUSABLE', logger, 'note');
+    this.check();
+  }
+
+  /** Of the certificates in use. */
+  get ends(): readonly ClientCertificateEnd[] {
+    return this.#ends;
+  }
+
+  check(): void {
+    const now = this.#now();
+    const ending = new Map<string, string>();
+    const invalid = new Map<string, string>();
+    const unusable = new Map<string, string>();
+    const ends: ClientCertificateEnd[] = [];
+    for (const { file, validity, error } of this.#client.reloadCertificates()) {
+      if (error !== null) {
+        const outcome =
+          validity === null ? 'the node cannot ask that TSA' : 'the node keeps the one that it has';
+        unusable.set(
+          file,
+          `a client certificate of tsaAccess cannot be used, so ${outcome}: ${errorText(error)}`,
+        );
+      }
+      if (validity === null) continue;
+      ends.push({ file, notAfter: validity.notAfter });
+      const state = validityAt(validity, now);
+      if (state === 'ending') ending.set(file, certificateWarning(file, validity, now));
+      if (state === 'invalid') invalid.set(file, certificateWarning(file, validity, now));
+    }
+    this.#ends = ends;
+    this.#ending.updateAll(ending);
+    this.#invalid.updateAll(invalid);
+    this.#unusable.updateAll(unusable);
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+  }
+}
+
+export const tsaCertificateMetrics: PulledMetrics<{
+  readonly tsaCertificates?: readonly ClientCertificateEnd[];
+}> = {
+  taa_node_tsa_access_certificate_expiry_timestamp_seconds: [
+    'When the client certificate expires that the node has read from this file of tsaAccess.',
+    ({ tsaCertificates = [] }) => tsaCertificates.map(({ file, notAfter }) => [{ file }, notAfter] as const),
+    ['file'],
+  ],
+};
