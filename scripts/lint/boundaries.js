@@ -23,6 +23,7 @@ const modules = {
   'reporting/notices': [...foundation, 'state-machine', 'state-machine/register'],
   'reporting/history': [...foundation, 'state-machine', 'state-machine/register'],
   'reporting/reports': [...foundation, 'state-machine', 'state-machine/register', 'reporting/history'],
+  'reporting/certificates': [...foundation, 'reporting/reports'],
   'reporting/practice': [...foundation, 'state-machine', 'state-machine/register', 'reporting/reports'],
   'reporting/compliance': [
     ...foundation,
@@ -38,6 +39,7 @@ const modules = {
     'state-machine',
     'state-machine/register',
     'reporting/notices',
+    'reporting/practice',
     'raft',
     'clock',
     'audit',
@@ -110,6 +112,7 @@ const modules = {
     ...foundation,
     'platform/files',
     'reporting/reports',
+    'reporting/certificates',
     'operations/cluster-client',
     'operations/operator',
     'platform/wire',

@@ -2,6 +2,7 @@
 
 import type { SignatureVerifier } from '#base/crypto.js';
 import type { BundleTrust, VerifiedBundle } from '../certificate/bundle.js';
+import type { Doubt } from '../doubts/doubt.js';
 import type { DoubtsRefusal } from '../doubts/file.js';
 import { signedAtOf } from '../moment/evidence.js';
 import { conclude, type Judged } from './answer.js';
@@ -17,6 +18,7 @@ export interface JudgedCertificate extends Judged {
  * Says whether a verified certificate can be relied on, given the doubts that have arisen since it was issued.
  * @param audit as returned by `verifyCertificateBundle`, which does not know what was found after the receipt was made
  * @param doubtsFiles of the same device; the newest one counts. Without one the answer is provisional at best
+ * @param inLog doubts that the caller has read from the log, and that no file proves. They can only make the answer worse
  * @returns the answer, or why a doubts file does not hold; never throws, whatever the bytes
  */
 export function judgeCertificate(
@@ -24,12 +26,13 @@ export function judgeCertificate(
   doubtsFiles: readonly Uint8Array[],
   trust: BundleTrust,
   verifier: SignatureVerifier,
+  inLog: readonly Doubt[] = [],
 ): JudgedCertificate | DoubtsRefusal | OtherDeviceRefusal {
   const { statement, recoveries, lines } = audit;
   const { device } = statement.audited;
   const file = newestDoubts(doubtsFiles, device, trust, verifier);
   if (file?.ok === false) return file;
-  const doubts = findingsOfCertificate({ file, inLog: [] }, statement, recoveries.length);
+  const doubts = findingsOfCertificate({ file, inLog }, statement, recoveries.length);
   const passed = statement.verdict === 'pass' ? 'yes' : 'no';
   return {
     ok: true,

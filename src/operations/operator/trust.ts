@@ -6,10 +6,10 @@ import { GenesisError, verifyGenesis, type VerifiedGenesis } from '#evidence/gen
 import { CliError, exitCodes, usageError } from '../cluster-client/errors.js';
 
 /** @throws CliError usage if the file is not a genesis, verificationFailed if the genesis does not verify */
-export function readGenesisFile(file: string): VerifiedGenesis {
+export function readGenesisFile(file: string): VerifiedGenesis & { readonly bytes: Uint8Array } {
   const bytes = readFileOf('--genesis', file, fileKinds.genesis);
   try {
-    return verifyGenesis(bytes, nodeVerifier);
+    return { ...verifyGenesis(bytes, nodeVerifier), bytes };
   } catch (cause) {
     if (!(cause instanceof GenesisError)) throw cause;
     if (cause.code === 'GENESIS_MALFORMED')

@@ -4,6 +4,9 @@ import { CborError } from '#base/cbor.js';
 import { builtinLeapTable, type LeapTable } from '#base/time/leap-table.js';
 import { taiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
+import type { Language } from '#base/language.js';
+import { closingLines } from '#evidence/answer/closing-messages.js';
+import { bilingual, wholeSecond } from '#evidence/answer/text.js';
 import { doubtSentences } from '#evidence/answer/findings-messages.js';
 import { leapTableOf } from '#evidence/answer/leap-seconds.js';
 import { readMeasurementRecord, recordOf } from '#evidence/log/audit-records.js';
@@ -25,11 +28,11 @@ import { decodeProofFile } from '#evidence/proof/file.js';
 import { tokenListIn } from '#evidence/token-lists.js';
 import { jsonOf } from '../../cli/answers.js';
 import { isBracket, withFormatErrors, readEvidenceFile, decodeAuditCertificate } from './files.js';
-import { auditText, doubtJson, type Fields } from './moment-text.js';
+import { auditText, detail, doubtJson, lineFields, type Fields } from './moment-text.js';
 import type { Json } from '../../../shared/output/output.js';
 import { commonOf } from '#state-machine/records/index.js';
 import { subjectOf } from '#platform/files/certificate-chain.js';
-import { closingFields, closingJson } from '#operations/operator/closing-text.js';
+import { closingJson } from '#operations/operator/closing-text.js';
 
 interface Contents {
   readonly document: Readonly<Record<string, Json>>;
@@ -120,9 +123,26 @@ function decodeDoubts(file: Uint8Array): Listed {
 export function describeDoubtsFile(
   { device, doubts, asOf, complete, closed }: Listed,
   leapTable = builtinLeapTable,
+  language: Language = 'en',
 ): Contents {
   const date = formatUtc(asOf, leapTable);
-  const entries = doubts.map((doubt) => ['doubt', doubtSentences(doubt, leapTable).en] as const);
+  const subject = bilingual(
+    `of ${device}, as known on ${date}`,
+    `機器 ${device}、${wholeSecond(asOf, leapTable).ja}時点`,
+  );
+  const completeness = complete
+    ? bilingual('yes', 'すべての疑義を記載しています')
+    : bilingual(
+        'no: doubts from before state machine version 7 are unknown',
+        '状態機械の版 7 より前の疑義は不明です',
+      );
+  const entries = doubts.map((doubt) => detail(bilingual('doubt', '疑義'), doubtSentences(doubt, leapTable)));
+  const lines = [
+    detail(bilingual('doubts file', '疑義ファイル'), subject),
+    detail(bilingual('complete', '記載の範囲'), completeness),
+    ...closingLines(closed),
+    ...(entries.length === 0 ? [detail(bilingual('doubts', '疑義'), bilingual('none', 'なし'))] : entries),
+  ];
   return {
     document: {
       kind: 'doubts',
@@ -132,12 +152,7 @@ export function describeDoubtsFile(
       ...(closed && { closed: closingJson(closed) }),
       doubts: doubts.map((doubt) => doubtJson(doubt, leapTable)),
     },
-    fields: [
-      ['doubts file', `of ${device}, as known on ${date}`],
-      ['complete', complete ? 'yes' : 'no: doubts from before state machine version 7 are unknown'],
-      ...closingFields(closed),
-      ...(entries.length === 0 ? [['doubts', 'none'] as const] : entries),
-    ],
+    fields: lineFields(lines, language),
   };
 }
 
@@ -165,7 +180,7 @@ function describeExcerpt(
     },
     fields: [
       [kind, log === undefined ? 'with a damaged checkpoint' : `of ${log.origin}, size ${log.size}`],
-      ...statements.map((statement) => ['audit', auditText(statement)] as const),
+      ...statements.map((statement) => ['audit', auditText(statement, leapTable).en] as const),
       ...listed.map(
         ({ leaf, time, summary }) => ['record', `${leaf} of ${time ?? '-'}: ${summary}`] as const,
       ),

@@ -6,6 +6,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join, parse, resolve } from 'node:path';
 import { withoutArmour } from '#base/base64.js';
+import { bytesOf, equalBytes } from '#base/bytes.js';
 import { CborError } from '#base/cbor.js';
 import { DerError } from '#base/der.js';
 import { CertificateError, type Certificate } from '#base/x509.js';
@@ -31,6 +32,7 @@ export const NO_EVIDENCE =
   'is neither a certificate nor a receipt, and no complete bracket, proof, list or doubts file that this version reads';
 
 const DER_SEQUENCE = 0x30;
+const PDF_HEADER = bytesOf('%PDF-');
 
 export const readEvidenceFile = (file: string, flag = 'FILE'): Uint8Array =>
   withoutArmour(readFileOf(flag, file));
@@ -131,6 +133,10 @@ function readAnchors(file: string): readonly ProvingAnchor[] {
 
 export function readCertificateInput(file: string): CertificateInput {
   const bytes = readEvidenceFile(file);
+  if (equalBytes(bytes.subarray(0, PDF_HEADER.length), PDF_HEADER))
+    throw usageError(
+      `${file} is a PDF; for a printed certificate, save its attachments (pdfdetach -saveall) and give those; for a time-stamped document, run taactl check`,
+    );
   return bytes[0] === DER_SEQUENCE
     ? { certificate: bytes, receipt: null }
     : { certificate: null, receipt: bytes };

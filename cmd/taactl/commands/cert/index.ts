@@ -25,9 +25,9 @@ import { getCommand } from './get.js';
 import { pageCommand } from './page.js';
 import { verifyCommand } from './verify.js';
 import { factJson, factTable } from '../clock/history.js';
-import { confirmationFields, confirmations } from './confirmation-text.js';
+import { confirmationLines, confirmations } from './confirmation-text.js';
 import { lookUpDevice } from '#operations/cluster-client/device-lookup.js';
-import { findingsJson, lineFields, printFirstLine, methodFields } from './moment-text.js';
+import { findingsJson, lineFields, printFirstLine, methodLines } from './moment-text.js';
 import { readGenesisFile } from '#operations/operator/trust.js';
 import type { Json } from '../../../shared/output/output.js';
 import { print, resolveFlags, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
@@ -149,7 +149,7 @@ async function fetchLaterFindings(
 
 /** Later findings are shown below the statement, which stays as it was signed. */
 function laterTable({ confirmedBy, corrections, lack }: LaterFindings, doubts: readonly Line[]): string {
-  const confirmed = confirmedBy === null ? 'not on record' : (confirmations[confirmedBy] ?? confirmedBy);
+  const confirmed = confirmedBy === null ? 'not on record' : (confirmations[confirmedBy]?.en ?? confirmedBy);
   const head = renderFields([
     ['confirmed by', confirmed],
     ...lineFields(doubts),
@@ -177,8 +177,7 @@ function statementTable(statement: TimeAuditStatement, document: Json): string {
     ],
     ['measured', measuredAt.utc],
     ['traceable to', source.name],
-    ...methodFields(statement),
-    ...confirmationFields(statement),
+    ...lineFields([...methodLines(statement), ...confirmationLines(statement)]),
     ['verified', 'no: taactl cert verify does that'],
   ]);
   return `${head}\n${renderFields(flattenFields(document, ''))}`;

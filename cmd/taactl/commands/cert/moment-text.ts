@@ -10,7 +10,14 @@ import { formatUtc } from '#base/time/utc-label.js';
 import type { Judged } from '#evidence/answer/answer.js';
 import type { Findings } from '#evidence/answer/findings.js';
 import { methodLine } from '#evidence/answer/token-audit-messages.js';
-import { joinSentences, type Line } from '#evidence/answer/text.js';
+import {
+  bilingual,
+  instant,
+  joinSentences,
+  untranslated,
+  type Bilingual,
+  type Line,
+} from '#evidence/answer/text.js';
 import type { AnswerWords } from '#evidence/answer/messages.js';
 import { isOpenEnded, type Doubt, type DoubtPeriod } from '#evidence/doubts/doubt.js';
 import { posixLabel } from '#base/calendar.js';
@@ -18,8 +25,7 @@ import type { JudgedAnchors } from '#evidence/moment/anchors.js';
 import { isFromTwoSites, widestLimit } from '#evidence/moment/facts.js';
 import type { JudgedMoment } from '#evidence/moment/index.js';
 import { isConfirmed } from '#evidence/moment/recording.js';
-import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
-import { japaneseFieldNames } from './field-names.js';
+import { midpoint, type Difference, type TimeAuditStatement } from '#evidence/certificate/statement.js';
 import { jsonOf } from '../../cli/answers.js';
 import type { Json } from '../../../shared/output/output.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
@@ -46,8 +52,11 @@ export const lineFields = (lines: readonly Line[], language: Language = 'en'): F
     plain(exact === undefined ? text[language] : `${text[language]} ${exact}`),
   ]);
 
-export const withNamesIn = (language: Language | undefined, fields: Fields): Fields =>
-  language === 'ja' ? fields.map(([name, value]) => [japaneseFieldNames[name] ?? name, value]) : fields;
+/** A line of the details below an answer. A plain string, such as a file name, is the same in both languages. */
+export const detail = (label: Bilingual, text: Bilingual | string): Line => ({
+  label,
+  text: typeof text === 'string' ? untranslated(text) : text,
+});
 
 /** Select Graphic Rendition of ECMA-48: green, yellow and red. */
 const colours = { good: 32, doubt: 33, bad: 31 } as const;
@@ -74,7 +83,7 @@ export function printFirstLine(
 
 const HEADING_COLUMNS = 8;
 
-/** @param fields printed after the lines of the answer */
+/** @param fields printed after the lines of the answer, and already in its language */
 export function printAnswer(
   session: Session,
   flags: AnswerFlags,
@@ -86,37 +95,41 @@ export function printAnswer(
   const width = terminalWidth(session, flags);
   const { language } = flags;
   const reasons = lineFields(words.lines, language);
-  const details = withNamesIn(language, fields);
   const heading = language === 'ja' ? '詳細 ---' : 'Details ';
   print(session, flags, { ...document, summary: firstLine(words, language) }, () =>
     width === null
-      ? renderFields([...reasons, ...details])
-      : `${renderFields(reasons, width)}\n${heading}${'-'.repeat(Math.max(0, width - HEADING_COLUMNS))}\n${renderFields(details, width)}`,
+      ? renderFields([...reasons, ...fields])
+      : `${renderFields(reasons, width)}\n${heading}${'-'.repeat(Math.max(0, width - HEADING_COLUMNS))}\n${renderFields(fields, width)}`,
   );
 }
 
-export function auditFields({ before, after, inForce }: JudgedMoment, language?: Language): Fields {
-  const audits = {
-    permission: inForce === before ? null : inForce,
-    'audit before': before,
-    'audit after': after,
-  };
-  return Object.entries(audits).flatMap(([name, audit]) =>
-    audit === null ? [] : [[name, auditText(audit.statement, language)] as const],
+export function auditLines({ before, after, inForce, leapTable }: JudgedMoment): readonly Line[] {
+  const audits = [
+    [bilingual('permission', '発行の許可'), inForce === before ? null : inForce],
+    [bilingual('audit before', '直前の時刻監査'), before],
+    [bilingual('audit after', '直後の時刻監査'), after],
+  ] as const;
+  return audits.flatMap(([label, audit]) =>
+    audit === null ? [] : [detail(label, auditText(audit.statement, leapTable))],
   );
 }
 
 /** Empty unless the audit was by token. */
-export const methodFields = ({ tokenAudit, legs }: TimeAuditStatement): Fields =>
-  lineFields(tokenAudit === undefined ? [] : [methodLine(tokenAudit, legs.tsaMinusTaa.samples)]);
+export const methodLines = ({ tokenAudit, legs }: TimeAuditStatement): readonly Line[] =>
+  tokenAudit === undefined ? [] : [methodLine(tokenAudit, legs.tsaMinusTaa.samples)];
 
-export function auditText(statement: TimeAuditStatement, language: Language = 'en'): string {
+export const intervalText = ({ low, high }: Difference): string =>
+  `[${formatNs(low, true)}, ${formatNs(high, true)}]`;
+
+export function auditText(statement: TimeAuditStatement, leapTable: LeapTable): Bilingual {
   const { sequence, audited, measuredAt, auditor, result, limits } = statement;
-  const offset = `[${formatNs(result.low, true)}, ${formatNs(result.high, true)}]`;
+  const offset = intervalText(result);
   const limit = formatNs(limits.offset);
-  return language === 'ja'
-    ? `${audited.device} の監査 ${sequence}。${measuredAt.utc} に ${auditor.node} が測定。TSA - UTC は ${offset}、許容範囲は ${limit}`
-    : `${sequence} of ${audited.device}, measured ${measuredAt.utc} by ${auditor.node}: TSA - UTC in ${offset}, limit ${limit}`;
+  const inJapan = instant(midpoint(measuredAt), leapTable).ja;
+  return bilingual(
+    `${sequence} of ${audited.device}, measured ${measuredAt.utc} by ${auditor.node}: TSA - UTC in ${offset}, limit ${limit}`,
+    `${audited.device} の時刻監査 ${sequence}。${inJapan}に ${auditor.node} が測定。TSA - UTC は ${offset}、許容範囲は ±${limit}`,
+  );
 }
 
 export const answerJson = ({

@@ -5,7 +5,6 @@
 
 import { hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
-import { languages } from '#base/language.js';
 import { fileKinds } from '#platform/files/named-file.js';
 import { answerOfRefusal, type Judged } from '#evidence/answer/answer.js';
 import { judgeCertificate } from '#evidence/answer/certificate.js';
@@ -34,8 +33,7 @@ import {
 } from '#evidence/moment/index.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
 import { EvidencePool } from '#evidence/proof/pool.js';
-import { laboratoryCaveat } from '#evidence/answer/text.js';
-import { taiFromDate } from '#base/time/leap-table.js';
+import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
 import { describeOutsideEvidence, type OutsideEvidence } from '#evidence/answer/anchor-messages.js';
 import { readAnchorsFile } from '#evidence/moment/anchors.js';
 import { readRoots } from '../archive/shared.js';
@@ -51,30 +49,31 @@ import {
   isSupplement,
   readEvidenceFile,
   withFilesBeside,
+  type CertificateInput,
 } from './files.js';
-import { confirmationFields } from './confirmation-text.js';
+import { certificateLines, fileLines, fingerprintLine, refusalLines, verifiedLine } from './details.js';
+import { parsePdfFlags, writePdf, type PdfRequest } from './pdf.js';
+import { fileLanguage, languageOption, terminalLanguage } from '../../cli/language.js';
 import { parseInstant } from '../../cli/durations.js';
 import {
   anchorsJson,
   answerJson,
-  auditFields,
+  auditLines,
   groundsJson,
   groupJson,
-  methodFields,
+  lineFields,
   momentJson,
   printAnswer,
-  withNamesIn,
   type AnswerFlags,
   type Fields,
 } from './moment-text.js';
 import { command } from '../../cli/options.js';
 import type { Json } from '../../../shared/output/output.js';
-import { recoveryJson, recoveryText } from '../recovery/answers.js';
-import { print, requireSetting, resolveFlags, type Session } from '../../cli/settings.js';
+import { recoveryJson } from '../recovery/answers.js';
+import { print, requireSetting, resolveFlags, warnerOf, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
-import { formatNs } from '#base/time/duration-text.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
 export const finalFlag = flag(
@@ -85,9 +84,11 @@ export const verifyCommand = command(
   'verify <file> [next..]',
   {
     summary: 'Verify a certificate with its receipt, or the evidence about a moment',
-    details: 'It works offline, and trusts only the genesis.',
+    details:
+      'It works offline, and trusts only the genesis. With --pdf it also prints the certificate for filing.',
     examples: [
       'taactl cert verify audit-7.p7m --receipt audit-7.receipt --genesis genesis',
+      'taactl cert verify audit-7.receipt --genesis genesis --pdf audit-7.pdf --language ja',
       'taactl cert verify contract.pdf.proof --token contract.tsr --genesis genesis --language ja',
       'taactl cert verify contract.bracket --token contract.tsr --genesis genesis',
     ],
@@ -122,20 +123,24 @@ export const verifyCommand = command(
       .option('tsa-roots', tsaRootsOption)
       .option('anchors', optionalString('the outside time-stamps; by default NAME.anchors beside FILE'))
       .option('final', finalFlag)
-      .option('language', {
-        choices: languages,
-        default: languages[0],
-        describe: 'language of the answer and its reasons; ja shows Japan time',
-      })
+      .option(
+        'pdf',
+        optionalString('write the verified certificate to this new PDF file, with its evidence attached'),
+      )
+      .option('issuer', optionalString("the TAA's company name in the PDF, where it is marked as unproved"))
+      .option('subscriber-name', optionalString("the subscriber's company name in the PDF, marked likewise"))
+      .option('language', languageOption('language of the answer and of the PDF; ja shows Japan time'))
       .conflicts('at', 'token'),
-  (flags, session) => {
+  async (given, session) => {
+    const flags = { ...given, language: terminalLanguage(given, session) };
     const genesisFile = requireSetting(
       resolveFlags(flags, session),
       'genesis',
       'evidence is verified against it',
     );
     const asked = momentFromFlags(flags);
-    const { genesis, hash } = readGenesisFile(genesisFile);
+    const { genesis, hash, bytes } = readGenesisFile(genesisFile);
+    const pdf = parsePdfFlags(flags, bytes, fileLanguage(given));
     const run: Verification = { flags, session, genesis, hash: hexOf(hash), isTheirs: false };
     const named = [flags.file, ...(flags.next ?? [])];
     if (asked === null && (flags.tsaRoots ?? flags.anchors) !== undefined)
@@ -149,6 +154,11 @@ export const verifyCommand = command(
       );
     const all = withFilesBeside(named, flags.token !== undefined);
     const [file, ...further] = all.filter((name) => !isDoubtsFile(readEvidenceFile(name)));
+    const isOneCertificate = file !== undefined && further.length === 0 && isCertificateOrReceipt(file);
+    if (pdf !== null && (asked !== null || !isOneCertificate))
+      throw usageError(
+        '--pdf prints one certificate, and no answer about a moment; give the files of taactl cert get DEVICE SEQUENCE, without --at or --token',
+      );
     if (file === undefined) {
       if (asked !== null || named.length > 1 || flags.final)
         throw usageError(
@@ -158,26 +168,28 @@ export const verifyCommand = command(
       return;
     }
     const doubts = doubtsFilesOf(flags.receipt === undefined ? all : [...all, flags.receipt], flags.doubts);
-    const used = [
-      ...all.slice(named.length).map((name) => ['further file', name] as const),
-      ...doubts.map(({ name }) => ['doubts file', name] as const),
-    ];
+    const doubtsNames = doubts.map(({ name }) => name);
+    const used = lineFields(fileLines(all.slice(named.length), doubtsNames), flags.language);
     const lists = doubts.map(({ bytes }) => bytes);
     const outside = {
       roots: flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots),
       anchors: asked && anchorsOf([file, ...further], flags.anchors),
     };
     if (all.some((name) => kindOfEvidence(readEvidenceFile(name)) === 'proof')) {
-      const judged = judgeByProofs(run, [file, ...further, ...doubts.map(({ name }) => name)], asked);
+      const judged = judgeByProofs(run, [file, ...further, ...doubtsNames], asked);
       printMoment(run, judged, { fields: used, document: {}, outside });
       return;
     }
-    if (further.length === 0 && flags.token === undefined && !isExcerpt(readEvidenceFile(file))) {
+    if (isOneCertificate && flags.token === undefined) {
       const { certificate, receipt } = readInputToVerify(file, flags.receipt);
+      if (asked === null) {
+        await answerCertificate(run, { certificate, receipt, doubts: lists, used }, pdf);
+        return;
+      }
       const audit = verifyCertificateBundle(certificate, receipt, trustOfGenesis(genesis), nodeVerifier);
       if (!audit.ok) printRefusal(run, audit);
-      else if (asked === null) answerCertificate(run, audit, lists, used);
-      else answerMoment(run, [receipt ?? NOTHING, ...lists], asked, { ...detailsOf(audit, used), outside });
+      else
+        answerMoment(run, [receipt ?? NOTHING, ...lists], asked, { ...detailsOf(run, audit, used), outside });
       return;
     }
     if (asked === null)
@@ -227,6 +239,12 @@ const NOTHING = new Uint8Array(0);
 
 const isExcerpt = (bytes: Uint8Array): boolean =>
   isBracket(bytes) || isSupplement(bytes) || isListFile(bytes);
+
+/** A file of no known kind counts too, so that reading it as a certificate names the fault. */
+function isCertificateOrReceipt(name: string): boolean {
+  const bytes = readEvidenceFile(name);
+  return !isExcerpt(bytes) && kindOfEvidence(bytes) !== 'proof';
+}
 
 /** Reads a bracket, a supplement, a list file or a receipt. A certificate alone proves nothing about the log. */
 function readEvidence(name: string, receipt?: string): Uint8Array {
@@ -285,29 +303,42 @@ function printMoment(run: Verification, judged: JudgedMoment | MomentRefusal, de
     group: groupJson(judged),
     ...(found && { anchors: anchorsJson(found) }),
   };
-  const fields = [...auditFields(judged, run.flags.language), ...details.fields, ...trustFields(run)];
+  const audits = lineFields(auditLines(judged), run.flags.language);
+  const fields = [...audits, ...details.fields, ...trustFields(run)];
   printAnswer(run.session, run.flags, { ...words, lines: [...words.lines, ...lines] }, document, fields);
   setExitCode(run, judged);
 }
 
-function answerCertificate(
+/** The evidence of one certificate, and the fields that name the further files. */
+interface OneCertificate extends CertificateInput {
+  readonly doubts: readonly Uint8Array[];
+  readonly used: Fields;
+}
+
+/** Prints whether the certificate can be relied on. A certificate in doubt gets its PDF too, because the sheet shows the doubt. */
+async function answerCertificate(
   run: Verification,
-  audit: VerifiedBundle,
-  doubts: readonly Uint8Array[],
-  used: Fields,
-): void {
-  const judged = judgeCertificate(audit, doubts, trustOfGenesis(run.genesis), nodeVerifier);
+  { certificate, receipt, doubts, used }: OneCertificate,
+  pdf: PdfRequest | null,
+): Promise<void> {
+  const trust = trustOfGenesis(run.genesis);
+  const audit = verifyCertificateBundle(certificate, receipt, trust, nodeVerifier);
+  const judged = audit.ok ? judgeCertificate(audit, doubts, trust, nodeVerifier) : audit;
   if (!judged.ok) {
-    printRefusal(run, judged, { fields: used, document: {} });
+    printRefusal(run, judged, { fields: audit.ok ? used : [], document: {} });
+    if (pdf !== null)
+      warnerOf(run.session)(`${pdf.file} is not written, because the evidence does not verify`);
     return;
   }
-  const { document, fields } = detailsOf(audit, used);
+  if (pdf !== null) await writePdf(pdf, receipt ?? NOTHING, doubts, run.session);
+  const { document, fields } = detailsOf(run, judged.audit, used);
+  const written: Fields = pdf === null ? [] : [['PDF', pdf.file]];
   printAnswer(
     run.session,
     run.flags,
     describeCertificate(judged),
-    { ...document, ...verifiedJson(run, judged) },
-    [...fields, ...trustFields(run)],
+    { ...document, ...verifiedJson(run, judged), ...(pdf && { pdf: pdf.file }) },
+    [...fields, ...trustFields(run), ...written],
   );
   setExitCode(run, judged);
 }
@@ -318,9 +349,9 @@ function verifyDoubtsFile(run: Verification, file: Uint8Array): void {
     printRefusal(run, verified);
     return;
   }
-  const { document, fields } = describeDoubtsFile(verified);
+  const { document, fields } = describeDoubtsFile(verified, builtinLeapTable, run.flags.language);
   print(run.session, run.flags, { ...document, ...verifiedJson(run) }, () =>
-    renderFields(withNamesIn(run.flags.language, [...fields, ...trustFields(run)])),
+    renderFields([...fields, ...trustFields(run)]),
   );
 }
 
@@ -333,21 +364,8 @@ const verifiedJson = ({ genesis, hash, isTheirs }: Verification, judged?: Judged
   genesisIsTheirs: isTheirs,
 });
 
-function trustFields({ genesis, hash, isTheirs, flags }: Verification): Fields {
-  if (flags.language === 'ja' && !isTheirs)
-    return [
-      ['verified', `検証できました。${genesis.lab ? laboratoryCaveat.ja : ''}`],
-      ['genesis', hash],
-    ];
-  const laboratory = genesis.lab ? ', of a laboratory: no proof of traceability to UTC(NICT)' : '';
-  return [
-    ['verified', `yes${laboratory}${isTheirs ? ', if the genesis below is the right one' : ''}`],
-    [
-      'genesis',
-      `${hash}${isTheirs ? '; given with the evidence: compare it with the hash that you know' : ''}`,
-    ],
-  ];
-}
+const trustFields = ({ genesis, hash, isTheirs, flags }: Verification): Fields =>
+  lineFields([verifiedLine(genesis.lab, isTheirs), fingerprintLine(hash, isTheirs)], flags.language);
 
 function setExitCode({ flags, session }: Verification, { answer, covered }: Judged): void {
   if (answer === 'altered') session.exitCode = exitCodes.verificationFailed;
@@ -365,22 +383,16 @@ function printRefusal(
   const answer = answerOfRefusal(codes);
   const document = { verified: false, reasons: codes, message, answer, covered: false, trustedGenesis: hash };
   printAnswer(session, flags, describeRefusal(refusal), { ...details?.document, ...document }, [
-    ['verified', 'NO'],
-    ['reasons', codes.join(', ')],
-    ['because', message],
+    ...lineFields(refusalLines(refusal), flags.language),
     ...(details?.fields ?? []),
-    ['genesis', hash],
+    ...lineFields([fingerprintLine(hash, false)], flags.language),
   ]);
   session.exitCode = answer === 'notShown' ? exitCodes.notFullyChecked : exitCodes.verificationFailed;
 }
 
-const detailsOf = (audit: VerifiedBundle, used: Fields): AnswerDetails => ({
+const detailsOf = ({ flags }: Verification, audit: VerifiedBundle, used: Fields): AnswerDetails => ({
   document: documentOf(audit),
-  fields: [
-    ...fieldsOf(audit),
-    ...audit.recoveries.map((recovery) => ['recovery', recoveryText(recovery)] as const),
-    ...used,
-  ],
+  fields: [...lineFields(certificateLines(audit), flags.language), ...used],
 });
 
 const documentOf = ({ statement, checkpoint, lines, recoveries }: VerifiedBundle) => ({
@@ -397,16 +409,3 @@ const documentOf = ({ statement, checkpoint, lines, recoveries }: VerifiedBundle
   })),
   recoveries: recoveries.map(recoveryJson),
 });
-
-const fieldsOf = ({ statement, checkpoint, lines }: VerifiedBundle): Fields => [
-  ['verdict', statement.verdict],
-  ['device', `${statement.audited.device}, audit ${statement.sequence}`],
-  ['TSA - UTC', `[${formatNs(statement.result.low, true)}, ${formatNs(statement.result.high, true)}]`],
-  ['measured', statement.measuredAt.utc],
-  ['evidence', `from ${statement.validity.from.utc} until ${statement.validity.to.utc}`],
-  ['issued by', `${statement.auditor.node} at ${statement.auditor.site}`],
-  ...methodFields(statement),
-  ...confirmationFields(statement),
-  ['traceable to', statement.source.name],
-  ['log', `${checkpoint.origin}, size ${checkpoint.size}, cosigned by ${lines.plain.join(', ')}`],
-];

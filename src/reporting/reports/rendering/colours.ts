@@ -14,4 +14,9 @@ export const colours = {
 } as const;
 
 /** The frame of the box that opens a report. */
-export const toneColours = { good: colours.passed, neutral: colours.quiet, bad: colours.failed } as const;
+export const toneColours = {
+  good: colours.passed,
+  neutral: colours.quiet,
+  warning: colours.unserved,
+  bad: colours.failed,
+} as const;

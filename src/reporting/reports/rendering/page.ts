@@ -15,7 +15,7 @@ export interface ReportColumn {
 /** The box that opens a report. */
 export interface ResultBox {
   readonly kind: 'result';
-  readonly tone: 'good' | 'neutral' | 'bad';
+  readonly tone: 'good' | 'neutral' | 'warning' | 'bad';
   readonly sentence: string;
   readonly lists: readonly { readonly title: string; readonly lines: readonly string[] }[];
 }
@@ -24,7 +24,8 @@ export type Block =
   | ResultBox
   /** A `section` begins after the first sheet, which is for the result. */
   | { readonly kind: 'heading'; readonly text: string; readonly begins: 'part' | 'section' | 'list' }
-  | { readonly kind: 'text'; readonly text: string }
+  /** The PDF sets a text that `isSmall` in smaller type. */
+  | { readonly kind: 'text'; readonly text: string; readonly isSmall?: true }
   | { readonly kind: 'facts'; readonly rows: readonly (readonly [string, string])[] }
   | {
       readonly kind: 'table';

@@ -1,4 +1,4 @@
-/** Renders a report as an A4 PDF with an embedded subset of a Japanese font. The same page always gives the same file. */
+/** Renders a report or a certificate as an A4 PDF with an embedded subset of a Japanese font. The same page always gives the same file. */
 
 import PDFDocument from 'pdfkit';
 import { colours, toneColours } from './colours.js';
@@ -42,13 +42,30 @@ interface TextStyle {
   readonly bold?: boolean;
 }
 
+type Paragraph = Extract<Block, { kind: 'text' }>;
+
+const paragraphStyle = ({ isSmall }: Paragraph): TextStyle => ({ size: isSmall ? SMALL : BODY });
+
+/** In small type a SHA-256 fits on one line, so that it can be compared and copied whole. */
+const factStyle = (value: string): TextStyle => ({ size: /[\da-f]{64}/.test(value) ? SMALL : BODY });
+
 function widthsOf(columns: readonly ReportColumn[]): readonly number[] {
   const total = columns.reduce((sum, { width }) => sum + width, 0);
   return columns.map(({ width }) => (width / total) * WIDTH);
 }
 
+/** A file that is embedded in the PDF, byte for byte. */
+export interface Attachment {
+  readonly name: string;
+  readonly bytes: Uint8Array;
+}
+
 /** @param made the PDF's creation date, in milliseconds since 1970 */
-export async function pdfOf(page: Page, made: number): Promise<Uint8Array> {
+export async function pdfOf(
+  page: Page,
+  made: number,
+  attachments: readonly Attachment[] = [],
+): Promise<Uint8Array> {
   const document = new PDFDocument({
     size: 'A4',
     margin: MARGIN,
@@ -77,6 +94,8 @@ export async function pdfOf(page: Page, made: number): Promise<Uint8Array> {
   const all = [...blocks.slice(0, 1), ...fontNote, ...blocks.slice(1)];
   all.forEach((block, i) => sheets.add(block, all.slice(i + 1, i + 1 + MAX_KEPT_BLOCKS)));
   sheets.foot(page);
+  for (const { name, bytes } of attachments)
+    document.file(Buffer.from(bytes), { name, creationDate: new Date(made), modifiedDate: new Date(made) });
   document.end();
   await written;
   return new Uint8Array(Buffer.concat(pieces));
@@ -163,7 +182,7 @@ class Sheets {
         this.#heading(block, next);
         return;
       case 'text':
-        this.#paragraph(block.text);
+        this.#paragraph(block);
         return;
       case 'result':
         this.#result(block);
@@ -210,7 +229,7 @@ class Sheets {
   #leastHeightOf(block: Exclude<Block, { kind: 'heading' | 'result' }>): number {
     switch (block.kind) {
       case 'text':
-        return this.#heightOf(block.text, WIDTH) + 5;
+        return this.#heightOf(block.text, WIDTH, paragraphStyle(block)) + 5;
       case 'facts':
         return block.rows.reduce((sum, row) => sum + this.#factHeight(row), 6);
       case 'drawing':
@@ -226,10 +245,12 @@ class Sheets {
     }
   }
 
-  #paragraph(text: string): void {
-    const height = this.#heightOf(text, WIDTH);
+  #paragraph(block: Paragraph): void {
+    const { text } = block;
+    const style = paragraphStyle(block);
+    const height = this.#heightOf(text, WIDTH, style);
     this.#ensureSpace(Math.min(height, BOTTOM - MARGIN));
-    this.#text(text, MARGIN, this.#y, WIDTH);
+    this.#text(text, MARGIN, this.#y, WIDTH, style);
     this.#y = this.#document.y + 5;
   }
 
@@ -258,7 +279,8 @@ class Sheets {
   }
 
   #factHeight([name, value]: readonly [string, string]): number {
-    return Math.max(this.#heightOf(name, FACT_NAMES - 8), this.#heightOf(value, WIDTH - FACT_NAMES)) + 5;
+    const valueHeight = this.#heightOf(value, WIDTH - FACT_NAMES, factStyle(value));
+    return Math.max(this.#heightOf(name, FACT_NAMES - 8), valueHeight) + 5;
   }
 
   #facts(rows: readonly (readonly [string, string])[]): void {
@@ -267,7 +289,7 @@ class Sheets {
       const height = this.#factHeight([name, value]);
       if (this.#ensureSpace(height)) this.#rule(this.#y);
       this.#text(name, MARGIN, this.#y + 4, FACT_NAMES - 8, { colour: colours.quiet });
-      this.#text(value, MARGIN + FACT_NAMES, this.#y + 4, WIDTH - FACT_NAMES);
+      this.#text(value, MARGIN + FACT_NAMES, this.#y + 4, WIDTH - FACT_NAMES, factStyle(value));
       this.#y += height;
       this.#rule(this.#y);
     }

@@ -1,7 +1,7 @@
 /** Which faults put a whole outage of the reference in doubt, and which keep the ten minutes. */
 
 import test from 'ava';
-import { confirmationFields } from '../../../../cmd/taactl/commands/cert/confirmation-text.js';
+import { confirmationLines } from '../../../../cmd/taactl/commands/cert/confirmation-text.js';
 import { clockFactsOf } from '#operations/auditor/clock-charts/history.js';
 import type { Command } from '#state-machine/commands/commands.js';
 import { decode, type CborMap } from '#base/cbor.js';
@@ -222,8 +222,8 @@ test('a certificate of version 10 states the outage in its last extension, and v
     const carrier =
       outage.standardPpb === undefined ? 'the oscillator' : 'a frequency standard within 100 ppb';
     t.regex(
-      confirmationFields(decodeStatement(content)).join(),
-      new RegExp(`reference,silent for 1 h; ${carrier}`),
+      confirmationLines(decodeStatement(content)).at(-1)?.text.en ?? '',
+      new RegExp(`^silent for 1 h; ${carrier}`),
     );
     const value = outage.standardPpb === undefined ? '30080206034630b8a000' : '300b0206034630b8a000020164';
     t.true(Buffer.from(content).toString('hex').endsWith(value));
