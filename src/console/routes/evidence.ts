@@ -154,8 +154,9 @@ async function evidenceOf(
 }
 
 const auditIn = ({
-  statement: { sequence, measuredAt, auditor, result },
+  statement: { audited, sequence, measuredAt, auditor, result },
 }: VerifiedBundle): api.EvidenceAudit => ({
+  device: audited.device,
   sequence,
   label: measuredAt.utc,
   node: auditor.node,

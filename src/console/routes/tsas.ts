@@ -6,6 +6,7 @@ import * as api from '../view/tsas/api.js';
 import { readDeviceHistory } from './device-history.js';
 import { evidenceRoutes } from './evidence.js';
 import { clientOf, listClients, deviceOf, devicesOf } from '#operations/cluster-client/devices.js';
+import { printedCertificateRoute } from './printed-certificate.js';
 import { label } from './instants.js';
 import { SURVEY_TIMEOUT_MS, survey } from '#operations/cluster-client/survey.js';
 import { nameOf } from '#operations/cluster-client/device-lookup.js';
@@ -44,6 +45,7 @@ export const tsasPage = (
     jsonHandler(api.device, (query, { connection }) => detailsOf(connection, query.text('device'))),
     jsonHandler(api.deviceHistory, (query, { connection }) => readDeviceHistory(query, connection)),
     ...evidenceRoutes(genesis, tsaRoots),
+    printedCertificateRoute(genesis),
     { ...deviceOrderHandler(api.stop, 'stopClient'), isLocal: true },
     deviceOrderHandler(api.release, 'releaseClient'),
   ],

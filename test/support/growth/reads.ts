@@ -66,8 +66,11 @@ const device = '$DEVICE';
 const moment = { device, at: '$AT' };
 const token = { device, token: '$TOKEN' };
 
-/** @param end of the hour that the charts show, in POSIX ms */
-export const sweptRoutes = (end: number): Readonly<Record<string, object>> => ({
+/**
+ * @param end of the hour that the charts show, in POSIX ms
+ * @param sequence an audit that has a certificate
+ */
+export const sweptRoutes = (end: number, sequence = 1): Readonly<Record<string, object>> => ({
   overview: {},
   clocks: {},
   'clocks/past': { node: 'tokyo', span: 3_600_000, end },
@@ -77,6 +80,7 @@ export const sweptRoutes = (end: number): Readonly<Record<string, object>> => ({
   'tsas/evidence': moment,
   'tsas/evidence-file': moment,
   'tsas/doubts-file': moment,
+  'tsas/certificate-pdf': { device, sequence, language: 'ja' },
   'tsas/token-evidence': token,
   'tsas/proof-file': token,
   'register/waiting': {},

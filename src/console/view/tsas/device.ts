@@ -41,7 +41,7 @@ import type { Plot } from '../plot.js';
 import type { Visit } from '../visit.js';
 import * as api from './api.js';
 import { auditAgeText, certificateText, leaseText } from './list.js';
-import { tokenField } from './evidence.js';
+import { printButtonOf, tokenField, type PrintButton } from './evidence.js';
 import { messages } from './messages.js';
 
 export function openDevice(visit: Visit, device: string): void {
@@ -88,7 +88,7 @@ export function openDevice(visit: Visit, device: string): void {
         card(
           say.newest,
           toolbar(which()),
-          auditTable(past.answer.audits, device, visit.language, details.laboratory),
+          auditTable(past.answer.audits, device, visit.language, details.laboratory, printButtonOf(visit)),
         ),
     ],
     2_000,
@@ -291,6 +291,7 @@ export function auditTable(
   device: string,
   language: Language,
   laboratory?: boolean,
+  printButton: PrintButton = () => null,
 ): Tag {
   const say = messages[language];
   const result = ({ result: kind, reason, doubts, afterLapseS }: api.Audit): Child => [
@@ -314,6 +315,11 @@ export function auditTable(
     { title: say.node, cell: ({ node }) => untrustedText(node) },
     { title: say.found(laboratory), number: true, cell: ({ found }) => foundText(found) },
     { title: say.evidence, number: true, cell: evidence },
+    {
+      title: say.printed,
+      number: true,
+      cell: (audit) => audit.result === 'passed' && printButton(device, audit.sequence),
+    },
   ];
   return audits.length === 0
     ? empty(say.noAudits)

@@ -40,6 +40,8 @@ export interface Evidence {
 }
 
 export interface EvidenceAudit {
+  /** If several hosts share a unit, this may be another device than the one that was asked about. */
+  readonly device: string;
   readonly sequence: number;
   readonly label: string;
   readonly node: string;
@@ -59,3 +61,6 @@ export const evidenceFile = fileRoute<Moment>('tsas/evidence-file');
 export const supplementFile = fileRoute<Moment>('tsas/supplement-file');
 export const anchorsFile = fileRoute<Moment>('tsas/anchors-file');
 export const doubtsFile = fileRoute<Moment>('tsas/doubts-file');
+export const certificatePdf = fileRoute<{ device: string; sequence: number; language: string }>(
+  'tsas/certificate-pdf',
+);

@@ -21,6 +21,7 @@ import {
 import type { Visit } from '../visit.js';
 import {
   anchorsFile,
+  certificatePdf,
   doubtsFile,
   evidence,
   evidenceFile,
@@ -105,6 +106,23 @@ export function tokenField(visit: Visit, device: string): Child {
   );
 }
 
+/** Gives the button that downloads the printed certificate of an audit. */
+export type PrintButton = (device: string, sequence: number) => Child;
+
+export function printButtonOf(visit: Visit): PrintButton {
+  const { language } = visit;
+  return (device, sequence) =>
+    h(
+      'button',
+      {
+        type: 'button',
+        'aria-label': messages[language].printedOf(sequence),
+        onClick: () => visit.save(certificatePdf, { device, sequence, language }),
+      },
+      'PDF',
+    );
+}
+
 const backLink = (name: string, device: string): Child =>
   h('p', { class: 'back' }, link(['← ', untrustedText(name)], 'tsas', { device }));
 
@@ -129,6 +147,7 @@ export function openEvidence(visit: Visit, moment: Moment): void {
         [note(own.onlyTime), tokenField(visit, moment.device)],
         `taactl cert verify FILE.bracket --at ${shown.moment} --genesis GENESIS${shown.hasAnchorsFile ? ' --tsa-roots ROOTS' : ''}`,
         language,
+        printButtonOf(visit),
       ),
     ],
     null,
@@ -155,6 +174,7 @@ export function openTokenEvidence(visit: Visit, token: Token): void {
             [note(own.onlyToken), another],
             'taactl check DOCUMENT --evidence FILE.proof --genesis GENESIS',
             language,
+            printButtonOf(visit),
           ),
     ],
     null,
@@ -162,7 +182,13 @@ export function openTokenEvidence(visit: Visit, token: Token): void {
 }
 
 /** @param caveat what the answer does not say @param command judges the downloaded files */
-export function answerView(shown: Evidence, caveat: Child, command: string, language: Language): Child {
+export function answerView(
+  shown: Evidence,
+  caveat: Child,
+  command: string,
+  language: Language,
+  printButton: PrintButton = () => null,
+): Child {
   const say = messages[language];
   const own = evidenceMessages[language];
   const lines = shown.lines.map(
@@ -180,6 +206,7 @@ export function answerView(shown: Evidence, caveat: Child, command: string, lang
     { title: say.time, cell: ({ label }) => time(label) },
     { title: say.node, cell: ({ node }) => untrustedText(node) },
     { title: say.found(shown.laboratory), number: true, cell: ({ found }) => foundText(found) },
+    { title: say.printed, number: true, cell: ({ device, sequence }) => printButton(device, sequence) },
   ];
   return [
     banner(shown.tone, shown.title[language], shown.scope && h('p', {}, shown.scope[language])),

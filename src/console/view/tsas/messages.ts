@@ -82,6 +82,8 @@ export const messages = bilingual({
 
     evidence: 'Evidence',
     evidenceOf: (sequence: number) => `Evidence of audit ${sequence}`,
+    printed: 'Certificate',
+    printedOf: (sequence: number) => `Certificate of audit ${sequence} as a PDF`,
     ofMoment: 'Evidence of a moment',
     momentHowByToken: 'Was its clock vouched for? Give the time of a time-stamp.',
     momentHow: 'Was its clock vouched for, and was it permitted to issue? Give the time of a time-stamp.',
@@ -168,6 +170,8 @@ export const messages = bilingual({
 
     evidence: '証拠',
     evidenceOf: (sequence) => `監査 ${sequence} の証拠`,
+    printed: '時刻差証明書',
+    printedOf: (sequence) => `時刻監査 ${sequence} の時刻差証明書の PDF`,
     ofMoment: 'ある時点の証拠',
     momentHowByToken: 'その時点で時計が保証されていたかを調べます。タイムスタンプの時刻を入力してください。',
     momentHow:

@@ -163,7 +163,7 @@ testWithPoppler(
   async (t) => {
     const tsa = new AuditedDevice();
     const old = await tsa.doubtsFile();
-    const { 'audit.doubts': _clean, ...bare } = await filesOf(audited(tsa));
+    const { genesis, 'audit.receipt': receipt } = await filesOf(audited(tsa));
     thefts.deviceKey(tsa);
     const stolen = await tsa.doubtsFile();
     const cases = [
@@ -172,7 +172,7 @@ testWithPoppler(
       [{ 'audit.doubts': stolen }, 6, /^In doubt: do not rely[^]*reported stolen/m, /^疑義あり：[^]*盗難/m],
     ] as const;
     for (const [doubts, code, english, japanese] of cases) {
-      const { print } = deskWith(t, { ...bare, ...doubts });
+      const { print } = deskWith(t, { genesis, 'audit.receipt': receipt, ...doubts });
       const en = await print();
       const ja = await print(['--language', 'ja']);
       t.deepEqual([en.code, en.pages.length, ja.pages.length], [code, 1, 1]);

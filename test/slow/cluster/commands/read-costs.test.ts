@@ -74,7 +74,8 @@ async function costOf(log: GrowingLog, read: Read) {
 test('no read costs the client more bytes, or the node more records, when the log is ten times as long', async (t) => {
   const program = join(import.meta.dirname, '../../../support/growth/counting-node.js');
   await GrowingLog.run({ directory: join(directoryFor(t), 'cluster'), process: { program } }, async (log) => {
-    const routes = Object.entries({ ...sweptRoutes(Date.parse(log.expand('$AT'))), ...refusedRoutes });
+    const swept = sweptRoutes(Date.parse(log.expand('$AT')), Number(log.expand('$AUDIT')));
+    const routes = Object.entries({ ...swept, ...refusedRoutes });
     const readsOf = (holder: CertificateHolder) => [
       ...[...sweptCommands, ...refusedCommands].map((name) => ({
         name,
