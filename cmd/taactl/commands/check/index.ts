@@ -2,7 +2,6 @@
 
 import { resolve } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
-import { languages } from '#base/language.js';
 import { documentFiles } from './document-files.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { taiFromDate } from '#base/time/leap-table.js';
@@ -10,6 +9,7 @@ import { checkFolder } from '#verifier/documents/check.js';
 import { isAsked, openFolder } from '#verifier/documents/folder.js';
 import { recordCheck } from '#verifier/documents/record.js';
 import { flag, optionalString, optionalStrings } from '../../../shared/options.js';
+import { fileLanguage, languageOption, terminalLanguage } from '../../cli/language.js';
 import { command } from '../../cli/options.js';
 import { periodOf } from '../../cli/period.js';
 import { genesisPathsOf, withEvidence } from './evidence.js';
@@ -94,14 +94,11 @@ export const checkCommand = command(
       .option('report', optionalString('also write a report for an examiner into this HTML file'))
       .option('csv', flag('print a row for each stamp, for a spreadsheet'))
       .option('csv-file', optionalString('also write a row for each stamp into this CSV file'))
-      .option('language', {
-        choices: languages,
-        default: languages[0],
-        describe: 'language of the table; ja shows Japan time',
-      })
+      .option('language', languageOption('language of the table and of the files; ja shows Japan time'))
       .option('final', flag('exit with 6 if an answer is provisional')),
   async (flags, session) => {
-    const { paths, language, csv, csvFile, output, report, confirmed } = flags;
+    const { paths, csv, csvFile, output, report, confirmed } = flags;
+    const language = terminalLanguage(flags, session);
     const isData = output === 'json' || output === 'yaml';
     if (csv && isData) throw usageError(`give --csv or -o ${output}, not both`);
     if (paths.includes('')) throw usageError('a path is empty; name a file or a folder');
@@ -154,8 +151,8 @@ export const checkCommand = command(
       });
       const result = { ...record, fileCount: files.filter(isAsked).length, proofs };
       printReport(session, csv ? 'csv' : output, language, result);
-      if (report !== undefined) await writeReport(report, record, language);
-      if (csvFile !== undefined) await writeCsv(csvFile, record, language);
+      if (report !== undefined) await writeReport(report, record, fileLanguage(flags));
+      if (csvFile !== undefined) await writeCsv(csvFile, record, fileLanguage(flags));
       if (evidence.failure !== null) throw evidence.failure;
       session.exitCode = exitCodeOfCheck(result, flags.final);
     })
