@@ -4,6 +4,7 @@
  * and authorise callers, limit requests, and convert messages.
  */
 
+import type { Language } from '#base/language.js';
 import type { LastResults } from '#state-machine/audits/device-condition.js';
 import type { StateMachine } from '#state-machine/api.js';
 import type { AuditPolicy, ClusterPolicy, Device } from '#state-machine/model.js';
@@ -225,8 +226,8 @@ export interface AdminBackend {
   subscribers(): readonly SubscriberView[];
   /** Newest first. @param subscriber null for the notices to all subscribers */
   notices(subscriber: string | null, count: number): ReturnType<StateMachine['notices']>;
-  /** The notice as rendered for this subscriber, or in English if that is null. Rejects with an RpcError NOT_FOUND. */
-  notice(leaf: number, subscriber: string | null): Promise<RenderedNotice>;
+  /** The notice as this subscriber reads it. If that is null, in `language`, by default English. Rejects with an RpcError NOT_FOUND. */
+  notice(leaf: number, subscriber: string | null, language?: Language): Promise<RenderedNotice>;
   /** Sends a test message from this node. Never rejects. @param to null: to the sender's own address */
   testMail(to: string | null): Promise<MailTestResult>;
   /** Null if this node does not serve NTP. Rejects with an RpcError. @param identity of the caller, for the record */

@@ -53,13 +53,14 @@ async function reportsFor(connected: ClusterAccess): Promise<readonly Report[]> 
     }));
 }
 
-async function noticesFor({ connection }: ClusterAccess, subscriber: string) {
+async function noticesFor({ connection }: ClusterAccess, subscriber: string, language: string) {
   const sent = (await connection.call('ListNotices', { subscriber, count: NOTICES + 1 })).value.notices;
   const names = deviceNames((await connection.call('ListClients', {})).value.clients);
   const notices: Notice[] = [];
   // The calls are sequential, because a node limits concurrent requests.
   for (const { notice, subscribers, timeTaiNs } of sent.slice(0, NOTICES)) {
-    const { subject, text, values } = (await connection.call('GetNotice', { notice, subscriber })).value;
+    const { value } = await connection.call('GetNotice', { notice, subscriber, language });
+    const { subject, text, values } = value;
     const id = values['device'];
     const device = id === undefined ? null : { id, name: names.get(id) ?? id };
     const time = timeTaiNs === '0' ? null : label(BigInt(timeTaiNs));
@@ -98,7 +99,9 @@ export const reportsPage = (genesis: Uint8Array | null): ConsolePage => ({
   style: 'browser/records.css',
   routes: [
     jsonHandler(listReports, (_asked, connected) => reportsFor(connected)),
-    jsonHandler(listNotices, (asked, connected) => noticesFor(connected, asked.text('subscriber'))),
+    jsonHandler(listNotices, (asked, connected) =>
+      noticesFor(connected, asked.text('subscriber'), asked.text('language')),
+    ),
     fileHandler(reportFile, async (asked, connected) => {
       const { connection } = connected;
       const month = parseMonth(asked.text('month'));

@@ -6,6 +6,7 @@
 import { maxBodyOf } from '#state-machine/file-rules.js';
 import type { WaitingView } from '#state-machine/api.js';
 import { noticeTime } from '#state-machine/subscribers/outbox.js';
+import { languages } from '#base/language.js';
 import { taiNs } from '#base/time/types.js';
 import { auditPolicyToProto, verdicts } from '#platform/wire/mapping/common.js';
 import { bytesOf, countOf, textOf } from '#platform/wire/fields.js';
@@ -124,9 +125,13 @@ export function adminHandlers(
     GetNotice: async (request) => {
       const subscriber = textOf('subscriber', request.subscriber, 64);
       const notice = countOf('notice', request.notice, 0);
+      const language = languages.find((known) => known === (request.language || 'en'));
+      if (language === undefined)
+        throw new RpcError('MALFORMED_MESSAGE', `language must be ${languages.join(' or ')}`);
       const { topic, subject, text, values } = await admin.notice(
         notice,
         subscriber === '' ? null : subscriber,
+        language,
       );
       return { topic, subject, text, values };
     },

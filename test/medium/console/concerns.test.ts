@@ -305,7 +305,7 @@ test.serial(
       });
     for (const role of ['admin', 'subscriber'] as const) {
       const { ask } = await consoleOf(t, world, node, role);
-      const { notices } = await ask(listNotices, { subscriber: '' });
+      const { notices } = await ask(listNotices, { subscriber: '', language: 'en' });
       t.like(notices, [{ time: label(world.cluster.now), device: { name: 'tsa1' }, subscribers: ['s-1'] }]);
       const file = async (format: string) => {
         const { name, base64 } = await ask(reportFile, {

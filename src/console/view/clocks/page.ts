@@ -208,6 +208,13 @@ function sourceTable(sources: readonly NodeSource[], language: Language): Tag {
 
 const eventTones = { anomaly: 'warn', recovery: 'good', started: 'quiet' } as const;
 
+/** Nodes speak English. In another language the event's sentence stands alone, and the detail is folded away. */
+function nodeDetail(detail: string, language: Language): Tag {
+  const text = h('div', { class: 'muted', lang: 'en' }, untrustedText(detailText(detail)));
+  if (language === 'en') return text;
+  return h('details', {}, h('summary', { class: 'muted' }, messages[language].nodeDetail), text);
+}
+
 export function eventTable({ events, hasMoreEvents }: ClockHistory, language: Language): Child {
   const say = messages[language];
   const what = (event: ClockEvent): Tag =>
@@ -225,8 +232,7 @@ export function eventTable({ events, hasMoreEvents }: ClockHistory, language: La
           language,
         ),
       ),
-      event.detail !== '' &&
-        h('div', { class: 'muted', lang: 'en' }, untrustedText(detailText(event.detail))),
+      event.detail !== '' && nodeDetail(event.detail, language),
     ];
   const shown: readonly TableColumn<ClockEvent>[] = [
     { title: say.time, cell: ({ label }) => time(label) },

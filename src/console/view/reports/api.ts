@@ -29,9 +29,9 @@ export const formats = ['pdf', 'html', 'csv', 'cbor', 'receipt'] as const;
 /** Newest first. */
 export const listReports = route<EmptyQuery, readonly Report[]>('reports/list');
 
-/** The newest notices as the subscriber reads them. An empty `subscriber` gives the notices to anybody, in English. */
+/** The newest notices as the subscriber reads them. An empty `subscriber` gives the notices to anybody, in `language`. */
 export const listNotices = route<
-  { readonly subscriber: string },
+  { readonly subscriber: string; readonly language: string },
   { readonly notices: readonly Notice[]; readonly hasMore: boolean }
 >('reports/notices');
 

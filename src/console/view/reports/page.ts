@@ -111,7 +111,7 @@ export function open(visit: Visit): void {
   const live = visit.live(
     async () => ({
       all: (loaded ??= await visit.request(listReports, {})),
-      ...(await visit.request(listNotices, { subscriber })),
+      ...(await visit.request(listNotices, { subscriber, language: visit.language })),
     }),
     ({ all, notices, hasMore }) => {
       const reports = all.filter((each) => subscriber === '' || each.subscriber === subscriber);

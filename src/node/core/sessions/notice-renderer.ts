@@ -40,6 +40,9 @@ export interface NoticeRendererDeps {
   readonly contact: string | undefined;
 }
 
+/** Whom a notice is worded for. Staff who read a notice to nobody in particular have only a language. */
+type Addressee = Pick<SubscriberDetails, 'language'> & Partial<SubscriberDetails>;
+
 /** The data that was read to render one notice. */
 interface Sources {
   readonly notice: NoticeRecord;
@@ -81,7 +84,7 @@ export class NoticeRenderer {
   }
 
   /** Null if the notice cannot be read here, or is of a kind that this program does not know. */
-  write(leaf: number, to: SubscriberDetails | null, done: Done<RenderedNotice | null>): void {
+  write(leaf: number, to: Addressee | null, done: Done<RenderedNotice | null>): void {
     const language = to?.language ?? 'en';
     const { stateMachine, faults } = this.#deps;
     const reading = {
@@ -115,7 +118,7 @@ export class NoticeRenderer {
     });
   }
 
-  #render({ notice, behind, words, template }: Sources, to: SubscriberDetails | null): RenderedNotice {
+  #render({ notice, behind, words, template }: Sources, to: Addressee | null): RenderedNotice {
     const { cluster, contact, faults, leapTable } = this.#deps;
     const language = to?.language ?? 'en';
     const reader = { language, leapTable: leapTable(), nameOf: (id: string) => this.#nameOf(id) };

@@ -1,5 +1,7 @@
 /** The part of the admin backend that lists subscribers and the notices addressed to them. */
 
+import type { RenderedNotice } from '#reporting/notices/index.js';
+import type { SubscriberDetails } from '#state-machine/subscribers/details.js';
 import { subscriberStateOf } from '#state-machine/subscribers/subscribers.js';
 import type { NodeCore } from '../../core/node.js';
 import type { AdminBackend, SubscriberView } from '#rpc/backend.js';
@@ -11,13 +13,14 @@ export const createNoticeBackend = (
 ): Pick<AdminBackend, 'subscribers' | 'notices' | 'notice'> => ({
   subscribers: () => subscribersOf(core),
   notices: (subscriber, count) => core.stateMachine.notices(subscriber, count),
-  notice: async (leaf, subscriber) => {
+  notice: async (leaf, subscriber, language = 'en') => {
     const { stateMachine, noticeRenderer } = core;
     const hash = subscriber === null ? null : (stateMachine.subscribers().get(subscriber)?.details ?? null);
-    const to = await new Promise<Parameters<typeof noticeRenderer.write>[1]>((resolve) =>
+    const details = await new Promise<SubscriberDetails | null>((resolve) =>
       noticeRenderer.details(hash, resolve),
     );
-    const rendered = await new Promise<Parameters<Parameters<typeof noticeRenderer.write>[2]>[0]>((resolve) =>
+    const to = subscriber === null ? { language } : details;
+    const rendered = await new Promise<RenderedNotice | null>((resolve) =>
       noticeRenderer.write(leaf, to, resolve),
     );
     if (rendered !== null) return rendered;

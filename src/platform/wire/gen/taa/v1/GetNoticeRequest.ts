@@ -8,9 +8,14 @@ export interface GetNoticeRequest {
    */
   'notice'?: (number | string | Long);
   /**
-   * As this subscriber reads it; empty: in English, to nobody in particular.
+   * As this subscriber reads it; empty: to nobody in particular.
    */
   'subscriber'?: (string);
+  /**
+   * "en" or "ja": the language of a notice to nobody in particular; empty: English. A subscriber's notice is always in the subscriber's own
+   * language. Up to release 0.12.0, nodes ignore this field.
+   */
+  'language'?: (string);
 }
 
 export interface GetNoticeRequest__Output {
@@ -19,7 +24,12 @@ export interface GetNoticeRequest__Output {
    */
   'notice': (string);
   /**
-   * As this subscriber reads it; empty: in English, to nobody in particular.
+   * As this subscriber reads it; empty: to nobody in particular.
    */
   'subscriber': (string);
+  /**
+   * "en" or "ja": the language of a notice to nobody in particular; empty: English. A subscriber's notice is always in the subscriber's own
+   * language. Up to release 0.12.0, nodes ignore this field.
+   */
+  'language': (string);
 }
