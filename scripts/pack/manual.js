@@ -147,6 +147,7 @@ export function taactlPages(program, release) {
     ...programSections(program, commands),
     ENVIRONMENT: [
       sentence('options of the connection can be given as variables, such as TAACTL_PASSPHRASE_FILE'),
+      sentence('TAACTL_LANGUAGE=ja chooses Japanese for the text of the commands that have it'),
       sentence('an option precedes its variable, and that precedes the file ~/.config/taactl/config.yaml'),
     ],
     'SEE ALSO': seeAlso(['taad', 8]),

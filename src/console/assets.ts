@@ -34,6 +34,7 @@ export function readAssets(): ReadonlyMap<string, Asset> {
     '/base/thrown.js',
     '/state-machine/audits/conditions.js',
     '/operations/cluster-client/device-troubles.js',
+    '/reporting/diagnosis/clock-states.js',
     '/reporting/diagnosis/verdicts.js',
   ]) {
     const bytes = readFileSync(join(import.meta.dirname, '..', path));

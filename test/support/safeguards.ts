@@ -126,7 +126,7 @@ async function observer(t: ExecutionContext) {
       doctor: doctor.out,
       status: status.out,
       console: concerns
-        .flatMap((each) => (each.kind === 'finding' ? each.details.map(({ says }) => says) : each.kind))
+        .flatMap((each) => (each.kind === 'finding' ? each.details.map(({ says }) => says.en) : each.kind))
         .join('\n'),
       alerts: firingAlerts(await metrics),
     };

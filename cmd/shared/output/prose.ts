@@ -2,16 +2,26 @@
 
 import { widthOf } from './text-width.js';
 
-/** A word in Latin script or katakana, or any other character, with the punctuation that must stay on its line. */
-const UNBREAKABLE =
-  / *[（「『]*(?:[!-~\p{Script=Latin}±−–µ‘’“”…\u00a0]+|[\p{Script=Katakana}ー]{2,10}|[^ ])[\p{M}、。，．：）」』ー]*/gu;
+const PROGRAM = '(?:taactl|taad|taa-agent|sudo|systemctl|journalctl)';
+
+/** A particle or a comma shows where a command ends inside a Japanese sentence, so such a command can stay in one piece. */
+const COMMAND_IN_JAPANESE = String.raw`(?:${PROGRAM}|chronyc) [ -~]{0,60}[!-~](?= \p{Script=Hiragana}|[、。])`;
+const LATIN_WORD = String.raw`[!-~\p{Script=Latin}±−–µ‘’“”…\u00a0]+`;
+const KATAKANA_WORD = String.raw`[\p{Script=Katakana}ー]{2,10}`;
+
+/** A command or a word, or any other character, with the punctuation that must stay on its line. */
+const UNBREAKABLE = new RegExp(
+  String.raw` *[（「『]*(?:${COMMAND_IN_JAPANESE}|${LATIN_WORD}|${KATAKANA_WORD}|[^ ])[\p{M}、。，．：）」』ーっゃゅょ]*`,
+  'gu',
+);
 
 /** A word of a shell, with the value that follows it if the word is an option. */
 const SHELL_WORD = / *(?:--\S+ (?!-))?(?:'[^']*'|"[^"]*"|\S)+/g;
 
 /** A command that stands alone or follows a colon, and that no further clause follows. */
-const FINAL_COMMAND =
-  /(?<=^|[:.→] | {2})(?:taactl|taad|taa-agent|sudo|systemctl|journalctl) (?!.*(?:[.,;:→] |\.$)).+$/;
+const FINAL_COMMAND = new RegExp(
+  String.raw`(?<=^|[:.→] | {2}|[。：] ?)${PROGRAM} (?!.*(?:[.,;:→] |\.$|[。、：])).+$`,
+);
 
 /** Punctuation in the quoted value of an option begins no clause. */
 const QUOTED_VALUE = /(?<=--[\w-]+ )(?:'[^']*'|"[^"]*")/g;

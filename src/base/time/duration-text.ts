@@ -20,12 +20,18 @@ export function formatMs(ns: bigint, sign = false): string {
   return `${mark}${us / 1000n}.${(us % 1000n).toString().padStart(3, '0')} ms`;
 }
 
+const roughUnits = {
+  en: { seconds: 's', minutes: 'min', hours: 'h', days: 'days' },
+  ja: { seconds: '秒', minutes: '分', hours: '時間', days: '日' },
+} as const;
+
 /** `104 min`: rounded down to the largest unit that leaves enough digits to act on. */
-export function formatRoughly(ns: bigint): string {
+export function formatRoughly(ns: bigint, language: keyof typeof roughUnits = 'en'): string {
   const seconds = ns / units.s;
-  if (seconds < 120n) return `${seconds} s`;
-  if (seconds < 3n * 3600n) return `${seconds / 60n} min`;
-  return seconds < 120n * 3600n ? `${seconds / 3600n} h` : `${seconds / 86_400n} days`;
+  const unit = roughUnits[language];
+  if (seconds < 120n) return `${seconds} ${unit.seconds}`;
+  if (seconds < 3n * 3600n) return `${seconds / 60n} ${unit.minutes}`;
+  return seconds < 120n * 3600n ? `${seconds / 3600n} ${unit.hours}` : `${seconds / 86_400n} ${unit.days}`;
 }
 
 /** Like `formatRoughly`, but rounded up, for a wait that must be long enough. */

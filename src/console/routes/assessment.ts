@@ -8,10 +8,11 @@ import {
   type DeviceTrouble,
 } from '#operations/cluster-client/device-troubles.js';
 import type { DoctorFinding } from '#operations/operator/doctor/finding.js';
-import type { Cause } from '#operations/operator/doctor/folding.js';
+import { groupCauses } from '#operations/operator/doctor/groups.js';
 import { leaderOf, summarise, type Summary } from '#operations/operator/doctor/summary.js';
 import { MOST_NAMED } from '#operations/operator/doctor/tsa-names.js';
 import { linkStateOf } from '#operations/operator/doctor/findings.js';
+import type { FindingGroup } from '#reporting/diagnosis/finding-group.js';
 import type { ClockLimits } from '../view/clock-state.js';
 import type { Matter } from '../view/matters.js';
 import type { ExpiryWarning } from '#state-machine/expiry/texts.js';
@@ -23,7 +24,6 @@ import type {
   NamedDevices,
   Link,
   Member,
-  FindingGroup,
   Overview,
   Verdict,
 } from '../view/overview/api.js';
@@ -79,7 +79,7 @@ export function assess(
   const restated = new Set<string | undefined>(staff?.restatedWarnings);
   const causes = summary?.causes.filter(({ kind }) => !restated.has(kind)) ?? [];
   const groups = (state: DoctorFinding['state']): readonly FindingGroup[] =>
-    grouped(causes.filter((each) => each.state === state));
+    groupCauses(causes.filter((each) => each.state === state));
   const concerns: readonly Concern[] = [
     ...[...groups('problem'), ...groups('notChecked')].map(
       (group) => ({ kind: 'finding', ...group }) as const,
@@ -157,40 +157,6 @@ const summaryOf = (
     expiry: staff.expiries,
     interruptions: staff.interruptions,
   });
-
-const distinct = (texts: readonly string[]): readonly string[] => [...new Set(texts)];
-
-const grouped = (causes: readonly Cause[]): readonly FindingGroup[] =>
-  groupsOf(causes, ({ title }) => title.en).map((group) => {
-    const [{ state, title, remedy, declared }] = group;
-    const told = group.filter(({ detail }) => detail !== '');
-    return {
-      state,
-      title,
-      remedy,
-      isOfClocks: declared.area === 'clocks',
-      codes: distinct(group.map(({ code }) => code)),
-      names: distinct(group.flatMap(({ names }) => names)),
-      consequences: groupsOf(
-        group.flatMap(({ consequences }) => consequences),
-        (one) => one.title.en,
-      ).map(([first]) => first.title),
-      details: groupsOf(told, ({ detail }) => detail).map((same) => ({
-        nodes: distinct(same.flatMap(({ node }) => node ?? [])),
-        says: same[0].detail,
-      })),
-    };
-  });
-
-function groupsOf<T>(items: readonly T[], keyOf: (item: T) => string): readonly (readonly [T, ...T[]])[] {
-  const groups = new Map<string, [T, ...T[]]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
-}
 
 const asConcern = (matter: Matter): Concern => ({ kind: 'matter', matter });
 

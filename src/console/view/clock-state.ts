@@ -1,5 +1,6 @@
 /** A node's clock as several pages show it. */
 
+import { clockStateNames } from '../../reporting/diagnosis/clock-states.js';
 import { span, timeLeft } from './format.js';
 import type { Tag } from './html.js';
 import { bilingual, translate, type Language } from './language.js';
@@ -24,28 +25,8 @@ export interface ClockLimits {
   readonly stop: number;
 }
 
-const states = bilingual({
-  en: {
-    unsynchronised: 'Unsynchronised',
-    acquiring: 'Acquiring',
-    synchronised: 'Synchronised',
-    holdover: 'Holdover',
-    outOfTolerance: 'Out of tolerance',
-    disrupted: 'Disrupted',
-    quarantined: 'Quarantined',
-  },
-  ja: {
-    unsynchronised: '未同期',
-    acquiring: '同期処理中',
-    synchronised: '同期',
-    holdover: 'ホールドオーバー',
-    outOfTolerance: '許容範囲外',
-    disrupted: '乱れを検出',
-    quarantined: '隔離中',
-  },
-});
-
-export const stateText = (state: string, language: Language): string => translate(states[language], state);
+export const stateText = (state: string, language: Language): string =>
+  translate(clockStateNames[language], state);
 
 export const stateBadge = (state: string, language: Language): Tag =>
   badge(

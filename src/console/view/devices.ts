@@ -120,21 +120,21 @@ const advice = bilingual<Readonly<Record<ToldState, string>>>({
   },
   ja: {
     compromised:
-      'この TSA の鍵はすべて危殆化が報告され、二度と使えません。停止を解除しても再開できません。所有者が新しい鍵を作成し、TAA が登録します。',
-    failed: '時計の時刻差が許容範囲を超えているため、所有者が時計を合わせる必要があります。',
+      'この TSA の鍵はすべて危殆化が報告され、二度と使えません。停止を解除しても再開できません。加入者が新しい鍵を作成し、TAA が登録します。',
+    failed: 'TSA の時計のずれが許容範囲を超えているため、加入者が時計を合わせる必要があります。',
     wrongSigner:
-      'TSA が、登録されていない鍵で署名して応答しました。新しいユニットであることを所有者に確認できた場合に限り、TAA が登録します。',
+      'TSA が、登録されていない鍵で署名して応答しました。新しいユニットであることを加入者に確認できた場合に限り、TAA が登録します。',
     noToken:
-      '直近の監査で、使用できるタイムスタンプが得られませんでした。結果と、要求したノードは履歴で確認できます。',
+      '直近の時刻監査で、使用できるタイムスタンプが得られませんでした。結果と、要求したノードは履歴で確認できます。',
     uncertified:
-      '監査間隔の 3 倍を過ぎても証明書が発行されておらず、時計は保証されていません。ユニットが登録されているかと、履歴の監査結果を確認してください。',
+      '監査間隔の 3 倍を過ぎても証明書が発行されておらず、時計は保証されていません。ユニットが登録されているかと、履歴にある時刻監査の結果を確認してください。',
     held: 'クラスタを復旧したため、直前の停止指示が失われている可能性があります。TAA が確認したうえで保留を解除します。',
     silent:
-      '監査間隔の数回分を過ぎても監査が行われていません。TSA が稼働し、ノードに接続できるかを所有者が確認してください。',
+      '監査間隔の数回分を過ぎても時刻監査が行われていません。TSA が稼働し、ノードに接続できるかを加入者が確認してください。',
     expired:
-      'リースが切れるまでに証明書が発行されませんでした。理由は履歴で確認できます。直近の監査が履歴にない場合は、まず TAA が自身のノードを点検します。',
+      'リースが切れるまでに証明書が発行されませんでした。理由は履歴で確認できます。直近の時刻監査が履歴にない場合は、まず TAA が自身のノードを点検します。',
     stopped:
-      '停止の理由がなくなったら、TAA の管理者が解除します。サービスの休止による停止は、休止の終了とともに解除されます。',
+      '停止の理由がなくなったら、TAA の管理者が解除します。サービスの一時停止に伴う停止は、一時停止が終わると自動的に解除されます。',
     suspended: '接続に使える鍵がありません。TAA が一時停止中の鍵を回復するか、新しい鍵を登録します。',
     outdated:
       '応答するノードが少なく、新しい証明書が発行されたかを確認できません。この端末とノードの間のネットワークを確認してください。',
@@ -142,15 +142,18 @@ const advice = bilingual<Readonly<Record<ToldState, string>>>({
   },
 });
 
+/** A command with the words that introduce it. A command is made of English words, so one that only reads needs no introduction in English. */
+type Step = Readonly<Record<Language | 'command', string>>;
+
 /** The commands for TAA staff: first one that only reads, and then perhaps one that changes something, with its condition. */
-type Steps = readonly [read?: string, change?: Readonly<Record<Language | 'command', string>>];
+type Steps = readonly [read?: Step, change?: Step];
 
-const SHOW = 'taactl client show DEVICE';
-const HISTORY = 'taactl client history DEVICE';
+const SHOW: Step = { en: '', ja: '状態の詳細を見る：', command: 'taactl client show DEVICE' };
+const HISTORY: Step = { en: '', ja: '時刻監査の履歴を見る：', command: 'taactl client history DEVICE' };
 
-const addUnit: Steps[1] = {
+const addUnit: Step = {
   en: 'If the owner confirms the unit:',
-  ja: '所有者のユニットであると確認できた場合：',
+  ja: '加入者のユニットであると確認できた場合：',
   command: 'taactl client add-unit DEVICE CERTIFICATE',
 };
 
@@ -159,16 +162,16 @@ const stateSteps: Readonly<Record<ToldState, Steps>> = {
     SHOW,
     {
       en: 'Once the owner has sent a new key:',
-      ja: '所有者から新しい鍵が届いたら：',
+      ja: '加入者から新しい鍵が届いたら：',
       command: 'taactl client add-key CERTIFICATE',
     },
   ],
-  failed: [HISTORY],
+  failed: [{ ...HISTORY, ja: '続く場合は、履歴でずれの大きさを確認して、加入者に連絡してください：' }],
   wrongSigner: [HISTORY, addUnit],
   noToken: [HISTORY],
   uncertified: [HISTORY],
   held: [
-    'taactl recovery review',
+    { en: '', ja: '確認が必要な事項を見る：', command: 'taactl recovery review' },
     {
       en: 'Once every lost stop is entered again:',
       ja: '失われた停止指示をすべて出し直したら：',
@@ -178,10 +181,10 @@ const stateSteps: Readonly<Record<ToldState, Steps>> = {
   silent: [HISTORY],
   expired: [HISTORY],
   stopped: [
-    SHOW,
+    { ...SHOW, ja: '停止の理由を見る：' },
     {
       en: 'If the reason is gone:',
-      ja: '理由がなくなった場合：',
+      ja: '理由がなくなったら解除する：',
       command: 'taactl client release DEVICE --reason TEXT',
     },
   ],
@@ -193,7 +196,7 @@ const stateSteps: Readonly<Record<ToldState, Steps>> = {
       command: 'taactl client restore-key DEVICE SHA256 --reason TEXT',
     },
   ],
-  retiring: ['taactl approval list'],
+  retiring: [{ en: '', ja: '承認待ちの指示を見る：', command: 'taactl approval list' }],
   outdated: [],
 };
 
@@ -203,8 +206,8 @@ const afterFailure = bilingual({
     byToken: ' A TSA that is audited by token goes on issuing until its owner stops it.',
   },
   ja: {
-    interlock: 'インターロックのある TSA は、監査に合格するまで停止します。',
-    byToken: 'トークンで監査する TSA は、所有者が停止するまで発行を続けます。',
+    interlock: 'インターロックのある TSA は発行を止めており、時刻監査に合格すると自動的に再開します。',
+    byToken: 'トークンで時刻監査を行う TSA は、加入者が停止するまで発行を続けます。',
   },
 });
 
@@ -214,12 +217,15 @@ export interface AdviceFor {
   readonly name: string;
 }
 
+function stepText(step: Step, language: Language, name: string): Child {
+  const command = code(commandFor(step.command, name));
+  if (step[language] === '') return [' ', command];
+  return [' ', h('br'), step[language], language === 'en' && ' ', command];
+}
+
 /** Subscribers are not shown the commands. */
-const stepsText = ([read, change]: Steps, language: Language, { isOfSubscriber, name }: AdviceFor): Child =>
-  !isOfSubscriber && [
-    read !== undefined && [' ', code(commandFor(read, name))],
-    change !== undefined && [' ', h('br'), change[language], ' ', code(commandFor(change.command, name))],
-  ];
+const stepsText = (steps: Steps, language: Language, { isOfSubscriber, name }: AdviceFor): Child =>
+  !isOfSubscriber && steps.map((step) => step !== undefined && stepText(step, language, name));
 
 /** @param kinds of the devices that are in this state */
 export function deviceAdvice(
@@ -242,7 +248,7 @@ const noEvidence = bilingual({
 
 const inconclusive = bilingual({
   en: { badge: 'Inconclusive', title: 'Audits decided nothing' },
-  ja: { badge: '判定不能', title: '監査で合否を判定できていません' },
+  ja: { badge: '判定不能', title: '時刻監査で合否を判定できていません' },
 });
 
 /** Tokens may well get a Yes while audits are inconclusive, because the lease of the last pass runs on. */
@@ -275,7 +281,7 @@ export function gapBadge(device: Device, language: Language): Child {
 
 export const noInterlockMessage = bilingual({
   en: 'A TSA that is audited by token has no interlock. After a failed audit or a stop order it goes on issuing until its owner stops it.',
-  ja: 'トークンで監査する TSA にはインターロックがありません。監査に不合格となっても、停止を指示しても、所有者が停止するまで発行を続けます。',
+  ja: 'トークンで時刻監査を行う TSA にはインターロックがありません。時刻監査に不合格となっても、停止を指示しても、加入者が停止するまで発行を続けます。',
 });
 
 /** The advice after a failed audit says this already. */

@@ -28,7 +28,11 @@ export const shellMessages = bilingual({
       subscriber: 'subscriber',
     },
     failures: {
-      unreachable: { title: 'The cluster does not answer', remedy: 'The console goes on trying.' },
+      unreachable: {
+        title: 'The cluster does not answer',
+        remedy:
+          'The console goes on trying. If this lasts, check the network of this computer, and run taactl status.',
+      },
       denied: {
         title: 'You are not permitted to do this',
         remedy: 'The console has the rights of your certificate, like taactl.',
@@ -74,7 +78,11 @@ export const shellMessages = bilingual({
       subscriber: '加入者',
     },
     failures: {
-      unreachable: { title: 'クラスタが応答しません', remedy: '接続を試み続けています。' },
+      unreachable: {
+        title: 'クラスタが応答しません',
+        remedy:
+          '接続を試み続けています。続く場合は、この端末のネットワークを確認してから、taactl status --language ja を実行してください。',
+      },
       denied: {
         title: 'この操作の権限がありません',
         remedy: 'コンソールの権限は、taactl と同じく証明書で決まります。',

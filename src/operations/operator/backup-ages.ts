@@ -1,25 +1,45 @@
 /** The ages of the nodes' backups, as people read them. */
 
+import type { Language } from '#base/language.js';
 import type { BackupStatus__Output } from '#platform/wire/gen/taa/v1/BackupStatus.js';
 import type { StatusAnswer } from '../cluster-client/answers.js';
 
-function formatAge(seconds: number): string {
-  if (seconds < 2 * 3_600) return `${Math.floor(seconds / 60)} min`;
-  return seconds < 2 * 86_400 ? `${Math.floor(seconds / 3_600)} h` : `${Math.floor(seconds / 86_400)} days`;
+const texts = {
+  en: {
+    minutes: 'min',
+    hours: 'h',
+    days: 'days',
+    none: 'none',
+    failed: ' (the last run failed)',
+    comma: ', ',
+  },
+  ja: { minutes: '分前', hours: '時間前', days: '日前', none: 'なし', failed: '（前回は失敗）', comma: '、' },
+} as const;
+
+function formatAge(seconds: number, language: Language): string {
+  const { minutes, hours, days } = texts[language];
+  if (seconds < 2 * 3_600) return `${Math.floor(seconds / 60)} ${minutes}`;
+  if (seconds < 2 * 86_400) return `${Math.floor(seconds / 3_600)} ${hours}`;
+  return `${Math.floor(seconds / 86_400)} ${days}`;
 }
 
 /** Null if the node has never tried such a backup. */
-function describeBackup({ ageSeconds, failed }: BackupStatus__Output): string | null {
-  const age = Number(ageSeconds) < 0 ? null : formatAge(Number(ageSeconds));
-  return failed ? `${age ?? 'none'} (the last run failed)` : age;
+function describeBackup({ ageSeconds, failed }: BackupStatus__Output, language: Language): string | null {
+  const say = texts[language];
+  const age = Number(ageSeconds) < 0 ? null : formatAge(Number(ageSeconds), language);
+  return failed ? (age ?? say.none) + say.failed : age;
 }
 
 /** Such as "tokyo 5 h, osaka 3 days"; null if no node reports a backup of this kind. */
-export function backupAges(answers: readonly StatusAnswer[], kind: string): string | null {
+export function backupAges(
+  answers: readonly StatusAnswer[],
+  kind: string,
+  language: Language,
+): string | null {
   const ages = answers.flatMap((answer) => {
     const backup = 'value' in answer ? answer.value.backups.find((each) => each.kind === kind) : undefined;
-    const age = backup === undefined ? null : describeBackup(backup);
+    const age = backup === undefined ? null : describeBackup(backup, language);
     return age === null ? [] : [`${answer.node} ${age}`];
   });
-  return ages.length === 0 ? null : ages.join(', ');
+  return ages.length === 0 ? null : ages.join(texts[language].comma);
 }

@@ -14,6 +14,20 @@ const states: Readonly<Record<string, string>> = {
   notEnabled: 'carries nothing until the cluster is upgraded to state machine version 10',
 };
 
+const japaneseStates: Readonly<Record<string, string>> = {
+  ready: '使用できます',
+  carrying: '現在、時刻の維持に使われています',
+  silent: '応答しません',
+  unexpected: 'stratum または refid が申告と異なるため、使用できません',
+  unmeasured: 'まだ基準時刻源との比較が済んでいません',
+  unconfirmed: '時刻が飛んだか、観測が途切れたため、基準時刻源またはほかの投票ノードによる確認を待っています',
+  notEnabled: '状態機械をバージョン 10 に上げるまで使用できません',
+};
+
+/** Only the state. `taactl clock` shows the identity and the rate. */
+export const describeStandardInJapanese = ({ name, state }: FrequencyStandard__Output): string =>
+  `周波数標準器 ${name} は、${japaneseStates[state] ?? state}`;
+
 export function describeStandard({
   name,
   state,

@@ -14,7 +14,7 @@ export const absenceTexts = (
     },
     remedy: {
       en: `On ${node}, run: \`systemctl status taad\``,
-      ja: `${node} で \`systemctl status taad\` を実行して、原因を調べてください。`,
+      ja: `${node} で \`systemctl status taad\` を実行して原因を調べ、ノードを起動してください。停止中の記録は、自動的に取得されます。`,
     },
   },
   silent: {
@@ -24,7 +24,7 @@ export const absenceTexts = (
     },
     remedy: {
       en: `Check its power and its network. Then, on ${node}, run: \`systemctl status taad\``,
-      ja: `電源とネットワークを確認してから、${node} で \`systemctl status taad\` を実行してください。`,
+      ja: `電源とネットワークを確認してから、${node} で \`systemctl status taad\` を実行してください。ディスクやマシンを失った場合の手順は、docs/ja/troubleshooting.md の「ノードの交換」にあります。`,
     },
   },
   hidden: {

@@ -1,5 +1,7 @@
 /** The sentence with which `taactl status`, `taactl doctor` and the console open. The browser loads this file too. */
 
+import type { Language } from '#base/language.js';
+
 const en = {
   noAnswer: 'The state of the service is not known: no node answers from here.',
   minority: 'From here, the service seems down: only a minority of the nodes answers.',
@@ -27,8 +29,8 @@ const ja: typeof en = {
   noMajority: 'サービスは停止しています。リーダーがいないため、証明書を発行できません。',
   closed: 'サービスは終了しました。クラスタは閉鎖されています。',
   noTime: '証明書を発行できません。この端末に応答するノードは、いずれも時刻を保証できません。',
-  interrupted: '指示により、サービスを休止しています。',
-  notServed: 'TSA にサービスが届いていません。大半の TSA がリースを失い、発行できない状態です。',
+  interrupted: '指示により、サービスを一時停止しています。',
+  notServed: 'TSA にサービスが届いていません。大半の TSA がリースを失い、発行できません。',
   impaired: 'サービスに障害があります。この端末に応答するノードは、いずれも証明書を発行できません。',
   partlySeen: 'サービスは稼働中ですが、この端末に応答するノードは過半数に達しません。',
   holdover:
@@ -50,5 +52,7 @@ export const idleTexts = {
 };
 
 /** The first line of `taactl status` and `taactl doctor`. */
-export const verdictLine = ({ verdict, isIdle }: { verdict: ServiceVerdict; isIdle: boolean }): string =>
-  (isIdle ? idleTexts.en : '') + en[verdict];
+export const verdictLine = (
+  { verdict, isIdle }: { verdict: ServiceVerdict; isIdle: boolean },
+  language: Language,
+): string => (isIdle ? idleTexts[language] : '') + verdictTexts[language][verdict];

@@ -277,6 +277,15 @@ test('the overview does not say that all is well while doubts, incidents or disr
   t.is(assess(all, [], { matters: null, onlyDoubts: false }).verdict, 'ownUnknown');
 });
 
+/** What a reader sees before opening anything. */
+const unfoldedText = (child: Child): string =>
+  flat(child)
+    .map((each) => {
+      if (typeof each === 'string') return each;
+      return each.name === 'details' ? '' : unfoldedText(each.children);
+    })
+    .join('');
+
 test('the events of clocks are told in words, without codes or raw counter readings', (t) => {
   // The compiler misses a reason or an anomaly that has no sentence.
   const reasons: Record<TransitionReason, unknown> = transitionReasons;
@@ -301,6 +310,13 @@ test('the events of clocks are told in words, without codes or raw counter readi
     textOf(eventTable(past, 'en')),
     /answered for the first time.*at least 200\sms ahead of what this clock knows/,
   );
+  t.regex(unfoldedText(eventTable(past, 'en')), /ahead of what this clock knows/);
+  t.notRegex(
+    unfoldedText(eventTable(past, 'ja')),
+    /[a-z]+ [a-z]+/,
+    'the Japanese page folds the English detail',
+  );
+  t.regex(textOf(eventTable(past, 'ja')), /詳細（英語）.*ahead of what this clock knows/);
 });
 
 const tagsIn = (child: Child): readonly Tag[] =>
@@ -442,6 +458,15 @@ test('missing monitors are told once, and in Japanese on the Japanese page', (t)
   t.notRegex(page, /reference/);
   const lines = findingLines(survey.seen.flatMap(({ status, clock }) => clockFindings(status, clock)));
   t.regex([...lines.keys()].join('\n'), /^fukuoka, osaka, tokyo: note: .*two organisations.*$/);
+});
+
+test("the Japanese overview shows the console's own details, and folds those of the nodes", (t) => {
+  const sources = [{ name: 'jst', role: 'monitor', address: '192.0.2.1', reach: 0, unanswered: '8' }];
+  const troubled = seen('osaka', { warnings: ['it is full'], warningSubjects: ['disk'] }, { sources });
+  const page = overviewView(assess(surveyOf([fukuoka, troubled, tokyo], []), [], inside), 'ja');
+  t.regex(unfoldedText(page), /osaka：時刻源 jst から、使用できる応答がありません.*故障しています：osaka/);
+  t.notRegex(unfoldedText(page), /it is full|no usable answer/);
+  t.regex(textOf(page), /osaka：it is full/);
 });
 
 const overviewText = (nodes: readonly SurveyedNode[], devices: readonly Device[] = []): string =>

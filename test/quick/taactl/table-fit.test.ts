@@ -121,6 +121,17 @@ test('a command at the end of wrapped advice can be pasted into a shell', (t) =>
   t.notRegex(fitLines('It ends. taactl expiry lists all that ends soon with the next step.', 40), /\\/);
 });
 
+test('a command in a Japanese sentence stays on one line, and the sentence gets no backslash', (t) => {
+  t.deepEqual(
+    fitLines('理由がなくなったら解除する：taactl client release tsa-1 --reason TEXT', 48).split('\n'),
+    ['理由がなくなったら解除する：', '  taactl client release tsa-1 --reason TEXT'],
+  );
+  t.deepEqual(
+    fitLines('  taactl status で停止しているノードを調べ、taactl node list で確認します。', 48).split('\n'),
+    ['  taactl status で停止しているノードを調べ、', '  taactl node list で確認します。'],
+  );
+});
+
 test('an emoji takes two columns', (t) => {
   t.deepEqual(['✅', '🇯🇵', '©'].map(widthOf), [2, 2, 1]);
 });

@@ -122,6 +122,11 @@ test('every screen says its answer, and fits a terminal of 80 columns', async (t
     'doctor',
     /^The service runs, but cannot lose another site\..*tokyo is down.*code 1/s,
   );
+  await shows(
+    'site-down-doctor-in-japanese',
+    'doctor --language ja',
+    /^サービスは稼働中ですが、あと 1 拠点を失うと停止します。.*tokyo が停止しています.*不合格です：tsa-wrong.*code 1/s,
+  );
   await shows('site-down-node-list', 'node list', /one site may fail +no/);
   await shows(
     'site-down-audit-tail',

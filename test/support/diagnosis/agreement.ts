@@ -5,9 +5,10 @@ import { assess } from '#console/routes/assessment.js';
 import { textOf } from '#console/view/html.js';
 import { overviewView } from '#console/view/overview/page.js';
 import type { Survey } from '#operations/cluster-client/survey.js';
-import { summarise, type Situation } from '#operations/operator/doctor/summary.js';
+import { summarise, type Situation, type Summary } from '#operations/operator/doctor/summary.js';
 import { doctorExitCode, doctorJson } from '../../../cmd/taactl/commands/doctor/result.js';
 import { doctorText } from '../../../cmd/taactl/commands/doctor/text.js';
+import { unmarkedEnglish } from './english.js';
 import { diagnosisOf, withMarkers } from './markers.js';
 import { countOf, hasMajority, lapsedIn, observationsOf, truthOf, type Truth } from './situations.js';
 
@@ -113,6 +114,32 @@ function consoleFaults(
   ];
 }
 
+const japaneseStates: Readonly<Record<string, string>> = {
+  正常: 'ok',
+  '【問題】': 'problem',
+  未確認: 'notChecked',
+};
+
+/** The Japanese output tells the same as the English output, and has no English but what it marks. */
+function japaneseFaults(
+  situation: Situation,
+  summary: Summary,
+  english: Reading,
+): readonly (string | false)[] {
+  const text = doctorText(situation, summary, { isWide: false, language: 'ja' });
+  const wide = doctorText(situation, summary, { isWide: true, language: 'ja' });
+  const states = [...text.matchAll(/^\S+ {2,}(正常|【問題】|未確認)/gm)].map(
+    ([, state = '']) => japaneseStates[state],
+  );
+  const commands = english.text.match(/taactl client (?:show|history|release) tsa\S*/g) ?? [];
+  return [
+    !isDeepStrictEqual(states, Object.values(english.table)) && 'the Japanese table has other states',
+    english.exitCode !== 0 && !/^\[/m.test(text) && 'no Japanese message says why',
+    commands.some((command) => !text.includes(command)) && 'the Japanese lacks a command',
+    ...unmarkedEnglish(text + wide).map((line) => `English is not marked: ${line}`),
+  ];
+}
+
 /** @returns a sentence for each fault, and the first lines that the situations led to */
 export function checkSituations(count: number): {
   faults: readonly string[];
@@ -125,7 +152,7 @@ export function checkSituations(count: number): {
     const observed = observationsOf(truth);
     if (observed === null) continue;
     const summary = summarise(observed.situation);
-    const text = doctorText(observed.situation, summary, false);
+    const text = doctorText(observed.situation, summary, { isWide: false, language: 'en' });
     const rows = [...text.matchAll(/^([a-z]+) +(ok|PROBLEM|not checked)\b/gm)];
     const table = Object.fromEntries(
       rows.map(([, area = '', state = '']) => [area, stateWords[state] ?? '']),
@@ -143,6 +170,7 @@ export function checkSituations(count: number): {
         "the diagnosis depends on the nodes' wording",
       ...contradictions(reading),
       ...untruths(truth, reading),
+      ...japaneseFaults(observed.situation, summary, reading),
       ...consoleFaults(observed.survey, observed.situation, reading),
     ].filter((fault) => fault !== false);
     faults.push(...found.map((fault) => `seed ${seed}: ${fault}: ${JSON.stringify(truth)}\n${text}`));

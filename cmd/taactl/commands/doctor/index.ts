@@ -7,8 +7,11 @@ import { valuesOf } from '#operations/operator/doctor/findings.js';
 import { observe } from '#operations/operator/doctor/observe.js';
 import { refuseExisting, writeTogether } from '#operations/operator/new-files.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
+import { languageOption, terminalLanguage } from '../../cli/language.js';
 import { command } from '../../cli/options.js';
 import { print, withConnection } from '../../cli/settings.js';
+import { messages } from './messages.js';
+import { explainNoAnswer, isNoAnswer } from './no-answer.js';
 import { doctorExitCode, doctorJson } from './result.js';
 import { doctorText } from './text.js';
 
@@ -17,11 +20,9 @@ const READ_JOURNALS =
 
 /** This is no finding, because discovering the nodes or checking their genesis fails before any diagnosis. */
 function pointToJournals(error: unknown): never {
-  if (!(error instanceof RpcError) || !['UNREACHABLE', 'DEADLINE_EXCEEDED'].includes(error.reason))
-    throw error;
-  throw new RpcError(error.reason, `${error.detail.slice(0, 400).replace(/\.$/, '')}. ${READ_JOURNALS}`, {
-    cause: error,
-  });
+  if (!isNoAnswer(error)) throw error;
+  const detail = error.detail.slice(0, 400).replace(/\.$/, '');
+  throw new RpcError(error.reason, `${detail}. ${READ_JOURNALS}`, { cause: error });
 }
 
 export const doctorCommand = command(
@@ -30,6 +31,7 @@ export const doctorCommand = command(
     summary: 'Check links, clocks, signers, disks, backups and versions',
     examples: [
       'taactl doctor',
+      'taactl doctor --language ja',
       'taactl doctor --bundle findings.json',
       "taactl doctor --dismiss MEMBER_SUSPECT --reason 'the snapshot was a test'",
     ],
@@ -53,9 +55,11 @@ export const doctorCommand = command(
         requiresArg: true,
         implies: 'dismiss',
         describe: 'why the findings are dismissed, for the record',
-      }),
-  (flags, session) =>
-    withConnection(flags, session, async ({ connection }) => {
+      })
+      .option('language', languageOption('language of the table and the findings')),
+  (flags, session) => {
+    const language = terminalLanguage(flags, session);
+    return withConnection(flags, session, async ({ connection }) => {
       const { bundle = null, dismiss = null, reason = '' } = flags;
       if (bundle !== null) refuseExisting([bundle]);
       const dismissed = dismiss === null ? [] : await dismissFindings(connection, dismiss, reason);
@@ -77,16 +81,15 @@ export const doctorCommand = command(
         bundle,
         ...(dismiss === null ? {} : { dismissed: [...dismissed] }),
       };
-      const head = dismiss === null ? '' : `${dismiss} is dismissed at ${dismissed.join(', ')}\n\n`;
-      print(
-        session,
-        flags,
-        document,
-        () => head + doctorText(observations, summary, flags.output === 'wide'),
-      );
+      const head = dismiss === null ? '' : `${messages[language].dismissed(dismiss, dismissed)}\n\n`;
+      const style = { isWide: flags.output === 'wide', language };
+      print(session, flags, document, () => head + doctorText(observations, summary, style));
       // If no node has answered, the error decides the exit code, as with every other command.
       const [first] = statuses;
       if (valuesOf(statuses).length === 0 && first !== undefined && 'error' in first) throw first.error;
       session.exitCode = doctorExitCode(findings);
-    }).catch(pointToJournals),
+    })
+      .catch((error: unknown) => explainNoAnswer(error, session, language))
+      .catch(pointToJournals);
+  },
 );

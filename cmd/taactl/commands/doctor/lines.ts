@@ -1,15 +1,24 @@
 /** The messages that `taactl doctor` and `taactl status` print below their tables. */
 
+import type { Bilingual, Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
 import { deviceAdvice, gapAdvice, gapMessages } from '#console/view/devices.js';
 import { flat, textOf, type Child } from '#console/view/html.js';
-import { messages } from '#console/view/overview/messages.js';
+import { messages as overviewMessages } from '#console/view/overview/messages.js';
 import { kindsOf, type DeviceTrouble } from '#operations/cluster-client/device-troubles.js';
 import type { DoctorFinding } from '#operations/operator/doctor/finding.js';
 import type { Cause } from '#operations/operator/doctor/folding.js';
 import type { Summary } from '#operations/operator/doctor/summary.js';
 import { someNames } from '#operations/operator/doctor/tsa-names.js';
 import { areas, type Area } from '#reporting/diagnosis/declaration.js';
+import { japaneseFindings } from './japanese-findings.js';
+import { messages } from './messages.js';
+
+export interface TextStyle {
+  /** Shows every finding, and not only the causes. */
+  readonly isWide: boolean;
+  readonly language: Language;
+}
 
 type Shown = DoctorFinding & Pick<Cause, 'absence'>;
 
@@ -28,7 +37,7 @@ function lineOf({ state, message, absence, title, remedy, detail }: Shown, all: 
   if (absence !== undefined)
     return paragraph(
       `${title.en}.`,
-      ...(absence === 'hidden' ? [detail] : []),
+      ...(absence === 'hidden' ? [detail.en] : []),
       ...remedy.en.replaceAll('`', '').split('\n'),
     );
   const names = new Set(
@@ -47,40 +56,52 @@ export function findingLines(findings: readonly Shown[]): ReadonlyMap<string, re
   return lines;
 }
 
-export function troubleLine(trouble: DeviceTrouble, isOfSubscriber = false): string {
+export function troubleLine(
+  trouble: DeviceTrouble,
+  isOfSubscriber: boolean,
+  language: Language = 'en',
+): string {
   const names = trouble.devices.map(({ name }) => name);
   const reader = { isOfSubscriber, name: names[0] ?? '' };
   const [title, advice] =
     'gap' in trouble
-      ? [gapMessages(trouble.gap, 'en').title, gapAdvice(trouble.gap, 'en', reader)]
+      ? [gapMessages(trouble.gap, language).title, gapAdvice(trouble.gap, language, reader)]
       : [
-          messages.en.devices[trouble.state](names.length),
-          deviceAdvice(trouble.state, kindsOf(trouble.devices), 'en', reader),
+          overviewMessages[language].devices[trouble.state](names.length),
+          deviceAdvice(trouble.state, kindsOf(trouble.devices), language, reader),
         ];
-  return paragraph(`${title}: ${someNames(names)}.`, ...linesOf(advice));
+  return paragraph(messages[language].trouble(title, someNames(names, language)), ...linesOf(advice));
 }
+
+/** A message, with the areas that it concerns. */
+type Message = readonly [text: string, areas: readonly Area[]];
+
+const findingMessages: Bilingual<(causes: readonly Cause[]) => readonly Message[]> = {
+  en: (causes) => [...findingLines(causes)],
+  ja: (causes) => japaneseFindings(causes).map(({ lines, areas }) => [paragraph(...lines), areas]),
+};
 
 /** The problems first. `status` leaves out the areas, and advice about the set-up. */
 export function messageText(
   { findings, causes, troubles }: Summary,
   command: 'status' | 'doctor',
-  isWide: boolean,
+  { isWide, language }: TextStyle,
 ): string {
-  const shown = (isWide ? findings : causes).filter(
-    ({ declared }) => command === 'doctor' || declared.lifetime.kind !== 'setUp',
-  );
-  const inState = (wanted: DoctorFinding['state']) =>
-    findingLines(shown.filter(({ state }) => state === wanted));
+  const say = messages[language];
+  const all: readonly Cause[] = isWide ? findings.map((one) => ({ ...one, consequences: [] })) : causes;
+  const shown = all.filter(({ declared }) => command === 'doctor' || declared.lifetime.kind !== 'setUp');
+  const inState = (wanted: DoctorFinding['state']): readonly Message[] =>
+    findingMessages[language](shown.filter(({ state }) => state === wanted));
+  const tagOf = (where: readonly Area[]): string =>
+    where.length === areas.length ? say.allAreas : where.map((area) => say.areaNames[area]).join(say.comma);
   const lines = [
     ...inState('problem'),
-    ...troubles.map((trouble) => [troubleLine(trouble), ['tsas']] as const),
+    ...troubles.map((trouble): Message => [troubleLine(trouble, false, language), ['tsas']]),
     ...inState('notChecked'),
     ...inState('note'),
-  ].map(([line, where]) =>
-    command === 'status' ? line : `[${where.length === areas.length ? 'all' : where.join(', ')}] ${line}`,
-  );
+  ].map(([line, where]) => (command === 'status' ? line : `[${tagOf(where)}] ${line}`));
   // The table of doctor shows problems in areas that no message names.
   if (command === 'doctor' && !isWide && causes.some(({ consequences }) => consequences.length > 0))
-    lines.push('(-o wide: the findings that follow from these)');
+    lines.push(say.moreInWide);
   return lines.length === 0 ? '' : `\n${lines.join('\n')}\n`;
 }

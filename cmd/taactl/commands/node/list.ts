@@ -2,11 +2,13 @@
 
 import { untriedNodes } from '#operations/operator/doctor/tsas.js';
 import { hexOf } from '#base/bytes.js';
+import type { Language } from '#base/language.js';
 import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import type { NodeStatus__Output } from '#platform/wire/gen/taa/v1/NodeStatus.js';
 import { jsonOf, yesNo } from '../../cli/answers.js';
 import { print, withConnection } from '../../cli/settings.js';
-import { preferenceOf } from '../status/index.js';
+import { messages as doctorMessages } from '../doctor/messages.js';
+import { preferenceOf } from '../status/text.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
 import {
@@ -143,8 +145,8 @@ function remarks(view: GetStatusResponse__Output, unseen: string | null): string
   const missing: readonly [string, string][] = unseen === null ? [] : [['leader', unseen]];
   return renderFields([
     ...missing,
-    ...preferenceOf(view),
-    ['state machine', stateMachine(view)],
+    ...preferenceOf(view, 'en'),
+    ['state machine', stateMachine(view, 'en')],
     ['change', changeOf(view)],
     ...view.brokenLinks.map(({ from, to, passesSmallMessages }): [string, string] => [
       'broken link',
@@ -176,13 +178,15 @@ export function survivalOf(view: GetStatusResponse__Output): string {
 }
 
 /** The version in force, and what prevents raising it. */
-export function stateMachine({ stateMachineVersion, nodes }: GetStatusResponse__Output): string {
+export function stateMachine(
+  { stateMachineVersion, nodes }: GetStatusResponse__Output,
+  language: Language,
+): string {
+  const say = doctorMessages[language].stateMachine;
+  const version = say.version(stateMachineVersion);
   const next = stateMachineVersion + 1;
   const behind = nodes.filter(({ supportsVersion }) => supportsVersion < next).map(({ node }) => node);
   const supported = Math.min(...nodes.map(({ supportsVersion }) => supportsVersion));
-  if (behind.length === 0)
-    return `version ${stateMachineVersion}; every member knows ${supported}: raise-version ${next}`;
-  return behind.length === nodes.length
-    ? `version ${stateMachineVersion}`
-    : `version ${stateMachineVersion}; ${next} is not known yet to ${behind.join(', ')}`;
+  if (behind.length === 0) return version + say.canBeRaised(supported, next);
+  return behind.length === nodes.length ? version : version + say.unknownTo(next, behind);
 }

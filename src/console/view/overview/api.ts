@@ -1,10 +1,9 @@
 import type { EvidenceGap } from '../../../state-machine/audits/conditions.js';
-import type { Severity } from '../../../reporting/diagnosis/declaration.js';
+import type { FindingGroup } from '../../../reporting/diagnosis/finding-group.js';
 import type { ServiceVerdict } from '../../../reporting/diagnosis/verdicts.js';
 import { route, type EmptyQuery } from '../api.js';
 import type { ClockLimits, ClockNow } from '../clock-state.js';
 import type { DeviceKinds, ToldState } from '../../../operations/cluster-client/device-troubles.js';
-import type { Bilingual } from '../language.js';
 import type { Matter } from '../matters.js';
 
 export interface Member {
@@ -18,22 +17,6 @@ export interface Member {
 export interface Link {
   readonly between: readonly [string, string];
   readonly state: 'up' | 'down' | 'unknown';
-}
-
-/** The findings of one kind, which `taactl doctor` prints as a line each. */
-export interface FindingGroup {
-  readonly state: Severity;
-  readonly codes: readonly string[];
-  readonly title: Bilingual;
-  /** Commands and keys stand between backticks. */
-  readonly remedy: Bilingual;
-  /** The nodes, sites or TSAs that they are about. */
-  readonly names: readonly string[];
-  readonly isOfClocks: boolean;
-  /** The titles of the findings that follow from these. */
-  readonly consequences: readonly Bilingual[];
-  /** What was found, in English, each with the nodes that say it. */
-  readonly details: readonly { readonly nodes: readonly string[]; readonly says: string }[];
 }
 
 /** A finding of the diagnosis, or something in the log that needs a person. */

@@ -192,9 +192,9 @@ export const messages = bilingual({
     ],
     devices: {
       compromised: (count) => `${count} 台の TSA は、すべての鍵が危殆化しています`,
-      failed: (count) => `${count} 台の TSA が監査で不合格です`,
+      failed: (count) => `${count} 台の TSA が時刻監査で不合格です`,
       held: (count) => `${count} 台の TSA が復旧後の保留中です`,
-      silent: (count) => `${count} 台の TSA の監査が途絶えています`,
+      silent: (count) => `${count} 台の TSA の時刻監査が途絶えています`,
       expired: (count) => `${count} 台の TSA のリースが切れています`,
       wrongSigner: (count) => `${count} 台の TSA が未登録の鍵で署名しました`,
       noToken: (count) => `${count} 台の TSA から、使用できるトークンが得られません`,
@@ -206,7 +206,14 @@ export const messages = bilingual({
     },
     incidents: (count) => [
       `${count} 件の障害が未完了です`,
-      ['対応を記録し、終息したものは完了にしてください：', code('taactl register list --kind incident')],
+      [
+        '原因と対応を ',
+        code('taactl register change'),
+        ' で記録し、終息したら ',
+        code('taactl register close'),
+        ' で完了にしてください。一覧：',
+        code('taactl register list --kind incident'),
+      ],
     ],
     doubts: (count) => [
       `${count} 件の疑義があります`,
@@ -236,7 +243,7 @@ export const messages = bilingual({
       ],
     },
     lasting: [
-      '終期のない疑義は、新しいトークンにも適用されます。不合格になった時計が監査に合格すると終了します。合格の見込みがなければ、その時計が止まった時刻を指定してください：',
+      '終期のない疑義は、新しいトークンにも適用されます。不合格になった時計が時刻監査に合格すると終了します。合格の見込みがなければ、その時計が止まった時刻を指定してください：',
       code('taactl doubt correct'),
     ],
     proposedDoubts: (count) => [
@@ -251,7 +258,7 @@ export const messages = bilingual({
     ],
     thenClose: (numbers) => `その後、障害 No. ${numbers} を完了にします。`,
     interrupted: (reason) => [
-      ['サービスを休止しています：', reason],
+      ['サービスを一時停止しています：', reason],
       ['対象と期間は ', code('taactl service list'), ' で確認できます。'],
     ],
     orders: (count) => [

@@ -1,6 +1,7 @@
 /** The Overview page: whether the service is healthy and, if not, who has to do what. */
 
 import type { AlertState, ToldState } from '../../../operations/cluster-client/device-troubles.js';
+import type { FindingGroup } from '../../../reporting/diagnosis/finding-group.js';
 import { holdoverText, stateBadge, type ClockLimits } from '../clock-state.js';
 import { deviceAdvice, gapAdvice, gapMessages, deviceTones } from '../devices.js';
 import { count, length, time } from '../format.js';
@@ -26,7 +27,6 @@ import {
   type Concern,
   type NamedDevices,
   type Member,
-  type FindingGroup,
   type Overview,
   type Verdict,
 } from './api.js';
@@ -185,21 +185,23 @@ function findingItem(finding: FindingGroup, language: Language): Tag {
         listed(names.slice(0, FIRST_NAMES).map(untrustedText), say.comma),
         names.length > FIRST_NAMES && say.more(names.length - FIRST_NAMES),
       ];
-  // Nodes speak English, and the title of a missing node has said it all.
-  const shown = language === 'en' && !codes.includes('UNREACHABLE') ? FIRST_DETAILS : 0;
-  // A message that is shown names its node itself.
-  const isNamed =
-    names.length > 0 && (isOfClocks || shown === 0 || details.every(({ nodes }) => nodes.length === 0));
-  const lines = details.map(({ nodes, says }) =>
+  const detailLine = ({ nodes, says }: FindingGroup['details'][number], lang: Language): Tag =>
     h(
       'p',
       { class: 'matter' },
       nodes.length > 0 && [h('b', {}, listed(nodes.map(untrustedText), say.comma)), say.colon],
-      h('span', { lang: 'en' }, untrustedText(says)),
-    ),
-  );
+      h('span', { lang }, untrustedText(says[lang])),
+    );
+  const told = details.filter(({ says }) => says[language] !== '');
+  const untranslated = language === 'en' ? [] : details.filter(({ says }) => says.isUntranslated === true);
+  // The title of a missing node has said it all.
+  const shown = codes.includes('UNREACHABLE') ? [] : told.slice(0, FIRST_DETAILS);
+  // A message that is shown names its node itself. In Japanese, the messages of other nodes may be folded away.
+  const areNodesShown = untranslated.length === 0 && shown.some(({ nodes }) => nodes.length > 0);
+  const isNamed = names.length > 0 && (isOfClocks || !areNodesShown);
   const folded = [
-    ...lines.slice(shown),
+    ...told.slice(shown.length).map((detail) => detailLine(detail, language)),
+    ...untranslated.map((detail) => detailLine(detail, 'en')),
     ...consequences.map((each) => h('p', { class: 'matter' }, say.consequence, each[language])),
   ];
   return h(
@@ -224,7 +226,7 @@ function findingItem(finding: FindingGroup, language: Language): Tag {
           line.split('`').map((part, i) => (i % 2 === 1 ? code(part) : part)),
         ),
     ),
-    lines.slice(0, shown),
+    shown.map((detail) => detailLine(detail, language)),
     folded.length > 0 && h('details', {}, h('summary', {}, say.details), folded),
   );
 }

@@ -2,12 +2,14 @@
 
 import { enumLabel } from '../../cluster-client/answers.js';
 import { boundOf } from '../../cluster-client/clocks.js';
+import type { Bilingual } from '#base/language.js';
 import { formatNs, formatRoughly } from '#base/time/duration-text.js';
 import { noticedErrors } from '#base/time/monitor-votes.js';
 import { MINUTE, NS_PER_MS } from '#base/time/types.js';
 import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
-import { describeStandard } from '../standard-text.js';
+import { clockStateNames } from '#reporting/diagnosis/clock-states.js';
+import { describeStandard, describeStandardInJapanese } from '../standard-text.js';
 import { found, type DoctorFinding } from './finding.js';
 
 type Status = GetStatusResponse__Output;
@@ -29,19 +31,39 @@ const isInBriefHoldover = (clock: GetClockResponse__Output): boolean =>
   !isRunningOut(clock) &&
   clock.referenceJumpNs === '0';
 
-function describeOutage(clock: GetClockResponse__Output): string {
-  if (!isInOutage(clock)) return '';
-  const { carriedBy, referenceAgeNs, holdoverLeftNs } = clock;
-  const carrier = carriedBy === 'standard' ? 'the frequency standard' : "the host's oscillator";
-  return `: the reference has been silent for ${formatRoughly(BigInt(referenceAgeNs))}, and ${carrier} carries the clock for another ${formatRoughly(BigInt(holdoverLeftNs))}`;
+const NOTHING: Bilingual = { en: '', ja: '' };
+
+const roughly = (ns: string): Bilingual => ({
+  en: formatRoughly(BigInt(ns)),
+  ja: formatRoughly(BigInt(ns), 'ja'),
+});
+
+const carriers = {
+  standard: { en: 'the frequency standard', ja: '周波数標準器' },
+  oscillator: { en: "the host's oscillator", ja: 'ホストの発振器' },
+} as const;
+
+/** For a clock that is in an outage. Here and in the next function, the English continues a sentence about the clock's state. */
+function describeOutage({ carriedBy, referenceAgeNs, holdoverLeftNs }: GetClockResponse__Output): Bilingual {
+  const carrier = carriedBy === 'standard' ? carriers.standard : carriers.oscillator;
+  const silence = roughly(referenceAgeNs);
+  const left = roughly(holdoverLeftNs);
+  return {
+    en: `: the reference has been silent for ${silence.en}, and ${carrier.en} carries the clock for another ${left.en}`,
+    ja: `基準時刻源が ${silence.ja}前から応答せず、${carrier.ja}で時刻を維持できるのは、あと ${left.ja}です`,
+  };
 }
 
 /** On a long path, the bound passes the limit between two polls, although the reference answers each of them. */
-function describeWideBound(clock: GetClockResponse__Output): string {
+function describeWideBound(clock: GetClockResponse__Output): Bilingual {
   const bound = boundOf(clock) ?? 0n;
   const limit = BigInt(clock.syncLimitNs);
-  if (clock.carriedBy !== 'reference' || bound <= limit) return '';
-  return `: its bound of ${formatNs(bound)} is above taaAlarm (${formatNs(limit)}), and its reference last answered ${formatRoughly(BigInt(clock.referenceAgeNs))} ago`;
+  if (clock.carriedBy !== 'reference' || bound <= limit) return NOTHING;
+  const age = roughly(clock.referenceAgeNs);
+  return {
+    en: `: its bound of ${formatNs(bound)} is above taaAlarm (${formatNs(limit)}), and its reference last answered ${age.en} ago`,
+    ja: `不確かさ ${formatNs(bound)} が taaAlarm（${formatNs(limit)}）を超えています。基準時刻源の最後の応答は ${age.ja}前です`,
+  };
 }
 
 export function clockFindings(
@@ -49,16 +71,18 @@ export function clockFindings(
   clock: GetClockResponse__Output,
 ): readonly DoctorFinding[] {
   const kind = nodes.find((member) => member.node === node)?.kind;
-  const { standard } = clock;
   return [
     ...(kind === 'witness' ? [] : stateFindings(node, kind, clock)),
     ...clock.clockPeers
       .filter(({ verdict }) => verdict === 'disagree')
-      .map(({ name }) => found('peerDisagrees', node, `its clock contradicts that of ${name}`)),
+      .map(({ name }) =>
+        found('peerDisagrees', node, {
+          en: `its clock contradicts that of ${name}`,
+          ja: `${name} の時計と一致しません`,
+        }),
+      ),
     ...clock.sources.flatMap((source) => sourceFindings(node, source)),
-    ...(kind === 'witness' || standard === null
-      ? []
-      : [found('standard', node, describeStandard(standard) + describeReserve(clock))]),
+    ...(kind === 'witness' ? [] : standardFindings(node, clock)),
     ...(kind === 'witness' ? [] : [monitorsNote(node, clock)]),
   ];
 }
@@ -68,20 +92,25 @@ function stateFindings(
   kind: string | undefined,
   clock: GetClockResponse__Output,
 ): readonly DoctorFinding[] {
+  const why = isInOutage(clock) ? describeOutage(clock) : describeWideBound(clock);
   if (isInBriefHoldover(clock)) {
-    const outlook = isInOutage(clock) ? `${describeOutage(clock)}; it then stops` : describeWideBound(clock);
-    return [found('holdover', node, `its clock has been in holdover for less than ten minutes${outlook}`)];
+    const end = isInOutage(clock) ? '; it then stops' : '';
+    return [
+      found('holdover', node, {
+        en: `its clock has been in holdover for less than ten minutes${why.en}${end}`,
+        ja: why.ja,
+      }),
+    ];
   }
   const state = enumLabel(clock.state) ?? 'unknown';
   // Like a witness, a standby needs no clock to be healthy.
   if (state === 'synchronised' || kind === 'standby') return [];
   const name = state === 'holdover' ? 'longHoldover' : state === 'quarantined' ? state : 'clockState';
   return [
-    found(
-      name,
-      node,
-      `its clock is in the state ${state}${describeOutage(clock) || describeWideBound(clock)}`,
-    ),
+    found(name, node, {
+      en: `its clock is in the state ${state}${why.en}`,
+      ja: [`時計の状態は「${clockStateNames.ja[state] ?? state}」です`, why.ja].filter(Boolean).join('。'),
+    }),
   ];
 }
 
@@ -94,21 +123,43 @@ function sourceFindings(
   // The node's own finding CLOCK_DENIED names the cause, which is not the firewall.
   if (reach !== 0 || address.split(', ').every((one) => denied.includes(one))) return [];
   if (unanswered === '0' && rejected === '0')
-    return [found('sourceUntried', node, `the source ${name} has not answered yet`)];
+    return [
+      found('sourceUntried', node, {
+        en: `the source ${name} has not answered yet`,
+        ja: `時刻源 ${name} から、まだ応答がありません`,
+      }),
+    ];
   const hint =
     role === 'standard' ? '; if its server runs, check that it has the key as an AES-CMAC key' : '';
   return [
     {
-      ...found('sourceUnusable', node, `the source ${name} gave no usable answer to its last queries${hint}`),
+      ...found('sourceUnusable', node, {
+        en: `the source ${name} gave no usable answer to its last queries${hint}`,
+        ja: `時刻源 ${name} から、使用できる応答がありません`,
+      }),
       source: name,
     },
   ];
 }
 
-const describeReserve = ({ carriedBy, holdoverLeftNs }: GetClockResponse__Output): string =>
-  carriedBy === 'reference'
-    ? `; without the reference its clock would last ${formatRoughly(BigInt(holdoverLeftNs))}`
-    : '';
+function describeReserve({ carriedBy, holdoverLeftNs }: GetClockResponse__Output): Bilingual {
+  if (carriedBy !== 'reference') return NOTHING;
+  const left = roughly(holdoverLeftNs);
+  return {
+    en: `; without the reference its clock would last ${left.en}`,
+    ja: `。基準時刻源が途絶えても、時刻を ${left.ja}維持できます`,
+  };
+}
+
+function standardFindings(node: string, clock: GetClockResponse__Output): readonly DoctorFinding[] {
+  if (clock.standard === null) return [];
+  const reserve = describeReserve(clock);
+  const detail = {
+    en: describeStandard(clock.standard) + reserve.en,
+    ja: describeStandardInJapanese(clock.standard) + reserve.ja,
+  };
+  return [found('standard', node, detail)];
+}
 
 const isLoopback = (address: string): boolean => address.startsWith('127.') || address === '::1';
 
@@ -126,23 +177,21 @@ export function standardsNotes(
   const shared = [...new Set(used.map(({ address }) => address))].flatMap((address) => {
     const sites = new Set(used.filter((use) => use.address === address).map(({ site }) => site));
     if (sites.size < 2 || address === '' || isLoopback(address)) return [];
-    return found(
-      'sharedStandard',
-      null,
-      `the sites ${[...sites].join(' and ')} read a frequency standard at ${address}, which may be one device`,
-    );
+    return found('sharedStandard', null, {
+      en: `the sites ${[...sites].join(' and ')} read a frequency standard at ${address}, which may be one device`,
+      ja: `拠点 ${[...sites].join('、')} が、同じアドレス ${address} の周波数標準器を使っています`,
+    });
   });
   const voters = members.filter(({ kind }) => kind !== 'standby').map(({ node }) => node);
   const without = clocks.filter(({ node, standard }) => standard === null && voters.includes(node));
   if (used.length === 0 || 2 * without.length < voters.length) return shared;
-  const names = without.map(({ node }) => node).join(' and ');
+  const names = without.map(({ node }) => node);
   return [
     ...shared,
-    found(
-      'fewStandards',
-      null,
-      `only a minority of the voters has a frequency standard, which is missing at ${names}`,
-    ),
+    found('fewStandards', null, {
+      en: `only a minority of the voters has a frequency standard, which is missing at ${names.join(' and ')}`,
+      ja: `${names.join('、')} に周波数標準器がありません`,
+    }),
   ];
 }
 
@@ -156,13 +205,19 @@ function monitorsNote(node: string, clock: GetClockResponse__Output): DoctorFind
       uncertaintyNs: BigInt(source.lastUncertaintyNs) || BigInt(source.lastDelayNs) / 2n,
     }));
   const { alarmNs, stopNs } = noticedErrors(heard, boundOf(clock) ?? 0n);
-  const about = (ns: bigint): string => `about ${(ns + NS_PER_MS - 1n) / NS_PER_MS} ms`;
-  const reported =
-    alarmNs === null ? '' : `its monitors would report an error of the reference from ${about(alarmNs)}`;
+  if (alarmNs === null) return found('fewMonitors', node);
+  const inMs = (ns: bigint): string => `${(ns + NS_PER_MS - 1n) / NS_PER_MS} ms`;
+  const reports = {
+    en: `its monitors would report an error of the reference from about ${inMs(alarmNs)}`,
+    ja: `基準時刻源の誤差が約 ${inMs(alarmNs)} 以上になると警報を出し`,
+  };
   if (stopNs !== null)
-    return found('monitors', node, `${reported}, and stop the clock from ${about(stopNs)}`);
-  const detail =
-    reported &&
-    `${reported}, but a false reference would not stop its clock (authenticated monitors that answer: ${heard.length})`;
-  return found('fewMonitors', node, detail);
+    return found('monitors', node, {
+      en: `${reports.en}, and stop the clock from about ${inMs(stopNs)}`,
+      ja: `${reports.ja}、約 ${inMs(stopNs)} 以上になると時計を止めます`,
+    });
+  return found('fewMonitors', node, {
+    en: `${reports.en}, but a false reference would not stop its clock (authenticated monitors that answer: ${heard.length})`,
+    ja: `${reports.ja}ますが、時計は止まりません（応答する認証付きの監視用時刻源は ${heard.length} 台）`,
+  });
 }

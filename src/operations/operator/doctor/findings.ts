@@ -6,6 +6,7 @@
 import type { Bilingual } from '#base/language.js';
 import { catalogue, declarationOf } from '#reporting/diagnosis/catalogue.js';
 import { areas, type Area, type Declaration, type Severity } from '#reporting/diagnosis/declaration.js';
+import type { Detail } from '#reporting/diagnosis/finding-group.js';
 import { warningLine, type ExpiryWarning } from '#state-machine/expiry/texts.js';
 import { DAY_MS } from '#base/time/types.js';
 import { hasFeature } from '#evidence/features.js';
@@ -14,6 +15,7 @@ import {
   faultOfLink,
   notesIn,
   warningsIn,
+  type LinkFault,
   type ReportedFinding,
 } from '#platform/wire/facts/findings.js';
 import { explainReason } from '#platform/wire/reasons.js';
@@ -26,7 +28,15 @@ import {
 } from '../../cluster-client/answers.js';
 import type { Clock, Status } from '../../cluster-client/survey.js';
 import { clockFindings, standardsNotes } from './clocks.js';
-import { byArea, found, reported, type DoctorFinding } from './finding.js';
+import {
+  byArea,
+  found,
+  NO_DETAIL,
+  nodeWords,
+  reported,
+  restatingTitle,
+  type DoctorFinding,
+} from './finding.js';
 import { tsaFindings } from './tsas.js';
 
 export interface Observations {
@@ -39,6 +49,14 @@ export interface Observations {
 export const valuesOf = <T>(answers: readonly NodeAnswer<T>[]): readonly T[] =>
   answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
 
+const expiryUnlisted: DoctorFinding = {
+  ...found('noAnswer', null, {
+    en: 'no node supplies the list of taactl expiry',
+    ja: 'どのノードからも、期限の一覧を取得できません',
+  }),
+  area: 'expiry',
+};
+
 /** In the order of the areas. */
 export function diagnose({ statuses, clocks, expiry }: Observations): readonly DoctorFinding[] {
   const views = valuesOf(statuses);
@@ -50,19 +68,18 @@ export function diagnose({ statuses, clocks, expiry }: Observations): readonly D
       if ('value' in answer) return nodeFindings(answer.value, clocks);
       const { node, error } = answer;
       return [
-        { ...reported(catalogue.UNREACHABLE, node, error.message), code: error.reason },
+        { ...reported(catalogue.UNREACHABLE, node, nodeWords(error.message)), code: error.reason },
         ...inAreas(silence(node), areas),
       ];
     }),
     ...unasked.flatMap(({ node }) =>
-      inAreas(found('notAsked', node, `the endpoints lack ${node}=HOST:PORT`), areas),
+      inAreas(found('notAsked', node, restatingTitle(`the endpoints lack ${node}=HOST:PORT`)), areas),
     ),
     ...(best === undefined ? [] : [...tsaFindings(best), ...clusterFindings(best, statuses)]),
     ...standardsNotes(members, valuesOf(clocks)),
     ...missingBackup(views, statuses.length + unasked.length),
     ...mixedVersions(views),
-    ...(expiry?.map(expiryFinding) ??
-      inAreas(found('noAnswer', null, 'no node supplies the list of taactl expiry'), ['expiry'])),
+    ...(expiry?.map(expiryFinding) ?? [expiryUnlisted]),
   ];
   return byArea(findings);
 }
@@ -72,7 +89,7 @@ const inAreas = (finding: DoctorFinding, where: readonly Area[]): readonly Docto
   where.map((area) => ({ ...finding, area }));
 
 const silence = (node: string): DoctorFinding =>
-  reported(catalogue.noAnswer, node, 'the node does not answer');
+  reported(catalogue.noAnswer, node, restatingTitle('the node does not answer'));
 
 /** A code of a later release is kept. An unknown word may be any text, so it is not repeated. */
 const declaredAs = (subject: string): Declaration =>
@@ -87,7 +104,7 @@ function fromNode(node: string, report: NodeReport, state: Severity): DoctorFind
   const exact = declarationOf(code) ?? general;
   const names = peer === '' ? [node] : [node, peer];
   const finding = {
-    ...reported(exact, node, message),
+    ...reported(exact, node, nodeWords(message)),
     area: general.area,
     code: general.code,
     state,
@@ -134,8 +151,12 @@ const alarmFindings = ({ node, alarms }: Status, shown: readonly DoctorFinding[]
     .filter(({ code, ageSeconds }) => 1000 * Number(ageSeconds) < lifeOfAlarm(code))
     .filter(({ code }) => !shown.some((other) => [other.code, other.declared.code].includes(code)))
     .map(({ code, ageSeconds }) => {
-      const message = `${code} was raised ${Math.floor(Number(ageSeconds) / 60)} min ago; journalctl -u taad -g ${code} there gives cause and remedy`;
-      return fromNode(node, { subject: code, message }, 'problem');
+      const minutes = Math.floor(Number(ageSeconds) / 60);
+      const detail = {
+        en: `${code} was raised ${minutes} min ago; journalctl -u taad -g ${code} there gives cause and remedy`,
+        ja: `${minutes} 分前に発生しました。原因は、その拠点の journalctl -u taad -g ${code} で確認できます`,
+      };
+      return { ...fromNode(node, { subject: code, message: detail.en }, 'problem'), detail };
     });
 
 function nodeFindings(status: Status, clocks: Observations['clocks']): readonly DoctorFinding[] {
@@ -157,7 +178,7 @@ function nodeFindings(status: Status, clocks: Observations['clocks']): readonly 
     // A program before release 0.4.0 reports neither its links, alarms, backups and disk, nor what its warnings are about.
     ...(status.backups.length === 0
       ? inAreas(
-          found('tooOld', node, 'its program is too old to report this'),
+          found('tooOld', node, restatingTitle('its program is too old to report this')),
           areas.filter((area) => area !== 'versions'),
         )
       : [...omittedChecks(status), ...linkFindings(status)]),
@@ -171,24 +192,30 @@ function omittedChecks({ node, diskSizeBytes, supportsVersion }: Status): readon
   const lacking = (
     feature: Parameters<typeof hasFeature>[1],
     area: Area,
-    what: string,
+    what: Bilingual,
   ): readonly DoctorFinding[] =>
     hasFeature(supportsVersion, feature)
       ? []
-      : inAreas(found('tooOld', node, `its program does not check that ${what}`), [area]);
+      : inAreas(
+          found('tooOld', node, {
+            en: `its program does not check that ${what.en}`,
+            ja: `${what.ja}を確認できません`,
+          }),
+          [area],
+        );
   return [
     ...(diskSizeBytes === '0'
-      ? [found('spaceUnknown', node, 'its volume does not report the free space')]
+      ? [found('spaceUnknown', node, restatingTitle('its volume does not report the free space'))]
       : []),
-    ...lacking('progressChecks', 'disks', 'its writes finish'),
-    ...lacking('nodeFindings', 'backups', 'the keys were copied'),
+    ...lacking('progressChecks', 'disks', { en: 'its writes finish', ja: '書き込みの完了' }),
+    ...lacking('nodeFindings', 'backups', { en: 'the keys were copied', ja: '鍵のコピーの有無' }),
   ];
 }
 
 const linkChecks = [
-  ['connection', 'TCP'],
-  ['largeMessages', 'large messages'],
-  ['clockDatagrams', 'UDP'],
+  ['connection', { en: 'TCP', ja: 'TCP' }],
+  ['largeMessages', { en: 'large messages', ja: '大きなメッセージ' }],
+  ['clockDatagrams', { en: 'UDP', ja: 'UDP' }],
 ] as const;
 
 /** What a node receives from a peer: `down` if a check has failed, and `unknown` until all have passed. */
@@ -199,6 +226,25 @@ export function linkStateOf({ links }: Status, peer: string): 'up' | 'down' | 'u
   return results.every((result) => result === 'LINK_CHECK_OK') ? 'up' : 'unknown';
 }
 
+/** The node states the fault of a link as a field too, so the fault can be told in Japanese. */
+const japaneseLinkFaults: Readonly<Partial<Record<string, string>>> = {
+  passesNothing: 'TCP の通信が届きません',
+  losesLargeMessages: '大きなメッセージだけが失われています',
+  unsteady: '通信が遅いか、不安定です',
+  sharedName: '同じノード名のプロセスが 2 つ動いています',
+  silentClock: 'TCP は通りますが、時計の比較（UDP）に応答がありません',
+} satisfies Record<LinkFault, string>;
+
+function describeBrokenLink(peer: string, problem: string, kind: string): Detail {
+  const fault = japaneseLinkFaults[kind];
+  return nodeWords(problem, fault === undefined ? '' : `${peer} からの回線で、${fault}`);
+}
+
+const describeUntriedLink = (peer: string, untried: readonly Bilingual[]): Detail => ({
+  en: `the link from ${peer} has not been tried with ${untried.map(({ en }) => en).join(' or ')}`,
+  ja: `${peer} からの回線は未確認です（${untried.map(({ ja }) => ja).join('、')}）`,
+});
+
 function linkFindings(status: Status): readonly DoctorFinding[] {
   const { node, nodes, links } = status;
   return nodes.flatMap(({ node: peer }) => {
@@ -206,20 +252,21 @@ function linkFindings(status: Status): readonly DoctorFinding[] {
     const link = links.find((each) => each.peer === peer);
     if (peer === node || state === 'up') return [];
     const untried = linkChecks.flatMap(([check, name]) => (link?.[check] === 'LINK_CHECK_OK' ? [] : [name]));
+    const kind = link === undefined ? '' : faultOfLink(link);
     const finding =
       state === 'down'
-        ? reported(catalogue.link, node, link?.problem ?? '')
-        : found('linkUntried', node, `the link from ${peer} has not been tried with ${untried.join(' or ')}`);
-    return { ...finding, names: [node, peer], kind: link === undefined ? '' : faultOfLink(link) };
+        ? reported(catalogue.link, node, describeBrokenLink(peer, link?.problem ?? '', kind))
+        : found('linkUntried', node, describeUntriedLink(peer, untried));
+    return { ...finding, names: [node, peer], kind };
   });
 }
 
 function clusterFindings(best: Status, statuses: readonly StatusAnswer[]): readonly DoctorFinding[] {
   const { criticalSites, criticalSitesByDesign, membershipProblem, warningSubjects } = best;
-  const critical = (kind: Declaration, names: readonly string[], when = ''): readonly DoctorFinding[] =>
-    names.length === 0
-      ? []
-      : [{ ...found(kind, null, `the loss of ${names.join(' or ')} would stop the service${when}`), names }];
+  const critical = (kind: Declaration, names: readonly string[], when = ''): readonly DoctorFinding[] => {
+    const detail = restatingTitle(`the loss of ${names.join(' or ')} would stop the service${when}`);
+    return names.length === 0 ? [] : [{ ...found(kind, null, detail), names }];
+  };
   const byDesign = critical(
     catalogue.criticalSitesByDesign,
     criticalSitesByDesign,
@@ -228,7 +275,7 @@ function clusterFindings(best: Status, statuses: readonly StatusAnswer[]): reado
   if (!isLeader(best)) {
     const why = explainMissingLeader(best, statuses);
     return [
-      why === null ? found('NO_QUORUM', null) : reported(catalogue.noLeaderAnswer, null, why),
+      why === null ? found('NO_QUORUM', null) : reported(catalogue.noLeaderAnswer, null, nodeWords(why)),
       ...byDesign,
     ];
   }
@@ -238,7 +285,9 @@ function clusterFindings(best: Status, statuses: readonly StatusAnswer[]): reado
       catalogue.criticalSites,
       criticalSites.filter((site) => !criticalSitesByDesign.includes(site)),
     ),
-    ...(waits ? [found('membership', null, `the change of the members waits: ${membershipProblem}`)] : []),
+    ...(waits
+      ? [found('membership', null, nodeWords(`the change of the members waits: ${membershipProblem}`))]
+      : []),
     ...byDesign,
   ];
 }
@@ -250,15 +299,24 @@ function missingBackup(views: readonly Status[], members: number): readonly Doct
   );
   if (without.length < members) return [];
   const finding = views.some(({ laboratory }) => laboratory)
-    ? found('noBackupInLaboratory', null, 'no node has made a backup, which a laboratory does not need')
-    : found('noBackup', null, 'no node has made a backup');
-  return [{ ...finding, detail: '' }];
+    ? found(
+        'noBackupInLaboratory',
+        null,
+        restatingTitle('no node has made a backup, which a laboratory does not need'),
+      )
+    : found('noBackup', null, restatingTitle('no node has made a backup'));
+  return [{ ...finding, detail: NO_DETAIL }];
 }
 
 function mixedVersions(views: readonly Status[]): readonly DoctorFinding[] {
   if (new Set(views.map(({ version }) => version)).size <= 1) return [];
   const programs = views.map(({ node, version }) => `${node} ${version}`).join(', ');
-  return [found('mixedVersions', null, `the nodes run different programs (${programs})`)];
+  return [
+    found('mixedVersions', null, {
+      en: `the nodes run different programs (${programs})`,
+      ja: `現在のバージョンは ${programs} です`,
+    }),
+  ];
 }
 
 /** The list of expiries words each of its warnings in both languages. */
@@ -268,12 +326,12 @@ function expiryFinding(warning: ExpiryWarning): DoctorFinding {
     ja: [ja, ...commands].join('：'),
   });
   return {
-    ...reported(catalogue.EXPIRY_DUE, null, warningLine(warning)),
+    ...reported(catalogue.EXPIRY_DUE, null, nodeWords(warningLine(warning))),
     title: worded(warning.problem),
     remedy: worded(
       warning.advice,
       warning.commands.map((line) => `\`${line}\``),
     ),
-    detail: '',
+    detail: NO_DETAIL,
   };
 }

@@ -10,7 +10,7 @@ import type { FindingName } from '#reporting/diagnosis/catalogue.js';
 import { bestView, isLeader } from '../../cluster-client/answers.js';
 import type { Status } from '../../cluster-client/survey.js';
 import { absenceOf } from './absences.js';
-import { found, isOneOf, type DoctorFinding } from './finding.js';
+import { found, isOneOf, nodeWords, type DoctorFinding } from './finding.js';
 import { valuesOf, type Observations } from './findings.js';
 
 export interface Cause extends DoctorFinding {
@@ -144,7 +144,7 @@ function withAbsences(findings: readonly DoctorFinding[], { statuses }: Observat
     if (absence === null) return [];
     const finding =
       'error' in answer
-        ? { ...found('UNREACHABLE', node, answer.error.detail), code: answer.error.reason }
+        ? { ...found('UNREACHABLE', node, nodeWords(answer.error.detail)), code: answer.error.reason }
         : found('PEER_UNREACHABLE', node);
     return [{ ...finding, ...absenceTexts(node)[absence], absence, names: [] }];
   });
@@ -184,9 +184,10 @@ function completed(cause: Cause): Cause {
   )
     return {
       ...cause,
-      remedy: { en: `${remedy.en}\n${withoutMajority.en}`, ja: remedy.ja + withoutMajority.ja },
+      remedy: { en: `${remedy.en}\n${withoutMajority.en}`, ja: `${remedy.ja}\n${withoutMajority.ja}` },
     };
   if (!consequences.some((one) => isReverseOf(one, cause))) return cause;
   const message = `${cause.message}. The other direction has the same fault`;
-  return { ...cause, message, detail: message };
+  const { ja } = cause.detail;
+  return { ...cause, message, detail: nodeWords(message, ja === '' ? '' : `${ja}。逆方向も同様です`) };
 }

@@ -3,12 +3,13 @@
  * paste that name into a command. This changes only how a message reads, and never the diagnosis.
  */
 
+import type { Language } from '#base/language.js';
 import { shutDownsIn } from '#platform/wire/facts/findings.js';
 import { catalogue } from '#reporting/diagnosis/catalogue.js';
 import type { Device } from '../../cluster-client/device-summary.js';
 import { commandFor } from '../../cluster-client/device-troubles.js';
 import type { Status } from '../../cluster-client/survey.js';
-import { found, isOneOf, type DoctorFinding } from './finding.js';
+import { found, isOneOf, NO_DETAIL, restatingTitle, type DoctorFinding } from './finding.js';
 import type { Cause } from './folding.js';
 
 const IDENTITY = /taa:\/\/[^/\s]+\/client\/([\w.-]*[\w-])/g;
@@ -16,9 +17,12 @@ const IDENTITY = /taa:\/\/[^/\s]+\/client\/([\w.-]*[\w-])/g;
 /** The most TSAs, incidents or doubts that one message names. */
 export const MOST_NAMED = 5;
 
-export const someNames = (names: readonly string[]): string =>
-  names.slice(0, MOST_NAMED).join(', ') +
-  (names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : '');
+export function someNames(names: readonly string[], language: Language = 'en'): string {
+  const first = names.slice(0, MOST_NAMED);
+  const more = names.length - first.length;
+  if (language === 'ja') return first.join('、') + (more > 0 ? ` ほか ${more} 台` : '');
+  return first.join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
 
 const namesIn = ({ message }: DoctorFinding): readonly string[] =>
   [...message.matchAll(IDENTITY)].map(([, name = '']) => name);
@@ -35,7 +39,7 @@ function named(cause: Cause, names: readonly string[]): Cause {
     ...cause,
     names,
     message: worded(message),
-    detail: worded(detail),
+    detail: { ...detail, en: worded(detail.en), ja: worded(detail.ja) },
     remedy: { en: worded(remedy.en), ja: worded(remedy.ja) },
   };
 }
@@ -60,7 +64,11 @@ export function withTsaNames(
   return [
     ...others,
     named(
-      { ...found(catalogue.TSA_SHUT_DOWN, null, detail), detail: '', consequences: [] },
+      {
+        ...found(catalogue.TSA_SHUT_DOWN, null, restatingTitle(detail)),
+        detail: NO_DETAIL,
+        consequences: [],
+      },
       shutDown.slice(0, MOST_NAMED),
     ),
   ];

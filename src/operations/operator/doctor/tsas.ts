@@ -6,36 +6,65 @@
 import { isLeader } from '../../cluster-client/answers.js';
 import type { Device } from '../../cluster-client/device-summary.js';
 import { tallyOf } from '../../cluster-client/device-troubles.js';
+import type { Language } from '#base/language.js';
 import { NS_PER_MS } from '#base/time/types.js';
 import { shutDownsIn } from '#platform/wire/facts/findings.js';
 import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { isUnreachable } from '#platform/wire/peers/reach-tally.js';
 import { findServiceLoss, turnsDown, type LastLease } from '#reporting/diagnosis/service-loss.js';
-import { found, type DoctorFinding } from './finding.js';
+import { found, restatingTitle, type DoctorFinding } from './finding.js';
 import { someNames } from './tsa-names.js';
 
 type Status = GetStatusResponse__Output;
 
 export const leasesUnknown: DoctorFinding = {
-  ...found('noLeaderAnswer', null, 'only a leader surely knows which TSAs have a lease'),
+  ...found('noLeaderAnswer', null, {
+    en: 'only a leader surely knows which TSAs have a lease',
+    ja: 'どの TSA がリースを持っているかを確認できません',
+  }),
   area: 'tsas',
 };
 export const tsasUnlisted: DoctorFinding = {
-  ...found('noAnswer', null, 'no node lists the TSAs'),
+  ...found('noAnswer', null, {
+    en: 'no node lists the TSAs',
+    ja: 'どのノードからも、TSA の一覧を取得できません',
+  }),
   area: 'tsas',
 };
 
+const tallyTexts = {
+  en: {
+    unlisted: 'not known',
+    issuing: (some: number, all: number) => `${some} of ${all} may issue`,
+    passing: (some: number, all: number) => `${some} of ${all} passed by token`,
+    auditedOnly: (count: number) => `${count} audited without a lease`,
+    unknown: (count: number) => `${count} not known from here`,
+    none: 'none in service',
+    separator: '; ',
+  },
+  ja: {
+    unlisted: '不明',
+    issuing: (some: number, all: number) => `${all} 台中 ${some} 台が発行可`,
+    passing: (some: number, all: number) => `トークンによる時刻監査は ${all} 台中 ${some} 台が合格`,
+    auditedOnly: (count: number) => `${count} 台は時刻監査のみ（リースなし）`,
+    unknown: (count: number) => `${count} 台はこの端末から確認不可`,
+    none: '運用中の TSA なし',
+    separator: '、',
+  },
+} as const;
+
 /** For example, `11 of 12 may issue`. */
-export function tsaSummary(devices: readonly Device[] | null): string {
-  if (devices === null) return 'not known';
+export function tsaSummary(devices: readonly Device[] | null, language: Language): string {
+  const say = tallyTexts[language];
+  if (devices === null) return say.unlisted;
   const { interlocked, byToken, auditedOnly, unknown } = tallyOf(devices);
   const parts = [
-    interlocked.all > 0 && `${interlocked.issuing} of ${interlocked.all} may issue`,
-    byToken.all > 0 && `${byToken.passing} of ${byToken.all} passed by token`,
-    auditedOnly > 0 && `${auditedOnly} audited without a lease`,
-    unknown > 0 && `${unknown} not known from here`,
+    interlocked.all > 0 && say.issuing(interlocked.issuing, interlocked.all),
+    byToken.all > 0 && say.passing(byToken.passing, byToken.all),
+    auditedOnly > 0 && say.auditedOnly(auditedOnly),
+    unknown > 0 && say.unknown(unknown),
   ];
-  return parts.filter(Boolean).join('; ') || 'none in service';
+  return parts.filter(Boolean).join(say.separator) || say.none;
 }
 
 /** Whether some TSAs need a lease, and it is certain that none has one. */
@@ -76,9 +105,12 @@ export function lapseFindings(devices: readonly Device[], best: Status): readonl
     one.state === 'silent' ? isDismissed || hasUnnamed : isDismissed && isTurnedDown(one);
   const lapsed = devices.filter(lacksLease).filter((one) => !mayBeExcused(one));
   if (findServiceLoss(lapsed.map(leaseOf), NOW) === null) return [];
-  const names = someNames(lapsed.map(({ name }) => name));
+  const names = lapsed.map(({ name }) => name);
   return [
-    found('SERVICE_LOST', null, `SERVICE_LOST: no TSA may issue, and no lease was renewed for ${names}`),
+    found('SERVICE_LOST', null, {
+      en: `SERVICE_LOST: no TSA may issue, and no lease was renewed for ${someNames(names)}`,
+      ja: `発行できる TSA がありません。${someNames(names, 'ja')} のリースが更新されていません`,
+    }),
   ];
 }
 
@@ -98,29 +130,35 @@ export function tsaFindings(best: Status): readonly DoctorFinding[] {
   const { service } = best;
   if (!isLeader(best)) return [leasesUnknown];
   if (service === null)
-    return [{ ...found('tooOld', best.node, 'its program does not count the leases'), area: 'tsas' }];
+    return [
+      {
+        ...found('tooOld', best.node, {
+          en: 'its program does not count the leases',
+          ja: 'リースの数を確認できません',
+        }),
+        area: 'tsas',
+      },
+    ];
   const { expected, leased, connected, reach } = service;
   return [
     ...untriedNodes(best).map((node) =>
-      found('nodeUntried', node, 'no TSA reports that it can reach this node'),
+      found('nodeUntried', node, restatingTitle('no TSA reports that it can reach this node')),
     ),
     ...(leased === expected || best.warningSubjects.includes('SERVICE_LOST')
       ? []
       : [
-          found(
-            'withoutLease',
-            null,
-            `${expected - leased} of ${expected} TSAs may not issue for want of a lease`,
-          ),
+          found('withoutLease', null, {
+            en: `${expected - leased} of ${expected} TSAs may not issue for want of a lease`,
+            ja: `${expected} 台中 ${expected - leased} 台の TSA が発行できません`,
+          }),
         ]),
     ...reach
       .filter((counts) => isUnreachable(counts, connected))
       .map(({ node, failed }) =>
-        found(
-          'unreachable',
-          node,
-          `${failed} of ${connected} connected TSAs did not reach this node at their last try, so it does not count as a reserve`,
-        ),
+        found('unreachable', node, {
+          en: `${failed} of ${connected} connected TSAs did not reach this node at their last try, so it does not count as a reserve`,
+          ja: `接続中の TSA ${connected} 台のうち ${failed} 台が接続できなかったため、このノードは切り替え先として数えません`,
+        }),
       ),
   ];
 }

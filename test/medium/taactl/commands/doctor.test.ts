@@ -8,6 +8,8 @@ import { diagnose } from '#operations/operator/doctor/findings.js';
 import type { ClockMessage, StatusMessage } from '#rpc/backend.js';
 import type { StatusAnswer } from '#operations/cluster-client/answers.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
+import { unmarkedEnglish } from '../../../support/diagnosis/english.js';
+import { taactl } from '../../../support/taactl/run.js';
 import { twoNodes } from '../../../support/taactl/two-nodes.js';
 
 const OK = 'LINK_CHECK_OK';
@@ -484,4 +486,39 @@ test('doctor tells a silent endpoint that is no member from a member that is dow
   t.regex(await advice({ nodes }), /n2 does not answer, and is not a member.*\n.*out of the endpoints/);
   t.notRegex(await advice({}), /not a member/);
   t.notRegex(await advice({ nodes, leader: '' }), /not a member/);
+});
+
+test('doctor and status speak Japanese by TAACTL_LANGUAGE or --language, and keep their JSON and exit codes', async (t) => {
+  const { doctor, flags } = await healthyNodes(t);
+  await doctor({ status: { warnings: ['it is full'], warningSubjects: ['disk'] } });
+  const japanese = { TAACTL_LANGUAGE: 'ja' };
+  for (const command of ['doctor', 'status']) {
+    const english = await taactl([command, ...flags]);
+    const byVariable = await taactl([command, ...flags], japanese);
+    t.regex(
+      byVariable.out,
+      /^.*サービスは稼働中ですが、対応が必要な項目があります。\n[^]*詳細（英語）：n2: it is full/,
+    );
+    t.deepEqual(unmarkedEnglish(byVariable.out), []);
+    t.is(byVariable.code, english.code);
+    t.is((await taactl([command, ...flags, '--language', 'ja'])).out, byVariable.out);
+    t.is((await taactl([command, ...flags, '--language', 'en'], japanese)).out, english.out);
+    const json = await taactl([command, ...flags, '-o', 'json']);
+    t.is((await taactl([command, ...flags, '-o', 'json', '--language', 'ja'], japanese)).out, json.out);
+  }
+});
+
+test('if no node answers, doctor and status say in Japanese what to do, above the English error', async (t) => {
+  const { first, second, ask } = await twoNodes(t);
+  first.backend.admin.status = unreachable;
+  second.backend.admin.status = unreachable;
+  for (const command of ['doctor', 'status']) {
+    const { code, err } = await ask(command, '--language', 'ja');
+    t.is(code, 3);
+    t.regex(
+      err,
+      /^サービスの状態は不明です。[^]*systemctl status taad[^]*詳細（英語）：\ntaactl: UNREACHABLE/,
+    );
+    t.regex((await ask(command)).err, /^taactl: UNREACHABLE/);
+  }
 });

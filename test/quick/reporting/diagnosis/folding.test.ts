@@ -27,7 +27,7 @@ const summaryOf = (...given: Parameters<typeof situationOf>): Summary => summari
 
 /** The first line of each message. */
 const messagesOf = (summary: Summary, isWide = false): readonly string[] =>
-  messageText(summary, 'status', isWide).match(/^\S.*/gm) ?? [];
+  messageText(summary, 'status', { isWide, language: 'en' }).match(/^\S.*/gm) ?? [];
 
 const FAILED = 'LINK_CHECK_FAILED';
 const REFUSED = 'connect ECONNREFUSED 192.0.2.1:7403';
@@ -286,7 +286,10 @@ test('TSAs that were shut down give one note, and one that has fallen silent giv
 
 test('nobody is advised to restore the key of a TSA whose retirement awaits approval', (t) => {
   const tsas = [{ ...tsa('gone', 'suspended'), retirementProposed: true }, tsa('paused', 'suspended')];
-  const text = messageText(summaryOf([seen('fukuoka'), osaka, tokyo], tsas), 'status', false);
+  const text = messageText(summaryOf([seen('fukuoka'), osaka, tokyo], tsas), 'status', {
+    isWide: false,
+    language: 'en',
+  });
   t.regex(text, /^One TSA whose retirement awaits approval: gone\.\n.* taactl approval list$/m);
   t.deepEqual(text.match(/restore-key \w+/g), ['restore-key paused']);
 });
@@ -341,10 +344,10 @@ for (const [story, status, devices] of [
 ] satisfies [string, GetStatusResponse, Device[]][])
   test(`the first line says that no TSA may issue, and the exit code is 0, if every TSA ${story}`, (t) => {
     const summary = summaryOf(everyNode(status), devices);
-    t.regex(verdictLine(summary), /^No TSA that needs a lease may issue now\. The service runs/);
+    t.regex(verdictLine(summary, 'en'), /^No TSA that needs a lease may issue now\. The service runs/);
     t.is(doctorExitCode(summary.findings), 0);
     t.regex(
-      verdictLine(summaryOf(everyNode(status), [...devices, tsa('c', 'certified')])),
+      verdictLine(summaryOf(everyNode(status), [...devices, tsa('c', 'certified')]), 'en'),
       /^The service runs/,
     );
   });

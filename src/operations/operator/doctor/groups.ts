@@ -1,0 +1,40 @@
+/** Joins the causes that have the same title, so that a fault of three nodes is told once, with one remedy. */
+
+import type { FindingGroup } from '#reporting/diagnosis/finding-group.js';
+import type { Cause } from './folding.js';
+
+const distinct = <T>(items: readonly T[]): readonly T[] => [...new Set(items)];
+
+function groupsOf<T>(items: readonly T[], keyOf: (item: T) => string): readonly (readonly [T, ...T[]])[] {
+  const groups = new Map<string, [T, ...T[]]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group === undefined) groups.set(keyOf(item), [item]);
+    else group.push(item);
+  }
+  return [...groups.values()];
+}
+
+/** @param causes of one severity */
+export const groupCauses = (causes: readonly Cause[]): readonly FindingGroup[] =>
+  groupsOf(causes, ({ title }) => title.en).map((group) => {
+    const [{ state, title, remedy, declared }] = group;
+    const told = group.filter(({ detail }) => detail.en !== '');
+    return {
+      state,
+      title,
+      remedy,
+      areas: distinct(group.map(({ area }) => area)),
+      isOfClocks: declared.area === 'clocks',
+      codes: distinct(group.map(({ code }) => code)),
+      names: distinct(group.flatMap(({ names }) => names)),
+      consequences: groupsOf(
+        group.flatMap(({ consequences }) => consequences),
+        (one) => one.title.en,
+      ).map(([first]) => first.title),
+      details: groupsOf(told, ({ detail }) => detail.en).map((same) => ({
+        nodes: distinct(same.flatMap(({ node }) => node ?? [])),
+        says: same[0].detail,
+      })),
+    };
+  });
