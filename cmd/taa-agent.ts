@@ -2,12 +2,11 @@
 /** The program beside a TSA (docs/guides/tsa/agent.md). */
 
 import { operatorMessage, stackOf } from '#platform/program/failure.js';
+import { runAction } from './shared/output/standard-output.js';
 import { actionOf, UsageError } from './taa-agent/commands.js';
 
-const main = async (): Promise<number | null> => actionOf(process.argv.slice(2))();
+const main = async (): Promise<number | null> => runAction('taa-agent', actionOf(process.argv.slice(2)));
 
-// The collector of the log may be gone, which must not end the agent.
-process.stdout.on('error', () => undefined);
 // By default SIGUSR1 opens Node's debugger to every user of this host, and this process holds a private key.
 process.on('SIGUSR1', () => undefined);
 

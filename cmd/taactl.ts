@@ -2,22 +2,16 @@
 /** The operator's and auditor's program: `taactl --help`. */
 
 import { packageVersion } from '#platform/program/version.js';
+import { requireWholeOutput } from './shared/output/standard-output.js';
 import type * as Program from './taactl/program.js';
 import type { exitCodes } from '#operations/cluster-client/errors.js';
 
 const USAGE: typeof exitCodes.usage = 2;
 
 const interruption = new AbortController();
-let isOutputLost = false;
-process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  // Abort instead of exiting, so that the command can clean up: it may have a private copy of a ledger to remove.
-  interruption.abort();
-  // EPIPE means that the reader (such as `head`) has seen enough, so the command keeps its own exit code.
-  if (error.code === 'EPIPE' || isOutputLost) return;
-  isOutputLost = true;
-  process.stderr.write(`taactl: the output could not be written: ${error.message}\n`);
-  process.exitCode = 1;
-});
+requireWholeOutput('taactl');
+// Abort instead of exiting, so that the command can clean up: it may have a private copy of a ledger to remove.
+process.stdout.on('error', () => interruption.abort());
 
 async function run(args: readonly string[], version: string): Promise<number> {
   // Scripts use --version to test that the program is installed; loading the parser would double the time.
@@ -48,6 +42,4 @@ async function run(args: readonly string[], version: string): Promise<number> {
   return exitCode;
 }
 
-const ended = await run(process.argv.slice(2), packageVersion());
-// The exit code for lost output takes precedence, whether it is set before or after this line.
-process.exitCode ??= ended;
+process.exitCode = await run(process.argv.slice(2), packageVersion());

@@ -6,10 +6,8 @@
  */
 
 import { operatorMessage, stackOf } from '#platform/program/failure.js';
+import { runAction } from './shared/output/standard-output.js';
 import { actionOf } from './taad/commands.js';
-
-// The log collector may be gone, or its disk full. That must not end a node; later lines are still attempted.
-process.stdout.on('error', () => undefined);
 
 /** Node queues what a full pipe does not take, and `process.exit` would drop that end of a report. */
 async function exitAfterOutput(code: number): Promise<never> {
@@ -22,7 +20,7 @@ async function main(): Promise<void> {
   // By default SIGUSR1 opens Node's debugger to every user of this host, and this process holds decrypted keys.
   process.on('SIGUSR1', () => undefined);
   const action = await actionOf(process.argv.slice(2));
-  const code = await action();
+  const code = await runAction('taad', action);
   // Exit explicitly, because a laboratory may leave connections and timers behind.
   if (code !== null) await exitAfterOutput(code);
 }

@@ -8,6 +8,8 @@ import { readAgentConfig } from '#agent/config.js';
 import { packageVersion } from '#platform/program/version.js';
 import { withHelpFlag } from '../shared/help/request.js';
 import { commandNamed, withExample } from '../shared/help/description.js';
+import { logging, type Action } from '../shared/output/standard-output.js';
+import { asTyped } from '../shared/typed-arguments.js';
 import { agent } from './help.js';
 
 export class UsageError extends Error {}
@@ -32,7 +34,7 @@ function pointerFor(word: string): string {
 function commandLine(args: readonly string[]) {
   try {
     return parseArgs({
-      args: [...withHelpFlag(args)],
+      args: [...withHelpFlag(asTyped(args))],
       allowPositionals: true,
       options: {
         config: { type: 'string' },
@@ -50,9 +52,6 @@ function commandLine(args: readonly string[]) {
     throw usageError((error as Error).message.split('. ', 1).join(''));
   }
 }
-
-/** @returns the exit code; null for a program that goes on running */
-type Action = () => Promise<number | null>;
 
 const succeeding =
   (work: () => unknown): Action =>
@@ -99,14 +98,14 @@ export function actionOf(args: readonly string[]): Action {
       if (file === undefined) throw missing(command, 'give the certificate of the time-stamping unit');
       return succeeding(async () => (await import('./join.js')).announceCommand(config(), files));
     case 'run':
-      return async () => {
+      return logging(async () => {
         await (await import('./run.js')).run(config());
         return null;
-      };
+      });
     case 'check':
       return async () => (await import('./check.js')).check(config());
     case 'close':
-      return async () => (await import('./close.js')).close(values.config ?? null, directory);
+      return logging(async () => (await import('./close.js')).close(values.config ?? null, directory));
     case '':
       throw usageError('give a command');
     default:

@@ -14,6 +14,7 @@ import { globalOptions, type Session, type ProcessContext } from './cli/settings
 import { normaliseCommandLine } from './aliases.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { columnsOf, fitMessage } from '../shared/output/layout.js';
+import { asTyped } from '../shared/typed-arguments.js';
 
 export interface ProgramOptions {
   readonly arguments: readonly string[];
@@ -29,6 +30,15 @@ function explainParserError(parserMessage: string, given: readonly string[]): st
   const guess = parserMessage.startsWith('Did you mean ') ? `; d${parserMessage.slice(1)}` : null;
   if (guess === null && parserMessage !== `Unknown argument: ${first}`) return parserMessage;
   return `there is no command ${given.join(' ')}${guess ?? ';'} taactl --help lists them`;
+}
+
+/** Rewrites the message for a value that is not among the choices, such as `-o jsno`. */
+function explainInvalidChoice(parserMessage: string): string {
+  const [, name, given, choices] =
+    /^Invalid values: Argument: (\S+), Given: (.*?), Choices: (.*?)(?: Argument: |$)/.exec(parserMessage) ??
+    [];
+  if (choices === undefined) return parserMessage;
+  return `the ${name} cannot be ${given}; choose one of: ${choices.replaceAll('"', '')}`;
 }
 
 /**
@@ -119,7 +129,7 @@ export function commandTree(
         : new ParserError(
             exitCodes.usage,
             'USAGE',
-            explainParserError(explainModeError(parserMessage), given.map(String)),
+            explainParserError(explainInvalidChoice(explainModeError(parserMessage)), given.map(String)),
           );
     })
     // The type declarations still describe an older second argument.
@@ -134,7 +144,7 @@ export function commandTree(
 /** Runs one command line. @returns the exit code; never throws */
 export function runTaactl(options: ProgramOptions, processContext: ProcessContext): Promise<number> {
   return withErrorReporting(processContext, async () => {
-    const line = normaliseCommandLine(options.arguments);
+    const line = normaliseCommandLine(asTyped(options.arguments, processContext.environment['HOME']));
     const [word = ''] = line.words;
     if (word !== '' && !isCommandName(word)) await refuseKnownGuess(line.words);
     const commands = await loadCommands(word);

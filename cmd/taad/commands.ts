@@ -7,10 +7,13 @@ import { findPackageRoot } from '#platform/files/package-root.js';
 import { parseOptions, missingArgument, usageError, type Action } from './options.js';
 import type * as Run from './run.js';
 import { withHelpFlag } from '../shared/help/request.js';
+import { logging } from '../shared/output/standard-output.js';
+import { asTyped } from '../shared/typed-arguments.js';
 
 /** Commands with options of their own. The laboratory and the script that compiles RocksDB read theirs when they start. */
 const tools: Readonly<Record<string, (args: readonly string[]) => Action | Promise<Action>>> = {
-  lab: (args) => async () => (await import('./lab.js')).laboratory({ arguments: args, name: 'taad lab' }),
+  lab: (args) =>
+    logging(async () => (await import('./lab.js')).laboratory({ arguments: args, name: 'taad lab' })),
   request: async (args) => (await import('./site.js')).requestCommand(args),
   up: async (args) => (await import('./site.js')).upCommand(args),
   'fill-safe': async (args) => (await import('./site.js')).fillSafeCommand(args),
@@ -36,7 +39,7 @@ const printing =
 
 /** @throws a usage error */
 export async function actionOf(given: readonly string[]): Promise<Action> {
-  const args = withHelpFlag(given);
+  const args = withHelpFlag(asTyped(given));
   const [first = '', ...rest] = args;
   if (args.includes('--help'))
     return printing(async () => {
@@ -108,10 +111,10 @@ function nodeCommand(args: readonly string[]): Action {
   if (checked !== undefined)
     return printing(async () => (await import('#node/runtime/config/check.js')).checkConfiguration(checked));
   if (config === undefined) throw missingArgument('give --config FILE or --check-config FILE');
-  return async () => {
+  return logging(async () => {
     // The same program in fewer files, made by scripts/join-programs.js.
     const { runNode } = (await import(new URL('../taad-joined/run.js', import.meta.url).href)) as typeof Run;
     await runNode(config, packageVersion());
     return null;
-  };
+  });
 }

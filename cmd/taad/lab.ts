@@ -16,6 +16,7 @@ import { environmentOf, removeSettings, settingsFile, writeSettings } from '#lab
 import { shellCommand } from '#lab/shell-command.js';
 import { operatorMessage } from '#platform/program/failure.js';
 import { flag } from '../shared/options.js';
+import { asTyped } from '../shared/typed-arguments.js';
 import { shellQuote } from '#platform/pki/foreign-files.js';
 
 const print = (line: string): void => {
@@ -56,7 +57,7 @@ export interface LaboratoryOptions {
 
 /** @returns the exit code; wrong arguments end the process */
 export async function laboratory(call: LaboratoryOptions): Promise<number> {
-  const args = await yargs(call.arguments)
+  const args = await yargs(asTyped(call.arguments))
     .scriptName(call.name)
     .locale('en')
     .option('once', flag('end after the first verified certificate'))

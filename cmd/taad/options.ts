@@ -2,8 +2,7 @@
 
 import { parseArgs, type ParseArgsConfig } from 'node:util';
 
-/** What a checked command line asks for. @returns the exit code; null lets the process end by itself */
-export type Action = () => Promise<number | null>;
+export type { Action } from '../shared/output/standard-output.js';
 
 export const usageError = (message: string): Error => Object.assign(new Error(message), { usage: true });
 

@@ -51,6 +51,12 @@ export async function commandsPage() {
 These are the commands of [taactl](#taactl), [taad](#taad) and [taa-agent](#taa-agent), as \`--help\` describes them. See also the
 [exit codes](exit-codes.md). ${made('cmd/')}
 
+In every flag and argument that names a local path, \`~/\` means your home folder, also where the shell leaves it as it is, as in
+\`--out=~/ca\`. Write \`./~/ca\` for a folder that is really named \`~\`.
+
+A command that cannot write all of its output, for example to a full disk, says so and exits with 1. A reader that stops early, such as
+\`head\`, changes no exit code. A node, an agent and the laboratory do not count a lost log as a failure.
+
 ${sections.join('\n\n')}
 `;
 }

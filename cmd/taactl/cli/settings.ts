@@ -28,6 +28,7 @@ import { renderFitted } from '../../shared/output/layout.js';
 import { renderFields } from '../../shared/output/table.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { requiredString, optionalString } from '../../shared/options.js';
+import { expandHome } from '../../shared/typed-arguments.js';
 import { readsLocally } from './local-reads.js';
 
 /** Positional argument of every command about one device. */
@@ -144,7 +145,7 @@ type ContextValues = Partial<Record<ContextKey, string>>;
 export function resolveFlags(flags: GlobalFlags, { environment }: ProcessContext): GlobalFlags {
   const fromEnvironment = (key: string): string | undefined => {
     const value = environment[`TAACTL_${key.replace(/[A-Z]/g, (letter) => `_${letter}`).toUpperCase()}`];
-    return value === '' ? undefined : value;
+    return value === undefined || value === '' ? undefined : expandHome(value, environment['HOME']);
   };
   const context = readContext(
     flags.config ?? fromEnvironment('config'),
@@ -210,8 +211,10 @@ function contextValues(found: Readonly<Record<string, unknown>>, path: string, h
 }
 
 /** No shell reads the file, so `~/` is expanded here. Other paths start at the file's directory. */
-const pathInContext = (value: string, file: string, home: string): string =>
-  /^~[/\\]/.test(value) ? join(home, value.slice(2)) : join(dirname(file), value);
+function pathInContext(value: string, file: string, home: string): string {
+  const expanded = expandHome(value, home);
+  return expanded === value ? join(dirname(file), value) : expanded;
+}
 
 function asMap(value: unknown, where: string): Readonly<Record<string, unknown>> {
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) {

@@ -67,6 +67,18 @@ test('a pipe that its reader closes early, as head does, is not a failure', asyn
   t.is(said, '');
 });
 
+test('taad and taa-agent take ~/ in a flag as the home folder', (t) => {
+  const home = directoryFor(t);
+  for (const line of ['taad.js --check-config=~/none.yaml', 'taa-agent.js check --config=~/none.yaml']) {
+    const [file = '', ...words] = line.split(' ');
+    const { stderr } = spawnSync(process.execPath, [join(program, '..', file), ...words], {
+      encoding: 'utf8',
+      env: { HOME: home },
+    });
+    t.true(stderr.includes(join(home, 'none.yaml')), stderr);
+  }
+});
+
 test('the first Ctrl-C ends a command that waits for a node', async (t) => {
   const directory = directoryFor(t, 'taactl-process-');
   const { chain, key, trustAnchors } = testCluster().material('admin', 'alice');
