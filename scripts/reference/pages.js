@@ -33,6 +33,9 @@ trailer \`grpc-status-details-bin\`: a \`google.rpc.ErrorInfo\` with the domain 
 - \`history\`: with \`CATCHING_UP\`, why the node cannot answer about old records: \`fetching\`, \`noSource\` (waiting does not help), or
   \`indexing\`, for which \`indexedRecords\` and \`records\` give the progress. Nodes up to 0.11.0 send neither \`refusal\` nor \`history\`.
 
+The message in the trailer has neither the reason nor the remedy. Python's \`rpc_status.from_call\` refuses that difference, so
+[decode the trailer yourself](../guides/tsa/without-sdk.md#refusals-and-limits).
+
 A reason is never renamed, and its meaning never changes. Errors that a gRPC library makes by itself, for example for a message that is too
 large, have a status only.
 
