@@ -306,7 +306,7 @@ export const reasons = {
   UNREACHABLE: call('UNAVAILABLE', 'retry', {
     meaning: 'The node could not be reached, or the TLS handshake failed.',
     remedy:
-      'Check that the node runs, its address, and that this host may reach the port directly: no HTTP proxy is used. After a failed handshake, check that both certificates are valid and issued by the same CA.',
+      'Check that the node runs, its address, and that this host may reach the port directly: no HTTP proxy is used. After a failed handshake, check the clocks of both hosts, and that both certificates are valid and issued by the same CA.',
   }),
   DEADLINE_EXCEEDED: call('DEADLINE_EXCEEDED', 'retry', {
     meaning: 'No answer came in time.',

@@ -128,6 +128,8 @@ function asRecord(value: unknown): Readonly<Record<string, unknown>> {
 
 const NODE_CERTIFICATE_EXPIRED =
   "No connection established: the node's TLS certificate has expired, unless this machine's clock is wrong. Its operator renews it with taactl ca renew";
+const NODE_CERTIFICATE_NOT_YET_VALID =
+  "No connection established: the node's TLS certificate is not yet valid, so this machine's clock is probably behind. Check its date, time and time zone";
 
 /**
  * How grpc-js (1.14.7) words the end of a call whose connection broke, or whose node stopped. Its status is then INTERNAL or CANCELLED, which
@@ -155,6 +157,8 @@ function fromGrpc(caught: unknown, fields: Readonly<Record<string, unknown>>, co
   // OpenSSL's words do not say whose certificate is meant. A caller is never told about its own in a handshake.
   if (reason === 'UNREACHABLE' && text.includes('certificate has expired'))
     return new RpcError(reason, NODE_CERTIFICATE_EXPIRED, { cause: caught });
+  if (reason === 'UNREACHABLE' && text.includes('certificate is not yet valid'))
+    return new RpcError(reason, NODE_CERTIFICATE_NOT_YET_VALID, { cause: caught });
   return new RpcError(reason, text === '' ? undefined : text, { cause: caught });
 }
 

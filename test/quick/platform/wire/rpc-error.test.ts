@@ -128,6 +128,14 @@ test('the error of a failed connection has no empty note of the resolver', (t) =
   t.is(detail, 'No connection established. Last error: connect ECONNREFUSED 127.0.0.1:1');
 });
 
+test("a node's certificate that is not yet valid leads to this machine's clock", (t) => {
+  const details = 'No connection established. Last error: certificate is not yet valid';
+  t.regex(
+    RpcError.from({ code: 14, details }).detail,
+    /not yet valid, so this machine's clock is probably behind/,
+  );
+});
+
 test('converting an RpcError returns the same error', (t) => {
   const error = new RpcError('NO_QUORUM');
   t.is(RpcError.from(error), error);
