@@ -43,8 +43,13 @@ test.serial(
     const { options } = await startCluster(t);
     const warnings: string[] = [];
     const warned = ({ message }: Error): void => void warnings.push(/"(.*)"/.exec(message)?.[1] ?? message);
-    process.on('warning', warned);
-    t.teardown(() => void process.off('warning', warned));
+    // Node's own listener would print the warnings, which look like a fault in a run that passes.
+    const printers = process.listeners('warning');
+    process.removeAllListeners('warning').on('warning', warned);
+    t.teardown(() => {
+      process.off('warning', warned);
+      for (const printer of printers) process.on('warning', printer);
+    });
     const mistyped = { ...options, recordTokens: true };
     const client = connect(mistyped).on('certficate' as never, () => undefined);
     t.teardown(() => client.close());
