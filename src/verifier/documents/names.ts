@@ -1,5 +1,7 @@
 /** What the names of files suggest. A name only says where to look first; hashes decide. */
 
+import { isSystemFolder } from '#base/system-folders.js';
+
 export const isTokenName = (name: string): boolean => /\.ts[rt]$/i.test(name);
 export const isCadesName = (name: string): boolean => /\.(p7[ms]|pkcs7|csig)$/i.test(name);
 export const isPdfName = (name: string): boolean => /\.pdf$/i.test(name);
@@ -17,6 +19,16 @@ const BY_PRODUCT = /\.(tsq|bracket|doubts|supplement|anchors|receipt|proof\.new)
 
 export const isSkippedName = (name: string): boolean =>
   LITTER.test(baseName(name)) || BY_PRODUCT.test(name) || isEvidenceName(name);
+
+/**
+ * The system's own folder in which a file lies, below the folder that a visitor gave to the page; null if there is none.
+ * @param name begins with the given folder, which is checked whatever its name
+ */
+export function systemFolderAround(name: string): string | null {
+  const folders = name.split('/').slice(0, -1);
+  const depth = folders.findIndex((folder, i) => i > 0 && isSystemFolder(folder));
+  return depth === -1 ? null : folders.slice(0, depth + 1).join('/');
+}
 
 /** With its final separator. */
 export const folderOf = (name: string): string =>

@@ -1,5 +1,6 @@
 /** What a check can find out without evidence about the TSA's clock, in both languages. */
 
+import { codeOf } from '#base/thrown.js';
 import { DerError } from '#base/der.js';
 import { bidiIsolate, bilingual, type Bilingual } from '#evidence/answer/text.js';
 import type { TokenFault } from '#evidence/token/faults.js';
@@ -197,6 +198,12 @@ export const outcomeOfFault = ({ fault, en, ja }: TokenFault): Fault =>
  * @throws the error itself unless a file caused it
  */
 export function outcomeOfError(error: unknown): Fault {
+  if (error instanceof ReadError && codeOf(error.cause) === 'ENOENT')
+    return outcome(
+      'unreadable',
+      'the file does not exist; check its name and folder',
+      'ファイルが見つかりません。ファイル名とフォルダを確認してください',
+    );
   if (error instanceof ReadError)
     return outcome(
       'unreadable',

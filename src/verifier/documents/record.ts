@@ -62,6 +62,8 @@ export interface Circumstances {
   readonly refusedEvidence: ReadonlyMap<string, RefusedEvidence>;
   readonly demandsOutsideDate?: boolean;
   readonly demandsConfirmed?: boolean;
+  /** The system's own folders and recycle bins, whose files were left out. */
+  readonly skippedFolders?: readonly string[];
 }
 
 export interface CheckRecord extends Circumstances {
@@ -216,7 +218,7 @@ function outsideDateLines({ demandsOutsideDate, documents }: CheckRecord): reado
 }
 
 export function noteLines(record: CheckRecord): readonly Bilingual[] {
-  const { documents, skipped, checkedAt, refusedEvidence } = record;
+  const { documents, skipped, skippedFolders = [], checkedAt, refusedEvidence } = record;
   const expired = documents.filter((result) => isExpired(result, checkedAt)).length;
   const lists = abridged(missingListsOf(documents.flatMap(({ rows }) => rows)));
   return [
@@ -250,6 +252,11 @@ export function noteLines(record: CheckRecord): readonly Bilingual[] {
       bilingual(
         `Skipped ${counted(skipped.length, 'file')}, since system files, requests and the like are not documents: ${abridged(skipped)}`,
         `文書ではない ${skipped.length} ファイル（システムファイル、タイムスタンプ要求など）は対象外としました：${abridged(skipped)}`,
+      ),
+    skippedFolders.length > 0 &&
+      bilingual(
+        `Skipped ${counted(skippedFolders.length, 'folder')}, since system folders and recycle bins are checked only if they are named: ${abridged(skippedFolders)}`,
+        `システムフォルダやごみ箱など ${skippedFolders.length} フォルダは対象外としました。検証するには、そのフォルダを直接指定してください：${abridged(skippedFolders)}`,
       ),
   ].filter((line) => typeof line !== 'boolean');
 }

@@ -7,7 +7,7 @@ import { checkFolder, type CheckOptions } from '../documents/check.js';
 import { combineTaas } from '../documents/combine-judges.js';
 import { FileEvidence, type ListFinder } from '../documents/evidence.js';
 import { openFolder } from '../documents/folder.js';
-import { isEvidenceName } from '../documents/names.js';
+import { isEvidenceName, systemFolderAround } from '../documents/names.js';
 import { recordCheck, trustedTaa, type CheckRecord, type Circumstances } from '../documents/record.js';
 import { GenesisError, verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
 import type { PoolOptions } from '#evidence/proof/pool.js';
@@ -55,13 +55,17 @@ export interface CheckedOnPage {
 
 /** @returns null if there is evidence among the files, but no genesis to verify it @throws only what `onProgress` throws */
 export async function checkOnPage({
-  files,
+  files: chosen,
   trusted,
   pools: ofPage,
   findList,
   outsideDateRoots,
   ...options
 }: PageCheck): Promise<CheckedOnPage | null> {
+  const files = chosen.filter(({ name }) => systemFolderAround(name) === null);
+  const skippedFolders = new Set(
+    chosen.map(({ name }) => systemFolderAround(name)).filter((name) => name !== null),
+  );
   const isRenamed = ({ kind, name }: PageFile): boolean =>
     ['proof', 'evidence', 'lists', 'doubts'].includes(kind) && !isEvidenceName(name);
   const folder = await openFolder(files.filter((file) => file.kind !== 'genesis' && !isRenamed(file)));
@@ -81,6 +85,7 @@ export async function checkOnPage({
     ...options,
     geneses,
     refusedEvidence: evidence.refused,
+    skippedFolders: [...skippedFolders],
     demandsOutsideDate: outsideDateRoots !== undefined,
     demandsConfirmed: options.confirmed === true,
   };

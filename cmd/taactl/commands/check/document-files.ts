@@ -11,8 +11,10 @@ import {
   realpathSync,
   statSync,
 } from 'node:fs';
-import { dirname, join, normalize, sep } from 'node:path';
+import { basename, dirname, join, normalize, sep } from 'node:path';
+import { isSystemFolder } from '#base/system-folders.js';
 import {
+  addTo,
   decodeName,
   isCadesName,
   isTokenName,
@@ -101,10 +103,43 @@ function realPathOf({ name, path }: DiskFile): string {
 }
 
 /**
- * Expands wildcards, follows links, and enters each folder once. What cannot be read is listed as a file, so that it gets a row with the
- * cause.
+ * Finds the files that typed paths mean. A name in Shift_JIS is typed as the table shows it. Or the shell passes its bytes, of which Node keeps
+ * only those that are UTF-8; such a remnant can fit several files, and then all of them are checked.
  */
-export function documentFiles(paths: readonly string[]): readonly DocumentFile[] {
+function filesNamed(paths: readonly string[]): readonly DiskFile[] {
+  // Each folder is listed once, because `*.pdf` can bring thousands of such names.
+  const listings = new Map<string, ReadonlyMap<string, readonly DiskFile[]>>();
+  const find = (path: string): readonly DiskFile[] => {
+    const parent = dirname(path);
+    if (existsSync(path) || parent === path) return [new DiskFile(path)];
+    const listing = listings.get(parent) ?? entriesBySpelling(find(parent));
+    listings.set(parent, listing);
+    return listing.get(basename(path)) ?? [new DiskFile(path)];
+  };
+  return [...new Set(paths)].flatMap(find);
+}
+
+function entriesBySpelling(folders: readonly DiskFile[]): ReadonlyMap<string, readonly DiskFile[]> {
+  const entries = new Map<string, DiskFile[]>();
+  for (const entry of folders.flatMap((folder) => entriesOf(folder) ?? []))
+    for (const spelling of new Set([basename(entry.name), basename(entry.path.toString())]))
+      addTo(entries, spelling, entry);
+  return entries;
+}
+
+const folderAround = ({ name, rawPath }: DiskFile): DiskFile => new DiskFile(dirname(name), dirname(rawPath));
+
+export interface FoundFiles {
+  readonly files: readonly DocumentFile[];
+  /** The system's own folders and recycle bins that were not entered. */
+  readonly skippedFolders: readonly string[];
+}
+
+/**
+ * Expands wildcards, follows links, and enters each folder once. A system's own folder is entered only if it is named. What cannot be read is
+ * listed as a file, so that it gets a row with the cause.
+ */
+export function documentFiles(paths: readonly string[]): FoundFiles {
   const files = new Map<string, DiskFile>();
   const add = (file: DiskFile, isNeighbour = false): void => {
     const key = normalize(file.rawPath);
@@ -112,23 +147,31 @@ export function documentFiles(paths: readonly string[]): readonly DocumentFile[]
     files.set(key, file);
   };
   const visited = new Set<string>();
+  const systemFolders: DiskFile[] = [];
   const walk = (file: DiskFile): void => {
     const id = folderId(file);
     if (id !== null && visited.has(id)) return;
     if (id !== null) visited.add(id);
     const entries = id === null ? null : entriesOf(file);
     if (entries === null) add(file);
-    else entries.forEach(walk);
+    for (const entry of entries ?? []) {
+      // Windows does not even tell of some of its folders that they are folders.
+      if (isSystemFolder(basename(entry.name)) && !isRegularFile(entry)) systemFolders.push(entry);
+      else walk(entry);
+    }
   };
-  const named = expandWildcards(paths).map((path) => new DiskFile(normalize(path)));
+  const named = filesNamed(expandWildcards(paths).map(normalize));
   named.forEach(walk);
-  const names = new Set(named.filter((file) => folderId(file) === null).map(({ name }) => name));
-  for (const folder of new Set([...names].map((name) => dirname(name)))) {
-    const entries = (entriesOf(new DiskFile(folder)) ?? []).filter(isRegularFile);
+  const namedFiles = named.filter((file) => folderId(file) === null);
+  const names = new Set(namedFiles.map(({ name }) => name));
+  const folders = new Map(namedFiles.map(folderAround).map((folder) => [folder.rawPath, folder]));
+  for (const folder of folders.values()) {
+    const entries = (entriesOf(folder) ?? []).filter(isRegularFile);
     const related = relatedTo(names, entries);
     for (const file of entries) add(file, !related.has(file.name));
   }
-  return [...files.values()];
+  const skipped = systemFolders.filter((folder) => !visited.has(folderId(folder) ?? ''));
+  return { files: [...files.values()], skippedFolders: skipped.map(({ name }) => name) };
 }
 
 /** The names of the files that a person means too by naming some files of a folder. */

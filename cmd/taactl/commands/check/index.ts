@@ -112,7 +112,7 @@ export const checkCommand = command(
     );
     // Each file leaves only short-lived garbage. In a long run V8 would let its young generation grow by 30 MB for it.
     setFlagsFromString('--semi-space-growth-factor=1');
-    const files = documentFiles(paths);
+    const { files, skippedFolders } = documentFiles(paths);
     // The files that flags name may lie among the documents, and need no stamp.
     const ofFlags = new Set(
       [...genesisPathsOf(flags, session), report, csvFile, flags.tsaRoots, ...(flags.evidence ?? [])].map(
@@ -146,6 +146,7 @@ export const checkCommand = command(
         until,
         geneses,
         refusedEvidence,
+        skippedFolders,
         demandsOutsideDate: flags.tsaRoots !== undefined,
         demandsConfirmed: confirmed,
       });

@@ -110,13 +110,21 @@ export const writeCsv = (path: string, record: CheckRecord, language: Language):
   replaceFile(path, bytesOf(csvOfCheck(record, language)), 0o644);
 
 function summaryOf(report: CheckReport): readonly Bilingual[] {
-  const { geneses, proofs } = report;
-  const genesis = geneses.find(({ pinned }) => !pinned);
+  const { documents, proofs } = report;
+  // After a mistyped name there is no answer that a caveat could qualify.
+  const isNothingRead = documents.length > 0 && documents.every(({ answer }) => answer === 'unreadable');
   return [
     totalsLine(report),
     ...periodLines(report),
     ...noteLines(report),
     ...proofs.map(proofLine),
+    ...(isNothingRead ? [] : caveatsOf(report)),
+  ];
+}
+
+function caveatsOf(report: CheckReport): readonly Bilingual[] {
+  const genesis = report.geneses.find(({ pinned }) => !pinned);
+  return [
     notJudgedNote,
     laboratoryLine(report),
     genesis
@@ -214,6 +222,7 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
     })),
     hidden: report.hidden,
     skipped: report.skipped,
+    skippedFolders: report.skippedFolders ?? [],
     refusedEvidence: [...report.refusedEvidence].map(([file, refusal]) => ({ file, ...refusal })),
     proofs: report.proofs.map((proof) => ({
       ...proof,

@@ -21,6 +21,7 @@ import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { checkBody } from '#audit/fill.js';
 import { concat, equalBytes, hexOf } from '#base/bytes.js';
+import { isSystemFolder } from '#base/system-folders.js';
 import { asBytes, decodeMap, orNull } from '#base/cbor-reader.js';
 import { encode } from '#base/cbor.js';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
@@ -179,9 +180,7 @@ export async function removeSaltedFiles(directory: string, retained: ReadonlySet
 
 /** What file systems, file servers and desktops put into a directory that their user sees as empty. */
 export const isSystemEntry = (name: string): boolean =>
-  /^(lost\+found|\.DS_Store|\._.*|\.Trash.*|\.fseventsd|\.Spotlight-V100|\.TemporaryItems|\.directory|\.snapshots?|\.zfs|@eaDir|#recycle|Thumbs\.db|desktop\.ini|\$RECYCLE\.BIN|System Volume Information)$/i.test(
-    name,
-  );
+  isSystemFolder(name) || /^(\.DS_Store|\._.*|\.directory|Thumbs\.db|desktop\.ini)$/i.test(name);
 
 /** Empty if there is no such directory. @throws StoreError DIRECTORY_UNUSABLE */
 export async function listDirectory(directory: string): Promise<readonly string[]> {

@@ -67,7 +67,7 @@ test.serial('a folder that cannot be searched for a wildcard is not left out', (
 
 test('the documents of a wildcard bring their tokens, and a wildcard without a match says so', async (t) => {
   const folder = folderWith(t, 'a.txt', 'a.txt.tsr', 'b.doc');
-  const asked = documentFiles([join(folder, '*.txt'), join(folder, '*.pdf')]).filter(
+  const asked = documentFiles([join(folder, '*.txt'), join(folder, '*.pdf')]).files.filter(
     ({ isNeighbour }) => !isNeighbour,
   );
   t.deepEqual(
@@ -86,7 +86,7 @@ test.serial('on a drive without file ids or real paths, every document is found 
     Object.assign(statSync(path, options) ?? {}, { ino: 0 });
   const found = (): readonly string[] =>
     withReplacedFs('statSync', withoutId, () =>
-      documentFiles([folder]).map(({ name }) => relative(folder, name)),
+      documentFiles([folder]).files.map(({ name }) => relative(folder, name)),
     );
   t.deepEqual(found(), names);
   const native = (): never => {

@@ -13,6 +13,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
+import { taiNs } from '#base/time/types.js';
+import { bytesSource } from '#verifier/documents/source.js';
+import { checkOnPage } from '#verifier/pages/checking.js';
+import { readGivenFile } from '#verifier/pages/given-files.js';
 import { needs } from '../../../support/needs.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';
 import { coveredTsa } from '../../../support/evidence/covered-tsa.js';
@@ -71,13 +75,80 @@ test('check finds the token of a named document, and the document of a named tok
 });
 
 (process.platform === 'linux' ? test : needs('Linux', test.skip))(
-  'check reads file names in Shift_JIS',
+  'check reads names in Shift_JIS, also of a file or a folder that is named',
   async (t) => {
     const folder = folderWith(t, {});
-    writeFileSync(Buffer.concat([Buffer.from(`${folder}/`), Buffer.from('90bf8b812e706466', 'hex')]), pdf);
-    t.deepEqual(await check(folder, '.'), [6, '請求.pdf noEvidence']);
+    const sjis = Buffer.from('90bf8b81', 'hex');
+    const inner = Buffer.concat([Buffer.from(`${folder}/`), sjis]);
+    const file = (extension: string): Buffer =>
+      Buffer.concat([inner, Buffer.from('/'), sjis, Buffer.from(extension)]);
+    mkdirSync(inner);
+    writeFileSync(file('.txt'), sample('invoice.txt'));
+    writeFileSync(file('.tsr'), askOn(1)(requestFor(sample('invoice.txt'))));
+    // What Node makes of these bytes in an argument.
+    const passed = sjis.toString();
+    for (const name of ['.', '請求', passed, '請求/請求.txt', `${passed}/${passed}.txt`])
+      t.deepEqual(await check(folder, name), [6, '請求/請求.tsr noEvidence'], name);
   },
 );
+
+const SYSTEM_FOLDERS = [
+  '#recycle',
+  '$Recycle.Bin',
+  '.Spotlight-V100',
+  '.Trash-1000',
+  '@eaDir',
+  'System Volume Information',
+];
+
+test("check skips and lists a medium's own folders, unless they are named", async (t) => {
+  const folder = folderWith(t, { 'a.pdf': pdf, trashbox: pdf });
+  for (const name of SYSTEM_FOLDERS) {
+    mkdirSync(join(folder, name, 'old'), { recursive: true });
+    writeFileSync(join(folder, name, 'old', 'draft.pdf'), pdf);
+  }
+  const given = ['a.pdf noEvidence', 'trashbox noEvidence'];
+  const draft = '#recycle/old/draft.pdf noEvidence';
+  t.deepEqual(await check(folder, '.'), [6, ...given]);
+  t.deepEqual(await check(folder, '.', '#recycle'), [6, ...given, draft]);
+  for (const name of ['#recycle', '#recycle/old', '#recycle/old/draft.pdf'])
+    t.deepEqual(await check(folder, name), [6, draft]);
+  const { skippedFolders } = (await taactl(['check', folder, join(folder, '#recycle'), '-o', 'json'])).json();
+  t.deepEqual(
+    skippedFolders,
+    SYSTEM_FOLDERS.slice(1).map((name) => join(folder, name)),
+  );
+  t.regex((await taactl(['check', folder])).out, /^Skipped 6 folders, .*#recycle/m);
+});
+
+test("the page skips and lists a medium's own folders below the folder that it was given", async (t) => {
+  const names = ['share/a.pdf', 'share/@eaDir/a.pdf/index', 'share/@eaDir/b', '#recycle/old/draft.pdf'];
+  const files = await Promise.all(
+    names.map((name) => readGivenFile({ name, open: () => Promise.resolve(bytesSource(pdf)) })),
+  );
+  const checked = await checkOnPage({
+    files,
+    trusted: [],
+    pools: null,
+    checkedAt: taiNs(0n),
+    from: null,
+    until: null,
+  });
+  t.deepEqual(
+    checked?.record.documents.map(({ file }) => file),
+    ['share/a.pdf', '#recycle/old/draft.pdf'],
+  );
+  t.deepEqual(checked?.record.skippedFolders, ['share/@eaDir']);
+});
+
+test('check says plainly that a file does not exist, and has caveats only if it has read a file', async (t) => {
+  const folder = folderWith(t, { 'a.pdf': pdf });
+  const missing = join(folder, 'nothere.pdf');
+  const { code, out } = await taactl(['check', missing]);
+  t.is(code, 6);
+  t.regex(out, /The file does not exist; check its name and folder\.\n1 document: 1 Unreadable\.\n$/);
+  t.regex((await taactl(['check', missing, join(folder, 'a.pdf')])).out, /^Not judged: /m);
+});
 
 test('check prints one line for each document, and CSV in Japanese with the totals apart', async (t) => {
   const folder = folderWith(t, { 'a,\n\x1b.pdf': pdf });
