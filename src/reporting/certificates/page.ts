@@ -160,7 +160,7 @@ function terms(context: Context): readonly Row[] {
   const { statement, checkpoint, recoveries } = judged.audit;
   const { verdict, limits, validity, policy, source, outage } = statement;
   const name = sourceName(source)[language];
-  const sourceText = source.oid === null ? name : `${name}  (OID ${source.oid})`;
+  const sourceText = source.oid === null ? name : `${name}\nOID ${source.oid}`;
   const nodes = signers.map((signer) => safeText(clockName(signer)));
   const circumstances = [...(outage ? [outageLine(outage)] : []), ...recoveries.map(recoveryLine)];
   const findings = [...missingLines(judged), ...doubtLines(judged)];

@@ -201,6 +201,20 @@ testWithPoppler('many doubts continue on a second page, and every doubts file is
   t.like(result, { answer: 'inDoubt' });
 });
 
+testWithPoppler('a printed certificate warns of doubts files that contradict each other', async (t) => {
+  const tsa = audited(new AuditedDevice());
+  const rewriteLog = tsa.backup();
+  addDoubt(tsa, 3_600n);
+  const earlier = await tsa.doubtsFile();
+  rewriteLog();
+  for (let i = 0; i < 5; i++) {
+    tsa.wait(60n * S);
+    tsa.audit();
+  }
+  const { text } = await deskWith(t, { ...(await filesOf(tsa)), 'audit.new.doubts': earlier }).print();
+  t.regex(text, /^Warning: the doubts files of the TAA contradict each other\.\s+In doubt:/m);
+});
+
 testWithPoppler('a printed certificate names an audit by token, an outage and a recovery', async (t) => {
   const ofToken = await deskWith(t, productionFiles(byToken)).print();
   t.regex(ofToken.text, /^Method By 8 RFC 3161 tokens .* without interlock/m);
