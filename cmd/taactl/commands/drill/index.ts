@@ -115,7 +115,7 @@ const stop = command(
   {
     summary: 'Stop and release a test device',
     details:
-      'The device is really stopped, by a stop order and by an emergency stop, and its subscriber is told.',
+      'The device is really stopped, by a stop order and by an emergency stop, and its subscriber gets notices that say it is a drill. Tell the subscriber beforehand.',
     examples: ['taactl drill stop tsa-test'],
   },
   (sub) => sub.positional('device', deviceId).option('within', within('5m')).option('entry', entry),

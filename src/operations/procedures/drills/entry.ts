@@ -9,10 +9,12 @@ import { bytesOf } from '#base/bytes.js';
 import type { CommittedOrder } from '../../operator/submit-order.js';
 import { PASSED, protocolName } from '#state-machine/register/drills.js';
 import type { EntryKind } from '#state-machine/register/kinds.js';
+import { markedSubscribers } from '#state-machine/register/stop-drill.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import {
   fetchEntry,
   keptDocuments,
+  nextStepOf,
   today,
   withTexts,
   type EntryWithTexts,
@@ -48,6 +50,8 @@ export interface Drill {
   /** Shown in the result. The title goes on record, and therefore has only an id. */
   readonly target?: Target;
   readonly sites: readonly string[];
+  /** The device that the drill stops, and how long the drill waits for each step. */
+  readonly stops?: Readonly<{ subscriber: string; device: string; withinMs: number }>;
   /** Runs the drill, which has passed if the promise resolves. */
   readonly hold: (context: DrillContext) => Promise<void>;
 }
@@ -66,11 +70,17 @@ const runMark = () => ({ since: taiFromDate(Date.now()) });
 /** Opens the drill's entry; null if the order waits for approvals. */
 export async function openDrillEntry(
   context: DrillContext,
-  { kind, title, sites }: Drill,
+  { kind, title, sites, stops }: Drill,
   make: DocumentMaker,
 ): Promise<EntryWithTexts | null> {
   const texts = textsDocument({ title, people: '', note: '', files: [] }, make);
-  const fields = { sites, responsible: context.credentials.person.name, texts: texts.hash, ...runMark() };
+  const fields = {
+    sites,
+    responsible: context.credentials.person.name,
+    texts: texts.hash,
+    ...runMark(),
+    ...(stops && { subscribers: markedSubscribers([], stops) }),
+  };
   const order: Order = { command: 'openEntry', entries: [{ kind, fields }] };
   await requireVersion(context.connection, order);
   await sendDocuments(context, [texts]);
@@ -88,6 +98,26 @@ export async function fetchPlannedEntry(
   const entry = await fetchEntry(context, number);
   if (entry.kind === kind && entry.stage === 'planned' && entry.closed === null) return entry;
   throw usageError(`--entry: ${number} is not a planned and open ${kind}; leave it out to open a new one`);
+}
+
+/**
+ * Puts on record that the planned drill begins now, and with which device. Without this step, reports would count its stops as real ones.
+ * @throws CliError if the step is not approved in time. Nothing has been stopped then
+ */
+export async function markPlannedEntry(
+  context: DrillContext,
+  entry: EntryWithTexts,
+  stops: NonNullable<Drill['stops']>,
+): Promise<void> {
+  const change = { ...runMark(), subscribers: markedSubscribers(entry.subscribers, stops) };
+  const order: Order = { command: 'changeEntry', ...nextStepOf(entry), stage: entry.stage, change };
+  const { waiting } = await context.order(order);
+  if (waiting === null) return;
+  context.ask('the drill begins once that is approved; nothing is stopped until then');
+  await context.until('the approval to begin the drill', stops.withinMs, async () => {
+    const { changed } = await fetchEntry(context, entry.number);
+    return changed === entry.changed ? null : changed;
+  });
 }
 
 export async function attachProtocol(

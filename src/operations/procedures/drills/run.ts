@@ -6,6 +6,7 @@ import {
   type Drill,
   openDrillEntry,
   fetchPlannedEntry,
+  markPlannedEntry,
   attachProtocol,
   closeDrillEntry,
   type DrillContext,
@@ -57,6 +58,7 @@ export async function runDrill(
     context.ask('once that is approved, repeat this command with --entry NUMBER (taactl register list)');
     return null;
   }
+  if (planned !== undefined && drill.stops !== undefined) await markPlannedEntry(context, entry, drill.stops);
   context.note(`${drill.title}: entry ${entry.number}, held by ${connected.credentials.person.name}`);
   try {
     await drill.hold(context);

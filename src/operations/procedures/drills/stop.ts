@@ -13,9 +13,10 @@ import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { CliError, exitCodes } from '../../cluster-client/errors.js';
 import { drillFailed, stopwatch, type Drill, type DrillContext } from './entry.js';
 import { recordAs } from '#state-machine/records/index.js';
+import { DRILL_REASON } from '#state-machine/register/stop-drill.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 
-const reason = 'drill';
+const reason = DRILL_REASON;
 
 interface StopMethod {
   readonly name: string;
@@ -76,6 +77,7 @@ export function stopDrill(connected: ClusterAccess, client: Client__Output, with
     title: `Stop of the device ${device}`,
     target: deviceTarget(client),
     sites: [],
+    stops: { subscriber: client.subscriber, device, withinMs },
     hold,
   };
 }

@@ -4,6 +4,7 @@ import type { Order } from '#state-machine/orders/index.js';
 import { activeStaff } from '#state-machine/orders/release-held.js';
 import { sha256 } from '#base/crypto.js';
 import type { EntryFields } from '#state-machine/register/entry.js';
+import { DRILL_REASON, markedSubscribers } from '#state-machine/register/stop-drill.js';
 import { taiNs } from '#base/time/types.js';
 import { keyOf } from '../../state-machine/cluster.js';
 import { recoveryFile } from '../../state-machine/people-story.js';
@@ -24,7 +25,11 @@ export const incident = (fields: Partial<EntryFields>): Order => ({
 });
 
 /** Closes the entry that was opened last. */
-export function closing({ cluster }: MonthLog, outcome: 'done' | 'mistaken' = 'done'): Order {
+export function closing(
+  { cluster }: MonthLog,
+  outcome: 'done' | 'mistaken' = 'done',
+  reason = 'for the staff only',
+): Order {
   const { entries, last } = cluster.stateMachine.register();
   const after = entries.get(last)?.changed ?? 0;
   return {
@@ -33,7 +38,7 @@ export function closing({ cluster }: MonthLog, outcome: 'done' | 'mistaken' = 'd
     kind: 'incident',
     after,
     outcome,
-    reason: 'for the staff only',
+    reason,
   };
 }
 
@@ -69,3 +74,24 @@ export async function putOnRecord(log: MonthLog, month: string): Promise<void> {
   ];
   for (const step of steps) if (!step.accepted) throw new Error(`the report was refused: ${step.reason}`);
 }
+
+/** The orders of `taactl drill stop` with this device of s-1. */
+export const drillOrders = (device: string) =>
+  ({
+    open: { command: 'openEntry', entries: [{ kind: 'drill-stop', fields: drillMark(device) }] },
+    stop: { command: 'stopClient', device, reason: DRILL_REASON },
+    release: { command: 'releaseClient', device, reason: DRILL_REASON },
+    emergency: {
+      command: 'suspendService',
+      scope: { of: 'device', name: device },
+      from: null,
+      until: null,
+      reason: DRILL_REASON,
+    },
+    resume: (service: number): Order => ({ command: 'resumeService', service, reason: DRILL_REASON }),
+  }) as const;
+
+export const drillMark = (device: string): Partial<EntryFields> => ({
+  since: 1n,
+  subscribers: markedSubscribers([], { subscriber: 's-1', device }),
+});
