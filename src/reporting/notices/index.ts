@@ -2,9 +2,10 @@
 
 import { evidenceGapTexts } from '#state-machine/audits/conditions.js';
 import type { NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
-import { fill, parseTemplate, type Message, type Template } from './template.js';
-import { auditsInconclusiveEn, deviceTerminatedEn, textsEn } from './texts-en.js';
-import { auditsInconclusiveJa, deviceTerminatedJa, textsJa } from './texts-ja.js';
+import { DRILL_REASON } from '#state-machine/register/stop-drill.js';
+import { fill, oneLine, parseTemplate, type Message, type Template } from './template.js';
+import { auditsInconclusiveEn, deviceTerminatedEn, drillOverEn, textsEn } from './texts-en.js';
+import { auditsInconclusiveJa, deviceTerminatedJa, drillOverJa, textsJa } from './texts-ja.js';
 import type { Values } from './variables.js';
 import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
@@ -15,9 +16,12 @@ export const builtinText = (kind: NoticeKind, language: Language): string =>
 
 const deviceTerminated = { en: deviceTerminatedEn, ja: deviceTerminatedJa };
 const auditsInconclusive = { en: auditsInconclusiveEn, ja: auditsInconclusiveJa };
+const drillOver = { en: drillOverEn, ja: drillOverJa };
+const drillTags = { en: '[Drill] ', ja: '【訓練】' };
 
-/** Two kinds of notice have a case for which their usual text would be false. */
-function builtinTextFor(kind: NoticeKind, language: Language, { device, gap }: Values): string {
+/** Three kinds of notice have a case for which their usual text would be false. */
+function builtinTextFor(kind: NoticeKind, language: Language, { device, gap, reason }: Values): string {
+  if (kind === 'incidentClosed' && reason === DRILL_REASON) return drillOver[language];
   if (kind === 'serviceTerminated' && device !== undefined) return deviceTerminated[language];
   if (gap === evidenceGapTexts[language].inconclusive) return auditsInconclusive[language];
   return builtinText(kind, language);
@@ -31,8 +35,24 @@ export function messageOf(kind: NoticeKind, language: Language, own: string | nu
   const key = `${kind}\n${text}`;
   const template = parsed.get(key) ?? parseTemplate(kind, text);
   if (own === null) parsed.set(key, template);
-  return fill(template, values);
+  const { subject, text: body } = fill(template, values);
+  // Also an operator's own text gets the tag, because people act on the subject of a notice about a stop.
+  const tag = values['reason'] === DRILL_REASON ? drillTags[language] : '';
+  return { subject: `${tag}${subject}`, text: body };
 }
+
+const policyLabels = {
+  en: {
+    title: (number: number) => `Document: TAA policy, version ${number}`,
+    changes: 'What changes',
+    address: 'Address',
+  },
+  ja: {
+    title: (number: number) => `対象文書: 運用規程 第 ${number} 版`,
+    changes: '改定内容',
+    address: '掲載先',
+  },
+};
 
 const apologies = {
   en: (kind: NoticeKind) => ({
@@ -41,7 +61,7 @@ const apologies = {
   }),
   ja: (kind: NoticeKind) => ({
     subject: `TAA からの通知：${kind}`,
-    text: '当方の障害により、この通知の本文を作成できませんでした。ご対応が必要な場合がありますので、内容をお問い合わせください。',
+    text: '当社のシステムの不具合により、本通知の本文を作成できませんでした。ご対応が必要な場合がありますので、内容をお問い合わせください。',
   }),
 };
 
@@ -52,6 +72,20 @@ export function bareMessageOf(kind: NoticeKind, language: Language, values: Valu
     value === undefined ? [] : safeText(`${name}: ${value}`),
   );
   return { subject, text: `${text}\n\n${lines.join('\n')}\n` };
+}
+
+/** The `{words}` of the notice about a new version of the TAA policy. The first version has no summary. */
+export function policyWords(
+  { number, summary, url }: Readonly<{ number: number; summary: string; url: string }>,
+  language: Language,
+): string {
+  const { title, changes, address } = policyLabels[language];
+  const lines = [
+    title(number),
+    ...(summary === '' ? [] : [`${changes}: ${oneLine(summary)}`]),
+    ...(url === '' ? [] : [`${address}: ${oneLine(url)}`]),
+  ];
+  return lines.join('\n');
 }
 
 /** The line above the text of an e-mail to which some files could not be attached. */

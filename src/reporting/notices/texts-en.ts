@@ -35,6 +35,15 @@ Noticed at: {since}
 Please check the network and the clock of this TSA. You will hear when this is over.`,
 );
 
+/** Replaces `incidentClosed` if the stop drill closes the incident that its stop has opened. */
+export const drillOverEn = template(
+  'A stop of the drill is over',
+  `This is a drill, and nothing has failed. The stop of the drill was recorded as incident {incident}, which is now closed.
+It lasted from {since} until {until}.
+
+The drill stops a device twice: by a stop order, and by an emergency stop. After each stop, the device issues time-stamps again once it has passed an audit.`,
+);
+
 export const textsEn: { readonly [K in NoticeKind]: string } = {
   termsChanged: template(
     'The terms of audits have changed',

@@ -105,7 +105,7 @@ function textOf(
 
 const noInterlock = {
   en: 'This TSA has no interlock, so it goes on issuing until you stop it. Please stop it now.',
-  ja: 'この TSA にはインターロックがなく、お客様が停止するまで発行を続けます。直ちに停止してください。',
+  ja: 'この TSA にはインターロックがなく、お客様が停止しない限り発行を続けます。直ちに停止してください。',
 } as const;
 
 function outcomeText(reason: string, language: Language): string {
@@ -122,7 +122,7 @@ const everyDate = {
 /** A line with an absent value is left out of a message, but the period of a doubt must be stated even if one end is open. */
 function periodText(since: string | undefined, until: string | undefined, language: Language): string {
   if (language === 'ja')
-    return `${since ?? '最初の証明書'} から${until === undefined ? '（終期なし）' : ` ${until} まで`}`;
+    return `${since ?? '最初の時刻差証明書'} から${until === undefined ? '（終期なし）' : ` ${until} まで`}`;
   return `from ${since ?? 'the first certificate'} ${until === undefined ? 'on' : `until ${until}`}`;
 }
 
@@ -136,10 +136,10 @@ function instantText(tai: bigint, leapTable: LeapTable): string {
 const terms: Readonly<Record<Language, Readonly<Record<string, string>>>> = {
   ja: {
     limit: '時刻差の限度',
-    interval: '監査の間隔',
+    interval: '時刻監査の間隔',
     maxDelay: '往復遅延の限度',
     certificateLife: '時刻差証明書の有効期間',
-    lease: '発行を続けられる時間',
+    lease: 'タイムスタンプの発行許可期間（リース）',
     voidAfter: '時刻差証明書の発行期限',
   },
   en: {

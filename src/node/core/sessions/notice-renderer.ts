@@ -11,8 +11,9 @@ import type { StateMachine } from '#state-machine/api.js';
 import { decodeDetails, type SubscriberDetails } from '#state-machine/subscribers/details.js';
 import { decode, type CborMap } from '#base/cbor.js';
 import { isMap, parse } from '#base/cbor-reader.js';
-import { type RenderedNotice, bareMessageOf, messageOf } from '#reporting/notices/index.js';
+import { type RenderedNotice, bareMessageOf, messageOf, policyWords } from '#reporting/notices/index.js';
 import { severalLines } from '#reporting/notices/template.js';
+import { decodeVersion } from '#reporting/practice/version.js';
 import type { CatchUp } from '../catch-up/catch-up.js';
 import type { NodeContext } from '../components.js';
 import { readNoticeRecord, plainValuesOf, valuesOf, type NoticeRecord } from '#reporting/notices/values.js';
@@ -34,6 +35,8 @@ export interface NoticeRendererDeps {
   readonly leaf: (index: number, done: Done<Uint8Array | null>) => void;
   /** Null if it was erased, or is not here. */
   readonly body: (hash: Uint8Array, done: Done<DetachedBody | null>) => void;
+  /** A document of the register; null if it was erased, or is not here. */
+  readonly document: (hash: Uint8Array, done: Done<Uint8Array | null>) => void;
   readonly catchUp: () => Pick<CatchUp, 'hasBodies' | 'ledgerComplete'>;
   readonly leapTable: () => LeapTable;
   /** The operator's contact for subscribers. */
@@ -47,7 +50,7 @@ type Addressee = Pick<SubscriberDetails, 'language'> & Partial<SubscriberDetails
 interface Sources {
   readonly notice: NoticeRecord;
   readonly behind: CborMap | null;
-  readonly words: Uint8Array | null;
+  readonly words: string | undefined;
   readonly template: Uint8Array | null;
 }
 
@@ -105,9 +108,10 @@ export class NoticeRenderer {
         const wording = wordingOf(notice);
         const hashes = faults.attempt(wording, () => ({
           words: textHashOf(behind),
+          policy: notice.kind === 'disclosureChanged' ? policyHashOf(behind) : null,
           template: stateMachine.noticeText(notice.kind, language),
         }));
-        this.#body(hashes?.words ?? null, (words) => {
+        this.#words(hashes, language, (words) => {
           this.#body(hashes?.template ?? null, (template) => {
             const sources = { notice, behind, words, template };
             const rendered = hashes && faults.attempt(wording, () => this.#render(sources, to));
@@ -127,7 +131,7 @@ export class NoticeRenderer {
       service: cluster,
       contact,
       subscriber: to?.name,
-      words: words === null ? undefined : severalLines(utf8.decode(words)),
+      words: words === undefined ? undefined : severalLines(words),
     };
     // Only taactl checks a template. Apply accepts any text.
     const job = {
@@ -149,7 +153,7 @@ export class NoticeRenderer {
     const values = faults.attempt(wordingOf(notice), () => plainValuesOf(notice, leapTable())) ?? {};
     const shown = {
       ...values,
-      words: words === null ? undefined : utf8.decode(words),
+      words,
       service: cluster,
       contact,
     };
@@ -159,6 +163,26 @@ export class NoticeRenderer {
       values,
       ...bareMessageOf(notice.kind, language, shown),
     };
+  }
+
+  /**
+   * What a person wrote to the subscribers, or the facts about a new version of the policy. A notice never waits for the policy's document,
+   * because it would hold up later notices.
+   */
+  #words(
+    hashes: Readonly<{ words: Uint8Array | null; policy: Uint8Array | null }> | null,
+    language: Language,
+    done: Done<string | undefined>,
+  ): void {
+    const policy = hashes?.policy ?? null;
+    if (policy === null) {
+      this.#body(hashes?.words ?? null, (bytes) => done(bytes === null ? undefined : utf8.decode(bytes)));
+      return;
+    }
+    this.#deps.document(policy, (bytes) => {
+      const version = bytes && decodeVersion(bytes);
+      done(version === null ? undefined : policyWords(version, language));
+    });
   }
 
   #nameOf(id: string): string | undefined {
@@ -190,6 +214,10 @@ export const createNoticeRenderer = ({ env, options, faults, components }: NodeC
     },
     leaf: (index, done) => components().ledger.leaf(index, (_error, bytes) => done(bytes ?? null)),
     body: (hash, done) => env.storage.ledger.readBody(hash, (_error, body) => done(body ?? null)),
+    document: (hash, done) => {
+      if (env.documents === undefined) done(null);
+      else env.documents.get(hash, (_error, document) => done(document?.bytes ?? null));
+    },
     catchUp: () => components().catchUp,
     leapTable: options.notices?.leapTable ?? (() => builtinLeapTable),
     contact: options.notices?.contact ?? undefined,
@@ -198,4 +226,11 @@ export const createNoticeRenderer = ({ env, options, faults, components }: NodeC
 /** The hash of a text that a person wrote to subscribers, or null. Other bodies are not meant for subscribers. */
 function textHashOf(behind: CborMap | null): Uint8Array | null {
   return recordAs('noticeOrder', behind)?.details ?? null;
+}
+
+/** The hash of the version that a step of the policy's register entry publishes, which is the first of its documents. */
+function policyHashOf(step: CborMap | null): Uint8Array | null {
+  const opened = recordAs('entryOpened', step)?.entries?.find((entry) => entry?.kind === 'taa-policy');
+  const fields = opened ?? recordAs('entryChanged', step)?.change;
+  return fields?.documents?.[0] ?? null;
 }

@@ -75,7 +75,7 @@ tsa1 (d-12) が時刻監査に不合格となりました。
 発生日時: 2026-12-24 05:00:00 JST (2026-12-23 20:00:00 UTC)
 
 合格するまで、この機器はタイムスタンプを発行できません。
-機器の時刻と、その同期元をご確認ください。続く場合は 1 日 1 回お知らせし、回復したときにもお知らせします。
+機器の時刻と、その同期元をご確認ください。この状態が続く間は 1 日 1 回お知らせし、回復した際にもお知らせします。
 
 taa.example（通知番号 42）
 `,
@@ -155,7 +155,7 @@ test('the notice of the end for one device speaks only of that device', (t) => {
     (language) => messageOf('serviceTerminated', language, null, values).text,
   );
   t.regex(en, /The service for tsa-1 will end.*2027-07-01.*no other device/s);
-  t.regex(ja, /tsa-1 へのサービスを終了します.*2027-07-01.*ほかの機器/s);
+  t.regex(ja, /tsa-1 へのサービスを終了します.*2027-07-01.*その他の機器/s);
   t.notRegex(en + ja, /your devices|another time authority|他の時刻監査サービス/);
   t.is(messageOf('serviceTerminated', 'en', 'End\nOur own text', values).text, 'Our own text\n');
 });
@@ -169,6 +169,6 @@ test('the notice of a termination says when the gate closes, how to move, and wh
   );
   t.regex(
     text('ja'),
-    /2027-07-01 00:00:00 JST.*ゲート.*閉じたまま.*手前に置く.*付け直す.*「はい」のまま.*「暫定」/s,
+    /2027-07-01 00:00:00 JST.*ゲート.*発行を停止.*手前に置く.*付け直す.*「はい」のまま.*「暫定」/s,
   );
 });

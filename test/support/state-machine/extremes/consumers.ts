@@ -49,6 +49,7 @@ export function wordNotices(cluster: Cluster, from: number): readonly string[] {
     stateMachine: cluster.stateMachine,
     leaf: (index, done) => done(cluster.leaves[index] ?? null),
     body: (hash, done) => done(bodies.get(hexOf(hash)) ?? null),
+    document: (_hash, done) => done(null),
     catchUp: () => ({ hasBodies: true, ledgerComplete: true }),
     leapTable: () => builtinLeapTable,
     contact: undefined,
