@@ -63,8 +63,9 @@ export function reportHandlers(
 
 const periodFields = ({ from, to }: Period) => ({ fromTaiNs: String(from), toTaiNs: String(to ?? 0n) });
 
-const backgroundFields = ({ rules, retirements, devices = [] }: ReportBackground) => ({
+const backgroundFields = ({ rules, retirements, devices = [], drillRecords = [] }: ReportBackground) => ({
   rules,
+  drillRecords: [...drillRecords],
   retirements: retirements.map((period) => ({ device: period.device, ...periodFields(period) })),
   devices: devices.map(({ device, firstAudit, keyless }) => ({
     device,

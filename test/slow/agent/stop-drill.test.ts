@@ -3,6 +3,11 @@
 import { join } from 'node:path';
 import test from 'ava';
 import { LabCluster } from '#lab/lab-cluster.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { BackgroundLog } from '#reporting/reports/core/background.js';
+import { commonOf, recordAs } from '#state-machine/records/index.js';
+import { DRILL_REASON } from '#state-machine/register/stop-drill.js';
 import { AgentProcess, writeAgentFiles } from '../../support/agent/setup.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { directoryFor } from '../../support/directory-for.js';
@@ -37,8 +42,25 @@ test('the stop drill fails for an agent whose configuration stops nothing, and p
   await onlyAudited.kill();
 
   await startAgent({ statusFile: 'status.json' });
-  const passed = await admin('drill', 'stop', 'tsa-1');
+  const entry = /add --entry (\d+)/.exec(failed.err)?.[1] ?? '';
+  const passed = await admin('drill', 'stop', 'tsa-1', '--entry', entry);
   t.is(passed.code, 0, passed.err);
   t.regex(passed.out, /^target +tsa-1 \(subscriber /m);
   t.regex(await criterion(), /acknowledged a stop within a year/);
+
+  // A report would take every stop and incident of both attempts for a drill's, and not the stop that follows them.
+  await admin('client', 'stop', 'tsa-1', '--reason', DRILL_REASON);
+  const reader = new LogReader(cluster.access.connection);
+  const size = await reader.size();
+  const background = new BackgroundLog();
+  const stops: number[] = [];
+  for await (const { index, leaf } of reader.leaves(0, size)) {
+    const record = recordOf(leaf) ?? new Map();
+    background.add(index, record);
+    const { type = '', signer } = commonOf(record);
+    const isOrdered = signer !== undefined && ['stopOrder', 'serviceSuspended'].includes(type);
+    if (isOrdered || recordAs('incident', record)?.cause === 'emergencyStop') stops.push(index);
+  }
+  t.is(stops.length, 8);
+  t.deepEqual(background.of('s-1', size).drillRecords, stops.slice(0, -2));
 });

@@ -4,6 +4,7 @@
  */
 
 import type { Difference } from './difference.js';
+import { intendedInReports } from './intended-reports.js';
 
 export interface IntendedDifference {
   /** Words of the line in CHANGELOG.md that tells users about the difference. */
@@ -14,4 +15,4 @@ export interface IntendedDifference {
 /** The release that the list is about. */
 export const INTENDED_SINCE = 'a4db64ff4';
 
-export const intendedDifferences: readonly IntendedDifference[] = [];
+export const intendedDifferences: readonly IntendedDifference[] = [...intendedInReports];

@@ -1,6 +1,6 @@
 /**
  * Generates one subscriber's November with what ordinary years hold: pairs with an idle standby, changed keys, removed and stolen units,
- * spares, successors, stops and outages. Events begin in October, because the month after an event has rules of its own.
+ * spares, successors, stops, drills and outages. Events begin in October, because the month after an event has rules of its own.
  */
 
 import { concat } from '#base/bytes.js';
@@ -10,7 +10,7 @@ import { generateKey, softwareSigner } from '#platform/pki/signer.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { unitCertificate } from '../evidence/token-maker.js';
 import { Calendar } from '../reporting/reports/calendar.js';
-import { closing, incident, unitStolen } from '../reporting/reports/concern-stories.js';
+import { closing, drillOrders, incident, unitStolen } from '../reporting/reports/concern-stories.js';
 import { at } from '../reporting/reports/month-log.js';
 import { Prng } from '../simulation/prng.js';
 import { keyOf } from '../state-machine/cluster.js';
@@ -31,11 +31,26 @@ export interface TsaFacts {
   readonly keys: Map<string, 'usable' | 'suspended' | 'revoked'>;
   isAudited: boolean;
   isStopped: boolean;
+  /** It was the device of a stop drill, which cost less than a minute. */
+  wasDrilled: boolean;
   /** Its termination is ordered, and its keys are suspended, as `taactl client retire --now` does. */
   isRetired: boolean;
   /** When a key was last suspended, as a UTC label. */
   lastSuspension: string | null;
   lastPass: string | null;
+}
+
+/** Whether the TSA has a suspended key, and has passed no audit since the last suspension. A retired TSA needs no key. */
+export const awaitsSuspendedKey = ({ keys, isRetired, lastSuspension, lastPass }: TsaFacts): boolean =>
+  !isRetired && [...keys.values()].includes('suspended') && (lastPass ?? '') < (lastSuspension ?? '');
+
+/** Whether some TSAs are owed service, and each of them was never audited or has no usable key. */
+export function hasNoReadyTsa({ tsas }: MonthFacts): boolean {
+  const owed = tsas.filter(({ isRetired }) => !isRetired);
+  return (
+    owed.length > 0 &&
+    owed.every(({ isAudited, keys }) => !isAudited || ![...keys.values()].includes('usable'))
+  );
 }
 
 export interface MonthFacts {
@@ -110,7 +125,7 @@ class Month extends Calendar {
   add(name: string, unit = newUnit()): Tsa {
     const device = this.register(name, this.step(`${name} is registered`));
     const keys = new Map([[name, 'usable' as const]]);
-    const never = { isAudited: false, lastSuspension: null, lastPass: null };
+    const never = { isAudited: false, wasDrilled: false, lastSuspension: null, lastPass: null };
     const tsa: Tsa = { name, device, key: name, keys, unit, isStopped: false, isRetired: false, ...never };
     this.tsas.push(tsa);
     this.setUnit(tsa, unit);
@@ -245,6 +260,19 @@ const events: Readonly<Record<string, Event>> = {
     month.give(`${name} is released`, { command: 'releaseClient', device, reason: 'over' });
     tsa.isStopped = false;
     month.switchOn(tsa);
+  },
+  stopDrill: (month, tsa) => {
+    const orders = drillOrders(tsa.device);
+    month.give(`a stop drill with ${tsa.name} begins`, orders.open);
+    month.give('the drill stops it', orders.stop);
+    month.give('the drill releases it', orders.release);
+    month.give('the drill closes the incident', closing(month));
+    month.switchOn(tsa);
+    const service = month.give('the drill suspends its service', orders.emergency);
+    month.give('the drill resumes its service', orders.resume(service));
+    month.give('the drill closes the incident', closing(month));
+    month.switchOn(tsa);
+    tsa.wasDrilled = true;
   },
   emergency: (month) => {
     const order = { command: 'suspendService', scope: EVERYBODY, from: null, until: null } as const;

@@ -58,7 +58,7 @@ const PARAMETER = '\0';
  * A page holds only sentences, and a release may reword them. So each sentence is traced back to its key, in the messages of the program
  * that wrote the sentence.
  */
-function keyOfAdvice(
+export function keyOfAdvice(
   sentence: string,
   advice: Readonly<Record<string, string | ((parameter: string) => string)>>,
 ): string {

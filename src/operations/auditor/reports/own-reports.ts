@@ -109,6 +109,7 @@ function backgroundIn({
   rules,
   retirements,
   devices,
+  drillRecords,
 }: GetReportResponse__Output): ReportBackground | undefined {
   if (rules === 0) return undefined;
   return {
@@ -119,6 +120,7 @@ function backgroundIn({
       firstAudit: firstAuditTaiNs === '0' ? null : taiNs(BigInt(firstAuditTaiNs)),
       keyless: keyless.map(periodIn),
     })),
+    drillRecords: drillRecords.map(Number),
   };
 }
 

@@ -10,6 +10,7 @@ import { taiNs, type TaiNs } from '#base/time/types.js';
 import { commonOf, strictFieldsOf } from '#state-machine/records/index.js';
 import { DevicesOnRecord } from './devices-on-record.js';
 import { reportVersionFor } from './format.js';
+import { drillRecordTypes, StopDrills } from './stop-drills.js';
 
 export interface Period {
   readonly from: TaiNs;
@@ -39,9 +40,11 @@ export interface ReportBackground {
   readonly retirements: readonly RetiredPeriod[];
   /** Nothing is known about a device that is missing here. A node of release 0.11.0 or earlier lists no device. */
   readonly devices?: readonly DeviceBackground[];
+  /** The leaves of the stops and incidents that belong to drills. A node of release 0.12.0 or earlier lists none. */
+  readonly drillRecords?: readonly number[];
 }
 
-export const backgroundRecordTypes = [
+const deviceRecordTypes = [
   'genesis',
   'versionRaised',
   'registration',
@@ -49,6 +52,8 @@ export const backgroundRecordTypes = [
   'serviceTerminated',
   'serviceResumed',
 ] as const;
+
+export const backgroundRecordTypes = [...deviceRecordTypes, ...drillRecordTypes] as const;
 
 type Moment = Readonly<{ leaf: number; time: TaiNs }>;
 
@@ -85,11 +90,13 @@ export class BackgroundLog {
   readonly #keyless = new DevicePeriods();
   /** By device: the first audits that have been found so far. */
   readonly #firstAudits = new Map<string, Moment>();
+  readonly #drills = new StopDrills();
 
   /** Takes the records in the order of the log, and ignores those of other types. @throws CborError for one that cannot be read */
   add(leaf: number, record: CborMap): void {
+    this.#drills.add(leaf, record);
     const stated = commonOf(record).type;
-    const type = backgroundRecordTypes.find((known) => known === stated);
+    const type = deviceRecordTypes.find((known) => known === stated);
     if (type === undefined) return;
     const changed = this.#apply(type, leaf, record);
     if (changed !== null) this.#review(changed, { leaf, time: taiNs(commonOf(record).time ?? 0n) });
@@ -127,11 +134,16 @@ export class BackgroundLog {
       this.#retirements.of(device, size).map(({ from, to }) => ({ device, from, to })),
     );
     const version = this.#versions.findLast(({ leaf }) => leaf < size)?.version ?? 0;
-    return { rules: reportVersionFor(version), retirements, devices };
+    return {
+      rules: reportVersionFor(version),
+      retirements,
+      devices,
+      drillRecords: this.#drills.of(ids, size),
+    };
   }
 
   /** @returns the device whose keys or terminations the record changes */
-  #apply(type: (typeof backgroundRecordTypes)[number], leaf: number, record: CborMap): string | null {
+  #apply(type: (typeof deviceRecordTypes)[number], leaf: number, record: CborMap): string | null {
     switch (type) {
       case 'genesis':
         this.#versions.push({ leaf, version: strictFieldsOf(type, record, leaf).stateMachineVersion });

@@ -1,7 +1,8 @@
 /** When the subscriber's TSAs were not served, and why. */
 
-import type { CausedSpan, DeviceReport } from '../core/format.js';
+import type { DeviceReport } from '../core/format.js';
 import { addSpan, longestSpans, subtractSpans } from '../core/spans.js';
+import { availabilityWithDrills, type ShownAvailability } from './drills.js';
 import { lengthText } from './figures.js';
 import { fromTo, listed, MAX_ROWS } from './lists.js';
 import type { Block } from './page.js';
@@ -40,10 +41,11 @@ export function availabilityText(devices: readonly DeviceReport[], shown: Render
 
 /** The time without service that the availability counts, and so without the time before the first audit. */
 export function unservedText(
-  { availability }: DeviceReport,
-  { words, hasAvailability }: RenderContext,
+  { device, availability }: DeviceReport,
+  { report, words, hasAvailability, unstartedOf }: RenderContext,
 ): string {
   if (!hasAvailability) return words.notRecorded;
+  if (unstartedOf(device)?.to === report.content.period.to) return words.notStarted;
   const totals = availability.totals.filter(({ cause }) => cause !== 'notStarted');
   return totals.length === 0 ? words.none : lengthText(lengthOf(totals), words);
 }
@@ -63,7 +65,7 @@ export function availabilityRow(
 /** One line for each cause. */
 export function unservedRow(device: DeviceReport, shown: RenderContext): readonly [string, string] {
   const { words } = shown;
-  const lines = device.availability.totals.map(({ cause, length, count }) =>
+  const lines = availabilityWithDrills(device, shown).totals.map(({ cause, length, count }) =>
     words.unservedFor(words.causes[cause], lengthText(length, words), count),
   );
   return [words.unserved, lines.join('\n') || unservedText(device, shown)];
@@ -80,13 +82,15 @@ export function outageBlocks(shown: RenderContext): readonly Block[] {
   ];
 }
 
-export const unservedBlocks = ({ availability }: DeviceReport, shown: RenderContext): readonly Block[] =>
-  periodList(shown.words.unservedPeriods, availability.periods, countOf(availability.totals), shown);
+export function unservedBlocks(device: DeviceReport, shown: RenderContext): readonly Block[] {
+  const { periods } = availabilityWithDrills(device, shown);
+  return periodList(shown.words.unservedPeriods, periods, countOf(device.availability.totals), shown);
+}
 
 /** Lists the longest periods. @param count how many there were */
 function periodList(
   title: string,
-  periods: readonly CausedSpan[],
+  periods: ShownAvailability['periods'],
   count: number,
   shown: RenderContext,
 ): readonly Block[] {

@@ -1,5 +1,5 @@
 /**
- * Builds a report's table of restrictions, stolen keys and incidents, and its table of retired TSAs. A new kind of concern appears in the
+ * Builds a report's table of restrictions, stolen keys and incidents, and its tables of drills and retired TSAs. A new kind of concern appears in the
  * first table without a change here.
  */
 
@@ -9,6 +9,7 @@ import { safeText } from '#base/safe-text.js';
 import type { ReportedConcern } from '../core/format.js';
 import { intersectSpans, subtractSpans } from '../core/spans.js';
 import { outageBlocks } from './availability-blocks.js';
+import { isOfDrill } from './drills.js';
 import { countText } from './figures.js';
 import { nameOf } from './names.js';
 import type { Block } from './page.js';
@@ -68,7 +69,9 @@ export function concernBlocks(shown: RenderContext): readonly Block[] {
   const { report, words } = shown;
   const heading: Block = { kind: 'heading', text: words.concerns, begins: 'part' };
   if (report.version === 1) return [heading, { kind: 'text', text: words.concernsNotListed }];
-  const listed = report.content.concerns.filter((concern) => !isOfRetirement(concern, shown));
+  const listed = report.content.concerns.filter(
+    (concern) => !isOfRetirement(concern, shown) && !isOfDrill(concern, shown),
+  );
   // An outage is an incident to the reader, although no record of the log opens one.
   const outages = outageBlocks(shown);
   if (listed.length + outages.length === 0) return [heading, { kind: 'text', text: words.noNotes }];
@@ -77,6 +80,17 @@ export function concernBlocks(shown: RenderContext): readonly Block[] {
   );
   const notes: readonly Block[] = hasStolenUnit ? [{ kind: 'text', text: words.stolenUnitText }] : [];
   return [heading, ...concernTable(listed, shown), ...notes, ...outages];
+}
+
+export function drillBlocks(shown: RenderContext): readonly Block[] {
+  const { report, words } = shown;
+  const listed = report.content.concerns.filter((concern) => isOfDrill(concern, shown));
+  if (listed.length === 0) return [];
+  return [
+    { kind: 'heading', text: words.drills, begins: 'part' },
+    { kind: 'text', text: words.drillsText },
+    ...concernTable(listed, shown),
+  ];
 }
 
 export function retirementBlocks(shown: RenderContext): readonly Block[] {
@@ -115,8 +129,9 @@ function cellsOf(
   const title = concernTitle(concern, language);
   const kind = kindTitle(concern.kind, language);
   const numbered = number === 0 ? title : `${words.numbered(kind, number)}${title.slice(kind.length)}`;
+  const named = isOfDrill(concern, shown) ? words.ofDrill(numbered) : numbered;
   return [
-    withdrawn ? words.withdrawn(numbered) : numbered,
+    withdrawn ? words.withdrawn(named) : named,
     whomOf(row, shown),
     since === null ? words.unknown : utc(since),
     until !== null

@@ -75,7 +75,8 @@ function plotOf(device: DeviceReport, { report, words, reference }: RenderContex
     days: daysOf(month),
     period: content.period,
     values: device.days.map(({ day, offset, failed }) => ({ day, offset, failed: failed > 0 })),
-    unserved: device.availability.periods,
+    // As in the table of results, the time before the first audit is no time without service.
+    unserved: device.availability.periods.filter(({ cause }) => cause !== 'notStarted'),
     gaps: device.gaps,
     stops: device.stops,
     dayName: words.dayOfMonth,

@@ -1,7 +1,8 @@
 /** The report's messages in English and Japanese. Unknown codes are shown unchanged. */
 
 import { tsaFailureTitles } from '#evidence/answer/token-audit-messages.js';
-import type { Results, UnservedCause } from '../core/format.js';
+import type { Results } from '../core/format.js';
+import type { ShownCause } from './drills.js';
 import { countText } from './figures.js';
 import type { Language } from '#base/language.js';
 
@@ -61,6 +62,7 @@ const english = {
   notRecorded: 'not recorded',
   notRecordedText:
     'This report does not record availability or outages of the TAA. An outage shows only if it outlasted a certificate.',
+  notStarted: 'not started',
   retired: 'retired',
   retiredTsa: (name: string): string => `${name} (retired)`,
   retiredSince: 'Retired',
@@ -69,6 +71,8 @@ const english = {
   serviceEnded: 'Service ended',
   forGood: 'for good',
   leftOut: 'Time left out',
+  waitLeftOutText:
+    'The table of results and the plots do not count the time before a TSA’s first audit as time without service. The CSV file counts that time.',
   leftOutText:
     'These pages leave out the time in which a TSA was retired, or its service had ended. The CSV file includes that time.',
   laboratoryOff: (time: string): string =>
@@ -98,7 +102,8 @@ const english = {
     noToken: 'no usable token from the TSA',
     inconclusive: 'audits were inconclusive',
     noAudit: 'no audit on record (TSA off, or TAA not reached)',
-  } satisfies Record<UnservedCause, string>,
+    drill: 'stop drill',
+  } satisfies Record<ShownCause, string>,
   legendUnserved: 'without service',
   inDoubt: 'In doubt',
   inDoubtOf: (count: string): string => `${count}, not counted as certified`,
@@ -107,6 +112,10 @@ const english = {
     'This report has format 1, which does not list stolen keys, incidents or certificates in doubt. Stops are on the pages of the TSAs.',
   stolenUnitText:
     'The dates of a doubt about a time-stamping unit say when a thief may have had the key. A thief can write any date, so the doubt applies to every token of that key that is not on record.',
+  drills: 'Drills',
+  drillsText:
+    'The TAA stopped these TSAs on purpose, to check that they obey a stop. Each stop opens an incident automatically. The CSV file lists these events like real ones.',
+  ofDrill: (title: string): string => `Drill: ${title}`,
   event: 'Event',
   concerned: 'Concerns',
   numbered: (title: string, number: number): string => `${title} (no. ${number})`,
@@ -261,7 +270,7 @@ const japanese: ReportMessages = {
   documentNumber: '文書番号',
   asOf: '作成基準時刻',
   correction: (number) =>
-    `訂正版：このレポートは、同じ月についての第${number}版を訂正するものです。第${number}版は無効です。`,
+    `訂正版：このレポートは、同月分の第${number}版を訂正するものです。第${number}版は無効です。`,
   summary: '概要',
   summaryOfAll: '全TSAの合計',
   terms: '数値の見方',
@@ -273,40 +282,41 @@ const japanese: ReportMessages = {
       : '期間の最後の 23:59:59 はうるう秒により削除されました',
   source: '基準時刻',
   reference: '基準時刻',
-  standard: '監査条件',
+  standard: '時刻監査の条件',
   standardIs: (reference, limit, interval) =>
-    `${reference}との時刻差の許容範囲は±${limit}未満、${interval}ごとに監査`,
+    `${reference}との時刻差の許容範囲は±${limit}未満、${interval}ごとに実施`,
   since: (time) => `${time} 以降：`,
-  standardOf: (device) => `${device}の監査条件`,
-  moreStandards: (count) => `ほかに${count}台のTSAに個別の監査条件があります`,
-  standardOfOthers: 'その他のTSAの監査条件',
-  ownStandard: 'このTSAの監査条件',
+  standardOf: (device) => `${device} の時刻監査の条件`,
+  moreStandards: (count) => `ほかに${count}台のTSAに個別の時刻監査の条件があります`,
+  standardOfOthers: 'その他のTSAの時刻監査の条件',
+  ownStandard: 'このTSAの時刻監査の条件',
   anomalies: '時刻異常',
   anomaliesOf: (count) => `${count}件`,
-  failedInRuns: (count) => `（不合格の監査は${count}回。連続した不合格は1件と数えます）`,
-  foundByAudits: (count) => `監査で検出した異常：${count}件`,
+  failedInRuns: (count) => `（不合格の時刻監査は${count}回。連続した不合格は1件と数えます）`,
+  foundByAudits: (count) => `時刻監査で検出した異常：${count}件`,
   wrongTimeDoubts: (count) => `TSA が誤った時刻を記載したことによる疑義：${count}件`,
   clockFaultDoubts: (count) => `TAA時計の異常による疑義：${count}件`,
   proposedDoubts: (count) => `判断待ちの時計の疑義：${count}件`,
   withheldTokens: (count) => `時刻の誤りによりゲートが差し止めたトークン：${count}件`,
   recordedTokens: '記録したトークン',
   recordedTokensOf: (count) => `${count}件（再送分を含む延べ件数）`,
-  audits: '監査回数',
+  audits: '時刻監査の回数',
   auditsOf: (total, certified) => `${total}回（うち証明書発行 ${certified}回）`,
   uncoveredShort: '空白期間',
   uncoveredText:
-    '有効な時刻差証明書のない時間です。疑義のある証明書は有効としません。証明書は発行の許可よりも長く有効なため、短い停止では空白期間は生じません。',
+    '有効な時刻差証明書のない時間です。疑義のある証明書は有効としません。証明書の有効期間は発行許可期間より長いため、短時間の停止では空白期間は生じません。',
   uncoveredUnstoppedText: '有効な時刻差証明書のない時間です（停止指示中を除く）。',
   availability: '稼働率',
   availabilityOfAll: '平均稼働率',
-  availabilityText: 'この月のうち、TSAが稼働していた時間の割合です。初回の監査より前の時間は含めません。',
+  availabilityText: '対象月のうち、TSAが稼働していた時間の割合です。初回の時刻監査より前の時間は含めません。',
   unservedShort: '非稼働時間',
   unservedText:
-    '監査に合格するたびに、TSAにはトークンを発行する短時間の許可（リース）が与えられます。リースのない時間が非稼働時間です。' +
-    'リースを与えないTSAは、監査間隔の3倍以内に合格を続けている間を稼働とします。',
+    'TSAは、時刻監査に合格するたびに、一定の発行許可期間（リース）の間、タイムスタンプを発行できます。発行許可期間外の時間が非稼働時間です。' +
+    '発行許可期間を設定しないTSAは、合格の間隔が所定の間隔の3倍以内であれば、稼働しているものとします。',
   notRecorded: '記録なし',
   notRecordedText:
     'このレポートには、稼働率とTAAの停止の記録がありません。証明書の有効期間を超えた停止だけが、空白期間として現れます。',
+  notStarted: '運用開始前',
   retired: '廃止済み',
   retiredTsa: (name) => `${name}（廃止済み）`,
   retiredSince: '廃止日時',
@@ -315,10 +325,12 @@ const japanese: ReportMessages = {
   serviceEnded: 'サービス終了日時',
   forGood: '再開なし',
   leftOut: '集計しない時間',
+  waitLeftOutText:
+    '初回の時刻監査より前の時間は、結果の表とグラフでは非稼働時間に含めていません。CSVファイルでは非稼働時間に含まれます。',
   leftOutText:
     'TSAの廃止後とサービス終了後の時間は、この書面の数値に含めていません。CSVファイルには含まれます。',
   laboratoryOff: (time) =>
-    `これは実験環境のレポートです。実験環境は ${time} UTC から月末まで止まっていました。この時間はTAAの停止として記載し、稼働率の計算からは除いています。`,
+    `これは実験環境のレポートです。実験環境は ${time} UTC から月末まで停止していました。この時間はTAAの停止として記載し、稼働率の計算からは除いています。`,
   whileLaboratoryRan: (share) => `${share}（実験環境の動作中）`,
   eachOf: (names) => names.join('、'),
   unserved: '非稼働時間',
@@ -327,21 +339,22 @@ const japanese: ReportMessages = {
   unservedPeriods: '非稼働の期間',
   outages: 'TAAの停止',
   outagesText:
-    'TAA全体で5分を超えて記録が途絶えた期間を、TAAの停止としています。TSAはリースが切れるまで稼働するため、非稼働の期間はTAAの停止より遅れて始まります。',
+    'TAA全体で5分を超えて記録が途絶えた期間を、TAAの停止としています。TSAは発行許可期間が満了するまで稼働するため、非稼働の期間はTAAの停止より遅れて始まります。',
   cause: '原因',
   causes: {
-    notStarted: '初回の監査前',
+    notStarted: '初回の時刻監査前',
     stop: '停止指示',
     hold: 'TAAの復旧後の保留',
-    interruption: 'サービスの停止または終了',
+    interruption: 'サービスの一時停止または終了',
     keySuspended: 'TSAの鍵の一時停止または危殆化',
     recordsLost: 'TAAの停止（記録の消失あり）',
     outage: 'TAAの停止',
-    failed: '時刻差が許容範囲を超過',
-    notCertified: 'TAAが証明書を発行できず',
-    noToken: 'TSAから有効なトークンを得られず',
-    inconclusive: '監査が判定不能',
-    noAudit: '監査の記録なし（TSAの停止や通信断）',
+    failed: '時刻差の許容範囲超過',
+    notCertified: 'TAA側の時刻差証明書の発行停止',
+    noToken: 'TSAからのトークンの取得不能',
+    inconclusive: '時刻監査の判定不能',
+    noAudit: '時刻監査の記録なし（TSA停止・通信断）',
+    drill: '停止訓練',
   },
   legendUnserved: '非稼働',
   inDoubt: '疑義あり',
@@ -351,10 +364,14 @@ const japanese: ReportMessages = {
     'このレポートは形式1のため、鍵の危殆化、障害、疑義のある証明書は記載していません。停止指示はTSAごとのページにあります。',
   stolenUnitText:
     'タイムスタンプユニットの鍵についての疑義の日時は、第三者が鍵を持っていたおそれのある期間です。第三者は任意の日付を記載できるため、疑義は、その鍵のトークンのうち記録のないものすべてに及びます。',
+  drills: '訓練',
+  drillsText:
+    'TSAが停止指示に従うことを確認するため、訓練として停止しました。障害の記録は、停止に伴って自動で作成されたものです。CSVファイルでは、実際の停止や障害と区別せずに記載しています。',
+  ofDrill: (title) => `【訓練】${title}`,
   event: '事象',
   concerned: '対象',
   numbered: (title, number) => `${title} 第${number}号`,
-  withdrawn: (title) => `【取り下げ】${title}`,
+  withdrawn: (title) => `【撤回】${title}`,
   unknown: '不明',
   openEnd: '未確定',
   goesOn: '翌月へ継続',
@@ -365,19 +382,19 @@ const japanese: ReportMessages = {
     '[U+20BB7] のような表記は、このPDFのフォントにない文字を文字コードで示したものです。HTMLとCSVでは元の文字で表示されます。',
   none: 'なし',
   between: (first, last) => `${first} ～ ${last}`,
-  devices: 'TSAごとの監査結果',
+  devices: 'TSAごとの時刻監査の結果',
   device: 'TSA',
   certified: '証明書発行',
   failed: '不合格',
   undecided: 'その他',
   range: (reference) => `TSA－${reference} [ms]`,
-  undecidedText: '合格にも不合格にもならなかった監査（判定不能、取りやめ、結果待ち）です。',
+  undecidedText: '合格にも不合格にもならなかった時刻監査（判定不能、中止、結果待ち）です。',
   rangeText: '測定した時刻差の範囲です（不確かさを含む）。プラスはTSAの時計の進みを表します。',
-  method: '監査の方法',
-  byToken: 'タイムスタンプトークンによる監査（インターロックなし）',
+  method: '時刻監査の方法',
+  byToken: 'タイムスタンプトークンによる時刻監査（インターロックなし）',
   byTokenText:
-    '* タイムスタンプトークンによる監査で、インターロックはありません。監査に不合格でも、TSAは自動では停止しません。' +
-    '証明書の有効期間内でも、時計が保証されるのは、監査間隔の3倍以内にある2回の合格の間だけです。',
+    '* タイムスタンプトークンによる時刻監査で、インターロックはありません。時刻監査に不合格でも、TSAは自動では停止しません。' +
+    '証明書の有効期間内でも、時計が保証されるのは、合格から次の合格までが所定の間隔の3倍以内である期間に限られます。',
   noValue: '測定なし',
   clocks: 'TAA時計の精度',
   clocksText: (source) => `各拠点のTAA時計は、${source}にトレーサブルな基準と繰り返し比較しています。`,
@@ -400,8 +417,8 @@ const japanese: ReportMessages = {
   exceeded: '警報回数',
   referenceOutages: '基準時刻源の途絶',
   referenceOutagesText:
-    '基準時刻源が応答しない間、TAA時計は自力で時刻を保持します。その間に広がる誤差の上限は、すべての監査に反映しています。' +
-    '応答が戻った時点で、保持していた時刻を基準時刻源と比較します。矛盾があれば、途絶中の時刻差証明書は疑義の対象になります。',
+    '基準時刻源が応答しない間、TAA時計は自走して時刻を保持します。その間に広がる誤差の上限は、すべての時刻監査に反映しています。' +
+    '応答が回復した時点で、保持していた時刻を基準時刻源と比較します。矛盾があれば、途絶中の時刻差証明書は疑義の対象になります。',
   carriedBy: '時刻の保持',
   oscillator: 'ホストの発振器',
   frequencyStandard: (ppb) => `周波数標準器 ±${ppb} ppb`,
@@ -409,7 +426,7 @@ const japanese: ReportMessages = {
   outageRuns: '継続中',
   outageContradicted: '矛盾あり',
   outageNotContradicted: '矛盾なし',
-  noClocks: 'この月には、TAA時計の測定記録がありません。',
+  noClocks: '対象月には、TAA時計の測定記録がありません。',
   corrections: '後日判明した値',
   correctionsText: '対象期間の後に公表された値、または衛星で比較した値です。上記の測定値は変更していません。',
   circularT: (number) => `BIPM Circular T 第${number}号：UTC－UTC(NICT)`,
@@ -419,19 +436,19 @@ const japanese: ReportMessages = {
   value: '値 [ns]',
   notes: '特記事項',
   noNotes: '特にありません。',
-  noteErased: 'この特記事項の本文は、すでに保管されていません。',
+  noteErased: 'この特記事項の本文は、消去済みです。',
   details: (name) => `TSA ${name}`,
   listOf: (name, title) => `${name}：${title}`,
   deviceId: '監査ログ上のID',
   units: 'タイムスタンプユニット',
   registered: '登録日時',
   removed: '登録の取り消し',
-  deviceAudits: '監査回数',
+  deviceAudits: '時刻監査の回数',
   ntp: 'NTP による時刻配信',
   ntpOf: (node, days, responses, bound) =>
     `${node} から ${days}日間で ${responses}回、誤差の上限は最大 ±${bound}`,
   counted: ({ certified, inDoubt, failed, inconclusive, voided, waiting }) =>
-    `証明書発行 ${countText(certified)}、不合格 ${countText(failed)}、判定不能 ${countText(inconclusive)}、取りやめ ${countText(voided)}` +
+    `証明書発行 ${countText(certified)}、不合格 ${countText(failed)}、判定不能 ${countText(inconclusive)}、中止 ${countText(voided)}` +
     (inDoubt === 0 ? '' : `、疑義あり ${countText(inDoubt)}`) +
     (waiting === 0 ? '' : `、結果待ち ${countText(waiting)}`),
   plotOfDevice: (reference) => `日ごとの TSA－${reference}：範囲と平均`,
@@ -439,8 +456,8 @@ const japanese: ReportMessages = {
   dayOfMonth: '日（UTC）',
   legendGap: '有効な証明書なし',
   legendStop: '停止指示中',
-  legendFailed: '不合格の監査',
-  failures: '証明書を発行しなかった監査',
+  legendFailed: '不合格の時刻監査',
+  failures: '証明書を発行しなかった時刻監査',
   from: '開始（UTC）',
   to: '終了（UTC）',
   count: '回数',
@@ -453,10 +470,10 @@ const japanese: ReportMessages = {
   more: (count) => `ほか${count}件（件数には含めています）。`,
   about: 'このレポートについて',
   aboutText:
-    'この書面は、単独のファイルとして保管しているレポートを表示したものです。レポートのSHA-256を下に示します。同じ値が監査ログに記録されています。' +
-    '監査ログがあれば、だれでも同じファイルを導き出して確認できます。',
+    '本書は、電子ファイルであるレポートの原本の内容を表示したものです。原本のSHA-256は下記のとおりで、同じ値を監査ログに記録しています。' +
+    '監査ログから同一のファイルを再作成し、内容を検証できます。',
   command: '検証コマンド',
-  commandText: '表示されるSHA-256が上の値と一致することを確認してください。',
+  commandText: '表示されるSHA-256が上記の値と一致することを確認してください。',
   lastRecord: '最後の記録のハッシュ値',
   notDetailed: (count) =>
     `ほか${count}台のTSAは、個別の詳細を省略しています。CSVファイルにはすべて記載しています。`,
@@ -471,23 +488,23 @@ const japanese: ReportMessages = {
   minutes: (value) => `${value}分`,
   seconds: (value) => `${value}秒`,
   reasons: {
-    failed: '時刻差が許容範囲を超過',
-    OFFSET_NOT_DECIDED: '許容範囲の境界に近く判定できない',
-    DELAY_TOO_LONG: '通信の遅延が大きい',
-    TOO_FEW_SAMPLES: 'TSAから有効な応答がない',
-    READINGS_INCONSISTENT: '時計の読みが互いに矛盾',
+    failed: '時刻差の許容範囲超過',
+    OFFSET_NOT_DECIDED: '許容範囲の境界付近のため判定不能',
+    DELAY_TOO_LONG: '通信遅延の超過',
+    TOO_FEW_SAMPLES: 'TSAからの有効な応答なし',
+    READINGS_INCONSISTENT: '時刻の読み取り値の不整合',
     NEAR_LEAP_SECOND: 'うるう秒の直近',
     LEAP_TABLE_STALE: 'うるう秒情報の期限切れ',
     CLOCK_NOT_SYNCHRONISED: 'TAA時計が未同期',
     CLOCK_OUT_OF_TOLERANCE: 'TAA時計が許容範囲を超過',
-    CLOCK_DISRUPTED: 'TAA時計の乱れ',
+    CLOCK_DISRUPTED: 'TAA時計の異常',
     CLOCK_QUARANTINED: 'TAA時計を隔離中',
-    CLOCK_DISPUTED: 'TAA時計どうしが不一致',
-    CLIENT_STOPPED: 'TSAに停止指示',
+    CLOCK_DISPUTED: 'TAA時計間の不一致',
+    CLIENT_STOPPED: 'TSAへの停止指示',
     CREDENTIAL_SUSPENDED: 'TSAの鍵を一時停止中',
-    NOT_CONFIRMED: 'TAA時計の確認が間に合わず',
-    NOT_ISSUED_IN_TIME: '証明書の発行が間に合わず',
-    TOKENS_NOT_RECORDED: 'TSAがトークンを記録していない',
+    NOT_CONFIRMED: 'TAA時計の確認の期限超過',
+    NOT_ISSUED_IN_TIME: '証明書の発行期限の超過',
+    TOKENS_NOT_RECORDED: 'TSAのトークンが未記録',
     NODE_REMOVED: '測定したノードがTAAから離脱',
     ...tsaFailureTitles.ja,
   },

@@ -6,7 +6,7 @@ import { formatMonth, daysOf } from '#base/time/month.js';
 import type { ClockReport, DeviceReport, MonthlyReport, Results } from '../core/format.js';
 import { anomaliesText } from './anomalies.js';
 import { availabilityRow, availabilityText, unservedText } from './availability-blocks.js';
-import { concernBlocks, retirementBlocks } from './concern-blocks.js';
+import { concernBlocks, drillBlocks, retirementBlocks } from './concern-blocks.js';
 import { renderContext, type RenderContext } from './context.js';
 import { deviceBlocks, hasIncident, recordedTokensRows, standardRows } from './device-blocks.js';
 import {
@@ -59,6 +59,7 @@ export function reportPage(
       ...results(shown),
       ...summary(shown),
       ...concernBlocks(shown),
+      ...drillBlocks(shown),
       ...retirementBlocks(shown),
       ...notes(shown),
       ...terms(shown),
@@ -192,6 +193,10 @@ function results(shown: RenderContext): readonly Block[] {
 function terms({ report, words, reference, serviceEndOf, hasAvailability }: RenderContext): readonly Block[] {
   const { devices } = report.content;
   const isCut = devices.some(({ device }) => serviceEndOf(device).notOwed.length > 0);
+  const hasWaited = devices.some(({ availability }) =>
+    availability.totals.some(({ cause }) => cause === 'notStarted'),
+  );
+  const leftOut = [...(hasWaited ? [words.waitLeftOutText] : []), ...(isCut ? [words.leftOutText] : [])];
   const rows = [
     ...(hasAvailability ? [[words.availability, words.availabilityText] as const] : []),
     ...(hasAvailability ? [[words.unservedShort, words.unservedText] as const] : []),
@@ -203,7 +208,7 @@ function terms({ report, words, reference, serviceEndOf, hasAvailability }: Rend
       ? [[words.undecided, words.undecidedText] as const]
       : []),
     [words.range(reference), words.rangeText] as const,
-    ...(isCut ? [[words.leftOut, words.leftOutText] as const] : []),
+    ...(leftOut.length === 0 ? [] : [[words.leftOut, leftOut.join('\n')] as const]),
   ];
   return [part(words.terms), { kind: 'facts', rows }];
 }

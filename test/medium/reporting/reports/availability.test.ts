@@ -69,7 +69,7 @@ test('a month with an outage does not say "None" under incidents, and explains i
   t.regex(page('en'), /Restrictions, stolen keys and incidents\nOutages of the TAA\n2026-11-30 21:00:01/);
   t.regex(page('ja'), /制限・鍵の危殆化・障害\nTAAの停止\n2026-11-30 21:00:01/);
   t.regex(page('en'), /Without service\nEach passed audit .*\nWithout certificate\n.*short outage leaves no/);
-  t.regex(page('ja'), /非稼働時間\n監査に合格する.*\n空白期間\n有効な時刻差証明書のない時間です/);
+  t.regex(page('ja'), /非稼働時間\nTSAは、時刻監査に合格する.*\n空白期間\n有効な時刻差証明書のない時間です/);
 });
 
 /** What happens between the audit of minute 10 and that of minute 31, and the periods that the report lists for it. */

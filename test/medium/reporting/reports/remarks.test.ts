@@ -58,10 +58,7 @@ for (const day of ['2026-10-23', '2026-11-12'])
     const november = await log.month('2026-11');
     for (const pages of [november.in('en'), november.withoutLog()]) {
       t.like(pages, { tone: 'good', advice: NOTHING });
-      t.regex(
-        pages.others.join(),
-        /^A key of tsa-1 was suspended from .* \(UTC\) on, which cost no service\.$/,
-      );
+      t.regex(pages.others.join(), /^A key of tsa-1 was suspended from .* \(UTC\) on\.$/);
       t.regex(pages.text, /Key suspended\ntsa-1/);
     }
   });

@@ -200,7 +200,7 @@ test('a report names UTC(NICT) only if that is the source of its cluster', async
 
 test('a report says how many failed audits it counts as one anomaly', async (t) => {
   t.regex(await changedPage('en', () => ({})), /1 \(3 failed audits; failures in a row count as one/);
-  t.regex(await changedPage('ja', () => ({})), /1件 （不合格の監査は3回。/);
+  t.regex(await changedPage('ja', () => ({})), /1件 （不合格の時刻監査は3回。/);
 });
 
 test('a mean of the samples that lies beyond the stated bound is explained', async (t) => {

@@ -25,7 +25,7 @@ test('a month without a fault is good news, although a new TSA waited for its fi
   });
   t.is(
     (await novemberPages(faultless(), 'ja')).sentence,
-    'tsa-1 は、2026年11月の監査10回すべてに合格しました。',
+    'tsa-1 は、2026年11月の時刻監査10回すべてに合格しました。',
   );
 });
 
@@ -69,7 +69,7 @@ test('failed audits come before the outages of the TAA, however long those were'
   t.regex(others.join('\n'), /The TAA had 5 outages from 1 to 30 November/);
   t.is(
     (await novemberPages(failing(), 'ja')).sentence,
-    'tsa-2 は、11月3日～5日（UTC）の監査で3回不合格になりました。',
+    'tsa-2 は、11月3日～5日（UTC）の時刻監査で3回不合格になりました。',
   );
 });
 

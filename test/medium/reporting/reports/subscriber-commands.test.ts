@@ -108,6 +108,20 @@ test('a subscriber learns from the node that a TSA was never started, and an old
   t.notRegex(await pageWith([]), notStarted);
 });
 
+test('a subscriber learns from the node which stops were drills', async (t) => {
+  const { derived, node, run, file } = await subscriberWithReport(t);
+  const stops = derived.report.content.concerns.filter(({ kind }) => kind === 'stop');
+  const pageWith = async (drillRecords: readonly number[]): Promise<string> => {
+    node.backend.subscriberIndex.reportBackground = () =>
+      Promise.resolve({ rules: 4, retirements: [], drillRecords });
+    const out = file(`${drillRecords.length}.html`);
+    await run('report', 'get', 's-1', MONTH, '--format', 'html', '--language', 'en', '--out', out);
+    return readFileSync(out, 'utf8');
+  };
+  t.regex(await pageWith(stops.map(({ leaf }) => leaf)), /The TAA held a stop drill/);
+  t.notRegex(await pageWith([]), /The TAA held a stop drill/);
+});
+
 test('a downloaded report names the issuer under which the node mails it, and warns of what its PDF cannot print', async (t) => {
   const { page, run, file } = await subscriberWithReport(t);
   t.true(page.includes('Midori Time Audit'));

@@ -202,7 +202,7 @@ const inResult: Record<(typeof concernKinds)[number], Record<(typeof languages)[
   recordsLost: { en: /lost records/, ja: /記録が失われました/ },
   emergency: { en: /without notice/, ja: /緊急停止しました/ },
   hold: { en: /After a recovery, the TAA did not audit d-/, ja: /監査を保留しました/ },
-  stop: { en: /An order to stop applied to d-/, ja: /への停止指示が出ていました/ },
+  stop: { en: /An order to stop applied to d-/, ja: /に対する停止指示がありました/ },
   incident: { en: /recorded an incident/, ja: /障害を1件記録しました/ },
   keySuspended: { en: /A key of d-\w+ was suspended/, ja: /鍵を一時停止しました/ },
   interruption: { en: /as announced/, ja: /計画停止しました/ },

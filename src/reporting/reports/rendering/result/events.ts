@@ -13,6 +13,7 @@ import { announcedPart } from './announcements.js';
 import type { Finding } from './finding.js';
 import type { EventFacts } from './messages.js';
 import type { Phrases } from './phrases.js';
+import { hasPassedSince } from './readiness.js';
 
 /** @param events all of one kind */
 export function eventFindings(
@@ -34,7 +35,9 @@ export function eventFindings(
     weight: Finding['weight'],
   ): readonly Finding[] => {
     if (some.length === 0) return [];
-    const advice = weight === 'fault' ? adviceAbout(kind, some, phrases) : [];
+    // Only the audits show whether a TSA uses its other key, so even a routine suspension may need advice.
+    const advised = weight === 'fault' ? some : some.filter((event) => mayHoldTsaBack(event, shown));
+    const advice = advised.length === 0 ? [] : adviceAbout(kind, advised, phrases);
     return [{ sentence: tell(factsOf(kind, some, shown, phrases)), advice, weight }];
   };
   const divided = (
@@ -60,7 +63,7 @@ export function eventFindings(
         'remark',
       );
     case 'keySuspended':
-      return divided((event) => !tookLastKey(event, shown), say.unneededKey, 'remark');
+      return divided((event) => !tookLastKey(event, shown), say.events[kind], 'remark');
     case 'interruption':
       return finding(events, say.events[kind], 'remark');
     case 'keyCompromised':
@@ -71,6 +74,17 @@ export function eventFindings(
     case 'termination':
       return finding(events, say.events[kind], 'fault');
   }
+}
+
+/** One sentence for all stops and incidents of drills. The time that a drill has cost is a finding of its own (./losses.ts). */
+export function drillFindings(events: readonly ReportedConcern[], phrases: Phrases): readonly Finding[] {
+  const stops = events.filter(({ kind }) => kind !== 'incident');
+  if (stops.length === 0) return [];
+  const { say } = phrases;
+  const when = phrases.days(stops.map(({ since, until }) => ({ from: since, to: until })));
+  const lasting = stops.filter(({ until }) => until === null);
+  const advice = lasting.length === 0 ? [] : [say.advice.restriction(phrases.who(lasting))];
+  return [{ sentence: say.drill(phrases.who(stops), when), advice, weight: 'remark' }];
 }
 
 /**
@@ -87,6 +101,12 @@ function tookLastKey(suspension: ReportedConcern, shown: RenderContext): boolean
   return known.keyless
     .filter(({ from }) => from === since)
     .some(({ from, to }) => inService.some((span) => intersectSpans({ from, to: to ?? period.to }, span)));
+}
+
+/** Whether the event is a suspension of a key, after which the TSA has not been seen to pass an audit. */
+function mayHoldTsaBack({ kind, device, since, reported }: ReportedConcern, shown: RenderContext): boolean {
+  const tsa = shown.report.content.devices.find((one) => one.device === device);
+  return kind === 'keySuspended' && tsa !== undefined && !hasPassedSince(tsa, since ?? reported, shown);
 }
 
 /** Without a background, only the audits can show another key: the TSA lost no service, and passed while this key stayed suspended. */

@@ -5,8 +5,9 @@ import { concernKinds } from '#state-machine/concerns/table.js';
 import type { DeviceReport } from '../../core/format.js';
 import { eventsOfMonth } from '../concern-blocks.js';
 import type { RenderContext } from '../context.js';
+import { isOfDrill } from '../drills.js';
 import { countText } from '../figures.js';
-import { eventFindings } from './events.js';
+import { drillFindings, eventFindings } from './events.js';
 import type { Finding } from './finding.js';
 import { lossesOf } from './losses.js';
 import type { Phrases } from './phrases.js';
@@ -16,7 +17,8 @@ const LONG_LOSS = HOUR;
 
 export function findingsOf(shown: RenderContext, phrases: Phrases): readonly Finding[] {
   const { report } = shown;
-  const events = eventsOfMonth(shown);
+  const drills = eventsOfMonth(shown).filter((event) => isOfDrill(event, shown));
+  const events = eventsOfMonth(shown).filter((event) => !isOfDrill(event, shown));
   const ofKinds = (kinds: readonly string[]): readonly Finding[] =>
     kinds.flatMap((kind) =>
       eventFindings(
@@ -42,6 +44,7 @@ export function findingsOf(shown: RenderContext, phrases: Phrases): readonly Fin
     ...ofKinds(['recordsLost', 'termination']),
     ...losses.filter(({ length }) => length >= LONG_LOSS),
     ...ofKinds(others),
+    ...drillFindings(drills, phrases),
     ...losses.filter(({ length }) => length < LONG_LOSS),
     ...ofKinds(mild),
     ...(isComplete ? [] : [incomplete]),

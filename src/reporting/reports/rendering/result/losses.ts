@@ -1,9 +1,10 @@
 /** Describes the time that a subscriber's TSAs spent without service, for the box at the top of a report: one sentence for each cause. */
 
 import { MINUTE } from '#base/time/types.js';
-import { unservedCauses, type DeviceReport, type Span, type UnservedCause } from '../../core/format.js';
+import { unservedCauses, type DeviceReport, type Span } from '../../core/format.js';
 import { intersectSpans, subtractSpans, type Spans } from '../../core/spans.js';
 import type { RenderContext } from '../context.js';
+import { availabilityWithDrills, type ShownCause } from '../drills.js';
 import { lengthText } from '../figures.js';
 import { lengthOfSpans, owedToNone } from '../service-end.js';
 import { announcedTime, stopsService } from './announcements.js';
@@ -20,9 +21,9 @@ export type Loss = Finding & { readonly length: bigint };
 const SMALLEST_FAULT = 5n * MINUTE;
 
 /** The box divides the time that the report puts down to interruptions. */
-type Cause = UnservedCause | 'announced' | 'resuming';
+type Cause = ShownCause | 'announced' | 'resuming';
 
-const causes: readonly Cause[] = ['announced', 'resuming', ...unservedCauses];
+const causes: readonly Cause[] = ['announced', 'resuming', ...unservedCauses, 'drill'];
 
 /** The longest loss comes first. */
 export const lossesOf = (shown: RenderContext, phrases: Phrases): readonly Loss[] =>
@@ -57,8 +58,9 @@ function outages({ report, words, serviceEndOf }: RenderContext, phrases: Phrase
 }
 
 /** How long a TSA was without service for each cause, except for the causes that other sentences tell. */
-function lengthsByCause(device: DeviceReport, { report }: RenderContext): ReadonlyMap<Cause, bigint> {
-  const { totals, periods } = device.availability;
+function lengthsByCause(device: DeviceReport, shown: RenderContext): ReadonlyMap<Cause, bigint> {
+  const { report } = shown;
+  const { totals, periods } = availabilityWithDrills(device, shown);
   const lengths = new Map<Cause, bigint>(totals.map(({ cause, length }) => [cause, length]));
   // Outages and failed audits have sentences of their own, and nothing is owed before the first audit.
   for (const told of ['notStarted', 'outage', 'recordsLost'] as const) lengths.delete(told);

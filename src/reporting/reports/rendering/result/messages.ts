@@ -39,6 +39,8 @@ const isSameMonth = (a: CalendarDay, b: CalendarDay): boolean => a.year === b.ye
 const plural = (count: string, noun: string): string => `${count} ${noun}${count === '1' ? '' : 's'}`;
 const times = (count: number): string => (count === 1 ? '' : ` ${count} times`);
 const timesJa = (count: number): string => (count === 1 ? '' : `${count}回`);
+/** A time without an end reads 11月3日（UTC）以降, which takes no に. */
+const atJa = (when: string): string => (when.endsWith('以降') ? when : `${when}に`);
 const because = (cause: string): string =>
   cause === '' ? '' : `: ${cause.charAt(0).toLowerCase()}${cause.slice(1)}`;
 const becauseJa = (cause: string): string => (cause === '' ? '' : `（${cause}）`);
@@ -115,8 +117,7 @@ const english = {
     `The key of a time-stamping unit of ${who ?? 'your TSAs'} was reported as stolen, so every token of that key that is not on record is in doubt, whatever its date.`,
   oldIncident: ({ count, when, cause }: EventFacts): string =>
     `${count === 1 ? 'An incident' : `${count} incidents`} that the TAA recorded ${when} ${count === 1 ? 'was' : 'were'} still open when the month began${because(cause)}.`,
-  unneededKey: ({ who, count, when }: EventFacts): string =>
-    `${count === 1 ? 'A key' : `${count} keys`} of ${who ?? 'your TSAs'} ${count === 1 ? 'was' : 'were'} suspended ${when}, which cost no service.`,
+  drill: (who: string, when: string): string => `The TAA held a stop drill with ${who} ${when}.`,
   atSite: (sites: string): string => `the site ${sites}`,
   unknownEvent: (kind: string, when: string): string =>
     `The TAA recorded an event of the kind “${kind}” ${when}.`,
@@ -148,10 +149,12 @@ const english = {
       `Check the clock of ${who}, and the delay of the network between that host and the TAA.`,
     noToken: (who: string): string => `Check that ${who} answers the TAA’s requests with valid tokens.`,
     notCertified: 'If your TSAs should be in service, check that they run and can reach the TAA.',
+    start: (who: string): string =>
+      `None of your TSAs was ready for service at the end of the month. To issue time-stamps, start ${who} with a key that the TAA accepts.`,
     ended:
       'Keep your reports and certificates. Tokens that you issue after the end get no Yes from this TAA.',
     suspendedKey: (who: string): string =>
-      `If ${who} should be in service and still has no usable key, ask the TAA to restore the last key or to register a new one.`,
+      `If ${who} should be in service and still has no usable key, ask the TAA to restore the last key or to register a new one. If a new key is registered already, start the TSA with that key.`,
     restriction: (who: string): string =>
       `If ${who} should be in service again, ask the TAA to lift the restriction.`,
   },
@@ -172,13 +175,13 @@ const japanese: ResultMessages = {
     return first.day === last.day ? utcDayJa(last, year) : `${dayJa(first, year)}～${last.day}日（UTC）`;
   },
   fromDay: (day) => `${day}以降`,
-  allPassed: (who, count, month) => `${who} は、${month}の監査${count}回すべてに合格しました。`,
+  allPassed: (who, count, month) => `${who} は、${month}の時刻監査${count}回すべてに合格しました。`,
   noneFailed: (who, passed, all, month) =>
-    `${who} は、${month}の監査${all}回のうち${passed}回に合格し、不合格はありませんでした。`,
-  noAudits: (month) => `${month}に監査を受けたTSAはありません。`,
-  nonePassed: (month) => `${month}には、時刻差証明書を発行できた監査がありません。`,
+    `${who} は、${month}の時刻監査${all}回のうち${passed}回に合格し、不合格はありませんでした。`,
+  noAudits: (month) => `${month}に時刻監査を受けたTSAはありません。`,
+  nonePassed: (month) => `${month}には、時刻差証明書の発行に至った時刻監査はありません。`,
   failed: (who, count, when, several) =>
-    `${who} は、${when}の監査で${several ? '合計' : ''}${count}回不合格になりました。`,
+    `${who} は、${when}の時刻監査で${several ? '合計' : ''}${count}回不合格になりました。`,
   withheld: (who, count) => `${who} が時刻の誤ったトークンを${count}件作成し、ゲートが差し止めました。`,
   inDoubt: (who, count) =>
     `${who} の時刻差証明書${count}件に疑義があります。証明書発行の回数には含めていません。`,
@@ -190,12 +193,12 @@ const japanese: ResultMessages = {
     `${when}に、TAAは予告どおり${count === 1 ? '' : '合計'}${length}停止しました。`,
   causes: {
     announced: '予告どおりの計画停止',
-    resuming: 'サービス再開後の監査待ち',
+    resuming: 'サービス再開後の時刻監査待ち',
   },
   unserved: (who, length, cause, several) =>
     `${who} に、${several ? '1台あたり最大' : ''}${length}の非稼働時間がありました。原因：${cause}。`,
   unaudited: (who, length, cause, several) =>
-    `${who} に、監査の合格がない時間が${several ? '1台あたり最大' : ''}${length}ありました。原因：${cause}。`,
+    `${who} に、時刻監査に合格していない時間が${several ? '1台あたり最大' : ''}${length}ありました。原因：${cause}。`,
   uncovered: (who, length, several) =>
     `${who} に、有効な時刻差証明書のない時間が${several ? '1台あたり最大' : ''}${length}ありました。`,
   events: {
@@ -205,34 +208,34 @@ const japanese: ResultMessages = {
       `${who ?? 'ご利用のTSA'} の${when}の証拠に、疑義が${count === 1 ? '' : `${count}件`}あります${becauseJa(cause)}。`,
     recordsLost: ({ when }) => `${when}のTAAの記録が失われました。`,
     emergency: ({ who, count, when }) =>
-      `${when}に、TAAは${who === null ? '' : ` ${who} の`}サービスを${timesJa(count)}緊急停止しました。`,
-    hold: ({ who, when }) => `TAAの復旧に伴い、${when}に ${who ?? 'ご利用のTSA'} の監査を保留しました。`,
+      `${atJa(when)}、TAAは${who === null ? '' : ` ${who} の`}サービスを${timesJa(count)}緊急停止しました。`,
+    hold: ({ who, when }) =>
+      `TAAの復旧に伴い、${atJa(when)}、${who ?? 'ご利用のTSA'} の時刻監査を保留しました。`,
     stop: ({ who, count, when }) =>
-      `${when}に、${who ?? 'ご利用のTSA'} への停止指示が${count === 1 ? '' : `${count}件`}出ていました。`,
+      `${atJa(when)}、${who ?? 'ご利用のTSA'} に対する停止指示が${count === 1 ? '' : `${count}件`}ありました。`,
     incident: ({ count, when, cause }) => `${when}に、TAAは障害を${count}件記録しました${becauseJa(cause)}。`,
     keySuspended: ({ who, count, when }) =>
-      `${when}に、${who ?? 'ご利用のTSA'} の鍵を${timesJa(count)}一時停止しました。`,
+      `${atJa(when)}、${who ?? 'ご利用のTSA'} の鍵を${timesJa(count)}一時停止しました。`,
     interruption: ({ who, count, when }) =>
-      `${when}に、TAAは${who === null ? '' : ` ${who} の`}サービスを${timesJa(count)}計画停止しました。`,
+      `${atJa(when)}、TAAは${who === null ? '' : ` ${who} の`}サービスを${timesJa(count)}計画停止しました。`,
     termination: ({ when }) => `${when}に、TAAはサービスの提供を終了しました。`,
   },
   stolenUnit: ({ who }) =>
     `${who ?? 'ご利用のTSA'} のタイムスタンプユニットの鍵の危殆化が報告されたため、その鍵のトークンのうち記録のないものには、日付にかかわらずすべて疑義があります。`,
   oldIncident: ({ count, when, cause }) =>
     `${when}にTAAが記録した障害${count}件は、月初の時点で対応中でした${becauseJa(cause)}。`,
-  unneededKey: ({ who, count, when }) =>
-    `${when}、${who ?? 'ご利用のTSA'} の鍵${count}件が一時停止されていましたが、稼働への影響はありません。`,
+  drill: (who, when) => `${atJa(when)}、${who} を対象とする停止訓練を実施しました。`,
   atSite: (sites) => `拠点 ${sites}`,
-  unknownEvent: (kind, when) => `${when}に、TAAは種類「${kind}」の事象を記録しました。`,
+  unknownEvent: (kind, when) => `${atJa(when)}、TAAは種類「${kind}」の事象を記録しました。`,
   doubtsIncomplete: '過去の疑義の登録が完了していません。この月に該当するものがあれば、訂正版を発行します。',
   retired: (who, day) =>
     `${who} は${day === null ? '廃止済みです' : `${day}に廃止されました`}。廃止後の時間は集計に含めていません。`,
   notStarted: (who) =>
-    `${who} は、月末の時点で初回の監査を受けていません。初回の監査より前の時間は、稼働率に含めていません。`,
+    `${who} は、月末の時点で初回の時刻監査を受けていません。初回の時刻監査より前の時間は、稼働率に含めていません。`,
   advice: {
     nothing: 'ご対応は不要です。このレポートを保管してください。',
-    ownKey: (who) => `${who} の危殆化した鍵が未交換であれば交換し、新しい鍵の登録をTAAに依頼してください。`,
-    failed: (who) => `${who} の時計がずれた原因を調べ、不合格が続いていれば時計を合わせてください。`,
+    ownKey: (who) => `${who} の危殆化した鍵が未交換の場合は交換し、新しい鍵の登録をTAAに依頼してください。`,
+    failed: (who) => `${who} の時刻がずれた原因を調査し、不合格が続いている場合は時刻を修正してください。`,
     withoutInterlock: (who) =>
       `インターロックのないTSAは自動では停止しないため、その間に ${who} が発行したトークンを確認してください。`,
     withheld: (who) => `${who} のTSAソフトウェアが参照している時刻を確認してください。`,
@@ -242,14 +245,16 @@ const japanese: ResultMessages = {
     checkDated: (when) =>
       `タイムスタンプの日付が${when}の文書を、すべて taactl check で検証してください。${CHECK_AGAIN_JA}`,
     gap: 'その間に発行したトークンがあれば検証し（taactl check）、判定が「はい」でなければタイムスタンプを付け直してください。',
-    noAudit: (who) => `${who} を意図して止めたのでなければ、ホストとTAAへの接続を確認してください。`,
+    noAudit: (who) => `${who} を意図的に停止していない場合は、ホストの状態とTAAへの接続を確認してください。`,
     inconclusive: (who) => `${who} の時計と、TAAとの間の通信の遅延を確認してください。`,
     noToken: (who) => `${who} がTAAの要求に有効なトークンを返すことを確認してください。`,
     notCertified: '運用中のTSAがあれば、TSAが動作していて、TAAに接続できることを確認してください。',
+    start: (who) =>
+      `月末の時点で、稼働できる状態のTSAがありません。タイムスタンプを発行するには、TAAに登録済みの有効な鍵で ${who} を起動してください。`,
     ended:
       'レポートと時刻差証明書を保管してください。終了後に発行したトークンは、このTAAの判定で「はい」になりません。',
     suspendedKey: (who) =>
-      `${who} の運用を続ける場合で、使える鍵がまだなければ、直近の鍵の一時停止の解除か、新しい鍵の登録をTAAに依頼してください。`,
+      `${who} の運用を継続する場合で、使用できる鍵がないときは、鍵の一時停止の解除または新しい鍵の登録をTAAに依頼してください。新しい鍵が登録済みであれば、その鍵でTSAを起動してください。`,
     restriction: (who) => `${who} の運用を再開する場合は、制限の解除をTAAに依頼してください。`,
   },
 };

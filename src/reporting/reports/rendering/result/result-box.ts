@@ -9,6 +9,7 @@ import type { ResultBox } from '../page.js';
 import { adviceAboutDoubts } from './doubted-documents.js';
 import { findingsOf } from './findings.js';
 import { Phrases } from './phrases.js';
+import { tsasToStart } from './readiness.js';
 
 type Opening = Pick<ResultBox, 'tone' | 'sentence'> & { readonly advice: readonly string[] };
 
@@ -19,10 +20,12 @@ export function resultBox(shown: RenderContext): ResultBox {
   const gravest = findings.find(({ weight }) => weight === 'fault');
   const opening: Opening = gravest === undefined ? withoutFault(shown, phrases) : { ...gravest, tone: 'bad' };
   const others = findings.filter((finding) => finding !== gravest);
+  const unready = tsasToStart(shown);
   const advice = new Set([
     ...opening.advice,
     ...adviceAboutDoubts(shown, phrases),
     ...others.flatMap((finding) => finding.advice),
+    ...(unready.length === 0 ? [] : [say.advice.start(phrases.who(unready))]),
   ]);
   const lists = [
     { title: say.whatToDo, lines: advice.size === 0 ? [say.advice.nothing] : [...advice] },
@@ -32,7 +35,8 @@ export function resultBox(shown: RenderContext): ResultBox {
   return { kind: 'result', tone, sentence, lists: lists.filter(({ lines }) => lines.length > 0) };
 }
 
-function withoutFault({ report, serviceEndOf }: RenderContext, phrases: Phrases): Opening {
+function withoutFault(shown: RenderContext, phrases: Phrases): Opening {
+  const { report, serviceEndOf } = shown;
   const { say, month } = phrases;
   const { devices } = report.content;
   const audited = devices.filter(({ audits }) => auditCount(audits) > 0);
@@ -43,7 +47,9 @@ function withoutFault({ report, serviceEndOf }: RenderContext, phrases: Phrases)
       ({ device, removed }) => removed !== null || serviceEndOf(device).notOwed.length > 0,
     );
     const sentence = all === 0 ? say.noAudits(month) : say.nonePassed(month);
-    return { tone: 'neutral', sentence, advice: isOver ? [] : [say.advice.notCertified] };
+    // The advice to start the TSAs says the same, and names them.
+    const needsAdvice = !isOver && tsasToStart(shown).length === 0;
+    return { tone: 'neutral', sentence, advice: needsAdvice ? [say.advice.notCertified] : [] };
   }
   const who = phrases.who(audited);
   const sentence =

@@ -23,7 +23,7 @@ export interface GetReportResponse {
   'receipt'?: (Buffer | Uint8Array | string);
   /**
    * The format by whose rules the report was derived, which may be later than the file's own; 0 unless `at` is 0, and from older nodes.
-   * This field and the next two are for rendering pages, and the receipt does not sign them.
+   * This field and the next three are for rendering pages, and the receipt does not sign them.
    */
   'rules'?: (number);
   /**
@@ -34,6 +34,10 @@ export interface GetReportResponse {
    * The subscriber's devices in the report's part of the log; empty unless `at` is 0, and from older nodes.
    */
   'devices'?: (_taa_v1_DeviceBackground)[];
+  /**
+   * Leaf indexes of the stops and incidents that were drills with those devices; empty unless `at` is 0, and from older nodes.
+   */
+  'drillRecords'?: (number | string | Long)[];
 }
 
 export interface GetReportResponse__Output {
@@ -55,7 +59,7 @@ export interface GetReportResponse__Output {
   'receipt': (Buffer);
   /**
    * The format by whose rules the report was derived, which may be later than the file's own; 0 unless `at` is 0, and from older nodes.
-   * This field and the next two are for rendering pages, and the receipt does not sign them.
+   * This field and the next three are for rendering pages, and the receipt does not sign them.
    */
   'rules': (number);
   /**
@@ -66,4 +70,8 @@ export interface GetReportResponse__Output {
    * The subscriber's devices in the report's part of the log; empty unless `at` is 0, and from older nodes.
    */
   'devices': (_taa_v1_DeviceBackground__Output)[];
+  /**
+   * Leaf indexes of the stops and incidents that were drills with those devices; empty unless `at` is 0, and from older nodes.
+   */
+  'drillRecords': (string)[];
 }

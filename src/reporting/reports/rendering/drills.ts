@@ -1,0 +1,44 @@
+/**
+ * Tells the stops of a drill from real ones on the pages of a report. The report's bytes list both alike, and its background names the
+ * records of drills (../core/stop-drills.ts).
+ */
+
+import type { CausedSpan, DeviceReport, ReportedConcern, Span, UnservedCause } from '../core/format.js';
+import type { RenderContext } from './context.js';
+import { cutOut, lengthOfSpans } from './service-end.js';
+
+/** The causes of time without service that the pages name. */
+export type ShownCause = UnservedCause | 'drill';
+
+export interface ShownAvailability {
+  readonly totals: readonly Readonly<{ cause: ShownCause; count: number; length: bigint }>[];
+  readonly periods: readonly (Span & { readonly cause: ShownCause })[];
+}
+
+export const isOfDrill = ({ leaf }: ReportedConcern, { names }: RenderContext): boolean =>
+  names.background?.drillRecords?.includes(leaf) === true;
+
+/** The TSA's time without service, in which the periods of drills have a cause of their own. */
+export function availabilityWithDrills(tsa: DeviceReport, shown: RenderContext): ShownAvailability {
+  const drills = tsa.availability.periods.filter((period) => isDrillPeriod(tsa.device, period, shown));
+  if (drills.length === 0) return tsa.availability;
+  const total = { cause: 'drill', count: drills.length, length: lengthOfSpans(drills) } as const;
+  return {
+    totals: [...cutOut(tsa, drills).availability.totals, total],
+    periods: tsa.availability.periods.map((period) =>
+      drills.includes(period) ? { ...period, cause: 'drill' } : period,
+    ),
+  };
+}
+
+const stoppingKinds: readonly string[] = ['stop', 'hold', 'emergency', 'interruption', 'termination'];
+
+/** Whether only a drill stopped the TSA in this period without service. A drill that ran into a real stop makes one real period with it. */
+function isDrillPeriod(device: string, period: CausedSpan, shown: RenderContext): boolean {
+  if (period.cause !== 'stop' && period.cause !== 'interruption') return false;
+  const stops = shown.report.content.concerns
+    .filter(({ kind, withdrawn, site }) => stoppingKinds.includes(kind) && !withdrawn && site === '')
+    .filter((stop) => stop.device === device || stop.device === '')
+    .filter(({ since, until }) => (since ?? 0n) < period.to && (until ?? period.to) >= period.from);
+  return stops.length > 0 && stops.every((stop) => isOfDrill(stop, shown));
+}

@@ -1,0 +1,45 @@
+/** Tells from a report whether a TSA could serve at the end of the month, for the advice in the box at the top. */
+
+import { DAY, type TaiNs } from '#base/time/types.js';
+import { MAX_INTERVALS_APART } from '#evidence/moment/audits.js';
+import type { DeviceReport } from '../../core/format.js';
+import type { RenderContext } from '../context.js';
+import { certifiedDays } from '../figures.js';
+import { registeredWithout } from '../service-end.js';
+
+/**
+ * The TSAs that are owed service at the end of the month, if none of them can have it: each was never audited, or has no usable key. Empty
+ * if one of them is ready, because a spare beside a working TSA needs no advice.
+ */
+export function tsasToStart(shown: RenderContext): readonly DeviceReport[] {
+  const { devices, period } = shown.report.content;
+  const owed = devices.filter((tsa) =>
+    registeredWithout(tsa, period, shown.serviceEndOf(tsa.device).notOwed).some(({ to }) => to === period.to),
+  );
+  const isUnready = (tsa: DeviceReport): boolean =>
+    shown.unstartedOf(tsa.device)?.to === period.to || isKeylessAtEnd(tsa, shown);
+  return owed.every(isUnready) ? owed : [];
+}
+
+function isKeylessAtEnd({ device, availability }: DeviceReport, shown: RenderContext): boolean {
+  const end = shown.report.content.period.to;
+  const keyless =
+    shown.backgroundOf(device)?.keyless ??
+    availability.periods.filter(({ cause }) => cause === 'keySuspended');
+  return keyless.some(({ from, to }) => from < end && (to ?? end) >= end);
+}
+
+/**
+ * Whether the report shows a passed audit after this time. The report counts passes by the day, so the day of that time shows nothing. On
+ * the month's last day, a TSA that still has service when three more audits were due counts as having passed one.
+ */
+export function hasPassedSince(tsa: DeviceReport, time: TaiNs, shown: RenderContext): boolean {
+  const { period, standards } = shown.report.content;
+  if (certifiedDays(tsa, period).some((start) => start > time)) return true;
+  const interval = (tsa.standards.at(-1) ?? standards.at(-1))?.interval;
+  const isServedAtEnd = shown.hasAvailability && tsa.availability.periods.every(({ to }) => to < period.to);
+  const isLastDay = time >= period.to - DAY;
+  return (
+    isLastDay && isServedAtEnd && interval !== undefined && period.to - time > MAX_INTERVALS_APART * interval
+  );
+}
