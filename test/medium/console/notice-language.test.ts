@@ -36,6 +36,7 @@ async function consoleWithNotices(t: ExecutionContext) {
     stateMachine,
     leaf: (index, done) => done(leaves[index] ?? null),
     body: (hash, done) => done(bodies.get(hexOf(hash)) ?? null),
+    document: (_hash, done) => done(null),
     catchUp: () => ({ hasBodies: true, ledgerComplete: true }),
     leapTable: () => builtinLeapTable,
     contact: undefined,
