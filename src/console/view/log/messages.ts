@@ -80,14 +80,14 @@ export const messages = bilingual({
     recovered: (nodes: string) =>
       `Before that most nodes were lost, and ${nodes} went on alone. What only they held is not in this log.`,
     theirGenesis:
-      'The genesis came from the cluster itself. Compare its hash with the published one, or start the console with --genesis.',
+      'The genesis came from the cluster itself. Compare the fingerprint of the TAA with the published one, or start the console with --genesis.',
     refuted: 'The proof does NOT hold',
     refutedRemedy:
       'Check that the genesis is of this cluster; then verify the whole log: taactl audit verify.',
     unproven: 'There is no proof yet',
     again: 'Try again',
     root: 'Root of the log',
-    genesis: 'Genesis',
+    genesis: 'Fingerprint of the TAA',
     save: 'Save the proof',
   },
   ja: {
@@ -162,14 +162,14 @@ export const messages = bilingual({
     recovered: (nodes) =>
       `それ以前に過半数のノードが失われ、${nodes} が単独で継続しました。失われたノードだけが持っていた記録は、このログにありません。`,
     theirGenesis:
-      'ジェネシスはクラスタ自身から取得しました。ハッシュを公表値と照合するか、--genesis を付けてコンソールを起動してください。',
+      'ジェネシスはクラスタ自身から取得しました。TAA の識別値を公表値と照合するか、--genesis を付けてコンソールを起動してください。',
     refuted: '証明が成り立ちません',
     refutedRemedy:
       'ジェネシスがこのクラスタのものか確認したうえで、taactl audit verify でログ全体を検証してください。',
     unproven: '証明をまだ取得できません',
     again: '再試行',
     root: 'ログのルート',
-    genesis: 'ジェネシス',
+    genesis: 'TAA の識別値',
     save: '証明を保存',
   },
 });
