@@ -3,7 +3,7 @@
 import { hexOf } from '#base/bytes.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import type { VerifiedBundle } from '#evidence/certificate/bundle.js';
-import type { RecoveredBoundary } from '#evidence/members/membership-chain.js';
+import { recoveryLine } from '#evidence/certificate/messages.js';
 import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
 import {
   instant,
@@ -14,7 +14,6 @@ import {
   bilingual,
   untranslated,
   type Presentation,
-  type Line,
   type Bilingual,
   type Section,
 } from '#evidence/answer/text.js';
@@ -294,12 +293,3 @@ const confirmationOf = ({ clock, confirmation }: TimeAuditStatement): Bilingual 
         confirmations[confirmation.peers],
         confirmations[clock.unmonitored ? 'unmonitored' : confirmation.anomaly],
       );
-
-export const recoveryLine = ({ node, reason, orderedBy, allowedBy }: RecoveredBoundary): Line => ({
-  label: bilingual('Recovery', '復旧'),
-  tone: 'doubt',
-  text: bilingual(
-    `Before this, most nodes were lost and ${node} went on alone: ${bidiIsolate(reason)}. ${orderedBy} ordered it, with the keys of ${allowedBy.join(', ')}. What only the lost nodes held is not in this log.`,
-    `これより前に過半数のノードが失われ、${node} が単独で継続しました（${bidiIsolate(reason)}）。${orderedBy} が ${allowedBy.join(', ')} の鍵とともに指示したものです。失われたノードだけが持っていた記録は、このログにありません。`,
-  ),
-});
