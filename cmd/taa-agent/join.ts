@@ -108,7 +108,7 @@ export function enrolCommand(config: AgentConfig, file: string, genesisHash: str
   print(
     `This ${config.plainClock ? 'clock' : 'TSA'} is ${enrolment.identity} until ${enrolment.validUntil}.`,
     `Nodes: ${enrolment.endpoints.map(({ node, address }) => `${node} (${address})`).join(', ')}`,
-    `Fingerprint of the TAA${genesisHash === undefined ? ', to compare with the operator' : ', as expected'}: ${enrolment.genesisHash}`,
+    `TAA's fingerprint${genesisHash === undefined ? ', to compare with the operator' : ', as expected'}: ${enrolment.genesisHash}`,
     ...(enrolment.laboratory ? ['This cluster is a laboratory: its certificates are no evidence.'] : []),
     'Next, run taa-agent check, and start or restart the agent.',
   );
