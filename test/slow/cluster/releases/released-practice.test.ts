@@ -93,6 +93,17 @@ test.serial(
     t.like(listed.json(), { outdated: [], statesFileHash: true, fingerprint });
     t.regex((await today('practice', 'list')).out, /states the SHA-256 of the genesis file/);
     t.regex((await rowOnceExamined(1)).out, /SHA-256 of the\s+genesis\s+file/);
+    await cluster.process('tokyo').stop();
+    const copied = await taactl([
+      'compliance',
+      'status',
+      'D1.7',
+      '--data-dir',
+      cluster.dataDirectory('tokyo'),
+    ]);
+    t.regex(copied.out, /SHA-256 of the genesis file/, copied.err);
+    await cluster.startNode('tokyo');
+    await until('the node to answer again', async () => (await today('practice', 'list')).code === 0);
 
     const second = await publish(today, 'second', '--summary', 'Numbered articles');
     t.deepEqual([second.includes(fingerprint), second.includes(fileHash)], [true, false]);

@@ -38,7 +38,7 @@ export const RELEASE_0_9 = '6440d5b1';
 export const RELEASE_0_10 = '8709e1f3';
 export const RELEASE_0_11 = '7184d90d8';
 export const RELEASE_0_12 = 'a4db64ff4';
-export const LAST_RELEASE = RELEASE_0_12;
+export const LAST_RELEASE = 'a4db64ff4';
 export const ALL_RELEASES = [
   ...Object.values(RELEASES),
   RELEASE_0_8,
