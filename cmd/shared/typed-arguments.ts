@@ -11,6 +11,7 @@ import { join } from 'node:path';
  * other value that does is a path, and a new flag for a path needs no entry anywhere.
  */
 export const TEXT_FLAGS: readonly string[] = [
+  '--applicant',
   '--email',
   '--issuer',
   '--message',
@@ -23,6 +24,7 @@ export const TEXT_FLAGS: readonly string[] = [
   '--reference',
   '--responsible',
   '--source',
+  '--subscriber-name',
   '--summary',
   '--text',
   '--title',

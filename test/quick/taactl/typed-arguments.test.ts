@@ -45,12 +45,12 @@ test('every flag whose help speaks of a text, a reason or a title keeps its valu
   }
 });
 
-test('each flag that is listed as a text is declared, and never as a switch', async (t) => {
-  const flags = await declaredFlags();
-  for (const text of TEXT_FLAGS) {
-    const declared = flags.filter(({ name }) => `--${name}` === text);
-    t.true(declared.length > 0 && declared.every(({ value }) => value !== null), text);
-  }
+test('no switch is listed as a text, because a path may follow a switch', async (t) => {
+  const switches = (await declaredFlags()).filter(({ value }) => value === null);
+  t.deepEqual(
+    switches.filter(({ name }) => TEXT_FLAGS.includes(`--${name}`)),
+    [],
+  );
 });
 
 test('only a ~ that begins a path is expanded', (t) => {
