@@ -1,8 +1,11 @@
-/** Combines the partial answers about a moment or a certificate into one answer (docs/reference/formats.md, "The answer"). */
+/** The answers about a moment or a certificate, and what each of their parts contributes. ../moment/rules/device.ts weighs the parts. */
 
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { MomentParts } from '../moment/index.js';
+import { isCoveredAnswer, type Decision, type DeviceFacts } from '../moment/rules/device.js';
+import { deviceRules } from '../moment/rules/index.js';
+import { applyRules } from '../moment/rules/rule.js';
 import type { Findings } from './findings.js';
 
 /** Whether a certificate or a moment can be relied on. `describeCertificate` and `describeMoment` put it into words. */
@@ -75,9 +78,23 @@ export function signerAnswer({ signer }: MomentParts): PartAnswer {
 export const recordAnswer = ({ record }: Pick<MomentParts, 'record'>): PartAnswer =>
   record?.recorded === false ? 'notShown' : 'yes';
 
+type Conclusion = Decision & Pick<Judged, 'covered' | 'withoutInterlock' | 'missing' | 'doubts' | 'knownAt'>;
+
+/** Applies the rules for one device, and dates their answer. @param signedAt when the checkpoint of the evidence was cosigned */
+export function concludeFrom(facts: DeviceFacts, signedAt: TaiNs): Conclusion {
+  const { doubts, missing, withoutInterlock } = facts;
+  const decision = applyRules(deviceRules, facts);
+  const covered = isCoveredAnswer(decision.answer);
+  const asOf = doubts.asOf ?? signedAt;
+  // A "no" rests on the evidence, and an unproven doubt on the log. Both may be newer than the doubts file.
+  const isByFile = covered || (decision.answer === 'inDoubt' && doubts.unproven.length === 0);
+  const knownAt = isByFile || asOf > signedAt ? asOf : signedAt;
+  return { ...decision, covered, withoutInterlock, missing: covered ? missing : [], doubts, knownAt };
+}
+
 /**
+ * `concludeFrom` for evidence that shows no prohibition, such as an audit certificate or a coverage statement.
  * @param missing what the evidence lacks for a final yes, apart from the doubts
- * @param signedAt when the checkpoint of the evidence was cosigned
  */
 export function conclude(
   parts: readonly PartAnswer[],
@@ -85,36 +102,23 @@ export function conclude(
   doubts: Findings,
   signedAt: TaiNs,
   withoutInterlock = false,
-): Pick<Judged, 'answer' | 'covered' | 'withoutInterlock' | 'missing' | 'doubts' | 'knownAt'> {
-  const lacking = [...missing, ...missingByDoubts(doubts)];
-  const worst = worstOf(parts, doubts);
-  const answer = worst ?? coveredAnswer(lacking, withoutInterlock);
-  const covered = worst === null;
-  const asOf = doubts.asOf ?? signedAt;
-  // A "no" rests on the evidence, and an unproven doubt on the log. Both may be newer than the doubts file.
-  const isByFile = covered || (answer === 'inDoubt' && doubts.unproven.length === 0);
-  const knownAt = isByFile || asOf > signedAt ? asOf : signedAt;
-  return { answer, covered, withoutInterlock, missing: covered ? lacking : [], doubts, knownAt };
+): Conclusion {
+  const facts: DeviceFacts = {
+    parts,
+    doubts,
+    isForbiddenSoFar: false,
+    neededForNo: null,
+    isUnexplained: false,
+    missing: [...missing, ...missingByDoubts(doubts)],
+    withoutInterlock,
+  };
+  return concludeFrom(facts, signedAt);
 }
 
 export const missingByDoubts = ({ state, isTheftUnreportable }: Findings): readonly Missing[] => [
   ...(state === 'current' ? [] : (['doubts'] as const)),
   ...(isTheftUnreportable ? (['record'] as const) : []),
 ];
-
-/** The answer if nothing speaks against a yes. */
-export const coveredAnswer = (missing: readonly Missing[], withoutInterlock: boolean): Answer =>
-  missing.length > 0 ? 'provisional' : withoutInterlock ? 'yesWithoutInterlock' : 'yes';
-
-/** Null if nothing speaks against a yes. */
-export function worstOf(parts: readonly PartAnswer[], { standing: inForce }: Findings): Answer | null {
-  if (parts.includes('altered')) return 'altered';
-  // A stolen key cannot turn a no into a yes. Lost records can: they may have held the audit or the release that is missing.
-  if (inForce.some(({ cause }) => cause === 'recovery')) return 'inDoubt';
-  if (parts.includes('no')) return 'no';
-  if (inForce.length > 0) return 'inDoubt';
-  return parts.includes('notShown') ? 'notShown' : null;
-}
 
 const alterations: readonly string[] = [
   'SIGNATURE_WRONG',

@@ -23,15 +23,10 @@ import {
 } from '../moment/anchors.js';
 import { filesHolding, type VerifiedTokenLists } from '../moment/list-file.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
+import { checkAgainAfter, stampAgainWithRecord } from './covered-reason.js';
 import { nextStep } from './reason.js';
 import { bidiIsolate, bilingual, joinClauses, wholeSecond, type Bilingual } from './text.js';
-import {
-  asProvisional,
-  checkAgainAfter,
-  stampAgainWithRecord,
-  withContradiction,
-  type TokenVerdict,
-} from './token-verdict.js';
+import { asProvisional, withContradiction, type TokenVerdict } from './token-verdict.js';
 
 export class OutsideDateDemand {
   readonly #roots: readonly Uint8Array[];

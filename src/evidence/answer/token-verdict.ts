@@ -5,27 +5,27 @@
 
 import type { PosixSeconds } from '#base/calendar.js';
 import { sha256 } from '#base/crypto.js';
-import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
-import { answerOfRefusal, type Answer, type Judged, type Missing } from '../answer/answer.js';
-import { qualifiersOf, type Grounds } from '../answer/basis-messages.js';
-import { afterClosing, asKnownAtClosing, theftUnreportable } from '../answer/closing-messages.js';
-import { contradictionClause } from '../answer/contradiction-messages.js';
+import { answerOfRefusal, type Answer, type Judged } from './answer.js';
+import { qualifiersOf, type Grounds } from './basis-messages.js';
+import { afterClosing } from './closing-messages.js';
+import { contradictionClause } from './contradiction-messages.js';
+import { coveredReason } from './covered-reason.js';
 import type { Closing } from '../doubts/closing.js';
 import type { Contradiction } from '../doubts/histories.js';
 import type { AuditAnchor } from '../moment/anchors.js';
-import { missingNames, settlementOf } from '../answer/findings-messages.js';
-import { checkOwnBracket, momentReason } from '../answer/messages.js';
-import { checkAgain, prospectClause, prospectsOf, type Prospects } from '../answer/prospects.js';
-import { nextStep } from '../answer/reason.js';
-import { refusalReason } from '../answer/refusal-messages.js';
-import { objectionAmong, theftAmong, type Stance } from '../answer/stance.js';
-import { bilingual, clausesOf, joinClauses, wholeSecond, type Bilingual } from '../answer/text.js';
-import { tsaNameIn } from '../answer/tsa-name.js';
+import { settlementOf } from './findings-messages.js';
+import { checkOwnBracket, momentReason } from './messages.js';
+import { checkAgain, prospectClause } from './prospects.js';
+import { nextStep } from './reason.js';
+import { refusalReason } from './refusal-messages.js';
+import { objectionAmong, theftAmong, type Stance } from './stance.js';
+import { bilingual, clausesOf, joinClauses, type Bilingual } from './text.js';
+import { tsaNameIn } from './tsa-name.js';
 import type { Basis } from '../moment/basis.js';
 import { countsRestrictions } from '../moment/facts.js';
 import type { JudgedMoment, MomentRefusal } from '../moment/index.js';
-import { isConfirmed, type RecordAnswer } from '../moment/recording.js';
+import type { RecordAnswer } from '../moment/recording.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
 
 /** A TAA that a check trusts. */
@@ -98,12 +98,6 @@ export interface TokenJudge {
   readonly expect?: (tokens: readonly TimeStampToken[]) => void;
 }
 
-export const yesReasons = {
-  yes: bilingual('the clock was vouched for', '時計は保証されていました'),
-  yesWithoutInterlock: bilingual('audits vouch for the clock', '時計は監査で保証されていました'),
-  confirmed: bilingual('the time was checked and confirmed', '時刻は検査され、確認済みです'),
-} as const;
-
 /** What the holder of a document can do about an answer that is not final. */
 const steps = {
   fetchAgain: nextStep(
@@ -119,11 +113,6 @@ const steps = {
     'このトークンを発行したかどうかを TSA に問い合わせてください',
   ),
 } as const;
-
-export const stampAgainWithRecord = nextStep(
-  'have the document stamped again by a TSA that records its tokens',
-  'トークンを記録する TSA で、文書にタイムスタンプを付与し直してください',
-);
 
 const unattributed = { tsa: null, device: null, knownAt: null } as const;
 
@@ -166,23 +155,32 @@ export const unverifiedEvidence = ({ en, ja }: Bilingual, answer: Answer = 'notS
 export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerdict {
   if (!judged.ok)
     return unverifiedEvidence(refusalReason(judged), answerOfRefusal(judged.codes) ?? 'notShown');
-  const { device, knownAt, signer, missing, doubts, askAgainAt } = judged;
-  const isUnsettled = missing.includes('settlement') || missing.includes('nextAudit');
+  const { device, knownAt, signer, doubts } = judged;
   const reason = judged.covered ? coveredReason(judged, finalOn(judged)) : momentReason(judged);
+  const outcome = outcomeOf(judged, lacksEvidence(judged) ? joinClauses(reason, checkAgain) : reason);
+  // The outcome has a time of its own if the token's record may still be on its way.
+  const askAgainAt = outcome.askAgainAt ?? nextEvidenceAt(judged);
   const verdict = {
-    ...(askAgainAt !== undefined && doubts.closed === undefined && { askAgainAt }),
-    ...outcomeOf(judged, lacksEvidence(judged) ? joinClauses(reason, checkAgain) : reason),
+    ...outcome,
     ...stanceOf(judged, reason),
     tsa: tsaNameIn(judged),
     device,
     knownAt,
-    ...(isUnsettled && doubts.closed === undefined && { askAgainAt: settlementOf(judged) }),
+    ...(askAgainAt !== undefined && { askAgainAt }),
     ...(signer?.registered === true && { certificateEnds: signer.unit.notAfter }),
   };
   return withContradiction(
     lacksFinalEvidence(judged) ? withAdviceAfterClosing(verdict, 'finalEvidence') : verdict,
     doubts.contradiction,
   );
+}
+
+/** From when on new evidence can settle a provisional answer, or decide a premature No. A TAA that has closed makes no new evidence. */
+function nextEvidenceAt(judged: JudgedMoment): TaiNs | undefined {
+  const { missing, doubts, askAgainAt } = judged;
+  if (doubts.closed !== undefined) return undefined;
+  const isUnsettled = missing.includes('settlement') || missing.includes('nextAudit');
+  return isUnsettled ? settlementOf(judged) : askAgainAt;
 }
 
 /** The verdict for a program that has just fetched the token's own bracket, and so needs no advice to fetch it. */
@@ -296,12 +294,6 @@ function recordFields(record: RecordAnswer): Partial<Outcome> {
   return record.askAgainAt === undefined ? {} : { askAgainAt: record.askAgainAt };
 }
 
-type Covered = Prospects & Pick<Judged, 'doubts'>;
-
-/** The reason of a yes or a provisional answer. @param finalOn from when on new evidence can make the answer final */
-export const coveredReason = (judged: Covered, finalOn: TaiNs | null = null): Bilingual =>
-  joinClauses(statusReason(judged, finalOn), ...prospectsOf(judged));
-
 /**
  * Turns a Yes into a provisional answer.
  * @param reason includes the reason of the verdict, and a next step
@@ -313,59 +305,4 @@ export function asProvisional(verdict: TokenVerdict, reason: Bilingual): TokenVe
     isConfirmed: verdict.isConfirmed === true,
   });
   return { ...verdict, answer: 'provisional', reason: joinClauses(reason, prospect) };
-}
-
-function statusReason(
-  { missing, withoutInterlock, doubts, record = null }: Covered,
-  finalOn: TaiNs | null,
-): Bilingual {
-  const { closed } = doubts;
-  if (closed !== undefined && missing.includes('record'))
-    return joinClauses(stampAgainWithRecord, theftUnreportable(closed));
-  if (missing.length === 0) {
-    const reason =
-      yesReasons[isConfirmed(record) ? 'confirmed' : withoutInterlock ? 'yesWithoutInterlock' : 'yes'];
-    if (closed === undefined) return reason;
-    const { en, ja } = asKnownAtClosing(closed);
-    return bilingual(`${en}, ${reason.en}`, `${ja}と、${reason.ja}`);
-  }
-  if (closed !== undefined)
-    return joinClauses(
-      afterClosing.finalEvidence,
-      bilingual('this evidence is too early for a final answer', 'この証拠は、判定が確定する前のものです'),
-    );
-  return doubts.isStale === true && missing.length === 1
-    ? joinClauses(
-        checkAgain,
-        bilingual('the list of doubts is more than seven days old', '疑義の一覧が 7 日以上前のものです'),
-      )
-    : awaitedReason(missing, finalOn);
-}
-
-function awaitedReason(missing: readonly Missing[], finalOn: TaiNs | null): Bilingual {
-  if (missing.every((one) => one === 'doubts'))
-    return joinClauses(
-      checkAgain,
-      bilingual(
-        `the answer awaits ${missingNames.doubts.en}`,
-        `判定は${missingNames.doubts.ja}を待っています`,
-      ),
-    );
-  if (finalOn === null || !(missing.includes('settlement') || missing.includes('nextAudit')))
-    return joinClauses(
-      checkAgain,
-      bilingual(
-        'a final answer needs more evidence from the TAA',
-        '確定には、TAA からの追加の証拠が必要です',
-      ),
-    );
-  return checkAgainAfter(finalOn);
-}
-
-export function checkAgainAfter(time: TaiNs): Bilingual {
-  const { en, ja } = wholeSecond(time, builtinLeapTable);
-  return nextStep(
-    `check again with newer evidence after ${en}`,
-    `${ja}以降に、新しい証拠で検証し直してください`,
-  );
 }

@@ -7,6 +7,7 @@ import { beginningOf, monthAt } from '#base/time/month.js';
 import { NS_PER_MS, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
 import { conclude, recordAnswer } from '../answer/answer.js';
 import { accuracyOfDay, recordReason } from '../answer/basis-messages.js';
+import { coveredReason } from '../answer/covered-reason.js';
 import { findingsOf, type Findings } from '../answer/findings.js';
 import { doubtReason } from '../answer/findings-messages.js';
 import { objectionAmong, theftAmong, type Stance } from '../answer/stance.js';
@@ -15,7 +16,6 @@ import { bilingual, joinClauses, type Bilingual } from '../answer/text.js';
 import { unitName } from '../answer/tsa-name.js';
 import type { BundleTrust } from '../certificate/bundle.js';
 import {
-  coveredReason,
   forgedToken,
   outcomeOf,
   withAdviceAfterClosing,

@@ -1,27 +1,22 @@
 /**
  * Answers the question about a moment for one device, from evidence that is already verified. This file asks the parts in turn (clock,
- * permission, signer, record and doubts), and joins their answers. ./group.ts combines the answers of devices that share a key.
+ * permission, signer, record and doubts), and lets `deviceRules` in ./rules decide the answer from these facts.
  */
 
 import { equalBytes } from '#base/bytes.js';
-import { sha256, type SignatureVerifier } from '#base/crypto.js';
-import { taiNs, type TaiInterval } from '#base/time/types.js';
+import { sha256 } from '#base/crypto.js';
+import { taiNs } from '#base/time/types.js';
 import {
   clockAnswer,
-  conclude,
+  concludeFrom,
   issuingAnswer,
+  missingByDoubts,
   recordAnswer,
   signerAnswer,
-  worstOf,
   type Missing,
+  type PartAnswer,
 } from '../answer/answer.js';
-import {
-  certificateOf,
-  findingsOf,
-  knownDoubts,
-  type DoubtSources,
-  type Findings,
-} from '../answer/findings.js';
+import { certificateOf, findingsOf, knownDoubts, type Findings } from '../answer/findings.js';
 import { leapTableOf } from '../answer/leap-seconds.js';
 import {
   concernsDevice,
@@ -31,7 +26,6 @@ import {
   type Doubt,
   type DoubtQuery,
 } from '../doubts/doubt.js';
-import type { TimeStampToken } from '../time-stamp-token.js';
 import { probedOffsetsOf } from './accuracy.js';
 import {
   auditsAround,
@@ -45,122 +39,28 @@ import {
 } from './audits.js';
 import { basisOfAudits, wrongClockBeside, type Basis } from './basis.js';
 import { judgeClock, type ClockAnswer } from './clock.js';
+import type { DeviceCase } from './cases/device-case.js';
 import type { Evidence, PassedAudit } from './evidence.js';
 import { widestLimit } from './facts.js';
-import { gateOpeningDuring } from './gate-opening.js';
 import type { JudgedMoment, MomentParts } from './index.js';
 import { judgeIssuing, settlesAt } from './issuing.js';
 import {
   clockSoFar,
   COMPLETE,
-  isOfAnotherMoment,
-  newerEvidenceFrom,
+  evidenceNeededForNo,
   objectionSoFar,
   provenCompleteness,
   type Completeness,
 } from './objections/premature-no.js';
-import { isConfirmed, keyAtRisk, type RecordAnswer } from './recording.js';
+import { isConfirmed, keyAtRisk } from './recording.js';
+import type { DeviceFacts } from './rules/device.js';
 import { isServed } from './service.js';
-import { judgeSigner, signingKeyOf, unitsIn, type SignerAnswer } from './signer.js';
-import { deviceStatesDuring, type DeviceStatesDuring } from './device-state.js';
+import { unitsIn } from './signer.js';
 
-/** A question, with everything that is known about one device. */
-export interface DeviceCase {
-  readonly evidence: Evidence;
-  readonly doubts: DoubtSources;
-  readonly moment: TaiInterval;
-  /** The whole moment of a confirmed token, if `moment` is only the part since its gate opened. Doubts apply to the whole. */
-  readonly claimed?: TaiInterval;
-  readonly standings: DeviceStatesDuring;
-  /** Null if it is not asked who signed. */
-  readonly signer: SignerAnswer | null;
-  /** The key that signed the token, where a certificate of it is at hand, whether it is registered or not. */
-  readonly tokenKey: Uint8Array | null;
-  /** Null unless that key records its tokens. */
-  readonly record: RecordAnswer | null;
-}
-
-export function caseOf(
-  { evidence, doubts, moment }: Pick<DeviceCase, 'evidence' | 'doubts' | 'moment'>,
-  token: TimeStampToken | null,
-  verifier: SignatureVerifier,
-): DeviceCase {
-  const around = auditsAround(evidence.passes, moment);
-  const deviceStates = deviceStatesDuring(evidence.standings, around, moment);
-  const signer = token && judgeSigner(token, around.before && deviceStates, evidence.units, verifier);
-  const tokenKey =
-    signer?.registered === true ? signer.unit.spki : token && signingKeyOf(token, evidence.units, verifier);
-  return { evidence, doubts, moment, standings: deviceStates, signer, tokenKey, record: null };
-}
-
-/** The case of a confirmed token again, for the part of its moment since the gate opened. Empty unless the gate opened within the moment. */
-export function sinceGateOpened(
-  whole: DeviceCase,
-  token: TimeStampToken,
-  verifier: SignatureVerifier,
-): readonly DeviceCase[] {
-  const { evidence, doubts, moment: claimed, record } = whole;
-  const earliest = isConfirmed(record) ? gateOpeningDuring(evidence, claimed) : null;
-  if (earliest === null) return [];
-  const moment = { earliest, latest: claimed.latest };
-  return [{ ...caseOf({ evidence, doubts, moment }, token, verifier), claimed, record }];
-}
-
-const BY_CONFIRMATION: ClockAnswer = { vouched: true, by: 'confirmation' };
-
-/** A No stands if the evidence may be the moment's own bracket. The answer then says whether the No depends on that assumption. */
 export function judgeDevice(asked: DeviceCase): JudgedMoment {
-  if (newerEvidenceFrom(asked) !== null) return judgeWith(asked, provenCompleteness(asked));
-  const judged = judgeWith(asked, COMPLETE);
-  const isAssumed = judged.answer === 'no' && judgeWith(asked, provenCompleteness(asked)).answer !== 'no';
-  return isAssumed ? { ...judged, assumesOwnBracket: true } : judged;
-}
-
-function judgeWith(asked: DeviceCase, completeness: Completeness): JudgedMoment {
-  const { evidence, moment, standings, signer } = asked;
-  const { around, clock } = bestAudits(asked);
-  const lag = asked.tokenKey === null ? 0n : widestLimit(around.before?.bundle ?? null, null);
-  const issuing = judgeIssuing(around, evidence, moment, lag, isConfirmed(asked.record), (objection) =>
-    objectionSoFar(objection, completeness),
-  );
-  const needsNoAudits = isConfirmed(asked.record) && !clock.answer.vouched;
-  const permission = issuing.answer;
-  const parts: MomentParts = {
-    moment: asked.claimed ?? moment,
-    clock: needsNoAudits ? BY_CONFIRMATION : clockSoFar(clock.answer, completeness),
-    issuing: asked.claimed && permission.permitted ? { ...permission, inPart: true as const } : permission,
-    signer,
-    record: signer && asked.record,
-    before: around.before?.bundle ?? null,
-    after: around.after?.bundle ?? null,
-    inForce: around.inForce?.bundle ?? null,
-    // A failure that forbade issuing may be older than the one that speaks against the clock.
-    failure:
-      issuing.answer.permitted || issuing.answer.because !== 'AUDIT_FAILED'
-        ? (clock.failure ?? issuing.failure)
-        : issuing.failure,
-  };
-  const relied = reliedAudits(around, asked);
-  const findings = findingsAbout(asked, relied);
-  const isExplained =
-    findings.state === 'current' || findings.isStale === true || findings.standing.length > 0;
-  const unexplained = isExplained ? null : doubtCauseOf(evidence, around);
-  const signed = signerAnswer(parts);
-  // Tokens of a stolen key stay in doubt when its unit is removed.
-  const answers = [
-    clockAnswer(parts),
-    issuingAnswer(parts),
-    findings.isSignerStolen && signed === 'no' ? 'notShown' : signed,
-    recordAnswer(parts),
-  ];
-  if (unexplained !== null) answers.push('notShown');
-  const withoutInterlock = evidence.passes.some(({ tokenAudit }) => tokenAudit !== null);
-  const missing = missingEvidenceOf(parts, around, relied, asked, findings);
-  const conclusion = conclude(answers, missing, findings, evidence.signedAt, withoutInterlock);
-  const wouldBeNo =
-    ('soFar' in parts.clock || 'soFar' in parts.issuing) &&
-    conclusion.answer !== 'no' &&
-    worstOf([...answers, 'no'], findings) === 'no';
+  const { evidence, moment, standings } = asked;
+  const { facts, parts, around, relied, unexplained } = examineDevice(asked);
+  const conclusion = concludeFrom(facts, evidence.signedAt);
   const basis = conclusion.covered ? basisOf(asked, relied) : null;
   return {
     ok: true,
@@ -169,25 +69,90 @@ function judgeWith(asked: DeviceCase, completeness: Completeness): JudgedMoment 
     ...wrongClockBeside(basis, doubtsOfDevice(asked)),
     ...probedOffsetsOf(parts.clock, around),
     unexplained,
-    ...(wouldBeNo && evidenceNeededForNo(asked)),
     ...parts,
     device: evidence.device,
     leapTable: leapTableOf(evidence.passes.map(({ bundle }) => bundle.statement)),
     units: unitsIn(standings.during[0], evidence.units) ?? [],
     group: [],
-    isServed: isServed(around, evidence, moment, permission),
+    isServed: isServed(around, evidence, moment, parts.issuing),
     partners: standings.group,
-    stolenUnits: stolenUnitsOf(asked).filter((doubt) => !findings.standing.includes(doubt)),
+    stolenUnits: stolenUnitsOf(asked).filter((doubt) => !facts.doubts.standing.includes(doubt)),
   };
 }
 
-/** Tells the reader which evidence could decide a premature No. Empty if the evidence is good enough for a No. */
-export function evidenceNeededForNo(
+/** The facts for the rules, and the grounds that the answer shows beside its result. */
+interface Examination {
+  readonly facts: DeviceFacts;
+  readonly parts: MomentParts;
+  readonly around: AuditsAround;
+  readonly relied: readonly PassedAudit[];
+  readonly unexplained: JudgedMoment['unexplained'];
+}
+
+export function examineDevice(asked: DeviceCase): Examination {
+  const audits = bestAudits(asked);
+  const { around } = audits;
+  const relied = reliedAudits(around, asked);
+  const doubts = findingsAbout(asked, relied);
+  const isExplained = doubts.state === 'current' || doubts.isStale === true || doubts.standing.length > 0;
+  const unexplained = isExplained ? null : doubtCauseOf(asked.evidence, around);
+  const completeness = provenCompleteness(asked);
+  const proven = partsOf(asked, audits, completeness);
+  const neededForNo = evidenceNeededForNo(asked);
+  const facts: DeviceFacts = {
+    parts: partAnswersOf(proven, doubts),
+    doubts,
+    isForbiddenSoFar: 'soFar' in proven.clock || 'soFar' in proven.issuing,
+    neededForNo,
+    isUnexplained: unexplained !== null,
+    missing: [...missingEvidenceOf(proven, around, relied, asked, doubts), ...missingByDoubts(doubts)],
+    withoutInterlock: asked.evidence.passes.some(({ tokenAudit }) => tokenAudit !== null),
+  };
+  // With the moment's own bracket, the reader is shown a prohibition as one that has lasted.
+  const assumesCompleteness = neededForNo === null && completeness !== COMPLETE;
+  const parts = assumesCompleteness ? partsOf(asked, audits, COMPLETE) : proven;
+  return { facts, parts, around, relied, unexplained };
+}
+
+const BY_CONFIRMATION: ClockAnswer = { vouched: true, by: 'confirmation' };
+
+function partsOf(
   asked: DeviceCase,
-): Pick<JudgedMoment, 'askAgainAt' | 'isOfAnotherMoment'> {
-  const askAgainAt = newerEvidenceFrom(asked);
-  if (askAgainAt === null) return {};
-  return isOfAnotherMoment(asked) ? { askAgainAt, isOfAnotherMoment: true } : { askAgainAt };
+  { around, clock }: ReturnType<typeof bestAudits>,
+  completeness: Completeness,
+): MomentParts {
+  const { evidence, moment, signer, record } = asked;
+  const lag = asked.tokenKey === null ? 0n : widestLimit(around.before?.bundle ?? null, null);
+  const issuing = judgeIssuing(around, evidence, moment, lag, isConfirmed(record), (objection) =>
+    objectionSoFar(objection, completeness),
+  );
+  const permission = issuing.answer;
+  const needsNoAudits = isConfirmed(record) && !clock.answer.vouched;
+  const isForbiddenByFailure = !permission.permitted && permission.because === 'AUDIT_FAILED';
+  return {
+    moment: asked.claimed ?? moment,
+    clock: needsNoAudits ? BY_CONFIRMATION : clockSoFar(clock.answer, completeness),
+    issuing: asked.claimed && permission.permitted ? { ...permission, inPart: true as const } : permission,
+    signer,
+    record: signer && record,
+    before: around.before?.bundle ?? null,
+    after: around.after?.bundle ?? null,
+    inForce: around.inForce?.bundle ?? null,
+    // A failure that forbade issuing may be older than the one that speaks against the clock.
+    failure: isForbiddenByFailure ? issuing.failure : (clock.failure ?? issuing.failure),
+  };
+}
+
+function partAnswersOf(parts: MomentParts, { isSignerStolen }: Findings): readonly PartAnswer[] {
+  const signer = signerAnswer(parts);
+  // Tokens of a stolen key stay in doubt when its unit is removed.
+  const isRemovedAfterTheft = isSignerStolen === true && signer === 'no';
+  return [
+    clockAnswer(parts),
+    issuingAnswer(parts),
+    isRemovedAfterTheft ? 'notShown' : signer,
+    recordAnswer(parts),
+  ];
 }
 
 const basisOf = ({ record }: DeviceCase, relied: readonly PassedAudit[]): Basis =>

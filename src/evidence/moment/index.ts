@@ -1,8 +1,7 @@
 /**
  * Answers, offline, what a court asks about one *moment*, usually the time in a time-stamp token: do audits
- * vouch for this TSA's clock at that time, and was the TSA allowed to issue? This file verifies the given
- * evidence files and sorts them by device. ./device.ts judges one device, and ../answer/answer.ts joins the
- * parts into one answer.
+ * vouch for this TSA's clock at that time, and was the TSA allowed to issue? ./cases/read-cases.ts verifies the
+ * given evidence files, and the rules that ./rules/index.ts lists decide the answer.
  *
  * The clock:
  * - One passed audit vouches for the clock during its lease.
@@ -23,29 +22,31 @@
  * interval, and so must a no.
  */
 
-import { sha256, type SignatureVerifier } from '#base/crypto.js';
+import type { SignatureVerifier } from '#base/crypto.js';
 import type { TaiInterval, TaiNs } from '#base/time/types.js';
 import type { Answer, Judged } from '../answer/answer.js';
-import { knownDoubts, type DoubtSources, type OtherDeviceRefusal } from '../answer/findings.js';
-import { isLeapSecondRefuted, taiOf, utcMomentOf, type UtcMoment } from '../answer/leap-seconds.js';
+import type { OtherDeviceRefusal } from '../answer/findings.js';
+import { utcMomentOf, type UtcMoment } from '../answer/leap-seconds.js';
 import type { BundleRefusal, BundleTrust, VerifiedBundle } from '../certificate/bundle.js';
 import type { Doubt } from '../doubts/doubt.js';
 import type { DoubtsRefusal } from '../doubts/file.js';
-import type { MergedDoubts } from '../doubts/histories.js';
 import { readToken, type TimeStampToken, type UnitCertificate } from '../time-stamp-token.js';
 import { withProvenAccuracy, type AuditedOffset, type DisprovedAccuracy } from './accuracy.js';
 import type { Basis } from './basis.js';
 import type { ClockAnswer } from './clock.js';
-import { caseOf, judgeDevice, sinceGateOpened, type DeviceCase } from './device.js';
+import { judgeDevice } from './device.js';
 import type { EvidenceRefusal, FailedAudit } from './evidence.js';
 import type { MomentFile } from './files.js';
-import { devicesLinkedTo, judgeGroup, type GroupMember } from './group.js';
+import { judgeGroup, type GroupMember } from './group.js';
 import type { IssuingAnswer } from './issuing.js';
 import type { VerifiedTokenLists } from './list-file.js';
-import { isConfirmed, judgeRecord, type RecordAnswer } from './recording.js';
-import { sharedChecks, type SharedChecks } from './shared-checks.js';
+import { readMakerFacts, readOneCase, type MomentContext } from './cases/read-cases.js';
+import { isConfirmed, type RecordAnswer } from './recording.js';
+import { makerRules } from './rules/index.js';
+import type { Candidate } from './rules/makers.js';
+import { applyRules } from './rules/rule.js';
+import { sharedChecks } from './shared-checks.js';
 import type { SignerAnswer } from './signer.js';
-import { isRecordingKey } from './device-state.js';
 
 export { isDoubtsFile } from './files.js';
 export type { GroupMember } from './group.js';
@@ -193,98 +194,29 @@ export function momentJudge(trust: BundleTrust, verifier: SignatureVerifier): Mo
   };
 }
 
-/** What the judgement needs besides the files of each device. */
-interface MomentContext extends Omit<DoubtSources, 'file'> {
-  readonly checks: SharedChecks;
-  readonly verifier: SignatureVerifier;
-  readonly lists: readonly VerifiedTokenLists[];
-  /** Replaces the doubts in the files, for a caller that has merged them with others. */
-  readonly doubtsOf?: (device: string) => MergedDoubts | null;
-}
-
 export function judgeFiles(
   opened: readonly MomentFile[],
   query: MomentQuery,
   context: MomentContext,
 ): JudgedMoment | MomentRefusal {
-  const judged = judgeClaimedMoment(opened, query, context);
-  return judged.ok && query.token !== null ? withProvenAccuracy(judged, query.token) : judged;
+  const { when, token } = query;
+  // A question about a time is about one device, and about no key.
+  if (token === null) {
+    const asked = readOneCase(opened, query, context);
+    return 'ok' in asked ? asked : judgeDevice(asked);
+  }
+  const facts = readMakerFacts(opened, { when, token }, context);
+  if ('ok' in facts) return facts;
+  const candidates = applyRules(makerRules, facts);
+  if ('ok' in candidates) return candidates;
+  return withProvenAccuracy(bestOf(candidates.map(judgeCandidate)), token);
 }
 
-/** Judges the moment as it was asked, which for a token means with the accuracy that the token claims. */
-function judgeClaimedMoment(
-  opened: readonly MomentFile[],
-  query: MomentQuery,
-  context: MomentContext,
-): JudgedMoment | MomentRefusal {
-  const read = (parts: readonly (readonly MomentFile[])[]) => readCases(parts, query, context);
-  const named = [...new Set(opened.flatMap(({ device }) => device ?? []))];
-  const cases = read(query.token === null ? [opened] : byDevice(opened, named));
-  if ('ok' in cases) return cases;
-  const judged = query.token && judgeToken(query.token, cases, named, context);
-  if (judged !== null) return judged;
-  // Judge all files as those of one device. If they belong to several devices that are not one group, reading
-  // them together refuses them.
-  const alone = named.length > 1 ? read([opened]) : cases;
-  return 'ok' in alone ? alone : judgeDevice(alone[0] as DeviceCase);
-}
+const judgeCandidate = (candidate: Candidate): JudgedMoment =>
+  candidate.kind === 'device' ? judgeDevice(candidate.asked) : judgeGroup(candidate.devices, candidate.cases);
 
 /**
- * Judges a token that several devices may have made, or that is on record. If a device's token list holds the
- * token, that device answers. Otherwise the *group* of devices that share the token's unit answers together
- * (./group.ts).
- * @returns null if no list holds the token and the named devices have never shared units
- */
-function judgeToken(
-  token: TimeStampToken,
-  cases: readonly DeviceCase[],
-  named: readonly string[],
-  { lists, verifier }: MomentContext,
-): JudgedMoment | null {
-  // A device may have used a unit that is registered only for its partner. The device's list then says
-  // nothing about the signer, so the group answers instead. But the evidence must prove that the device
-  // lacked the unit. Otherwise somebody who dislikes the device's answer could leave out a record, and get
-  // the group's answer.
-  const mayHaveUnit = ({ signer, standings }: DeviceCase): boolean =>
-    signer?.registered !== false ||
-    !standings.isProven ||
-    signer.because === 'UNITS_NOT_GIVEN' ||
-    signer.because === 'NO_AUDIT_BEFORE';
-  const holders = cases
-    .filter((one) => one.record?.recorded === true)
-    .map((one) => ({ ...one, record: judgeRecord(token, one.moment, doubtsByDevice([one]), lists) }))
-    .filter(({ record }) => record.recorded)
-    .filter(mayHaveUnit)
-    .flatMap((one) => [one, ...sinceGateOpened(one, token, verifier)]);
-  if (holders.length > 0) return bestOf(holders.map(judgeDevice));
-  const isWhole = (devices: readonly string[]): boolean =>
-    devices.length > 1 && named.every((id) => devices.includes(id));
-  const groups = cases.map(({ evidence }) => devicesLinkedTo(evidence.device, cases));
-  const group = groups.find(isWhole);
-  if (group !== undefined) return judgeGroup(group, cases);
-  // The devices are not one group at the moment, but may have been one shortly before. If a device's audits
-  // do not know of a leap second, they may name a partner that had left just before the true moment.
-  const formerPartnersOf = ({ evidence }: DeviceCase) => evidence.standings.flatMap((one) => one.group);
-  const werePartners = cases.some(({ evidence }) =>
-    isWhole(devicesLinkedTo(evidence.device, cases, formerPartnersOf)),
-  );
-  if (named.length === 1 || !werePartners) return null;
-  return bestOf(
-    groups.map((devices) => {
-      // Count only the lists of the group's members. The list of a device that was not in the group at that
-      // moment says nothing about a token of the group.
-      const members = cases.filter(({ evidence }) => devices.includes(evidence.device));
-      const own = members.map((one) => ({
-        ...one,
-        record: one.record && judgeRecord(token, one.moment, doubtsByDevice(members), lists),
-      }));
-      return devices.length > 1 ? judgeGroup(devices, own) : judgeDevice(own[0] as DeviceCase);
-    }),
-  );
-}
-
-/**
- * The order in which the answers of several devices are preferred. A no comes last, because a no for one
+ * The order in which the answers of several candidates are preferred. A no comes last, because a no for one
  * device says nothing against a token that another device made.
  */
 const bestFirst: readonly Answer[] = [
@@ -304,61 +236,6 @@ const rankOf = ({ answer, record }: JudgedMoment): number =>
 /** @param answers at least one answer. Each must hold without the evidence behind the others */
 const bestOf = (answers: readonly JudgedMoment[]): JudgedMoment =>
   answers.reduce((a, b) => (rankOf(b) < rankOf(a) ? b : a));
-
-/**
- * Sorts the files by device, and leaves out a device that has only a doubts file. A file whose device cannot
- * be read is given to every device, so that it is refused and not ignored.
- */
-function byDevice(
-  files: readonly MomentFile[],
-  devices: readonly string[],
-): readonly (readonly MomentFile[])[] {
-  const isEmpty = ({ excerpt, receipts, doubts }: MomentFile): boolean =>
-    excerpt?.records.length === 0 && excerpt.units.length === 0 && receipts.length === 0 && doubts === null;
-  const parts = devices
-    .map((id) => files.filter((file) => (file.device ?? id) === id && !isEmpty(file)))
-    .filter((own) =>
-      own.some(({ excerpt, receipts }) => receipts.length + (excerpt?.records.length ?? 0) > 0),
-    );
-  return parts.length === 0 ? [files] : parts;
-}
-
-/** Verifies the files of each device. */
-function readCases(
-  parts: readonly (readonly MomentFile[])[],
-  { when, token }: MomentQuery,
-  { checks, verifier, lists, doubtsOf, ...sources }: MomentContext,
-): readonly DeviceCase[] | MomentRefusal {
-  const devices: Pick<DeviceCase, 'evidence' | 'doubts'>[] = [];
-  for (const files of parts) {
-    const evidence = checks.evidence(files);
-    if (!evidence.ok) return evidence;
-    const file =
-      doubtsOf?.(evidence.device) ??
-      checks.doubts(
-        files.flatMap(({ doubts }) => doubts ?? []),
-        evidence.device,
-      );
-    if (file?.ok === false) return file;
-    devices.push({ evidence, doubts: { file, ...sources } });
-  }
-  const statements = devices.flatMap(({ evidence }) => evidence.passes.map(({ bundle }) => bundle.statement));
-  if ('read' in when && when.isLeapSecond && isLeapSecondRefuted(when, statements)) return noSuchSecond;
-  const moment = 'read' in when ? taiOf(when, statements) : when;
-  const [contradiction] = devices.flatMap(({ doubts }) => doubts.file?.contradiction ?? []);
-  const cases = devices.map(({ evidence, doubts }) =>
-    caseOf({ evidence, doubts: { ...doubts, contradiction }, moment }, token, verifier),
-  );
-  if (token === null || !cases.some(isOfRecordingUnit)) return cases;
-  const record = judgeRecord(token, moment, doubtsByDevice(cases), lists);
-  return cases.map((one) => ({ ...one, record }));
-}
-
-const doubtsByDevice = (cases: readonly DeviceCase[]): ReadonlyMap<string, readonly Doubt[]> =>
-  new Map(cases.map(({ evidence, doubts }) => [evidence.device, knownDoubts(doubts)]));
-
-const isOfRecordingUnit = ({ evidence, tokenKey }: DeviceCase): boolean =>
-  tokenKey !== null && isRecordingKey(evidence.standings, sha256(tokenKey));
 
 export interface MomentQuery {
   readonly when: TaiInterval | UtcMoment;
@@ -380,11 +257,3 @@ export const queryOfToken = (token: TimeStampToken): MomentQuery => ({
   when: { read: token.made, posixSeconds: BigInt(token.seconds), isLeapSecond: false },
   token,
 });
-
-const noSuchSecond: MomentQueryRefusal = {
-  ok: false,
-  codes: ['NO_SUCH_SECOND'],
-  message:
-    'the time names a second that does not exist: the audits show that no leap second was inserted then',
-  messageJa: '存在しない秒が指定されています。監査によれば、そのときうるう秒は挿入されていません',
-};

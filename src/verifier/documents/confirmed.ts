@@ -5,10 +5,11 @@
  * Invariant: the demand makes no answer better, and leaves every answer that speaks against a token.
  */
 
+import { stampAgainWithRecord } from '#evidence/answer/covered-reason.js';
 import { shownAnswer } from '#evidence/answer/plain-yes.js';
 import { causesOf } from '#evidence/answer/reason.js';
 import { bilingual, joinClauses } from '#evidence/answer/text.js';
-import { stampAgainWithRecord, type TokenVerdict } from '#evidence/answer/token-verdict.js';
+import type { TokenVerdict } from '#evidence/answer/token-verdict.js';
 import { isCovered } from './rows.js';
 import { headwords } from './table.js';
 

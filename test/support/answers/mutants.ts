@@ -549,8 +549,8 @@ export const answerMutants: readonly AnswerMutant[] = [
     // Without an interlock, a TSA goes on issuing while its audits fail.
     traits: { ...PLAIN, method: 'byToken', faults: ['hostClock'], interval: 5 * S, clockStep: 2 * S },
     file: 'src/evidence/moment/objections/premature-no.js',
-    find: 'return isNewEnough ?',
-    replace: 'return false ?',
+    find: '|| hasNewOwnBracket(asked)',
+    replace: '',
   },
   {
     id: 'any-bracket-dates',

@@ -23,22 +23,29 @@ export function possiblyOwnFiles(
   evidence: Evidence,
   moment: TaiInterval,
 ): readonly (readonly FileContents[])[] {
+  return byCheckpoint(evidence.files)
+    .filter((files) => hasOwnBracket(files, evidence, moment))
+    .map((files) => files.filter((file) => fits(file, evidence, moment)));
+}
+
+/** @param files those under one checkpoint */
+function hasOwnBracket(files: readonly FileContents[], evidence: Evidence, moment: TaiInterval): boolean {
+  const brackets = files.filter(({ isSupplement }) => !isSupplement);
+  const supplements = files.filter(({ isSupplement }) => isSupplement);
+  const hasFittingSupplement = supplements.some((supplement) => fits(supplement, evidence, moment));
+  // Each supplement came with one bracket, so a supplement of another moment gives away that bracket too.
+  if (!hasFittingSupplement && supplements.length >= brackets.length) return false;
+  return brackets.some(
+    (bracket) => fits(bracket, evidence, moment) && holdsGrounds(bracket, evidence, moment),
+  );
+}
+
+/** The own bracket leaves out neither the audit in force, nor what ended the permission of that audit. */
+function holdsGrounds({ leaves }: FileContents, evidence: Evidence, moment: TaiInterval): boolean {
   const { inForce } = auditsAround(evidence.passes, moment);
+  if (inForce !== null && !leaves.includes(inForce.leaf)) return false;
   const prohibitions = prohibitionsSince(inForce, evidence, moment);
-  const isPossiblyOwn = (file: FileContents): boolean =>
-    !holdsEarlierRecords(file, inForce, evidence, moment);
-  // The own bracket leaves out neither the audit in force nor what ended its permission.
-  const isComplete = ({ leaves }: FileContents): boolean =>
-    (inForce === null || leaves.includes(inForce.leaf)) &&
-    (prohibitions.length === 0 || prohibitions.some((leaf) => leaves.includes(leaf)));
-  return byCheckpoint(evidence.files).flatMap((files) => {
-    const brackets = files.filter(({ isSupplement }) => !isSupplement);
-    const supplements = files.filter(({ isSupplement }) => isSupplement);
-    // Each supplement came with one bracket, so a supplement of another moment gives away that bracket too.
-    if (supplements.length >= brackets.length && !supplements.some(isPossiblyOwn)) return [];
-    const hasOwnBracket = brackets.some((bracket) => isPossiblyOwn(bracket) && isComplete(bracket));
-    return hasOwnBracket ? [files.filter(isPossiblyOwn)] : [];
-  });
+  return prohibitions.length === 0 || prohibitions.some((leaf) => leaves.includes(leaf));
 }
 
 function byCheckpoint(files: readonly FileContents[]): readonly (readonly FileContents[])[] {
@@ -64,22 +71,21 @@ function prohibitionsSince(
   return records.map(({ leaf }) => leaf).filter((leaf) => leaf > (audit?.leaf ?? -1));
 }
 
-/** Whether the file holds a receipt or a record that is too early for the bracket of this moment. */
-function holdsEarlierRecords(
+/** A file *fits* a moment unless it holds a receipt or a record that is too early for the bracket of that moment. */
+function fits(
   { leaves, recordLeaves }: FileContents,
-  inForce: PassedAudit | null,
   { passes, standings, failures, wrongSigners }: Evidence,
   moment: TaiInterval,
 ): boolean {
   // A node with a wrong clock may date the audit in force after the moment. The own bracket then begins with the last audit dated before it.
-  const { before } = auditsAround(passes, moment);
+  const { inForce, before } = auditsAround(passes, moment);
   const firstLeaf = inForce === null ? -1 : Math.min(inForce.leaf, before?.leaf ?? Infinity);
-  if (leaves.some((leaf) => leaf < firstLeaf)) return true;
+  if (leaves.some((leaf) => leaf < firstLeaf)) return false;
   const findings = [...failures, ...wrongSigners].map(({ leaf }) => leaf);
   const routine = standings.filter(
     ({ leaf, time, isChange }) =>
       recordLeaves.includes(leaf) && time <= moment.earliest && !isChange && !findings.includes(leaf),
   );
   // Without an audit in force, one routine record shows how the device stood before the moment.
-  return routine.length > (inForce === null ? 1 : 0);
+  return routine.length <= (inForce === null ? 1 : 0);
 }

@@ -15,7 +15,7 @@
 import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
 import { auditsAround, endOf } from '../audits.js';
 import type { ClockAnswer } from '../clock.js';
-import type { DeviceCase } from '../device.js';
+import type { DeviceCase } from '../cases/device-case.js';
 import type { FileContents } from '../evidence.js';
 import { hasRestrictionsUpTo, type NotPermitted } from '../issuing.js';
 import { possiblyOwnFiles } from './own-bracket.js';
@@ -29,37 +29,55 @@ export interface Completeness {
 export const COMPLETE: Completeness = { holdsEveryRelease: true, holdsEveryPass: true };
 
 /** What the records prove, whichever moment they were fetched for. */
-export function provenCompleteness({ evidence, moment }: DeviceCase): Completeness {
-  const { passes, standings, lapses } = evidence;
-  const { inForce, before, after } = auditsAround(passes, moment);
-  // The rules of ../issuing.ts and ../clock.ts then compare the numbers in the audits on both sides.
-  if (after !== null) return COMPLETE;
-  const first = inForce ?? before;
+export function provenCompleteness(asked: DeviceCase): Completeness {
+  if (hasLaterAudit(asked)) return COMPLETE;
+  return { holdsEveryRelease: provesNoRelease(asked), holdsEveryPass: provesNoPass(asked) };
+}
+
+/** With an audit after the moment, ../issuing.ts and ../clock.ts compare the numbers in the audits on both sides. */
+const hasLaterAudit = ({ evidence, moment }: DeviceCase): boolean =>
+  auditsAround(evidence.passes, moment).after !== null;
+
+/**
+ * Whether a record from after the moment counts the device's restrictions, and the evidence holds each since the audit in force. For
+ * example, the daily record of a stopped TSA counts one restriction more than its last audit, and that one is the stop.
+ */
+function provesNoRelease({ evidence, moment }: DeviceCase): boolean {
+  const { inForce, before } = auditsAround(evidence.passes, moment);
+  const audit = inForce ?? before;
+  if (audit === null) return false;
+  return evidence.standings.some(
+    ({ time, restrictions }) => time >= moment.latest && hasRestrictionsUpTo(restrictions, evidence, audit),
+  );
+}
+
+/**
+ * Whether a record from after the moment says that the last audit in the evidence is the device's last. For example, the daily record of a
+ * failed TSA says that its lease has lapsed after certificate 6, and the bracket holds certificate 6.
+ */
+function provesNoPass({ evidence: { passes, lapses }, moment }: DeviceCase): boolean {
   const lastCertificate = passes.length === 0 ? 0 : passes.at(-1)?.number;
-  return {
-    holdsEveryRelease:
-      first !== null &&
-      standings.some(
-        ({ time, restrictions }) =>
-          time >= moment.latest && hasRestrictionsUpTo(restrictions, evidence, first),
-      ),
-    holdsEveryPass: lapses.some(
-      ({ until, certificates }) => until >= moment.latest && certificates === lastCertificate,
-    ),
-  };
+  return lapses.some(({ until, certificates }) => until >= moment.latest && certificates === lastCertificate);
 }
 
-/** The earliest date of a checkpoint that can support a no. Null if the evidence has an audit after the moment, or an own bracket that is new enough. */
-export function newerEvidenceFrom(asked: DeviceCase): TaiNs | null {
+/** The evidence that can decide a premature No: the moment's own bracket, with a checkpoint of this date or a later one. */
+export interface NeededEvidence {
+  readonly askAgainAt: TaiNs;
+  /** The given evidence is new enough, but it was fetched for another moment. */
+  readonly isOfAnotherMoment?: true;
+}
+
+/** Null if the evidence has an audit after the moment, or an own bracket that is new enough. */
+export function evidenceNeededForNo(asked: DeviceCase): NeededEvidence | null {
+  if (hasLaterAudit(asked) || hasNewOwnBracket(asked)) return null;
+  const askAgainAt = neededDate(asked);
+  return reachesPast(asked.evidence.files, asked) ? { askAgainAt, isOfAnotherMoment: true } : { askAgainAt };
+}
+
+function hasNewOwnBracket(asked: DeviceCase): boolean {
   const { evidence, moment, claimed = moment } = asked;
-  if (auditsAround(evidence.passes, moment).after !== null) return null;
-  const isNewEnough = possiblyOwnFiles(evidence, claimed).some((files) => reachesPast(files, asked));
-  return isNewEnough ? null : neededDate(asked);
+  return possiblyOwnFiles(evidence, claimed).some((files) => reachesPast(files, asked));
 }
-
-/** Whether the evidence is new enough for a No, but only by files that were fetched for another moment. */
-export const isOfAnotherMoment = (asked: DeviceCase): boolean =>
-  newerEvidenceFrom(asked) !== null && reachesPast(asked.evidence.files, asked);
 
 /** Checkpoints are dated in whole seconds, rounded down. */
 const secondOf = (time: bigint): bigint => time - (time % NS_PER_S);

@@ -9,7 +9,7 @@ import { checkWords, headlines } from '#verifier/pages/check-messages.js';
 import { inputProblemMessages } from '#verifier/pages/input-messages.js';
 import { bidiIsolate, untranslated } from '#evidence/answer/text.js';
 import { inHolderTerms } from '#verifier/documents/holder-terms.js';
-import { coveredReason } from '#evidence/answer/token-verdict.js';
+import { coveredReason } from '#evidence/answer/covered-reason.js';
 import { outcomes } from '#verifier/documents/outcomes.js';
 import { headwords } from '#verifier/documents/table.js';
 import type { TokenJudge } from '#verifier/index.js';

@@ -10,7 +10,7 @@ import { taiFromDate } from '#base/time/leap-table.js';
 import { NS_PER_MS, type TaiNs } from '#base/time/types.js';
 import { checkFolder } from '#verifier/documents/check.js';
 import { openFolder } from '#verifier/documents/folder.js';
-import { yesReasons } from '#evidence/answer/token-verdict.js';
+import { yesReasons } from '#evidence/answer/covered-reason.js';
 import { recordCheck, type CheckRecord } from '#verifier/documents/record.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import {

@@ -1,0 +1,74 @@
+/** The question about a moment for one device, with the device's verified evidence. The rules in ../rules judge such cases. */
+
+import type { SignatureVerifier } from '#base/crypto.js';
+import type { TaiInterval } from '#base/time/types.js';
+import { knownDoubts, type DoubtSources } from '../../answer/findings.js';
+import type { Doubt } from '../../doubts/doubt.js';
+import type { TimeStampToken } from '../../time-stamp-token.js';
+import { auditsAround } from '../audits.js';
+import { deviceStatesDuring, type DeviceStatesDuring } from '../device-state.js';
+import type { Evidence } from '../evidence.js';
+import { gateOpeningDuring } from '../gate-opening.js';
+import { isConfirmed, type RecordAnswer } from '../recording.js';
+import { judgeSigner, signingKeyOf, type SignerAnswer } from '../signer.js';
+
+/** A question, with everything that is known about one device. */
+export interface DeviceCase {
+  readonly evidence: Evidence;
+  readonly doubts: DoubtSources;
+  readonly moment: TaiInterval;
+  /** The whole moment of a confirmed token, if `moment` is only the part since its gate opened. Doubts apply to the whole. */
+  readonly claimed?: TaiInterval;
+  readonly standings: DeviceStatesDuring;
+  /** Null if it is not asked who signed. */
+  readonly signer: SignerAnswer | null;
+  /** The key that signed the token, where a certificate of it is at hand, whether it is registered or not. */
+  readonly tokenKey: Uint8Array | null;
+  /** Null unless that key records its tokens. */
+  readonly record: RecordAnswer | null;
+}
+
+export function caseOf(
+  { evidence, doubts, moment }: Pick<DeviceCase, 'evidence' | 'doubts' | 'moment'>,
+  token: TimeStampToken | null,
+  verifier: SignatureVerifier,
+): DeviceCase {
+  const around = auditsAround(evidence.passes, moment);
+  const deviceStates = deviceStatesDuring(evidence.standings, around, moment);
+  const signer = token && judgeSigner(token, around.before && deviceStates, evidence.units, verifier);
+  const tokenKey =
+    signer?.registered === true ? signer.unit.spki : token && signingKeyOf(token, evidence.units, verifier);
+  return { evidence, doubts, moment, standings: deviceStates, signer, tokenKey, record: null };
+}
+
+/** The case of a confirmed token again, for the part of its moment since the gate opened. Empty unless the gate opened within the moment. */
+export function sinceGateOpened(
+  whole: DeviceCase,
+  token: TimeStampToken,
+  verifier: SignatureVerifier,
+): readonly DeviceCase[] {
+  const { evidence, doubts, moment: claimed, record } = whole;
+  const earliest = isConfirmed(record) ? gateOpeningDuring(evidence, claimed) : null;
+  if (earliest === null) return [];
+  const moment = { earliest, latest: claimed.latest };
+  return [{ ...caseOf({ evidence, doubts, moment }, token, verifier), claimed, record }];
+}
+
+/**
+ * The devices whose evidence the answer needs if one begins with this device, sorted.
+ * @param partnersOf by default those during the moment
+ */
+export function devicesLinkedTo(
+  device: string,
+  cases: readonly DeviceCase[],
+  partnersOf = ({ standings }: DeviceCase): readonly string[] => standings.group,
+): readonly string[] {
+  const linked = new Set([device]);
+  for (const id of linked)
+    for (const other of cases.filter(({ evidence }) => evidence.device === id).flatMap(partnersOf))
+      linked.add(other);
+  return [...linked].sort();
+}
+
+export const doubtsByDevice = (cases: readonly DeviceCase[]): ReadonlyMap<string, readonly Doubt[]> =>
+  new Map(cases.map(({ evidence, doubts }) => [evidence.device, knownDoubts(doubts)]));

@@ -1,0 +1,113 @@
+/** Sorts the given evidence files by device and verifies them. The result is the cases that the rules in ../rules judge. */
+
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
+import type { DoubtSources } from '../../answer/findings.js';
+import { isLeapSecondRefuted, taiOf } from '../../answer/leap-seconds.js';
+import type { MergedDoubts } from '../../doubts/histories.js';
+import type { TimeStampToken } from '../../time-stamp-token.js';
+import { caseOf, doubtsByDevice, type DeviceCase } from './device-case.js';
+import { isRecordingKey } from '../device-state.js';
+import type { MomentFile } from '../files.js';
+import type { MomentQuery, MomentQueryRefusal, MomentRefusal } from '../index.js';
+import type { VerifiedTokenLists } from '../list-file.js';
+import { judgeRecord } from '../recording.js';
+import type { MakerFacts } from '../rules/makers.js';
+import type { SharedChecks } from '../shared-checks.js';
+
+/** What the judgement needs besides the files of each device. */
+export interface MomentContext extends Omit<DoubtSources, 'file'> {
+  readonly checks: SharedChecks;
+  readonly verifier: SignatureVerifier;
+  readonly lists: readonly VerifiedTokenLists[];
+  /** Replaces the doubts in the files, for a caller that has merged them with others. */
+  readonly doubtsOf?: (device: string) => MergedDoubts | null;
+}
+
+/** Reads all files as those of one device. Files of several devices are refused. */
+export function readOneCase(
+  files: readonly MomentFile[],
+  query: MomentQuery,
+  context: MomentContext,
+): DeviceCase | MomentRefusal {
+  const cases = readCases([files], query, context);
+  return 'ok' in cases ? cases : (cases[0] as DeviceCase);
+}
+
+/** Reads the files of all devices that may have made a token. */
+export function readMakerFacts(
+  files: readonly MomentFile[],
+  query: MomentQuery & { readonly token: TimeStampToken },
+  context: MomentContext,
+): MakerFacts | MomentRefusal {
+  const named = [...new Set(files.flatMap(({ device }) => device ?? []))];
+  const cases = readCases(byDevice(files, named), query, context);
+  if ('ok' in cases) return cases;
+  return {
+    token: query.token,
+    cases,
+    named,
+    lists: context.lists,
+    verifier: context.verifier,
+    readAsOneDevice: () => (named.length > 1 ? readOneCase(files, query, context) : (cases[0] as DeviceCase)),
+  };
+}
+
+/**
+ * Sorts the files by device, and leaves out a device that has only a doubts file. A file whose device cannot
+ * be read is given to every device, so that it is refused and not ignored.
+ */
+function byDevice(
+  files: readonly MomentFile[],
+  devices: readonly string[],
+): readonly (readonly MomentFile[])[] {
+  const isEmpty = ({ excerpt, receipts, doubts }: MomentFile): boolean =>
+    excerpt?.records.length === 0 && excerpt.units.length === 0 && receipts.length === 0 && doubts === null;
+  const parts = devices
+    .map((id) => files.filter((file) => (file.device ?? id) === id && !isEmpty(file)))
+    .filter((own) =>
+      own.some(({ excerpt, receipts }) => receipts.length + (excerpt?.records.length ?? 0) > 0),
+    );
+  return parts.length === 0 ? [files] : parts;
+}
+
+/** Verifies the files of each device. */
+function readCases(
+  parts: readonly (readonly MomentFile[])[],
+  { when, token }: MomentQuery,
+  { checks, verifier, lists, doubtsOf, ...sources }: MomentContext,
+): readonly DeviceCase[] | MomentRefusal {
+  const devices: Pick<DeviceCase, 'evidence' | 'doubts'>[] = [];
+  for (const files of parts) {
+    const evidence = checks.evidence(files);
+    if (!evidence.ok) return evidence;
+    const file =
+      doubtsOf?.(evidence.device) ??
+      checks.doubts(
+        files.flatMap(({ doubts }) => doubts ?? []),
+        evidence.device,
+      );
+    if (file?.ok === false) return file;
+    devices.push({ evidence, doubts: { file, ...sources } });
+  }
+  const statements = devices.flatMap(({ evidence }) => evidence.passes.map(({ bundle }) => bundle.statement));
+  if ('read' in when && when.isLeapSecond && isLeapSecondRefuted(when, statements)) return noSuchSecond;
+  const moment = 'read' in when ? taiOf(when, statements) : when;
+  const [contradiction] = devices.flatMap(({ doubts }) => doubts.file?.contradiction ?? []);
+  const cases = devices.map(({ evidence, doubts }) =>
+    caseOf({ evidence, doubts: { ...doubts, contradiction }, moment }, token, verifier),
+  );
+  if (token === null || !cases.some(isOfRecordingUnit)) return cases;
+  const record = judgeRecord(token, moment, doubtsByDevice(cases), lists);
+  return cases.map((one) => ({ ...one, record }));
+}
+
+const isOfRecordingUnit = ({ evidence, tokenKey }: DeviceCase): boolean =>
+  tokenKey !== null && isRecordingKey(evidence.standings, sha256(tokenKey));
+
+const noSuchSecond: MomentQueryRefusal = {
+  ok: false,
+  codes: ['NO_SUCH_SECOND'],
+  message:
+    'the time names a second that does not exist: the audits show that no leap second was inserted then',
+  messageJa: '存在しない秒が指定されています。監査によれば、そのときうるう秒は挿入されていません',
+};

@@ -1,0 +1,156 @@
+/**
+ * The rules that give one answer for the devices that share a time-stamping unit. Any member may have made the token, so a Yes needs all
+ * members cleared (./member.ts), and a No needs all members ruled out. ./index.ts has the order of the rules, and ../group.ts gathers
+ * their facts.
+ */
+
+import type { Missing } from '../../answer/answer.js';
+import type { GroupMember } from '../group.js';
+import type { JudgedMoment } from '../index.js';
+import type { NeededEvidence } from '../objections/premature-no.js';
+import { coveredAnswer, type Decision } from './device.js';
+
+/** A member whose evidence is given. */
+export interface GivenMember extends GroupMember {
+  /** The answer from its evidence alone, by ./device.ts. */
+  readonly judged: JudgedMoment;
+  /** Null if its evidence has an audit after the moment, or the moment's own, new bracket. */
+  readonly neededForNo: NeededEvidence | null;
+  /** The position of its files among those of the members. */
+  readonly position: number;
+}
+
+export interface GroupFacts {
+  /** At least one, sorted by id. */
+  readonly members: readonly GivenMember[];
+  /** Whether the evidence of every device of the group is given. */
+  readonly areAllGiven: boolean;
+  /** What the evidence of the members lacks to make their states final. */
+  readonly missing: readonly Missing[];
+  /** Whether any member is audited by token. */
+  readonly withoutInterlock: boolean;
+}
+
+export interface GroupDecision extends Decision {
+  /** The member whose evidence gives the reason. */
+  readonly decider: GivenMember;
+}
+
+/**
+ * One member has a Yes or Provisional of its own, and every other member is vouched for or was closed.
+ *
+ * Example: host A passed at 09:59:30 and 10:00:30, and its standby has never been started. Three days later, the answer is Yes.
+ */
+export function allCleared(facts: GroupFacts): GroupDecision | null {
+  const { members, areAllGiven, missing, withoutInterlock } = facts;
+  if (!areAllGiven || members.some(({ state }) => state === 'notCleared')) return null;
+  const covered = members.filter(({ judged }) => judged.covered);
+  // A member without interlock gives the reason, because the answer is then without interlock.
+  const decider = covered.find(({ judged }) => judged.withoutInterlock) ?? covered[0];
+  return decider === undefined ? null : { answer: coveredAnswer(missing, withoutInterlock), decider };
+}
+
+/**
+ * A wrong signature is wrong whichever member made the token.
+ *
+ * Example: somebody has forged the signature of a pair's token. The answer is Altered.
+ */
+export function alteredForOne({ members }: GroupFacts): GroupDecision | null {
+  const decider = openFirst(members).find(({ judged }) => judged.answer === 'altered');
+  return decider === undefined ? null : { answer: 'altered', decider };
+}
+
+/**
+ * One member answers No, and every other member answers No or was closed. If a member is closed only so far, its evidence must be the
+ * moment's own, new bracket, and the No admits that it relies on that bracket.
+ *
+ * Example: host A was stopped at 09:59:20, and its standby last passed at 09:56. With the evidence of 10:10, the answer is No.
+ */
+export function noForAll(facts: GroupFacts): GroupDecision | null {
+  const decider = forbiddenMember(facts);
+  if (decider === undefined || awaitedMember(facts) !== undefined) return null;
+  const isAssumed = facts.members.some(reliesOnOwnBracket);
+  return isAssumed ? { answer: 'no', decider, assumesOwnBracket: true } : { answer: 'no', decider };
+}
+
+/**
+ * A doubt about a member that may have made the token is a doubt about the token. If better evidence could still show a No, the answer
+ * names that evidence.
+ *
+ * Example: host A is sound, but the key of its running partner was reported stolen. The answer is In doubt.
+ */
+export function doubtAboutOne(facts: GroupFacts): GroupDecision | null {
+  const doubted = facts.members.filter(isOpen).filter(({ judged }) => judged.doubts.standing.length > 0);
+  // A doubt in force gives the reason, rather than one that is only proposed.
+  const decider = doubted.find(({ judged }) => judged.doubts.awaitsDecision !== true) ?? doubted[0];
+  if (decider === undefined) return null;
+  return { answer: 'inDoubt', decider, ...awaitedMember(facts)?.neededForNo };
+}
+
+/**
+ * The evidence points to a No, but that of one member is too old or of another moment. The answer names the evidence that can decide.
+ *
+ * Example: host A was stopped at 09:59:20, and the bracket of its standby was fetched at 09:59:40. The standby may have started since, so
+ * the answer is Not shown.
+ */
+export function prematureNoForAll(facts: GroupFacts): GroupDecision | null {
+  const decider = awaitedMember(facts);
+  return decider === undefined ? null : { answer: 'notShown', decider, ...decider.neededForNo };
+}
+
+/**
+ * Otherwise the token may be good or bad, depending on which member made it.
+ *
+ * Example: host A is sound. Its partner passed at 09:59:20, and was stopped at 09:59:40 without acknowledging the stop. The answer is Not
+ * shown.
+ */
+export function unclearMaker({ members }: GroupFacts): GroupDecision {
+  const decider =
+    members.find(({ state }) => state === 'notCleared') ??
+    openFirst(members).find(({ judged }) => judged.answer === 'notShown') ??
+    members[0];
+  return { answer: 'notShown', decider: decider as GivenMember };
+}
+
+const isOpen = ({ state }: GivenMember): boolean => state !== 'closed';
+
+/** Whether the member counts as closed only because its evidence shows no later audit certificate. */
+const isClosedSoFar = ({ state, missing }: GivenMember): boolean =>
+  state === 'closed' && missing.includes('nextAudit');
+
+const saysNo = ({ judged }: GivenMember): boolean => judged.answer === 'no';
+
+/** Whether the member answers No, or would if its evidence were complete. */
+const isForbidden = (member: GivenMember): boolean =>
+  saysNo(member) || member.judged.askAgainAt !== undefined;
+
+/** A member that may have made the token gives a better reason than one that was closed. */
+const openFirst = (members: readonly GivenMember[]): readonly GivenMember[] => [
+  ...members.filter(isOpen),
+  ...members.filter((member) => !isOpen(member)),
+];
+
+/** A forbidden member, if the evidence *points to a No*: all members are given, one is forbidden, and each is forbidden or closed. */
+function forbiddenMember({ members, areAllGiven }: GroupFacts): GivenMember | undefined {
+  const areAllRuledOut = areAllGiven && members.filter(isOpen).every(isForbidden);
+  return areAllRuledOut ? openFirst(members).find(isForbidden) : undefined;
+}
+
+/** The member whose evidence is not good enough for the No to which the evidence points. The first in the files is named. */
+function awaitedMember(facts: GroupFacts): GivenMember | undefined {
+  if (forbiddenMember(facts) === undefined) return undefined;
+  const { members } = facts;
+  // Until one member says No, the better evidence of any member may bring that No.
+  const undecided = members.some(saysNo) ? members.filter(mayHaveIssued) : members;
+  return undecided
+    .toSorted((a, b) => a.position - b.position)
+    .find(({ neededForNo }) => neededForNo !== null);
+}
+
+/** Whether a release or a pass that the evidence lacks would have let the member issue. */
+const mayHaveIssued = (member: GivenMember): boolean =>
+  !saysNo(member) && (isOpen(member) || isClosedSoFar(member));
+
+/** Whether the member is ruled out only if its bracket is the moment's own. */
+const reliesOnOwnBracket = (member: GivenMember): boolean =>
+  mayHaveIssued(member) || (isOpen(member) && member.judged.assumesOwnBracket === true);

@@ -1,0 +1,70 @@
+/** Each rule for the reason of a Yes or Provisional decides the example in its comment. */
+
+import test from 'ava';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { coveredReason, reasonRules, type ReasonFacts } from '#evidence/answer/covered-reason.js';
+import type { Findings } from '#evidence/answer/findings.js';
+import { decidingRule, namesOf } from '../../../support/evidence/rules.js';
+
+const MARCH_3 = taiFromDate(Date.UTC(2026, 2, 3));
+const current: Findings = { state: 'current', asOf: MARCH_3, standing: [], unproven: [], lifted: [] };
+const closed: Findings = { ...current, closed: { at: MARCH_3 } };
+
+const examples: readonly (readonly [rule: string, story: string, Partial<ReasonFacts>, reason: RegExp])[] = [
+  [
+    'closedWithoutRecord',
+    'a token without a record needs a new stamp after the closing',
+    { doubts: closed, missing: ['settlement', 'record'] },
+    /^have the document stamped again/,
+  ],
+  [
+    'finalYes',
+    'a confirmed token is named as confirmed',
+    { record: { recorded: true, confirmed: true, since: MARCH_3, leaf: 1, device: 'd-1' } },
+    /^the time was checked and confirmed$/,
+  ],
+  [
+    'closedBeforeFinal',
+    'an early proof file needs the final evidence of a TAA that has closed',
+    { doubts: closed, missing: ['settlement'] },
+    /too early for a final answer/,
+  ],
+  [
+    'staleDoubts',
+    'an old proof file needs a newer list of doubts',
+    { doubts: { ...current, state: 'outdated', isStale: true }, missing: ['doubts'] },
+    /more than seven days old/,
+  ],
+  [
+    'awaitedDoubts',
+    'a settled bracket alone needs its doubts file',
+    { doubts: { ...current, state: 'missing' }, missing: ['doubts'] },
+    /the answer awaits/,
+  ],
+  [
+    'awaitedSettlement',
+    'a new token gets the date of its final answer',
+    { missing: ['settlement', 'doubts'] },
+    /^check again with newer evidence after 2026-03-03/,
+  ],
+  [
+    'awaitedEvidence',
+    'a missing supplement gets no date, because waiting does not help',
+    { missing: ['supplement'] },
+    /^check again with newer evidence; a final answer needs more evidence/,
+  ],
+];
+
+for (const [rule, story, given, reason] of examples)
+  test(`${rule}: ${story}`, (t) => {
+    const facts = { doubts: current, missing: [], withoutInterlock: false, finalOn: MARCH_3, ...given };
+    t.is(decidingRule(reasonRules, facts), rule);
+    t.regex(coveredReason(facts, facts.finalOn).en, reason);
+  });
+
+test('every rule for the reason has its example, in the order of the rules', (t) => {
+  t.deepEqual<unknown, unknown>(
+    examples.map(([rule]) => rule),
+    namesOf(reasonRules),
+  );
+});
