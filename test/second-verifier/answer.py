@@ -100,8 +100,11 @@ def _own_files(evidence: Evidence, moment: Moment, checkpoint: bytes) -> list[Fi
                and len(file.records & routine) <= (0 if holder else 1)]
     has_bracket = any(not file.is_supplement and (not holder or start in file.audits) and (not prohibitions or prohibitions & file.records)
                       for file in fitting)
+    is_idle = any(not file.is_supplement and not file.audits | file.records for file in files) and any(
+        file.is_supplement and min(file.audits | file.records, default=first) >= first and len(file.records & routine) <= 1
+        and all(leaf <= min(file.audits | file.records, default=leaf) for leaf in prohibitions) for file in files)
     has_more_brackets = 2 * sum(file.is_supplement for file in files) < len(files)
-    return fitting if has_bracket and (has_more_brackets or any(file.is_supplement for file in fitting)) else []
+    return fitting if is_idle or (has_bracket and (has_more_brackets or any(file.is_supplement for file in fitting))) else []
 
 
 def _is_new_enough(files: list[File], evidence: Evidence, moment: Moment) -> bool:

@@ -104,8 +104,18 @@ def read_files(genesis: Genesis, files: list[bytes]) -> list[Evidence]:
     if not members.union(devices).issuperset(doubts.values()):
         raise Refused("DOUBTS_OF_ANOTHER_DEVICE", "a doubts file is of another device")
     units = {name: certificates for part in parts for name, certificates in part.units.items()}
-    return [_join([part for part in parts if part.device == device])._replace(
+    return [_join(_parts_of(device, parts))._replace(
         units=units, doubts=newest_doubts(genesis, [file for file in doubts if doubts[file] == device], device)) for device in devices]
+
+
+def _parts_of(device: str, parts: list[Evidence]) -> list[Evidence]:
+    """An empty bracket names no device. It goes with a supplement that has no other bracket."""
+    own = [part for part in parts if part.device == device]
+
+    def is_lacking(checkpoint: bytes) -> bool:
+        return sum(1 if file.is_supplement else -1 for part in own for file in part.files if file.checkpoint == checkpoint) > 0
+
+    return own + [part for part in parts if part.device is None and is_lacking(part.files[0].checkpoint)]
 
 
 def _join(parts: list[Evidence]) -> Evidence:

@@ -1,5 +1,6 @@
 /** Sorts the given evidence files by device and verifies them. The result is the cases that the rules in ../rules judge. */
 
+import { equalBytes } from '#base/bytes.js';
 import { sha256, type SignatureVerifier } from '#base/crypto.js';
 import type { DoubtSources } from '../../answer/findings.js';
 import { isLeapSecondRefuted, taiOf } from '../../answer/leap-seconds.js';
@@ -60,14 +61,29 @@ function byDevice(
   files: readonly MomentFile[],
   devices: readonly string[],
 ): readonly (readonly MomentFile[])[] {
-  const isEmpty = ({ excerpt, receipts, doubts }: MomentFile): boolean =>
-    excerpt?.records.length === 0 && excerpt.units.length === 0 && receipts.length === 0 && doubts === null;
+  const emptyBrackets = files.filter(isEmptyBracket);
   const parts = devices
-    .map((id) => files.filter((file) => (file.device ?? id) === id && !isEmpty(file)))
-    .filter((own) =>
-      own.some(({ excerpt, receipts }) => receipts.length + (excerpt?.records.length ?? 0) > 0),
-    );
+    .map((id) => files.filter((file) => (file.device ?? id) === id && !isEmptyBracket(file)))
+    .filter((own) => own.some(hasRecords))
+    .map((own) => [...own, ...emptyBrackets.filter((bracket) => belongsTo(bracket, own))]);
   return parts.length === 0 ? [files] : parts;
+}
+
+const hasRecords = ({ excerpt, receipts }: MomentFile): boolean =>
+  receipts.length > 0 || (excerpt?.records.length ?? 0) > 0;
+
+/** The bracket of a device that has long been idle. All its records are in the supplement, so the bracket names no device. */
+const isEmptyBracket = (file: MomentFile): boolean =>
+  file.excerpt?.units.length === 0 && !hasRecords(file) && file.doubts === null;
+
+/** Each supplement came with one bracket. So an empty bracket belongs to a device that has a supplement too many under its checkpoint. */
+function belongsTo({ excerpt: empty }: MomentFile, own: readonly MomentFile[]): boolean {
+  const beside = own.filter(
+    ({ excerpt }) => excerpt !== null && empty !== null && equalBytes(excerpt.checkpoint, empty.checkpoint),
+  );
+  const supplements = beside.filter(({ isSupplement }) => isSupplement === true).length;
+  const brackets = beside.length - supplements;
+  return supplements > brackets;
 }
 
 /** Verifies the files of each device. */

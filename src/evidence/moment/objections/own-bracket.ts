@@ -16,7 +16,7 @@
 import { equalBytes } from '#base/bytes.js';
 import type { TaiInterval } from '#base/time/types.js';
 import { auditsAround } from '../audits.js';
-import type { Evidence, FileContents, PassedAudit } from '../evidence.js';
+import type { Evidence, FileContents } from '../evidence.js';
 
 /** The files that may have been fetched for this moment, in one group for each checkpoint. A bracket and its supplement share theirs. */
 export function possiblyOwnFiles(
@@ -32,6 +32,8 @@ export function possiblyOwnFiles(
 function hasOwnBracket(files: readonly FileContents[], evidence: Evidence, moment: TaiInterval): boolean {
   const brackets = files.filter(({ isSupplement }) => !isSupplement);
   const supplements = files.filter(({ isSupplement }) => isSupplement);
+  const hasEmptyBracket = brackets.some(({ leaves }) => leaves.length === 0);
+  if (hasEmptyBracket && supplements.some((one) => showsIdleDevice(one, evidence, moment))) return true;
   const hasFittingSupplement = supplements.some((supplement) => fits(supplement, evidence, moment));
   // Each supplement came with one bracket, so a supplement of another moment gives away that bracket too.
   if (!hasFittingSupplement && supplements.length >= brackets.length) return false;
@@ -44,8 +46,21 @@ function hasOwnBracket(files: readonly FileContents[], evidence: Evidence, momen
 function holdsGrounds({ leaves }: FileContents, evidence: Evidence, moment: TaiInterval): boolean {
   const { inForce } = auditsAround(evidence.passes, moment);
   if (inForce !== null && !leaves.includes(inForce.leaf)) return false;
-  const prohibitions = prohibitionsSince(inForce, evidence, moment);
+  const prohibitions = prohibitionsSince(inForce?.leaf ?? -1, evidence, moment);
   return prohibitions.length === 0 || prohibitions.some((leaf) => leaves.includes(leaf));
+}
+
+/**
+ * Whether this may be the own supplement of a device that has been idle for a week or more. The own bracket of such a device is empty,
+ * even if another file shows its last audit. The supplement holds the last routine record before the moment, and nothing has happened since.
+ */
+function showsIdleDevice(supplement: FileContents, evidence: Evidence, moment: TaiInterval): boolean {
+  const firstLeaf = Math.min(...supplement.leaves);
+  return (
+    firstLeaf >= firstOwnLeaf(evidence, moment) &&
+    countRoutineRecords(supplement, evidence, moment) <= 1 &&
+    prohibitionsSince(firstLeaf, evidence, moment).length === 0
+  );
 }
 
 function byCheckpoint(files: readonly FileContents[]): readonly (readonly FileContents[])[] {
@@ -58,9 +73,9 @@ function byCheckpoint(files: readonly FileContents[]): readonly (readonly FileCo
   return groups;
 }
 
-/** The leaves of the restrictions and failed audits between an audit and the end of the moment. */
+/** The leaves of the restrictions and failed audits between a leaf and the end of the moment. */
 function prohibitionsSince(
-  audit: PassedAudit | null,
+  since: number,
   { restrictions, failures }: Evidence,
   { latest }: TaiInterval,
 ): readonly number[] {
@@ -68,24 +83,34 @@ function prohibitionsSince(
     ...restrictions.filter(({ from }) => from <= latest),
     ...failures.filter(({ began, time }) => (began ?? time ?? 0n) <= latest),
   ];
-  return records.map(({ leaf }) => leaf).filter((leaf) => leaf > (audit?.leaf ?? -1));
+  return records.map(({ leaf }) => leaf).filter((leaf) => leaf > since);
 }
 
 /** A file *fits* a moment unless it holds a receipt or a record that is too early for the bracket of that moment. */
-function fits(
-  { leaves, recordLeaves }: FileContents,
-  { passes, standings, failures, wrongSigners }: Evidence,
-  moment: TaiInterval,
-): boolean {
-  // A node with a wrong clock may date the audit in force after the moment. The own bracket then begins with the last audit dated before it.
+function fits(file: FileContents, evidence: Evidence, moment: TaiInterval): boolean {
+  const firstLeaf = firstOwnLeaf(evidence, moment);
+  if (file.leaves.some((leaf) => leaf < firstLeaf)) return false;
+  // Without an audit in force, one routine record shows how the device stood before the moment.
+  const allowed = auditsAround(evidence.passes, moment).inForce === null ? 1 : 0;
+  return countRoutineRecords(file, evidence, moment) <= allowed;
+}
+
+/** The own files hold nothing from before the audit in force. */
+function firstOwnLeaf({ passes }: Evidence, moment: TaiInterval): number {
   const { inForce, before } = auditsAround(passes, moment);
-  const firstLeaf = inForce === null ? -1 : Math.min(inForce.leaf, before?.leaf ?? Infinity);
-  if (leaves.some((leaf) => leaf < firstLeaf)) return false;
+  // A node with a wrong clock may date the audit in force after the moment. The own bracket then begins with the last audit dated before it.
+  return inForce === null ? -1 : Math.min(inForce.leaf, before?.leaf ?? Infinity);
+}
+
+/** A *routine* record is from before the moment, and shows no change, no failed audit and no wrong signer. */
+function countRoutineRecords(
+  { recordLeaves }: FileContents,
+  { standings, failures, wrongSigners }: Evidence,
+  moment: TaiInterval,
+): number {
   const findings = [...failures, ...wrongSigners].map(({ leaf }) => leaf);
-  const routine = standings.filter(
+  return standings.filter(
     ({ leaf, time, isChange }) =>
       recordLeaves.includes(leaf) && time <= moment.earliest && !isChange && !findings.includes(leaf),
-  );
-  // Without an audit in force, one routine record shows how the device stood before the moment.
-  return routine.length <= (inForce === null ? 1 : 0);
+  ).length;
 }

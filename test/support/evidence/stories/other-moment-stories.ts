@@ -4,6 +4,7 @@ import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
 import { taiNs } from '#base/time/types.js';
 import type { Answer } from '#verifier/index.js';
 import { MS, S } from '../../state-machine/cluster.js';
+import type { AuditedDevice } from '../audited-device.js';
 import { made } from './answer-stories.js';
 import { release, stop, type Scene } from './token-stories.js';
 
@@ -55,6 +56,16 @@ async function recovered(scene: Scene): Promise<Files> {
   release(scene.at(-15));
   scene.pass(-10, 30).at(600);
   return old;
+}
+
+/** The standby passed nine days before the token, or never. The cluster records its state once a day, last two hours before the token. */
+function stoppedBesideIdleStandby(scene: Scene, hasPassed: boolean): AuditedDevice {
+  const standby = scene.at(-9 * DAY, scene).partner();
+  if (hasPassed) standby.audit();
+  scene.at(-8 * DAY - 2 * HOUR);
+  stop(scene.idle(8).pass(-60).at(-40));
+  scene.at(600);
+  return standby;
 }
 
 /** Each story of a true No is told with the token's own bracket alone, and again beside two brackets of other moments. */
@@ -147,6 +158,46 @@ export const otherMomentStories: Readonly<Record<string, Story>> = {
   ...withAndWithoutOthers('an audit failed, and none has followed', 'assumed', /audit 7 failed/, (scene) =>
     failed(scene).at(600),
   ),
+  'one host is stopped, and its standby has never been started': [
+    'no',
+    'assumed',
+    /none of the 2 devices.*a stop order stood/,
+    (scene) => {
+      stoppedBesideIdleStandby(scene, false);
+      return own(scene);
+    },
+  ],
+  'one host is stopped, and its standby has been off for nine days': [
+    'no',
+    'assumed',
+    /none of the 2 devices.*a stop order stood/,
+    (scene) => {
+      stoppedBesideIdleStandby(scene, true);
+      return own(scene);
+    },
+  ],
+  'one host is stopped, and a bracket of the last audit of its idle standby is given too': [
+    'no',
+    'assumed',
+    /none of the 2 devices.*a stop order stood/,
+    async (scene) => {
+      const { device } = stoppedBesideIdleStandby(scene, true);
+      return [...(await own(scene)), ...(await bracketAt(-9 * DAY + 60, scene, device))];
+    },
+  ],
+  'one host is stopped, and the empty bracket of its standby is of a day before the standby started': [
+    'notShown',
+    'ofAnotherMoment',
+    /which of 2 devices/,
+    async (scene) => {
+      const standby = scene.at(-12 * DAY, scene).partner();
+      standby.audit();
+      stop(scene.idle(11).pass(-60).at(-40));
+      scene.at(-10, standby).audit();
+      scene.at(600);
+      return [...(await bracketAt(2, scene)), ...(await bracketAt(-3 * DAY + HOUR, scene, standby.device))];
+    },
+  ],
   'one host is stopped, and a new bracket of the other is of an earlier moment': [
     'notShown',
     'ofAnotherMoment',
