@@ -25,6 +25,7 @@ class Question(NamedTuple):
     is_confirmed: bool = False
     doubts_since: int = 0  # an older doubts file gives no final answer
     claimed: Moment | None = None  # the whole moment, if `moment` is the part since the gate opened
+    is_token: bool = False
 
 
 class Judged(NamedTuple):
@@ -44,7 +45,8 @@ def judge(question: Question) -> Judged:
     around = next((pair for pair in pairs if _clock(evidence, pair, moment, key) == YES), None) or \
         next((pair for pair in pairs if not pair.roll_over), None) or audits_around(evidence.audits, moment)
     holder = around.before if evidence.by_token else around.in_force
-    is_whole = reaches_past(question)
+    allows_no = reaches_past(question)
+    is_whole = allows_no or audits_around(evidence.audits, moment).after is not None
     has_releases, has_passes = is_whole or _shows_no_release(evidence, moment), is_whole or _shows_no_pass(evidence, moment)
     clock, issuing = _clock(evidence, around, moment, key), _issuing(question, around, holder, has_releases, has_passes)
     clock = YES if question.is_confirmed else NOT_SHOWN if clock == NO and not has_passes else clock
@@ -55,6 +57,8 @@ def judge(question: Question) -> Judged:
     doubts = doubts_about(question, _certificates(question, relied))
     is_stolen = question.key and any(doubt.get("key") == _hash(question.key) for doubt in doubts)
     parts = (clock, issuing, NOT_SHOWN if is_stolen else question.signer, NOT_SHOWN if question.lacks_record else YES)
+    if not allows_no and _may_hide_partner(question, evidence.standings):
+        parts = tuple(NOT_SHOWN if part == NO else part for part in parts)
     current = has_current_doubts(question)
     if question.signer == ALTERED:
         answer = ALTERED
@@ -76,11 +80,33 @@ def judge(question: Question) -> Judged:
 
 
 def reaches_past(question: Question) -> bool:
-    """Whether the evidence has an audit after the moment, or what may be the moment's own bracket and is new enough."""
+    """Whether the evidence has an audit after the moment, or what may be the moment's own bracket and is new enough. Neither may hide a partner."""
     evidence, moment = question.evidence, question.moment
-    return audits_around(evidence.audits, moment).after is not None or any(
-        _is_new_enough(_own_files(evidence, question.claimed or moment, checkpoint), evidence, moment)
-        for checkpoint in {file.checkpoint for file in evidence.files})
+    if audits_around(evidence.audits, moment).after is not None and not _may_hide_partner(question, evidence.standings):
+        return True
+    for checkpoint in {file.checkpoint for file in evidence.files}:
+        files = _own_files(evidence, question.claimed or moment, checkpoint)
+        own = [one for one in evidence.standings if any(one.leaf in file.audits | file.records for file in files)]
+        if _is_new_enough(files, evidence, moment) and not _may_hide_partner(question, own):
+            return True
+    return False
+
+
+def _may_hide_partner(question: Question, standings: list) -> bool:
+    """Whether a device that these records do not name may have made the token."""
+    if not question.is_token or question.recorded_at or not standings:
+        return False
+    records = [record for _, record in standings]
+    earlier = [at for at, record in enumerate(records) if record["time"] <= question.moment.earliest]
+    if not earlier and (records[0].get("group") or records[0].get("changes", 0) >= 2):
+        return True
+    after = audits_around(question.evidence.audits, question.moment).after
+    for at in range(max(earlier, default=0), len(records) - 1):
+        if records[at + 1].get("changes", 0) - records[at].get("changes", 0) >= 2:
+            return earlier != [] or records[at]["time"] < question.moment.latest
+        if records[at + 1]["time"] >= question.moment.latest or (after and standings[at + 1].leaf == after.leaf):
+            break
+    return False
 
 
 def _own_files(evidence: Evidence, moment: Moment, checkpoint: bytes) -> list[File]:

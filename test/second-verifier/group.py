@@ -17,7 +17,7 @@ def judge_token(claim: Claim, devices: list[Evidence], lists: list[dict], doubts
     moment = moment_of(claim, [audit for evidence in devices for audit in evidence.audits])
     changes = {evidence.device: changes_during(evidence, moment) for evidence in devices}
     questions = [Question(evidence, moment, signing_key(claim, evidence), judge_signer(claim, evidence, own, moment), own.lacks_record,
-                          doubts_since=doubts_since) for evidence, own in zip(devices, changes.values())]
+                          doubts_since=doubts_since, is_token=True) for evidence, own in zip(devices, changes.values())]
     if needs_record := any(is_recording(question.key, question.evidence) for question in questions):
         def with_record(question: Question, among: list[Evidence]) -> Question:
             record = counting_list(claim.hash, moment.earliest + claim.token.time - claim.made.earliest, lists, among)

@@ -107,6 +107,7 @@ export function conclude(
     parts,
     doubts,
     isForbiddenSoFar: false,
+    mayBeOfUnknownPartner: false,
     neededForNo: null,
     isUnexplained: false,
     missing: [...missing, ...missingByDoubts(doubts)],

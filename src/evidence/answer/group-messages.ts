@@ -34,6 +34,13 @@ export function groupReason(
       );
 }
 
+/** @param own why the device whose evidence is given was forbidden to make the token */
+export const besideUnknownPartner = (own: Bilingual): Bilingual =>
+  bilingual(
+    `the evidence does not show whether another device shared the time-stamping unit at that time; for this device, ${own.en}`,
+    `その時点でほかの機器がタイムスタンプユニットを共有していたかどうかは、この証拠からはわかりません。この機器については、${own.ja}`,
+  );
+
 const states: Readonly<Record<GroupMember['state'], Bilingual>> = {
   vouched: bilingual(
     'Its clock was vouched for, and nothing forbade it to issue.',

@@ -15,7 +15,7 @@ import type { JudgedCertificate } from './certificate.js';
 import { asKnownAtClosing, theftUnreportable } from './closing-messages.js';
 import { contradictionClause } from './contradiction-messages.js';
 import { doubtLines, doubtReason, missingLines, missingNames } from './findings-messages.js';
-import { groupLines, groupReason } from './group-messages.js';
+import { besideUnknownPartner, groupLines, groupReason } from './group-messages.js';
 import { partsOf, type Part } from './part-messages.js';
 import { plainYes, shownAnswer, yesByAudits, type Shown } from './plain-yes.js';
 import { checkAgain, prospectsOf } from './prospects.js';
@@ -152,7 +152,11 @@ export const asJustFetched = (judged: JudgedMoment): JudgedMoment => ({
 function reasonOf(judged: JudgedMoment): Bilingual {
   const [doubt] = judged.answer === 'inDoubt' ? judged.doubts.standing : [];
   if (doubt !== undefined) return doubtReason(doubt, judged.leapTable);
-  const parts = judged.covered ? [] : partsOf(judged).filter(({ answer }) => answer === judged.answer);
+  const all = judged.covered ? [] : partsOf(judged);
+  const objection = all.find(({ answer }) => answer === 'no');
+  // Only a partner whom the evidence does not name keeps the no of a part from being the answer.
+  if (judged.answer === 'notShown' && objection !== undefined) return besideUnknownPartner(objection.reason);
+  const parts = all.filter(({ answer }) => answer === judged.answer);
   // The signer comes before the clock: this TSA's clock is irrelevant if another TSA signed the token.
   const decisive =
     parts.find(({ isPrematureNo }) => isPrematureNo) ??

@@ -94,6 +94,8 @@ export interface DeviceStatesDuring {
   readonly lacksChange: boolean;
   /** The devices that were, or may have been, in its group. */
   readonly group: readonly string[];
+  /** The evidence leaves out so many changes that the device may have had a partner whom `group` does not name. */
+  readonly mayHidePartner: boolean;
 }
 
 type Leaf = { readonly leaf: number } | null;
@@ -107,7 +109,9 @@ export function deviceStatesDuring(
   const ofAudit = deviceStates.find(({ leaf }) => leaf === before?.leaf);
   const atStart = deviceStates.findLast(({ time }) => time <= earliest);
   const first = atStart ?? ofAudit ?? deviceStates.find(({ time }) => time < latest);
-  if (first === undefined) return { during: [], isProven: false, lacksChange: false, group: [] };
+  const isStartUnknown = atStart === undefined && mayHaveHadPartnerBefore(deviceStates[0]);
+  if (first === undefined)
+    return { during: [], isProven: false, lacksChange: false, group: [], mayHidePartner: isStartUnknown };
   const next = deviceStates.find(
     ({ leaf, time }) => leaf > first.leaf && (time >= latest || leaf === after?.leaf),
   );
@@ -120,8 +124,17 @@ export function deviceStatesDuring(
     isProven: atStart !== undefined && next !== undefined && !hasGap,
     lacksChange: hasGap && first.changes !== null,
     group: [...new Set((hasGap ? chain : during).flatMap(({ group }) => group))],
+    mayHidePartner: isStartUnknown || chain.slice(1).some((one, i) => skipsState(one, chain[i])),
   };
 }
+
+/** A partner that joined and left between two records takes two changes. After one change, one of the two records names the partner. */
+const skipsState = (next: DeviceStateRecord, previous?: DeviceStateRecord): boolean =>
+  (next.changes ?? 0) - (previous?.changes ?? 0) >= 2;
+
+/** For evidence whose first record is later than the beginning of the moment. A new device has no changes and no partners. */
+const mayHaveHadPartnerBefore = (first: DeviceStateRecord | undefined): boolean =>
+  first !== undefined && (first.group.length > 0 || skipsState(first));
 
 const NO_UNITS = new Uint8Array(0);
 

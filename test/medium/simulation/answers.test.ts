@@ -54,6 +54,18 @@ for (const [story, traits] of Object.entries(worlds))
     t.true('yes' in summary.answers || 'yesWithoutInterlock' in summary.answers);
   });
 
+test.serial(
+  "the old host's bracket of another moment gives no No about a token of its successor",
+  async (t) => {
+    t.timeout(600_000);
+    const summary = emptySummary();
+    const description = describeSeed(931_000_138);
+    t.like(description, { faults: ['hostClock'], moves: ['replacement', 'correction'] });
+    await checkWorld(description, summary);
+    t.deepEqual(failuresOf(summary), []);
+  },
+);
+
 test('a figure without samples is named as a failure, and never reads 100 %', (t) => {
   const summary = {
     ...emptySummary(),

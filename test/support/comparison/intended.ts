@@ -4,6 +4,7 @@
  */
 
 import type { Difference } from './difference.js';
+import { intendedInAnswers } from './intended-answers.js';
 import { intendedInReports } from './intended-reports.js';
 
 export interface IntendedDifference {
@@ -15,4 +16,7 @@ export interface IntendedDifference {
 /** The release that the list is about. */
 export const INTENDED_SINCE = 'a4db64ff4';
 
-export const intendedDifferences: readonly IntendedDifference[] = [...intendedInReports];
+export const intendedDifferences: readonly IntendedDifference[] = [
+  ...intendedInAnswers,
+  ...intendedInReports,
+];

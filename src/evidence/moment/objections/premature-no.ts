@@ -10,12 +10,16 @@
  * Records from after the moment can prove that nothing followed, because they count the restrictions and the audit certificates. Otherwise
  * the No needs the moment's own bracket (./own-bracket.ts), with a checkpoint from after the moment. The date of a doubts file does not
  * count, because that file says nothing of releases and passes.
+ *
+ * A No about a token also needs to know every device that may have made the token. For example, a failed host is replaced, and the new host
+ * takes over its unit. A bracket of the old host from before the replacement proves that this host was forbidden, but names no partner.
  */
 
 import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
 import { auditsAround, endOf } from '../audits.js';
 import type { ClockAnswer } from '../clock.js';
 import type { DeviceCase } from '../cases/device-case.js';
+import { deviceStatesDuring } from '../device-state.js';
 import type { FileContents } from '../evidence.js';
 import { hasRestrictionsUpTo, type NotPermitted } from '../issuing.js';
 import { possiblyOwnFiles } from './own-bracket.js';
@@ -67,16 +71,34 @@ export interface NeededEvidence {
   readonly isOfAnotherMoment?: true;
 }
 
-/** Null if the evidence has an audit after the moment, or an own bracket that is new enough. */
+/**
+ * Whether the token may be of a partner whom the evidence does not name. That does not matter for a token on record, whose list names its
+ * device, or for a question about a time.
+ */
+export const mayBeOfUnknownPartner = ({ signer, record, standings }: DeviceCase): boolean =>
+  signer !== null && record?.recorded !== true && standings.mayHidePartner;
+
+/** Null if the evidence has an audit after the moment and hides no partner, or has an own bracket that is new enough. */
 export function evidenceNeededForNo(asked: DeviceCase): NeededEvidence | null {
-  if (hasLaterAudit(asked) || hasNewOwnBracket(asked)) return null;
+  const isProven = hasLaterAudit(asked) && !mayBeOfUnknownPartner(asked);
+  if (isProven || hasNewOwnBracket(asked)) return null;
   const askAgainAt = neededDate(asked);
   return reachesPast(asked.evidence.files, asked) ? { askAgainAt, isOfAnotherMoment: true } : { askAgainAt };
 }
 
 function hasNewOwnBracket(asked: DeviceCase): boolean {
   const { evidence, moment, claimed = moment } = asked;
-  return possiblyOwnFiles(evidence, claimed).some((files) => reachesPast(files, asked));
+  return possiblyOwnFiles(evidence, claimed).some(
+    (files) => reachesPast(files, asked) && namesEveryPartner(files, asked),
+  );
+}
+
+/** The own files hold the changes of the group around the moment, so files that skip such changes are not the own files. */
+function namesEveryPartner(files: readonly FileContents[], asked: DeviceCase): boolean {
+  const { evidence, moment } = asked;
+  const states = evidence.standings.filter(({ leaf }) => files.some(({ leaves }) => leaves.includes(leaf)));
+  const standings = deviceStatesDuring(states, auditsAround(evidence.passes, moment), moment);
+  return !mayBeOfUnknownPartner({ ...asked, standings });
 }
 
 /** Checkpoints are dated in whole seconds, rounded down. */

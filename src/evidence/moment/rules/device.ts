@@ -24,7 +24,9 @@ export interface DeviceFacts {
    * or a pass may have followed (../objections/premature-no.ts).
    */
   readonly isForbiddenSoFar: boolean;
-  /** Null if the evidence would hold such a release or pass: it has an audit after the moment, or the moment's own, new bracket. */
+  /** The evidence skips changes of the device's group around the moment, so a partner whom it does not name may have made the token. */
+  readonly mayBeOfUnknownPartner: boolean;
+  /** Null if the evidence would show such a release, pass or partner, because it has the moment's own bracket from after the moment. */
   readonly neededForNo: NeededEvidence | null;
   /** The records show a stolen key of the device or a recovery, and no current doubts file says which period is affected. */
   readonly isUnexplained: boolean;
@@ -59,22 +61,24 @@ export function lostRecords({ doubts }: DeviceFacts): Decision | null {
 }
 
 /**
- * One question that the records answer with no is enough. A stolen key or a faulty clock cannot turn that no into a yes.
+ * One question that the records answer with no is enough, unless an unknown partner may have made the token. A stolen key or a faulty clock
+ * cannot turn that no into a yes.
  *
  * Example: the TSA was stopped at 09:59:20, released at 10:00:10, and passed an audit at 10:00:20. The answer is No.
  */
-export function provenNo({ parts }: DeviceFacts): Decision | null {
-  return parts.includes('no') ? { answer: 'no' } : null;
+export function provenNo({ parts, mayBeOfUnknownPartner }: DeviceFacts): Decision | null {
+  return parts.includes('no') && !mayBeOfUnknownPartner ? { answer: 'no' } : null;
 }
 
 /**
- * The moment's own bracket would hold a release or a pass, so a prohibition without one has lasted. The answer admits that it relies on
- * the bracket being the moment's own.
+ * The moment's own bracket would show a release, a pass or a partner, so an unproven No stands if that bracket shows none. The answer
+ * admits that it relies on the bracket being the moment's own.
  *
  * Example: the TSA was stopped at 09:59:20, and the bracket of 10:10 shows nothing since. The answer is No.
  */
-export function assumedNo({ isForbiddenSoFar, neededForNo }: DeviceFacts): Decision | null {
-  return isForbiddenSoFar && neededForNo === null ? { answer: 'no', assumesOwnBracket: true } : null;
+export function assumedNo(facts: DeviceFacts): Decision | null {
+  const hasOwnBracket = facts.neededForNo === null;
+  return hasUnprovenNo(facts) && hasOwnBracket ? { answer: 'no', assumesOwnBracket: true } : null;
 }
 
 /**
@@ -82,18 +86,19 @@ export function assumedNo({ isForbiddenSoFar, neededForNo }: DeviceFacts): Decis
  *
  * Example: both audits around the token passed, but their node's clock was later reported as faulty. The answer is In doubt.
  */
-export function standingDoubt({ doubts, isForbiddenSoFar, neededForNo }: DeviceFacts): Decision | null {
-  if (doubts.standing.length === 0) return null;
-  return isForbiddenSoFar ? { answer: 'inDoubt', ...neededForNo } : { answer: 'inDoubt' };
+export function standingDoubt(facts: DeviceFacts): Decision | null {
+  if (facts.doubts.standing.length === 0) return null;
+  return hasUnprovenNo(facts) ? { answer: 'inDoubt', ...facts.neededForNo } : { answer: 'inDoubt' };
 }
 
 /**
- * Evidence that is too old, or of another moment, may lack the end of a prohibition. The answer names the evidence that can decide.
+ * Evidence that is too old, or of another moment, may lack the end of a prohibition, or a partner. The answer names the evidence that can
+ * decide.
  *
  * Example: the TSA was stopped at 09:59:20, and the bracket was fetched at 09:59:40. The answer is Not shown.
  */
-export function prematureNo({ isForbiddenSoFar, neededForNo }: DeviceFacts): Decision | null {
-  return isForbiddenSoFar ? { answer: 'notShown', ...neededForNo } : null;
+export function prematureNo(facts: DeviceFacts): Decision | null {
+  return hasUnprovenNo(facts) ? { answer: 'notShown', ...facts.neededForNo } : null;
 }
 
 /**
@@ -122,6 +127,10 @@ export function unexplainedCause({ isUnexplained }: DeviceFacts): Decision | nul
 export function nothingAgainst({ missing, withoutInterlock }: DeviceFacts): Decision {
   return { answer: coveredAnswer(missing, withoutInterlock) };
 }
+
+/** Whether the answer would be No if no release, pass or partner is missing from the evidence. */
+const hasUnprovenNo = ({ parts, isForbiddenSoFar, mayBeOfUnknownPartner }: DeviceFacts): boolean =>
+  isForbiddenSoFar || (parts.includes('no') && mayBeOfUnknownPartner);
 
 /** A covered token is provisional while evidence is missing that could still speak against it. */
 export function coveredAnswer(missing: readonly Missing[], withoutInterlock: boolean): Answer {

@@ -14,7 +14,7 @@ import { coveredAnswer, type Decision } from './device.js';
 export interface GivenMember extends GroupMember {
   /** The answer from its evidence alone, by ./device.ts. */
   readonly judged: JudgedMoment;
-  /** Null if its evidence has an audit after the moment, or the moment's own, new bracket. */
+  /** Null if its evidence is good enough for a No: see `DeviceFacts`. */
   readonly neededForNo: NeededEvidence | null;
   /** The position of its files among those of the members. */
   readonly position: number;
@@ -114,9 +114,9 @@ export function unclearMaker({ members }: GroupFacts): GroupDecision {
 
 const isOpen = ({ state }: GivenMember): boolean => state !== 'closed';
 
-/** Whether the member counts as closed only because its evidence shows no later audit certificate. */
-const isClosedSoFar = ({ state, missing }: GivenMember): boolean =>
-  state === 'closed' && missing.includes('nextAudit');
+/** A member that lacks `nextAudit` is closed only so far: its evidence may lack a later audit certificate. */
+const isProvenClosed = ({ state, missing }: GivenMember): boolean =>
+  state === 'closed' && !missing.includes('nextAudit');
 
 const saysNo = ({ judged }: GivenMember): boolean => judged.answer === 'no';
 
@@ -148,9 +148,10 @@ function awaitedMember(facts: GroupFacts): GivenMember | undefined {
 }
 
 /** Whether a release or a pass that the evidence lacks would have let the member issue. */
-const mayHaveIssued = (member: GivenMember): boolean =>
-  !saysNo(member) && (isOpen(member) || isClosedSoFar(member));
+const mayHaveIssued = (member: GivenMember): boolean => !saysNo(member) && !isProvenClosed(member);
 
 /** Whether the member is ruled out only if its bracket is the moment's own. */
-const reliesOnOwnBracket = (member: GivenMember): boolean =>
-  mayHaveIssued(member) || (isOpen(member) && member.judged.assumesOwnBracket === true);
+function reliesOnOwnBracket(member: GivenMember): boolean {
+  const hasProvenNo = saysNo(member) && member.judged.assumesOwnBracket !== true;
+  return !hasProvenNo && !isProvenClosed(member);
+}

@@ -2,17 +2,20 @@
 
 import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
 import { taiNs } from '#base/time/types.js';
+import { generateKey } from '#platform/pki/signer.js';
 import type { Answer } from '#verifier/index.js';
 import { MS, S } from '../../state-machine/cluster.js';
 import type { AuditedDevice } from '../audited-device.js';
+import { unitCertificate } from '../token-maker.js';
 import { made } from './answer-stories.js';
-import { release, stop, type Scene } from './token-stories.js';
+import { release, stop, UNIT, type Scene } from './token-stories.js';
 
 type Files = readonly Uint8Array[];
 /** An `assumed` No advises fetching the token's own bracket. An answer that is `ofAnotherMoment` was a No by the dates alone. */
 type Kind = 'proven' | 'assumed' | 'ofAnotherMoment';
 type Story = readonly [answer: Answer, kind: Kind, reason: RegExp, tell: (scene: Scene) => Promise<Files>];
 
+const SPARE_UNIT = unitCertificate(generateKey('ecdsa-p256'));
 const HOUR = 3_600;
 const DAY = 24 * HOUR;
 
@@ -66,6 +69,16 @@ function stoppedBesideIdleStandby(scene: Scene, hasPassed: boolean): AuditedDevi
   stop(scene.idle(8).pass(-60).at(-40));
   scene.at(600);
   return standby;
+}
+
+/** The host is stopped. Its successor takes over the unit and issues the token, and the old host then keeps only another unit. */
+function replaced(scene: Scene): void {
+  stop(scene.pass(-2 * HOUR).at(-2 * HOUR + 60));
+  scene.at(-2 * HOUR + 600).units([UNIT, SPARE_UNIT]);
+  const successor = scene.at(-HOUR, scene).partner();
+  for (const second of [-30, 30]) scene.at(second, successor).audit();
+  scene.at(HOUR).units([SPARE_UNIT]);
+  scene.idle(3);
 }
 
 /** Each story of a true No is told with the token's own bracket alone, and again beside two brackets of other moments. */
@@ -158,6 +171,60 @@ export const otherMomentStories: Readonly<Record<string, Story>> = {
   ...withAndWithoutOthers('an audit failed, and none has followed', 'assumed', /audit 7 failed/, (scene) =>
     failed(scene).at(600),
   ),
+  'a stopped host was replaced, and its own evidence names the successor': [
+    'yes',
+    'proven',
+    /vouched for/,
+    (scene) => {
+      replaced(scene);
+      return own(scene);
+    },
+  ],
+  'a stopped host was replaced, and its bracket is of a moment before the successor came': [
+    'notShown',
+    'ofAnotherMoment',
+    /whether another device shared the time-stamping unit at that time; for this device, a stop order stood/,
+    (scene) => {
+      replaced(scene);
+      return bracketAt(-2 * HOUR + 30, scene);
+    },
+  ],
+  'a host was off beside its running partner, and its bracket is of a moment after its return': [
+    'notShown',
+    'ofAnotherMoment',
+    /whether another device shared the time-stamping unit/,
+    (scene) => {
+      const partner = scene.pass(-2 * HOUR).partner();
+      for (const second of [-30, 30]) scene.at(second, partner).audit();
+      scene.pass(HOUR, HOUR + 60);
+      return bracketAt(HOUR + 30, scene);
+    },
+  ],
+  'the TSA is stopped, and a newer bracket of a later moment skips two changes of its units': [
+    'no',
+    'assumed',
+    /a stop order stood/,
+    async (scene) => {
+      const old = await own(stopped(scene).at(600, scene));
+      scene.at(HOUR).units([UNIT, SPARE_UNIT]);
+      scene.at(2 * HOUR).units([SPARE_UNIT]);
+      return [...old, ...(await bracketAt(3 * HOUR, scene.idle(2)))];
+    },
+  ],
+  'both hosts have acknowledged their stops': [
+    'no',
+    'assumed',
+    /none of the 2 devices/,
+    (scene) => {
+      const hosts = [scene.tsa, scene.partner()];
+      for (const host of hosts) scene.at(-60, host).audit();
+      for (const host of hosts) {
+        stop(scene.at(-40, host));
+        host.acknowledgeStop();
+      }
+      return own(scene.at(600, scene));
+    },
+  ],
   'one host is stopped, and its standby has never been started': [
     'no',
     'assumed',
