@@ -3,11 +3,12 @@
  * "Yes, by audits". A holder who needs a plain Yes must learn that while there is still time to stamp the document again.
  */
 
+import { countsRestrictions } from '../moment/facts.js';
 import type { JudgedMoment } from '../moment/index.js';
 import { isConfirmed } from '../moment/recording.js';
 import { plainYes, yesByAudits, yesBySpotChecks } from './plain-yes.js';
 import { nextStep } from './reason.js';
-import type { Bilingual } from './text.js';
+import type { Bilingual, Clause } from './text.js';
 
 export const checkAgain = nextStep('check again with newer evidence', '新しい証拠で検証し直してください');
 
@@ -18,20 +19,24 @@ export const checkAgain = nextStep('check again with newer evidence', '新しい
 export function prospectClause(
   token: { readonly withoutInterlock: boolean; readonly isConfirmed: boolean },
   bySpotChecks: Bilingual = yesBySpotChecks[1],
-): Bilingual {
+): Clause {
   const best = token.withoutInterlock ? bySpotChecks : token.isConfirmed ? plainYes[1] : yesByAudits[1];
   const en = best === plainYes[1] ? best.en : `only "${best.en}"`;
-  return nextStep(`the answer can then become ${en}`, `その時点で、判定は最良で「${best.ja}」になります`);
+  const step = nextStep(`the answer can then become ${en}`, `その時点で、判定は最良で「${best.ja}」になります`);
+  return { ...step, isProspect: true };
 }
 
 export type Prospects = Pick<JudgedMoment, 'missing' | 'withoutInterlock'> &
-  Partial<Pick<JudgedMoment, 'record'>>;
+  Partial<Pick<JudgedMoment, 'record' | 'inForce'>>;
 
-/** Empty unless the answer is provisional, and can become final. No later evidence supplies a missing record. */
+/** Empty unless the answer is provisional, and can become final. */
 export function prospectsOf(
-  { missing, withoutInterlock, record = null }: Prospects,
+  { missing, withoutInterlock, record = null, inForce = null }: Prospects,
   bySpotChecks?: Bilingual,
 ): readonly Bilingual[] {
-  if (missing.length === 0 || missing.includes('record')) return [];
+  if (missing.length === 0) return [];
+  // No later evidence supplies a missing record, or settles the permission of an audit that does not count restrictions.
+  const isNeverSettled = !withoutInterlock && inForce !== null && !countsRestrictions(inForce);
+  if (missing.includes('record') || isNeverSettled) return [];
   return [prospectClause({ withoutInterlock, isConfirmed: isConfirmed(record) }, bySpotChecks)];
 }

@@ -5,7 +5,7 @@
  * Provisional and Not shown begin with the next step, because the reader has no final answer yet. Every other answer begins with its cause.
  */
 
-import { asSentence, bilingual, clausesOf, joinSentences, type Bilingual, type Clause } from './text.js';
+import { asSentence, bilingual, clausesOf, joinClauses, joinSentences, type Bilingual, type Clause } from './text.js';
 
 /** Makes a clause that tells the reader what to do, such as "check again after 4 January". */
 export const nextStep = (en: string, ja: string): Clause => ({ en, ja, isNextStep: true });
@@ -15,6 +15,10 @@ export const causesOf = (reason: Bilingual): readonly Clause[] =>
 
 export const nextStepsOf = (reason: Bilingual): readonly Clause[] =>
   clausesOf(reason).filter((clause) => clause.isNextStep === true);
+
+/** For the reason of a token in an answer that depends on more than that token. For example, a changed document never becomes Yes. */
+export const withoutProspects = (reason: Bilingual): Bilingual =>
+  joinClauses(...clausesOf(reason).filter((clause) => clause.isProspect !== true));
 
 /** The next step after a Not shown that no further evidence is known to change. */
 const seekOtherProof = bilingual(
@@ -28,7 +32,7 @@ export const asSentences = (text: Bilingual): Bilingual => joinSentences(...clau
 /** @param answer of the row or the document that gets this reason */
 export function explainAnswer(answer: string, reason: Bilingual): Bilingual {
   const causes = causesOf(reason);
-  const steps = nextStepsOf(reason);
+  const steps = nextStepsOf(answer === 'provisional' ? reason : withoutProspects(reason));
   const givenSteps = answer === 'notShown' && steps.length === 0 ? [seekOtherProof] : steps;
   const beginsWithStep = answer === 'provisional' || answer === 'notShown';
   const clauses = beginsWithStep ? [...givenSteps, ...causes] : [...causes, ...givenSteps];

@@ -25,6 +25,8 @@ export const joinSentences = (...parts: readonly (Bilingual | null)[]): Bilingua
 export interface Clause extends Bilingual {
   /** The clause tells the reader what to do. ./reason.ts decides where such a clause goes. */
   readonly isNextStep?: true;
+  /** The clause says which answer a provisional one can become. It is true of no other answer, so ./reason.ts leaves it out there. */
+  readonly isProspect?: true;
 }
 
 /** The result of `joinClauses`. It keeps its clauses, so that no code has to search the text for them. */

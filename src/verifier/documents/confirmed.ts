@@ -7,7 +7,7 @@
 
 import { stampAgainWithRecord } from '#evidence/answer/covered-reason.js';
 import { shownAnswer } from '#evidence/answer/plain-yes.js';
-import { causesOf } from '#evidence/answer/reason.js';
+import { causesOf, nextStep } from '#evidence/answer/reason.js';
 import { bilingual, joinClauses } from '#evidence/answer/text.js';
 import type { TokenVerdict } from '#evidence/answer/token-verdict.js';
 import { isCovered } from './rows.js';
@@ -17,6 +17,12 @@ export interface DemandedVerdict extends TokenVerdict {
   /** Without the demand, the answer would be a yes or provisional. */
   readonly lacksConfirmation?: true;
 }
+
+/** The TSA of a recorded token needs no replacing. Such a token is unconfirmed if, for example, only one site was in reach at its time. */
+const stampAgain = nextStep(
+  'have the document stamped again, and check that the new stamp is confirmed',
+  '文書にタイムスタンプを付与し直し、新しいタイムスタンプが確認済みになることを確かめてください',
+);
 
 /** No later evidence confirms a token, so there is no time at which to ask again. */
 const withoutGrounds = ({ basis: _basis, askAgainAt: _at, ...rest }: TokenVerdict): TokenVerdict => rest;
@@ -28,7 +34,7 @@ export function demandConfirmed(verdict: TokenVerdict): DemandedVerdict {
     ...withoutGrounds(verdict),
     answer: 'notShown',
     reason: joinClauses(
-      stampAgainWithRecord,
+      verdict.recordedAt === undefined ? stampAgainWithRecord : stampAgain,
       bilingual(
         'the stamp is not confirmed, which this check demands',
         '確認済みのタイムスタンプではないため、この検証では採用しません',

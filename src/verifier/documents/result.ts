@@ -11,7 +11,7 @@
  */
 
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
-import { explainAnswer } from '#evidence/answer/reason.js';
+import { explainAnswer, withoutProspects } from '#evidence/answer/reason.js';
 import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
 import type { Examined } from './examine.js';
 import type { TokenJudge } from '#evidence/answer/token-verdict.js';
@@ -134,7 +134,7 @@ function visibleSignatureRemark(found: readonly Found[]): readonly Bilingual[] {
 
 /** Another finding is mentioned unless it says the same as the deciding one. */
 function remarkOn(
-  { row, reason, isUnjudged }: JudgedFinding,
+  { row, reason: ownReason, isUnjudged }: JudgedFinding,
   { row: deciding }: JudgedFinding,
 ): readonly Bilingual[] {
   const isSame =
@@ -143,6 +143,8 @@ function remarkOn(
     row.isAccuracyDisproved === deciding.isAccuracyDisproved &&
     row.isAccuracyUnchecked === deciding.isAccuracyUnchecked;
   if (isSame || row.answer === 'signedLater') return [];
+  // What the answer about another stamp can become is no prospect for the document.
+  const reason = withoutProspects(ownReason);
   if (row.time === null && isUnjudged)
     return [
       bilingual(

@@ -1,11 +1,21 @@
 /** A provisional answer about a token names the answer that it will become. */
 
 import test from 'ava';
+import { taiNs } from '#base/time/types.js';
 import { untranslated } from '#evidence/answer/text.js';
 import { asProvisional } from '#evidence/answer/token-verdict.js';
-import { describeMoment, verdictOfMoment, type JudgedMoment } from '#verifier/index.js';
+import {
+  describeMoment,
+  judgeMoment,
+  nodeVerifier,
+  verdictOfMoment,
+  type JudgedMoment,
+} from '#verifier/index.js';
+import { AuditedDevice } from '../../../support/evidence/audited-device.js';
+import { bracketOf } from '../../../support/evidence/stories/answer-stories.js';
 import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
 import { Scene } from '../../../support/evidence/stories/token-stories.js';
+import { S } from '../../../support/state-machine/cluster.js';
 
 const answerOf = async (scene: Scene): Promise<JudgedMoment> => (await scene.fetch()).joint as JudgedMoment;
 
@@ -43,3 +53,15 @@ for (const [token, sceneOf, prospect, en, ja] of [
     for (const reason of [verdictOfMoment(early).reason, describeMoment(early).title, held.reason])
       t.true(reason.en.includes(prospect) && reason.ja.includes(`「${ja}」`), reason.en);
   });
+
+test('an answer that rests on audits from before version 6 names no prospect, because it never becomes final', async (t) => {
+  const tsa = new AuditedDevice(5);
+  const time = taiNs(tsa.audit() + 30n * S);
+  tsa.wait(60n * S);
+  tsa.audit();
+  const at = { earliest: time, latest: time };
+  const judged = judgeMoment([await bracketOf(tsa, at)], { at }, tsa.trust, nodeVerifier) as JudgedMoment;
+  t.like(judged, { answer: 'provisional' });
+  t.true(judged.missing.includes('settlement'));
+  t.notRegex(verdictOfMoment(judged).reason.en, /become/);
+});
