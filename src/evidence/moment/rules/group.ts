@@ -67,8 +67,8 @@ export function alteredForOne({ members }: GroupFacts): GroupDecision | null {
  * Example: host A was stopped at 09:59:20, and its standby last passed at 09:56. With the evidence of 10:10, the answer is No.
  */
 export function noForAll(facts: GroupFacts): GroupDecision | null {
-  const decider = forbiddenMember(facts);
-  if (decider === undefined || awaitedMember(facts) !== undefined) return null;
+  const decider = openFirst(facts.members).find(saysNo);
+  if (decider === undefined || !pointsToNo(facts) || awaitedMember(facts) !== undefined) return null;
   const isAssumed = facts.members.some(reliesOnOwnBracket);
   return isAssumed ? { answer: 'no', decider, assumesOwnBracket: true } : { answer: 'no', decider };
 }
@@ -130,15 +130,13 @@ const openFirst = (members: readonly GivenMember[]): readonly GivenMember[] => [
   ...members.filter((member) => !isOpen(member)),
 ];
 
-/** A forbidden member, if the evidence *points to a No*: all members are given, one is forbidden, and each is forbidden or closed. */
-function forbiddenMember({ members, areAllGiven }: GroupFacts): GivenMember | undefined {
-  const areAllRuledOut = areAllGiven && members.filter(isOpen).every(isForbidden);
-  return areAllRuledOut ? openFirst(members).find(isForbidden) : undefined;
-}
+/** The evidence *points to a No* if all members are given, one is forbidden, and each is forbidden or closed. */
+const pointsToNo = ({ members, areAllGiven }: GroupFacts): boolean =>
+  areAllGiven && members.some(isForbidden) && members.filter(isOpen).every(isForbidden);
 
 /** The member whose evidence is not good enough for the No to which the evidence points. The first in the files is named. */
 function awaitedMember(facts: GroupFacts): GivenMember | undefined {
-  if (forbiddenMember(facts) === undefined) return undefined;
+  if (!pointsToNo(facts)) return undefined;
   const { members } = facts;
   // Until one member says No, the better evidence of any member may bring that No.
   const undecided = members.some(saysNo) ? members.filter(mayHaveIssued) : members;
