@@ -31,7 +31,7 @@ export const shellMessages = bilingual({
       unreachable: {
         title: 'The cluster does not answer',
         remedy:
-          'The console goes on trying. If this lasts, check the network of this computer, and run taactl status.',
+          'The console goes on trying. If this lasts, check the network of this computer. Staff of the TAA then run taactl doctor.',
       },
       denied: {
         title: 'You are not permitted to do this',
@@ -81,7 +81,7 @@ export const shellMessages = bilingual({
       unreachable: {
         title: 'クラスタが応答しません',
         remedy:
-          '接続を試み続けています。続く場合は、この端末のネットワークを確認してから、taactl status --language ja を実行してください。',
+          '接続を試み続けています。続く場合は、この端末のネットワークを確認してください。TAA の担当者は、次に taactl doctor --language ja を実行します。',
       },
       denied: {
         title: 'この操作の権限がありません',

@@ -14,7 +14,7 @@ export const absenceTexts = (
     },
     remedy: {
       en: `On ${node}, run: \`systemctl status taad\``,
-      ja: `${node} で \`systemctl status taad\` を実行して原因を調べ、ノードを起動してください。停止中の記録は、自動的に取得されます。`,
+      ja: `${node} で \`systemctl status taad\` を実行して原因を調べ、ノードを起動してください。停止していた間の記録は、起動後に自動で取得されます。`,
     },
   },
   silent: {

@@ -207,12 +207,12 @@ export const messages = bilingual({
     incidents: (count) => [
       `${count} 件の障害が未完了です`,
       [
-        '原因と対応を ',
-        code('taactl register change'),
-        ' で記録し、終息したら ',
-        code('taactl register close'),
-        ' で完了にしてください。一覧：',
         code('taactl register list --kind incident'),
+        ' で確認し、原因と対応を ',
+        code('taactl register change'),
+        ' で記録してください。終息したら、',
+        code('taactl register close'),
+        ' で完了にします。',
       ],
     ],
     doubts: (count) => [
