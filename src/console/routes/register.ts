@@ -3,6 +3,7 @@
 import { hexOf } from '#base/bytes.js';
 import { posixLabel } from '#base/calendar.js';
 import type { CriterionFinding } from '#reporting/compliance/core/finding.js';
+import { scopeLinesOf } from '#reporting/compliance/core/scheme.js';
 import { schemes } from '#reporting/compliance/core/schemes/index.js';
 import { rowsOf, tasksOf } from '#reporting/compliance/core/table.js';
 import { gatherTable } from '#reporting/compliance/gather.js';
@@ -141,6 +142,7 @@ async function fetchCriteria({ connection }: ClusterAccess): Promise<api.Criteri
       rows: rows.map((row) => ({
         id: row.id,
         title: row.title,
+        scope: scopeLinesOf(row),
         colour: row.colour,
         basis: row.basis,
         findings: row.findings.map(shown),

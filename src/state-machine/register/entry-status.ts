@@ -2,7 +2,7 @@
 
 import { drillDaysOf, isDrill, isProtocol, type DrillDays } from './drills.js';
 import type { Day, Entry } from './entry.js';
-import { entryKinds, type Demand } from './kinds.js';
+import { entryKinds, type Demand, type EntryKind } from './kinds.js';
 
 /** From the best to the worst; `closed` entries are no longer judged. */
 export const entryStatuses = [
@@ -16,8 +16,16 @@ export const entryStatuses = [
 ] as const;
 export type EntryStatus = (typeof entryStatuses)[number];
 
+const DUE_SOON_DAYS = 30;
+/** A monthly paper is valid for 45 days. With a warning of 30 days, it would be due soon for half of each month although filed on time. */
+const MONTHLY_DUE_SOON_DAYS = 7;
+
 /** How many days before its due date or last day an entry is shown as due soon. */
-export const DUE_SOON_DAYS = 30;
+export function dueSoonDays(kind: EntryKind): number {
+  const { days } = entryKinds[kind];
+  const isMonthly = days !== null && days < 2 * DUE_SOON_DAYS;
+  return isMonthly ? MONTHLY_DUE_SOON_DAYS : DUE_SOON_DAYS;
+}
 
 /** `filed` is the day on which its newest document was filed, if the log was read for it. */
 type Dated = Entry & { readonly filed?: Day | null };
@@ -55,6 +63,6 @@ export function entryStatusOf(entry: Judged, today: Day, drillDays: DrillDays = 
   if (last !== null && last < today) return 'expired';
   if (entry.due !== null && entry.due < today) return 'overdue';
   if (unmetDemandsOf(entry).length > 0) return 'incomplete';
-  const isNear = (day: Day | null): boolean => day !== null && day <= today + DUE_SOON_DAYS;
+  const isNear = (day: Day | null): boolean => day !== null && day <= today + dueSoonDays(entry.kind);
   return isNear(last) || isNear(entry.due) ? 'soon' : 'complete';
 }

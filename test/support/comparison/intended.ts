@@ -19,4 +19,22 @@ export const INTENDED_SINCE = 'a4db64ff4';
 export const intendedDifferences: readonly IntendedDifference[] = [
   ...intendedInAnswers,
   ...intendedInReports,
+  {
+    changelog: 'O1.1 is amber for a TSA that takes no time from the TAA',
+    covers: (difference) =>
+      difference.subject === 'row' &&
+      difference.row === 'japan-taa O1.1' &&
+      difference.story === 'a TSA that is only measured' &&
+      difference.released.colour === 'green' &&
+      difference.current.colour === 'amber',
+  },
+  {
+    changelog: 'Monthly papers warn seven days ahead',
+    covers: (difference) =>
+      difference.subject === 'row' &&
+      ['japan-taa F6', 'japan-taa F7.2'].includes(difference.row) &&
+      difference.story === 'in service for 20 days' &&
+      difference.released.colour === 'amber' &&
+      difference.current.colour === 'green',
+  },
 ];

@@ -64,6 +64,8 @@ export interface FindingView {
 export interface Criterion {
   readonly id: string;
   readonly title: Bilingual;
+  /** What was checked and what is left to the examiner, each with its label. */
+  readonly scope: readonly { readonly label: Bilingual; readonly text: Bilingual }[];
   readonly colour: Colour;
   /** The weakest kind of its evidence. */
   readonly basis: Basis | null;

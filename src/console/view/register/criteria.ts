@@ -19,10 +19,10 @@ const bases = {
     title: 'Green criteria, by their weakest evidence',
   },
   ja: {
-    observed: ['観測', 'ソフトウェアが観測'],
-    signed: ['複数署名', '複数人が署名'],
-    declared: ['申告', '1 人が申告'],
-    title: '緑の基準の内訳（最も弱い証跡の種類別）',
+    observed: ['観測', 'システムが自動で記録・確認'],
+    signed: ['複数署名', '複数名が署名'],
+    declared: ['申告', '1 名による申告'],
+    title: '緑の基準の内訳（最も弱い証拠の種類別）',
   },
 } as const;
 
@@ -137,7 +137,7 @@ const sectionCards = ({ sections }: Criteria, language: Language): Child =>
       h(
         'div',
         {},
-        rows.map(({ id, title: name, colour, basis, findings }) =>
+        rows.map(({ id, title: name, scope, colour, basis, findings }) =>
           h(
             'details',
             { key: id, class: 'row' },
@@ -151,6 +151,9 @@ const sectionCards = ({ sections }: Criteria, language: Language): Child =>
               name[language],
               ' ',
               basisMark(basis, language),
+            ),
+            scope.map(({ label, text }) =>
+              h('p', { class: 'muted' }, h('b', {}, label[language]), ' ', text[language]),
             ),
             h(
               'ul',

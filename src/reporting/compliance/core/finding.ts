@@ -27,15 +27,15 @@ export const basisMessages: Readonly<
 > = {
   observed: {
     name: { en: 'observed', ja: '観測' },
-    meaning: { en: 'observed by the software', ja: 'ソフトウェアが観測' },
+    meaning: { en: 'observed by the software', ja: 'システムが自動で記録・確認' },
   },
   signed: {
     name: { en: 'signed', ja: '複数署名' },
-    meaning: { en: 'signed by several people', ja: '複数人が署名' },
+    meaning: { en: 'signed by several people', ja: '複数名が署名' },
   },
   declared: {
     name: { en: 'declared', ja: '申告' },
-    meaning: { en: 'declared by one person', ja: '1 人が申告' },
+    meaning: { en: 'declared by one person', ja: '1 名による申告' },
   },
 };
 
@@ -44,6 +44,8 @@ export interface CriterionFinding {
   /** Null if the finding concerns the whole TAA. */
   readonly site: string | null;
   readonly says: LocalisedText;
+  /** Set if `says` concerns one of several nodes, sites, keys or TSAs. The dossier joins findings that differ only in their subject. */
+  readonly statement?: { readonly subject: string; readonly says: LocalisedText };
   /** The kind of its evidence; null if it has none. */
   readonly basis: Basis | null;
   /** The people who vouch for the finding; empty if it was observed. */
@@ -122,21 +124,24 @@ export const red = (en: string, ja: string, more: FindingOptions): CriterionFind
 export const worstOf = (findings: readonly { readonly colour: Colour }[]): Colour =>
   colours.findLast((colour) => findings.some((one) => one.colour === colour)) ?? 'green';
 
+/** Puts the name of a node or a TSA before a finding. */
+export const about = (subject: string, found: CriterionFinding): CriterionFinding => ({
+  ...found,
+  says: { en: `${subject}: ${found.says.en}`, ja: `${subject}：${found.says.ja}` },
+  statement: { subject, says: found.says },
+});
+
 /** Runs a check for every member, and labels each finding with that node and its site. */
 export const perNodeCheck =
   (check: (context: CheckContext, member: MemberFacts) => readonly CriterionFinding[]): Check =>
   (context) =>
     context.facts.members.flatMap((member) =>
-      check(context, member).map(({ says: { en, ja }, ...found }) => ({
-        ...found,
-        site: member.site,
-        says: { en: `${member.id}: ${en}`, ja: `${member.id}：${ja}` },
-      })),
+      check(context, member).map((found) => about(member.id, { ...found, site: member.site })),
     );
 
 export const needsVersion6: CriterionFinding = red(
   'the cluster runs version 5 of the state machine, which does not record this',
-  'クラスタの状態機械はバージョン 5 で、この事項を記録しません',
+  '状態機械がバージョン 5 のため、この事項は記録されていません',
   { remedy: ['taactl node raise-version 6'] },
 );
 

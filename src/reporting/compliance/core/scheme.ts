@@ -7,10 +7,38 @@ import type { LocalisedText } from './finding.js';
 /** The software's role in meeting a criterion. For matters of people and buildings it only files documents (`files` in Row). */
 export type SoftwareRole = 'enforces' | 'performs' | 'proves';
 
+/** What a row's colour means. Green covers only `checked`, which is seldom the whole criterion. */
+export interface Scope {
+  readonly checked: LocalisedText;
+  /** What the examiner must judge. */
+  readonly left: LocalisedText;
+}
+
+/** By the id of the row. */
+export type Scopes = Readonly<Record<string, Scope>>;
+
+interface ScopeLine {
+  readonly label: LocalisedText;
+  readonly text: LocalisedText;
+}
+
+/** A row's scope as the terminal, the console and the dossier show it. */
+export function scopeLinesOf({ scope }: Pick<Row, 'scope'>): readonly ScopeLine[] {
+  if (scope === undefined) return [];
+  return [
+    { label: { en: 'Conditions checked', ja: '確認した事項' }, text: scope.checked },
+    { label: { en: 'Left to the examiner', ja: '審査に委ねる事項' }, text: scope.left },
+  ];
+}
+
 /** One criterion. If the software has a role in it, the type requires a check, so that documents alone cannot turn it green. */
 export type Row = {
   readonly id: string;
+  /** As the published criteria number it, such as `(2) 1-5`. */
+  readonly number: string;
   readonly title: LocalisedText;
+  /** Absent in a scheme that binds the TSAs, and for which the TAA has no examiner. */
+  readonly scope?: Scope | undefined;
   /** The register entries that the criterion requires. */
   readonly entries: readonly { readonly kind: EntryKind; readonly stage?: string }[];
 } & (
@@ -32,6 +60,7 @@ export const checkedRow = (
   ...checks: [CheckName, ...CheckName[]]
 ): Row => ({
   id,
+  number: id,
   title: { en, ja },
   software,
   checks,

@@ -18,7 +18,10 @@ export const jsonOf = (table: Table) => ({
   },
   rows: rowsOf(table).map((row) => ({
     id: row.id,
+    number: row.number,
     title: row.title,
+    checked: row.scope?.checked ?? null,
+    leftToExaminer: row.scope?.left ?? null,
     software: row.software,
     colour: row.colour,
     basis: row.basis,

@@ -38,7 +38,7 @@ export interface Table {
   readonly reports: readonly MemberReport[];
 }
 
-export interface JudgedRow extends Pick<Row, 'id' | 'title' | 'software'> {
+export interface JudgedRow extends Pick<Row, 'id' | 'number' | 'title' | 'scope' | 'software'> {
   /** The worst of its findings. */
   readonly colour: Colour;
   /** The weakest kind of evidence among its findings; null if none has any, or the row is red. */
@@ -107,7 +107,7 @@ function rowJudge(scene: CheckContext): (row: Row) => JudgedRow {
     known.set(key, found);
     return found;
   };
-  return ({ id, title, software, checks: names, entries }) => {
+  return ({ checks: names, entries, ...row }) => {
     const all = [
       ...names.flatMap((name) => once(name, () => checks[name](scene))),
       ...entries.flatMap(({ kind, stage }) =>
@@ -119,7 +119,7 @@ function rowJudge(scene: CheckContext): (row: Row) => JudgedRow {
     // Several checks may report the same finding.
     const findings = [...new Map(all.map((found) => [identityOf(found), found])).values()];
     const colour = worstOf(findings);
-    return { id, title, software, colour, basis: colour === 'red' ? null : weakestOf(findings), findings };
+    return { ...row, colour, basis: colour === 'red' ? null : weakestOf(findings), findings };
   };
 }
 

@@ -42,7 +42,7 @@ for (const name of schemeNames)
 test('neglect leaves only those checks green that state a fact of the program, or a figure', async (t) => {
   const title = { en: '', ja: '' };
   const rows = (Object.keys(checks) as CheckName[]).map(
-    (id) => ({ id, title, software: 'proves', checks: [id], entries: [] }) as const,
+    (id) => ({ id, number: id, title, software: 'proves', checks: [id], entries: [] }) as const,
   );
   t.deepEqual(await greenDespiteNeglect({ ...schemes['japan-taa'], sections: [{ title, rows }] }), [
     'clocksStopThemselves',

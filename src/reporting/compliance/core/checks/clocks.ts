@@ -44,19 +44,27 @@ export const clocksTraceable = perNodeCheck((context, { id }) => {
   if (carried !== null) return [carried];
   if (record === undefined || now - record.time > HOUR_S)
     return [
-      red('not compared with its reference in the last hour', '直近 1 時間に基準時刻源との比較がありません', {
-        remedy,
-      }),
+      red(
+        'not compared with its reference in the last hour',
+        '直近 1 時間に基準時刻源との比較記録がありません',
+        {
+          remedy,
+        },
+      ),
     ];
   const fields = record.fields('clockComparison');
   const { state } = fields;
   // A comparison may agree while the clock is latched by an earlier fault.
   if (state !== 'synchronised' && state !== 'holdover')
     return [
-      red(`its clock is ${state}, and serves no time`, `時計の状態が ${state} で、時刻を配信していません`, {
-        records: [record],
-        remedy,
-      }),
+      red(
+        `its clock is ${state}, and serves no time`,
+        `TAA 時計が正常でないため（状態：${state}）、時刻配信を停止しています`,
+        {
+          records: [record],
+          remedy,
+        },
+      ),
     ];
   const stated = `${fields.source} = ${millisecondsOf(fields.offset)} ± ${millisecondsOf(fields.uncertainty)}`;
   const colour = levels[fields.level] ?? 'red';
@@ -69,7 +77,7 @@ export const clocksStopThemselves: Check = (context) => {
   return [
     green(
       `a node whose clock may be off by ${limit} measures nothing`,
-      `誤差が ${limit} を超え得るノードは計測を止めます`,
+      `時刻差が ${limit} を超えるおそれのある TAA 時計は、時刻監査を自動停止します`,
       more,
     ),
   ];
@@ -83,18 +91,26 @@ export const sourceNamed: Check = (context) => {
   const more = { records: [policyRecord(context)], remedy: [policyChange(context)], ...signedBy(signers) };
   if (context.facts.laboratory)
     return [
-      amber('a laboratory is not linked to UTC(NICT)', '実験環境は UTC(NICT) に結び付いていません', {
-        records: [{ leaf: 0 }],
-      }),
+      amber(
+        'a laboratory is not linked to UTC(NICT)',
+        '実験環境のため、UTC(NICT) へのトレーサビリティはありません',
+        {
+          records: [{ leaf: 0 }],
+        },
+      ),
     ];
   return [
     oid === ''
       ? amber(
           `certificates name ${name} without an OID; put sourceOid into the policy`,
-          `証明書の時刻源 ${name} に OID がありません。ポリシーに sourceOid を設定してください`,
+          `時刻差証明書に記載する時刻源 ${name} に OID がありません。ポリシーに sourceOid を設定してください`,
           more,
         )
-      : green(`certificates name ${name}, ${oid}`, `証明書は時刻源 ${name}（${oid}）を明記します`, more),
+      : green(
+          `certificates name ${name}, ${oid}`,
+          `時刻差証明書に時刻源 ${name}（${oid}）を明記しています`,
+          more,
+        ),
   ];
 };
 
@@ -160,7 +176,7 @@ export const leapSecondsChecked = perNodeCheck((context, { id }) => {
       finding(
         'green',
         'checks daily, by a list that never expires',
-        '毎日確認しています。一覧に期限はありません',
+        'うるう秒の有無を毎日確認しています（うるう秒表は無期限）',
         look,
       ),
     ];
@@ -171,7 +187,7 @@ export const leapSecondsChecked = perNodeCheck((context, { id }) => {
     finding(
       colour,
       `checks daily, by a list that ends ${en}`,
-      `毎日確認しています。一覧の期限は ${ja}です`,
+      `うるう秒の有無を毎日確認しています。うるう秒表の有効期限は ${ja}です`,
       more,
     ),
   ];
@@ -196,8 +212,12 @@ const recentRecordCheck = (type: 'measurement' | 'certificate', en: string, ja: 
     const more = { records: [record], remedy: ['taactl client list'] };
     return [
       record === undefined || now - record.time > DAY_S
-        ? red(`no ${en} in the last 24 hours`, `直近 24 時間に${ja}がありません`, more)
-        : green(`last ${en} on ${dateOf(record.time)}`, `最新の${ja}は ${dateOf(record.time)} です`, more),
+        ? red(`no ${en} in the last 24 hours`, `直近 24 時間に${ja}の記録がありません`, more)
+        : green(
+            `last ${en} on ${dateOf(record.time)}`,
+            `${ja}を行っています（最終実施日 ${dateOf(record.time)}）`,
+            more,
+          ),
     ];
   });
 
@@ -217,7 +237,7 @@ export const devicesMeasured = withDevices((context) => {
     .map(({ id }) => id);
   const withoutToken = amber(
     `the last audit got no usable token from ${abbreviatedList(unusable)}`,
-    `直近の監査で使用できるトークンが得られなかった機器：${abbreviatedList(unusable)}`,
+    `直近の時刻監査で使用できるトークンが得られなかった機器：${abbreviatedList(unusable)}`,
     { remedy: ['taactl client list'] },
   );
   const measured = unusable.length === 0 ? found : [...found, withoutToken];
@@ -246,7 +266,7 @@ export const devicesStoppable = withDevices((context) => {
   const without = abbreviatedList(devices.filter(({ byToken }) => byToken).map(({ id }) => id));
   const unstoppable = amber(
     `audited by token, without interlock: ${without}; the subscriber is told of a failure at once, and must stop the TSA itself`,
-    `トークンで監査しており、インターロックがない機器：${without}。不合格は直ちに通知しますが、TSA の停止は加入者が行う必要があります`,
+    `トークンで時刻監査を行っており、インターロックがない機器：${without}。不合格は直ちに通知しますが、TSA の停止は加入者が行う必要があります`,
   );
   if (withInterlock.length === 0 && without === '')
     return [
@@ -281,7 +301,7 @@ function stopsAcknowledged(
     return [
       red(
         `no stop acknowledged within a year: ${abbreviatedList(never)}; agree a time for one with the subscriber`,
-        `1 年以内に停止の確認応答がない機器：${abbreviatedList(never)}。加入者と日時を決めて訓練してください`,
+        `過去 1 年間に停止の確認応答がない機器：${abbreviatedList(never)}。加入者と日時を調整のうえ、訓練を実施してください`,
         drill(never),
       ),
     ];
@@ -298,7 +318,7 @@ function stopsAcknowledged(
   return [
     green(
       `every device with an interlock (${length}) acknowledged a stop within a year`,
-      `インターロックのある全 ${length} 台が 1 年以内に停止指示に確認応答しました`,
+      `停止機能（インターロック）を備えた全 ${length} 台について、過去 1 年以内に停止指示への確認応答を得ています`,
       { records },
     ),
   ];
@@ -327,7 +347,7 @@ export const devicesWithinLimit = withDevices(({ facts, past, now }) => {
     const tai = taiFromDate(now * 1_000);
     const condition = conditionOf(device, tai);
     if (condition === 'failed')
-      return red(`${id} failed its last audit`, `${id} は直近の監査に不合格でした`, {
+      return red(`${id} failed its last audit`, `${id} は直近の時刻監査に不合格でした`, {
         ...more,
         records: [measured],
       });
@@ -380,7 +400,7 @@ export const limitsWithinSecond = withDevices((context) => {
     wide.length === 0
       ? green(
           'every device is audited against one second or less',
-          '全機器を ±1 秒以下の許容範囲で監査しています',
+          '全機器を ±1 秒以下の許容範囲で時刻監査しています',
           more,
         )
       : red(

@@ -3,6 +3,7 @@
 import { recordCatalogue, retentionClasses } from '#state-machine/records.js';
 import { sitesOf } from '../cluster-facts.js';
 import {
+  about,
   amber,
   dateOf,
   finding,
@@ -40,7 +41,7 @@ export const severalSign = sinceVersion6((context) => {
     able < needed &&
       red(
         `${needed} people must be able to sign what permits something, and ${able} can`,
-        `許可の指示に署名できる人が ${needed} 人必要ですが、${able} 人しかいません`,
+        `権限付与に係る操作には ${needed} 名の署名が必要ですが、署名権限者は ${able} 名です`,
         {
           records,
           remedy: [REGISTER_ADMIN],
@@ -49,7 +50,7 @@ export const severalSign = sinceVersion6((context) => {
     signatures < 2 &&
       red(
         'one person alone can permit anything; put "approvals: { permits: 2 }" into the policy',
-        '1 人の署名だけで許可の指示を出せます。ポリシーに「approvals: { permits: 2 }」を設定してください',
+        '権限付与に係る操作を 1 名の署名だけで実行できます。ポリシーに「approvals: { permits: 2 }」を設定してください',
         { records, remedy: [policyChange(context)] },
       ),
   ].filter((fault) => fault !== false);
@@ -57,7 +58,7 @@ export const severalSign = sinceVersion6((context) => {
   return [
     green(
       `what permits takes ${signatures} signatures, of ${able} people; nobody approves their own order`,
-      `許可の指示には ${able} 人中 ${signatures} 人の署名が必要で、自己承認はできません`,
+      `登録、停止解除その他の権限付与に係る操作には、権限者 ${able} 名のうち ${signatures} 名の署名を必要とし、自己承認は認めていません`,
       { records },
     ),
   ];
@@ -81,10 +82,14 @@ export const readFromOutside = sinceVersion6(({ facts, past, now }) => {
   };
   return [
     last === undefined || now - last.time > YEAR
-      ? red('no auditor has read the log within a year', '1 年以内に監査人がログを閲覧していません', more)
+      ? red(
+          'no auditor has read the log within a year',
+          '過去 1 年間に監査人によるログの閲覧記録がありません',
+          more,
+        )
       : green(
           `an auditor, who can only read, read the log on ${dateOf(last.time)}`,
-          `閲覧専用の監査人が ${dateOf(last.time)} にログを閲覧しました`,
+          `閲覧権限のみを持つ監査人が ${dateOf(last.time)} にログを閲覧しました`,
           more,
         ),
   ];
@@ -95,7 +100,7 @@ export const accessByRole = sinceVersion6(({ facts, past }) => {
   return [
     green(
       `only certificates of the cluster are let in, each for its role (${length} people are registered); refusals, and who reads others' data, are on record`,
-      `クラスタの証明書だけを役割の範囲で受け入れます（登録 ${length} 人）。拒否と他者データの閲覧は記録されます`,
+      `接続は TAA が発行した電子証明書を持つ者に限り、操作は役割に応じて制限しています（登録者 ${length} 名）。アクセスの拒否と、要員による加入者情報の閲覧は記録しています`,
       { records: [{ leaf: 0 }, past.newest({ type: 'accessDenied' })] },
     ),
   ];
@@ -107,7 +112,7 @@ export const recordsHavePeriods: Check = () => {
   return [
     green(
       `each of ${length} types of records states how long it is kept, certificates ${years} years; no command deletes one`,
-      `全 ${length} 種の記録に保管期間があり、証明書は ${years} 年です。記録を削除するコマンドはありません`,
+      `全 ${length} 種類の記録に保管期間を定めています（時刻差証明書は ${years} 年）。記録を削除する機能はありません`,
       { records: [{ leaf: 0 }] },
     ),
   ];
@@ -133,7 +138,7 @@ export const logTamperEvident: Check = (context) => {
     const what = `${doubt.reader.text('type')}, ${dateOf(doubt.time)}`;
     const remedy = ['taactl audit verify', ...incidentCommands()];
     return [
-      red(`nodes disagreed about the log (${what})`, `ノード間でログが食い違いました（${what}）`, {
+      red(`nodes disagreed about the log (${what})`, `ノード間でログの不一致が発生しました（${what}）`, {
         records: [doubt],
         remedy,
       }),
@@ -144,7 +149,7 @@ export const logTamperEvident: Check = (context) => {
     if (record?.fields('storageDamage').phase !== 'found') return [];
     return amber(
       `the copy at ${id} is damaged and not repaired yet`,
-      `${id} の保存データが破損しており、修復が終わっていません`,
+      `${id} の保存データが破損しており、修復が完了していません`,
       { records: [record], remedy: ['taactl status'] },
     );
   });
@@ -154,7 +159,7 @@ export const logTamperEvident: Check = (context) => {
     finding(
       length < 2 ? 'amber' : 'green',
       `records are leaves of one signed Merkle tree; sites that keep it: ${length}`,
-      `記録は署名付きのマークル木に収められ、${length} 拠点が保管しています`,
+      `記録は改ざんを検知できる形式（署名付きマークル木）で、${length} 拠点に保管しています`,
       { records: [{ leaf: 0 }, doubt], remedy: [ADD_NODE] },
     ),
   ];
@@ -175,7 +180,7 @@ export const survivesSiteLoss: Check = (context) => {
     return [
       red(
         `the service ends with the loss of ${abbreviatedList(cutOff)}, because links are broken: ${links}`,
-        `リンクの障害（${links}）のため、${abbreviatedList(cutOff)} を失うとサービスが止まります`,
+        `リンクの障害（${links}）のため、${abbreviatedList(cutOff)} が被災すると業務を継続できません`,
         { remedy: ['taactl node list'] },
       ),
     ];
@@ -188,12 +193,12 @@ export const survivesSiteLoss: Check = (context) => {
     critical.length === 0
       ? green(
           'without any one site, a majority and a measuring node are left',
-          'どの 1 拠点を失っても、過半数と計測ノードが残ります',
+          'いずれか 1 拠点が被災しても、過半数のノードと時刻監査を行うノードが残る構成です',
           more,
         )
       : red(
           `the service ends with the loss of ${abbreviatedList(critical)}`,
-          `${abbreviatedList(critical)} を失うとサービスが止まります`,
+          `${abbreviatedList(critical)} が被災すると業務を継続できません`,
           more,
         ),
   ];
@@ -215,7 +220,7 @@ function backedUpElsewhere(context: CheckContext, newest: PastRecord): Criterion
   if (elsewhere !== undefined)
     return green(
       'a recent backup lies on another volume than the data of its node',
-      '最近のバックアップがノードのデータとは別のボリュームにあります',
+      '直近のバックアップを、運用データとは別のボリュームに保管しています',
       { records: [elsewhere] },
     );
   if (!newest.fields('backupMade').has('sharesVolume'))
@@ -227,7 +232,7 @@ function backedUpElsewhere(context: CheckContext, newest: PastRecord): Criterion
     );
   return amber(
     'every recent backup lies on the volume of its node, and would be lost with it; write one to another volume',
-    '最近のバックアップはすべてノードと同じボリュームにあり、同時に失われます。別のボリュームに作成してください',
+    '直近のバックアップはすべて運用データと同じボリュームにあり、同時に失われるおそれがあります。別のボリュームに作成してください',
     { records: [newest], remedy: [BACKUP] },
   );
 }
@@ -242,14 +247,14 @@ const reportedBackups = (context: CheckContext): readonly CriterionFinding[] =>
           : ['off-site backup', '遠隔バックアップ', 'taad-offsite'];
       const more = { site, records: [record], remedy: [`sudo systemctl start ${unit}`, REPORT_NOW] };
       const findings = failed
-        ? [amber(`${id}: the last ${en} failed`, `${id}：直近の${ja}は失敗しました`, more)]
+        ? [about(id, amber(`the last ${en} failed`, `直近の${ja}は失敗しました`, more))]
         : [];
       if (kind === 'local' || end === undefined) return findings;
       const colour = context.now - end > BACKUP_AGE.amber ? 'amber' : 'green';
       const date = dateOf(end);
       return [
         ...findings,
-        finding(colour, `${id}: the ${en} goes up to ${date}`, `${id}：${ja}は ${date} までを含みます`, more),
+        about(id, finding(colour, `the ${en} goes up to ${date}`, `${date} までの${ja}を取得済みです`, more)),
       ];
     }),
   );
@@ -263,10 +268,10 @@ export const backedUp = sinceVersion6((context) => {
     .sort((a, b) => until(b) - until(a));
   if (newest === undefined)
     return votersOf(context).map(({ id, site }) =>
-      red(`${id}: no backup is on record`, `${id}：バックアップの記録がありません`, {
-        site,
-        remedy: [BACKUP_WITH_KEYS],
-      }),
+      about(
+        id,
+        red('no backup is on record', 'バックアップの記録がありません', { site, remedy: [BACKUP_WITH_KEYS] }),
+      ),
     );
   const age = now - until(newest);
   const date = dateOf(until(newest));
@@ -275,7 +280,7 @@ export const backedUp = sinceVersion6((context) => {
     finding(
       colour,
       `a verified backup goes up to ${date}`,
-      `検証済みのバックアップは ${date} までを含みます`,
+      `${date} までの記録のバックアップを取得し、検証済みです`,
       { records: [newest], remedy: [BACKUP] },
     ),
     backedUpElsewhere(context, newest),
@@ -283,17 +288,11 @@ export const backedUp = sinceVersion6((context) => {
     ...votersOf(context).map(({ id, site }) => {
       const record = lastOfNode(id);
       const more = { site, records: [record], remedy: [BACKUP_WITH_KEYS] };
-      return record?.fields('backupMade').keysCopied === true
-        ? green(
-            `${id}: an encrypted copy of its keys was made`,
-            `${id}：鍵の暗号化コピーを作成済みです`,
-            more,
-          )
-        : amber(
-            `${id}: no copy of its keys, which a recovery needs`,
-            `${id}：復旧に必要な鍵のコピーがありません`,
-            more,
-          );
+      const copied =
+        record?.fields('backupMade').keysCopied === true
+          ? green('an encrypted copy of its keys was made', '暗号化した鍵の複製を作成済みです', more)
+          : amber('no copy of its keys, which a recovery needs', '復旧に必要な鍵の複製がありません', more);
+      return about(id, copied);
     }),
   ];
 });

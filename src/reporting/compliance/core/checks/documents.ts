@@ -15,7 +15,7 @@ export function documentFault(context: CheckContext, entry: EntryFacts): Criteri
       kinds: context.kindsByDocument.get(hexOf(hash))?.size ?? 1,
     }))
     .filter((_, n) => entry.erased[n] !== true);
-  if (files.length === 0) return red('it has no document', '文書がありません', more);
+  if (files.length === 0) return red('it has no document', '文書が添付されていません', more);
   const substantial = files.filter(({ size }) => size === 0 || size >= MIN_DOCUMENT_BYTES);
   if (substantial.length === 0) {
     const size = Math.max(...files.map((file) => file.size));

@@ -3,7 +3,7 @@
 import { hexOf } from '#base/bytes.js';
 import { DRILL_DAYS, drillDaysOf, PASSED, type DrillKind } from '#state-machine/register/drills.js';
 import { entryKinds } from '#state-machine/register/kinds.js';
-import { DUE_SOON_DAYS } from '#state-machine/register/entry-status.js';
+import { dueSoonDays } from '#state-machine/register/entry-status.js';
 import { dayOf, lastStepOf, type EntryHistory, type Step } from '../entry-history.js';
 import { amber, dateOf, dayText, green, red, type CriterionFinding, type CheckContext } from '../finding.js';
 import { evidenceOf } from './entry-evidence.js';
@@ -24,7 +24,7 @@ function drillCommand({ facts }: CheckContext, kind: DrillKind): string {
     : commands[kind].replace('DEVICE', only.id);
 }
 
-interface Attempt {
+export interface Attempt {
   readonly entry: number;
   readonly step: Step;
   /** `begun`: the command is still running, or was killed. */
@@ -81,7 +81,7 @@ export function drillFinding(context: CheckContext, kind: DrillKind): CriterionF
   if (outcome === 'begun')
     return amber(
       `begun on ${date}, and without an outcome`,
-      `${date} に開始した訓練の結果がありません`,
+      `${date} に開始した訓練の結果が記録されていません`,
       more,
     );
   const today = dayOf(context.now);
@@ -99,7 +99,7 @@ export function drillFinding(context: CheckContext, kind: DrillKind): CriterionF
   const end = dayText(last);
   if (!isNeeded(context, kind)) return green(en, ja, more);
   if (last < today) return red(`${en}, expired on ${end}`, `${ja}、${end} に期限が切れました`, more);
-  return last <= today + DUE_SOON_DAYS
+  return last <= today + dueSoonDays(kind)
     ? amber(`${en}, expires on ${end}`, `${ja}、${end} に期限が切れます`, more)
     : green(`${en}, valid until ${end}`, `${ja}、${end} まで有効です`, more);
 }
@@ -114,17 +114,17 @@ function neverRun(context: CheckContext, kind: DrillKind): CriterionFinding {
   );
   const declared = entries.findLast(({ stage }) => stage === 'held');
   if (declared !== undefined)
-    return amber('declared, not run', '申告のみで、実行されていません', {
+    return amber('declared, not run', '申告のみで、実施の記録がありません', {
       ...evidenceOf(context, declared),
       remedy: [command],
     });
   const planned = entries.findLast(({ closed }) => closed === null);
   if (planned === undefined)
     return isNeeded(context, kind)
-      ? red('not in the register', '台帳にありません', { remedy: [command] })
-      : green('the policy asks for none', 'ポリシーはこの訓練を求めていません', {});
+      ? red('not in the register', '台帳に未登録です', { remedy: [command] })
+      : green('the policy asks for none', '実施は任意の設定です', {});
   const more = { ...evidenceOf(context, planned), remedy: [`${command} --entry ${planned.number}`] };
   return planned.due !== null && planned.due >= dayOf(context.now)
     ? amber(`planned for ${dayText(planned.due)}`, `${dayText(planned.due)} に実施予定です`, more)
-    : red('planned, not run', '計画のみで、実行されていません', more);
+    : red('planned, not run', '計画のみで、未実施です', more);
 }

@@ -60,7 +60,7 @@ function availableHoldover({ past, now }: CheckContext, node: string): readonly 
   return [
     green(
       `on ${date}, its clock would have served for ${en} without its reference`,
-      `${date} の時点で、時計は基準時刻源なしで ${ja}配信を続けられる状態でした`,
+      `${date} 時点で、基準時刻源が途絶しても ${ja}は時刻配信を継続できる状態です`,
       { records: [record] },
     ),
   ];

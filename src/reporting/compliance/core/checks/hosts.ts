@@ -54,7 +54,7 @@ export const sourceRoles = dailyReportCheck(({ sources }, context, node) => {
         ];
   const roles = green(
     `only ${named('reference')} steers the clock; sources that only watch it: ${named('monitor') || 'none'}${en}`,
-    `時計を制御するのは ${named('reference')} のみです。監視専用の時刻源：${named('monitor') || 'なし'}${ja}`,
+    `TAA 時計の同期先は ${named('reference')} のみです。監視専用の時刻源：${named('monitor') || 'なし'}${ja}`,
     {},
   );
   const isWitness = context.facts.members.some(({ id, kind }) => id === node && kind === 'witness');
@@ -76,7 +76,7 @@ function monitorsFinding(
   if (alarmNs !== null && stopNs !== null)
     return green(
       `its monitors would report an error of the reference from about ${from(alarmNs)}, and stop the clock from about ${from(stopNs)}`,
-      `基準時刻源の誤差が約 ${from(alarmNs)} 以上なら監視用時刻源が警報を出し、約 ${from(stopNs)} 以上なら時計を止めます`,
+      `基準時刻源の誤差が約 ${from(alarmNs)} 以上になると監視用時刻源により警報を発し、約 ${from(stopNs)} 以上になると TAA 時計を自動停止します`,
       { records },
     );
   const [en, ja] =
@@ -84,11 +84,11 @@ function monitorsFinding(
       ? ['', '']
       : [
           `; an error from about ${from(alarmNs)} would be reported`,
-          `。約 ${from(alarmNs)} 以上の誤差には警報が出ます`,
+          `。約 ${from(alarmNs)} 以上の誤差に対しては警報を発します`,
         ];
   return amber(
     `a false reference would not stop its clock: that takes two authenticated monitors with different operators (three if no operator is named), and it hears ${heard.length} of the ${monitors.length} that it has${en}`,
-    `基準時刻源が誤っていても時計は隔離されません。隔離には、運用機関（operator）を明記した 2 機関、または 3 機関の認証付き監視用時刻源が必要ですが、設定済みの ${monitors.length} 件のうち応答があるのは ${heard.length} 件です${ja}`,
+    `基準時刻源に異常があっても、TAA 時計は自動停止しません。自動停止には、運用機関（operator）を明記した 2 機関、または 3 機関の認証付き監視用時刻源が必要ですが、設定済みの ${monitors.length} 件のうち応答があるのは ${heard.length} 件です${ja}`,
     { records, remedy: canStopClock(monitors) ? ['taactl clock sources'] : RECONFIGURE },
   );
 }
@@ -177,19 +177,15 @@ export const mailProtected = dailyReportCheck(({ safeguards }, context) => {
   const more = { remedy: RECONFIGURE };
   switch (safeguards?.mail) {
     case undefined:
-      return withoutSafeguards(
-        context,
-        'whether its mail is sent with TLS',
-        'メール送信に TLS を使うかどうか',
-      );
+      return withoutSafeguards(context, 'whether its mail is sent with TLS', 'メール送信での TLS の使用状況');
     case 'unconfigured':
       return [];
     case 'tls':
-      return green('it reaches its mail server with TLS', 'メールサーバには TLS で接続します', {});
+      return green('it reaches its mail server with TLS', 'メールサーバへの接続に TLS を使用しています', {});
     case 'local':
       return green(
         'it hands mail to a relay on its own host',
-        'メールは同じホストの中継サーバに渡します',
+        'メールは同一ホスト上の中継サーバを経由して送信しています',
         {},
       );
     case 'clear':
@@ -211,24 +207,33 @@ export const sitesApart = dailyReportCheck(({ listeners }) => {
   return isLoopback(address.replace(/:\d+$/, ''))
     ? amber(
         `the other nodes reach it at ${address}, so they run on the same machine`,
-        `他のノードは ${address} でこのノードに接続しており、同じマシンで動作しています`,
+        `ノード間の接続先が ${address} であり、他のノードと同一のサーバで稼働しています`,
       )
     : [];
 });
 
-export const algorithms = dailyReportCheck(({ algorithms: { list, tls, exceptions } }) =>
-  exceptions.length === 0
-    ? green(
-        `connections use only ${tls.join(', ')}, of ${list}`,
-        `通信には ${list} の ${tls.join(', ')} のみを使います`,
-        {},
-      )
-    : amber(
-        `${exceptions.join(', ')} uses cryptography that ${list} does not have; explain that it only serves monitors, or replace the sources with nts in taad.yaml by monitors with an AES-CMAC key`,
-        `${exceptions.join(', ')} は ${list} にない暗号を使います。監視専用であることを説明するか、taad.yaml の nts の時刻源を AES-CMAC 鍵の監視用時刻源に置き換えてください`,
-        { remedy: RECONFIGURE },
-      ),
-);
+/** The reported TLS profile holds only for the node's own gRPC connections. Mail, webhooks and outside TSAs use Node's defaults. */
+export const algorithms = dailyReportCheck(({ algorithms: { list, tls, exceptions }, listeners }) => {
+  const profile = green(
+    `its gRPC connections with other nodes, TSAs and people use only ${tls.join(', ')}, of ${list}; mail, webhooks and requests to time-stamping services are not limited to these`,
+    `ノード間、および TSA・担当者とノードとの間の gRPC 通信には、${list} に基づく ${tls.join(', ')} のみを使用しています。メール、Webhook、タイムスタンプサービスへの要求は、この制限の対象外です`,
+    {},
+  );
+  const ntp = green(
+    'the time that it serves by NTP is authenticated with AES-128-CMAC',
+    'NTP による時刻配信は AES-128-CMAC で認証しています',
+    {},
+  );
+  const unlisted = amber(
+    `${exceptions.join(', ')} uses cryptography that ${list} does not have; explain that it only serves monitors, or replace the sources with nts in taad.yaml by monitors with an AES-CMAC key`,
+    `${exceptions.join(', ')} は ${list} にない暗号技術を使用しています。監視専用であることを説明するか、taad.yaml の nts の時刻源を AES-CMAC 鍵の監視用時刻源に置き換えてください`,
+    { remedy: RECONFIGURE },
+  );
+  const findings = [profile];
+  if (listeners.some((listener) => listener.function === 'ntp')) findings.push(ntp);
+  if (exceptions.length > 0) findings.push(unlisted);
+  return findings;
+});
 
 const UPDATES = { amber: 60 * DAY_S, red: 90 * DAY_S };
 
@@ -237,7 +242,7 @@ export const hostUpdated = dailyReportCheck(({ program, host: { system, updated 
   if (updated === undefined)
     return amber(
       `${versions}; when the host was updated cannot be told`,
-      `${versions}。ホストの更新日は分かりません`,
+      `${versions}。ホストの最終更新日は確認できません`,
     );
   return finding(
     now - updated > UPDATES.red ? 'red' : now - updated > UPDATES.amber ? 'amber' : 'green',
@@ -254,7 +259,7 @@ export const listenersApart = dailyReportCheck(({ listeners }) => {
     .join(', ');
   const all = listeners.map((one) => `${one.function} ${one.address}`).join(', ');
   return open === ''
-    ? green(`one listener for each function: ${all}`, `機能ごとに待ち受けを分けています：${all}`, {})
+    ? green(`one listener for each function: ${all}`, `機能ごとに待受ポートを分離しています（${all}）`, {})
     : amber(
         `${open} listen on every address of the host; give them that of their network in taad.yaml`,
         `${open} が全アドレスで待ち受けています。taad.yaml で専用ネットワークのアドレスを指定してください`,
@@ -272,9 +277,9 @@ export const serviceConfined = dailyReportCheck(({ host: { privileged, confined,
     RESTART,
   ];
   const ports = otherPorts.join(', ');
-  if (privileged) return red('it runs as root', 'root で動作しています', { remedy });
+  if (privileged) return red('it runs as root', 'root 権限で稼働しています', { remedy });
   if (!confined)
-    return amber('it runs without the limits of its unit', 'systemd ユニットの制限なしで動作しています', {
+    return amber('it runs without the limits of its unit', 'systemd ユニットによる制限なしで稼働しています', {
       remedy,
     });
   const unsafe = otherPorts.filter((port) => UNSAFE_PORTS.includes(port)).join(', ');
@@ -286,7 +291,7 @@ export const serviceConfined = dailyReportCheck(({ host: { privileged, confined,
     );
   return green(
     `it runs without privileges, its system calls filtered; other open TCP ports of the host: ${ports || 'none'}`,
-    `特権なし、システムコール制限付きで動作しています。ホストで開いている他の TCP ポート：${ports || 'なし'}`,
+    `非特権ユーザーで、システムコールを制限して稼働しています。その他の開放 TCP ポート：${ports || 'なし'}`,
     {},
   );
 });
@@ -300,7 +305,7 @@ export const filesAccountedFor = dailyReportCheck(({ files: { count, changed } }
         : [dateOf(changed.at), `${dateOf(changed.at)} `];
     return green(
       `its ${count} files are unchanged since ${en}`,
-      `${count} 個のファイルは${ja}から変わっていません`,
+      `プログラムファイル ${count} 個に、${ja}以降の変更はありません`,
       {},
     );
   }
@@ -314,7 +319,7 @@ export const filesAccountedFor = dailyReportCheck(({ files: { count, changed } }
   return entry === undefined
     ? red(
         `its files changed by ${date}, and no change of software says why`,
-        `${date} までにファイルが変わりましたが、変更の記録がありません`,
+        `${date} までにプログラムファイルが変更されていますが、台帳に変更の記録がありません`,
         {
           remedy: [...openingCommands({ kind: 'software-change' }), closeCommand('NUMBER')],
         },

@@ -78,7 +78,7 @@ function unreportedDeviceKeys(
     const date = dateOf(record.time);
     return amber(
       `the key of a device is refused as stolen since ${date}, and no incident is on record`,
-      `${date} から機器の鍵を盗難として拒否していますが、障害の記録がありません`,
+      `${date} に機器の鍵を盗難として使用中止にしましたが、障害の記録がありません`,
       {
         records: [record],
         remedy: [`taactl key compromise ${hexOf(sha256(spki)).slice(0, 16)} --reason REASON`],
@@ -112,7 +112,7 @@ const compromisesHandled = sinceVersion6((context) => {
       return [
         amber(
           `a key is refused since ${date}; have its certificate revoked, then close the incident`,
-          `${date} から鍵を拒否しています。証明書の失効を請求し、障害の記録を完了してください`,
+          `${date} に鍵の使用を中止しました。証明書の失効を請求し、障害の記録を完了してください`,
           evidence,
         ),
       ];
@@ -121,7 +121,7 @@ const compromisesHandled = sinceVersion6((context) => {
       : [
           green(
             `a key is refused since ${date}, and its incident is closed`,
-            `${date} から鍵を拒否しており、障害の記録は完了しています`,
+            `${date} に鍵の使用を中止し、障害の記録は完了しています`,
             evidence,
           ),
         ];
@@ -131,7 +131,7 @@ const compromisesHandled = sinceVersion6((context) => {
   return [
     green(
       'no key was reported as compromised within a year; one that is, every node refuses at once',
-      '1 年以内に鍵の危殆化の報告はありません。報告された鍵は全ノードが直ちに拒否します',
+      '過去 1 年間に鍵の危殆化の報告はありません。報告があった鍵は、全ノードで直ちに使用を中止します',
       { records: [{ leaf: 0 }] },
     ),
   ];
@@ -228,7 +228,7 @@ const openIncidentsCheck = (code: string, en: string, ja: string) =>
         if (isDismissed(incident) && explainedAfter(context, incident.steps[0].leaf).length === 0)
           return amber(
             `${en} on ${date}, and that incident was dismissed without an explanation`,
-            `${date} の${ja}について、障害の記録が説明なしに取り下げられています`,
+            `${date} の${ja}について、障害の記録が理由の説明なく取り消されています`,
             { ...incidentEvidence(context, incident), remedy: incidentCommands() },
           );
         if (!isOpen(incident)) return [];

@@ -3,6 +3,7 @@
 import { amber, type Check } from '../finding.js';
 import * as clocks from './clocks.js';
 import * as controls from './controls.js';
+import { timeDistributed } from './distribution.js';
 import * as expiry from './expiry.js';
 import { holdoverAvailable } from './holdover.js';
 import * as hosts from './hosts.js';
@@ -32,9 +33,10 @@ export const checks = {
   anchoredOutside,
   holdoverAvailable,
   subscribersTold,
+  timeDistributed,
   jisUnshown: alwaysAmber(
     'conformity to JIS X 5094 is not claimed clause by clause; the examiner judges it',
-    'JIS X 5094 への箇条ごとの適合は主張しません。審査で判断されます',
+    'JIS X 5094 の箇条ごとの適合性は、システムでは判定していません。審査でご確認いただく事項です',
   ),
   deviceUnshown: alwaysAmber(
     'this happens inside the TSA, where an audit of its clock does not look',

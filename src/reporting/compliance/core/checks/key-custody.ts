@@ -45,10 +45,10 @@ const fact = (en: string, ja: string): Clause => ({ en, ja, colour: 'green' });
 const clauses = {
   file: fact('in a file', 'ファイルに保管'),
   fileByMinutes: fact('in a file, according to its minutes', '議事録によればファイルに保管'),
-  generatedOnToken: fact('on a token that generated it', 'トークンで生成し、そこに保管'),
-  importedIntoToken: fact('on a token, imported', 'トークンに取り込んで保管'),
+  generatedOnToken: fact('on a token that generated it', 'HSM 等のトークン内で生成・保管'),
+  importedIntoToken: fact('on a token, imported', 'HSM 等のトークンに取り込んで保管'),
   unknown: fact('outside the nodes, at a place that is not on record', 'ノード外に保管（場所の記録なし）'),
-  noMaker: fact('no signed minutes say who made it', '生成者を示す署名付き議事録はありません'),
+  noMaker: fact('no signed minutes say who made it', '生成時の署名付き議事録なし'),
   unconfirmed: {
     en: 'configured for a token that did not answer for the daily report',
     ja: 'トークンを使う設定ですが、日次報告の際にトークンが応答しませんでした',
@@ -57,7 +57,7 @@ const clauses = {
   },
   exposed: {
     en: 'it can be read out unencrypted or extracted',
-    ja: '平文で読み出すか、取り出すことができます',
+    ja: '平文での読み出し、または外部への取り出しが可能な状態です',
     colour: 'amber',
   },
   stillInFile: {
@@ -136,7 +136,7 @@ function trustClauses({ past }: CheckContext, { name, digest }: KeyInUse): reado
     .filter(({ fields }) => equalBytes(sha256(fields('keyCompromised').spki), digest))
     .map((record) => ({
       en: 'reported as compromised, and still trusted',
-      ja: '危殆化が報告されていますが、まだ信頼されています',
+      ja: '危殆化が報告されていますが、信頼の取り消しが未了です',
       colour: 'red',
       remedy: ['taactl key distrust-root ROOT_CERTIFICATE --reason TEXT'],
       record,
@@ -158,16 +158,14 @@ function describe(
     ...events.map(historyClause),
   ];
   const name = `${owner}${key.name} ${hexOf(key.digest).slice(0, 16)}`;
-  return finding(
-    worstOf(parts),
-    `key ${name}: ${parts.map(({ en }) => en).join('; ')}`,
-    `鍵 ${name}：${parts.map(({ ja }) => ja).join('。')}`,
-    {
-      records: [report, ...parts.map(({ record }) => record)],
-      remedy: parts.flatMap(({ remedy = [] }) => remedy),
-      ...(maker && signedBy(maker.people)),
-    },
-  );
+  const en = parts.map((part) => part.en).join('; ');
+  const ja = parts.map((part) => part.ja).join('。');
+  const found = finding(worstOf(parts), `key ${name}: ${en}`, `鍵 ${name}：${ja}`, {
+    records: [report, ...parts.map(({ record }) => record)],
+    remedy: parts.flatMap(({ remedy = [] }) => remedy),
+    ...(maker && signedBy(maker.people)),
+  });
+  return { ...found, statement: { subject: name, says: { en: `keys: ${en}`, ja: `鍵：${ja}` } } };
 }
 
 /** Missing minutes of a generation lower no colour here: the register's entries, which may hold paper minutes, are judged by other checks. */

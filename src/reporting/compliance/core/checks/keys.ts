@@ -39,12 +39,12 @@ export const keysEncrypted = dailyReportCheck(({ keys: all, safeguards }, contex
   const keys = all.filter(({ name }) => !onToken.includes(name));
   const names = keys.map(({ name }) => name).join(', ');
   const en = `its keys (${names}) are files encrypted with AES-256 under a passphrase`;
-  const ja = `鍵（${names}）はパスフレーズと AES-256 で暗号化したファイルです`;
+  const ja = `鍵（${names}）は、パスフレーズを用いて AES-256 で暗号化したファイルに保管しています`;
   const clear = keys.flatMap(({ name, encrypted }) => (encrypted ? [] : [name])).join(', ');
   if (clear !== '')
     return red(
       `its keys (${clear}) lie in the clear; encrypt them, and name a PASSPHRASE_FILE on another volume as keys.passphraseFile in taad.yaml`,
-      `鍵（${clear}）が平文です。暗号化し、別のボリュームに置いた PASSPHRASE_FILE を taad.yaml の keys.passphraseFile に設定してください`,
+      `鍵（${clear}）が暗号化されていません。暗号化し、別のボリュームに置いた PASSPHRASE_FILE を taad.yaml の keys.passphraseFile に設定してください`,
       { remedy: encryptionCommands('') },
     );
   if (safeguards?.passphrase === undefined)
@@ -52,13 +52,13 @@ export const keysEncrypted = dailyReportCheck(({ keys: all, safeguards }, contex
   if (safeguards.passphrase.weak)
     return amber(
       `${en} that is easy to guess; name a new PASSPHRASE_FILE on another volume as keys.passphraseFile in taad.yaml`,
-      `${ja}が、パスフレーズが弱すぎます。別のボリュームに新しい PASSPHRASE_FILE を作り、taad.yaml の keys.passphraseFile に設定してください`,
+      `${ja}が、パスフレーズの強度が不足しています。別のボリュームに新しい PASSPHRASE_FILE を作り、taad.yaml の keys.passphraseFile に設定してください`,
       { remedy: encryptionCommands(' -passin file:OLD_PASSPHRASE_FILE') },
     );
   if (safeguards.passphrase.besideKeys)
     return amber(
       `${en} that lies beside them, so a copy of that volume opens them; move it to another volume, and set keys.passphraseFile in taad.yaml`,
-      `${ja}が、パスフレーズが同じボリュームにあり、その複製だけで鍵を開けます。別のボリュームに移し、taad.yaml の keys.passphraseFile を変更してください`,
+      `${ja}が、パスフレーズが同じボリュームにあり、ボリュームの複製だけで鍵を復号できます。別のボリュームに移し、taad.yaml の keys.passphraseFile を変更してください`,
       {
         remedy: [
           'sudo install -o taad -g taad -m 0400 OLD_PASSPHRASE_FILE PASSPHRASE_FILE && sudo shred -u OLD_PASSPHRASE_FILE',
@@ -69,7 +69,7 @@ export const keysEncrypted = dailyReportCheck(({ keys: all, safeguards }, contex
     );
   return green(
     `${en} that lies on another volume${onToken.length > 0 ? '' : '; no hardware security module'}`,
-    `${ja}。パスフレーズは別のボリュームにあります${onToken.length > 0 ? '' : '（HSM は使いません）'}`,
+    `${ja}。パスフレーズは別のボリュームで管理しています${onToken.length > 0 ? '' : '（HSM は不使用）'}`,
     {},
   );
 });
@@ -138,7 +138,7 @@ export const newKeysWitnessed = sinceVersion6((context) => {
     workSince(context, 'key-ceremony', newest.leaf, dayOf(newest.time) - MADE_AHEAD) ??
       red(
         `a node got a new key on ${date}, and no key ceremony was signed since`,
-        `${date} にノードの鍵が新しくなりましたが、その後に署名された鍵生成の記録がありません`,
+        `${date} にノードの鍵を更新しましたが、その後に署名された鍵生成の記録がありません`,
         {
           records: [newest],
           remedy: openingCommands({ kind: 'key-ceremony' }),
@@ -175,9 +175,11 @@ export const endedKeysDestroyed = sinceVersion6((context) => {
   // After a year the register forgets the entry that records the destruction.
   if (last === undefined || now - last.time > YEAR)
     return [
-      green('no key was replaced or compromised within a year', '1 年以内に交換・危殆化した鍵はありません', {
-        records: [{ leaf: 0 }],
-      }),
+      green(
+        'no key was replaced or compromised within a year, so no destruction was due, and none was checked',
+        '過去 1 年間に交換した鍵や危殆化した鍵はなく、確認の対象となる廃棄はありません',
+        { records: [{ leaf: 0 }] },
+      ),
       ...lostKeys(context),
     ];
   const date = dateOf(last.time);
@@ -185,7 +187,7 @@ export const endedKeysDestroyed = sinceVersion6((context) => {
     workSince(context, 'key-destruction', last.leaf, dayOf(last.time) - 1) ??
       red(
         `a key ended on ${date}, and its destruction is not in the register`,
-        `${date} に使用を終えた鍵の廃棄が台帳にありません`,
+        `${date} に使用を終了した鍵の廃棄記録が、台帳に未登録です`,
         {
           records: [last],
           remedy: openingCommands({ kind: 'key-destruction' }),

@@ -29,7 +29,7 @@ const RECORDS = 8_192;
 /** How long a notice can be resent. */
 const RESEND_PERIOD = 30 * DAY_S;
 
-export const noSubscriber = amber('there is no subscriber yet', 'まだ加入者がいません');
+export const noSubscriber = amber('there is no subscriber yet', '加入者が未登録です');
 
 export const deliveryKey = (notice: number, subscriber: string): string => `${notice} ${subscriber}`;
 
@@ -106,7 +106,7 @@ const isMadeUpFor = (context: CheckContext, subscriber: string, { leaf, time }: 
 type Fault = 'noContact' | 'lost' | 'refusing' | 'late' | 'lapsed' | 'onItsWay';
 
 const sentences: Readonly<Record<Fault, readonly [en: string, ja: string]>> = {
-  noContact: ['no contact is known of', '連絡先のない加入者'],
+  noContact: ['no contact is known of', '連絡先が未登録の加入者'],
   lost: [
     'a notice was refused or never sent, and has not reached',
     '通知が拒否されたか未送信で、届いていない加入者',
@@ -205,7 +205,7 @@ export const subscribersTold = sinceVersion6((context) => {
   return [
     green(
       `every subscriber (${length}) has a contact, and no notice of the last year is outstanding`,
-      `全 ${length} 加入者に連絡先があり、直近 1 年の通知に未達のものはありません`,
+      `全加入者（${length} 者）の連絡先を登録済みで、過去 1 年間に未達の通知はありません`,
       { records: [context.past.newest({ type: 'subscriber' }), [...attempts.delivered.values()].at(-1)] },
     ),
   ];

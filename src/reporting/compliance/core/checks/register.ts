@@ -3,7 +3,7 @@
 import { UNREGISTERED_PERSON, EVERYBODY, readers, type Day } from '#state-machine/register/entry.js';
 import { isDrill } from '#state-machine/register/drills.js';
 import { entryKinds, firstStage, stagesOf, type EntryKind } from '#state-machine/register/kinds.js';
-import { lastDay, DUE_SOON_DAYS } from '#state-machine/register/entry-status.js';
+import { dueSoonDays, lastDay } from '#state-machine/register/entry-status.js';
 import { sitesOf, subscribersOf, type EntryFacts } from '../cluster-facts.js';
 import { dayOf } from '../entry-history.js';
 import {
@@ -23,6 +23,7 @@ import {
   needsSeveral,
   openingCommands,
 } from '../remedies.js';
+import { stageName } from '../stage-names.js';
 import { documentFault } from './documents.js';
 import { drillFinding } from './drills.js';
 import { evidenceOf, entryRemedy, signersOf } from './entry-evidence.js';
@@ -121,12 +122,17 @@ const counts = ({ kind, closed, outcome }: EntryFacts): boolean =>
 
 function named(kind: EntryKind, of: string | null, found: CriterionFinding): CriterionFinding {
   const { en, ja } = entryKinds[kind];
-  const whose = of === null ? '' : ` (${of})`;
-  return { ...found, says: { en: `${en}${whose}: ${found.says.en}`, ja: `${ja}${whose}：${found.says.ja}` } };
+  const says = { en: `${en}: ${found.says.en}`, ja: `${ja}：${found.says.ja}` };
+  if (of === null) return { ...found, says };
+  return {
+    ...found,
+    says: { en: `${en} (${of}): ${found.says.en}`, ja: `${ja}（${of}）：${found.says.ja}` },
+    statement: { subject: of, says },
+  };
 }
 
 const missing = (wanted: RequiredEntry): CriterionFinding => ({
-  ...red('not in the register', '台帳にありません', { remedy: openingCommands(wanted) }),
+  ...red('not in the register', '台帳に未登録です', { remedy: openingCommands(wanted) }),
   ...(isDocumentKind(wanted.kind) && wanted.kind !== 'taa-policy' ? { missingDocument: wanted } : {}),
 });
 
@@ -150,14 +156,14 @@ function judge(context: CheckContext, entry: EntryFacts, stage: string): Criteri
     signatureFault(context, entry);
   if (fault !== null) return fault;
   // The due date is irrelevant for completed work.
-  if (isDocumentKind(kind) && entry.due !== null && entry.due <= today + DUE_SOON_DAYS)
+  if (isDocumentKind(kind) && entry.due !== null && entry.due <= today + dueSoonDays(kind))
     return due(entry, today, entryRemedy(context, entry, '--due NEXT_DAY'));
-  if (last !== null && last <= today + DUE_SOON_DAYS)
+  if (last !== null && last <= today + dueSoonDays(kind))
     return amber(`${en}expires on ${date}`, `${ja}${date} に期限が切れます`, renewal);
   if (last !== null)
     return green(`${en}valid until ${date}`, `${ja}${date} まで有効です`, evidenceOf(context, entry));
   return isDocumentKind(kind) || from === null
-    ? green('in force', '有効です', evidenceOf(context, entry))
+    ? green('in force', '有効な文書を登録済みです', evidenceOf(context, entry))
     : green(`held on ${dayText(from)}`, `${dayText(from)} に実施しました`, evidenceOf(context, entry));
 }
 
@@ -183,7 +189,11 @@ function dateFault(context: CheckContext, entry: EntryFacts): CriterionFinding |
   const dating = entryRemedy(context, entry, '--from DAY');
   if (from === null)
     return !isDocumentKind(kind) || (entryKinds[kind].days !== null && lastDay(entry) === null)
-      ? amber('it has no date, so its age is not known', '日付がなく、いつのものか分かりません', dating)
+      ? amber(
+          'it has no date, so its age is not known',
+          '日付が未登録のため、作成時期を確認できません',
+          dating,
+        )
       : null;
   // One day of tolerance, because the local date east of Greenwich can be ahead of the UTC date.
   if (from <= dayOf(context.now) + 1) return null;
@@ -199,7 +209,7 @@ function auditorFault(context: CheckContext, entry: EntryFacts): CriterionFindin
   if (entry.kind !== 'business-audit' || person === undefined || person.role === 'auditor') return null;
   return amber(
     `${person.name} is responsible for it, and runs the service (role ${person.role}); the audit must come from outside the department`,
-    `責任者 ${person.name} は運用担当者（役割 ${person.role}）です。監査は部署外の人が行う必要があります`,
+    `責任者 ${person.name} は運用担当者（役割 ${person.role}）です。業務監査は部署外の者が実施する必要があります`,
     entryRemedy(context, entry, '--responsible AUDITOR'),
   );
 }
@@ -214,12 +224,12 @@ function responsibilityFault(context: CheckContext, entry: EntryFacts): Criterio
     `--responsible ${kind === 'business-audit' ? 'AUDITOR' : 'NAME'}`,
   );
   if (responsible === null && demands.includes('responsible'))
-    return amber('nobody is responsible', '責任者がいません', somebody);
+    return amber('nobody is responsible', '責任者が未登録です', somebody);
   if (entry.closed !== null) return null;
   if (readers.indexOf(entry.readers) < readers.indexOf(meant))
     return amber(
       'those whom it is for may not read it',
-      '開示先が閲覧できない設定です',
+      '本来の開示先が閲覧できない設定になっています',
       entryRemedy(context, entry, `--readers ${meant}`),
     );
   const hasLeft =
@@ -239,7 +249,7 @@ function signatureFault(context: CheckContext, entry: EntryFacts): CriterionFind
   if (!needsSeveral(kind) || signersOf(context, entry).length > 1) return null;
   return amber(
     'declared by one person; it counts once a second person has approved the closing of its entry',
-    '1 人の申告のみです。項目の完了を 2 人目が承認すると有効になります',
+    '1 名の申告のみです。項目の完了を別の担当者が承認すると有効になります',
     {
       ...evidenceOf(context, entry),
       remedy: closed === null ? completionCommands(kind, number, stage) : openingCommands({ kind }),
@@ -260,7 +270,11 @@ function unfinishedFinding(context: CheckContext, entry: EntryFacts, stage: stri
   if (entry.closed !== null) return missing({ kind, site: null, subscriber: null });
   const more = { ...evidenceOf(context, entry), remedy: completionCommands(kind, number, entry.stage) };
   if (entry.due !== null) return due(entry, dayOf(context.now), more);
-  return red(`${entry.stage}, not ${stage} yet`, `段階は ${entry.stage} で、${stage} に達していません`, more);
+  return red(
+    `${entry.stage}, not ${stage} yet`,
+    `「${stageName(entry.stage, 'ja')}」の段階にあり、「${stageName(stage, 'ja')}」が未了です`,
+    more,
+  );
 }
 
 /** Findings for an optional entry kind: green if no entry is open, otherwise one finding per open entry. */
@@ -281,7 +295,7 @@ function openCases(
     return [
       green(
         `none is open, ${all.length} closed${en}`,
-        `未了なし、完了 ${all.length} 件${ja}`,
+        `対応中 0 件、完了 ${all.length} 件${ja}`,
         newest === undefined ? {} : evidenceOf(context, newest),
       ),
     ];
@@ -294,7 +308,7 @@ function openCases(
     return entry.due === null
       ? amber(
           `entry ${number} is open, at the stage ${stage}`,
-          `項目 ${number} が未了です（段階 ${stage}）`,
+          `台帳の項目 ${number} が未完了です（段階：${stageName(stage, 'ja')}）`,
           more,
         )
       : due(entry, dayOf(context.now), more);

@@ -40,7 +40,7 @@ export const noticePeriodsEnforced = sinceVersion6((context) => {
     finding(
       isShort ? 'amber' : 'green',
       `save in an emergency, a suspension is refused without ${pause} days' notice, the end of the service without ${end}${en}`,
-      `緊急時を除き、一時停止は ${pause} 日前、終了は ${end} 日前の通知がなければ拒否されます${ja}`,
+      `緊急時を除き、一時停止は ${pause} 日前、終了は ${end} 日前までに通知しなければ実行できません${ja}`,
       { records: [policyRecord(context)], remedy: [policyChange(context)] },
     ),
   ];
@@ -61,8 +61,8 @@ export const subscribersHaveAccess = sinceVersion6(({ facts, past }) => {
   return [
     without.length === 0
       ? green(
-          `every subscriber (${all.length}) has somebody who can fetch this`,
-          `全 ${all.length} 加入者に、これを取得できる担当者がいます`,
+          `every subscriber (${all.length}) has a person who can fetch the disclosed information`,
+          `全加入者（${all.length} 者）について、開示情報を閲覧できる担当者を登録済みです`,
           {
             records: named
               .slice(0, MAX_NAMED_ITEMS)
@@ -70,8 +70,8 @@ export const subscribersHaveAccess = sinceVersion6(({ facts, past }) => {
           },
         )
       : amber(
-          `nobody can fetch this for ${abbreviatedList(without)}`,
-          `これを取得できる担当者がいない加入者：${abbreviatedList(without)}`,
+          `nobody can fetch the disclosed information for ${abbreviatedList(without)}`,
+          `開示情報を閲覧できる担当者が未登録の加入者：${abbreviatedList(without)}`,
           {
             remedy: without
               .slice(0, MAX_NAMED_ITEMS)
@@ -93,7 +93,7 @@ export const reportsDelivered = sinceVersion6((context) => {
   const owed = subscribersBefore(context, Number(beginningOf(month + 1)));
   const name = formatMonth(month);
   if (owed.length === 0)
-    return [amber('no monthly report has been due yet', 'まだ月次レポートの期日が来ていません')];
+    return [amber('no monthly report has been due yet', '月次レポートの提出期日がまだ到来していません')];
   const confirmed = confirmedReports(context, name);
   const { delivered } = deliveryAttempts(context);
   const lacking = owed.filter((id) => !confirmed.has(id));
@@ -107,7 +107,7 @@ export const reportsDelivered = sinceVersion6((context) => {
     return [
       red(
         `no confirmed report on ${name}, due on ${due}: ${abbreviatedList(lacking)}`,
-        `${name} のレポート（期日 ${due}）が未確定の加入者：${abbreviatedList(lacking)}`,
+        `${name} の月次レポート（期日 ${due}）が未確定の加入者：${abbreviatedList(lacking)}`,
         { remedy: ['taactl report list'] },
       ),
     ];
@@ -117,9 +117,13 @@ export const reportsDelivered = sinceVersion6((context) => {
       `taactl subscriber set ${shellQuote(first[0])} --email ADDRESS --again ${first[1].leaf + 1}`,
     ];
     return [
-      red(`the report on ${name} has not reached ${who}`, `${name} のレポートが届いていない加入者：${who}`, {
-        remedy,
-      }),
+      red(
+        `the report on ${name} has not reached ${who}`,
+        `${name} の月次レポートが届いていない加入者：${who}`,
+        {
+          remedy,
+        },
+      ),
     ];
   }
   const records = [...confirmed]
@@ -128,7 +132,7 @@ export const reportsDelivered = sinceVersion6((context) => {
   return [
     green(
       `the reports on ${name} are confirmed and kept, and a contact of each subscriber has its notice (${owed.length})`,
-      `${name} のレポート ${owed.length} 件を確定・保管し、その通知が各加入者の連絡先に届いています`,
+      `${name} の月次レポート ${owed.length} 件を確定・保管し、その通知が各加入者の連絡先に届いています`,
       { records },
     ),
   ];

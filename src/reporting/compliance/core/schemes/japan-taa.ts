@@ -6,6 +6,7 @@
 import { entryKindNames, entryKinds } from '#state-machine/register/kinds.js';
 import type { CheckName } from '../checks/index.js';
 import { type Row, type Scheme, checkedRow } from '../scheme.js';
+import { japanTaaScopes } from './japan-taa-scopes/index.js';
 
 /** These rows require that the business audit was disclosed, not merely held. */
 const disclosed = ['O6 H', 'O6.4'];
@@ -17,14 +18,30 @@ const entriesFor = (id: string): Row['entries'] =>
       kind === 'business-audit' && disclosed.includes(id) ? { kind, stage: 'disclosed' } : { kind },
     );
 
-const row: typeof checkedRow = (id, ...rest) => ({ ...checkedRow(id, ...rest), entries: entriesFor(id) });
+/** The letters of the ids, in the order of the five parts of the criteria. */
+const PARTS = 'TOFSD';
+
+/** O1.5 is `(2) 1-5`, and O1 H is `(2) 1`. */
+function publishedNumberOf(id: string): string {
+  const part = PARTS.indexOf(id.charAt(0)) + 1;
+  const item = id.slice(1).replace(' H', '').replace('.', '-');
+  return `(${part}) ${item}`;
+}
+
+const detailsOf = (id: string): Pick<Row, 'number' | 'scope' | 'entries'> => ({
+  number: publishedNumberOf(id),
+  scope: japanTaaScopes[id],
+  entries: entriesFor(id),
+});
+
+const row: typeof checkedRow = (id, ...rest) => ({ ...checkedRow(id, ...rest), ...detailsOf(id) });
 
 const filed = (id: string, en: string, ja: string, ...checks: CheckName[]): Row => ({
   id,
   title: { en, ja },
   software: 'files',
   checks,
-  entries: entriesFor(id),
+  ...detailsOf(id),
 });
 
 export const japanTaa: Scheme = {
@@ -47,7 +64,7 @@ export const japanTaa: Scheme = {
           'T2',
           'enforces',
           'Other sources only watch UTC(NICT)',
-          '他の時刻源は異常検出のみに使用',
+          'UTC(NICT) との時刻同期と他の時刻源',
           'sourceRoles',
           'referenceIsNict',
         ),
@@ -55,14 +72,14 @@ export const japanTaa: Scheme = {
           'T3',
           'performs',
           'A device with a wrong clock is stopped',
-          '時刻異常の機器の停止',
+          'TSA 時計の時刻異常への対応',
           'devicesStoppable',
         ),
         row(
           'T4',
           'enforces',
           'Certificates are kept, tamper-evident',
-          '証明書と発行記録の保存・改ざん検知',
+          '時刻差証明書と発行記録の保存',
           'recordsHavePeriods',
           'logTamperEvident',
           'anchoredOutside',
@@ -72,7 +89,7 @@ export const japanTaa: Scheme = {
           'T5',
           'enforces',
           'CRYPTREC cryptography on the line',
-          '通信に CRYPTREC 推奨暗号を使用',
+          '通信に用いる暗号技術',
           'algorithms',
           'mailProtected',
         ),
@@ -94,10 +111,17 @@ export const japanTaa: Scheme = {
           'performs',
           'Time is distributed and measured',
           '時刻の配信と計測',
+          'timeDistributed',
           'devicesMeasured',
           'noneHeld',
         ),
-        row('O1.2', 'performs', 'Audits are certified', '時刻差証明書の発行', 'certificatesIssued'),
+        row(
+          'O1.2',
+          'performs',
+          'Audits are certified',
+          '時刻差証明書（時刻監査証）の発行',
+          'certificatesIssued',
+        ),
         row(
           'O1.3',
           'enforces',
@@ -138,7 +162,7 @@ export const japanTaa: Scheme = {
         filed('O3.1', 'An independent organisation', '組織の独立性'),
         filed('O3.2', 'Qualified and trained staff', '要員の専門性と教育訓練'),
         row('O3.3', 'enforces', 'Checks within the department', '内部牽制', 'severalSign'),
-        filed('O3.4', 'Checks from outside the department', '部署外からのチェック', 'readFromOutside'),
+        filed('O3.4', 'Checks from outside the department', '部署外からの業務監査', 'readFromOutside'),
         row(
           'O3.5',
           'proves',
@@ -205,22 +229,22 @@ export const japanTaa: Scheme = {
           'emergenciesExplained',
         ),
         row('O6 H', 'performs', 'Regular business audits', '定期的な業務監査', 'readFromOutside'),
-        row('O6.1', 'performs', 'Audits are planned and held', '監査の計画と実施', 'readFromOutside'),
+        row('O6.1', 'performs', 'Audits are planned and held', '業務監査の計画と実施', 'readFromOutside'),
         row(
           'O6.2',
           'enforces',
           'Audit information is protected',
-          '監査情報の保管',
+          '業務監査情報の保管',
           'recordsHavePeriods',
           'accessByRole',
           'logTamperEvident',
         ),
-        row('O6.3', 'performs', 'An audit every year', '年 1 回以上の監査', 'readFromOutside'),
+        row('O6.3', 'performs', 'An audit every year', '業務監査の頻度', 'readFromOutside'),
         row(
           'O6.4',
           'performs',
           'Results disclosed, defects mended',
-          '監査結果の開示と指摘への対処',
+          '業務監査結果の開示と指摘への対処',
           'readFromOutside',
         ),
         row('O7 H', 'enforces', 'Operation is recorded', '運用記録の取得と保管', 'recordsHavePeriods'),
@@ -330,12 +354,12 @@ export const japanTaa: Scheme = {
       rows: [
         filed('F1.1', 'The building withstands earthquakes', '建築物の耐震性'),
         filed('F1.2', 'The equipment withstands earthquakes', '設備の耐震性'),
-        filed('F2', 'The building resists fire', '耐火'),
+        filed('F2', 'The building resists fire', '建築物の耐火性'),
         filed('F3', 'Protection from floods', '水害防止'),
         filed('F4', 'Power without interruption', '電気設備'),
         filed('F5', 'Fire alarm and extinguishers', '火災報知・消火設備'),
         filed('F6', 'Temperature and humidity', '温湿度管理'),
-        filed('F7.1', 'Servers are locked away', 'サーバの施錠'),
+        filed('F7.1', 'Servers are locked away', '認定対象設備の施錠'),
         filed('F7.2', 'Entries and exits are controlled', '入退室管理'),
       ],
     },
@@ -421,7 +445,7 @@ export const japanTaa: Scheme = {
           'D1.9',
           'enforces',
           'Policy: how long audits are kept',
-          '運用規程：監査情報の保存期間',
+          '運用規程：時刻監査情報の保存期間',
           'policyWhole',
         ),
         row('D1.10', 'enforces', 'Policy: terms of service', '運用規程：サービス約款', 'policyWhole'),
