@@ -8,7 +8,9 @@ import { conditionFactsIn } from '../cluster-client/device-condition.js';
 import { type ClusterFacts, factsOf } from '#reporting/compliance/core/cluster-facts.js';
 import { type FindRecords, gather } from '#reporting/compliance/gather.js';
 import type { Connection } from '../cluster-client/connection.js';
-import { nameOf } from '../cluster-client/device-lookup.js';
+import type { EvidenceSource } from './evidence/source.js';
+import { clusterReportSource, scannedReportSource, type ReportSource } from './reports/log.js';
+import { nameOf, selectDevice } from '../cluster-client/device-lookup.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { fetchDocument, fetchSalted } from '../cluster-client/documents.js';
 import { fetchExpiries } from '../operator/renewal/list.js';
@@ -24,6 +26,9 @@ export interface ComplianceSource {
   /** By id. The table has only ids, because an examiner gets it too. */
   readonly deviceNames: ReadonlyMap<string, string>;
   readonly evidence: () => Promise<ExportSource>;
+  /** For the applicant's name and the samples of a dossier. */
+  readonly reports: () => Promise<ReportSource>;
+  readonly deviceEvidence: (device: string) => Promise<EvidenceSource>;
 }
 
 /** For findings and remedies that staff read. Commands take a device's name as well as its id. */
@@ -43,6 +48,11 @@ export async function clusterComplianceSource(connection: Connection): Promise<C
     deviceNames,
     find: await recordFinder(log),
     evidence: () => fetchEvidence(connection, log),
+    reports: () => clusterReportSource(connection),
+    deviceEvidence: async (device) => {
+      const { clusterSource } = await import('./evidence/source.js');
+      return clusterSource(connection, selectDevice(clients, device));
+    },
   };
 }
 
@@ -146,6 +156,11 @@ export async function withCopiedComplianceSource<T>(
           genesis: log.genesisFile,
           document: await documentsIn(path, named),
         }),
+        reports: () => scannedReportSource(log),
+        deviceEvidence: async (device) => {
+          const { directorySource } = await import('./evidence/source.js');
+          return directorySource(log, selectDevice(log.devices, device));
+        },
       });
     } finally {
       history.close();

@@ -292,6 +292,7 @@ test.serial('an examiner changes one byte of the export, and is told where', asy
   ])
     t.regex(english, shown);
   t.regex(readFileSync(join(folder, 'diagram.svg'), 'utf8'), /site osaka/);
+  t.regex(readFileSync(join(folder, 'diagram.ja.svg'), 'utf8'), /拠点 osaka/);
   const page = readFileSync(join(folder, 'index.html'), 'utf8');
   t.false(page.includes('<i>'));
   t.true(page.includes('未収録'), 'a contract is only for the team');
@@ -307,7 +308,7 @@ test.serial('an examiner changes one byte of the export, and is told where', asy
     [paths.find((path) => path.startsWith('documents/')) ?? '', /not a document that record \d+ names/],
     ['records/0.cbor', /not this record of the signed log/],
     ['records/0.json', /does not say what it says/],
-    ['index.html', /another fingerprint/],
+    ['index.html', /another checksum/],
   ] as const;
   for (const [path, evenSo] of forgeries) {
     const genuine = read(path);

@@ -2,20 +2,26 @@
 
 import { readdirSync, statSync } from 'node:fs';
 import type { Argv } from 'yargs';
+import { hexOf } from '#base/bytes.js';
+import { safeText } from '#base/safe-text.js';
 import { posixLabel } from '#base/calendar.js';
 import { csvOf } from '#base/csv.js';
 import type { Scheme } from '#reporting/compliance/core/scheme.js';
 import { schemeNames, schemes, type SchemeName } from '#reporting/compliance/core/schemes/index.js';
 import type { Table } from '#reporting/compliance/core/table.js';
+import { MAX_OPENED } from '#state-machine/orders/open-entry.js';
 import { entryKinds } from '#state-machine/register/kinds.js';
+import { languageOption, terminalLanguage } from '../../cli/language.js';
+import { argumentBytes } from '../../order/argument-text.js';
+import { renderFields } from '../../../shared/output/table.js';
 import { command, group } from '../../cli/options.js';
 import {
   print,
-  printFields,
   requireSetting,
   resolveFlags,
   type GlobalFlags,
   type Session,
+  warnerOf,
   withConnection,
 } from '../../cli/settings.js';
 import { readGenesisFile } from '#operations/operator/trust.js';
@@ -26,6 +32,9 @@ import { HOUR_S } from '#base/time/types.js';
 import { languages } from '#base/language.js';
 
 const defaultScheme: SchemeName = 'japan-taa';
+
+/** A longer name would push the cover onto a second page. */
+const MAX_APPLICANT_LENGTH = 200;
 
 const withSchemeOptions = <T>(sub: Argv<T>) =>
   sub
@@ -100,7 +109,7 @@ const status = command(
         'rows',
         optionalStrings('show only these criteria, with all their evidence, e.g. O8.2 O10 F'),
       )
-      .option('language', language),
+      .option('language', languageOption('language of criteria and findings')),
   async (flags, session) => {
     const rows = flags.rows ?? [];
     const scheme = filterScheme(schemes[flags.scheme], rows);
@@ -110,7 +119,10 @@ const status = command(
     await withTable(flags, session, scheme, (table, { deviceNames }) => {
       const document = jsonOf(table);
       print(session, flags, document, () =>
-        withDeviceNames((rows.length === 0 ? overviewOf : detailsOf)(table, flags.language), deviceNames),
+        withDeviceNames(
+          (rows.length === 0 ? overviewOf : detailsOf)(table, terminalLanguage(flags, session)),
+          deviceNames,
+        ),
       );
       if (document.counts.red > 0) session.exitCode = exitCodes.failed;
     });
@@ -135,63 +147,119 @@ const papers = command(
       session.stdout.write(
         csvOf([['kind', 'title', 'site', 'subscriber', 'responsible', 'from', 'until', 'file'], ...rows]),
       );
+      if (rows.length > MAX_OPENED)
+        warnerOf(session)(
+          `taactl register import takes ${MAX_OPENED} rows at once, so divide these ${rows.length} among several files`,
+        );
     });
   },
 );
 
+/** @throws CliError usage */
+function readApplicant(given: string | undefined): string | undefined {
+  if (given === undefined) return undefined;
+  argumentBytes('--applicant', given);
+  const name = safeText(given).trim();
+  if (name === '' || name.length > MAX_APPLICANT_LENGTH)
+    throw usageError(`--applicant needs the company's name, in at most ${MAX_APPLICANT_LENGTH} characters`);
+  return name;
+}
+
 const exportCommand = command(
   'export <folder>',
   {
-    summary: 'Export the criteria with their records, proofs and documents for an examiner',
-    examples: ['taactl compliance export examination'],
+    summary: 'Export the dossier for an examiner, with its records, proofs and documents',
+    details: 'To print the dossier, open index.html (Japanese) or index.en.html of the folder in a browser.',
+    examples: [
+      'taactl compliance export examination',
+      'taactl compliance export examination --applicant "Example Time Ltd." --sample acme',
+    ],
   },
-  (sub) => withSchemeOptions(sub).positional('folder', requiredString('a new or empty directory')),
+  (sub) =>
+    withSchemeOptions(sub)
+      .positional('folder', requiredString('a new or empty directory'))
+      .option('applicant', optionalString("company's name on the cover; default: notices.issuer of the node"))
+      .option(
+        'sample',
+        optionalString("enclose this subscriber's newest audit certificate and monthly report"),
+      ),
   async (flags, session) => {
-    const { folder } = flags;
+    const { folder, sample: subscriber } = flags;
     const there = statSync(folder, { throwIfNoEntry: false });
     if (folder === '' || (there !== undefined && (!there.isDirectory() || readdirSync(folder).length > 0)))
       throw usageError(`${JSON.stringify(folder)} is not an empty directory; name a new one`);
+    const named = readApplicant(flags.applicant);
+    const warn = warnerOf(session);
     const { writeExport } = await import('#operations/auditor/export/write.js');
-    const written = await withTable(flags, session, schemes[flags.scheme], async (table, { evidence }) =>
-      writeExport(folder, table, await evidence()),
+    const { records, documents, checksum } = await withTable(
+      flags,
+      session,
+      schemes[flags.scheme],
+      async (table, source) => {
+        const issuer = named ?? (await (await source.reports()).issuer());
+        const applicant = issuer === '' ? null : issuer;
+        if (applicant === null) warn('the cover names no applicant; give --applicant NAME');
+        if (subscriber === undefined)
+          return writeExport(folder, table, await source.evidence(), { applicant, samples: [] });
+        const { fetchSamples } = await import('#operations/auditor/export/samples.js');
+        const samples = await fetchSamples(source, { subscriber, applicant, warn });
+        return writeExport(folder, table, await source.evidence(), { applicant, samples });
+      },
     );
-    printFields(session, flags, { folder, ...written });
-    if (flags.output === 'table' || flags.output === 'wide')
-      session.stdout.write('Send the examiner the fingerprint separately from the folder.\n');
+    const fields = renderFields([
+      ['folder', folder],
+      ['records', String(records)],
+      ['documents', String(documents)],
+      ['checksum', checksum],
+    ]);
+    // Programs know the checksum under the name of the flag that takes it.
+    const document = { folder, records, documents, fingerprint: checksum };
+    print(
+      session,
+      flags,
+      document,
+      () => `${fields}Send the examiner the checksum separately from the folder.\n`,
+    );
   },
 );
 
 const verify = command(
   'verify <folder>',
   {
-    summary: 'Verify an export, and name any file that has changed',
+    summary: 'Verify the files of an export, and name any that has changed',
+    details:
+      'The command does not check the colours of the rows. "taactl compliance status --data-dir" derives them anew from a copy of the log.',
     examples: ['taactl compliance verify examination --genesis genesis'],
     offline: ['genesis'],
   },
   (sub) =>
     sub
       .positional('folder', requiredString('directory that taactl compliance export wrote'))
-      .option('fingerprint', optionalString('fingerprint that taactl compliance export printed')),
+      .option('fingerprint', optionalString("the export's checksum, which taactl compliance export printed"))
+      .option('language', languageOption('language of the result')),
   async (flags, session) => {
     const file = requireSetting(resolveFlags(flags, session), 'genesis', 'it says whose log this must be');
     const expected = flags.fingerprint?.toLowerCase().replaceAll(/[\s:]/g, '');
     if (expected !== undefined && !/^[0-9a-f]{64}$/.test(expected))
-      throw usageError('--fingerprint has 64 hexadecimal digits');
+      throw usageError("--fingerprint takes the export's checksum, which has 64 hexadecimal digits");
     if (statSync(flags.folder, { throwIfNoEntry: false })?.isDirectory() !== true)
       throw usageError(`${flags.folder} is not a directory; name the folder of an export`);
     const { verifyExport } = await import('#operations/auditor/export/verify.js');
-    const { result, files, fingerprint, faults } = verifyExport(
-      flags.folder,
-      readGenesisFile(file).genesis,
-      expected,
-    );
-    const last = {
-      failed: 'This folder does not verify.',
-      notFullyChecked: `Records and documents verify. Pages and table are genuine if the TAA confirms the fingerprint ${fingerprint} (--fingerprint).`,
-      verified: `All ${files} files verify.`,
-    }[result];
-    print(session, flags, { result, files, fingerprint, faults: faults.map((fault) => ({ ...fault })) }, () =>
-      [...faults.map(({ file: path, problem }) => `${path}: ${problem}`), last, ''].join('\n'),
+    const { claimsByResult, verificationText } = await import('./verification-text.js');
+    const { genesis, hash } = readGenesisFile(file);
+    const verified = verifyExport(flags.folder, genesis, expected);
+    const { result, files, checksum, faults } = verified;
+    const taaFingerprint = hexOf(hash);
+    const document = {
+      result,
+      files,
+      fingerprint: checksum,
+      faults: faults.map((fault) => ({ ...fault })),
+      taaFingerprint,
+      ...claimsByResult[result],
+    };
+    print(session, flags, document, () =>
+      verificationText({ ...verified, taaFingerprint, expected }, terminalLanguage(flags, session)),
     );
     session.exitCode = {
       failed: exitCodes.verificationFailed,

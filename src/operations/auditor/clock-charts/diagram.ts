@@ -3,6 +3,8 @@
  * which nodes are at which sites, and which TSAs are audited. The input comes from the running nodes.
  */
 
+import type { Language } from '#base/language.js';
+import { diagramMessages, type DiagramMessages } from './diagram-messages.js';
 import { box, document, element, truncateToFit, line, text, type Svg } from './svg.js';
 
 export interface DiagramSource {
@@ -39,6 +41,8 @@ export interface ClockDiagramInput {
   readonly laboratory: boolean;
   readonly nodes: readonly DiagramNode[];
   readonly clients: readonly DiagramClient[];
+  /** How many more there are, which the diagram only counts. */
+  readonly omittedClients?: number;
 }
 
 const WIDTH = 1100;
@@ -60,10 +64,12 @@ interface Placed {
 const right = ({ x, y, width, height }: Placed): readonly [number, number] => [x + width, y + height / 2];
 const left = ({ x, y, height }: Placed): readonly [number, number] => [x, y + height / 2];
 
-export function clockDiagram(input: ClockDiagramInput): string {
+/** @param language of the diagram's own words; `gives` and `state` are drawn as they are given */
+export function clockDiagram(input: ClockDiagramInput, language: Language = 'en'): string {
+  const say = diagramMessages[language];
   const sources = distinctSources(input.nodes);
   const placedSources = placeSources(sources);
-  const sites = placeSites(input.nodes);
+  const sites = placeSites(input.nodes, say);
   const placedClients = new Map(
     input.clients.map(({ device }, i): [string, Placed] => [
       device,
@@ -77,22 +83,24 @@ export function clockDiagram(input: ClockDiagramInput): string {
     TOP + 100,
   );
   const content = [
-    ...heading(input),
-    ...origin(input, sources, placedSources),
+    ...heading(input, say),
+    ...origin(input, sources, placedSources, say),
     ...sites.boxes,
     ...steering(input.nodes, placedSources, sites.nodes),
     ...auditing(input, sites.nodes, placedClients),
     ...peers(input.nodes, sites.nodes),
-    ...sources.map((source) => sourceBox(source, placedSources.get(keyOf(source)))),
-    ...input.nodes.map((node) => nodeBox(node, sites.nodes.get(node.node))),
-    ...clientBoxes(input.clients, placedClients),
+    ...sources.map((source) => sourceBox(source, placedSources.get(keyOf(source)), say)),
+    ...input.nodes.map((node) => nodeBox(node, sites.nodes.get(node.node), say)),
+    ...clientBoxes(input.clients, placedClients, say),
+    ...omittedNote(input, say),
     ...legend(
       bottom + 50,
       input.clients.every(({ connectedTo }) => connectedTo !== null),
       hasStandard(sources),
+      say,
     ),
   ];
-  return document(WIDTH, bottom + 104, `Configuration of ${input.cluster}`, [], content);
+  return document(WIDTH, bottom + 104, say.title(input.cluster), [], content);
 }
 
 const keyOf = ({ name, address, role }: DiagramSource): string => `${role}/${name}/${address}`;
@@ -120,7 +128,10 @@ function placeSources(sources: readonly DiagramSource[]): ReadonlyMap<string, Pl
   return placed;
 }
 
-function placeSites(nodes: readonly DiagramNode[]): {
+function placeSites(
+  nodes: readonly DiagramNode[],
+  say: DiagramMessages,
+): {
   readonly nodes: ReadonlyMap<string, Placed>;
   readonly boxes: readonly Svg[];
 } {
@@ -134,7 +145,7 @@ function placeSites(nodes: readonly DiagramNode[]): {
     const width = NODE.width + 2 * SITE_PADDING;
     boxes.push(
       box(x, y, width, height, { fill: '#f4f4f4', dash: '6 3', round: 6 }),
-      text(x + 10, y + 15, truncateToFit(`site ${site}`, width - 20, 11), { size: 11, grey: true }),
+      text(x + 10, y + 15, truncateToFit(say.site(site), width - 20, 11), { size: 11, grey: true }),
     );
     here.forEach(({ node }, i) =>
       placed.set(node, { ...NODE, y: y + SITE_TITLE + i * (NODE.height + NODE.gap) }),
@@ -144,19 +155,14 @@ function placeSites(nodes: readonly DiagramNode[]): {
   return { nodes: placed, boxes };
 }
 
-function heading({ cluster, laboratory, nodes }: ClockDiagramInput): readonly Svg[] {
-  const kind = laboratory ? 'laboratory, not traceable to UTC(NICT)' : 'time assessment authority';
+function heading({ cluster, laboratory, nodes }: ClockDiagramInput, say: DiagramMessages): readonly Svg[] {
+  const kind = laboratory ? say.laboratory : say.authority;
   return [
-    text(30, 34, truncateToFit(`System configuration: ${cluster}`, WIDTH - 60, 20), { size: 20, bold: true }),
-    text(
-      30,
-      56,
-      truncateToFit(`${kind}; ${nodes.length} nodes; from what the nodes say of themselves`, WIDTH - 60, 12),
-      { grey: true },
-    ),
-    text(SOURCE.x, TOP + 16, 'time sources', { bold: true }),
-    text(NODE.x - SITE_PADDING, TOP + 16, 'nodes (TAA clocks)', { bold: true }),
-    text(CLIENT.x, TOP + 16, 'audited clocks (TSAs)', { bold: true }),
+    text(30, 34, truncateToFit(say.heading(cluster), WIDTH - 60, 20), { size: 20, bold: true }),
+    text(30, 56, truncateToFit(say.subheading(kind, nodes.length), WIDTH - 60, 12), { grey: true }),
+    text(SOURCE.x, TOP + 16, say.sources, { bold: true }),
+    text(NODE.x - SITE_PADDING, TOP + 16, say.nodes, { bold: true }),
+    text(CLIENT.x, TOP + 16, say.clients, { bold: true }),
   ];
 }
 
@@ -165,13 +171,12 @@ function origin(
   { sourceName }: ClockDiagramInput,
   sources: readonly DiagramSource[],
   placed: ReadonlyMap<string, Placed>,
+  say: DiagramMessages,
 ): readonly Svg[] {
   const first = placed.get(sources[0] === undefined ? '' : keyOf(sources[0]));
   const monitors = sources.find(({ role }) => role !== 'reference');
   const at = monitors === undefined ? undefined : placed.get(keyOf(monitors));
-  const others = hasStandard(sources)
-    ? 'other sources: never give the time'
-    : 'other time sources: only to notice anomalies';
+  const others = hasStandard(sources) ? say.monitorsAndStandards : say.monitors;
   const y = TOP + 30;
   return [
     element('ellipse', {
@@ -217,7 +222,7 @@ function origin(
   ];
 }
 
-function sourceBox(source: DiagramSource, placed: Placed | undefined): Svg {
+function sourceBox(source: DiagramSource, placed: Placed | undefined, say: DiagramMessages): Svg {
   if (placed === undefined) return '';
   const { x, y, width, height } = placed;
   const isReference = source.role === 'reference';
@@ -231,22 +236,17 @@ function sourceBox(source: DiagramSource, placed: Placed | undefined): Svg {
     text(
       x + 10,
       y + 52,
-      truncateToFit(
-        `${source.role === 'standard' ? 'frequency standard' : source.role}, ${source.authenticated ? 'authenticated' : 'not authenticated'}`,
-        inner,
-        11,
-      ),
+      truncateToFit(say.source(say.roles[source.role] ?? source.role, source.authenticated), inner, 11),
       { size: 11 },
     ),
-    text(x + 10, y + 68, truncateToFit(`gives ${source.gives}`, inner, 11), { size: 11, grey: true }),
+    text(x + 10, y + 68, truncateToFit(say.gives(source.gives), inner, 11), { size: 11, grey: true }),
   );
 }
 
-function nodeBox(node: DiagramNode, placed: Placed | undefined): Svg {
+function nodeBox(node: DiagramNode, placed: Placed | undefined, say: DiagramMessages): Svg {
   if (placed === undefined) return '';
   const { x, y, width, height } = placed;
-  const clock =
-    node.state === null ? 'did not answer' : `clock ${node.state}${node.unmonitored ? ', unmonitored' : ''}`;
+  const clock = node.state === null ? say.noAnswer : say.clock(node.state, node.unmonitored);
   return element(
     'g',
     {},
@@ -255,7 +255,11 @@ function nodeBox(node: DiagramNode, placed: Placed | undefined): Svg {
     text(
       x + 10,
       y + 42,
-      truncateToFit(node.kind === 'full' ? clock : `${node.kind}; ${clock}`, width - 20, 11),
+      truncateToFit(
+        node.kind === 'full' ? clock : `${say.kinds[node.kind] ?? node.kind}; ${clock}`,
+        width - 20,
+        11,
+      ),
       {
         size: 11,
       },
@@ -290,12 +294,24 @@ function peers(nodes: readonly DiagramNode[], placed: ReadonlyMap<string, Placed
   });
 }
 
-function clientBoxes(clients: readonly DiagramClient[], placed: ReadonlyMap<string, Placed>): readonly Svg[] {
-  if (clients.length === 0) return [text(CLIENT.x, TOP + 48, 'none is registered', { size: 11, grey: true })];
+function omittedNote(
+  { clients, omittedClients = 0 }: ClockDiagramInput,
+  say: DiagramMessages,
+): readonly Svg[] {
+  const y = TOP + 36 + clients.length * (CLIENT.height + CLIENT.gap);
+  return omittedClients === 0 ? [] : [text(CLIENT.x, y, say.moreClients(omittedClients), { bold: true })];
+}
+
+function clientBoxes(
+  clients: readonly DiagramClient[],
+  placed: ReadonlyMap<string, Placed>,
+  say: DiagramMessages,
+): readonly Svg[] {
+  if (clients.length === 0) return [text(CLIENT.x, TOP + 48, say.noClient, { size: 11, grey: true })];
   return clients.map((client) => {
     const { x, y, width, height } = placed.get(client.device) ?? { ...CLIENT, y: 0 };
-    const session = client.connectedTo?.length === 0 ? 'not connected' : 'connected';
-    const state = client.stopped ? 'stopped' : client.connectedTo === null ? 'registered' : session;
+    const session = client.connectedTo?.length === 0 ? say.notConnected : say.connected;
+    const state = client.stopped ? say.stopped : client.connectedTo === null ? say.registered : session;
     return element(
       'g',
       {},
@@ -325,22 +341,19 @@ function auditing(
   );
 }
 
-function legend(y: number, showsSessions: boolean, showsStandard: boolean): readonly Svg[] {
+function legend(
+  y: number,
+  showsSessions: boolean,
+  showsStandard: boolean,
+  say: DiagramMessages,
+): readonly Svg[] {
   const rows: readonly (readonly [Svg, string])[] = [
-    [line(0, -4, 46, -4, { width: 1.8, arrow: true }), 'reference: steers the clock; nothing else does'],
-    [
-      line(0, -4, 46, -4, { dash: '5 3', arrow: true }),
-      showsStandard
-        ? 'monitor: never steers; standard: keeps the rate in an outage'
-        : 'monitor: never steers; a disagreement is recorded as an anomaly',
-    ],
-    [
-      line(0, -4, 46, -4, { dash: '1 3', width: 2.5 }),
-      'nodes compare their clocks with each other, every pair',
-    ],
+    [line(0, -4, 46, -4, { width: 1.8, arrow: true }), say.referenceLine],
+    [line(0, -4, 46, -4, { dash: '5 3', arrow: true }), showsStandard ? say.standardLine : say.monitorLine],
+    [line(0, -4, 46, -4, { dash: '1 3', width: 2.5 }), say.peerLine],
     [
       line(0, -4, 46, -4, { width: 1, arrow: true }),
-      `distributes time to and audits the clock of a TSA${showsSessions ? ' (live session)' : ''}`,
+      `${say.auditLine}${showsSessions ? say.liveSession : ''}`,
     ],
   ];
   return [

@@ -95,11 +95,20 @@ export function hatch(id: string, gap: number, ...strokes: readonly string[]): S
   );
 }
 
-/** Truncates a text to a width, estimated from the average width of a character. */
+/** Japanese characters, full-width forms and emoji. */
+const WIDE = /[\u2e80-\ud7ff\uf900-\uff60\u{10000}-\u{10ffff}]/u;
+
+/** Truncates a text to a width, estimated from the average width of a character. A wide character counts as two. */
 export function truncateToFit(content: string, width: number, size: number): string {
   const most = Math.max(1, Math.floor(width / (size * 0.56)));
-  const characters = Array.from(content);
-  return characters.length <= most ? content : `${characters.slice(0, most - 1).join('')}…`;
+  let used = 0;
+  let beginning = '';
+  for (const character of content) {
+    used += WIDE.test(character) ? 2 : 1;
+    if (used > most) return `${beginning}…`;
+    if (used < most) beginning += character;
+  }
+  return content;
 }
 
 const arrow = element(

@@ -1,6 +1,7 @@
 /**
  * Verifies offline the folder that ./write.ts exports. The manifest shows what has changed since, and where. Records and documents are
- * proven from the genesis, so a forged manifest cannot hide a change to them. The pages are protected only by the manifest's fingerprint.
+ * proven from the genesis, so a forged manifest cannot hide a change to them. The pages and samples are protected only by
+ * the export's checksum, which is the manifest's hash. Nothing here shows that the colours follow from the log.
  */
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
@@ -25,12 +26,12 @@ export interface ExportFault {
 }
 
 export interface VerifiedExport {
-  /** `notFullyChecked`: records and documents verify, but no fingerprint was given that vouches for the pages. */
+  /** `notFullyChecked`: records and documents verify, but no checksum was given that vouches for the pages. */
   readonly result: 'failed' | 'notFullyChecked' | 'verified';
   readonly faults: readonly ExportFault[];
   readonly files: number;
   /** Null without a manifest. */
-  readonly fingerprint: string | null;
+  readonly checksum: string | null;
 }
 
 type Read = (path: string) => Uint8Array;
@@ -38,13 +39,13 @@ type Read = (path: string) => Uint8Array;
 /** Files that file managers create in folders that they display. */
 const FILE_MANAGER_FILES = /(^|\/)(\.DS_Store|Thumbs\.db|desktop\.ini|\._[^/]*)$/;
 
-/** @param expected the fingerprint that the TAA has stated, in lower-case hexadecimal @throws errors of the file system */
+/** @param expected the export's checksum that the TAA has stated, in lower-case hexadecimal @throws errors of the file system */
 export function verifyExport(root: string, genesis: Genesis, expected: string | undefined): VerifiedExport {
   const found = checkFolder(root, genesis);
   if (found.faults.length > 0) return { ...found, result: 'failed' };
   if (expected === undefined) return { ...found, result: 'notFullyChecked' };
-  if (expected === found.fingerprint) return { ...found, result: 'verified' };
-  const problem = 'it has another fingerprint: it was written anew, or this is another export';
+  if (expected === found.checksum) return { ...found, result: 'verified' };
+  const problem = 'it has another checksum: it was written anew, or this is another export';
   return { ...found, faults: [{ file: MANIFEST, problem }], result: 'failed' };
 }
 
@@ -57,10 +58,10 @@ function checkFolder(root: string, genesis: Genesis): Omit<VerifiedExport, 'resu
     if (statSync(file).size > MAX_DOCUMENT) throw new Error(`${path} is larger than any file of an export`);
     return new Uint8Array(readFileSync(file));
   };
-  const verdict = (faults: readonly ExportFault[], fingerprint: string | null) => ({
+  const verdict = (faults: readonly ExportFault[], checksum: string | null) => ({
     faults,
     files: found.size,
-    fingerprint,
+    checksum,
   });
   if (!found.has(MANIFEST))
     return verdict(
@@ -69,8 +70,8 @@ function checkFolder(root: string, genesis: Genesis): Omit<VerifiedExport, 'resu
     );
   const manifest = read(MANIFEST);
   const listed = readManifest(manifest);
-  const fingerprint = hexOf(sha256(manifest));
-  if ('kind' in listed) return verdict([{ file: MANIFEST, problem: describeChange(listed) }], fingerprint);
+  const checksum = hexOf(sha256(manifest));
+  if ('kind' in listed) return verdict([{ file: MANIFEST, problem: describeChange(listed) }], checksum);
   const changed = [
     ...[...listed].flatMap(([path, summary]) =>
       faultOf(path, () => changeOf(found.get(path), summary, () => read(path))),
@@ -79,7 +80,7 @@ function checkFolder(root: string, genesis: Genesis): Omit<VerifiedExport, 'resu
       .filter((path) => path !== MANIFEST && !listed.has(path))
       .map((file) => ({ file, problem: 'it was added' })),
   ];
-  return verdict(changed.length > 0 ? changed : proofFaults([...listed.keys()], read, genesis), fingerprint);
+  return verdict(changed.length > 0 ? changed : proofFaults([...listed.keys()], read, genesis), checksum);
 }
 
 const filesIn = (root: string, folder: string): readonly string[] =>

@@ -1,26 +1,28 @@
 /**
- * Exports the folder for an examiner: the compliance table as pages, each record that it cites with its proof, and the documents
+ * Exports the folder for an examiner: the dossier as pages, each record that it cites with its proof, the documents and the samples
  * (docs/reference/formats.md). The manifest is written last, so that an unfinished folder does not verify.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { bytesOf, hexOf } from '#base/bytes.js';
-import { sha256 } from '#base/crypto.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
 import type { EntryFacts } from '#reporting/compliance/core/cluster-facts.js';
-import { dateOf } from '#reporting/compliance/core/finding.js';
 import { encodeManifest, summaryOf } from '#reporting/compliance/core/manifest.js';
-import { pageNames, pageOf } from '#reporting/compliance/core/page.js';
-import { DIAGRAM, type ExportedEntry } from '#reporting/compliance/core/page-parts.js';
+import { diagramNames } from '#reporting/compliance/core/dossier/configuration.js';
+import type { Cover, EnclosedSample, SampleKind } from '#reporting/compliance/core/dossier/cover.js';
+import { dossierHtml, pageNames } from '#reporting/compliance/core/dossier/index.js';
+import type { ExportedEntry } from '#reporting/compliance/core/dossier/register.js';
 import { isDocumentKind } from '#reporting/compliance/core/remedies.js';
 import { rowsOf, type Table } from '#reporting/compliance/core/table.js';
 import { jsonOf } from '#reporting/compliance/core/table-json.js';
 import { decodeTexts } from '#state-machine/register/texts.js';
 import { formatTlogProof } from '#evidence/log/tlog-proof.js';
-import { clockDiagram, type ClockDiagramInput } from '../clock-charts/diagram.js';
+import { verifyGenesis } from '#evidence/genesis.js';
 import { checkpointIn, fetchProvenLeaf, type ProofSource } from '../evidence/leaf-proof.js';
 import { viewRecord } from '../record-view.js';
-import { languages } from '#base/language.js';
+import { languages, type Language } from '#base/language.js';
+import { diagramOf } from './diagram.js';
 
 export const MANIFEST = 'MANIFEST';
 
@@ -42,6 +44,24 @@ export interface ListedDocument {
   readonly path: string;
   readonly salt: string;
   readonly record: string;
+}
+
+/** A paper of one subscriber, as a PDF in each language. */
+export interface Sample extends Pick<EnclosedSample, 'label'> {
+  readonly kind: SampleKind;
+  readonly pdfs: Readonly<Record<Language, Uint8Array>>;
+}
+
+/** What the applicant adds to the log's evidence. */
+export interface Application extends Pick<Cover, 'applicant'> {
+  readonly samples: readonly Sample[];
+}
+
+export interface WrittenExport {
+  readonly records: number;
+  readonly documents: number;
+  /** The SHA-256 of the manifest, hexadecimal. */
+  readonly checksum: string;
 }
 
 const jsonFile = (value: unknown): Uint8Array => bytesOf(`${JSON.stringify(value, null, 2)}\n`);
@@ -67,17 +87,22 @@ class Folder {
  * @param root a directory that is empty or does not exist yet
  * @throws RpcError, ProofError, errors of the file system
  */
-export async function writeExport(root: string, table: Table, evidence: ExportSource) {
+export async function writeExport(
+  root: string,
+  table: Table,
+  evidence: ExportSource,
+  { applicant, samples }: Application,
+): Promise<WrittenExport> {
   const folder = new Folder(root);
   const findings = rowsOf(table).flatMap((row) => row.findings);
   const named = new Set(findings.flatMap((found) => found.entries));
   const listed: ListedDocument[] = [];
-  const entries = new Map<number, ExportedEntry>();
+  const entries: ExportedEntry[] = [];
   const { facts, histories } = table.scene;
   // The examiner sees all work, and not only the best of it: also drills that failed, and entries that were closed as mistakes.
   for (const entry of facts.entries.filter(({ number, kind }) => named.has(number) || !isDocumentKind(kind)))
-    entries.set(entry.number, await writeEntry(folder, entry, evidence, listed));
-  const steps = [...entries.keys()].flatMap((number) => histories.get(number)?.steps ?? []);
+    entries.push(await writeEntry(folder, entry, evidence, listed));
+  const steps = entries.flatMap(({ entry }) => histories.get(entry.number)?.steps ?? []);
   const leaves = new Set([
     ...findings.flatMap(({ records }) => records),
     ...steps.flatMap(({ leaf, approvals }) => [leaf, ...approvals]),
@@ -92,46 +117,28 @@ export async function writeExport(root: string, table: Table, evidence: ExportSo
   folder.write('genesis', evidence.genesis);
   folder.write('documents.json', jsonFile(listed));
   folder.write('table.json', jsonFile(jsonOf(table)));
-  folder.write(DIAGRAM, bytesOf(clockDiagram(diagramOf(table))));
-  for (const language of languages)
-    folder.write(pageNames[language], bytesOf(pageOf(table, entries, language)));
+  const fingerprint = hexOf(verifyGenesis(evidence.genesis, nodeVerifier).hash);
+  const cover = { applicant, fingerprint, samples: writeSamples(folder, samples) };
+  for (const language of languages) {
+    folder.write(diagramNames[language], bytesOf(diagramOf(table, language)));
+    folder.write(pageNames[language], bytesOf(dossierHtml({ table, cover, entries }, language)));
+  }
   const sums = [...folder.summaries].map(([path, summary]) => `${summary.slice(0, 64)}  ${path}\n`);
   folder.write('SHA256SUMS', bytesOf(sums.join('')));
   const manifest = encodeManifest(folder.summaries);
   folder.write(MANIFEST, manifest);
-  return { records: leaves.size, documents: listed.length, fingerprint: hexOf(sha256(manifest)) };
+  return { records: leaves.size, documents: listed.length, checksum: hexOf(sha256(manifest)) };
 }
 
-/** Uses the daily reports, so that a copy of the log gives the same diagram. They contain neither sessions nor clock states. */
-function diagramOf({ cluster, laboratory, reports, scene: { facts } }: Table): ClockDiagramInput {
-  return {
-    cluster,
-    laboratory,
-    sourceName: facts.policy.sourceName,
-    nodes: facts.members.map(({ id, site, kind }) => {
-      const reported = reports.find(({ member }) => member.id === id);
-      const sources = (reported?.report.sources ?? []).map(({ name, address, role, authentication }) => ({
-        name,
-        address,
-        role,
-        authenticated: authentication !== 'none',
-        gives:
-          role === 'reference'
-            ? `${facts.policy.sourceName}, as configured`
-            : role === 'standard'
-              ? 'frequency'
-              : 'time for comparison',
-      }));
-      const state = reported === undefined ? null : `as reported on ${dateOf(reported.record.time)}`;
-      return { node: id, site, kind, state, unmonitored: false, sources };
-    }),
-    clients: facts.devices.map(({ id, subscriber, stopped }) => ({
-      device: id,
-      subscriber,
-      stopped,
-      connectedTo: null,
-    })),
-  };
+/** Samples have their own folder, because every release's verifier demands a record for each file in `documents`. */
+function writeSamples(folder: Folder, samples: readonly Sample[]): Cover['samples'] {
+  const enclosed: Partial<Record<SampleKind, EnclosedSample>> = {};
+  for (const { kind, label, pdfs } of samples) {
+    const paths = { en: `samples/${kind}.en.pdf`, ja: `samples/${kind}.ja.pdf` };
+    for (const language of languages) folder.write(paths[language], pdfs[language]);
+    enclosed[kind] = { label, paths };
+  }
+  return enclosed;
 }
 
 /** A name that every file system accepts and that cannot escape the folder. The end is kept, because it holds the extension. */

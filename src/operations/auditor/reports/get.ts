@@ -56,12 +56,11 @@ interface ReportFile extends RenderedReport {
   readonly receipt: Uint8Array | null;
 }
 
-export async function reportFromLog(
+/** @throws CliError if the report does not have the hash that is on record */
+export async function fetchRecordedReport(
   log: ReportSource,
-  wanted: WantedReport,
-  as: ReportFileOptions,
-): Promise<ReportFile> {
-  const record = await findReportRecord(log, wanted);
+  record: ReportRecord,
+): Promise<Pick<DerivedReport, 'report' | 'hash' | 'file'>> {
   // A report that a second site has confirmed need not be derived a third time, which would read the whole month.
   const file = record.confirmedBy === null ? null : await log.document(record.document);
   const derived =
@@ -69,6 +68,16 @@ export async function reportFromLog(
       ? await rederiveReport(log, record)
       : { file, hash: reportHash(file), report: decodeReport(file) };
   if (!equalBytes(derived.hash, record.hash)) throw reportDiffersError(record, derived);
+  return derived;
+}
+
+export async function reportFromLog(
+  log: ReportSource,
+  wanted: WantedReport,
+  as: ReportFileOptions,
+): Promise<ReportFile> {
+  const record = await findReportRecord(log, wanted);
+  const derived = await fetchRecordedReport(log, record);
   const { fetchReportNames, renderReportFile } = await import('./file.js');
   const rendered = await renderReportFile(derived, () => fetchReportNames(log, derived.report), as);
   return { record, ...rendered, receipt: null };

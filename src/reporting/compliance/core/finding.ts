@@ -128,7 +128,8 @@ export const worstOf = (findings: readonly { readonly colour: Colour }[]): Colou
 export const about = (subject: string, found: CriterionFinding): CriterionFinding => ({
   ...found,
   says: { en: `${subject}: ${found.says.en}`, ja: `${subject}：${found.says.ja}` },
-  statement: { subject, says: found.says },
+  // A node's finding may be about a paper of its site, and then has a sentence without the site's name already.
+  statement: { subject, says: found.statement?.says ?? found.says },
 });
 
 /** Runs a check for every member, and labels each finding with that node and its site. */

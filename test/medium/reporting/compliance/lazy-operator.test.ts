@@ -6,7 +6,7 @@ import type { NodeReport, ReportedBackup, Safeguards } from '#state-machine/memb
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { isPublic } from '#reporting/compliance/core/addresses.js';
-import { pageOf } from '#reporting/compliance/core/page.js';
+import { dossierHtml } from '#reporting/compliance/core/dossier/index.js';
 import { isDocumentKind } from '#reporting/compliance/core/remedies.js';
 import { rowsOf, tasksOf } from '#reporting/compliance/core/table.js';
 import { jsonOf } from '#reporting/compliance/core/table-json.js';
@@ -532,7 +532,8 @@ test('a check for leap seconds from before the cluster had a time counts from wh
   const timeless = await story.table();
   t.is(jsonOf(timeless).time, null);
   t.regex(overviewOf(timeless, 'en'), /^Each row is a criterion.*which has no time yet/s);
-  t.notRegex(pageOf(timeless, new Map(), 'en'), /1969|1970/);
+  const cover = { applicant: null, fingerprint: '', samples: {} };
+  t.notRegex(dossierHtml({ table: timeless, cover, entries: [] }, 'en'), /1969|1970/);
   cluster.now = start + S;
   const lengths = { offset: durNs(0n), uncertainty: durNs(MS), delay: durNs(MS) };
   const compared = {

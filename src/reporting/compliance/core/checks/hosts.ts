@@ -291,7 +291,7 @@ export const serviceConfined = dailyReportCheck(({ host: { privileged, confined,
     );
   return green(
     `it runs without privileges, its system calls filtered; other open TCP ports of the host: ${ports || 'none'}`,
-    `非特権ユーザーで、システムコールを制限して稼働しています。その他の開放 TCP ポート：${ports || 'なし'}`,
+    `非特権ユーザで、システムコールを制限して稼働しています。その他の開放 TCP ポート：${ports || 'なし'}`,
     {},
   );
 });

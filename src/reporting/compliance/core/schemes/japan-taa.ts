@@ -19,7 +19,7 @@ const entriesFor = (id: string): Row['entries'] =>
     );
 
 /** The letters of the ids, in the order of the five parts of the criteria. */
-const PARTS = 'TOFSD';
+const PARTS = ['T', 'O', 'F', 'S', 'D'];
 
 /** O1.5 is `(2) 1-5`, and O1 H is `(2) 1`. */
 function publishedNumberOf(id: string): string {
