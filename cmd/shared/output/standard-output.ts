@@ -28,6 +28,8 @@ export function runAction(program: string, action: Action): Promise<number | nul
 export function requireWholeOutput(program: string): void {
   // Node handles short writes to a terminal or a pipe, both of which are sockets.
   if (!(process.stdout instanceof Socket)) Object.defineProperty(process, 'stdout', { value: fileOutput() });
+  // After `> log 2>&1` the message is lost too, and its error would end the command halfway.
+  process.stderr.on('error', () => undefined);
   let isLost = false;
   const report = (error: NodeJS.ErrnoException | null): void => {
     // EPIPE means that the reader (such as `head`) has seen enough, so the command keeps its own exit code.

@@ -1,7 +1,7 @@
 /** The three programs while their standard output is a file on a disk that is full, or fills up. */
 
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { actionOf as agentAction } from '../../../cmd/taa-agent/commands.js';
@@ -14,9 +14,14 @@ const testWithShell = process.platform === 'win32' ? needs('a POSIX shell', test
 const built = (path: string): string => join(import.meta.dirname, '../../../cmd', path);
 
 /** A limit on the size of files stands for the disk: the kernel then writes a part, and reports no error for that write. */
-function runIntoFile(t: ExecutionContext, blocks: number | 'unlimited', nodeArguments: readonly string[]) {
+function runIntoFile(
+  t: ExecutionContext,
+  blocks: number | 'unlimited',
+  nodeArguments: readonly string[],
+  redirection = '',
+) {
   const file = join(directoryFor(t), 'output');
-  const script = `ulimit -f ${blocks}; exec "$@" > "$0"`;
+  const script = `ulimit -f ${blocks}; exec "$@" > "$0" ${redirection}`;
   const { status, stderr } = spawnSync('sh', ['-c', script, file, process.execPath, ...nodeArguments], {
     encoding: 'utf8',
     env: { PATH: process.env['PATH'], NODE_DISABLE_COMPILE_CACHE: '1' },
@@ -36,6 +41,22 @@ for (const line of ['taactl --help', 'taad --help', 'taad completion bash', 'taa
     t.is(cut.status, 1);
     t.regex(cut.stderr, new RegExp(`^${program}: the output could not be written: EFBIG[^\\n]*\\n$`));
   });
+
+testWithShell('a command finishes its work although its messages go to the same full disk', (t) => {
+  const finished = join(directoryFor(t), 'finished');
+  const backup = `
+    import { mkdirSync } from 'node:fs';
+    import { setImmediate } from 'node:timers/promises';
+    import { runAction } from ${JSON.stringify(built('shared/output/standard-output.js'))};
+    await runAction('backup', async () => {
+      process.stdout.write('begun');
+      await setImmediate();
+      mkdirSync(${JSON.stringify(finished)});
+      return 0;
+    });`;
+  t.is(runIntoFile(t, 0, ['--input-type=module', '--eval', backup], '2>&1').status, 1);
+  t.true(existsSync(finished));
+});
 
 testWithShell('a program whose output is a log goes on when the log is lost', (t) => {
   const service = `
