@@ -11,7 +11,7 @@ import { explainModeError, declareWatch, isWatchable, requirePlainDryRun } from 
 import type { Command } from './cli/options.js';
 import { exitCodeOf, messageOf } from '../shared/outcome.js';
 import { globalOptions, type Session, type ProcessContext } from './cli/settings.js';
-import { normaliseCommandLine } from './aliases.js';
+import { normaliseCommandLine, type CommandLine } from './aliases.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { columnsOf, fitMessage } from '../shared/output/layout.js';
 import { asTyped } from '../shared/typed-arguments.js';
@@ -90,7 +90,20 @@ async function refuseKnownGuess(words: readonly string[]): Promise<void> {
   if (pointer !== null) throw usageError(pointer);
 }
 
-async function withAdvice(error: ParserError, words: readonly string[]): Promise<CliError> {
+/** The parser reads a value such as `-2h` as the options `-2` and `-h`, and names only those letters. @returns null for another error */
+function explainDashedValue(parserMessage: string, args: readonly string[]): string | null {
+  if (!parserMessage.startsWith('Unknown argument')) return null;
+  for (const [i, value] of args.entries()) {
+    const flag = args[i - 1] ?? '';
+    if (/^--[^=]+$/.test(flag) && /^-(\d.*[a-z]|[a-z]{2})/i.test(value))
+      return `${value} is read as options, because it begins with a dash; if it is the value of ${flag}, write ${flag}=${value}`;
+  }
+  return null;
+}
+
+async function withAdvice(error: ParserError, { args, words }: CommandLine): Promise<CliError> {
+  const dashedValue = explainDashedValue(error.message, args);
+  if (dashedValue !== null) return usageError(dashedValue);
   const { describeProgram } = await import('./description.js');
   const { commandNamed } = await import('../shared/help/description.js');
   const { explainMissing, pointerFor } = await import('./guesses.js');
@@ -163,7 +176,7 @@ export function runTaactl(options: ProgramOptions, processContext: ProcessContex
           parserOutput = output;
         });
       } catch (error) {
-        throw error instanceof ParserError ? await withAdvice(error, line.words) : error;
+        throw error instanceof ParserError ? await withAdvice(error, line) : error;
       }
       if (parserOutput === HELP_WANTED)
         session.stdout.write(await helpOf(line.words, columnsOf(session.stdout, session.environment)));

@@ -86,6 +86,18 @@ test('a text may begin with a dash, but a flag is never taken for a text', async
     t.deepEqual(asTyped(['--reason', flag]), ['--reason', flag]);
 });
 
+test('a value that is read as options is quoted whole, with the way to give it', async (t) => {
+  for (const [line, advice] of [
+    ['audit tail --since -2h', 'write --since=-2h\n'],
+    ['client stop tsa-1 --reason -NTP', 'write --reason=-NTP\n'],
+    ['check a.pdf --final -x', 'Unknown argument: x\n'],
+  ] as const) {
+    const { code, err } = await taactl(line.split(' '));
+    t.is(code, 2);
+    t.true(err.endsWith(advice), err);
+  }
+});
+
 test('a mistyped choice is answered with the choices', async (t) => {
   t.like(await taactl(['status', '-o', 'jsno']), {
     code: 2,
