@@ -10,6 +10,7 @@ import { commonOf, fieldsOf, recordAs } from '#state-machine/records/index.js';
 import { equalBytes } from '#base/bytes.js';
 import { orNull } from '#base/cbor-reader.js';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { isSystemFolder } from '#base/system-folders.js';
 import { usageError } from '../../cluster-client/errors.js';
 import type { IndexedLeaf, LogReader } from '../../cluster-client/log-reader.js';
 import { readFileOf } from '../../operator/trust.js';
@@ -102,7 +103,7 @@ export async function readKeptFiles(cluster: Log, kept: KeptFiles | null): Promi
   const log = comparing(await cluster.size(), cluster);
   for (const path of kept.paths) {
     if (!existsSync(path)) throw usageError(`--receipts: ${path} does not exist`);
-    const files = filesAt(path);
+    const files = filesAt(path, (folder) => evidence.unused.push({ file: folder, why: SYSTEM_FOLDER }));
     if (files.length === 0) throw usageError(`--receipts: there is no file below ${path}`);
     const progress = kept.progressOf?.('files read');
     for (const [done, file] of files.entries()) {
@@ -145,13 +146,20 @@ const isReceiptName = (name: string): boolean => /\.receipt$/i.test(name);
 const OTHER_FILE_OF_STORE =
   /(^|[\\/])(LOCK|MEMBERS|NOTICES|FAULTS|CONTRADICTED|conflict\.json|tls-renewed\.crt|expired-tokens\.csv|tokens[\\/]\d+\.v1|proven[\\/](BEGIN|\d+\.v1)|unchecked-tokens[\\/]\d+\.csv|reports[\\/][\d-]+\.cbor|failures[\\/][\d\\/]+\.jsonl)$/;
 
-/** An archive, a backup or a data directory counts as one file. */
-function filesAt(path: string): readonly string[] {
+const SYSTEM_FOLDER = 'it is a system folder or a recycle bin, which is read only if it is named';
+
+/** An archive, a backup or a data directory counts as one file. @param onSkipped hears of each system folder below the path */
+function filesAt(path: string, onSkipped: (folder: string) => void): readonly string[] {
   if (!isDirectory(path) || isStoredLog(path)) return [path];
   // macOS puts a file that begins with "._" beside each one that it copies to a foreign disk. A running TSA is about to rename its
   // files that end in ".new".
   const names = readdirSync(path).filter((name) => !name.startsWith('.') && !name.endsWith('.receipt.new'));
-  return names.sort().flatMap((name) => filesAt(join(path, name)));
+  const files: (readonly string[])[] = [];
+  for (const name of names.sort()) {
+    if (isSystemFolder(name)) onSkipped(join(path, name));
+    else files.push(filesAt(join(path, name), onSkipped));
+  }
+  return files.flat();
 }
 
 async function readKeptFile(
