@@ -85,6 +85,7 @@ export class Agent {
   /** When these jobs are next due, by `performance.now()`. */
   readonly #due = { inboxMs: 0, pruningMs: 0, conflictsMs: Infinity };
   #stopped: Promise<void> | null = null;
+  #failed: Promise<void> | null = null;
   #isDraining = false;
 
   /** Callers use `startAgent`, which also starts the threads. @throws NamedFileError, AgentError, SdkError */
@@ -187,9 +188,11 @@ export class Agent {
    * The stop that the owner has asked for. Lets the gate finish its requests, closes all outputs, waits for the closing command, and tells
    * the nodes that the TSA is shut down on purpose. Never rejects.
    */
-  stop(): Promise<void> {
+  async stop(): Promise<void> {
     this.#stopped ??= this.#stop(() => this.client.close());
-    return this.#stopped;
+    await this.#stopped;
+    // The caller ends the process as a success, so a failure must have been reported before.
+    await this.#failed;
   }
 
   /** Like `stop`, but the nodes go on expecting this TSA, so that its failure can raise their alarms. */
@@ -199,7 +202,12 @@ export class Agent {
   }
 
   /** Stops after an error that nobody handled. The thread that closes the outputs may be the one that failed, so they are closed from here. */
-  async fail(error: unknown): Promise<void> {
+  fail(error: unknown): Promise<void> {
+    this.#failed = this.#fail(error);
+    return this.#failed;
+  }
+
+  async #fail(error: unknown): Promise<void> {
     this.#stopping.abort();
     this.#publish();
     const stopped = this.stopAfterFailure();

@@ -75,9 +75,10 @@ test('an agent that fails says no goodbye, even if a signal follows', async (t) 
   const { config, environment, failures, opened, saidGoodbye } = await setUp(t);
   const agent = await startAgent(config, environment);
   await opened();
-  await Promise.all([agent.fail(new Error('a thread has failed')), agent.stop()]);
+  void agent.fail(new Error('a thread has failed'));
+  await agent.stop();
+  t.is(failures.length, 1, 'the failure is reported before the stop ends the process');
   t.false(await saidGoodbye());
-  t.is(failures.length, 1);
 });
 
 test.serial('an agent that gets a lease and then fails to start says no goodbye', async (t) => {
