@@ -3,6 +3,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
+import type { CommandDescription } from '../../../cmd/shared/help/description.js';
+import { describeProgram } from '../../../cmd/taactl/description.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { taactl } from '../../support/taactl/run.js';
 import { sample } from '../../support/verifier/documents/documents.js';
@@ -62,4 +64,32 @@ test('an unknown TAACTL_LANGUAGE gives one warning, and the command runs in Engl
   t.is(code, usual.code);
   t.notRegex(out, KANA);
   t.is(err, `taactl: TAACTL_LANGUAGE=jp is ignored; set it to en or ja\n${usual.err}`);
+});
+
+const withSubcommands = (command: CommandDescription): readonly CommandDescription[] => [
+  command,
+  ...command.commands.flatMap(withSubcommands),
+];
+
+test('TAACTL_LANGUAGE holds wherever --language means the language of the terminal, and nowhere else', async (t) => {
+  const followers: string[] = [];
+  const others = new Set<string>();
+  for (const { words, options, positionals } of withSubcommands(await describeProgram())) {
+    const option = [...options, ...positionals].find(({ name }) => name === 'language');
+    if (option === undefined) continue;
+    if (option.describe.includes('TAACTL_LANGUAGE')) followers.push(words.join(' '));
+    else others.add(words[0] ?? '');
+  }
+  t.deepEqual(followers.sort(), [
+    'cert verify',
+    'check',
+    'compliance status',
+    'compliance verify',
+    'doctor',
+    'status',
+  ]);
+  t.deepEqual([...others].sort(), ['ceremony', 'compliance', 'notice', 'report', 'subscriber']);
+  const template = await taactl(['notice', 'text', 'show', 'deviceStopped', 'en'], JAPANESE);
+  t.is(template.code, 0);
+  t.notRegex(template.out, KANA);
 });
