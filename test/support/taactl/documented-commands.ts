@@ -86,5 +86,5 @@ function completedBy(args: readonly string[], complaint: string): readonly strin
   if (/Not enough non-option arguments|Not enough arguments following/.test(complaint))
     return [...args, FILLER];
   // Choices are looked at last: a filler that is none of them has hidden nothing.
-  return complaint.includes(`Given: "${FILLER}"`) || complaint.startsWith('give one of') ? args : null;
+  return complaint.includes(`cannot be "${FILLER}"`) || complaint.startsWith('give one of') ? args : null;
 }
