@@ -64,7 +64,7 @@ export function groupFactsOf(devices: readonly string[], given: readonly DeviceC
       device: judged.device,
       judged,
       ...applyRules(memberRules, memberFactsOf(asked, judged, isSettled)),
-      neededForNo: evidenceNeededForNo(asked),
+      neededForNo: () => evidenceNeededForNo(asked),
       position,
     }))
     .sort((a, b) => devices.indexOf(a.device) - devices.indexOf(b.device));

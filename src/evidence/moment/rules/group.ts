@@ -14,8 +14,8 @@ import { coveredAnswer, type Decision } from './device.js';
 export interface GivenMember extends GroupMember {
   /** The answer from its evidence alone, by ./device.ts. */
   readonly judged: JudgedMoment;
-  /** Null if its evidence is good enough for a No: see `DeviceFacts`. */
-  readonly neededForNo: NeededEvidence | null;
+  /** Null if its evidence is good enough for a No: see `DeviceFacts`. It is a function, because most tokens never need it. */
+  readonly neededForNo: () => NeededEvidence | null;
   /** The position of its files among those of the members. */
   readonly position: number;
 }
@@ -84,7 +84,7 @@ export function doubtAboutOne(facts: GroupFacts): GroupDecision | null {
   // A doubt in force gives the reason, rather than one that is only proposed.
   const decider = doubted.find(({ judged }) => judged.doubts.awaitsDecision !== true) ?? doubted[0];
   if (decider === undefined) return null;
-  return { answer: 'inDoubt', decider, ...awaitedMember(facts)?.neededForNo };
+  return { answer: 'inDoubt', decider, ...awaitedMember(facts)?.neededForNo() };
 }
 
 /**
@@ -95,7 +95,7 @@ export function doubtAboutOne(facts: GroupFacts): GroupDecision | null {
  */
 export function prematureNoForAll(facts: GroupFacts): GroupDecision | null {
   const decider = awaitedMember(facts);
-  return decider === undefined ? null : { answer: 'notShown', decider, ...decider.neededForNo };
+  return decider === undefined ? null : { answer: 'notShown', decider, ...decider.neededForNo() };
 }
 
 /**
@@ -142,7 +142,7 @@ function awaitedMember(facts: GroupFacts): GivenMember | undefined {
   const undecided = members.some(saysNo) ? members.filter(mayHaveIssued) : members;
   return undecided
     .toSorted((a, b) => a.position - b.position)
-    .find(({ neededForNo }) => neededForNo !== null);
+    .find(({ neededForNo }) => neededForNo() !== null);
 }
 
 /** Whether a release or a pass that the evidence lacks would have let the member issue. */
