@@ -126,7 +126,7 @@ test('totals and report tell the two kinds of Yes apart, and the rows for progra
     title: { en: 'Every document is unchanged, and the TAA vouches for its date' },
   });
   t.regex(reportPage(record, 'en'), /class="good">Yes, by audits<.*a normal, good answer/s);
-  t.regex(reportPage(record, 'ja'), /class="good">はい（監査による）<.*通常の、問題のない判定/s);
+  t.regex(reportPage(record, 'ja'), /class="good">はい（監査による）<.*正常な判定結果/s);
   t.notRegex(csvOfCheck(record, 'en'), /by audits/);
   t.deepEqual(
     record.documents.flatMap(({ rows }) => rows.map((row) => rowCells(row, 'en')[3])),
@@ -179,7 +179,7 @@ for (const [kind, en, ja, jaAtClosing] of [
         titleOf([scene.token, ...evidence], true),
         kind === 'confirmed'
           ? /^Yes: /
-          : /^Not shown: Have the document stamped again .* The stamp is not confirmed.*otherwise be "Yes, by audits"/,
+          : /^Not shown: Have the document stamped again, .* The stamp is not confirmed.*otherwise be "Yes, by audits"/,
       );
     }
     t.is(titleOf(parts, true, '2026-12-23 00:06:23'), 'Only a time-stamp can be confirmed');
