@@ -2,10 +2,17 @@
 
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';
+import { taiNs } from '#base/time/types.js';
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { directorySource } from '#operations/auditor/evidence/source.js';
 import { logJudge } from '#operations/auditor/evidence/token-judge.js';
-import { describeMoment, judgeMoment, verdictOfMoment } from '#verifier/index.js';
+import {
+  describeMoment,
+  encodeProofFile,
+  EvidencePool,
+  judgeMoment,
+  verdictOfMoment,
+} from '#verifier/index.js';
 import { otherMomentStories } from '../../../support/evidence/stories/other-moment-stories.js';
 import { Scene, stop } from '../../../support/evidence/stories/token-stories.js';
 
@@ -26,6 +33,17 @@ for (const [title, [answer, kind, reason, tell]] of Object.entries(otherMomentSt
       }
     }
   });
+
+test('a proof file keeps the empty bracket of an idle standby, and gives the No', async (t) => {
+  const scene = new Scene();
+  const [, , , tell] =
+    otherMomentStories['one host is stopped, and its standby has been off for nine days'] ?? [];
+  const token = readTimeStampToken(scene.token) as TimeStampToken;
+  const proof = encodeProofFile([{ token, files: (await tell?.(scene)) ?? [] }]);
+  const pool = new EvidencePool(scene.tsa.trust, nodeVerifier, taiNs(scene.tsa.cluster.now));
+  t.true(pool.add(proof).ok);
+  t.like(pool.judge(token), { answer: 'no' });
+});
 
 test('a check that has just fetched the bracket does not advise fetching it', async (t) => {
   const scene = new Scene();
