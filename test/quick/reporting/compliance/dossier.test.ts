@@ -102,6 +102,20 @@ test('each attempt at a drill has a Japanese summary, which tells of success onl
   t.false(html.includes('the drill passed'));
 });
 
+test('a repeated stop drill names the TSA of each attempt', async (t) => {
+  const story = new Story();
+  const since = story.cluster.now;
+  const first = 'd-0000000000000001';
+  const second = 'd-0000000000000002';
+  const entry = story.open('drill-stop', { since, subscribers: ['s-1', first], documents: [] });
+  const protocols = [new Uint8Array(32).fill(1), new Uint8Array(32).fill(2)];
+  story.stage(entry, 'planned', { since, documents: protocols.slice(0, 1) });
+  story.stage(entry, 'planned', { since, subscribers: ['s-1', second] });
+  story.stage(entry, 'held', { since, documents: protocols });
+  const text = textBetween(await dossierOf(story, 'en'), 'class="drills"', '</table>');
+  t.deepEqual(text.match(/FAILED|passed(?=\|)|no result|d-\d+/g), ['FAILED', first, 'passed', second]);
+});
+
 test('every link within the dossier has its target', async (t) => {
   const story = new Story();
   story.open('training');

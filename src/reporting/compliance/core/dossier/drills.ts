@@ -7,10 +7,10 @@ import type { Language } from '#base/language.js';
 import { isDrill, type DrillKind } from '#state-machine/register/drills.js';
 import { entryKinds } from '#state-machine/register/kinds.js';
 import { attemptsIn, type Attempt } from '../checks/drills.js';
-import { fieldsOf, lastStepOf, type EntryHistory } from '../entry-history.js';
+import { lastStepOf, type EntryHistory } from '../entry-history.js';
 import { dateOf, type LocalisedText } from '../finding.js';
 import type { Table } from '../table.js';
-import { commas, entryAnchor, inBrackets, partHeading, recordLink, tableHtml, textHtml } from './html.js';
+import { commas, entryAnchor, partHeading, recordLink, tableHtml, textHtml } from './html.js';
 
 const passes: Readonly<Record<DrillKind, LocalisedText>> = {
   'drill-stop': {
@@ -38,6 +38,7 @@ const messages = {
     head: ['Date', 'Drill', 'Result', 'Summary'],
     entry: 'entry',
     by: 'Held by: ',
+    targets: 'With: ',
     outcomes: { passed: 'passed', failed: 'FAILED', begun: 'no result', notRun: 'not run' },
     failed: 'The drill did not pass. The last line of its protocol gives the cause.',
     begun: 'The drill was begun, and no result is on record.',
@@ -50,6 +51,7 @@ const messages = {
     head: ['実施日', '訓練', '結果', '概要'],
     entry: '台帳',
     by: '実施者：',
+    targets: '対象：',
     outcomes: { passed: '合格', failed: '不合格', begun: '結果なし', notRun: '記録なし' },
     failed: '合格の条件を満たしませんでした。原因は実施ログの最終行に記載しています。',
     begun: '訓練を開始しましたが、結果は記録されていません。',
@@ -58,11 +60,9 @@ const messages = {
   },
 } as const;
 
-/** The beginning of a drill needs no line if its outcome follows. */
+/** The beginning of a drill needs a line only while nothing follows it. The register lists every step. */
 const shownAttempts = (history: EntryHistory): readonly Attempt[] =>
-  attemptsIn(history).filter(
-    ({ outcome }, place, all) => outcome !== 'begun' || (all[place + 1]?.outcome ?? 'begun') === 'begun',
-  );
+  attemptsIn(history).filter(({ outcome }, place, all) => outcome !== 'begun' || place === all.length - 1);
 
 function summaryOf(kind: DrillKind, history: EntryHistory, attempt: Attempt, language: Language): string {
   const say = messages[language];
@@ -71,24 +71,32 @@ function summaryOf(kind: DrillKind, history: EntryHistory, attempt: Attempt, lan
   return isWithdrawn ? say.withdrawn : passes[kind][language];
 }
 
+/** The sites, or the subscriber and the TSA, that the entry named when `leaf` was written. A repeated stop drill may use another TSA. */
+function targetsAt({ steps }: EntryHistory, leaf: number): readonly string[] {
+  const earlier = steps.filter((step) => step.leaf <= leaf).map(({ fields }) => fields);
+  const sites = earlier.findLast((fields) => fields.sites !== undefined)?.sites ?? [];
+  const subscribers = earlier.findLast((fields) => fields.subscribers !== undefined)?.subscribers ?? [];
+  return [...sites, ...subscribers];
+}
+
 function linesOf(history: EntryHistory, language: Language): readonly (readonly string[])[] {
   const { kind, number } = history;
   if (!isDrill(kind)) return [];
   const say = messages[language];
-  const { sites = [] } = fieldsOf(history);
-  const where = sites.length === 0 ? '' : inBrackets(sites.map(textHtml).join(commas[language]), language);
   const entry = `<a href="#${entryAnchor(number)}">${say.entry} ${number}</a>`;
-  const name = `${entryKinds[kind][language]}${where}<br><small>${entry}</small>`;
+  const name = `${entryKinds[kind][language]}<br><small>${entry}</small>`;
   const attempts = shownAttempts(history);
   if (attempts.length === 0) return [['', name, say.outcomes.notRun, say.notRun]];
   return attempts.map((attempt) => {
     const { outcome, step } = attempt;
     const [holder = ''] = step.signers;
+    const targets = targetsAt(history, step.leaf).map(textHtml).join(commas[language]);
+    const details = [say.by + textHtml(holder), ...(targets === '' ? [] : [say.targets + targets])];
     return [
       recordLink(step.leaf, dateOf(step.time)),
       name,
       outcome === 'failed' ? `<b class="red">${say.outcomes.failed}</b>` : say.outcomes[outcome],
-      `${summaryOf(kind, history, attempt, language)}<br><small>${say.by}${textHtml(holder)}</small>`,
+      `${summaryOf(kind, history, attempt, language)}<br><small>${details.join(' · ')}</small>`,
     ];
   });
 }
