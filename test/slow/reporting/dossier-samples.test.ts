@@ -8,6 +8,7 @@ import { hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { DAY } from '#base/time/types.js';
 import { verifyGenesis } from '#evidence/genesis.js';
+import type { CertificateHolder } from '#lab/cluster-files.js';
 import { LabCluster, subscriberOf } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { commandLine } from '../../support/cluster/command-line.js';
@@ -20,6 +21,8 @@ const file = (...names: string[]): string => join(directory, ...names);
 const sample = ['--sample', subscriberOf('tsa')];
 const allSamples = ['certificate.en.pdf', 'certificate.ja.pdf', 'report.en.pdf', 'report.ja.pdf'];
 let cluster: LabCluster;
+/** The role with the fewest rights that may export. */
+let auditor: CertificateHolder;
 
 const coverOf = (folder: string): string =>
   /<header>.*<\/header>/s.exec(readFileSync(file(folder, 'index.en.html'), 'utf8'))?.[0] ?? '';
@@ -38,6 +41,11 @@ test.before(async (t) => {
   const tsa = cluster.connectTsa(await cluster.register('tsa'));
   tsa.on('error', () => undefined);
   await tsa.permitted(TIMEOUT_MS).finally(() => tsa.close());
+  auditor = cluster.files.enrol('auditor', 'examiner');
+  const run = commandLine(cluster);
+  t.is((await run('person', 'register', auditor.files.certificate)).code, 0);
+  const contact = ['--name', 'Example Stamps', '--email', 'noc@tsa.example'];
+  t.is((await run('subscriber', 'set', subscriberOf('tsa'), ...contact)).code, 0);
 });
 
 test.after.always(async () => {
@@ -74,12 +82,19 @@ test.serial(
     const run = commandLine(cluster);
     await stopNodes();
     // From any day of a month, this passes the 20th of the next one, on which the reports are made.
-  cluster.skipAhead(55n * DAY);
+    cluster.skipAhead(55n * DAY);
     await Promise.all(cluster.names.map((name) => cluster.startNode(name)));
     await until('a confirmed report', async () =>
       /"confirmedBy": "/.test((await run('report', 'list', '-o', 'json')).out),
     );
-    const live = await run('compliance', 'export', file('live'), ...sample, '-o', 'json');
+    const live = await commandLine(cluster, { holder: auditor })(
+      'compliance',
+      'export',
+      file('live'),
+      ...sample,
+      '-o',
+      'json',
+    );
     t.is(live.code, 0, live.err);
     t.deepEqual(readdirSync(file('live', 'samples')).sort(), allSamples);
     t.notRegex(coverOf('live'), /Not enclosed/);

@@ -5,7 +5,7 @@ import { dateOf } from '#reporting/compliance/core/finding.js';
 import type { Table } from '#reporting/compliance/core/table.js';
 import { clockDiagram, type DiagramNode } from '../clock-charts/diagram.js';
 
-/** With more, the diagram would be too small to read on one printed page. The evidence names every TSA. */
+/** With more, the diagram would be too small to read on one printed page. */
 const MAX_DRAWN_DEVICES = 8;
 
 const messages = {
