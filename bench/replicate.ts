@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { NodePorts } from '#lab/cluster-files.js';
 import type { LabCluster } from '#lab/lab-cluster.js';
-import { closedLoop } from './support/closed-loop.js';
+import { closedLoop, warmUp } from './support/closed-loop.js';
 import type { Duration, Sample } from './support/closed-loop.js';
 import { DelayedLinks } from './support/delayed-links.js';
 import { EtcdTarget, tlsLike } from './etcd-target.js';
@@ -33,8 +33,8 @@ interface Options {
   readonly rounds: number;
   readonly loads: readonly Load[];
   readonly duration: Duration;
-  /** Load before the first round. */
-  readonly warmingMs: number;
+  /** Appended to each system before the first round. V8 needs over 100,000 records to compile what a node runs. */
+  readonly warmingRecords: number;
   /** Total time to wait for other programs to leave the machine alone. */
   readonly timeoutMs: number;
   readonly directory: string;
@@ -133,7 +133,7 @@ function lineFigures(delayMs: number, rounds: readonly Round[]) {
 }
 
 async function measure(
-  { rounds, loads, duration, warmingMs, timeoutMs }: Options,
+  { rounds, loads, duration, warmingRecords, timeoutMs }: Options,
   directory: string,
   taa: TaaTarget,
   etcd: EtcdTarget | null,
@@ -146,9 +146,11 @@ async function measure(
     return closedLoop(target, load.concurrency, how);
   };
   const quiet = new QuietMoments(timeoutMs);
-  const warming: Duration = { warmMs: 0, runMs: warmingMs };
-  await run(taa, WARMING_LOAD, warming);
-  if (etcd !== null) await run(etcd, WARMING_LOAD, warming);
+  await taa.followLeader();
+  for (const target of etcd === null ? [taa] : [taa, etcd]) {
+    target.maxBatch = WARMING_LOAD.batch;
+    await warmUp(target, WARMING_LOAD.concurrency, warmingRecords);
+  }
   for (let round = 0; round < rounds; round++) {
     for (const load of loads) {
       await quiet.next([...taa.pids, ...(etcd?.pids ?? [])]);
@@ -169,8 +171,13 @@ async function measure(
 }
 
 function describe(round: number, { concurrency, batch }: Load, { taa, etcd }: Round): string {
-  const one = (name: string, { opsPerSecond, p50Ms, p99Ms, otherCpu }: Sample): string =>
-    `${name} ${rounded(opsPerSecond)}/s p50 ${rounded(p50Ms)} p99 ${rounded(p99Ms)} ms (others ${rounded(otherCpu * 100)} % CPU)`;
+  const one = (name: string, sample: Sample): string => {
+    const speed = `${rounded(sample.opsPerSecond)}/s p50 ${rounded(sample.p50Ms)} p99 ${rounded(sample.p99Ms)} ms`;
+    const servers = rounded(sample.serverCpuSecondsPer1000 * 1000);
+    const client = rounded(sample.clientCpuSecondsPer1000 * 1000);
+    const cost = `servers ${servers} and client ${client} µs of CPU a record`;
+    return `${name} ${speed}, ${cost} (others ${rounded(sample.otherCpu * 100)} % CPU)`;
+  };
   const parts = [one('taa', taa), ...(etcd === null ? [] : [one('etcd', etcd)])];
   return `round ${round + 1}, ${concurrency} in flight, up to ${batch} a request: ${parts.join('; ')}`;
 }
@@ -192,6 +199,7 @@ function summary({ concurrency, batch }: Load, rounds: readonly Round[]) {
         p50Ms: ratio((sample) => sample.p50Ms),
         p99Ms: ratio((sample) => sample.p99Ms),
         serverCpuSecondsPer1000: ratio((sample) => sample.serverCpuSecondsPer1000),
+        clientCpuSecondsPer1000: ratio((sample) => sample.clientCpuSecondsPer1000),
       }),
     }),
   };
@@ -221,7 +229,7 @@ function readOptions(args: readonly string[]): Options {
         beside: { type: 'string' },
         rounds: { type: 'string', default: '3' },
         seconds: { type: 'string', default: '2' },
-        warm: { type: 'string', default: '6' },
+        'warm-records': { type: 'string', default: '150000' },
         wait: { type: 'string', default: '15' },
         concurrency: { type: 'string', default: '1,16,64,256' },
         batch: { type: 'string', default: '1,64' },
@@ -245,7 +253,7 @@ function readOptions(args: readonly string[]): Options {
       concurrencies.map((concurrency) => ({ concurrency, batch })),
     ),
     duration: { warmMs: runMs / 4, runMs },
-    warmingMs: 1000 * positive('warm', values.warm, 0.1, USAGE),
+    warmingRecords: positive('warm-records', values['warm-records'], 1, USAGE),
     timeoutMs: 1000 * positive('wait', values.wait, 0, USAGE),
     directory: values.dir,
     keep: values.keep,
@@ -255,4 +263,4 @@ function readOptions(args: readonly string[]): Options {
 }
 
 const USAGE =
-  '--beside etcd, --batch 1,64, --rounds 3, --seconds 2, --warm 6, --wait 15, --concurrency 1,16,64,256, --streams N, --delay 0, --dir /var/tmp, --keep';
+  '--beside etcd, --batch 1,64, --rounds 3, --seconds 2, --warm-records 150000, --wait 15, --concurrency 1,16,64,256, --streams N, --delay 0, --dir /var/tmp, --keep';

@@ -65,8 +65,27 @@ export async function closedLoop(target: Target, concurrency: number, duration: 
   };
 }
 
+const PROGRESS_POLL_MS = 50;
+/** A cluster that acknowledges nothing for so long has failed. */
+const STALL_MS = 60_000;
+
+/** Appends at least so many records without measuring. A count warms up a slow machine as well as a fast one, which a time would not. */
+export async function warmUp(target: Target, concurrency: number, records: number): Promise<void> {
+  const callers = new Callers(target, concurrency);
+  let lastProgress = performance.now();
+  while (callers.acknowledged < records) {
+    const before = callers.acknowledged;
+    await sleep(PROGRESS_POLL_MS);
+    if (callers.acknowledged > before) lastProgress = performance.now();
+    else if (performance.now() - lastProgress > STALL_MS)
+      throw new Error(`${target.name} stopped acknowledging after ${before} records of the warm-up`);
+  }
+  await callers.stop();
+}
+
 class Callers {
   readonly latencies: number[] = [];
+  acknowledged = 0;
   errors = 0;
   measuring = false;
   readonly #target: Target;
@@ -98,6 +117,7 @@ class Callers {
     const begun = performance.now();
     this.#target.append((error) => {
       if (error === null) {
+        this.acknowledged += 1;
         if (this.measuring) this.latencies.push(performance.now() - begun);
         this.#next();
       } else {
