@@ -3,7 +3,7 @@
  * records of drills (../core/stop-drills.ts).
  */
 
-import type { CausedSpan, DeviceReport, ReportedConcern, Span, UnservedCause } from '../core/format.js';
+import type { DeviceReport, ReportedConcern, Span, UnservedCause } from '../core/format.js';
 import type { RenderContext } from './context.js';
 import { cutOut, lengthOfSpans } from './service-end.js';
 
@@ -20,7 +20,9 @@ export const isOfDrill = ({ leaf }: ReportedConcern, { names }: RenderContext): 
 
 /** The TSA's time without service, in which the periods of drills have a cause of their own. */
 export function availabilityWithDrills(tsa: DeviceReport, shown: RenderContext): ShownAvailability {
-  const drills = tsa.availability.periods.filter((period) => isDrillPeriod(tsa.device, period, shown));
+  const drills = tsa.availability.periods
+    .filter(({ cause }) => cause === 'stop' || cause === 'interruption')
+    .filter((period) => isDrillPeriod(tsa.device, period, shown));
   if (drills.length === 0) return tsa.availability;
   const total = { cause: 'drill', count: drills.length, length: lengthOfSpans(drills) } as const;
   return {
@@ -34,8 +36,7 @@ export function availabilityWithDrills(tsa: DeviceReport, shown: RenderContext):
 const stoppingKinds: readonly string[] = ['stop', 'hold', 'emergency', 'interruption', 'termination'];
 
 /** Whether only a drill stopped the TSA in this period without service. A drill that ran into a real stop makes one real period with it. */
-function isDrillPeriod(device: string, period: CausedSpan, shown: RenderContext): boolean {
-  if (period.cause !== 'stop' && period.cause !== 'interruption') return false;
+export function isDrillPeriod(device: string, period: Span, shown: RenderContext): boolean {
   const stops = shown.report.content.concerns
     .filter(({ kind, withdrawn, site }) => stoppingKinds.includes(kind) && !withdrawn && site === '')
     .filter((stop) => stop.device === device || stop.device === '')

@@ -13,8 +13,8 @@ import { namesIn, novemberPages } from '../../../support/reporting/reports/pages
 class Drilled extends LastHours {
   readonly orders = drillOrders(this.device);
 
-  constructor() {
-    super();
+  constructor(version?: number) {
+    super(version);
     this.idle(4, 96);
     this.audits(100, 110);
   }
@@ -94,6 +94,18 @@ test('a drill that costs five minutes is red, and is still called a drill', asyn
     tone: 'bad',
     sentence: 'tsa-1 was without service for 5 min 2 s: stop drill.',
   });
+});
+
+test('a cluster that records no availability judges a drill by its time without a certificate', async (t) => {
+  const toneIfBackAt = async (back: number): Promise<string> => {
+    const log = new Drilled(9);
+    log.order(minute(110.2), log.orders.open);
+    log.stop(110, back);
+    log.audits(back, 240);
+    return (await novemberPages(log)).tone;
+  };
+  t.is(await toneIfBackAt(115), 'good');
+  t.is(await toneIfBackAt(116), 'bad');
 });
 
 test('a real stop that follows a drill at once is not called a drill', async (t) => {

@@ -4,7 +4,7 @@ import { MINUTE } from '#base/time/types.js';
 import { unservedCauses, type DeviceReport, type Span } from '../../core/format.js';
 import { intersectSpans, subtractSpans, type Spans } from '../../core/spans.js';
 import type { RenderContext } from '../context.js';
-import { availabilityWithDrills, type ShownCause } from '../drills.js';
+import { availabilityWithDrills, isDrillPeriod, type ShownCause } from '../drills.js';
 import { lengthText } from '../figures.js';
 import { lengthOfSpans, owedToNone } from '../service-end.js';
 import { announcedTime, stopsService } from './announcements.js';
@@ -134,21 +134,23 @@ function lossOfCause(
 }
 
 /** A report without availability shows a loss only by its gaps between certificates. */
-function gaps(
-  { report, words, unstartedOf, hasAvailability }: RenderContext,
-  phrases: Phrases,
-): readonly Loss[] {
+function gaps(shown: RenderContext, phrases: Phrases): readonly Loss[] {
+  const { report, words, unstartedOf, hasAvailability } = shown;
   if (report.version >= 4) return [];
-  const { affected, length } = longest(
-    report.content.devices,
-    (device) => device.uncovered - gapBeforeStart(device, unstartedOf(device.device)),
-  );
+  const uncovered = (device: DeviceReport): bigint =>
+    device.uncovered - gapBeforeStart(device, unstartedOf(device.device));
+  const { affected, length } = longest(report.content.devices, uncovered);
   if (affected.length === 0) return [];
   const sentence = phrases.say.uncovered(
     phrases.who(affected),
     lengthText(length, words),
     affected.length > 1,
   );
+  const isOnlyOfDrills = affected.every((tsa) => {
+    const ofDrills = tsa.gaps.filter((gap) => isDrillPeriod(tsa.device, gap, shown));
+    return lengthOfSpans(ofDrills) === uncovered(tsa);
+  });
+  if (isOnlyOfDrills && length < SMALLEST_FAULT) return [{ sentence, length, advice: [], weight: 'remark' }];
   // If the cluster records availability and found no loss, a doubt caused the gap. The advice about that doubt covers more than the gap.
   const hasDoubt = report.content.concerns.some(({ kind, withdrawn }) => kind === 'doubt' && !withdrawn);
   const advice = hasAvailability && hasDoubt ? [] : [phrases.say.advice.gap];
