@@ -26,7 +26,7 @@ test('a report advises restoring a key and starting a TSA in exactly the months 
     const story = `seed ${seed}: ${facts.story.join('; ')}`;
 
     t.is(keys.includes('start'), hasNoReadyTsa(facts), story);
-    if (hasNoReadyTsa(facts)) reached.add(`start, ${tone}`);
+    if (hasNoReadyTsa(facts)) reached.add(tone === 'bad' ? 'start, red' : 'start, not red');
 
     const hasSuspendedKey = facts.tsas.some(
       (tsa) => !tsa.isRetired && [...tsa.keys.values()].includes('suspended'),
@@ -43,6 +43,12 @@ test('a report advises restoring a key and starting a TSA in exactly the months 
     t.is(rows.filter((row) => row['Without service'] === 'not started').length, spares.length, story);
     if (spares.length > 0 && !hasNoReadyTsa(facts)) reached.add('a spare');
   }
-  for (const one of ['start, good', 'start, bad', 'no pass since a suspension', 'a replaced key', 'a spare'])
+  for (const one of [
+    'start, not red',
+    'start, red',
+    'no pass since a suspension',
+    'a replaced key',
+    'a spare',
+  ])
     t.true(reached.has(one), one);
 });
