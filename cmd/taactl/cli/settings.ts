@@ -32,7 +32,7 @@ import { expandHome } from '../../shared/typed-arguments.js';
 import { readsLocally } from './local-reads.js';
 
 /** Positional argument of every command about one device. */
-export const deviceId = requiredString('name or id of the device, or the beginning of one, e.g. tsa-1');
+export const deviceId = requiredString('name or id of the TSA, or the beginning of one, e.g. tsa-1');
 
 export interface GlobalFlags {
   /** The words of the command. */
@@ -84,7 +84,7 @@ export function globalOptions(cli: Argv): Argv<GlobalFlags> {
     .option(
       'endpoints',
       optionalString(
-        'host:port of one node, which names the others, or a fixed list as name=host:port,… Staff use the administration port, subscribers the clients port',
+        'host:port of one node, which names the others, or a fixed list as name=host:port,… Staff use the port listen.administration, and subscribers the port listen.clients',
       ),
     )
     .option('ca', optionalString("PEM file with the cluster's root certificate"))

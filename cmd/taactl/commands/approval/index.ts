@@ -200,7 +200,7 @@ export const approvalCommands = group('approval', 'Approve or reject orders that
   approve,
   end('reject', 'rejectOrder', {
     summary: 'Reject an order that somebody else gave',
-    examples: ['taactl approval reject 42 --reason "wrong device"'],
+    examples: ['taactl approval reject 42 --reason "wrong TSA"'],
   }),
   end('withdraw', 'withdrawOrder', {
     summary: 'Withdraw a waiting order of your own',

@@ -175,7 +175,7 @@ const tail = command(
         describe: `number of records, up to ${MAX_LINES}`,
       })
       .option('from', { type: 'number', describe: 'leaf index to begin at instead' })
-      .option('device', optionalString('only records about this device: its name or id'))
+      .option('device', optionalString('only records about this TSA: its name or id'))
       .option('person', optionalString('only records that this person signed, or that are about them'))
       .option('node', optionalString('only records that this node proposed'))
       .option('type', { choices: recordTypeNames, describe: 'only records of this type' })

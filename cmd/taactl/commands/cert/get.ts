@@ -1,6 +1,6 @@
 /**
  * `taactl cert get`: fetches evidence of any age from the log, either the certificate of one audit or the bracket around a moment, together
- * with the device's current doubts file.
+ * with the TSA's current doubts file.
  */
 
 import { existsSync } from 'node:fs';
@@ -50,7 +50,7 @@ export const getCommand = command(
   'get [device] [sequence]',
   {
     summary: 'Fetch the evidence for one audit, a moment or a time-stamp token',
-    details: "The evidence may be of any age. It comes with the device's current doubts file.",
+    details: "The evidence may be of any age. It comes with the TSA's current doubts file.",
     examples: ['taactl cert get tsa-1 7 --out audit-7', 'taactl cert get --token contract.tsr'],
   },
   (sub) =>
@@ -69,7 +69,7 @@ export const getCommand = command(
       .option(
         'out',
         optionalString(
-          'writes OUT.doubts, and OUT.receipt and OUT.p7m or for a moment OUT.bracket; if needed OUT.supplement, OUT.tokens, and OUT.DEVICE.* for devices that share the unit; with --tsa-roots also OUT.anchors; default with --token: its file without the extension',
+          'writes OUT.doubts, and OUT.receipt and OUT.p7m or for a moment OUT.bracket; if needed OUT.supplement, OUT.tokens, and OUT.DEVICE.* for TSAs that share the unit; with --tsa-roots also OUT.anchors; default with --token: its file without the extension',
         ),
       )
       .option(

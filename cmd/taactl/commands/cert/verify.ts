@@ -109,7 +109,7 @@ export const verifyCommand = command(
           'further receipts, brackets, supplements, list files or doubts files; those that cert get wrote beside a bracket are found',
       })
       .option('receipt', optionalString('the receipt of the certificate'))
-      .option('doubts', optionalString('the doubts file of the device; by default NAME.doubts beside FILE'))
+      .option('doubts', optionalString('the doubts file of the TSA; by default NAME.doubts beside FILE'))
       .option(
         'at',
         optionalString(

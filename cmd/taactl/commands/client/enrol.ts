@@ -55,7 +55,7 @@ export const enrolCommand = command(
   {
     summary: 'Certify and register a TSA from its request, and write its enrolment file',
     details:
-      'It gives two orders, for the device and for its units. Repeat it after an approval or an interruption: it does only what remains.',
+      'It gives two orders, for the TSA and for its units. Repeat it after an approval or an interruption: it does only what remains.',
     examples: [
       'taactl client enrol tsa.csr --certificate issued/tsa-1.crt --subscriber acme --record-tokens --out tsa-1.enrolment',
       'taactl client enrol tsa.csr --subscriber acme --authority ca --record-tokens --out tsa-1.enrolment',
@@ -90,7 +90,7 @@ export const enrolCommand = command(
       .option('record-tokens', recordTokens)
       .option(
         'plain-clock',
-        flag('the client is no TSA: it has its clock audited, and gets no lease and no unit'),
+        flag('enrol a host that is no TSA: its clock is audited, and it gets no lease and no unit'),
       )
       .option('add-key', flag('the TSA is registered already, and this is its new key')),
   (flags, session) => withConnection(flags, session, (cluster) => enrol(flags, session, cluster)),

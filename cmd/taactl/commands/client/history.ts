@@ -41,7 +41,7 @@ interface Audit extends AuditRow {
 export const historyCommand = command(
   'history <device>',
   {
-    summary: 'List the past audits of a device, with offset, limit and outcome',
+    summary: 'List the past audits of a TSA, with offset, limit and outcome',
     details: 'By default it lists the last 24 hours.',
     examples: [
       'taactl client history tsa-1',

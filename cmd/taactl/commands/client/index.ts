@@ -45,14 +45,14 @@ const register = command(
   },
   (sub) =>
     withPolicy(withDryRun(sub))
-      .option('client-cert', optionalString("PEM file with the device's certificate"))
+      .option('client-cert', optionalString("PEM file with the TSA's TLS certificate"))
       .option('identity', optionalString('taa://<cluster>/client/<name>, with --public-key'))
-      .option('public-key', optionalString("PEM file with the device's public key"))
+      .option('public-key', optionalString("PEM file with the TSA's public key"))
       .option(
         'url',
         optionalString('audit by token: the RFC 3161 service of a TSA that runs no SDK or agent'),
       )
-      .option('name', optionalString('with --url: name of the device'))
+      .option('name', optionalString('with --url: name of the TSA'))
       .option('unit', optionalStrings('with --url: certificate files of its time-stamping units'))
       .conflicts('url', ['client-cert', 'identity', 'public-key', 'details', 'lease'])
       .option('subscriber', requiredString('id of the subscriber that runs the TSA, e.g. acme'))
@@ -106,7 +106,7 @@ const withPolicy = <T>(cli: Argv<T>) =>
 const setPolicy = command(
   'set-policy <device>',
   {
-    summary: "Set a device's exceptions from the cluster's policy",
+    summary: "Set a TSA's exceptions from the cluster's policy",
     details: 'They replace all its earlier exceptions.',
     examples: [
       'taactl client set-policy tsa-1 --limit 200ms --interval 30s',
@@ -188,7 +188,7 @@ const order = (
       submitOrder(flags, session, { command: orderName, device: flags.device, reason: flags.reason }),
   );
 
-export const clientCommands = group('client', 'Enrol, inspect, stop and retire TSAs (the audited devices)', [
+export const clientCommands = group('client', 'Enrol, inspect, stop and retire TSAs and plain clocks', [
   enrolCommand,
   register,
   listCommand,
@@ -212,8 +212,8 @@ export const clientCommands = group('client', 'Enrol, inspect, stop and retire T
   }),
   retireCommand,
   order('deregister', 'deregisterClient', {
-    summary: 'Undo the registration of a device that was never measured',
-    details: 'For any other device, use "taactl client retire".',
+    summary: 'Undo the registration of a TSA that was never measured',
+    details: 'For any other TSA, use "taactl client retire".',
     examples: ['taactl client deregister tsa-9 --reason "registered by mistake"'],
   }),
 ]);

@@ -14,13 +14,13 @@ import { addKeyOrder, lookUpDeviceKey } from '#operations/operator/devices/keys.
 const add = command(
   'add-key <certificate>',
   {
-    summary: 'Register an additional key of a device',
+    summary: 'Register an additional key of a TSA',
     examples: ['taactl client add-key tsa-1-new.crt'],
   },
   (sub) =>
     withDryRun(sub).positional(
       'certificate',
-      requiredString("PEM certificate for the new key, for the device's identity"),
+      requiredString("PEM certificate for the new key, for the TSA's identity"),
     ),
   (flags, session) => submitOrder(flags, session, (connected) => addKeyOrder(connected, flags.certificate)),
 );
@@ -65,11 +65,11 @@ const keyStateCommand = (
 export const keyCommands: readonly Command[] = [
   add,
   keyStateCommand('suspend-key', 'suspendCredential', {
-    summary: 'Suspend a key of a device at once',
+    summary: 'Suspend a key of a TSA at once',
     examples: ['taactl client suspend-key tsa-1 3fa9c1d2 --reason "the server is being repaired"'],
   }),
   keyStateCommand('restore-key', 'restoreCredential', {
-    summary: 'Accept a suspended key of a device again',
+    summary: 'Accept a suspended key of a TSA again',
     examples: ['taactl client restore-key tsa-1 3fa9c1d2 --reason "the server is back"'],
   }),
 ];

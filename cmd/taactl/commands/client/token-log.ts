@@ -1,4 +1,4 @@
-/** `taactl client quota` and `publish-lists`: how many tokens a device may record, and who may see their lists. */
+/** `taactl client quota` and `publish-lists`: how many tokens a TSA may record, and who may see their lists. */
 
 import { MAX_TOKEN_QUOTA } from '#state-machine/audits/token-log.js';
 import { lookUpDevice } from '#operations/cluster-client/device-lookup.js';
@@ -21,7 +21,7 @@ export const tokenLogCommands: readonly Command[] = [
   command(
     'quota <device>',
     {
-      summary: 'Set how many tokens a device may record',
+      summary: 'Set how many tokens a TSA may record',
       details:
         'Beyond the quota the TSA rejects requests. Each token takes about 35 bytes on every node, for ever.',
       examples: ['taactl client quota tsa-1 --rate 500 --burst 1000000'],
@@ -48,7 +48,7 @@ export const tokenLogCommands: readonly Command[] = [
   command(
     'publish-lists <device>',
     {
-      summary: "Record a subscriber's consent to publish the token lists of a device",
+      summary: "Record a subscriber's consent to publish the token lists of a TSA",
       examples: ['taactl client publish-lists tsa-1 --reason "consent of 1 April"'],
     },
     (sub) =>

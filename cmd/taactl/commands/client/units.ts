@@ -44,8 +44,7 @@ export const unitCommands: readonly Command[] = [
     'add-unit <device> <certificates..>',
     {
       summary: 'Register the certificates with which a TSA signs its time-stamps',
-      details:
-        "Each certificate stands for a time-stamping unit. It ties the unit's time-stamps to the device.",
+      details: "Each certificate stands for a time-stamping unit. It ties the unit's time-stamps to the TSA.",
       examples: [
         'taactl client add-unit tsa-1 unit.crt --record-tokens',
         'taactl client add-unit tsa-1 unit.crt',
@@ -74,7 +73,7 @@ export const unitCommands: readonly Command[] = [
   command(
     'approve-unit <device> <sha256>',
     {
-      summary: 'Register a time-stamping unit that the device has announced',
+      summary: 'Register a time-stamping unit that a TSA has announced',
       examples: ['taactl client approve-unit tsa-1 "$UNIT_SHA256"'],
     },
     (sub) =>
@@ -95,7 +94,7 @@ export const unitCommands: readonly Command[] = [
   command(
     'remove-unit <device> <sha256>',
     {
-      summary: 'Remove a time-stamping unit from a device',
+      summary: 'Remove a time-stamping unit from a TSA',
       examples: ['taactl client remove-unit tsa-1 7be04c55'],
     },
     (sub) =>

@@ -222,9 +222,7 @@ const decisionCommand = (
         .positional('number', optionalString(doubtNumber.describe))
         .option(
           'device',
-          optionalString(
-            `instead of a number: ${decision} all proposed doubts about the clock of this device`,
-          ),
+          optionalString(`instead of a number: ${decision} all proposed doubts about the clock of this TSA`),
         )
         .option('yes', flag('with --device: sign without asking'))
         .option('reason', reason),
@@ -301,7 +299,7 @@ const correct = command(
 const withdraw = decisionCommand('withdraw', prepareWithdrawal, {
   summary: 'Withdraw a doubt',
   details:
-    "The doubt stays visible, and a stolen key stays refused. With --device, it shows a summary and asks once. It approves your colleagues' withdrawals for that device, and lets at most 12 of your orders wait. It skips proposals that have no end or are partly in force, and then exits with 6.",
+    "The doubt stays visible, and a stolen key stays refused. With --device, it shows a summary and asks once. It approves your colleagues' withdrawals for that TSA, and lets at most 12 of your orders wait. It skips proposals that have no end or are partly in force, and then exits with 6.",
   examples: [
     'taactl doubt withdraw 3 --reason "the clock was right"',
     'taactl doubt withdraw --device tsa-1 --reason "no token left that night"',

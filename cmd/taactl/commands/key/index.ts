@@ -58,7 +58,7 @@ const compromise = command(
       .positional(
         'lost-key',
         requiredString(
-          'file with its certificate or public key; or the first 8 digits or more of its SHA-256, as printed by client show and person list',
+          'file with its certificate or public key; or the first 8 digits or more of its SHA-256, as printed by taactl client show and taactl person list',
         ),
       )
       .option(

@@ -60,7 +60,7 @@ export const reviewCommand = command(
   'review',
   {
     summary: 'Review what is known about the records that a recovery lost',
-    details: 'In a terminal, it goes on to confirm people and keys, and to release devices.',
+    details: 'In a terminal, it goes on to confirm people and keys, and to release TSAs.',
     examples: ['taactl recovery review --receipts kept'],
   },
   (sub) =>
@@ -127,20 +127,20 @@ export const reenterCommand = command(
 export const releaseCommand = command(
   'release [devices..]',
   {
-    summary: 'Confirm the review, and release the devices that a recovery holds',
-    details: 'A device that is stopped stays stopped.',
+    summary: 'Confirm the review, and release the TSAs that a recovery holds',
+    details: 'A TSA that is stopped stays stopped.',
     examples: [
       'taactl recovery release tsa-1 tsa-2 --confirm "$REVIEW_CODE" --reason "reviewed with the subscriber"',
     ],
   },
   (sub) =>
     withDryRun(sub)
-      .positional('devices', optionalStrings('names or ids of the devices'))
+      .positional('devices', optionalStrings('names or ids of the TSAs'))
       .option(
         'list',
         optionalString('file with whole names or ids: one on each line, or CSV with a column "device"'),
       )
-      .option('all', flag('all held devices, except those that are known to have been restricted'))
+      .option('all', flag('all held TSAs, except those that are known to have been restricted'))
       .option(
         'confirm',
         optionalString('the code that taactl recovery review prints under the people and keys'),

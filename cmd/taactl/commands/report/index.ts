@@ -48,7 +48,7 @@ import { verifyGenesis } from '#evidence/genesis.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 
-const subscriber = requiredString('id of the subscriber, as given when its devices were registered');
+const subscriber = requiredString('id of the subscriber, as given when its TSAs were registered');
 const month = requiredString('month in UTC, e.g. 2026-11');
 const dataDir = optionalString('read an archive, a backup or a copied data directory instead of a node');
 const number = { type: 'number', describe: 'number of the report; default: the newest' } as const;

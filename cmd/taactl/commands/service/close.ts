@@ -91,7 +91,7 @@ export const exportFinalCommand = command(
   {
     summary: 'Write the final evidence of each TSA',
     details:
-      'Each subscriber gets a folder with the genesis and the final doubts of its devices. A TSA with public evidence also gets its evidence file, its page and its hourly token lists. If outside services have anchored different checkpoints, the folder has a copy for each service in anchored-by. A second folder, SUBSCRIBER.private, gets proof files for the recorded tokens that the public evidence does not answer for. Run the command again after a new doubt.',
+      'Each subscriber gets a folder with the genesis and the final doubts of its TSAs. A TSA with public evidence also gets its evidence file, its page and its hourly token lists. If outside services have anchored different checkpoints, the folder has a copy for each service in anchored-by. A second folder, SUBSCRIBER.private, gets proof files for the recorded tokens that the public evidence does not answer for. Run the command again after a new doubt.',
     examples: ['taactl service export-final --genesis genesis --out final'],
   },
   (sub) =>
@@ -100,7 +100,7 @@ export const exportFinalCommand = command(
       .option('max-gap-proofs', {
         type: 'string',
         default: '256',
-        describe: 'MiB of gap proofs after which the older tokens of a device get none',
+        describe: 'MiB of gap proofs after which the older tokens of a TSA get none',
       }),
   async (flags, session) => {
     if (!/^\d{1,8}$/.test(flags.maxGapProofs))

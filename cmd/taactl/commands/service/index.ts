@@ -21,8 +21,8 @@ const withScope = <T>(cli: Argv<T>) =>
   cli
     .option('all', flag('apply to all subscribers at all sites'))
     .option('site', optionalString('apply to the nodes at this site; the others keep serving'))
-    .option('subscriber', optionalString('apply to all devices of this subscriber'))
-    .option('device', optionalString('name or id of one device'))
+    .option('subscriber', optionalString('apply to all TSAs of this subscriber'))
+    .option('device', optionalString('name or id of one TSA'))
     .option('reason', publicReason);
 
 interface ScopeFlags {

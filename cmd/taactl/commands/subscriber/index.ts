@@ -1,4 +1,4 @@
-/** `taactl subscriber …`: the names and contacts with which the TAA notifies subscribers about their devices. */
+/** `taactl subscriber …`: the names and contacts with which the TAA notifies subscribers about their TSAs. */
 
 import type { Order } from '#state-machine/orders/index.js';
 import { languages, type Contact } from '#state-machine/subscribers/details.js';
@@ -24,7 +24,7 @@ import {
 } from '#operations/operator/subscribers/details.js';
 import { contactStates, undeliveredNotices } from '#operations/operator/subscribers/deliveries.js';
 
-const subscriberId = requiredString('id of the subscriber, as given when its devices were registered');
+const subscriberId = requiredString('id of the subscriber, as given when its TSAs were registered');
 
 // ---- set -----------------------------------------------------------------------------------------------------------
 
@@ -53,7 +53,7 @@ const set = command(
       .option('again', { type: 'number', describe: 'send the notices from this number on again' })
       .option(
         'forget',
-        flag('remove the name and all contacts; its devices still receive notices through the SDK'),
+        flag('remove the name and all contacts; its TSAs still receive notices through the SDK'),
       ),
   async (flags, session) => {
     const contacts = [
@@ -98,7 +98,7 @@ const erase = command(
 const list = command(
   'list',
   {
-    summary: 'List all subscribers with their contacts and devices',
+    summary: 'List all subscribers with their contacts and TSAs',
     examples: ['taactl subscriber list'],
   },
   (sub) => sub,
