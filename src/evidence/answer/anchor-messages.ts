@@ -83,7 +83,7 @@ function namesOf(audits: JudgedAnchors['audits']): Bilingual {
     numbers.length === 1
       ? `audit ${numbers.join()}`
       : `audits ${numbers.slice(0, -1).join(', ')} and ${numbers.at(-1)}`;
-  return bilingual(en, `監査 ${numbers.join('、')}`);
+  return bilingual(en, `時刻監査 ${numbers.join('、')}`);
 }
 
 function describeGroup(audits: Bilingual, anchor: AuditAnchor | null): Line {
@@ -114,5 +114,5 @@ const anchorsWithoutRoots: Line = line(
 
 const rootsWithoutAnchors: Bilingual = bilingual(
   'No anchors file is given. The TAA has one a day after the audits: taactl cert get DEVICE --at TIME --out NAME --tsa-roots FILE.',
-  'アンカーファイルが指定されていません。監査の翌日以降に取得してください（taactl cert get DEVICE --at TIME --out NAME --tsa-roots FILE）。',
+  'アンカーファイルが指定されていません。時刻監査の翌日以降に取得してください（taactl cert get DEVICE --at TIME --out NAME --tsa-roots FILE）。',
 );

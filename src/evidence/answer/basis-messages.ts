@@ -24,7 +24,7 @@ export const basisNames: Readonly<Record<Basis, Bilingual>> = {
   gate: bilingual('each token was checked', 'トークンは 1 件ごとに検査されていました'),
   sdk: bilingual('the clock was checked before each token', '発行のたびに時計が検査されていました'),
   sampled: bilingual('the TSA was sampled by token', 'TSA はトークンの抜き取りで検査されていました'),
-  hostClock: bilingual("only its host's clock was audited", '監査されたのはホストの時計だけです'),
+  hostClock: bilingual("only its host's clock was audited", '時刻監査の対象はホストの時計だけです'),
   unknown: bilingual('checks of its tokens are unknown', 'トークンの検査の有無は不明です'),
 };
 
@@ -35,7 +35,7 @@ const basisDetails: Readonly<Record<Basis | 'confirmed', Bilingual>> = {
   ),
   recorded: bilingual(
     "The device listed the token as one that it had checked. Its time was not confirmed afterwards, so the answer rests on the audits of the device's clock.",
-    '機器は、このトークンを検査済みとして記録しました。発行後の時刻の確認は行われていないため、判定は機器の時計の監査に基づきます。',
+    '機器は、このトークンを検査済みとして記録しました。発行後の時刻の確認は行われていないため、判定は機器の時刻監査に基づきます。',
   ),
   gate: bilingual(
     'The device states that its gate checked the time in each token before the token left. A gate accepts any time between the request and the answer.',
@@ -51,11 +51,11 @@ const basisDetails: Readonly<Record<Basis | 'confirmed', Bilingual>> = {
   ),
   hostClock: bilingual(
     "Only the clock of the TSA's host was audited. Nobody checked that its tokens carry that time.",
-    '監査されたのは TSA のホストの時計だけです。トークンにその時刻が書かれていたかは、検査されていません。',
+    '時刻監査の対象は TSA のホストの時計だけです。トークンにその時刻が書かれていたかは、検査されていません。',
   ),
   unknown: bilingual(
     'Unknown: the audits do not state whether tokens were checked.',
-    '不明です。トークンが検査されていたかどうかは、監査に記載されていません。',
+    '不明です。トークンが検査されていたかどうかは、時刻監査の記録に記載されていません。',
   ),
 };
 
@@ -97,14 +97,14 @@ export function recordReason(record: RecordAnswer, leapTable: LeapTable): Biling
 
 export const accuracyDisproved = bilingual(
   'the stated accuracy is disproved',
-  '記載された精度は監査の結果と矛盾します',
+  '記載された精度は時刻監査の結果と矛盾します',
 );
 
 /** What a coverage statement can say about it. */
 export const accuracyOfDay = {
   disproved: bilingual(
     'the stated accuracy is disproved by an audit of that day',
-    '記載された精度は、その日の監査の結果と矛盾します',
+    '記載された精度は、その日の時刻監査の結果と矛盾します',
   ),
   unchecked: bilingual('the stated accuracy is not checked', '記載された精度は確認していません'),
 } as const;
@@ -155,16 +155,16 @@ export function accuracyLines({ disprovedAccuracy }: JudgedMoment): readonly Lin
       ? bilingual('The token states no accuracy.', 'トークンに精度の記載はありません。')
       : bilingual(
           `The stated accuracy of ±${length(stated)} is disproved.`,
-          `記載された精度 ±${length(stated)} は、監査の結果と矛盾します。`,
+          `記載された精度 ±${length(stated)} は、時刻監査の結果と矛盾します。`,
         ),
     byProbes === true
       ? bilingual(
           `The agent's probes before audit ${sequence} found the TSA's clock off by ${low} to ${high}, so the moment is widened by the limit of the audits.`,
-          `監査 ${sequence} の前にエージェントのプローブで測定された TSA の時刻差は ${low} から ${high} のため、時点の幅を監査の許容範囲の分だけ広げています。`,
+          `時刻監査 ${sequence} の前にエージェントのプローブで測定された TSA の時刻差は ${low} から ${high} のため、時点の幅を時刻監査の許容範囲の分だけ広げています。`,
         )
       : bilingual(
           `Audit ${sequence} found the clock off by ${low} to ${high}, so the moment is widened by the limit of the audits.`,
-          `監査 ${sequence} で測定された時刻差は ${low} から ${high} のため、時点の幅を監査の許容範囲の分だけ広げています。`,
+          `時刻監査 ${sequence} で測定された時刻差は ${low} から ${high} のため、時点の幅を時刻監査の許容範囲の分だけ広げています。`,
         ),
   );
   return [{ field: 'accuracy', label: bilingual('Accuracy', '精度'), tone: 'doubt', text }];

@@ -39,7 +39,7 @@ export function coveredReason(judged: Covered, finalOn: TaiNs | null = null): Bi
 
 export const yesReasons = {
   yes: bilingual('the clock was vouched for', '時計は保証されていました'),
-  yesWithoutInterlock: bilingual('audits vouch for the clock', '時計は監査で保証されていました'),
+  yesWithoutInterlock: bilingual('audits vouch for the clock', '時計は時刻監査で保証されていました'),
   confirmed: bilingual('the time was checked and confirmed', '時刻は検査され、確認済みです'),
 } as const;
 

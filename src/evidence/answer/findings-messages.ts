@@ -172,7 +172,7 @@ export function doubtLines(judged: Judged & Partial<JudgedMoment>): readonly Lin
 }
 
 export const missingNames: Readonly<Record<Missing, Bilingual>> = {
-  nextAudit: bilingual('the next audit', '次の監査'),
+  nextAudit: bilingual('the next audit', '次の時刻監査'),
   settlement: bilingual('evidence from two days later', '2 日後の証拠'),
   supplement: bilingual('the supplement', '補足ファイル'),
   doubts: bilingual('a current list of doubts', '最新の疑義の一覧'),
@@ -201,13 +201,13 @@ export const missingLines = (judged: Judged | JudgedMoment): readonly Line[] =>
 const missingNextAudit = ({ device }: Judged): Bilingual =>
   bilingual(
     `The next audit would show whether an audit failed or the TSA was stopped before the moment. Add its receipt, or fetch a bracket for this moment: taactl cert get ${device} --at TIME --out NAME.`,
-    `その時点までに監査の不合格や停止がなかったことは、次の監査で確認できます。その受領証を追加するか、この時点のブラケットを取得してください（taactl cert get ${device} --at TIME --out NAME）。`,
+    `その時点までに時刻監査の不合格や停止がなかったことは、次の時刻監査で確認できます。その受領証を追加するか、この時点のブラケットを取得してください（taactl cert get ${device} --at TIME --out NAME）。`,
   );
 
 const missingSupplement = (): Bilingual =>
   bilingual(
     'Around the moment there are further audits that a doubt may concern, or changes of the time-stamping units. Add the file NAME.supplement, which taactl cert get writes beside the bracket.',
-    'その時点の前後に、疑義の対象になりうる別の監査か、タイムスタンプユニットの変更があります。taactl cert get がブラケットと同じ場所に書き出す NAME.supplement を追加してください。',
+    'その時点の前後に、疑義の対象になりうる別の時刻監査か、タイムスタンプユニットの変更があります。taactl cert get がブラケットと同じ場所に書き出す NAME.supplement を追加してください。',
   );
 
 /** From when on evidence can settle the answer. */
@@ -224,7 +224,7 @@ function missingSettlement(judged: JudgedMoment): Bilingual {
   if (!withoutInterlock && (inForce === null || !countsRestrictions(inForce)))
     return bilingual(
       'The answer cannot become final: audits from before state machine version 6 do not show whether a stop was recorded late. Ask the TAA for its audit log.',
-      '状態機械の版 6 より前の監査では、後から記録された停止の有無がわからないため、確定できません。TAA に監査ログを請求してください。',
+      '状態機械の版 6 より前の時刻監査では、後から記録された停止の有無がわからないため、確定できません。TAA に監査ログを請求してください。',
     );
   const until = wholeSecond(settlementOf(judged), leapTable);
   const late = withoutInterlock
@@ -232,7 +232,7 @@ function missingSettlement(judged: JudgedMoment): Bilingual {
     : bilingual('stop', '停止');
   return bilingual(
     `The answer becomes final with an audit or a daily record of the device after ${until.en}, which shows that no ${late.en} was recorded late. Fetch the bracket after that: taactl cert get ${device} --at TIME --out NAME.`,
-    `後から記録された${late.ja}がないことは、${until.ja}より後の監査、または機器の日次の記録で確定します。その後にブラケットを取得してください（taactl cert get ${device} --at TIME --out NAME）。`,
+    `後から記録された${late.ja}がないことは、${until.ja}より後の時刻監査、または機器の日次の記録で確定します。その後にブラケットを取得してください（taactl cert get ${device} --at TIME --out NAME）。`,
   );
 }
 

@@ -99,7 +99,7 @@ const unexplainedPart = (cause: 'deviceKey' | 'recovery', device: string): Part 
         )
       : bilingual(
           'the cluster was recovered after the audit before the moment, and no current doubts file says which records are lost',
-          '直前の監査の後にクラスタが復旧されていますが、失われた記録の期間を示す最新の疑義ファイルがありません',
+          '直前の時刻監査の後にクラスタが復旧されていますが、失われた記録の期間を示す最新の疑義ファイルがありません',
         ),
   remark: bilingual(
     `Fetch the doubts file: taactl cert get ${device} --doubts-only --out NAME.`,
@@ -136,17 +136,17 @@ function describeClock(judged: JudgedMoment): PartMessage {
   if (clock.by === 'confirmation')
     return because(
       'the time of this token was confirmed after it was issued, so the answer does not depend on later audits of the clock',
-      'このトークンの時刻は発行後に確認されているため、判定はその後の時計の監査に左右されません',
+      'このトークンの時刻は発行後に確認されているため、判定はその後の時刻監査に左右されません',
     );
   const limit = length(widestLimit(before, clock.by === 'bracket' ? after : null));
   if (clock.by === 'lease')
     return because(
       `the clock was vouched for within ${limit}, because the moment lies in the lease of audit ${first}${outlasts(judged, before) ? ' and its renewals' : ''}`,
-      `監査 ${first} ${outlasts(judged, before) ? '以降' : ''}のリース期間内であり、時計は ±${limit} の範囲で保証されていました`,
+      `時刻監査 ${first} ${outlasts(judged, before) ? '以降' : ''}のリース期間内であり、時計は ±${limit} の範囲で保証されていました`,
     );
   const moved = bilingual(
     'The URL of the TSA was changed in between, so the audits may have measured different clocks.',
-    'ただし、その間に TSA の URL が変更されており、2 回の監査が別の時計を測定した可能性があります。',
+    'ただし、その間に TSA の URL が変更されており、2 回の時刻監査が別の時計を測定した可能性があります。',
   );
   const restarted = bilingual(
     'The program of the TSA was restarted in between, perhaps with another clock.',
@@ -154,14 +154,14 @@ function describeClock(judged: JudgedMoment): PartMessage {
   );
   return because(
     `the clock was vouched for within ${limit}, because audit ${first} was passed before the moment and audit ${next} after it, and none failed in between`,
-    `前の監査 ${first} と後の監査 ${next} に合格し、間に不合格はないため、時計は ±${limit} の範囲で保証されていました`,
+    `前の時刻監査 ${first} と後の時刻監査 ${next} に合格し、間に不合格はないため、時計は ±${limit} の範囲で保証されていました`,
     clock.sameSession ? clock.rollOver && rolledOver : judged.withoutInterlock ? moved : restarted,
   );
 }
 
 const rolledOver = bilingual(
   'The TSA put a new time-stamping unit into service in between, so only one of the two audits measured the unit that signed the token.',
-  'その間に TSA が新しいタイムスタンプユニットの使用を始めたため、トークンに署名したユニットを測定したのは、2 回の監査の一方だけです。',
+  'その間に TSA が新しいタイムスタンプユニットの使用を始めたため、トークンに署名したユニットを測定したのは、2 回の時刻監査の一方だけです。',
 );
 
 /** For a reason that would be a no if it held for the whole moment. */
@@ -202,7 +202,7 @@ function describeClockGap(gap: ClockGap, judged: JudgedMoment): PartMessage {
       if (judged.withoutInterlock) return noTokenAuditAfter;
       return because(
         `the moment is after the lease of audit ${first} (until ${leaseEnd.en}) or after its validity, and no later audit is given`,
-        `監査 ${first} のリース（${leaseEnd.ja}まで）または有効期間より後の時点で、その後の監査が指定されていません`,
+        `時刻監査 ${first} のリース（${leaseEnd.ja}まで）または有効期間より後の時点で、その後の時刻監査が指定されていません`,
         fetchBracket,
       );
     case 'AUDIT_FAILED':
@@ -210,47 +210,47 @@ function describeClockGap(gap: ClockGap, judged: JudgedMoment): PartMessage {
     case 'CERTIFICATE_ENDED':
       return because(
         `the certificate of audit ${first} was valid only until ${end.en}, and audit ${next} came after the moment`,
-        `監査 ${first} の証明書の有効期間は ${end.ja}までで、監査 ${next} はその時点より後です`,
+        `時刻監査 ${first} の証明書の有効期間は ${end.ja}までで、時刻監査 ${next} はその時点より後です`,
       );
     case 'RECOVERY_BETWEEN':
       return because(
         `the cluster was recovered between audits ${first} and ${next}, and records of that time may be lost`,
-        `監査 ${first} と ${next} の間にクラスタが復旧されており、その間の記録は失われた可能性があります`,
+        `時刻監査 ${first} と ${next} の間にクラスタが復旧されており、その間の記録は失われた可能性があります`,
       );
     case 'RESTRICTED_BETWEEN':
       return because(
         `between audits ${first} and ${next} the TSA was stopped or released, or a key of it was refused`,
-        `監査 ${first} と ${next} の間に、TSA の停止か解除、または鍵の停止がありました`,
+        `時刻監査 ${first} と ${next} の間に、TSA の停止か解除、または鍵の一時停止がありました`,
       );
     case 'UNITS_CHANGED':
       return because(
         `between audits ${first} and ${next} other time-stamping units were registered`,
-        `監査 ${first} と ${next} の間に、別のタイムスタンプユニットが登録されました`,
+        `時刻監査 ${first} と ${next} の間に、別のタイムスタンプユニットが登録されました`,
       );
     case 'AUDITS_TOO_OLD':
       return because(
         `audits ${first} and ${next} are from before state machine version 6, and vouch for their leases only`,
-        `監査 ${first} と ${next} は状態機械の版 6 より前のもので、リース期間だけを保証します`,
+        `時刻監査 ${first} と ${next} は状態機械の版 6 より前のもので、リース期間だけを保証します`,
       );
     case 'WRONG_SIGNER_BETWEEN':
       return because(
         `between audits ${first} and ${next} the TSA answered with a key that is not registered for it`,
-        `監査 ${first} と ${next} の間に、TSA が登録されていない鍵で署名して応答しました`,
+        `時刻監査 ${first} と ${next} の間に、TSA が登録されていない鍵で署名して応答しました`,
       );
     case 'UNIT_NOT_AUDITED':
       return because(
         `audits ${first} and ${next} did not both measure the time-stamping unit that signed the token, which may have a clock of its own`,
-        `監査 ${first} と ${next} の少なくとも一方は、トークンに署名したものとは別のタイムスタンプユニットを測定しており、時計が同じとは限りません`,
+        `時刻監査 ${first} と ${next} の少なくとも一方は、トークンに署名したものとは別のタイムスタンプユニットを測定しており、時計が同じとは限りません`,
         bilingual(
           'Fetch the evidence with --token after the next audit of that unit. If audits seldom reach it, register it as a device with a URL of its own.',
-          'そのユニットの次の監査の後に、--token を付けて証拠を取得してください。監査がめったに届かないユニットは、専用の URL を持つ機器として登録してください。',
+          'そのユニットの次の時刻監査の後に、--token を付けて証拠を取得してください。時刻監査がめったに届かないユニットは、専用の URL を持つ機器として登録してください。',
         ),
       );
     case 'AUDITS_TOO_FAR_APART': {
       const interval = before === null ? '?' : length(intervalOf(before));
       return because(
         `audits ${first} and ${next} are more than ${MAX_INTERVALS_APART} intervals of ${interval} apart, which is too far for a TSA without interlock`,
-        `監査 ${first} と ${next} は監査間隔（${interval}）の ${MAX_INTERVALS_APART} 倍を超えて離れており、インターロックのない TSA の時計を保証できません`,
+        `時刻監査 ${first} と ${next} は監査間隔（${interval}）の ${MAX_INTERVALS_APART} 倍を超えて離れており、インターロックのない TSA の時計を保証できません`,
       );
     }
   }
@@ -258,16 +258,16 @@ function describeClockGap(gap: ClockGap, judged: JudgedMoment): PartMessage {
 
 const noTokenAuditAfter = because(
   'no audit that was passed after the moment is given, and a TSA without interlock is vouched for only between two',
-  'その時点より後に合格した監査が指定されていません。インターロックのない TSA は、合格した 2 回の監査の間だけ保証されます',
+  'その時点より後に合格した時刻監査が指定されていません。インターロックのない TSA は、合格した 2 回の時刻監査の間だけ保証されます',
   bilingual(
     'Fetch the bracket again after the next audit: taactl cert get DEVICE --at TIME --out NAME.',
-    '次の監査の後に、ブラケットを取得し直してください（taactl cert get DEVICE --at TIME --out NAME）。',
+    '次の時刻監査の後に、ブラケットを取得し直してください（taactl cert get DEVICE --at TIME --out NAME）。',
   ),
 );
 
 const noAuditBefore = because(
   'no audit that was passed before the moment is given',
-  'その時点より前に合格した監査が指定されていません',
+  'その時点より前に合格した時刻監査が指定されていません',
   fetchBracket,
 );
 
@@ -279,14 +279,14 @@ function describeFailure(
   if (failure?.time == null)
     return because(
       `audit ${number} failed, and the evidence does not show when`,
-      `監査 ${number} が不合格になっていますが、その時刻は証拠からわかりません`,
+      `時刻監査 ${number} が不合格になっていますが、その時刻は証拠からわかりません`,
       fetchBracket,
     );
   const at = instant(taiNs(failure.time), leapTable);
   if (after !== null && failure.sequence > after.statement.sequence)
     return because(
       `audit ${number} failed, and its node began it before it knew of audit ${numberOf(after)}`,
-      `監査 ${number} が不合格になっており、その監査は、ノードが監査 ${numberOf(after)} を知る前に始めたものです`,
+      `時刻監査 ${number} が不合格になっており、これは、ノードが時刻監査 ${numberOf(after)} を知る前に始めたものです`,
       bilingual(
         `The failure was recorded late, at ${at.en}.`,
         `この不合格は遅れて、${at.ja}に記録されました。`,
@@ -295,11 +295,11 @@ function describeFailure(
   if (answer !== 'no' && failure.time > moment.latest)
     return because(
       `audit ${number} failed at ${at.en}, after the moment, and nothing shows when the clock went wrong`,
-      `その時点より後の ${at.ja}に監査 ${number} が不合格になっており、時計がいつずれたかはわかりません`,
+      `その時点より後の ${at.ja}に時刻監査 ${number} が不合格になっており、時計がいつずれたかはわかりません`,
     );
   const failed = because(
     `audit ${number} failed at ${at.en}`,
-    `監査 ${number} が ${at.ja}に不合格になりました`,
+    `時刻監査 ${number} が ${at.ja}に不合格になりました`,
   );
   return answer === 'no' ? failed : notThroughout(failed);
 }
@@ -312,17 +312,17 @@ function describeIssuing(judged: JudgedMoment): PartMessage | null {
   if (issuing.permitted && issuing.inPart === true)
     return because(
       `audit ${holder} permitted the TSA to issue in a part of the moment, and the confirmed time shows that the token passed the gate then`,
-      `監査 ${holder} により、この時点の幅の一部で発行が許可されており、確認済みの時刻から、トークンはその間にゲートを通過したことがわかります`,
+      `時刻監査 ${holder} により、この時点の幅の一部で発行が許可されており、確認済みの時刻から、トークンはその間にゲートを通過したことがわかります`,
     );
   if (issuing.permitted && outlasts(judged, inForce))
     return because(
       `audit ${holder} permitted the TSA to issue, and later audits renewed the permission before it ended`,
-      `監査 ${holder} により発行が許可され、その許可は後の監査によって途切れなく更新されていました`,
+      `時刻監査 ${holder} により発行が許可され、その許可は後の時刻監査によって途切れなく更新されていました`,
     );
   if (issuing.permitted)
     return because(
       `audit ${holder} permitted the TSA to issue until ${end.en}`,
-      `監査 ${holder} により、${end.ja}まで発行が許可されていました`,
+      `時刻監査 ${holder} により、${end.ja}まで発行が許可されていました`,
     );
   switch (issuing.because) {
     case 'NO_INTERLOCK':
@@ -332,7 +332,7 @@ function describeIssuing(judged: JudgedMoment): PartMessage | null {
     case 'NOT_YET_CERTIFIED':
       return because(
         `audit ${numberOf(before)} was certified only after the moment, and no earlier audit is given`,
-        `監査 ${numberOf(before)} の証明書はその時点より後に発行されたもので、それより前の監査が指定されていません`,
+        `時刻監査 ${numberOf(before)} の証明書はその時点より後に発行されたもので、それより前の時刻監査が指定されていません`,
         fetchBracket,
       );
     case 'LEASE_ENDED':
@@ -344,16 +344,16 @@ function describeIssuing(judged: JudgedMoment): PartMessage | null {
       if (inForce.statement.lease === 0n && judged.clock.vouched)
         return because(
           `the clock was vouched for, but audit ${holder} gave no lease, as is usual for a plain clock, so the device was not permitted to issue tokens`,
-          `時計は保証されていましたが、監査 ${holder} にはリースがなく（時計のみの機器では正常です）、トークンの発行は許可されていませんでした`,
+          `時計は保証されていましたが、時刻監査 ${holder} にはリースがなく（時計のみの機器では正常です）、トークンの発行は許可されていませんでした`,
         );
       return issuingAnswer(judged) === 'no'
         ? because(
             `the lease of audit ${holder} had ended at ${end.en}, so the TSA was not permitted to issue`,
-            `監査 ${holder} のリースは ${end.ja}に終了しており、発行は許可されていませんでした`,
+            `時刻監査 ${holder} のリースは ${end.ja}に終了しており、発行は許可されていませんでした`,
           )
         : because(
             `the lease of audit ${holder} had ended at ${end.en}, and no audit is given that renewed it for the whole moment`,
-            `監査 ${holder} のリースは ${end.ja}に終了しており、この時点の幅全体にわたってそれを更新した監査は指定されていません`,
+            `時刻監査 ${holder} のリースは ${end.ja}に終了しており、この時点の幅全体にわたってそれを更新した時刻監査は指定されていません`,
           );
     case 'AUDIT_FAILED':
       return issuing.soFar
@@ -366,7 +366,7 @@ function describeIssuing(judged: JudgedMoment): PartMessage | null {
     case 'RESTRICTED_BETWEEN':
       return because(
         `before audit ${numberOf(after)} the TSA was stopped or released, or a key of it was refused, and the evidence does not show when`,
-        `監査 ${numberOf(after)} の前に TSA の停止か解除、または鍵の停止がありましたが、その時刻は証拠からわかりません`,
+        `時刻監査 ${numberOf(after)} の前に TSA の停止か解除、または鍵の一時停止がありましたが、その時刻は証拠からわかりません`,
         fetchBracket,
       );
   }
@@ -376,11 +376,11 @@ const restrictionKinds: Readonly<Record<Restriction['kind'], Bilingual>> = {
   stopped: bilingual('a stop order stood', '停止指示が出ていました'),
   released: bilingual(
     'a stop had been lifted, and no audit was passed',
-    '停止は解除されていましたが、監査に合格していませんでした',
+    '停止は解除されていましたが、時刻監査に合格していませんでした',
   ),
   keySuspended: bilingual(
     'the key of the device was suspended, and no audit was passed',
-    '機器の鍵が停止され、監査に合格していませんでした',
+    '機器の鍵が一時停止され、時刻監査に合格していませんでした',
   ),
   keyCompromised: bilingual(
     'the key of the device was refused as stolen',
@@ -404,7 +404,7 @@ function describeRestriction(
 const restrictionEvents: Readonly<Record<Restriction['kind'], Bilingual>> = {
   stopped: bilingual('the TSA was stopped', 'TSA が停止されました'),
   released: bilingual('a stop was lifted', '停止が解除されました'),
-  keySuspended: bilingual('the key of the device was suspended', '機器の鍵が停止されました'),
+  keySuspended: bilingual('the key of the device was suspended', '機器の鍵が一時停止されました'),
   keyCompromised: bilingual(
     'the key of the device was refused as stolen',
     '機器の鍵が盗難のため拒否されました',
@@ -462,7 +462,7 @@ function describeSigner(answer: SignerAnswer, isRecorded: boolean): PartMessage 
 const signerGaps = {
   NO_AUDIT_BEFORE: because(
     'no audit before the token is given, which would name the time-stamping units',
-    'タイムスタンプユニットを示す、トークンより前の監査が指定されていません',
+    'タイムスタンプユニットを示す、トークンより前の時刻監査が指定されていません',
   ),
   NO_UNITS: because(
     'no time-stamping unit was registered for this device, so nothing ties the token to it',
@@ -481,7 +481,7 @@ const signerGaps = {
     'トークンの署名者が、この時点の幅全体にわたって登録済みのタイムスタンプユニットだったかは、証拠からわかりません',
     bilingual(
       'A unit counts from its record. If NAME.supplement or the next audit is missing, fetch the evidence again.',
-      'ユニットは、登録が記録された時点から有効です。NAME.supplement や次の監査がない場合は、証拠を取得し直してください。',
+      'ユニットは、登録が記録された時点から有効です。NAME.supplement や次の時刻監査がない場合は、証拠を取得し直してください。',
     ),
   ),
   VALIDITY_UNCLEAR: because(

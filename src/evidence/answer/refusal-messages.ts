@@ -128,7 +128,7 @@ const refusalMessages: Readonly<Record<RefusalCode, Bilingual>> = {
     'The clocks of other nodes contradict its date.',
     '記載された日時が、ほかのノードの時計と矛盾します。',
   ),
-  EVIDENCE_MISSING: bilingual('The files hold no audit.', 'ファイルに監査が含まれていません。'),
+  EVIDENCE_MISSING: bilingual('The files hold no audit.', 'ファイルに時刻監査の記録が含まれていません。'),
   EVIDENCE_UNREADABLE: bilingual(
     'A proof, evidence or list file is damaged, or of a newer version.',
     '証明、証拠、一覧のいずれかのファイルが破損しているか、新しい版の形式です。',
@@ -142,7 +142,7 @@ const refusalMessages: Readonly<Record<RefusalCode, Bilingual>> = {
   OTHER_RECORDS: mixed,
   SEQUENCE_GAP: bilingual(
     'The numbers of the audits jump, although the cluster was not recovered between them.',
-    'クラスタの復旧がないにもかかわらず、監査番号が飛んでいます。',
+    'クラスタの復旧がないにもかかわらず、時刻監査番号が飛んでいます。',
   ),
   DOUBTS_UNREADABLE: bilingual(
     'The doubts file is damaged, or of a newer version.',

@@ -153,11 +153,11 @@ function remarkOn(
     return answer === 'notShown'
       ? bilingual(
           `no evidence shows that ${name} served the TSA then`,
-          `${other}が当時この TSA を監査していたことを示す証拠はありません`,
+          `${other}が当時この TSA の時刻監査を行っていたことを示す証拠はありません`,
         )
       : bilingual(
           `${says.en}, but no evidence shows that it served the TSA then`,
-          `${says.ja}が、当時この TSA を監査していたことを示す証拠はありません`,
+          `${says.ja}が、当時この TSA の時刻監査を行っていたことを示す証拠はありません`,
         );
   // The same words are not said twice.
   if (reason.en === deciding.reason.en || (isCovered(verdict) && answer === deciding.answer)) return says;

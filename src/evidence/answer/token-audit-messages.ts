@@ -37,16 +37,16 @@ export const noInterlockLine: Line = {
   label: bilingual('Interlock', 'インターロック'),
   text: bilingual(
     'None. This TSA is audited by the time-stamps that it signs. It gets no permission to issue, and nothing stops it when an audit fails.',
-    'ありません。この TSA は、自らが署名したタイムスタンプによって監査されています。発行の許可は与えられず、監査に不合格でも自動では停止しません。',
+    'ありません。この TSA は、自らが署名したタイムスタンプによって時刻監査を受けています。発行の許可は与えられず、時刻監査に不合格でも自動では停止しません。',
   ),
 };
 
 export const methodLine = ({ resolution, unit }: TokenAudit, tokens: number): Line => ({
   field: 'method',
-  label: bilingual('Method', '監査の方法'),
+  label: bilingual('Method', '時刻監査の方法'),
   text: bilingual(
     `By ${tokens} RFC 3161 ${tokens === 1 ? 'token' : 'tokens'} with a resolution of ${length(resolution)}, without interlock. SHA-256 of the unit's key:`,
-    `分解能 ${length(resolution)} の RFC 3161 トークン ${tokens} 個による監査で、インターロックはありません。ユニットの鍵の SHA-256:`,
+    `分解能 ${length(resolution)} の RFC 3161 トークン ${tokens} 個による時刻監査で、インターロックはありません。ユニットの鍵の SHA-256:`,
   ),
   exact: hexOf(unit),
 });
@@ -57,7 +57,7 @@ export function vouchedByTokens(judged: JudgedMoment): Bilingual {
     isFromTwoSites(judged) === true ? bilingual('two sites', '2 つの') : bilingual('one site', '1 つの');
   return bilingual(
     `the clock was vouched for by audits from ${sites.en} before and after the moment`,
-    `その時点の前後に ${sites.ja}拠点から行った監査により、時計は保証されていました`,
+    `その時点の前後に ${sites.ja}拠点から行った時刻監査により、時計は保証されていました`,
   );
 }
 
@@ -70,14 +70,14 @@ function sitesLines(judged: JudgedMoment): readonly Line[] {
   const { before, after } = judged;
   if (before === null || after === null) return [];
   const [first, second] = [before, after].map(({ statement }) => bidiIsolate(statement.auditor.site));
-  const line = { field: 'sites', label: bilingual('Sites', '監査した拠点') };
+  const line = { field: 'sites', label: bilingual('Sites', '時刻監査を行った拠点') };
   return [
     isFromTwoSites(judged) === true
       ? {
           ...line,
           text: bilingual(
             `Two: the audit before the moment came from ${first}, and the one after it from ${second}.`,
-            `2 拠点です。直前の監査は ${first}、直後の監査は ${second} が行いました。`,
+            `2 拠点です。直前の時刻監査は ${first}、直後の時刻監査は ${second} が行いました。`,
           ),
         }
       : {
@@ -85,7 +85,7 @@ function sitesLines(judged: JudgedMoment): readonly Line[] {
           tone: 'doubt',
           text: bilingual(
             `One: both audits came from ${first}, so the measured offsets rest on that site alone.`,
-            `1 拠点です。前後の監査はどちらも ${first} が行ったため、測定された時刻差の根拠はこの拠点だけです。`,
+            `1 拠点です。前後の時刻監査はどちらも ${first} が行ったため、測定された時刻差の根拠はこの拠点だけです。`,
           ),
         },
   ];

@@ -332,7 +332,7 @@ export function narrateLeapSecond(passage: LeapPassage): Narration {
     },
     {
       en: `All certificates verify: ${earlier} before it with TAI − UTC = ${offsets[0]} s, ${later} after it with ${offsets[1]} s, and none from within it (audits refused there: ${refused}).`,
-      ja: `証明書はすべて検証できました。直前の ${earlier} 通は TAI − UTC = ${offsets[0]} 秒、直後の ${later} 通は ${offsets[1]} 秒で、うるう秒の間のものはありません（その間に断った監査：${refused} 件）。`,
+      ja: `証明書はすべて検証できました。直前の ${earlier} 通は TAI − UTC = ${offsets[0]} 秒、直後の ${later} 通は ${offsets[1]} 秒で、うるう秒の間のものはありません（その間に断った時刻監査：${refused} 件）。`,
     },
   ];
   return { ending: passage.after.positions.isReferenceMoved ? 'misled' : 'goesOn', sentences };

@@ -183,7 +183,7 @@ function unheardLines(documents: readonly DocumentResult[]): readonly Bilingual[
     const { length } = unheard.filter((one) => one === name);
     return bilingual(
       `There is no evidence from ${name} about ${counted(length, 'good document')}. If that TAA has ever served the same TSA, add its evidence, because it may know of a stolen key.`,
-      `問題のない文書のうち ${length} 件について、${name} の証拠がありません。この TAA が同じ TSA を監査したことがある場合は、鍵の盗難が報告されている可能性があるため、その証拠も追加してください。`,
+      `問題のない文書のうち ${length} 件について、${name} の証拠がありません。この TAA が同じ TSA の時刻監査を行ったことがある場合は、鍵の盗難が報告されている可能性があるため、その証拠も追加してください。`,
     );
   });
 }

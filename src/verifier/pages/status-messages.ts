@@ -28,7 +28,7 @@ const serviceMessages: Readonly<Record<ServiceState, readonly [Tone, Bilingual]>
     'bad',
     bilingual('No site that measures is known to be in order', '正常に測定している拠点を確認できません'),
   ],
-  interrupted: ['bad', bilingual('The service is interrupted', 'サービスを停止しています')],
+  interrupted: ['bad', bilingual('The service is interrupted', 'サービスを一時停止しています')],
   ended: ['bad', bilingual('The service has ended', 'サービスは終了しました')],
   unreachable: ['bad', bilingual('No site answered', 'どの拠点からも応答がありません')],
 };
@@ -85,7 +85,7 @@ export function statusAnswer(status: VerifiedStatus, now: TaiNs): Presentation {
       lines: sites,
     },
     {
-      heading: bilingual('Interruptions', 'サービスの停止'),
+      heading: bilingual('Interruptions', 'サービスの一時停止・終了'),
       lines: status.interruptions.map(interruptionLine),
     },
     { heading: bilingual('Signature', '署名'), lines: signatureLines(status) },

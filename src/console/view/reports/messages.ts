@@ -41,7 +41,7 @@ export const messages = bilingual({
     subscriber: '加入者',
     all: 'すべて',
     reports: '月次レポート',
-    noReports: 'レポートはまだありません。最初のレポートは、最初の監査の翌月に作成されます。',
+    noReports: 'レポートはまだありません。最初のレポートは、最初の時刻監査の翌月に作成されます。',
     columns: {
       month: '対象月',
       subscriber: '加入者',

@@ -125,5 +125,5 @@ const noSuchSecond: MomentQueryRefusal = {
   codes: ['NO_SUCH_SECOND'],
   message:
     'the time names a second that does not exist: the audits show that no leap second was inserted then',
-  messageJa: '存在しない秒が指定されています。監査によれば、そのときうるう秒は挿入されていません',
+  messageJa: '存在しない秒が指定されています。時刻監査によれば、そのときうるう秒は挿入されていません',
 };

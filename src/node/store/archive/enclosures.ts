@@ -29,7 +29,7 @@ could change this directory could also change the verifier in it, so read it
 first, or compare it with another copy.
 
 このディレクトリは、TAA の監査ログを、最初の記録からファイル checkpoint
-まで収めたものです。すべての加入者の監査結果を含み、bodies には氏名と連絡先が
+まで収めたものです。すべての加入者の時刻監査の結果を含み、bodies には氏名と連絡先が
 あります。公開したり、加入者に渡したりしないでください。
 
 検証には、Python 3.11 以降と、信頼できる経路で入手したクラスタのジェネシスを

@@ -9,15 +9,18 @@ import { SearchCutShort } from './device-search.js';
 /** Null unless the error concerns only this token, so that the run can go on. */
 export function reasonOfGap(error: unknown): Bilingual | null {
   if (error instanceof RpcError && error.reason === 'NOT_FOUND')
-    return bilingual('the log holds no audit around that time', 'その時点の前後の監査がログにありません');
+    return bilingual('the log holds no audit around that time', 'その時点の前後の時刻監査がログにありません');
   if (error instanceof RpcError && error.reason === 'NOT_YET_PUBLISHED')
     return joinClauses(
-      bilingual('no checkpoint covers its audits yet', '監査の記録を含むチェックポイントがまだありません'),
+      bilingual(
+        'no checkpoint covers its audits yet',
+        '時刻監査の記録を含むチェックポイントがまだありません',
+      ),
       nextStep('check again later', '後でもう一度検証してください'),
     );
   if (error instanceof SearchCutShort)
     return joinClauses(
-      bilingual('the search for its audits ended at its limit', '監査の検索が上限に達しました'),
+      bilingual('the search for its audits ended at its limit', '時刻監査の検索が上限に達しました'),
       nextStep(
         'check the token against an archive with --data-dir',
         '--data-dir でアーカイブを指定して確認してください',

@@ -124,7 +124,7 @@ export const clocks = inArea('clocks', {
   }),
   fewStandards: note(setUp, {
     en: 'Only a minority of the voters has a frequency standard. Add one, or no audit is confirmed in a long outage of the reference.',
-    ja: '周波数標準器のある投票ノードが過半数に達していません。基準時刻源が長く途絶えると監査を確定できないため、標準器を追加してください。',
+    ja: '周波数標準器のある投票ノードが過半数に達していません。基準時刻源が長く途絶えると時刻監査を確定できないため、標準器を追加してください。',
   }),
   LEAP_TABLE_STALE: problem(alarm, {
     alerts: ['TaaLeapTableEnds'],

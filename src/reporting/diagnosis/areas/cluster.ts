@@ -53,12 +53,12 @@ export const cluster = inArea('cluster', {
   NOT_PUBLISHED: problem(status, {
     alerts: ['TaaNotPublished'],
     en: 'Too few nodes cosign, so no audit can finish. Check that the named nodes run, and that their links, disks and log keys work. If their clocks are not synchronised, `taactl clock status` says how long to wait.',
-    ja: '連署するノードが足りず、監査が完了しません。連署していないノードが稼働していることと、その回線、ディスク、ログ鍵を確認してください。時計が未同期の場合、待ち時間は `taactl clock status` で確認できます。',
+    ja: '連署するノードが足りず、時刻監査が完了しません。連署していないノードが稼働していることと、その回線、ディスク、ログ鍵を確認してください。時計が未同期の場合、待ち時間は `taactl clock status` で確認できます。',
   }),
   WORK_STALLED: problem(check, {
     alerts: ['TaaNodeStalled'],
     en: 'Entries, commands or audits do not advance. Look for the cause at the disk of another node, or on a link.',
-    ja: 'エントリ、コマンド、または監査の処理が進みません。ほかのノードのディスクや回線に原因がないか調べてください。',
+    ja: 'エントリ、コマンド、または時刻監査の処理が進みません。ほかのノードのディスクや回線に原因がないか調べてください。',
   }),
   CATCHING_UP: problem(status, {
     en: 'A node is fetching what it missed. Wait, and stop no other node. If this lasts, look for lost packets, often the large ones (MTU). If the message says that no other node has all records, [Node was changed everywhere at once](upgrading.md#from-node-20-to-a-newer-node).',
@@ -94,7 +94,7 @@ export const cluster = inArea('cluster', {
   }),
   SERVICE_SUSPENDED: problem(status, {
     en: 'The service of a site is interrupted by order. `taactl service list` says until when.',
-    ja: '指示により、拠点のサービスを休止しています。期間は `taactl service list` で確認できます。',
+    ja: '指示により、拠点のサービスを一時停止しています。期間は `taactl service list` で確認できます。',
   }),
   MEMBERSHIP_NOT_POSSIBLE: problem(check, changeWaits),
   membership: problem(status, changeWaits),
@@ -122,7 +122,7 @@ export const cluster = inArea('cluster', {
   }),
   NODE_REPORT: problem(check, {
     en: 'A node cannot make its daily report. Remove the named cause; the node tries again every minute.',
-    ja: 'ノードが日次の報告を作成できません。プログラムと設定のファイルをノードが読めることを確かめてください。ノードは 1 分ごとに再試行します。',
+    ja: 'ノードが日次報告を作成できません。プログラムと設定のファイルをノードが読めることを確かめてください。ノードは 1 分ごとに再試行します。',
   }),
   warning: problem(status, {
     en: 'A node reports something that this program does not know. Follow the message of the node.',

@@ -26,16 +26,16 @@ const ntp: Texts = {
 const index: Texts = {
   alerts: ['TaaIndexIncomplete'],
   en: 'The index of past audits is incomplete, so queries need another node. Building the index takes about an hour for each year of records. Upgrade no other node meanwhile, and check the disk if the message names an error.',
-  ja: '過去の監査の索引が未完成のため、問い合わせにはほかのノードが必要です。索引の作成には、記録 1 年分につき約 1 時間かかります。その間、ほかのノードは更新しないでください。その時間を過ぎても終わらなければ、ディスクを点検します。',
+  ja: '過去の時刻監査の索引が未完成のため、問い合わせにはほかのノードが必要です。索引の作成には、記録 1 年分につき約 1 時間かかります。その間、ほかのノードは更新しないでください。その時間を過ぎても終わらなければ、ディスクを点検します。',
 };
 const criteria: Texts = {
   alerts: ['TaaCriteriaNotMet', 'TaaEntryDue'],
   en: 'A criterion of the accreditation is not met, or an entry of the register is due. `taactl compliance status` prints the commands that correct this.',
-  ja: '認定基準を満たしていないか、台帳の項目の期限が来ています。解消するためのコマンドは `taactl compliance status` が表示します。',
+  ja: '審査基準を満たしていないか、台帳の項目の期限が来ています。解消するためのコマンドは `taactl compliance status` が表示します。',
 };
 const notDerived: Texts = {
   en: 'A node cannot make a report, a coverage statement or the table of the criteria. Remove the named cause; the node tries again.',
-  ja: 'ノードが、月次レポート、保証期間の記録、または認定基準の表を作成できません。ディスクの空き容量と、過去の記録や索引についての検出事項がないかを確認してください。ノードは再試行します。',
+  ja: 'ノードが、月次レポート、保証期間の記録、または審査基準の表を作成できません。ディスクの空き容量と、過去の記録や索引についての検出事項がないかを確認してください。ノードは再試行します。',
 };
 const differs: Texts = {
   en: 'Two nodes derive different reports or coverage statements from the same log. One of them is faulty, so compare their programs, and [verify the log](audit/verify-log.md).',
@@ -82,7 +82,7 @@ export const service = inArea('service', {
   HISTORY_FAILED: problem(status, index),
   HISTORY_STALLED: problem(check, {
     en: 'The index of past audits has not answered for 30 seconds. Check the disk and the load, and restart the node if this lasts.',
-    ja: '過去の監査の索引が 30 秒間応答していません。ディスクと負荷を確認し、続くようならノードを再起動してください。',
+    ja: '過去の時刻監査の索引が 30 秒間応答していません。ディスクと負荷を確認し、続くようならノードを再起動してください。',
   }),
   doubt: problem(status, {
     en: 'The doubts need a decision or an entry. Read `taactl doubt list`, and then run [the command](doubts.md) that the message names. After a restore, once a node has the history and its index, run `taactl doubt enter`.',
@@ -94,7 +94,7 @@ export const service = inArea('service', {
   }),
   FAILURE_NOT_RECORDED: problem(untilDismissed(kept), {
     en: 'An audit by token found a fault that the node could not record. Tell the subscriber, and enter an incident in the register.',
-    ja: 'タイムスタンプによる監査で見つかった異常を、ノードが記録できませんでした。加入者に連絡し、台帳に障害を登録してください。',
+    ja: 'トークンによる時刻監査で見つかった異常を、ノードが記録できませんでした。加入者に連絡し、台帳に障害を登録してください。',
   }),
   register: problem(status, {
     en: 'A node lacks documents of the register. The node fetches them by itself; remove the cause if the message names one.',

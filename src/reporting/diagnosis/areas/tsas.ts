@@ -14,7 +14,7 @@ export const tsas = inArea('tsas', {
   }),
   TSA_SHUT_DOWN: note(kept, {
     en: 'A TSA was shut down by its owner. `taactl client history DEVICE` shows its last audit. If the owner says that the TSA is gone for good: `taactl client retire DEVICE --now --reason TEXT`',
-    ja: '加入者が TSA を終了させました。最後の監査は `taactl client history DEVICE` で確認できます。再開しないことを加入者に確認できた場合は、`taactl client retire DEVICE --now --reason TEXT` で廃止してください。',
+    ja: '加入者が TSA を終了させました。最後の時刻監査は `taactl client history DEVICE` で確認できます。再開しないことを加入者に確認できた場合は、`taactl client retire DEVICE --now --reason TEXT` で廃止してください。',
   }),
   DEVICE_FILLS_LEDGER: problem(check, {
     alerts: ['TaaDeviceFillsLedger'],
