@@ -76,12 +76,12 @@ function servedByNtp(record: PastRecord): CriterionFinding {
   );
 }
 
-/** The SDK answers in TAI when it takes its time over its session. No node can see that the TSA really uses that time. */
+/** The SDK answers in TAI when it takes its time over its session. A TSA with its own clock can do so too, and no node sees that. */
 function statedByTsa(measurement: PastRecord): CriterionFinding {
   const date = dateOf(measurement.time);
   return green(
-    `takes time from the TAA over its session, by its own signed statement in the audit of ${date}`,
-    `時刻監査の接続を通じて時刻を配信しています（${date} の時刻監査における TSA 自身の署名付き申告）`,
+    `answered the audit of ${date} in TAI, the timescale that its session distributes; this is only the TSA's own statement`,
+    `${date} の時刻監査に、TAA が接続を通じて配信する時刻系（TAI）で応答しています（TSA 自身の申告）`,
     { records: [measurement], basis: 'declared' },
   );
 }

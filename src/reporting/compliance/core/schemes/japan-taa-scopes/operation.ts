@@ -21,7 +21,7 @@ export const operationScopes: Scopes = {
   },
   'O1.1': {
     checked: {
-      en: 'Each device in service was measured within 24 hours. Each TSA took time by NTP within three days, or states that it takes time over its session. Plain clocks, and TSAs that are stopped or never started, are not judged for distribution.',
+      en: 'Each device in service was measured within 24 hours. Each TSA took time by NTP within three days, or answers in TAI, the timescale that its session distributes. Plain clocks, and TSAs that are stopped or never started, are not judged for distribution.',
       ja: '運用中の各機器の計測（直近 24 時間）と、各 TSA への時刻配信（直近 3 日間の NTP の配信記録、または TSA 自身の申告）。時計のみの機器と、停止中・利用開始前の TSA は、配信の確認の対象外',
     },
     left: {
