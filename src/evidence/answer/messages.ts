@@ -115,7 +115,7 @@ export const momentReason = (judged: JudgedMoment): Bilingual =>
 /** The advice beside a No that a bracket of another moment could have caused. */
 export const checkOwnBracket = nextStep(
   'if this evidence was fetched for another token or time, check again with the bracket for this one, which may show a later release or audit',
-  'この証拠が別のトークンや時点について取得されたものであれば、この時点のブラケットで検証し直してください。その後の解除や監査が含まれている場合があります',
+  'この証拠が別のトークンや時点について取得されたものであれば、この時点のブラケットで検証し直してください。その後の解除や時刻監査が含まれている場合があります',
 );
 
 /** Empty unless the evidence may lack a release or a pass that would take back a no. */
@@ -186,7 +186,7 @@ export function describeCertificate(judged: JudgedCertificate, name: string | nu
   }[verdict];
   const reason = bilingual(
     `the certificate is genuine, and audit ${sequence} ${outcome.en}`,
-    `時刻差証明書は真正で、監査 ${sequence} は${outcome.ja}です`,
+    `時刻差証明書は真正で、時刻監査 ${sequence} は${outcome.ja}です`,
   );
   return describe(
     judged,

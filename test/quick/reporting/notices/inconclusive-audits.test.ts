@@ -11,7 +11,7 @@ import { evidenceGaps } from '#state-machine/audits/conditions.js';
 const ABOUT_EVIDENCE = /Yes|no evidence|はい|証拠がな|証拠の不備/i;
 const known = {
   en: /inconclusive.*must stop issuing when its lease ends.*no interlock.*owner has to stop it/s,
-  ja: /判定不能.*リースが切れると.*インターロックのない TSA は、所有者が停止/s,
+  ja: /判定不能.*リースが切れると.*インターロックのない TSA は、加入者が停止/s,
 };
 
 function noticeText(kind: 'evidenceMissing' | 'evidenceResumed', language: Language, gap?: string): string {
