@@ -37,7 +37,7 @@ import {
   restatingTitle,
   type DoctorFinding,
 } from './finding.js';
-import { tsaFindings } from './tsas.js';
+import { tsaFindings, withoutEndedLoss } from './tsas.js';
 
 export interface Observations {
   readonly statuses: readonly StatusAnswer[];
@@ -81,7 +81,7 @@ export function diagnose({ statuses, clocks, expiry }: Observations): readonly D
     ...mixedVersions(views),
     ...(expiry?.map(expiryFinding) ?? [expiryUnlisted]),
   ];
-  return byArea(findings);
+  return byArea(withoutEndedLoss(findings, best));
 }
 
 /** One cause, such as a node that does not answer, may leave many areas unchecked. */

@@ -12,7 +12,7 @@ import { shutDownsIn } from '#platform/wire/facts/findings.js';
 import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import { isUnreachable } from '#platform/wire/peers/reach-tally.js';
 import { findServiceLoss, turnsDown, type LastLease } from '#reporting/diagnosis/service-loss.js';
-import { found, restatingTitle, type DoctorFinding } from './finding.js';
+import { found, isOneOf, restatingTitle, type DoctorFinding } from './finding.js';
 import { someNames } from './tsa-names.js';
 
 type Status = GetStatusResponse__Output;
@@ -112,6 +112,25 @@ export function lapseFindings(devices: readonly Device[], best: Status): readonl
       ja: `発行できる TSA がありません。${someNames(names, 'ja')} のリースが更新されていません`,
     }),
   ];
+}
+
+/** Whether the leader's figures rule out a loss of service, which needs more TSAs without a lease than with one. */
+function provesService(best: Status): boolean {
+  if (!isLeader(best) || best.service === null) return false;
+  const { expected, leased } = best.service;
+  return leased > 0 && 2 * leased >= expected;
+}
+
+/**
+ * A node that is cut off cannot see the TSAs come back, so it keeps SERVICE_LOST. Its report is left out if the leader proves it outdated.
+ * The leader's own report stays until the leader calls it off.
+ */
+export function withoutEndedLoss(
+  findings: readonly DoctorFinding[],
+  best: Status | undefined,
+): readonly DoctorFinding[] {
+  if (best === undefined || !provesService(best)) return findings;
+  return findings.filter((finding) => !isOneOf(finding, 'SERVICE_LOST') || finding.node === best.node);
 }
 
 /** The nodes that no connected TSA has reached, although too few have failed to call them unreachable. */
