@@ -4,7 +4,16 @@
  */
 
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdtempSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -324,6 +333,15 @@ test.serial('an examiner changes one byte of the export, and is told where', asy
     writeFileSync(join(folder, path), genuine);
     writeFileSync(join(folder, 'MANIFEST'), manifest);
   }
+
+  // A NAS puts its index into every folder.
+  mkdirSync(join(folder, 'records/@eaDir'));
+  writeFileSync(join(folder, 'records/@eaDir/SYNOINDEX'), 'index');
+  const onNas = await verify(...fingerprint, '-o', 'json');
+  t.like(onNas.json(), { result: 'verified', skippedFolders: ['records/@eaDir'] });
+  t.regex((await verify(...fingerprint)).out, /^Skipped, .*\n {2}records\/@eaDir$/m);
+  writeFileSync(join(folder, 'records/note.txt'), 'added');
+  t.like((await verify(...fingerprint, '-o', 'json')).json(), { faults: [{ file: 'records/note.txt' }] });
 });
 
 test.serial(

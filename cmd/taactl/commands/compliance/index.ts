@@ -248,11 +248,12 @@ const verify = command(
     const { claimsByResult, verificationText } = await import('./verification-text.js');
     const { genesis, hash } = readGenesisFile(file);
     const verified = verifyExport(flags.folder, genesis, expected);
-    const { result, files, checksum, faults } = verified;
+    const { result, files, skippedFolders, checksum, faults } = verified;
     const taaFingerprint = hexOf(hash);
     const document = {
       result,
       files,
+      skippedFolders,
       fingerprint: checksum,
       faults: faults.map((fault) => ({ ...fault })),
       taaFingerprint,

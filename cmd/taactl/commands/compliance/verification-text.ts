@@ -23,6 +23,7 @@ const messages = {
     failed: 'This folder does not verify.',
     mixedUp:
       "The value of --fingerprint is the TAA's fingerprint. Give the export's checksum, which taactl compliance export printed.",
+    skipped: 'Skipped, because system folders and recycle bins are no part of an export:',
     proved: 'Proved:',
     notProved: 'Not proved:',
     records: 'each record is in the log that a majority of the nodes signed',
@@ -38,6 +39,7 @@ const messages = {
     failed: 'このフォルダは検証に合格しませんでした。',
     mixedUp:
       '--fingerprint に指定された値は TAA の識別値です。taactl compliance export が表示したチェックサムを指定してください。',
+    skipped: '次のシステムフォルダやごみ箱は提出資料に含まれないため、検証の対象外としました：',
     proved: '検証できた事項：',
     notProved: '検証していない事項：',
     records: '各記録が、過半数のノードの署名した監査ログに含まれること',
@@ -86,5 +88,12 @@ function linesOf(
   ];
 }
 
-export const verificationText = (verification: Verification, language: Language): string =>
-  `${linesOf(verification, language).join('\n')}\n`;
+function skippedLines({ skippedFolders }: Verification, language: Language): readonly string[] {
+  if (skippedFolders.length === 0) return [];
+  return [messages[language].skipped, ...skippedFolders.map((folder) => `  ${printable(folder)}`)];
+}
+
+export function verificationText(verification: Verification, language: Language): string {
+  const lines = [...linesOf(verification, language), ...skippedLines(verification, language)];
+  return `${lines.join('\n')}\n`;
+}

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
 import { saltedHash } from '#base/salted-hash.js';
+import { isSystemFolder } from '#base/system-folders.js';
 import { messageOf } from '#base/thrown.js';
 import { changeIn, lengthIn, readManifest, type FileChange } from '#reporting/compliance/core/manifest.js';
 import { membersOf } from '../../cluster-client/checkpoint-members.js';
@@ -30,6 +31,8 @@ export interface VerifiedExport {
   readonly result: 'failed' | 'notFullyChecked' | 'verified';
   readonly faults: readonly ExportFault[];
   readonly files: number;
+  /** The system's own folders and recycle bins, which no export has and which were not entered. */
+  readonly skippedFolders: readonly string[];
   /** Null without a manifest. */
   readonly checksum: string | null;
 }
@@ -50,8 +53,10 @@ export function verifyExport(root: string, genesis: Genesis, expected: string | 
 }
 
 function checkFolder(root: string, genesis: Genesis): Omit<VerifiedExport, 'result'> {
+  const skippedFolders: string[] = [];
+  const paths = filesIn(root, '', (folder) => skippedFolders.push(folder));
   // Only files found here are ever opened, whatever paths a list in the folder names.
-  const found = new Map(filesIn(root, '').map((path) => [path.normalize('NFC'), join(root, path)]));
+  const found = new Map(paths.map((path) => [path.normalize('NFC'), join(root, path)]));
   const read: Read = (path) => {
     const file = found.get(path);
     if (file === undefined) throw new Error(`${path} is missing`);
@@ -61,6 +66,7 @@ function checkFolder(root: string, genesis: Genesis): Omit<VerifiedExport, 'resu
   const verdict = (faults: readonly ExportFault[], checksum: string | null) => ({
     faults,
     files: found.size,
+    skippedFolders,
     checksum,
   });
   if (!found.has(MANIFEST))
@@ -83,15 +89,15 @@ function checkFolder(root: string, genesis: Genesis): Omit<VerifiedExport, 'resu
   return verdict(changed.length > 0 ? changed : proofFaults([...listed.keys()], read, genesis), checksum);
 }
 
-const filesIn = (root: string, folder: string): readonly string[] =>
-  readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+function filesIn(root: string, folder: string, onSkipped: (folder: string) => void): readonly string[] {
+  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
     const path = `${folder}${entry.name}`;
-    return entry.isDirectory()
-      ? filesIn(root, `${path}/`)
-      : entry.isFile() && !FILE_MANAGER_FILES.test(path)
-        ? [path]
-        : [];
+    if (!entry.isDirectory()) return entry.isFile() && !FILE_MANAGER_FILES.test(path) ? [path] : [];
+    if (!isSystemFolder(entry.name)) return filesIn(root, `${path}/`, onSkipped);
+    onSkipped(path);
+    return [];
   });
+}
 
 /** @param check returns the problem or null, and may throw if the file is malformed */
 function faultOf(file: string, check: () => string | null): readonly ExportFault[] {

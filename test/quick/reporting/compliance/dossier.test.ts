@@ -144,7 +144,13 @@ test('the Japanese diagram has no English words of its own, and counts the TSAs 
   t.true(texts('en').includes('and 3 more'));
 });
 
-const intact = { faults: [], files: 157, checksum: 'cd'.repeat(32), taaFingerprint: bare.fingerprint };
+const intact = {
+  faults: [],
+  skippedFolders: [],
+  files: 157,
+  checksum: 'cd'.repeat(32),
+  taaFingerprint: bare.fingerprint,
+};
 
 test('a verified export is not said to have the right colours, and the command that derives them is named', (t) => {
   const text = verificationText({ ...intact, result: 'verified', expected: intact.checksum }, 'en');
