@@ -5,6 +5,7 @@
 
 import type { PosixSeconds } from '#base/calendar.js';
 import {
+  describeRenewal,
   describeValidity,
   validityAt,
   type ValidityPeriod,
@@ -49,7 +50,7 @@ export function judgeCertificate(certificate: CertificateInUse, now: PosixSecond
   if (state === 'valid') return { ...status, finding: null };
   const { subject, consequence, codes } = wording[user];
   const fact = `${subject} ${describeValidity(validity, now)}`;
-  const remedy = `renew ${file} and its key, which the agent reads again within a minute`;
+  const remedy = `${describeRenewal(validity, file)}, which the agent reads again within a minute`;
   const code = codes[state];
   const finding: AgentFinding =
     state === 'ending'

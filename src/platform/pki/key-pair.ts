@@ -7,8 +7,10 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { Socket } from 'node:net';
 import { createSecureContext, TLSSocket, type PeerCertificate } from 'node:tls';
 import { hexOf } from '#base/bytes.js';
+import type { PosixSeconds } from '#base/calendar.js';
 import { sha256 } from '#base/crypto.js';
 import { fileKinds, readNamedFile } from '../files/named-file.js';
+import { certificatesOf } from './foreign-files.js';
 import type { ValidityPeriod } from './validity.js';
 
 /** A certificate with its chain and its private key, as Node's TLS options take them. */
@@ -18,7 +20,6 @@ export type KeyPairOptions =
 
 export interface KeyPair {
   readonly options: KeyPairOptions;
-  /** That of the key's own certificate. A chain may hold an expired cross-certificate, which clients ignore. */
   readonly validity: ValidityPeriod;
 }
 
@@ -26,8 +27,27 @@ export interface KeyPair {
 export function checkKeyPair(options: KeyPairOptions): KeyPair {
   const certificate = ownCertificateIn(options);
   const notBefore = Date.parse(certificate.validFrom) / 1000;
-  const notAfter = Date.parse(certificate.validTo) / 1000;
+  const notAfter = endOf(certificate);
+  // Node does not show the chain in a PKCS#12 file.
+  const issuerEnd = 'cert' in options ? findIssuerEnd(certificate, options.cert) : null;
+  if (issuerEnd !== null && issuerEnd < notAfter)
+    return { options, validity: { notBefore, notAfter: issuerEnd, endsWithIssuer: true } };
   return { options, validity: { notBefore, notAfter } };
+}
+
+const endOf = ({ validTo }: X509Certificate): PosixSeconds => Date.parse(validTo) / 1000;
+
+/**
+ * The end of the intermediate CA's certificate that has issued `own`; null if the chain has none. A peer needs that certificate, and takes
+ * the valid one if the chain holds an old and a renewed copy. The rest of the chain does not count: a peer uses its own copy of a root, and
+ * ignores an expired cross-certificate for that root, which looks like any intermediate.
+ */
+function findIssuerEnd(own: X509Certificate, chain: string): PosixSeconds | null {
+  const issuers = certificatesOf(Buffer.from(chain))
+    .map((der) => new X509Certificate(der))
+    .filter((candidate) => own.checkIssued(candidate));
+  const isRoot = issuers.some(({ subject, issuer }) => subject === issuer);
+  return issuers.length === 0 || isRoot ? null : Math.max(...issuers.map(endOf));
 }
 
 function ownCertificateIn(options: KeyPairOptions): X509Certificate {

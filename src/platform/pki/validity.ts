@@ -6,6 +6,8 @@ import { DAY_S } from '#base/time/types.js';
 export interface ValidityPeriod {
   readonly notBefore: PosixSeconds;
   readonly notAfter: PosixSeconds;
+  /** `notAfter` is that of the intermediate CA's certificate in the chain, which ends first. */
+  readonly endsWithIssuer?: boolean;
 }
 
 /** `invalid`: the certificate has expired, or is not valid yet. */
@@ -25,7 +27,13 @@ export function validityAt({ notBefore, notAfter }: ValidityPeriod, now: PosixSe
 }
 
 /** Completes a sentence about the certificate. The words stay the same from day to day, so that a log has them only once. */
-export function describeValidity({ notBefore, notAfter }: ValidityPeriod, now: PosixSeconds): string {
+export function describeValidity(validity: ValidityPeriod, now: PosixSeconds): string {
+  const { notBefore, notAfter, endsWithIssuer = false } = validity;
   if (now < notBefore) return `is not valid before ${posixLabel(notBefore)}, by this host's clock`;
-  return `${now > notAfter ? 'expired' : 'expires'} at ${posixLabel(notAfter)}`;
+  const end = `${now > notAfter ? 'expired' : 'expires'} at ${posixLabel(notAfter)}`;
+  return endsWithIssuer ? `has in its chain the certificate of an intermediate CA that ${end}` : end;
 }
+
+/** What to do about the end. A new certificate of one's own would not help while the file keeps the old chain. */
+export const describeRenewal = ({ endsWithIssuer = false }: ValidityPeriod, file: string): string =>
+  endsWithIssuer ? `put the CA's current chain into ${file}` : `renew ${file} and its key`;

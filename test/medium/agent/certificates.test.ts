@@ -18,6 +18,7 @@ import { startScriptedTsa } from '../../support/agent/snapshots.js';
 import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { privateCa, type ServerIdentity } from '../../support/node/runtime/delivery/private-ca.js';
+import { intermediateCa } from '../../support/platform/pki/intermediate-ca.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';
 
 const FILES = { certificate: 'own.crt', key: 'own.key' };
@@ -71,7 +72,14 @@ async function setUp(t: ExecutionContext) {
     socket.destroy();
     return serialNumber;
   };
-  return { ca: privateCa(directory), gate, logged, write, install, configure, get, untilShown, served };
+  const isTrustedBy = async (root: string): Promise<boolean> => {
+    const socket = connect({ host: '127.0.0.1', port: gatePort, ca: root, rejectUnauthorized: false });
+    await once(socket, 'secureConnect');
+    socket.destroy();
+    return socket.authorized;
+  };
+  const ca = privateCa(directory);
+  return { ca, gate, logged, write, install, configure, get, untilShown, served, isTrustedBy };
 }
 
 test('a gate with an expired certificate starts and stays healthy, and reports the certificate until it is renewed', async (t) => {
@@ -105,6 +113,25 @@ test('a gate with an expired certificate starts and stays healthy, and reports t
   install(ca.issue(VALID));
   agent.reload();
   await untilShown([]);
+  t.deepEqual(aboutCertificates(await checkTokens(config)), []);
+});
+
+test('the agent reports an expired certificate in the chain of its gate if clients refuse the chain, and not otherwise', async (t) => {
+  const { gate, install, configure, untilShown, isTrustedBy } = await setUp(t);
+  const { issue, key } = intermediateCa(Math.floor(Date.now() / 1000));
+  const root = issue('root', 'root', 300);
+  const own = issue('server', 'intermediate', 60);
+  install({ cert: own + issue('intermediate', 'root', -1), key });
+  const { config, start } = configure({ gate });
+  const agent = await start();
+  t.false(await isTrustedBy(root));
+  await untilShown(['problem GATE_CERTIFICATE_EXPIRED']);
+  t.deepEqual(aboutCertificates(await checkTokens(config)), ['problem GATE_CERTIFICATE_EXPIRED']);
+
+  install({ cert: own + issue('intermediate', 'root', 300) + issue('root', 'old root', -1), key });
+  agent.reload();
+  await untilShown([]);
+  t.true(await isTrustedBy(root));
   t.deepEqual(aboutCertificates(await checkTokens(config)), []);
 });
 

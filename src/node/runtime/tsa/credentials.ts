@@ -12,7 +12,12 @@ import {
   type KeyPairOptions,
 } from '#platform/pki/key-pair.js';
 import { encodePem } from '#platform/pki/pem.js';
-import { describeValidity, validityAt, type ValidityPeriod } from '#platform/pki/validity.js';
+import {
+  describeRenewal,
+  describeValidity,
+  validityAt,
+  type ValidityPeriod,
+} from '#platform/pki/validity.js';
 import { ConfigError } from '#platform/program/config-section.js';
 import type { TsaAccess } from '../config/tsa-access.js';
 import { errorText } from '../delivery/network-errors.js';
@@ -109,7 +114,7 @@ function privateKeyIn(file: string, passphrase: string): string | Buffer {
 
 /** For a certificate that ends soon, or is not valid. */
 export const certificateWarning = (file: string, validity: ValidityPeriod, now: PosixSeconds): string =>
-  `the client certificate ${file} of tsaAccess ${describeValidity(validity, now)}; renew the file and its key, which the node reads again within a minute`;
+  `the client certificate ${file} of tsaAccess ${describeValidity(validity, now)}; ${describeRenewal(validity, 'the file')}, which the node reads again within a minute`;
 
 /** For `taad --check-config`. A node starts in spite of these problems, because it must go on auditing the other devices. */
 export const tsaAccessWarnings = (

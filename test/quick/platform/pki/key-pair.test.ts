@@ -5,9 +5,10 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { checkKeyPair, ReloadableKeyPair } from '#platform/pki/key-pair.js';
-import { describeValidity, validityAt } from '#platform/pki/validity.js';
+import { describeRenewal, describeValidity, validityAt } from '#platform/pki/validity.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { privateCa } from '../../../support/node/runtime/delivery/private-ca.js';
+import { intermediateCa } from '../../../support/platform/pki/intermediate-ca.js';
 
 const HOUR_S = 3_600;
 const DAY_S = 86_400;
@@ -45,11 +46,34 @@ test('a TLS key must belong to its certificate, whatever its type', (t) => {
   t.throws(() => checkKeyPair({ cert, key: rsa.export({ type: 'pkcs8', format: 'pem' }) }));
 });
 
-test('the validity of a pair is that of its own certificate, although the chain holds an expired one', (t) => {
-  const ca = privateCa(directoryFor(t));
-  const { cert, key } = ca.issue({ daysLeft: 5 });
-  const { validity } = checkKeyPair({ cert: cert + ca.issue({ daysLeft: -1 }).cert, key });
-  t.is(Math.round((validity.notAfter - validity.notBefore) / DAY_S), 14);
+test('a pair ends with the intermediate certificate that a peer needs, and with no other certificate of its chain', (t) => {
+  const now = 1_800_000_000;
+  const { issue, key } = intermediateCa(now);
+  const own = issue('server', 'intermediate', 60);
+  const belowRoot = issue('server', 'root', 60);
+  const current = issue('intermediate', 'root', 300);
+  const expired = issue('intermediate', 'root', -1);
+  const expiredCross = issue('root', 'old root', -1);
+  const expiredRoot = issue('root', 'root', -1);
+  const chains: readonly (readonly [title: string, chain: readonly string[], daysLeft: number])[] = [
+    ['no chain', [own], 60],
+    ['a current intermediate', [own, current], 60],
+    ['an expired intermediate', [own, expired], -1],
+    ['an intermediate that ends first', [own, issue('intermediate', 'root', 5)], 5],
+    ['an expired intermediate after the root', [own, issue('root', 'root', 300), expired], -1],
+    ['the old and the renewed intermediate', [own, expired, current], 60],
+    ['the renewed and the old intermediate', [own, current, expired], 60],
+    ['an expired cross-certificate', [own, current, expiredCross], 60],
+    ['an old copy of the root', [own, current, expiredRoot], 60],
+    ['an old copy of the root that is the issuer', [belowRoot, expiredRoot], 60],
+    ['the issuing root with its expired cross-certificate', [belowRoot, expiredCross, expiredRoot], 60],
+  ];
+  for (const [title, chain, daysLeft] of chains) {
+    const { validity } = checkKeyPair({ cert: chain.join(''), key });
+    t.is(validity.notAfter, now + daysLeft * DAY_S, title);
+    t.is(describeValidity(validity, now).includes('intermediate CA'), daysLeft !== 60, title);
+    t.is(describeRenewal(validity, 'tls.crt').includes('current chain'), daysLeft !== 60, title);
+  }
 });
 
 test('a pair is opened again only if one of its files has changed, and stays while the files do not fit', (t) => {
