@@ -8,7 +8,7 @@ import { type Scheme, checkedRow } from '../scheme.js';
 export const etsi319421: Scheme = {
   title: {
     en: 'ETSI EN 319 421, clause 7.7: the clocks of the audited TSAs',
-    ja: 'ETSI EN 319 421 7.7：監査対象 TSA の時計',
+    ja: 'ETSI EN 319 421 7.7：時刻監査の対象となる TSA の時計',
   },
   sections: [
     {
