@@ -113,9 +113,9 @@ const restore = command(
 const stop = command(
   'stop <device>',
   {
-    summary: 'Stop and release a test device',
+    summary: 'Stop and release a test TSA',
     details:
-      'The device is really stopped, by a stop order and by an emergency stop, and its subscriber gets notices that say it is a drill. Tell the subscriber beforehand.',
+      'The TSA is really stopped, by a stop order and by an emergency stop, and its subscriber gets notices that say it is a drill. Tell the subscriber beforehand.',
     examples: ['taactl drill stop tsa-test'],
   },
   (sub) => sub.positional('device', deviceId).option('within', within('5m')).option('entry', entry),
