@@ -1,5 +1,6 @@
 /** Generates a shell completion script. It contains all commands and options, so that Tab never waits for the program to start. */
 
+import { shellQuote } from '#base/safe-text.js';
 import { everyCommand, spellings, type CommandDescription } from './help/description.js';
 
 export const shells = ['bash', 'zsh'] as const;
@@ -13,12 +14,10 @@ export interface KnownNames {
   readonly kinds: Readonly<Record<string, string>>;
 }
 
-const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
-
 /** Formats one completion candidate for each shell. */
 const offers: Readonly<Record<Shell, (word: string, describe: string) => string>> = {
-  bash: (word) => quoted(word),
-  zsh: (word, describe) => quoted(describe === '' ? word : `${word}:${describe.split('\n')[0] ?? ''}`),
+  bash: (word) => shellQuote(word),
+  zsh: (word, describe) => shellQuote(describe === '' ? word : `${word}:${describe.split('\n')[0] ?? ''}`),
 };
 
 /** A shell function, the same in both shells, that adds a command's subcommands and options to its caller's variables. */
@@ -39,16 +38,16 @@ function lookupFunction(
       .filter((option) => option.choices !== undefined)
       .map(
         (option) =>
-          `      case $previous in ${spellings(option).join('|')}) choices=(${(option.choices ?? []).map(quoted).join(' ')}) ;; esac\n`,
+          `      case $previous in ${spellings(option).join('|')}) choices=(${(option.choices ?? []).map(shellQuote).join(' ')}) ;; esac\n`,
       );
     const named = withValue
       .filter((option) => option.name in kinds)
       .map((option) => `      [[ $previous == --${option.name} ]] && value_kind=${kinds[option.name]}\n`);
     const isRepeated = positionals.length === 1 && synopsis.includes('..');
-    return `    ${quoted(['', ...words].join(' '))})
+    return `    ${shellQuote(['', ...words].join(' '))})
       next=(${next.join(' ')}) kind=${kinds[positionals[0]?.name ?? ''] ?? ''} repeats=${isRepeated ? 'yes' : ''}
       flags+=(${options.map((option) => offer(`--${option.name}`, option.describe)).join(' ')})
-      valued+=${quoted(`${withValue.flatMap(spellings).join(' ')} `)}
+      valued+=${shellQuote(`${withValue.flatMap(spellings).join(' ')} `)}
 ${[...choices, ...named].join('')}      ;;
 `;
   });

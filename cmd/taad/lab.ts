@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import yargs from 'yargs';
+import { shellQuote } from '#base/safe-text.js';
 import type { RunningConsole } from '#console/server.js';
 import { levers, type LabControl } from '#console/view/lab/api.js';
 import type { Laboratory } from '#lab/laboratory.js';
@@ -17,7 +18,6 @@ import { shellCommand } from '#lab/shell-command.js';
 import { operatorMessage } from '#platform/program/failure.js';
 import { flag } from '../shared/options.js';
 import { asTyped } from '../shared/typed-arguments.js';
-import { shellQuote } from '#platform/pki/foreign-files.js';
 
 const print = (line: string): void => {
   process.stdout.write(`${line}\n`);

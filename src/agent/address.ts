@@ -1,18 +1,8 @@
 /** Questions about URLs and addresses. They are apart from ./config.ts so that the worker threads need not load the YAML parser. */
 
-import { BlockList, isIP } from 'node:net';
-
 /** Whether the gate passes on the path that a client asks for, given the URL of its TSA. */
 export const keepsClientPath = ({ pathname, search }: URL): boolean => pathname === '/' && search === '';
 
 /** The host of a URL as sockets take it: an IPv6 address without its brackets. */
 export const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[|\]$/g, '');
 export const portOf = ({ port, protocol }: URL): number => Number(port || (protocol === 'https:' ? 443 : 80));
-
-export function isLoopback(host: string): boolean {
-  const loopback = new BlockList();
-  loopback.addSubnet('127.0.0.0', 8);
-  loopback.addAddress('::1', 'ipv6');
-  const family = isIP(host);
-  return family === 0 ? /^localhost\.?$/i.test(host) : loopback.check(host, family === 4 ? 'ipv4' : 'ipv6');
-}

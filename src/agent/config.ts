@@ -3,13 +3,14 @@
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { isLoopback } from '#base/loopback.js';
 import type { TokenHash } from '#base/crypto.js';
 import { fileKinds, readNamedText } from '#platform/files/named-file.js';
 import { rootSection, type Section } from '#platform/program/config-section.js';
 import type { Endpoint } from '#sdk/index.js';
 import { DAY_S, NS_PER_S } from '#base/time/types.js';
 import { addressText, type HostPort } from '#platform/wire/host-port.js';
-import { hostOf, isLoopback, keepsClientPath, portOf } from './address.js';
+import { hostOf, keepsClientPath, portOf } from './address.js';
 import { LEAST_DAILY_BUDGET, defaultDailyBudget } from './core/probe-schedule.js';
 import { parseNetwork } from './proxies.js';
 

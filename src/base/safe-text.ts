@@ -51,3 +51,7 @@ export const escapeHtml = (text: string): string =>
     .replace(/[\u202a-\u202e]/g, '')
     .replace(/[^\P{Cc}\t\n]|[\ufffe\uffff]|\p{Surrogate}/gu, '\ufffd')
     .replace(/[&<>"']/g, (char) => escapes[char] ?? char);
+
+/** Quotes text as one word of a POSIX shell, unless it needs no quotes. zsh would expand a word that begins with `=`. */
+export const shellQuote = (text: string): string =>
+  /^(?!=)[\p{L}\p{N}_./@%+,:=-]+$/u.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;

@@ -1,6 +1,7 @@
 /** The time sources as a caller describes them: which combinations can work, and what the worker is told about each. */
 
 import { isIPv4 } from 'node:net';
+import { max } from '#base/time/arithmetic.js';
 import { NS_PER_S, NS_PER_US } from '#base/time/types.js';
 import type { SourceRole } from './core/events.js';
 import {
@@ -189,7 +190,7 @@ const leastErrorOf = (source: ClockSourceOptions): bigint =>
 
 /** The largest of the least errors that the sources declare; 0 if none does. */
 export const largestLeastError = (sources: readonly ClockSourceOptions[]): bigint =>
-  sources.map(leastErrorOf).reduce((a, b) => (a > b ? a : b), 0n);
+  sources.map(leastErrorOf).reduce(max, 0n);
 
 export function workerSource(source: ClockSourceOptions, profile: ClockProfile): WorkerSource {
   const { name, operator } = source;

@@ -1,7 +1,7 @@
 /** Recognises which kind of evidence a file holds, without verifying it. */
 
 import { equalBytes } from '#base/bytes.js';
-import { CborKeyPicker } from '#base/cbor-pick.js';
+import { CborKeyPicker } from '#base/cbor/pick.js';
 import { orNull } from '#base/cbor-reader.js';
 import { oid, Tag } from '#base/der.js';
 import { oids } from '#base/oids.js';

@@ -2,7 +2,7 @@
 
 import { existsSync, realpathSync } from 'node:fs';
 import { delimiter, join, relative } from 'node:path';
-import { shellQuote } from '#platform/pki/foreign-files.js';
+import { shellQuote } from '#base/safe-text.js';
 
 const sameFile = (path: string, file: string): boolean =>
   existsSync(path) && realpathSync(path) === realpathSync(file);

@@ -1,12 +1,12 @@
 /** A thief stamps a backdated invoice with the honest TSA's key. Both invoices are judged as `taactl check` does, before and after the report. */
 
 import { join } from 'node:path';
+import { shellQuote } from '#base/safe-text.js';
 import { clusterSource } from '#operations/auditor/evidence/source.js';
 import { logJudge } from '#operations/auditor/evidence/token-judge.js';
 import { unitsInCluster } from '#operations/auditor/evidence/unit-directory.js';
 import type { Narration } from '#console/view/lab/api.js';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
-import { shellQuote } from '#platform/pki/foreign-files.js';
 import { spkiOf } from '#platform/pki/signer.js';
 import { planReport, submitSteps } from '#operations/procedures/key-compromise.js';
 import { documentResults } from '#verifier/documents/check.js';

@@ -1,5 +1,6 @@
 /** Parses and formats durations and instants for the command line. */
 
+import { abs } from '#base/time/arithmetic.js';
 import { readInstant } from '#platform/files/written-instant.js';
 import { readDuration } from '#platform/files/written-duration.js';
 import { WrittenValueError } from '#platform/files/written-value.js';
@@ -27,7 +28,7 @@ export function parseArgument<T>(name: string, read: () => T): T {
 
 /** Picoseconds as nanoseconds with three decimals. */
 export function formatPs(ps: bigint, sign = false): string {
-  const magnitude = ps < 0n ? -ps : ps;
+  const magnitude = abs(ps);
   const mark = ps < 0n ? '-' : sign && ps > 0n ? '+' : '';
   return `${mark}${magnitude / 1_000n}.${(magnitude % 1_000n).toString().padStart(3, '0')} ns`;
 }

@@ -13,10 +13,11 @@
  * longer, so the period also holds what the clock has shown since, up to the end of the lease as the file stated it.
  */
 
+import { abs, max, min } from '#base/time/arithmetic.js';
 import { NS_PER_S } from '#base/time/types.js';
 import type { TokenFault } from '#evidence/device-reports.js';
 import { earliestBoot, type Uptime } from '#evidence/host-report.js';
-import { ReportedTimes, abs, max, min } from './faults.js';
+import { ReportedTimes } from './faults.js';
 import { CLOSING_TIME, isNearLeapSecond, type Snapshot } from './status.js';
 
 /** The time in which the TSA may issue without a comparison of its clock. */

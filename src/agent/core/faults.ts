@@ -1,5 +1,6 @@
 /** Turns what the agent has seen of wrong clocks into few reports, because the TAA limits their number. No time is ever left out. */
 
+import { max, min, abs } from '#base/time/arithmetic.js';
 import { HOUR, NS_PER_S, clamp } from '#base/time/types.js';
 import type { TokenFault, WrongTokens } from '#evidence/device-reports.js';
 
@@ -14,9 +15,6 @@ const MAX_ADVANCE = 3n * HOUR;
 /** Times that tokens can claim. TAI ns. */
 type Period = Pick<TokenFault, 'from' | 'until'>;
 
-export const min = (a: bigint, b: bigint): bigint => (a < b ? a : b);
-export const max = (a: bigint, b: bigint): bigint => (a > b ? a : b);
-export const abs = (value: bigint): bigint => max(value, -value);
 export const toInt64 = (value: bigint): bigint => clamp(value, -MAX_INT64, MAX_INT64);
 
 export const spanOf = (a: Period, b: Period): Period => ({

@@ -6,9 +6,9 @@
  * beyond the budget. Checks are paid from what the rounds leave unused, so they delay no round.
  */
 
+import { abs, max, min } from '#base/time/arithmetic.js';
 import { DAY, HOUR, NS_PER_S } from '#base/time/types.js';
 import type { Symptom } from './availability.js';
-import { abs, max, min } from './faults.js';
 
 /** Each probe halves the interval, so these narrow a second to a few milliseconds. */
 export const MAX_PROBES = 10;

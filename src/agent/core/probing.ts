@@ -9,11 +9,12 @@
  * a round confirms its clock in that time, the agent closes again, and reports what the clock may have written.
  */
 
+import { abs, max, min } from '#base/time/arithmetic.js';
 import { HOUR, MINUTE, NS_PER_S, clamp } from '#base/time/types.js';
 import type { TokenFault } from '#evidence/device-reports.js';
 import { earliestBoot, type Uptime } from '#evidence/host-report.js';
 import type { InterlockReport } from '#evidence/interlock-report.js';
-import { ReportedTimes, abs, max, min, spanOf, toInt64 } from './faults.js';
+import { ReportedTimes, spanOf, toInt64 } from './faults.js';
 import { MAX_PROBES, ProbeSchedule } from './probe-schedule.js';
 import { CLOSING_TIME, isNearLeapSecond, type Open } from './status.js';
 import { contradiction, offsetBounds, type OffsetBounds, type TokenTime } from './tokens.js';

@@ -1,9 +1,9 @@
 /** The reports that wait for their record. The TAA takes each kind only with rising dates, and says which date it recorded last. */
 
+import { max } from '#base/time/arithmetic.js';
 import { MINUTE } from '#base/time/types.js';
 import type { TokenFault, WrongTokens } from '#evidence/device-reports.js';
 import type { DeviceStateMessage } from '#platform/wire/messages.js';
-import { max } from './faults.js';
 import type { ProbingState } from './probing.js';
 
 /** The TAA records twelve reports of a kind in an hour. */

@@ -3,13 +3,14 @@
  * TSA's clock and signer.
  */
 
+import { max, min } from '#base/time/arithmetic.js';
 import { equalBytes } from '#base/bytes.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import type { TokenFault, WrongTokens } from '#evidence/device-reports.js';
 import type { Units } from '#evidence/moment/units.js';
 import type { TimeStampRequest } from '#evidence/token/request.js';
 import type { ProbedClock } from './accuracy.js';
-import { max, min, sumOfWrongTokens, toInt64 } from './faults.js';
+import { sumOfWrongTokens, toInt64 } from './faults.js';
 import {
   TsaProbing,
   confirmsClock,

@@ -1,10 +1,12 @@
 /** Formats durations for people. Records and messages between programs use whole nanoseconds. */
 
+import { abs } from './arithmetic.js';
+
 const units = { s: 1_000_000_000n, ms: 1_000_000n, us: 1_000n, ns: 1n } as const;
 
 /** `+1.234567 ms`: nanoseconds in the unit that reads best, without losing a digit. */
 export function formatNs(ns: bigint, sign = false): string {
-  const magnitude = ns < 0n ? -ns : ns;
+  const magnitude = abs(ns);
   const mark = ns < 0n ? '-' : sign && ns > 0n ? '+' : '';
   const unit = (['s', 'ms', 'us'] as const).find((name) => magnitude >= units[name]) ?? 'ns';
   const size = units[unit];
@@ -15,7 +17,7 @@ export function formatNs(ns: bigint, sign = false): string {
 
 /** `+1.235 ms`: one unit for a whole table. It is rounded away from zero, so that a bound never looks narrower than it is. */
 export function formatMs(ns: bigint, sign = false): string {
-  const us = ((ns < 0n ? -ns : ns) + units.us - 1n) / units.us;
+  const us = (abs(ns) + units.us - 1n) / units.us;
   const mark = ns < 0n ? '-' : sign && ns > 0n ? '+' : '';
   return `${mark}${us / 1000n}.${(us % 1000n).toString().padStart(3, '0')} ms`;
 }

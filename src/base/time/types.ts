@@ -27,8 +27,6 @@ export const durNs = (value: bigint): DurNs => value as DurNs;
 export const clamp = <T extends bigint>(value: T, least: T, most: T): T =>
   value < least ? least : value > most ? most : value;
 
-export const shorter = (a: DurNs, b: DurNs): DurNs => (a < b ? a : b);
-
 export const NS_PER_S = 1_000_000_000n;
 export const NS_PER_MS = 1_000_000n;
 export const NS_PER_US = 1_000n;

@@ -6,6 +6,7 @@
  * server, path, oscillator or host is broken. The bound uses only integers and no statistics, so the guarantee depends on nothing else.
  */
 
+import { abs } from '#base/time/arithmetic.js';
 import type { MonoNs } from '#base/time/types.js';
 import { tuning } from './profile.js';
 import type { Sample } from './sample.js';
@@ -79,7 +80,7 @@ export function boundsExclude(a: Bound, b: Bound): boolean {
  * the round trip.
  */
 function exchangeRateBoundPpb(ratePpb: bigint, rhoPpb: bigint): bigint {
-  const widest = (ratePpb < 0n ? -ratePpb : ratePpb) + rhoPpb;
+  const widest = abs(ratePpb) + rhoPpb;
   return widest > MAX_RATE_PPB ? widest : MAX_RATE_PPB;
 }
 

@@ -3,14 +3,13 @@
  * shows when many small corrections, each below every limit, add up to a large one.
  */
 
+import { abs } from '#base/time/arithmetic.js';
 import type { MonoNs } from '#base/time/types.js';
 import { overlayAt, slewedBy, type Overlay } from './overlay.js';
 
 const SLICE_NS = 900_000_000_000n;
 /** Slices of a day. The current one is kept in addition, so that every correction counts for a full day. */
 const SLICES = 96n;
-
-const magnitude = (ns: bigint): bigint => (ns < 0n ? -ns : ns);
 
 export class Corrections {
   /** Sum of the corrections in each 15-minute slice of monotonic time. */
@@ -46,7 +45,7 @@ export class Corrections {
     if (ns === 0n) return;
     const slice = mono / SLICE_NS;
     if (!this.#sums.has(slice)) this.#forget(mono);
-    this.#sums.set(slice, (this.#sums.get(slice) ?? 0n) + magnitude(ns));
+    this.#sums.set(slice, (this.#sums.get(slice) ?? 0n) + abs(ns));
   }
 
   #forget(mono: MonoNs): void {

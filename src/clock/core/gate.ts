@@ -3,6 +3,7 @@
  * depend on them: it uses every valid sample.
  */
 
+import { abs } from '#base/time/arithmetic.js';
 import { scaleUp } from './bound.js';
 import { predict, type Estimate } from './regression.js';
 import type { Sample } from './sample.js';
@@ -20,8 +21,6 @@ function delaySpread(samples: readonly Sample[], least: bigint): bigint {
   return excess[excess.length >> 1] ?? 0n;
 }
 
-const magnitude = (value: bigint): bigint => (value < 0n ? -value : value);
-
 /** Distance of a sample from the estimate's prediction for its instant. */
 export function innovation(estimate: Estimate, sample: Sample): bigint {
   return sample.theta - predict(estimate, sample.mid);
@@ -30,7 +29,7 @@ export function innovation(estimate: Estimate, sample: Sample): bigint {
 /** Distance between the fitted line and its newest sample. After a rate change it can be milliseconds; later drift adds to it. */
 export function newestResidual(estimate: Estimate, window: readonly Sample[]): bigint {
   const newest = window.at(-1);
-  return newest === undefined ? 0n : magnitude(innovation(estimate, newest));
+  return newest === undefined ? 0n : abs(innovation(estimate, newest));
 }
 
 /**
@@ -47,9 +46,9 @@ export function isSuspicious(
   floorNs: bigint,
   driftNs: bigint,
 ): boolean {
-  const off = magnitude(innovation(estimate, sample));
+  const off = abs(innovation(estimate, sample));
   const noise = BigInt(Math.ceil(6 * estimate.sigmaNs)) + driftNs;
-  const explained = magnitude(sample.delay - leastDelay(window)) / 2n;
+  const explained = abs(sample.delay - leastDelay(window)) / 2n;
   return off > explained + (noise > floorNs ? noise : floorNs);
 }
 
@@ -77,5 +76,5 @@ export function delaysExplain(window: readonly Sample[], ratePpb: bigint): boole
   const least = leastDelay(window);
   const byDelay = (oldest.delay + newest.delay) / 2n - least + delaySpread(window, least);
   const byRate = scaleUp(newest.mid - oldest.mid, ratePpb);
-  return magnitude(newest.theta - oldest.theta) <= byRate + byDelay + oldest.error + newest.error;
+  return abs(newest.theta - oldest.theta) <= byRate + byDelay + oldest.error + newest.error;
 }

@@ -4,6 +4,7 @@
  * served.
  */
 
+import { abs } from '#base/time/arithmetic.js';
 import { monoNs, taiNs, type MonoNs, type TaiNs } from '#base/time/types.js';
 import { scaleDown } from './bound.js';
 import { tuning } from './profile.js';
@@ -50,7 +51,7 @@ export function seedOverlay(mono: MonoNs, tai: TaiNs, ratePpb: bigint): Overlay 
 export function steer(overlay: Overlay, mono: MonoNs, target: bigint, ratePpb: bigint): Overlay {
   const tai = overlayAt(overlay, mono);
   const error = target - tai;
-  const size = error < 0n ? -error : error;
+  const size = abs(error);
   const atLimit = (size * PPB) / tuning.maxSlewPpb;
   const duration = atLimit > tuning.minSlewNs ? atLimit : tuning.minSlewNs;
   return {

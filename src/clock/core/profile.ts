@@ -3,6 +3,7 @@
  * this file (those of the comparison among peers in ./peers.ts), each with its unit and the reason for its value.
  */
 
+import { min } from '#base/time/arithmetic.js';
 import { NS_PER_MS, NS_PER_S, NS_PER_US, MINUTE } from '#base/time/types.js';
 
 export type ProfileName = 'public-nict' | 'leased' | 'lab';
@@ -145,11 +146,10 @@ export const tolerantProfile = (profile: ClockProfile, leastErrorNs: bigint): Cl
 
 /** The host's own chronyd is not a network service. It can be polled often, and the budget is practically unlimited. */
 export function hostProfile(profile: ClockProfile): ClockProfile {
-  const least = (a: bigint, b: bigint): bigint => (a < b ? a : b);
   return {
     ...profile,
-    pollNs: least(profile.pollNs, 4n * NS_PER_S),
-    startPollNs: least(profile.startPollNs, NS_PER_S / 2n),
+    pollNs: min(profile.pollNs, 4n * NS_PER_S),
+    startPollNs: min(profile.startPollNs, NS_PER_S / 2n),
     mayMeetRateLimit: false,
     budgetPerHour: 40_000,
     budgetBurst: 1000,

@@ -10,6 +10,7 @@
  * its asymmetry and keep its round trip: one such sample is suspicious, and two in a row disrupt the clock.
  */
 
+import { min } from '#base/time/arithmetic.js';
 import { boundAt, withRate, type Bound } from './bound.js';
 import type { Sample } from './sample.js';
 
@@ -33,7 +34,7 @@ class RelativeBound {
     // If two exchanges overlap, only the first is used.
     if (before !== null && at <= before.mono) return true;
     const delays = [...this.#delays, sample.delay].slice(-DELAY_WINDOW);
-    const least = delays.reduce((a, b) => (a < b ? a : b));
+    const least = delays.reduce(min);
     const slack = (sample.delay - least) / 2n + least / 4n + sample.error + floorNs / FLOOR_DIVISOR;
     const fresh = { lo: sample.theta - slack, hi: sample.theta + slack };
     const known = before === null ? fresh : this.#widened(boundAt(before, at), least);

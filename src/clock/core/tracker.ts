@@ -5,6 +5,7 @@
  * Invariant: a sample enters the bound only after `judgeSample` has found that it does not contradict any earlier one.
  */
 
+import { abs } from '#base/time/arithmetic.js';
 import { describeGap } from '#base/time/interval.js';
 import { clamp, taiNs, type MonoNs } from '#base/time/types.js';
 import {
@@ -189,7 +190,7 @@ export class Tracker {
   get growthPpb(): bigint {
     if (this.#bound === null) return this.#profile.rhoColdPpb;
     const apart = this.#servedRate(this.#bound) - this.#bound.ratePpb;
-    return this.#bound.rhoPpb + (apart < 0n ? -apart : apart);
+    return this.#bound.rhoPpb + abs(apart);
   }
 
   judgeSample(sample: Sample, address: string, innovationFloorNs: bigint): SampleVerdict {
@@ -232,7 +233,7 @@ export class Tracker {
     )
       return { kind: 'displaced', offNs };
     // The largest step that the delay may hide.
-    const hidden = (offNs < 0n ? -offNs : offNs) + (sample.delay - leastDelay(this.#window)) / 2n;
+    const hidden = abs(offNs) + (sample.delay - leastDelay(this.#window)) / 2n;
     return hidden > (halfPollDrift > innovationFloorNs ? halfPollDrift : innovationFloorNs)
       ? { kind: 'late' }
       : null;
@@ -253,7 +254,7 @@ export class Tracker {
     const drift =
       this.#fitted() === null || age > this.#profile.staleAfterNs ? scaleUp(age, bound.rhoPpb) : 0n;
     const off = innovation(estimated, sample);
-    return (off < 0n ? -off : off) > sampleDistance(sample) + drift + this.#profile.innovationFloorNs;
+    return abs(off) > sampleDistance(sample) + drift + this.#profile.innovationFloorNs;
   }
 
   /** The bound as it would be if these addresses had not answered lately. */
@@ -283,7 +284,7 @@ export class Tracker {
    */
   serveHullWith(other: Bound, now: MonoNs): void {
     const { ratePpb, rhoPpb } = other;
-    const widest = (ratePpb < 0n ? -ratePpb : ratePpb) + rhoPpb;
+    const widest = abs(ratePpb) + rhoPpb;
     const { rhoColdPpb } = this.#profile;
     this.#rival = advance({ ...other, ratePpb: 0n, rhoPpb: widest > rhoColdPpb ? widest : rhoColdPpb }, now);
   }

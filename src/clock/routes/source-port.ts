@@ -6,11 +6,10 @@
 
 import { createSocket } from 'node:dgram';
 import { isIP } from 'node:net';
+import { isLoopback } from '#base/loopback.js';
 import { MINUTE } from '#base/time/types.js';
 import type { HostPort } from '#platform/wire/host-port.js';
 import type { DatagramPort } from '../datagram-port.js';
-
-const isLoopback = (address: string): boolean => address.startsWith('127.') || address === '::1';
 
 /** Whether a datagram from this port can reach the IP address, if that is another host's. A socket on `::` also reaches IPv4 addresses. */
 export const canSend = ({ host, family }: DatagramPort, to: string): boolean =>

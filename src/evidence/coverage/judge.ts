@@ -1,5 +1,6 @@
 /** Answers for tokens from an evidence file. It never says no, because a statement does not tell why a time is not covered. */
 
+import { min } from '#base/time/arithmetic.js';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { sha256, type SignatureVerifier } from '#base/crypto.js';
 import { builtinLeapTable, taiMinusUtcAtPosix } from '#base/time/leap-table.js';
@@ -92,8 +93,7 @@ export const summaryOf = (evidence: VerifiedEvidence): EvidenceSummary => ({
   ...(evidence.doubts[0]?.closed && { closed: evidence.doubts[0].closed }),
 });
 
-const knownAtOf = ({ doubts }: VerifiedEvidence): TaiNs =>
-  doubts.map(({ asOf }) => asOf).reduce((a, b) => (a < b ? a : b));
+const knownAtOf = ({ doubts }: VerifiedEvidence): TaiNs => doubts.map(({ asOf }) => asOf).reduce(min);
 
 function spanOf({ statements }: VerifiedEvidence): TaiInterval | null {
   const days = [...statements.keys()];

@@ -1,5 +1,6 @@
 /** Tracks from the log who used which key: the issuing keys of nodes, and the keys of devices' time-stamping units. */
 
+import { max } from '#base/time/arithmetic.js';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import type { CborMap } from '#base/cbor.js';
 import { orNull } from '#base/cbor-reader.js';
@@ -142,8 +143,7 @@ export class KeyHistory {
     return {
       units: [...new Set(units.map(({ holder }) => holder))].sort(),
       node: issuers.at(-1)?.holder ?? null,
-      retired:
-        known.length === 0 || known.length < ends.length ? null : known.reduce((a, b) => (a > b ? a : b)),
+      retired: known.length === 0 || known.length < ends.length ? null : known.reduce(max),
     };
   }
 }

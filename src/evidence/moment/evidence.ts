@@ -4,6 +4,7 @@
  * log, because the numbers of audits and records can repeat after a recovery.
  */
 
+import { max } from '#base/time/arithmetic.js';
 import {
   certificateIn,
   integerOf,
@@ -212,7 +213,7 @@ function verifyFile(
   };
 }
 
-const latestOf = (times: readonly TaiNs[]): TaiNs => times.reduce((a, b) => (a > b ? a : b));
+const latestOf = (times: readonly TaiNs[]): TaiNs => times.reduce(max);
 
 function assembleEvidence(files: readonly VerifiedFile[]): Evidence | EvidenceRefusal {
   const given = files.flatMap((file) => file.passes);

@@ -1,5 +1,6 @@
 /** Facts that every description of an answer about a moment states beside the answer itself. */
 
+import { max } from '#base/time/arithmetic.js';
 import { readMeasurementRecord } from '../log/audit-records.js';
 import type { VerifiedBundle } from '../certificate/bundle.js';
 import type { MomentParts } from './index.js';
@@ -7,7 +8,7 @@ import type { MomentParts } from './index.js';
 /** The widest offset limit of the audits. The limit is the operator's policy, and may change between them. */
 export function widestLimit(...audits: readonly (VerifiedBundle | null)[]): bigint {
   const limits = audits.map((audit): bigint => audit?.statement.limits.offset ?? 0n);
-  return limits.reduce((a, b) => (a > b ? a : b));
+  return limits.reduce(max);
 }
 
 /**

@@ -10,7 +10,8 @@
  *   basis            [─ gate ─][── hostClock ──][─── gate ──]
  */
 
-import { taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
+import { max, min } from '#base/time/arithmetic.js';
+import { taiNs, type TaiInterval } from '#base/time/types.js';
 import { missingByDoubts, type Missing } from '../answer/answer.js';
 import { weakestBasis, wrongClockBeside, type Basis } from './basis.js';
 import type { DeviceCase } from './cases/device-case.js';
@@ -120,7 +121,7 @@ function withCoveredAnswer(
     basis,
     ...wrongClockBeside(basis, given.flatMap(doubtsOfDevice)),
     missing,
-    knownAt: members.map(({ judged }) => judged.doubts.asOf ?? judged.knownAt).reduce(earlier),
+    knownAt: members.map(({ judged }) => judged.doubts.asOf ?? judged.knownAt).reduce(min),
   };
 }
 
@@ -132,7 +133,7 @@ function withOtherAnswer({ decider, ...decision }: GroupDecision, { members }: G
     basis: null,
     ...(decider.judged.wrongClock && { wrongClock: undefined }),
     missing: [],
-    knownAt: members.map(({ judged }) => judged.knownAt).reduce(later),
+    knownAt: members.map(({ judged }) => judged.knownAt).reduce(max),
   };
 }
 
@@ -143,9 +144,6 @@ const withoutAdvice = ({
   assumesOwnBracket: _own,
   ...grounds
 }: JudgedMoment): JudgedMoment => grounds;
-
-const earlier = (a: TaiNs, b: TaiNs): TaiNs => (a < b ? a : b);
-const later = (a: TaiNs, b: TaiNs): TaiNs => (a > b ? a : b);
 
 function shownMember(device: string, { members }: GroupFacts): GroupMember {
   const member = members.find((one) => one.device === device);

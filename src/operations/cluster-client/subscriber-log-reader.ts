@@ -1,5 +1,6 @@
 /** A subscriber's view of the log: only the records of one of its devices. */
 
+import { min } from '#base/time/arithmetic.js';
 import { DAY } from '#base/time/types.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { OWN_AUDITS_DAYS } from '#platform/wire/past-audits.js';
@@ -56,11 +57,11 @@ export class SubscriberLogReader extends LogReader {
   override async audits(query: Parameters<LogReader['audits']>[0]): ReturnType<LogReader['audits']> {
     const { value } = await this.#connection.call('GetStatus', {});
     // No audit is dated much ahead of cluster time.
-    const last = least(query.period.to, BigInt(value.clusterTimeTaiNs) + DAY);
+    const last = min(query.period.to, BigInt(value.clusterTimeTaiNs) + DAY);
     const span = BigInt(OWN_AUDITS_DAYS) * DAY;
     const parts: Awaited<ReturnType<LogReader['audits']>>[] = [];
     for (let from = query.period.from; from <= last; from += span)
-      parts.push(await super.audits({ ...query, period: { from, to: least(from + span - 1n, last) } }));
+      parts.push(await super.audits({ ...query, period: { from, to: min(from + span - 1n, last) } }));
     return parts.flat().sort((a, b) => a.leaf - b.leaf);
   }
 
@@ -68,5 +69,3 @@ export class SubscriberLogReader extends LogReader {
     return this.find({ filter: { device: this.#device }, start, end, limit, newest: false });
   }
 }
-
-const least = (a: bigint, b: bigint): bigint => (a < b ? a : b);

@@ -1,5 +1,6 @@
 /** Queries the status and clock of all nodes at once, and picks the most up-to-date node. */
 
+import { max } from '#base/time/arithmetic.js';
 import type { Connection } from './connection.js';
 import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
@@ -70,7 +71,7 @@ export function surveyOf(seen: Survey['seen'], silent: Survey['silent']): Survey
     best.leader !== '' || 2 * seen.length > Math.max(best.nodes.length, seen.length + silent.length);
   // The nodes' clocks are used too, because cluster time stands still without a majority while leases still expire.
   const times = seen.flatMap(({ clock }) => (servesTime(clock) ? [BigInt(clock.now?.bestTaiNs ?? 0)] : []));
-  const now = times.reduce((a, b) => (a > b ? a : b), BigInt(best.clusterTimeTaiNs));
+  const now = times.reduce(max, BigInt(best.clusterTimeTaiNs));
   const auditing = auditingNodes({ seen, best });
   const isImpaired = auditing.length > 0 && auditing.every(({ status }) => status.impairments.length > 0);
   return { seen, silent, best, bestNode, isCurrent, isImpaired, now };

@@ -1,5 +1,6 @@
 /** Investigates an incident from the log: what began it, which certificates it puts in doubt, and its timeline. */
 
+import { max, min } from '#base/time/arithmetic.js';
 import { equalBytes } from '#base/bytes.js';
 import type { CborMap } from '#base/cbor.js';
 import { sha256 } from '#base/crypto.js';
@@ -39,10 +40,8 @@ async function causeOf(connection: Connection, { opened }: EntryWithTexts): Prom
   return { name, leaf, record, time: commonOf(record).time ?? 0n };
 }
 
-const earlier = (a: bigint, b: bigint): bigint => (a < b ? a : b);
-
 const beginningOf = ({ since }: EntryWithTexts, cause: CauseRecord | null): bigint =>
-  earlier(since ?? 0n, cause?.time ?? since ?? 0n);
+  min(since ?? 0n, cause?.time ?? since ?? 0n);
 
 /** An entry causes no doubt itself. These are the doubts of the record that opened it, or else those that overlap its period. */
 function doubtsOf(all: readonly Doubt[], entry: EntryWithTexts, cause: CauseRecord | null): readonly Doubt[] {
@@ -81,12 +80,10 @@ function periodOf(
   entry: EntryWithTexts,
 ): { readonly since: bigint | null; readonly until: bigint | null } {
   if (doubts.length === 0) return { since: entry.since, until: entry.closed };
-  const since = doubts.map((doubt): bigint => doubt.since ?? 0n).reduce(earlier);
+  const since = doubts.map((doubt): bigint => doubt.since ?? 0n).reduce(min);
   return {
     since: since === 0n ? null : since,
-    until: doubts.some(isOpenEnded)
-      ? null
-      : doubts.map(({ until }) => until).reduce((a, b) => (a > b ? a : b)),
+    until: doubts.some(isOpenEnded) ? null : doubts.map(({ until }) => until).reduce(max),
   };
 }
 

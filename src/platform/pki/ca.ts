@@ -7,6 +7,7 @@
 
 import { randomBytes, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
+import { shellQuote } from '#base/safe-text.js';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { isAllowed } from '#base/allow-list.js';
 import type { PosixSeconds } from '#base/calendar.js';
@@ -19,7 +20,6 @@ import {
   encodeName,
   type CertificateFields,
 } from './certificate-encoding.js';
-import { shellQuote } from './foreign-files.js';
 import type { SynchronousSigner } from './signer.js';
 
 /**

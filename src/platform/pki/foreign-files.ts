@@ -3,6 +3,7 @@
  * between programs, so only the contents are examined.
  */
 
+import { shellQuote } from '#base/safe-text.js';
 import { textOf } from '../files/named-file.js';
 import { DerReader, Tag } from '#base/der.js';
 import { decodePem } from './pem.js';
@@ -204,7 +205,3 @@ function publicKeyCommand(kind: Kind, from: string, file: string, to: string): s
       return null;
   }
 }
-
-/** Quotes text as a single shell word. */
-export const shellQuote = (text: string): string =>
-  /^[\w./@%+,:=-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;

@@ -21,6 +21,7 @@ import {
 } from 'node:fs';
 import { randomBytes, type KeyObject } from 'node:crypto';
 import { dirname, join } from 'node:path';
+import { shellQuote } from '#base/safe-text.js';
 import { codeOf, messageOf } from '#base/thrown.js';
 import { encodePem } from './pem.js';
 import { openKey, protectKey } from './key-protection.js';
@@ -30,7 +31,6 @@ import { typedPassphrase } from './passphrase.js';
 import { generateKey, softwareSigner, spkiOf, type KeyKind, type Signer } from './signer.js';
 import { isTokenUri } from './signers/pkcs11/uri.js';
 import { CodedError } from '#base/errors.js';
-import { shellQuote } from './foreign-files.js';
 
 export class KeyFileError extends CodedError<
   | 'KEY_FILE_MODE'

@@ -3,6 +3,7 @@
  * sheet comes from verified evidence, except for the names, which are marked.
  */
 
+import { abs } from '#base/time/arithmetic.js';
 import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
 import type { TaiNs } from '#base/time/types.js';
@@ -127,7 +128,7 @@ function parties({ judged, names, words, language }: Context): readonly Row[] {
 
 /** `+0.001250`: milliseconds with every digit, so that the sheet states exactly what was signed. */
 function exactMs(ns: bigint): string {
-  const magnitude = ns < 0n ? -ns : ns;
+  const magnitude = abs(ns);
   const digits = `${magnitude / 1_000_000n}.${String(magnitude % 1_000_000n).padStart(6, '0')}`;
   if (ns === 0n) return digits;
   return ns < 0n ? `-${digits}` : `+${digits}`;

@@ -3,6 +3,7 @@
  * whole log.
  */
 
+import { max } from '#base/time/arithmetic.js';
 import { encode, type CborMap } from '#base/cbor.js';
 import { type CborReader, decodeMap } from '#base/cbor-reader.js';
 import { durNs, NS_PER_S, taiNs, type DurNs, type TaiNs, SECONDS_PER_DAY } from '#base/time/types.js';
@@ -82,19 +83,17 @@ export function comparisonIn(
   };
 }
 
-const larger = (a: DurNs, b: DurNs): DurNs => (a > b ? a : b);
-
 /** Merges two sums, keeping the node and time of the first. */
 export const mergeClockSums = (a: ClockSum, b: ClockSum): ClockSum => ({
   node: a.node,
   from: a.from,
   count: a.count + b.count,
   lowest: a.lowest < b.lowest ? a.lowest : b.lowest,
-  highest: larger(a.highest, b.highest),
+  highest: max(a.highest, b.highest),
   totalS: a.totalS + b.totalS,
   totalNs: a.totalNs + b.totalNs,
-  uncertainty: larger(a.uncertainty, b.uncertainty),
-  bound: larger(a.bound, b.bound),
+  uncertainty: max(a.uncertainty, b.uncertainty),
+  bound: max(a.bound, b.bound),
   exceeded: a.exceeded + b.exceeded,
 });
 

@@ -1,5 +1,6 @@
 /** Aggregates a device's audits or a node's comparisons into time steps. A year becomes a few hundred numbers that keep every extreme. */
 
+import { max, min } from '#base/time/arithmetic.js';
 import { instantOf, resultOf, type AuditRow } from './audit-row.js';
 import { forEachAudit } from './past-audits.js';
 import { neverSpent, type IsSpent, type Period, type Segment } from './segment.js';
@@ -111,17 +112,14 @@ const sumsOf = (segment: Segment, node: string, { period, step }: TrendQuery): r
       undecided: 0,
     }));
 
-const least = (a: bigint, b: bigint): bigint => (a < b ? a : b);
-const most = (a: bigint, b: bigint): bigint => (a > b ? a : b);
-
 const mergeSteps = (a: TrendStep, b: TrendStep): TrendStep => ({
   from: a.from,
   count: a.count + b.count,
   range:
     a.range === null || b.range === null
       ? (a.range ?? b.range)
-      : { lowest: least(a.range.lowest, b.range.lowest), highest: most(a.range.highest, b.range.highest) },
-  bound: most(a.bound, b.bound),
+      : { lowest: min(a.range.lowest, b.range.lowest), highest: max(a.range.highest, b.range.highest) },
+  bound: max(a.bound, b.bound),
   faults: a.faults + b.faults,
   undecided: a.undecided + b.undecided,
 });

@@ -1,7 +1,7 @@
 /** Finds what a report needs by reading a log from leaf to leaf, as in a copied data directory. A node has an index, and uses ./indexed.ts. */
 
 import { setImmediate as pause } from 'node:timers/promises';
-import { CborKeyPicker } from '#base/cbor-pick.js';
+import { CborKeyPicker } from '#base/cbor/pick.js';
 import type { CborMap } from '#base/cbor.js';
 import { auditKeys, factIn } from '../history/audit-row.js';
 import { ClockSums, comparisonIn, comparisonKeys } from '../history/clock-sums.js';

@@ -4,7 +4,8 @@
  * again under its number, and the lease counts from the first request.
  */
 
-import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs, shorter } from '#base/time/types.js';
+import { min } from '#base/time/arithmetic.js';
+import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs } from '#base/time/types.js';
 import type { AuditPolicyMessage } from '#platform/wire/messages.js';
 import type { ProbeReading } from './statements.js';
 
@@ -224,13 +225,13 @@ export class AuditSchedule {
 
   #awaitFastPath(policy: AuditPolicyMessage, now: MonoNs): void {
     this.#slowSince = now;
-    const earliest = monoNs(now + shorter(PAUSE_AFTER_SLOW_AUDIT, this.interval(policy)));
+    const earliest = monoNs(now + min(PAUSE_AFTER_SLOW_AUDIT, this.interval(policy)));
     if (this.#next < earliest) this.#next = earliest;
   }
 
   #retryAfterPause(from: MonoNs, policy: AuditPolicyMessage): void {
     this.#scheduleWithin(from, this.#retry);
-    this.#retry = shorter(durNs(this.#retry * 2n), this.interval(policy));
+    this.#retry = min(durNs(this.#retry * 2n), this.interval(policy));
   }
 
   /**

@@ -3,8 +3,9 @@
  * without evidence on disk.
  */
 
+import { min } from '#base/time/arithmetic.js';
 import { messageOf } from '#base/thrown.js';
-import { type MonoNs, NS_PER_S, durNs, monoNs, shorter } from '#base/time/types.js';
+import { type MonoNs, NS_PER_S, durNs, monoNs } from '#base/time/types.js';
 import type { OutcomeMessage } from '#platform/wire/messages.js';
 import type { RequestedAudit } from './audit-schedule.js';
 import { CertificateQueue } from './certificate-queue.js';
@@ -50,7 +51,7 @@ export class PassEvidence {
       const certificate = this.#ports.verify(outcome.receipt, claim);
       // A policy may have a lease longer than the life of a certificate, but every token must be covered by one.
       const covered = durNs(certificate.evidenceUntil - certificate.measuredAt);
-      const lease = shorter(shorter(outcome.lease, certificate.lease), covered);
+      const lease = min(min(outcome.lease, certificate.lease), covered);
       const lost = this.#certificates.add({ certificate, audit, lease });
       if (lost !== null) this.#reportDropped(lost.certificate);
       const arrival = { node, requestedAt: audit.requestedAt, arrivedAt: now };

@@ -6,6 +6,7 @@
  * intersection proves that an assumption is wrong; then only the newest exchange is kept.
  */
 
+import { abs } from '#base/time/arithmetic.js';
 import { type DurNs, type MonoNs, type TaiInterval, type TaiNs, durNs, taiNs } from '#base/time/types.js';
 import type { InstantMessage } from '#platform/wire/messages.js';
 
@@ -132,8 +133,7 @@ export function gapBetween(a: TaiInterval, b: TaiInterval): bigint {
 }
 
 /** Rounded up, so that an interval is never narrower than proven. */
-const driftIn = (elapsed: bigint, ratePpb: bigint): bigint =>
-  ((elapsed < 0n ? -elapsed : elapsed) * ratePpb + PPB - 1n) / PPB;
+const driftIn = (elapsed: bigint, ratePpb: bigint): bigint => (abs(elapsed) * ratePpb + PPB - 1n) / PPB;
 
 function ordered({ received, transmitted }: TimeExchange): boolean {
   return [received, transmitted].every((i) => i.earliest <= i.best && i.best <= i.latest);

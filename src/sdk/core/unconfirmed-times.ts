@@ -9,6 +9,7 @@
  * times of the tokens that it has inherited in the journal.
  */
 
+import { max, min } from '#base/time/arithmetic.js';
 import { clamp, NS_PER_S, type DurNs, type MonoNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
 import type { TokenFault } from '#evidence/device-reports.js';
 import type { DisciplinedClock } from './disciplined-clock.js';
@@ -60,8 +61,8 @@ export class UnconfirmedTimes {
     this.#inherited = [];
     const offset = gapBetween({ earliest: own, latest: own }, time);
     if (times.length === 0 || -offset < limit) return null;
-    const from = times.reduce((a, b) => (a < b ? a : b));
-    const until = times.reduce((a, b) => (a > b ? a : b));
+    const from = times.reduce(min);
+    const until = times.reduce(max);
     return falseTimeOf({ from, until }, offset, time, true);
   }
 

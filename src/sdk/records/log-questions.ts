@@ -1,6 +1,7 @@
 /** The two questions that a TSA asks the nodes about its records. A Yes needs a proof under a verified checkpoint, from any node. */
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { max, min } from '#base/time/arithmetic.js';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { HASH_BYTES, leafHash, verifyConsistency, verifyInclusion } from '#evidence/log/merkle.js';
@@ -121,8 +122,8 @@ export class LogQuestions {
   async #search(node: string, sought: Map<string, Sought>, found: ProvenList[]): Promise<Set<string> | null> {
     const { device, size, root, measuredAt } = this.log;
     const times = [...sought.values()].map(({ token }) => token.time);
-    const from = times.reduce((a, b) => (a < b ? a : b));
-    const to = times.reduce((a, b) => (a > b ? a : b));
+    const from = times.reduce(min);
+    const to = times.reduce(max);
     const unproven = new Set<string>();
     for (let start = 0, pages = 0; pages < MAX_PAGES; pages++) {
       await delay(PAUSE_MS);

@@ -1,5 +1,6 @@
 /** The record of one check: its results and its circumstances. The table, the CSV file, the report and the page are made from it. */
 
+import { min } from '#base/time/arithmetic.js';
 import { hexOf } from '#base/bytes.js';
 import { safeText } from '#base/safe-text.js';
 import type { TaiNs } from '#base/time/types.js';
@@ -121,7 +122,7 @@ export const documentCount = ({ documents }: CheckRecord): Bilingual =>
 export function knownOnLine({ documents }: CheckRecord): Bilingual | null {
   const dates = documents.flatMap(({ rows }) => rows.flatMap(({ knownAt }) => knownAt ?? []));
   if (dates.length === 0) return null;
-  const { en, ja } = timeText(dates.reduce((a, b) => (a < b ? a : b)));
+  const { en, ja } = timeText(dates.reduce(min));
   return bilingual(`As known on ${en}.`, `${ja}時点の情報に基づきます。`);
 }
 

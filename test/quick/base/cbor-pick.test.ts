@@ -1,5 +1,5 @@
 import test from 'ava';
-import { CborKeyPicker, RepetitionDetector } from '#base/cbor-pick.js';
+import { CborKeyPicker, RepetitionDetector } from '#base/cbor/pick.js';
 import { CborError, decode, encode, type CborInput, type CborMap } from '#base/cbor.js';
 import { Random } from '../../support/evidence/random.js';
 

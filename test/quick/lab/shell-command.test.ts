@@ -4,9 +4,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
+import { shellQuote } from '#base/safe-text.js';
 import { shellCommand } from '#lab/shell-command.js';
 import { directoryFor } from '../../support/directory-for.js';
-import { shellQuote } from '#platform/pki/foreign-files.js';
 
 test('a path with a blank is quoted as one word for the shell', (t) => {
   for (const text of [

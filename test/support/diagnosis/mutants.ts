@@ -50,7 +50,13 @@ export const sceneMutants: Readonly<Record<string, Mutant & { readonly scene: Sc
     shows: /0 open: the count is wrong/,
   },
   'leases end by cluster time, which stands still without a leader': {
-    alterations: [{ file: 'src/operations/cluster-client/survey.js', find: '(a > b ? a : b)', replace: 'a' }],
+    alterations: [
+      {
+        file: 'src/operations/cluster-client/survey.js',
+        find: 'times.reduce(max, ',
+        replace: 'times.reduce((a) => a, ',
+      },
+    ],
     scene: 'lostMajority',
     shows: /0 open: the count is wrong/,
   },

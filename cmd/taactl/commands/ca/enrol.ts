@@ -1,13 +1,13 @@
 /** `taactl ca enrol`: answers a folder of requests of nodes and people. */
 
 import { join } from 'node:path';
+import { shellQuote } from '#base/safe-text.js';
 import { hexOf } from '#base/bytes.js';
 import type { Answers, Signing } from '#operations/operator/enrolment/answer-requests.js';
 import { requestFingerprint, type JoinRequest } from '#operations/operator/enrolment/join-request.js';
 import { usageError, wholeNumber } from '#operations/cluster-client/errors.js';
 import { checkedClusterId } from '#operations/operator/keys/holder-names.js';
 import { readFileOf } from '#operations/operator/trust.js';
-import { shellQuote } from '#platform/pki/foreign-files.js';
 import { decodeGenesis, genesisHash } from '#evidence/genesis.js';
 import { describeSiteLoss, membershipOfGenesis } from '#evidence/members/membership.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';

@@ -1,5 +1,6 @@
 /** `taactl ca …`: the certificate authority and the bootstrap of a cluster. Runs offline, best on a machine without a network. */
 
+import { shellQuote } from '#base/safe-text.js';
 import { hexOf } from '#base/bytes.js';
 import { posixLabel } from '#base/calendar.js';
 import { roles } from '#evidence/identity.js';
@@ -11,7 +12,6 @@ import {
   requireOwnName,
 } from '#operations/operator/keys/holder-names.js';
 import type { Json } from '../../../shared/output/output.js';
-import { shellQuote } from '#platform/pki/foreign-files.js';
 import { RENEWAL_DAYS } from '#evidence/certificate-expiry.js';
 import { readPolicyFile } from '../policy/file.js';
 import { print, printFields, requireSetting, resolveFlags, warnerOf } from '../../cli/settings.js';

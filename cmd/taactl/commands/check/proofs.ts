@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { max } from '#base/time/arithmetic.js';
 import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
 import { messageOf } from '#base/thrown.js';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
@@ -136,7 +137,7 @@ async function saveProof(
           verdict?.closed !== undefined ||
           ['yes', 'yesWithoutInterlock', 'no'].includes(verdict?.answer ?? ''),
       ),
-    saveAgainAt: dates.length === 0 ? null : dates.reduce((a, b) => (a > b ? a : b)),
+    saveAgainAt: dates.length === 0 ? null : dates.reduce(max),
     freeText: [
       ...new Set(
         decodeProofFile(proof)

@@ -1,5 +1,6 @@
 /** `taactl expiry`: everything that ends or fills up, and the cluster's two steps of the yearly renewal. */
 
+import { shellQuote } from '#base/safe-text.js';
 import { urgencyOf, type Expiry } from '#state-machine/expiry/expiry.js';
 import { capNamed, dateOf, lineBelowList, warningsOf } from '#state-machine/expiry/texts.js';
 import { hexOf } from '#base/bytes.js';
@@ -9,7 +10,6 @@ import { exitCodes } from '#operations/cluster-client/errors.js';
 import { refuseExisting, writeTogether } from '#operations/operator/new-files.js';
 import type { HolderCertificate } from '#operations/operator/renewal/certificates.js';
 import { fetchFreshExpiries } from '#operations/operator/renewal/list.js';
-import { shellQuote } from '#platform/pki/foreign-files.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { daysLeft } from '#evidence/certificate-expiry.js';
 import { expandWildcards } from '#platform/files/wildcards.js';

@@ -1,6 +1,6 @@
 /** Prints whether notices arrive: the delivery status in `taactl subscriber show`, and the result of `taactl notice test`. */
 
-import { shellQuote } from '#reporting/compliance/core/finding.js';
+import { shellQuote } from '#base/safe-text.js';
 import type { ContactState, Undelivered, MailTestRow } from '#operations/operator/subscribers/deliveries.js';
 import { renderTable } from '../../../shared/output/table.js';
 

@@ -1,5 +1,6 @@
 /** Formats the findings about a recovery as text and as JSON. */
 
+import { shellQuote } from '#base/safe-text.js';
 import { hasFeature } from '#evidence/features.js';
 import type { Json } from '../../../shared/output/output.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
@@ -201,14 +202,12 @@ export const devicesText = ({ devices }: RecoveryFindings): string =>
     devices,
   );
 
-const quoted = (path: string): string => `'${path.replaceAll("'", `'\\''`)}'`;
-
 /** A TSA drops a lost stop only for a new one. A stop that is lifted before any node hears of the lost one replaces nothing. */
 export const WHEN_TO_LIFT = 'Lift such a stop only after this review shows that its TSA has connected.';
 
 /** The steps as commands, for a review that is not interactive. */
 export function stepsText(findings: RecoveryFindings, receipts: readonly string[]): string {
-  const kept = receipts.length === 0 ? '' : ` --receipts ${receipts.map(quoted).join(' ')}`;
+  const kept = receipts.length === 0 ? '' : ` --receipts ${receipts.map(shellQuote).join(' ')}`;
   const { devices, confirmation } = findings;
   const stops = devices
     .filter(needsStopAgain)

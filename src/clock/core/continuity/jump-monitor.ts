@@ -21,6 +21,7 @@
  * Invariant: no wait ends because two bounds overlap. The earlier bound widens by 54 ms an hour, and so grows over any jump in the end.
  */
 
+import { abs } from '#base/time/arithmetic.js';
 import type { LeapTable } from '#base/time/leap-table.js';
 import { canStopClock } from '#base/time/monitor-votes.js';
 import type { MonoNs } from '#base/time/types.js';
@@ -86,7 +87,6 @@ export interface DisputeEnd {
   readonly keptBound: Bound | null;
 }
 
-const magnitude = (value: bigint): bigint => (value < 0n ? -value : value);
 const widthOf = ({ lo, hi }: Range): bigint => hi - lo;
 const shifted = ({ lo, hi }: Range, byNs: bigint): Range => ({ lo: lo + byNs, hi: hi + byNs });
 
@@ -310,7 +310,7 @@ export class JumpMonitor {
     if (earlier === null) return false;
     // Each of the two steps is known to the width of a bound and the drift between two samples. A silence does not widen this allowance.
     const allowance = widthOf(from) + widthOf(to) + 2n * scaleUp(this.#profile.pollNs, earlier.rhoPpb);
-    const isUndone = [allowance, step, jump.byNs].every((limit) => magnitude(byNs) < magnitude(limit));
+    const isUndone = [allowance, step, jump.byNs].every((limit) => abs(byNs) < abs(limit));
     return isUndone && !boundsExclude(earlier, to);
   }
 

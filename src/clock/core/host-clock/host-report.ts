@@ -7,6 +7,7 @@
  * combined with it, as UTC(NICT), otherwise a `monitor` (a GNSS receiver without common-view data to NICT gives another timescale).
  */
 
+import { abs } from '#base/time/arithmetic.js';
 import { taiFromPosixNs, type LeapTable } from '#base/time/leap-table.js';
 import { monoNs, type MonoNs } from '#base/time/types.js';
 import { scaleUp } from '../bound.js';
@@ -135,7 +136,7 @@ export function judgeHostReport(report: HostReport, limits: HostLimits): HostJud
 function sampleOf(report: HostReport, statedError: bigint, table: LeapTable): Sample {
   const { m1, m4, tracking, wallMinusMono } = report;
   const correction = nsNear(tracking.correction);
-  const rounding = nsUp(tracking.correction) - (correction < 0n ? -correction : correction) + 2n;
+  const rounding = nsUp(tracking.correction) - abs(correction) + 2n;
   // chronyd's path to its reference may be asymmetric by up to half of this delay. As in any exchange, the asymmetry is unknown but
   // constant.
   const delay = nsUp(tracking.rootDelay);

@@ -3,6 +3,7 @@
  * smears is refused, and a monitor that smears does not count as evidence against the reference.
  */
 
+import { abs } from '#base/time/arithmetic.js';
 import type { LeapTable } from '#base/time/leap-table.js';
 import { NS_PER_MS, NS_PER_S, type TaiNs } from '#base/time/types.js';
 import type { Bound } from '../bound.js';
@@ -55,7 +56,7 @@ export class SmearMonitor {
    */
   hasMissedLeap(table: LeapTable, tai: TaiNs, address: string, offsetNs: bigint): boolean {
     const leap = recentLeap(table, tai);
-    const off = offsetNs < 0n ? -offsetNs : offsetNs;
+    const off = abs(offsetNs);
     const fromSecond = off > NS_PER_S ? off - NS_PER_S : NS_PER_S - off;
     return leap !== null && fromSecond <= NEAR_SECOND_NS && (this.#agreed.get(address) ?? leap) <= leap;
   }

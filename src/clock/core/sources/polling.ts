@@ -14,6 +14,7 @@
  * Invariant: two requests to one address are at least the interval of a start apart, also as the server sees them.
  */
 
+import { max, min } from '#base/time/arithmetic.js';
 import { HOUR } from '#base/time/types.js';
 import {
   afterKiss,
@@ -61,9 +62,6 @@ const KEPT_FOR_LOSSES = 2;
 
 /** So often in one silence are the excluded addresses tested. Later the bound has grown, and would hide their error. */
 const RETESTS_IN_SILENCE = 3;
-
-const later = (a: bigint, b: bigint): bigint => (a > b ? a : b);
-const sooner = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 
 export class SourcePolling {
   readonly #profile: ClockProfile;
@@ -117,7 +115,7 @@ export class SourcePolling {
   #restOfPause(sinceNs: bigint): bigint {
     const pause = this.#startInterval(0n);
     // If the wall clock was set back, the time of that request is unknown.
-    return sinceNs < 0n ? pause : later(pause - sinceNs, 0n);
+    return sinceNs < 0n ? pause : max(pause - sinceNs, 0n);
   }
 
   get addresses(): readonly string[] {
@@ -152,7 +150,7 @@ export class SourcePolling {
 
   /** Monotonic instant at which `due` is to be called next. */
   get nextMono(): bigint {
-    return sooner(this.#nextMono, this.#urgent?.mono ?? this.#nextMono);
+    return min(this.#nextMono, this.#urgent?.mono ?? this.#nextMono);
   }
 
   memory(): SourceMemory {
@@ -184,8 +182,7 @@ export class SourcePolling {
     this.#backOff = afterKiss(this.#backOff, code, address, this.#profile, wallNs);
     if (code === 'RATE') this.#responsesSinceRate = 0;
     // Postpone the next request, which was scheduled with the shorter interval.
-    if (this.#backOff.pollFactor > pollFactor)
-      this.#nextMono = later(this.#nextMono, mono + this.#interval());
+    if (this.#backOff.pollFactor > pollFactor) this.#nextMono = max(this.#nextMono, mono + this.#interval());
   }
 
   /** Excludes an address because its server gives a wrong time. It is then on trial. */
@@ -225,7 +222,7 @@ export class SourcePolling {
     this.unanswered(address);
     if (!this.#profile.mayMeetRateLimit) return;
     const areAllSilent = this.answering(wallNs).length === 0;
-    this.#nextMono = later(this.#nextMono, this.#rateLimit.timedOut(areAllSilent, mono));
+    this.#nextMono = max(this.#nextMono, this.#rateLimit.timedOut(areAllSilent, mono));
   }
 
   /** The server responded with a sample. */
@@ -257,7 +254,7 @@ export class SourcePolling {
     this.#restsUntil.delete(address);
     const hasOther = this.#rotation.unsent(address, this.#askable(wallNs));
     if (this.#wasUrgent) return;
-    this.#nextMono = sooner(this.#nextMono, mono + (hasOther ? SHORT_PAUSE_NS : this.#profile.startPollNs));
+    this.#nextMono = min(this.#nextMono, mono + (hasOther ? SHORT_PAUSE_NS : this.#profile.startPollNs));
   }
 
   // ── intervals ──────────────────────────────────────────────────────────────────────────────────────────────────
@@ -283,7 +280,7 @@ export class SourcePolling {
   }
 
   #paced(intervalNs: bigint): bigint {
-    return later(intervalNs, this.#rateLimit.intervalNs);
+    return max(intervalNs, this.#rateLimit.intervalNs);
   }
 
   /**
@@ -293,12 +290,12 @@ export class SourcePolling {
    */
   #silentInterval(startedForNs: bigint, wallNs: bigint): bigint {
     const limit = (this.#profile.pollNs * (startedForNs < HOUR ? 5n : 9n)) / 8n;
-    return later(this.#startInterval(wallNs), sooner(startedForNs, limit));
+    return max(this.#startInterval(wallNs), min(startedForNs, limit));
   }
 
   /** A source without a sample for this long counts as silent: three intervals, but at least the time in the profile. */
   staleAfter(): bigint {
-    return later(3n * this.#interval(), this.#profile.staleAfterNs);
+    return max(3n * this.#interval(), this.#profile.staleAfterNs);
   }
 
   // ── requests ───────────────────────────────────────────────────────────────────────────────────────────────────
@@ -343,7 +340,7 @@ export class SourcePolling {
     }
     const unaffordableNs = waitFor(this.#budget, this.#profile, needed);
     if (unaffordableNs > 0n && needed === 1) this.#exhausted = true;
-    this.#nextMono = later(mono + unaffordableNs, this.#restsUntil.get(turn.address) ?? mono);
+    this.#nextMono = max(mono + unaffordableNs, this.#restsUntil.get(turn.address) ?? mono);
     if (this.#nextMono > mono) return null;
     const interval = this.#intervalAfter(turn.isRetry, mono, wallNs);
     const jitter = (interval * BigInt(Math.round((random * 2 - 1) * this.#profile.jitterPermille))) / 1000n;
@@ -392,7 +389,7 @@ export class SourcePolling {
   /** A clock that has just lost its time, or has found its reference again, does not wait for the end of a long interval. */
   #cutPauseShort(wallNs: bigint): void {
     if (this.#askedMono !== null)
-      this.#nextMono = sooner(this.#nextMono, this.#askedMono + this.#startInterval(wallNs));
+      this.#nextMono = min(this.#nextMono, this.#askedMono + this.#startInterval(wallNs));
   }
 
   /**
@@ -409,7 +406,7 @@ export class SourcePolling {
     }
     if (this.#followUps >= maxFollowUps[cause]) return false;
     if (!this.#canSpare(wallNs, cause === 'late' ? KEPT_FROM_LATE_SAMPLES : 0)) return false;
-    this.#nextMono = sooner(this.#nextMono, mono + this.#paced(this.#profile.startPollNs));
+    this.#nextMono = min(this.#nextMono, mono + this.#paced(this.#profile.startPollNs));
     this.#isFollowUp = true;
     return true;
   }
@@ -453,7 +450,7 @@ export class SourcePolling {
     this.#urgent =
       addresses.length === 0
         ? null
-        : { addresses, mono: later(mono + SHORT_PAUSE_NS, addresses.map(restedAt).reduce(sooner)) };
+        : { addresses, mono: max(mono + SHORT_PAUSE_NS, addresses.map(restedAt).reduce(min)) };
     return address === undefined ? null : this.#send(address, mono, true);
   }
 
@@ -471,11 +468,11 @@ export class SourcePolling {
     // Without an address that is known to answer, a silent source has to try each of them at the slow pace.
     const isSearching = !isAnyHeard && this.#unanswered > 0;
     const pause = this.#profile.mayMeetRateLimit ? windowNs + LONGEST_PAUSE_NS : 0n;
-    const search = isSearching ? BigInt(unknown) * later(pause, this.#silentInterval(HOUR, wallNs)) : 0n;
+    const search = isSearching ? BigInt(unknown) * max(pause, this.#silentInterval(HOUR, wallNs)) : 0n;
     const interval = this.#backOff.pollFactor > 1 ? this.#interval(true) : this.#startInterval(wallNs);
-    const first = later(this.#nextMono - mono, this.#waitFor(this.#neededToAsk(wallNs), wallNs));
+    const first = max(this.#nextMono - mono, this.#waitFor(this.#neededToAsk(wallNs), wallNs));
     const paced = ((search + BigInt(requests - 1) * interval) * BigInt(1000 + jitterPermille)) / 1000n;
-    return later(first + paced, this.affordedIn(samples, wallNs)) + windowNs;
+    return max(first + paced, this.affordedIn(samples, wallNs)) + windowNs;
   }
 
   /** Time until the budget allows a start that needs this many samples, whatever the interval of its requests. */

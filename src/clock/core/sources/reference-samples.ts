@@ -16,6 +16,7 @@
  * Invariant: a sample that is set aside, or that says a jumped time, never narrows the bound and never steers the served time.
  */
 
+import { abs } from '#base/time/arithmetic.js';
 import { NS_PER_MS, NS_PER_S, taiNs } from '#base/time/types.js';
 import { boundFromSample, boundsExclude, intersectSample, scaleUp, type Bound } from '../bound.js';
 import type { SampleContinuity } from '../continuity/continuity.js';
@@ -204,7 +205,7 @@ export class ReferenceSamples {
     const offset = tracker.compare(sample)?.offset;
     const lastMono = tracker.known?.lastSampleMono;
     if (offset === undefined || lastMono === undefined) return false;
-    const fromSecond = (offset < 0n ? -offset : offset) - NS_PER_S;
+    const fromSecond = abs(offset) - NS_PER_S;
     const lastSample = taiNs(instant - (now.mono - lastMono) - NS_PER_S);
     const isAcrossMidnight = this.#parts.leap.nextMidnight(lastSample).midnight <= instant + NS_PER_S;
     return isAcrossMidnight && -NEAR_SECOND_NS <= fromSecond && fromSecond <= NEAR_SECOND_NS;
@@ -255,7 +256,7 @@ export class ReferenceSamples {
   #canServeHullWith(sample: Sample): boolean {
     const { offset = 0n, uncertainty = 0n } = this.#time.tracker.compare(sample) ?? {};
     const growth = scaleUp(everyPeerHasAskedNs(this.#parts.profile), this.#parts.profile.rhoColdPpb);
-    return (offset < 0n ? -offset : offset) + uncertainty + growth <= this.#time.limits.holdNs;
+    return abs(offset) + uncertainty + growth <= this.#time.limits.holdNs;
   }
 
   /** A clock that has no time, or no other address, takes the answer of an excluded address like any other. */

@@ -1,5 +1,6 @@
 /** All sources of one clock: which are due, how long they need for a number of samples, and which have answered recently. */
 
+import { max } from '#base/time/arithmetic.js';
 import type { MonoNs } from '#base/time/types.js';
 import { mayAsk } from '../budget.js';
 import type { InputTime } from '../inputs.js';
@@ -101,7 +102,7 @@ export class SourceSet {
     const askable = references.filter(({ polling }) => polling.timeFor(0, mono, wallNs) !== null);
     const each = Math.ceil(samples / Math.max(1, askable.length));
     const times = askable.flatMap(({ polling }) => timeOf(polling, each) ?? []);
-    return times.length === 0 ? null : times.reduce((a, b) => (a > b ? a : b));
+    return times.length === 0 ? null : times.reduce(max);
   }
 
   /** The different addresses of the references that answer. */

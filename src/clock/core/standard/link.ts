@@ -6,6 +6,7 @@
  * proved. Two measurements prove a rate of about one round trip divided by the time between them: 11 ms over two days prove 64 ppb.
  */
 
+import { abs, max } from '#base/time/arithmetic.js';
 import { DAY, NS_PER_S } from '#base/time/types.js';
 import { scaleUp } from '../bound.js';
 import { hull, intersect, type Range } from '../peer-relation.js';
@@ -36,18 +37,15 @@ const BASELINE_EVERY_NS = 2n * DAY;
 const CONTRADICTIONS_TO_DISPROVE = 3;
 const UNPROVEN_PPB = BigInt(tuning.maxRatePpb);
 
-const magnitude = (value: bigint): bigint => (value < 0n ? -value : value);
-const larger = (a: bigint, b: bigint): bigint => (a > b ? a : b);
 export const widthOf = ({ lo, hi }: Range): bigint => hi - lo;
 
-export const assumedPpb = ({ provenPpb }: Link, declaredPpb: bigint): bigint =>
-  larger(provenPpb, declaredPpb);
+export const assumedPpb = ({ provenPpb }: Link, declaredPpb: bigint): bigint => max(provenPpb, declaredPpb);
 
 export const observedNs = ({ known, baselines }: Link): bigint => known.at - (baselines[0] ?? known).at;
 
 function extrapolate(from: Measurement, at: bigint, ppb: bigint): Measurement {
   // The extra second covers the uncertainty of the two counts.
-  const margin = scaleUp(magnitude(at - from.at) + NS_PER_S, ppb);
+  const margin = scaleUp(abs(at - from.at) + NS_PER_S, ppb);
   return { at, lo: from.lo - margin, hi: from.hi + margin };
 }
 
@@ -101,7 +99,7 @@ function provenPpb(baselines: readonly Measurement[], known: Measurement): bigin
   for (const baseline of baselines) {
     const elapsed = known.at - baseline.at;
     if (elapsed <= 0n) continue;
-    const ppb = (larger(known.hi - baseline.lo, baseline.hi - known.lo) * NS_PER_S) / elapsed + 1n;
+    const ppb = (max(known.hi - baseline.lo, baseline.hi - known.lo) * NS_PER_S) / elapsed + 1n;
     if (ppb < proven) proven = ppb;
   }
   return proven;

@@ -9,6 +9,7 @@
  * clock that is blamed stops until the reference or another voter confirms its standard.
  */
 
+import { abs } from '#base/time/arithmetic.js';
 import { MINUTE, NS_PER_MS, NS_PER_S, type MonoNs } from '#base/time/types.js';
 import type { Bound } from '../bound.js';
 import { claimAt } from '../own-view.js';
@@ -43,7 +44,6 @@ interface Dispute {
   readonly since: MonoNs;
 }
 
-const magnitude = (value: bigint): bigint => (value < 0n ? -value : value);
 const shiftOf = (from: Range, to: Range): bigint => (to.lo + to.hi - from.lo - from.hi) / 2n;
 
 /** How far a reading lies outside what the earlier one allows; negative if it lies inside. */
@@ -57,16 +57,13 @@ function gapOf(before: Bound, count: Bound): bigint {
 function voteOf(voter: NodeView, then: Snapshot, now: Snapshot, gapNs: bigint): Culprit {
   const earlier = then.voters.find(({ name }) => name === voter.name);
   // A delayed datagram moves the middle by half of its delay.
-  if (
-    earlier === undefined ||
-    magnitude(widthOf(voter.oscillator) - widthOf(earlier.oscillator)) > gapNs / 2n
-  )
+  if (earlier === undefined || abs(widthOf(voter.oscillator) - widthOf(earlier.oscillator)) > gapNs / 2n)
     return 'unknown';
   const gainAt = (ppb: bigint): bigint => ((now.mono - then.mono) * ppb) / NS_PER_S;
   // How far TAI − own oscillator has moved according to each of the three.
   const byVoter = shiftOf(earlier.oscillator, voter.oscillator) + gainAt(earlier.ratePpb);
-  const fromOscillator = magnitude(byVoter - gainAt(then.ratePpb));
-  const fromStandard = magnitude(byVoter - shiftOf(then.count, now.count));
+  const fromOscillator = abs(byVoter - gainAt(then.ratePpb));
+  const fromStandard = abs(byVoter - shiftOf(then.count, now.count));
   if (2n * fromStandard < fromOscillator) return 'oscillator';
   return 2n * fromOscillator < fromStandard ? 'standard' : 'unknown';
 }

@@ -3,7 +3,7 @@
  * reported and never throttled, because released SDKs answer a refusal by changing nodes, which causes further records.
  */
 
-import { CborKeyPicker } from '#base/cbor-pick.js';
+import { CborKeyPicker } from '#base/cbor/pick.js';
 import type { RecordType } from '#state-machine/records.js';
 import { DAY, HOUR, MINUTE } from '#base/time/types.js';
 

@@ -7,6 +7,7 @@
  * enough for a steady clock, and a third one catches a clock that has drifted a little. Otherwise each further question halves the interval.
  */
 
+import { max } from '#base/time/arithmetic.js';
 import type { AuditSample, Judgement } from '#state-machine/model.js';
 import { intersect } from '#state-machine/token-audits/verdict.js';
 import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';
@@ -35,8 +36,6 @@ const TOKENS_TO_KNOW_DELAY = 3;
 /** How many questions follow the expected offset. */
 const GUESSES = 3;
 
-const larger = (a: bigint, b: bigint): bigint => (a > b ? a : b);
-
 /** How long to wait, from `now` on the node's clock (TAI), before the next request is sent. Less than a second. */
 export function waitBeforeRequest(plan: AimingPlan, samples: readonly AuditSample[], now: bigint): bigint {
   if (resolutionOf(samples) <= FINE) return 0n;
@@ -50,10 +49,10 @@ function nextLead(plan: AimingPlan, samples: readonly AuditSample[]): bigint {
   // A small budget leaves no tokens for a second try, so its questions leave more room.
   const usual =
     plan.maxTokens <= 3 || plan.isFrugal === true ? plan.limit / 2n : (targetWidth(plan) * 3n) / 10n;
-  const margin = larger(usual, larger((tsaHigh - tsaLow) / 4n, (lastDelay * 3n) / 4n));
+  const margin = max(usual, max((tsaHigh - tsaLow) / 4n, (lastDelay * 3n) / 4n));
   if (samples.length === 0) return centre + margin;
   const { low, high, delay } = intersect(samples);
-  const step = larger(margin, (delay * 3n) / 4n);
+  const step = max(margin, (delay * 3n) / 4n);
   const guesses =
     samples.length < GUESSES ? [centre - step + delay, centre + 3n * step, centre - 3n * step + delay] : [];
   const isOpen = (lead: bigint): boolean => low + step / 2n < lead - delay && lead < high - step / 2n;
@@ -69,7 +68,7 @@ export function isSettled(plan: AimingPlan, samples: readonly AuditSample[], jud
   if (judgement.verdict === 'pass') {
     if (plan.isFrugal === true) return true;
     // The round trip and the node's own bound may leave the target out of reach.
-    const reachable = larger((delay * 3n) / 2n + 2n * JITTER, targetWidth(plan) / 4n);
+    const reachable = max((delay * 3n) / 2n + 2n * JITTER, targetWidth(plan) / 4n);
     return judgement.high - judgement.low <= targetWidth(plan) || (isDelayKnown && high - low <= reachable);
   }
   if (judgement.reason === 'OFFSET_NOT_DECIDED')

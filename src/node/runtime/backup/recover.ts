@@ -10,6 +10,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { stringify } from 'yaml';
+import { max } from '#base/time/arithmetic.js';
 import { missingRecords } from '#audit/fill.js';
 import type { LedgerOrigin } from '#audit/storage.js';
 import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
@@ -27,7 +28,7 @@ import {
   type DataDirectory,
 } from '../../store/index.js';
 import { taiFromDate } from '#base/time/leap-table.js';
-import { NS_PER_S, type TaiNs } from '#base/time/types.js';
+import { NS_PER_S } from '#base/time/types.js';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { CborError } from '#base/cbor.js';
 import { readCheckpoint } from '#evidence/log/checkpoint.js';
@@ -139,7 +140,7 @@ export async function recover(configFile: string, recoveryFile: string, acceptsG
     const made = recoveryEntries(rest, file, self, genesis, {
       nonce: new Uint8Array(randomBytes(16)),
       // The recovery must not be dated before its order, even if this host's clock is behind.
-      now: laterOf(taiFromDate(Date.now()), orderedAt(orderIn(recovery.order.statement))),
+      now: max(taiFromDate(Date.now()), orderedAt(orderIn(recovery.order.statement))),
       verifier: nodeVerifier,
     });
     if (!made.ok) {
@@ -162,8 +163,6 @@ export async function recover(configFile: string, recoveryFile: string, acceptsG
     );
   });
 }
-
-const laterOf = (a: TaiNs, b: TaiNs): TaiNs => (a > b ? a : b);
 
 function decodeRecoveryFile(path: string, file: Uint8Array): Recovery {
   try {

@@ -6,7 +6,7 @@ import { entriesPath, fullTiles, MAX_TILE_LEVEL, TILE_WIDTH, tilePath } from '#a
 import { decodeOrderStatement, detailsOf } from '#state-machine/orders/index.js';
 import { bodyFields } from '#state-machine/records/declaration.js';
 import { hexOf } from '#base/bytes.js';
-import { CborKeyPicker } from '#base/cbor-pick.js';
+import { CborKeyPicker } from '#base/cbor/pick.js';
 import { orNull } from '#base/cbor-reader.js';
 
 /** Hashes are hexadecimal. Personal data must exist only until it is erased. */

@@ -4,6 +4,7 @@
  */
 
 import { join } from 'node:path';
+import { shellQuote } from '#base/safe-text.js';
 import { equalBytes } from '#base/bytes.js';
 import { codeOf } from '#base/thrown.js';
 import type { Logger, NodeSigner } from '../../core/environment.js';
@@ -17,7 +18,6 @@ import { fingerprintOf, openKeysInWorker } from './credentials-renewal.js';
 import type { KeyPlace, SigningKey, SigningKeys } from './signing-keys.js';
 import type { NodeConfig } from '../config/index.js';
 import { operatorMessage } from '#platform/program/failure.js';
-import { shellQuote } from '#platform/pki/foreign-files.js';
 
 const POLL_MS = 5_000;
 

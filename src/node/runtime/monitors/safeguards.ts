@@ -2,8 +2,8 @@
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { isLoopback } from '#base/loopback.js';
 import type { Safeguards } from '#state-machine/members/node-report.js';
-import { isLoopback } from '#reporting/compliance/core/addresses.js';
 import { readPassphrase } from '#platform/pki/key-store.js';
 import { passphraseWeakness } from '#platform/pki/passphrase.js';
 import type { NodeConfig } from '../config/index.js';

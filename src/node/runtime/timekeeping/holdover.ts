@@ -1,3 +1,4 @@
+import { min } from '#base/time/arithmetic.js';
 import type { ClockStatus } from '#clock/index.js';
 import type { ClockReading } from '#base/time/types.js';
 
@@ -16,7 +17,7 @@ export function referenceAge(status: ClockStatus | null, { mono, outage }: Clock
   const ages = (status?.sources ?? []).flatMap(({ role, lastMono }) =>
     role === 'reference' && lastMono !== null ? [mono - lastMono] : [],
   );
-  return outage?.ageNs ?? (ages.length === 0 ? null : ages.reduce((a, b) => (a < b ? a : b)));
+  return outage?.ageNs ?? (ages.length === 0 ? null : ages.reduce(min));
 }
 
 export const carriers = ['reference', 'standard', 'oscillator'] as const;

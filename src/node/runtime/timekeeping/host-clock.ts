@@ -4,6 +4,7 @@
  * recorded. They stop nothing, because the TAA clock does not follow the host's, and detects any disturbance itself.
  */
 
+import { abs } from '#base/time/arithmetic.js';
 import {
   checkHostClock,
   measureWallOffsetRange,
@@ -51,8 +52,6 @@ export function hostClockOffset(
   };
 }
 
-const magnitude = (ns: bigint): bigint => (ns < 0n ? -ns : ns);
-
 function formatDuration(ns: bigint): string {
   const seconds = Number(ns / 1_000_000_000n);
   if (seconds < 120) return `${(Number(ns) / 1e9).toFixed(1)} seconds`;
@@ -61,11 +60,11 @@ function formatDuration(ns: bigint): string {
 
 /** A finding if the host's clock is certainly wrong; null if it may be right. */
 export function wrongClockFinding({ offsetNs, uncertaintyNs }: HostClockOffset): HostClockFinding | null {
-  if (magnitude(offsetNs) - uncertaintyNs <= WRONG_NS) return null;
+  if (abs(offsetNs) - uncertaintyNs <= WRONG_NS) return null;
   return {
     code: 'hostClockWrong',
     detail:
-      `the clock of this host is ${formatDuration(magnitude(offsetNs))} ${offsetNs > 0n ? 'ahead of' : 'behind'} the TAA clock. ` +
+      `the clock of this host is ${formatDuration(abs(offsetNs))} ${offsetNs > 0n ? 'ahead of' : 'behind'} the TAA clock. ` +
       'Audits and the log do not depend on it, but this journal, the dates of files and the checks of certificates do. ' +
       'See "chronyc sources" for why nothing has corrected it. If chronyd has a good source, run "chronyc makestep"',
   };

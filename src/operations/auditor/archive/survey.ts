@@ -1,7 +1,7 @@
 /** Collects from the leaves of a log what an archive holds beside the tree: the detached bodies, and the positions of the registrations. */
 
 import { bytesOf, hexOf } from '#base/bytes.js';
-import { CborKeyPicker } from '#base/cbor-pick.js';
+import { CborKeyPicker } from '#base/cbor/pick.js';
 import type { CborObject } from '#base/cbor.js';
 import { asUint, orNull, type CborReader } from '#base/cbor-reader.js';
 import { commonOf, fieldsOf } from '#state-machine/records/index.js';

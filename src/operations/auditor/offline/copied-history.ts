@@ -4,7 +4,7 @@
  */
 
 import { equalBytes } from '#base/bytes.js';
-import { CborKeyPicker } from '#base/cbor-pick.js';
+import { CborKeyPicker } from '#base/cbor/pick.js';
 import type { PastQuery } from '#reporting/compliance/core/past-records.js';
 import { SEGMENT_LEAVES, type Segment } from '#reporting/history/segment.js';
 import { subjectKeys, subjectOf, type RecordFilter } from '#reporting/history/subject.js';

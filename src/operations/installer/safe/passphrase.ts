@@ -3,13 +3,13 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { shellQuote } from '#base/safe-text.js';
 import { codeOf } from '#base/thrown.js';
 import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
 import { spellingThatOpens } from '#platform/pki/key-protection.js';
 import { isPrivate, passphraseIn } from '#platform/pki/key-store.js';
 import { passphraseSpellings, trimmedPassphrase } from '#platform/pki/passphrase.js';
 import { SiteError } from '../errors.js';
-import { shellQuote } from '#platform/pki/foreign-files.js';
 
 export const unfit = (message: string): SiteError => new SiteError('SAFE_PASSPHRASE_UNFIT', message);
 

@@ -1,5 +1,6 @@
 /** The findings about a node's clock and its time sources. */
 
+import { isLoopback } from '#base/loopback.js';
 import { enumLabel } from '../../cluster-client/answers.js';
 import { boundOf } from '../../cluster-client/clocks.js';
 import type { Bilingual } from '#base/language.js';
@@ -160,8 +161,6 @@ function standardFindings(node: string, clock: GetClockResponse__Output): readon
   };
   return [found('standard', node, detail)];
 }
-
-const isLoopback = (address: string): boolean => address.startsWith('127.') || address === '::1';
 
 /**
  * What the standards of the cluster lack as a whole. Two sites may use one private address for two devices, so that is only a note.

@@ -3,8 +3,8 @@
  * Each step is skipped if it is done already, so the procedure can be repeated after a crash or an approval.
  */
 
-import { shellQuote } from '#platform/pki/foreign-files.js';
 import { randomBytes } from 'node:crypto';
+import { shellQuote } from '#base/safe-text.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { recordAs } from '#state-machine/records/index.js';
 import { bytesOf, equalBytes } from '#base/bytes.js';

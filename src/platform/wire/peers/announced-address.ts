@@ -1,5 +1,6 @@
 /** The addresses of a node's listeners, which it announces to its peers with each subscription. */
 
+import { isLoopback } from '#base/loopback.js';
 import { addressText, parseHostPort } from '../host-port.js';
 
 /** Metadata with `listen.administration` of the sending node. Older programs send none. */
@@ -15,7 +16,6 @@ export const PEER_CLOCK_KEY = 'taa-peer-clock';
 export const canBeAnnounced = (address: string): boolean => /^[!-~]{1,259}$/.test(address);
 
 export const isWildcard = (host: string): boolean => /^(0\.0\.0\.0|[0:]+)$/.test(host);
-const isLoopback = (host: string): boolean => /^(127\.[\d.]+|[0:]+:1|localhost)$/i.test(host);
 
 /**
  * @param dialled the host at which the announcing node was reached

@@ -1,9 +1,8 @@
 /** Classifies host names and IP addresses by their text alone: loopback, public, or belonging to NICT. */
 
-const plain = (host: string): string => host.toLowerCase().replace(/^\[|\]$|\.$/g, '');
+import { isLoopback } from '#base/loopback.js';
 
-export const isLoopback = (host: string): boolean =>
-  /^(127(\.\d+){3}|::1|(.+\.)?localhost)$/.test(plain(host));
+const plain = (host: string): string => host.toLowerCase().replace(/^\[|\]$|\.$/g, '');
 
 /** RFC 1918, RFC 3927, RFC 6598, and "this network". */
 const PRIVATE_V4 =

@@ -178,7 +178,3 @@ export const MAX_NAMED_ITEMS = 5;
 
 export const abbreviatedList = (names: readonly string[]): string =>
   names.slice(0, MAX_NAMED_ITEMS).join(', ') + (names.length > MAX_NAMED_ITEMS ? ` … (${names.length})` : '');
-
-/** Quotes a name for the shell where necessary. */
-export const shellQuote = (text: string): string =>
-  /^[\p{L}\p{N}._:@/-]+$/u.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;

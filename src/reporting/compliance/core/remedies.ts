@@ -1,7 +1,8 @@
 /** Remedy commands shared by several findings, and the order in which to run them. Words in capitals are placeholders. */
 
+import { shellQuote } from '#base/safe-text.js';
 import { entryKinds, stagesOf, type EntryKind } from '#state-machine/register/kinds.js';
-import { shellQuote, type RequiredEntry } from './finding.js';
+import { type RequiredEntry } from './finding.js';
 
 export const REPORT_NOW = 'sudo systemctl reload taad';
 /** Needed after a change to taad.yaml. */

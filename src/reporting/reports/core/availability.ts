@@ -4,6 +4,7 @@
  * time between them.
  */
 
+import { min } from '#base/time/arithmetic.js';
 import { reasonOf, resultOf, type AuditRow } from '../../history/audit-row.js';
 import { durNs, NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
 import { MAX_INTERVALS_APART } from '#evidence/moment/audits.js';
@@ -19,8 +20,6 @@ import { addSpan, endSpansAt, intersectSpans, longestSpans, subtractSpans, type 
 
 /** A device needs some time to connect and pass again after a cause has ended. Up to this much is put down to that cause. */
 export const TIME_TO_RESUME = 300n * NS_PER_S;
-
-const least = (a: bigint, b: bigint): TaiNs => taiNs(a < b ? a : b);
 
 export class DeviceAvailability {
   readonly #device: DeviceOnRecord;
@@ -55,7 +54,7 @@ export class DeviceAvailability {
     // Only a new audit lets a stopped device resume, and nothing outlasts the certificate.
     const stop = this.#device.stops.find(({ from }) => from > measured);
     const endAfter = (length: bigint): TaiNs =>
-      least(measured + least(length, certificateLife), stop?.from ?? this.#period.to);
+      taiNs(min(measured + min(length, certificateLife), stop?.from ?? this.#period.to));
     for (const spans of this.#byAudits.values()) endSpansAt(spans, certifiedAt);
     const awaited = this.#awaited;
     if (awaited !== null && measured <= awaited.to) addSpan(this.#served, { ...awaited, to: measured });

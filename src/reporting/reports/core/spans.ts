@@ -1,12 +1,10 @@
 /** Sets of instants: spans in ascending order that neither overlap nor touch. */
 
+import { max, min } from '#base/time/arithmetic.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { Span } from './format.js';
 
 export type Spans = readonly Span[];
-
-const later = (a: TaiNs, b: TaiNs): TaiNs => (a > b ? a : b);
-const earlier = (a: TaiNs, b: TaiNs): TaiNs => (a < b ? a : b);
 
 /** Adds a span in place. The search starts at the end, where most spans belong, so adding tens of thousands stays fast. */
 export function addSpan(spans: Span[], { from, to }: Span): void {
@@ -15,7 +13,7 @@ export function addSpan(spans: Span[], { from, to }: Span): void {
   let end = first;
   let joined: Span = { from, to };
   for (let next = spans[end]; next !== undefined && next.from <= to; next = spans[++end])
-    joined = { from: earlier(joined.from, next.from), to: later(joined.to, next.to) };
+    joined = { from: min(joined.from, next.from), to: max(joined.to, next.to) };
   spans.splice(first, end - first, joined);
 }
 
@@ -29,7 +27,7 @@ export function subtractSpans(spans: Spans, others: Spans): Spans {
     for (let i = at; i < others.length && (others[i] as Span).from < to; i++) {
       const other = others[i] as Span;
       if (other.from > begin) left.push({ from: begin, to: other.from });
-      begin = later(begin, other.to);
+      begin = max(begin, other.to);
     }
     if (begin < to) left.push({ from: begin, to });
   }
@@ -38,7 +36,7 @@ export function subtractSpans(spans: Spans, others: Spans): Spans {
 
 /** The part of a span that lies in another one; null if none does. */
 export function intersectSpans({ from, to }: Span, outer: Span): Span | null {
-  const common = { from: later(from, outer.from), to: earlier(to, outer.to) };
+  const common = { from: max(from, outer.from), to: min(to, outer.to) };
   return common.from < common.to ? common : null;
 }
 
@@ -46,7 +44,7 @@ export function intersectSpans({ from, to }: Span, outer: Span): Span | null {
 export function endSpansAt(spans: Span[], end: TaiNs): void {
   spans.length = spans.findLastIndex(({ from }) => from < end) + 1;
   const last = spans.pop();
-  if (last !== undefined) spans.push({ from: last.from, to: earlier(last.to, end) });
+  if (last !== undefined) spans.push({ from: last.from, to: min(last.to, end) });
 }
 
 /** At most so many of the longest spans, in their order. Of two equally long spans, the earlier is kept. */

@@ -1,7 +1,7 @@
 /** Counts the tokens that each device put on record in one month. A hash that was listed again, as after a crash, counts again. */
 
 import { fieldsOf } from '#state-machine/records/index.js';
-import { CborKeyPicker } from '#base/cbor-pick.js';
+import { CborKeyPicker } from '#base/cbor/pick.js';
 import type { Span } from './format.js';
 
 /** The hashes, which are nearly all of a list, are not decoded. */

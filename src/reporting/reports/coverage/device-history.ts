@@ -4,7 +4,7 @@
  */
 
 import { commonOf, fieldsOf } from '#state-machine/records/index.js';
-import { CborKeyPicker } from '#base/cbor-pick.js';
+import { CborKeyPicker } from '#base/cbor/pick.js';
 import type { CborMap } from '#base/cbor.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import type { TaiInterval, TaiNs } from '#base/time/types.js';

@@ -3,6 +3,7 @@
  * can change. A yes for two neighbouring slices is not yet a yes for a moment that spans both, so those moments are asked about too.
  */
 
+import { max } from '#base/time/arithmetic.js';
 import { taiNs, type TaiInterval } from '#base/time/types.js';
 import type { DoubtSources } from '#evidence/answer/findings.js';
 import { errorClassOf } from '#evidence/coverage/error-class.js';
@@ -74,8 +75,6 @@ function edgesOf({
   ];
 }
 
-const greater = (a: bigint, b: bigint): bigint => (a > b ? a : b);
-
 /** The periods may overlap. @param pause awaited after each slice */
 export async function coveredPeriods(
   subject: Subject,
@@ -107,7 +106,7 @@ export async function coveredPeriods(
     const longest = longestYes(subject, starts, { ...slice, ...own });
     const continued = longest.earliest === starts[0]?.earliest ? periods.pop() : undefined;
     starts = [...starts.filter(({ earliest }) => earliest >= longest.earliest), { ...slice, ...own }];
-    const distance = [continued ?? own, longest, ...starts].map((one) => one.distance).reduce(greater);
+    const distance = [continued ?? own, longest, ...starts].map((one) => one.distance).reduce(max);
     periods.push({ ...(continued ?? longest), latest, distance });
     errorClass = Math.max(errorClass, own.errorClass, longest.errorClass);
   }
@@ -182,11 +181,11 @@ function finalYes(subject: Subject, moment: TaiInterval): FinalYes | null {
       : [judged];
   const distances = vouched
     .flatMap((one) => auditTimes(caseOf(one.device), one))
-    .map(({ earliest, latest }) => greater(moment.latest - earliest, latest - moment.earliest));
+    .map(({ earliest, latest }) => max(moment.latest - earliest, latest - moment.earliest));
   return {
     withoutInterlock: judged.withoutInterlock,
     group: linked.filter((device) => device !== subject.device),
-    distance: distances.reduce(greater, 0n),
+    distance: distances.reduce(max, 0n),
     errorClass: errorClassOf(judged),
     // Audits by token need no entry, and the statements of earlier versions must keep their bytes.
     basis: judged.withoutInterlock && judged.basis === 'sampled' ? 'unknown' : weakestBasis([judged.basis]),

@@ -1,7 +1,7 @@
 /** Lays out a report as blocks, from its content and the separately stored names. */
 
 import { hexOf } from '#base/bytes.js';
-import { safeText } from '#base/safe-text.js';
+import { safeText, shellQuote } from '#base/safe-text.js';
 import { formatMonth, daysOf } from '#base/time/month.js';
 import type { ClockReport, DeviceReport, MonthlyReport, Results } from '../core/format.js';
 import { anomaliesText } from './anomalies.js';
@@ -323,12 +323,9 @@ function details(shown: RenderContext): readonly Block[] {
 /** Splits a hash over two lines, because it is too wide for one. */
 const halves = (hash: Uint8Array): string => `${hexOf(hash.subarray(0, 16))}\n${hexOf(hash.subarray(16))}`;
 
-const shellWord = (text: string): string =>
-  /^[\p{L}\p{N}_.@-]+$/u.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
-
 function about({ report, words }: RenderContext, hash: Uint8Array): readonly Block[] {
   const { replaces, log, subscriber, month, number } = report;
-  const command = `taactl report verify ${shellWord(subscriber)} ${formatMonth(month)} --number ${number}`;
+  const command = `taactl report verify ${shellQuote(subscriber)} ${formatMonth(month)} --number ${number}`;
   return [
     part(words.about),
     paragraph(words.aboutText),

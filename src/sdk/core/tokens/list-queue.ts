@@ -3,6 +3,7 @@
  * flight is sent first.
  */
 
+import { max, min } from '#base/time/arithmetic.js';
 import { concat } from '#base/bytes.js';
 import type { MonoNs } from '#base/time/types.js';
 import type { TokenList } from '#evidence/device-reports.js';
@@ -59,8 +60,8 @@ export class ListQueue {
       ...tokens.map(({ hash }) => hash),
     ]);
     const times = tokens.map(({ time }) => time);
-    const earliest = times.reduce((a, b) => (a < b ? a : b));
-    const latest = times.reduce((a, b) => (a > b ? a : b));
+    const earliest = times.reduce(min);
+    const latest = times.reduce(max);
     this.#lists.set({ kind, tokens, hashes, earliest, latest }, null);
     this.#open.delete(kind);
   }

@@ -14,6 +14,7 @@
  * decides nothing, because only the cluster knows for how long it was out of service.
  */
 
+import { min } from '#base/time/arithmetic.js';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { MINUTE, NS_PER_S, clamp, taiNs, type DurNs, type MonoNs, type TaiNs } from '#base/time/types.js';
@@ -280,7 +281,7 @@ export class TokenLog {
     this.#effects.add({ kind: 'listExpired', tokens });
     this.#journal.release(tokens, now);
     this.#counts.expired += tokens.length;
-    const earliest = tokens.map(({ time }) => time).reduce((a, b) => (a < b ? a : b));
+    const earliest = tokens.map(({ time }) => time).reduce(min);
     const from = formatUtc(taiNs(earliest), builtinLeapTable);
     const detail = `${tokens.length} tokens from ${from} on ${what}; ${EXPIRED_FILE} in the store lists them`;
     this.#effects.error('TOKENS_EXPIRED', detail, false);

@@ -1,10 +1,12 @@
 /** Compliance checks on the hosts, based on the nodes' daily reports. */
 
+import { abs } from '#base/time/arithmetic.js';
+import { isLoopback } from '#base/loopback.js';
 import type { ComparedClock, ReportedSource } from '#state-machine/members/node-report.js';
 import { canStopClock, noticedErrors } from '#base/time/monitor-votes.js';
 import { NS_PER_MS, NS_PER_S, DAY_S, HOUR_S } from '#base/time/types.js';
 import { firstVersionWith, hasFeature } from '#evidence/features.js';
-import { isLoopback, isOfNict } from '../addresses.js';
+import { isOfNict } from '../addresses.js';
 import {
   amber,
   dateOf,
@@ -154,7 +156,7 @@ function receiverFinding(
   // A comparison is dated by its satellite tracks, because old files can be imported at any time.
   if (compared !== undefined && now - Number(compared.fields('commonView').to) <= COMMON_VIEW_LASTS) {
     const offsetNs = compared.fields('commonView').nictMinusOwnPs / 1000n;
-    if ((offsetNs < 0n ? -offsetNs : offsetNs) > facts.policy.taaStop)
+    if (abs(offsetNs) > facts.policy.taaStop)
       return red(
         `by common view, its reference (${addresses}) differs from UTC(NICT) by more than the stated accuracy`,
         `コモンビューの結果、基準時刻源（${addresses}）と UTC(NICT) の差が公称精度を超えています`,

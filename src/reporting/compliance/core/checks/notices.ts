@@ -3,6 +3,7 @@
  * refused, expired, or predates the subscriber's first contact.
  */
 
+import { shellQuote } from '#base/safe-text.js';
 import { readDeliveryResult, type DeliveryResult } from '../../../history/deliveries.js';
 import { EVERYBODY } from '#state-machine/register/entry.js';
 import { subscribersOf } from '../cluster-facts.js';
@@ -15,7 +16,6 @@ import {
   green,
   sinceVersion6,
   abbreviatedList,
-  shellQuote,
   YEAR,
   type CriterionFinding,
   type CheckContext,

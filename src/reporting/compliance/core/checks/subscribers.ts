@@ -1,5 +1,6 @@
 /** Compliance checks on notice periods, subscribers' access and the delivery of monthly reports. */
 
+import { shellQuote } from '#base/safe-text.js';
 import { beginningOf, formatMonth, monthAt } from '#base/time/month.js';
 import { NS_PER_S, DAY_S } from '#base/time/types.js';
 import { subscribersOf } from '../cluster-facts.js';
@@ -14,7 +15,6 @@ import {
   red,
   sinceVersion6,
   abbreviatedList,
-  shellQuote,
   type CheckContext,
 } from '../finding.js';
 import type { PastRecord } from '../past-records.js';

@@ -1,5 +1,6 @@
 /** Describes the time that a subscriber's TSAs spent without service, for the box at the top of a report: one sentence for each cause. */
 
+import { max } from '#base/time/arithmetic.js';
 import { MINUTE } from '#base/time/types.js';
 import { unservedCauses, type DeviceReport, type Span } from '../../core/format.js';
 import { intersectSpans, subtractSpans, type Spans } from '../../core/spans.js';
@@ -92,7 +93,7 @@ function longest(
   lengthOf: (device: DeviceReport) => bigint,
 ): { readonly affected: readonly DeviceReport[]; readonly length: bigint } {
   const affected = devices.filter((device) => lengthOf(device) > 0n);
-  return { affected, length: affected.map(lengthOf).reduce((a, b) => (a > b ? a : b), 0n) };
+  return { affected, length: affected.map(lengthOf).reduce(max, 0n) };
 }
 
 function unserved(shown: RenderContext, phrases: Phrases): readonly Loss[] {

@@ -3,6 +3,7 @@
  * every date is followed by its time zone.
  */
 
+import { max } from '#base/time/arithmetic.js';
 import { DAY, taiNs, type TaiNs } from '#base/time/types.js';
 import type { RenderContext } from '../context.js';
 import { countText } from '../figures.js';
@@ -50,7 +51,7 @@ export class Phrases {
       .map(({ from, to }) =>
         from !== null && from === to ? from : taiNs((to ?? this.#shown.report.content.period.to) - 1n),
       )
-      .reduce((a, b) => (a > b ? a : b));
+      .reduce(max);
     return this.say.days(first === null ? null : this.#dayOf(first), this.#dayOf(last), this.#first.year);
   }
 

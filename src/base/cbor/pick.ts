@@ -3,8 +3,8 @@
  * a few fields does not need.
  */
 
-import { shortAsciiText } from './bytes.js';
-import { decode } from './cbor/decode.js';
+import { shortAsciiText } from '../bytes.js';
+import { decode } from './decode.js';
 import {
   CborError,
   MAJOR_ARRAY,
@@ -13,7 +13,7 @@ import {
   MAJOR_TEXT,
   type CborMap,
   type CborValue,
-} from './cbor/value.js';
+} from './value.js';
 
 /** The largest integer, or length of a text, that fits into the initial byte. */
 const MAX_IN_INITIAL_BYTE = 23;
