@@ -32,7 +32,7 @@ export const missingFixes: readonly MissingFix[] = [
       core('profile', 'budgetStartShare: 24', 'budgetStartShare: 8'),
       core('sources/polling', 'refund(this.#budget)', 'this.#budget'),
       core('sources/polling', 'UNANSWERED_TO_KEEP = 3', 'UNANSWERED_TO_KEEP = Infinity'),
-      core('sources/polling', 'sooner(startedForNs, limit)', '0n'),
+      core('sources/polling', 'min(startedForNs, limit)', '0n'),
     ],
     event: 'powerCut',
     fault: /all lose power.*outage/,
