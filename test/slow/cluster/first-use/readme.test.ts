@@ -16,7 +16,7 @@ import { runInShell, runnableBlocks, type ScriptResult } from '../../../support/
 
 const root = findPackageRoot();
 const readme = readFileSync(join(root, 'README.md'), 'utf8');
-const [status = '', stamp = '', check = '', change = ''] = runnableBlocks('../README.md');
+const [status = '', stamp = '', check = '', change = '', print = ''] = runnableBlocks('../README.md');
 const hasCurl = spawnSync('curl', ['--version']).status === 0;
 const scene = hasOpenssl && hasCurl ? test.serial : test.serial.skip;
 
@@ -81,6 +81,13 @@ scene('the three commands of the README lead to the answer that it shows', async
   const altered = runOnTerminal(change);
   t.is(altered.code, 4, altered.out + altered.err);
   t.regex(altered.out, /^Altered: stamp\.txt/);
+});
+
+scene('the commands of the README print an audit certificate with its evidence attached', (t) => {
+  const [, number = ''] = /tsa-honest +certificate (\d+) by/.exec(printed) ?? [];
+  const { code, out, err } = run(print.replace('tsa-honest 1 ', `tsa-honest ${number} `));
+  t.is(code, 0, out + err);
+  t.regex(readFileSync(join(directory, 'audit.pdf'), 'latin1'), /^%PDF-[^]*\/EmbeddedFile/);
 });
 
 scene('the sample PDF of the laboratory is vouched for', async (t) => {
