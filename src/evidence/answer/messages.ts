@@ -118,7 +118,13 @@ export const checkOwnBracket = nextStep(
   'この証拠が別のトークンや時点について取得されたものであれば、この時点のブラケットで検証し直してください。その後の解除や時刻監査が含まれている場合があります',
 );
 
-/** Empty unless the evidence may lack a release or a pass that would take back a no. */
+/** Changes of units and partners are in the supplement, so even the token's own bracket may skip them. */
+const includeSupplement = nextStep(
+  'include the supplement of that bracket',
+  'その際は、ブラケットの補足ファイルも指定してください',
+);
+
+/** Empty unless the evidence may lack a release, a pass or a partner that would take back a no. */
 function askAgainClauses(judged: JudgedMoment): readonly Bilingual[] {
   const { askAgainAt, isOfAnotherMoment, assumesOwnBracket, signer, leapTable } = judged;
   if (assumesOwnBracket) return [checkOwnBracket];
@@ -133,7 +139,8 @@ function askAgainClauses(judged: JudgedMoment): readonly Bilingual[] {
       `check again with a new bracket for this ${subject.en}`,
       `この${subject.ja}のブラケットを新しく取得して、検証し直してください`,
     );
-    return [suspicion, step];
+    const maySkipChanges = unprovenObjectionOf(decidingDevice(judged)) !== undefined;
+    return maySkipChanges ? [suspicion, step, includeSupplement] : [suspicion, step];
   }
   const { en, ja } = wholeSecond(askAgainAt, leapTable);
   return [
@@ -148,15 +155,17 @@ export const asJustFetched = (judged: JudgedMoment): JudgedMoment => ({
   assumesOwnBracket: undefined,
 });
 
+/** The part that says no although the device's answer awaits better evidence. Only a partner whom the evidence may hide causes that. */
+const unprovenObjectionOf = (judged: JudgedMoment): Part | undefined =>
+  judged.askAgainAt === undefined ? undefined : partsOf(judged).find(({ answer }) => answer === 'no');
+
 /** The reason for the answer of one device, as a clause. */
 function reasonOf(judged: JudgedMoment): Bilingual {
   const [doubt] = judged.answer === 'inDoubt' ? judged.doubts.standing : [];
   if (doubt !== undefined) return doubtReason(doubt, judged.leapTable);
-  const all = judged.covered ? [] : partsOf(judged);
-  const objection = all.find(({ answer }) => answer === 'no');
-  // Only a partner whom the evidence does not name keeps the no of a part from being the answer.
-  if (judged.answer === 'notShown' && objection !== undefined) return besideUnknownPartner(objection.reason);
-  const parts = all.filter(({ answer }) => answer === judged.answer);
+  const objection = unprovenObjectionOf(judged);
+  if (objection !== undefined) return besideUnknownPartner(objection.reason);
+  const parts = judged.covered ? [] : partsOf(judged).filter(({ answer }) => answer === judged.answer);
   // The signer comes before the clock: this TSA's clock is irrelevant if another TSA signed the token.
   const decisive =
     parts.find(({ isPrematureNo }) => isPrematureNo) ??

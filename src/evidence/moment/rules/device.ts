@@ -17,7 +17,10 @@ export interface DeviceFacts {
    * - If that unit records its tokens, is the token on record (../recording.ts)? The answer is never no.
    */
   readonly parts: readonly PartAnswer[];
-  /** `standing` has the doubts that apply to the token. */
+  /**
+   * `standing` has the doubts that apply to the token. A stolen key, a node's faulty clock and a recovery cause doubts
+   * (../../doubts/causes.ts). So can a failed audit, for the time since the last pass (../../doubts/open-lease-runs.ts).
+   */
   readonly doubts: Findings;
   /**
    * A stop, a refused key or a failed audit came before the moment, but no record proves that it lasted until the moment's end. A release
@@ -102,7 +105,8 @@ export function prematureNo(facts: DeviceFacts): Decision | null {
 }
 
 /**
- * A yes needs a yes to every question, for the whole moment.
+ * A yes needs a yes to every question, for the whole moment. This rule also decides for a TSA that has had no audit yet, even if it was
+ * stopped: only an audit gives a permission that a stop can end.
  *
  * Example: the token's accuracy is 2 s, and the TSA was stopped at 10:00:01. The answer is Not shown.
  */

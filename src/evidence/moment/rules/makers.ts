@@ -33,8 +33,8 @@ type Candidates = readonly Candidate[] | MomentRefusal;
 const alone = (asked: DeviceCase): Candidate => ({ kind: 'device', asked });
 
 /**
- * A device whose token list holds the token has made it, and answers alone. If the token is confirmed and the gate opened within its
- * moment, the part of the moment since then is a second candidate.
+ * A device whose token list holds the token has made it, and answers alone. The list must count for the token's time (../recording.ts). If
+ * the token is confirmed and the gate opened within its moment, the part of the moment since then is a second candidate.
  *
  * Example: host A has recorded the token, and its partner B failed an audit at 09:59:50. A answers, and B plays no part.
  */

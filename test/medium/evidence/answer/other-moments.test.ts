@@ -6,6 +6,7 @@ import { taiNs } from '#base/time/types.js';
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { directorySource } from '#operations/auditor/evidence/source.js';
 import { logJudge } from '#operations/auditor/evidence/token-judge.js';
+import { generateKey } from '#platform/pki/signer.js';
 import {
   describeMoment,
   encodeProofFile,
@@ -14,7 +15,8 @@ import {
   verdictOfMoment,
 } from '#verifier/index.js';
 import { otherMomentStories } from '../../../support/evidence/stories/other-moment-stories.js';
-import { Scene, stop } from '../../../support/evidence/stories/token-stories.js';
+import { release, Scene, stop, UNIT } from '../../../support/evidence/stories/token-stories.js';
+import { unitCertificate } from '../../../support/evidence/token-maker.js';
 
 const ADVICE = /if this evidence was fetched for another token or time, check again/i;
 
@@ -33,6 +35,23 @@ for (const [title, [answer, kind, reason, tell]] of Object.entries(otherMomentSt
       }
     }
   });
+
+test('a bracket that skips a renewal of the unit asks for its supplement, which brings the No', async (t) => {
+  const scene = new Scene();
+  const successor = unitCertificate(generateKey('ecdsa-p256'));
+  stop(scene.pass(-60).at(-40));
+  scene.at(600).units([UNIT, successor]);
+  scene.at(700).units([successor]);
+  release(scene.at(800));
+  const { files } = await scene.pass(900).fetch();
+  const judge = (given: readonly Uint8Array[]) =>
+    verdictOfMoment(judgeMoment(given, { token: scene.token }, scene.tsa.trust, nodeVerifier));
+  const alone = judge(files.slice(0, 1));
+  t.is(alone.answer, 'notShown');
+  t.regex(alone.reason.en, /include the supplement/);
+  t.regex(alone.reason.ja, /補足ファイル/);
+  t.is(judge(files).answer, 'no');
+});
 
 test('a proof file keeps the empty bracket of an idle standby, and gives the No', async (t) => {
   const scene = new Scene();
