@@ -19,9 +19,26 @@ const auditsInconclusive = { en: auditsInconclusiveEn, ja: auditsInconclusiveJa 
 const drillOver = { en: drillOverEn, ja: drillOverJa };
 const drillTags = { en: '[Drill] ', ja: '【訓練】' };
 
+const stopNotices: readonly NoticeKind[] = [
+  'deviceStopped',
+  'deviceReleased',
+  'serviceSuspended',
+  'serviceResumed',
+];
+
+/**
+ * The drill stops and releases one device, and closes the incidents of those stops. Any other order is real, even if somebody gives it the
+ * drill's reason: for example, the report of a stolen key, or an emergency stop of all devices.
+ */
+function isOfDrill(kind: NoticeKind, { device, reason }: Values): boolean {
+  if (reason !== DRILL_REASON) return false;
+  return kind === 'incidentClosed' || (stopNotices.includes(kind) && device !== undefined);
+}
+
 /** Three kinds of notice have a case for which their usual text would be false. */
-function builtinTextFor(kind: NoticeKind, language: Language, { device, gap, reason }: Values): string {
-  if (kind === 'incidentClosed' && reason === DRILL_REASON) return drillOver[language];
+function builtinTextFor(kind: NoticeKind, language: Language, values: Values): string {
+  const { device, gap } = values;
+  if (kind === 'incidentClosed' && isOfDrill(kind, values)) return drillOver[language];
   if (kind === 'serviceTerminated' && device !== undefined) return deviceTerminated[language];
   if (gap === evidenceGapTexts[language].inconclusive) return auditsInconclusive[language];
   return builtinText(kind, language);
@@ -37,7 +54,7 @@ export function messageOf(kind: NoticeKind, language: Language, own: string | nu
   if (own === null) parsed.set(key, template);
   const { subject, text: body } = fill(template, values);
   // Also an operator's own text gets the tag, because people act on the subject of a notice about a stop.
-  const tag = values['reason'] === DRILL_REASON ? drillTags[language] : '';
+  const tag = isOfDrill(kind, values) ? drillTags[language] : '';
   return { subject: `${tag}${subject}`, text: body };
 }
 

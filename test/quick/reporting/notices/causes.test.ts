@@ -90,7 +90,23 @@ test('the notices of a real stop are not called a drill, and an operator’s own
     noticesOf(log, first, 'en').map(({ subject }) => subject),
     ['[Time audit] A device was ordered to stop issuing', '[Time audit] Incident: recovered'],
   );
-  t.is(messageOf('deviceStopped', 'en', 'Stop\n{reason}', { reason: DRILL_REASON }).subject, '[Drill] Stop');
+  const values = { device: 'tsa-1', reason: DRILL_REASON };
+  t.is(messageOf('deviceStopped', 'en', 'Stop\n{reason}', values).subject, '[Drill] Stop');
+});
+
+test('an order that no drill gives is not called a drill, even with the drill’s reason', (t) => {
+  const log = new LastHours();
+  log.audits(1, 1);
+  const scope = { of: 'all', name: '' } as const;
+  const stopOfAll = { command: 'suspendService', scope, from: null, until: null } as const;
+  const first = log.order(minute(1.3), { ...stopOfAll, reason: DRILL_REASON });
+  t.deepEqual(
+    noticesOf(log, first, 'en').map(({ subject }) => subject),
+    ['[Time audit] The service is suspended'],
+  );
+  const values = { device: 'tsa-1', reason: DRILL_REASON };
+  for (const kind of ['keyCompromised', 'doubtRaised', 'serviceTerminated'] as const)
+    t.notRegex(messageOf(kind, 'en', null, values).subject, /Drill/, kind);
 });
 
 /** A policy with two versions. */
