@@ -146,6 +146,8 @@ The Service consists of:
    (5) the OID of the policy, and the time source.
 3. An audit certificate is handed out with its receipt, after it has been recorded in the log.
 4. If audit certificates turn out to be unreliable, the Company records a doubt about their period and notifies the subscribers concerned.
+5. The validity of an audit certificate is the longest period after the measurement for which it can attest the device's clock. The
+   certificate remains evidence of that period after its validity has ended.
 
 ### Article 14 (Monthly reports)
 
@@ -167,7 +169,7 @@ In providing the Service, the Company shall:
 
 ### Article 16 (Scope of the warranty)
 
-1. The Company's warranty is limited to the accuracy of the time of devices.
+1. The Company's warranty is limited to the accuracy of the time that it distributes, and of the results of its time audits.
 2. The Company does not warrant the contents of a time-stamped document, or that a TSA is accredited.
 
 ### Article 17 (Damages)
@@ -192,7 +194,7 @@ In providing the Service, the Company shall:
 
 1. One hash value covers all records of the log (a Merkle tree as in RFC 6962), and a majority of the voting nodes signs that value.
    Verifying these signatures reveals any record that was changed or removed.
-2. Every time audit is recorded in the log with the device's serial number, whatever its verdict.
+2. Every time audit is recorded in the log, whatever its verdict. The time audits of each device are numbered consecutively.
 
 ### Article 21 (Verification, and the fingerprint of the TAA)
 
@@ -215,6 +217,7 @@ In providing the Service, the Company shall:
    | Comparison of clocks between nodes | authentication by CMAC with AES-128, with keys agreed by ECDH |
    | Signatures on audit certificates | ECDSA (P-256), SHA-256 |
    | Signatures and hashes of the log | EdDSA (Ed25519), SHA-256 |
+   | Signatures on public-key certificates and on administrative operations | ECDSA (P-256 or P-384) or RSASSA-PKCS1-v1_5, with SHA-256 or SHA-384 |
 
 2. Paragraph 1 does not apply to the following connections, which use what the other party supports. That may be TLS 1.2, a technique
    that is not on the list, or no encryption.
@@ -231,7 +234,7 @@ The Company uses these keys for the Service.
 
 | Key | Purpose |
 | --- | --- |
-| Root key | The Company's certification authority issues the public-key certificates of nodes, staff and devices. |
+| Root key | The Company's certification authority issues the public-key certificates of nodes, staff, subscribers and devices. |
 | Issuing key | A node signs audit certificates. |
 | Log key | A node signs the log. |
 | Staff signing key | A member of staff signs administrative operations. |
@@ -280,8 +283,8 @@ The Company uses these keys for the Service.
    (5) replaces the key.
 2. A key is revoked by a record in the log, which makes the nodes refuse the key. The Company's certification authority issues no
    certificate revocation list (CRL).
-3. Despite paragraph 2, NTP keys and clock comparison keys are revoked by their replacement. Between nodes, a node's TLS key and log key
-   are revoked by removing that node from the Service.
+3. Despite paragraph 2, NTP keys and clock comparison keys are revoked by their replacement. A node's log key is revoked by removing that
+   node from the Service. The other nodes go on accepting a node's revoked TLS key for as long as they have no majority without that node.
 
 ### Article 28 (Destruction of keys)
 
@@ -334,7 +337,8 @@ The Company uses these keys for the Service.
 ### Article 34 (Protection of records)
 
 1. Every node stores the log, whose integrity is protected as Article 20 describes. Each node regularly checks its stored records for damage.
-2. Only holders of a public-key certificate of the Company can read records through the system, and only as far as their role allows.
+2. Apart from what the Company publishes, only holders of a public-key certificate of the Company can read records through the system, and
+   only as far as their role allows.
 3. The Company backs up the log regularly, and keeps the records available for use when they are needed.
 4. The records are in the charge of the following person, and storage media and backups are protected as follows:
    [FILL IN: who is responsible, where media are kept, and how they are locked up or encrypted]
@@ -395,8 +399,8 @@ Use of the Service is subject to this policy and to these terms of service: [FIL
 
 ### Article 41 (Measures after a fault)
 
-1. If some sites fail, the Service continues as long as a majority of the voting nodes can reach each other and a TAA clock is sound.
-   Otherwise no audit certificate is issued.
+1. If some sites fail, the Service continues as long as a majority of the voting nodes can reach each other and a TAA clock is
+   confirmed to be sound. Otherwise no audit certificate is issued.
 2. When a TAA clock stops under Article 6, paragraph 3, the Company treats that as an incident and restores the clock promptly. Other sound
    TAA clocks perform the time audits meanwhile.
 

@@ -143,6 +143,13 @@ test('the drafted policy claims TLS 1.3 only for the connections that the nodes 
   t.regex(limited, /EdDSA is on the\s+edition of that list of 30 March 2023/);
 });
 
+test('the drafted policy names every kind of signature that the programs allow', (t) => {
+  const signing = allowList.algorithms.filter(({ name }) => /^(?:ecdsa|rsa|ed25519)/.test(name));
+  t.not(signing.length, 0);
+  for (const text of [japanese, english])
+    for (const { listed } of signing) t.true(text.includes(listed), listed);
+});
+
 test('a new policy shows the fingerprint under its name, and never the hash of the file', (t) => {
   const { fingerprint, fileHash } = terms.genesis;
   t.regex(japanese, new RegExp(`TAA の識別値は、次のとおりです。.*\\n.*${fingerprint}`));
