@@ -40,8 +40,9 @@ const en = {
   verdictOf: (verdict: string, difference: string, limit: string): string =>
     `${verdict}. The whole interval of ${difference} must lie within ±${limit}.`,
   verdicts: { pass: 'Passed', fail: 'Failed', inconclusive: 'Inconclusive' },
-  validity: 'Valid as evidence',
-  period: (from: string, until: string): string => `from ${from} until ${until}`,
+  validity: 'Validity',
+  period: (from: string, until: string): string =>
+    `from ${from} until ${until}\nThe certificate can still be verified after this period.`,
   policy: 'TAA policy',
   policyOf: (oid: string): string => `OID ${oid}`,
   signers: 'Log signed by',
@@ -99,8 +100,8 @@ const ja: CertificateMessages = {
   verdictOf: (verdict, difference, limit) =>
     `${verdict}（${difference} の区間全体が ±${limit} の範囲内にあること）`,
   verdicts: { pass: '合格', fail: '不合格', inconclusive: '判定不能' },
-  validity: '証拠としての有効期間',
-  period: (from, until) => `${from}から ${until}まで`,
+  validity: '有効期間',
+  period: (from, until) => `${from}から ${until}まで\n有効期間の満了後も検証できます。`,
   policy: '運用規程',
   policyOf: (oid) => `OID ${oid}`,
   signers: 'ログに署名したノード',
