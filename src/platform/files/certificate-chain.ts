@@ -94,6 +94,10 @@ export function subjectOf(der: Uint8Array): string {
   }
 }
 
+/** `subjectOf` for a paper that a company files: without the backslashes of RFC 4514, as in `O=Example Co.\, Ltd.`. */
+export const printedSubjectOf = (der: Uint8Array): string =>
+  subjectOf(der).replace(/\\([ "#+,;<>\\])/g, '$1');
+
 /** The DER of each PEM certificate in a file, or the whole file if it is not PEM. Nothing is parsed. */
 export function splitCertificates(file: Buffer): readonly Uint8Array[] {
   const blocks = [...textOf(file).matchAll(/-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----([^-]+)-----END/g)];

@@ -19,7 +19,7 @@ import { decodeUnits } from '#evidence/moment/units.js';
 import type { Attachment } from './transport.js';
 import { ReportRenderer } from '../reporting/report-renderer.js';
 import type { NamesRequest } from '../reporting/report-worker.js';
-import { subjectOf } from '#platform/files/certificate-chain.js';
+import { printedSubjectOf } from '#platform/files/certificate-chain.js';
 import { LedgerError } from '#audit/errors.js';
 import { StoreError } from '../../store/errors.js';
 import type { RenderedNotice } from '#reporting/notices/index.js';
@@ -145,7 +145,7 @@ export class ReportAttachments {
       if (device === undefined) continue;
       const body = await this.#body(device.standing?.units ?? null);
       const units = (body === null ? null : decodeUnits(body)) ?? [];
-      devices.set(id, { name: parseIdentity(device.identity).name, units: units.map(subjectOf) });
+      devices.set(id, { name: parseIdentity(device.identity).name, units: units.map(printedSubjectOf) });
     }
     const notes = new Map<string, string>();
     for (const hash of wanted.notes) {

@@ -11,7 +11,7 @@ import { textOf } from '#reporting/reports/rendering/page.js';
 import { reportPage } from '#reporting/reports/rendering/report-page.js';
 import type { ReportSource } from './log.js';
 import type { Language } from '#base/language.js';
-import { subjectOf } from '#platform/files/certificate-chain.js';
+import { printedSubjectOf } from '#platform/files/certificate-chain.js';
 
 export interface ReportFileOptions {
   readonly format: 'pdf' | 'html' | 'csv' | 'cbor';
@@ -24,7 +24,7 @@ export async function fetchReportNames(
   log: ReportSource,
   report: MonthlyReport,
 ): ReturnType<typeof readReportNames> {
-  const { names, language } = await readReportNames(log.upTo(log.size), log.body, report, subjectOf);
+  const { names, language } = await readReportNames(log.upTo(log.size), log.body, report, printedSubjectOf);
   return { names: { ...names, issuer: (await log.issuer()) || names.issuer }, language };
 }
 

@@ -24,7 +24,7 @@ import { fetchClients } from '../../cluster-client/answers.js';
 import { fetchUnits } from '../../operator/units.js';
 import type { ReportRecord } from './log.js';
 import type { Language } from '#base/language.js';
-import { subjectOf } from '#platform/files/certificate-chain.js';
+import { printedSubjectOf } from '#platform/files/certificate-chain.js';
 
 /** @param named the subscriber whom the person asks for, if any @throws CliError if that is not their own */
 export async function ownReports(
@@ -133,7 +133,7 @@ export async function ownNames(
   const devices = new Map<string, DeviceNames>();
   for (const { device, identity, units } of await fetchClients(connected, '')) {
     const certificates = await fetchUnits(connected, units);
-    devices.set(device, { name: parseIdentity(identity).name, units: certificates.map(subjectOf) });
+    devices.set(device, { name: parseIdentity(identity).name, units: certificates.map(printedSubjectOf) });
   }
   const notes = new Map<string, string>();
   for (const { details } of report.content.notes) {
