@@ -130,7 +130,7 @@ const decisions: Readonly<Record<string, Readonly<Record<string, Answered | 'ref
       own: [[{ device, sequence: 1 }, device]],
       others: ['d-0', rivalDevice].map((id) => ({ device: id, sequence: 1 })),
     },
-    // test/quick/rpc/doubts.test.ts looks at what these two answers hold.
+    // test/medium/rpc/doubts.test.ts looks at what these two answers hold.
     GetOwnCertificate: { own: [[{}, '']] },
     GetDoubts: { own: [[{ device }, device]], others: ['d-0', rivalDevice].map((id) => ({ device: id })) },
     ListDoubts: { own: [[{}, '']] },

@@ -1,4 +1,4 @@
-/** The rule that makes one answer of those of two TAAs, as a table. test/quick/verifier/documents/several-taas.test.ts has real evidence. */
+/** The rule that makes one answer of those of two TAAs, as a table. test/medium/verifier/documents/several-taas.test.ts has real evidence. */
 
 import test from 'ava';
 import { DAY, taiNs } from '#base/time/types.js';
