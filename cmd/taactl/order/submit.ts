@@ -47,43 +47,54 @@ export async function submitOrder(
   flags: OrderFlags,
   session: Session,
   given: Order | ((connected: ClusterAccess) => Promise<Order>),
-  { details = null, extraFields = [], fetchResults }: SubmitOptions = {},
+  options: SubmitOptions = {},
 ): Promise<void> {
   await withConnection(flags, session, async (connected) => {
-    const { connection, credentials } = connected;
     const built = typeof given === 'function' ? await given(connected) : given;
-    const { order, target } = await resolveTarget(flags, session, connected, built);
-    const explain = async (error: unknown): Promise<never> => {
-      const { withLiftingAdvice } = await import('#operations/operator/orders/lifting-orders.js');
-      throw await withLiftingAdvice(connection, order, explained(error, order, target));
-    };
-    await requireVersion(connection, order);
-    const said = typeof extraFields === 'function' ? await extraFields(connected) : extraFields;
-    const body = typeof details === 'function' ? details() : details;
-    if (order.command === 'addDoubt' || order.command === 'revokeCredential')
-      await (await import('./final-doubt.js')).confirmFinalDoubt(flags, session, connection, [order]);
-    if (flags.dryRun === true)
-      return printDryRun(flags, session, connected, [{ order, details: body, says: said }]).catch(explain);
-    await checkBeforeProposing(connection, session, order, body).catch(explain);
-    const { signAndSubmit } = await import('#operations/operator/submit-order.js');
-    const committed = await signAndSubmit(connection, credentials.person, order, body).catch(explain);
-    const isDone = committed.waiting === null;
-    printCommitted(flags, session, committed, {
-      order,
-      target: target ?? (await fetchTarget(connection, order)),
-      said: isDone ? said : [],
-      results: isDone && fetchResults ? await fetchResults(connected, committed.leaf) : {},
-    });
-    if (!isDone) await warnOfLiftingOrders(connection, session, order);
-    const named = 'identity' in order ? order : target?.client;
-    if (named !== undefined)
-      rememberNames(session.environment, {
-        cluster: connection.cluster,
-        kind: 'device',
-        names: [nameOf(named)],
-        isComplete: false,
-      });
+    await submitConnected(flags, session, connected, built, options);
   });
+}
+
+/** `submitOrder` for a command that has opened the connection itself. */
+export async function submitConnected(
+  flags: OrderFlags,
+  session: Session,
+  connected: ClusterAccess,
+  built: Order,
+  { details = null, extraFields = [], fetchResults }: SubmitOptions = {},
+): Promise<void> {
+  const { connection, credentials } = connected;
+  const { order, target } = await resolveTarget(flags, session, connected, built);
+  const explain = async (error: unknown): Promise<never> => {
+    const { withLiftingAdvice } = await import('#operations/operator/orders/lifting-orders.js');
+    throw await withLiftingAdvice(connection, order, explained(error, order, target));
+  };
+  await requireVersion(connection, order);
+  const said = typeof extraFields === 'function' ? await extraFields(connected) : extraFields;
+  const body = typeof details === 'function' ? details() : details;
+  if (order.command === 'addDoubt' || order.command === 'revokeCredential')
+    await (await import('./final-doubt.js')).confirmFinalDoubt(flags, session, connection, [order]);
+  if (flags.dryRun === true)
+    return printDryRun(flags, session, connected, [{ order, details: body, says: said }]).catch(explain);
+  await checkBeforeProposing(connection, session, order, body).catch(explain);
+  const { signAndSubmit } = await import('#operations/operator/submit-order.js');
+  const committed = await signAndSubmit(connection, credentials.person, order, body).catch(explain);
+  const isDone = committed.waiting === null;
+  printCommitted(flags, session, committed, {
+    order,
+    target: target ?? (await fetchTarget(connection, order)),
+    said: isDone ? said : [],
+    results: isDone && fetchResults ? await fetchResults(connected, committed.leaf) : {},
+  });
+  if (!isDone) await warnOfLiftingOrders(connection, session, order);
+  const named = 'identity' in order ? order : target?.client;
+  if (named !== undefined)
+    rememberNames(session.environment, {
+      cluster: connection.cluster,
+      kind: 'device',
+      names: [nameOf(named)],
+      isComplete: false,
+    });
 }
 
 /** Only a restriction that takes effect ends the orders that would lift it. One that waits for approval, or is left out, does not. */

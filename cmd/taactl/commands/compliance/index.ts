@@ -9,7 +9,6 @@ import { csvOf } from '#base/csv.js';
 import type { Scheme } from '#reporting/compliance/core/scheme.js';
 import { schemeNames, schemes, type SchemeName } from '#reporting/compliance/core/schemes/index.js';
 import type { Table } from '#reporting/compliance/core/table.js';
-import { MAX_OPENED } from '#state-machine/orders/open-entry.js';
 import { entryKinds } from '#state-machine/register/kinds.js';
 import { languageOption, terminalLanguage } from '../../cli/language.js';
 import { argumentBytes } from '../../order/argument-text.js';
@@ -147,10 +146,6 @@ const papers = command(
       session.stdout.write(
         csvOf([['kind', 'title', 'site', 'subscriber', 'responsible', 'from', 'until', 'file'], ...rows]),
       );
-      if (rows.length > MAX_OPENED)
-        warnerOf(session)(
-          `taactl register import takes ${MAX_OPENED} rows at once, so divide these ${rows.length} among several files`,
-        );
     });
   },
 );

@@ -35,7 +35,12 @@ import { utc } from '#operations/operator/time-text.js';
 import { warnOfFiles, readDocument } from '#operations/operator/register/entry-documents.js';
 import { flag, requiredString, optionalString, requiredNumber } from '../../../shared/options.js';
 import { checkNewEntry, prepareOpening, prepareChange } from '#operations/operator/register/entry-orders.js';
-import { readEntryList, prepareImport, sharingsOfList } from '#operations/operator/register/list-import.js';
+import {
+  MAX_LIST_ROWS,
+  readEntryList,
+  prepareImport,
+  sharingsOfList,
+} from '#operations/operator/register/list-import.js';
 import { fetchSharings } from '#operations/operator/register/sharing.js';
 
 const number = requiredNumber('number of the entry (taactl register list)');
@@ -322,8 +327,9 @@ const close = command(
 const importCommand = command(
   'import <list>',
   {
-    summary: 'Open up to 100 entries from a list in CSV or YAML',
-    details: 'Either all entries are opened, or none.',
+    summary: `Open up to ${MAX_LIST_ROWS} entries from a list in CSV or YAML`,
+    details:
+      'If one row is faulty, no entry is opened. A list of more than about 90 rows takes several orders; if it is interrupted, repeat the command.',
     examples: ['taactl register import papers.csv --check'],
   },
   (sub) =>
@@ -347,12 +353,12 @@ const importCommand = command(
       session.stdout.write(`${rows.length} entries can be imported\n`);
       return;
     }
-    const prepare = async (connected: ClusterAccess): Promise<Order> => {
-      const order = await prepareImport(connected, flags.list, rows, flags.newSite, make);
+    await withConnection(flags, session, async (connected) => {
+      const prepared = await prepareImport(connected, flags.list, rows, flags.newSite, make);
       await confirmSharings(flags, session, sharings);
-      return order;
-    };
-    await submitOrder(flags, session, prepare, { fetchResults: fetchOpenedNumbers });
+      const { submitImport } = await import('./import-orders.js');
+      await submitImport(flags, session, connected, prepared);
+    });
   },
 );
 

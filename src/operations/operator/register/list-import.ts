@@ -1,4 +1,7 @@
-/** Imports a list of entries: opens all of them in one order, or none, with an error that names the line. */
+/**
+ * Imports a list of entries. A faulty row stops the whole list, with an error that names the line. A list that is too long for one order
+ * is divided among several, always at the same rows, so that repeating an interrupted import gives the remaining orders.
+ */
 
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
@@ -29,6 +32,9 @@ import type { Order } from '#state-machine/orders/index.js';
 
 /** The most bytes that an order needs beside its fields, for example for the cluster id. */
 const ENVELOPE_BYTES = 384;
+
+/** About twelve orders for usual rows. One person may have 16 orders waiting for approval. */
+export const MAX_LIST_ROWS = 1_000;
 
 export interface ParsedRow {
   readonly line: number;
@@ -68,17 +74,31 @@ function atLine<T>(file: string, line: number, read: () => T): T {
   }
 }
 
+interface ResolvedRow {
+  readonly line: number;
+  readonly entry: NewEntry;
+  readonly documents: readonly (Document | DocumentFile)[];
+}
+
+export interface ImportPart {
+  /** The lines of the list that the order opens, such as `lines 2 to 95`. */
+  readonly lines: string;
+  readonly order: Order;
+}
+
+export interface PreparedImport {
+  readonly parts: readonly ImportPart[];
+  /** How many rows an earlier import of this list has opened. */
+  readonly openedBefore: number;
+}
+
 function resolveEntry(
   file: string,
   { line, listed, days, files }: ParsedRow,
   knownNames: KnownNames,
   isNewSite: boolean,
   make: DocumentMaker,
-): {
-  readonly line: number;
-  readonly entry: NewEntry;
-  readonly documents: readonly (Document | DocumentFile)[];
-} {
+): ResolvedRow {
   const { kind, title, note, fields } = listed;
   const sites = resolveSites(fields.sites ?? [], knownNames, isNewSite);
   if ('fault' in sites) throw faultAt(file, line, sites.fault);
@@ -124,44 +144,59 @@ const identityOf = (
     ]),
   );
 
-/**
- * Rejects entries that are already open: somebody who missed the response may import the list again.
- * @throws CliError usage
- */
-function requireNew(
-  file: string,
-  listed: readonly { readonly line: number; readonly entry: NewEntry }[],
-  known: readonly Entry[],
-): void {
-  const open = known.filter(({ closed }) => closed === null);
-  const numbers = new Map(open.map((entry) => [identityOf(entry.kind, entry), entry.number]));
-  const there = listed.flatMap(({ line, entry }) => {
-    const number = numbers.get(identityOf(entry.kind, entry.fields));
-    return number === undefined ? [] : [`line ${line} is entry ${number}`];
-  });
-  if (there.length === listed.length)
-    throw usageError(`${file} is in the register already: ${there.join(', ')}`);
-  if (there.length > 0)
-    throw usageError(`${file} is partly in the register already: ${there.join(', ')}; take these lines out`);
+function fitsOneOrder(rows: readonly ResolvedRow[]): boolean {
+  const entries = rows.map(({ entry }) => entry);
+  return (
+    entries.length <= MAX_OPENED &&
+    encode(openEntry.write({ entries })).length <= MAX_STATEMENT - ENVELOPE_BYTES
+  );
+}
+
+/** Fills each order before it begins the next. The limits on an entry's fields let any single row fit. */
+function divideAmongOrders(rows: readonly ResolvedRow[]): readonly (readonly ResolvedRow[])[] {
+  const groups: ResolvedRow[][] = [];
+  for (const row of rows) {
+    const last = groups.at(-1);
+    if (last !== undefined && fitsOneOrder([...last, row])) last.push(row);
+    else groups.push([row]);
+  }
+  return groups;
 }
 
 /**
- * All entries go into one order, whose length is limited.
- * @throws CliError usage
+ * Leaves out the orders whose entries are all open: somebody who missed a response may import the list again.
+ * @throws CliError usage if nothing is left, or if an order would open an entry twice
  */
-function requireShort(file: string, entries: readonly NewEntry[]): void {
-  const { length } = encode(openEntry.write({ entries }));
-  if (length > MAX_STATEMENT - ENVELOPE_BYTES)
-    throw usageError(
-      `${file} is too large for one order (${length} of ${MAX_STATEMENT - ENVELOPE_BYTES} bytes); split it into two lists`,
-    );
+function withoutOpened(
+  file: string,
+  groups: readonly (readonly ResolvedRow[])[],
+  known: readonly Entry[],
+): readonly (readonly ResolvedRow[])[] {
+  const open = known.filter(({ closed }) => closed === null);
+  const numbers = new Map(open.map((entry) => [identityOf(entry.kind, entry), entry.number]));
+  const duplicatesIn = (rows: readonly ResolvedRow[]): readonly string[] =>
+    rows.flatMap(({ line, entry }) => {
+      const number = numbers.get(identityOf(entry.kind, entry.fields));
+      return number === undefined ? [] : [`line ${line} is entry ${number}`];
+    });
+  const remaining = groups.filter((rows) => duplicatesIn(rows).length < rows.length);
+  const duplicates = duplicatesIn(groups.flat()).join(', ');
+  if (remaining.length === 0) throw usageError(`${file} is in the register already: ${duplicates}`);
+  if (duplicatesIn(remaining.flat()).length > 0)
+    throw usageError(`${file} is partly in the register already: ${duplicates}; take these lines out`);
+  return remaining;
 }
+
+const partOf = (rows: readonly ResolvedRow[]): ImportPart => ({
+  lines: `lines ${rows[0]?.line} to ${rows.at(-1)?.line}`,
+  order: { command: 'openEntry', entries: rows.map(({ entry }) => entry) },
+});
 
 /** Reads the list, and the files that it names. @throws CliError usage */
 export function readEntryList(file: string, make: DocumentMaker): readonly ParsedRow[] {
   const rows = parseEntryList(file, readNamedFile(file, fileKinds.table));
-  if (rows.length === 0 || rows.length > MAX_OPENED)
-    throw usageError(`${file} has ${rows.length} entries; 1 to ${MAX_OPENED} are opened at once`);
+  if (rows.length === 0 || rows.length > MAX_LIST_ROWS)
+    throw usageError(`${file} has ${rows.length} entries; 1 to ${MAX_LIST_ROWS} are opened at once`);
   return rows.map((row) => parseRow(file, row, make));
 }
 
@@ -175,21 +210,21 @@ export function sharingsOfList(rows: readonly ParsedRow[]): readonly Sharing[] {
   return sharingsOfNewEntries(entries, (position) => `the entry of line ${rows[position]?.line}`);
 }
 
-/** Sends the documents of the rows to the nodes. @returns the order that opens their entries @throws CliError usage */
+/** Sends the documents of the rows to the nodes. @returns the orders that open their entries @throws CliError usage */
 export async function prepareImport(
   connected: ClusterAccess,
   file: string,
   rows: readonly ParsedRow[],
   isNewSite: boolean,
   make: DocumentMaker,
-): Promise<Order> {
+): Promise<PreparedImport> {
   const subscribers = rows.some(({ listed }) => listed.fields.subscribers !== undefined);
   const knownNames = await fetchKnownNames(connected, { subscribers });
   const resolved = rows.map((row) => resolveEntry(file, row, knownNames, isNewSite, make));
-  const entries = resolved.map(({ entry }) => entry);
-  const documents = resolved.flatMap((row) => row.documents);
-  requireNew(file, resolved, await fetchEntries(connected.connection, { withoutTexts: true }));
-  requireShort(file, entries);
+  const groups = divideAmongOrders(resolved);
+  const known = await fetchEntries(connected.connection, { withoutTexts: true });
+  const remaining = withoutOpened(file, groups, known);
+  const documents = remaining.flat().flatMap((row) => row.documents);
   await sendDocuments(connected, documents);
-  return { command: 'openEntry', entries };
+  return { parts: remaining.map(partOf), openedBefore: resolved.length - remaining.flat().length };
 }

@@ -1,0 +1,99 @@
+/** `taactl register import` with a list that is too long for one order, against the real state machine. */
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { exitCodes } from '#operations/cluster-client/errors.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { keyedCluster } from '../../../support/state-machine/keyed-cluster.js';
+import { commandLineOf, serveCluster } from '../../../support/taactl/served-cluster.js';
+
+const rowsOf = (count: number): string[] =>
+  Array.from({ length: count }, (_, n) => `training,Course ${n},ann,2020-01-01,,`);
+
+async function scene(t: ExecutionContext) {
+  const keyed = keyedCluster();
+  const { appoint, node } = await serveCluster(t, keyed);
+  const ann = commandLineOf(appoint('ann', 'admin'));
+  const directory = directoryFor(t, 'register-import-');
+  const list = join(directory, 'papers.csv');
+  return {
+    keyed,
+    appoint,
+    directory,
+    admin: node.backend.admin,
+    opened: (): number => keyed.cluster.stateMachine.register().entries.size,
+    importRows: (rows: readonly string[], ...flags: readonly string[]) => {
+      writeFileSync(list, ['kind,title,responsible,from,until,file', ...rows].join('\n'));
+      return ann(['register import', list, ...flags].join(' '));
+    },
+  };
+}
+
+test.serial('the 107 papers of seven sites are imported by one command, and only once', async (t) => {
+  const { importRows, opened } = await scene(t);
+  const dryRun = await importRows(rowsOf(107), '--dry-run');
+  t.deepEqual([dryRun.code, opened()], [0, 0], dryRun.err);
+
+  const imported = await importRows(rowsOf(107), '-o json');
+  t.is(imported.code, 0, imported.err);
+  t.like(imported.json(), { orders: [{ entries: '1 to 100' }, { entries: '101 to 107' }] });
+
+  const again = await importRows(rowsOf(107));
+  t.deepEqual([again.code, opened()], [exitCodes.usage, 107]);
+});
+
+test.serial(
+  'a few rows with many files are divided too, because an order has a limited length',
+  async (t) => {
+    const { importRows, opened, directory } = await scene(t);
+    const files = Array.from({ length: 30 }, (_, n) => `${n}.txt`);
+    for (const name of files) writeFileSync(join(directory, name), name.repeat(100));
+    const imported = await importRows(rowsOf(16).map((row) => row + files.join('|')));
+    t.deepEqual([imported.code, opened()], [0, 16], imported.err);
+    t.is(imported.out.match(/openEntry/g)?.length, 2);
+  },
+);
+
+test.serial('a last row that the cluster refuses keeps all rows out', async (t) => {
+  const { importRows, opened, keyed, appoint } = await scene(t);
+  appoint('bob', 'operator');
+  keyed.order({ command: 'suspendPerson', name: 'bob', reason: 'left' });
+  const refused = await importRows([...rowsOf(101), 'training,Late,bob,,,']);
+  t.not(refused.code, 0);
+  t.regex(refused.err, /would refuse lines 102 to 103/);
+  t.is(opened(), 0);
+});
+
+test.serial('repeating an interrupted import opens the remaining rows', async (t) => {
+  const { importRows, opened, admin } = await scene(t);
+  const submit = admin.submit.bind(admin);
+  admin.submit = (...command) => {
+    if (opened() > 0) throw new RpcError('COMMAND_REFUSED', 'REGISTER_FULL');
+    return submit(...command);
+  };
+  const interrupted = await importRows(rowsOf(107));
+  t.regex(interrupted.err, /1 of 2 orders were given/);
+  t.is(opened(), 100);
+
+  admin.submit = submit;
+  const repeated = await importRows(rowsOf(107));
+  t.deepEqual([repeated.code, opened()], [0, 107], repeated.err);
+});
+
+test.serial('where papers need two signatures, each order waits and names its number', async (t) => {
+  const { importRows, opened, keyed, appoint } = await scene(t);
+  appoint('bob', 'admin');
+  const two = { signatures: 2, roles: ['admin'] } as const;
+  const change = { audit: {}, approvals: { permits: two, routine: two } };
+  keyed.order({ command: 'setClusterPolicy', basedOn: 1, change });
+  const proposed = await importRows(rowsOf(107));
+  t.deepEqual([proposed.code, opened()], [exitCodes.waiting, 0], proposed.err);
+  t.is(new Set(proposed.out.match(/approval show \d+/g)).size, 2);
+});
+
+test.serial('a list of more than 1000 rows is refused', async (t) => {
+  const { importRows, opened } = await scene(t);
+  t.deepEqual([(await importRows(rowsOf(1001))).code, opened()], [exitCodes.usage, 0]);
+});
