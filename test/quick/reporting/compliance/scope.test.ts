@@ -5,6 +5,7 @@ import { schemes } from '#reporting/compliance/core/schemes/index.js';
 import { japanTaaScopes } from '#reporting/compliance/core/schemes/japan-taa-scopes/index.js';
 import { jsonOf } from '#reporting/compliance/core/table-json.js';
 import { entryStatusOf } from '#state-machine/register/entry-status.js';
+import type { EntryKind } from '#state-machine/register/kinds.js';
 import { detailsOf } from '../../../../cmd/taactl/commands/compliance/text.js';
 import { Story } from '../../../support/reporting/compliance/story.js';
 
@@ -22,6 +23,34 @@ test('each of the 89 rows has a scope in both languages', (t) => {
       t.regex(text?.en ?? '', /^[A-Z][ -~]+\.$/, id);
       t.regex(text?.ja ?? '', JAPANESE, id);
     }
+});
+
+/** The papers and drills that several rows share, and the words by which a row names each. */
+const sharedPapers: readonly (readonly [EntryKind, en: RegExp, ja: RegExp])[] = [
+  ['operating-procedures', /operating procedures/, /業務手順書/],
+  ['incident-procedures', /incident procedures/, /障害対応手順書/],
+  ['continuity-plan', /continuity plan/, /事業継続計画/],
+  ['organisation-chart', /organisation chart/, /組織図/],
+  ['audit-rules', /audit rules/, /監査実施要綱/],
+  ['terms-of-service', /terms of service/, /サービス約款/],
+  ['drill-stop', /stop drill/, /停止訓練/],
+  ['drill-restore', /restore/, /復旧訓練/],
+  ['drill-site-loss', /drill/, /拠点喪失訓練/],
+];
+
+test('a row that is red without a shared paper or drill names it as checked', (t) => {
+  for (const [kind, en, ja] of sharedPapers)
+    for (const { id, scope } of rows.filter(({ entries }) => entries.some((one) => one.kind === kind))) {
+      t.regex(scope?.checked.en ?? '', en, id);
+      t.regex(scope?.checked.ja ?? '', ja, id);
+    }
+});
+
+test("S5 names the host's clock in Japanese", async (t) => {
+  const story = new Story();
+  story.report();
+  const { findings } = await story.row('S5');
+  t.regex(findings[0]?.says.ja ?? '', /^n1：ホスト時計 − TAA 時計/);
 });
 
 test('the rows have the numbers of the published criteria', (t) => {

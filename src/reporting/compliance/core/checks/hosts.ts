@@ -336,12 +336,12 @@ export const filesAccountedFor = dailyReportCheck(({ files: { count, changed } }
 /** One second, the resolution of timestamps in system logs. */
 const LOG_CLOCK_LIMIT = NS_PER_S;
 
-function clockFinding({ name, difference }: ComparedClock): CriterionFinding {
+function clockFinding({ name, difference }: ComparedClock, japaneseName = name): CriterionFinding {
   const remedy = ['chronyc sources', REPORT_NOW];
   if (difference === undefined)
     return red(
       `${name} could not be compared with the TAA clock`,
-      `${name} を TAA 時計と比較できませんでした`,
+      `${japaneseName} を TAA 時計と比較できませんでした`,
       { remedy },
     );
   const { offset, uncertainty } = difference;
@@ -350,13 +350,14 @@ function clockFinding({ name, difference }: ComparedClock): CriterionFinding {
   return finding(
     isNear ? 'green' : 'red',
     `${name} − TAA clock = ${stated}`,
-    `${name} − TAA 時計 = ${stated}`,
+    `${japaneseName} − TAA 時計 = ${stated}`,
     { remedy },
   );
 }
 
 export const logClocks = dailyReportCheck(({ hostClock, hostFindings, otherClocks }) => [
-  ...[hostClock, ...otherClocks].map(clockFinding),
+  clockFinding(hostClock, 'ホスト時計'),
+  ...otherClocks.map((clock) => clockFinding(clock)),
   ...hostFindings.map((code) =>
     amber(
       `the clock of the host is not disciplined as it must be (${code})`,

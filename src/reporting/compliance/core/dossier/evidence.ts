@@ -32,7 +32,7 @@ const messages = {
   },
   ja: {
     introduction:
-      '「台帳」の番号は第 5 章の登録内容を、「記録」の番号はrecords フォルダのファイルを指します（日付は UTC）。',
+      '「台帳」の番号は第 5 章の登録内容を、「記録」の番号は records フォルダのファイルを指します（日付は UTC）。',
     allNodes: '全ノード',
     allSites: '全拠点',
     record: '記録',

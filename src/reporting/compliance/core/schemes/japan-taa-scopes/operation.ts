@@ -21,8 +21,8 @@ export const operationScopes: Scopes = {
   },
   'O1.1': {
     checked: {
-      en: 'Each device in service was measured within 24 hours. Each TSA took time by NTP within three days, or answers in TAI, the timescale that its session distributes. Plain clocks, and TSAs that are stopped or never started, are not judged for distribution.',
-      ja: '運用中の各機器の計測（直近 24 時間）と、各 TSA への時刻配信（直近 3 日間の NTP の配信記録、または TSA 自身の申告）。時計のみの機器と、停止中・利用開始前の TSA は、配信の確認の対象外',
+      en: 'Each device in service was measured within 24 hours. Each TSA took time by NTP within three days, or answers in TAI, the timescale that its session distributes. Plain clocks, and TSAs that are stopped, never started or in their first two days, are not judged for distribution.',
+      ja: '運用中の各機器の計測（直近 24 時間）と、各 TSA への時刻配信（直近 3 日間の NTP の配信記録、または TSA 自身の申告）。時計のみの機器と、停止中・利用開始前・利用開始から 2 日以内の TSA は、配信の確認の対象外',
     },
     left: {
       en: 'Whether each TSA really sets its clock by the time that it takes, and what the TAA policy and the terms say.',
@@ -55,8 +55,8 @@ export const operationScopes: Scopes = {
       ja: '危殆化が報告された鍵の使用中止と障害対応の完了、加入者への通知の到達状況、未処理の疑義の有無',
     },
     left: {
-      en: 'Whether every compromise was reported promptly, whether revocation was requested from the certificate authority, and the written procedure.',
-      ja: '危殆化が漏れなく速やかに報告されたこと、認証局への失効請求の実施、運用規程と運用手順書の記載内容',
+      en: 'Whether every compromise was reported promptly, whether revocation was requested from the certificate authority, and the wording of the TAA policy, the terms of service and the procedure.',
+      ja: '危殆化が漏れなく速やかに報告されたこと、認証局への失効請求の実施、運用規程、サービス約款、運用手順書の記載内容',
     },
   },
   'O1.5': {
@@ -326,8 +326,8 @@ export const operationScopes: Scopes = {
   },
   'O8 H': {
     checked: {
-      en: 'TSAs can be stopped, backups are recent, and the service survives the loss of any one site. The incident procedures and the continuity plan are registered.',
-      ja: 'TSA の停止機能と停止訓練の結果、バックアップの取得状況、1 拠点の被災に耐える構成、障害対応手順書と事業継続計画の登録',
+      en: 'TSAs can be stopped, and a stop drill has passed. Backups are recent, the service survives the loss of any one site, and no incident is open. The incident procedures and the continuity plan are registered.',
+      ja: 'TSA の停止機能と停止訓練の結果、バックアップの取得状況、1 拠点の被災に耐える構成、障害の対応状況、障害対応手順書と事業継続計画の登録',
     },
     left: {
       en: 'Whether the procedures for stopping and recovering are suitable.',
@@ -336,8 +336,8 @@ export const operationScopes: Scopes = {
   },
   'O8.1': {
     checked: {
-      en: 'A TAA clock stops by itself beyond the stated accuracy, and each clock is within it now. The incidents of such stops are closed, and no notice is outstanding.',
-      ja: '精度逸脱時に TAA 時計を自動停止する設定、各 TAA 時計の現在の時刻差、精度逸脱に係る障害対応と加入者への通知の状況',
+      en: 'A TAA clock stops by itself beyond the stated accuracy, and each clock is within it now. The incidents of such stops are closed, and no notice or doubt is outstanding. The incident procedures are registered.',
+      ja: '精度逸脱時に TAA 時計を自動停止する設定、各 TAA 時計の現在の時刻差、精度逸脱に係る障害対応と加入者への通知の状況、未処理の疑義の有無、障害対応手順書の登録',
     },
     left: {
       en: 'Whether recovery and notice were prompt, and the written procedure.',
@@ -346,8 +346,8 @@ export const operationScopes: Scopes = {
   },
   'O8.2': {
     checked: {
-      en: "A verified backup is recent and lies on another volume, the nodes' keys are copied, and a restore drill has passed.",
-      ja: '検証済みバックアップの取得状況と保管先、鍵の複製の有無、復旧訓練の結果',
+      en: "A verified backup is recent and lies on another volume, the nodes' keys are copied, and a restore drill has passed. Any recovery was announced. The incident procedures are registered.",
+      ja: '検証済みバックアップの取得状況と保管先、鍵の複製の有無、復旧訓練の結果、記録からの復旧があった場合の周知、障害対応手順書の登録',
     },
     left: {
       en: 'Spare hardware and software, whether recovery is quick enough, and the written procedure.',

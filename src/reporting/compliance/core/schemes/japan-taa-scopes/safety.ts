@@ -55,8 +55,8 @@ export const safetyScopes: Scopes = {
   },
   S5: {
     checked: {
-      en: "The clock of each node's host, and of each other server that a node is told to compare, is within one second of the TAA clock.",
-      ja: '各ノードのホストと、比較対象に設定したサーバの時計の、TAA 時計との時刻差（1 秒以内）',
+      en: "The clock of each node's host, and of each other server that a node is told to compare, is within one second of the TAA clock. The operating procedures are registered.",
+      ja: '各ノードのホストと、比較対象に設定したサーバの時計の、TAA 時計との時刻差（1 秒以内）、業務手順書の登録',
     },
     left: {
       en: 'Whether these are all servers that keep logs, and whether one second is accurate enough.',

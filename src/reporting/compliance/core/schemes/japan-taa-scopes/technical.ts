@@ -35,8 +35,8 @@ export const technicalScopes: Scopes = {
   },
   T4: {
     checked: {
-      en: 'Certificates have a retention period, and lie in a signed log at several sites with no unexplained disagreement. The paper on record keeping is registered.',
-      ja: '時刻差証明書の保管期間の定め、複数拠点での署名付きログの保管とその不一致・破損の有無、保管方法・体制の説明資料の登録',
+      en: 'Certificates have a retention period, and lie in a signed log at several sites with no unexplained disagreement. Outside time-stamps on the log are recent, if any are configured. The paper on record keeping is registered.',
+      ja: '時刻差証明書の保管期間の定め、複数拠点での署名付きログの保管とその不一致・破損の有無、外部のタイムスタンプの取得状況（設定がある場合）、保管方法・体制の説明資料の登録',
     },
     left: {
       en: 'Whether organisation and method of keeping are suitable, what the TAA policy says of them, and conformity to JIS X 5094, 7.4.5.',
