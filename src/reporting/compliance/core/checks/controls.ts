@@ -58,7 +58,7 @@ export const severalSign = sinceVersion6((context) => {
   return [
     green(
       `what permits takes ${signatures} signatures, of ${able} people; nobody approves their own order`,
-      `登録、停止解除その他の権限付与に係る操作には、権限者 ${able} 名のうち ${signatures} 名の署名を必要とし、自己承認は認めていません`,
+      `要員の登録、停止解除その他の権限付与に係る操作には、権限者 ${able} 名のうち ${signatures} 名の署名を必要とし、自己承認は認めていません`,
       { records },
     ),
   ];

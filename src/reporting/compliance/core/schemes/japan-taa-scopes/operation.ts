@@ -336,8 +336,8 @@ export const operationScopes: Scopes = {
   },
   'O8.1': {
     checked: {
-      en: 'A TAA clock stops by itself beyond the stated accuracy, and each clock is within it now. The incidents of such stops are closed, and no notice or doubt is outstanding. The incident procedures are registered.',
-      ja: '精度逸脱時に TAA 時計を自動停止する設定、各 TAA 時計の現在の時刻差、精度逸脱に係る障害対応と加入者への通知の状況、未処理の疑義の有無、障害対応手順書の登録',
+      en: 'A TAA clock stops by itself beyond the stated accuracy, and each clock serves time and agreed with its reference at its last comparison. The incidents of such stops are closed, and no notice or doubt is outstanding. The incident procedures are registered.',
+      ja: '精度逸脱時に TAA 時計を自動停止する設定、各 TAA 時計の状態と基準時刻源との直近の比較結果、精度逸脱に係る障害対応と加入者への通知の状況、未処理の疑義の有無、障害対応手順書の登録',
     },
     left: {
       en: 'Whether recovery and notice were prompt, and the written procedure.',
