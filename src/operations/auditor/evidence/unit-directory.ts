@@ -10,6 +10,7 @@ import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
 import { fetchClients } from '../../cluster-client/answers.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
+import { retrying, THROUGH_ELECTION, type RetryRule } from '../../cluster-client/retry.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { unitCertificatesIn } from '#evidence/moment/units.js';
 import { matchUnit } from '#evidence/moment/unit-match.js';
@@ -81,9 +82,21 @@ export async function unitsInCopy(
   return { ...directory, withEarlierUnits: () => (scanned ??= scan()) };
 }
 
+/**
+ * A node begins to seek the earlier units when it is first asked, and refuses after three seconds while its search goes on. So a repeated
+ * call soon succeeds. A node that lacks its history index can need hours, and that refusal is not repeated.
+ */
+const THROUGH_FIRST_SEARCH: RetryRule = {
+  ...THROUGH_ELECTION,
+  attempts: 4,
+  isPassing: ({ reason, missingHistory }) => reason === 'CATCHING_UP' && missingHistory == null,
+};
+
 /** Empty if the node is of release 0.12.0 or earlier. */
 async function ownUnitLists({ connection }: ClusterAccess): Promise<readonly UnitsOfDevice[]> {
-  const { value } = await connection.call('ListClients', { device: '', withUnitLists: true });
+  const { value } = await retrying(THROUGH_FIRST_SEARCH, () =>
+    connection.call('ListClients', { device: '', withUnitLists: true }),
+  );
   return value.unitLists;
 }
 

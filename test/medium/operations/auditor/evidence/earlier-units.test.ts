@@ -120,6 +120,22 @@ test('a subscriber gets the staff’s answers about removed, moved and stolen un
   t.like((await taactl([...fetch, '-o', 'json', ...served.subscriber])).json(), { answer: 'yes' });
 });
 
+test('a subscriber’s check waits for a node’s first search for earlier units, and says Cannot tell only if that goes on', async (t) => {
+  const { log, folder, documents } = stage(t);
+  const { backend, subscriber } = await log.listen(t, folder);
+  const { unitLists } = backend.subscriberIndex;
+  const answerAfter = async (refusals: number) => {
+    let calls = 0;
+    backend.subscriberIndex.unitLists = (devices) =>
+      ++calls <= refusals
+        ? Promise.reject(new RpcError('CATCHING_UP'))
+        : unitLists.call(backend.subscriberIndex, devices);
+    return (await taactl(['check', join(documents, 'foreign.tsr'), '-o', 'json', ...subscriber])).json();
+  };
+  t.like(await answerAfter(2), { rows: [{ answer: 'noEvidence' }] });
+  t.like(await answerAfter(Infinity), { rows: [{ answer: 'cannotTell' }] });
+});
+
 test('a subscriber’s list of devices names no units of others, and waits for the index only if units are asked for', async (t) => {
   const { log, rival } = stage(t);
   const { node, connection } = await log.serve(t);
