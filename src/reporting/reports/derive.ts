@@ -33,6 +33,12 @@ export interface PlacedLeaf {
   readonly leaf: Uint8Array;
 }
 
+/** A search among the records of one device, from the leaf `start` on. */
+export interface DeviceSearch {
+  readonly device: string;
+  readonly start: number;
+}
+
 /** A view of the log up to a fixed last leaf. */
 export interface ReportLog {
   /** The number of leaves in the view. */
@@ -48,8 +54,8 @@ export interface ReportLog {
    * where the log has them.
    */
   readonly audits: (devices: readonly string[], window: Span, take: (row: AuditRow) => void) => Promise<void>;
-  /** The first `measurement` record of each of these devices. A device that was never audited has no result. */
-  readonly firstAudits: (devices: readonly string[]) => Promise<readonly PlacedLeaf[]>;
+  /** For each search, the first record of this type. A search that finds none has no result. */
+  readonly firstRecords: (type: string, searches: readonly DeviceSearch[]) => Promise<readonly PlacedLeaf[]>;
   /** At least the clock comparisons recorded in the period, which must have ended within this log. */
   readonly clocks: (period: Span) => Promise<readonly ClockSum[]>;
 }

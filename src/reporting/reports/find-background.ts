@@ -1,6 +1,6 @@
 /**
- * Completes the background of a report (./core/background.ts) with the first audit of each TSA. A log has too many audits to read them all
- * for that, so nodes and `taactl` search for the first ones, each in their own way.
+ * Completes the background of a report (./core/background.ts) with the first audit of each TSA, and its first pass after each suspension
+ * of a key. A log has too many audits to read them all for that, so nodes and `taactl` search for these, each in their own way.
  */
 
 import { recordOf } from '#evidence/log/audit-records.js';
@@ -8,17 +8,20 @@ import type { BackgroundLog, ReportBackground } from './core/background.js';
 import type { ReportLog } from './derive.js';
 
 /**
- * @param known has read the log at least up to `size`, and remembers the first audits that are found here
+ * @param known has read the log at least up to `size`, and remembers the audits that are found here
  * @param size the number of leaves from which the report was derived
  */
 export async function findBackground(
   known: BackgroundLog,
-  findFirstAudits: ReportLog['firstAudits'],
+  findFirst: ReportLog['firstRecords'],
   subscriber: string,
   size: number,
 ): Promise<ReportBackground> {
-  const devices = known.withoutFirstAudit(subscriber);
-  const found = devices.length === 0 ? [] : await findFirstAudits(devices);
-  for (const { index, leaf } of found) known.addFirstAudit(index, recordOf(leaf) ?? new Map());
+  const unaudited = known.withoutFirstAudit(subscriber).map((device) => ({ device, start: 0 }));
+  for (const { index, leaf } of await findFirst('measurement', unaudited))
+    known.addFirstAudit(index, recordOf(leaf) ?? new Map());
+  // Only a passed audit gets a certificate.
+  for (const { index, leaf } of await findFirst('certificate', known.suspensionsWithoutPass(subscriber)))
+    known.addPass(index, recordOf(leaf) ?? new Map());
   return known.of(subscriber, size);
 }

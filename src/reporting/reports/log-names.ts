@@ -51,7 +51,12 @@ export async function readReportNames(
     const text = await body(hash);
     if (text !== null) notes.set(hexOf(hash), new TextDecoder().decode(text));
   }
-  const background = await findBackground(backgroundLog, log.firstAudits, report.subscriber, report.log.size);
+  const background = await findBackground(
+    backgroundLog,
+    log.firstRecords,
+    report.subscriber,
+    report.log.size,
+  );
   const names = {
     issuer: report.cluster,
     subscriber: subscriber?.name ?? report.subscriber,

@@ -49,12 +49,17 @@ export function scannedLog(read: ReadLeaves, size: number): ReportLog {
       }
       for (const queue of queues.values()) queue.finish();
     },
-    firstAudits: async (devices) => {
-      const wanted = new Set(devices);
+    firstRecords: async (type, searches) => {
       const found: PlacedLeaf[] = [];
-      for await (const measurement of records(['measurement'], { leaf: 0 })) {
-        if (wanted.delete(commonOf(deviceIn.pick(measurement.leaf)).device ?? '')) found.push(measurement);
-        if (wanted.size === 0) break;
+      let open = searches;
+      for await (const record of records([type], {
+        leaf: Math.min(size, ...open.map(({ start }) => start)),
+      })) {
+        const { device } = commonOf(deviceIn.pick(record.leaf));
+        const unanswered = open.filter((search) => search.device !== device || search.start > record.index);
+        if (unanswered.length < open.length) found.push(record);
+        open = unanswered;
+        if (open.length === 0) break;
       }
       return found;
     },

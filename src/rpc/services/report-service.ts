@@ -67,10 +67,11 @@ const backgroundFields = ({ rules, retirements, devices = [], drillRecords = [] 
   rules,
   drillRecords: [...drillRecords],
   retirements: retirements.map((period) => ({ device: period.device, ...periodFields(period) })),
-  devices: devices.map(({ device, firstAudit, keyless }) => ({
+  devices: devices.map(({ device, firstAudit, keyless, passesAfterSuspensions = [] }) => ({
     device,
     firstAuditTaiNs: String(firstAudit ?? 0n),
     keyless: keyless.map(periodFields),
+    passesAfterSuspensionsTaiNs: passesAfterSuspensions.map(String),
   })),
 });
 

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { JudgedMoment } from '#evidence/moment/index.js';
 import type { Difference, EvidenceChoice, ReportDifference } from './difference.js';
-import { awaitsSuspendedKey, hasNoReadyTsa, MONTH } from './months.js';
+import { awaitsSuspendedKey, hasNoReadyTsa } from './months.js';
 
 export interface IntendedDifference {
   /** Words of the line in CHANGELOG.md that tells users about the difference. */
@@ -76,17 +76,8 @@ const gains = ({ released, current }: ReportDifference, key: string): boolean =>
 const advisesStart = (month: ReportDifference): boolean =>
   gains(month, 'start') && hasNoReadyTsa(month.facts);
 
-/** A report counts passes by the day, so it cannot show one on the day of the suspension, or in an earlier month. */
 const advisesKey = (month: ReportDifference): boolean =>
-  gains(month, 'suspendedKey') &&
-  month.facts.tsas.some(
-    (tsa) =>
-      awaitsSuspendedKey(tsa) ||
-      (tsa.lastSuspension !== null && !isShownAfter(tsa.lastPass ?? '', tsa.lastSuspension)),
-  );
-
-const isShownAfter = (pass: string, suspension: string): boolean =>
-  pass >= MONTH && pass.slice(0, 10) > suspension.slice(0, 10);
+  gains(month, 'suspendedKey') && month.facts.tsas.some(awaitsSuspendedKey);
 
 const excusesDrill = ({ facts, released, current }: ReportDifference): boolean =>
   facts.tsas.some(({ wasDrilled }) => wasDrilled) && released.colour === 'bad' && current.colour === 'good';

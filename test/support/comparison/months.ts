@@ -35,6 +35,8 @@ export interface TsaFacts {
   wasDrilled: boolean;
   /** Its termination is ordered, and its keys are suspended, as `taactl client retire --now` does. */
   isRetired: boolean;
+  /** A suspension took its last usable key. */
+  lostLastKey: boolean;
   /** When a key was last suspended, as a UTC label. */
   lastSuspension: string | null;
   lastPass: string | null;
@@ -125,7 +127,13 @@ class Month extends Calendar {
   add(name: string, unit = newUnit()): Tsa {
     const device = this.register(name, this.step(`${name} is registered`));
     const keys = new Map([[name, 'usable' as const]]);
-    const never = { isAudited: false, wasDrilled: false, lastSuspension: null, lastPass: null };
+    const never = {
+      isAudited: false,
+      wasDrilled: false,
+      lostLastKey: false,
+      lastSuspension: null,
+      lastPass: null,
+    };
     const tsa: Tsa = { name, device, key: name, keys, unit, isStopped: false, isRetired: false, ...never };
     this.tsas.push(tsa);
     this.setUnit(tsa, unit);
@@ -169,6 +177,7 @@ class Month extends Calendar {
     if (how === 'suspended') tsa.lastSuspension = this.now;
     this.#keyOrder(tsa, key, how === 'suspended' ? 'suspendCredential' : 'revokeCredential');
     tsa.keys.set(key, how);
+    if (how === 'suspended' && ![...tsa.keys.values()].includes('usable')) tsa.lostLastKey = true;
     if (key === tsa.key) this.running.delete(tsa.device);
   }
 
@@ -297,12 +306,25 @@ export function generateMonth(seed: number): { readonly log: Calendar; readonly 
   const { prng, tsas, story } = month;
   const first = month.add('first');
   month.switchOn(first);
-  const second = prng.pick(['none', 'none', 'none', 'own unit', 'pair', 'idle standby', 'tried standby']);
+  const second = prng.pick([
+    'none',
+    'none',
+    'standby with a new key',
+    'own unit',
+    'pair',
+    'idle standby',
+    'tried standby',
+  ]);
   if (second === 'own unit') month.switchOn(month.add('second'));
   else if (second !== 'none') {
     const standby = month.add('standby', first.unit);
     if (second !== 'idle standby') month.switchOn(standby);
-    if (second === 'tried standby') month.switchOff(standby);
+    if (second === 'standby with a new key') {
+      const key = month.addKey(standby);
+      month.endKey(standby, standby.key, 'suspended');
+      month.switchOn(standby, key);
+    }
+    if (second !== 'pair' && second !== 'idle standby') month.switchOff(standby);
   }
   for (let left = prng.pick([0, 1, 1, 1, 2, 2, 3]); left > 0; left--) {
     const running = tsas.filter(({ device }) => month.running.has(device));

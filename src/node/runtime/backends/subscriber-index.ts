@@ -15,7 +15,7 @@ import {
   backgroundRecordTypes,
   type ReportBackground,
 } from '#reporting/reports/core/background.js';
-import type { PlacedLeaf } from '#reporting/reports/derive.js';
+import type { DeviceSearch, PlacedLeaf } from '#reporting/reports/derive.js';
 import { findBackground } from '#reporting/reports/find-background.js';
 import type {
   ConfirmedReport,
@@ -74,14 +74,13 @@ export class SubscriberIndex implements SubscriberIndexBackend {
 
   async reportBackground(subscriber: string, size: number): Promise<ReportBackground> {
     await this.#catchUp();
-    return findBackground(this.#background, (devices) => this.#findFirstAudits(devices), subscriber, size);
+    return findBackground(this.#background, this.#findFirstRecords.bind(this), subscriber, size);
   }
 
-  async #findFirstAudits(devices: readonly string[]): Promise<readonly PlacedLeaf[]> {
+  async #findFirstRecords(type: string, searches: readonly DeviceSearch[]): Promise<readonly PlacedLeaf[]> {
     const found: PlacedLeaf[] = [];
-    for (const device of devices) {
-      const filter = { type: 'measurement', device };
-      const query = { filter, start: 0, end: this.#read, limit: 1, newest: false };
+    for (const { device, start } of searches) {
+      const query = { filter: { type, device }, start, end: this.#read, limit: 1, newest: false };
       const [index] = (await this.#history.records(query)).leaves;
       if (index === undefined) continue;
       const [leaf = new Uint8Array(0)] = await this.#log.entries(index, 1);

@@ -4,7 +4,7 @@
  */
 
 import { fromHistory, type LogReader } from '../../cluster-client/log-reader.js';
-import type { PlacedLeaf, ReportLog } from '#reporting/reports/derive.js';
+import type { DeviceSearch, PlacedLeaf, ReportLog } from '#reporting/reports/derive.js';
 import { firstAt } from '#reporting/reports/scan.js';
 
 /** Records of one type that are held at a time. The token lists of a month can take gigabytes. */
@@ -25,8 +25,8 @@ export const withIndexedRecords = (scanned: ReportLog, reader: Pick<LogReader, '
       start = last.index + 1;
     }
   },
-  firstAudits: async (devices) =>
-    (await findFirstAudits(reader, devices, scanned.size)) ?? scanned.firstAudits(devices),
+  firstRecords: async (type, searches) =>
+    (await findFirstRecords(reader, type, searches, scanned.size)) ?? scanned.firstRecords(type, searches),
 });
 
 const findIndexed = (
@@ -40,16 +40,17 @@ const findIndexed = (
     return all.flat().sort((a, b) => a.index - b.index);
   });
 
-const findFirstAudits = (
+const findFirstRecords = (
   reader: Pick<LogReader, 'find'>,
-  devices: readonly string[],
+  type: string,
+  searches: readonly DeviceSearch[],
   end: number,
 ): Promise<readonly PlacedLeaf[] | null> =>
   fromHistory(async () => {
     const found: PlacedLeaf[] = [];
-    for (const device of devices) {
-      const filter = { type: 'measurement', device };
-      found.push(...(await reader.find({ filter, start: 0, end, limit: 1, newest: false })));
+    for (const { device, start } of searches) {
+      const filter = { type, device };
+      found.push(...(await reader.find({ filter, start, end, limit: 1, newest: false })));
     }
     return found;
   });

@@ -115,10 +115,11 @@ function backgroundIn({
   return {
     rules,
     retirements: retirements.map((period) => ({ device: period.device, ...periodIn(period) })),
-    devices: devices.map(({ device, firstAuditTaiNs, keyless }) => ({
+    devices: devices.map(({ device, firstAuditTaiNs, keyless, passesAfterSuspensionsTaiNs }) => ({
       device,
       firstAudit: firstAuditTaiNs === '0' ? null : taiNs(BigInt(firstAuditTaiNs)),
       keyless: keyless.map(periodIn),
+      passesAfterSuspensions: passesAfterSuspensionsTaiNs.map((time) => taiNs(BigInt(time))),
     })),
     drillRecords: drillRecords.map(Number),
   };

@@ -32,6 +32,8 @@ export interface DeviceBackground {
   readonly firstAudit: TaiNs | null;
   /** The periods in which every key of the device was suspended or reported as stolen. */
   readonly keyless: readonly Period[];
+  /** When the device first passed an audit after each suspension of a key. A node of release 0.12.0 or earlier lists none. */
+  readonly passesAfterSuspensions?: readonly TaiNs[];
 }
 
 export interface ReportBackground {
@@ -56,6 +58,12 @@ const deviceRecordTypes = [
 export const backgroundRecordTypes = [...deviceRecordTypes, ...drillRecordTypes] as const;
 
 type Moment = Readonly<{ leaf: number; time: TaiNs }>;
+
+interface KeySuspension {
+  readonly leaf: number;
+  /** Null until a later pass has been found. */
+  firstPass: Moment | null;
+}
 
 /** For each device, the periods in which some condition held. */
 class DevicePeriods {
@@ -90,6 +98,8 @@ export class BackgroundLog {
   readonly #keyless = new DevicePeriods();
   /** By device: the first audits that have been found so far. */
   readonly #firstAudits = new Map<string, Moment>();
+  /** By device. */
+  readonly #suspensions = new Map<string, KeySuspension[]>();
   readonly #drills = new StopDrills();
 
   /** Takes the records in the order of the log, and ignores those of other types. @throws CborError for one that cannot be read */
@@ -116,6 +126,26 @@ export class BackgroundLog {
     this.#firstAudits.set(device, { leaf, time: taiNs(time) });
   }
 
+  /** Where to search for the passes that `addPass` takes. */
+  suspensionsWithoutPass(subscriber: string): readonly { readonly device: string; readonly start: number }[] {
+    return this.#devices.of(subscriber).flatMap(({ device }) =>
+      this.#suspensionsOf(device)
+        .filter(({ firstPass }) => firstPass === null)
+        .map(({ leaf }) => ({ device, start: leaf })),
+    );
+  }
+
+  /** @param record the first `certificate` of a device after a suspension. Add those of one device in the order of the log */
+  addPass(leaf: number, record: CborMap): void {
+    const { device, time } = strictFieldsOf('certificate', record, leaf);
+    for (const suspension of this.#suspensionsOf(device))
+      if (suspension.leaf < leaf) suspension.firstPass ??= { leaf, time: taiNs(time) };
+  }
+
+  #suspensionsOf(device: string): readonly KeySuspension[] {
+    return this.#suspensions.get(device) ?? [];
+  }
+
   /**
    * Call this through `findBackground`, because a device without an added first audit counts as never audited.
    * @param size the number of leaves from which the report was derived
@@ -128,7 +158,10 @@ export class BackgroundLog {
     const devices = ids.map((device) => {
       const first = this.#firstAudits.get(device);
       const firstAudit = first !== undefined && first.leaf < size ? first.time : null;
-      return { device, firstAudit, keyless: this.#keyless.of(device, size) };
+      const passesAfterSuspensions = this.#suspensionsOf(device).flatMap(({ firstPass }) =>
+        firstPass !== null && firstPass.leaf < size ? [firstPass.time] : [],
+      );
+      return { device, firstAudit, keyless: this.#keyless.of(device, size), passesAfterSuspensions };
     });
     const retirements = ids.flatMap((device) =>
       this.#retirements.of(device, size).map(({ from, to }) => ({ device, from, to })),
@@ -156,6 +189,8 @@ export class BackgroundLog {
         const { device } = strictFieldsOf(type, record, leaf);
         this.#devices.add(leaf, record);
         if (type === 'registration') this.#registrations.set(device, leaf);
+        else if (strictFieldsOf(type, record, leaf).change === 'suspended')
+          this.#suspensions.set(device, [...this.#suspensionsOf(device), { leaf, firstPass: null }]);
         return device;
       }
       case 'serviceTerminated': {

@@ -46,6 +46,27 @@ test('the suspension of the key in use claims nothing about its cost, and gets a
   t.deepEqual((await log.month('2026-12')).in('en').advice, [advice.noAudit('tsa-1')]);
 });
 
+test('a TSA that passed with its new key and is then off for a month gets no advice about the old key', async (t) => {
+  const log = new OneTsa();
+  log.key('2026-10-31T01:00:00Z', 'addCredential', 'new');
+  log.start(log.device, 'new', '2026-10-31T02:00:00Z');
+  log.key('2026-10-31T03:00:00Z', 'suspendCredential', 'old');
+  log.until('2026-10-31T07:00:00Z');
+  log.running.delete(log.device);
+  t.like((await log.month('2026-11')).in('en'), { tone: 'bad', advice: [advice.noAudit('tsa-1')] });
+});
+
+test('neither a failed audit nor a pass before the suspension ends the advice about a key of an earlier month', async (t) => {
+  const log = new OneTsa();
+  log.key('2026-10-30T02:00:00Z', 'addCredential', 'second');
+  log.start(log.device, 'second', '2026-10-30T03:00:00Z');
+  log.key('2026-10-30T04:00:00Z', 'suspendCredential', 'old');
+  log.key('2026-10-31T01:00:00Z', 'addCredential', 'third');
+  log.key('2026-10-31T02:00:00Z', 'suspendCredential', 'second');
+  log.audit(log.device, 'third', log.until('2026-10-31T03:00:00Z'), 2_000n);
+  t.true((await log.month('2026-11')).in('en').advice.includes(advice.suspendedKey('tsa-1')));
+});
+
 test('a key that was replaced on the last day of the month needs no advice', async (t) => {
   const log = new OneTsa();
   log.key('2026-11-30T01:00:00Z', 'addCredential', 'new');

@@ -12,7 +12,7 @@ import { keyOfAdvice } from '../../../support/comparison/reports.js';
 import { runs } from '../../../support/runs.js';
 
 /** Together, these seeds reach every case that the test counts. A new kind of event in the generator needs new ones. */
-const TELLING_SEEDS: readonly number[] = [14, 25, 34, 45];
+const TELLING_SEEDS: readonly number[] = [5, 14, 25, 34, 45];
 const FIRST_OTHER_SEED = 1_000;
 
 test('a report advises restoring a key and starting a TSA in exactly the months that need it', async (t) => {
@@ -28,15 +28,18 @@ test('a report advises restoring a key and starting a TSA in exactly the months 
     t.is(keys.includes('start'), hasNoReadyTsa(facts), story);
     if (hasNoReadyTsa(facts)) reached.add(tone === 'bad' ? 'start, red' : 'start, not red');
 
-    const hasSuspendedKey = facts.tsas.some(
+    const withSuspendedKey = facts.tsas.filter(
       (tsa) => !tsa.isRetired && [...tsa.keys.values()].includes('suspended'),
     );
     if (facts.tsas.some(awaitsSuspendedKey)) {
       t.true(keys.includes('suspendedKey'), story);
       reached.add('no pass since a suspension');
-    } else if (!hasSuspendedKey || tone === 'good') {
+    } else if (tone === 'good' || !withSuspendedKey.some(({ lostLastKey }) => lostLastKey)) {
+      // A month that is red for the loss of a last key advises for as long as that key stays suspended.
       t.false(keys.includes('suspendedKey'), story);
-      if (hasSuspendedKey) reached.add('a replaced key');
+      if (withSuspendedKey.length > 0) reached.add('a replaced key');
+      if (withSuspendedKey.some(({ lastPass }) => (lastPass ?? '') < MONTH))
+        reached.add('a replaced key, idle');
     }
 
     const spares = facts.tsas.filter(({ isAudited }) => !isAudited);
@@ -48,6 +51,7 @@ test('a report advises restoring a key and starting a TSA in exactly the months 
     'start, red',
     'no pass since a suspension',
     'a replaced key',
+    'a replaced key, idle',
     'a spare',
   ])
     t.true(reached.has(one), one);

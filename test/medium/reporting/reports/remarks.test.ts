@@ -115,15 +115,30 @@ for (const version of [9, 11])
     t.regex(sentence, /^tsa-2 (was without service|had no valid certificate) for 31 d/);
   });
 
-test('a node, its index and a copy of the log agree on the first audits, and ignore those after the report', async (t) => {
+test('a node, its index and a copy of the log agree on the first audits and passes, and ignore those after the report', async (t) => {
   const log = new Running();
   const spare = log.register('spare', log.until('2026-10-22T03:00:00Z'));
+  const change = (
+    label: string,
+    command: 'addCredential' | 'suspendCredential',
+    device: string,
+    key: string,
+  ) => log.order(log.until(label), { command, device, spki: keyOf(key), reason: 'as agreed' });
+  for (const [hour, device] of [log.device, spare].entries()) {
+    change(`2026-10-23T0${hour}:10:00Z`, 'addCredential', device, `unused-${hour}`);
+    change(`2026-10-23T0${hour}:20:00Z`, 'suspendCredential', device, `unused-${hour}`);
+  }
   const { report } = await log.month('2026-10');
   log.start(spare, 'spare', '2026-11-02T03:00:00Z');
   log.register('later', '2026-11-02T03:01:00Z');
   const expected = [
-    { device: log.device, firstAudit: at('2026-10-21T03:00:01Z'), keyless: [] },
-    { device: spare, firstAudit: null, keyless: [] },
+    {
+      device: log.device,
+      firstAudit: at('2026-10-21T03:00:01Z'),
+      keyless: [],
+      passesAfterSuspensions: [at('2026-10-23T06:00:01Z')],
+    },
+    { device: spare, firstAudit: null, keyless: [], passesAfterSuspensions: [] },
   ];
 
   const { leaves } = log.cluster;

@@ -3,8 +3,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DeviceBackground } from '#reporting/reports/core/background.js';
+import type { DerivedReport } from '#reporting/reports/derive.js';
 import test, { type ExecutionContext } from 'ava';
 import { bytesOf, hexOf } from '#base/bytes.js';
+import type { TaiNs } from '#base/time/types.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { nodeOf } from '../../../support/console/world.js';
 import { directoryFor } from '../../../support/directory-for.js';
@@ -13,12 +15,15 @@ import { MONTH, TwoSubscribers } from '../../../support/rpc/two-subscribers.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { DAY } from '../../../support/evidence/audited-device.js';
 import { exampleReport } from '../../../support/reporting/reports/example.js';
+import { Calendar } from '../../../support/reporting/reports/calendar.js';
+import { at } from '../../../support/reporting/reports/month-log.js';
+import { keyOf } from '../../../support/state-machine/cluster.js';
 
 const example = exampleReport();
 
 /** A node that has the example on record, and taactl as a person of its subscriber has set it up. */
-async function subscriberWithReport(t: ExecutionContext) {
-  const { derived } = await example;
+async function subscriberWithReport(t: ExecutionContext, other?: DerivedReport) {
+  const derived = other ?? (await example).derived;
   const world = new TwoSubscribers();
   world.wait(32n * DAY);
   world.report('s-1', derived.file);
@@ -106,6 +111,26 @@ test('a subscriber learns from the node that a TSA was never started, and an old
     notStarted,
   );
   t.notRegex(await pageWith([]), notStarted);
+});
+
+test('a subscriber learns from the node that a TSA passed an audit after the suspension of a key', async (t) => {
+  const log = new Calendar('2026-10-30');
+  const device = log.register('old', log.until('2026-10-30T01:00:00Z'));
+  const reason = 'as agreed';
+  log.order('2026-10-30T01:01:00Z', { command: 'addCredential', device, spki: keyOf('new') });
+  log.order('2026-10-30T01:02:00Z', { command: 'suspendCredential', device, spki: keyOf('old'), reason });
+  log.offUntil('2026-12-02');
+  const { node, run, file } = await subscriberWithReport(t, await log.report(MONTH));
+  const pageWith = async (passesAfterSuspensions: readonly TaiNs[]): Promise<string> => {
+    const devices = [{ device, firstAudit: at('2026-10-31'), keyless: [], passesAfterSuspensions }];
+    node.backend.subscriberIndex.reportBackground = () =>
+      Promise.resolve({ rules: 4, retirements: [], devices });
+    const out = file(`${passesAfterSuspensions.length}.html`);
+    await run('report', 'get', 's-1', MONTH, '--format', 'html', '--language', 'en', '--out', out);
+    return readFileSync(out, 'utf8');
+  };
+  t.notRegex(await pageWith([at('2026-10-31')]), /restore the last key/);
+  t.regex(await pageWith([]), /restore the last key/);
 });
 
 test('a subscriber learns from the node which stops were drills', async (t) => {

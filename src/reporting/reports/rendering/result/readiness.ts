@@ -30,11 +30,16 @@ function isKeylessAtEnd({ device, availability }: DeviceReport, shown: RenderCon
 }
 
 /**
- * Whether the report shows a passed audit after this time. The report counts passes by the day, so the day of that time shows nothing. On
- * the month's last day, a TSA that still has service when three more audits were due counts as having passed one.
+ * Whether the TSA passed an audit between the suspension of a key at this time and the end of the month. The background tells that, also
+ * for a pass in an earlier month.
+ *
+ * Without the background only the report can show a pass. It counts passes by the day, so the day of the suspension shows nothing. On the
+ * month's last day, a TSA that still has service when three more audits were due counts as having passed one.
  */
 export function hasPassedSince(tsa: DeviceReport, time: TaiNs, shown: RenderContext): boolean {
   const { period, standards } = shown.report.content;
+  const passes = shown.backgroundOf(tsa.device)?.passesAfterSuspensions ?? [];
+  if (passes.some((pass) => time < pass && pass < period.to)) return true;
   if (certifiedDays(tsa, period).some((start) => start > time)) return true;
   const interval = (tsa.standards.at(-1) ?? standards.at(-1))?.interval;
   const isServedAtEnd = shown.hasAvailability && tsa.availability.periods.every(({ to }) => to < period.to);

@@ -19,6 +19,10 @@ export interface DeviceBackground {
    * In the order of time.
    */
   'keyless'?: (_taa_v1_KeylessPeriod)[];
+  /**
+   * When the device first passed an audit after each suspension of a key. A node of release 0.12.0 or earlier lists none. Unit: TAI ns.
+   */
+  'passesAfterSuspensionsTaiNs'?: (number | string | Long)[];
 }
 
 /**
@@ -37,4 +41,8 @@ export interface DeviceBackground__Output {
    * In the order of time.
    */
   'keyless': (_taa_v1_KeylessPeriod__Output)[];
+  /**
+   * When the device first passed an audit after each suspension of a key. A node of release 0.12.0 or earlier lists none. Unit: TAI ns.
+   */
+  'passesAfterSuspensionsTaiNs': (string)[];
 }
