@@ -37,10 +37,14 @@ const answersIn = (judged: JudgedMoment): readonly JudgedMoment[] =>
 const inAnswers: readonly IntendedDifference[] = [
   {
     changelog: 'beside a standby that was never started',
+    // The idle host's own bracket is empty. The bracket of another moment may add an old audit of that host.
     covers: uncoveredAnswers(
-      (released, current) =>
+      (released, current, evidence) =>
         released.isOfAnotherMoment === true &&
-        released.group.some(({ state, judged }) => state === 'closed' && judged?.before === null) &&
+        released.group.some(
+          ({ state, judged }) =>
+            state === 'closed' && (judged?.before === null || evidence === 'own and other'),
+        ) &&
         isDeepStrictEqual(released.group, current.group) &&
         (current.answer === 'no'
           ? current.assumesOwnBracket === true
