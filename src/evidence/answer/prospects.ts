@@ -22,7 +22,10 @@ export function prospectClause(
 ): Clause {
   const best = token.withoutInterlock ? bySpotChecks : token.isConfirmed ? plainYes[1] : yesByAudits[1];
   const en = best === plainYes[1] ? best.en : `only "${best.en}"`;
-  const step = nextStep(`the answer can then become ${en}`, `その時点で、判定は最良で「${best.ja}」になります`);
+  const step = nextStep(
+    `the answer can then become ${en}`,
+    `その時点で、判定は最良で「${best.ja}」になります`,
+  );
   return { ...step, isProspect: true };
 }
 

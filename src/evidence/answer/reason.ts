@@ -5,7 +5,15 @@
  * Provisional and Not shown begin with the next step, because the reader has no final answer yet. Every other answer begins with its cause.
  */
 
-import { asSentence, bilingual, clausesOf, joinClauses, joinSentences, type Bilingual, type Clause } from './text.js';
+import {
+  asSentence,
+  bilingual,
+  clausesOf,
+  joinClauses,
+  joinSentences,
+  type Bilingual,
+  type Clause,
+} from './text.js';
 
 /** Makes a clause that tells the reader what to do, such as "check again after 4 January". */
 export const nextStep = (en: string, ja: string): Clause => ({ en, ja, isNextStep: true });
