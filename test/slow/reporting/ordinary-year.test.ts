@@ -99,7 +99,9 @@ const NOTHING = 'Nothing, except to keep this report.';
 const exceptions: Readonly<Record<string, { tone: string; advice: readonly string[] }>> = {
   '2027-01': {
     tone: 'neutral',
-    advice: ['If your TSAs should be in service, check that they run and can reach the TAA.'],
+    advice: [
+      'None of your TSAs was ready for service at the end of the month. To issue time-stamps, start tsa-1 with a key that the TAA accepts.',
+    ],
   },
   '2027-07': {
     tone: 'good',
