@@ -1,4 +1,4 @@
-/** Documents in memory, with the answers of the real store (test/quick/node/store/documents.test.ts), and disks that are full or damage them. */
+/** Documents in memory, with the answers of the real store (test/medium/node/store/documents.test.ts), and disks that are full or damage them. */
 
 import type { Document, DocumentStore } from '#node/core/environment.js';
 import { concat } from '#base/bytes.js';
