@@ -30,7 +30,7 @@ export default {
     'pure-syntax': forbidding({ ...impureSyntax, AwaitExpression: 'pure code is synchronous' }),
     'pure-syntax-with-await': forbidding(impureSyntax),
     'no-top-level-await': forbidding({
-      'AwaitExpression:not(:function AwaitExpression, IfStatement AwaitExpression)':
+      'AwaitExpression:not(:function AwaitExpression)':
         'test files share processes, and ava refuses the tests that are declared after a top-level await',
     }),
   },

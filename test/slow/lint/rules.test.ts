@@ -143,6 +143,11 @@ plant(
   'eslint(no-restricted-globals)',
 );
 plant('test/quick/late.test.ts', 'export const x = await Promise.resolve(1);', 'taa(no-top-level-await)');
+plant(
+  'test/support/late.ts',
+  'if (process.argv.length > 2) await Promise.resolve(1);',
+  'taa(no-top-level-await)',
+);
 plant('test/quick/early.test.ts', 'export const f = async () => await Promise.resolve(1);', null);
 
 const packings: readonly (readonly [code: string, rule: string | null])[] = [

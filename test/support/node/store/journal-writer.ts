@@ -1,5 +1,5 @@
 /**
- * A process that fills a journal and gives up its front, step by step, until it is killed: `node journal-writer.js PATH`. Prints the
+ * A process that fills a journal and gives up its front, step by step, until it is killed: `node journal-writer.js PATH FIRST_STEP`. Prints the
  * number of each step when it is done.
  */
 
@@ -41,11 +41,13 @@ export function contentsAfter(steps: number): readonly string[] {
   return steps === 0 ? [] : [String(newest), ...blocks.map(blockName)];
 }
 
-if (process.argv[1] === import.meta.filename) {
-  const store = await openKeyValueStore(journalEngine(process.argv[2] ?? ''));
-  for (let step = Number(process.argv[3]); ; step++) {
+async function main(path: string, firstStep: number): Promise<void> {
+  const store = await openKeyValueStore(journalEngine(path));
+  for (let step = firstStep; ; step++) {
     await take(store, step);
     writeSync(1, `${step}\n`);
     if (step % 10 === 0) await store.compact(ALL_KEYS);
   }
 }
+
+if (process.argv[1] === import.meta.filename) void main(process.argv[2] ?? '', Number(process.argv[3]));

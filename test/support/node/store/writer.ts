@@ -89,5 +89,5 @@ async function afterFailure(log: RaftLogStore, batch: LogBatch): Promise<void> {
 
 const [, program, path, engine, bytes, trigger] = process.argv;
 if (program === import.meta.filename && path !== undefined) {
-  await main(path, engine as DiskEngine, Number(bytes), trigger);
+  void main(path, engine as DiskEngine, Number(bytes), trigger);
 }
