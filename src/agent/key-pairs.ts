@@ -1,5 +1,7 @@
 /** The HTTPS certificate of the gate, and the client certificate for SignServer. Both may be renewed while the agent runs. */
 
+import { createReadStream } from 'node:fs';
+import { buffer } from 'node:stream/consumers';
 import { fileKinds, readNamedText } from '#platform/files/named-file.js';
 import { checkKeyPair, ReloadableKeyPair, type KeyPair } from '#platform/pki/key-pair.js';
 import type { KeyPairFiles, SignServerConfig } from './config.js';
@@ -50,6 +52,12 @@ export class KeyPairInUse {
 
   get certificate(): CertificateInUse {
     return { user: this.#user, file: this.#files.certificate, validity: this.#pair.validity };
+  }
+
+  /** Waits while the mount of the files hangs, without holding the thread as `reload` would. `reload` explains any error. */
+  async waitForFiles(): Promise<void> {
+    for (const file of [this.#files.certificate, this.#files.key])
+      await buffer(createReadStream(file, { end: fileKinds.pem.most })).catch(() => undefined);
   }
 
   /** Reads the files again. If they cannot be used, the pair in use stays. @returns whether the pair has changed */

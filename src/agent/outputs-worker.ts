@@ -18,13 +18,19 @@ const REFRESH_MS = 500;
 
 await runThread(async ({ config, shared, log, onCertificate }) => {
   const outputs = await createOutputs(config, log);
+  const keyPair = outputs.find((output) => output.keyPair)?.keyPair;
+  if (keyPair) onCertificate(keyPair.certificate);
+  let isReloading = false;
+  // This thread closes the outputs, so it must go on while a mount hangs. Each read that hangs takes one of Node's few threads for files.
   const reload = (): void => {
-    for (const { keyPair } of outputs) {
-      keyPair?.reload();
-      if (keyPair) onCertificate(keyPair.certificate);
-    }
+    if (!keyPair || isReloading) return;
+    isReloading = true;
+    void keyPair.waitForFiles().then(() => {
+      isReloading = false;
+      keyPair.reload();
+      onCertificate(keyPair.certificate);
+    });
   };
-  reload();
   setInterval(reload, RELOAD_MS);
   if (config.status !== null)
     await listen(createStatusServer(shared, outputs, log), 'status', config.status, log);

@@ -1,12 +1,14 @@
 /** The whole agent while the certificate of its gate, or that for SignServer, ends and is replaced. */
 
+import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, open, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { connect, type TLSSocket } from 'node:tls';
+import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
 import { startAgent } from '#agent/agent.js';
 import { checkOwnFiles, checkTokens } from '#agent/check.js';
@@ -79,7 +81,7 @@ async function setUp(t: ExecutionContext) {
     return socket.authorized;
   };
   const ca = privateCa(directory);
-  return { ca, gate, logged, write, install, configure, get, untilShown, served, isTrustedBy };
+  return { ca, directory, gate, logged, write, install, configure, get, untilShown, served, isTrustedBy };
 }
 
 test('a gate with an expired certificate starts and stays healthy, and reports the certificate until it is renewed', async (t) => {
@@ -183,6 +185,33 @@ test('the agent reports the end of its certificate for SignServer, and presents 
     await until('a request with the new certificate', () => presented.at(-1) === serialOf(renewed));
   }
   t.is(new Set(presented).size, 2);
+});
+
+test('the outputs go on while the key for SignServer lies on a mount that hangs', async (t) => {
+  const { ca, directory, install, configure, untilShown } = await setUp(t);
+  install(ca.issue(ENDING));
+  const signServer = { url: 'https://127.0.0.1:1/', worker: 'w', ...FILES };
+  const statusFile = join(directory, 'status.json');
+  const agent = await configure({ signServer, statusFile }).start();
+  await untilShown(['note SIGN_SERVER_CERTIFICATE_ENDS']);
+
+  // A named pipe opens for its writer when the agent has begun to read. That read then hangs until the writer closes the pipe.
+  const key = join(directory, FILES.key);
+  rmSync(key);
+  execFileSync('mkfifo', [key]);
+  agent.reload();
+  const writer = await promisify(open)(key, 'w');
+  // One read for each of these would take all four threads that Node has for files.
+  for (let i = 0; i < 8; i++) agent.reload();
+  const versions = new Set<string>();
+  try {
+    await until('new status files', () => versions.add(readFileSync(statusFile, 'utf8')).size > 3);
+  } finally {
+    rmSync(key);
+    install(ca.issue(VALID));
+    closeSync(writer);
+  }
+  await t.notThrowsAsync(untilShown([]));
 });
 
 test('a certificate for SignServer is not judged while the URL is plain HTTP', async (t) => {
