@@ -6,6 +6,7 @@
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { abs } from '#base/time/arithmetic.js';
 import { queryChronyd } from '#clock/chronyd/query.js';
 import { halfWidthOf } from '#clock/core/reading.js';
 import { measureWallOffsetRange, profiles, startClock, type ClockService } from '#clock/index.js';
@@ -72,7 +73,7 @@ class Series {
   }
 }
 
-export const us = (ns: bigint): number => Number(ns < 0n ? -ns : ns) / 1000;
+export const us = (ns: bigint): number => Number(abs(ns)) / 1000;
 
 /** The host's wall clock − its monotonic clock. Each look is another range around that constant. */
 export function truth(): bigint {

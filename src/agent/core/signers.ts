@@ -2,11 +2,10 @@
 
 import { equalBytes } from '#base/bytes.js';
 import type { SignatureVerifier } from '#base/crypto.js';
-import { includesUnit } from '#sdk/core/device-reports.js';
 import { NS_PER_S, type TaiNs } from '#base/time/types.js';
 import { signerProblems, type SignerProblem } from '#evidence/device-reports.js';
 import { matchUnit } from '#evidence/moment/unit-match.js';
-import { MAX_CERTIFICATE_BYTES, type Units } from '#evidence/moment/units.js';
+import { includesUnit, MAX_CERTIFICATE_BYTES, type Units } from '#evidence/moment/units.js';
 import { checkSignature, isNamed, readToken, readUnitCertificate } from '#evidence/time-stamp-token.js';
 import type { TimeStampToken, UnitCertificate } from '#evidence/time-stamp-token.js';
 import type { Token } from './tokens.js';

@@ -5,7 +5,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { includesUnit } from '#sdk/core/device-reports.js';
+import { includesUnit } from '#evidence/moment/units.js';
 import type { TokenLogStatus } from '#sdk/core/tokens/token-log.js';
 import { builtinLeapTable, formatUtc, taiNs } from '#sdk/index.js';
 import type { TokenFault } from '#evidence/device-reports.js';

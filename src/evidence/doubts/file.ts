@@ -3,6 +3,7 @@
  * list it is fetched apart from the evidence and can be fetched again, so it serves with any receipt or bracket of the device.
  */
 
+import { min } from '#base/time/arithmetic.js';
 import { encode, type CborLimits } from '#base/cbor.js';
 import { asBytes, decodeMap, orNull, type CborReader } from '#base/cbor-reader.js';
 import type { SignatureVerifier } from '#base/crypto.js';
@@ -182,7 +183,7 @@ function dateOf({ time }: DoubtRootRecord, { timestamped }: CheckpointLines): Ta
   const stamps = timestamped.map(({ seconds }) =>
     taiFromPosixNs(BigInt(seconds) * NS_PER_S, builtinLeapTable),
   );
-  return stamps.reduce((a, b) => (b < a ? b : a), time);
+  return stamps.reduce(min, time);
 }
 
 const refuse = (code: DoubtsRefusalCode, message: string): DoubtsRefusal => ({

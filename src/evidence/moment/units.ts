@@ -21,6 +21,9 @@ const LIMITS = { maxBytes: MAX_UNITS_BYTES, maxDepth: 2 };
 /** The DER certificates of a device's time-stamping units, as registered. */
 export type Units = readonly Uint8Array[];
 
+export const includesUnit = (units: Units, der: Uint8Array): boolean =>
+  units.some((unit) => equalBytes(unit, der));
+
 /** A list of time-stamping units as it was registered, with the salt of its hash. */
 export interface SaltedUnits {
   readonly salt: Uint8Array;

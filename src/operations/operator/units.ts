@@ -4,7 +4,7 @@ import { posixLabel } from '#base/calendar.js';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { readUnitCertificate, type UnitCertificate } from '#evidence/time-stamp-token.js';
-import { decodeUnits, type Units, MAX_UNITS, encodeUnits } from '#evidence/moment/units.js';
+import { includesUnit, decodeUnits, type Units, MAX_UNITS, encodeUnits } from '#evidence/moment/units.js';
 import type { ClusterAccess } from '../cluster-client/connection.js';
 import { fileKinds } from '#platform/files/named-file.js';
 import { readFileOf } from './trust.js';
@@ -85,9 +85,6 @@ export const requestedUnits = (file: string, request: CertificateRequest): reado
     if (units !== null) return units;
     throw usageError(`a time-stamping unit in ${file} is not a certificate; have the request made again`);
   });
-
-export const includesUnit = (units: Units, der: Uint8Array): boolean =>
-  units.some((unit) => equalBytes(unit, der));
 
 /** `known`, and those of `added` that are not among them. */
 export const withUnits = (known: Units, added: Units): Units =>

@@ -3,7 +3,7 @@
  * whole log.
  */
 
-import { max } from '#base/time/arithmetic.js';
+import { max, min } from '#base/time/arithmetic.js';
 import { encode, type CborMap } from '#base/cbor.js';
 import { type CborReader, decodeMap } from '#base/cbor-reader.js';
 import { durNs, NS_PER_S, taiNs, type DurNs, type TaiNs, SECONDS_PER_DAY } from '#base/time/types.js';
@@ -88,7 +88,7 @@ export const mergeClockSums = (a: ClockSum, b: ClockSum): ClockSum => ({
   node: a.node,
   from: a.from,
   count: a.count + b.count,
-  lowest: a.lowest < b.lowest ? a.lowest : b.lowest,
+  lowest: min(a.lowest, b.lowest),
   highest: max(a.highest, b.highest),
   totalS: a.totalS + b.totalS,
   totalNs: a.totalNs + b.totalNs,

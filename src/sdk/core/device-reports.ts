@@ -3,12 +3,11 @@
  * and sends the difference until there is none. So a lost message, a change of node or a cluster that is not upgraded yet only delay it.
  */
 
-import { equalBytes } from '#base/bytes.js';
 import { saltedHash } from '#base/salted-hash.js';
 import { HOUR, MINUTE, NS_PER_S, clamp, type MonoNs, type TaiNs } from '#base/time/types.js';
 import { MAX_ANNOUNCED_UNITS, encodeDeviceReport } from '#evidence/device-reports.js';
 import type { DeviceReport, SignerProblem, TokenFault, WrongTokens } from '#evidence/device-reports.js';
-import { encodeUnits, type Units } from '#evidence/moment/units.js';
+import { includesUnit, encodeUnits, type Units } from '#evidence/moment/units.js';
 import type { DeviceStateMessage } from '#platform/wire/messages.js';
 import type { Effects } from './effects.js';
 import type { ClientPorts } from './events.js';
@@ -18,9 +17,6 @@ const RETRY = 5n * NS_PER_S;
 const EMPTY: Uint8Array = new Uint8Array(0);
 
 type Send = (report: DeviceReport, salt?: Uint8Array, body?: Uint8Array) => void;
-
-export const includesUnit = (units: Units, der: Uint8Array): boolean =>
-  units.some((unit) => equalBytes(unit, der));
 
 export class DeviceReports {
   readonly #cluster: string;

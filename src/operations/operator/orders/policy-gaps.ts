@@ -1,5 +1,6 @@
 /** Checks what a policy would stop before it is signed. The cluster itself accepts every policy that is self-consistent. */
 
+import { max } from '#base/time/arithmetic.js';
 import type { AuditPolicy } from '#state-machine/model.js';
 import type { PolicyChange } from '#state-machine/policy.js';
 import type { DurNs } from '#base/time/types.js';
@@ -179,5 +180,4 @@ export function requireOffsetsWithin(limit: DurNs, offsets: readonly bigint[]): 
   );
 }
 
-const widest = (lengths: readonly bigint[]): bigint =>
-  lengths.reduce((most, length) => (length > most ? length : most));
+const widest = (lengths: readonly bigint[]): bigint => lengths.reduce(max);

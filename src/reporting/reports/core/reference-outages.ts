@@ -1,8 +1,9 @@
 /** Joins the records about outages of the reference into one entry for each outage of each clock. */
 
+import { max } from '#base/time/arithmetic.js';
 import { strictFieldsOf } from '#state-machine/records/index.js';
 import type { CborMap } from '#base/cbor.js';
-import { durNs, taiNs, type DurNs, type TaiNs } from '#base/time/types.js';
+import { durNs, taiNs, type TaiNs } from '#base/time/types.js';
 import type { ReportedOutage, Span } from './format.js';
 
 /** A clock with a bad line may lose its reference many times a day. */
@@ -16,8 +17,6 @@ interface Running {
   readonly noticed: TaiNs;
   readonly seen: TaiNs;
 }
-
-const larger = (a: DurNs | null, b: bigint): DurNs => durNs(a !== null && a > b ? a : b);
 
 export class ReferenceOutages {
   readonly #ended: Entry[] = [];
@@ -37,7 +36,7 @@ export class ReferenceOutages {
     const known = isLate ? last : (running?.entry ?? newEntry(node, lastSample));
     const entry = {
       ...known,
-      bound: larger(known.bound, halfWidth),
+      bound: durNs(max(known.bound ?? halfWidth, halfWidth)),
       standardPpb: standardPpb ?? known.standardPpb,
     };
     if (isLate) this.#ended[position] = entry;
