@@ -1,6 +1,6 @@
 /** Golden histories show that old commands keep their effect. The seal shows that a released version accepts no new ones. */
 
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { LAST_RELEASED_VERSION, releasedVersions } from '../../support/cluster/builds/released-program.js';
@@ -47,4 +47,11 @@ test('the seal names what is added, removed or moved, and lets the open version 
 test('every release has a test that upgrades its data directories', (t) => {
   for (const version of releasedVersions)
     t.true(existsSync(`test/slow/cluster/releases/upgrade-from-${version}.test.ts`), `version ${version}`);
+});
+
+test('the example of a first change in CONTRIBUTING.md edits a file outside the seal', (t) => {
+  const [, firstChange = ''] = readFileSync('CONTRIBUTING.md', 'utf8').split(/^## /m);
+  const [file = ''] = /src\/\S+\.ts/.exec(firstChange) ?? [];
+  t.true(existsSync(file), file);
+  t.false(file in readCodeSeal(), file);
 });
