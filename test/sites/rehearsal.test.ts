@@ -307,6 +307,11 @@ test.serial('taactl doctor finds no problem', async (t) => {
   t.notRegex(report, /^\S+ +(problem|not checked)/im);
 });
 
+test.serial('operator.md: with the variable for the language, taactl doctor speaks Japanese', async (t) => {
+  const report = await outputOf(`${operator.read('TAACTL_LANGUAGE')}taactl doctor`);
+  t.regex(report, /^.*\p{Script=Hiragana}/u);
+});
+
 test.serial('operator.md: the clocks and the links give the results that a pilot expects', async (t) => {
   const pilot = section('operator.md', 'Before the first customer');
   const typed = (command: string): Promise<string> =>
