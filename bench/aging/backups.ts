@@ -6,6 +6,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
+import { SEGMENT_LEAVES } from '#reporting/history/segment.js';
 import { exportArchive } from '#operations/auditor/archive/export.js';
 import { withDirectorySource } from '#operations/auditor/archive/sources.js';
 import { readStateFile } from '#operations/auditor/state/file.js';
@@ -40,8 +41,10 @@ export async function backups(args: readonly string[]): Promise<void> {
     { parts: 'loss,days', audits: '200000', drill: 'yes', beside: '', rounds: '3', dir: '/var/tmp' },
     USAGE,
   );
-  const audits = Math.floor(positive('audits', values.audits, 100 * REPLAYED, USAGE));
   const parts = values.parts.split(',');
+  // The history index stores only full segments, so a shorter log may leave nothing to measure.
+  const leastAudits = parts.includes('loss') ? SEGMENT_LEAVES : 100 * REPLAYED;
+  const audits = Math.floor(positive('audits', values.audits, leastAudits, USAGE));
   const unknown = parts.find((name) => name !== 'loss' && name !== 'days');
   if (unknown !== undefined) throw optionError(`there is no part "${unknown}"`, USAGE);
   const builds: readonly Build[] = buildsOf(values.beside);
