@@ -38,13 +38,14 @@ export const RELEASE_0_9 = '6440d5b1';
 export const RELEASE_0_10 = '8709e1f3';
 export const RELEASE_0_11 = '7184d90d8';
 export const RELEASE_0_12 = 'a4db64ff4';
-export const LAST_RELEASE = 'a4db64ff4';
+export const LAST_RELEASE = '3bc185b7b';
 export const ALL_RELEASES = [
   ...Object.values(RELEASES),
   RELEASE_0_8,
   RELEASE_0_9,
   RELEASE_0_10,
   RELEASE_0_11,
+  RELEASE_0_12,
   LAST_RELEASE,
 ] as const;
 export type ReleasedVersion = keyof typeof RELEASES;
