@@ -26,6 +26,11 @@ class Question(NamedTuple):
     doubts_since: int = 0  # an older doubts file gives no final answer
     claimed: Moment | None = None  # the whole moment, if `moment` is the part since the gate opened
     is_token: bool = False
+    is_widened: bool = False  # the audits leave open whether a leap second preceded the moment
+
+    @property
+    def may_be_permitted_in_part(self) -> bool:
+        return self.is_confirmed and not self.is_widened
 
 
 class Judged(NamedTuple):
@@ -258,7 +263,7 @@ def _clock(evidence: Evidence, around: Around, moment: Moment, key: bytes | None
 
 def _permitted_until(question: Question) -> int:
     """A lease must last until then without a failed audit."""
-    return question.moment.earliest if question.is_confirmed else question.moment.latest
+    return question.moment.earliest if question.may_be_permitted_in_part else question.moment.latest
 
 
 def _issuing(question: Question, around: Around, holder: Audit | None, has_releases: bool, has_passes: bool) -> str:

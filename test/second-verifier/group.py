@@ -15,9 +15,11 @@ Verdict = tuple[str, str | None, bool]
 
 def judge_token(claim: Claim, devices: list[Evidence], lists: list[dict], doubts_since: int) -> Verdict:
     moment = moment_of(claim, [audit for evidence in devices for audit in evidence.audits])
+    is_widened = moment.latest - moment.earliest > claim.made.latest - claim.made.earliest
     changes = {evidence.device: changes_during(evidence, moment) for evidence in devices}
     questions = [Question(evidence, moment, signing_key(claim, evidence), judge_signer(claim, evidence, own, moment), own.lacks_record,
-                          doubts_since=doubts_since, is_token=True) for evidence, own in zip(devices, changes.values())]
+                          doubts_since=doubts_since, is_token=True, is_widened=is_widened)
+                 for evidence, own in zip(devices, changes.values())]
     if needs_record := any(is_recording(question.key, question.evidence) for question in questions):
         def with_record(question: Question, among: list[Evidence]) -> Question:
             record = counting_list(claim.hash, moment.earliest + claim.token.time - claim.made.earliest, lists, among)
@@ -32,7 +34,7 @@ def judge_token(claim: Claim, devices: list[Evidence], lists: list[dict], doubts
             return question.signer == YES or not is_proven or any(one not in question.evidence.units for one in hashes)
 
         own = [with_record(question, [question.evidence]) for question in questions if may_have_unit(question)]
-        own += [part for question in own if question.is_confirmed for part in _since_gate_opened(claim, question)]
+        own += [part for question in own if question.may_be_permitted_in_part for part in _since_gate_opened(claim, question)]
         if holders := [(judge(question), question.is_confirmed) for question in own if not question.lacks_record]:
             return _best((one.answer, one.basis, confirmed) for one, confirmed in holders)
 
@@ -112,7 +114,8 @@ def _clearance(question: Question) -> tuple[str, bool, str | None]:
     for part in _periods(question):
         answer = _closed(evidence, part)
         if answer == NOT_SHOWN:
-            judged = judge(Question(evidence, part, question.key, recorded_at=question.recorded_at, is_confirmed=question.is_confirmed))
+            judged = judge(Question(evidence, part, question.key, recorded_at=question.recorded_at, is_confirmed=question.is_confirmed,
+                                    is_widened=question.is_widened))
             state, answer, basis = VOUCHED, judged.answer, weakest([basis, judged.basis])
         if answer not in COVERED or doubts_about(question, []):
             return NOT_CLEARED, False, None

@@ -39,7 +39,7 @@ import {
 } from './audits.js';
 import { basisOfAudits, wrongClockBeside, type Basis } from './basis.js';
 import { judgeClock, type ClockAnswer } from './clock.js';
-import type { DeviceCase } from './cases/device-case.js';
+import { mayBePermittedInPart, type DeviceCase } from './cases/device-case.js';
 import type { Evidence, PassedAudit } from './evidence.js';
 import { widestLimit } from './facts.js';
 import type { JudgedMoment, MomentParts } from './index.js';
@@ -125,7 +125,7 @@ function partsOf(
 ): MomentParts {
   const { evidence, moment, signer, record } = asked;
   const lag = asked.tokenKey === null ? 0n : widestLimit(around.before?.bundle ?? null, null);
-  const issuing = judgeIssuing(around, evidence, moment, lag, isConfirmed(record), (objection) =>
+  const issuing = judgeIssuing(around, evidence, moment, lag, mayBePermittedInPart(asked), (objection) =>
     objectionSoFar(objection, completeness),
   );
   const permission = issuing.answer;
@@ -202,7 +202,7 @@ function missingEvidenceOf(
   findings: Findings,
 ): readonly Missing[] {
   // A device may never pass again, so a failed audit or the end of its leases also shows what came next.
-  const leased = isConfirmed(asked.record) ? beginningOf(asked.moment) : asked.moment;
+  const leased = mayBePermittedInPart(asked) ? beginningOf(asked.moment) : asked.moment;
   const hasNext =
     around.after !== null || failure?.time != null || endsInLapse(asked.evidence, around, leased);
   const lacksSupplement =

@@ -75,6 +75,7 @@ const no = (
 
 /**
  * @param lag how far the clock that gave the moment may have been behind, in ns
+ * @param mayBeInPart whether a lease for the beginning of the moment is enough, as for a confirmed token
  * @param weigh takes back an objection that the evidence is too old or too incomplete to support
  */
 export function judgeIssuing(
@@ -82,7 +83,7 @@ export function judgeIssuing(
   evidence: Evidence,
   moment: TaiInterval,
   lag: bigint,
-  isConfirmed: boolean,
+  mayBeInPart: boolean,
   weigh: (objection: NotPermitted) => NotPermitted,
 ): { readonly answer: IssuingAnswer; readonly failure: FailedAudit | null } {
   const { before, after, inForce } = around;
@@ -105,7 +106,7 @@ export function judgeIssuing(
   const atStart = objectionsTo(audit, failure, around, evidence, beginningOf(moment));
   const objections = all.filter(
     ({ because }) =>
-      !isConfirmed || because === 'RESTRICTED' || atStart.some((one) => one.because === because),
+      !mayBeInPart || because === 'RESTRICTED' || atStart.some((one) => one.because === because),
   );
   const weighed = objections.map(weigh);
   const objection =

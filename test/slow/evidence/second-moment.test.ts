@@ -44,6 +44,7 @@ import {
   recordStories,
   settledScene,
 } from '../../support/evidence/stories/recording-stories.js';
+import { leapSecondStories } from '../../support/evidence/stories/leap-second-stories.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { close } from '../../support/evidence/closing.js';
 
@@ -221,6 +222,12 @@ for (const [title, [answer, basis, reason, tell]] of Object.entries(confirmedSto
       await answerToProof(t, scene, 0n, undefined, '--confirmed'),
       isByAudits ? { answer: 'notShown', basis: null } : { answer, basis },
     );
+  });
+
+for (const [title, [answer, tell]] of Object.entries(leapSecondStories))
+  needsPython(`the second verifier gives a confirmed token ${answer} if ${title}`, async (t) => {
+    t.timeout(120_000);
+    t.like(await answerToProof(t, tell(), 0n), { answer });
   });
 
 needsPython('the second verifier takes no token without a record for a confirmed one', async (t) => {

@@ -60,6 +60,8 @@ export class AuditedDevice {
   read = 0;
   /** As its auditors know it. */
   taiMinusUtc = 37;
+  /** What its auditors know of a coming leap second. */
+  leap: MeasurementFacts['leap'] = 'none';
   /** What it states in its audits. That needs state machine version 9. */
   interlock: InterlockReport | undefined;
   /** What its auditor states about an outage of the reference. That needs state machine version 10. */
@@ -342,10 +344,10 @@ export class AuditedDevice {
     const samples = [
       { t1: at(t1), t2: at(t1 + MS + offset), t3: at(t1 + MS + offset), t4: at(t1 + 2n * MS) },
     ];
-    const { taiMinusUtc, interlock, key, outage } = this;
+    const { taiMinusUtc, leap, interlock, key, outage } = this;
     const holdover = outage && ({ outage, clockState: 'holdover', anomaly: 'none' } as const);
     const signed = signedFacts(
-      { ...facts, ...holdover, taiMinusUtc, session: sessionId(this.#session), samples },
+      { ...facts, ...holdover, taiMinusUtc, leap, session: sessionId(this.#session), samples },
       (message) => key.signNow(message),
     );
     if (interlock === undefined) return signed;

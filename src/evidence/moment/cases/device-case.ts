@@ -19,6 +19,8 @@ export interface DeviceCase {
   readonly moment: TaiInterval;
   /** The whole moment of a confirmed token, if `moment` is only the part since its gate opened. Doubts apply to the whole. */
   readonly claimed?: TaiInterval;
+  /** The audits leave open whether a leap second preceded the token, so `moment` covers both possibilities. */
+  readonly isWidened?: boolean;
   readonly standings: DeviceStatesDuring;
   /** Null if it is not asked who signed. */
   readonly signer: SignerAnswer | null;
@@ -41,6 +43,13 @@ export function caseOf(
   return { evidence, doubts, moment, standings: deviceStates, signer, tokenKey, record: null };
 }
 
+/**
+ * A confirmed token passed a gate that held a lease, so a permission for a part of its moment is enough. That does not hold for a widened
+ * moment, whose permitted part may lie outside the true moment. Leaving out the audit that settles the leap second would turn a No into a Yes.
+ */
+export const mayBePermittedInPart = ({ record, isWidened }: DeviceCase): boolean =>
+  isConfirmed(record) && isWidened !== true;
+
 /** The case of a confirmed token again, for the part of its moment since the gate opened. Empty unless the gate opened within the moment. */
 export function sinceGateOpened(
   whole: DeviceCase,
@@ -48,7 +57,7 @@ export function sinceGateOpened(
   verifier: SignatureVerifier,
 ): readonly DeviceCase[] {
   const { evidence, doubts, moment: claimed, record } = whole;
-  const earliest = isConfirmed(record) ? gateOpeningDuring(evidence, claimed) : null;
+  const earliest = mayBePermittedInPart(whole) ? gateOpeningDuring(evidence, claimed) : null;
   if (earliest === null) return [];
   const moment = { earliest, latest: claimed.latest };
   return [{ ...caseOf({ evidence, doubts, moment }, token, verifier), claimed, record }];

@@ -2,6 +2,7 @@
 
 import { equalBytes } from '#base/bytes.js';
 import { sha256, type SignatureVerifier } from '#base/crypto.js';
+import type { TaiInterval } from '#base/time/types.js';
 import type { DoubtSources } from '../../answer/findings.js';
 import { isLeapSecondRefuted, taiOf } from '../../answer/leap-seconds.js';
 import type { MergedDoubts } from '../../doubts/histories.js';
@@ -114,8 +115,11 @@ function readCases(
   );
   if (token === null || !cases.some(isOfRecordingUnit)) return cases;
   const record = judgeRecord(token, moment, doubtsByDevice(cases), lists);
-  return cases.map((one) => ({ ...one, record }));
+  const isWidened = 'read' in when && durationOf(moment) > durationOf(when.read);
+  return cases.map((one) => ({ ...one, record, isWidened }));
 }
+
+const durationOf = ({ earliest, latest }: TaiInterval): bigint => latest - earliest;
 
 const isOfRecordingUnit = ({ evidence, tokenKey }: DeviceCase): boolean =>
   tokenKey !== null && isRecordingKey(evidence.standings, sha256(tokenKey));

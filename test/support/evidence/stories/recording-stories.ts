@@ -50,6 +50,11 @@ export class RecordingScene extends Scene {
     return this.signWith(recordingKey, SIGNING);
   }
 
+  /** Lets the recording unit sign the token for another time. */
+  claiming(genTime: string): this {
+    return this.recording().signWith(recordingKey, { ...SIGNING, genTime });
+  }
+
   /** The token is in the log 10 s after its time, between two audits. */
   recorded(): this {
     this.recording().pass(-30).at(10).recordTokens([OTHER_TOKEN, this.token]);
