@@ -64,6 +64,8 @@ for (const [title, seed] of keptWholeSeeds)
 for (const [title, seed] of [
   ['a wrong boot that only one site sees takes one decision', 1985],
   ['the doubt about withheld tokens ends when the probes confirm the clock', 931_000_256],
+  ['an agent without the gate reports a lasting fault in advance', 932_000_186],
+  ['leaving out the audit after a leap second does not turn a No into a Yes', 932_000_271],
 ] as const)
   test.serial(`${title} (seed ${seed})`, async (t) => {
     t.timeout(600_000);

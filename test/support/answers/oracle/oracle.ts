@@ -53,6 +53,8 @@ const LIST_LOOKBACK = 900 * S;
 const MAX_LIST_DELAY = 2 * DAY;
 const CERTIFYING_FOR = 3600 * S;
 const CONFIRMED_LIMITS = 1.5;
+/** Of agent-checks.md. */
+const MAX_ADVANCE = 3 * 3600 * S;
 
 const excuseOf = (theft: Theft | null): Exception | null =>
   theft && ({ none: 'unreportedTheft', lost: 'unrecordedFailure', recorded: null } as const)[theft.report];
@@ -427,6 +429,11 @@ export class Oracle {
     );
   }
 
+  /** An agent without the gate reports a lasting fault as far in advance as the fault has lasted. */
+  #reportedInAdvance({ from, to }: ClockFault): number {
+    return this.#description.method === 'gateless' ? Math.min(to - from, MAX_ADVANCE) : 0;
+  }
+
   /** The times at which a clock may have been wrong for all that audits can tell, and those that it then wrote. */
   #suspectTimes(): readonly Period[] {
     const { clockFaults, lies } = this.#facts;
@@ -439,7 +446,7 @@ export class Oracle {
           (fault.isSinceBoot === true ? fault.from : from) +
           Math.min(error, 0) -
           2 * this.#recordingDelayIn(fault),
-        to: to + Math.max(this.#seemsAheadAfter(fault) ? -error : error, 0),
+        to: to + Math.max(this.#seemsAheadAfter(fault) ? -error : error, 0) + this.#reportedInAdvance(fault),
       };
     });
     const accused = lies.flatMap((lie) =>
