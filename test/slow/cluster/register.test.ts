@@ -55,7 +55,7 @@ test.serial(
     const imported = await admin('register', 'import', file('list.csv'), '-o', 'json');
     t.is(imported.json()['entries'], '1 to 2', imported.err);
     const again = await admin('register', 'import', file('list.csv'));
-    t.regex(again.err, /is in the register already: line 3 is entry 1, line 4 is entry 2/);
+    t.regex(again.err, /was imported already: line 3 is entry 1, line 4 is entry 2/);
     t.like((await admin('register', 'show', '2', '-o', 'json')).json(), { responsible: 'administrator' });
     const shown = await admin('register', 'show', '1', '-o', 'json');
     t.like(shown.json(), {

@@ -42,9 +42,7 @@ export async function submitImport(
   try {
     for (const part of parts) given.push(await submitPart(connected, part));
   } catch (error) {
-    warn(
-      `${given.length} of ${parts.length} orders were given; once these are in effect, the same command imports the remaining rows`,
-    );
+    warn(`${given.length} of ${parts.length} orders were given; the same command imports the remaining rows`);
     throw error;
   }
   printParts(flags, session, given);

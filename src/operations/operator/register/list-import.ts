@@ -7,11 +7,9 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { openEntry, MAX_OPENED } from '#state-machine/orders/open-entry.js';
 import type { NewEntry } from '#state-machine/entries/register.js';
-import { hexOf } from '#base/bytes.js';
 import { encode } from '#base/cbor.js';
 import { messageOf } from '#base/thrown.js';
 import type { Document, DocumentMaker } from '../../cluster-client/documents.js';
-import type { Entry, EntryFields } from '#state-machine/register/entry.js';
 import { entryOf, meansNone, plain, type ListedEntry } from '#state-machine/register/entry-list.js';
 import { MAX_STATEMENT } from '#evidence/orders.js';
 import {
@@ -21,7 +19,8 @@ import {
   type KnownNames,
   fetchKnownNames,
 } from './entry-names.js';
-import { parseDay, fetchEntries } from './entries.js';
+import { parseDay } from './entries.js';
+import { fetchEarlierImports, type EarlierImport, type FindEarlierImport } from './imported-rows.js';
 import { faultAt, type EntryListRow, parseEntryList } from './list-file.js';
 import { sharingsOfNewEntries, type Sharing } from './sharing.js';
 import { usageError } from '../../cluster-client/errors.js';
@@ -88,7 +87,7 @@ export interface ImportPart {
 
 export interface PreparedImport {
   readonly parts: readonly ImportPart[];
-  /** How many rows an earlier import of this list has opened. */
+  /** How many rows an earlier import of this list has opened or proposed. */
   readonly openedBefore: number;
 }
 
@@ -127,23 +126,6 @@ function resolveEntry(
   };
 }
 
-/** A key for finding duplicates, made of all that a list says of an entry. The hash of the texts covers title, note and names. */
-const identityOf = (
-  kind: string,
-  { sites, subscribers, from, until, documents, texts }: Partial<EntryFields>,
-): string =>
-  hexOf(
-    encode([
-      kind,
-      sites ?? [],
-      subscribers ?? [],
-      from ?? null,
-      until ?? null,
-      documents ?? [],
-      texts ?? null,
-    ]),
-  );
-
 function fitsOneOrder(rows: readonly ResolvedRow[]): boolean {
   const entries = rows.map(({ entry }) => entry);
   return (
@@ -163,27 +145,28 @@ function divideAmongOrders(rows: readonly ResolvedRow[]): readonly (readonly Res
   return groups;
 }
 
+const placeText = (earlier: EarlierImport): string =>
+  'entry' in earlier ? `is entry ${earlier.entry}` : `awaits approval in order ${earlier.waitingOrder}`;
+
 /**
- * Leaves out the orders whose entries are all open: somebody who missed a response may import the list again.
+ * Leaves out the orders whose entries are all open or await approval: somebody who missed a response may import the list again.
  * @throws CliError usage if nothing is left, or if an order would open an entry twice
  */
-function withoutOpened(
+function withoutImported(
   file: string,
   groups: readonly (readonly ResolvedRow[])[],
-  known: readonly Entry[],
+  findEarlier: FindEarlierImport,
 ): readonly (readonly ResolvedRow[])[] {
-  const open = known.filter(({ closed }) => closed === null);
-  const numbers = new Map(open.map((entry) => [identityOf(entry.kind, entry), entry.number]));
   const duplicatesIn = (rows: readonly ResolvedRow[]): readonly string[] =>
     rows.flatMap(({ line, entry }) => {
-      const number = numbers.get(identityOf(entry.kind, entry.fields));
-      return number === undefined ? [] : [`line ${line} is entry ${number}`];
+      const earlier = findEarlier(entry);
+      return earlier === undefined ? [] : [`line ${line} ${placeText(earlier)}`];
     });
   const remaining = groups.filter((rows) => duplicatesIn(rows).length < rows.length);
   const duplicates = duplicatesIn(groups.flat()).join(', ');
-  if (remaining.length === 0) throw usageError(`${file} is in the register already: ${duplicates}`);
+  if (remaining.length === 0) throw usageError(`${file} was imported already: ${duplicates}`);
   if (duplicatesIn(remaining.flat()).length > 0)
-    throw usageError(`${file} is partly in the register already: ${duplicates}; take these lines out`);
+    throw usageError(`${file} was partly imported already: ${duplicates}; take these lines out`);
   return remaining;
 }
 
@@ -222,8 +205,8 @@ export async function prepareImport(
   const knownNames = await fetchKnownNames(connected, { subscribers });
   const resolved = rows.map((row) => resolveEntry(file, row, knownNames, isNewSite, make));
   const groups = divideAmongOrders(resolved);
-  const known = await fetchEntries(connected.connection, { withoutTexts: true });
-  const remaining = withoutOpened(file, groups, known);
+  const entries = resolved.map(({ entry }) => entry);
+  const remaining = withoutImported(file, groups, await fetchEarlierImports(connected.connection, entries));
   const documents = remaining.flat().flatMap((row) => row.documents);
   await sendDocuments(connected, documents);
   return { parts: remaining.map(partOf), openedBefore: resolved.length - remaining.flat().length };

@@ -22,7 +22,15 @@ async function scene(t: ExecutionContext) {
     keyed,
     appoint,
     directory,
+    ann,
     admin: node.backend.admin,
+    demandTwoSignatures: () => {
+      appoint('bob', 'admin');
+      const two = { signatures: 2, roles: ['admin'] } as const;
+      const change = { audit: {}, approvals: { permits: two, routine: two } };
+      keyed.order({ command: 'setClusterPolicy', basedOn: 1, change });
+    },
+    waiting: async () => ((await ann('approval list -o json')).json() as { orders: unknown[] }).orders.length,
     opened: (): number => keyed.cluster.stateMachine.register().entries.size,
     importRows: (rows: readonly string[], ...flags: readonly string[]) => {
       writeFileSync(list, ['kind,title,responsible,from,until,file', ...rows].join('\n'));
@@ -83,15 +91,44 @@ test.serial('repeating an interrupted import opens the remaining rows', async (t
 });
 
 test.serial('where papers need two signatures, each order waits and names its number', async (t) => {
-  const { importRows, opened, keyed, appoint } = await scene(t);
-  appoint('bob', 'admin');
-  const two = { signatures: 2, roles: ['admin'] } as const;
-  const change = { audit: {}, approvals: { permits: two, routine: two } };
-  keyed.order({ command: 'setClusterPolicy', basedOn: 1, change });
+  const { importRows, opened, demandTwoSignatures } = await scene(t);
+  demandTwoSignatures();
   const proposed = await importRows(rowsOf(107));
   t.deepEqual([proposed.code, opened()], [exitCodes.waiting, 0], proposed.err);
   t.is(new Set(proposed.out.match(/approval show \d+/g)).size, 2);
 });
+
+test.serial('rows that await approval are not proposed again', async (t) => {
+  const { importRows, waiting, demandTwoSignatures } = await scene(t);
+  demandTwoSignatures();
+  t.is((await importRows(rowsOf(100))).code, exitCodes.waiting);
+
+  const again = await importRows(rowsOf(100));
+  t.deepEqual([again.code, await waiting()], [exitCodes.usage, 1]);
+  t.regex(again.err, /line 2 awaits approval in order \d+/);
+
+  const longer = await importRows(rowsOf(107));
+  t.deepEqual([longer.code, await waiting()], [exitCodes.waiting, 2], longer.err);
+});
+
+test.serial(
+  'a row is not opened again after its entry was changed, until that entry is closed',
+  async (t) => {
+    const { importRows, opened, ann } = await scene(t);
+    const [, second = ''] = rowsOf(3);
+    await importRows(rowsOf(3));
+    const changed = await ann('register change 2 --title Renamed');
+    t.is(changed.code, 0, changed.err);
+
+    const again = await importRows([second]);
+    t.deepEqual([again.code, opened()], [exitCodes.usage, 3]);
+    t.regex(again.err, /line 2 is entry 2/);
+
+    const closed = await ann('register close 2 --outcome mistaken --reason typo');
+    t.is(closed.code, 0, closed.err);
+    t.is((await importRows([second])).code, 0);
+  },
+);
 
 test.serial('a list of more than 1000 rows is refused', async (t) => {
   const { importRows, opened } = await scene(t);
