@@ -3,7 +3,17 @@
  * the file and the remedy.
  */
 
-import { closeSync, fstatSync, lstatSync, openSync, readSync, readlinkSync, type Stats } from 'node:fs';
+import {
+  closeSync,
+  createReadStream,
+  fstatSync,
+  openSync,
+  readSync,
+  readlinkSync,
+  type Stats,
+} from 'node:fs';
+import { readlink } from 'node:fs/promises';
+import { buffer } from 'node:stream/consumers';
 
 /** The expected contents of a file, and their maximum size in bytes. */
 export interface FileKind {
@@ -28,7 +38,10 @@ export const fileKinds = {
   timeTransfer: { name: 'a file of time transfer', most: 10_000_000 },
 } as const satisfies Readonly<Record<string, FileKind>>;
 
-/** `code` is the system's error code, FILE_TOO_LARGE or FILE_NOT_TEXT. */
+/** Gives a parser the bytes of a file: `readNamedFile`, or a look-up in what ./file-watcher.ts has read. @throws NamedFileError */
+export type ReadFile = (path: string, kind: FileKind) => Buffer;
+
+/** `code` is the system's error code, FILE_TOO_LARGE, FILE_NOT_TEXT or FILE_HANGS. */
 export class NamedFileError extends Error {
   override readonly name = 'NamedFileError';
   readonly code: string;
@@ -58,6 +71,9 @@ const remedies: Readonly<Record<string, readonly [problem: string, remedy: strin
 export const fileProblem = (code: string, path: string): string | null =>
   remedies[code] === undefined ? null : `${path} ${remedies[code].join('; ')}`;
 
+/** Standard input cannot be opened again if it is a socket, or the pipe of another account. */
+const STANDARD_INPUT = '/dev/stdin';
+
 /**
  * Reads a file, or a pipe such as the shell creates for `<(command)`.
  * @param checkStats checks owner and mode before reading. It gets those of the opened file, which can no longer be swapped
@@ -70,10 +86,9 @@ export function readNamedFile(
 ): Buffer {
   let descriptor: number;
   try {
-    // Standard input cannot be opened again if it is a socket, or the pipe of another account.
-    descriptor = path === '/dev/stdin' ? 0 : openSync(path, 'r');
+    descriptor = path === STANDARD_INPUT ? 0 : openSync(path, 'r');
   } catch (cause) {
-    throw systemError(path, cause);
+    throw systemError(path, cause, targetOf(path));
   }
   try {
     const found = fstatSync(descriptor);
@@ -100,6 +115,20 @@ export function readNamedFile(
   }
 }
 
+/** Like `readNamedFile`, but the calling thread goes on. Services call this through ./read-lane.ts. @throws NamedFileError */
+export async function readNamedFileInBackground(path: string, kind: FileKind): Promise<Buffer> {
+  const source = path === STANDARD_INPUT ? { fd: 0, autoClose: false } : {};
+  let bytes: Buffer;
+  try {
+    // `end` is inclusive, so one byte beyond the limit is read.
+    bytes = await buffer(createReadStream(path, { ...source, end: kind.most }));
+  } catch (cause) {
+    throw systemError(path, cause, await readlink(path).catch(() => null));
+  }
+  if (bytes.length > kind.most) throw tooLarge(path, kind, null);
+  return bytes;
+}
+
 /**
  * The text of the file, as `textOf` reads it, for a parser that refuses damaged values but ignores comments. Free text needs `readWrittenText`.
  * @throws NamedFileError
@@ -117,11 +146,11 @@ export function textOf(bytes: Uint8Array): string {
   return new TextDecoder(isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8').decode(bytes);
 }
 
-function systemError(path: string, cause: unknown): NamedFileError {
+/** @param target where the path leads, if it is a symbolic link */
+function systemError(path: string, cause: unknown, target: string | null = null): NamedFileError {
   const { code = 'EIO', message } = cause as NodeJS.ErrnoException;
-  const target = code === 'ENOENT' ? targetOf(path) : null;
   const [problem, remedy] =
-    target === null
+    target === null || code !== 'ENOENT'
       ? (remedies[code] ?? [`cannot be read: ${message}`, 'name another file, or try again'])
       : [`is a symbolic link to ${target}, which does not exist`, 'correct the link'];
   return new NamedFileError(code, path, problem, remedy, { cause });
@@ -130,13 +159,13 @@ function systemError(path: string, cause: unknown): NamedFileError {
 /** Where a symbolic link leads; null for anything else. */
 function targetOf(path: string): string | null {
   try {
-    return lstatSync(path).isSymbolicLink() ? readlinkSync(path) : null;
+    return readlinkSync(path);
   } catch {
     return null;
   }
 }
 
-/** @param size null for a pipe or a device, of which only the beginning was read */
+/** @param size null if only the beginning was read, as of a pipe or a device */
 function tooLarge(path: string, { name, most }: FileKind, size: number | null): NamedFileError {
   // Rounding would overstate a limit such as 64 MiB, and a file just above that limit would seem to fit. Both are then given in bytes.
   const isRoundLimit = sizeText(most) !== sizeText(most + 1);

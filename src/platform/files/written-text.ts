@@ -1,7 +1,7 @@
 /** Decodes text that people wrote and others will read: UTF-8, UTF-16 or Shift_JIS. Text that might come out as garbage is refused. */
 
 import { hexOf } from '#base/bytes.js';
-import { NamedFileError, readNamedFile, textOf, type FileKind } from './named-file.js';
+import { NamedFileError, readNamedFile, textOf, type FileKind, type ReadFile } from './named-file.js';
 
 /** By the signatures of ZIP (.docx, .xlsx, .odt, .ods) and of the older .doc and .xls. */
 export const isOfficeFile = (bytes: Uint8Array): boolean =>
@@ -10,8 +10,8 @@ export const isOfficeFile = (bytes: Uint8Array): boolean =>
 const lineAt = (text: string, offset: number): number => text.slice(0, offset).split(/\r\n?|\n/).length;
 
 /** @returns the text with LF as its line ends @throws NamedFileError */
-export function readWrittenText(path: string, kind: FileKind): string {
-  const bytes = readNamedFile(path, kind);
+export function readWrittenText(path: string, kind: FileKind, read: ReadFile = readNamedFile): string {
+  const bytes = read(path, kind);
   const remedy = 'save the file as plain text in UTF-8';
   const refuse = (problem: string): Error => new NamedFileError('FILE_NOT_TEXT', path, problem, remedy);
   if (isOfficeFile(bytes) || /^(%PDF-|\{\\rtf)/.test(bytes.toString('latin1', 0, 5)))

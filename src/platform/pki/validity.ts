@@ -34,6 +34,16 @@ export function describeValidity(validity: ValidityPeriod, now: PosixSeconds): s
   return endsWithIssuer ? `has in its chain the certificate of an intermediate CA that ${end}` : end;
 }
 
-/** What to do about the end. A new certificate of one's own would not help while the file keeps the old chain. */
-export const describeRenewal = ({ endsWithIssuer = false }: ValidityPeriod, file: string): string =>
-  endsWithIssuer ? `put the CA's current chain into ${file}` : `renew ${file} and its key`;
+/**
+ * What to do about the end. A new certificate of one's own would not help while the file keeps the old chain. A root's cross-certificate
+ * looks like the certificate of an intermediate CA, but peers that trust the root do not need it.
+ * @param peers who verifies the certificate
+ */
+export const describeRenewal = (
+  { endsWithIssuer = false }: ValidityPeriod,
+  file: string,
+  peers: 'clients' | 'servers' = 'clients',
+): string =>
+  endsWithIssuer
+    ? `put the CA's current chain into ${file}, or remove that certificate, if ${peers} trust its CA directly`
+    : `renew ${file} and its key`;

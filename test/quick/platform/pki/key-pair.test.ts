@@ -1,6 +1,6 @@
 /** The one check of the TLS certificates that people install as files: whether the key fits, and when the end is announced. */
 
-import { generateKeyPairSync } from 'node:crypto';
+import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
@@ -46,6 +46,15 @@ test('a TLS key must belong to its certificate, whatever its type', (t) => {
   t.throws(() => checkKeyPair({ cert, key: rsa.export({ type: 'pkcs8', format: 'pem' }) }));
 });
 
+test('a TLS key that is encrypted with the empty passphrase is taken, and one with another passphrase is refused', (t) => {
+  const { issue, key } = intermediateCa(1_800_000_000);
+  const cert = issue('server', 'root', 60);
+  const encrypted = (passphrase: string): string | Buffer =>
+    createPrivateKey(key).export({ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase });
+  t.notThrows(() => checkKeyPair({ cert, key: encrypted('') }));
+  t.throws(() => checkKeyPair({ cert, key: encrypted('secret') }));
+});
+
 test('a pair ends with the intermediate certificate that a peer needs, and with no other certificate of its chain', (t) => {
   const now = 1_800_000_000;
   const { issue, key } = intermediateCa(now);
@@ -66,13 +75,14 @@ test('a pair ends with the intermediate certificate that a peer needs, and with 
     ['an expired cross-certificate', [own, current, expiredCross], 60],
     ['an old copy of the root', [own, current, expiredRoot], 60],
     ['an old copy of the root that is the issuer', [belowRoot, expiredRoot], 60],
+    ['the expired cross-certificate of the issuing root', [belowRoot, expiredCross], -1],
     ['the issuing root with its expired cross-certificate', [belowRoot, expiredCross, expiredRoot], 60],
   ];
   for (const [title, chain, daysLeft] of chains) {
     const { validity } = checkKeyPair({ cert: chain.join(''), key });
     t.is(validity.notAfter, now + daysLeft * DAY_S, title);
     t.is(describeValidity(validity, now).includes('intermediate CA'), daysLeft !== 60, title);
-    t.is(describeRenewal(validity, 'tls.crt').includes('current chain'), daysLeft !== 60, title);
+    t.is(/current chain.*or remove that/.test(describeRenewal(validity, 'tls.crt')), daysLeft !== 60, title);
   }
 });
 

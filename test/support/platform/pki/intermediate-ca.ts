@@ -7,18 +7,19 @@ import { generateKey, softwareSigner } from '#platform/pki/signer.js';
 
 const DAY_S = 86_400;
 
-type Holder = 'old root' | 'root' | 'intermediate' | 'server';
+type Holder = 'old root' | 'root' | 'intermediate' | 'next intermediate' | 'server';
 
-/** Each certificate begins 100 days before `now`, and ends `daysLeft` after it. Certificates and key are in PEM. */
+/** Each certificate begins `daysOld` before `now`, and ends `daysLeft` after it. Certificates and key are in PEM. */
 export function intermediateCa(now: PosixSeconds) {
   const keys = {
     'old root': generateKey('ecdsa-p256'),
     root: generateKey('ecdsa-p256'),
     intermediate: generateKey('ecdsa-p256'),
+    'next intermediate': generateKey('ecdsa-p256'),
     server: generateKey('ecdsa-p256'),
   };
   let serial = 0n;
-  const issue = (subject: Holder, issuer: Holder, daysLeft: number): string => {
+  const issue = (subject: Holder, issuer: Holder, daysLeft: number, daysOld = 100): string => {
     const signer = softwareSigner(keys[issuer]);
     const isServer = subject === 'server';
     serial += 1n;
@@ -26,7 +27,7 @@ export function intermediateCa(now: PosixSeconds) {
       serial,
       issuer: encodeName(issuer),
       subject: encodeName(subject),
-      notBefore: now - 100 * DAY_S,
+      notBefore: now - daysOld * DAY_S,
       notAfter: now + daysLeft * DAY_S,
       spki: softwareSigner(keys[subject]).spki,
       issuerSpki: signer.spki,

@@ -1,0 +1,86 @@
+/**
+ * Lets a service read files in the background, one at a time, so that a mount that hangs cannot stop the service.
+ *
+ * A read that hangs keeps one of the four threads that Node has for all files and for DNS, and no timeout frees that thread. So a lane
+ * starts no further read until the hung read has returned. Nobody waits that long: the lane's reads fail meanwhile, with an error that names
+ * the file that hangs.
+ */
+
+import { NamedFileError, readNamedFileInBackground, type FileKind } from './named-file.js';
+
+/** Far longer than a busy disk takes. */
+const HANG_MS = 10_000;
+/** The wait is counted in ticks of a timer, so that a thread that was busy or paused does not blame a file. */
+const TICKS = 20;
+
+export class HungFileError extends NamedFileError {
+  /** The file whose read hangs, which need not be the file that the caller has asked for. */
+  readonly file: string;
+
+  constructor(file: string) {
+    const problem = 'does not answer, and other files are not read until it does';
+    super('FILE_HANGS', file, problem, 'check its disk or mount');
+    this.file = file;
+  }
+}
+
+export class ReadLane {
+  readonly #hangMs: number;
+  #queue: Promise<unknown> = Promise.resolve();
+  #isReading = false;
+  #hang: HungFileError | null = null;
+
+  constructor(hangMs = HANG_MS) {
+    this.#hangMs = hangMs;
+  }
+
+  /** Whether a read is outstanding, hung or not. */
+  get isReading(): boolean {
+    return this.#isReading;
+  }
+
+  /** Null unless a read hangs now. */
+  get hang(): HungFileError | null {
+    return this.#hang;
+  }
+
+  /** @throws NamedFileError, HungFileError */
+  read(path: string, kind: FileKind): Promise<Buffer> {
+    return this.run(path, () => readNamedFileInBackground(path, kind));
+  }
+
+  /** Gives any other access to one file, such as `stat`, its turn in the lane. @throws HungFileError, and what `access` throws */
+  run<T>(path: string, access: () => Promise<T>): Promise<T> {
+    const result = this.#queue.then(() => this.#start(path, access));
+    this.#queue = result.catch(() => undefined);
+    return result;
+  }
+
+  #start<T>(path: string, access: () => Promise<T>): Promise<T> {
+    if (this.#hang !== null) throw this.#hang;
+    const reading = access();
+    this.#isReading = true;
+    return new Promise((resolve, reject) => {
+      let ticks = 0;
+      const timer = setInterval(() => {
+        ticks += 1;
+        if (ticks < TICKS) return;
+        clearInterval(timer);
+        this.#hang = new HungFileError(path);
+        reject(this.#hang);
+      }, this.#hangMs / TICKS);
+      const ended = (): void => {
+        clearInterval(timer);
+        this.#isReading = false;
+        this.#hang = null;
+      };
+      reading.finally(ended).then(resolve, reject);
+    });
+  }
+}
+
+/**
+ * The two lanes of a process, for its main thread: a worker whose read hangs cannot be ended. Two hung reads leave two threads for the disk
+ * and for DNS. A node's own keys have a lane to themselves, so that their renewal does not wait for the file of a mail account.
+ */
+export const readLanes = { ownKeys: new ReadLane(), otherFiles: new ReadLane() } as const;
