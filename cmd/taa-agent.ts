@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /** The program beside a TSA (docs/guides/tsa/agent.md). */
 
+import { exitProcess, isReading } from '#platform/program/exit.js';
 import { operatorMessage, stackOf } from '#platform/program/failure.js';
 import { runAction } from './shared/output/standard-output.js';
 import { actionOf, UsageError } from './taa-agent/commands.js';
@@ -12,12 +13,15 @@ process.on('SIGUSR1', () => undefined);
 
 main().then(
   (code) => {
-    if (code !== null) process.exitCode = code;
+    if (code === null) return;
+    process.exitCode = code;
+    // A read that hangs would keep the process for ever.
+    if (isReading()) void exitProcess(code);
   },
   (error: unknown) => {
     const isUsage = error instanceof UsageError;
     const text = isUsage ? `${error.message}\n` : `${operatorMessage(error)}\n${stackOf(error) ?? ''}`;
     process.stderr.write(`taa-agent: ${text}`);
-    process.exit(isUsage ? 2 : 1);
+    void exitProcess(isUsage ? 2 : 1);
   },
 );

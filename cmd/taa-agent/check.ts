@@ -7,7 +7,7 @@ import { safeText } from '#base/safe-text.js';
 /** @returns the exit code */
 export async function check(config: AgentConfig): Promise<number> {
   const findings = [
-    checkOwnFiles(config),
+    await checkOwnFiles(config),
     ...(await checkHost(config)),
     ...(await checkTokens(config)),
     ...(await checkLog(config)),

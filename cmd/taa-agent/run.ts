@@ -3,6 +3,7 @@
 import { startAgent } from '#agent/agent.js';
 import { checkHostFiles } from '#agent/check.js';
 import type { AgentConfig } from '#agent/config.js';
+import { exitProcess } from '#platform/program/exit.js';
 import { operatorMessage, stackOf } from '#platform/program/failure.js';
 import { log } from './log.js';
 
@@ -11,7 +12,7 @@ const FATAL_EXIT = 70;
 
 function fatal(error: unknown): void {
   log({ severity: 'alarm', code: 'FATAL', message: stackOf(error) ?? operatorMessage(error) });
-  process.exit(FATAL_EXIT);
+  void exitProcess(FATAL_EXIT);
 }
 
 /** Resolves when the agent runs. */
@@ -26,10 +27,10 @@ export async function run(config: AgentConfig): Promise<void> {
     'SIGHUP',
     whenStarted((agent) => agent.reload()),
   );
-  for (const signal of ['SIGTERM', 'SIGINT'])
+  for (const signal of ['SIGTERM', 'SIGINT'] as const)
     process.on(
       signal,
-      whenStarted((agent) => agent.stop().then(() => process.exit(0))),
+      whenStarted((agent) => agent.stop().then(() => exitProcess(0, signal))),
     );
   const agent = await starting;
   process.on('uncaughtException', (error) => void agent.fail(error));

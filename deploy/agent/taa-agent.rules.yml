@@ -133,6 +133,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The certificate of the gate or for SignServer ends soon. Run taa-agent check, which names the file.
+      # A renewal replaces its files one after the other, and a new certificate may begin a little after this host's time.
+      - alert: TaaAgentCertificateNotRenewed
+        expr: last_over_time(taa_agent_certificate_not_renewed[5m]) == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: The agent has refused the files of a certificate, or cannot read them. Run taa-agent check before the next restart.
       # A new certificate may begin a moment after this host's time.
       - alert: TaaAgentCertificateExpired
         expr: taa_agent_certificate_state{state="invalid"} == 1

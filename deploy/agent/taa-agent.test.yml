@@ -311,3 +311,22 @@ tests:
               { job: tsa-agent, instance: ill, certificate: gate, state: invalid, severity: critical }
             exp_annotations:
               summary: The certificate of the gate or for SignServer has expired or is not valid yet, so clients may get no tokens. Run taa-agent check.
+  - name: one renewal stays half-finished, also across a missed scrape, and another is finished after half an hour
+    interval: 1m
+    input_series:
+      - series: taa_agent_certificate_not_renewed{job="tsa-agent",instance="well",certificate="gate"}
+        values: '1x30 0x60'
+      - series: taa_agent_certificate_not_renewed{job="tsa-agent",instance="ill",certificate="gate"}
+        values: '1x30 stale 1x40 0x20'
+      - series: taa_agent_last_error_timestamp_seconds{job="tsa-agent",instance="ill",code="RELOAD_FAILED"}
+        values: '0+60x70'
+    alert_rule_test:
+      - { eval_time: 59m, alertname: TaaAgentCertificateNotRenewed, exp_alerts: [] }
+      - { eval_time: 59m, alertname: TaaAgentError, exp_alerts: [] }
+      - eval_time: 61m
+        alertname: TaaAgentCertificateNotRenewed
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, certificate: gate, severity: warning }
+            exp_annotations:
+              summary: The agent has refused the files of a certificate, or cannot read them. Run taa-agent check before the next restart.
+      - { eval_time: 75m, alertname: TaaAgentCertificateNotRenewed, exp_alerts: [] }

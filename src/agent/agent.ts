@@ -4,7 +4,7 @@
  * second, and at once when that state changes.
  *
  *   main thread ── snapshot in shared memory ──┬─► ./gate-worker.ts      the reverse proxy, and the probes of the TSA
- *   (SDK, inbox, pruning)                      └─► ./outputs-worker.ts   status, NTP, SignServer, commands, watchdog
+ *   (SDK, inbox, pruning, TLS files)           └─► ./outputs-worker.ts   status, NTP, SignServer, commands, watchdog
  */
 
 import { packageVersion } from '#platform/program/version.js';
@@ -16,16 +16,17 @@ import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
 import { DAY_MS, NS_PER_MS, type MonoNs } from '#base/time/types.js';
 import { noteOutputs } from './closing.js';
 import { canStopTsa, type AgentConfig } from './config.js';
-import type { CertificateInUse } from './core/certificates.js';
+import type { CertificateUser } from './core/certificates.js';
 import { closedBy, nextSnapshot, serviceStatus, statusAt, statusWords } from './core/status.js';
 import type { AgentStatus, SdkState, Snapshot, Statistics } from './core/status.js';
 import { connectOptionsOf, readIdentity } from './identity.js';
 import { Inbox } from './inbox.js';
+import { KeyPairs } from './key-pairs.js';
 import { errorText, throttled, type AgentEvent, type Log } from './log.js';
 import { closeOutputs } from './outputs/index.js';
 import { pruneReceipts } from './pruning.js';
 import { SharedState } from './shared-state.js';
-import { startThread, type Thread } from './threads.js';
+import { startThread, type Thread, type ThreadContext } from './threads.js';
 import { tokenFiles } from './tokens/files.js';
 import { JournalWatch, tryJournalFolder } from './tokens/journal-watch.js';
 import { TokenMonitor } from './tokens/monitor.js';
@@ -72,6 +73,7 @@ export class Agent {
   readonly #inbox: Inbox;
   readonly #tokens: TokenMonitor;
   readonly #journal: JournalWatch;
+  readonly #keyPairs: KeyPairs;
   readonly #monitorStarted: Promise<void>;
   readonly #receipts: string;
   readonly #stopping = new AbortController();
@@ -137,6 +139,14 @@ export class Agent {
         onFindings: () => this.#publish(),
       },
     );
+    this.#keyPairs = new KeyPairs(config, {
+      log,
+      onRenewal: (user) => this.#sendKeyPair(user),
+      onCertificate: (certificate) => {
+        this.#tokens.certificateChanged(certificate);
+        this.#publish();
+      },
+    });
     // The first audit may pass before the threads run, and must not open an agent that the last run left closed.
     this.#monitorStarted = this.client.storeLocked().then(() => {
       if (this.#stopped === null) this.#tokens.start();
@@ -152,36 +162,44 @@ export class Agent {
 
   /** Starts the gate's thread first, because the thread of the outputs tells systemd that the agent is ready. */
   async startThreads(): Promise<void> {
+    await this.#keyPairs.start();
     const onGateUpdate = (update: GateUpdate): void => {
       this.#tokens.gateUpdated(update);
       this.#publish();
     };
-    const context = {
+    const contextFor = (user: CertificateUser): ThreadContext => ({
       config: this.#config,
       shared: this.#shared,
-      log: this.#environment.log,
+      keyPair: this.#keyPairs.inUse(user),
+      log: (event) => this.#record(event),
       onGateUpdate,
-      onBatch: (batch: Uint8Array) => void this.#recordTokens(batch),
-      onStall: (isStalled: boolean) => this.#journal.setStalled(isStalled),
-      onCertificate: (certificate: CertificateInUse) => {
-        this.#tokens.certificateLoaded(certificate);
-        this.#publish();
-      },
-    };
+      onBatch: (batch) => void this.#recordTokens(batch),
+      onStall: (isStalled) => this.#journal.setStalled(isStalled),
+    });
     const failed = (error: unknown): void => void this.fail(error);
     if (this.#config.probe !== null)
-      this.#gate = await startThread(new URL('./gate-worker.js', import.meta.url), context, failed);
+      this.#gate = await startThread(
+        new URL('./gate-worker.js', import.meta.url),
+        contextFor('gate'),
+        failed,
+      );
     this.#sendUnits();
     void this.#monitorStarted.then(() => {
       if (this.#stopped === null) this.#gate?.send({ probing: this.#tokens.probing });
     });
-    this.#outputs = await startThread(new URL('./outputs-worker.js', import.meta.url), context, failed);
+    this.#outputs = await startThread(
+      new URL('./outputs-worker.js', import.meta.url),
+      contextFor('signServer'),
+      failed,
+    );
+    // A pair may have been renewed while its thread was starting.
+    this.#sendKeyPair('gate');
+    this.#sendKeyPair('signServer');
   }
 
-  /** Reads the certificates of the gate and for SignServer again. */
+  /** Reads the certificates of the gate and for SignServer at once. */
   reload(): void {
-    this.#gate?.send('reload');
-    this.#outputs?.send('reload');
+    void this.#keyPairs.reload();
   }
 
   /**
@@ -212,11 +230,13 @@ export class Agent {
     this.#publish();
     const stopped = this.stopAfterFailure();
     await this.#outputs?.stop();
-    await Promise.all([stopped, closeOutputs(this.#config, this.#environment.log)]);
+    const keyPair = this.#keyPairs.inUse('signServer');
+    await Promise.all([stopped, closeOutputs(this.#config, this.#environment.log, keyPair)]);
     this.#environment.fatal(error);
   }
 
   async #stop(closeClient: () => Promise<void>): Promise<void> {
+    this.#keyPairs.close();
     this.#isDraining = true;
     this.#publish();
     await this.#gate?.stop();
@@ -235,6 +255,12 @@ export class Agent {
     this.#journal.batchEnded(result);
     if (result.refusal !== null) this.#publish();
     this.#gate?.send(result);
+  }
+
+  #sendKeyPair(user: CertificateUser): void {
+    const keyPair = this.#keyPairs.inUse(user);
+    const thread = user === 'gate' ? this.#gate : this.#outputs;
+    if (keyPair !== null) thread?.send({ keyPair });
   }
 
   #sendUnits(): void {

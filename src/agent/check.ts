@@ -19,12 +19,12 @@ import { ALARM_DAYS, expiryWarning } from '#evidence/certificate-expiry.js';
 import { checkOptions } from '#sdk/options.js';
 import { addressText, type HostPort } from '#platform/wire/host-port.js';
 import { hostOf, portOf } from './address.js';
-import { canStopTsa, type AgentConfig, type Command, type GateConfig, type KeyPairFiles } from './config.js';
-import { isCertificateNote, judgeCertificate, type CertificateUser } from './core/certificates.js';
+import { canStopTsa, type AgentConfig, type Command, type GateConfig } from './config.js';
+import { isCertificateNote, isRefusedRenewal, judgeCertificate } from './core/certificates.js';
 import { closureFinding, finding, IF_NO_TSA } from './core/findings.js';
 import type { AgentFinding } from './core/status.js';
 import { connectOptionsOf, readIdentity } from './identity.js';
-import { presentedFiles, readKeyPair } from './key-pairs.js';
+import { keyPairFilesIn, readKeyPair } from './key-pairs.js';
 import { errorText } from './log.js';
 import { readCertificates } from './network.js';
 import { fetchStatus, type ServedStatus } from './status-client.js';
@@ -41,11 +41,11 @@ const FOLLOW_THE_NODES =
   'It slews the monotonic clock from which the agent derives its time, so the two would correct each other. Let it follow the nodes, and add "noselect" to a line that only monitors the agent';
 
 /** Whether the agent can read and use its keys and certificates. */
-export function checkOwnFiles(config: AgentConfig): AgentFinding {
+export async function checkOwnFiles(config: AgentConfig): Promise<AgentFinding> {
   try {
     const { credential } = checkOptions(connectOptionsOf(config));
+    for (const files of keyPairFilesIn(config).values()) await readKeyPair(files);
     if (config.probe !== null) probeTransport(config.probe);
-    for (const files of keyPairFilesIn(config).values()) readKeyPair(files);
     for (const section of [config.gate, config.signServer])
       if (typeof section?.ca === 'string') readCertificates(section.ca);
     const warning = expiryWarning(credential.daysLeft());
@@ -65,28 +65,26 @@ export function checkOwnFiles(config: AgentConfig): AgentFinding {
   }
 }
 
-function keyPairFilesIn({ gate, signServer }: AgentConfig): ReadonlyMap<CertificateUser, KeyPairFiles> {
-  const pairs = new Map<CertificateUser, KeyPairFiles>();
-  const forSignServer = signServer && presentedFiles(signServer);
-  if (gate?.tls) pairs.set('gate', gate.tls);
-  if (forSignServer !== null) pairs.set('signServer', forSignServer);
-  return pairs;
-}
-
-/** The ends of the certificates of the gate and for SignServer, as their files have them. */
-function checkCertificateFiles(config: AgentConfig): readonly AgentFinding[] {
+/** The ends of the certificates of the gate and for SignServer, as their files have them, unless the agent has said so already. */
+async function checkCertificateFiles(
+  config: AgentConfig,
+  ofAgent: readonly AgentFinding[],
+): Promise<readonly AgentFinding[]> {
   const now = Math.floor(Date.now() / 1000);
   const findings: AgentFinding[] = [];
   for (const [user, files] of keyPairFilesIn(config)) {
+    // Files that the agent has refused harm no client.
+    if (ofAgent.some((found) => isRefusedRenewal(found, user))) continue;
     try {
-      const { validity } = readKeyPair(files);
-      const found = judgeCertificate({ user, file: files.certificate, validity }, now).finding;
-      if (found !== null) findings.push(found);
+      const { validity } = await readKeyPair(files);
+      findings.push(
+        ...judgeCertificate({ user, file: files.certificate, validity, refusal: null }, now).findings,
+      );
     } catch {
       // `checkOwnFiles` reports a pair that cannot be used.
     }
   }
-  return findings;
+  return findings.filter(({ code }) => !ofAgent.some((found) => found.code === code));
 }
 
 /** The findings of the running agent, from the file that it keeps for this purpose; null if no agent seems to run. */
@@ -153,9 +151,7 @@ function keepIfOwnAgent(
  */
 export async function checkTokens(config: AgentConfig): Promise<readonly AgentFinding[]> {
   const ofAgent = await checkRunningAgent(config);
-  const ofFiles = checkCertificateFiles(config).filter(
-    ({ code }) => !ofAgent.some((found) => found.code === code),
-  );
+  const ofFiles = await checkCertificateFiles(config, ofAgent);
   return [...ofFiles, ...ofAgent];
 }
 

@@ -5,7 +5,6 @@ import { nodeVerifier } from '#base/crypto.js';
 import { closeAll, type OpenPort } from '#platform/wire/listen-addresses.js';
 import { readLocalClocks } from '#sdk/local-clocks.js';
 import { Gate } from './gate.js';
-import { RELOAD_MS } from './key-pairs.js';
 import { listen } from './network.js';
 import { runThread } from './threads.js';
 import { hostTimers } from './tokens/ports.js';
@@ -13,7 +12,7 @@ import { probeTransport } from './tokens/probe-transport.js';
 import { Prober } from './tokens/prober.js';
 import { Recorder } from './tokens/recorder.js';
 
-await runThread(async ({ config, shared, log, onGateUpdate, onBatch, onStall, onCertificate }) => {
+await runThread(async ({ config, shared, keyPair, log, onGateUpdate, onBatch, onStall }) => {
   if (config.probe === null) throw new Error('the thread of the gate was started without a TSA');
   const requireRegisteredUnit = config.gate?.requireRegisteredUnit ?? false;
   const prober = new Prober(
@@ -32,20 +31,14 @@ await runThread(async ({ config, shared, log, onGateUpdate, onBatch, onStall, on
   const recorder = new Recorder(onBatch, config.probe.timeoutMs, onStall);
   let gate: Gate | undefined;
   let ports: readonly OpenPort[] = [];
-  const reload = (): void => {
-    gate?.reload();
-    if (gate?.certificate) onCertificate(gate.certificate);
-  };
   if (config.gate !== null) {
     const { check, availability } = prober;
-    gate = new Gate(config.gate, { shared, check, availability, recorder, log });
-    reload();
-    setInterval(reload, RELOAD_MS);
+    gate = new Gate(config.gate, { shared, check, availability, recorder, keyPair, log });
     ports = await listen(gate.server, 'gate.listen', config.gate.listen, log);
   }
   return {
     changed: () => prober.poll(),
-    reload,
+    useKeyPair: (renewed) => gate?.useKeyPair(renewed),
     receive: (message) => {
       if ('accepted' in message) recorder.stored(message);
       else if ('probing' in message) prober.start(message.probing);

@@ -13,12 +13,12 @@ import { Server as HttpsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hexOf } from '#base/bytes.js';
+import type { KeyPairOptions } from '#platform/pki/key-pair.js';
 import { limitConnections } from '#platform/wire/http/connection-limit.js';
 import type { TokenRefusal } from '#sdk/core/tokens/token-log.js';
 import { keepsClientPath } from './address.js';
 import type { GateConfig } from './config.js';
 import { failureOf, type TsaAvailability } from './core/availability.js';
-import type { CertificateInUse } from './core/certificates.js';
 import type { GateOutcome } from './core/health.js';
 import type { Open } from './core/status.js';
 import type { TokenCheck, Withholding } from './core/token-check.js';
@@ -35,7 +35,6 @@ import {
 } from './core/tokens.js';
 import type { Token, TsaResponse } from './core/tokens.js';
 import { headersForClient, headersForTsa } from './headers.js';
-import { KeyPairInUse } from './key-pairs.js';
 import { errorText, throttled, type Log } from './log.js';
 import { readBody } from './network.js';
 import { TrustedProxies } from './proxies.js';
@@ -97,6 +96,8 @@ export interface GateParts {
   readonly check: TokenCheck;
   readonly availability: TsaAvailability;
   readonly recorder: Recorder;
+  /** The HTTPS certificate; null for plain HTTP. */
+  readonly keyPair: KeyPairOptions | null;
   readonly log: Log;
 }
 
@@ -113,15 +114,13 @@ export class Gate {
   readonly #proxies: TrustedProxies;
   /** Null if the TSA gets the path that the client asked for. */
   readonly #path: string | null;
-  /** Null for plain HTTP. */
-  readonly #keyPair: KeyPairInUse | null;
   #inFlight = 0;
   /** The connections that have sent a request. */
   readonly #clients = new Set<Socket>();
 
   /** @throws NamedFileError, AgentError */
-  constructor(config: GateConfig, { shared, check, availability, recorder, log }: GateParts) {
-    const { tls, timeoutMs } = config;
+  constructor(config: GateConfig, { shared, check, availability, recorder, keyPair, log }: GateParts) {
+    const { timeoutMs } = config;
     const url = new URL(config.tsa);
     this.#config = config;
     this.#shared = shared;
@@ -139,13 +138,12 @@ export class Gate {
       keepAliveTimeout: KEEP_ALIVE_MS,
       connectionsCheckingInterval: timeoutMs / 2,
     };
-    this.#keyPair = tls && new KeyPairInUse('gate', tls, log);
     this.server =
-      this.#keyPair === null
+      keyPair === null
         ? createServer(limits)
         : new HttpsServer({
             ...limits,
-            ...this.#keyPair.options,
+            ...keyPair,
             handshakeTimeout: timeoutMs,
             allowHalfOpen: true,
           });
@@ -161,15 +159,9 @@ export class Gate {
     this.server.on('request', (request, response) => this.#receive(request, response));
   }
 
-  /** Null for plain HTTP. */
-  get certificate(): CertificateInUse | null {
-    return this.#keyPair?.certificate ?? null;
-  }
-
-  /** Reads the HTTPS certificate and its key again, and uses them for new connections if they have changed and fit together. */
-  reload(): void {
-    if (this.server instanceof HttpsServer && this.#keyPair?.reload() === true)
-      this.server.setSecureContext(this.#keyPair.options);
+  /** Uses a renewed certificate for new connections. */
+  useKeyPair(keyPair: KeyPairOptions): void {
+    if (this.server instanceof HttpsServer) this.server.setSecureContext(keyPair);
   }
 
   /** Takes no more connections, and resolves when the requests under way have their responses, or their time is up. */

@@ -1,25 +1,43 @@
-/** The HTTPS certificate of the gate, and the client certificate for SignServer. Both may be renewed while the agent runs. */
+/**
+ * The HTTPS certificate of the gate, and the client certificate for SignServer. Both may be renewed while the agent runs. The main thread
+ * watches their files and hands each pair to the thread that uses it, so a mount that hangs stops neither the gate nor the outputs.
+ */
 
-import { createReadStream } from 'node:fs';
-import { buffer } from 'node:stream/consumers';
-import { fileKinds, readNamedText } from '#platform/files/named-file.js';
-import { checkKeyPair, ReloadableKeyPair, type KeyPair } from '#platform/pki/key-pair.js';
-import type { KeyPairFiles, SignServerConfig } from './config.js';
+import { FileWatcher, openInBackground, type FileGroup } from '#platform/files/file-watcher.js';
+import { fileKinds, textOf, type ReadFile } from '#platform/files/named-file.js';
+import { checkKeyPair, type KeyPair, type KeyPairOptions } from '#platform/pki/key-pair.js';
+import { decideTakeOver, describeRefusal } from '#platform/pki/take-over.js';
+import type { AgentConfig, KeyPairFiles, SignServerConfig } from './config.js';
 import type { CertificateInUse, CertificateUser } from './core/certificates.js';
 import { AgentError, errorText, throttled, type Log } from './log.js';
 import { readCertificates } from './network.js';
-
-/** In a container, nobody sends a signal when a certificate is renewed. */
-export const RELOAD_MS = 60_000;
 
 /** Over plain HTTP, the agent presents no certificate to SignServer, even if the configuration names one. */
 export const presentedFiles = ({ url, tls }: SignServerConfig): KeyPairFiles | null =>
   url.startsWith('https:') ? tls : null;
 
-/** @throws NamedFileError, AgentError */
-export function readKeyPair(files: KeyPairFiles): KeyPair {
-  const cert = readCertificates(files.certificate);
-  const key = readNamedText(files.key, fileKinds.pem);
+export function keyPairFilesIn({
+  gate,
+  signServer,
+}: AgentConfig): ReadonlyMap<CertificateUser, KeyPairFiles> {
+  const pairs = new Map<CertificateUser, KeyPairFiles>();
+  const forSignServer = signServer && presentedFiles(signServer);
+  if (gate?.tls) pairs.set('gate', gate.tls);
+  if (forSignServer !== null) pairs.set('signServer', forSignServer);
+  return pairs;
+}
+
+/** For the commands that need a pair once. @throws NamedFileError, AgentError */
+export const readKeyPair = (files: KeyPairFiles): Promise<KeyPair> => openInBackground(groupOf(files));
+
+const groupOf = (files: KeyPairFiles): FileGroup<KeyPair> => ({
+  files: [files.certificate, files.key].map((path) => ({ path, kind: fileKinds.pem })),
+  open: (read) => parseKeyPair(files, read),
+});
+
+function parseKeyPair(files: KeyPairFiles, read: ReadFile): KeyPair {
+  const cert = readCertificates(files.certificate, read);
+  const key = textOf(read(files.key, fileKinds.pem));
   try {
     return checkKeyPair({ cert, key });
   } catch (cause) {
@@ -28,50 +46,103 @@ export function readKeyPair(files: KeyPairFiles): KeyPair {
   }
 }
 
-export class KeyPairInUse {
+export interface KeyPairListener {
+  readonly log: Log;
+  /** A renewed pair has taken over. */
+  readonly onRenewal: (user: CertificateUser) => void;
+  /** At the start, and whenever the pair in use or the cause of a refusal changes. */
+  readonly onCertificate: (certificate: CertificateInUse) => void;
+}
+
+export class KeyPairs {
+  readonly #watcher = new FileWatcher();
+  readonly #pairs = new Map<CertificateUser, WatchedPair>();
+
+  constructor(config: AgentConfig, listener: KeyPairListener) {
+    for (const [user, files] of keyPairFilesIn(config))
+      this.#pairs.set(user, new WatchedPair(user, files, listener));
+  }
+
+  /** Null if the configuration names no such pair. */
+  inUse(user: CertificateUser): KeyPairOptions | null {
+    return this.#pairs.get(user)?.options ?? null;
+  }
+
+  /** @throws NamedFileError or AgentError, unless every pair can be used */
+  async start(): Promise<void> {
+    for (const pair of this.#pairs.values())
+      await this.#watcher.watch(groupOf(pair.files), (offered) => pair.consider(offered));
+  }
+
+  reload(): Promise<void> {
+    return this.#watcher.readNow();
+  }
+
+  close(): void {
+    this.#watcher.close();
+  }
+}
+
+class WatchedPair {
+  readonly files: KeyPairFiles;
   readonly #user: CertificateUser;
-  readonly #files: KeyPairFiles;
-  readonly #source: ReloadableKeyPair;
-  readonly #log: Log;
-  readonly #logThrottled: Log;
-  #pair: KeyPair;
+  readonly #listener: KeyPairListener;
+  #inUse: KeyPair | null = null;
+  /** Why the files are not in use; null if they are. */
+  #refusal: string | null = null;
+  #logRefusal: Log;
 
-  /** @throws NamedFileError, AgentError */
-  constructor(user: CertificateUser, files: KeyPairFiles, log: Log) {
+  constructor(user: CertificateUser, files: KeyPairFiles, listener: KeyPairListener) {
+    this.files = files;
     this.#user = user;
-    this.#files = files;
-    this.#source = new ReloadableKeyPair([files.certificate, files.key], () => readKeyPair(files));
-    this.#log = log;
-    this.#logThrottled = throttled(log);
-    this.#pair = this.#source.reload();
+    this.#listener = listener;
+    this.#logRefusal = throttled(listener.log);
   }
 
-  get options(): KeyPair['options'] {
-    return this.#pair.options;
+  get options(): KeyPairOptions | null {
+    return this.#inUse?.options ?? null;
   }
 
-  get certificate(): CertificateInUse {
-    return { user: this.#user, file: this.#files.certificate, validity: this.#pair.validity };
+  /** Judges what a poll has found. @throws `offered` if that is an error at the start, when there is no pair to keep */
+  consider(offered: KeyPair | Error): void {
+    const inUse = this.#inUse;
+    const now = Math.floor(Date.now() / 1000);
+    const decision = decideTakeOver({ inUse, offered, needsIntermediate: this.#user === 'gate' }, now);
+    if (decision.kind === 'takesOver') this.#use(decision.pair);
+    else if (inUse !== null) this.#keep(inUse, describeRefusal(decision, this.files.certificate, now));
+    else if (offered instanceof Error) throw offered;
   }
 
-  /** Waits while the mount of the files hangs, without holding the thread as `reload` would. `reload` explains any error. */
-  async waitForFiles(): Promise<void> {
-    for (const file of [this.#files.certificate, this.#files.key])
-      await buffer(createReadStream(file, { end: fileKinds.pem.most })).catch(() => undefined);
-  }
-
-  /** Reads the files again. If they cannot be used, the pair in use stays. @returns whether the pair has changed */
-  reload(): boolean {
-    const before = this.#pair;
-    try {
-      this.#pair = this.#source.reload();
-    } catch (error) {
-      const message = `${errorText(error)}; the agent keeps the certificate that it has`;
-      this.#logThrottled({ severity: 'alarm', code: 'RELOAD_FAILED', message });
+  #use(pair: KeyPair): void {
+    const before = this.#inUse;
+    if (pair === before && this.#refusal === null) return;
+    this.#inUse = pair;
+    this.#refusal = null;
+    if (before !== null && pair !== before) {
+      const user = this.#user === 'gate' ? 'the gate' : 'the output to SignServer';
+      this.#listener.onRenewal(this.#user);
+      this.#listener.log({
+        severity: 'info',
+        code: 'RELOADED',
+        message: `${user} uses ${this.files.certificate}`,
+      });
     }
-    if (this.#pair === before) return false;
-    const user = this.#user === 'gate' ? 'the gate' : 'the output to SignServer';
-    this.#log({ severity: 'info', code: 'RELOADED', message: `${user} uses ${this.#files.certificate}` });
-    return true;
+    this.#report(pair);
+  }
+
+  #keep(pair: KeyPair, refusal: string): void {
+    if (refusal !== this.#refusal) {
+      this.#refusal = refusal;
+      // A new cause is logged at once, for the person who is trying to mend the files.
+      this.#logRefusal = throttled(this.#listener.log);
+      this.#report(pair);
+    }
+    const message = `the agent keeps the certificate that it has: ${refusal}`;
+    this.#logRefusal({ severity: 'alarm', code: 'RELOAD_FAILED', message });
+  }
+
+  #report({ validity }: KeyPair): void {
+    const file = this.files.certificate;
+    this.#listener.onCertificate({ user: this.#user, file, validity, refusal: this.#refusal });
   }
 }

@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { createServer, isIP, type AddressInfo, type Server } from 'node:net';
-import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
+import { fileKinds, readNamedFile, type ReadFile } from '#platform/files/named-file.js';
 import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { addressText, type HostPort } from '#platform/wire/host-port.js';
@@ -11,8 +11,8 @@ import { openEachAddress, type OpenPort } from '#platform/wire/listen-addresses.
 import { AgentError, errorText, type Log } from './log.js';
 
 /** Every certificate in a PEM or DER file, as PEM. @throws NamedFileError, AgentError */
-export function readCertificates(file: string): string {
-  const bytes = readNamedFile(file, fileKinds.pem);
+export function readCertificates(file: string, read: ReadFile = readNamedFile): string {
+  const bytes = read(file, fileKinds.pem);
   const certificates = certificatesOf(bytes);
   if (certificates.length === 0)
     throw new AgentError('TLS_FILE_INVALID', `${file} ${explainWrongFile('certificate', file, bytes)}`);

@@ -5,7 +5,6 @@
 
 import { NS_PER_MS } from '#base/time/types.js';
 import { isStale, outputStatus } from './core/status.js';
-import { RELOAD_MS } from './key-pairs.js';
 import { listen } from './network.js';
 import { createOutputs } from './outputs/index.js';
 import { serveNtp } from './outputs/ntp.js';
@@ -16,22 +15,8 @@ import { runThread } from './threads.js';
 /** What is told lasts for at least 1.5 s, so one refresh may be lost and the next one late. */
 const REFRESH_MS = 500;
 
-await runThread(async ({ config, shared, log, onCertificate }) => {
-  const outputs = await createOutputs(config, log);
-  const keyPair = outputs.find((output) => output.keyPair)?.keyPair;
-  if (keyPair) onCertificate(keyPair.certificate);
-  let isReloading = false;
-  // This thread closes the outputs, so it must go on while a mount hangs. Each read that hangs takes one of Node's few threads for files.
-  const reload = (): void => {
-    if (!keyPair || isReloading) return;
-    isReloading = true;
-    void keyPair.waitForFiles().then(() => {
-      isReloading = false;
-      keyPair.reload();
-      onCertificate(keyPair.certificate);
-    });
-  };
-  setInterval(reload, RELOAD_MS);
+await runThread(async ({ config, shared, keyPair, log }) => {
+  const outputs = await createOutputs(config, log, keyPair);
   if (config.status !== null)
     await listen(createStatusServer(shared, outputs, log), 'status', config.status, log);
   if (config.ntp !== null) await serveNtp(config.ntp, shared);
@@ -50,7 +35,9 @@ await runThread(async ({ config, shared, log, onCertificate }) => {
   refresh();
   return {
     changed: refresh,
-    reload,
+    useKeyPair: (renewed) => {
+      for (const output of outputs) output.useKeyPair?.(renewed);
+    },
     stop: async () => {
       refresh();
       clearTimeout(timer);

@@ -3,8 +3,8 @@
 import { Worker, parentPort, workerData } from 'node:worker_threads';
 import type { AcceptedTokens } from '#sdk/core/tokens/token-log.js';
 import type { Units } from '#evidence/moment/units.js';
+import type { KeyPairOptions } from '#platform/pki/key-pair.js';
 import type { AgentConfig } from './config.js';
-import type { CertificateInUse } from './core/certificates.js';
 import type { ProbingState } from './core/probing.js';
 import type { AgentEvent, Log } from './log.js';
 import { SharedState } from './shared-state.js';
@@ -14,12 +14,11 @@ import type { GateUpdate } from './tokens/ports.js';
 type ToGate = { readonly units: Units } | { readonly probing: ProbingState } | AcceptedTokens;
 
 /** `changed`: look at the shared state now, and not at the next tick. `stop`: finish closing; the thread is ended afterwards. */
-export type ToThread = 'changed' | 'reload' | 'stop' | ToGate;
+export type ToThread = 'changed' | 'stop' | { readonly keyPair: KeyPairOptions } | ToGate;
 type FromThread =
   | 'ready'
   | 'stopped'
   | AgentEvent
-  | CertificateInUse
   | GateUpdate
   | Uint8Array
   | { readonly isStalled: boolean };
@@ -27,24 +26,25 @@ type FromThread =
 interface ThreadData {
   readonly config: AgentConfig;
   readonly buffer: SharedArrayBuffer;
+  readonly keyPair: KeyPairOptions | null;
 }
 
 export interface ThreadContext {
   readonly config: AgentConfig;
   readonly shared: SharedState;
+  /** The thread's TLS certificate at its start, if it has one: that of the gate, or that for SignServer. */
+  readonly keyPair: KeyPairOptions | null;
   readonly log: Log;
   readonly onGateUpdate: (update: GateUpdate) => void;
   /** Tokens to record (./tokens/recorder.ts). */
   readonly onBatch: (batch: Uint8Array) => void;
   /** The gate has given up waiting for a batch, or that batch has ended after all. */
   readonly onStall: (isStalled: boolean) => void;
-  /** The certificate that a thread uses, at its start and after each reload. */
-  readonly onCertificate: (certificate: CertificateInUse) => void;
 }
 
 export interface ThreadHandlers {
   readonly changed?: () => void;
-  readonly reload?: () => void;
+  readonly useKeyPair?: (renewed: KeyPairOptions) => void;
   readonly receive?: (message: ToGate) => void;
   readonly stop: () => Promise<void>;
 }
@@ -61,10 +61,10 @@ export interface Thread {
  */
 export function startThread(
   file: URL,
-  { config, shared, log, onGateUpdate, onBatch, onStall, onCertificate }: ThreadContext,
+  { config, shared, keyPair, log, onGateUpdate, onBatch, onStall }: ThreadContext,
   failed: (error: unknown) => void,
 ): Promise<Thread> {
-  const data: ThreadData = { config, buffer: shared.buffer };
+  const data: ThreadData = { config, buffer: shared.buffer, keyPair };
   const worker = new Worker(file, { workerData: data });
   const ended = new Promise<void>((resolve) => worker.once('exit', () => resolve()));
   const send = (message: ToThread): void => worker.postMessage(message);
@@ -83,7 +83,6 @@ export function startThread(
       else if (message instanceof Uint8Array) onBatch(message);
       else if ('isStalled' in message) onStall(message.isStalled);
       else if ('condition' in message) onGateUpdate(message);
-      else if ('validity' in message) onCertificate(message);
       else log(message);
     });
   });
@@ -91,21 +90,22 @@ export function startThread(
 
 /** The other side of `startThread`. What `start` throws or rejects with reaches the main thread as the worker's error. */
 export async function runThread(start: (context: ThreadContext) => Promise<ThreadHandlers>): Promise<void> {
-  const { config, buffer } = workerData as ThreadData;
+  const { config, buffer, keyPair } = workerData as ThreadData;
   const post = (message: FromThread): void => parentPort?.postMessage(message);
   const handlers = await start({
     config,
     shared: new SharedState(buffer),
+    keyPair,
     log: post,
     onGateUpdate: post,
     onBatch: post,
     onStall: (isStalled) => post({ isStalled }),
-    onCertificate: post,
   });
   parentPort?.on('message', (message: ToThread) => {
     if (message === 'stop') void handlers.stop().then(() => post('stopped'));
-    else if (typeof message === 'object') handlers.receive?.(message);
-    else handlers[message]?.();
+    else if (message === 'changed') handlers.changed?.();
+    else if ('keyPair' in message) handlers.useKeyPair?.(message.keyPair);
+    else handlers.receive?.(message);
   });
   post('ready');
 }

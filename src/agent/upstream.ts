@@ -6,10 +6,10 @@
 import { Agent, request as httpRequest, type ClientRequest, type RequestOptions } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import type { Socket } from 'node:net';
+import type { KeyPairOptions } from '#platform/pki/key-pair.js';
 import { ANSWERED_WITHOUT_TLS, isAnsweredWithoutTls } from '#platform/program/plain-http.js';
 import { dial, withLateHandshake } from '#platform/wire/sockets/dial.js';
 import { hostOf, portOf } from './address.js';
-import type { KeyPairInUse } from './key-pairs.js';
 import { AgentError, errorText } from './log.js';
 import { readBody, readCertificates } from './network.js';
 
@@ -18,7 +18,7 @@ export interface UpstreamOptions {
   /** The file with the trusted roots; null for those of Node. */
   readonly ca: string | null;
   /** A client certificate. Each request takes the pair that is in use then, and no connection that was made with another pair. */
-  readonly keyPair?: Pick<KeyPairInUse, 'options'> | null;
+  readonly keyPair?: () => KeyPairOptions | null;
   /** For the whole exchange, from the connection to the last byte. */
   readonly timeoutMs: number;
   readonly maxResponseBytes: number;
@@ -136,7 +136,7 @@ export class Upstream {
     }, timeoutMs);
     const attempt = (agent: Agent): void => {
       const options: DiallingOptions = {
-        ...keyPair?.options,
+        ...keyPair?.(),
         host: this.#host,
         port: this.#port,
         method: body === null ? 'GET' : 'POST',

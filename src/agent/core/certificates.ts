@@ -20,45 +20,78 @@ export interface CertificateInUse {
   readonly user: CertificateUser;
   readonly file: string;
   readonly validity: ValidityPeriod;
+  /** Why the present files have not taken over; null if they are in use. */
+  readonly refusal: string | null;
 }
 
 export interface CertificateStatus {
   readonly user: CertificateUser;
   readonly notAfter: PosixSeconds;
   readonly state: ValidityState;
-  /** Null while the state is `valid`. */
-  readonly finding: AgentFinding | null;
+  readonly isRenewalRefused: boolean;
+  readonly findings: readonly AgentFinding[];
 }
 
 const wording = {
   gate: {
     subject: "the gate's HTTPS certificate",
+    peers: 'clients',
     consequence: 'clients that verify it get no token',
-    codes: { ending: 'GATE_CERTIFICATE_ENDS', invalid: 'GATE_CERTIFICATE_EXPIRED' },
+    codes: {
+      ending: 'GATE_CERTIFICATE_ENDS',
+      invalid: 'GATE_CERTIFICATE_EXPIRED',
+      refused: 'GATE_CERTIFICATE_NOT_RENEWED',
+    },
   },
   signServer: {
     subject: 'the client certificate for SignServer',
+    peers: 'servers',
     consequence: 'a SignServer that verifies it takes no time status, and stops issuing',
-    codes: { ending: 'SIGN_SERVER_CERTIFICATE_ENDS', invalid: 'SIGN_SERVER_CERTIFICATE_EXPIRED' },
+    codes: {
+      ending: 'SIGN_SERVER_CERTIFICATE_ENDS',
+      invalid: 'SIGN_SERVER_CERTIFICATE_EXPIRED',
+      refused: 'SIGN_SERVER_CERTIFICATE_NOT_RENEWED',
+    },
   },
 } as const;
 
 export function judgeCertificate(certificate: CertificateInUse, now: PosixSeconds): CertificateStatus {
-  const { user, file, validity } = certificate;
-  const state = validityAt(validity, now);
-  const status = { user, notAfter: validity.notAfter, state };
-  if (state === 'valid') return { ...status, finding: null };
-  const { subject, consequence, codes } = wording[user];
-  const fact = `${subject} ${describeValidity(validity, now)}`;
-  const remedy = `${describeRenewal(validity, file)}, which the agent reads again within a minute`;
-  const code = codes[state];
-  const finding: AgentFinding =
-    state === 'ending'
-      ? { level: 'note', code, message: `${fact}; ${remedy}` }
-      : { level: 'problem', code, message: `${fact}, so ${consequence}; ${remedy}` };
-  return { ...status, finding };
+  const { user, validity, refusal } = certificate;
+  return {
+    user,
+    notAfter: validity.notAfter,
+    state: validityAt(validity, now),
+    isRenewalRefused: refusal !== null,
+    findings: [...validityFindings(certificate, now), ...renewalFindings(certificate)],
+  };
 }
 
-/** Whether the finding only warns of a certificate's end. Such a note says nothing against today's tokens. */
+function validityFindings(
+  { user, file, validity }: CertificateInUse,
+  now: PosixSeconds,
+): readonly AgentFinding[] {
+  const state = validityAt(validity, now);
+  if (state === 'valid') return [];
+  const { subject, peers, consequence, codes } = wording[user];
+  const fact = `${subject} ${describeValidity(validity, now)}`;
+  const remedy = `${describeRenewal(validity, file, peers)}. The agent needs no restart`;
+  const code = codes[state];
+  return state === 'ending'
+    ? [{ level: 'note', code, message: `${fact}; ${remedy}` }]
+    : [{ level: 'problem', code, message: `${fact}, so ${consequence}; ${remedy}` }];
+}
+
+/** Only a note, because the pair in use goes on working. Its end has findings of its own. */
+function renewalFindings({ user, refusal }: CertificateInUse): readonly AgentFinding[] {
+  if (refusal === null) return [];
+  const { subject, codes } = wording[user];
+  return [{ level: 'note', code: codes.refused, message: `${subject} stays as it was: ${refusal}` }];
+}
+
+/** Whether the finding says that the agent does not use the present files of this certificate. */
+export const isRefusedRenewal = ({ code }: AgentFinding, user: CertificateUser): boolean =>
+  code === wording[user].codes.refused;
+
+/** Whether the finding only warns of a certificate's end, or of a refused renewal. Such a note says nothing against today's tokens. */
 export const isCertificateNote = ({ code }: AgentFinding): boolean =>
-  Object.values(wording).some(({ codes }) => codes.ending === code);
+  Object.values(wording).some(({ codes }) => code === codes.ending || code === codes.refused);

@@ -127,7 +127,7 @@ export function serviceFindings({
   ];
   return [
     ...causes.map(({ code, reason, remedy }) => finding('problem', code, `${reason}; ${remedy}`)),
-    ...certificates.map((certificate) => certificate.finding).filter((found) => found !== null),
+    ...certificates.flatMap((certificate) => certificate.findings),
   ];
 }
 

@@ -1,5 +1,6 @@
 /** The outputs that a configuration switches on. */
 
+import type { KeyPairOptions } from '#platform/pki/key-pair.js';
 import type { OutputsConfig } from '../config.js';
 import { closedBy } from '../core/status.js';
 import { errorText, type Log } from '../log.js';
@@ -12,24 +13,33 @@ import { StatusFile } from './status-file.js';
 const factories = (
   { commands, signServer, statusFile }: OutputsConfig,
   log: Log,
+  keyPair: KeyPairOptions | null,
 ): (() => Promise<Output>)[] => [
   ...(commands === null ? [] : [() => Promise.resolve(new Commands(commands, log))]),
   ...(signServer === null
     ? []
-    : [async () => new (await import('./sign-server.js')).SignServerStatus(signServer, log)]),
+    : [async () => (await import('./sign-server.js')).openSignServerStatus(signServer, log, keyPair)]),
   ...(statusFile === null ? [] : [() => Promise.resolve(new StatusFile(statusFile, log))]),
 ];
 
-/** @throws NamedFileError, AgentError */
-export const createOutputs = (config: OutputsConfig, log: Log): Promise<readonly Output[]> =>
-  Promise.all(factories(config, log).map((create) => create()));
+/** @param keyPair the client certificate for SignServer @throws NamedFileError, AgentError */
+export const createOutputs = (
+  config: OutputsConfig,
+  log: Log,
+  keyPair: KeyPairOptions | null,
+): Promise<readonly Output[]> => Promise.all(factories(config, log, keyPair).map((create) => create()));
 
 /**
  * Closes every output in place of an agent that no longer can. One that fails does not keep the others open.
+ * @param keyPair the client certificate for SignServer, if the agent still has it
  * @returns whether all were closed
  */
-export async function closeOutputs(config: OutputsConfig, log: Log): Promise<boolean> {
-  const results = factories(config, log).map(async (create) => {
+export async function closeOutputs(
+  config: OutputsConfig,
+  log: Log,
+  keyPair: KeyPairOptions | null = null,
+): Promise<boolean> {
+  const results = factories(config, log, keyPair).map(async (create) => {
     try {
       const output = await create();
       output.update(closedBy('AGENT_STOPPED'), readHostClocks());

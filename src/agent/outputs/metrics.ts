@@ -121,6 +121,15 @@ export const agentMetrics: PulledMetrics<Sources> = {
       (snapshot.tokens?.certificates ?? []).map(({ user, state }) => [{ certificate: user, state }, 1]),
     ['certificate', 'state'],
   ],
+  taa_agent_certificate_not_renewed: [
+    '1 while the agent keeps that certificate, because its files do not fit, are worse or cannot be read; otherwise 0.',
+    ({ snapshot }) =>
+      (snapshot.tokens?.certificates ?? []).map(({ user, isRenewalRefused }) => [
+        { certificate: user },
+        flag(isRenewalRefused),
+      ]),
+    ['certificate'],
+  ],
   process_start_time_seconds: ['When the agent started.', () => Math.round(performance.timeOrigin / 1000)],
 };
 

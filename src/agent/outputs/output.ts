@@ -1,14 +1,14 @@
 /** What the outputs that the agent pushes its status to have in common. */
 
 import { NS_PER_MS } from '#base/time/types.js';
+import type { KeyPairOptions } from '#platform/pki/key-pair.js';
 import type { AgentStatus, HostClocks } from '../core/status.js';
-import type { KeyPairInUse } from '../key-pairs.js';
 import { throttled, type Log } from '../log.js';
 
 export interface Output {
   readonly health: OutputHealth;
-  /** The client certificate that the output presents, if any. */
-  readonly keyPair?: KeyPairInUse | null;
+  /** For an output that presents a client certificate, after a renewal. */
+  useKeyPair?(keyPair: KeyPairOptions): void;
   /** Called at every change, and twice a second. Returns at once. */
   update(status: AgentStatus, clocks: HostClocks): void;
   /** Resolves when the last update has been carried out, or has failed. No update follows. */

@@ -5,9 +5,10 @@
  * Invariant: `true` is never posted with an expiration later than the deadline of the status, nor with 0, which means "never".
  */
 
+import type { KeyPairOptions } from '#platform/pki/key-pair.js';
 import type { SignServerConfig } from '../config.js';
 import { leapToday, type AgentStatus, type HostClocks } from '../core/status.js';
-import { KeyPairInUse, presentedFiles } from '../key-pairs.js';
+import { presentedFiles, readKeyPair } from '../key-pairs.js';
 import { errorText, type Log } from '../log.js';
 import { Upstream, type UpstreamResponse } from '../upstream.js';
 import { OutputHealth, expiryMs, type Output } from './output.js';
@@ -18,31 +19,48 @@ const TIMEOUT_MS = 2_000;
 const CLOCK_TOLERANCE_MS = 1_000;
 const FORM = ['Content-Type', 'application/x-www-form-urlencoded'];
 
+/**
+ * @param inUse the client certificate of a running agent. Without it, the files are read
+ * @throws NamedFileError, AgentError
+ */
+export async function openSignServerStatus(
+  config: SignServerConfig,
+  log: Log,
+  inUse: KeyPairOptions | null,
+): Promise<SignServerStatus> {
+  const files = presentedFiles(config);
+  const keyPair = inUse ?? (files && (await readKeyPair(files)).options);
+  return new SignServerStatus(config, log, keyPair);
+}
+
 export class SignServerStatus implements Output {
   readonly health: OutputHealth;
-  readonly keyPair: KeyPairInUse | null;
   readonly #config: SignServerConfig;
   readonly #server: Upstream;
   readonly #path: string;
+  #keyPair: KeyPairOptions | null;
   #inFlight: { readonly inSync: boolean; readonly cancel: () => void } | null = null;
   #onIdle: () => void = () => undefined;
   #hasOtherClock = false;
 
   /** @throws NamedFileError, AgentError */
-  constructor(config: SignServerConfig, log: Log) {
+  constructor(config: SignServerConfig, log: Log, keyPair: KeyPairOptions | null = null) {
     const url = new URL(config.url);
     this.health = new OutputHealth('signServer', log);
     this.#config = config;
-    const files = presentedFiles(config);
-    this.keyPair = files && new KeyPairInUse('signServer', files, log);
+    this.#keyPair = keyPair;
     this.#server = new Upstream({
       url,
       ca: config.ca,
-      keyPair: this.keyPair,
+      keyPair: () => this.#keyPair,
       timeoutMs: TIMEOUT_MS,
       maxResponseBytes: 1_000_000,
     });
     this.#path = url.pathname + url.search;
+  }
+
+  useKeyPair(keyPair: KeyPairOptions): void {
+    this.#keyPair = keyPair;
   }
 
   update(status: AgentStatus, clocks: HostClocks): void {

@@ -170,7 +170,7 @@ export class TokenMonitor {
     this.refresh();
   }
 
-  certificateLoaded(certificate: CertificateInUse): void {
+  certificateChanged(certificate: CertificateInUse): void {
     this.#certificates.set(certificate.user, certificate);
     this.refresh();
   }

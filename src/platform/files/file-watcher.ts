@@ -35,18 +35,18 @@ export class FileWatcher {
   constructor(lane = readLanes.otherFiles, pollMs = POLL_MS) {
     this.#lane = lane;
     this.#pollMs = pollMs;
-    this.#schedule();
   }
 
   /**
    * Reads the group at once, and from then on at each poll. The groups are read in the order of these calls, so the most needed comes first.
-   * Resolves when the listener has been told for the first time, also of an error.
+   * Resolves when the listener has been told for the first time, also of an error. Rejects with what the listener then throws.
    */
   watch<T>(group: FileGroup<T>, listener: PollListener<T>): Promise<void> {
     const watch = new Watch(group, this.#lane, (found: T | Error) => {
       if (!this.#isClosed) listener(found);
     });
     this.#watches.push(watch);
+    if (this.#watches.length === 1) this.#schedule();
     return this.#enqueue([watch], true);
   }
 

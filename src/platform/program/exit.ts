@@ -23,4 +23,5 @@ export async function exitProcess(
   process.exit(code);
 }
 
-const isReading = (): boolean => Object.values(readLanes).some((lane) => lane.isReading);
+/** Whether a read in the background is outstanding. */
+export const isReading = (): boolean => Object.values(readLanes).some((lane) => lane.isReading);

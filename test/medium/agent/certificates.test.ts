@@ -1,14 +1,12 @@
 /** The whole agent while the certificate of its gate, or that for SignServer, ends and is replaced. */
 
-import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { closeSync, open, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { connect, type TLSSocket } from 'node:tls';
-import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
 import { startAgent } from '#agent/agent.js';
 import { checkOwnFiles, checkTokens } from '#agent/check.js';
@@ -61,6 +59,7 @@ async function setUp(t: ExecutionContext) {
     return { config, start };
   };
   const get = (path: string): Promise<Response> => fetch(`http://${status}${path}`);
+  const metrics = async (): Promise<readonly string[]> => (await (await get('/metrics')).text()).split('\n');
   const untilShown = (expected: readonly string[]): Promise<void> =>
     until(`the findings ${expected.join()}`, async () => {
       const { findings } = (await (await get('/status')).json()) as { readonly findings: AgentFinding[] };
@@ -81,7 +80,7 @@ async function setUp(t: ExecutionContext) {
     return socket.authorized;
   };
   const ca = privateCa(directory);
-  return { ca, directory, gate, logged, write, install, configure, get, untilShown, served, isTrustedBy };
+  return { ca, gate, logged, write, install, configure, get, metrics, untilShown, served, isTrustedBy };
 }
 
 test('a gate with an expired certificate starts and stays healthy, and reports the certificate until it is renewed', async (t) => {
@@ -133,12 +132,12 @@ test('the agent reports an expired certificate in the chain of its gate if clien
   install({ cert: own + issue('intermediate', 'root', 300) + issue('root', 'old root', -1), key });
   agent.reload();
   await untilShown([]);
-  t.true(await isTrustedBy(root));
+  await until('a chain that clients trust', () => isTrustedBy(root));
   t.deepEqual(aboutCertificates(await checkTokens(config)), []);
 });
 
 test('the gate keeps its pair while the new key is of another type than the certificate, and takes the next pair that fits', async (t) => {
-  const { ca, gate, logged, write, install, configure, served } = await setUp(t);
+  const { ca, gate, logged, write, install, configure, untilShown, served } = await setUp(t);
   const old = ca.issue(VALID);
   install(old);
   const { config, start } = configure({ gate });
@@ -149,14 +148,16 @@ test('the gate keeps its pair while the new key is of another type than the cert
   install({ cert: next.cert, key: rsa.export({ type: 'pkcs8', format: 'pem' }).toString() });
   agent.reload();
   await until('the failed reload', () => logged.includes('RELOAD_FAILED'));
+  await untilShown(['note GATE_CERTIFICATE_NOT_RENEWED']);
   t.is(await served(), serialOf(old));
   t.false(logged.includes('RELOADED'));
-  t.like(checkOwnFiles(config), { level: 'problem', code: 'CREDENTIAL' });
+  t.like(await checkOwnFiles(config), { level: 'problem', code: 'CREDENTIAL' });
 
   write(FILES.key, next.key);
   agent.reload();
   await until('the reload', () => logged.includes('RELOADED'));
-  t.is(await served(), serialOf(next));
+  await until('the new certificate', async () => (await served()) === serialOf(next));
+  await untilShown([]);
 });
 
 test('the agent reports the end of its certificate for SignServer, and presents a renewed one without a restart', async (t) => {
@@ -187,31 +188,65 @@ test('the agent reports the end of its certificate for SignServer, and presents 
   t.is(new Set(presented).size, 2);
 });
 
-test('the outputs go on while the key for SignServer lies on a mount that hangs', async (t) => {
-  const { ca, directory, install, configure, untilShown } = await setUp(t);
-  install(ca.issue(ENDING));
-  const signServer = { url: 'https://127.0.0.1:1/', worker: 'w', ...FILES };
-  const statusFile = join(directory, 'status.json');
-  const agent = await configure({ signServer, statusFile }).start();
-  await untilShown(['note SIGN_SERVER_CERTIFICATE_ENDS']);
+test('the gate keeps a pair that works if the new pair is expired, begins tomorrow, or lacks its intermediate', async (t) => {
+  const { gate, install, configure, untilShown, metrics, isTrustedBy } = await setUp(t);
+  const { issue, key } = intermediateCa(Math.floor(Date.now() / 1000));
+  const root = issue('root', 'root', 300);
+  const intermediate = issue('intermediate', 'root', 300);
+  const sound = { cert: issue('server', 'intermediate', 60) + intermediate, key };
+  install(sound);
+  const { config, start } = configure({ gate });
+  const agent = await start();
+  const refused = ['note GATE_CERTIFICATE_NOT_RENEWED'];
+  for (const cert of [
+    issue('server', 'intermediate', -1) + intermediate,
+    issue('server', 'intermediate', 90, -1) + intermediate,
+    issue('server', 'intermediate', 90),
+  ]) {
+    install({ cert, key });
+    agent.reload();
+    await untilShown(refused);
+    t.true(await isTrustedBy(root));
+    t.true((await metrics()).includes('taa_agent_certificate_not_renewed{certificate="gate"} 1'));
+    t.deepEqual(aboutCertificates(await checkTokens(config)), refused, 'clients have no problem');
 
-  // A named pipe opens for its writer when the agent has begun to read. That read then hangs until the writer closes the pipe.
-  const key = join(directory, FILES.key);
-  rmSync(key);
-  execFileSync('mkfifo', [key]);
-  agent.reload();
-  const writer = await promisify(open)(key, 'w');
-  // One read for each of these would take all four threads that Node has for files.
-  for (let i = 0; i < 8; i++) agent.reload();
-  const versions = new Set<string>();
-  try {
-    await until('new status files', () => versions.add(readFileSync(statusFile, 'utf8')).size > 3);
-  } finally {
-    rmSync(key);
-    install(ca.issue(VALID));
-    closeSync(writer);
+    install(sound);
+    agent.reload();
+    await untilShown([]);
+    t.true((await metrics()).includes('taa_agent_certificate_not_renewed{certificate="gate"} 0'));
   }
-  await t.notThrowsAsync(untilShown([]));
+});
+
+test('SignServer gets a bare leaf in place of a chain, but no certificate that begins tomorrow', async (t) => {
+  const { logged, install, configure, untilShown } = await setUp(t);
+  const { issue, key } = intermediateCa(Math.floor(Date.now() / 1000));
+  install({ cert: issue('server', 'intermediate', 60) + issue('intermediate', 'root', 300), key });
+  const agent = await configure({
+    signServer: { url: 'https://127.0.0.1:1/', worker: 'w', ...FILES },
+  }).start();
+  install({ cert: issue('server', 'intermediate', 90, -1), key });
+  agent.reload();
+  await untilShown(['note SIGN_SERVER_CERTIFICATE_NOT_RENEWED']);
+  t.false(logged.includes('RELOADED'));
+  install({ cert: issue('server', 'intermediate', 90), key });
+  agent.reload();
+  await untilShown([]);
+  t.true(logged.includes('RELOADED'));
+});
+
+test("an alarm of one of the agent's threads shows in the metric of the last errors", async (t) => {
+  const { configure, metrics } = await setUp(t);
+  await configure({ signServer: { url: 'http://127.0.0.1:1/', worker: 'w' } }).start();
+  const sample = 'taa_agent_last_error_timestamp_seconds{code="OUTPUT_FAILED"}';
+  await t.notThrowsAsync(
+    until(sample, async () => (await metrics()).some((line) => line.startsWith(sample))),
+  );
+});
+
+test('the agent does not start with a key that does not fit its certificate', async (t) => {
+  const { ca, gate, install, configure } = await setUp(t);
+  install({ cert: ca.issue().cert, key: ca.issue().key });
+  await t.throwsAsync(configure({ gate }).start(), { code: 'TLS_FILE_INVALID' });
 });
 
 test('a certificate for SignServer is not judged while the URL is plain HTTP', async (t) => {

@@ -39,10 +39,10 @@ test('an announced unit is announced until it is registered, which is logged', (
   t.false(existsSync(file));
 });
 
-test('the check names a missing credential, and a missing folder of the status file', (t) => {
+test('the check names a missing credential, and a missing folder of the status file', async (t) => {
   const settings = 'directory: .\nstatusFile: missing/status.json\nchrony: { configuration: chrony.conf }';
   const config = parseAgentConfig(join(directoryFor(t), 'agent.yaml'), settings);
-  t.like(checkOwnFiles(config), { level: 'problem', code: 'CREDENTIAL' });
+  t.like(await checkOwnFiles(config), { level: 'problem', code: 'CREDENTIAL' });
   t.true(checkHostFiles(config).some(({ level, code }) => level === 'note' && code === 'STATUS_FILE'));
 });
 

@@ -78,6 +78,7 @@ async function setUp(t: ExecutionContext, change: Partial<GateConfig> = {}, path
     {
       recorder,
       availability,
+      keyPair: null,
       shared: {
         observe: () => ({ ...scene, status: statusAt(scene.snapshot, scene.clocks) }),
         count: (outcome) => void scene.outcomes.push(outcome),

@@ -69,14 +69,16 @@ for (const [title, server, expected] of cases)
     t.deepEqual(await check(), [expected]);
   });
 
-test('taa-agent check keeps its ok beside a certificate that ends soon, and not beside one that has ended', async (t) => {
+test('taa-agent check keeps its ok beside a certificate that ends soon or is not renewed, and not beside one that has ended', async (t) => {
   const certificate = { user: 'gate', file: 'gate.crt', validity: { notBefore: 0, notAfter: 60 } } as const;
-  const checkAt = async (now: number): Promise<readonly string[]> => {
-    const check = await agentWith(t, statusServer({ certificates: [judgeCertificate(certificate, now)] }));
+  const checkAt = async (now: number, refusal: string | null = null): Promise<readonly string[]> => {
+    const certificates = [judgeCertificate({ ...certificate, refusal }, now)];
+    const check = await agentWith(t, statusServer({ certificates }));
     return check();
   };
   t.deepEqual(await checkAt(30), ['ok TOKENS']);
   t.deepEqual(await checkAt(55), ['note GATE_CERTIFICATE_ENDS', 'ok TOKENS']);
+  t.deepEqual(await checkAt(30, 'a cause'), ['note GATE_CERTIFICATE_NOT_RENEWED', 'ok TOKENS']);
   t.deepEqual(await checkAt(61), ['problem GATE_CERTIFICATE_EXPIRED']);
 });
 

@@ -55,11 +55,12 @@ test.serial('a running TSA is warned daily from two months before its certificat
   await closed;
 });
 
-test.serial('the check of an agent is not ok in the last 60 days of its certificate', (t) => {
-  const levels = [60.5, 59.5, 0.5].map((days) => {
+test.serial('the check of an agent is not ok in the last 60 days of its certificate', async (t) => {
+  const checks = [60.5, 59.5, 0.5].map((days) => {
     const options = clientOptions(t, cluster, [{ node: 'n1', address: '127.0.0.1:9' }]);
     const tls = pemOf(cluster.material('client', 'tsa-1', { notAfter: nowSeconds() + days * DAY_S }));
-    return checkOwnFiles(readAgentConfig(writeAgentFiles(options.store, { ...options, tls }, {}))).level;
+    return checkOwnFiles(readAgentConfig(writeAgentFiles(options.store, { ...options, tls }, {})));
   });
+  const levels = (await Promise.all(checks)).map(({ level }) => level);
   t.deepEqual(levels, ['ok', 'note', 'problem']);
 });
