@@ -99,6 +99,11 @@ export function isContentRejected(error: unknown): boolean {
   return code === 'EMESSAGE' && responseCode >= 500 && !ACCOUNT_FAULTS.includes(enhancedCode(response) ?? '');
 }
 
+const TLS_REMEDY = 'notices.smtp.tls is usually starttls for port 587, and implicit for port 465';
+
+/** A server with implicit TLS waits for the handshake, and never greets a client that waits too. */
+const mayAwaitHandshake = ({ tls, server }: SmtpConfig): boolean => tls !== 'implicit' && server.port === 465;
+
 /** The first match names the remedy. */
 const remediesFor = ({ oauth2 }: SmtpConfig): readonly (readonly [RegExp, string])[] => [
   [/token endpoint/, 'check notices.smtp.oauth2, and whether the client secret has expired'],
@@ -114,10 +119,7 @@ const remediesFor = ({ oauth2 }: SmtpConfig): readonly (readonly [RegExp, string
   ],
   [/^unknown CA/, 'if a private CA issued its certificate, name that CA in notices.smtp.ca'],
   [/^certificate/, 'notices.smtp.server must be a name in a valid certificate of the server'],
-  [
-    /^TLS failure|to STARTTLS/,
-    'notices.smtp.tls is usually starttls for port 587, and implicit for port 465',
-  ],
+  [/^TLS failure|to STARTTLS/, TLS_REMEDY],
   [/to (EHLO|HELO)/, 'set notices.smtp.greeting to a name that the server accepts'],
   [/\b5\.4\.5\b/, 'the mail account has reached its sending limit'],
   [/to AUTH|^530|\b5\.7\.57\b/, 'check the account in notices.smtp.accountFile or notices.smtp.oauth2'],
@@ -135,7 +137,11 @@ function describe(error: unknown, config: SmtpConfig, recipient: string): string
   const quoted = errorText((response ?? errorText(error)).replaceAll(recipient, '…'));
   const what = response === undefined ? `cannot be used (${quoted})` : `answers "${quoted}"${stage}`;
   const summary = response === undefined ? networkErrorSummary(error) : statusCodes(response);
-  const remedy = remediesFor(config).find(([pattern]) => pattern.test(`${summary} ${what}`))?.[1];
+  const isSilent = response === undefined && ['timeout', 'connection closed'].includes(summary);
+  const remedy =
+    isSilent && mayAwaitHandshake(config)
+      ? TLS_REMEDY
+      : remediesFor(config).find(([pattern]) => pattern.test(`${summary} ${what}`))?.[1];
   const problem = `the mail server ${addressText(config.server)} ${what}`;
   if (isRefusedAtRecipient(error)) return `${problem}; ${bothCauses(remedy)}`;
   return remedy === undefined ? problem : `${problem}; ${remedy}`;

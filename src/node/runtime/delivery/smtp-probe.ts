@@ -55,7 +55,9 @@ export function probeEnvelope(
       if (error === null) connection.login({ method: ENVELOPE }, () => undefined);
       else end(error);
     };
-    connection.on('error', end).on('end', () => reject(new Error('the connection was closed')));
+    connection.on('error', end);
+    // At a 421, Nodemailer closes the connection before `sendEnvelope` has seen the reply, which says more.
+    connection.on('end', () => setImmediate(reject, new Error('the connection was closed')));
     connection.connect((error) => {
       if (error !== undefined) end(error);
       else if (account !== undefined && connection.allowsAuth) connection.login(loginOf(account), afterLogin);

@@ -15,6 +15,9 @@ const TIMEOUT_MS = 30_000;
 const domain = bytesOf('taa notice v1\0');
 /** The statuses by which a subscriber's server refuses a notice permanently, as docs/guides/tsa/subscriber.md promises. */
 const PERMANENT: readonly number[] = [400, 410, 413, 415, 422];
+/** The target is not named, because a URL may hold the subscriber's secret. */
+const REDIRECT_REMEDY =
+  '; redirects are not followed, so ask the subscriber for the final URL, and enter it with taactl subscriber set';
 
 export interface WebhookOptions {
   readonly cluster: string;
@@ -93,7 +96,9 @@ function classifyResponse({ status, headers }: HttpResponse): DeliveryAttempt {
   if (PERMANENT.includes(status)) return { kind: 'refused', reply };
   const retryAfterMs = retryAfter(headers['retry-after'], headers.date);
   const wait = retryAfterMs === undefined ? '' : ` and asks to wait ${Math.ceil(retryAfterMs / 1_000)} s`;
-  return { kind: 'deferred', reply, cause: `the webhook answers HTTP ${status}${wait}`, retryAfterMs };
+  const remedy = status >= 300 && status < 400 ? REDIRECT_REMEDY : '';
+  const cause = `the webhook answers HTTP ${status}${wait}${remedy}`;
+  return { kind: 'deferred', reply, cause, retryAfterMs };
 }
 
 /** Retry-After is a number of seconds or a date (RFC 9110 §10.2.3). A date is compared with the server's own clock, if it sends that. */

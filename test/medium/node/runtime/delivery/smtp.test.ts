@@ -2,8 +2,9 @@
 
 import { randomBytes } from 'node:crypto';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import type { Socket } from 'node:net';
+import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import type { LogEvent } from '#node/core/environment.js';
@@ -108,6 +109,35 @@ test('a malformed address is not taken for an outage of the mail server', async 
   const attempt = await transport().send({ ...envelope, address: 'ops@yamada..example' });
   t.like(attempt, { kind: 'blocked', reply: 'malformed address' });
 });
+
+for (const [behaviour, serve] of [
+  ['stays silent', (): void => undefined],
+  ['hangs up', (socket: Socket): void => void socket.end()],
+] as const)
+  test(`if port 465 ${behaviour} instead of greeting, the advice is implicit TLS`, async (t) => {
+    const silent = createServer(serve);
+    await once(silent.listen(0, '127.0.0.1'), 'listening');
+    t.teardown(() => silent.close());
+    const { config } = await mailServer(t);
+    const server = { host: '127.0.0.1', port: (silent.address() as AddressInfo).port };
+    const client = new SmtpClient({ ...config, server }, {}, { greetingMs: 200, replyMs: 60_000 });
+    const error = await t.throwsAsync(client.tryEnvelope(envelope.address));
+    const adviceAt = (port: number): string =>
+      classifySmtpError(error, { ...config, tls: 'starttls', server: { ...server, port } }, 'ops').cause;
+    t.regex(adviceAt(465), /implicit for port 465$/);
+    t.notRegex(adviceAt(587), /notices\.smtp\.tls/);
+  });
+
+for (const stage of ['MAIL', 'RCPT'] as const)
+  test(`the question about a recipient keeps the text of a 421 after ${stage}`, async (t) => {
+    const { server, config } = await mailServer(t);
+    const response = '421 4.7.0 Too many connections';
+    server.replies[stage] = () => response;
+    const error = await t.throwsAsync(new SmtpClient(config, {}).tryRecipient(envelope.address));
+    const attempt = classifySmtpError(error, config, envelope.address);
+    t.like(attempt, { kind: 'unavailable', isPermanent: false, reply: 'mail server 421 4.7.0' });
+    t.true(attempt.cause.includes(response));
+  });
 
 test('the name of the sender stays text', async (t) => {
   const { server, transport } = await mailServer(t);

@@ -71,7 +71,12 @@ test('a request says what happened, and anybody who has the log key of the node 
 
 test('a redirection is not followed, and only an answer that would always be the same is final', async (t) => {
   const { requests, origin } = await httpServer(t, asNamed);
-  for (const status of [302, 307, 401, 404, 429, 503])
+  for (const status of [302, 307]) {
+    const attempt = await send(`${origin}/${status}`);
+    t.like(attempt, { kind: 'deferred', reply: String(status) });
+    t.regex(causeOf(attempt), /redirects are not followed.*taactl subscriber set$/);
+  }
+  for (const status of [401, 404, 429, 503])
     t.like(await send(`${origin}/${status}`), {
       kind: 'deferred',
       reply: String(status),
