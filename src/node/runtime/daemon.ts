@@ -21,6 +21,9 @@ export async function startDaemon(given: HostOptions): Promise<Daemon> {
   const alarms = new AlarmAges(given.logger);
   const findings = new FindingBoard(alarms);
   const options = { ...given, logger: findings };
+  // Before anything is opened, because such a mistake may also be why the start fails.
+  for (const message of given.config.warnings)
+    findings.notify({ severity: 'warning', code: 'COMMENT_IN_VALUE', message, about: message });
   const bootstrap = await bootstrapNode(options);
   const findingFile = await FindingFile.open(options.config.dataDirectory, findings);
   findings.restore(findingFile);

@@ -17,8 +17,15 @@ export class YamlError extends Error {
   }
 }
 
+/** Valid YAML that its writer has probably not meant. */
+export interface YamlWarning {
+  readonly line: number;
+  readonly message: string;
+}
+
 export interface YamlText {
   readonly value: unknown;
+  readonly warnings: readonly YamlWarning[];
   /** The line (from 1) of the value at this path, or of the nearest enclosing value. */
   readonly lineOf: (path: readonly (string | number)[]) => number;
 }
@@ -48,7 +55,11 @@ export function readYaml(given: string, keys: 'exact' | 'normalised' = 'exact'):
   }
   requireSound(document, lineAt);
   if (keys === 'exact') requirePlainKeys(document, lineAt);
-  return { value: expandAliases(document), lineOf: (path) => lineOf(document, path, lineAt) };
+  return {
+    value: expandAliases(document),
+    warnings: findCommentsInValues(text, document, lineAt),
+    lineOf: (path) => lineOf(document, path, lineAt),
+  };
 }
 
 const MISINDENTED = 'the line is indented differently from the keys beside it; begin them in the same column';
@@ -100,7 +111,38 @@ function describePasteError(line: string): string | null {
   const [found] = line.match(LOOKALIKES) ?? [];
   if (found === undefined) return null;
   const name = found === '\uff1a' ? 'a full-width colon' : 'a special space';
-  return `the line holds ${name} (U+${found.charCodeAt(0).toString(16).padStart(4, '0').toUpperCase()}); write a plain one`;
+  return `the line holds ${name} (${codePointOf(found)}); write a plain one`;
+}
+
+const codePointOf = (character: string): string =>
+  `U+${character.charCodeAt(0).toString(16).padStart(4, '0').toUpperCase()}`;
+
+const SPECIAL_SPACE_BEFORE_HASH = /[\u00a0\u2000-\u200b\u202f\u3000]#/g;
+
+/**
+ * Only a plain space or a tab begins a comment, but a Japanese input method types a full-width space. The value keeps that space and the
+ * comment, because a program may have worked with this value for years, for example as the name of its data directory.
+ */
+function findCommentsInValues(
+  text: string,
+  document: Document,
+  lineAt: (offset: number) => number,
+): readonly YamlWarning[] {
+  const warnings: YamlWarning[] = [];
+  visit(document, {
+    Scalar: (_, { type, range }) => {
+      if (type !== 'PLAIN' || range == null) return;
+      const [start, end] = range;
+      for (const found of text.slice(start, end).matchAll(SPECIAL_SPACE_BEFORE_HASH)) {
+        const space = found[0].startsWith('\u3000') ? 'a full-width space' : 'a special space';
+        warnings.push({
+          line: lineAt(start + found.index),
+          message: `${space} (${codePointOf(found[0])}) stands before #, so the comment is a part of the value; write a plain space there, or put the whole value in quotes to keep it`,
+        });
+      }
+    },
+  });
+  return warnings;
 }
 
 function requireShallow(text: string): void {

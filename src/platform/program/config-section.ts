@@ -44,9 +44,15 @@ export class Section {
 
   error(key: string | number | null, problem: string, remedy: string): ConfigError {
     const path = key === null ? this.#path : [...this.#path, key];
-    return new ConfigError(
-      `${this.#file}:${this.#yaml.lineOf(path)}: ${path.join('.') || 'the file'}: ${problem}; ${remedy}`,
-    );
+    const line = this.#yaml.lineOf(path);
+    // For example, "write true or false" would not help somebody who sees `lab: true` and a comment on that line.
+    const advice = this.#yaml.warnings.find((warning) => warning.line === line)?.message ?? remedy;
+    return new ConfigError(`${this.#file}:${line}: ${path.join('.') || 'the file'}: ${problem}; ${advice}`);
+  }
+
+  /** What the whole file probably says by mistake. Each warning begins with the file and the line. */
+  get warnings(): readonly string[] {
+    return this.#yaml.warnings.map(({ line, message }) => `${this.#file}:${line}: ${message}`);
   }
 
   allow(keys: readonly string[]): this {

@@ -46,6 +46,7 @@ export async function checkConfiguration(file: string): Promise<string> {
     ...(genesis.genesis.lab
       ? ['laboratory: certificates carry a test policy and prove nothing outside']
       : []),
+    ...config.warnings,
     ...(notice === null ? [] : [notice]),
     ...checkTokenKeys(config, keys, genesis.genesis),
     ...expiryWarnings(ends),

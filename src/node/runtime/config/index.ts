@@ -83,6 +83,8 @@ export interface NodeConfig {
   readonly clock: ClockConfig;
   readonly notices: NoticeConfig;
   readonly tsaAccess: readonly TsaAccess[];
+  /** What the file probably says by mistake, each with its line. */
+  readonly warnings: readonly string[];
 }
 
 /**
@@ -139,6 +141,7 @@ export function configOf(root: Section, furtherKeys: readonly string[] = []): No
     clock: readClock(root.section('clock'), lab),
     notices: readNotices(root.has('notices') ? root.section('notices') : null),
     tsaAccess: readTsaAccess(root),
+    warnings: root.warnings,
   };
   return { ...config, advertise: readAdvertise(root, config) };
 }

@@ -70,3 +70,22 @@ test('a YAML error is one sentence with its line', (t) => {
 test('a text that is not YAML is refused with its code', (t) => {
   t.throws(() => readYaml('a: [1'), { instanceOf: YamlError, code: 'YAML_INVALID' });
 });
+
+for (const [place, text, value, lines] of [
+  ['after a value', 'a: 1\nb: data\u3000# 保存先\n', { a: 1, b: 'data\u3000# 保存先' }, [2]],
+  ['after a plain space', 'b: data \u3000# x', { b: 'data \u3000# x' }, [1]],
+  ['in place of a value', 'b: \u3000# x', { b: '\u3000# x' }, [1]],
+  ['in a list, with CRLF', 'b:\r\n  - x\r\n  - y\u3000#z\r\n', { b: ['x', 'y\u3000#z'] }, [3]],
+  ['on a line that continues a value', 'b: data\n  \u3000# x\n', { b: 'data \u3000# x' }, [2]],
+  ['inside quotes', 'b: "data\u3000# x"', { b: 'data\u3000# x' }, []],
+  ['inside a block of text', 'b: |\n  data\u3000# x\n', { b: 'data\u3000# x\n' }, []],
+  ['inside a comment', 'b: data # x\u3000# y', { b: 'data' }, []],
+] as const)
+  test(`a full-width space before # ${place} keeps the value, and ${lines.length > 0 ? 'gets a' : 'needs no'} warning`, (t) => {
+    const yaml = readYaml(text);
+    t.deepEqual(yaml.value, value);
+    t.deepEqual(
+      yaml.warnings.map(({ line }) => line),
+      [...lines],
+    );
+  });

@@ -227,3 +227,23 @@ test.serial(
     rmSync(directory, { recursive: true, force: true });
   },
 );
+
+test('the check names the line of a comment after a full-width space, also if the value is then refused', async (t) => {
+  const { directory, configuration } = stage(['tokyo']);
+  t.teardown(() => rmSync(directory, { recursive: true, force: true }));
+  const original = readFileSync(configuration, 'utf8');
+  const addComment = (key: string): string => {
+    const lines = original.split('\n');
+    const index = lines.findIndex((line) => line.startsWith(`${key}:`));
+    writeFileSync(configuration, lines.with(index, `${lines[index]}\u3000# 説明`).join('\n'));
+    return `${configuration}:${index + 1}: `;
+  };
+  t.notRegex(await checkConfiguration(configuration), /U\+3000/);
+
+  const place = addComment('dataDirectory');
+  t.true((await checkConfiguration(configuration)).includes(`${place}a full-width space (U+3000)`));
+  t.true(readConfig(configuration).dataDirectory.endsWith('\u3000# 説明'));
+
+  addComment('lab');
+  await t.throwsAsync(checkConfiguration(configuration), { code: 'CONFIG_INVALID', message: /U\+3000/ });
+});
