@@ -5,10 +5,12 @@ import { setFlagsFromString } from 'node:v8';
 import { threadGcFlags, usualGcFlags } from '#node/runtime/process/gc-flags.js';
 import { readConfig } from '#node/runtime/config/index.js';
 import type { Daemon } from '#node/runtime/daemon.js';
+import { exitProcess } from '#platform/program/exit.js';
 import { operatorMessage, stackOf, startFailure } from '#platform/program/failure.js';
 import { formatLogLine, isJournaldStream, type LogFields } from '#platform/program/logger.js';
 import { LastExitFile } from '#node/runtime/process/last-exit.js';
 import { raiseSessionPriority } from '#node/runtime/process/cpu-priority.js';
+import { endKeyWorkers } from '#node/runtime/keys/key-worker.js';
 import { endProcess } from '#node/store/index.js';
 
 const isJournald = isJournaldStream(1, process.env['JOURNAL_STREAM']);
@@ -21,6 +23,12 @@ function log(entry: LogFields): void {
 let ending = false;
 let lastEnd: LastExitFile | null = null;
 
+/** Closes the databases first, because a plain exit could abort in their destructors. */
+function exitWithFailure(code: number, message: string): void {
+  endKeyWorkers();
+  endProcess(code, lastEnd?.recordExit(`with ${message}`), exitProcess);
+}
+
 /**
  * Ends the process after a disk failure, a broken invariant or an uncaught error. Nothing may be acknowledged afterwards, not even a clean
  * stop.
@@ -30,7 +38,7 @@ function exitOnFatalError(error: unknown): void {
   ending = true;
   const message = operatorMessage(error);
   log({ severity: 'alarm', code: 'FATAL', message, stack: stackOf(error) });
-  endProcess(70, lastEnd?.recordExit(`with ${message}`));
+  exitWithFailure(70, message);
 }
 
 /** With a terminal, SIGHUP means that it was closed, and the nodes of a laboratory must not outlive it. A service has none. */
@@ -61,16 +69,16 @@ async function run(file: string, version: string): Promise<void> {
     if (stopping) return;
     stopping = true;
     log({ severity: 'info', code: 'STOPPING', message: `stopping on ${why}` });
+    endKeyWorkers();
     // A fatal error in the meantime ends the process by itself, with its own status.
     Promise.resolve(daemon?.stop()).then(
       () => {
-        if (!ending) process.exit(0);
+        if (!ending) void exitProcess(0);
       },
       (error: unknown) => {
         const message = operatorMessage(error);
         log({ severity: 'alarm', code: 'STOP_FAILED', message });
-        // The databases may still be open, and a plain exit could abort in their destructors.
-        if (!ending) endProcess(1, lastEnd?.recordExit(`with ${message}`));
+        if (!ending) exitWithFailure(1, message);
       },
     );
   };
@@ -116,10 +124,10 @@ async function run(file: string, version: string): Promise<void> {
   log({ severity: 'info', code: 'STARTED', message: `${config.node} runs`, version, pid: process.pid });
 }
 
-/** Logs a failed start as JSON, like all other output. Databases may be open, and a plain exit could abort in their destructors. */
+/** Logs a failed start as JSON, like all other output. */
 function exitOnStartFailure(error: unknown): void {
   log(startFailure(error));
-  endProcess(1, lastEnd?.recordExit(`with ${operatorMessage(error)}`));
+  exitWithFailure(1, operatorMessage(error));
 }
 
 /** Resolves when the node runs; a node that cannot start ends the process. */

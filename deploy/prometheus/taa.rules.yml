@@ -332,6 +332,14 @@ groups:
         annotations:
           summary: 'A client certificate in tsaAccess of {{ $labels.instance }} has expired, or is not valid yet. taactl status names the file.'
           runbook: docs/guides/troubleshooting.md#expiry
+      # A renewal that has not taken over. The hour leaves time to copy a certificate and its key one after the other.
+      - alert: TaaFilesNotInUse
+        expr: last_over_time(taa_node_findings{code=~"TSA_ACCESS_CERTIFICATE_UNUSABLE|FILE_UNUSABLE"}[10m]) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} cannot use the file of a certificate, password or CA. Correct that file before the next restart; taactl status names it.'
+          runbook: docs/guides/troubleshooting.md#expiry
       - alert: TaaExpiryDue
         expr: max by (job, kind) (taa_compliance_expiry_entries{urgency="soon"}) > 0
         for: 1h

@@ -1047,6 +1047,30 @@ tests:
               summary: 'TSAs of taa without a certificate in force, which may not issue: 1 (failed).'
               runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
 
+  - name: a renewal that takes half an hour raises no alert, and one that never takes over does
+    interval: 1m
+    input_series:
+      - series: 'taa_node_findings{job="taa",instance="osaka",code="TSA_ACCESS_CERTIFICATE_UNUSABLE",level="note"}'
+        values: '1x30 stale'
+      - series: 'taa_node_findings{job="taa",instance="tokyo",code="TSA_ACCESS_CERTIFICATE_UNUSABLE",level="note"}'
+        values: '1x30 stale 1x40'
+    alert_rule_test:
+      - { alertname: TaaFilesNotInUse, eval_time: 55m, exp_alerts: [] }
+      - alertname: TaaFilesNotInUse
+        eval_time: 65m
+        exp_alerts:
+          - exp_labels:
+              {
+                job: taa,
+                instance: tokyo,
+                code: TSA_ACCESS_CERTIFICATE_UNUSABLE,
+                level: note,
+                severity: warning,
+              }
+            exp_annotations:
+              summary: 'tokyo cannot use the file of a certificate, password or CA. Correct that file before the next restart; taactl status names it.'
+              runbook: docs/guides/troubleshooting.md#expiry
+
   - name: a client certificate of tsaAccess nears its end, and then expires
     interval: 1m
     input_series:

@@ -6,7 +6,10 @@ import { startClock, type BoundLimits, type ClockService } from '#clock/index.js
 import { makeDirectory } from '#platform/files/atomic-file.js';
 import type { DataDirectory } from '../store/index.js';
 import type { LeapTable } from '#base/time/leap-table.js';
+import { messageOf } from '#base/thrown.js';
+import type { Genesis } from '#evidence/genesis.js';
 import type { Logger } from '../core/environment.js';
+import { CheckAlarm } from '../core/health/check-alarm.js';
 import { limitsOf } from './timekeeping/policy-limits.js';
 import { bufferClockEvents } from './timekeeping/records.js';
 import type { NodeConfig } from './config/index.js';
@@ -32,9 +35,7 @@ export async function bootstrapNode({ config, logger, lastEnd }: BootstrapOption
   const { genesisBytes, genesis: verified } = readGenesis(config);
   requireConfigFitsGenesis(config, verified);
   const { genesis } = verified;
-  // Fingerprint the credential files before reading them, so that no later change is missed.
-  const contents = await credentialsFingerprint(config);
-  const { keys, tls } = openCredentials(config, genesis);
+  const { contents, keys, tls } = await openOwnCredentials(config, genesis, logger);
   const configuredList = readLeapList(config.clock.leapSeconds);
   const suspicions = new Suspicions(logger);
   const store = await openStore(config, verified, genesisBytes, logger, suspicions);
@@ -65,6 +66,19 @@ export async function bootstrapNode({ config, logger, lastEnd }: BootstrapOption
 }
 
 export type Bootstrap = Awaited<ReturnType<typeof bootstrapNode>>;
+
+/** A node cannot start without its own keys, so it waits for a file that hangs, but first names that file. */
+async function openOwnCredentials(config: NodeConfig, genesis: Genesis, logger: Logger) {
+  const hang = new CheckAlarm('FILE_HANGS', logger, 'warning');
+  // Fingerprint the credential files before reading them, so that no later change is missed.
+  const contents = await credentialsFingerprint(config).catch((error: unknown) => {
+    hang.update(`the start waits, because ${messageOf(error)}`);
+    return '';
+  });
+  const credentials = openCredentials(config, genesis);
+  hang.update(null);
+  return { contents, ...credentials };
+}
 
 async function startNodeClock(
   config: NodeConfig,

@@ -50,6 +50,7 @@ import { ed25519Spki } from '#evidence/log/checkpoint-policy.js';
 import { TrustedRoots } from './keys/trusted-roots.js';
 import { StaffReminders } from './delivery/staff-mail.js';
 import { TsaCertificateMonitor } from './tsa/certificate-monitor.js';
+import { atEachPoll } from './watched-files.js';
 import type { HostEnvironment, HostOptions } from './environment.js';
 import type { Closers } from './process/closers.js';
 
@@ -76,6 +77,7 @@ export function openComponents(
   renewListeners: (tls: TlsMaterial) => void,
 ) {
   const { config, logger } = options;
+  const { fileWatcher } = hostEnvironment;
   // The clock events that were buffered while the node started.
   const earlier = hostEnvironment.clockEvents();
   const records = closers.add(new ClockRecorder(core, hostEnvironment.clock, config.clock, logger, earlier));
@@ -92,7 +94,7 @@ export function openComponents(
   core.useLeapList(leap);
   hostEnvironment.usedLeapList = () => leap.list;
   const delivery: Delivery = closers.add(
-    startNoticeDelivery(core, config.notices, logger, (subscriber, size) =>
+    startNoticeDelivery(core, config.notices, fileWatcher, logger, (subscriber, size) =>
       served.backend.subscriberIndex.reportBackground(subscriber, size),
     ),
   );
@@ -133,18 +135,18 @@ export function openComponents(
       logger,
     }),
   );
-  const safe = closers.add(
-    new SafeMonitor({
-      configFile: options.configFile,
-      dataDirectory: config.dataDirectory,
-      node: config.node,
-      publicKeys: () => publicKeysOf(core, renewal.tls),
-      isClosed: () => core.stateMachine.closing() !== null,
-      logger,
-    }),
-  );
+  const safe = new SafeMonitor({
+    configFile: options.configFile,
+    dataDirectory: config.dataDirectory,
+    node: config.node,
+    publicKeys: () => publicKeysOf(core, renewal.tls),
+    isClosed: () => core.stateMachine.closing() !== null,
+    logger,
+  });
+  atEachPoll(fileWatcher, () => void safe.check());
   closers.add(new ArchiveMonitor(config.dataDirectory, logger));
-  const tsaCertificates = closers.add(new TsaCertificateMonitor(hostEnvironment.tsaClient, logger));
+  const tsaCertificates = new TsaCertificateMonitor(hostEnvironment.tsaAccess, logger);
+  atEachPoll(fileWatcher, () => tsaCertificates.check());
   const integrity = new IntegrityMonitor({
     core,
     store: hostEnvironment.store,
@@ -264,7 +266,7 @@ export function openComponents(
   );
   closers.add(new DailyCoverage(core));
   closers.add(new BackupRecorder(config.dataDirectory, core, served.backend.log));
-  const staff = new StaffReminders(config.notices, logger);
+  const staff = new StaffReminders({ smtp: delivery.smtp, staff: config.notices.staff }, logger);
   const compliance: ComplianceMonitor = closers.add(
     new ComplianceMonitor(
       createComplianceReader(core, history, () => hostEnvironment.links.broken),

@@ -8,6 +8,7 @@ import { durNs, NS_PER_S, monoNs, type DurNs, type MonoNs, type Timers } from '#
 import { createPeerNetwork } from '#rpc/peers/peers.js';
 import { DocumentFiles } from '../store/index.js';
 import { nodeVerifier } from '#base/crypto.js';
+import { FileWatcher } from '#platform/files/file-watcher.js';
 import { addressText } from '#platform/wire/host-port.js';
 import { NodeCore, type NodeCoreOptions } from '../core/node.js';
 import type { Environment } from '../core/environment.js';
@@ -28,6 +29,8 @@ import { randomness } from './process/randomness.js';
 import { SpoolFile } from './spool-file.js';
 import type { Bootstrap, BootstrapOptions } from './bootstrap.js';
 import { TsaClient } from './tsa/client.js';
+import { WatchedAccess } from './tsa/watched-access.js';
+import { reportHungFiles } from './watched-files.js';
 import { mergeRoundRequests } from './timekeeping/round-requests.js';
 
 /** The node's monotonic clock, and its Timers interface on Node's event loop. */
@@ -98,6 +101,10 @@ export async function openHostEnvironment({ config, logger }: HostOptions, boots
   const clockPeers: ClockPeers = connectClockPeers(network, clock, names, (peer) =>
     network.announcedClockOf(peer),
   );
+  const fileWatcher = new FileWatcher();
+  reportHungFiles(fileWatcher, logger);
+  // Files behind one that hangs are not read, so those for the audits come first. Mail, webhooks and the safe follow (./components.ts).
+  const tsaAccess = config.tsaAccess.map((access) => new WatchedAccess(access, fileWatcher, logger));
   return {
     ...bootstrap,
     announcements,
@@ -112,7 +119,9 @@ export async function openHostEnvironment({ config, logger }: HostOptions, boots
     network,
     peerWatch,
     links,
-    tsaClient: new TsaClient(config.tsaAccess, process.env),
+    fileWatcher,
+    tsaAccess,
+    tsaClient: new TsaClient(tsaAccess, process.env),
     metrics: new Metrics(),
     signingKeys,
     logKey: signingKeys.open('log', keys.source('log')),
@@ -181,6 +190,7 @@ export function createCore(host: HostEnvironment, options: HostOptions, roleChan
 }
 
 export async function closeHostEnvironment({ lastEnd }: HostOptions, host: HostEnvironment): Promise<void> {
+  host.fileWatcher.close();
   host.signingKeys.close();
   host.clockPeers.close();
   host.peerWatch.close();

@@ -28,7 +28,7 @@ const STOP_GRACE_MS = 1000;
 
 export interface Daemon {
   readonly core: NodeCore;
-  /** Reloads the TLS certificate, logs the result, and repeats the daily report. */
+  /** Reads the watched files, reloads the TLS certificate and logs the result, and repeats the daily report. */
   reload(): Promise<void>;
   /** Hands leadership over, ends sessions, closes everything. */
   stop(): Promise<void>;
@@ -161,6 +161,7 @@ function startJobs(
     }),
   );
   return async () => {
+    void hostEnvironment.fileWatcher.readNow();
     await renewal.reload();
     daily.runAgain();
     void compliance.refresh();

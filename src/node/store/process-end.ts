@@ -26,11 +26,16 @@ export const engineAbortSignals: readonly (NodeJS.Signals | null)[] = [
 /**
  * Ends the process with `code`, or by SIGKILL if a database does not close within 3 s.
  * @param finalWrite a last message that is being written; the same timeout applies to it
+ * @param exit for a process that `process.exit` may not end
  */
-export function endProcess(code: number, finalWrite: Promise<void> = Promise.resolve()): void {
+export function endProcess(
+  code: number,
+  finalWrite: Promise<void> = Promise.resolve(),
+  exit: (code: number) => unknown = (status) => process.exit(status),
+): void {
   const written = Promise.race([finalWrite.then(() => true), delay(CLOSE_LIMIT_MS, false)]);
   void Promise.all([closeAllStores(CLOSE_LIMIT_MS), written]).then((done) => {
     if (done.includes(false)) process.kill(process.pid, 'SIGKILL');
-    process.exit(code);
+    exit(code);
   });
 }

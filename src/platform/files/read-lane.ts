@@ -49,14 +49,18 @@ export class ReadLane {
     return this.run(path, () => readNamedFileInBackground(path, kind));
   }
 
-  /** Gives any other access to one file, such as `stat`, its turn in the lane. @throws HungFileError, and what `access` throws */
-  run<T>(path: string, access: () => Promise<T>): Promise<T> {
-    const result = this.#queue.then(() => this.#start(path, access));
+  /**
+   * Gives any other access to one file, such as `stat`, its turn in the lane.
+   * @param hangMs for an access that takes longer than a read
+   * @throws HungFileError, and what `access` throws
+   */
+  run<T>(path: string, access: () => Promise<T>, hangMs = this.#hangMs): Promise<T> {
+    const result = this.#queue.then(() => this.#start(path, access, hangMs));
     this.#queue = result.catch(() => undefined);
     return result;
   }
 
-  #start<T>(path: string, access: () => Promise<T>): Promise<T> {
+  #start<T>(path: string, access: () => Promise<T>, hangMs: number): Promise<T> {
     if (this.#hang !== null) throw this.#hang;
     const reading = access();
     this.#isReading = true;
@@ -68,7 +72,7 @@ export class ReadLane {
         clearInterval(timer);
         this.#hang = new HungFileError(path);
         reject(this.#hang);
-      }, this.#hangMs / TICKS);
+      }, hangMs / TICKS);
       const ended = (): void => {
         clearInterval(timer);
         this.#isReading = false;

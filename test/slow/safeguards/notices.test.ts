@@ -15,6 +15,7 @@ import { freePorts } from '#lab/ports.js';
 import { HOUR_MS, taiNs } from '#base/time/types.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { httpServer } from '../../support/node/runtime/delivery/http-servers.js';
+import { rootsOf, withSecrets } from '../../support/node/runtime/delivery/secrets.js';
 import { SmtpServer } from '../../support/node/runtime/delivery/smtp-server.js';
 import { faultsInto } from '../../support/node/core/contained-faults.js';
 import { checkSafeguard, type Safeguard, type WatchingNode } from '../../support/safeguards.js';
@@ -42,7 +43,7 @@ async function mailServer(t: ExecutionContext, failure: 'is away' | 'has another
     },
     'has another password': { fail: () => (password = 'new'), repair: saveAccount },
   };
-  const smtp = readNotices(rootSection('/etc/taad.yaml', yaml)).smtp as SmtpConfig;
+  const smtp = withSecrets(readNotices(rootSection('/etc/taad.yaml', yaml)).smtp as SmtpConfig);
   return { ...ways[failure], smtp, received: () => server.received };
 }
 
@@ -170,7 +171,7 @@ for (const [failure, status, finding, ...expected] of [
     const transport = new WebhookTransport({
       cluster: 'taa.example',
       node: 'n1',
-      ca: null,
+      roots: rootsOf(null),
       variables: {},
       sign: () => Promise.resolve(new Uint8Array(64)),
       now: () => '2031-03-21T00:00:00Z',

@@ -9,8 +9,10 @@ import { SmtpTransport } from '#node/runtime/delivery/smtp.js';
 import type { Envelope, Transport } from '#node/runtime/delivery/transport.js';
 import { WebhookTransport } from '#node/runtime/delivery/webhook.js';
 import { TsaClient } from '#node/runtime/tsa/client.js';
+import { readingOnce } from '#node/runtime/tsa/credentials.js';
 import type { HostPort } from '#platform/wire/host-port.js';
 import { httpServer, proxyServer } from '../node/runtime/delivery/http-servers.js';
+import { rootsOf, withSecrets } from '../node/runtime/delivery/secrets.js';
 import { SmtpServer } from '../node/runtime/delivery/smtp-server.js';
 import type { ServerIdentity } from '../node/runtime/delivery/private-ca.js';
 import type { Cell } from './cells.js';
@@ -73,7 +75,7 @@ const mail =
     scene.teardown(() => server.close());
     scene.serve(server.port);
     const account = { greeting: null, accountFile: null, oauth2: null, sender: 'notices@taa.example' };
-    const config: SmtpConfig = { server: scene.address, tls, ca: scene.ca, ...account };
+    const config = withSecrets({ server: scene.address, tls, ca: scene.ca, ...account });
     const client = new SmtpClient(config, {}, scene.mailTimeouts);
     return {
       ...sending(scene, new SmtpTransport(config, 'taa.example', client), 'desk@tsa.example'),
@@ -93,7 +95,7 @@ const webhook =
     };
     return sending(
       scene,
-      new WebhookTransport(Object.assign(scene.limit, sender, { ca: scene.ca, variables })),
+      new WebhookTransport(Object.assign(scene.limit, sender, { roots: rootsOf(scene.ca), variables })),
       url,
     );
   };
@@ -105,14 +107,14 @@ const timeStamps =
     const { url, variables } = await serveHttp(scene, route);
     const client = new TsaClient(
       [
-        {
+        readingOnce({
           url,
           ca: scene.ca,
           accountFile: null,
           clientCertificate: null,
           clientKey: null,
           passphraseFile: null,
-        },
+        }),
       ],
       variables,
     );

@@ -12,6 +12,7 @@ import { renewArchive, type ArchiveRenewal } from '#operations/auditor/archive/r
 import { readSingleFile, renewSingleFile } from '#operations/auditor/archive/single-file.js';
 import { isTsaUrl } from '#state-machine/token-audits/policy.js';
 import { TsaClient } from '#node/runtime/tsa/client.js';
+import { readingOnce } from '#node/runtime/tsa/credentials.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { fetchRenewalEntry, orderNextRenewal } from '#operations/operator/register/renewal.js';
 import { NS_PER_S } from '#base/time/types.js';
@@ -94,7 +95,7 @@ export const renewCommand = command(
       clientKey: flags.tsaKey ?? null,
       passphraseFile: flags.tsaPassphraseFile ?? null,
     };
-    const client = new TsaClient([access], session.environment);
+    const client = new TsaClient([readingOnce(access)], session.environment);
     const options = {
       roots: readRoots(flags.tsaRoots),
       hash: flags.hash,

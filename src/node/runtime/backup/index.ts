@@ -98,7 +98,7 @@ async function writeBackup(
   const weakness = passphrase && passphraseWeakness(passphrase);
   if (weakness !== null)
     output.warn(`the passphrase in ${keysPassphraseFile} is weak: ${weakness}; use a random one`);
-  const safe = readSafeNote(options.configFile, config.node);
+  const safe = await readSafeNote(options.configFile, config.node);
   const { dataDirectory } = config;
   const path = resolve(options.to);
   requireMounted(dataDirectory, path);

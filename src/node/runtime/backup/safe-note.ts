@@ -4,10 +4,12 @@
  */
 
 import { readFileSync, statSync } from 'node:fs';
+import { readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { bytesOf } from '#base/bytes.js';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import { checksumOf } from '#platform/files/checksums.js';
+import { HungFileError, type ReadLane } from '#platform/files/read-lane.js';
 import { pemContents } from '#platform/pki/pem.js';
 import { KEYS, type KeyCopies } from './keys.js';
 import { lastBackupsFile, writeLastBackupsFile } from './last-runs.js';
@@ -102,22 +104,32 @@ export const writeSafeNote = (configFile: string, filled: FilledSafe): Promise<v
 export const noteKeysInBackup = (dataDirectory: string, filled: FilledSafe): Promise<void> =>
   writeLastBackupsFile(dataDirectory, KEYS_IN_BACKUP, bytesOf(`${JSON.stringify(filled)}\n`));
 
-/** Null if the note is missing or damaged, or was left by another node. */
-export const readSafeNote = (configFile: string, node: string): SafeNote | null =>
-  readNote(noteFile(configFile), node);
+/** A running node reads in a lane. A command reads directly, and waits for a slow file. */
+type Lane = Pick<ReadLane, 'run'>;
+const directly: Lane = { run: (_path, access) => access() };
 
-export const readKeysInBackup = (dataDirectory: string, node: string): SafeNote | null =>
-  readNote(lastBackupsFile(dataDirectory, KEYS_IN_BACKUP), node);
+/** Null if the note is missing or damaged, or was left by another node. @throws HungFileError */
+export const readSafeNote = (configFile: string, node: string, lane = directly): Promise<SafeNote | null> =>
+  readNote(noteFile(configFile), node, lane);
 
-function readNote(path: string, node: string): SafeNote | null {
+/** @throws HungFileError */
+export const readKeysInBackup = (dataDirectory: string, node: string, lane: Lane): Promise<SafeNote | null> =>
+  readNote(lastBackupsFile(dataDirectory, KEYS_IN_BACKUP), node, lane);
+
+async function readNote(path: string, node: string, lane: Lane): Promise<SafeNote | null> {
   try {
-    const filled = JSON.parse(readFileSync(path, 'utf8')) as FilledSafe;
-    // A file that this process cannot see, such as a credential of the node's unit, has not changed for that reason.
-    const changedFiles = Object.entries(filled.checksums).flatMap(([file, sum]) =>
-      (checksumAt(file) ?? sum) === sum ? [] : file,
-    );
-    return filled.node === node ? { ...filled, filledMs: statSync(path).mtimeMs, changedFiles } : null;
-  } catch {
+    const filled = JSON.parse(await lane.run(path, () => readFile(path, 'utf8'))) as FilledSafe;
+    if (filled.node !== node) return null;
+    const { mtimeMs: filledMs } = await lane.run(path, () => stat(path));
+    const changedFiles: string[] = [];
+    for (const [file, copied] of Object.entries(filled.checksums)) {
+      const present = await lane.run(file, () => readFile(file).then(checksumOf, () => null));
+      // A file that this process cannot see, such as a credential of the node's unit, has not changed for that reason.
+      if (present !== null && present !== copied) changedFiles.push(file);
+    }
+    return { ...filled, filledMs, changedFiles };
+  } catch (error) {
+    if (error instanceof HungFileError) throw error;
     return null;
   }
 }

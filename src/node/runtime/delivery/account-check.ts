@@ -10,6 +10,7 @@ import { HOUR_MS } from '#base/time/types.js';
 import { senderAddress, type SmtpConfig } from '../config/notices.js';
 import { DailyJob } from '../reporting/daily-job.js';
 import { contactsToTry, postmasterOf, STAND_IN, type MailContacts } from './outside-recipients.js';
+import type { SmtpAccess } from './secrets.js';
 import { SmtpClient } from './smtp-client.js';
 import {
   classifySmtpError,
@@ -37,7 +38,7 @@ export class MailAccountCheck {
   readonly #job = new DailyJob(() => this.check(), RETRY_MS);
   #hasFailed = false;
 
-  constructor(smtp: SmtpConfig, logger: Logger, contacts: MailContacts = () => []) {
+  constructor(smtp: SmtpAccess, logger: Logger, contacts: MailContacts = () => []) {
     this.#smtp = smtp;
     this.#client = new SmtpClient(smtp);
     this.#contacts = contacts;

@@ -6,17 +6,22 @@ import type { Logger } from '../../core/environment.js';
 import type { NodeCore } from '../../core/node.js';
 import type { MailTestResult } from '#rpc/backend.js';
 import { formatUtcOf } from '#base/time/utc-label.js';
-import { noticeConfigWarnings, type NoticeConfig } from '../config/notices.js';
+import type { FileWatcher } from '#platform/files/file-watcher.js';
+import { noticeConfigWarnings, type NoticeConfig, type SmtpConfig } from '../config/notices.js';
+import { WatchedFiles } from '../watched-files.js';
 import { MailAccountCheck } from './account-check.js';
 import { ReportAttachments, type FindBackground } from './report-attachments.js';
 import { Dispatcher, type DispatcherHost } from './dispatcher.js';
 import { sendTestMail } from './mail-test.js';
+import { mailSecretsIn, rootsIn, type SmtpAccess } from './secrets.js';
 import { SmtpTransport } from './smtp.js';
 import { WebhookTransport } from './webhook.js';
 
 export interface Delivery {
   /** For `taactl status`: insecure settings and, on the leader, why notices are waiting. */
   readonly warnings: readonly string[];
+  /** For other mail than notices; null without a mail server. */
+  readonly smtp: SmtpAccess | null;
   /** @param to null for the sender's own address */
   testMail(to: string | null): Promise<MailTestResult>;
   close(): void;
@@ -25,10 +30,12 @@ export interface Delivery {
 export function startNoticeDelivery(
   core: NodeCore,
   config: NoticeConfig,
+  watcher: FileWatcher,
   logger: Logger,
   findBackground: FindBackground,
 ): Delivery {
-  const { smtp, issuer } = config;
+  const { smtp, smtpReadingNow } = watchMailFiles(config.smtp, watcher, logger);
+  const webhookRoots = new WatchedFiles(rootsIn(config.webhook.ca), watcher, logger);
   const { genesis, node, environment } = core.options;
   const { clusterId: cluster } = genesis;
   const webhook = new WebhookTransport({
@@ -42,10 +49,10 @@ export function startNoticeDelivery(
         });
       }),
     now: () => formatUtcOf(environment.clockReading()),
-    ca: config.webhook.ca,
+    roots: () => webhookRoots.get(),
     variables: process.env,
   });
-  const reports = new ReportAttachments(core, issuer ?? cluster, findBackground);
+  const reports = new ReportAttachments(core, config.issuer ?? cluster, findBackground);
   const host = createDispatcherHost(core, reports);
   const email = smtp === null ? null : new SmtpTransport(smtp, cluster);
   const dispatcher = new Dispatcher(host, { email, webhook }, logger);
@@ -56,8 +63,9 @@ export function startNoticeDelivery(
     get warnings() {
       return [...weaknesses, ...dispatcher.warnings];
     },
+    smtp,
     testMail: async (to) => {
-      const result = await sendTestMail(smtp, { cluster, node }, to);
+      const result = await sendTestMail(smtpReadingNow, { cluster, node }, to);
       if (result.problem === '') {
         dispatcher.retryNow('email');
         // A test message to the operator's own domain does not show that the server relays.
@@ -69,6 +77,20 @@ export function startNoticeDelivery(
       account?.close();
       dispatcher.close();
     },
+  };
+}
+
+/** `smtpReadingNow` is for `taactl notice test`, which people run as soon as they have saved a new password. */
+function watchMailFiles(
+  config: SmtpConfig | null,
+  watcher: FileWatcher,
+  logger: Logger,
+): Readonly<Record<'smtp' | 'smtpReadingNow', SmtpAccess | null>> {
+  if (config === null) return { smtp: null, smtpReadingNow: null };
+  const files = new WatchedFiles(mailSecretsIn(config), watcher, logger);
+  return {
+    smtp: { ...config, secrets: () => files.get() },
+    smtpReadingNow: { ...config, secrets: () => files.readNow() },
   };
 }
 

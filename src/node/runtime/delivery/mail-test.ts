@@ -5,16 +5,17 @@
 import { randomUUID } from 'node:crypto';
 import type { MailTestResult } from '#rpc/backend.js';
 import { addressText } from '#platform/wire/host-port.js';
-import { senderAddress, type SmtpConfig } from '../config/notices.js';
+import { senderAddress } from '../config/notices.js';
+import type { SmtpAccess } from './secrets.js';
 import { SmtpClient } from './smtp-client.js';
 import { classifySmtpError, statusCodes } from './smtp-errors.js';
 
 /** A person waits for the result, so this is shorter than the timeouts for notices. */
 const TIMEOUT_MS = 60_000;
 
-/** Uses a new connection, and so reads the credential files again. Never rejects. @param to null for the sender's own address */
+/** Uses a new connection. Never rejects. @param to null for the sender's own address */
 export async function sendTestMail(
-  smtp: SmtpConfig | null,
+  smtp: SmtpAccess | null,
   { cluster, node }: { readonly cluster: string; readonly node: string },
   to: string | null,
 ): Promise<Omit<MailTestResult, 'warnings'>> {

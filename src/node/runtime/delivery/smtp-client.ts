@@ -13,7 +13,7 @@ import { dial } from '#platform/wire/sockets/dial.js';
 import { senderAddress, senderName, type OAuth2Config, type SmtpConfig } from '../config/notices.js';
 import { requestToken, type AccessToken } from './oauth2.js';
 import type { EnvironmentVariables } from './proxy.js';
-import { contextTrusting, readAccount, readClientSecret, trustedRoots } from './secrets.js';
+import { contextTrusting, type MailSecrets, type SmtpAccess } from './secrets.js';
 import { probeEnvelope } from './smtp-probe.js';
 
 const TIMEOUTS = {
@@ -42,19 +42,20 @@ interface Pool {
 
 export class SmtpClient {
   readonly #config: SmtpConfig;
-  /** Reads the files of the account and the CA anew each time. */
-  readonly #readSettings: () => Settings;
+  /** With the account and the CA that are in use now. */
+  readonly #currentSettings: () => Promise<Settings>;
   #pool: Pool | null = null;
 
   /** @param variables may name a proxy for the token endpoint */
-  constructor(config: SmtpConfig, variables: EnvironmentVariables = process.env, timeouts = TIMEOUTS) {
+  constructor(config: SmtpAccess, variables: EnvironmentVariables = process.env, timeouts = TIMEOUTS) {
     this.#config = config;
-    this.#readSettings = () => readSettings(config, variables, timeouts);
+    this.#currentSettings = async () => settingsOf(config, await config.secrets(), variables, timeouts);
   }
 
   /** Resolves with the server's reply to the message. Rejects with an error that `classifySmtpError` explains. */
   async send({ to, headers, ...mail }: Mail): Promise<string> {
-    const pool = (this.#pool ??= { mailer: createMailer(this.#readSettings()), pending: 0 });
+    const settings = await this.#currentSettings();
+    const pool = (this.#pool ??= { mailer: createMailer(settings), pending: 0 });
     pool.pending += 1;
     try {
       const { response } = (await pool.mailer.sendMail({
@@ -79,7 +80,7 @@ export class SmtpClient {
    * delivers nothing without the final dot. Rejects like `send`.
    */
   async tryEnvelope(to: string): Promise<void> {
-    const mailer = createMailer(this.#readSettings());
+    const mailer = createMailer(await this.#currentSettings());
     const accepted = new AbortController();
     const own = { name: '', address: senderAddress(this.#config.sender) };
     mailer.use('stream', ({ message }, done) => {
@@ -97,7 +98,7 @@ export class SmtpClient {
 
   /** Asks whether the server takes mail for this address, and hangs up before DATA. Rejects like `send`. */
   async tryRecipient(to: string): Promise<void> {
-    const settings = this.#readSettings();
+    const settings = await this.#currentSettings();
     const { socket } = await dial(settings);
     const from = senderAddress(this.#config.sender);
     await probeEnvelope({ ...settings, connection: socket }, settings.auth, {
@@ -106,7 +107,7 @@ export class SmtpClient {
     });
   }
 
-  /** Ends the connections once their messages are sent. A later message reads the files again, and gets a new access token. */
+  /** Ends the connections once their messages are sent. A later message takes the present account and CA, and gets a new access token. */
   close(): void {
     if (this.#pool?.pending === 0) this.#pool.mailer.close();
     this.#pool = null;
@@ -130,11 +131,16 @@ function withQuotedMailbox(address: string): string {
 export const greetingOf = ({ greeting, sender }: SmtpConfig, host = hostname()): string =>
   greeting ?? (host.includes('.') ? host : senderAddress(sender).replace(/^.*@/, ''));
 
-type Settings = ReturnType<typeof readSettings>;
+type Settings = ReturnType<typeof settingsOf>;
 
-function readSettings(config: SmtpConfig, variables: EnvironmentVariables, timeouts: typeof TIMEOUTS) {
-  const { server, tls, accountFile, oauth2 } = config;
-  const ca = trustedRoots(config.ca);
+function settingsOf(
+  config: SmtpConfig,
+  secrets: MailSecrets,
+  variables: EnvironmentVariables,
+  timeouts: typeof TIMEOUTS,
+) {
+  const { server, tls, oauth2 } = config;
+  const { ca, account, clientSecret } = secrets;
   return {
     ...server,
     name: greetingOf(config),
@@ -142,10 +148,15 @@ function readSettings(config: SmtpConfig, variables: EnvironmentVariables, timeo
     requireTLS: tls === 'starttls',
     ignoreTLS: tls === 'none',
     tls: { secureContext: contextTrusting(ca) },
-    ...(accountFile !== null && { auth: readAccount(accountFile) }),
-    ...(oauth2 !== null && {
-      auth: { type: 'OAuth2', user: oauth2.user, provisionCallback: tokenSource(oauth2, ca, variables) },
-    }),
+    ...(account !== null && { auth: account }),
+    ...(oauth2 !== null &&
+      clientSecret !== null && {
+        auth: {
+          type: 'OAuth2',
+          user: oauth2.user,
+          provisionCallback: tokenSource(oauth2, clientSecret, ca, variables),
+        },
+      }),
     connectionTimeout: timeouts.greetingMs,
     greetingTimeout: timeouts.greetingMs,
     socketTimeout: timeouts.replyMs,
@@ -166,10 +177,10 @@ function createMailer(settings: Settings) {
 /** Nodemailer asks for a token for each connection, and with `renew` after the server has rejected one. */
 function tokenSource(
   config: OAuth2Config,
+  secret: string,
   ca: string[] | undefined,
   variables: EnvironmentVariables,
 ): XOAuth2ProvisionCallback {
-  const secret = readClientSecret(config.clientSecretFile);
   let cached = { token: '', until: 0 };
   return (_user, renew, done) => {
     if (!renew && performance.now() < cached.until) {

@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto';
 import { missingAttachmentsText } from '#reporting/notices/index.js';
 import type { SmtpConfig } from '../config/notices.js';
+import type { SmtpAccess } from './secrets.js';
 import { SmtpClient, type Mail } from './smtp-client.js';
 import { classifySmtpError, isContentRejected, statusCodes } from './smtp-errors.js';
 import type { Attachment, DeliveryAttempt, Envelope, Transport } from './transport.js';
@@ -18,7 +19,7 @@ export class SmtpTransport implements Transport {
   readonly #cluster: string;
   readonly #client: SmtpClient;
 
-  constructor(config: SmtpConfig, cluster: string, client = new SmtpClient(config)) {
+  constructor(config: SmtpAccess, cluster: string, client = new SmtpClient(config)) {
     this.#config = config;
     this.#cluster = cluster;
     this.#client = client;

@@ -10,7 +10,8 @@ import { CheckAlarm } from '../../core/health/check-alarm.js';
 import type { Compliance, DueEntry } from '../monitors/compliance.js';
 import { operatorMessage } from '#platform/program/failure.js';
 import type { ExpiryWarning } from '#state-machine/expiry/texts.js';
-import type { NoticeConfig, SmtpConfig } from '../config/notices.js';
+import type { NoticeConfig } from '../config/notices.js';
+import type { SmtpAccess } from './secrets.js';
 import { SmtpClient } from './smtp-client.js';
 import { DAY_S } from '#base/time/types.js';
 
@@ -40,13 +41,17 @@ const expiryReminder = ({ topic, urgency, problem, advice, commands }: ExpiryWar
   commands,
 });
 
+interface StaffMailConfig extends Pick<NoticeConfig, 'staff'> {
+  readonly smtp: SmtpAccess | null;
+}
+
 export class StaffReminders {
-  readonly #config: Pick<NoticeConfig, 'smtp' | 'staff'>;
+  readonly #config: StaffMailConfig;
   readonly #alarm: CheckAlarm;
   /** The last message that the mail server accepted, by address. */
   readonly #sent = new Map<string, { readonly time: number; readonly keys: readonly string[] }>();
 
-  constructor(config: Pick<NoticeConfig, 'smtp' | 'staff'>, logger: Logger) {
+  constructor(config: StaffMailConfig, logger: Logger) {
     this.#config = config;
     this.#alarm = new CheckAlarm('STAFF_MAIL_FAILED', logger, 'warning');
   }
@@ -84,7 +89,7 @@ export class StaffReminders {
 }
 
 async function send(
-  smtp: SmtpConfig,
+  smtp: SmtpAccess,
   address: string,
   due: readonly Reminder[],
   { cluster, time }: Compliance['table'],

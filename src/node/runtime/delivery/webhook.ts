@@ -4,10 +4,11 @@
  */
 
 import { bytesOf, concat } from '#base/bytes.js';
+import { HungFileError } from '#platform/files/read-lane.js';
 import { httpExchange, type HttpResponse } from './http-client.js';
 import { errorText, networkErrorSummary } from './network-errors.js';
 import { ProxyError, type EnvironmentVariables } from './proxy.js';
-import { trustedRoots } from './secrets.js';
+import type { Roots } from './secrets.js';
 import type { DeliveryAttempt, Envelope, Transport } from './transport.js';
 
 const TIMEOUT_MS = 30_000;
@@ -26,8 +27,8 @@ export interface WebhookOptions {
   readonly sign: (message: Uint8Array) => Promise<Uint8Array>;
   /** The UTC time to put in the request, by which a receiver recognises an old one. */
   readonly now: () => string;
-  /** File with roots that are trusted beside the public ones. */
-  readonly ca: string | null;
+  /** @throws why the file of `notices.webhook.ca` has never been usable */
+  readonly roots: () => Promise<Roots>;
   /** The environment that may name a proxy. */
   readonly variables: EnvironmentVariables;
   /** For the whole exchange. */
@@ -42,7 +43,7 @@ export class WebhookTransport implements Transport {
   }
 
   async send({ letter, subscriber, address }: Envelope): Promise<DeliveryAttempt> {
-    const { cluster, node, sign, now, ca, variables, timeoutMs = TIMEOUT_MS } = this.#options;
+    const { cluster, node, sign, now, roots, variables, timeoutMs = TIMEOUT_MS } = this.#options;
     const { notice, topic, subject, text, values } = letter;
     const body = bytesOf(
       JSON.stringify({
@@ -58,12 +59,13 @@ export class WebhookTransport implements Transport {
         sent: now(),
       }),
     );
-    let prepared: { readonly signature: string; readonly roots: string[] | undefined };
+    let prepared: { readonly signature: string; readonly roots: Roots };
     try {
       const signature = Buffer.from(await sign(concat([domain, body]))).toString('base64');
-      prepared = { signature, roots: trustedRoots(ca) };
+      prepared = { signature, roots: await roots() };
     } catch (error) {
-      return { kind: 'unavailable', isPermanent: true, reply: 'sender failure', cause: errorText(error) };
+      const isPermanent = !(error instanceof HungFileError);
+      return { kind: 'unavailable', isPermanent, reply: 'sender failure', cause: errorText(error) };
     }
     try {
       const response = await httpExchange(new URL(address), {
@@ -76,7 +78,7 @@ export class WebhookTransport implements Transport {
         body,
         maxResponseBytes: 0,
         signal: AbortSignal.timeout(timeoutMs),
-        ca: prepared.roots,
+        ca: prepared.roots.ca,
         variables,
       });
       return classifyResponse(response);

@@ -9,7 +9,8 @@
 import { createHash } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Worker } from 'node:worker_threads';
+import { messageOf } from '#base/thrown.js';
+import { HungFileError, readLanes } from '#platform/files/read-lane.js';
 import type { TlsMaterial } from '#platform/pki/tls.js';
 import { equalBytes } from '#base/bytes.js';
 import { posixLabel, type PosixSeconds } from '#base/calendar.js';
@@ -25,6 +26,8 @@ import type {
   IssuingKeysRequest,
 } from './credentials-worker.js';
 import { operatorMessage } from '#platform/program/failure.js';
+import { ignoreHungFile } from '../watched-files.js';
+import { askKeyWorker } from './key-worker.js';
 
 const POLL_MS = 5_000;
 /** Refused credentials are retried, because a certificate may become valid only seconds later by this host's clock. */
@@ -84,13 +87,7 @@ export class CredentialsRenewal {
 
   /** Never rejects. */
   poll(): Promise<void> {
-    return this.#enqueue(async () => {
-      const found = await credentialsFingerprint(this.#options.config);
-      const isSettled = found === this.#seen;
-      this.#seen = found;
-      const isDue = this.#refusedAt !== null && performance.now() - this.#refusedAt >= RETRY_MS;
-      if (isSettled && (found !== this.#processed || isDue)) await this.#load(found, false);
-    });
+    return this.#enqueue(() => this.#loadIfChanged().catch(ignoreHungFile));
   }
 
   /** Reloads at once, for SIGHUP, and always logs the result. Never rejects. */
@@ -110,12 +107,19 @@ export class CredentialsRenewal {
     return this.#work;
   }
 
+  async #loadIfChanged(): Promise<void> {
+    const found = await credentialsFingerprint(this.#options.config);
+    const isSettled = found === this.#seen;
+    this.#seen = found;
+    const isDue = this.#refusedAt !== null && performance.now() - this.#refusedAt >= RETRY_MS;
+    if (isSettled && (found !== this.#processed || isDue)) await this.#load(found, false);
+  }
+
   async #load(contents: string, isRequested: boolean): Promise<void> {
     const { config, genesis, open = openKeysInWorker } = this.#options;
     const answer = await open({ config, genesis });
     // If the files changed meanwhile, they are still being written.
-    if (this.#closed || (!isRequested && (await credentialsFingerprint(this.#options.config)) !== contents))
-      return;
+    if (this.#closed || (!isRequested && (await credentialsFingerprint(config)) !== contents)) return;
     this.#processed = contents;
     this.#refusedAt = null;
     const problem = 'problem' in answer ? answer.problem : this.#problemWith(answer.tls);
@@ -153,7 +157,7 @@ export class CredentialsRenewal {
         logger.notify({
           severity: 'info',
           code: 'NOTHING_RELOADED',
-          message: `SIGHUP: the TLS certificate of ${config.node} has not changed (valid until ${until}); restart the node to load other changed files`,
+          message: `SIGHUP: the TLS certificate of ${config.node} has not changed (valid until ${until}); restart the node to load a changed configuration`,
         });
       return;
     }
@@ -176,36 +180,38 @@ const isSame = (a: TlsMaterial, b: TlsMaterial): boolean =>
   a.chain.length === b.chain.length &&
   a.chain.every((der, i) => equalBytes(der, b.chain[i] ?? new Uint8Array(0)));
 
-/** A hash of the certificate, key and passphrase files, or of the errors from reading them. */
+/** A hash of the certificate, key and passphrase files, or of the errors from reading them. @throws HungFileError */
 export const credentialsFingerprint = ({ keys }: Pick<NodeConfig, 'keys'>): Promise<string> =>
   fingerprintOf([keys.tlsCertificate, join(keys.directory, 'tls.key'), keys.passphraseFile]);
 
-/** A hash of the contents of these files, or of the errors from reading them. */
+/** A hash of the contents of these files of the node's own keys, or of the errors from reading them. @throws HungFileError */
 export async function fingerprintOf(files: readonly (string | null)[]): Promise<string> {
   const hash = createHash('sha256');
   for (const file of files) {
     if (file === null) continue;
-    try {
-      const { size } = await stat(file);
-      hash.update(size > MAX_BYTES ? `${size} bytes` : await readFile(file));
-    } catch (error) {
-      hash.update((error as Error).message);
-    }
+    hash.update(await readLanes.ownKeys.run(file, () => contentsOf(file).catch(messageOf)));
     hash.update('\0');
   }
   return hash.digest('hex');
 }
 
-/** Reads and decrypts keys in a worker thread. */
+async function contentsOf(file: string): Promise<Buffer | string> {
+  const { size } = await stat(file);
+  return size > MAX_BYTES ? `${size} bytes` : readFile(file);
+}
+
+/** Reads and decrypts keys in a worker thread. @throws HungFileError */
 export function openKeysInWorker(request: CredentialsRequest): Promise<CredentialsAnswer>;
 export function openKeysInWorker(request: IssuingKeysRequest): Promise<IssuingAnswer>;
-export function openKeysInWorker(
+export async function openKeysInWorker(
   request: CredentialsRequest | IssuingKeysRequest,
 ): Promise<CredentialsAnswer | IssuingAnswer> {
-  return new Promise((resolve) => {
-    const worker = new Worker(new URL('./credentials-worker.js', import.meta.url), { workerData: request });
-    worker.once('message', resolve);
-    worker.once('error', (error) => resolve({ problem: error.message }));
-    worker.once('exit', () => resolve({ problem: 'the thread that reads the keys ended' }));
-  });
+  const { keys } = 'issuingOf' in request ? request.issuingOf : request.config;
+  const script = new URL('./credentials-worker.js', import.meta.url);
+  try {
+    return await askKeyWorker(script, request, `a file of the keys in ${keys.directory}`);
+  } catch (error) {
+    if (error instanceof HungFileError) throw error;
+    return { problem: messageOf(error) };
+  }
 }

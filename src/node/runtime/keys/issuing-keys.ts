@@ -9,6 +9,7 @@ import { equalBytes } from '#base/bytes.js';
 import { codeOf } from '#base/thrown.js';
 import type { Logger, NodeSigner } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
+import { HungFileError } from '#platform/files/read-lane.js';
 import { destroyRetiredKey, rotateKeyFile } from '#platform/pki/key-store.js';
 import type { SignDone } from '#platform/pki/signer.js';
 import { keyDigest } from '#state-machine/members/retired-keys.js';
@@ -126,12 +127,14 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
       this.#seen = found;
       // Load only after two polls agree: the files may still be being written.
       if (isSettled && found !== this.#loaded) {
+        const answer = await this.#open();
         this.#loaded = found;
-        this.#load(await this.#open());
+        this.#load(answer);
       }
       if (isSettled) this.#alarm.update(await this.#reconcile());
     } catch (error) {
-      this.#alarm.update(operatorMessage(error));
+      // A file that hangs has its own finding.
+      if (!(error instanceof HungFileError)) this.#alarm.update(operatorMessage(error));
     }
   }
 

@@ -5,7 +5,7 @@ import { allowsRecovery, keysForRecovery, votersAmong } from '../backup/keys.js'
 import type { SafeNote } from '../backup/safe-note.js';
 
 /** The note about the node's own safe, of which the log learns only with the next backup. Null if it was never filled. */
-type OwnSafe = Pick<SafeNote, 'hasLogKey'> | null;
+type OwnSafe = Pick<SafeNote, 'hasLogKey'> | null | 'unread';
 
 type KeyRecords = Pick<StateMachine, 'membership' | 'backups'>;
 
@@ -22,16 +22,20 @@ function shortfallOf(stateMachine: KeyRecords): string | null {
   return `a recovery needs ${keysForRecovery(current)}, but ${known}`;
 }
 
+function fillRemedy(safe: OwnSafe): string {
+  if (safe === 'unread') return 'Fill its safe, unless that is done';
+  if (safe === null) return 'Fill its safe';
+  return safe.hasLogKey
+    ? 'Its safe is filled'
+    : 'Fill its safe with --spare-log-key URI, because the log key is on a token';
+}
+
 /** Names only the steps that are still missing. */
 function copyRemedy(safe: OwnSafe, hasHistory: boolean): string {
-  const fill =
-    safe?.hasLogKey === true
-      ? 'Its safe is filled'
-      : `Fill its safe${safe === null ? '' : ' with --spare-log-key URI, because the log key is on a token'}`;
   const report = hasHistory
     ? 'Its next backup reports the copy, and systemctl list-timers says when. If that is too late, run sudo systemctl start taad-backup'
     : 'The daily backup reports the copy once the history has arrived';
-  return `${fill}. ${report} (docs/guides/backup.md)`;
+  return `${fillRemedy(safe)}. ${report} (docs/guides/backup.md)`;
 }
 
 /** The warning in `taactl status` of a node whose log key is on a token, and would be lost with that token. */
@@ -66,7 +70,8 @@ export function ownBackupGaps(
     const made = backups.get(id);
     return site === member.site && made !== undefined && (own === undefined || made.keysCopied);
   });
-  return former === undefined || (safe?.hasLogKey === true && !hasHistory)
+  const mayBeFilled = safe === 'unread' || safe?.hasLogKey === true;
+  return former === undefined || (mayBeFilled && !hasHistory)
     ? {
         warnings: [],
         notes: [

@@ -9,6 +9,7 @@
  * other files can be written again after a recovery, so a change to one of them only leads to advice.
  */
 
+import { readLanes, type ReadLane } from '#platform/files/read-lane.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import { readUsedAccess } from '../backup/offsite-access.js';
@@ -21,8 +22,8 @@ import {
   replacedKeys,
   type SafeNote,
 } from '../backup/safe-note.js';
+import { ignoreHungFile } from '../watched-files.js';
 
-const CHECK_MS = 5_000;
 const FILL = 'fill the safe again (docs/guides/backup.md)';
 /**
  * The safe keeps a copy of the credentials for the off-site backup. A copy of credentials that fail would be
@@ -47,25 +48,26 @@ export interface SafeMonitorOptions {
 
 export class SafeMonitor {
   readonly #options: SafeMonitorOptions;
-  readonly #timer = setInterval(() => this.check(), CHECK_MS);
+  readonly #lane: ReadLane;
   readonly #stale: CheckAlarm;
   readonly #unchecked: CheckAlarm;
   readonly #cannotOpen: CheckAlarm;
   readonly #notTried: CheckAlarm;
-  #note: SafeNote | null = null;
+  #checking: Promise<void> | null = null;
+  #note: SafeNote | null | 'unread' = 'unread';
   #notes: readonly string[] = [];
 
-  constructor(options: SafeMonitorOptions) {
+  constructor(options: SafeMonitorOptions, lane = readLanes.otherFiles) {
     this.#options = options;
+    this.#lane = lane;
     this.#stale = new CheckAlarm('SAFE_STALE', options.logger, 'warning');
     this.#unchecked = new CheckAlarm('SAFE_UNCHECKED', options.logger, 'note');
     this.#cannotOpen = new CheckAlarm('SAFE_CANNOT_OPEN', options.logger, 'warning');
     this.#notTried = new CheckAlarm('SAFE_NOT_TRIED', options.logger, 'note');
-    this.check();
   }
 
   /** The note that `taad fill-safe` left. Null if the safe of this node was never filled. */
-  get note(): SafeNote | null {
+  get note(): SafeNote | null | 'unread' {
     return this.#note;
   }
 
@@ -76,12 +78,20 @@ export class SafeMonitor {
     return this.#notes;
   }
 
-  check(): void {
+  /** Called at each poll of the files. While a read hangs, the result of the last check stands. */
+  check(): Promise<void> {
+    this.#checking ??= this.#compare()
+      .catch(ignoreHungFile)
+      .finally(() => (this.#checking = null));
+    return this.#checking;
+  }
+
+  async #compare(): Promise<void> {
     const { configFile, dataDirectory, node, publicKeys, isClosed } = this.#options;
-    this.#note = readSafeNote(configFile, node);
+    this.#note = await readSafeNote(configFile, node, this.#lane);
     const safe = isClosed() ? null : this.#note;
     // A site without a safe, such as a container, may have copied its keys into a backup instead.
-    const copy = isClosed() ? null : (safe ?? readKeysInBackup(dataDirectory, node));
+    const copy = isClosed() ? null : (safe ?? (await readKeysInBackup(dataDirectory, node, this.#lane)));
     const keys = copy === null ? [] : replacedKeys(copy, publicKeys());
     const run = readUsedAccess(dataDirectory);
     const access = safe === null || run === null ? null : lackedAccessOfRun(safe, run);
@@ -130,9 +140,5 @@ export class SafeMonitor {
         : null,
     );
     return trial?.outcome === 'failed';
-  }
-
-  close(): void {
-    clearInterval(this.#timer);
   }
 }

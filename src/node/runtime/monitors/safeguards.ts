@@ -1,10 +1,14 @@
 /** How well the configuration of this node protects its secrets, for its daily report. */
 
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, type Stats } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isLoopback } from '#base/loopback.js';
+import { codeOf } from '#base/thrown.js';
+import { fileKinds } from '#platform/files/named-file.js';
+import { readLanes } from '#platform/files/read-lane.js';
 import type { Safeguards } from '#state-machine/members/node-report.js';
-import { readPassphrase } from '#platform/pki/key-store.js';
+import { passphraseIn } from '#platform/pki/key-store.js';
 import { passphraseWeakness } from '#platform/pki/passphrase.js';
 import type { NodeConfig } from '../config/index.js';
 import { sendsCredentialsInClear, type SmtpConfig } from '../config/notices.js';
@@ -20,21 +24,31 @@ function credentialSecret(file: string, root: string): string | null {
   return file.startsWith(join(root, 'run/credentials/')) && !hasTpm && existsSync(secret) ? secret : null;
 }
 
+const statInLane = (file: string): Promise<Stats> => readLanes.ownKeys.run(file, () => stat(file));
+
 /**
  * Symbolic links are followed: what counts is the volume on which the secret lies.
  * @param root of the file system, for tests
+ * @throws HungFileError, NamedFileError, KeyFileError
  */
-export function passphraseProtection(
+export async function passphraseProtection(
   { directory, passphraseFile }: Pick<NodeConfig['keys'], 'directory' | 'passphraseFile'>,
   root = '/',
-): Safeguards['passphrase'] {
+): Promise<Safeguards['passphrase']> {
   if (passphraseFile === null) return undefined;
-  const file = statSync(credentialSecret(passphraseFile, root) ?? passphraseFile, { throwIfNoEntry: false });
+  const file = await statInLane(credentialSecret(passphraseFile, root) ?? passphraseFile).catch(
+    (error: unknown) => {
+      if (['ENOENT', 'ENOTDIR'].includes(codeOf(error))) return null;
+      throw error;
+    },
+  );
   // The medium with the passphrase may be removed after the start.
-  if (file === undefined) return { besideKeys: false, weak: false };
+  if (file === null) return { besideKeys: false, weak: false };
+  const key = await statInLane(join(directory, 'tls.key'));
+  const bytes = await readLanes.ownKeys.read(passphraseFile, fileKinds.passphrase);
   return {
-    besideKeys: file.dev === statSync(join(directory, 'tls.key')).dev,
-    weak: passphraseWeakness(readPassphrase(passphraseFile)) !== null,
+    besideKeys: file.dev === key.dev,
+    weak: passphraseWeakness(passphraseIn(passphraseFile, bytes)) !== null,
   };
 }
 

@@ -5,12 +5,14 @@
 
 import { rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Worker } from 'node:worker_threads';
 import { codeOf, messageOf } from '#base/thrown.js';
+import { HungFileError, readLanes } from '#platform/files/read-lane.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import type { NodeConfig } from '../config/index.js';
 import { fingerprintOf } from '../keys/credentials-renewal.js';
+import { askKeyWorker } from '../keys/key-worker.js';
+import { ignoreHungFile } from '../watched-files.js';
 
 const CHECK_MS = 20_000;
 /** The full check also finds a change to any other file that the configuration names. It is costly, and so runs every 15 minutes. */
@@ -38,18 +40,19 @@ export class StartCheck {
     this.#options = options;
     this.#blocked = new CheckAlarm('START_BLOCKED', options.logger);
     this.#unwritable = new CheckAlarm('STORAGE_WRITE_FAILED', options.logger);
-    this.#work = this.#fingerprint().then((found) => {
-      this.#seen = found;
-      this.#examined = found;
-      this.#schedule();
-    });
+    this.#work = this.#fingerprint()
+      .then((found) => {
+        this.#seen = found;
+        this.#examined = found;
+      }, ignoreHungFile)
+      .then(() => this.#schedule());
   }
 
   /** Never rejects. @param isRequested makes the full check at once */
   check(isRequested = false): Promise<void> {
     this.#work = this.#work.then(async () => {
       if (this.#isClosed) return;
-      await this.#checkFiles(isRequested);
+      await this.#checkFiles(isRequested).catch(ignoreHungFile);
       this.#unwritable.update(await creationProblem(this.#options.config.dataDirectory), 'new files');
       this.#schedule();
     });
@@ -93,19 +96,23 @@ export class StartCheck {
     );
     const modes: string[] = [];
     for (const path of [directory, ...files])
-      modes.push(await stat(path).then(({ uid, mode }) => `${uid}/${mode}`, codeOf));
+      modes.push(await readLanes.ownKeys.run(path, () => ownerAndModeOf(path)));
     return [await fingerprintOf(files), ...modes].join();
   }
 }
 
-function obstacleOfStart(configFile: string): Promise<string | null> {
-  return new Promise<string | null>((resolve, reject) => {
-    const worker = new Worker(new URL('./start-check-worker.js', import.meta.url), {
-      workerData: configFile,
-    });
-    worker.once('message', resolve);
-    worker.once('error', reject);
-  }).catch((error: unknown) => `its program cannot read the configuration (${messageOf(error)})`);
+const ownerAndModeOf = (path: string): Promise<string> =>
+  stat(path).then(({ uid, mode }) => `${uid}/${mode}`, codeOf);
+
+/** @throws HungFileError */
+async function obstacleOfStart(configFile: string): Promise<string | null> {
+  const script = new URL('./start-check-worker.js', import.meta.url);
+  try {
+    return await askKeyWorker<string | null>(script, configFile, `a file that ${configFile} names`);
+  } catch (error) {
+    if (error instanceof HungFileError) throw error;
+    return `its program cannot read the configuration (${messageOf(error)})`;
+  }
 }
 
 /** Unlike ./disk-probe.ts, this needs a free inode, a free block, and the permission to change the directory. */

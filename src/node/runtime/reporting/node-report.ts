@@ -175,7 +175,7 @@ async function safeguardsOf(
   const [certificate = new Uint8Array(0)] = tls().chain;
   const before = last && { leaf: last.leaf, tracked: last.report.safeguards?.tlsKey };
   return {
-    passphrase: passphraseProtection(config.keys),
+    passphrase: await passphraseProtection(config.keys),
     tlsKey: trackedSince(before, { digest: sha256(parseCertificate(certificate).spki) }, now),
     mail: mailProtection(config.notices.smtp),
     policyUrl: practice.url,

@@ -1,18 +1,16 @@
 /**
- * Reloads the client certificates of `tsaAccess`, and warns the operator before one of them ends. Without its certificate, the node can
- * neither audit that TSA by token nor get an anchor from it. The node goes on with all other work.
+ * Warns the operator before a client certificate of `tsaAccess` ends, and while its renewal has not taken over. Without its certificate, the
+ * node can neither audit that TSA by token nor get an anchor from it. The node goes on with all other work.
  */
 
 import type { PosixSeconds } from '#base/calendar.js';
+import { describeRefusal } from '#platform/pki/take-over.js';
 import { validityAt } from '#platform/pki/validity.js';
 import type { PulledMetrics } from '#platform/program/pulled-metric.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
-import { errorText } from '../delivery/network-errors.js';
-import type { TsaClient } from './client.js';
 import { certificateWarning } from './credentials.js';
-
-const CHECK_MS = 60_000;
+import type { WatchedAccess } from './watched-access.js';
 
 export interface ClientCertificateEnd {
   readonly file: string;
@@ -20,26 +18,24 @@ export interface ClientCertificateEnd {
 }
 
 export class TsaCertificateMonitor {
-  readonly #client: Pick<TsaClient, 'reloadCertificates'>;
+  readonly #entries: readonly WatchedAccess[];
   readonly #now: () => PosixSeconds;
   readonly #ending: CheckAlarm;
   readonly #invalid: CheckAlarm;
   readonly #unusable: CheckAlarm;
-  readonly #timer = setInterval(() => this.check(), CHECK_MS);
   #ends: readonly ClientCertificateEnd[] = [];
 
   constructor(
-    client: Pick<TsaClient, 'reloadCertificates'>,
+    entries: readonly WatchedAccess[],
     logger: Logger,
     now = (): PosixSeconds => Math.floor(Date.now() / 1000),
   ) {
-    this.#client = client;
+    this.#entries = entries;
     this.#now = now;
     this.#ending = new CheckAlarm('TSA_ACCESS_CERTIFICATE_ENDS', logger, 'note');
     this.#invalid = new CheckAlarm('TSA_ACCESS_CERTIFICATE_EXPIRED', logger, 'alarm');
-    // Only a note, because a check may fall between the copying of a certificate and its key. Requests that fail have their own findings.
+    // Only a note, because people may take minutes between copying a certificate and its key. Requests that fail have their own findings.
     this.#unusable = new CheckAlarm('TSA_ACCESS_CERTIFICATE_UNUSABLE', logger, 'note');
-    this.check();
   }
 
   /** Of the certificates in use. */
@@ -47,19 +43,22 @@ export class TsaCertificateMonitor {
     return this.#ends;
   }
 
+  /** Called at each poll of the files. */
   check(): void {
     const now = this.#now();
     const ending = new Map<string, string>();
     const invalid = new Map<string, string>();
     const unusable = new Map<string, string>();
     const ends: ClientCertificateEnd[] = [];
-    for (const { file, validity, error } of this.#client.reloadCertificates()) {
-      if (error !== null) {
+    for (const { certificate } of this.#entries) {
+      if (certificate === null) continue;
+      const { file, validity, refusal } = certificate;
+      if (refusal !== null) {
         const outcome =
           validity === null ? 'the node cannot ask that TSA' : 'the node keeps the one that it has';
         unusable.set(
           file,
-          `a client certificate of tsaAccess cannot be used, so ${outcome}: ${errorText(error)}`,
+          `a client certificate of tsaAccess cannot be used, so ${outcome}: ${describeRefusal(refusal, file, now)}`,
         );
       }
       if (validity === null) continue;
@@ -72,10 +71,6 @@ export class TsaCertificateMonitor {
     this.#ending.updateAll(ending);
     this.#invalid.updateAll(invalid);
     this.#unusable.updateAll(unusable);
-  }
-
-  close(): void {
-    clearInterval(this.#timer);
   }
 }
 

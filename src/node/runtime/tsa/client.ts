@@ -19,11 +19,8 @@ import type {
 } from '../../core/token-audits/transport.js';
 import { NS_PER_MS, type DurNs } from '#base/time/types.js';
 import type { TsaFailure } from '#evidence/token/audit.js';
-import type { KeyPair, ReloadableKeyPair } from '#platform/pki/key-pair.js';
-import type { ValidityPeriod } from '#platform/pki/validity.js';
 import { ANSWERED_WITHOUT_TLS, isAnsweredWithoutTls } from '#platform/program/plain-http.js';
 import { dial, LookUpError } from '#platform/wire/sockets/dial.js';
-import type { TsaAccess } from '../config/tsa-access.js';
 import { errorText, networkErrorSummary } from '../delivery/network-errors.js';
 import {
   addressOf,
@@ -34,7 +31,7 @@ import {
   tlsNamesOf,
   type EnvironmentVariables,
 } from '../delivery/proxy.js';
-import { clientKeyPairFor, readTsaCredentials, type TsaCredentials } from './credentials.js';
+import type { CredentialSource, TsaCredentials } from './credentials.js';
 
 /** A response with a whole certificate chain has about 10 kB. */
 export const MAX_RESPONSE_BYTES = 256 * 1024;
@@ -59,40 +56,24 @@ interface Link {
   readonly headers: TsaCredentials['headers'];
 }
 
-/** A client certificate of `tsaAccess`, after its files were read again. */
-export interface ReloadedCertificate {
-  readonly file: string;
-  /** That of the certificate in use; null if the files have never been usable. */
-  readonly validity: ValidityPeriod | null;
-  /** Why the present files cannot be used; null if they are in use. */
-  readonly error: Error | null;
-}
-
 export class TsaClient implements TsaTransport {
-  readonly #access: readonly TsaAccess[];
+  readonly #sources: readonly CredentialSource[];
   readonly #variables: EnvironmentVariables;
-  /** By URL. They are read again after every failure, so a corrected file needs no restart. */
-  readonly #credentials = new Map<string, TsaCredentials>();
-  /** By URL, for the entries that have a client certificate. */
-  readonly #keyPairs = new Map<string, ReloadableKeyPair>();
   readonly #open = new Set<AbortController>();
 
   /** @param variables the environment, which may name a proxy for https */
-  constructor(access: readonly TsaAccess[], variables: EnvironmentVariables) {
-    this.#access = access;
+  constructor(sources: readonly CredentialSource[], variables: EnvironmentVariables) {
+    this.#sources = sources;
     this.#variables = variables;
-    for (const entry of access) {
-      const keyPair = clientKeyPairFor(entry);
-      if (keyPair !== null) this.#keyPairs.set(entry.url, keyPair);
-    }
   }
 
   /** One whole exchange. @param request DER TimeStampReq @returns the body of the response; rejects with a TsaError */
   async request(url: string, request: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     const controller = this.#newController();
     try {
-      return await this.#limited(url, controller, timeoutMs, async () =>
-        post(await this.#connect(url, controller.signal), request),
+      const credentials = await this.#credentialsFor(url, controller);
+      return await this.#limited(controller, timeoutMs, async () =>
+        post(await this.#connect(url, credentials, controller.signal), request),
       );
     } finally {
       controller.abort();
@@ -100,46 +81,24 @@ export class TsaClient implements TsaTransport {
   }
 
   profileFor(url: string): RequestProfile | undefined {
-    return this.#access.find((entry) => entry.url === url)?.profile;
+    return this.#sourceOf(url)?.access.profile;
   }
 
   connect(url: string, timeout: DurNs, done: (result: TsaConnection | TsaProblem) => void): void {
     const controller = this.#newController();
     const step = <T>(work: () => Promise<T>): Promise<T> =>
-      this.#limited(url, controller, Number(timeout / NS_PER_MS), work);
+      this.#limited(controller, Number(timeout / NS_PER_MS), work);
     const connection = (link: Link): TsaConnection => ({
       exchange: (request, answered) =>
         void step(() => post(link, request)).then(answered, (error: unknown) => answered(problemOf(error))),
       close: () => controller.abort(),
     });
-    void step(() => this.#connect(url, controller.signal)).then(
-      (link) => done(connection(link)),
-      (error: unknown) => done(problemOf(error)),
-    );
-  }
-
-  /** Reads the files of the client certificates again. Later connections use a new pair as soon as its files fit together. */
-  reloadCertificates(): readonly ReloadedCertificate[] {
-    const certificates: ReloadedCertificate[] = [];
-    for (const { url, clientCertificate } of this.#access) {
-      if (clientCertificate === null) continue;
-      const { keyPair, error } = this.#reloadKeyPair(url);
-      certificates.push({ file: clientCertificate, validity: keyPair?.validity ?? null, error });
-    }
-    return certificates;
-  }
-
-  /** @returns the pair in use, which is an earlier one or none if there is an error */
-  #reloadKeyPair(url: string): { readonly keyPair: KeyPair | null; readonly error: Error | null } {
-    const source = this.#keyPairs.get(url);
-    const before = source?.inUse ?? null;
-    try {
-      const keyPair = source?.reload() ?? null;
-      if (keyPair !== before) this.#credentials.delete(url);
-      return { keyPair, error: null };
-    } catch (error) {
-      return { keyPair: before, error: error as Error };
-    }
+    void this.#credentialsFor(url, controller)
+      .then((credentials) => step(() => this.#connect(url, credentials, controller.signal)))
+      .then(
+        (link) => done(connection(link)),
+        (error: unknown) => done(problemOf(error)),
+      );
   }
 
   /** Ends every exchange that is under way. */
@@ -155,12 +114,7 @@ export class TsaClient implements TsaTransport {
   }
 
   /** Runs `work` under a timeout. Any failure closes the connection and becomes a TsaError. */
-  async #limited<T>(
-    url: string,
-    controller: AbortController,
-    ms: number,
-    work: () => Promise<T>,
-  ): Promise<T> {
+  async #limited<T>(controller: AbortController, ms: number, work: () => Promise<T>): Promise<T> {
     const { signal } = controller;
     const timer = setTimeout(
       () => controller.abort(new TsaError('TSA_TIMEOUT', `no answer within ${ms} ms`)),
@@ -172,7 +126,6 @@ export class TsaClient implements TsaTransport {
       // If the time has run out in the look-up of the name, the TSA was never asked.
       const isTimeout = signal.reason instanceof TsaError && !isOfLookUp(error);
       const failure = tsaErrorOf(isTimeout ? signal.reason : error);
-      this.#credentials.delete(url);
       controller.abort();
       throw failure;
     } finally {
@@ -180,9 +133,10 @@ export class TsaClient implements TsaTransport {
     }
   }
 
-  async #connect(href: string, signal: AbortSignal): Promise<Link> {
+  async #connect(href: string, credentials: TsaCredentials, signal: AbortSignal): Promise<Link> {
+    signal.throwIfAborted();
     const url = new URL(href);
-    const { headers, ca, secureContext } = this.#credentialsFor(url.href);
+    const { headers, ca, secureContext } = credentials;
     const proxy = proxyFor(url, this.#variables);
     const route = closedBy(
       signal,
@@ -198,22 +152,18 @@ export class TsaClient implements TsaTransport {
     return { url, socket, headers };
   }
 
-  #credentialsFor(url: string): TsaCredentials {
-    const access = this.#access.find((entry) => entry.url === url);
-    if (access === undefined) return {};
-    try {
-      const credentials = this.#credentials.get(url) ?? this.#readCredentials(access);
-      this.#credentials.set(url, credentials);
-      return credentials;
-    } catch (error) {
-      throw new TsaError('TSA_ACCESS_DENIED', 'a file of tsaAccess cannot be used', errorText(error));
-    }
+  #sourceOf(url: string): CredentialSource | undefined {
+    return this.#sources.find(({ access }) => access.url === url);
   }
 
-  #readCredentials(access: TsaAccess): TsaCredentials {
-    const { keyPair, error } = this.#reloadKeyPair(access.url);
-    if (keyPair === null && error !== null) throw error;
-    return readTsaCredentials(access, keyPair);
+  /** Comes before any timeout begins, because the TSA is not to blame for a file that is slow. A failure aborts the controller. */
+  async #credentialsFor(url: string, controller: AbortController): Promise<TsaCredentials> {
+    try {
+      return (await this.#sourceOf(new URL(url).href)?.credentials()) ?? {};
+    } catch (error) {
+      controller.abort();
+      throw new TsaError('TSA_ACCESS_DENIED', 'a file of tsaAccess cannot be used', errorText(error));
+    }
   }
 }
 

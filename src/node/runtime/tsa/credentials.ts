@@ -1,16 +1,12 @@
-/** Reads the files that the section `tsaAccess` names. */
+/** Parses the files that the section `tsaAccess` names. A command reads them once, and a node watches them (./watched-access.ts). */
 
 import { createPrivateKey } from 'node:crypto';
-import { createSecureContext, type SecureContext } from 'node:tls';
+import type { SecureContext } from 'node:tls';
 import type { PosixSeconds } from '#base/calendar.js';
-import { fileKinds, readNamedFile, readNamedText, textOf } from '#platform/files/named-file.js';
+import type { FileGroup } from '#platform/files/file-watcher.js';
+import { fileKinds, readNamedFile, textOf, type ReadFile } from '#platform/files/named-file.js';
 import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js';
-import {
-  checkKeyPair,
-  ReloadableKeyPair,
-  type KeyPair,
-  type KeyPairOptions,
-} from '#platform/pki/key-pair.js';
+import { checkKeyPair, type KeyPair, type KeyPairOptions } from '#platform/pki/key-pair.js';
 import { encodePem } from '#platform/pki/pem.js';
 import {
   describeRenewal,
@@ -21,7 +17,7 @@ import {
 import { ConfigError } from '#platform/program/config-section.js';
 import type { TsaAccess } from '../config/tsa-access.js';
 import { errorText } from '../delivery/network-errors.js';
-import { contextTrusting, readAccount, trustedRoots } from '../delivery/secrets.js';
+import { contextTrusting, filesOfKind, readAccount, rootsIn, type Roots } from '../delivery/secrets.js';
 
 export interface TsaCredentials {
   /** The HTTP headers that authenticate the node. */
@@ -31,33 +27,65 @@ export interface TsaCredentials {
   readonly secureContext?: SecureContext | undefined;
 }
 
-/** Null without a client certificate. Nothing is read before the first `reload`, whose errors name the file and contain no secret. */
-export function clientKeyPairFor(access: TsaAccess): ReloadableKeyPair | null {
-  const { clientCertificate, clientKey, passphraseFile } = access;
-  if (clientCertificate === null) return null;
-  const files = [clientCertificate, clientKey, passphraseFile].filter((file) => file !== null);
-  return new ReloadableKeyPair(files, () => readKeyPair(clientCertificate, access));
+/** One entry of `tsaAccess`, with the contents of its files. */
+export interface CredentialSource {
+  readonly access: TsaAccess;
+  /** Rejects with an error whose message names the file, and never contains a secret. */
+  credentials(): Promise<TsaCredentials>;
 }
 
-/** @throws an error whose message names the file and never contains a secret */
-export function readTsaCredentials(access: TsaAccess, keyPair: KeyPair | null): TsaCredentials {
-  const account = access.accountFile === null ? null : readAccount(access.accountFile);
-  const ca = trustedRoots(access.ca);
-  const headers = {
-    ...(access.headerFile != null && readHeaders(access.headerFile)),
-    ...(account !== null && {
-      Authorization: `Basic ${Buffer.from(`${account.user}:${account.pass}`).toString('base64')}`,
-    }),
+/** For a command, whose files may be pipes: each is read once, at the first request. */
+export function readingOnce(access: TsaAccess): CredentialSource {
+  let credentials: Promise<TsaCredentials> | undefined;
+  return {
+    access,
+    credentials: () => (credentials ??= Promise.resolve().then(() => readCredentials(access))),
   };
-  const secureContext =
-    keyPair === null ? contextTrusting(ca) : createSecureContext({ ...keyPair.options, ca });
-  return { headers, ca, secureContext };
 }
 
-function readKeyPair(file: string, access: TsaAccess): KeyPair {
-  const options = readKeyPairFiles(file, access);
+function readCredentials(access: TsaAccess): TsaCredentials & { readonly keyPair: KeyPair | null } {
+  const contents = new Map<string, Buffer>();
+  // The certificate and its key may be in one file.
+  const read: ReadFile = (path, kind) => {
+    const bytes = contents.get(path) ?? readNamedFile(path, kind);
+    contents.set(path, bytes);
+    return bytes;
+  };
+  const { ca } = rootsIn(access.ca).open(read);
+  const { headers } = headersIn(access).open(read);
+  const file = access.clientCertificate;
+  const keyPair = file === null ? null : openKeyPair(file, access, ca, read);
+  return { headers, ca, keyPair, secureContext: keyPair?.secureContext ?? contextTrusting(ca) };
+}
+
+export const headersIn = ({
+  accountFile,
+  headerFile,
+}: TsaAccess): FileGroup<Pick<TsaCredentials, 'headers'>> => ({
+  files: filesOfKind(fileKinds.passphrase, [accountFile, headerFile]),
+  open: (read) => {
+    const account = accountFile === null ? null : readAccount(accountFile, read);
+    const headers = {
+      ...(headerFile != null && readHeaders(headerFile, read)),
+      ...(account !== null && {
+        Authorization: `Basic ${Buffer.from(`${account.user}:${account.pass}`).toString('base64')}`,
+      }),
+    };
+    return { headers };
+  },
+});
+
+/** Those that `openKeyPair` reads. */
+export const keyPairFiles = (access: TsaAccess): FileGroup<KeyPair>['files'] => [
+  ...filesOfKind(fileKinds.pem, [access.clientCertificate, access.clientKey]),
+  ...filesOfKind(fileKinds.passphrase, [access.passphraseFile]),
+];
+
+/** @param file that of the client certificate @param ca the roots that the pair's context trusts @throws NamedFileError, ConfigError */
+export function openKeyPair(file: string, access: TsaAccess, ca: Roots['ca'], read: ReadFile): KeyPair {
+  const options = readKeyPairFiles(file, access, read);
   try {
-    return checkKeyPair(options);
+    return checkKeyPair(options, ca);
   } catch (cause) {
     const problem =
       'pfx' in options
@@ -67,8 +95,8 @@ function readKeyPair(file: string, access: TsaAccess): KeyPair {
   }
 }
 
-function readHeaders(file: string): Record<string, string> {
-  const lines = readNamedText(file, fileKinds.passphrase)
+function readHeaders(file: string, read: ReadFile): Record<string, string> {
+  const lines = textOf(read(file, fileKinds.passphrase))
     .trim()
     .split(/\s*\n\s*/);
   return Object.fromEntries(
@@ -85,20 +113,24 @@ function readHeaders(file: string): Record<string, string> {
   );
 }
 
-function readKeyPairFiles(file: string, { clientKey, passphraseFile }: TsaAccess): KeyPairOptions {
+function readKeyPairFiles(
+  file: string,
+  { clientKey, passphraseFile }: TsaAccess,
+  read: ReadFile,
+): KeyPairOptions {
   const passphrase =
-    passphraseFile === null ? '' : readNamedText(passphraseFile, fileKinds.passphrase).replace(/\r?\n$/, '');
-  const bytes = readNamedFile(file, fileKinds.pem);
+    passphraseFile === null ? '' : textOf(read(passphraseFile, fileKinds.passphrase)).replace(/\r?\n$/, '');
+  const bytes = read(file, fileKinds.pem);
   const chain = certificatesOf(bytes);
   if (chain.length === 0 && clientKey === null) return { pfx: Buffer.from(bytes), passphrase };
   if (chain.length === 0) throw new ConfigError(`${file} ${explainWrongFile('certificate', file, bytes)}`);
   const cert = chain.map((der) => encodePem('CERTIFICATE', der)).join('');
-  return { cert, key: privateKeyIn(clientKey ?? file, passphrase) };
+  return { cert, key: privateKeyIn(clientKey ?? file, passphrase, read) };
 }
 
 /** The key in PEM, from PEM or from PKCS#8 in DER. */
-function privateKeyIn(file: string, passphrase: string): string | Buffer {
-  const bytes = readNamedFile(file, fileKinds.pem);
+function privateKeyIn(file: string, passphrase: string, read: ReadFile): string | Buffer {
+  const bytes = read(file, fileKinds.pem);
   const text = textOf(bytes);
   try {
     const key = text.includes('-----BEGIN')
@@ -114,7 +146,7 @@ function privateKeyIn(file: string, passphrase: string): string | Buffer {
 
 /** For a certificate that ends soon, or is not valid. */
 export const certificateWarning = (file: string, validity: ValidityPeriod, now: PosixSeconds): string =>
-  `the client certificate ${file} of tsaAccess ${describeValidity(validity, now)}; ${describeRenewal(validity, 'the file')}, which the node reads again within a minute`;
+  `the client certificate ${file} of tsaAccess ${describeValidity(validity, now)}; ${describeRenewal(validity, 'the file', 'servers')}. The node reads the file again within a minute`;
 
 /** For `taad --check-config`. A node starts in spite of these problems, because it must go on auditing the other devices. */
 export const tsaAccessWarnings = (
@@ -126,8 +158,7 @@ function checkAccess(access: TsaAccess, now: PosixSeconds): readonly string[] {
   const { url, clientCertificate, accountFile, headerFile } = access;
   let keyPair: KeyPair | null;
   try {
-    keyPair = clientKeyPairFor(access)?.reload() ?? null;
-    readTsaCredentials(access, keyPair);
+    keyPair = readCredentials(access).keyPair;
   } catch (error) {
     return [`${url} cannot be asked for tokens, because of tsaAccess: ${errorText(error)}`];
   }

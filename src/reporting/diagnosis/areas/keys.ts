@@ -66,8 +66,14 @@ export const expiry = inArea('expiry', {
     ja: 'ノードが TSA への接続に使うクライアント証明書が、有効期間外です。表示された[ファイルを置き換えて](token-audits.md#パスワードクライアント証明書プライベート-ca)ください。その TSA をもう利用しない場合は、`tsaAccess` から項目を削除し、ノードを再起動します。',
   }),
   TSA_ACCESS_CERTIFICATE_UNUSABLE: note(check, {
-    en: 'A node cannot use the files of a client certificate for a TSA. Check that certificate, key and passphrase belong together; the node keeps the last pair that did.',
-    ja: 'ノードが、TSA への接続に使うクライアント証明書のファイルを読み込めません。証明書、秘密鍵、パスフレーズの組み合わせを確認してください。読み込み済みの証明書があれば、ノードはそれを使い続けます。',
+    alerts: ['TaaFilesNotInUse'],
+    en: 'A node cannot use the files of a client certificate for a TSA. Check that certificate, key and passphrase belong together, and that the certificate is valid now. The node keeps the pair that it has, but a restart takes the files as they are.',
+    ja: 'ノードが、TSA への接続に使うクライアント証明書のファイルを使用できません。証明書、秘密鍵、パスフレーズの組み合わせと、証明書が有効期間内であることを確認してください。ノードは読み込み済みの証明書を使い続けますが、再起動するとファイルをそのまま読み込みます。',
+  }),
+  FILE_UNUSABLE: note(check, {
+    alerts: ['TaaFilesNotInUse'],
+    en: 'A node cannot use a changed file with a password or a CA. Correct the named file. The node keeps what it has read before, but only until its next restart.',
+    ja: 'パスワードまたは CA のファイルが変更されましたが、ノードはそのファイルを使用できません。表示されたファイルを直してください。ノードは以前に読み込んだ内容を使い続けますが、再起動するとその内容は失われます。',
   }),
   root: problem(status, distrusted),
   ROOT_DISTRUSTED: problem(status, distrusted),

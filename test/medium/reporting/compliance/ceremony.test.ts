@@ -224,7 +224,7 @@ test('a destruction that was killed gets its minutes when it is repeated, and ta
 
 (existsSync('/dev/shm') ? test : needs('Linux', test.skip))(
   'without a TPM, a passphrase in a systemd credential lies where the secret of the host does',
-  (t) => {
+  async (t) => {
     const root = directoryFor(t);
     const memory = mkdtempSync('/dev/shm/taa-credentials-');
     t.teardown(() => rmSync(memory, { recursive: true }));
@@ -237,10 +237,11 @@ test('a destruction that was killed gets its minutes when it is repeated, and ta
       join(root, 'var/lib/systemd/credential.secret'),
     ])
       writeFileSync(file, 'n5Vq0sKx8LrT2eWz7YhB4mCd', { mode: 0o600 });
-    const isBeside = () => passphraseProtection({ directory: root, passphraseFile }, root)?.besideKeys;
-    t.true(isBeside());
+    const isBeside = async () =>
+      (await passphraseProtection({ directory: root, passphraseFile }, root))?.besideKeys;
+    t.true(await isBeside());
     mkdirSync(join(root, 'sys/class/tpmrm/tpmrm0'), { recursive: true });
-    t.false(isBeside());
+    t.false(await isBeside());
   },
 );
 

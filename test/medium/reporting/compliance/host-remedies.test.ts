@@ -46,7 +46,10 @@ const hasTools = ['openssl', 'shred'].every(
         openKeyDirectory({ directory, passphrase: readPassphrase(passphraseFile) }).signer('log').spki,
         spki,
       );
-      t.deepEqual(passphraseProtection({ directory, passphraseFile }), { besideKeys: true, weak: false });
+      t.deepEqual(await passphraseProtection({ directory, passphraseFile }), {
+        besideKeys: true,
+        weak: false,
+      });
     };
     const withPassphrase = (besideKeys: boolean, weak: boolean) => () => ({
       safeguards: { ...sound, passphrase: { besideKeys, weak } },
@@ -56,6 +59,6 @@ const hasTools = ['openssl', 'shred'].every(
     await follow(withPassphrase(true, false), 'second', 'third');
     t.false(existsSync(join(home, 'second')));
     writeFileSync(join(home, 'weak'), 'a\n', { mode: 0o600 });
-    t.like(passphraseProtection({ directory, passphraseFile: join(home, 'weak') }), { weak: true });
+    t.like(await passphraseProtection({ directory, passphraseFile: join(home, 'weak') }), { weak: true });
   },
 );

@@ -60,7 +60,7 @@ export async function guardedSite(t: ExecutionContext, { logger }: Pick<Watching
     isClosed: () => false,
     publicKeys: () => ({ tls: spkiOf('tls'), issuing: spkiOf('issuing'), log: spkiOf('log') }),
   });
-  for (const monitor of [backups, safe]) monitor.close();
+  backups.close();
 
   const journal: string[] = [];
   const sendOffsite = (options: Partial<OffsiteOptions> = {}): Promise<void> => {
@@ -115,7 +115,7 @@ export async function guardedSite(t: ExecutionContext, { logger }: Pick<Watching
       await stage.commit();
     },
     async computed(): Promise<Required<Computed>> {
-      safe.check();
+      await safe.check();
       await backups.check();
       return {
         warnings: { backup: backups.warnings },

@@ -29,12 +29,13 @@ import {
   type SmtpServerOptions,
   type Stage,
 } from '../../../../support/node/runtime/delivery/smtp-server.js';
+import { withSecrets } from '../../../../support/node/runtime/delivery/secrets.js';
 import { planted } from '../../../../support/node/core/contained-faults.js';
 
 async function mailServer(t: ExecutionContext, options?: SmtpServerOptions) {
   const server = await SmtpServer.start(options);
   t.teardown(() => server.close());
-  const config: SmtpConfig = {
+  const config = withSecrets({
     server: { host: '127.0.0.1', port: server.port },
     tls: 'none',
     ca: null,
@@ -42,12 +43,12 @@ async function mailServer(t: ExecutionContext, options?: SmtpServerOptions) {
     accountFile: null,
     oauth2: null,
     sender: '"時刻監査局, TAA" <notices@taa.example>',
-  };
+  });
   const transport = (
     changes: Partial<SmtpConfig> = {},
     variables: EnvironmentVariables = {},
   ): SmtpTransport => {
-    const changed = { ...config, ...changes };
+    const changed = withSecrets({ ...config, ...changes });
     const made = new SmtpTransport(changed, 'taa.example', new SmtpClient(changed, variables));
     t.teardown(() => made.close());
     return made;
@@ -402,7 +403,7 @@ async function withOAuth(t: ExecutionContext, expiresIn: number | string = 3_599
     scope: 'https://mail.example/.default',
     user: 'box@taa.example',
   };
-  const config: SmtpConfig = { ...plain, tls: 'starttls', ca: ca.file, oauth2 };
+  const config = withSecrets({ ...plain, tls: 'starttls', ca: ca.file, oauth2 });
   const open = (variables?: EnvironmentVariables) => transport(config, variables);
   /** The next message needs a new connection, and so a new AUTH. */
   const hangUp = (): void => {
@@ -516,7 +517,7 @@ test('a bug in one e-mail is not taken for an outage of the mail server', async 
 function checkOf(config: SmtpConfig, contacts: readonly string[]) {
   const events: LogEvent[] = [];
   const account = new MailAccountCheck(
-    config,
+    withSecrets(config),
     { notify: (event) => void events.push(event) },
     () => contacts,
   );
@@ -729,7 +730,9 @@ for (const tls of ['starttls', 'implicit'] as const)
     const accountFile = join(directory, 'account');
     writeFileSync(accountFile, 'taa\nright\n');
     const ask = (changes: Partial<SmtpConfig>) =>
-      new SmtpClient({ ...config, tls, accountFile, ...changes }, {}).tryRecipient('ops@sato.example');
+      new SmtpClient(withSecrets({ ...config, tls, accountFile, ...changes }), {}).tryRecipient(
+        'ops@sato.example',
+      );
     await t.throwsAsync(ask({}), { message: /certificate/ });
     await ask({ ca: ca.file, sender: 'notices@時刻.example' });
     t.deepEqual(server.commands.slice(-3), [

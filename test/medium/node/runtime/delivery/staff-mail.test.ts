@@ -10,9 +10,13 @@ import { warningsOf } from '#state-machine/expiry/texts.js';
 import { freePorts } from '#lab/ports.js';
 import { Story } from '../../../../support/reporting/compliance/story.js';
 import { readMail } from '../../../../support/node/runtime/read-mail.js';
+import { withSecrets } from '../../../../support/node/runtime/delivery/secrets.js';
 import { SmtpServer } from '../../../../support/node/runtime/delivery/smtp-server.js';
 
-const read = (text: string) => readNotices(rootSection('/etc/taad.yaml', text));
+function read(text: string) {
+  const { smtp, staff } = readNotices(rootSection('/etc/taad.yaml', text));
+  return { smtp: smtp && withSecrets(smtp), staff };
+}
 
 test('staff mail is refused without a mail server, or with an invalid address', (t) => {
   t.throws(() => read('staff: [{ email: a@b.example }]'), { message: /staff: needs a mail server/ });

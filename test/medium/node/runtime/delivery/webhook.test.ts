@@ -14,6 +14,7 @@ import {
   type ReceivedRequest,
 } from '../../../../support/node/runtime/delivery/http-servers.js';
 import { privateCa } from '../../../../support/node/runtime/delivery/private-ca.js';
+import { rootsOf } from '../../../../support/node/runtime/delivery/secrets.js';
 
 const { privateKey, publicKey } = generateKeyPairSync('ed25519');
 
@@ -34,7 +35,7 @@ const send = (
     node: 'tokyo1',
     sign: (message) => Promise.resolve(new Uint8Array(sign(null, message, privateKey))),
     now: () => '2026-12-23T20:00:00.000000000Z',
-    ca,
+    roots: rootsOf(ca),
     variables,
   }).send({
     letter: { notice: 42, topic: 'deviceStopped', subject: '停止', text: '"a"\n', values: { device: 'd-1' } },

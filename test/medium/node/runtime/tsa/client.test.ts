@@ -9,7 +9,7 @@ import test, { type ExecutionContext } from 'ava';
 import { rootSection } from '#platform/program/config-section.js';
 import { readTsaAccess } from '#node/runtime/config/tsa-access.js';
 import { MAX_RESPONSE_BYTES, TsaClient, TsaError } from '#node/runtime/tsa/client.js';
-import { tsaAccessWarnings } from '#node/runtime/tsa/credentials.js';
+import { readingOnce, tsaAccessWarnings } from '#node/runtime/tsa/credentials.js';
 import type { TsaConnection, TsaProblem } from '#node/core/token-audits/transport.js';
 import { durNs, MINUTE } from '#base/time/types.js';
 import { directoryFor } from '../../../../support/directory-for.js';
@@ -46,7 +46,7 @@ test('a password goes to exactly its URL, and no redirect is followed', async (t
     url,
     accountFile: 'account',
   }));
-  const client = new TsaClient(accessIn(directory, entries), {});
+  const client = new TsaClient(accessIn(directory, entries).map(readingOnce), {});
   for (const path of ['/tsa?worker=A', '/tsa?worker=B', '/tsa'])
     t.is(await outcomeOf(client, origin + path), 'token');
   t.is(await outcomeOf(client, `${origin}/moved`), 'TSA_HTTP_ERROR: HTTP 307, a redirect');
@@ -140,13 +140,13 @@ test('a connection to a TSA waits for its request, and says so if the TSA has cl
   await once(idle.socket, 'close');
 });
 
-test('a TSA with a private CA and client certificates is reached, also through a proxy, and corrected files need no restart', async (t) => {
+test('a TSA with a private CA and client certificates is reached, also through a proxy', async (t) => {
   const directory = directoryFor(t);
   const ca = privateCa(directory);
   const tls = { ...ca.issue(), ca: readFileSync(ca.file), requestCert: true };
   const { url } = await serve(t, (_, response) => response.end('token'), tls);
   const clientWith = (entry: object, variables = {}) =>
-    new TsaClient(accessIn(directory, [{ url, ...entry }]), variables);
+    new TsaClient(accessIn(directory, [{ url, ...entry }]).map(readingOnce), variables);
   t.is(await outcomeOf(clientWith({}), url), 'TSA_UNREACHABLE: unknown CA');
   t.regex(await outcomeOf(clientWith({ ca: 'ca.cer' }), url), /^TSA_(ACCESS_DENIED|UNREACHABLE)/);
 
@@ -156,8 +156,7 @@ test('a TSA with a private CA and client certificates is reached, also through a
     clientKey: 'own.key',
     passphraseFile: 'passphrase',
   };
-  const client = clientWith(entry);
-  t.is(await outcomeOf(client, url), 'TSA_ACCESS_DENIED: a file of tsaAccess cannot be used');
+  t.is(await outcomeOf(clientWith(entry), url), 'TSA_ACCESS_DENIED: a file of tsaAccess cannot be used');
   const { cert, key } = ca.issue();
   const encrypted = {
     format: 'der',
@@ -173,7 +172,7 @@ test('a TSA with a private CA and client certificates is reached, also through a
     /own\.key holds no private key that opens/,
   );
   writeFileSync(join(directory, 'passphrase'), 'open sesame\r\n');
-  t.is(await outcomeOf(client, url), 'token');
+  t.is(await outcomeOf(clientWith(entry), url), 'token');
 
   writeFileSync(join(directory, 'both.pem'), key + cert);
   const proxy = await proxyServer(t);
@@ -215,7 +214,8 @@ test('an API key goes to exactly its URL, and a malformed header file is named w
     t.notRegex(tsaAccessWarnings(access).join(), /s3cret/);
   }
   writeFileSync(join(directory, 'headers'), '\ufeffX-API-Key:  s3:cret \r\n\r\nX-Tenant: 7\r\n');
-  for (const path of ['/tsa', '/other']) await outcomeOf(new TsaClient(access, {}), origin + path);
+  for (const path of ['/tsa', '/other'])
+    await outcomeOf(new TsaClient(access.map(readingOnce), {}), origin + path);
   t.deepEqual(
     requests.map(({ headers }) => [headers['x-api-key'], headers['x-tenant']]),
     [
@@ -228,7 +228,9 @@ test('an API key goes to exactly its URL, and a malformed header file is named w
 test('hash, policy, spacing and the pace of anchors are read for one URL, and wrong values are refused', (t) => {
   const url = 'https://tsa.example/';
   const client = new TsaClient(
-    accessIn('.', [{ url, hash: 'SHA-512', policy: '2.999.1', spacingSeconds: 15, anchorHours: 24 }]),
+    accessIn('.', [{ url, hash: 'SHA-512', policy: '2.999.1', spacingSeconds: 15, anchorHours: 24 }]).map(
+      readingOnce,
+    ),
     {},
   );
   t.deepEqual(client.profileFor(url), {
@@ -245,4 +247,23 @@ test('hash, policy, spacing and the pace of anchors are read for one URL, and wr
     anchorHours: 8,
   }))
     t.throws(() => accessIn('.', [{ url, [key]: value }]), { message: new RegExp(key) });
+});
+
+test('a command reads the files of a TSA once, also if a request fails', async (t) => {
+  const directory = directoryFor(t);
+  writeFileSync(join(directory, 'account'), 'taa\nsecret\n');
+  const { origin, requests } = await httpServer(t, () => [503]);
+  const client = new TsaClient(
+    accessIn(directory, [{ url: origin, accountFile: 'account' }]).map(readingOnce),
+    {},
+  );
+  await outcomeOf(client, origin);
+  // As a pipe is after its first reader.
+  writeFileSync(join(directory, 'account'), '');
+  await outcomeOf(client, origin);
+  const basic = `Basic ${btoa('taa:secret')}`;
+  t.deepEqual(
+    requests.map(({ headers }) => headers.authorization),
+    [basic, basic],
+  );
 });

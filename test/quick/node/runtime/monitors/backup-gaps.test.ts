@@ -19,7 +19,7 @@ const current = {
 function gapsOf(
   node: string,
   keysCopied: Readonly<Record<string, boolean>>,
-  safe: { readonly hasLogKey: boolean } | null = null,
+  safe: { readonly hasLogKey: boolean } | null | 'unread' = null,
   hasHistory = true,
 ): string {
   const made = Object.entries({ tokyo: true, fukuoka: true, ...keysCopied });
@@ -49,4 +49,9 @@ test('the advice for a new node names only the steps that are still missing', (t
   t.notRegex(advice(true), /fill-safe|Enable/);
   t.regex(advice(true, false), /^note .*once the history has arrived/, 'nobody can do anything yet');
   t.regex(advice(null, false), /^BACKUP_NOT_RESUMED: /);
+});
+
+test('a safe that has not been read yet is not taken for one that was never filled', (t) => {
+  t.regex(gapsOf('osaka-2', { osaka: true }, 'unread'), /Fill its safe, unless that is done\./);
+  t.regex(gapsOf('osaka-2', { osaka: true }, 'unread', false), /^note BACKUP_ELSEWHERE/);
 });

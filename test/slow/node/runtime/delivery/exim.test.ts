@@ -3,9 +3,9 @@
 import test from 'ava';
 import { SmtpClient } from '#node/runtime/delivery/smtp-client.js';
 import { SmtpTransport } from '#node/runtime/delivery/smtp.js';
-import type { SmtpConfig } from '#node/runtime/config/notices.js';
 import { freePorts } from '#lab/ports.js';
 import { directoryFor } from '../../../../support/directory-for.js';
+import { withSecrets } from '../../../../support/node/runtime/delivery/secrets.js';
 import { eximPath, MailServer } from '../../../../support/node/runtime/mail-server.js';
 import { readMail } from '../../../../support/node/runtime/read-mail.js';
 
@@ -16,7 +16,7 @@ import { readMail } from '../../../../support/node/runtime/read-mail.js';
     const exim = new MailServer(directoryFor(t), port);
     t.teardown(() => exim.stop());
     await exim.start();
-    const config: SmtpConfig = {
+    const config = withSecrets({
       server: { host: '127.0.0.1', port },
       sender: 'notices@taa.example',
       tls: 'none',
@@ -24,7 +24,7 @@ import { readMail } from '../../../../support/node/runtime/read-mail.js';
       greeting: null,
       accountFile: null,
       oauth2: null,
-    };
+    });
     const transport = new SmtpTransport(config, 'taa.example', new SmtpClient(config, {}));
     t.teardown(() => transport.close());
     const letter = {

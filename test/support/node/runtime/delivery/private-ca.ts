@@ -25,6 +25,7 @@ export function privateCa(directory: string) {
   writeFileSync(derFile, root);
   const issue = ({
     daysLeft = 1,
+    daysOld = 9,
     dnsNames = [] as string[],
     ipAddresses = ['127.0.0.1'],
   } = {}): ServerIdentity => {
@@ -33,7 +34,7 @@ export function privateCa(directory: string) {
       identity: { clusterId: 'servers.example', role: 'node', name: 'server' },
       purpose: 'tls',
       spki: spkiOf(key),
-      notBefore: notBefore + DAY_S,
+      notBefore: now - daysOld * DAY_S,
       notAfter: now + daysLeft * DAY_S,
       dnsNames,
       ipAddresses,
