@@ -153,6 +153,7 @@ tests:
       - { alertname: TaaTsaWithoutCertificate, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaTsaAccessCertificateEnds, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaTsaAccessCertificateExpired, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaFilesNotInUse, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaTokenAuditsFail, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaAnchorOverdue, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaCertificateEnds, eval_time: 2h, exp_alerts: [] }
