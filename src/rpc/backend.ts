@@ -38,6 +38,7 @@ import type {
 import type { RenderedNotice } from '#reporting/notices/index.js';
 import type { Retirement } from '#state-machine/subscribers/retirement.js';
 import type { OldState } from '#platform/wire/consistency.js';
+import type { StepAside } from './fair-queue.js';
 
 /**
  * A message type in which every field is required. When a field is added to proto/, the compiler then finds
@@ -117,7 +118,7 @@ export interface HistoryBackend {
   /** @returns a ListAuditsResponse, encoded */
   audits(query: AuditQuery, options?: SearchOptions): Promise<Uint8Array>;
   records(query: RecordSearch, options?: SearchOptions): Promise<RecordAnswer & { readonly size: number }>;
-  trend(query: TrendQuery, signal?: AbortSignal): Promise<readonly TrendStep[]>;
+  trend(query: TrendQuery, options?: SearchOptions): Promise<readonly TrendStep[]>;
 }
 
 /** An `end` of null means the end of the log. */
@@ -128,6 +129,8 @@ export interface SearchOptions {
   readonly signal?: AbortSignal;
   /** Answer after a bounded search, even with a short or empty page. */
   readonly isPartial?: boolean;
+  /** Wraps each wait for an index that is a few seconds behind the log. */
+  readonly stepAside?: StepAside;
 }
 
 /** A monthly report that a second node has confirmed. */
@@ -148,7 +151,10 @@ export interface UnitList {
   readonly units: Uint8Array;
 }
 
-/** A subscriber's records of any age. All methods reject with CATCHING_UP while the index is being built. */
+/**
+ * A subscriber's records of any age. While the index is being built, each method waits for a few seconds, and then rejects with
+ * CATCHING_UP. So a query in the fair queue must step aside to call one.
+ */
 export interface SubscriberIndexBackend {
   /** All reports on record, oldest first. */
   reports(subscriber: string): Promise<readonly ConfirmedReport[]>;

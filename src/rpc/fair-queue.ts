@@ -1,12 +1,13 @@
 /**
  * A fair queue for the queries of subscribers. Queries run one at a time, round-robin by subscriber, and together get a fixed share of the
- * node's time. So no subscriber can delay audits, operators or another subscriber.
+ * node's time. So no subscriber can delay audits, operators or another subscriber. A query that must wait for an index steps aside, and
+ * the others go on.
  */
 
 import { RpcError } from '#platform/wire/rpc-error.js';
 
 export interface FairQueueLimits {
-  /** The most queries that may be waiting or running: per subscriber, and in total. */
+  /** The most queries that may be queued, running or aside: per subscriber, and in total. */
   readonly each: number;
   readonly together: number;
   /** The share of the time that queries may use, between 0 and 1. */
@@ -28,12 +29,20 @@ const realClock: FairQueueClock = {
   pause: (ms) => new Promise((resolve) => setTimeout(resolve, ms).unref()),
 };
 
+/**
+ * Ends the query's turn, and gives the result of `wait` in the query's next turn. The time between the turns delays nobody, and does not
+ * count against the share. A query has one turn at a time, so it must await the result before it steps aside again or ends.
+ */
+export type StepAside = <T>(wait: () => Promise<T>) => Promise<T>;
+
 export class FairQueue {
   readonly #limits: FairQueueLimits;
   readonly #clock: FairQueueClock;
-  /** One queue per subscriber, in round-robin order. A query stays in its queue until it is answered. */
+  /** The turns of each subscriber, in round-robin order. A turn stays in its queue until it ends. */
   readonly #queues = new Map<string, (() => Promise<void>)[]>();
-  #waiting = 0;
+  /** The number of unanswered queries, by subscriber and in total. */
+  readonly #openOf = new Map<string, number>();
+  #open = 0;
   /** The time by which the share will have paid off all work done so far. */
   #paidAt = -Infinity;
 
@@ -46,23 +55,49 @@ export class FairQueue {
    * @param signal the work is skipped if this aborts while it is queued
    * @throws RpcError RATE_LIMITED, OVERLOADED
    */
-  async run<T>(subscriber: string, signal: AbortSignal, work: () => T | Promise<T>): Promise<T> {
-    const queue = this.#queues.get(subscriber) ?? [];
-    if (queue.length >= this.#limits.each)
-      throw new RpcError(
-        'RATE_LIMITED',
-        `${queue.length} questions of this subscriber wait for their answers`,
-      );
-    if (this.#waiting >= this.#limits.together) throw new RpcError('OVERLOADED');
-    const answer = async (): Promise<T> => {
-      if (signal.aborted) throw new RpcError('CANCELLED');
-      return work();
+  async run<T>(
+    subscriber: string,
+    signal: AbortSignal,
+    work: (stepAside: StepAside) => T | Promise<T>,
+  ): Promise<T> {
+    const own = this.#openOf.get(subscriber) ?? 0;
+    if (own >= this.#limits.each)
+      throw new RpcError('RATE_LIMITED', `${own} questions of this subscriber wait for their answers`);
+    if (this.#open >= this.#limits.together) throw new RpcError('OVERLOADED');
+    this.#count(subscriber, 1);
+    let endTurn = await this.#nextTurn(subscriber);
+    const stepAside: StepAside = async (wait) => {
+      endTurn();
+      try {
+        return await wait();
+      } finally {
+        endTurn = await this.#nextTurn(subscriber);
+      }
     };
-    return new Promise((resolve, reject) => {
-      queue.push(() => answer().then(resolve, reject));
+    try {
+      if (signal.aborted) throw new RpcError('CANCELLED');
+      return await work(stepAside);
+    } finally {
+      this.#count(subscriber, -1);
+      endTurn();
+    }
+  }
+
+  #count(subscriber: string, change: 1 | -1): void {
+    const own = (this.#openOf.get(subscriber) ?? 0) + change;
+    if (own === 0) this.#openOf.delete(subscriber);
+    else this.#openOf.set(subscriber, own);
+    this.#open += change;
+  }
+
+  /** Resolves when the turn begins, with the function that ends the turn. */
+  #nextTurn(subscriber: string): Promise<() => void> {
+    return new Promise((begin) => {
+      const isIdle = this.#queues.size === 0;
+      const queue = this.#queues.get(subscriber) ?? [];
+      queue.push(() => new Promise((end) => begin(end)));
       this.#queues.set(subscriber, queue);
-      this.#waiting += 1;
-      if (this.#waiting === 1) void this.#serve();
+      if (isIdle) void this.#serve();
     });
   }
 
@@ -77,7 +112,6 @@ export class FairQueue {
       await queue[0]?.();
       this.#paidAt = Math.max(this.#paidAt, begun) + (now() - begun) / share;
       queue.shift();
-      this.#waiting -= 1;
       this.#queues.delete(subscriber);
       if (queue.length > 0) this.#queues.set(subscriber, queue);
     }

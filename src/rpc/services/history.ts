@@ -15,8 +15,9 @@ import { RpcError } from '#platform/wire/rpc-error.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { includesHash, tokenListIn, type TokenListRecord } from '#evidence/token-lists.js';
 import { firstAt } from '#reporting/reports/scan.js';
-import type { NodeBackend, RecordSearch } from '../backend.js';
+import type { HistoryBackend, NodeBackend, RecordSearch } from '../backend.js';
 import type { AuthInterceptor } from '../authorize.js';
+import type { StepAside } from '../fair-queue.js';
 import { unary } from '../handlers.js';
 import { handleGetInclusionProof } from './log-service.js';
 import { handleGetTrend } from './trend.js';
@@ -55,6 +56,13 @@ export const historyHandlers = (backend: Pick<NodeBackend, 'log' | 'history'>, a
       handleFindEntries(backend, request, signal, { mayContinue: () => auth.mayContinue(caller) }),
     GetTrend: (request, _caller, signal) => handleGetTrend(backend.history, request, signal),
   });
+
+/** The history for a query in the fair queue: its searches take turns, and its waits for the index hold up nobody. */
+export const historyInQueue = (history: HistoryBackend, stepAside: StepAside): HistoryBackend => ({
+  audits: (query, options) => history.audits(query, { ...options, stepAside }),
+  records: (query, options) => history.records(query, { ...options, stepAside }),
+  trend: (query, options) => history.trend(query, { ...options, stepAside }),
+});
 
 export async function handleListAudits(
   history: NodeBackend['history'],

@@ -12,12 +12,10 @@ import { MalformedMessage } from '#platform/wire/malformed.js';
 import { OWN_AUDITS_DAYS } from '#platform/wire/past-audits.js';
 import { handleListAudits, handleFindEntries, type SearchBackend, type SearchLimits } from './history.js';
 import { notInScope, type CallerScope } from './caller-scope.js';
-import type { NodeBackend } from '../backend.js';
+import type { HistoryBackend, NodeBackend } from '../backend.js';
 import { handleGetInclusionProof } from './log-service.js';
 import { handleGetTrend } from './trend.js';
 import { commonOf } from '#state-machine/records/index.js';
-
-type EvidenceBackend = Pick<NodeBackend, 'log' | 'history'>;
 
 /** The record types that make up receipts, brackets and supplements. Each such record is about one device only. */
 const evidenceTypes: readonly string[] = [
@@ -58,7 +56,7 @@ function requireOwnPeriod(
 }
 
 export function ownTrend(
-  { history }: EvidenceBackend,
+  history: HistoryBackend,
   request: GetTrendRequest__Output,
   scope: CallerScope,
   signal: AbortSignal,
@@ -68,7 +66,7 @@ export function ownTrend(
 }
 
 export async function ownAudits(
-  { history }: EvidenceBackend,
+  history: HistoryBackend,
   request: ListAuditsRequest__Output,
   scope: CallerScope,
   signal: AbortSignal,
@@ -110,7 +108,7 @@ export async function ownEvidence(
 }
 
 export async function ownProof(
-  { log }: EvidenceBackend,
+  { log }: Pick<NodeBackend, 'log'>,
   request: GetInclusionProofRequest__Output,
   scope: CallerScope,
 ) {

@@ -7,7 +7,7 @@ import type { AuthInterceptor } from '../authorize.js';
 import type { NodeBackend } from '../backend.js';
 import type { FairQueue } from '../fair-queue.js';
 import { unary } from '../handlers.js';
-import { handleFindEntries } from './history.js';
+import { handleFindEntries, historyInQueue } from './history.js';
 import { requireOwnDevice } from './log-service.js';
 
 /** About 600 kB, which the TSA reads on the thread that answers its audits. */
@@ -44,9 +44,10 @@ export const ownTokenListHandlers = (
         withProofs: false,
         proofSize,
       };
-      const { entries, next } = await queue.run(caller.identity, signal, () =>
-        handleFindEntries(backend, search, signal),
-      );
+      const { entries, next } = await queue.run(caller.identity, signal, (stepAside) => {
+        const history = historyInQueue(backend.history, stepAside);
+        return handleFindEntries({ log: backend.log, history }, search, signal);
+      });
       return { entries, next };
     },
   });

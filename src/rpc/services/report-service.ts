@@ -23,10 +23,12 @@ export function reportHandlers(
   auth: AuthInterceptor,
   queue: FairQueue,
 ) {
+  const reportsOf = (subscriber: string, signal: AbortSignal): Promise<readonly ConfirmedReport[]> =>
+    queue.run(subscriber, signal, (stepAside) => stepAside(() => subscriberIndex.reports(subscriber)));
   return unary<ReportServiceDefinition>(auth, {
     ListReports: async (_request, caller, signal) => {
       const { subscriber } = new CallerScope(admin, caller);
-      const reports = await queue.run(subscriber, signal, () => subscriberIndex.reports(subscriber));
+      const reports = await reportsOf(subscriber, signal);
       return {
         subscriber,
         reports: reports.map(({ month, number, hash, leaf, node, confirmedBy, confirmedLeaf }) => ({
@@ -44,17 +46,14 @@ export function reportHandlers(
     GetReport: async (request, caller, signal) => {
       const { subscriber } = new CallerScope(admin, caller);
       const at = countOf('at', request.at);
-      const report = findRequestedReport(
-        await queue.run(subscriber, signal, () => subscriberIndex.reports(subscriber)),
-        request,
-      );
+      const report = findRequestedReport(await reportsOf(subscriber, signal), request);
       // Outside the fair queue: without a majority this wait would hold up every subscriber.
       const published = at === 0 ? await log.checkpoint(report.confirmedLeaf + 1, signal) : null;
-      return queue.run(subscriber, signal, async () => {
+      return queue.run(subscriber, signal, async (stepAside) => {
         const { size, bytes } = await register.read(report.document, at, caller);
         const part = { number: report.number, size, data: bytes };
         if (published === null) return part;
-        const background = await subscriberIndex.reportBackground(subscriber, report.size);
+        const background = await stepAside(() => subscriberIndex.reportBackground(subscriber, report.size));
         return { ...part, receipt: await receiptOf(log, report, published), ...backgroundFields(background) };
       });
     },

@@ -16,33 +16,41 @@ import type { StoredDocument } from '#platform/wire/gen/taa/v1/StoredDocument.js
 import type { SubscriberServiceDefinition } from '#platform/wire/gen/taa/v1/SubscriberService.js';
 import { clientToProto, subscriberToProto } from './admin-service.js';
 import { CallerScope, notInScope } from './caller-scope.js';
-import type { Caller, ClockMessage, NodeBackend } from '../backend.js';
+import type { Caller, ClockMessage, HistoryBackend, NodeBackend } from '../backend.js';
 import { listDoubts } from '../doubts.js';
 import type { AuthInterceptor } from '../authorize.js';
 import { unary } from '../handlers.js';
 import { handleGetCheckpoint } from './log-service.js';
 import { ownAudits, ownEvidence, ownProof, ownTrend } from './own-evidence.js';
-import { OwnEvidenceScan } from './own-evidence-scan.js';
+import { withScanFallback } from './own-evidence-scan.js';
+import { historyInQueue } from './history.js';
+import { UnitListOwners } from './unit-list-owners.js';
 import { deliveriesTo } from './deliveries.js';
-import type { FairQueue } from '../fair-queue.js';
+import type { FairQueue, StepAside } from '../fair-queue.js';
 import { recordAs } from '#state-machine/records/index.js';
 import { isOld } from '#platform/wire/consistency.js';
 
+/** A call that has its turn in the fair queue. */
+interface QueuedCall {
+  readonly caller: Caller;
+  readonly signal: AbortSignal;
+  readonly stepAside: StepAside;
+  readonly history: HistoryBackend;
+}
+
 export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, queue: FairQueue) {
-  const { admin, log, register } = backend;
-  const scan = new OwnEvidenceScan(backend);
+  const { admin, log, register, subscriberIndex } = backend;
+  const unitListOwners = new UnitListOwners();
   const queued =
     <Request, Answer>(
-      answer: (
-        request: Request,
-        scope: CallerScope,
-        caller: Caller,
-        signal: AbortSignal,
-      ) => Answer | Promise<Answer>,
+      answer: (request: Request, scope: CallerScope, call: QueuedCall) => Answer | Promise<Answer>,
     ) =>
     (request: Request, caller: Caller, signal: AbortSignal): Promise<Answer> => {
       const scope = new CallerScope(admin, caller);
-      return queue.run(scope.subscriber, signal, () => answer(request, scope, caller, signal));
+      return queue.run(scope.subscriber, signal, (stepAside) => {
+        const history = historyInQueue(backend.history, stepAside);
+        return answer(request, scope, { caller, signal, stepAside, history });
+      });
     };
   return unary<SubscriberServiceDefinition>(auth, {
     GetStatus: () => {
@@ -55,13 +63,13 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
     // Not queued: it may wait for a long time, and costs nothing meanwhile.
     GetCheckpoint: (request, _caller, signal) => handleGetCheckpoint(log, request, signal),
 
-    ListClients: queued(async (request, scope) => {
+    ListClients: queued(async (request, scope, { stepAside }) => {
       const wanted = textOf('device', request.device, 128);
       if (wanted !== '') scope.requireDevice(wanted);
       const clients = wanted === '' ? scope.devices() : admin.clients(wanted);
       // Only on request, because the list of devices must not wait for the index.
       const unitLists = request.withUnitLists
-        ? await backend.subscriberIndex.unitLists(clients.map(({ device }) => device.id))
+        ? await stepAside(() => subscriberIndex.unitLists(clients.map(({ device }) => device.id)))
         : [];
       return { clients: clients.map(clientToProto), unitLists: [...unitLists] };
     }),
@@ -73,7 +81,7 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
         .map(subscriberToProto),
     })),
 
-    ListNotices: queued(async (request, scope) => {
+    ListNotices: queued(async (request, scope, { stepAside }) => {
       requireSelf(request.subscriber, scope);
       const notices = admin.notices(scope.subscriber, Math.min(1_000, Math.max(1, request.count)));
       return {
@@ -82,7 +90,7 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
           subscribers: each.subscribers === null ? [] : [scope.subscriber],
           timeTaiNs: String(noticeTime(each)),
         })),
-        ...(request.withDeliveries && (await deliveriesTo(backend, scope.subscriber))),
+        ...(request.withDeliveries && (await stepAside(() => deliveriesTo(backend, scope.subscriber)))),
       };
     }),
 
@@ -94,8 +102,8 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
       return { topic, subject, text, values };
     }),
 
-    ListConcerns: queued(async (_request, { subscriber }) => {
-      const all = await backend.subscriberIndex.concerns(subscriber);
+    ListConcerns: queued(async (_request, { subscriber }, { stepAside }) => {
+      const all = await stepAside(() => subscriberIndex.concerns(subscriber));
       return { concerns: recentConcerns(all, BigInt(admin.status().clusterTimeTaiNs)).map(concernToProto) };
     }),
 
@@ -110,7 +118,7 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
       return { documents };
     }),
 
-    GetDocument: queued(async (request, scope, caller) => {
+    GetDocument: queued(async (request, scope, { caller }) => {
       const hash = bytesOf('hash', request.hash, 32, 32);
       const at = countOf('at', request.at);
       if (!(await documentsFor(backend, scope)).has(hexOf(hash))) throw notInScope('document');
@@ -118,11 +126,14 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
       return { salt, size, data: bytes };
     }),
 
-    ListAudits: queued((request, scope, _caller, signal) => ownAudits(backend, request, scope, signal)),
-    GetTrend: queued((request, scope, _caller, signal) => ownTrend(backend, request, scope, signal)),
-    FindEntries: queued((request, scope, caller, signal) =>
-      ownEvidence({ log, history: scan }, request, scope, signal, () => auth.mayContinue(caller)),
-    ),
+    ListAudits: queued((request, scope, { history, signal }) => ownAudits(history, request, scope, signal)),
+    GetTrend: queued((request, scope, { history, signal }) => ownTrend(history, request, scope, signal)),
+    FindEntries: queued(async (request, scope, { history, caller, signal }) => {
+      const searched = { log, history: withScanFallback(history, log) };
+      const found = await ownEvidence(searched, request, scope, signal, () => auth.mayContinue(caller));
+      unitListOwners.learn(request.device, found.entries);
+      return found;
+    }),
     GetInclusionProof: queued((request, scope) => ownProof(backend, request, scope)),
 
     GetReceipt: queued(async (request, scope) => {
@@ -143,11 +154,11 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
       return listDoubts(backend.doubts, (device) => own.has(device));
     }),
 
-    GetBody: queued(async (request, scope) => {
+    GetBody: queued(async (request, scope, { stepAside }) => {
       const hash = bytesOf('hash', request.hash, 32, 32);
-      const device = scan.deviceOfUnits(hash);
+      const device = unitListOwners.deviceOf(hash);
       const isOwnList = device !== undefined && scope.has(device);
-      if (!isOwnList && !(await isBodyOf(backend, hash, scope))) throw notInScope('text');
+      if (!isOwnList && !(await isBodyOf(backend, hash, scope, stepAside))) throw notInScope('text');
       const { salt, bytes } = await log.body(hash);
       return { salt, body: bytes };
     }),
@@ -239,11 +250,12 @@ async function isBodyOf(
   { admin, subscriberIndex }: NodeBackend,
   hash: Uint8Array,
   scope: CallerScope,
+  stepAside: StepAside,
 ): Promise<boolean> {
   const isWanted = (own: Uint8Array | null | undefined): boolean => own != null && equalBytes(own, hash);
   const devices = scope.devices().map(({ device }) => device);
   const contacts = admin.subscribers().find(({ id }) => id === scope.subscriber)?.details;
   if (isWanted(contacts) || devices.some(({ standing }) => isWanted(standing?.units))) return true;
   const ids = devices.map(({ id }) => id);
-  return (await subscriberIndex.bodies(scope.subscriber, ids)).some(isWanted);
+  return (await stepAside(() => subscriberIndex.bodies(scope.subscriber, ids))).some(isWanted);
 }

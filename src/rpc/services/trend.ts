@@ -33,7 +33,7 @@ export async function handleGetTrend(
       start: countOf('start', request.start),
       end: countOf('end', request.end) || Infinity,
     },
-    signal,
+    { signal },
   );
   return {
     steps: steps.map(({ from: at, range, bound, ...counts }) => ({

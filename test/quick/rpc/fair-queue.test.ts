@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import test from 'ava';
 import { FairQueue } from '#rpc/fair-queue.js';
 
@@ -49,5 +50,42 @@ test('too many questions are refused at once; a failed or abandoned one frees it
     end.status === 'fulfilled' ? end.value : (end.reason as Error).message.split(':')[0],
   );
   t.deepEqual(ends, ['failed', 'CANCELLED', 'RATE_LIMITED', 'answered', 'OVERLOADED']);
+  t.is(await turns.run('a', signal, () => 'again'), 'again');
+});
+
+test('a query that steps aside lets others run, pays nothing for the wait, and then waits for a turn again', async (t) => {
+  const { clock, turns } = turnsOf();
+  const order: string[] = [];
+  let finishWait = (): void => undefined;
+  const waiting = turns.run('a', signal, async (stepAside) => {
+    await stepAside(() => new Promise<void>((resolve) => (finishWait = resolve)));
+    order.push('a goes on');
+  });
+  await turns.run('b', signal, () => order.push('b'));
+  clock.time = 3_000;
+  await turns.run('c', signal, async () => {
+    finishWait();
+    await setImmediate();
+    order.push('c ends');
+  });
+  await waiting;
+  t.deepEqual(order, ['b', 'c ends', 'a goes on']);
+  t.is(clock.time, 3_000, 'without a pause');
+});
+
+test('queries that stand aside count against the limits, and a failed wait frees its place', async (t) => {
+  const { turns } = turnsOf(1, 2);
+  const failWaits: ((error: Error) => void)[] = [];
+  const waitFor = (subscriber: string) =>
+    turns.run(subscriber, signal, (stepAside) =>
+      stepAside(() => new Promise((_, reject) => failWaits.push(reject))),
+    );
+  const waits = Promise.allSettled([waitFor('a'), waitFor('b')]);
+  await setImmediate();
+  t.is(failWaits.length, 2);
+  await t.throwsAsync(waitFor('a'), { code: 'RATE_LIMITED' });
+  await t.throwsAsync(waitFor('c'), { code: 'OVERLOADED' });
+  for (const fail of failWaits) fail(new Error('too late'));
+  await waits;
   t.is(await turns.run('a', signal, () => 'again'), 'again');
 });

@@ -119,7 +119,7 @@ export class NodeHistory {
 
   /** @returns a ListAuditsResponse @throws RpcError */
   audits(query: AuditQuery, options?: SearchOptions): Promise<Uint8Array> {
-    return searchAudits((turn) => this.#query(turn), query, options);
+    return searchAudits((turn) => this.#query(turn, options), query, options);
   }
 
   /** Like `audits`, but as decoded rows for use inside this node. A page may be short or empty. @throws RpcError */
@@ -133,13 +133,13 @@ export class NodeHistory {
   }
 
   /** @throws RpcError */
-  trend(query: TrendQuery, signal?: AbortSignal): Promise<readonly TrendStep[]> {
-    return searchTrend((turn) => this.#query(turn), query, signal);
+  trend(query: TrendQuery, options?: SearchOptions): Promise<readonly TrendStep[]> {
+    return searchTrend((turn) => this.#query(turn, options), query, options?.signal);
   }
 
   /** @throws RpcError */
   records(query: RecordSearch, options?: SearchOptions): Promise<RecordAnswer & { readonly size: number }> {
-    return searchRecords((turn) => this.#query(turn), query, options);
+    return searchRecords((turn) => this.#query(turn, options), query, options);
   }
 
   /** Finds a worker that hangs, and sends the waiting queries to another node. */
@@ -294,7 +294,10 @@ export class NodeHistory {
 
   // ---- queries ----
 
-  async #query(query: (size: number) => HistoryQuery): Promise<NonNullable<Answer>> {
+  async #query(
+    query: (size: number) => HistoryQuery,
+    { stepAside = (wait) => wait() }: SearchOptions = {},
+  ): Promise<NonNullable<Answer>> {
     const refusal = this.#deps.refusal?.() ?? null;
     if (refusal !== null) throw refusal;
     const end = performance.now() + QUERY_TIMEOUT_MS;
@@ -308,7 +311,7 @@ export class NodeHistory {
       // After a failure, the index is tried again only in a minute.
       const isFarOff = left > MAX_BACKLOG_LEAVES || (this.#lastProblem !== '' && !mayAnswer);
       if (performance.now() > end || isFarOff) throw this.#notReady(size);
-      await delay(POLL_MS);
+      await stepAside(() => delay(POLL_MS));
     }
   }
 

@@ -2,18 +2,20 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { setEnvironmentData } from 'node:worker_threads';
-import test from 'ava';
+import test, { type ExecutionContext } from 'ava';
 import { Ledger } from '#audit/ledger.js';
 import { TILE_WIDTH } from '#audit/tiles.js';
 import { encode } from '#base/cbor.js';
 import { NodeHistory } from '#node/runtime/backends/node-history.js';
 import { sealBundle } from '#node/store/ledger/full-bundle.js';
 import { bundleKey } from '#node/store/ledger/values.js';
+import type { StepAside } from '#rpc/fair-queue.js';
 import { MemoryLedgerStore } from '../../../support/audit/memory-ledger-store.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
-test('an index that is too far behind to answer says so, until it has caught up', async (t) => {
+/** A history whose thread has yet to read 5,000 records. */
+function historyWithBacklog(t: ExecutionContext): NodeHistory {
   const ledger = Ledger.restore(null, new MemoryLedgerStore());
   const leaf = encode({ type: 'labRecord' });
   for (let count = 0; count < 5_000; count += 1) ledger.append(leaf);
@@ -26,10 +28,28 @@ test('an index that is too far behind to answer says so, until it has caught up'
     logger: { notify: ({ message }) => t.fail(message) },
   });
   t.teardown(() => history.close());
+  return history;
+}
+
+test('an index that is too far behind to answer says so, until it has caught up', async (t) => {
+  const history = historyWithBacklog(t);
   t.is(history.backlog, 5_000);
   t.regex(JSON.stringify(history.warnings), /"HISTORY_REBUILDING: .* 0 of 5000 records are read/);
   await until('the index', () => history.backlog === 0);
   t.deepEqual(history.warnings, []);
+});
+
+test('each kind of search steps aside while it waits for the index', async (t) => {
+  const history = historyWithBacklog(t);
+  const stepped = new Error('stepped aside');
+  const stepAside: StepAside = () => Promise.reject(stepped);
+  const period = { from: 0n, to: 1n };
+  const searches = [
+    history.records({ filter: {}, start: 0, end: null, limit: 1, newest: false }, { stepAside }),
+    history.audits({ device: 'd', period, from: 0, failed: false, limit: 1 }, { stepAside }),
+    history.trend({ of: { device: 'd' }, period, step: 1n, start: 0, end: 1 }, { stepAside }),
+  ];
+  await Promise.all(searches.map((search: Promise<unknown>) => t.throwsAsync(search, { is: stepped })));
 });
 
 test('a history thread that hangs is a finding, and its queries go to another node, until it works again', async (t) => {

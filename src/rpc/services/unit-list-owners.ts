@@ -1,0 +1,24 @@
+/**
+ * Remembers whose lists of time-stamping units the records name that this node has served. A subscriber who fetches a bracket asks next for
+ * such a list. If the list has since been replaced, only a search of the whole history could otherwise show whose list it was.
+ */
+
+import { hexOf } from '#base/bytes.js';
+import { readDeviceHistory, recordOf } from '#evidence/log/audit-records.js';
+
+export class UnitListOwners {
+  /** By the hash of the list. A device has a few lists in a year. */
+  readonly #devices = new Map<string, string>();
+
+  /** @param entries records of this device */
+  learn(device: string, entries: readonly { readonly leaf: Uint8Array }[]): void {
+    for (const { leaf } of entries) {
+      const units = readDeviceHistory(recordOf(leaf) ?? new Map())?.units;
+      if (units != null) this.#devices.set(hexOf(units), device);
+    }
+  }
+
+  deviceOf(hash: Uint8Array): string | undefined {
+    return this.#devices.get(hexOf(hash));
+  }
+}
