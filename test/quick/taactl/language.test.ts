@@ -81,6 +81,7 @@ test('TAACTL_LANGUAGE holds wherever --language means the language of the termin
     else others.add(words[0] ?? '');
   }
   t.deepEqual(followers.sort(), [
+    'cert get',
     'cert verify',
     'check',
     'compliance status',

@@ -7,29 +7,23 @@ import { existsSync } from 'node:fs';
 import { format, parse } from 'node:path';
 import { hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
-import type { DeviceEvidence, EvidenceSource, FetchedDoubts } from '#operations/auditor/evidence/source.js';
-import { safeText } from '#base/safe-text.js';
+import type { Language } from '#base/language.js';
+import type { DeviceEvidence, FetchedDoubts } from '#operations/auditor/evidence/source.js';
 import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
 import { describeRefusal } from '#evidence/answer/messages.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { isDoubtsFile, readMomentQuery, type Asked } from '#evidence/moment/index.js';
 import { readAnchorsFile } from '#evidence/moment/anchors.js';
 import { decodeReceipt } from '#evidence/log/receipt.js';
-import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import { readEvidenceFile } from './files.js';
 import { answerMoment, momentFromFlags, finalFlag } from './verify.js';
-import { lookUpDevice, selectDevice } from '#operations/cluster-client/device-lookup.js';
-import { printAnswer, type Fields } from './moment-text.js';
+import { fetchMoment, withLog, withSource, type LogFlags } from './logs.js';
+import { bracketNotWritten, doubtsBesideKept, doubtsNotWritten, fileLine, freeTextLine } from './get-text.js';
+import { lineFields, printAnswer } from './moment-text.js';
 import { command } from '../../cli/options.js';
+import { languageOption, terminalLanguage } from '../../cli/language.js';
 import { replaceFile } from '../../../shared/output/output.js';
-import {
-  deviceId,
-  print,
-  resolveFlags,
-  withConnection,
-  type GlobalFlags,
-  type Session,
-} from '../../cli/settings.js';
+import { deviceId, print, resolveFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { readGenesisFile } from '#operations/operator/trust.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
@@ -37,11 +31,9 @@ import { flag, optionalString } from '../../../shared/options.js';
 import { tsaRootsOption } from '../audit/anchors.js';
 import { readRoots } from '../archive/shared.js';
 
-interface GetFlags extends GlobalFlags {
-  /** Undefined only with a token, whose signer then names the device. */
-  readonly device?: string | undefined;
+interface GetFlags extends LogFlags {
   readonly out: string;
-  readonly dataDir?: string | undefined;
+  readonly language: Language;
   readonly final?: boolean | undefined;
   readonly tsaRoots?: string | undefined;
 }
@@ -75,11 +67,16 @@ export const getCommand = command(
       .option(
         'data-dir',
         optionalString('read an archive, a backup or a copied data directory instead of a node'),
-      ),
+      )
+      .option('language', languageOption('language of the answer; ja shows Japan time')),
   async (given, session) => {
     if (given.device === undefined && given.token === undefined)
       throw usageError('name the device, or give a time-stamp token with --token FILE');
-    const flags = { ...given, out: given.out ?? defaultOut(given.token) };
+    const flags = {
+      ...given,
+      out: given.out ?? defaultOut(given.token),
+      language: terminalLanguage(given, session),
+    };
     const { sequence } = flags;
     const asked = momentFromFlags(flags);
     if ([sequence !== undefined, asked !== null, flags.doubtsOnly].filter(Boolean).length !== 1)
@@ -112,42 +109,14 @@ function requireReplaceable(name: string): void {
   if (existsSync(name) && !isDoubtsFile(readEvidenceFile(name, '--out'))) requireNew([name]);
 }
 
-/** @param token if no device is named, `work` gets a source for each device that has had its unit */
-async function withSource<T>(
-  flags: GetFlags,
-  session: Session,
-  work: (source: EvidenceSource, all: readonly EvidenceSource[]) => Promise<T>,
-  token: TimeStampToken | null = null,
-): Promise<T> {
-  const { clusterSource, directorySource } = await import('#operations/auditor/evidence/source.js');
-  const { devicesInCluster, devicesInCopy } = await import('#operations/auditor/evidence/token-signer.js');
-  const { device = '' } = flags;
-  const signed = flags.device === undefined ? token : null;
-  const run = (all: readonly EvidenceSource[]): Promise<T> => work(all[0] as EvidenceSource, all);
-  if (flags.dataDir !== undefined) {
-    const { withDirectoryLog } = await import('#operations/auditor/offline/log.js');
-    return withDirectoryLog(flags.dataDir, async (log) => {
-      const devices = signed ? await devicesInCopy(log, signed) : [selectDevice(log.devices, device)];
-      return run(devices.map((one) => directorySource(log, one)));
-    });
-  }
-  // Look the device up first: a search for an unknown one would read the whole log.
-  return withConnection(flags, session, async (connected) => {
-    const clients = signed
-      ? await devicesInCluster(connected, signed)
-      : [await lookUpDevice(connected, device)];
-    return run(clients.map((client) => clusterSource(connected.connection, client)));
-  });
-}
-
 /**
  * If the existing doubts file is newer or has a doubt that the fetched one lacks, it is kept and the new one is written beside it.
- * @returns the output fields, and the file that was kept
+ * @returns the line and the JSON of the output, and the file that was kept
  */
 async function writeDoubts({ out }: Pick<GetFlags, 'out'>, doubts: FetchedDoubts, genesisFile: Uint8Array) {
   if (!doubts.ok) {
-    const fields: Fields = [['doubts file', `not written. ${doubts.message}`]];
-    return { fields, document: { doubts: null, doubtsMissing: doubts.message }, kept: [] };
+    const document = { doubts: null, doubtsMissing: doubts.message };
+    return { line: doubtsNotWritten(doubts.message), document, kept: [] };
   }
   const { knowsMore } = await import('#operations/auditor/evidence/source.js');
   const usual = `${out}.doubts`;
@@ -156,12 +125,8 @@ async function writeDoubts({ out }: Pick<GetFlags, 'out'>, doubts: FetchedDoubts
   const name = kept.length === 0 ? usual : `${out}.new.doubts`;
   requireReplaceable(name);
   await replaceFile(name, doubts.file, 0o644);
-  const remark =
-    kept.length === 0
-      ? ''
-      : `; ${usual} is kept, because it is newer or has a doubt that this one lacks. Pass on both`;
-  const fields: Fields = [['doubts file', `${name}${remark}`]];
-  return { fields, document: { doubts: name }, kept };
+  const line = kept.length === 0 ? fileLine('doubts', name) : doubtsBesideKept(name, usual);
+  return { line, document: { doubts: name }, kept };
 }
 
 async function getDoubts(flags: GetFlags, session: Session): Promise<void> {
@@ -171,8 +136,8 @@ async function getDoubts(flags: GetFlags, session: Session): Promise<void> {
     async (source) => [await source.doubts(), await source.genesisFile()] as const,
   );
   if (!doubts.ok) throw doubts.error ?? new CliError(exitCodes.failed, 'NO_DOUBTS_FILE', doubts.message);
-  const { document, fields } = await writeDoubts(flags, doubts, genesisFile);
-  print(session, flags, document, () => renderFields(fields));
+  const { document, line } = await writeDoubts(flags, doubts, genesisFile);
+  print(session, flags, document, () => renderFields(lineFields([line], flags.language)));
 }
 
 async function getReceipt(flags: GetFlags, session: Session, sequence: number): Promise<void> {
@@ -191,8 +156,9 @@ async function getReceipt(flags: GetFlags, session: Session, sequence: number): 
     { file: names.receipt, contents: receipt },
     { file: names.certificate, contents: decodeReceipt(receipt).certificate },
   ]);
-  const { document, fields } = await writeDoubts(flags, doubts, genesisFile);
-  print(session, flags, { ...names, ...document }, () => renderFields([...Object.entries(names), ...fields]));
+  const { document, line } = await writeDoubts(flags, doubts, genesisFile);
+  const lines = [fileLine('receipt', names.receipt), fileLine('certificate', names.certificate), line];
+  print(session, flags, { ...names, ...document }, () => renderFields(lineFields(lines, flags.language)));
 }
 
 async function getBracket(flags: GetFlags, session: Session, asked: Asked): Promise<void> {
@@ -203,28 +169,23 @@ async function getBracket(flags: GetFlags, session: Session, asked: Asked): Prom
   if ('ok' in question) {
     if (!question.codes.includes('TOKEN_ALTERED')) throw usageError(`--token: ${question.message}`);
     const document = { verified: false, reasons: question.codes, answer: 'altered', covered: false };
-    printAnswer(session, flags, describeRefusal(question), document, [['bracket', 'not written']]);
+    const fields = lineFields([bracketNotWritten], flags.language);
+    printAnswer(session, flags, describeRefusal(question), document, fields);
     session.exitCode = exitCodes.verificationFailed;
     return;
   }
   const given = resolveFlags(flags, session).genesis;
-  const { evidenceAmong } = await import('#operations/auditor/evidence/token-signer.js');
   const roots = flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots);
-  const { devices, inLog, files, genesisFile } = await withSource(
-    flags,
-    session,
-    async (_first, sources) => {
-      const evidence = await evidenceAmong(sources, asked, question.when);
-      const devices: FetchedDevice[] = [];
-      for (const one of [evidence, ...evidence.others]) {
-        const out = one === evidence ? flags.out : `${flags.out}.${one.source.device}`;
-        devices.push({ ...one, out, anchors: roots && (await one.source.anchors(one.bracket, roots)) });
-      }
-      return { ...evidence, devices };
-    },
-    question.token,
-  );
-  const { document, fields, kept } = await writeEvidence(devices, genesisFile, roots !== null);
+  const { devices, inLog, files, genesisFile } = await withLog(flags, session, async (log) => {
+    const evidence = await fetchMoment(log, flags, question);
+    const devices: FetchedDevice[] = [];
+    for (const one of [evidence, ...evidence.others]) {
+      const out = one === evidence ? flags.out : `${flags.out}.${one.source.device}`;
+      devices.push({ ...one, out, anchors: roots && (await one.source.anchors(one.bracket, roots)) });
+    }
+    return { ...evidence, devices };
+  });
+  const { document, lines, kept } = await writeEvidence(devices, genesisFile, roots !== null);
   const anchors = devices.flatMap((one) => (one.anchors && readAnchorsFile(one.anchors)) ?? []);
   // Without --genesis, the answer depends on trusting the node. The file can be verified again elsewhere.
   const { genesis, hash } =
@@ -238,7 +199,7 @@ async function getBracket(flags: GetFlags, session: Session, asked: Asked): Prom
       inLog,
       isJustFetched: true,
       ...(roots && { outside: { roots, anchors } }),
-      fields,
+      fields: lineFields(lines, flags.language),
       document,
     },
   );
@@ -250,10 +211,13 @@ interface FetchedDevice extends DeviceEvidence {
   readonly anchors: Uint8Array | null;
 }
 
-const newFilesOf = ({ out, bracket, supplement, tokens, anchors }: FetchedDevice) =>
-  Object.entries({ bracket, supplement, tokens, anchors }).flatMap(([kind, contents]) =>
-    contents === null ? [] : { kind, file: `${out}.${kind}`, contents },
-  );
+const NEW_KINDS = ['bracket', 'supplement', 'tokens', 'anchors'] as const;
+
+const newFilesOf = (device: FetchedDevice) =>
+  NEW_KINDS.flatMap((kind) => {
+    const contents = device[kind];
+    return contents === null ? [] : [{ kind, file: `${device.out}.${kind}`, contents }];
+  });
 
 /** @returns the output that names the files and the free text in them, and the doubts files that were kept */
 async function writeEvidence(
@@ -271,9 +235,7 @@ async function writeEvidence(
   for (const device of devices) {
     const { out, supplement, tokens, anchors, fetched } = device;
     const doubts = await writeDoubts(device, fetched, genesisFile);
-    const names = newFilesOf(device).map(
-      ({ kind, file }) => [kind === 'anchors' ? 'anchors file' : kind, file] as const,
-    );
+    const names = newFilesOf(device).map(({ kind, file }) => fileLine(kind, file));
     const document = {
       bracket: `${out}.bracket`,
       supplement: supplement && `${out}.supplement`,
@@ -281,19 +243,15 @@ async function writeEvidence(
       ...doubts.document,
       ...(wantsAnchors && { anchorsFile: anchors && `${out}.anchors` }),
     };
-    written.push({ document, fields: [...names, ...doubts.fields], kept: doubts.kept });
+    written.push({ document, lines: [...names, doubts.line], kept: doubts.kept });
   }
   const freeText = files.flatMap(({ file, contents }) =>
     freeTextIn(contents).map((found) => ({ file, ...found })),
   );
-  const warnings: Fields = freeText.map(({ file, leaf, text }) => [
-    'free text',
-    `Whoever gets ${file} can read the reason of ${leaf === null ? 'an order about the cluster' : `record ${leaf}`}: "${safeText(text)}"`,
-  ]);
   const [own, ...groupFiles] = written.map(({ document }) => document);
   return {
     document: { ...own, groupFiles, freeText },
-    fields: [...written.flatMap(({ fields }) => fields), ...warnings],
+    lines: [...written.flatMap(({ lines }) => lines), ...freeText.map(freeTextLine)],
     kept: written.flatMap(({ kept }) => kept),
   };
 }

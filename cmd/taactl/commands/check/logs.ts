@@ -5,12 +5,12 @@ import { clusterSource, directorySource } from '#operations/auditor/evidence/sou
 import { logJudge, type LogJudge } from '#operations/auditor/evidence/token-judge.js';
 import { unitsInCluster, unitsInCopy } from '#operations/auditor/evidence/unit-directory.js';
 import { nodeVerifier } from '#base/crypto.js';
-import { safeText } from '#base/safe-text.js';
 import { fetchDoubtsFile, listDoubts, type FetchedDoubts } from '#operations/cluster-client/doubts.js';
 import type { OutsideDateDemand } from '#evidence/answer/outside-date.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 import { verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
+import { unitScanReporter } from '../../cli/progress.js';
 import { withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import type { PossiblyOld } from '#operations/cluster-client/possibly-old.js';
 
@@ -53,12 +53,6 @@ export const withCluster = (
     });
   });
 
-function warnOfScan(path: string, { stderr }: Session): void {
-  stderr.write(
-    `taactl: reading the whole log in ${safeText(path)}, because a stamp may come from a removed unit; this can take long\n`,
-  );
-}
-
 export async function withCopies(
   [path, ...rest]: readonly string[],
   session: Session,
@@ -68,7 +62,7 @@ export async function withCopies(
   const { withDirectoryLog } = await import('#operations/auditor/offline/log.js');
   return withDirectoryLog(path, async (log) => {
     const genesis = verifyGenesis(log.genesisFile, nodeVerifier);
-    const units = await unitsInCopy(log, () => warnOfScan(path, session));
+    const units = await unitsInCopy(log, unitScanReporter(session, path));
     const opened: OpenLog = {
       name: path,
       genesis,

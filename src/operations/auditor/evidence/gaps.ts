@@ -1,7 +1,9 @@
 /** Tells the errors that mean "the log has no evidence for this token" from those that end a run of `taactl check`. */
 
+import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import { nextStep } from '#evidence/answer/reason.js';
 import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
+import { indexProgressIn } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { CliError } from '../../cluster-client/errors.js';
 import { SearchCutShort } from './device-search.js';
@@ -35,4 +37,21 @@ export function reasonOfGap(error: unknown): Bilingual | null {
       ),
     );
   return null;
+}
+
+/** @param refusal of nodes that are still building their index */
+export function needsIndex(refusal: RpcError): JudgeNotReady {
+  const progress = indexProgressIn(refusal);
+  const [en, ja] =
+    progress === null
+      ? [refusal.detail, refusal.detail]
+      : [
+          `${progress.read} of ${progress.size} records are read`,
+          `${progress.size} 件中 ${progress.read} 件を読み込み済み`,
+        ];
+  const reason = bilingual(
+    `this stamp needs the index of the log, which the nodes are still building (${en}); check again later`,
+    `このタイムスタンプの判定には、ノードが作成中のログの索引が必要です（${ja}）。後でもう一度検証してください`,
+  );
+  return new JudgeNotReady(reason, { cause: refusal });
 }

@@ -11,6 +11,8 @@ import { fetchClients } from '../../cluster-client/answers.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
 import { retrying, THROUGH_ELECTION, type RetryRule } from '../../cluster-client/retry.js';
+import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
+import { bilingual } from '#evidence/answer/text.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { unitCertificatesIn } from '#evidence/moment/units.js';
 import { matchUnit } from '#evidence/moment/unit-match.js';
@@ -18,7 +20,9 @@ import type { TimeStampToken, UnitCertificate } from '#evidence/time-stamp-token
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { NamedDevice, StoredLog } from '../offline/log.js';
+import type { ProgressCallback } from '../progress.js';
 import { memoize } from './cached-log.js';
+import { needsIndex } from './gaps.js';
 import { askIndex } from './without-index.js';
 
 /** A device, and the hash of a list of units that it has or had. */
@@ -34,9 +38,11 @@ export interface UnitDirectory<Device> {
   readonly devicesOf: (token: TimeStampToken, verifier?: SignatureVerifier) => readonly Device[];
   /**
    * Present if the directory has only the present units. The first call seeks the earlier ones, and later calls give the same result.
-   * @returns the directory of all units, or the refusal of nodes that are still building their index
+   * @returns the directory of all units, or why it is not to be had: the nodes are still building their index, or the scan of a copy failed
    */
-  readonly withEarlierUnits?: () => Promise<UnitDirectory<Device> | RpcError>;
+  readonly withEarlierUnits?: () => Promise<UnitDirectory<Device> | JudgeNotReady>;
+  /** Present for a subscriber, who sees only its own devices. Another subscriber may have had any of the units at another time. */
+  readonly isOfSubscriber?: true;
 }
 
 /** A subscriber gets the units of its own devices only. */
@@ -44,28 +50,41 @@ export async function unitsInCluster(access: ClusterAccess): Promise<UnitDirecto
   const { connection } = access;
   const reader = new LogReader(connection);
   const clients = await fetchClients(access, '');
-  const seekAll = async (): Promise<UnitDirectory<Client__Output> | RpcError> => {
-    const all = await askIndex(async () => {
-      const lists = connection.isOfSubscriber ? await ownUnitLists(access) : await unitListsInIndex(reader);
-      return readDirectory(clients, [...clients, ...lists], reader);
-    });
+  const read = async (earlier: readonly UnitsOfDevice[]): Promise<UnitDirectory<Client__Output>> => ({
+    ...(await readDirectory(clients, [...clients, ...earlier], reader)),
+    ...(connection.isOfSubscriber && { isOfSubscriber: true }),
+  });
+  const seekAll = async (): Promise<UnitDirectory<Client__Output> | JudgeNotReady> => {
+    const all = await askIndex(async () =>
+      read(connection.isOfSubscriber ? await ownUnitLists(access) : await unitListsInIndex(reader)),
+    );
+    if (all instanceof RpcError) return needsIndex(all);
     // Nodes that are too old to have an index know only the present units.
-    return all ?? readDirectory(clients, clients, reader);
+    return all ?? read([]);
   };
   const withEarlierUnits = memoize(seekAll);
   // The first such question of a subscriber can make a node search its whole history, so it waits until a token needs the answer.
   const all = connection.isOfSubscriber ? null : await withEarlierUnits();
-  if (all !== null && !(all instanceof RpcError)) return all;
-  return { ...(await readDirectory(clients, clients, reader)), withEarlierUnits };
+  if (all !== null && !(all instanceof JudgeNotReady)) return all;
+  return { ...(await read([])), withEarlierUnits };
 }
 
-/**
- * An archive lists all units. A backup or a data directory has no index, so only a scan of its whole log finds the earlier ones.
- * @param onFullScan called before that scan, which is slow
- */
+/** Tells the user of the scan of a whole log, which is slow. */
+export interface ScanObserver {
+  readonly onStart: () => void;
+  readonly onProgress: ProgressCallback;
+  readonly onFailure: (error: unknown) => void;
+}
+
+const SCAN_FAILED = bilingual(
+  'this stamp may come from a removed unit, and a part of the log that could show this cannot be read; use another copy of the log',
+  '削除済みのユニットによるタイムスタンプの可能性がありますが、その確認に必要なログの一部を読み込めません。ログの別のコピーを指定してください',
+);
+
+/** An archive lists all units. A backup or a data directory has no index, so only a scan of its whole log finds the earlier ones. */
 export async function unitsInCopy(
   log: StoredLog,
-  onFullScan: () => void = () => undefined,
+  observer?: ScanObserver,
 ): Promise<UnitDirectory<NamedDevice>> {
   const { devices } = log;
   const listed = devices.flatMap(({ device, units, earlierUnits = [] }) =>
@@ -73,13 +92,18 @@ export async function unitsInCopy(
   );
   const directory = await readDirectory(devices, listed, log);
   if (devices.every(({ earlierUnits }) => earlierUnits !== undefined)) return directory;
-  const scan = async (): Promise<UnitDirectory<NamedDevice>> => {
-    onFullScan();
-    return readDirectory(devices, [...listed, ...(await unitListsInLeaves(log))], log);
+  const scan = async (): Promise<UnitDirectory<NamedDevice> | JudgeNotReady> => {
+    observer?.onStart();
+    try {
+      const earlier = await unitListsInLeaves(log, observer?.onProgress);
+      return await readDirectory(devices, [...listed, ...earlier], log);
+    } catch (error) {
+      // The tokens of the present units need only the records of their own time, which may be intact.
+      observer?.onFailure(error);
+      return new JudgeNotReady(SCAN_FAILED, { cause: error });
+    }
   };
-  // A scan that fails is remembered too, or each further token would begin it again.
-  let scanned: ReturnType<typeof scan> | undefined;
-  return { ...directory, withEarlierUnits: () => (scanned ??= scan()) };
+  return { ...directory, withEarlierUnits: memoize(scan) };
 }
 
 /**
@@ -106,11 +130,16 @@ async function unitListsInIndex(reader: Pick<LogReader, 'find' | 'size'>): Promi
   return found.map(({ leaf }) => unitListIn(leaf)).filter((list) => list !== null);
 }
 
-async function unitListsInLeaves(log: Pick<StoredLog, 'size' | 'leaves'>): Promise<readonly UnitsOfDevice[]> {
+async function unitListsInLeaves(
+  log: Pick<StoredLog, 'size' | 'leaves'>,
+  onProgress?: ProgressCallback,
+): Promise<readonly UnitsOfDevice[]> {
   // Decoding would take most of the time, and few leaves have the name of this type in them.
   const type = Buffer.from(encode('units'));
   const lists: UnitsOfDevice[] = [];
-  for await (const { leaf } of log.leaves(0, await log.size())) {
+  const size = await log.size();
+  for await (const { index, leaf } of log.leaves(0, size)) {
+    onProgress?.(index + 1, size);
     const bytes = Buffer.from(leaf.buffer, leaf.byteOffset, leaf.length);
     const list = bytes.includes(type) ? unitListIn(leaf) : null;
     if (list !== null) lists.push(list);

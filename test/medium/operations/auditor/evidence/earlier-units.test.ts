@@ -1,26 +1,29 @@
 /** Staff, a subscriber and the reader of a backup get the same answers about the tokens of units that a TSA no longer has. */
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
+import { entriesPath } from '#audit/tiles.js';
 import { DAY, MINUTE, taiNs } from '#base/time/types.js';
 import { parseCertificate } from '#base/x509.js';
+import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { directorySource } from '#operations/auditor/evidence/source.js';
 import { logJudge } from '#operations/auditor/evidence/token-judge.js';
-import { devicesInCopy } from '#operations/auditor/evidence/token-signer.js';
 import { unitsInCopy } from '#operations/auditor/evidence/unit-directory.js';
+import { UnitHolders } from '#operations/auditor/evidence/unit-holders.js';
 import type { StoredLog } from '#operations/auditor/offline/log.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { AuditedDevice } from '../../../../support/evidence/audited-device.js';
 import { LongLog } from '../../../../support/evidence/long-log.js';
+import { writeAuditLogs } from '../../../../support/operations/auditor/audit-log.js';
 import { taactl } from '../../../../support/taactl/run.js';
 
 const read = (bytes: Uint8Array): TimeStampToken => readTimeStampToken(bytes) as TimeStampToken;
 
 /** The log as a backup has it: without an index, and with only the present list of each device's units. */
-function backupOf(log: LongLog) {
+function backupOf(log: LongLog, scanError?: Error) {
   const { stateMachine, leaves } = log.cluster;
   log.cluster.propose('n1', { kind: 'doubtRoot' });
   // The search for the doubts ends at their record, so only a scan reads from the first leaf to the last.
@@ -30,7 +33,9 @@ function backupOf(log: LongLog) {
   const stored = {
     ...source,
     leaves: (start: number, end: number) => {
-      if (start === 0 && end === leaves.length) scans.count += 1;
+      const isScan = start === 0 && end === leaves.length;
+      if (isScan) scans.count += 1;
+      if (isScan && scanError !== undefined) throw scanError;
       return source.leaves(start, end);
     },
     stateMachine,
@@ -167,14 +172,60 @@ test('a backup gives the staff’s answers, and is scanned once, for the first t
   t.is(scans.count, 1);
 });
 
-test('cert get finds the device of a removed or moved unit in a backup', async (t) => {
+test('the device of a removed or moved unit is found in a backup, by a scan that reports its progress', async (t) => {
   const { log, tokenOf } = stage(t);
-  const { stored, scans } = backupOf(log);
-  const hasFirstHost = async (name: string): Promise<boolean> =>
-    (await devicesInCopy(stored, read(tokenOf(name)))).some(({ device }) => device === log.device);
-  t.true(await hasFirstHost('present'));
-  t.is(scans.count, 0);
-  t.true(await hasFirstHost('recorded'));
-  t.true(await hasFirstHost('beforeMove'));
-  await t.throwsAsync(hasFirstHost('foreign'), { code: 'NOT_FOUND' });
+  const { stored } = backupOf(log);
+  const reports: unknown[] = [];
+  const units = await unitsInCopy(stored, {
+    onStart: () => reports.push('start'),
+    onProgress: (done, total) => reports.push([done, total]),
+    onFailure: (error) => reports.push(error),
+  });
+  const holders = new UnitHolders(units, (device) => directorySource(stored, device));
+  const deviceOf = async (name: string) => (await holders.evidenceFor(read(tokenOf(name))))?.source.device;
+  t.is(await deviceOf('present'), log.device);
+  t.deepEqual(reports, []);
+
+  t.is(await deviceOf('recorded'), log.device);
+  t.is(await deviceOf('beforeMove'), log.device);
+  t.is(await deviceOf('foreign'), undefined);
+  const { leaves } = log.cluster;
+  t.deepEqual(reports, ['start', ...leaves.map((_, index) => [index + 1, leaves.length])]);
+});
+
+test('a scan that fails is not repeated, and leaves only the tokens that needed it without an answer', async (t) => {
+  const { log, tokenOf } = stage(t);
+  const lost = new Error('a file is missing');
+  const { stored, scans } = backupOf(log, lost);
+  const judge = logJudge(await unitsInCopy(stored), (device) => directorySource(stored, device), log.trust);
+  const answerOf = async (name: string) => (await judge(read(tokenOf(name)), tokenOf(name)))?.answer;
+  for (const name of ['foreign', 'recorded', 'beforeMove']) {
+    const error = await t.throwsAsync(answerOf(name), { instanceOf: JudgeNotReady });
+    t.is(error.cause, lost);
+  }
+  for (const name of ['present', 'afterMove']) t.is(await answerOf(name), 'yes');
+  t.is(scans.count, 1);
+});
+
+test('check and cert get announce the scan of a backup, and name the file that the scan misses', async (t) => {
+  const folder = directoryFor(t);
+  const genesis = writeAuditLogs(folder, [300], 0);
+  new LongLog().stamp(folder, 'foreign');
+  const token = join(folder, 'foreign.tsr');
+  const flags = ['--data-dir', join(folder, '300'), '--genesis', genesis, '-o', 'json'];
+  const check = () => taactl(['check', token, ...flags]);
+  const get = () => taactl(['cert', 'get', '--token', token, ...flags]);
+
+  const intact = await check();
+  t.like(intact.json(), { rows: [{ answer: 'noEvidence' }] });
+  for (const { err } of [intact, await get()]) t.regex(err, /^taactl: reading the whole log in /);
+
+  rmSync(join(folder, entriesPath(1)));
+  const checked = await check();
+  t.is(checked.code, 6);
+  t.like(checked.json(), { rows: [{ answer: 'cannotTell' }] });
+  const got = await get();
+  t.is(got.code, 1);
+  t.regex(got.err, /SCAN_FAILED/);
+  for (const { err } of [checked, got]) t.true(err.includes(entriesPath(1)), err);
 });

@@ -1,0 +1,94 @@
+/** The log that `taactl cert get` reads: that of a running cluster, or a copy. The code that reads a log is loaded only when it is needed. */
+
+import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
+import type { MomentQuery } from '#evidence/moment/index.js';
+import type { TimeStampToken } from '#evidence/time-stamp-token.js';
+import type { EvidenceSource, MomentEvidence } from '#operations/auditor/evidence/source.js';
+import { lookUpDevice, selectDevice } from '#operations/cluster-client/device-lookup.js';
+import { CliError, notFoundError } from '#operations/cluster-client/errors.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { exitCodeOf } from '../../../shared/outcome.js';
+import { unitScanReporter } from '../../cli/progress.js';
+import { withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+
+export interface LogFlags extends GlobalFlags {
+  /** Undefined only with a token, whose signer then names the device. */
+  readonly device?: string | undefined;
+  readonly dataDir?: string | undefined;
+}
+
+interface OpenLog {
+  readonly sourceOf: (device: string) => Promise<EvidenceSource>;
+  /** Null if the caller can see no device that may have made the token. */
+  readonly evidenceFor: (token: TimeStampToken) => Promise<MomentEvidence | null>;
+}
+
+export async function withLog<T>(
+  flags: LogFlags,
+  session: Session,
+  work: (log: OpenLog) => Promise<T>,
+): Promise<T> {
+  const { clusterSource, directorySource } = await import('#operations/auditor/evidence/source.js');
+  const { unitsInCluster, unitsInCopy } = await import('#operations/auditor/evidence/unit-directory.js');
+  const { UnitHolders } = await import('#operations/auditor/evidence/unit-holders.js');
+  const { dataDir } = flags;
+  if (dataDir !== undefined) {
+    const { withDirectoryLog } = await import('#operations/auditor/offline/log.js');
+    return withDirectoryLog(dataDir, (log) =>
+      work({
+        sourceOf: (device) => Promise.resolve(directorySource(log, selectDevice(log.devices, device))),
+        evidenceFor: async (token) => {
+          const units = await unitsInCopy(log, unitScanReporter(session, dataDir));
+          return new UnitHolders(units, (device) => directorySource(log, device)).evidenceFor(token);
+        },
+      }),
+    );
+  }
+  return withConnection(flags, session, (access) =>
+    work({
+      // Look the device up first: a search for an unknown one would read the whole log.
+      sourceOf: async (device) => clusterSource(access.connection, await lookUpDevice(access, device)),
+      evidenceFor: async (token) => {
+        const units = await unitsInCluster(access);
+        return new UnitHolders(units, (client) => clusterSource(access.connection, client)).evidenceFor(
+          token,
+        );
+      },
+    }),
+  );
+}
+
+export const withSource = <T>(
+  flags: LogFlags,
+  session: Session,
+  work: (source: EvidenceSource) => Promise<T>,
+): Promise<T> => withLog(flags, session, async (log) => work(await log.sourceOf(flags.device ?? '')));
+
+const NAME_THE_DEVICE = 'if you know the device, name it: taactl cert get DEVICE --token FILE';
+
+export async function fetchMoment(
+  log: OpenLog,
+  { device }: LogFlags,
+  query: MomentQuery,
+): Promise<MomentEvidence> {
+  if (device !== undefined || query.token === null) {
+    const { evidenceOfMoment } = await import('#operations/auditor/evidence/source.js');
+    return evidenceOfMoment(await log.sourceOf(device ?? ''), query, query.when);
+  }
+  const evidence = await log.evidenceFor(query.token).catch(throwWithAdvice);
+  if (evidence !== null) return evidence;
+  throw notFoundError(
+    `no device was found whose time-stamping unit signed this token, so there is no evidence to write; ${NAME_THE_DEVICE}`,
+  );
+}
+
+/** The earlier units are needed only to find the device, so a user who knows the device can do without them. */
+function throwWithAdvice(error: unknown): never {
+  if (!(error instanceof JudgeNotReady)) throw error;
+  const { cause } = error;
+  if (cause instanceof RpcError && cause.reason === 'CATCHING_UP')
+    throw new RpcError('CATCHING_UP', `${cause.detail}; until then, ${NAME_THE_DEVICE}`);
+  throw new CliError(exitCodeOf(cause), 'SCAN_FAILED', `${error.reason.en}, or ${NAME_THE_DEVICE}`, {
+    cause,
+  });
+}
