@@ -1,7 +1,10 @@
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { LAST_RELEASE } from '../../support/cluster/builds/released-program.js';
+import type { RowDifference, RowSituation } from '../../support/comparison/difference.js';
+import { flawsOf, intend } from '../../support/comparison/intended-difference.js';
 import { INTENDED_SINCE, intendedDifferences } from '../../support/comparison/intended.js';
+import type { StoryName } from '../../support/comparison/stories.js';
 
 test('the intended differences are those from the last release', (t) => {
   t.is<string, string>(INTENDED_SINCE, LAST_RELEASE, 'empty the list in test/support/comparison/intended.ts');
@@ -15,4 +18,50 @@ test('the newest entry of the changelog tells of each intended difference', (t) 
     phrases.filter((phrase) => !text.includes(phrase)),
     [],
   );
+});
+
+for (const entry of intendedDifferences)
+  test(`the difference "${entry.changelog}" is intended in its example, and in no neighbouring story`, async (t) => {
+    t.timeout(600_000);
+    t.deepEqual(await flawsOf(entry), []);
+  });
+
+const after = (days: number) => ({ kind: 'tables', title: `in service for ${days} days` }) as const;
+
+const aboutRows = (circumstances: (situation: RowSituation) => boolean, neighbour: StoryName = after(40)) =>
+  intend({
+    changelog: '',
+    subject: 'row',
+    circumstances,
+    change: ({ current }) => current.colour === 'green',
+    example: after(20),
+    neighbours: [neighbour],
+  });
+
+const after20Days = ({ story }: RowSituation): boolean => story === after(20).title;
+
+test('an intended difference must hold in its example, and not in a neighbour of the same subject', async (t) => {
+  t.deepEqual(await flawsOf(aboutRows(after20Days)), []);
+  t.deepEqual(await flawsOf(aboutRows(() => true)), [{ flaw: 'coversNeighbour', story: after(40) }]);
+  t.deepEqual(await flawsOf(aboutRows(() => false)), [{ flaw: 'missesExample', story: after(20) }]);
+  const history = { kind: 'histories', seed: 1 } as const;
+  t.deepEqual(await flawsOf(aboutRows(after20Days, history)), [
+    { flaw: 'neighbourOfAnotherSubject', story: history },
+  ]);
+});
+
+test('an intended difference covers only its change, and only in its circumstances', (t) => {
+  const { covers } = aboutRows(after20Days);
+  const difference: RowDifference = {
+    subject: 'row',
+    replay: '',
+    story: after(20).title,
+    row: 'japan-taa F6',
+    fields: ['colour'],
+    released: { colour: 'amber' },
+    current: { colour: 'green' },
+  };
+  t.true(covers(difference));
+  t.false(covers({ ...difference, story: after(40).title }));
+  t.false(covers({ ...difference, current: { colour: 'red' } }));
 });

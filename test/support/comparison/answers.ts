@@ -1,26 +1,35 @@
 /** Lets both programs fetch the evidence for a token from the same log, and judge the token with each choice of that evidence. */
 
-import { taiNs, type TaiNs } from '#base/time/types.js';
+import { DAY, taiNs, type TaiNs } from '#base/time/types.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
+import { kindOfEvidence } from '#evidence/file-kinds.js';
+import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { directorySource } from '#operations/auditor/evidence/source.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import {
   differingFields,
+  evidenceChoices,
   type AnswerDifference,
   type AnswerResult,
   type Comparison,
   type EvidenceChoice,
+  type TokenFacts,
 } from './difference.js';
 import type { Program, Programs } from './program.js';
 
 export type EvidenceLog = Parameters<typeof directorySource>[0];
 type Files = readonly Uint8Array[];
 
+const AGE_OF_PROOF = 365n * DAY;
+
 export interface Question {
   readonly story: string;
+  readonly facts: TokenFacts;
   readonly token: Uint8Array;
   /** The TSA whose evidence is fetched. */
   readonly device: string;
+  /** Another host that has, or once had, the token's unit. */
+  readonly partner: string | null;
   readonly trust: BundleTrust;
   readonly log: EvidenceLog;
   /** The token's evidence, as a program fetched it when the log was shorter. Empty if the history has none. */
@@ -36,16 +45,16 @@ export async function compareAnswers(
   const verdicts: string[] = [];
   const differences: AnswerDifference[] = [];
   for (const question of questions) {
-    const { story } = question;
+    const { story, facts } = question;
     const ofRelease = await choicesOfEvidence(programs.released, question);
     const ofTree = await choicesOfEvidence(programs.current, question);
-    for (const evidence of Object.keys(ofTree) as EvidenceChoice[]) {
+    for (const evidence of evidenceChoices) {
       const released = judge(programs.released, question, ofRelease[evidence]);
       const current = judge(programs.current, question, ofTree[evidence]);
       verdicts.push(current.answer);
       const fields = differingFields(released, current);
       if (fields.length > 0)
-        differences.push({ subject: 'answer', replay, story, evidence, fields, released, current });
+        differences.push({ subject: 'answer', replay, story, facts, evidence, fields, released, current });
     }
   }
   return { verdicts, differences };
@@ -58,8 +67,12 @@ export async function choicesOfEvidence(
   const own = await fetchOwnFiles(program, question);
   const other = await fetchOtherFiles(program, question);
   const early = await question.earlyFiles(program);
+  const { partner } = question;
+  const ofPartner = partner === null ? [] : await fetchOwnFiles(program, { ...question, device: partner });
   const both = (first: Files, second: Files): Files =>
     first.length === 0 || second.length === 0 ? [] : [...first, ...second];
+  const doubts = own.filter((file) => kindOfEvidence(file) === 'doubts');
+  const stamp = { token: readToken(question), files: own };
   return {
     own,
     other,
@@ -67,14 +80,41 @@ export async function choicesOfEvidence(
     'own and other': both(own, other),
     'early and own': both(early, own),
     'early and other': both(early, other),
+    'own and partner’s': both(own, ofPartner),
+    'own bracket alone': own.slice(0, 1),
+    'early and new doubts': both(early, doubts),
+    'old proof file': own.length === 0 ? [] : [program.answers.proof.encodeProofFile([stamp])],
   };
 }
 
-export function judge({ answers, crypto }: Program, { token, trust }: Question, files: Files): AnswerResult {
-  if (files.length === 0) return { answer: 'noEvidence', reason: '', judgement: null };
-  const judgement = answers.moment.judgeMoment(files, { token }, trust, crypto.nodeVerifier);
-  const { answer, reason } = answers.verdict.verdictOfMoment(judgement);
+export function judge(program: Program, question: Question, files: Files): AnswerResult {
+  const judgement = judgeFiles(program, question, files);
+  if (judgement === null) return { answer: 'noEvidence', reason: '', judgement };
+  const { answer, reason } = program.answers.verdict.verdictOfMoment(judgement);
   return { answer, reason: reason.en, judgement };
+}
+
+function judgeFiles(
+  { answers, crypto }: Program,
+  question: Question,
+  files: Files,
+): AnswerResult['judgement'] {
+  const { token, trust } = question;
+  const [first] = files;
+  if (first === undefined) return null;
+  if (kindOfEvidence(first) !== 'proof')
+    return answers.moment.judgeMoment(files, { token }, trust, crypto.nodeVerifier);
+  const now = taiNs(readToken(question).made.latest + AGE_OF_PROOF);
+  const pool = new answers.pool.EvidencePool(trust, crypto.nodeVerifier, now);
+  const added = pool.add(first);
+  if (!added.ok) throw new Error(added.message);
+  return pool.judgeMoment(token);
+}
+
+function readToken({ token }: Question): TimeStampToken {
+  const read = readTimeStampToken(token);
+  if (read === null) throw new Error('the generated token cannot be read');
+  return read;
 }
 
 export function fetchOwnFiles(

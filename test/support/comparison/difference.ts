@@ -44,25 +44,52 @@ interface Compared<Result> {
 
 /**
  * The files with which a token is judged. `own` is the token's fresh evidence, `other` is the bracket of another moment, and `early` is
- * the token's evidence from an earlier state of the log.
+ * the token's evidence from an earlier state of the log. `partner’s` is the token's fresh evidence as the other host
+ * gives it. `old proof file` holds `own`, and is checked a year after the token.
  */
-export type EvidenceChoice =
-  | 'own'
-  | 'other'
-  | 'early'
-  | 'own and other'
-  | 'early and own'
-  | 'early and other';
+export const evidenceChoices = [
+  'own',
+  'other',
+  'early',
+  'own and other',
+  'early and own',
+  'early and other',
+  'own and partner’s',
+  'own bracket alone',
+  'early and new doubts',
+  'old proof file',
+] as const;
+export type EvidenceChoice = (typeof evidenceChoices)[number];
 
-export type AnswerDifference = Compared<AnswerResult> & {
+/** What the generator knows about a token. Add a fact when an intended difference needs one. */
+export interface TokenFacts {
+  /** The token claims a time after a leap second that was announced, and that verifiers know only from the audits. */
+  readonly followsLeapSecond: boolean;
+}
+
+/** What was generated and asked. No program has a part in these circumstances. */
+export interface AnswerSituation {
   readonly subject: 'answer';
+  readonly facts: TokenFacts;
   readonly evidence: EvidenceChoice;
-};
-export type ReportDifference = Compared<ReportResult> & {
+}
+
+export interface ReportSituation {
   readonly subject: 'report';
   readonly facts: MonthFacts;
-};
-export type RowDifference = Compared<RowResult> & { readonly subject: 'row'; readonly row: string };
+}
+
+export interface RowSituation {
+  readonly subject: 'row';
+  /** The title in ./compliance-stories.ts. */
+  readonly story: string;
+}
+
+export type Situation = AnswerSituation | ReportSituation | RowSituation;
+
+export type AnswerDifference = Compared<AnswerResult> & AnswerSituation;
+export type ReportDifference = Compared<ReportResult> & ReportSituation;
+export type RowDifference = Compared<RowResult> & RowSituation & { readonly row: string };
 export type Difference = AnswerDifference | ReportDifference | RowDifference;
 
 /** What the comparison of one history found. */

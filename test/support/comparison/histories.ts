@@ -1,18 +1,22 @@
 /**
  * Generates short histories around one token: audits that pass and fail, stops, suspended keys, changed units and token lists, of one host
  * or of a pair. The worlds of `npm run answers` obey their interlock. These histories put the token anywhere, so many of them end in a No.
+ * Some histories also have a mishap, a forged token, or a TAA that closes.
  */
 
 import { sha256 } from '#base/crypto.js';
-import { taiNs } from '#base/time/types.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';
+import { activeStaff } from '#state-machine/orders/release-held.js';
 import type { AuditedDevice } from '../evidence/audited-device.js';
-import { made } from '../evidence/stories/answer-stories.js';
+import { close } from '../evidence/closing.js';
+import { made, reportClockFault, thefts, unitKey } from '../evidence/stories/answer-stories.js';
 import { GATE } from '../evidence/stories/recording-stories.js';
 import { release, Scene, stop, UNIT } from '../evidence/stories/token-stories.js';
 import { unitCertificate } from '../evidence/token-maker.js';
 import { Prng } from '../simulation/prng.js';
 import { MS, S } from '../state-machine/cluster.js';
+import { TokenAuditedDevice } from '../state-machine/token-device.js';
 import { fetchOwnFiles, type EvidenceLog, type Question } from './answers.js';
 import type { Program } from './program.js';
 
@@ -35,13 +39,14 @@ interface Host {
   readonly tsa: AuditedDevice;
   isStopped: boolean;
   isSuspended: boolean;
+  isRevoked: boolean;
   units: readonly Uint8Array[];
 }
 
 /** @returns what happened, or null if the step is not possible now */
 type Step = (host: Host, history: History) => string | null;
 
-const canBeAudited = ({ isSuspended }: Host): boolean => !isSuspended;
+const canBeAudited = ({ isSuspended, isRevoked }: Host): boolean => !isSuspended && !isRevoked;
 
 const pass: Step = (host) => {
   if (!canBeAudited(host)) return null;
@@ -69,6 +74,7 @@ const stopOrRelease: Step = (host) => {
 };
 
 const suspendOrRestore: Step = (host) => {
+  if (host.isRevoked) return null;
   const { tsa } = host;
   host.isSuspended = !host.isSuspended;
   const command = host.isSuspended ? 'suspendCredential' : 'restoreCredential';
@@ -76,7 +82,8 @@ const suspendOrRestore: Step = (host) => {
   return host.isSuspended ? 'has its key suspended' : 'has its key restored';
 };
 
-const changeUnits: Step = (host, { prng, unit }) => {
+const changeUnits: Step = (host, { prng, unit, isUnitStolen }) => {
+  if (isUnitStolen) return null;
   const choices = [[unit], [unit, OTHER_UNIT]];
   // A recording unit that is removed cannot be registered again.
   if (unit !== RECORDING_UNIT) choices.push([OTHER_UNIT]);
@@ -104,29 +111,121 @@ const STEPS: readonly Step[] = [
   [voidAudit, suspendOrRestore, changeUnits],
 ].flat();
 
+const stealUnit: Step = (_, history) => {
+  const { scene, hosts, unit } = history;
+  const holders = hosts.filter(({ units }) => units.includes(unit)).map(({ tsa }) => tsa.device);
+  if (holders.length === 0) return null;
+  const spki = spkiOf(unit === RECORDING_UNIT ? recordingKey : unitKey);
+  const uses = { units: holders.sort(), node: null, retired: null };
+  scene.tsa.order({ command: 'compromiseKey', spki, since: history.stolenSince(), uses, reason: 'stolen' });
+  history.isUnitStolen = true;
+  return 'has the token’s unit reported as stolen';
+};
+
+const stealKey: Step = (host, history) => {
+  thefts.deviceKey(host.tsa, history.stolenSince());
+  host.isRevoked = true;
+  return 'has its key reported as stolen';
+};
+
+const faultOfAuditor: Step = ({ tsa }) => {
+  reportClockFault(tsa, 'n1');
+  return 'has an auditor whose clock is reported as faulty';
+};
+
+const recover: Step = ({ tsa }, { hosts }) => {
+  const recoveredAt = tsa.recoverAndHold(S);
+  const devices = hosts.map((host) => host.tsa.device).sort();
+  const staff = activeStaff(tsa.cluster.stateMachine.people());
+  tsa.order({ command: 'releaseHeld', recoveredAt, devices, staff, reason: 'checked' });
+  return 'is released after a recovery of the TAA';
+};
+
+const obeyStop: Step = (host) => {
+  if (!canBeAudited(host)) return null;
+  if (!host.isStopped) stop(host.tsa);
+  host.isStopped = true;
+  host.tsa.acknowledgeStop();
+  return 'acknowledges a stop';
+};
+
+const shareWithTokenAudited: Step = ({ tsa }, { unit }) => {
+  if (unit === RECORDING_UNIT) return null;
+  const other = new TokenAuditedDevice(tsa.keyed);
+  other.units([unit, other.unit.certificate]);
+  other.audit();
+  return 'sees the token’s unit registered for a TSA that is audited by token';
+};
+
+/** A history has at most one of these. */
+const MISHAPS: readonly Step[] = [
+  stealUnit,
+  stealKey,
+  faultOfAuditor,
+  recover,
+  obeyStop,
+  changeUnits,
+  shareWithTokenAudited,
+];
+
+/** Random steps rarely give a Yes. With these, the token is good unless a mishap spoils it. */
+function takeOrderlyStep(history: History): void {
+  const { first, partner, now } = history;
+  if (now === -120 && partner !== null) history.take(pass, partner);
+  if (now === -40 || now === 60 || now > 2 * DAY_S) history.take(pass, first);
+  if (now === 3) history.take(recordToken, first);
+}
+
 class History {
   readonly scene = new Scene();
+  readonly first = newHost(this.scene.tsa);
+  readonly partner: Host | null;
   readonly prng: Prng;
+  /** Decides what is rare, so that a new kind of mishap leaves the ordinary history of a seed alone. */
+  readonly rare: Prng;
   readonly story: string[] = [];
   /** The unit that signed the token. */
   unit = UNIT;
+  isUnitStolen = false;
   /** Seconds from the token's time. */
   now = -9 * DAY_S;
 
   constructor(seed: number) {
     this.prng = new Prng(seed);
+    this.rare = new Prng(seed).fork();
+    this.partner = this.prng.chance(0.4) ? newHost(this.scene.partner()) : null;
+  }
+
+  get hosts(): readonly Host[] {
+    return this.partner === null ? [this.first] : [this.first, this.partner];
   }
 
   /** The hosts run behind a gate, with a new unit that records its tokens. */
-  record(hosts: readonly Host[]): void {
+  record(): void {
     this.unit = RECORDING_UNIT;
     this.scene.signWith(recordingKey, { certificate: { serial: 9 } });
-    for (const host of hosts) {
+    for (const host of this.hosts) {
       host.units = [RECORDING_UNIT];
       host.tsa.interlock = GATE;
       host.tsa.units(host.units, [sha256(spkiOf(recordingKey))]);
     }
     this.story.push('the unit records its tokens');
+  }
+
+  /** Changes one bit of the signature. The token's hash in a token list stays the same. */
+  forgeToken(): void {
+    const { scene } = this;
+    scene.token = scene.token.with(-1, (scene.token.at(-1) ?? 0) ^ 1);
+    this.story.push('the signature of the token is forged');
+  }
+
+  stolenSince(): TaiNs {
+    return taiNs(this.scene.tsa.cluster.now - BigInt(this.rare.pick([1, HOUR_S, 4 * DAY_S])) * S);
+  }
+
+  take(step: Step, host: Host): void {
+    const happened = step(host, this);
+    if (happened !== null) this.story.push(`${this.now} s: ${host.tsa.name} ${happened}`);
   }
 
   /** A running cluster records something every day. */
@@ -136,57 +235,72 @@ class History {
     this.now = seconds;
     this.scene.at(seconds);
   }
-
-  /** Is valid until the next step, because the log shares the state machine with the history. */
-  log(): EvidenceLog {
-    const { tsa } = this.scene;
-    const { cluster, genesisFile } = tsa;
-    cluster.propose('n1', { kind: 'doubtRoot' });
-    const { stateMachine, leaves } = cluster;
-    return { ...tsa.log(), stateMachine, published: leaves.length, genesisFile };
-  }
 }
 
-const newHost = (tsa: AuditedDevice): Host => ({ tsa, isStopped: false, isSuspended: false, units: [UNIT] });
+/** Is valid until the next step, because the log shares the state machine with the history. */
+export function logOf(tsa: AuditedDevice): EvidenceLog {
+  const { cluster, genesisFile } = tsa;
+  cluster.propose('n1', { kind: 'doubtRoot' });
+  const { stateMachine, leaves } = cluster;
+  return { ...tsa.log(), stateMachine, published: leaves.length, genesisFile };
+}
+
+const newHost = (tsa: AuditedDevice): Host => ({
+  tsa,
+  isStopped: false,
+  isSuspended: false,
+  isRevoked: false,
+  units: [UNIT],
+});
 
 /** @param programs each of them fetches the token's evidence once in the middle of the history */
 export async function generateHistory(seed: number, programs: readonly Program[]): Promise<Question> {
   const history = new History(seed);
-  const { scene, prng, story } = history;
-  const first = newHost(scene.tsa);
-  const partner = prng.chance(0.4) ? newHost(scene.partner()) : null;
+  const { scene, first, partner, prng, rare, story } = history;
   const partnersShare = partner === null ? 0 : prng.pick([0, 0.1, 0.4]);
   if (partner !== null) story.push(`${first.tsa.name} shares its unit with ${partner.tsa.name}`);
-  if (prng.chance(0.3)) history.record(partner === null ? [first] : [first, partner]);
+  if (prng.chance(0.3)) history.record();
+  if (rare.chance(0.05)) history.forgeToken();
   const { token, device } = scene;
 
   const end = prng.pick(ENDS);
   const possible = INSTANTS.filter((instant) => instant < end);
   const earlyFetch = prng.pick(possible);
+  const isOrderly = rare.chance(0.3);
+  const mishapInstants = isOrderly ? possible.filter((instant) => Math.abs(instant) <= 20) : possible;
+  const mishapAt = rare.chance(isOrderly ? 0.7 : 0.2) ? rare.pick(mishapInstants) : null;
   const early = new Map<Program, readonly Uint8Array[]>();
   for (const instant of possible) {
     history.goTo(instant);
-    if (prng.chance(0.4)) {
+    if (isOrderly) takeOrderlyStep(history);
+    else if (prng.chance(0.4)) {
       const host = partner !== null && prng.chance(partnersShare) ? partner : first;
-      const happened = prng.pick(STEPS)(host, history);
-      if (happened !== null) story.push(`${instant} s: ${host.tsa.name} ${happened}`);
+      history.take(prng.pick(STEPS), host);
     }
+    if (instant === mishapAt) history.take(rare.pick(MISHAPS), partner ?? first);
     if (instant === earlyFetch) {
-      const log = history.log();
+      const log = logOf(scene.tsa);
       for (const program of programs)
         early.set(program, await fetchOwnFiles(program, { token, device, log }));
       story.push(`${instant} s: the early evidence is fetched`);
     }
   }
   history.goTo(end);
+  // A doubt that awaits its decision would prevent the closing.
+  if (isOrderly && mishapAt === null && rare.chance(0.5)) {
+    story.push(`${end} s: the TAA ends its service, and closes five weeks later`);
+    await close(scene.tsa);
+  }
   const other = prng.pick(possible) + 1;
-  story.push(`${end} s: the token’s own evidence is fetched, and the bracket of the moment ${other} s`);
+  story.push(`then the token’s own evidence is fetched, and the bracket of the moment ${other} s`);
   return {
     story: story.join('; '),
+    facts: { followsLeapSecond: false },
     token,
     device,
+    partner: partner?.tsa.device ?? null,
     trust: scene.tsa.trust,
-    log: history.log(),
+    log: logOf(scene.tsa),
     earlyFiles: (program) => Promise.resolve(early.get(program) ?? []),
     otherMoment: taiNs(made.earliest + BigInt(other) * S),
   };

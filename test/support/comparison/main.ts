@@ -12,26 +12,32 @@ import { compareTables } from './compliance.js';
 import { changesBetween, type Comparison, type Difference } from './difference.js';
 import { generateHistory } from './histories.js';
 import { intendedDifferences } from './intended.js';
+import { eventKinds, setUps } from './months.js';
 import { loadProgram } from './program.js';
 import { compareMonth } from './reports.js';
+import { ruleNames } from './rules-met.js';
+import { findSeed, SAMPLE, seedsFrom } from './sample.js';
+import { questionOfStory, tokenStoryTitles } from './token-stories.js';
 import { questionsOfWorld } from './worlds.js';
 
-/** What `.ci/run` compares, in about a minute. */
-const SAMPLE = { histories: '60', worlds: '8', months: '6', tables: true } as const;
-const NOTHING = { histories: '0', worlds: '0', months: '0', tables: false } as const;
+const KINDS = ['histories', 'worlds', 'months', 'stories', 'tables'] as const;
+const SEARCHED_SEEDS = 5_000;
 /** Earlier releases lack some of the modules that are compared. */
 const COMPARABLE = ALL_RELEASES.slice(ALL_RELEASES.indexOf(RELEASE_0_11));
 
 const line = new CommandLine(
   [
-    'usage: npm run compare -- [--histories N] [--worlds N] [--months N] [--tables] [--from SEED] [--release COMMIT]',
+    'usage: npm run compare -- [--histories N] [--worlds N] [--months N] [--stories] [--tables] [--from SEED] [--release COMMIT]',
+    '       npm run compare -- --find NAME [--from SEED]',
     `  --histories  the answers about a token in N short histories`,
     `  --worlds     the answers about some tokens in N worlds of npm run answers`,
     `  --months     the monthly reports of N months`,
+    '  --stories    the answers about a token in fixed stories',
     '  --tables     the colours of the compliance table in fixed stories',
     '  --from       the first seed of each kind; the default is 1',
     `  --release    ${COMPARABLE.join(' or ')}; the default is the last release`,
-    `Without any of the first four options, the sample is ${SAMPLE.histories} histories, ${SAMPLE.worlds} worlds, ${SAMPLE.months} months and the tables.`,
+    '  --find       a seed for the sample: a history that meets this rule, or a month with this set-up or event',
+    'Without any of the first five options, the command compares a sample of each kind.',
   ].join('\n'),
 );
 const { values } = line.read({
@@ -39,28 +45,40 @@ const { values } = line.read({
     histories: { type: 'string' },
     worlds: { type: 'string' },
     months: { type: 'string' },
+    stories: { type: 'boolean' },
     tables: { type: 'boolean' },
+    find: { type: 'string' },
     from: { type: 'string', default: '1' },
     release: { type: 'string', default: LAST_RELEASE },
   },
 });
-const isChosen = Object.keys(SAMPLE).some((kind) => kind in values);
-const chosen = isChosen ? { ...NOTHING, ...values } : SAMPLE;
+const isSample = !KINDS.some((kind) => kind in values);
 const from = line.wholeNumber('from', values.from);
-const counts = {
-  histories: line.wholeNumber('histories', chosen.histories),
-  worlds: line.wholeNumber('worlds', chosen.worlds),
-  months: line.wholeNumber('months', chosen.months),
-};
 const release =
   COMPARABLE.find((commit) => commit === values.release) ??
   line.refuse(`--release ${values.release} is not one of the releases that can be compared`);
+const intended = release === LAST_RELEASE ? intendedDifferences : [];
+
+function seedsOf(kind: keyof typeof SAMPLE): readonly number[] {
+  if (!isSample) return seedsFrom(from, line.wholeNumber(kind, values[kind] ?? '0'));
+  const examples = intended.flatMap(({ example }) => (example.kind === kind ? [example.seed] : []));
+  return [...new Set([...SAMPLE[kind], ...examples])];
+}
+
+const seeds = { histories: seedsOf('histories'), worlds: seedsOf('worlds'), months: seedsOf('months') };
+
+if (values.find !== undefined) {
+  if (![...ruleNames, ...setUps, ...eventKinds].includes(values.find))
+    line.refuse(`--find ${values.find} names no rule, set-up or event`);
+  const seed = await findSeed(await loadProgram(process.cwd()), values.find, seedsFrom(from, SEARCHED_SEEDS));
+  console.log(seed ?? `None of ${SEARCHED_SEEDS} seeds meets ${values.find}. Extend the generator.`);
+  process.exit(seed === undefined ? 1 : 0);
+}
 
 const programs = {
   released: await loadProgram(buildRelease(release)),
   current: await loadProgram(process.cwd()),
 };
-const intended = release === LAST_RELEASE ? intendedDifferences : [];
 const releaseOption = release === LAST_RELEASE ? '' : ` --release ${release}`;
 const intendedCounts = new Map(intended.map(({ changelog }) => [changelog, 0]));
 let unintended = 0;
@@ -85,13 +103,13 @@ const totals: string[] = [];
 
 async function compareAll(
   kind: string,
-  count: number,
+  seedsOfKind: readonly number[],
   compare: (seed: number, replay: string) => Promise<Comparison>,
 ): Promise<void> {
-  if (count === 0) return;
+  if (seedsOfKind.length === 0) return;
   const seen = new Map<string, number>();
-  for (let seed = from; seed < from + count; seed++) {
-    const replay = kind === 'tables' ? '--tables' : `--${kind} 1 --from ${seed}`;
+  for (const seed of seedsOfKind) {
+    const replay = kind in seeds ? `--${kind} 1 --from ${seed}` : `--${kind}`;
     const { verdicts, differences } = await compare(seed, replay).catch((cause: unknown) => {
       throw new Error(`the comparison failed: npm run compare -- ${replay}${releaseOption}`, { cause });
     });
@@ -102,15 +120,20 @@ async function compareAll(
   totals.push(`${kind}: ${verdicts}`);
 }
 
-await compareAll('histories', counts.histories, async (seed, replay) => {
+await compareAll('histories', seeds.histories, async (seed, replay) => {
   const question = await generateHistory(seed, [programs.released, programs.current]);
   return compareAnswers(programs, [question], replay);
 });
-await compareAll('worlds', counts.worlds, async (seed, replay) =>
+await compareAll('worlds', seeds.worlds, async (seed, replay) =>
   compareAnswers(programs, await questionsOfWorld(seed), replay),
 );
-await compareAll('months', counts.months, (seed, replay) => compareMonth(programs, seed, replay));
-await compareAll('tables', chosen.tables ? 1 : 0, (_, replay) => compareTables(programs, replay));
+await compareAll('months', seeds.months, (seed, replay) => compareMonth(programs, seed, replay));
+// The fixed stories need no seed, and run once.
+const onceFor = (kind: 'stories' | 'tables'): readonly number[] => (isSample || kind in values ? [0] : []);
+await compareAll('stories', onceFor('stories'), (_, replay) =>
+  compareAnswers(programs, tokenStoryTitles.map(questionOfStory), replay),
+);
+await compareAll('tables', onceFor('tables'), (_, replay) => compareTables(programs, replay));
 
 console.log(`Verdicts of the working tree that were compared with ${release}:`);
 for (const total of totals) console.log(`  ${total}`);
@@ -118,4 +141,7 @@ for (const [changelog, count] of intendedCounts) console.log(`${count} intended:
 console.log(`${unintended} not intended`);
 if (unintended > 0)
   console.log('Mend each difference, or name it in test/support/comparison/intended.ts and in CHANGELOG.md.');
-process.exitCode = unintended === 0 ? 0 : 1;
+// The sample has the example of each entry, so an entry that covers nothing there is wrong or out of date.
+const unused = isSample ? intended.filter(({ changelog }) => intendedCounts.get(changelog) === 0) : [];
+for (const { changelog } of unused) console.log(`The intended difference "${changelog}" did not occur.`);
+process.exitCode = unintended === 0 && unused.length === 0 ? 0 : 1;

@@ -58,7 +58,16 @@ export function hasNoReadyTsa({ tsas }: MonthFacts): boolean {
 export interface MonthFacts {
   /** In the order of their registration. */
   readonly tsas: readonly TsaFacts[];
+  /** What the second TSA is. */
+  readonly setUp: SetUp;
+  readonly events: readonly MonthEvent[];
   readonly story: readonly string[];
+}
+
+export interface MonthEvent {
+  readonly kind: EventKind;
+  /** When the event began, as a UTC label. */
+  readonly began: string;
 }
 
 interface Unit {
@@ -205,7 +214,7 @@ type Event = (month: Month, tsa: Tsa) => void;
 
 const EVERYBODY = { of: 'all', name: '' } as const;
 
-const events: Readonly<Record<string, Event>> = {
+const events = {
   changeKey: (month, tsa) => {
     const old = tsa.key;
     month.switchOn(tsa, month.addKey(tsa));
@@ -298,23 +307,47 @@ const events: Readonly<Record<string, Event>> = {
     month.give('an incident is recorded', incident({ subscribers: ['s-1'] }));
     if (month.goesOn()) month.give('the incident is closed', closing(month));
   },
-};
+} as const satisfies Readonly<Record<string, Event>>;
+
+export type EventKind = keyof typeof events;
+export const eventKinds = Object.keys(events) as readonly EventKind[];
+
+export const setUps = [
+  'none',
+  'standby with a new key',
+  'own unit',
+  'pair',
+  'idle standby',
+  'tried standby',
+] as const;
+export type SetUp = (typeof setUps)[number];
 
 /** @returns a log that has run past the end of `MONTH` */
 export function generateMonth(seed: number): { readonly log: Calendar; readonly facts: MonthFacts } {
   const month = new Month(seed);
+  return { log: month, facts: live(month) };
+}
+
+/** Records only the events. The daily work between the events takes nearly all the time, and decides no draw. */
+class MonthWithoutRoutine extends Month {
+  override until(label: string): string {
+    return label;
+  }
+}
+
+/** The set-up, and the kinds of event that begin within `MONTH`. An event of October may leave no trace in the report. */
+export function outlineOfMonth(seed: number): readonly (SetUp | EventKind)[] {
+  const facts = live(new MonthWithoutRoutine(seed));
+  const inMonth = facts.events.filter(({ began }) => began >= MONTH);
+  return [facts.setUp, ...inMonth.map(({ kind }) => kind)];
+}
+
+function live(month: Month): MonthFacts {
   const { prng, tsas, story } = month;
   const first = month.add('first');
   month.switchOn(first);
-  const second = prng.pick([
-    'none',
-    'none',
-    'standby with a new key',
-    'own unit',
-    'pair',
-    'idle standby',
-    'tried standby',
-  ]);
+  // A single TSA is twice as likely as each other set-up.
+  const second = prng.pick<SetUp>(['none', ...setUps]);
   if (second === 'own unit') month.switchOn(month.add('second'));
   else if (second !== 'none') {
     const standby = month.add('standby', first.unit);
@@ -326,11 +359,15 @@ export function generateMonth(seed: number): { readonly log: Calendar; readonly 
     }
     if (second !== 'pair' && second !== 'idle standby') month.switchOff(standby);
   }
+  const happened: MonthEvent[] = [];
   for (let left = prng.pick([0, 1, 1, 1, 2, 2, 3]); left > 0; left--) {
     const running = tsas.filter(({ device }) => month.running.has(device));
     if (running.length === 0 || !month.wait(24 * prng.pick([0, 1, 2, 5, 9, 20]))) break;
-    prng.pick(Object.values(events))(month, prng.pick(running));
+    const kind = prng.pick(eventKinds);
+    const event: Event = events[kind];
+    happened.push({ kind, began: month.now });
+    event(month, prng.pick(running));
   }
   month.until(new Date(MONTH_END_MS + HOUR_MS).toISOString());
-  return { log: month, facts: { tsas, story } };
+  return { tsas, setUp: second, events: happened, story };
 }

@@ -16,6 +16,8 @@ import type * as MessagesModule from '#reporting/reports/rendering/result/messag
 import type * as ScanModule from '#reporting/reports/scan.js';
 import type * as VerdictModule from '#evidence/answer/token-verdict.js';
 import type * as MomentModule from '#evidence/moment/index.js';
+import type * as ProofModule from '#evidence/proof/file.js';
+import type * as PoolModule from '#evidence/proof/pool.js';
 import { importFrom } from '../cluster/builds/other-builds.js';
 
 export async function loadProgram(checkout: string) {
@@ -27,6 +29,8 @@ export async function loadProgram(checkout: string) {
       bracket: await load<typeof BracketModule>('operations/auditor/evidence/bracket'),
       source: await load<typeof SourceModule>('operations/auditor/evidence/source'),
       moment: await load<typeof MomentModule>('evidence/moment/index'),
+      pool: await load<typeof PoolModule>('evidence/proof/pool'),
+      proof: await load<typeof ProofModule>('evidence/proof/file'),
       verdict: await load<typeof VerdictModule>('evidence/answer/token-verdict'),
     },
     reports: {

@@ -39,8 +39,10 @@ export async function questionsOfWorld(seed: number): Promise<readonly Question[
     const offset = prng.pick(OFFSETS_S);
     return {
       story: `the token made at ${formatInstant(token.madeAt)}, asked of ${device}; the other moment lies ${offset} s from the token`,
+      facts: { followsLeapSecond: token.claimed.to >= world.time.leapAt },
       token: token.bytes,
       device,
+      partner: world.devices.find((other) => other !== device) ?? null,
       trust: world.cluster.trust,
       log,
       earlyFiles: (program) =>

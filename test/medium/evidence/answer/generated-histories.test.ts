@@ -18,7 +18,7 @@ import { Prng } from '../../../support/simulation/prng.js';
 import { S } from '../../../support/state-machine/cluster.js';
 
 /** In these histories, a host issues while it is forbidden, beside a standby that has been idle for more than a week. */
-const BESIDE_IDLE_STANDBY = [55, 104, 131];
+const BESIDE_IDLE_STANDBY = [55, 201, 202];
 
 const seedsUpTo = (count: number): readonly number[] => Array.from({ length: count }, (_, at) => at + 1);
 

@@ -1,0 +1,29 @@
+/** The sample of `npm run compare` can notice a change only in what it meets. */
+
+import test from 'ava';
+import { generateHistory } from '../../support/comparison/histories.js';
+import { eventKinds, outlineOfMonth, setUps } from '../../support/comparison/months.js';
+import { loadProgram } from '../../support/comparison/program.js';
+import { ruleNames, rulesMetBy } from '../../support/comparison/rules-met.js';
+import { SAMPLE } from '../../support/comparison/sample.js';
+
+const REMEDY = 'add a seed to test/support/comparison/sample.ts; npm run compare -- --find NAME gives one';
+
+test('each rule of the answer changes the result of some history in the sample', async (t) => {
+  t.timeout(600_000);
+  const program = await loadProgram(process.cwd());
+  const unmet = new Set(ruleNames);
+  t.is(unmet.size, ruleNames.length, 'two rules have the same name');
+  for (const seed of SAMPLE.histories) {
+    if (unmet.size === 0) break;
+    const question = await generateHistory(seed, [program]);
+    for (const rule of await rulesMetBy(program, question, unmet)) unmet.delete(rule);
+  }
+  t.deepEqual([...unmet], [], REMEDY);
+});
+
+test('each set-up and each kind of event occurs in some month of the sample', (t) => {
+  const met = new Set(SAMPLE.months.flatMap(outlineOfMonth));
+  const unmet = [...setUps, ...eventKinds].filter((name) => !met.has(name));
+  t.deepEqual(unmet, [], REMEDY);
+});

@@ -1,0 +1,60 @@
+/**
+ * The form of an entry in ./intended.ts. An entry says separately *where* a difference may occur and *what* may differ. The first part
+ * sees no result, so a test can try it on other stories without building a release.
+ */
+
+import type { Difference, Situation } from './difference.js';
+import { situationsIn, type StoryName } from './stories.js';
+
+type Subject = Difference['subject'];
+type About<Union, S extends Subject> = Extract<Union, { readonly subject: S }>;
+
+interface Declaration<S extends Subject> {
+  /** Words of the line in CHANGELOG.md that tells users about the difference. */
+  readonly changelog: string;
+  readonly subject: S;
+  /** What must have happened in the story. */
+  readonly circumstances: (situation: About<Situation, S>) => boolean;
+  /** Which fields may differ, and from which value to which. */
+  readonly change: (difference: About<Difference, S>) => boolean;
+  /** A story that has the difference. The sample includes this story. */
+  readonly example: StoryName;
+  /** The most similar stories, in which the same change would be a fault. */
+  readonly neighbours: readonly [StoryName, ...StoryName[]];
+}
+
+export interface IntendedDifference extends Pick<
+  Declaration<Subject>,
+  'changelog' | 'subject' | 'example' | 'neighbours'
+> {
+  readonly appliesIn: (situation: Situation) => boolean;
+  readonly covers: (difference: Difference) => boolean;
+}
+
+export function intend<S extends Subject>(declared: Declaration<S>): IntendedDifference {
+  const { changelog, subject, circumstances, change, example, neighbours } = declared;
+  const appliesIn = (situation: Situation): boolean =>
+    situation.subject === subject && circumstances(situation as About<Situation, S>);
+  const covers = (difference: Difference): boolean =>
+    appliesIn(difference) && change(difference as About<Difference, S>);
+  return { changelog, subject, example, neighbours, appliesIn, covers };
+}
+
+export interface Flaw {
+  readonly flaw: 'missesExample' | 'coversNeighbour' | 'neighbourOfAnotherSubject';
+  readonly story: StoryName;
+}
+
+/** Empty if the circumstances hold in the example, and in no neighbour. */
+export async function flawsOf(entry: IntendedDifference): Promise<readonly Flaw[]> {
+  const { subject, example, neighbours, appliesIn } = entry;
+  const flaws: Flaw[] = [];
+  if (!(await situationsIn(example)).some(appliesIn)) flaws.push({ flaw: 'missesExample', story: example });
+  for (const story of neighbours) {
+    const situations = await situationsIn(story);
+    if (situations.some(appliesIn)) flaws.push({ flaw: 'coversNeighbour', story });
+    if (!situations.some((situation) => situation.subject === subject))
+      flaws.push({ flaw: 'neighbourOfAnotherSubject', story });
+  }
+  return flaws;
+}
