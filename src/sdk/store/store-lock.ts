@@ -84,8 +84,8 @@ export class StoreLock {
   async take(signal?: AbortSignal): Promise<string | null> {
     if (await this.#create()) return null;
     const seen = await this.#read();
-    // The lock has just been released.
-    if (seen === null) return this.take(signal);
+    // The lock has just been released, unless its name is a link that leads nowhere. So there is only one more attempt.
+    if (seen === null) return (await this.#create()) ? null : nameOf(null);
     if (!(await this.#isGone(seen, signal))) return nameOf(seen.holder);
     return this.#takeOver(seen, signal);
   }
@@ -102,10 +102,11 @@ export class StoreLock {
   }
 
   async #checkAndBeat(): Promise<string | null> {
-    const seen = await this.#read();
+    let seen = await this.#read();
     // The lock file was deleted.
-    if (seen === null) return (await this.#create()) ? null : this.#checkAndBeat();
-    if (seen.holder?.id !== this.#self.id) return nameOf(seen.holder);
+    if (seen === null && (await this.#create())) return null;
+    seen ??= await this.#read();
+    if (seen?.holder?.id !== this.#self.id) return nameOf(seen?.holder ?? null);
     // Heartbeats go through the open handle, so that they never overwrite a file that another program has put in its place.
     if (seen.text !== this.#text()) await this.#replaceHandle(await open(this.file, 'r+'));
     await this.#writeBeat();
