@@ -13,6 +13,13 @@ export type FolderState = ReadonlyMap<string, Buffer>;
 /** The database behind a lock syncs in native code, and holds no data. */
 const IGNORED = 'lock';
 
+export interface FollowOptions {
+  /** Called before each sync in the folder, with the path that is synced. */
+  readonly onSync?: (path: string) => void;
+  /** How long an asynchronous sync takes. */
+  readonly syncMs?: number;
+}
+
 export class UnsyncedFiles {
   readonly #folder: string;
   /** What was synced, by inode. */
@@ -37,31 +44,53 @@ export class UnsyncedFiles {
     work: () => Promise<unknown>,
     onSync?: (path: string) => void,
   ): Promise<readonly FolderState[]> {
-    const { fsyncSync } = fs;
-    const { open } = promises;
-    const sync = (descriptor: number): void => {
-      const path = fs.readlinkSync(`/proc/self/fd/${descriptor}`);
-      if (!path.startsWith(this.#folder)) return;
-      this.#cutPower();
-      onSync?.(path);
-      this.#noteSync(path);
-    };
-    fs.fsyncSync = sync;
-    promises.open = async (...given) => {
-      const file = await open(...given);
-      return Object.assign(file, { sync: () => Promise.resolve(sync(file.fd)) });
-    };
-    syncBuiltinESMExports();
+    const stopFollowing = this.follow({
+      onSync: (path) => {
+        this.#cutPower();
+        onSync?.(path);
+      },
+    });
     try {
       this.#states.clear();
       await work();
       this.#cutPower();
       return [...this.#states.values()];
     } finally {
+      stopFollowing();
+    }
+  }
+
+  /** Takes the place of every sync in this thread. @returns a function that ends this */
+  follow({ onSync, syncMs = 0 }: FollowOptions): () => void {
+    const { fsyncSync } = fs;
+    const { open } = promises;
+    const sync = (descriptor: number): void => {
+      // Unlike its name, this link also leads to a file that has been replaced.
+      const link = `/proc/self/fd/${descriptor}`;
+      const path = fs.readlinkSync(link);
+      if (!path.startsWith(this.#folder)) return;
+      onSync?.(path);
+      this.#noteSync(link);
+    };
+    fs.fsyncSync = sync;
+    promises.open = async (path, flags, mode) => {
+      const file = await open(path, flags, mode);
+      const syncFile = async (): Promise<void> => {
+        if (syncMs > 0) await new Promise((resolve) => setTimeout(resolve, syncMs));
+        sync(file.fd);
+      };
+      if (typeof flags === 'number' && (flags & fs.constants.O_DSYNC) !== 0) {
+        const appendFile = file.appendFile.bind(file);
+        file.appendFile = (...given) => appendFile(...given).then(syncFile);
+      }
+      return Object.assign(file, { sync: syncFile, datasync: syncFile });
+    };
+    syncBuiltinESMExports();
+    return () => {
       fs.fsyncSync = fsyncSync;
       promises.open = open;
       syncBuiltinESMExports();
-    }
+    };
   }
 
   /** The state after a power cut that keeps nothing but what was synced. */
@@ -106,13 +135,15 @@ export class UnsyncedFiles {
   }
 }
 
-const namesIn = (directory: string): ReadonlyMap<string, fs.Stats> =>
-  new Map(
-    fs
-      .readdirSync(directory)
-      .filter((name) => name !== IGNORED)
-      .map((name) => [name, fs.statSync(join(directory, name))]),
-  );
+function namesIn(directory: string): ReadonlyMap<string, fs.Stats> {
+  const names = new Map<string, fs.Stats>();
+  for (const name of fs.readdirSync(directory)) {
+    // A rename in Node's thread pool may have ended since the listing.
+    const stats = fs.statSync(join(directory, name), { throwIfNoEntry: false });
+    if (name !== IGNORED && stats !== undefined) names.set(name, stats);
+  }
+  return names;
+}
 
 /** Makes the folder anew, with the files of this state. */
 export function writeFolder(folder: string, state: FolderState): void {
@@ -120,6 +151,6 @@ export function writeFolder(folder: string, state: FolderState): void {
   fs.mkdirSync(folder);
   for (const [name, bytes] of state) {
     fs.mkdirSync(dirname(join(folder, name)), { recursive: true });
-    fs.writeFileSync(join(folder, name), bytes);
+    fs.writeFileSync(join(folder, name), bytes, { mode: 0o600 });
   }
 }
