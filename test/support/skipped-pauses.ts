@@ -4,8 +4,8 @@ import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers/promises';
 import type { ExecutionContext } from 'ava';
 
-/** A loop that pauses more often counts as endless. Its next pause throws, so that the test fails instead of hanging. */
-const MAX_PAUSES = 5_000;
+/** A loop that has paused for longer counts as endless. Its next pause throws, so that the test fails instead of hanging. */
+const ENDLESS_AFTER_MS = 300_000;
 
 /**
  * Ends each pause at once, and advances the clock by its length.
@@ -18,7 +18,8 @@ export function skipPauses(t: ExecutionContext, onPause?: (count: number) => unk
   const pauses: number[] = [];
   let skippedMs = 0;
   const skip = async (ms: number): Promise<void> => {
-    if (pauses.push(ms) > MAX_PAUSES) throw new Error('the loop does not end');
+    if (skippedMs > ENDLESS_AFTER_MS) throw new Error('the loop does not end');
+    pauses.push(ms);
     skippedMs += ms;
     await onPause?.(pauses.length);
     await timers.setImmediate();

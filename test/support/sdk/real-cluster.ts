@@ -34,11 +34,19 @@ import {
 import { nodeVerifier } from '#base/crypto.js';
 import { leafHash } from '#evidence/log/merkle.js';
 import { formatNote } from '#evidence/log/note.js';
-import { encodeReceipt } from '#evidence/log/receipt.js';
+import { encodeReceipt, type ProvenLeaf } from '#evidence/log/receipt.js';
+import { encodeRecordProof } from '#evidence/log/record-proof.js';
+import { decodeAnyDeviceReport } from '#evidence/device-reports.js';
+import { hashCount } from '#evidence/token-lists.js';
 import { assembleStatement, statementToBeSigned } from '#evidence/certificate/signed-statement.js';
 import { differenceOf, encodeStatement } from '#evidence/certificate/statement.js';
 import { keyAlgorithm } from '#base/x509.js';
-import type { OutcomeMessage, SessionRequest, SessionResponse } from '#platform/wire/messages.js';
+import type {
+  DeviceStateMessage,
+  OutcomeMessage,
+  SessionRequest,
+  SessionResponse,
+} from '#platform/wire/messages.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { NaiveTree } from '../audit/naive-tree.js';
 import { fakeNode, unobserved } from '../rpc/fake-node.js';
@@ -104,6 +112,16 @@ export class RealCluster {
   registered = true;
   /** What nodes remember, by the number of the audit. */
   readonly receipts = new Map<number, Uint8Array>();
+  /** Every message of a TSA, in its order. */
+  readonly heard: SessionRequest[] = [];
+  onHeard: (message: SessionRequest) => void = () => undefined;
+  /** The TLS certificate that the nodes offer as the TSA's newest. */
+  newestCertificate: Uint8Array = new Uint8Array(0);
+  /** The TLS certificates with which TSAs have connected. */
+  readonly presented: Uint8Array[] = [];
+  /** The nodes ask what the TSA checks before a token leaves. */
+  takesInterlock = false;
+  policy = policy;
   tree = new NaiveTree();
   readonly #live = new Set<(message: SessionResponse) => boolean>();
 
@@ -125,6 +143,41 @@ export class RealCluster {
   release(): void {
     this.stop = null;
     this.broadcast({ kind: 'stopRelease', order: 77 });
+  }
+
+  /** Tells the TSA about its device, as a node does in each session and at each change. */
+  tellDeviceState(change: Partial<DeviceStateMessage> = {}): void {
+    const state = {
+      registered: [],
+      announced: [],
+      signerProblem: '',
+      lastFault: taiNs(0n),
+      takesReports: true,
+    };
+    this.broadcast({ kind: 'deviceState', ...state, ...change });
+  }
+
+  heardOf<Kind extends SessionRequest['kind']>(kind: Kind): Extract<SessionRequest, { kind: Kind }>[] {
+    return this.heard.filter(
+      (message): message is Extract<SessionRequest, { kind: Kind }> => message.kind === kind,
+    );
+  }
+
+  /** Puts a TSA's list of tokens on record, and sends the proof. The nodes leave a list unanswered until a test calls this. */
+  recordList(statement: Uint8Array): void {
+    const list = decodeAnyDeviceReport(statement)?.report;
+    if (list?.report !== 'tokenList') throw new Error('the report is no list of tokens');
+    const time = taiNow();
+    const window = { time, since: 0n, until: time + this.policy.lease };
+    const signed = { device: this.device, statement, key: new Uint8Array(32), count: hashCount(list) };
+    const index = this.tree.leaves.length;
+    this.tree.push(encode({ v: 1, type: 'tokenList', ...signed, ...window }));
+    const proof = encodeRecordProof({
+      checkpoint: this.#checkpoint('n1'),
+      members: [],
+      record: this.#proven(index),
+    });
+    this.broadcast({ kind: 'tokenListOutcome', at: taiNs(list.at), proof, reason: '' });
   }
 
   host(node: string): SessionHost {
@@ -155,6 +208,8 @@ export class RealCluster {
     const probe = (request: number): boolean =>
       send({ kind: 'probe', request, nonce: new Uint8Array(16).fill(readings.length + 1) });
     const receive = (message: SessionRequest): void => {
+      this.heard.push(message);
+      this.onHeard(message);
       switch (message.kind) {
         case 'hello':
           session = message.session.join();
@@ -164,7 +219,7 @@ export class RealCluster {
             device: this.device,
             node,
             site: node,
-            policy,
+            policy: this.policy,
             stop: this.stop,
             lastSequence: this.sequence,
             released: (this.stop === null ? message.stopReport?.stop : null) ?? undefined,
@@ -192,7 +247,7 @@ export class RealCluster {
         case 'probeReply':
           readings.push([message.nonce, message.received, message.transmitted]);
           if (readings.length < PROBES) probe(asked);
-          else send({ kind: 'readingsRequest', request: asked });
+          else send({ kind: 'readingsRequest', request: asked, takesInterlock: this.takesInterlock });
           break;
         case 'signedReadings':
           send(this.#measured(node, `${session} ${message.request}`, caller, readings, message));
@@ -250,7 +305,7 @@ export class RealCluster {
       low: durNs(-NS_PER_MS),
       high: durNs(NS_PER_MS),
       receipt: this.forge(receipt),
-      lease: policy.lease,
+      lease: this.policy.lease,
       voided: false,
     };
     this.outcomes.set(key, outcome);
@@ -258,7 +313,7 @@ export class RealCluster {
   }
 
   #receipt(node: string, sequence: number, clientStatement: Uint8Array): Uint8Array {
-    const { genesis, issuing, log } = this.fixture;
+    const { genesis, issuing } = this.fixture;
     const subject = { device: this.device, sequence, node };
     const index = this.tree.leaves.length;
     const bound = 9n * NS_PER_MS;
@@ -296,7 +351,7 @@ export class RealCluster {
         from: { tai: now, utc: label(now) },
         to: { tai: taiNs(now + policy.certificateLife), utc: label(now + policy.certificateLife) },
       },
-      lease: policy.lease,
+      lease: this.policy.lease,
     });
     const member = genesis.members.find(({ id }) => id === node);
     const signer = issuing.get(node);
@@ -304,32 +359,38 @@ export class RealCluster {
     const signature = signer.signNow(statementToBeSigned(content, member.issuingCertificate));
     const certificate = assembleStatement(content, member.issuingCertificate, signature);
     this.tree.push(encode({ v: 1, type: 'certificate', ...subject, measurement: index, der: certificate }));
-    const size = index + 2;
+    return encodeReceipt({
+      measurement: this.#proven(index),
+      issuance: this.#proven(index + 1),
+      checkpoint: this.#checkpoint(node),
+      certificate,
+      chain: [member.issuingCertificate],
+      policyVersion: template.policy.version,
+    });
+  }
+
+  #proven(index: number): ProvenLeaf {
+    const { leaves } = this.tree;
+    return { leaf: leaves[index] ?? new Uint8Array(0), index, path: this.tree.path(index, 0, leaves.length) };
+  }
+
+  /** Of the whole tree, cosigned by all but this node. */
+  #checkpoint(node: string): Uint8Array {
+    const { genesis, log } = this.fixture;
+    const size = this.tree.leaves.length;
     const trust = trustOfGenesis(genesis).policy;
     const checkpoint = { origin: trust.origin, size, root: this.tree.root(size) };
     const seconds = Math.floor(Date.now() / 1000);
     const sign = (name: string, bytes: Uint8Array): Uint8Array => log.get(name)?.signNow(bytes) ?? bytes;
     const others = trust.nodes.filter(({ name }) => name !== node);
-    const proven = (at: number) => ({
-      leaf: this.tree.leaves[at] ?? new Uint8Array(0),
-      index: at,
-      path: this.tree.path(at, 0, size),
-    });
-    return encodeReceipt({
-      measurement: proven(index),
-      issuance: proven(index + 1),
-      checkpoint: formatNote({
-        text: checkpointText(checkpoint),
-        signatures: [
-          ...trust.nodes.map((n) => plainLine(trust, n, sign(n.name, plainMessage(checkpoint)))),
-          ...others.map((n) =>
-            cosignatureLine(n, seconds, sign(n.name, cosignatureMessage(checkpoint, seconds))),
-          ),
-        ],
-      }),
-      certificate,
-      chain: [member.issuingCertificate],
-      policyVersion: template.policy.version,
+    return formatNote({
+      text: checkpointText(checkpoint),
+      signatures: [
+        ...trust.nodes.map((n) => plainLine(trust, n, sign(n.name, plainMessage(checkpoint)))),
+        ...others.map((n) =>
+          cosignatureLine(n, seconds, sign(n.name, cosignatureMessage(checkpoint, seconds))),
+        ),
+      ],
     });
   }
 }
@@ -414,6 +475,11 @@ function startNode(cluster: RealCluster, name: string): Promise<RunningServers> 
             ? Promise.reject(new RpcError('NOT_YET_PUBLISHED', 'it has no certificate'))
             : Promise.resolve(receipt);
         },
+      },
+      expiry: {
+        ...backend.expiry,
+        newest: () => Promise.resolve(cluster.newestCertificate),
+        presented: (_identity, der) => void cluster.presented.push(der),
       },
       clockReading,
       sessions: cluster.host(name),
