@@ -1,12 +1,13 @@
 /** `taa-agent check`: prints one line for each finding. */
 
-import { checkHost, checkLog, checkOwnFiles, checkTokens } from '#agent/check.js';
+import { checkConfigFile, checkHost, checkLog, checkOwnFiles, checkTokens } from '#agent/check.js';
 import type { AgentConfig } from '#agent/config.js';
 import { safeText } from '#base/safe-text.js';
 
 /** @returns the exit code */
 export async function check(config: AgentConfig): Promise<number> {
   const findings = [
+    ...checkConfigFile(config),
     await checkOwnFiles(config),
     ...(await checkHost(config)),
     ...(await checkTokens(config)),

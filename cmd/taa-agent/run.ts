@@ -1,7 +1,7 @@
 /** `taa-agent run`: the process of the agent, with its signals and its end. */
 
 import { startAgent } from '#agent/agent.js';
-import { checkHostFiles } from '#agent/check.js';
+import { checkConfigFile, checkHostFiles } from '#agent/check.js';
 import type { AgentConfig } from '#agent/config.js';
 import { exitProcess } from '#platform/program/exit.js';
 import { operatorMessage, stackOf } from '#platform/program/failure.js';
@@ -17,6 +17,7 @@ function fatal(error: unknown): void {
 
 /** Resolves when the agent runs. */
 export async function run(config: AgentConfig): Promise<void> {
+  for (const { code, message } of checkConfigFile(config)) log({ severity: 'warning', code, message });
   for (const { level, code, message } of checkHostFiles(config))
     if (level === 'problem') log({ severity: 'warning', code, message });
   const starting = startAgent(config, { log, fatal });

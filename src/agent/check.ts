@@ -40,6 +40,10 @@ const NTP_PORT = 123;
 const FOLLOW_THE_NODES =
   'It slews the monotonic clock from which the agent derives its time, so the two would correct each other. Let it follow the nodes, and add "noselect" to a line that only monitors the agent';
 
+/** Only notes, because the agent may have worked with these values for years. The agent logs them at every start. */
+export const checkConfigFile = ({ warnings }: AgentConfig): readonly AgentFinding[] =>
+  warnings.map((warning) => finding('note', 'COMMENT_IN_VALUE', warning));
+
 /** Whether the agent can read and use its keys and certificates. */
 export async function checkOwnFiles(config: AgentConfig): Promise<AgentFinding> {
   try {

@@ -95,6 +95,8 @@ export interface AgentConfig {
   readonly keepReceiptsS: number | null;
   /** The host's chronyd. A configuration of null is looked for in the usual places. */
   readonly chrony: { readonly configuration: string | null; readonly commandPort: number };
+  /** What the file probably says by mistake, each with its line. */
+  readonly warnings: readonly string[];
 }
 
 /** The outputs that must be told when the agent closes. */
@@ -174,6 +176,7 @@ export function parseAgentConfig(file: string, text: string, givenDirectory?: st
       configuration: chrony && optionalPath(chrony, 'configuration'),
       commandPort: chrony?.integer('commandPort', 0, 65_535, 323) ?? 323,
     },
+    warnings: root.warnings,
   };
 }
 

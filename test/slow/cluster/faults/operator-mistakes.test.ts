@@ -464,6 +464,20 @@ test.serial('without a mistake the check passes, and says what the cluster survi
   t.regex(stdout, /the loss of any one site leaves the service running/);
 });
 
+test.serial(
+  'a start names the line of a comment after a full-width space, before it fails for that value',
+  (t) => {
+    const folder = new Folder();
+    writeFileSync(
+      folder.config,
+      readFileSync(folder.config, 'utf8').replace(/^genesis: .*/m, '$&\u3000# 説明'),
+    );
+    const { status, stdout } = taadOn('--config', folder.config);
+    t.is(status, 1);
+    t.regex(stdout, /"COMMENT_IN_VALUE".*taad\.yaml:\d+: /);
+  },
+);
+
 test.serial('wrong arguments are a usage error, and change nothing', (t) => {
   refused(t, taadOn('--confg', 'x'), [/confg/i], 2);
   refused(t, taadOn(), [/give --config FILE or --check-config FILE/], 2);
@@ -561,7 +575,7 @@ test.serial('a node survives a signal to reload or to debug, and logs what to do
     node.kill('SIGUSR1');
     node.kill('SIGHUP');
     await says('"NOTHING_RELOADED"');
-    t.regex(said, /restart the node to load (other )?changed files/);
+    t.regex(said, /restart the node to load a changed configuration/);
   } finally {
     node.kill('SIGTERM');
   }
