@@ -6,9 +6,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { Socket } from 'node:net';
 import { createSecureContext, TLSSocket, type PeerCertificate, type SecureContext } from 'node:tls';
-import { hexOf } from '#base/bytes.js';
-import { sha256 } from '#base/crypto.js';
-import { fileKinds, readNamedFile } from '../files/named-file.js';
 import { certificatesOf } from './foreign-files.js';
 import type { ValidityPeriod } from './validity.js';
 
@@ -90,45 +87,3 @@ function leafIn(secureContext: SecureContext): X509Certificate {
     socket.destroy();
   }
 }
-
-/**
- * A pair whose files may be replaced while the program runs. People and programs replace the files one after the other, so the pair in use
- * stays until the new files fit together.
- */
-export class ReloadableKeyPair {
-  readonly #files: readonly string[];
-  readonly #read: () => KeyPair;
-  #inUse: KeyPair | null = null;
-  /** Unchanged files are not opened again, because the decryption of a key can hold the thread for a large part of a second. */
-  #lastAttempt: { readonly contents: string; readonly error: Error | null } | null = null;
-
-  /** @param files every file that `read` reads */
-  constructor(files: readonly string[], read: () => KeyPair) {
-    this.#files = files;
-    this.#read = read;
-  }
-
-  /** Null until `reload` has succeeded once. */
-  get inUse(): KeyPair | null {
-    return this.#inUse;
-  }
-
-  /** @returns the pair in use, which is a new object if a file has changed @throws why the present files cannot be used */
-  reload(): KeyPair {
-    const contents = this.#files.map(hashFile).join();
-    if (contents === this.#lastAttempt?.contents) {
-      if (this.#lastAttempt.error !== null) throw this.#lastAttempt.error;
-      if (this.#inUse !== null) return this.#inUse;
-    }
-    try {
-      this.#inUse = this.#read();
-    } catch (error) {
-      this.#lastAttempt = { contents, error: error as Error };
-      throw error;
-    }
-    this.#lastAttempt = { contents, error: null };
-    return this.#inUse;
-  }
-}
-
-const hashFile = (file: string): string => hexOf(sha256(readNamedFile(file, fileKinds.pem)));

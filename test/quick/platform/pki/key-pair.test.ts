@@ -1,10 +1,8 @@
 /** The one check of the TLS certificates that people install as files: whether the key fits, and when the end is announced. */
 
 import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import test from 'ava';
-import { checkKeyPair, ReloadableKeyPair } from '#platform/pki/key-pair.js';
+import { checkKeyPair } from '#platform/pki/key-pair.js';
 import { describeRenewal, describeValidity, validityAt } from '#platform/pki/validity.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { privateCa } from '../../../support/node/runtime/delivery/private-ca.js';
@@ -84,33 +82,4 @@ test('a pair ends with the intermediate certificate that a peer needs, and with 
     t.is(describeValidity(validity, now).includes('intermediate CA'), daysLeft !== 60, title);
     t.is(/current chain.*or remove that/.test(describeRenewal(validity, 'tls.crt')), daysLeft !== 60, title);
   }
-});
-
-test('a pair is opened again only if one of its files has changed, and stays while the files do not fit', (t) => {
-  const directory = directoryFor(t);
-  const ca = privateCa(directory);
-  const files = { cert: join(directory, 'tls.crt'), key: join(directory, 'tls.key') };
-  let openings = 0;
-  const pair = new ReloadableKeyPair([files.cert, files.key], () => {
-    openings += 1;
-    return checkKeyPair({ cert: readFileSync(files.cert, 'utf8'), key: readFileSync(files.key, 'utf8') });
-  });
-  for (const order of [
-    ['cert', 'key'],
-    ['key', 'cert'],
-    ['cert', 'key'],
-  ] as const) {
-    const before = pair.inUse;
-    const next = ca.issue();
-    writeFileSync(files[order[0]], next[order[0]]);
-    for (let i = 0; i < 2; i++) t.throws(() => pair.reload());
-    t.is(pair.inUse, before);
-    writeFileSync(files[order[1]], next[order[1]]);
-    t.deepEqual(pair.reload().options, next);
-    t.is(pair.reload(), pair.reload());
-  }
-  t.is(openings, 5, 'once for each state of the files in which both exist');
-  rmSync(files.key);
-  t.throws(() => pair.reload());
-  t.not(pair.inUse, null);
 });
