@@ -6,6 +6,7 @@ export const core = {
   'the service stops with its leader': ['cluster/faults/leader.test.ts'],
   'a read shows an old state as current': ['cluster/faults/current-reads.test.ts'],
   'a crash loses what was acknowledged': ['cluster/faults/durability.test.ts'],
+  'a file that hangs stops a node or the agent': ['cluster/faults/hung-files.test.ts'],
   'a cluster that lost its majority cannot be recovered': ['cluster/members/recovery.test.ts'],
   // The real directories of the first and the last release go through an upgrade, node by node. .ci/nightly has the releases between.
   'what a release stored does not open': [

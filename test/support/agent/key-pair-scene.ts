@@ -25,9 +25,12 @@ export function writePair(folder: string, { cert, key }: ServerIdentity): void {
   writeFileSync(join(folder, 'tls.key'), key);
 }
 
-/** The agent names `tls.crt` and `tls.key` in the folders `gate` and `signServer`, which the test fills before `start`. */
-export async function keyPairScene(t: ExecutionContext) {
-  const { options } = await startCluster(t, ['n1']);
+/**
+ * The agent names `tls.crt` and `tls.key` in the folders `gate` and `signServer`, which the test fills before `start`.
+ * @param access to the agent's cluster; by default, the scene starts a cluster in this process
+ */
+export async function keyPairScene(t: ExecutionContext, access?: Parameters<typeof writeAgentFiles>[1]) {
+  const options = access ?? (await startCluster(t, ['n1'])).options;
   const directory = directoryFor(t, 'taa-agent-');
   const ca = privateCa(directory);
   const root = readFileSync(ca.file);
