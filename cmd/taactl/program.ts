@@ -13,6 +13,7 @@ import { exitCodeOf, messageOf } from '../shared/outcome.js';
 import { globalOptions, type Session, type ProcessContext } from './cli/settings.js';
 import { normaliseCommandLine, type CommandLine } from './aliases.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
+import { DRILL_REASON_REFUSAL, isDrillReason } from '#reporting/notices/drill-reason.js';
 import { columnsOf, fitMessage } from '../shared/output/layout.js';
 import { asTyped } from '../shared/typed-arguments.js';
 
@@ -62,6 +63,13 @@ function requireOnce(flags: object, lists: readonly string[]): true {
 function requireDevice(flags: object): true {
   if ('device' in flags && flags.device === '')
     throw usageError('the device id is empty; taactl client list shows the ids');
+  return true;
+}
+
+/** @throws CliError usage */
+function refuseDrillReason(flags: object): true {
+  if ('reason' in flags && typeof flags.reason === 'string' && isDrillReason(flags.reason))
+    throw usageError(`--reason: ${DRILL_REASON_REFUSAL}`);
   return true;
 }
 
@@ -147,7 +155,8 @@ export function commandTree(
     })
     // The type declarations still describe an older second argument.
     .check((flags, { array }: { readonly array?: unknown }) => requireOnce(flags, array as readonly string[]))
-    .check(requireDevice);
+    .check(requireDevice)
+    .check(refuseDrillReason);
   disableParserHelp(cli);
   declareWatch(cli, words);
   for (const command of commands) command(cli, session);

@@ -4,6 +4,7 @@ import type { Order } from '#state-machine/orders/index.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import type { Details } from '#operations/operator/submit-order.js';
 import type { Role } from '#evidence/identity.js';
+import { DRILL_REASON_REFUSAL, isDrillReason } from '#reporting/notices/drill-reason.js';
 import type { EncodedFile, FlatJson, OrderResult, PageEntry, Route } from './view/api.js';
 
 /** A refused request. The message is one sentence and includes the remedy. */
@@ -16,6 +17,8 @@ export class Refusal extends Error {
     this.code = code;
   }
 }
+
+const MAX_REASON_BYTES = 256;
 
 /** The fields of a request from the browser. Each method throws a Refusal if the field has the wrong type. */
 export class RequestFields<Asked extends FlatJson> {
@@ -33,6 +36,18 @@ export class RequestFields<Asked extends FlatJson> {
     const value = this.#fields.get(name);
     if (typeof value === 'string') return value;
     throw new Refusal('MALFORMED_MESSAGE', `${name} is a text`);
+  }
+
+  /** The reason that a person has typed for an order. */
+  reason(name: keyof Asked & string): string {
+    const reason = this.text(name).trim();
+    if (reason === '' || Buffer.byteLength(reason) > MAX_REASON_BYTES)
+      throw new Refusal(
+        'MALFORMED_MESSAGE',
+        `a reason has 1 to ${MAX_REASON_BYTES} bytes; a Japanese character takes 3`,
+      );
+    if (isDrillReason(reason)) throw new Refusal('MALFORMED_MESSAGE', DRILL_REASON_REFUSAL);
+    return reason;
   }
 
   number(name: keyof Asked & string): number {

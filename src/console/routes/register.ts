@@ -166,7 +166,7 @@ async function approval(connected: ClusterAccess, order: number, sha256: string)
 
 const ending = (route: typeof api.reject, command: 'rejectOrder' | 'withdrawOrder') =>
   orderHandler(route, (asked, connected) =>
-    prepareCancellation(connected, command, { order: asked.number('order'), reason: asked.text('reason') }),
+    prepareCancellation(connected, command, { order: asked.number('order'), reason: asked.reason('reason') }),
   );
 
 export const registerPage: ConsolePage = {

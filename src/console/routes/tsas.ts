@@ -1,7 +1,7 @@
 /** The server side of the TSAs page. */
 
 import type { Connection } from '#operations/cluster-client/connection.js';
-import { jsonHandler, orderHandler, Refusal, type ConsolePage, type Handler } from '../route.js';
+import { jsonHandler, orderHandler, type ConsolePage, type Handler } from '../route.js';
 import * as api from '../view/tsas/api.js';
 import { readDeviceHistory } from './device-history.js';
 import { evidenceRoutes } from './evidence.js';
@@ -11,17 +11,9 @@ import { label } from './instants.js';
 import { SURVEY_TIMEOUT_MS, survey } from '#operations/cluster-client/survey.js';
 import { nameOf } from '#operations/cluster-client/device-lookup.js';
 
-/** Unit: bytes. */
-const MAX_REASON_BYTES = 256;
-
 const deviceOrderHandler = (route: typeof api.stop, command: 'stopClient' | 'releaseClient'): Handler =>
   orderHandler(route, async (query, { connection }) => {
-    const reason = query.text('reason').trim();
-    if (reason === '' || Buffer.byteLength(reason) > MAX_REASON_BYTES)
-      throw new Refusal(
-        'MALFORMED_MESSAGE',
-        `a reason has 1 to ${MAX_REASON_BYTES} bytes; a Japanese character takes 3`,
-      );
+    const reason = query.reason('reason');
     const client = await clientOf(connection, query.text('device'));
     return {
       order: { command, device: client.device, reason },

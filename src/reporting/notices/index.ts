@@ -2,7 +2,7 @@
 
 import { evidenceGapTexts } from '#state-machine/audits/conditions.js';
 import type { NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
-import { DRILL_REASON } from '#state-machine/register/stop-drill.js';
+import { isDrillReason } from './drill-reason.js';
 import { fill, oneLine, parseTemplate, type Message, type Template } from './template.js';
 import { auditsInconclusiveEn, deviceTerminatedEn, drillOverEn, textsEn } from './texts-en.js';
 import { auditsInconclusiveJa, deviceTerminatedJa, drillOverJa, textsJa } from './texts-ja.js';
@@ -30,8 +30,8 @@ const stopNotices: readonly NoticeKind[] = [
  * The drill stops and releases one device, and closes the incidents of those stops. Any other order is real, even if somebody gives it the
  * drill's reason: for example, the report of a stolen key, or an emergency stop of all devices.
  */
-function isOfDrill(kind: NoticeKind, { device, reason }: Values): boolean {
-  if (reason !== DRILL_REASON) return false;
+function isOfDrill(kind: NoticeKind, { device, reason = '' }: Values): boolean {
+  if (!isDrillReason(reason)) return false;
   return kind === 'incidentClosed' || (stopNotices.includes(kind) && device !== undefined);
 }
 
@@ -66,7 +66,7 @@ const policyLabels = {
   },
   ja: {
     title: (number: number) => `対象文書: 運用規程 第 ${number} 版`,
-    changes: '改定内容',
+    changes: '改訂内容',
     address: '掲載先',
   },
 };

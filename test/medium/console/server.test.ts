@@ -5,6 +5,7 @@ import { join, posix } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { decodeOrderStatement } from '#state-machine/orders/index.js';
+import { DRILL_REASON } from '#state-machine/register/stop-drill.js';
 import { hexOf } from '#base/bytes.js';
 import { readAssets } from '#console/assets.js';
 import { openInBrowser } from '#console/opener.js';
@@ -105,6 +106,14 @@ test.serial('a question that is malformed is refused, and the console goes on', 
       /MALFORMED_MESSAGE/,
     );
   t.like(await ask(session, {}), { person: 'admin', role: 'admin' });
+});
+
+test.serial("the drill's reason is refused before the terminal asks", async (t) => {
+  const { ask, submitted } = await opened(t);
+  for (const route of [stop, release])
+    for (const reason of [DRILL_REASON, DRILL_REASON.replace(' これ', '\nこれ')])
+      t.is(await refusalOf(ask(route, { ...order, reason })), 'failed MALFORMED_MESSAGE');
+  t.is(submitted.length, 0);
 });
 
 test.serial(

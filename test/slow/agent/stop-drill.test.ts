@@ -49,7 +49,9 @@ test('the stop drill fails for an agent whose configuration stops nothing, and p
   t.regex(await criterion(), /acknowledged a stop within a year/);
 
   // A report would take every stop and incident of both attempts for a drill's, and not the stop that follows them.
-  await admin('client', 'stop', 'tsa-1', '--reason', DRILL_REASON);
+  // Older programs let a person type the drill's reason.
+  const { clients } = (await cluster.access.connection.call('ListClients', {})).value;
+  await cluster.order({ command: 'stopClient', device: clients[0]?.device ?? '', reason: DRILL_REASON });
   const reader = new LogReader(cluster.access.connection);
   const size = await reader.size();
   const background = new BackgroundLog();

@@ -144,7 +144,7 @@ test('the notice of a new policy names its version, its summary in one line, and
   );
   t.regex(
     noticesOf(log, first, 'ja', documents)[1]?.text ?? '',
-    /運用規程 第 2 版\n改定内容: Shorter.*\n掲載先: https:/,
+    /運用規程 第 2 版\n改訂内容: Shorter.*\n掲載先: https:/,
   );
   t.deepEqual(Object.keys(two?.values ?? {}), ['from']);
 });
