@@ -44,6 +44,8 @@ export interface WaitingView {
   /** The leaf of the record that proposed the order. */
   readonly leaf: LeafIndex;
   readonly command: string;
+  /** The devices that the order names, and those whose interruption it would end. */
+  readonly devices: readonly string[];
   /** The device whose service the order would end for good. */
   readonly endsDevice?: string;
   readonly signer: string;

@@ -218,4 +218,10 @@ const ownTroubles = (all: readonly Device[], matters: readonly Matter[]): readon
 const deviceConcern = (trouble: DeviceTrouble): Concern =>
   'gap' in trouble
     ? { kind: 'evidenceGap', gap: trouble.gap, ...named(trouble.devices) }
-    : { kind: 'devices', state: trouble.state, kinds: kindsOf(trouble.devices), ...named(trouble.devices) };
+    : {
+        kind: 'devices',
+        state: trouble.state,
+        kinds: kindsOf(trouble.devices),
+        isRemedyWaiting: trouble.isRemedyWaiting,
+        ...named(trouble.devices),
+      };

@@ -138,7 +138,7 @@ const advice = bilingual<Readonly<Record<ToldState, string>>>({
     suspended: '接続に使える鍵がありません。TAA が鍵の一時停止を解除するか、新しい鍵を登録します。',
     outdated:
       '応答するノードが少なく、新しい証明書が発行されたかを確認できません。この端末とノードの間のネットワークを確認してください。',
-    retiring: 'TSA の鍵は一時停止済みで、サービスを終了する指示が署名を待っています。',
+    retiring: 'TSA の鍵は一時停止済みで、サービスを終了する指示は承認待ちです。',
   },
 });
 
@@ -146,7 +146,7 @@ const advice = bilingual<Readonly<Record<ToldState, string>>>({
 type Step = Readonly<Record<Language | 'command', string>>;
 
 /** The commands for TAA staff: first one that only reads, and then perhaps one that changes something, with its condition. */
-type Steps = readonly [read?: Step, change?: Step];
+type Steps = readonly [read?: Step | undefined, change?: Step];
 
 const SHOW: Step = { en: '', ja: '状態の詳細を見る：', command: 'taactl client show DEVICE' };
 const HISTORY: Step = { en: '', ja: '時刻監査の履歴を見る：', command: 'taactl client history DEVICE' };
@@ -155,6 +155,12 @@ const addUnit: Step = {
   en: 'If the owner confirms the unit:',
   ja: '加入者のユニットであると確認できた場合：',
   command: 'taactl client add-unit DEVICE CERTIFICATE',
+};
+
+const approve: Step = {
+  en: 'The order for this has been given, and awaits approval:',
+  ja: 'この指示はすでに出されており、承認待ちです：',
+  command: 'taactl approval list',
 };
 
 const stateSteps: Readonly<Record<ToldState, Steps>> = {
@@ -215,6 +221,8 @@ export interface AdviceFor {
   readonly isOfSubscriber: boolean;
   /** The TSA that the commands name: the first, if the advice is about several. */
   readonly name: string;
+  /** The order that ends the state awaits approval. */
+  readonly isRemedyWaiting?: boolean;
 }
 
 function stepText(step: Step, language: Language, name: string): Child {
@@ -234,10 +242,12 @@ export function deviceAdvice(
   language: Language,
   reader: AdviceFor,
 ): Child {
+  const [read] = stateSteps[state];
+  const steps: Steps = reader.isRemedyWaiting === true ? [read, approve] : stateSteps[state];
   return [
     advice[language][state],
     state === 'failed' && kinds.map((kind) => afterFailure[language][kind]),
-    stepsText(stateSteps[state], language, reader),
+    stepsText(steps, language, reader),
   ];
 }
 

@@ -71,15 +71,37 @@ export function stateToTell({ evidenceGap, state, retired, retirementProposed }:
   return evidenceGap !== null && statesCausedBy[evidenceGap]?.includes(state) === true ? null : state;
 }
 
+/** The commands of the orders that end each state. */
+const remedies: Readonly<Partial<Record<ToldState, readonly string[]>>> = {
+  compromised: ['addCredential'],
+  held: ['releaseHeld', 'releaseClient'],
+  stopped: ['releaseClient', 'resumeService'],
+  suspended: ['restoreCredential', 'addCredential'],
+};
+
+/** Whether the order that ends the device's state has been given, so that advice must lead to its approval. */
+export function isRemedyWaiting(device: Device): boolean {
+  const state = stateToTell(device);
+  return (
+    state !== null && (remedies[state] ?? []).some((command) => device.waitingCommands.includes(command))
+  );
+}
+
 export type DeviceTrouble = { readonly devices: readonly Device[] } & (
-  | { readonly state: ToldState }
+  | { readonly state: ToldState; readonly isRemedyWaiting: boolean }
   | { readonly gap: EvidenceGap }
 );
 
 /** The worst first. */
 export const troublesOf = (all: readonly Device[]): readonly DeviceTrouble[] =>
   [
-    ...toldStates.map((state) => ({ state, devices: all.filter((one) => stateToTell(one) === state) })),
+    ...toldStates.flatMap((state) => {
+      const devices = all.filter((one) => stateToTell(one) === state);
+      return [
+        { state, isRemedyWaiting: false, devices: devices.filter((one) => !isRemedyWaiting(one)) },
+        { state, isRemedyWaiting: true, devices: devices.filter(isRemedyWaiting) },
+      ];
+    }),
     ...[...new Set(all.flatMap((one) => gapToTell(one) ?? []))].map((gap) => ({
       gap,
       devices: all.filter((one) => gapToTell(one) === gap),

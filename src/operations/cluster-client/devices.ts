@@ -36,6 +36,7 @@ export function deviceOf(client: Client__Output, present: Present, isConnected =
     state,
     retired: client.retired,
     retirementProposed: client.retirementProposed,
+    waitingCommands: client.waitingCommands,
     lastLeaseS: client.policy?.leaseNs !== '0' && lastLease > 0n ? seconds(lastLease) : null,
     evidenceGap: client.retired ? null : asEvidenceGap(client.evidenceGap),
     byToken: client.tokenAudit != null,

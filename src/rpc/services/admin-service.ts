@@ -78,7 +78,11 @@ export function adminHandlers(
       const views = admin.clients(device === '' ? null : device);
       if (device !== '' && views.length === 0)
         throw new RpcError('NOT_FOUND', `there is no device ${device}`);
-      return encodeClientList(views, clientToProto);
+      const commands = waitingCommandsByDevice(admin.waitingOrders());
+      return encodeClientList(views, (view) => ({
+        ...clientToProto(view),
+        waitingCommands: commands.get(view.device.id) ?? [],
+      }));
     },
 
     GetPolicy: () => policyToProto(admin.policy()),
@@ -237,6 +241,13 @@ const interruptionToProto = ({ leaf, scope, from, until, ...rest }: Interruption
   inForce: rest.hasBegun,
   reason: rest.reason,
 });
+
+function waitingCommandsByDevice(orders: readonly WaitingView[]): ReadonlyMap<string, string[]> {
+  const commands = new Map<string, string[]>();
+  for (const { command, devices } of orders)
+    for (const device of devices) commands.set(device, [...(commands.get(device) ?? []), command]);
+  return commands;
+}
 
 export function clientToProto(view: ClientView): Client {
   const { device, connected, lastAudit, lastResults, policy, held = false, reportedStop } = view;

@@ -5,7 +5,7 @@ import { orNull } from '#base/cbor-reader.js';
 import { sha256 } from '#base/crypto.js';
 import type { WaitingView } from '../api.js';
 import { approversOf, signaturesNeeded } from './approvals.js';
-import { decodeOrderStatement, approvalRequirementOf } from '../orders/index.js';
+import { decodeOrderStatement, approvalRequirementOf, type Order } from '../orders/index.js';
 import { unenforcedRecovery } from '../recovery/history.js';
 import type { State, WaitingOrder } from '../state.js';
 
@@ -36,15 +36,30 @@ export function waitingAfter(state: State, statement: Uint8Array): WaitingView |
   return found === undefined ? null : viewOf(state, found);
 }
 
+function devicesOf(state: State, order: Order): readonly string[] {
+  if (order.command === 'releaseHeld') return order.devices;
+  if (order.command !== 'resumeService')
+    return 'device' in order && typeof order.device === 'string' ? [order.device] : [];
+  return [...state.devices.values()]
+    .filter(({ device }) => device.stop?.service === order.service)
+    .map(({ device }) => device.id);
+}
+
 function viewOf(
-  { version, people: { known }, policy }: State,
+  state: State,
   { signed: { statement, signer }, leaf, until, approvedBy }: WaitingOrder,
 ): WaitingView {
+  const {
+    version,
+    people: { known },
+    policy,
+  } = state;
   const { order } = decodeOrderStatement(statement, version);
   const requirement = approvalRequirementOf(order, known, policy.approvals ?? {}, true);
   return {
     leaf,
     command: order.command,
+    devices: devicesOf(state, order),
     ...(order.command === 'terminateService' &&
       order.scope.of === 'device' && { endsDevice: order.scope.name }),
     signer,

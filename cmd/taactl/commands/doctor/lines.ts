@@ -68,7 +68,10 @@ export function troubleLine(
       ? [gapMessages(trouble.gap, language).title, gapAdvice(trouble.gap, language, reader)]
       : [
           overviewMessages[language].devices[trouble.state](names.length),
-          deviceAdvice(trouble.state, kindsOf(trouble.devices), language, reader),
+          deviceAdvice(trouble.state, kindsOf(trouble.devices), language, {
+            ...reader,
+            isRemedyWaiting: trouble.isRemedyWaiting,
+          }),
         ];
   return paragraph(messages[language].trouble(title, someNames(names, language)), ...linesOf(advice));
 }

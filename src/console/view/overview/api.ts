@@ -40,7 +40,12 @@ export type Concern =
       readonly kind: 'untold';
       readonly what: 'own' | 'incidents' | 'disruptions' | 'notKept' | 'notEntered' | 'notReviewed';
     }
-  | ({ readonly kind: 'devices'; readonly state: ToldState; readonly kinds: DeviceKinds } & NamedDevices)
+  | ({
+      readonly kind: 'devices';
+      readonly state: ToldState;
+      readonly kinds: DeviceKinds;
+      readonly isRemedyWaiting: boolean;
+    } & NamedDevices)
   | ({ readonly kind: 'evidenceGap'; readonly gap: EvidenceGap } & NamedDevices)
   | { readonly kind: 'interrupted'; readonly reason: string }
   | { readonly kind: 'orders'; readonly count: number };

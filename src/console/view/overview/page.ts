@@ -254,10 +254,10 @@ function concernText(
         time(concern.last),
       );
     case 'devices': {
-      const { state, count, kinds } = concern;
+      const { state, count, kinds, isRemedyWaiting } = concern;
       return [
         [say.devices[state](count), deviceLinks(concern, language, { state: listedAs(state) })],
-        deviceAdvice(state, kinds, language, about(concern.first)),
+        deviceAdvice(state, kinds, language, { ...about(concern.first), isRemedyWaiting }),
       ];
     }
     case 'evidenceGap':

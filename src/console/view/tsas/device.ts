@@ -12,7 +12,12 @@ import {
   needsNoInterlockMessage,
   noInterlockMessage,
 } from '../devices.js';
-import { gapToTell, kindsOf, stateToTell } from '../../../operations/cluster-client/device-troubles.js';
+import {
+  gapToTell,
+  isRemedyWaiting,
+  kindsOf,
+  stateToTell,
+} from '../../../operations/cluster-client/device-troubles.js';
 import { count, length, momentText, signed, span, time, timeLeft } from '../format.js';
 import { address, h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
@@ -127,13 +132,14 @@ export function deviceStatus(details: api.DeviceDetails, language: Language, isO
   const alert = stateToTell(details);
   const evidenceGap = gapToTell(details);
   const say = messages[language];
+  const reader = { isOfSubscriber, name: details.name, isRemedyWaiting: isRemedyWaiting(details) };
   return [
     alert !== null &&
       alert !== 'stopped' &&
       banner(
         deviceTones[state],
         deviceMessages[language][state],
-        h('p', {}, deviceAdvice(alert, kindsOf([details]), language, { isOfSubscriber, name: details.name })),
+        h('p', {}, deviceAdvice(alert, kindsOf([details]), language, reader)),
       ),
     stop !== null &&
       !isHeld &&

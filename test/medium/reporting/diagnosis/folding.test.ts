@@ -243,6 +243,7 @@ const tsa = (name: string, state: Device['state']): Device => ({
   recordedTokens: null,
   found: null,
   retirementProposed: false,
+  waitingCommands: [],
   lastLeaseS: null,
 });
 

@@ -166,6 +166,10 @@ export interface Client {
    * All of its keys are suspended, and an order that ends its service awaits approval.
    */
   'retirementProposed'?: (boolean);
+  /**
+   * The commands of the orders about this device that await approval, such as releaseClient. Only ListClients of AdminService sets this.
+   */
+  'waitingCommands'?: (string)[];
 }
 
 export interface Client__Output {
@@ -327,4 +331,8 @@ export interface Client__Output {
    * All of its keys are suspended, and an order that ends its service awaits approval.
    */
   'retirementProposed': (boolean);
+  /**
+   * The commands of the orders about this device that await approval, such as releaseClient. Only ListClients of AdminService sets this.
+   */
+  'waitingCommands': (string)[];
 }
