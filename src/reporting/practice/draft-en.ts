@@ -36,6 +36,10 @@ In this policy, the following terms have these meanings.
 (14) **Fingerprint of the TAA**: the value that the Company publishes to identify its genesis.
 (15) **Compromise**: a state in which an unauthorised person may be able to use a key, for example after a leak or a theft.
 (16) **Doubt**: a record that the evidence of a certain period is unreliable, for example because of a compromise or a faulty clock.
+(17) **Doubts file**: electronic data that shows a verifier the doubts that the log held at a certain time.
+(18) **Time source**: the source of time to which the TAA clocks are synchronised.
+(19) **Monitoring source**: a source of time with which the TAA clocks are only compared, and to which they are not synchronised.
+(20) **Staff**: the persons whom the Company has authorised to operate or manage the Service, or to perform its business audits.
 
 ### Article 3 (Publication and revision)
 
@@ -117,6 +121,9 @@ The following company provides the Service, and answers enquiries about it.
    stop order, or when its lease ends.
 4. Paragraph 1 does not apply to devices that are audited by token, or to devices that issue no time-stamps.
 5. If a device has no stop function, the subscriber shall stop it from issuing when notified of a failed time audit or a stop order.
+6. Despite paragraph 2, the Company may test the stop function of a device by giving a stop order and by suspending the Service for that
+   device (a "stop drill"), if it has agreed the device and the time with the subscriber beforehand. The Company states in its notices
+   that the stop is a drill, and lifts the stop promptly after the test.
 
 ### Article 11 (Leap seconds)
 
@@ -385,6 +392,7 @@ Use of the Service is subject to this policy and to these terms of service: [FIL
 2. The Company does not suspend the Service without prior notice, except in an emergency that could not be foreseen, such as a fault or the
    compromise of a key.
 3. After an emergency stop, the Company notifies the subscribers concerned at once.
+4. Despite paragraphs 1 and 2, the agreement under Article 10, paragraph 6 takes the place of the prior notice of a stop drill.
 
 ### Article 40 (Termination)
 
@@ -421,6 +429,10 @@ the expected recovery and of the recovery itself. Notices are sent by e-mail, or
 ### Article 44 (Governing law)
 
 This policy is governed by, and interpreted under, the laws and regulations of Japan.
+
+## Supplementary provision
+
+Each version of this policy is in force from the day that the table of revisions gives for that version.
 
 ## Annex. The criteria and the articles
 

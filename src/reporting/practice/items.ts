@@ -21,7 +21,7 @@ export const items: readonly Item[] = [
   item(
     2,
     'Time source and greatest difference from UTC',
-    '時刻ソースと UTC との最大時刻差',
+    '基準時刻源と UTC との最大時刻差',
     'source',
     'greatestDifference',
   ),

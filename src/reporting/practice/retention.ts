@@ -27,7 +27,7 @@ export const recordKinds: readonly RecordKind[] = [
   },
   {
     en: 'Comparisons of the TAA clocks with UTC(NICT), outages of the time source, and leap seconds',
-    ja: 'TAA 時計と UTC(NICT) との比較、時刻ソースの途絶及びうるう秒の処理',
+    ja: 'TAA 時計と UTC(NICT) との比較、基準時刻源の途絶及びうるう秒の処理',
     types: [
       'clockComparison',
       'clockHoldover',

@@ -4,6 +4,7 @@ import test from 'ava';
 import { allowList, tlsProfile } from '#base/allow-list.js';
 import { languages } from '#state-machine/subscribers/details.js';
 import { recordCatalogue } from '#state-machine/records.js';
+import { japaneseDraft } from '#reporting/practice/draft-ja.js';
 import { markupFaultsOf } from '#reporting/practice/markdown.js';
 import { pageOf } from '#reporting/practice/page.js';
 import { recordKinds, retentionTable } from '#reporting/practice/retention.js';
@@ -96,6 +97,31 @@ test('both languages of the drafted policy have the same articles, paragraphs an
     numbers,
     numbers.map((_, at) => at + 1),
   );
+});
+
+test('the articles that limit stops make an exception for a drill that the subscriber has agreed to', (t) => {
+  const articlesWith = (text: string, words: RegExp): readonly number[] =>
+    articlesOf(text)
+      .filter((article) => words.test(article))
+      .map(numberOf);
+  t.deepEqual(articlesWith(japanese, /合意.*停止訓練|停止訓練.*合意/), [10, 39]);
+  t.deepEqual(articlesWith(english, /stop drill.*agreed|agreement.*stop drill/), [10, 39]);
+});
+
+test('the drafted policy defines the terms of its articles, and says when it is in force', (t) => {
+  for (const term of ['基準時刻源', '監視用時刻源', '要員', '疑義ファイル'])
+    t.true(japanese.includes(`**${term}**：`), term);
+  for (const term of ['Time source', 'Monitoring source', 'Staff', 'Doubts file'])
+    t.true(english.includes(`**${term}**: `), term);
+  t.regex(japanese, /^## 附則\n\n.*施行日から施行します。$/m);
+  t.regex(english, /^## Supplementary provision\n\n.* in force from /m);
+});
+
+test('a text that is filled in never runs on from a finished Japanese sentence', (t) => {
+  const source = japaneseDraft.replaceAll(/【記入: [^】]*】/g, '記入済み');
+  const page = pageOf(nextVersion(null, said, [{ language: 'ja', source }], terms));
+  t.regex(page, /保管します。<br>\s*記入済み/);
+  t.notRegex(page, /。\s*記入済み/);
 });
 
 test('the page of the drafted policy shows chapters, and no mark or identifier of the program', (t) => {
