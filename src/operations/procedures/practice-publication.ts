@@ -14,7 +14,7 @@ import {
   type PracticeVersion,
 } from '#reporting/practice/version.js';
 import { MAX_FILES } from '#state-machine/register/entry.js';
-import { entryKinds } from '#state-machine/register/kinds.js';
+import { policyTitle } from '#state-machine/register/policy-title.js';
 import { resolveResponsible, fetchKnownNames } from '../operator/register/entry-names.js';
 import { parseDay, keptDocuments, withTexts, nextStepOf } from '../operator/register/entries.js';
 import {
@@ -99,7 +99,7 @@ export async function preparePublication(
     { hash: page.hash, name: pageName(version.number) },
     ...kept,
   ].slice(0, MAX_FILES);
-  const title = `${entryKinds['taa-policy'].ja} ${entryKinds['taa-policy'].en} ${version.number}`;
+  const title = policyTitle(version.number);
   const texts = textsDocument(
     { title, people: who?.people ?? '', note: version.summary, files: files.map(({ name }) => name) },
     make,

@@ -8,7 +8,7 @@
 /** The reason of every order of the drill. Subscribers read it in either language. Stored logs are recognised by this exact text. */
 export const DRILL_REASON = 'This is a drill. これは訓練です。';
 
-const isDeviceId = (id: string): boolean => /^d-[0-9a-f]{16}$/.test(id);
+export const isDeviceId = (id: string): boolean => /^d-[0-9a-f]{16}$/.test(id);
 
 /** The entry's `subscribers` for a drill with this device. The device of an earlier attempt is dropped. */
 export function markedSubscribers(

@@ -13,6 +13,8 @@ import {
   type Outcome,
 } from '#state-machine/register/entry.js';
 import { entryKindNames, firstStage, type EntryKind } from '#state-machine/register/kinds.js';
+import { isDeviceId } from '#state-machine/register/stop-drill.js';
+import { StopDrills } from '../../reports/core/stop-drills.js';
 import type { EntryFacts } from './cluster-facts.js';
 import type { PastRecords, PastRecord } from './past-records.js';
 import { DAY_S } from '#base/time/types.js';
@@ -64,13 +66,17 @@ export function signaturesIn(past: PastRecords): (record: PastRecord) => Signatu
   };
 }
 
+const registerRecords = (past: PastRecords): PastRecord[] =>
+  (['entryOpened', 'incident', 'entryChanged', 'entryClosed'] as const).flatMap((type) =>
+    past.records({ type }, RECORDS),
+  );
+
+const byLeaf = (a: PastRecord, b: PastRecord): number => a.leaf - b.leaf;
+
 export function historiesIn(past: PastRecords): Histories {
   const signaturesOf = signaturesIn(past);
   const histories = new Map<number, EntryHistory & { readonly steps: [Step, ...Step[]] }>();
-  const records = (['entryOpened', 'incident', 'entryChanged', 'entryClosed'] as const)
-    .flatMap((type) => past.records({ type }, RECORDS))
-    .sort((a, b) => a.leaf - b.leaf);
-  for (const record of records) {
+  for (const record of registerRecords(past).sort(byLeaf)) {
     const head = { leaf: record.leaf, time: record.time, ...signaturesOf(record) };
     for (const { fields, ...opened } of openedBy(record))
       histories.set(opened.number, {
@@ -110,6 +116,24 @@ function changeBy({ fields, reader }: PastRecord, stage: string): Pick<Step, 'st
     stage: fields('entryChanged').stage ?? stage,
     fields: reader.map('change', readFields),
   };
+}
+
+/** Maps the number of each incident that a stop drill opened to the number of the drill's entry, by the proof that monthly reports use. */
+export function drillIncidentsIn(past: PastRecords, histories: Histories): ReadonlyMap<number, number> {
+  const devices = [...histories.values()]
+    .filter(({ kind }) => kind === 'drill-stop')
+    .flatMap(({ steps }) => steps.flatMap(({ fields }) => fields.subscribers ?? []))
+    .filter(isDeviceId);
+  if (devices.length === 0) return new Map();
+  const records = [
+    ...registerRecords(past),
+    ...past.records({ type: 'serviceSuspended' }, RECORDS),
+    // Each interruption of the whole service writes a stop order for every device, so only those of the drills' devices are read.
+    ...[...new Set(devices)].flatMap((device) => past.records({ type: 'stopOrder', device }, RECORDS)),
+  ];
+  const drills = new StopDrills();
+  for (const { leaf, map } of records.sort(byLeaf)) drills.add(leaf, map);
+  return drills.incidents();
 }
 
 export const lastStepOf = ({ steps }: EntryHistory): Step => steps.at(-1) ?? steps[0];

@@ -55,6 +55,8 @@ export interface CriterionFinding {
   readonly entries: readonly number[];
   /** Command lines that fix the problem, with placeholders in capitals. Empty if no command does. */
   readonly remedy: readonly string[];
+  /** Set on a green finding that only informs, or that names something that is not on record. The dossier gives it no ○. */
+  readonly isRemark?: true;
   /** Set if the only problem is a missing paper. Missing papers can be imported together. */
   readonly missingDocument?: RequiredEntry;
 }
@@ -70,6 +72,8 @@ export interface CheckContext {
   readonly facts: ClusterFacts;
   readonly past: PastRecords;
   readonly histories: Histories;
+  /** Maps the number of each incident that a stop drill opened to the number of the drill's entry. */
+  readonly drillIncidents: ReadonlyMap<number, number>;
   /** Maps a document's hexadecimal hash to the entry kinds that use it. */
   readonly kindsByDocument: ReadonlyMap<string, ReadonlySet<EntryKind>>;
   /** The time of the last record, so that no local clock affects the result. */
@@ -120,6 +124,12 @@ export const amber = (en: string, ja: string, more?: FindingOptions): CriterionF
   finding('amber', en, ja, more);
 export const red = (en: string, ja: string, more: FindingOptions): CriterionFinding =>
   finding('red', en, ja, more);
+
+/** A finding that lowers no colour, and that is no evidence for its criterion either. */
+export const remark = (en: string, ja: string, more: FindingOptions): CriterionFinding => ({
+  ...green(en, ja, more),
+  isRemark: true,
+});
 
 export const worstOf = (findings: readonly { readonly colour: Colour }[]): Colour =>
   colours.findLast((colour) => findings.some((one) => one.colour === colour)) ?? 'green';

@@ -4,6 +4,7 @@
  */
 
 import type { PosixSeconds } from '#base/calendar.js';
+import type { CborMap } from '#base/cbor.js';
 import { CborReader } from '#base/cbor-reader.js';
 import type { RecordType } from '#state-machine/records.js';
 import type { RecordFilter } from '../../history/subject.js';
@@ -33,6 +34,8 @@ export interface PastRecord {
   readonly fields: <T extends RecordType>(type: T) => StrictRecord<T>;
   /** For the parsers that records share with node commands and orders. */
   readonly reader: CborReader;
+  /** For the rules that the compliance table shares with monthly reports. */
+  readonly map: CborMap;
 }
 
 /** Converts TAI ns to POSIX seconds. Checks compare days, so a leap second missing from the built-in table does not matter. */
@@ -108,7 +111,7 @@ export class PastRecords {
       const record = recordOf(leaf) ?? new Map<string, never>();
       const fields: PastRecord['fields'] = (type) => strictFieldsOf(type, record, index);
       const reader = new CborReader(record, `leaf ${index}`);
-      return { leaf: index, time: secondsOf(reader.int64('time')), fields, reader };
+      return { leaf: index, time: secondsOf(reader.int64('time')), fields, reader, map: record };
     });
     this.#answers.set(keyOf(query), records.reverse());
     this.#open.delete(keyOf(query));

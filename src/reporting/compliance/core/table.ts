@@ -7,7 +7,7 @@ import { checks } from './checks/index.js';
 import { newestReports, type MemberReport } from './checks/node-reports.js';
 import { entryFindings } from './checks/register.js';
 import { sitesOf, type ClusterFacts } from './cluster-facts.js';
-import { forgottenCeremonies, historiesIn, withFilingDays } from './entry-history.js';
+import { drillIncidentsIn, forgottenCeremonies, historiesIn, withFilingDays } from './entry-history.js';
 import {
   colours,
   needsVersion6,
@@ -62,7 +62,8 @@ export function tableOf(scheme: Scheme, given: ClusterFacts, past: PastRecords):
   const devices = byId(inService({ facts: given, past, now }));
   const facts = { ...given, members: byId(given.members), devices, entries };
   const inUse = entries.filter(({ outcome }) => (outcome ?? 'done') === 'done');
-  const scene = { facts, past, now, histories, kindsByDocument: kindsByDocument(inUse) };
+  const drillIncidents = drillIncidentsIn(past, histories);
+  const scene = { facts, past, now, histories, drillIncidents, kindsByDocument: kindsByDocument(inUse) };
   const judge = rowJudge(scene);
   return {
     title: scheme.title,

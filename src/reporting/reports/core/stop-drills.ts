@@ -1,6 +1,6 @@
 /**
- * Finds the records of stops that were drills, for the background of a report (./background.ts). Anybody who may stop a TSA can type the
- * drill's reason, so a stop counts as a drill only if the register announced it. In doubt, it is a real stop.
+ * Finds the records of stops that were drills, for the background of a report (./background.ts) and for the dossier. Anybody who may stop a
+ * TSA can sign an order with the drill's reason, so a stop counts as a drill only if the register announced it. In doubt, it is a real stop.
  */
 
 import type { CborMap } from '#base/cbor.js';
@@ -74,6 +74,12 @@ export class StopDrills {
     return [...this.#records]
       .filter(([leaf, { device, disownedAt }]) => leaf < size && size <= disownedAt && wanted.has(device))
       .map(([leaf]) => leaf);
+  }
+
+  /** Maps the number of each incident that a drill opened to the number of the drill's entry, as all records so far show them. */
+  incidents(): ReadonlyMap<number, number> {
+    const proved = [...this.#incidents].filter(([, { disownedAt }]) => disownedAt === Infinity);
+    return new Map(proved.map(([incident, { drill }]) => [incident, drill]));
   }
 
   #opened(step: StrictRecord<'entryOpened'>): void {

@@ -5,8 +5,12 @@ import type { Language } from '#base/language.js';
 import { diagramOf } from '#operations/auditor/export/diagram.js';
 import type { Cover } from '#reporting/compliance/core/dossier/cover.js';
 import { dossierHtml } from '#reporting/compliance/core/dossier/index.js';
+import { newExpiry } from '#state-machine/expiry/expiry.js';
+import { policyTitle } from '#state-machine/register/policy-title.js';
+import { schemes } from '#reporting/compliance/core/schemes/index.js';
+import { gatherTable } from '#reporting/compliance/gather.js';
 import { verificationText } from '../../../../cmd/taactl/commands/compliance/verification-text.js';
-import { Story } from '../../../support/reporting/compliance/story.js';
+import { sound, Story } from '../../../support/reporting/compliance/story.js';
 
 const bare: Cover = { applicant: null, fingerprint: 'ab'.repeat(32), samples: {} };
 
@@ -80,6 +84,40 @@ test('what is equal at all sites stands once with the evidence of each, and a si
     mail.join('\n'),
     /^○it reaches its mail server with TLS \(all nodes\) observed (record \d+(, |$)){3}$/,
   );
+});
+
+test('a line that names a missing record, or only the age of a key, carries no ○, and a weak one keeps its △', async (t) => {
+  const story = new Story();
+  const keys = [
+    { name: 'root', digest: new Uint8Array(32).fill(1) },
+    { name: 'log', digest: new Uint8Array(32).fill(2), place: 'token' },
+  ] as const;
+  story.report(() => ({ safeguards: { ...sound, keys } }));
+  const { facts, find } = await story.look();
+  const expiries = [newExpiry('issuing', 'node/n1', { until: 2 * story.now, keySince: 1 })];
+  const table = await gatherTable(schemes['japan-taa'], { ...facts, expiries }, find);
+  const html = dossierHtml({ table, cover: bare, entries: [] }, 'ja');
+  const lines = textBetween(html, 'id="evidence"', 'id="configuration"').split('\n');
+  const signsOf = (words: string): readonly string[] => [
+    ...new Set(lines.filter((line) => line.includes(words)).map((line) => line.charAt(0))),
+  ];
+  t.deepEqual(signsOf('場所の記録なし'), ['※']);
+  t.deepEqual(signsOf('発行鍵の経過日数'), ['※']);
+  t.deepEqual(signsOf('トークンが応答しませんでした'), ['△']);
+});
+
+test('the register names the version of the TAA policy once, and keeps a title that a person wrote', async (t) => {
+  const story = new Story();
+  story.open('taa-policy');
+  const table = await story.table();
+  const nameWith = (title: string, language: Language): string | undefined => {
+    const entries = table.scene.facts.entries.map((entry) => ({ entry, title, documents: [] }));
+    const html = dossierHtml({ table, cover: bare, entries }, language);
+    return textBetween(html, 'id="entry-1"', '</tr>').split('|')[1];
+  };
+  t.is(nameWith('運用規程 TAA policy 1', 'ja'), '運用規程 第 1 版');
+  t.is(nameWith(policyTitle(12), 'en'), 'TAA policy version 12');
+  t.is(nameWith('運用規程 TAA policy 1 (old)', 'en'), 'TAA policy 運用規程 TAA policy 1 (old)');
 });
 
 test('each attempt at a drill has a Japanese summary, which tells of success only after a pass', async (t) => {

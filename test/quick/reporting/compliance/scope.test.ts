@@ -46,6 +46,20 @@ test('a row that is red without a shared paper or drill names it as checked', (t
     }
 });
 
+test('the place of a root key and the age of an issuing key, which no check demands, are left to the examiner', (t) => {
+  for (const [id, en, ja] of [
+    ['O1.3', /root key/, /ルート鍵/],
+    ['O10.2', /root key/, /ルート鍵/],
+    ['O10.3', /issuing keys|\bage\b/, /発行鍵|経過日数/],
+  ] as const) {
+    const { checked, left } = japanTaaScopes[id] ?? {};
+    t.notRegex(checked?.en ?? '', en, id);
+    t.notRegex(checked?.ja ?? '', ja, id);
+    t.regex(left?.en ?? '', en, id);
+    t.regex(left?.ja ?? '', ja, id);
+  }
+});
+
 test("S5 names the host's clock in Japanese", async (t) => {
   const story = new Story();
   story.report();

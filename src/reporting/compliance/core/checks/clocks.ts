@@ -103,12 +103,12 @@ export const sourceNamed: Check = (context) => {
     oid === ''
       ? amber(
           `certificates name ${name} without an OID; put sourceOid into the policy`,
-          `時刻差証明書に記載する時刻源 ${name} に OID がありません。ポリシーに sourceOid を設定してください`,
+          `時刻差証明書に記載する基準時刻源 ${name} に OID がありません。ポリシーに sourceOid を設定してください`,
           more,
         )
       : green(
           `certificates name ${name}, ${oid}`,
-          `時刻差証明書に時刻源 ${name}（${oid}）を明記しています`,
+          `時刻差証明書に基準時刻源 ${name}（${oid}）を明記しています`,
           more,
         ),
   ];

@@ -10,6 +10,7 @@ import {
   amber,
   dateOf,
   green,
+  remark,
   type Check,
   type CheckContext,
   type CriterionFinding,
@@ -87,7 +88,7 @@ function statedByTsa(measurement: PastRecord): CriterionFinding {
 }
 
 const tooNew = (start: PastRecord): CriterionFinding =>
-  green(
+  remark(
     'not judged in its first two days, because nodes record NTP only after midnight UTC',
     '利用開始から 2 日以内のため、判定の対象外です（NTP による配信は UTC の 0 時以降に記録されます）',
     { records: [start] },

@@ -3,7 +3,15 @@
 import type { Expiry, ExpiryKind } from '#state-machine/expiry/expiry.js';
 import { warningsOf } from '#state-machine/expiry/texts.js';
 import { DAY_S } from '#base/time/types.js';
-import { dateOf, finding, green, MAX_NAMED_ITEMS, type Check, type CheckContext } from '../finding.js';
+import {
+  dateOf,
+  finding,
+  green,
+  remark,
+  MAX_NAMED_ITEMS,
+  type Check,
+  type CheckContext,
+} from '../finding.js';
 
 /** What only one node knows is left out, so that a copied directory gives the same table. TSAs appear by their opaque ids. */
 const recorded = ({ facts }: CheckContext, kinds: readonly ExpiryKind[]): readonly Expiry[] =>
@@ -80,7 +88,7 @@ export const keyAges: Check = (context) =>
             `${name} ${Math.max(0, Math.floor((context.now - keySince) / DAY_S))} ${unit} (${dateOf(keySince)})`,
         )
         .join(', ') + (keys.length > MAX_AGES ? ` … (${keys.length})` : '');
-    return green(
+    return remark(
       `age of the ${en}, from their first record: ${ages('days')}`,
       `${ja}の経過日数（最初の記録から）：${ages('日')}`,
       {

@@ -56,7 +56,7 @@ export const sourceRoles = dailyReportCheck(({ sources }, context, node) => {
         ];
   const roles = green(
     `only ${named('reference')} steers the clock; sources that only watch it: ${named('monitor') || 'none'}${en}`,
-    `TAA 時計の同期先は ${named('reference')} のみです。監視専用の時刻源：${named('monitor') || 'なし'}${ja}`,
+    `TAA 時計の同期先は ${named('reference')} のみです。監視用時刻源：${named('monitor') || 'なし'}${ja}`,
     {},
   );
   const isWitness = context.facts.members.some(({ id, kind }) => id === node && kind === 'witness');

@@ -17,6 +17,7 @@ import {
   type Check,
   type CriterionFinding,
   type CheckContext,
+  type LocalisedText,
 } from '../finding.js';
 import type { PastRecord } from '../past-records.js';
 import { closeCommand } from '../remedies.js';
@@ -218,13 +219,16 @@ const doubtsEntered = sinceVersion6(({ facts, past }) => {
   ];
 });
 
+const drillStop: LocalisedText = { en: 'a TSA was stopped for a drill', ja: '停止訓練による停止' };
+
 /** Makes a check that reports the open or dismissed incidents with the given cause, and nothing if there are none. */
-const openIncidentsCheck = (code: string, en: string, ja: string) =>
+const openIncidentsCheck = (code: string, event: LocalisedText) =>
   sinceVersion6((context) =>
     incidentsOf(context)
       .filter((incident) => incident.cause?.code === code)
       .flatMap((incident) => {
         const date = dateOf(incident.steps[0].time);
+        const { en, ja } = context.drillIncidents.has(incident.number) ? drillStop : event;
         if (isDismissed(incident) && explainedAfter(context, incident.steps[0].leaf).length === 0)
           return amber(
             `${en} on ${date}, and that incident was dismissed without an explanation`,
@@ -244,22 +248,22 @@ const openIncidentsCheck = (code: string, en: string, ja: string) =>
   );
 
 /** One person alone can declare an emergency, so it counts as explained only once its incident is closed. */
-const emergenciesExplained = openIncidentsCheck(
-  'emergencyStop',
-  'the service was stopped without notice',
-  '予告なしの停止',
-);
-const clockFaultsExplained = openIncidentsCheck(
-  'clockOutOfTolerance',
-  'a clock left its stated accuracy',
-  '時計の精度逸脱',
-);
-const proposalsDecided = openIncidentsCheck('doubtProposed', 'a doubt was proposed', '疑義の提案');
-const wrongTokensExplained = openIncidentsCheck(
-  'wrongTokens',
-  'a gate withheld tokens with a wrong time',
-  '時刻の誤ったトークンの差し止め',
-);
+const emergenciesExplained = openIncidentsCheck('emergencyStop', {
+  en: 'the service was stopped without notice',
+  ja: '予告なしの停止',
+});
+const clockFaultsExplained = openIncidentsCheck('clockOutOfTolerance', {
+  en: 'a clock left its stated accuracy',
+  ja: '時計の精度逸脱',
+});
+const proposalsDecided = openIncidentsCheck('doubtProposed', {
+  en: 'a doubt was proposed',
+  ja: '疑義の提案',
+});
+const wrongTokensExplained = openIncidentsCheck('wrongTokens', {
+  en: 'a gate withheld tokens with a wrong time',
+  ja: '時刻の誤ったトークンの差し止め',
+});
 const doubtsKnown = sinceVersion6((context) => [
   ...doubtsEntered(context),
   ...proposalsDecided(context),

@@ -38,17 +38,20 @@ interface Clause {
   readonly colour: Colour;
   readonly remedy?: readonly string[];
   readonly record?: PastRecord;
+  /** It says what is not on record. */
+  readonly isGap?: true;
 }
 
 const fact = (en: string, ja: string): Clause => ({ en, ja, colour: 'green' });
+const gap = (en: string, ja: string): Clause => ({ ...fact(en, ja), isGap: true });
 
 const clauses = {
   file: fact('in a file', 'ファイルに保管'),
   fileByMinutes: fact('in a file, according to its minutes', '議事録によればファイルに保管'),
   generatedOnToken: fact('on a token that generated it', 'HSM 等のトークン内で生成・保管'),
   importedIntoToken: fact('on a token, imported', 'HSM 等のトークンに取り込んで保管'),
-  unknown: fact('outside the nodes, at a place that is not on record', 'ノード外に保管（場所の記録なし）'),
-  noMaker: fact('no signed minutes say who made it', '生成時の署名付き議事録なし'),
+  unknown: gap('outside the nodes, at a place that is not on record', 'ノード外に保管（場所の記録なし）'),
+  noMaker: gap('no signed minutes say who made it', '生成時の署名付き議事録なし'),
   unconfirmed: {
     en: 'configured for a token that did not answer for the daily report',
     ja: 'トークンを使う設定ですが、日次報告の際にトークンが応答しませんでした',
@@ -165,7 +168,9 @@ function describe(
     remedy: parts.flatMap(({ remedy = [] }) => remedy),
     ...(maker && signedBy(maker.people)),
   });
-  return { ...found, statement: { subject: name, says: { en: `keys: ${en}`, ja: `鍵：${ja}` } } };
+  const statement = { subject: name, says: { en: `keys: ${en}`, ja: `鍵：${ja}` } };
+  const isRemark = found.colour === 'green' && parts.some(({ isGap }) => isGap);
+  return { ...found, statement, ...(isRemark && { isRemark }) };
 }
 
 /** Missing minutes of a generation lower no colour here: the register's entries, which may hold paper minutes, are judged by other checks. */

@@ -6,6 +6,7 @@ import {
   amber,
   green,
   red,
+  remark,
   sinceVersion6,
   abbreviatedList,
   type Check,
@@ -41,7 +42,7 @@ const examinationCheck = (
     const [newest] = all;
     const unexamined = amber(
       'no node has examined this version of the TAA policy lately',
-      'この版の運用規程を最近確認したノードがありません',
+      '運用規程の公開状況を確認できていません',
       {
         remedy: [REPORT_NOW],
       },
@@ -87,7 +88,7 @@ export const policyFingerprint: Check = ({ facts }) => {
   const entry = facts.entries.find(({ kind, closed }) => kind === 'taa-policy' && closed === null);
   if (entry === undefined || facts.policyStatesFileHash !== true) return [];
   return [
-    green(
+    remark(
       "the policy states the SHA-256 of the genesis file; its next version will state the TAA's fingerprint, which verifiers show",
       '運用規程にはジェネシスのファイル全体の SHA-256 が記載されています。次の版からは、検証プログラムが表示する TAA の識別値が記載されます',
       { entries: [entry.number] },

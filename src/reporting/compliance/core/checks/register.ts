@@ -288,10 +288,13 @@ function openCases(
     const all = context.facts.entries.filter((entry) => entry.kind === kind);
     const newest = all.at(-1);
     const dismissed = all.length - entries.length;
-    const [en, ja] =
-      dismissed === 0
-        ? ['', '']
-        : [`, ${dismissed} of them as mistaken or replaced`, `（うち誤登録・差し替え ${dismissed} 件）`];
+    const ofDrills = entries.filter(({ number }) => context.drillIncidents.has(number)).length;
+    const shares = [
+      { count: dismissed, en: 'as mistaken or replaced', ja: '誤登録・差し替え' },
+      { count: ofDrills, en: 'after stop drills', ja: '停止訓練' },
+    ].filter(({ count }) => count > 0);
+    const en = shares.map((share) => `, ${share.count} of them ${share.en}`).join('');
+    const ja = shares.map((share) => `（うち${share.ja} ${share.count} 件）`).join('');
     return [
       green(
         `none is open, ${all.length} closed${en}`,

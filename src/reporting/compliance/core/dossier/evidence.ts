@@ -15,6 +15,7 @@ import {
   inBrackets,
   partHeading,
   recordLink,
+  REMARK_SIGN,
   rowAnchor,
   signs,
   textHtml,
@@ -23,16 +24,14 @@ import {
 
 const messages = {
   en: {
-    introduction:
-      'Each entry is listed with its documents in part 5. Each record is a file in the folder "records". Dates are in UTC.',
+    introduction: `Each entry is listed with its documents in part 5. Each record is a file in the folder "records". Dates are in UTC. A line with ${REMARK_SIGN} only informs, or names something that is not on record, and does not lower the verdict.`,
     allNodes: 'all nodes',
     allSites: 'all sites',
     record: 'record',
     entry: 'entry',
   },
   ja: {
-    introduction:
-      '「台帳」の番号は第 5 章の登録内容を、「記録」の番号は records フォルダのファイルを指します（日付は UTC）。',
+    introduction: `「台帳」の番号は第 5 章の登録内容を、「記録」の番号は records フォルダのファイルを指します（日付は UTC）。${REMARK_SIGN} は、参考情報の行と、記録のない事項を含む行に付けています。これらの行によって確認結果が下がることはありません。`,
     allNodes: '全ノード',
     allSites: '全拠点',
     record: '記録',
@@ -92,8 +91,8 @@ function citationsHtml(group: Group, table: Table, language: Language): string {
 }
 
 function groupHtml(group: Group, table: Table, language: Language): string {
-  const [{ colour, basis, signers }] = group;
-  const sign = `<span class="${colour}">${signs[colour]}</span>`;
+  const [{ colour, basis, signers, isRemark = false }] = group;
+  const sign = isRemark ? `<span>${REMARK_SIGN}</span>` : `<span class="${colour}">${signs[colour]}</span>`;
   const evidence = `${basisHtml(basis, language, signers)} ${citationsHtml(group, table, language)}`;
   return `<li>${sign}${sentenceOf(group, table, language)} <small>${evidence}</small></li>`;
 }

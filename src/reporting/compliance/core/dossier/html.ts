@@ -22,6 +22,9 @@ export function partHeading(part: keyof typeof partTitles, language: Language): 
 /** Each colour also has a symbol, because pages may be printed in greyscale. */
 export const signs: Readonly<Record<Colour, string>> = { green: '○', amber: '△', red: '×' };
 
+/** Stands in place of ○ before a finding that is only a remark. */
+export const REMARK_SIGN = '※';
+
 /** Green is not called "met": only the examiner can say that. */
 const verdictNames: Readonly<Record<Colour, LocalisedText>> = {
   green: { en: 'shown', ja: '証拠あり' },

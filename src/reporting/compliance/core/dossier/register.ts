@@ -4,7 +4,13 @@ import type { Language } from '#base/language.js';
 import { escapeHtml } from '#base/safe-text.js';
 import { isDrill, PASSED } from '#state-machine/register/drills.js';
 import { MIN_DOCUMENT_BYTES, MAX_KINDS_PER_FILE } from '#state-machine/register/implausible-files.js';
-import { entryKinds, incidentCauseNames, incidentCauses } from '#state-machine/register/kinds.js';
+import {
+  entryKinds,
+  incidentCauseNames,
+  incidentCauses,
+  type EntryKind,
+} from '#state-machine/register/kinds.js';
+import { versionInPolicyTitle } from '#state-machine/register/policy-title.js';
 import { attemptsIn } from '../checks/drills.js';
 import type { EntryFacts } from '../cluster-facts.js';
 import type { EntryHistory } from '../entry-history.js';
@@ -46,6 +52,8 @@ const messages = {
     withheld: 'not included',
     bytes: (size: string) => `${size} ${size === '1' ? 'byte' : 'bytes'}`,
     kinds: (count: number) => `the same file for ${count} kinds`,
+    drillStop: (drill: number) => `A TSA was stopped for the drill of entry ${drill}`,
+    version: (number: number) => `version ${number}`,
     head: ['No.', 'Entry and documents', 'Steps'],
     steps: {
       begun: 'begun',
@@ -62,6 +70,8 @@ const messages = {
     withheld: '未収録',
     bytes: (size: string) => `${size} バイト`,
     kinds: (count: number) => `${count} 種類の文書で同一のファイルを使用`,
+    drillStop: (drill: number) => `停止訓練（台帳 ${drill}）による停止`,
+    version: (number: number) => `第 ${number} 版`,
     head: ['番号', '項目と文書', '経過'],
     steps: {
       begun: '開始',
@@ -117,23 +127,30 @@ function stepsHtml(history: EntryHistory, language: Language): string {
 }
 
 /** An incident that opened automatically has a cause, and no title. */
-function causeOf(history: EntryHistory | undefined, language: Language): readonly string[] {
-  const cause = incidentCauseNames.find((name) => name === history?.cause?.code);
+function causeOf(number: number, { scene }: Table, language: Language): readonly string[] {
+  const drill = scene.drillIncidents.get(number);
+  if (drill !== undefined) return [messages[language].drillStop(drill)];
+  const cause = incidentCauseNames.find((name) => name === scene.histories.get(number)?.cause?.code);
   return cause === undefined ? [] : [incidentCauses[cause][language]];
+}
+
+/** What the title adds to the name of the kind. `taactl compliance papers` proposes that name as the title. */
+function titleOf(kind: EntryKind, title: string, language: Language): readonly string[] {
+  const version = kind === 'taa-policy' ? versionInPolicyTitle(title) : null;
+  if (version !== null) return [messages[language].version(version)];
+  const { en, ja } = entryKinds[kind];
+  return title === en || title === ja ? [] : [textHtml(title)];
 }
 
 export function registerHtml(table: Table, entries: readonly ExportedEntry[], language: Language): string {
   const say = messages[language];
   const rows = entries.map(({ entry: { number, kind, sites }, title, documents }) => {
     const history = table.scene.histories.get(number);
-    const names = entryKinds[kind];
-    // `taactl compliance papers` proposes the name of the kind as the title.
-    const isOwnTitle = title !== names.en && title !== names.ja;
     const parts = [
-      `<b>${names[language]}</b>`,
+      `<b>${entryKinds[kind][language]}</b>`,
       ...sites.map(textHtml),
-      ...causeOf(history, language),
-      ...(isOwnTitle ? [textHtml(title)] : []),
+      ...causeOf(number, table, language),
+      ...titleOf(kind, title, language),
       ...documents.map((document) => `<small>${documentHtml(document, table, language)}</small>`),
     ];
     return [

@@ -414,7 +414,7 @@ export const japanTaa: Scheme = {
           'D1.2',
           'enforces',
           'Policy: source, greatest difference',
-          '運用規程：時刻源と最大時刻差',
+          '運用規程：基準時刻源と最大時刻差',
           'sourceNamed',
           'clocksStopThemselves',
           'policyWhole',

@@ -34,17 +34,17 @@ export const disclosureScopes: Scopes = {
   'D1.2': {
     checked: {
       en: 'The TAA policy states the source and the greatest difference in force. The source has an OID and is tied to UTC(NICT), and the clocks stop beyond that difference.',
-      ja: '運用規程に記載した時刻源・最大時刻差と現行の設定との一致、時刻源の OID の設定と UTC(NICT) との関係、最大時刻差を超えた場合の自動停止の設定',
+      ja: '運用規程に記載した基準時刻源・最大時刻差と現行の設定との一致、基準時刻源の OID の設定と UTC(NICT) との関係、最大時刻差を超えた場合の自動停止の設定',
     },
     left: {
       en: 'Whether the OID identifies that source, and whether operation can keep the stated difference.',
-      ja: 'OID が当該時刻源を特定するものであること、記載した最大時刻差を運用上確保できること',
+      ja: 'OID が当該基準時刻源を特定するものであること、記載した最大時刻差を運用上確保できること',
     },
   },
   'D1.3': {
     checked: {
       en: 'The TAA policy has this item filled in. The source has an OID, and is tied to UTC(NICT).',
-      ja: '運用規程に本項目の記載があること、時刻源の OID の設定と UTC(NICT) との関係',
+      ja: '運用規程に本項目の記載があること、基準時刻源の OID の設定と UTC(NICT) との関係',
     },
     left: {
       en: "Whether the stated OID or URL really leads to NICT's policy.",
@@ -225,7 +225,7 @@ export const disclosureScopes: Scopes = {
   'D3.3': {
     checked: {
       en: 'The TAA policy is registered, so each new version causes a notice. No notice to a subscriber is outstanding.',
-      ja: '運用規程の登録（改定のたびに自動で通知）、加入者への通知の到達状況',
+      ja: '運用規程の登録（改訂のたびに自動で通知）、加入者への通知の到達状況',
     },
     left: {
       en: 'Whether the notices explain the change, and how changes to other disclosed information are announced.',

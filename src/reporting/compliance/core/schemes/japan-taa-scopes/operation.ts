@@ -41,12 +41,12 @@ export const operationScopes: Scopes = {
   },
   'O1.3': {
     checked: {
-      en: 'Where each key of the nodes and each root key is kept, and how it is protected. Key ceremonies are signed by several people, and permissions take several signatures.',
-      ja: 'ノードの鍵とルート鍵の保管場所・保護方法、複数名が署名した鍵生成の記録、権限付与に係る操作の複数名承認',
+      en: 'Where each key of the nodes is kept, and how it is protected. Key ceremonies are signed by several people, and permissions take several signatures.',
+      ja: 'ノードの鍵の保管場所・保護方法、複数名が署名した鍵生成の記録、権限付与に係る操作の複数名承認',
     },
     left: {
-      en: 'Whether the ceremonies were held as their minutes say, and what the TAA policy and the terms say.',
-      ja: '鍵生成が記録どおりに行われたこと、運用規程とサービス約款の記載内容',
+      en: 'Whether the ceremonies were held as their minutes say, where the root keys are kept, and what the TAA policy and the terms say.',
+      ja: '鍵生成が記録どおりに行われたこと、ルート鍵の保管場所、運用規程とサービス約款の記載内容',
     },
   },
   'O1.4': {
@@ -230,8 +230,8 @@ export const operationScopes: Scopes = {
       ja: '事前通知のない一時停止を受け付けない設定、緊急停止ごとの障害対応の完了。確認の対象は、指示に基づく停止のみ',
     },
     left: {
-      en: 'Interruptions without an order, such as nodes that were switched off: the monthly reports show those. Whether each emergency was unforeseeable, and what the TAA policy says.',
-      ja: 'サーバの停止など、指示によらない中断の有無（月次レポートに記載）。緊急停止が予期できない事由によるものであったこと、運用規程の記載内容',
+      en: 'Interruptions without an order, such as nodes that were switched off: the monthly reports show those. Whether each emergency was unforeseeable, whether the subscriber agreed to each stop drill, and what the TAA policy says.',
+      ja: 'サーバの停止など、指示によらない中断の有無（月次レポートに記載）。緊急停止が予期できない事由によるものであったこと、停止訓練について加入者と事前に合意していたこと、運用規程の記載内容',
     },
   },
   'O6 H': {
@@ -396,22 +396,22 @@ export const operationScopes: Scopes = {
   },
   'O10.2': {
     checked: {
-      en: "The nodes' keys are encrypted or on a token, and their passphrase lies apart. Where each root key is kept, if minutes say so.",
-      ja: 'ノードの鍵の暗号化または HSM 等での保管、パスフレーズの分離保管、議事録に記載されたルート鍵の保管場所',
+      en: "The nodes' keys are encrypted or on a token, and their passphrase lies apart.",
+      ja: 'ノードの鍵の暗号化または HSM 等での保管、パスフレーズの分離保管',
     },
     left: {
-      en: 'The security of the places where keys, copies and passphrases are kept, the keys of staff, and the written procedure.',
-      ja: '鍵、その複製、パスフレーズの保管環境の安全性、要員の鍵の保管、運用規程と業務手順書の記載内容',
+      en: 'Where the root keys are kept: the software only repeats signed minutes, and warns if those show a key that can be read out. The security of the places where keys, copies and passphrases are kept, the keys of staff, and the written procedure.',
+      ja: 'ルート鍵の保管場所（システムは署名付き議事録の内容を表示し、鍵を読み出せる状態と記録されている場合に警告するのみ）。鍵、その複製、パスフレーズの保管環境の安全性、要員の鍵の保管、運用規程と業務手順書の記載内容',
     },
   },
   'O10.3': {
     checked: {
-      en: "The keys' certificates are in date, and no node's TLS certificate is valid for over five years. The age of each key, and its lifetime if one is set.",
-      ja: '各鍵の電子証明書の有効期限（ノードの TLS 証明書は 5 年以内）、鍵の経過日数、使用期間の上限（設定がある場合）',
+      en: "The keys' certificates are in date, and no node's TLS certificate is valid for over five years. TLS keys and NTP keys are within their lifetime, if one is set.",
+      ja: '各鍵の電子証明書の有効期限（ノードの TLS 証明書は 5 年以内）、TLS 鍵と NTP 鍵の使用期間の上限（設定がある場合）',
     },
     left: {
-      en: 'Whether these periods suit the latest evaluation of the algorithms. A renewed certificate does not renew its key. The written procedure.',
-      ja: '有効期間が暗号技術の最新の安全性評価に照らして適切であること（証明書を更新しても鍵は変わりません）、運用規程と業務手順書の記載内容',
+      en: "Whether root keys, issuing keys, log keys and the staff's signing keys are replaced within the periods of the TAA policy: the software does not judge their age, and a renewed certificate does not renew its key. Whether the periods suit the latest evaluation of the algorithms. The written procedure.",
+      ja: 'ルート鍵、発行鍵、ログ鍵、要員の署名鍵を運用規程の有効期間内に交換していること（システムはこれらの経過日数を判定しません。証明書を更新しても鍵は変わりません）。有効期間が暗号技術の最新の安全性評価に照らして適切であること、運用規程と業務手順書の記載内容',
     },
   },
   'O10.4': {

@@ -46,7 +46,7 @@ export const safetyScopes: Scopes = {
   S4: {
     checked: {
       en: 'The service survives the loss of any one site, and that drill has passed. Each clock follows its reference, and no reserve of the system is running out.',
-      ja: '1 拠点の被災に耐える構成と拠点喪失訓練の結果、各 TAA 時計の同期状況と時刻源途絶時の継続時間、各種上限に対する余裕',
+      ja: '1 拠点の被災に耐える構成と拠点喪失訓練の結果、各 TAA 時計の同期状況と基準時刻源の途絶時の継続時間、各種上限に対する余裕',
     },
     left: {
       en: 'The redundancy of lines, power and time sources, and the written procedure.',

@@ -50,7 +50,7 @@ export const technicalScopes: Scopes = {
     },
     left: {
       en: 'The cryptography of mail, webhooks, requests to time-stamping services and lines to time sources. The comparison with the CRYPTREC list of 2013, because the software follows a later edition.',
-      ja: 'メール、Webhook、タイムスタンプサービスへの要求、時刻源との回線で用いる暗号技術。2013 年版 CRYPTREC 暗号リストとの照合（システムはその後の改定版に準拠）',
+      ja: 'メール、Webhook、タイムスタンプサービスへの要求、時刻源との回線で用いる暗号技術。2013 年版 CRYPTREC 暗号リストとの照合（システムはその後の改訂版に準拠）',
     },
   },
 };
