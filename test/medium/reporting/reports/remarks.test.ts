@@ -63,6 +63,25 @@ for (const day of ['2026-10-23', '2026-11-12'])
     }
   });
 
+test('two replaced keys are counted as two keys, and one key that was suspended twice is not', async (t) => {
+  const replaced = new Running();
+  replaced.replaceKey('2026-10-23');
+  replaced.key('2026-10-25T01:00:00Z', 'addCredential', 'newer');
+  replaced.start(replaced.device, 'newer', '2026-10-25T02:00:00Z');
+  replaced.key('2026-10-25T03:00:00Z', 'suspendCredential', 'new');
+  const twoKeys = await replaced.month('2026-11');
+  t.deepEqual(twoKeys.in('en').others, ['2 keys of tsa-1 were suspended from 23 October (UTC) on.']);
+  t.deepEqual(twoKeys.in('ja').others, ['10月23日（UTC）以降、tsa-1 の鍵を2本一時停止しました。']);
+
+  const repeated = new Running();
+  repeated.replaceKey('2026-11-10');
+  repeated.key('2026-11-11T01:00:00Z', 'restoreCredential', 'tsa');
+  repeated.key('2026-11-12T01:00:00Z', 'suspendCredential', 'tsa');
+  const oneKey = await repeated.month('2026-11');
+  t.deepEqual(oneKey.in('en').others, ['2 key suspensions applied to tsa-1 from 10 November (UTC) on.']);
+  t.deepEqual(oneKey.in('ja').others, ['11月10日（UTC）以降、tsa-1 の鍵の一時停止が2件ありました。']);
+});
+
 test('the suspension of the only usable key is a fault, even within a lease, and the replaced key is not blamed', async (t) => {
   const log = new Running();
   log.replaceKey('2026-10-23');

@@ -138,6 +138,7 @@ function factsOf(
     who: named.length === ofTsas.length ? phrases.who(named) : isOfSites ? say.atSite(say.list(sites)) : null,
     // One record that concerns several TSAs is one event.
     count: new Set(named.map(({ leaf }) => leaf)).size,
+    areLasting: events.every(({ until }) => until === null),
     when: phrases.days(events.map((event) => timeToName(event, shown))),
     cause: named.every((event) => event.cause === cause) ? causeTitle(kind, cause, shown.language) : '',
   };

@@ -17,6 +17,8 @@ export interface EventFacts {
   /** Null if the event names no TSA. */
   readonly who: string | null;
   readonly count: number;
+  /** None of the events has ended. */
+  readonly areLasting: boolean;
   /** The days of the events, with a preposition in English: "on 3 November (UTC)". */
   readonly when: string;
   /** The title of the cause, if all the events have the same one; otherwise empty. */
@@ -107,8 +109,11 @@ const english = {
       `${count === 1 ? 'An order to stop' : `${count} orders to stop`} applied to ${who ?? 'your TSAs'} ${when}.`,
     incident: ({ count, when, cause }) =>
       `The TAA recorded ${count === 1 ? 'an incident' : `${count} incidents`} ${when}${because(cause)}.`,
-    keySuspended: ({ who, count, when }) =>
-      `A key of ${who ?? 'your TSAs'} was suspended${times(count)} ${when}.`,
+    // A report does not name keys. Suspensions that all last are of different keys, while those that ended may be of one key.
+    keySuspended: ({ who, count, areLasting, when }) =>
+      count === 1 || areLasting
+        ? `${count === 1 ? 'A key' : `${count} keys`} of ${who ?? 'your TSAs'} ${count === 1 ? 'was' : 'were'} suspended ${when}.`
+        : `${count} key suspensions applied to ${who ?? 'your TSAs'} ${when}.`,
     interruption: ({ who, count, when }) =>
       `The TAA interrupted its service${who === null ? '' : ` for ${who}`} as announced${times(count)} ${when}.`,
     termination: ({ when }) => `The TAA ended its service for you ${when}.`,
@@ -214,8 +219,10 @@ const japanese: ResultMessages = {
     stop: ({ who, count, when }) =>
       `${atJa(when)}、${who ?? 'ご利用のTSA'} に対する停止指示が${count === 1 ? '' : `${count}件`}ありました。`,
     incident: ({ count, when, cause }) => `${when}に、TAAは障害を${count}件記録しました${becauseJa(cause)}。`,
-    keySuspended: ({ who, count, when }) =>
-      `${atJa(when)}、${who ?? 'ご利用のTSA'} の鍵を${timesJa(count)}一時停止しました。`,
+    keySuspended: ({ who, count, areLasting, when }) =>
+      count === 1 || areLasting
+        ? `${atJa(when)}、${who ?? 'ご利用のTSA'} の鍵を${count === 1 ? '' : `${count}本`}一時停止しました。`
+        : `${atJa(when)}、${who ?? 'ご利用のTSA'} の鍵の一時停止が${count}件ありました。`,
     interruption: ({ who, count, when }) =>
       `${atJa(when)}、TAAは${who === null ? '' : ` ${who} の`}サービスを${timesJa(count)}計画停止しました。`,
     termination: ({ when }) => `${when}に、TAAはサービスの提供を終了しました。`,
