@@ -38,9 +38,9 @@ const messages = bilingual({
   },
   ja: {
     number: (number) => ` No. ${number}`,
-    period: (since, until) => [since, ' から ', until, ' まで'],
-    since: (since) => [since, ' から'],
-    unknown: '不明な時点',
+    period: (since, until) => [since, '～', until],
+    since: (since) => [since, '～'],
+    unknown: '開始時期不明',
     reason: '理由：',
     comma: '、',
     more: (count) => ` ほか ${count} 件`,

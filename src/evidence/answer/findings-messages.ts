@@ -32,15 +32,22 @@ export function doubtReason(doubt: Doubt, leapTable: LeapTable): Bilingual {
   return joinClauses(report, bilingual('the doubt awaits a decision', 'この疑義は TAA の判断を待っています'));
 }
 
-const beginningOf = (since: Doubt['since'], leapTable: LeapTable): Bilingual =>
-  since === null ? bilingual('an unknown time', '不明な時点') : wholeSecond(since, leapTable);
+const beginningOf = (since: Doubt['since'], leapTable: LeapTable): string =>
+  since === null ? 'an unknown time' : wholeSecond(since, leapTable).en;
+
+/** @param until null for a period without an end */
+function periodJa(since: Doubt['since'], until: Bilingual | null, leapTable: LeapTable): string {
+  if (since === null) return `開始時期不明～${until?.ja ?? '終期なし'}`;
+  const from = wholeSecond(since, leapTable).ja;
+  return until === null ? `${from}以降` : `${from}から ${until.ja}まで`;
+}
 
 function periodText(period: DoubtPeriod, leapTable: LeapTable): Bilingual {
   const from = beginningOf(period.since, leapTable);
   const to = wholeSecond(period.until, leapTable);
   return isOpenEnded(period)
-    ? bilingual(`from ${from.en} on`, `${from.ja}以降`)
-    : bilingual(`from ${from.en} to ${to.en}`, `${from.ja}から ${to.ja}まで`);
+    ? bilingual(`from ${from} on`, periodJa(period.since, null, leapTable))
+    : bilingual(`from ${from} to ${to.en}`, periodJa(period.since, to, leapTable));
 }
 
 function causeOf(doubt: Doubt, leapTable: LeapTable): Bilingual {
@@ -51,8 +58,8 @@ function causeOf(doubt: Doubt, leapTable: LeapTable): Bilingual {
   const period = periodText({ since, until }, leapTable);
   const stolen = (key: Bilingual): Bilingual =>
     bilingual(
-      `${key.en} was reported stolen on ${on.en}, as of ${from.en}${until === reported ? '' : ` and until ${to.en}`}`,
-      `${key.ja}の盗難が ${on.ja}に報告されました（対象は ${from.ja}${until === reported ? '以降' : `から ${to.ja}まで`}）`,
+      `${key.en} was reported stolen on ${on.en}, as of ${from}${until === reported ? '' : ` and until ${to.en}`}`,
+      `${key.ja}の盗難が ${on.ja}に報告されました（対象は ${periodJa(since, until === reported ? null : to, leapTable)}）`,
     );
   switch (cause) {
     case 'deviceKey':
@@ -79,8 +86,8 @@ function causeOf(doubt: Doubt, leapTable: LeapTable): Bilingual {
       );
     case 'recovery':
       return bilingual(
-        `the cluster was recovered on ${on.en}, and its records from ${from.en} to ${to.en} are lost`,
-        `クラスタが ${on.ja}に復旧され、${from.ja}から ${to.ja}までの記録が失われています`,
+        `the cluster was recovered on ${on.en}, and its records from ${from} to ${to.en} are lost`,
+        `クラスタが ${on.ja}に復旧され、${periodJa(since, to, leapTable)}の記録が失われています`,
       );
   }
 }

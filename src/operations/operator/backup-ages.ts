@@ -6,6 +6,7 @@ import type { StatusAnswer } from '../cluster-client/answers.js';
 
 const texts = {
   en: {
+    justNow: '0 min',
     minutes: 'min',
     hours: 'h',
     days: 'days',
@@ -13,11 +14,20 @@ const texts = {
     failed: ' (the last run failed)',
     comma: ', ',
   },
-  ja: { minutes: '分前', hours: '時間前', days: '日前', none: 'なし', failed: '（前回は失敗）', comma: '、' },
+  ja: {
+    justNow: 'たった今',
+    minutes: '分前',
+    hours: '時間前',
+    days: '日前',
+    none: 'なし',
+    failed: '（前回は失敗）',
+    comma: '、',
+  },
 } as const;
 
 function formatAge(seconds: number, language: Language): string {
-  const { minutes, hours, days } = texts[language];
+  const { justNow, minutes, hours, days } = texts[language];
+  if (seconds < 60) return justNow;
   if (seconds < 2 * 3_600) return `${Math.floor(seconds / 60)} ${minutes}`;
   if (seconds < 2 * 86_400) return `${Math.floor(seconds / 3_600)} ${hours}`;
   return `${Math.floor(seconds / 86_400)} ${days}`;

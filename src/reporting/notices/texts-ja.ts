@@ -112,7 +112,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
   ),
   holdoverRunsOut: template(
     'TAA 時計の停止のおそれ',
-    `{site} の TAA 時計（{node}）で、時刻源からの応答が途絶えています。
+    `{site} の TAA 時計（{node}）で、基準時刻源からの応答が途絶えています。
 最後の応答: {since}
 応答が回復しない場合の停止見込み: {until}
 
@@ -120,11 +120,11 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 現時点では、お客様によるご対応は不要です。応答が回復した場合、または時計が停止した場合は、改めてお知らせします。`,
   ),
   referenceBack: template(
-    'TAA の時刻源の復旧',
-    `{site} の TAA 時計（{node}）で、時刻源からの応答が回復しました。
+    'TAA の基準時刻源の復旧',
+    `{site} の TAA 時計（{node}）で、基準時刻源からの応答が回復しました。
 応答がなかった期間: {since} から {until} まで
 
-この間に時計が保持していた時刻と時刻源との間に、矛盾はありませんでした。お客様によるご対応は不要です。`,
+この間に時計が保持していた時刻と基準時刻源との間に、矛盾はありませんでした。お客様によるご対応は不要です。`,
   ),
   auditsStopped: template(
     '時刻監査の全面停止',

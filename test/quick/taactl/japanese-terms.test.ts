@@ -29,9 +29,12 @@ const japaneseLines = ['docs', 'src', 'cmd']
 test('no page and no message uses a Japanese form that the glossary replaces', (t) => {
   const forms = formsUnder('In place of');
   t.true(forms.includes('規格値'));
-  const found = japaneseLines.flatMap(({ place, text }) =>
-    forms.filter((form) => text.includes(form)).map((form) => `${place}: ${form}`),
-  );
+  // A right form may contain a wrong one, as 基準時刻源 contains 基準時刻.
+  const longer = formsUnder('Write').filter((right) => forms.some((form) => right.includes(form)));
+  const found = japaneseLines.flatMap(({ place, text }) => {
+    const rest = longer.reduce((line, right) => line.replaceAll(right, ' '), text);
+    return forms.filter((form) => rest.includes(form)).map((form) => `${place}: ${form}`);
+  });
   t.deepEqual(found, []);
 });
 

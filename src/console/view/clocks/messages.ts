@@ -42,7 +42,7 @@ export const messages = bilingual({
   },
   ja: {
     title: '時計',
-    lead: '各ノードの基準時刻との差と、その差が取りうる最大の幅を示します。',
+    lead: '各ノードの基準時刻源との差と、その差が取りうる最大の幅を示します。',
     node: 'ノード',
     all: 'すべて',
     now: '現在の状態',
@@ -52,7 +52,7 @@ export const messages = bilingual({
     holdover: 'ホールドオーバー',
     alarm: '警報の限度',
     stop: '測定停止の限度',
-    past: '基準時刻との差',
+    past: '基準時刻源との差',
     offset: '時刻差',
     served: '提供した時刻の不確かさ',
     samples: '個々の測定の時刻差（遅延の大きい測定は、カーソルを合わせると表示）',

@@ -138,7 +138,7 @@ export const messages = bilingual({
   },
   ja: {
     title: '概要',
-    laboratory: '実験環境です。基準時刻は UTC(NICT) ではありません。',
+    laboratory: '実験環境です。基準時刻源は UTC(NICT) ではありません。',
     verdicts: {
       ...verdictTexts.ja,
       well: `${verdictTexts.ja.well}すべて正常です。`,
@@ -262,7 +262,7 @@ export const messages = bilingual({
       ['対象と期間は ', code('taactl service list'), ' で確認できます。'],
     ],
     orders: (count) => [
-      `${count} 件の指示が署名を待っています`,
+      `承認待ちの指示が ${count} 件あります`,
       ['内容を確認して、承認または却下してください：', code('taactl approval list')],
     ],
   },

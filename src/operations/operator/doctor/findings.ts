@@ -152,9 +152,10 @@ const alarmFindings = ({ node, alarms }: Status, shown: readonly DoctorFinding[]
     .filter(({ code }) => !shown.some((other) => [other.code, other.declared.code].includes(code)))
     .map(({ code, ageSeconds }) => {
       const minutes = Math.floor(Number(ageSeconds) / 60);
+      const when = minutes === 0 ? 'たった今' : `${minutes} 分前に`;
       const detail = {
         en: `${code} was raised ${minutes} min ago; journalctl -u taad -g ${code} there gives cause and remedy`,
-        ja: `${minutes} 分前に発生しました。原因は、その拠点の journalctl -u taad -g ${code} で確認できます`,
+        ja: `${when}発生しました。原因は、その拠点の journalctl -u taad -g ${code} で確認できます`,
       };
       return { ...fromNode(node, { subject: code, message: detail.en }, 'problem'), detail };
     });

@@ -41,10 +41,6 @@ const differs: Texts = {
   en: 'Two nodes derive different reports or coverage statements from the same log. One of them is faulty, so compare their programs, and [verify the log](audit/verify-log.md).',
   ja: '2 台のノードが、同じログから異なる月次レポートまたは保証期間を導きました。どちらかに異常があります。プログラムを比べ、[ログを検証](audit/verify-log.md)してください。',
 };
-const practice: Texts = {
-  en: 'The published TAA policy is out of date, or its page is wrong. Follow the message, and publish the policy again.',
-  ja: '公開している運用規程が古いか、そのページが正しくありません。`taactl practice list` で公開中の版を確認してください。内容が古い場合は、`taactl practice draft` で現在の設定を反映し、`taactl practice publish` で公開し直します。ページが正しくない場合は、Web サーバに `taactl practice export` の出力を置きます。',
-};
 const noToken = note(check, {
   alerts: ['TaaTokenAuditsFail'],
   en: 'A node gets no usable token from a TSA. Remove [the cause](token-audits.md) that the message names.',
@@ -103,8 +99,14 @@ export const service = inArea('service', {
   criteria: note(status, criteria),
   COMPLIANCE: note(status, criteria),
   ENTRY_DUE: note(status, criteria),
-  PRACTICE_OUTDATED: problem(check, practice),
-  PRACTICE_PAGE: problem(check, practice),
+  PRACTICE_OUTDATED: problem(check, {
+    en: 'The published TAA policy differs from the settings in force. `taactl practice list` names the values. If the settings are right, get the text with `taactl practice draft --published`, and [publish it again](criteria.md#the-taa-policy-運用規程).',
+    ja: '運用規程が現行の設定と異なります。異なる値は `taactl practice list` で確認できます。設定が正しい場合は、`taactl practice draft --published` で文面を取り出し、[公開し直して](criteria.md#運用規程)ください。',
+  }),
+  PRACTICE_PAGE: problem(check, {
+    en: 'A node does not get the registered page of the TAA policy. `taactl practice list` shows its address. Check that the node can reach that address. If the page is missing or differs, put the output of `taactl practice export` on the web server.',
+    ja: '運用規程の公開ページを確認できません。公開先の URL は `taactl practice list` で確認できます。ノードからその URL に接続できるかを調べてください。ページがない場合や内容が異なる場合は、`taactl practice export` の出力を Web サーバに置きます。',
+  }),
   // The events are logged again at each attempt, at least hourly, until this node or another one succeeds.
   REPORT_FAILED: problem(hours(1), notDerived),
   COVERAGE_FAILED: problem(hours(2), notDerived),

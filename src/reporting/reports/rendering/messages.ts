@@ -268,7 +268,7 @@ const japanese: ReportMessages = {
   title: '時刻監査 月次レポート',
   addressee: (name) => `${name} 御中`,
   documentNumber: '文書番号',
-  asOf: '作成基準時刻',
+  asOf: '作成基準日時',
   correction: (number) =>
     `訂正版：このレポートは、同月分の第${number}版を訂正するものです。第${number}版は無効です。`,
   summary: '概要',
@@ -280,8 +280,8 @@ const japanese: ReportMessages = {
     inserted
       ? '期間の最後にうるう秒 23:59:60 を含みます'
       : '期間の最後の 23:59:59 はうるう秒により削除されました',
-  source: '基準時刻',
-  reference: '基準時刻',
+  source: '基準時刻源',
+  reference: '基準時刻源',
   standard: '時刻監査の条件',
   standardIs: (reference, limit, interval) =>
     `${reference}との時刻差の許容範囲は±${limit}未満、${interval}ごとに実施`,

@@ -3,6 +3,7 @@
 import test from 'ava';
 import { MINUTE } from '#base/time/types.js';
 import type { SurveyedNode } from '#operations/cluster-client/survey.js';
+import { backupAges } from '#operations/operator/backup-ages.js';
 import { summarise, type Situation } from '#operations/operator/doctor/summary.js';
 import { catalogue, wordingOf } from '#reporting/diagnosis/catalogue.js';
 import { renderFitted } from '../../../../cmd/shared/output/layout.js';
@@ -47,6 +48,23 @@ test("every finding has its Japanese title and remedy, and the node's sentence b
     t.true(text.includes(lines.join('\n  ')), `${name}: ${text}`);
     t.deepEqual(unmarkedEnglish(text), [], name);
   }
+});
+
+test('an alarm and a backup of the last minute are called たった今', (t) => {
+  const alarmOf = (ageSeconds: string): string =>
+    messagesOf(situationWith(seen('osaka', { alarms: [{ code: 'PRACTICE_PAGE', ageSeconds }] })));
+  t.regex(alarmOf('59'), /たった今発生しました/);
+  t.regex(alarmOf('60'), /1 分前に発生しました/);
+  const { statuses } = situationWith(seen('osaka', { backups: [{ kind: 'local', ageSeconds: '59' }] }));
+  t.regex(backupAges(statuses, 'local', 'ja') ?? '', /osaka たった今/);
+});
+
+test('an outdated TAA policy and a page that cannot be confirmed are two findings', (t) => {
+  const text = messagesOf(
+    situationWith(warning('osaka', 'PRACTICE_OUTDATED'), warning('tokyo', 'PRACTICE_PAGE')),
+  );
+  t.regex(text, /運用規程が現行の設定と異なります：osaka（PRACTICE_OUTDATED）/);
+  t.regex(text, /運用規程の公開ページを確認できません：tokyo（PRACTICE_PAGE）/);
 });
 
 test('every Japanese remedy fits 80 columns, and each of its commands can be pasted', (t) => {

@@ -193,7 +193,7 @@ test('a report names UTC(NICT) only if that is the source of its cluster', async
       changedPage(language, ({ source }) => ({ source: { ...source, name } }));
     const laboratory = await withSource('a <laboratory>');
     t.notRegex(laboratory, /NICT|<laboratory>/);
-    t.regex(laboratory, /a &lt;laboratory&gt;.*TSA( - reference|－基準時刻) \[ms\]/s);
+    t.regex(laboratory, /a &lt;laboratory&gt;.*TSA( - reference|－基準時刻源) \[ms\]/s);
     t.regex(await withSource('UTC(NICT)'), /TSA( - |－)UTC\(NICT\) \[ms\]/);
   }
 });
