@@ -5,7 +5,16 @@ import { DRILL_DAYS, drillDaysOf, PASSED, type DrillKind } from '#state-machine/
 import { entryKinds } from '#state-machine/register/kinds.js';
 import { dueSoonDays } from '#state-machine/register/entry-status.js';
 import { dayOf, lastStepOf, type EntryHistory, type Step } from '../entry-history.js';
-import { amber, dateOf, dayText, green, red, type CriterionFinding, type CheckContext } from '../finding.js';
+import {
+  amber,
+  dateOf,
+  dayText,
+  green,
+  red,
+  remark,
+  type CriterionFinding,
+  type CheckContext,
+} from '../finding.js';
 import { evidenceOf } from './entry-evidence.js';
 import { servedDevices } from '../cluster-facts.js';
 
@@ -122,7 +131,7 @@ function neverRun(context: CheckContext, kind: DrillKind): CriterionFinding {
   if (planned === undefined)
     return isNeeded(context, kind)
       ? red('not in the register', '台帳に未登録です', { remedy: [command] })
-      : green('the policy asks for none', '実施は任意の設定です', {});
+      : remark('the policy asks for none', '実施は任意の設定です', {});
   const more = { ...evidenceOf(context, planned), remedy: [`${command} --entry ${planned.number}`] };
   return planned.due !== null && planned.due >= dayOf(context.now)
     ? amber(`planned for ${dayText(planned.due)}`, `${dayText(planned.due)} に実施予定です`, more)
