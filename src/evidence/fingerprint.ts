@@ -19,6 +19,16 @@ export const hashGenesisFile = (file: Uint8Array): GenesisHashes => ({
   fileHash: hexOf(sha256(file)),
 });
 
+/** Reads fingerprints as people type them: in either case and width, and with any separators. Null if the text holds anything else. */
+export function parseFingerprints(typed: string): readonly string[] | null {
+  const digits = typed
+    .normalize('NFKC')
+    .toLowerCase()
+    .replace(/[\s:,;、-]/g, '');
+  const values: readonly string[] = digits.match(/[0-9a-f]{64}/g) ?? [];
+  return values.join('') === digits ? values : null;
+}
+
 /**
  * Compares a genesis with the fingerprint that a person expects. Only the fingerprint itself matches.
  * @param place where the genesis is, for the message

@@ -187,6 +187,15 @@ function reasonOf(judged: JudgedMoment): Bilingual {
 
 /** Puts the result of `judgeCertificate` into words, in English and Japanese. */
 export function describeCertificate(judged: JudgedCertificate, name: string | null = null): AnswerWords {
+  return describeGenuineCertificate(bilingual('the certificate', '時刻差証明書'), judged, name);
+}
+
+/** @param subject what the sentence calls the certificate, such as "the attached certificate no. 97" */
+export function describeGenuineCertificate(
+  subject: Bilingual,
+  judged: JudgedCertificate,
+  name: string | null = null,
+): AnswerWords {
   const { sequence, verdict, audited } = judged.audit.statement;
   const outcome = {
     pass: bilingual('was passed', '合格'),
@@ -194,8 +203,8 @@ export function describeCertificate(judged: JudgedCertificate, name: string | nu
     inconclusive: bilingual('decided nothing', '判定不能'),
   }[verdict];
   const reason = bilingual(
-    `the certificate is genuine, and audit ${sequence} ${outcome.en}`,
-    `時刻差証明書は真正で、時刻監査 ${sequence} は${outcome.ja}です`,
+    `${subject.en} is genuine, and audit ${sequence} ${outcome.en}`,
+    `${subject.ja}は真正で、時刻監査 ${sequence} は${outcome.ja}です`,
   );
   return describe(
     judged,

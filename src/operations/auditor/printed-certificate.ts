@@ -59,14 +59,13 @@ export async function printCertificate(
     : audit;
   if (!judged.ok) throw new ProofError(`the certificate is not printed: ${judged.message}`);
 
-  const { attachments, command } = attach(evidence, judged.audit);
+  const attachments = attach(evidence, judged.audit);
   const facts: CertificateFacts = {
     judged,
     names,
     fingerprint: hexOf(hash),
     isLaboratory: genesis.lab,
     signers: signersOf(judged.audit, genesis),
-    command,
   };
   const page = certificatePage(facts, language);
   const madeMs = Number(posixNsFromTai(judged.knownAt, judged.leapTable) / 1_000_000n);
@@ -74,26 +73,24 @@ export async function printCertificate(
 }
 
 /**
- * Names the attachments, and gives the command that verifies them. Every name has the certificate's number, because pdfdetach overwrites
- * files: an attachment named `genesis` would replace the genesis that the reader trusts.
+ * The verifiers find the attachments by these names. Every name has the certificate's number, because pdfdetach overwrites files: an
+ * attachment named `genesis` would replace the genesis that the reader trusts.
  */
-function attach({ genesis, receipt, doubts }: CertificateEvidence, audit: VerifiedBundle) {
+function attach(
+  { genesis, receipt, doubts }: CertificateEvidence,
+  audit: VerifiedBundle,
+): readonly Attachment[] {
   const stem = `cert-${audit.statement.serial}`;
   const doubtsFiles = doubts.map((bytes, i) => ({
     name: i === 0 ? `${stem}.doubts` : `${stem}.${i + 1}.doubts`,
     bytes,
   }));
-  const attachments: readonly Attachment[] = [
+  return [
     { name: `${stem}.p7m`, bytes: audit.receipt.certificate },
     { name: `${stem}.receipt`, bytes: receipt },
     ...doubtsFiles,
     { name: `${stem}.genesis`, bytes: genesis },
   ];
-  // The command finds a single doubts file by its name.
-  const named = doubtsFiles.length > 1 ? doubtsFiles.map(({ name }) => name) : [];
-  const files = [`${stem}.p7m`, ...named].join(' ');
-  const command = `taactl cert verify ${files} --receipt ${stem}.receipt --genesis ${stem}.genesis`;
-  return { attachments, command };
 }
 
 /** A checkpoint names only nodes. Their sites come from the genesis, and from the changes of the members that the receipt proves. */

@@ -3,16 +3,15 @@
  * sheet comes from verified evidence, except for the names, which are marked.
  */
 
-import { abs } from '#base/time/arithmetic.js';
 import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { JudgedCertificate } from '#evidence/answer/certificate.js';
 import { doubtLines, missingLines } from '#evidence/answer/findings-messages.js';
-import { instant, length, wholeSecond, type Line } from '#evidence/answer/text.js';
+import { wholeSecond, type Line } from '#evidence/answer/text.js';
 import { methodLine } from '#evidence/answer/token-audit-messages.js';
-import { outageLine, recoveryLine, sourceName } from '#evidence/certificate/messages.js';
-import { midpoint, type Difference } from '#evidence/certificate/statement.js';
+import { outageLine, recoveryLine } from '#evidence/certificate/messages.js';
+import { printedValues, type PrintedValues } from '#evidence/certificate/printed-values.js';
 import { countText } from '../reports/rendering/figures.js';
 import { clockName } from '../reports/rendering/names.js';
 import type { Block, Page, ResultBox } from '../reports/rendering/page.js';
@@ -34,38 +33,36 @@ export interface CertificateFacts {
   readonly isLaboratory: boolean;
   /** The nodes that signed the checkpoint of the receipt. */
   readonly signers: readonly { readonly node: string; readonly site: string }[];
-  /** The command that verifies the attachments. */
-  readonly command: string;
 }
 
 interface Context extends CertificateFacts {
   readonly language: Language;
   readonly words: CertificateMessages;
-  /** The short name of the time source, for formulas such as TSA − UTC(NICT). */
-  readonly reference: string;
+  readonly values: PrintedValues;
 }
 
 type Row = readonly [name: string, value: string];
 
+/** The reader fills in the fingerprint, because a forger would print the one of a forged genesis. */
+const VERIFY_COMMAND = 'taactl cert verify FILE.pdf --genesis-hash FINGERPRINT';
+
 export function certificatePage(facts: CertificateFacts, language: Language): Page {
   const { judged, names, isLaboratory } = facts;
-  const { serial, clusterId, audited, source } = judged.audit.statement;
+  const { clusterId, audited } = judged.audit.statement;
   const words = certificateMessages[language];
-  const reference = /^UTC\(\w+\)$/.test(source.name) ? source.name : words.reference;
-  const context: Context = { ...facts, language, words, reference };
-  const foot = [`${words.number} ${serial}`, clusterId, ...(isLaboratory ? [words.laboratoryMark] : [])];
+  const values = printedValues(judged.audit.statement);
+  const number = rowOf(values.number, language);
+  const context: Context = { ...facts, language, words, values };
+  const foot = [number.join(' '), clusterId, ...(isLaboratory ? [words.laboratoryMark] : [])];
   return {
     language,
     title: words.title,
     addressee: words.addressee(marked(names.subscriber, words) ?? audited.subscriber),
     issuer: marked(names.taa, words) ?? clusterId,
-    head: [
-      [words.number, String(serial)],
-      [words.asOf, secondText(judged.knownAt, context)],
-    ],
+    head: [number, [words.asOf, secondText(judged.knownAt, context)]],
     blocks: [
       ...warnings(context),
-      resultBox(context),
+      { ...verdictBox(context), lists: [scopeOf(context)] },
       { kind: 'facts', rows: parties(context) },
       ...namesNote(context),
       differences(context),
@@ -97,7 +94,7 @@ const warnings = ({ isLaboratory, judged, words }: Context): readonly ResultBox[
 ];
 
 /** The sentence says what the colour says, because filed copies are often black and white. */
-function resultBox({ judged, words }: Context): ResultBox {
+function verdictBox({ judged, words }: Context): ResultBox {
   const { answer, covered, doubts } = judged;
   if (answer === 'inDoubt') return box('bad', words.inDoubt);
   if (!covered) return box('bad', words.notPassed);
@@ -105,79 +102,74 @@ function resultBox({ judged, words }: Context): ResultBox {
   return box('warning', doubts.state === 'missing' ? words.withoutDoubtsFile : words.withoutCurrentDoubts);
 }
 
+/** A sheet is filed for years, and would otherwise read as a warranty for its whole validity. */
+function scopeOf(context: Context): ResultBox['lists'][number] {
+  const { judged, words } = context;
+  const { asOf } = judged.doubts;
+  const doubtsFile = asOf === null ? words.noDoubtsFile : words.doubtsFileOf(secondText(asOf, context));
+  return { title: words.scope, lines: [words.laterEvents, doubtsFile] };
+}
+
 function rowOf({ label, text, exact }: Line, language: Language): Row {
   return [label[language], exact === undefined ? text[language] : `${text[language]}\n${exact}`];
 }
 
 /** Who audited whose clock, when and how. */
-function parties({ judged, names, words, language }: Context): readonly Row[] {
-  const { clusterId, auditor, audited, sequence, measuredAt, tokenAudit, legs } = judged.audit.statement;
-  const named = (name: string | null, identifier: string): string =>
-    name === null ? identifier : `${marked(name, words)}  (${identifier})`;
-  const time = instant(midpoint(measuredAt), judged.leapTable)[language];
-  const rows: Row[] = [
-    [words.taa, named(names.taa, words.taaOf(clusterId, safeText(clockName(auditor))))],
-    [words.subscriber, named(names.subscriber, audited.subscriber)],
-    [words.tsa, named(names.tsa, audited.device)],
+function parties({ judged, names, words, values, language }: Context): readonly Row[] {
+  const { clusterId, auditor, tokenAudit, legs } = judged.audit.statement;
+  const named = (name: string | null, [label, identifier]: Row): Row => [
+    label,
+    name === null ? identifier : `${marked(name, words)}  (${identifier})`,
   ];
-  if (audited.distinguishedName !== null) rows.push([words.unit, safeText(audited.distinguishedName)]);
-  rows.push([words.audit, words.auditOf(time, sequence)]);
+  const rows: Row[] = [
+    named(names.taa, [values.taa.label[language], words.taaOf(clusterId, safeText(clockName(auditor)))]),
+    named(names.subscriber, rowOf(values.subscriber, language)),
+    named(names.tsa, rowOf(values.tsa, language)),
+  ];
+  if (values.unit !== null) rows.push(rowOf(values.unit, language));
+  rows.push(rowOf(values.audit, language));
   if (tokenAudit !== undefined) rows.push(rowOf(methodLine(tokenAudit, legs.tsaMinusTaa.samples), language));
   return rows;
 }
 
-/** `+0.001250`: milliseconds with every digit, so that the sheet states exactly what was signed. */
-function exactMs(ns: bigint): string {
-  const magnitude = abs(ns);
-  const digits = `${magnitude / 1_000_000n}.${String(magnitude % 1_000_000n).padStart(6, '0')}`;
-  if (ns === 0n) return digits;
-  return ns < 0n ? `-${digits}` : `+${digits}`;
-}
-
 /** The two measured links of the chain of traceability, and their sum. */
-function differences({ judged, words, reference }: Context): Block {
-  const { legs, result } = judged.audit.statement;
-  const row = (name: string, { low, offset, high }: Difference): readonly string[] => [
-    name,
-    ...[low, offset, high].map(exactMs),
-  ];
+function differences({ words, values, language }: Context): Block {
   return {
     kind: 'table',
     columns: [
       { title: words.difference, width: 1 },
       ...[words.low, words.estimate, words.high].map((title) => ({ title, width: 1, right: true })),
     ],
-    rows: [
-      row('TSA − TAA', legs.tsaMinusTaa),
-      row(`TAA − ${reference}`, legs.taaMinusUtc),
-      row(`TSA − ${reference}`, result),
-    ],
+    rows: values.differences.map(({ label, milliseconds }) => [label[language], ...milliseconds]),
   };
 }
 
 /** The verdict, what it rests on, and what became known later. */
 function terms(context: Context): readonly Row[] {
-  const { judged, signers, fingerprint, words, language, reference } = context;
+  const { judged, signers, fingerprint, words, values, language } = context;
   const { statement, checkpoint, recoveries } = judged.audit;
-  const { verdict, limits, validity, policy, source, outage } = statement;
-  const name = sourceName(source)[language];
-  const sourceText = source.oid === null ? name : `${name}\nOID ${source.oid}`;
+  const { outage } = statement;
   const nodes = signers.map((signer) => safeText(clockName(signer)));
   const circumstances = [...(outage ? [outageLine(outage)] : []), ...recoveries.map(recoveryLine)];
-  const findings = [...missingLines(judged), ...doubtLines(judged)];
+  const [validity, period] = rowOf(values.validity, language);
   return [
-    [words.verdict, words.verdictOf(words.verdicts[verdict], `TSA − ${reference}`, length(limits.offset))],
-    [
-      words.validity,
-      words.period(secondText(validity.from.tai, context), secondText(validity.to.tai, context)),
-    ],
-    [words.policy, words.policyOf(policy.oid)],
-    [words.source, safeText(sourceText)],
+    rowOf(values.verdict, language),
+    [validity, `${period}\n${words.afterValidity}`],
+    rowOf(values.policy, language),
+    rowOf(values.source, language),
     ...circumstances.map((line) => rowOf(line, language)),
     [words.signers, words.signersOf(nodes, countText(checkpoint.size))],
     [words.fingerprint, fingerprint],
-    ...findings.map((line) => rowOf(line, language)),
+    ...missingLines(judged).map((line) => rowOf(line, language)),
+    ...doubtLines(judged).map((line) => doubtRow(line, context)),
   ];
+}
+
+/** The verifiers' line for "no doubts" says that no faulty clock was reported. On a sheet, that would seem to rule out a later failed audit. */
+function doubtRow(line: Line, context: Context): Row {
+  const { judged, words, language } = context;
+  if (line.field !== 'doubts') return rowOf(line, language);
+  return [line.label[language], words.noDoubt(secondText(judged.doubts.asOf ?? judged.knownAt, context))];
 }
 
 function namesNote({ names, words }: Context): readonly Block[] {
@@ -185,8 +177,8 @@ function namesNote({ names, words }: Context): readonly Block[] {
   return hasName ? [{ kind: 'text', text: words.namesNote[names.origin], isSmall: true }] : [];
 }
 
-function verification({ words, command }: Context): readonly Block[] {
-  const steps = [words.saveStep, words.verifyStep, command, words.compareStep];
+function verification({ words }: Context): readonly Block[] {
+  const steps = [words.fingerprintStep, words.verifyStep(VERIFY_COMMAND), words.compareStep];
   return [
     { kind: 'heading', text: words.verification, begins: 'list' },
     { kind: 'text', text: steps.join('\n'), isSmall: true },

@@ -22,7 +22,7 @@ import {
 } from './source.js';
 import { readStampFile, type StampFile } from './stamp-file.js';
 import {
-  faultOf,
+  isAltered,
   isBareSignature,
   isFinding,
   isStamp,
@@ -134,12 +134,12 @@ async function withLaterRevisions<T extends Found>(
   compare: ReturnType<typeof revisionComparer>,
 ): Promise<readonly T[]> {
   const compared: T[] = [];
-  for (const one of found) {
-    const isAltered = isFinding(one) ? faultOf(one)?.answer === 'altered' : one.comparison === 'differs';
+  for (const one of found)
     compared.push(
-      one.revisionEnd === undefined || isAltered ? one : { ...one, later: await compare(one.revisionEnd) },
+      one.revisionEnd === undefined || isAltered(one)
+        ? one
+        : { ...one, later: await compare(one.revisionEnd) },
     );
-  }
   return compared;
 }
 

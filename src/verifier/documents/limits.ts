@@ -13,6 +13,8 @@ export const ZIP_LIMITS = {
   entryBytes: 100_000_000,
   totalBytes: 4_000_000_000,
 } as const;
+/** The attachments of a printed audit certificate. Each may be as large as the same evidence in a file, and each costs a verification. */
+export const PRINTED_LIMITS = { attachmentBytes: 10_000_000, doubtsFiles: 100 } as const;
 /** How much of the files that nobody asked about is hashed, in search of a renamed document. */
 export const MAX_NEIGHBOUR_BYTES = 1_000_000_000;
 

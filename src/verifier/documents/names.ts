@@ -12,6 +12,15 @@ export const PROOF_EXTENSION = '.proof';
 export const isEvidenceName = (name: string): boolean =>
   /\.(proof|evidence|tokens)$/i.test(name) && !LITTER.test(baseName(name));
 
+const certificateParts = ['p7m', 'receipt', 'doubts', 'genesis'] as const;
+export type CertificatePart = (typeof certificateParts)[number];
+
+/** What an attachment of a printed audit certificate holds, such as `cert-97.receipt` or `cert-97.2.doubts`; null for any other name. */
+export function certificatePartOf(name: string): CertificatePart | null {
+  const ending = /\bcert-\d+(?:\.\d+)?\.(\w+)$/.exec(name)?.[1];
+  return certificateParts.find((part) => part === ending) ?? null;
+}
+
 const LITTER =
   /^((eh)?thumbs\.db|desktop\.ini|\.ds_store|\.localized|\.directory|icon\r|\._.*|~\$.*|\.~lock\..*#|.*:zone\.identifier)$/i;
 /** The request for a token, the evidence about it, and what an interrupted save leaves. */

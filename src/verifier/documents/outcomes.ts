@@ -2,7 +2,7 @@
 
 import { codeOf } from '#base/thrown.js';
 import { DerError } from '#base/der.js';
-import { bidiIsolate, bilingual, type Bilingual } from '#evidence/answer/text.js';
+import { bidiIsolate, bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
 import type { TokenFault } from '#evidence/token/faults.js';
 import { LimitError } from './limits.js';
 import type { Fault, Outcome, RowAnswer } from './rows.js';
@@ -27,6 +27,13 @@ const notOpened = (en: string, ja: string): Outcome =>
 const attachment = notOpened(
   'the PDF has no stamp, and its attachment',
   'この PDF 自体にタイムスタンプはなく、添付ファイル',
+);
+
+const attachmentPart = bilingual('an attachment of the PDF', 'PDF の添付ファイル');
+
+const certificateHint = bilingual(
+  'the attachments are named like those of a printed audit certificate, which taactl cert verify checks; the verification page takes such a PDF only by itself',
+  '添付ファイルの名前から、印刷用の時刻差証明書と思われます。taactl cert verify で検証するか、検証ページにこの PDF を単独で指定してください',
 );
 
 export const outcomes = {
@@ -127,7 +134,11 @@ export const outcomes = {
     ),
   ),
   plainAttachment: attachment,
-  attachmentNotOpened: withUnopened(bilingual('an attachment of the PDF', 'PDF の添付ファイル'), attachment),
+  attachmentNotOpened: withUnopened(attachmentPart, attachment),
+  certificateAttached: withUnopened(attachmentPart, {
+    ...attachment,
+    reason: joinClauses(attachment.reason, certificateHint),
+  }),
   notCades: unjudged(
     outcome(
       'unreadable',

@@ -63,6 +63,9 @@ export type Found = StampFinding | BareSignature;
 
 export const isBareSignature = (found: Found): found is BareSignature => 'comparison' in found;
 export const isFinding = (found: Found): found is StampFinding => !isBareSignature(found);
+/** Whether the bytes that a stamp or a signature covers do not match it. */
+export const isAltered = (found: Found): boolean =>
+  isFinding(found) ? faultOf(found)?.answer === 'altered' : found.comparison === 'differs';
 
 export const isStamp = (finding: StampFinding): finding is StampFinding & FoundStamp => 'token' in finding;
 

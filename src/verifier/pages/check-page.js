@@ -19,7 +19,7 @@ import { checkOnPage, openPage } from './checking.js';
 import { documentOf, whenChosen } from './choosing.js';
 import { element, inLanguage, language, show } from './drawing.js';
 import { examine, isDocument, subjectOf } from './examination.js';
-import { isInFolder, readGivenFile, readRoots, withFiles } from './given-files.js';
+import { findPrintedCertificate, isInFolder, readGivenFile, readRoots, withFiles } from './given-files.js';
 import { kindWords } from './input-messages.js';
 import { fetchLists, findFetchedList, wasAskedFor } from './list-fetching.js';
 import { awaitsList, listsRequest, oneMoreStep } from './missing-lists.js';
@@ -74,6 +74,8 @@ async function answer(run) {
       outsideDateRoots: await readRoots([...outside.files].map(documentOf)),
     }),
   };
+  const printed = await findPrintedCertificate(files);
+  if (run !== current) return;
   const page = openPage(builtIn, run.now, run.demand);
   form.hidden = page === null;
   if (page === null) return report(run, headlines.damaged);
@@ -83,12 +85,18 @@ async function answer(run) {
   ].filter((section) => section !== null);
   const asksMoment = files.length > 0 && subjectOf({ files, builtIn }) === 'audits';
   byId('moment').hidden = !asksMoment;
-  for (const field of [from, until]) field.parentElement.hidden = asksMoment;
+  for (const field of [from, until]) field.parentElement.hidden = asksMoment || printed !== null;
   if (files.length === 0) {
     const lead = joinSentences(headlines.waiting.lead, page.pools === null ? needsGenesis : null);
     return report(run, { ...headlines.waiting, lead });
   }
-  const request = { files, builtIn, at: asksMoment ? at.value : '', published: published?.value ?? '' };
+  const request = {
+    files,
+    printed,
+    builtIn,
+    at: asksMoment ? at.value : '',
+    published: published?.value ?? '',
+  };
   const outcome = examine({ ...request, ...run.demand }, run.now);
   return outcome.is === 'documents'
     ? checkDocuments(run, page, outcome.trusted)

@@ -9,6 +9,7 @@ import { orNull } from '#base/cbor-reader.js';
 import { nodeVerifier } from '#base/crypto.js';
 import type { CheckOptions } from '../documents/check.js';
 import { demandConfirmed } from '../documents/confirmed.js';
+import type { PrintedEvidence, PrintedFault } from '../documents/printed-certificate.js';
 import { readInstant } from '#platform/files/written-instant.js';
 import { WrittenValueError } from '#platform/files/written-value.js';
 import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
@@ -29,7 +30,7 @@ import {
   kindOfEvidence,
   looksLikeToken,
 } from '#evidence/file-kinds.js';
-import { hashGenesisFile } from '#evidence/fingerprint.js';
+import { hashGenesisFile, parseFingerprints } from '#evidence/fingerprint.js';
 import { decodeSignedGenesis, GenesisError, verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
 import { isDoubtsFile, judgeMoment, type Asked, type JudgedMoment } from '#evidence/moment/index.js';
 import { decodeReceipt } from '#evidence/log/receipt.js';
@@ -79,6 +80,8 @@ export const genesesIn = (builtIn: BuiltIn | undefined): readonly Uint8Array[] =
 export interface VerifyRequest extends PoolOptions, Pick<CheckOptions, 'confirmed'> {
   readonly builtIn?: BuiltIn;
   readonly files: readonly GivenFile[];
+  /** What `findPrintedCertificate` has found among the files. */
+  readonly printed?: PrintedEvidence | PrintedFault | null;
   /** A moment as it was typed; empty for none. */
   readonly at: string;
   /** The fingerprints that the TAAs published, as they were typed; empty for none. */
@@ -92,6 +95,7 @@ export type InputProblem =
   | 'genesis'
   | 'ownGenesis'
   | 'fingerprints'
+  | 'fingerprintForPrinted'
   | 'moment'
   | 'document'
   | 'oneKind'
@@ -110,7 +114,14 @@ export interface TrustedGenesis extends VerifiedGenesis {
 
 export type VerifyOutcome =
   | { readonly is: 'lacking'; readonly lack: InputProblem }
-  | ({ readonly is: 'refused' } & Refusal)
+  /** `isAttached`: the evidence is that of a printed certificate. */
+  | ({ readonly is: 'refused'; readonly isAttached?: true } & Refusal)
+  | { readonly is: 'unopened'; readonly fault: PrintedFault }
+  | {
+      readonly is: 'attachedCertificate';
+      readonly trusted: TrustedGenesis;
+      readonly judged: JudgedCertificate;
+    }
   /** The caller checks the documents, which takes asynchronous reads. Without a genesis it finds only changes. */
   | { readonly is: 'documents'; readonly trusted: readonly TrustedGenesis[] }
   /** A token that coverage statements or several TAAs decide, or that lacks a demanded confirmation, so that there are no audits to show. */
@@ -192,9 +203,12 @@ export function subjectOf({
   return hasProof || (hasOwnEvidence && !hasAudits(files)) ? 'token' : 'audits';
 }
 
+const hasGenesis = ({ builtIn, files }: VerifyRequest): boolean =>
+  genesesIn(builtIn).length > 0 || hasKind(files, 'genesis');
+
 function examineDocuments(request: VerifyRequest): VerifyOutcome {
-  const hasGenesis = genesesIn(request.builtIn).length > 0 || hasKind(request.files, 'genesis');
-  if (!hasGenesis && !hasKind(request.files, 'proof', 'evidence')) return { is: 'documents', trusted: [] };
+  if (!hasGenesis(request) && !hasKind(request.files, 'proof', 'evidence'))
+    return { is: 'documents', trusted: [] };
   const trusted = trustOf(request);
   return 'is' in trusted ? trusted : { is: 'documents', trusted };
 }
@@ -240,7 +254,7 @@ export function examine(request: VerifyRequest, now: TaiNs = taiFromDate(Date.no
 function withConfirmation(outcome: VerifyOutcome, request: VerifyRequest): VerifyOutcome {
   if (outcome.is === 'token')
     return { ...outcome, verdict: outcome.verdict && demandConfirmed(outcome.verdict) };
-  if (outcome.is === 'lacking' || outcome.is === 'refused' || outcome.is === 'documents') return outcome;
+  if (['lacking', 'refused', 'unopened', 'documents'].includes(outcome.is)) return outcome;
   const [token] = filesOf(request, 'token').map(readToken);
   if (outcome.is !== 'moment' || token === undefined || 'fault' in token) return lacking('tokenForConfirmed');
   const verdict = demandConfirmed(verdictOfMoment(outcome.judged));
@@ -251,6 +265,7 @@ function withConfirmation(outcome: VerifyOutcome, request: VerifyRequest): Verif
 
 function examineSubject(request: VerifyRequest, now: TaiNs): VerifyOutcome {
   if (request.outsideDateRoots?.length === 0) return lacking('readableRoots');
+  if (request.printed != null) return examinePrinted(request, request.printed);
   const subject = subjectOf(request);
   if (subject === 'documents') return examineDocuments(request);
   if (subject === 'token') return examineToken(request, now);
@@ -265,11 +280,42 @@ function examineSubject(request: VerifyRequest, now: TaiNs): VerifyOutcome {
     return lacking('oneOfEach');
   const trusted = trustOf(request);
   if ('is' in trusted) return trusted;
-  // These files are all of one TAA, and every other TAA refuses them.
-  const outcomes = trusted.map((one) => examineUnder(request, one));
+  return outcomeOfOwnTaa(trusted.map((one) => examineUnder(request, one)));
+}
+
+/** @param outcomes one for each trusted TAA. The files are all of one TAA, and every other TAA refuses them. */
+function outcomeOfOwnTaa(outcomes: readonly VerifyOutcome[]): VerifyOutcome {
   const rankOf = (outcome: VerifyOutcome): number =>
     outcome.is !== 'refused' ? 0 : answerOfRefusal(outcome.codes) === null ? 2 : 1;
   return outcomes.reduce((a, b) => (rankOf(b) < rankOf(a) ? b : a));
+}
+
+/** Whoever wrote the PDF chose its genesis. So that genesis is used only in place of a missing one, and only with its typed fingerprint. */
+function examinePrinted(request: VerifyRequest, printed: PrintedEvidence | PrintedFault): VerifyOutcome {
+  if (!printed.ok) return { is: 'unopened', fault: printed };
+  if (hasKind(request.files, 'unknown', 'tooLarge', 'unreadable')) return lacking('knownFiles');
+  if (request.outsideDateRoots !== undefined) return lacking('proofForOutsideDate');
+  const files = [...request.files];
+  if (!hasGenesis(request) && printed.genesis !== null) {
+    if (parseFingerprints(request.published)?.length === 0) return lacking('fingerprintForPrinted');
+    files.push({ kind: 'genesis', bytes: printed.genesis });
+  }
+  const trusted = trustOf({ ...request, files });
+  if ('is' in trusted) return trusted;
+  const doubts = [...printed.doubts, ...filesOf(request, 'doubts')];
+  return outcomeOfOwnTaa(trusted.map((one) => examineAttached({ ...printed, doubts }, one)));
+}
+
+function examineAttached(
+  { certificate, receipt, doubts }: PrintedEvidence,
+  trusted: TrustedGenesis,
+): VerifyOutcome {
+  const trust = trustOfGenesis(trusted.genesis);
+  const audit = verifyCertificateBundle(certificate, receipt, trust, nodeVerifier);
+  const judged = audit.ok ? judgeCertificate(audit, doubts, trust, nodeVerifier) : audit;
+  return judged.ok
+    ? { is: 'attachedCertificate', trusted, judged }
+    : { ...judged, is: 'refused', isAttached: true };
 }
 
 function examineUnder(request: VerifyRequest, trusted: TrustedGenesis): VerifyOutcome {
@@ -286,11 +332,7 @@ type TrustedGeneses = readonly [TrustedGenesis, ...TrustedGenesis[]];
  * each needs its typed fingerprint. The SHA-256 of a genesis file identifies that genesis as surely, so it counts as its fingerprint.
  */
 function trustOf(request: VerifyRequest): TrustedGeneses | VerifyOutcome {
-  const published = request.published
-    .normalize('NFKC')
-    .toLowerCase()
-    .replace(/[\s:,;、-]/g, '');
-  const values: readonly string[] = published.match(/[0-9a-f]{64}/g) ?? [];
+  const values = parseFingerprints(request.published);
   const verified = (files: readonly Uint8Array[]) =>
     distinctGeneses(files.map((file) => verifyGenesis(file, nodeVerifier)));
   try {
@@ -299,7 +341,7 @@ function trustOf(request: VerifyRequest): TrustedGeneses | VerifyOutcome {
     const [first, ...further] = all;
     const hashes = all.map(({ hash }) => hexOf(hash));
     if (first === undefined) return lacking('genesis');
-    if (values.join('') !== published) return lacking('readableHash');
+    if (values === null) return lacking('readableHash');
     const files = [...genesesIn(request.builtIn), ...filesOf(request, 'genesis')].map(hashGenesisFile);
     const typed = values.map(
       (value) => files.find(({ fileHash }) => fileHash === value)?.fingerprint ?? value,

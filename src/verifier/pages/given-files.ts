@@ -3,9 +3,14 @@
 import { equalBytes, latin1Of } from '#base/bytes.js';
 import { baseName, isEvidenceName, isSkippedName } from '../documents/names.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
+import {
+  readPrintedCertificate,
+  type PrintedEvidence,
+  type PrintedFault,
+} from '../documents/printed-certificate.js';
 import { readBetween, withOpenFile, type ByteSource, type DocumentFile } from '../documents/source.js';
 import { MAX_PROOF_BYTES } from '#evidence/proof/file.js';
-import { certificatesIn, recognise, type FileKind, type GivenFile } from './examination.js';
+import { certificatesIn, isDocument, recognise, type FileKind, type GivenFile } from './examination.js';
 
 /** The same limit as `taactl` sets for a genesis and for evidence. */
 const MAX_FILE_BYTES = 10_000_000;
@@ -35,6 +40,22 @@ async function recogniseIn(name: string, source: ByteSource): Promise<GivenFile>
   return source.size > (isEvidenceName(name) ? MAX_PROOF_BYTES : MAX_FILE_BYTES)
     ? withoutBytes('tooLarge')
     : recognise(await source.read(0, source.size));
+}
+
+/** An unrecognised file may be a damaged doubts file, for which the visitor gets a message. */
+const besidePrinted: readonly FileKind[] = ['genesis', 'doubts', 'unknown'];
+
+/**
+ * The attachments of a printed audit certificate, if the files ask about nothing else. Beside another document or a stamp, or with a stamp
+ * inside, the PDF stays a document, so that attaching a certificate to a document never replaces that document's answer. Never throws.
+ */
+export async function findPrintedCertificate(
+  files: readonly PageFile[],
+): Promise<PrintedEvidence | PrintedFault | null> {
+  const [file, second] = files.filter(({ kind }) => !besidePrinted.includes(kind));
+  if (file === undefined || second !== undefined || !isDocument(file)) return null;
+  const { evidence, isStamped, holdsOnlyCertificate } = await readPrintedCertificate(file);
+  return holdsOnlyCertificate && !isStamped ? evidence : null;
 }
 
 /** The certificates in the files that were chosen for an outside date. Empty if one of them has none, so that no file is silently ignored. */

@@ -88,6 +88,13 @@ export const inputProblemMessages: Readonly<
       'ジェネシスが複数あります。ジェネシスは誰でも作成できるため、各 TAA が公表している識別値を、空白で区切ってすべて入力してください。心当たりのないジェネシスは、一覧から外してください。',
     ),
   ],
+  fingerprintForPrinted: [
+    bilingual('Type the fingerprint of the TAA', 'TAA の識別値を入力してください'),
+    bilingual(
+      'An audit certificate is attached to this PDF. To verify the certificate, type the fingerprint that the TAA publishes, or add the TAA’s file “genesis”. Take either from the TAA, and not from the PDF or its sender.',
+      'この PDF には時刻差証明書が添付されています。検証するには、TAA が公表している識別値を入力するか、TAA のファイル「genesis」を追加してください。いずれも、この PDF やその提供者からではなく、TAA から入手してください。',
+    ),
+  ],
   moment: [
     bilingual('Which moment?', '時点を指定してください'),
     bilingual(

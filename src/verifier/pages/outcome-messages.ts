@@ -31,6 +31,11 @@ import {
 import { asSentences, explainAnswer } from '#evidence/answer/reason.js';
 import { inHolderTerms } from '../documents/holder-terms.js';
 import { outcomes } from '../documents/outcomes.js';
+import {
+  aboutAttachments,
+  comparisonLines,
+  describeAttachedCertificate,
+} from '../documents/printed-messages.js';
 import { shownAnswer } from '#evidence/answer/plain-yes.js';
 import { headwords, timeText, warned } from '../documents/table.js';
 import { isCovered } from '../documents/rows.js';
@@ -48,6 +53,15 @@ export function answerOf(finding: VerifyOutcome, now: TaiNs): Presentation {
     }
     case 'refused':
       return refusalOf(finding);
+    case 'unopened':
+      return {
+        tone: 'doubt',
+        title: bilingual('The attached certificate cannot be read', '添付の時刻差証明書を読み取れません'),
+        lead: asSentences(finding.fault.reason),
+        sections: [],
+      };
+    case 'attachedCertificate':
+      return withGenesisCaveat(attachedAnswer(finding.judged), finding.trusted);
     case 'documents':
       return {
         tone: 'plain',
@@ -66,9 +80,10 @@ export function answerOf(finding: VerifyOutcome, now: TaiNs): Presentation {
   }
 }
 
-export function refusalOf(refusal: Refusal): Presentation {
+export function refusalOf(refusal: Refusal & { readonly isAttached?: true }): Presentation {
   const { codes, message } = refusal;
-  const { tone, title } = describeRefusal(refusal);
+  const words = describeRefusal(refusal);
+  const { tone, title, scope } = refusal.isAttached ? aboutAttachments(words) : words;
   const detail = {
     label: bilingual('In detail', '詳細（英語）'),
     text: untranslated(bidiIsolate(message)),
@@ -77,7 +92,7 @@ export function refusalOf(refusal: Refusal): Presentation {
   return {
     tone,
     title,
-    lead: untranslated(''),
+    lead: scope ?? untranslated(''),
     sections: [{ heading: bilingual('For an expert', '専門家向けの情報'), lines: [detail] }],
   };
 }
@@ -156,6 +171,15 @@ function certificateAnswer(judged: JudgedCertificate): Presentation {
     'この証明書が証明するのは、1 回の測定の結果です。別の時点について検証するには、時点を入力するか、タイムスタンプトークンを追加してください。',
   );
   return { ...shown, lead: joinSentences(shown.lead, hint) };
+}
+
+function attachedAnswer(judged: JudgedCertificate): Presentation {
+  const shown = toPresentation(describeAttachedCertificate(judged), []);
+  const comparison = {
+    heading: bilingual('Compare with the sheet', '書面との照合'),
+    lines: comparisonLines(judged.audit.statement),
+  };
+  return { ...shown, sections: [...shown.sections, comparison, auditSection(judged.audit)] };
 }
 
 function tokenAnswer({ genTime, verdict }: Extract<VerifyOutcome, { is: 'token' }>): Presentation {

@@ -254,12 +254,12 @@ test.serial('the commands of docs/guides/audit/auditor.md run as written', async
   const auditorFiles = connection(cluster.files.enrol('auditor', 'auditor-2'), cluster.ports);
   const [, endpoints = '', , ca = '', , cert = '', , key = ''] = auditorFiles;
   cpSync(cluster.files.genesisFile, file('genesis'));
-  const [certificates = '', printing = '', offline = '', running = '', resumed = ''] = [
+  const [certificates = '', printing = '', verifying = '', offline = '', running = '', resumed = ''] = [
     'guides/audit/auditor.md',
     'guides/audit/verify-log.md',
   ].flatMap((page) => runnableBlocks(page));
   const environment = { TAACTL_ENDPOINTS: endpoints, TAACTL_CA: ca, TAACTL_CERT: cert, TAACTL_KEY: key };
-  for (const script of [certificates, printing, running]) {
+  for (const script of [certificates, printing, verifying, running]) {
     const ran = runInShell(script, directory, environment);
     t.is(ran.code, 0, ran.err + ran.out);
   }

@@ -34,6 +34,9 @@ export const NO_EVIDENCE =
 const DER_SEQUENCE = 0x30;
 const PDF_HEADER = bytesOf('%PDF-');
 
+export const isPdf = (bytes: Uint8Array): boolean =>
+  equalBytes(bytes.subarray(0, PDF_HEADER.length), PDF_HEADER);
+
 export const readEvidenceFile = (file: string, flag = 'FILE'): Uint8Array =>
   withoutArmour(readFileOf(flag, file));
 
@@ -133,9 +136,9 @@ function readAnchors(file: string): readonly ProvingAnchor[] {
 
 export function readCertificateInput(file: string): CertificateInput {
   const bytes = readEvidenceFile(file);
-  if (equalBytes(bytes.subarray(0, PDF_HEADER.length), PDF_HEADER))
+  if (isPdf(bytes))
     throw usageError(
-      `${file} is a PDF; for a printed certificate, save its attachments (pdfdetach -saveall) and give those; for a time-stamped document, run taactl check`,
+      `${file} is a PDF; for a printed certificate, run taactl cert verify; for a time-stamped document, run taactl check`,
     );
   return bytes[0] === DER_SEQUENCE
     ? { certificate: bytes, receipt: null }

@@ -15,6 +15,7 @@ import {
   asJustFetched,
   describeMoment,
   describeRefusal,
+  type AnswerWords,
 } from '#evidence/answer/messages.js';
 import {
   trustOfGenesis,
@@ -52,6 +53,9 @@ import {
   type CertificateInput,
 } from './files.js';
 import { certificateLines, fileLines, fingerprintLine, refusalLines, verifiedLine } from './details.js';
+import { describePrinted, printedJson, readPrintedInput, type PrintedInput } from './printed.js';
+import { chooseGenesis } from './trusted-genesis.js';
+import { aboutAttachments } from '#verifier/documents/printed-messages.js';
 import { parsePdfFlags, writePdf, type PdfRequest } from './pdf.js';
 import { fileLanguage, languageOption, terminalLanguage } from '../../cli/language.js';
 import { parseInstant } from '../../cli/durations.js';
@@ -70,9 +74,9 @@ import {
 import { command } from '../../cli/options.js';
 import type { Json } from '../../../shared/output/output.js';
 import { recoveryJson } from '../recovery/answers.js';
-import { print, requireSetting, resolveFlags, warnerOf, type Session } from '../../cli/settings.js';
+import { print, warnerOf, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
-import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
+import { readFileOf } from '#operations/operator/trust.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
@@ -85,10 +89,11 @@ export const verifyCommand = command(
   {
     summary: 'Verify a certificate with its receipt, or the evidence about a moment',
     details:
-      'It works offline, and trusts only the genesis. With --pdf it also prints the certificate for filing.',
+      'It works offline, and trusts only the genesis. With --pdf it also prints the certificate for filing. Of such a PDF it verifies the attached certificate, and not the printed text.',
     examples: [
       'taactl cert verify audit-7.p7m --receipt audit-7.receipt --genesis genesis',
       'taactl cert verify audit-7.receipt --genesis genesis --pdf audit-7.pdf --language ja',
+      'taactl cert verify audit-7.pdf --genesis-hash FINGERPRINT',
       'taactl cert verify contract.pdf.proof --token contract.tsr --genesis genesis --language ja',
       'taactl cert verify contract.bracket --token contract.tsr --genesis genesis',
     ],
@@ -99,7 +104,7 @@ export const verifyCommand = command(
       .positional(
         'file',
         requiredString(
-          'certificate, receipt, doubts file, proof file, or the bracket of taactl cert get --at',
+          'certificate, receipt, printed certificate (PDF), doubts file, proof file, or the bracket of taactl cert get --at',
         ),
       )
       .positional('next', {
@@ -109,6 +114,12 @@ export const verifyCommand = command(
           'further receipts, brackets, supplements, list files or doubts files; those that cert get wrote beside a bracket are found',
       })
       .option('receipt', optionalString('the receipt of the certificate'))
+      .option(
+        'genesis-hash',
+        optionalString(
+          "the TAA's published fingerprint; any other genesis is refused. With it, a printed certificate needs no --genesis",
+        ),
+      )
       .option('doubts', optionalString('the doubts file of the TSA; by default NAME.doubts beside FILE'))
       .option(
         'at',
@@ -133,20 +144,25 @@ export const verifyCommand = command(
       .conflicts('at', 'token'),
   async (given, session) => {
     const flags = { ...given, language: terminalLanguage(given, session) };
-    const genesisFile = requireSetting(
-      resolveFlags(flags, session),
-      'genesis',
-      'evidence is verified against it',
-    );
+    const named = [flags.file, ...(flags.next ?? [])];
+    const printed = await readPrintedInput(named, flags);
+    const trusted = chooseGenesis(flags, session, printed);
     const asked = momentFromFlags(flags);
-    const { genesis, hash, bytes } = readGenesisFile(genesisFile);
+    if (!trusted.ok) {
+      printRefusal({ flags, session, hash: trusted.expected }, trusted);
+      return;
+    }
+    const { genesis, hash, bytes } = trusted;
     const pdf = parsePdfFlags(flags, bytes, fileLanguage(given));
     const run: Verification = { flags, session, genesis, hash: hexOf(hash), isTheirs: false };
-    const named = [flags.file, ...(flags.next ?? [])];
     if (asked === null && (flags.tsaRoots ?? flags.anchors) !== undefined)
       throw usageError(
         '--tsa-roots and --anchors are for the answer about a moment; give --at TIME or --token FILE',
       );
+    if (printed !== null) {
+      await answerCertificate(run, withGivenDoubts(printed, named, flags), pdf);
+      return;
+    }
     const misplaced = named.find((name) => readAnchorsFile(readEvidenceFile(name)) !== null);
     if (misplaced !== undefined)
       throw usageError(
@@ -313,19 +329,40 @@ function printMoment(run: Verification, judged: JudgedMoment | MomentRefusal, de
 interface OneCertificate extends CertificateInput {
   readonly doubts: readonly Uint8Array[];
   readonly used: Fields;
+  /** The PDF to which the evidence was attached. */
+  readonly printed?: PrintedInput;
+}
+
+/** The sender of a PDF chose its doubts file, so the reader's own files count too. */
+function withGivenDoubts(
+  printed: PrintedInput,
+  named: readonly string[],
+  flags: AnswerFlags & { readonly doubts?: string | undefined },
+): OneCertificate {
+  const given = doubtsFilesOf(named, flags.doubts);
+  const names = given.map(({ name }) => name);
+  return {
+    certificate: printed.certificate,
+    receipt: printed.receipt,
+    doubts: [...printed.doubts, ...given.map(({ bytes }) => bytes)],
+    used: lineFields(fileLines([], names), flags.language),
+    printed,
+  };
 }
 
 /** Prints whether the certificate can be relied on. A certificate in doubt gets its PDF too, because the sheet shows the doubt. */
 async function answerCertificate(
   run: Verification,
-  { certificate, receipt, doubts, used }: OneCertificate,
+  { certificate, receipt, doubts, used, printed }: OneCertificate,
   pdf: PdfRequest | null,
 ): Promise<void> {
   const trust = trustOfGenesis(run.genesis);
   const audit = verifyCertificateBundle(certificate, receipt, trust, nodeVerifier);
   const judged = audit.ok ? judgeCertificate(audit, doubts, trust, nodeVerifier) : audit;
+  const origin = printed === undefined ? {} : { attachedTo: printedJson(printed) };
   if (!judged.ok) {
-    printRefusal(run, judged, { fields: audit.ok ? used : [], document: {} });
+    const words = printed === undefined ? describeRefusal(judged) : aboutAttachments(describeRefusal(judged));
+    printRefusal(run, judged, { fields: audit.ok ? used : [], document: origin }, words);
     if (pdf !== null)
       warnerOf(run.session)(`${pdf.file} is not written, because the evidence does not verify`);
     return;
@@ -336,8 +373,8 @@ async function answerCertificate(
   printAnswer(
     run.session,
     run.flags,
-    describeCertificate(judged),
-    { ...document, ...verifiedJson(run, judged), ...(pdf && { pdf: pdf.file }) },
+    printed === undefined ? describeCertificate(judged) : describePrinted(judged, printed),
+    { ...document, ...origin, ...verifiedJson(run, judged), ...(pdf && { pdf: pdf.file }) },
     [...fields, ...trustFields(run), ...written],
   );
   setExitCode(run, judged);
@@ -374,15 +411,16 @@ function setExitCode({ flags, session }: Verification, { answer, covered }: Judg
 }
 
 function printRefusal(
-  { flags, session, hash }: Verification,
+  { flags, session, hash }: Pick<Verification, 'flags' | 'session' | 'hash'>,
   refusal: Refusal,
   details?: AnswerDetails,
+  words: AnswerWords = describeRefusal(refusal),
 ): void {
   const { codes, message } = refusal;
   if (codes.some((code) => code === 'NO_SUCH_SECOND')) throw usageError(`--at: ${message}`);
   const answer = answerOfRefusal(codes);
   const document = { verified: false, reasons: codes, message, answer, covered: false, trustedGenesis: hash };
-  printAnswer(session, flags, describeRefusal(refusal), { ...details?.document, ...document }, [
+  printAnswer(session, flags, words, { ...details?.document, ...document }, [
     ...lineFields(refusalLines(refusal), flags.language),
     ...(details?.fields ?? []),
     ...lineFields([fingerprintLine(hash, false)], flags.language),

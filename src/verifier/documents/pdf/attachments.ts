@@ -1,25 +1,65 @@
-/** Lists the files that a PDF embeds (ISO 32000-2 §7.11.4). They are never opened. */
+/** Lists and reads the files that a PDF embeds (ISO 32000-2 §7.11.4). The check of documents reads only their names. */
 
-import { requireWithin } from './errors.js';
-import { isDictionary, type Dictionary, type Entry } from './objects.js';
+import { certificatePartOf } from '../names.js';
+import { malformed, requireWithin } from './errors.js';
+import { isDictionary, isStream, type Dictionary, type Entry, type Stream } from './objects.js';
 import type { Revision } from './revision.js';
 import { readStructure } from './structure.js';
 
-/** Data, pictures and the editable copies that office programs embed. No stamp would be found in such a file. */
-const PLAIN_NAME = /\.(txt|[ct]sv|xml|json|png|jpe?g|gif|tiff?|od[tsp]|(doc|xls|ppt)x)$/i;
+export interface Attachment {
+  readonly name: string;
+  /** Null if the PDF only names the file. */
+  readonly stream: Stream | null;
+}
 
-/** `plain` if the name of each attachment shows that it holds no stamps. @throws PdfError */
+/** Data, pictures and the editable copies that office programs embed. No stamp would be found in such a file. */
+export const isPlainName = (name: string): boolean =>
+  /\.(txt|[ct]sv|xml|json|png|jpe?g|gif|tiff?|od[tsp]|(doc|xls|ppt)x)$/i.test(name);
+
+/**
+ * `plain` if the name of each attachment shows that it holds no stamps. Otherwise the first other name decides: `certificate` if a printed
+ * audit certificate gives that name to an attachment.
+ * @throws PdfError
+ */
 export async function attachmentsOf(
   revision: Revision,
   catalog: Dictionary,
-): Promise<'none' | 'plain' | 'other'> {
+): Promise<'none' | 'plain' | 'certificate' | 'other'> {
+  const files = await findSpecifications(revision, catalog);
+  for (const file of files) {
+    const name = (await readName(revision, file)) ?? '';
+    if (!isPlainName(name)) return certificatePartOf(name) === null ? 'other' : 'certificate';
+  }
+  return files.length === 0 ? 'none' : 'plain';
+}
+
+/** A PDF may list an attachment in several places, and it is returned once. @throws PdfError */
+export async function listAttachments(revision: Revision): Promise<readonly Attachment[]> {
+  const catalog = await revision.dictionary(revision.trailer.get('Root'));
+  const attachments = new Map<string, Attachment>();
+  for (const file of await findSpecifications(revision, catalog)) {
+    const name = await readName(revision, file);
+    if (name === null && revision.decryption !== null) throw revision.decryption.failure();
+    const stream = await findStream(revision, file);
+    attachments.set(`${stream?.start} ${name}`, { name: name ?? '', stream });
+  }
+  return [...attachments.values()];
+}
+
+/** All attachments of a file share its limit of inflated bytes. @throws PdfError */
+export async function readAttachment(revision: Revision, { stream }: Attachment): Promise<Uint8Array> {
+  if (stream === null) throw malformed('an attachment has no data');
+  const decrypt = await revision.decryption?.wholeDecrypter(stream, (entry) => revision.resolve(entry));
+  return revision.file.decode(stream, decrypt);
+}
+
+async function findSpecifications(revision: Revision, catalog: Dictionary): Promise<readonly Entry[]> {
   const files = [
     ...(await revision.list(catalog.get('AF'))),
     ...(await readStructure(revision)).attachedFiles,
   ];
   await addLeaves(revision, (await revision.dictionary(catalog.get('Names'))).get('EmbeddedFiles'), files, 0);
-  for (const file of files) if (!(await isPlain(revision, file))) return 'other';
-  return files.length === 0 ? 'none' : 'plain';
+  return files;
 }
 
 /** The list of a name tree has keys and values in turn. */
@@ -31,10 +71,25 @@ async function addLeaves(revision: Revision, entry: Entry, leaves: Entry[], dept
   for (const kid of await revision.list(node.get('Kids'))) await addLeaves(revision, kid, leaves, depth + 1);
 }
 
-async function isPlain(revision: Revision, file: Entry): Promise<boolean> {
+/** The last characters of a name tell its kind. Keeping only these bounds the memory, although many attachments may share one long name. */
+const NAME_CHARACTERS = 256;
+
+/** Only the ASCII characters of the result are right. @returns null if the name cannot be decrypted */
+async function readName(revision: Revision, file: Entry): Promise<string | null> {
   const specification = await revision.resolve(file);
-  if (!isDictionary(specification)) return false;
+  if (!isDictionary(specification)) return '';
   const name = await revision.text(specification.get('UF') ?? specification.get('F'));
-  // UTF-16 has a NUL before each letter of the extension.
-  return PLAIN_NAME.test(name?.replaceAll('\0', '') ?? '');
+  if (name === null) return null;
+  revision.file.spendOnBytes(name.length);
+  // UTF-16 has a NUL before each ASCII letter. Joining makes a copy, while a slice would keep the whole name in memory.
+  const characters = name.slice(-NAME_CHARACTERS).split('');
+  return characters.filter((character) => character !== '\0').join('');
+}
+
+async function findStream(revision: Revision, file: Entry): Promise<Stream | null> {
+  const specification = await revision.resolve(file);
+  if (!isDictionary(specification)) return null;
+  const embedded = await revision.dictionary(specification.get('EF'));
+  const stream = await revision.resolve(embedded.get('UF') ?? embedded.get('F'));
+  return isStream(stream) ? stream : null;
 }

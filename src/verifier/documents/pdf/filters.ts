@@ -1,4 +1,4 @@
-/** Decodes cross-reference streams and object streams (ISO 32000-2 §7.4.4). No other stream is ever decoded. */
+/** Decodes cross-reference streams, object streams and the attachments of a printed certificate (ISO 32000-2 §7.4.4). No other stream is decoded. */
 
 import { inflate } from '#base/inflate.js';
 import { ambiguous, malformed, requireWithin } from './errors.js';

@@ -24,6 +24,7 @@ const HIDING_PLACES = /\/(ObjStm|EmbeddedFile|FileAttachment|AF\b|UR3|[A-Za-z]{0
 const unopenedAttachments = {
   none: null,
   plain: outcomes.plainAttachment,
+  certificate: outcomes.certificateAttached,
   other: outcomes.attachmentNotOpened,
 };
 

@@ -1,5 +1,7 @@
 /** `taactl cert verify --pdf`: what the printed certificate shows, and that its attachments prove it. */
 
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -13,7 +15,6 @@ import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { printCertificate } from '#operations/auditor/printed-certificate.js';
 import { certificatePage } from '#reporting/certificates/page.js';
 import { pdfOf } from '#reporting/reports/rendering/pdf.js';
-import { examine, recognise } from '#verifier/pages/examination.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { signGenesis } from '../../../support/evidence/genesis-fixture.js';
@@ -25,6 +26,7 @@ import {
   trust,
   type Story,
 } from '../../../support/evidence/stories/certificate-stories.js';
+import { testWith } from '../../../support/test-with.js';
 import {
   pagesOf,
   saveAttachments,
@@ -76,14 +78,18 @@ function addDoubt(tsa: AuditedDevice, seconds: bigint): void {
   tsa.order({ command: 'addDoubt', node: 'n1', since: SINCE, until, reason: 'found' });
 }
 
-/** Saves the attachments, and verifies them in both ways that the sheet states. */
-async function followSheet({ file, text }: { readonly file: string; readonly text: string }) {
-  const { folder, names } = saveAttachments(file);
-  const [, command = ''] = /^taactl (cert verify [^]*?\.genesis)$/m.exec(text) ?? [];
-  const args = command.split(/\s+/).map((word) => (names.includes(word) ? join(folder, word) : word));
-  const files = names.map((name) => recognise(readFileSync(join(folder, name))));
-  const onPage = examine({ files, at: '', published: '' });
-  return { names, onPage, result: (await taactl([...args, '-o', 'json'])).json() };
+/** Verifies the PDF with the command that its sheet states. */
+async function followSheet(
+  { file, text }: { readonly file: string; readonly text: string },
+  genesis: Uint8Array,
+) {
+  const [, command = ''] = /taactl (cert verify FILE.*)$/m.exec(text) ?? [];
+  const blanks: Readonly<Record<string, string>> = {
+    'FILE.pdf': file,
+    FINGERPRINT: hexOf(verifyGenesis(genesis, nodeVerifier).hash),
+  };
+  const args = command.split(' ').map((word) => blanks[word] ?? word);
+  return (await taactl([...args, '-o', 'json'])).json();
 }
 
 const companies = ['--issuer', '例示時刻配信株式会社', '--subscriber-name', '株式会社見本スタンプ'];
@@ -109,7 +115,7 @@ testWithPoppler(
         'Time of the audit 2026-11-18 11:07:30.000000001 UTC (audit 17 of this TSA)',
         '* Unproved: whoever printed this sheet typed this name.',
         'Passed. The whole interval of TSA − UTC(NICT) must lie within ±500 ms.',
-        'Validity from 2026-11-18 11:07:30 UTC until 2026-11-19 11:07:30 UTC',
+        'Validity from 2026-11-18 11:07:30 UTC until at most 2026-11-19 11:07:30 UTC',
         'The certificate can still be verified after this period.',
         'TAA policy OID 2.999.7.1',
         'Log signed by tokyo / n1, osaka / n2 (33 records)',
@@ -122,7 +128,7 @@ testWithPoppler(
         '※ 未証明：本書の作成時に入力された名称です。',
         '時刻監査の日時 2026-11-18 20:07:30.000000001（日本時間）',
         '合格（TSA − UTC(NICT) の区間全体が ±500 ms の範囲内にあること）',
-        '2026-11-18 20:07:30（日本時間）から 2026-11-19 20:07:30（日本時間）まで',
+        '2026-11-18 20:07:30（日本時間）～最長 2026-11-19 20:07:30（日本時間）',
         '有効期間の満了後も検証できます。',
         '運用規程 OID 2.999.7.1',
         `TAA の識別値 ${fingerprint}`,
@@ -146,16 +152,18 @@ testWithPoppler(
     const files = await filesOf(audited(new AuditedDevice()));
     const { print } = deskWith(t, files);
     const sheet = await print(['-o', 'json']);
-    const { pdf, ...answer } = sheet.json();
+    const { pdf, statement } = sheet.json();
     t.is(pdf, sheet.file);
     t.regex(sheet.text, /^The clock passed the audit\.$/m);
     t.regex(sheet.text, /^Doubts None: as known on 2026-12-25 00:08:06 UTC/m);
     t.notRegex(sheet.text, /Unproved/);
-    const { names, result, onPage } = await followSheet(sheet);
-    t.like(onPage, { is: 'certificate', judged: { answer: 'yes' } });
+    const { folder, names } = saveAttachments(sheet.file);
     t.regex(names.join(' '), /^cert-(\d+)\.doubts cert-\1\.genesis cert-\1\.p7m cert-\1\.receipt$/);
-    t.like(result, { verified: true, answer: 'yes' });
-    t.deepEqual(result, answer);
+    t.deepEqual(
+      names.filter((name) => !name.endsWith('.p7m')).map((name) => hexOf(readFileSync(join(folder, name)))),
+      [files['audit.doubts'], files.genesis, files['audit.receipt']].map(hexOf),
+    );
+    t.like(await followSheet(sheet, files.genesis), { verified: true, answer: 'yes', statement });
     t.deepEqual((await print()).pdf, sheet.pdf, 'the same evidence gives the same file');
   },
 );
@@ -187,6 +195,53 @@ testWithPoppler(
   },
 );
 
+testWithPoppler(
+  'the box of the verdict limits the certificate to one measurement, and dates the doubts file',
+  async (t) => {
+    const files = await filesOf(audited(new AuditedDevice()));
+    const { genesis, 'audit.receipt': receipt } = files;
+    const limits = {
+      en: [
+        'The clock passed',
+        'proves one measurement',
+        'A later failed audit or stop ends the validity',
+        'does not show such events',
+      ],
+      ja: ['合格', '1回の測定の結果', '不合格や停止があると有効期間は終了', 'その有無は記載されません'],
+    };
+    const cases = [
+      [files, 'en', 'The doubts file is of 2026-12-25 00:08:06 UTC'],
+      [files, 'ja', '疑義ファイルは 2026-12-25 09:08:06（日本時間）時点'],
+      [{ genesis, 'audit.receipt': receipt }, 'en', 'No doubts file is attached'],
+      [{ genesis, 'audit.receipt': receipt }, 'ja', '疑義ファイルは添付されていません'],
+    ] as const;
+    const unspaced = (text: string): string => text.replace(/\s/g, '').toLowerCase();
+    for (const [given, language, doubtsFile] of cases) {
+      const { text } = await deskWith(t, given).print(['--language', language]);
+      const [aboveRows = ''] = text.split(/^Audited by|^時刻配信事業者/m);
+      const absent = [...limits[language], doubtsFile].filter(
+        (words) => !unspaced(aboveRows).includes(unspaced(words)),
+      );
+      t.deepEqual(absent, [], text);
+      t.notRegex(unspaced(text), /faultyclock|報告されていません/, 'a failed audit may have followed');
+    }
+  },
+);
+
+testWith('qpdf', 'pdfdetach')('each attachment states the MD5 of its bytes as its checksum', async (t) => {
+  const { file } = await deskWith(t, productionFiles()).print();
+  const { folder, names } = saveAttachments(file);
+  const listing = execFileSync('qpdf', ['--list-attachments', '--verbose', file], { encoding: 'utf8' });
+  const stated = [...listing.matchAll(/checksum: (\w+)/g)].map(([, checksum]) => checksum);
+  const actual = names.map((name) =>
+    createHash('md5')
+      .update(readFileSync(join(folder, name)))
+      .digest('hex'),
+  );
+  t.is(actual.length, 3);
+  t.deepEqual(stated.toSorted(), actual.toSorted());
+});
+
 testWithPoppler('many doubts continue on a second page, and every doubts file is attached', async (t) => {
   const tsa = audited(new AuditedDevice());
   const files = await filesOf(tsa);
@@ -198,9 +253,9 @@ testWithPoppler('many doubts continue on a second page, and every doubts file is
     sheet.pages.map((page) => /LABORATORY Page (\d) of 2/.exec(page)?.[1]),
     ['1', '2'],
   );
-  const { names, result } = await followSheet(sheet);
+  const { names } = saveAttachments(sheet.file);
   t.is(names.filter((name) => name.endsWith('.doubts')).length, 2);
-  t.like(result, { answer: 'inDoubt' });
+  t.like(await followSheet(sheet, files.genesis), { answer: 'inDoubt' });
 });
 
 testWithPoppler('a printed certificate warns of doubts files that contradict each other', async (t) => {
@@ -243,13 +298,11 @@ testWithPoppler('long names, seven sites, a laboratory and an audit by token fit
     fingerprint: '0'.repeat(64),
     isLaboratory: true,
     signers: sites.map((site) => ({ site, node: `${site}-node-1` })),
-    command:
-      'taactl cert verify cert-123456789.p7m --receipt cert-123456789.receipt --genesis cert-123456789.genesis',
   } as const;
   for (const language of ['en', 'ja'] as const) {
     const [first = '', ...further] = pagesOf(await pdfOf(certificatePage(facts, language), 0));
     t.deepEqual(further, []);
-    t.true(first.includes(facts.fingerprint) && first.includes(facts.command), first);
+    t.true(first.includes(facts.fingerprint) && first.includes('--genesis-hash FINGERPRINT'), first);
   }
 });
 
@@ -306,7 +359,6 @@ test.serial('a mistake around --pdf is a usage error, and no file is written or 
     ['audit.receipt', [...pdf, '--at', '2026-12-23T00:06:26Z'], /prints one certificate/],
     ['case.bracket', pdf, /prints one certificate/],
     ['audit.doubts', pdf, /prints one certificate/],
-    ['kept.pdf', [], /save its attachments/],
   ] as const;
   for (const [file, flags, message] of mistakes) {
     const { code, err } = await verify(file, flags);

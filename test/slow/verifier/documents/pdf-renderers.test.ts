@@ -4,14 +4,13 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import test from 'ava';
 import { bytesSource } from '#verifier/documents/source.js';
 import { outcomes } from '#verifier/documents/outcomes.js';
 import { findHiddenStamps } from '#verifier/documents/pdf/hidden-stamps.js';
 import type { LaterRevisions } from '#verifier/documents/pdf/revisions.js';
 import { Random } from '../../../support/clock/random.js';
 import { directoryFor } from '../../../support/directory-for.js';
-import { needs } from '../../../support/needs.js';
+import { testWith } from '../../../support/test-with.js';
 import { askOn, recordOf, sample } from '../../../support/verifier/documents/documents.js';
 import {
   compared,
@@ -27,11 +26,6 @@ import {
   xrefFormats,
   type RevisionOptions,
 } from '../../../support/verifier/documents/pdf-updates.js';
-
-const testWith = (...programs: string[]): typeof test.skip =>
-  programs.every((name) => spawnSync(name, ['-v']).error === undefined)
-    ? test
-    : needs(programs.join(' and '), test.skip);
 
 /** Runs a command on `in.pdf`, and returns the file `result`. */
 function written(cwd: string, pdf: Uint8Array, command: string, result = 'out.pdf'): Buffer {

@@ -9,6 +9,7 @@ import { barriersOf, startBrowser } from '../../../support/browser.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
+import { PRINTED_FINGERPRINT } from '../../../support/verifier/documents/attachments.js';
 import { signingCluster } from '../../../support/verifier/pages/signed-status.js';
 
 const TIMEOUT_MS = 100_000;
@@ -49,6 +50,18 @@ test('a browser verifies the golden evidence and a status from a disk, and sends
   await says('Not verified');
   await page.getByRole('link', { name: '日本語' }).click();
   await says('検証できません');
+
+  await page.getByRole('link', { name: 'English' }).click();
+  await page.getByRole('button', { name: 'Start again' }).click();
+  await chosen.setInputFiles(fixture('documents/printed-certificate.pdf'));
+  await says('Type the fingerprint of the TAA');
+  await page.getByLabel('Fingerprint of the TAA').fill(PRINTED_FINGERPRINT);
+  await page.keyboard.press('Enter');
+  await says('Yes: the attached certificate no.');
+  await says('Compare with the sheet');
+  t.deepEqual(await barriersOf(page), []);
+  await chosen.setInputFiles(fixture('documents/stamped.pdf'));
+  await says('Not opened');
 
   const { genesisFile, status, signed } = signingCluster();
   writeFileSync(index, statusPage(status, signed(), genesisFile));

@@ -1,0 +1,65 @@
+/** Decides which genesis `taactl cert verify` trusts: the reader's own file, or the one in a printed certificate if its fingerprint is given. */
+
+import { nodeVerifier } from '#base/crypto.js';
+import type { RefusalCode } from '#evidence/answer/refusal-messages.js';
+import { hashGenesisFile, parseFingerprints } from '#evidence/fingerprint.js';
+import { GenesisError, verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { readGenesisFile } from '#operations/operator/trust.js';
+import { requireSetting, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
+
+interface TrustedGenesis extends VerifiedGenesis {
+  readonly ok: true;
+  readonly bytes: Uint8Array;
+}
+
+interface RefusedGenesis {
+  readonly ok: false;
+  readonly codes: readonly RefusalCode[];
+  readonly message: string;
+  /** The value of --genesis-hash. */
+  readonly expected: string;
+}
+
+/**
+ * @param printed the attachments of the printed certificate, if one is verified
+ * @throws CliError if nothing says which TAA to trust, or the reader's own file is no sound genesis
+ */
+export function chooseGenesis(
+  flags: GlobalFlags & { readonly genesisHash?: string | undefined },
+  session: Session,
+  printed: { readonly genesis: Uint8Array | null } | null,
+): TrustedGenesis | RefusedGenesis {
+  const expected = flags.genesisHash === undefined ? null : parseGenesisHash(flags.genesisHash);
+  const attached = printed?.genesis ?? null;
+  // A typed fingerprint goes before the genesis of the environment or the context, which may be that of another TAA.
+  if (expected !== null && attached !== null && flags.genesis === undefined)
+    return verifyExpected(attached, expected);
+  const why =
+    attached === null
+      ? 'evidence is verified against it'
+      : 'anybody can attach a genesis to a PDF, so the attached one counts only with --genesis-hash and the fingerprint that the TAA publishes';
+  const own = readGenesisFile(requireSetting(resolveFlags(flags, session), 'genesis', why));
+  return expected === null ? { ...own, ok: true } : verifyExpected(own.bytes, expected);
+}
+
+function parseGenesisHash(typed: string): string {
+  const [hash, second] = parseFingerprints(typed) ?? [];
+  if (hash !== undefined && second === undefined) return hash;
+  throw usageError(
+    '--genesis-hash takes the fingerprint that the TAA publishes, which has 64 hexadecimal digits',
+  );
+}
+
+/** As on the verification page, the SHA-256 of the whole file counts too, because early TAA policies state that value. */
+function verifyExpected(bytes: Uint8Array, expected: string): TrustedGenesis | RefusedGenesis {
+  try {
+    const { fingerprint, fileHash } = hashGenesisFile(bytes);
+    if (expected === fingerprint || expected === fileHash)
+      return { ...verifyGenesis(bytes, nodeVerifier), ok: true, bytes };
+    return { ok: false, codes: ['OTHER_GENESIS'], message: `its fingerprint is ${fingerprint}`, expected };
+  } catch (error) {
+    if (!(error instanceof GenesisError)) throw error;
+    return { ok: false, codes: [error.code], message: error.message, expected };
+  }
+}

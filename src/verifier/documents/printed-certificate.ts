@@ -1,0 +1,178 @@
+/**
+ * Takes the evidence out of a printed audit certificate, for `taactl cert verify` and the verification page.
+ *
+ * The PDF is only an envelope. Anybody can attach genuine evidence to any text, or attach a genesis of their own. So the caller verifies
+ * the attachments under a genesis that the reader trusts, and says nothing about the PDF itself.
+ */
+
+import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
+import { examineDocument } from './examine.js';
+import { LimitError, PRINTED_LIMITS } from './limits.js';
+import { certificatePartOf, type CertificatePart } from './names.js';
+import { outcomeOfError, outcomes } from './outcomes.js';
+import { Digests } from './pairing/digests.js';
+import { isPlainName, listAttachments, readAttachment, type Attachment } from './pdf/attachments.js';
+import { PdfError } from './pdf/errors.js';
+import { PdfFile } from './pdf/file.js';
+import { Revision } from './pdf/revision.js';
+import { withOpenFile, type ByteSource, type DocumentFile } from './source.js';
+import { isAltered, type Found, type StampFinding } from './stamp.js';
+
+/** The attachments of a printed certificate. None of them is verified yet. */
+export interface PrintedEvidence {
+  readonly ok: true;
+  /** Null if it was removed. The receipt holds the certificate too. */
+  readonly certificate: Uint8Array | null;
+  readonly receipt: Uint8Array;
+  readonly doubts: readonly Uint8Array[];
+  readonly genesis: Uint8Array | null;
+}
+
+/** Why a PDF gives no evidence. It is no verdict on any certificate. */
+export interface PrintedFault {
+  readonly ok: false;
+  readonly code: 'noCertificate' | 'severalCertificates' | 'encrypted' | 'limit' | 'unreadable' | 'changed';
+  /** Clauses without a final stop: the cause, and what to do. */
+  readonly reason: Bilingual;
+}
+
+export interface PrintedCertificate {
+  readonly evidence: PrintedEvidence | PrintedFault;
+  /** The PDF has a time-stamp of its own, whose clock only the check of documents judges. */
+  readonly isStamped: boolean;
+  /** The PDF has attachments that are named like those of a certificate, and no further ones that could hold stamps. */
+  readonly holdsOnlyCertificate: boolean;
+}
+
+const askForOriginal = bilingual(
+  'ask the sender for the PDF as it was first written',
+  '作成時のままの PDF を、提供者から入手してください',
+);
+
+const fault = (code: PrintedFault['code'], cause: Bilingual, remedy = askForOriginal): PrintedFault => ({
+  ok: false,
+  code,
+  reason: joinClauses(cause, remedy),
+});
+
+const faults = {
+  noCertificate: fault(
+    'noCertificate',
+    bilingual(
+      'no audit certificate with its receipt is attached to the PDF',
+      'この PDF には、時刻差証明書とその受領証が添付されていません',
+    ),
+    bilingual(
+      'a scan or a reprint loses the attachments, so ask the sender for the original PDF; for a time-stamped document, run taactl check',
+      'スキャンや再印刷では添付ファイルが失われるため、元の PDF を提供者から入手してください。タイムスタンプ付きの文書は、taactl check で検証してください',
+    ),
+  ),
+  severalCertificates: fault(
+    'severalCertificates',
+    bilingual(
+      'the files of several audit certificates are attached to the PDF',
+      'この PDF には、複数の時刻差証明書のファイルが添付されています',
+    ),
+    bilingual('give one PDF for each certificate', '時刻差証明書ごとの PDF を、1 つずつ検証してください'),
+  ),
+  encrypted: fault(
+    'encrypted',
+    bilingual(
+      'the PDF needs a password, or is encrypted in an unusual way',
+      'この PDF は、パスワードか、一般的でない方式で暗号化されています',
+    ),
+    bilingual('give a copy without encryption', '暗号化されていない PDF を指定してください'),
+  ),
+  unusual: fault(
+    'unreadable',
+    bilingual(
+      'the PDF stores its attachments in an unusual way',
+      'この PDF の添付ファイルは、一般的でない方式で格納されています',
+    ),
+  ),
+  changed: fault(
+    'changed',
+    bilingual(
+      'the PDF has a time-stamp or a signature, and is not shown to be unchanged since then',
+      'この PDF にはタイムスタンプまたは署名があり、その後に変更されていないことを確認できません',
+    ),
+    bilingual('run taactl check on the PDF', 'taactl check でこの PDF を検証してください'),
+  ),
+} as const;
+
+/** Never throws, whatever the file holds. */
+export async function readPrintedCertificate(file: DocumentFile): Promise<PrintedCertificate> {
+  const { evidence, names } = await withOpenFile(file, openAttachments).catch((error: unknown) => ({
+    evidence: faultOfError(error),
+    names: [],
+  }));
+  const isPart = (name: string): boolean => certificatePartOf(name) !== null;
+  if (!names.some(isPart)) return { evidence, isStamped: false, holdsOnlyCertificate: false };
+
+  const examination = { file, links: [], isSearched: true, withHash: false };
+  const { findings, signatures = [] } = await examineDocument(examination, new Digests());
+  const isStamped = !findings.every(isAboutAttachments);
+  // An altered contract must not get a green answer because somebody has attached a genuine certificate to it.
+  if ([...findings, ...signatures].some(mayBeChanged))
+    return { evidence: faults.changed, isStamped, holdsOnlyCertificate: false };
+  const holdsOnlyCertificate = names.every((name) => isPart(name) || isPlainName(name));
+  return { evidence, isStamped, holdsOnlyCertificate };
+}
+
+const isAboutAttachments = (finding: StampFinding): boolean =>
+  finding === outcomes.certificateAttached || finding === outcomes.attachmentNotOpened;
+
+const mayBeChanged = (found: Found): boolean =>
+  isAltered(found) || found.later?.verdict === 'changed' || found.later?.verdict === 'cannotTell';
+
+/** @throws PdfError if not even the names of the attachments can be read; ReadError */
+async function openAttachments(
+  source: ByteSource,
+): Promise<{ readonly evidence: PrintedEvidence | PrintedFault; readonly names: readonly string[] }> {
+  const revision = await Revision.last(new PdfFile(source));
+  const attachments = await listAttachments(revision);
+  const evidence = await readEvidence(revision, attachments).catch(faultOfError);
+  return { evidence, names: attachments.map(({ name }) => name) };
+}
+
+/** Opens only the attachments with a certificate's names. @throws PdfError, LimitError, ReadError */
+async function readEvidence(
+  revision: Revision,
+  attachments: readonly Attachment[],
+): Promise<PrintedEvidence | PrintedFault> {
+  const named = (part: CertificatePart): readonly Attachment[] =>
+    attachments.filter(({ name }) => certificatePartOf(name) === part);
+  const [receipt] = named('receipt');
+  const [certificate] = named('p7m');
+  const [genesis] = named('genesis');
+  if (receipt === undefined) return faults.noCertificate;
+  if (named('receipt').length > 1 || named('p7m').length > 1 || named('genesis').length > 1)
+    return faults.severalCertificates;
+  if (named('doubts').length > PRINTED_LIMITS.doubtsFiles)
+    throw new LimitError(`${PRINTED_LIMITS.doubtsFiles} attached doubts files`);
+
+  const read = async (attachment: Attachment): Promise<Uint8Array> => {
+    const bytes = await readAttachment(revision, attachment);
+    if (bytes.length <= PRINTED_LIMITS.attachmentBytes) return bytes;
+    throw new LimitError(`${PRINTED_LIMITS.attachmentBytes / 1e6} MB for an attachment`);
+  };
+  const doubts: Uint8Array[] = [];
+  for (const attachment of named('doubts')) doubts.push(await read(attachment));
+  return {
+    ok: true,
+    certificate: certificate === undefined ? null : await read(certificate),
+    receipt: await read(receipt),
+    doubts,
+    genesis: genesis === undefined ? null : await read(genesis),
+  };
+}
+
+/** @throws the error itself unless the file caused it */
+function faultOfError(error: unknown): PrintedFault {
+  if (!(error instanceof PdfError))
+    return fault(error instanceof LimitError ? 'limit' : 'unreadable', outcomeOfError(error).reason);
+  // The reasons of these two codes speak of comparing revisions, which nobody has asked for here.
+  if (error.code === 'encrypted') return faults.encrypted;
+  if (error.code === 'ambiguous') return faults.unusual;
+  return fault(error.code === 'limit' ? 'limit' : 'unreadable', error.reason);
+}

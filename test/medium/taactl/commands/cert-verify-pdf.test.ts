@@ -1,0 +1,321 @@
+/** `taactl cert verify` and the verification page, when they are given a printed certificate. */
+
+import { createHash } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { hexOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { taiNs } from '#base/time/types.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
+import { printCertificate } from '#operations/auditor/printed-certificate.js';
+import { bytesSource } from '#verifier/documents/source.js';
+import { examine, type VerifyOutcome, type VerifyRequest } from '#verifier/pages/examination.js';
+import { findPrintedCertificate, readGivenFile } from '#verifier/pages/given-files.js';
+import { answerOf } from '#verifier/pages/outcome-messages.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { AuditedDevice } from '../../../support/evidence/audited-device.js';
+import { audited, thefts } from '../../../support/evidence/stories/answer-stories.js';
+import { pagesOf, testWithPoppler } from '../../../support/reporting/printed-certificates.js';
+import { isOneSentence, taactl, type Ran } from '../../../support/taactl/run.js';
+import {
+  contractWith,
+  PRINTED_FINGERPRINT,
+  stamped,
+} from '../../../support/verifier/documents/attachments.js';
+import { replaced, sample, tokenOver, type Files } from '../../../support/verifier/documents/documents.js';
+import { stream } from '../../../support/verifier/documents/pdf-updates.js';
+
+/** A new TAA's certificate, printed before and after the key of its TSA is reported stolen. */
+async function printedStory() {
+  const tsa = audited(new AuditedDevice());
+  const genesis = tsa.genesisFile;
+  const receipt = await receiptFromLog(tsa.log(), tsa.device, 1);
+  const clean = await tsa.doubtsFile();
+  thefts.deviceKey(tsa);
+  const stolen = await tsa.doubtsFile();
+  const print = async (doubts: readonly Uint8Array[], language: 'en' | 'ja' = 'en'): Promise<Uint8Array> => {
+    const names = { taa: null, subscriber: null, tsa: null, origin: 'typed' } as const;
+    return (await printCertificate({ genesis, receipt, doubts }, names, language)).pdf;
+  };
+  const fingerprint = hexOf(verifyGenesis(genesis, nodeVerifier).hash);
+  return { genesis, fingerprint, receipt, clean, stolen, print, sheet: await print([clean]) };
+}
+
+type Story = Awaited<ReturnType<typeof printedStory>>;
+
+let made: Promise<readonly [Story, Story]> | undefined;
+
+/** The reader's TAA, and that of a forger. They are made once, when the first test needs them. */
+async function stories() {
+  made ??= Promise.all([printedStory(), printedStory()]);
+  const [own, forged] = await made;
+  return { own, forged, genesis: own.genesis, fingerprint: own.fingerprint, sheet: own.sheet };
+}
+
+/** Runs `cert verify` in a folder with these files. A word or a variable that names one of the files becomes its path. */
+function verify(
+  t: ExecutionContext,
+  files: Files,
+  words: string,
+  variables: Readonly<Record<string, string>> = {},
+): Promise<Ran> {
+  const directory = directoryFor(t, 'taa-verify-pdf-');
+  for (const [name, bytes] of Object.entries(files)) writeFileSync(join(directory, name), bytes);
+  const placed = (word: string): string => (word in files ? join(directory, word) : word);
+  const environment = Object.fromEntries(
+    Object.entries(variables).map(([name, value]) => [name, placed(value)]),
+  );
+  return taactl(['cert', 'verify', ...words.split(' ').map(placed)], environment);
+}
+
+/** What the script of the page does with chosen files. */
+async function onPage(given: Files, settings: Partial<VerifyRequest> = {}): Promise<VerifyOutcome> {
+  const files = await Promise.all(
+    Object.entries(given).map(([name, bytes]) =>
+      readGivenFile({ name, open: () => Promise.resolve(bytesSource(bytes)) }),
+    ),
+  );
+  const printed = await findPrintedCertificate(files);
+  return examine({ files, printed, at: '', published: '', ...settings }, taiNs(0n));
+}
+
+const yesOnPage = { is: 'attachedCertificate', judged: { answer: 'yes' } };
+
+test.serial(
+  'a printed certificate gets the answer of its files, under the genesis or its fingerprint',
+  async (t) => {
+    const { own, forged, genesis, fingerprint, sheet } = await stories();
+    const files = {
+      'sheet.pdf': sheet,
+      genesis,
+      other: forged.genesis,
+      'a.receipt': own.receipt,
+      'a.doubts': own.clean,
+    };
+    const { summary, ...ofFiles } = (await verify(t, files, 'a.receipt --genesis genesis -o json')).json();
+    t.is(ofFiles['answer'], 'yes');
+    const fileHash = createHash('sha256').update(genesis).digest('hex');
+    const typed = [fingerprint, fingerprint.toUpperCase().replace(/..(?!$)/g, '$&:'), fileHash];
+    const runs = [
+      await verify(t, files, 'sheet.pdf --genesis genesis -o json'),
+      await verify(t, files, 'sheet.pdf -o json', { TAACTL_GENESIS: 'genesis' }),
+      await verify(t, files, `sheet.pdf --genesis-hash ${fingerprint} -o json`, { TAACTL_GENESIS: 'other' }),
+    ];
+    for (const published of typed) {
+      runs.push(await verify(t, files, `sheet.pdf --genesis-hash ${published} -o json`));
+      t.like(await onPage({ 'sheet.pdf': sheet }, { published }), yesOnPage);
+    }
+    for (const { code, json } of runs) {
+      t.is(code, 0);
+      t.not(json()['summary'], summary, 'only the sentence differs');
+      t.like(json(), { ...ofFiles, attachedTo: { isStamped: false, isTextChecked: false } });
+    }
+    t.like(await onPage({ 'sheet.pdf': sheet, genesis }), yesOnPage);
+    t.like(
+      await onPage({ 'sheet.pdf': sheet }, { builtIn: { genesis: [forged.genesis, genesis] } }),
+      yesOnPage,
+    );
+  },
+);
+
+test.serial('both verifiers take a certificate that release 0.13.0 printed', async (t) => {
+  const files = { 'old.pdf': sample('printed-certificate.pdf') };
+  const { json } = await verify(t, files, `old.pdf --genesis-hash ${PRINTED_FINGERPRINT} -o json`);
+  t.like(json(), { answer: 'yes', trustedGenesis: PRINTED_FINGERPRINT });
+  t.like(await onPage(files, { published: PRINTED_FINGERPRINT }), yesOnPage);
+});
+
+test.serial('the attached genesis counts for nothing by itself', async (t) => {
+  const { forged, genesis, fingerprint } = await stories();
+  const pdf = { 'sheet.pdf': forged.sheet };
+  const alone = await verify(t, pdf, 'sheet.pdf');
+  t.deepEqual([alone.code, alone.out, alone.err.includes('--genesis-hash')], [2, '', true]);
+  t.false(alone.err.includes(forged.fingerprint), 'people would paste it');
+  for (const published of ['', ' - '])
+    t.deepEqual(await onPage(pdf, { published }), { is: 'lacking', lack: 'fingerprintForPrinted' });
+  t.deepEqual(await onPage(pdf, { published: 'abc' }), { is: 'lacking', lack: 'readableHash' });
+  t.is((await verify(t, pdf, 'sheet.pdf --genesis-hash abc')).code, 2);
+
+  const byHash = await verify(t, pdf, `sheet.pdf --genesis-hash ${fingerprint} -o json`);
+  t.deepEqual([byHash.code, byHash.json()['reasons']], [4, ['OTHER_GENESIS']]);
+  t.like(await onPage(pdf, { published: fingerprint }), { is: 'refused', codes: ['OTHER_GENESIS'] });
+
+  const byFile = await verify(t, { ...pdf, genesis }, 'sheet.pdf --genesis genesis -o json');
+  t.deepEqual([byFile.code, byFile.json()['verified']], [4, false]);
+  t.like(await onPage({ ...pdf, genesis }), { is: 'refused', isAttached: true });
+  t.like(await onPage(pdf, { builtIn: { genesis } }), { is: 'refused', isAttached: true });
+});
+
+test.serial('--genesis-hash also checks a genesis file', async (t) => {
+  const { own, forged, genesis, fingerprint, sheet } = await stories();
+  const files = { 'sheet.pdf': sheet, 'a.receipt': own.receipt, genesis };
+  for (const file of ['sheet.pdf', 'a.receipt']) {
+    t.is((await verify(t, files, `${file} --genesis genesis --genesis-hash ${fingerprint}`)).code, 0);
+    t.is((await verify(t, files, `${file} --genesis genesis --genesis-hash ${forged.fingerprint}`)).code, 4);
+  }
+});
+
+test.serial('an attachment is only what its name says, so no genesis gets in as a doubts file', async (t) => {
+  const { own, forged, genesis } = await stories();
+  const pdf = contractWith({ 'cert-6.receipt': forged.receipt, 'cert-6.doubts': forged.genesis });
+  t.deepEqual(await onPage({ 'sheet.pdf': pdf }), { is: 'lacking', lack: 'genesis' });
+  const damaged = {
+    'sheet.pdf': contractWith({ 'cert-6.receipt': own.receipt, 'cert-6.doubts': genesis }),
+    genesis,
+  };
+  t.like(await onPage(damaged), { is: 'refused', codes: ['DOUBTS_UNREADABLE'] });
+  t.like((await verify(t, damaged, 'sheet.pdf --genesis genesis -o json')).json(), {
+    reasons: ['DOUBTS_UNREADABLE'],
+  });
+});
+
+test.serial('given doubts files add to the attached one, and never replace it', async (t) => {
+  const { own, genesis, sheet } = await stories();
+  const cases = [
+    [sheet, own.stolen, 'inDoubt'],
+    [await own.print([own.stolen]), own.clean, 'inDoubt'],
+    [await own.print([]), own.clean, 'yes'],
+  ] as const;
+  for (const [pdf, doubts, answer] of cases) {
+    const files = { 'sheet.pdf': pdf, 'today.doubts': doubts, genesis };
+    for (const words of [
+      'sheet.pdf today.doubts',
+      'today.doubts sheet.pdf',
+      'sheet.pdf --doubts today.doubts',
+    ])
+      t.like((await verify(t, files, `${words} --genesis genesis -o json`)).json(), { answer }, words);
+    const beside = { 'sheet.pdf': pdf, 'sheet.doubts': doubts, genesis };
+    t.like((await verify(t, beside, 'sheet.pdf --genesis genesis -o json')).json(), { answer });
+    t.like(await onPage(files), { judged: { answer } });
+  }
+  const withDamaged = { 'sheet.pdf': sheet, 'today.doubts': own.stolen.subarray(0, -9), genesis };
+  t.deepEqual(await onPage(withDamaged), { is: 'lacking', lack: 'knownFiles' });
+  t.is((await verify(t, withDamaged, 'sheet.pdf today.doubts --genesis genesis')).code, 2);
+});
+
+test.serial(
+  'under any text, each verdict names the attached certificate and says that the text is not checked',
+  async (t) => {
+    const { own, forged, genesis } = await stories();
+    const cases = [
+      [own.receipt, own.clean, /^Yes: the attached certificate no\. 6 is genuine/],
+      [own.receipt, own.stolen, /^In doubt: /],
+      [forged.receipt, own.clean, /^(Not verified|Altered): /],
+    ] as const;
+    for (const [receipt, doubts, verdict] of cases) {
+      const files = {
+        'contract.pdf': contractWith({ 'cert-6.receipt': receipt, 'cert-6.doubts': doubts }),
+        genesis,
+      };
+      const [firstLine = ''] = (await verify(t, files, 'contract.pdf --genesis genesis')).out.split('\n');
+      const { title, lead } = answerOf(await onPage(files), taiNs(0n));
+      for (const text of [firstLine, `${title.en} ${lead.en}`]) {
+        t.regex(text, verdict);
+        t.regex(text, /about the attached certificate only\. The printed text is not checked\./);
+        t.notRegex(text, /pdf/i);
+      }
+    }
+  },
+);
+
+testWithPoppler('both verifiers show the values to compare as the sheet prints them', async (t) => {
+  const { own, genesis } = await stories();
+  const bare = (text: string): string => text.replace(/[\s/:]|ms$/g, '');
+  for (const language of ['en', 'ja'] as const) {
+    const files = { 'sheet.pdf': await own.print([own.clean], language), genesis };
+    const printed = bare(pagesOf(files['sheet.pdf']).join(''));
+    const { out } = await verify(t, files, `sheet.pdf --genesis genesis --language ${language}`);
+    const [, ...values] = answerOf(await onPage(files), taiNs(0n)).sections[1]?.lines ?? [];
+    t.true(values.length >= 12);
+    for (const { label, text } of values) {
+      const row = bare(label[language] + text[language]);
+      t.true(bare(out).includes(row), row);
+      t.true(printed.includes(row), row);
+    }
+  }
+});
+
+test.serial(
+  'the page keeps a PDF a document if it has a stamp inside or beside it, or is not the only one',
+  async (t) => {
+    const { own, genesis, sheet } = await stories();
+    const evidence = { 'cert-6.receipt': own.receipt, 'cert-6.doubts': own.clean };
+    const documents = [
+      { 'sheet.pdf': await stamped(sheet) },
+      { 'sheet.pdf': sheet, 'sheet.pdf.tsr': tokenOver(sheet) },
+      { 'sheet.pdf': sheet, 'another.tsr': tokenOver(genesis) },
+      { 'sheet.pdf': sheet, 'copy.pdf': sheet },
+      { 'sheet.pdf': sheet, 'letter.txt': Buffer.from('letter') },
+      { 'contract.pdf': replaced(await stamped(contractWith(evidence)), '10000 yen', '90000 yen') },
+      { 'cover.pdf': contractWith({ ...evidence, 'contract.pdf': sample('stamped.pdf') }) },
+      { 'contract.pdf': contractWith({}) },
+    ];
+    for (const [i, files] of documents.entries())
+      t.is((await onPage({ ...files, genesis })).is, 'documents', `case ${i}`);
+  },
+);
+
+test.serial('the page names why it cannot answer for a printed certificate', async (t) => {
+  const { genesis, sheet } = await stories();
+  const damaged = contractWith({ 'cert-6.receipt': stream('damaged', '/Filter /FlateDecode') });
+  t.like(await onPage({ 'sheet.pdf': damaged, genesis }), { is: 'unopened', fault: { code: 'unreadable' } });
+  const files = { 'sheet.pdf': sheet, genesis };
+  t.like(await onPage(files, { confirmed: true }), { lack: 'tokenForConfirmed' });
+  t.like(await onPage(files, { outsideDateRoots: [genesis] }), { lack: 'proofForOutsideDate' });
+});
+
+test.serial(
+  'cert verify takes a sheet that was stamped later, and leaves the stamp to taactl check',
+  async (t) => {
+    const { genesis, sheet } = await stories();
+    const files = { 'sheet.pdf': await stamped(sheet), genesis };
+    const { json } = await verify(t, files, 'sheet.pdf --genesis genesis -o json');
+    t.like(json(), { answer: 'yes', attachedTo: { isStamped: true } });
+    t.regex((await verify(t, files, 'sheet.pdf --genesis genesis')).out, /^stamp of the PDF .*taactl check/m);
+  },
+);
+
+test.serial('a PDF is printed again from its attachments', async (t) => {
+  const { own, fingerprint, sheet } = await stories();
+  const again = join(directoryFor(t, 'taa-again-'), 'again.pdf');
+  await verify(
+    t,
+    { 'sheet.pdf': sheet },
+    `sheet.pdf --genesis-hash ${fingerprint} --language ja --pdf ${again}`,
+  );
+  t.deepEqual(new Uint8Array(readFileSync(again)), await own.print([own.clean], 'ja'));
+});
+
+test.serial(
+  'a PDF that gives no evidence, or a question that it cannot answer, is a usage error',
+  async (t) => {
+    const { own, genesis, sheet } = await stories();
+    const files = {
+      'sheet.pdf': sheet,
+      'copy.pdf': sheet,
+      'contract.pdf': sample('stamped.pdf'),
+      'altered.pdf': replaced(
+        await stamped(contractWith({ 'cert-6.receipt': own.receipt })),
+        '10000 yen',
+        '90000 yen',
+      ),
+      'a.receipt': own.receipt,
+      genesis,
+    };
+    const mistakes = [
+      ['contract.pdf', /no audit certificate .* is attached.*taactl check/],
+      ['contract.pdf --language ja', /添付されていません/],
+      ['altered.pdf', /not shown to be unchanged.*taactl check/],
+      ['sheet.pdf --at 2026-12-23T00:06:26Z', /proves one measurement/],
+      ['sheet.pdf copy.pdf', /only doubts files/],
+      ['sheet.pdf --receipt a.receipt', /only doubts files/],
+    ] as const;
+    for (const [words, message] of mistakes) {
+      const { code, out, err } = await verify(t, files, `${words} --genesis genesis`);
+      t.deepEqual([code, out, isOneSentence(err)], [2, '', true], err);
+      t.regex(err, message);
+    }
+  },
+);
