@@ -3,10 +3,11 @@
  * watches their files and hands each pair to the thread that uses it, so a mount that hangs stops neither the gate nor the outputs.
  */
 
+import type { PosixSeconds } from '#base/calendar.js';
 import { FileWatcher, openInBackground, type FileGroup } from '#platform/files/file-watcher.js';
 import { fileKinds, textOf, type ReadFile } from '#platform/files/named-file.js';
 import { checkKeyPair, type KeyPair, type KeyPairOptions } from '#platform/pki/key-pair.js';
-import { decideTakeOver, describeRefusal } from '#platform/pki/take-over.js';
+import { decideTakeOver, describeRefusal, type PairRefusal } from '#platform/pki/take-over.js';
 import type { AgentConfig, KeyPairFiles, SignServerConfig } from './config.js';
 import type { CertificateInUse, CertificateUser } from './core/certificates.js';
 import { AgentError, errorText, throttled, type Log } from './log.js';
@@ -109,7 +110,7 @@ class WatchedPair {
     const now = Math.floor(Date.now() / 1000);
     const decision = decideTakeOver({ inUse, offered, needsIntermediate: this.#user === 'gate' }, now);
     if (decision.kind === 'takesOver') this.#use(decision.pair);
-    else if (inUse !== null) this.#keep(inUse, describeRefusal(decision, this.files.certificate, now));
+    else if (inUse !== null) this.#keep(inUse, explainRefusal(decision, this.files.certificate, now));
     else if (offered instanceof Error) throw offered;
   }
 
@@ -145,4 +146,10 @@ class WatchedPair {
     const file = this.files.certificate;
     this.#listener.onCertificate({ user: this.#user, file, validity, refusal: this.#refusal });
   }
+}
+
+/** Unlike a node, the agent does not start without a usable pair. */
+function explainRefusal(refusal: PairRefusal, file: string, now: PosixSeconds): string {
+  const text = describeRefusal(refusal, file, now);
+  return refusal.kind === 'doesNotFit' ? `${text}, so the agent would not start` : text;
 }

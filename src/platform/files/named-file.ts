@@ -115,13 +115,23 @@ export function readNamedFile(
   }
 }
 
-/** Like `readNamedFile`, but the calling thread goes on. Services call this through ./read-lane.ts. @throws NamedFileError */
-export async function readNamedFileInBackground(path: string, kind: FileKind): Promise<Buffer> {
+/**
+ * Like `readNamedFile`, but the calling thread goes on. Services call this through ./read-lane.ts.
+ * @param answered called whenever the file system has answered one step of the read
+ * @throws NamedFileError
+ */
+export async function readNamedFileInBackground(
+  path: string,
+  kind: FileKind,
+  answered: () => void,
+): Promise<Buffer> {
   const source = path === STANDARD_INPUT ? { fd: 0, autoClose: false } : {};
   let bytes: Buffer;
   try {
     // `end` is inclusive, so one byte beyond the limit is read.
-    bytes = await buffer(createReadStream(path, { ...source, end: kind.most }));
+    const stream = createReadStream(path, { ...source, end: kind.most });
+    for (const step of ['open', 'data', 'end']) stream.on(step, answered);
+    bytes = await buffer(stream);
   } catch (cause) {
     throw systemError(path, cause, await readlink(path).catch(() => null));
   }

@@ -8,7 +8,7 @@
 
 import { NamedFileError, readNamedFileInBackground, type FileKind } from './named-file.js';
 
-/** Far longer than a busy disk takes. */
+/** Far longer than a busy disk takes for one answer. A whole read takes several answers, and may last longer on a slow mount. */
 const HANG_MS = 10_000;
 /** The wait is counted in ticks of a timer, so that a thread that was busy or paused does not blame a file. */
 const TICKS = 20;
@@ -23,6 +23,9 @@ export class HungFileError extends NamedFileError {
     this.file = file;
   }
 }
+
+/** @param answered starts the wait anew, for an access that has several steps */
+type Access<T> = (answered: () => void) => Promise<T>;
 
 export class ReadLane {
   readonly #hangMs: number;
@@ -46,7 +49,7 @@ export class ReadLane {
 
   /** @throws NamedFileError, HungFileError */
   read(path: string, kind: FileKind): Promise<Buffer> {
-    return this.run(path, () => readNamedFileInBackground(path, kind));
+    return this.run(path, (answered) => readNamedFileInBackground(path, kind, answered));
   }
 
   /**
@@ -54,18 +57,18 @@ export class ReadLane {
    * @param hangMs for an access that takes longer than a read
    * @throws HungFileError, and what `access` throws
    */
-  run<T>(path: string, access: () => Promise<T>, hangMs = this.#hangMs): Promise<T> {
+  run<T>(path: string, access: Access<T>, hangMs = this.#hangMs): Promise<T> {
     const result = this.#queue.then(() => this.#start(path, access, hangMs));
     this.#queue = result.catch(() => undefined);
     return result;
   }
 
-  #start<T>(path: string, access: () => Promise<T>, hangMs: number): Promise<T> {
+  #start<T>(path: string, access: Access<T>, hangMs: number): Promise<T> {
     if (this.#hang !== null) throw this.#hang;
-    const reading = access();
+    let ticks = 0;
+    const reading = access(() => (ticks = 0));
     this.#isReading = true;
     return new Promise((resolve, reject) => {
-      let ticks = 0;
       const timer = setInterval(() => {
         ticks += 1;
         if (ticks < TICKS) return;

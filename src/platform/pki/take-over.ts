@@ -52,7 +52,7 @@ export function describeRefusal(refusal: PairRefusal, file: string, now: PosixSe
   const restart = 'A restart takes the files as they are';
   switch (refusal.kind) {
     case 'doesNotFit':
-      return `${refusal.error.message}. ${restart}, and fails to use them while they do not fit`;
+      return `${refusal.error.message}. ${restart}, and fails to use files that do not fit or cannot be read`;
     case 'notValidNow':
       return `the new certificate in ${file} ${describeValidity(refusal.validity, now)}. ${restart}`;
     case 'lostIntermediate':

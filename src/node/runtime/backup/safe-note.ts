@@ -106,7 +106,7 @@ export const noteKeysInBackup = (dataDirectory: string, filled: FilledSafe): Pro
 
 /** A running node reads in a lane. A command reads directly, and waits for a slow file. */
 type Lane = Pick<ReadLane, 'run'>;
-const directly: Lane = { run: (_path, access) => access() };
+const directly: Lane = { run: (_path, access) => access(() => undefined) };
 
 /** Null if the note is missing or damaged, or was left by another node. @throws HungFileError */
 export const readSafeNote = (configFile: string, node: string, lane = directly): Promise<SafeNote | null> =>

@@ -1,6 +1,8 @@
 /** The watcher of files that people replace, and the lane in which it reads. */
 
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
@@ -134,6 +136,19 @@ test('a lane starts no read beside another one, however long that read hangs', a
   t.deepEqual(begun, ['hung']);
   t.true(errors.every((error) => error instanceof HungFileError && error.file === 'hung'));
   t.is(lane.hang?.file, 'hung');
+});
+
+test('a file that answers slowly is read, even if the whole read takes longer than the limit', async (t) => {
+  const file = join(directoryFor(t), 'slow');
+  execFileSync('mkfifo', [file]);
+  const reading = new ReadLane(1_000).read(file, kind);
+  const writer = await open(file, 'w');
+  for (let i = 0; i < 15; i++) {
+    await writer.write('x');
+    await delay(100);
+  }
+  await writer.close();
+  t.is((await reading).toString(), 'x'.repeat(15));
 });
 
 test('a thread that was busy for longer than the limit blames no file', async (t) => {
