@@ -119,7 +119,7 @@ function validityText(statement: TimeAuditStatement): Bilingual {
   const leapTable = leapTableOf([statement]);
   const from = wholeSecond(statement.validity.from.tai, leapTable);
   const until = wholeSecond(statement.validity.to.tai, leapTable);
-  return bilingual(`from ${from.en} until at most ${until.en}`, `${from.ja}～最長 ${until.ja}`);
+  return bilingual(`from ${from.en} to at most ${until.en}`, `${from.ja}～最長 ${until.ja}`);
 }
 
 function sourceLine({ source }: TimeAuditStatement): Line {

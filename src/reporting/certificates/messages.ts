@@ -18,8 +18,7 @@ const en = {
 
   scope: 'This certificate proves one measurement, at the time of the audit below.',
   laterEvents: 'A later failed audit or stop ends the validity. This sheet does not show such events.',
-  doubtsFileOf: (date: string): string =>
-    `The doubts file is of ${date}. This sheet does not show doubts that arose later.`,
+  doubtsFileOf: (date: string): string => `The doubts file is of ${date}. Later doubts are not shown.`,
   noDoubtsFile: 'No doubts file is attached.',
 
   taaOf: (cluster: string, node: string): string => `${cluster}, clock ${node}`,

@@ -115,7 +115,7 @@ testWithPoppler(
         'Time of the audit 2026-11-18 11:07:30.000000001 UTC (audit 17 of this TSA)',
         '* Unproved: whoever printed this sheet typed this name.',
         'Passed. The whole interval of TSA − UTC(NICT) must lie within ±500 ms.',
-        'Validity from 2026-11-18 11:07:30 UTC until at most 2026-11-19 11:07:30 UTC',
+        'Validity from 2026-11-18 11:07:30 UTC to at most 2026-11-19 11:07:30 UTC',
         'The certificate can still be verified after this period.',
         'TAA policy OID 2.999.7.1',
         'Log signed by tokyo / n1, osaka / n2 (33 records)',
