@@ -26,7 +26,7 @@ function hostNow(): TaiNs {
 const clients: TsaClient[] = [];
 let tally: Tally | null = null;
 
-async function load({ sdk, genesisFile, tsas, auditEveryNs, ...connection }: Load): Promise<void> {
+async function load({ sdk, genesisFile, tsas, auditEveryNs, cluster, endpoints }: Load): Promise<void> {
   const { connect } = (await import(pathToFileURL(sdk).href)) as Sdk;
   const trust = new Uint8Array(readFileSync(genesisFile));
   for (const { store, pem } of tsas) {
@@ -34,7 +34,8 @@ async function load({ sdk, genesisFile, tsas, auditEveryNs, ...connection }: Loa
     clients.push(
       watched(
         connect({
-          ...connection,
+          cluster,
+          endpoints,
           trust,
           tls: pem,
           store,
