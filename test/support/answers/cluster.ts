@@ -148,13 +148,18 @@ export class Cluster {
   *tryOrder(order: Order, { detached, accepted }: OrderOptions = {}): Story<boolean> {
     const command = this.sign(order, detached);
     const givenAt = this.#time.now;
-    const result = yield* this.#commit((core, done) =>
+    const firstSubmissions = new Map<NodeCore, number>();
+    const result = yield* this.#commit((core, done) => {
+      const submittedAt = firstSubmissions.get(core) ?? this.#time.now;
+      firstSubmissions.set(core, submittedAt);
+      // A node carries a stop out at once, even if it turns out to have lost its quorum.
+      const inEffectBy = order.command === 'stopClient' ? submittedAt : Infinity;
       core.submitSigned(command, (answer) => {
         if (answer.status === 'accepted')
-          accepted?.(Math.min(Math.max(givenAt, this.#takenAt(command)), this.#time.now));
+          accepted?.(Math.min(Math.max(givenAt, this.#takenAt(command)), this.#time.now, inEffectBy));
         done(answer);
-      }),
-    );
+      });
+    });
     this.#time.trace(
       `${order.command}: ${result.status === 'refused' ? `${result.reason} ${result.detail}` : 'accepted'}`,
     );
