@@ -69,7 +69,7 @@ export const adviceOn = (names: readonly string[]): string =>
     'Code that apply reaches has changed:',
     ...names.map((name) => `  ${name}`),
     'Nodes of two releases must accept and record exactly the same, or their cluster splits. Do one of these:',
-    '1. If apply is to behave differently, open a state machine version as CONTRIBUTING.md says. Keep the released versions as they are, and reseal.',
+    '1. If apply is to behave differently, open a state machine version as docs/internals/recipes.md says. Keep the released versions as they are, and reseal.',
     '2. If a program is to accept more input, leave the frozen reader alone, and make its callers tolerant.',
     '3. If the behaviour is the same for every input, reseal with a reason for each file:',
     `   npm run seal -- ${names.map((name) => `--reseal '${name}=REASON'`).join(' ')}`,

@@ -63,7 +63,7 @@ async function sealOpenVersion(): Promise<void> {
 }
 
 const isOpen = SUPPORTED_VERSION > LAST_RELEASED_VERSION;
-const released = `Version ${SUPPORTED_VERSION} is released. CONTRIBUTING.md says how to open the next version.`;
+const released = `Version ${SUPPORTED_VERSION} is released. docs/internals/recipes.md says how to open the next version.`;
 if (!isOpen && files.length > 0) fail(released);
 if (values.reseal !== undefined) resealCode(values.reseal);
 if (isOpen) await sealOpenVersion();
