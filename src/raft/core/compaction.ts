@@ -82,10 +82,10 @@ export class Compaction {
     }
   }
 
-  /** The index up to which the log is to be trimmed now, or null. */
-  due(applied: LogIndex, base: LogIndex, last: LogIndex, now: Nanos): LogIndex | null {
+  /** The index up to which the log is to be trimmed now, or null. @param limit the highest entry that the log can spare */
+  due(limit: LogIndex, base: LogIndex, last: LogIndex, now: Nanos): LogIndex | null {
     if (this.running) return null;
-    const may = Math.min(this.synced, this.floor, applied, last - 1);
+    const may = Math.min(this.synced, this.floor, limit);
     const isUrgent = base < this.unwanted && this.unwanted <= may;
     const to = isUrgent ? may : Math.min(may, this.#trailFrom(last));
     if (to <= base) return null;
@@ -141,8 +141,10 @@ export function onGiveUp(state: CoreState, to: LogIndex): void {
 }
 
 export function compactIfDue(state: CoreState): void {
-  const { compaction, log } = state;
-  const to = compaction.due(state.applied, log.base.index, log.lastIndex, state.now);
+  const { compaction, durability, log } = state;
+  // The store keeps its last entry, and an entry that is still being written is not in the store yet.
+  const limit = logIndex(Math.min(state.applied, durability.durable - 1));
+  const to = compaction.due(limit, log.base.index, log.lastIndex, state.now);
   if (to === null) return;
   log.compactTo(to);
   compaction.begun(to, state.now);

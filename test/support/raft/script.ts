@@ -12,6 +12,7 @@
  *     hold n1 · release n1   what n1 reads from its disk for its peers waits · the oldest of it comes
  *     deliver n1>n2          what n1 sent to n2 arrives, in order; `deliver n1>*` and `deliver` do more of it
  *     drop n1>n2             it is lost instead; `repeat n1>n2` delivers it and keeps it
+ *     copy n1>n2 · late      the network keeps a copy of what is under way · those copies arrive
  *     settle                 writes complete and messages arrive until nothing moves
  *     pass 300               as `advance 50` and `settle`, over and over
  *     idle 12000             as `pass`; heartbeats and their answers are not shown
@@ -24,6 +25,8 @@
  *     change n1 n1 n2 n4 | n5/staging n6/standby    n1 is asked for these voters and learners; `n5/staging>n2` replaces n2
  *     unready n5 · ready n5  its own copy is (in)complete
  *     fetching n5 · fetched n5  it lacks old records, or has them
+ *     ledger n1 3            the ledger of n1 has synced the entries up to 3
+ *     discard n1 3           the host of n1 wants the entries up to 3 trimmed at once
  *     read n2                a linearizable read is asked of n2
  *     transfer n1 n3         n1 is asked to hand over to n3
  *     wipe n2 · lose n2 4    n2 restarts with an empty disk, as another incarnation · without its entries from 4 on
@@ -88,6 +91,7 @@ export class ScriptWorld {
   #now = 0;
   readonly #nodes: Node[] = [];
   #network: Sent[] = [];
+  readonly #copies: Sent[] = [];
   readonly #cuts = new Set<string>();
   /** What every node starts with. */
   #born: Membership = votersNamed([]);
@@ -175,6 +179,18 @@ export class ScriptWorld {
         return;
       case 'repeat':
         this.#deliver(first, true);
+        return;
+      case 'copy':
+        this.#copy(first);
+        return;
+      case 'late':
+        for (const sent of this.#copies.splice(0)) this.#receive(sent);
+        return;
+      case 'ledger':
+        this.#step(this.#node(first), { kind: 'ledger', synced: logIndex(Number(args[1])), complete: true });
+        return;
+      case 'discard':
+        this.#step(this.#node(first), { kind: 'giveUp', to: logIndex(Number(args[1])) });
         return;
       case 'drop':
         this.#drop(first);
@@ -357,6 +373,7 @@ export class ScriptWorld {
     switch (effect.kind) {
       case 'compact':
         say(`trims its log up to ${effect.to}`);
+        if (effect.to >= node.disk.length) say('ends, because its store keeps the last entry');
         this.#step(node, { kind: 'compacted' });
         return;
       case 'persist':
@@ -449,14 +466,22 @@ export class ScriptWorld {
 
   #deliver(link: string, keep: boolean): void {
     const taken = this.#take(link);
-    for (const { from, incarnation, to, message } of taken) {
-      const input: Input =
-        message.kind === 'forward'
-          ? forwarded(from, incarnation, message)
-          : { kind: 'message', from, incarnation, message };
-      this.#step(this.#node(to), input);
-    }
+    for (const sent of taken) this.#receive(sent);
     if (keep) this.#network.push(...taken);
+  }
+
+  #receive({ from, incarnation, to, message }: Sent): void {
+    const input: Input =
+      message.kind === 'forward'
+        ? forwarded(from, incarnation, message)
+        : { kind: 'message', from, incarnation, message };
+    this.#step(this.#node(to), input);
+  }
+
+  #copy(link: string): void {
+    const taken = this.#take(link);
+    this.#copies.push(...taken);
+    this.#network.push(...taken);
   }
 
   #drop(link: string): void {
@@ -485,6 +510,23 @@ export class ScriptWorld {
     this.#network = this.#network.filter((sent) => sent.from !== node.id || sent.after === 0);
     this.#start(node);
   }
+}
+
+/** Replays a story and returns it with what really happened. */
+export function replay(story: string): string {
+  const world = new ScriptWorld();
+  const blocks = story.trimEnd().split(/\n\n+/);
+  return `${blocks.map((block) => replayBlock(world, block)).join('\n\n')}\n`;
+}
+
+function replayBlock(world: ScriptWorld, block: string): string {
+  const lines = block.split('\n');
+  const end = lines.indexOf('----');
+  const given = end < 0 ? lines : lines.slice(0, end);
+  const verbs = given.filter((line) => !line.startsWith('#'));
+  if (verbs.length === 0) return block;
+  const happened = verbs.map((verb) => world.run(verb)).filter((said) => said !== 'nothing');
+  return [...given, '----', happened.length === 0 ? 'nothing' : happened.join('\n')].join('\n');
 }
 
 /** `n3/witness`, `n2@5` */

@@ -1,6 +1,6 @@
 /**
  * Known bugs of other systems, brought back in copies of the compiled program: each replaces one expression. What ships
- * has no switch for any of them. The simulator must catch every one; docs/internals/testing.md says how soon.
+ * has no switch for any of them. The simulator must catch each of `mutants`; docs/internals/testing.md says how soon.
  *
  * Ids name the pitfall: E elections, L log and durability, M membership, R reads, C clients; O what is our own; K controls.
  */
@@ -230,8 +230,8 @@ export const mutants: readonly Mutant[] = [
   }),
   nodes('M12', 'a log is trimmed though no majority of ledgers holds what goes', {
     file: 'src/raft/core/compaction.js',
-    find: 'Math.min(this.synced, this.floor, applied,',
-    replace: 'Math.min(applied,',
+    find: 'Math.min(this.synced, this.floor, limit)',
+    replace: 'limit',
   }),
   nodes('L11', 'a log that lost its end counts as whole before it is', {
     file: 'src/node/core/catch-up/log-repair.js',
@@ -340,4 +340,57 @@ export const mutants: readonly Mutant[] = [
     find: 'this.#tracker = new Tracker(this.#profile, this.#driftPpb);',
     replace: '',
   }),
+];
+
+/** A bug that the simulator meets too rarely, so that a scripted story has to catch it. */
+export interface StoryMutant extends Pick<Mutant, 'bug' | 'alterations'> {
+  /** Below test/support/raft/scripts. */
+  readonly story: string;
+}
+
+export const storyMutants: readonly StoryMutant[] = [
+  {
+    bug: 'a read in a joint configuration asks only the new majority',
+    story: 'reads/a-read-in-a-joint-configuration-needs-both-majorities',
+    alterations: [
+      core(
+        'reads/rounds',
+        'quorumValue(memberships.members.sets,',
+        'quorumValue(memberships.members.sets.slice(0, 1),',
+      ),
+    ],
+  },
+  {
+    bug: 'a transfer of leadership skips the up-to-date check',
+    story: 'transfer/a-late-transfer-elects-nobody-who-lacks-entries',
+    alterations: [
+      core(
+        'election',
+        'free && isCandidateUpToDate(state, request);',
+        'free && (request.transfer || isCandidateUpToDate(state, request));',
+      ),
+    ],
+  },
+  {
+    bug: 'a restarted leader refuses a forwarded batch that it had accepted',
+    story: 'replication/a-restarted-leader-does-not-refuse-what-it-had-accepted',
+    alterations: [core('requests', 'this.#forgottenTerm = term;', 'this.#forgottenTerm = 0;')],
+  },
+  {
+    bug: 'a founder whose disk was emptied counts as its old incarnation',
+    story: 'membership/a-wiped-founder-does-not-count-itself',
+    alterations: [core('membership/members', 'isOtherIncarnation(voter) ?', 'false ?')],
+  },
+  {
+    bug: 'a founder whose disk was emptied never campaigns, although nobody else can win',
+    story: 'membership/a-wiped-founder-may-be-needed-to-pass-on-the-first-entries',
+    alterations: [
+      core('election', 'memberships.votes &&', "memberships.members.participation !== 'outside' &&"),
+    ],
+  },
+  {
+    bug: 'the log is trimmed up to the last entry on disk',
+    story: 'replication/a-trim-waits-for-a-later-entry-on-disk',
+    alterations: [core('compaction', 'durability.durable - 1', 'log.lastIndex - 1')],
+  },
 ];

@@ -3,12 +3,13 @@
  * and whose messages count.
  *
  * Invariant: a participant is a name *and* an incarnation. Messages of a retired participant
- * have no effect; a reply counts only if it comes from the very participant that the membership names.
+ * have no effect; a reply counts only if it comes from the very participant that the membership names. The same holds for this node's own
+ * vote and disk.
  */
 
 import type { Participation } from '../../driver-api.js';
 import type { Learner, Membership, Voter } from '../../membership.js';
-import type { Incarnation, NodeId } from '../../types.js';
+import { nodeId, type Incarnation, type NodeId } from '../../types.js';
 import type { VoterSets } from '../quorum.js';
 
 /**
@@ -16,6 +17,13 @@ import type { VoterSets } from '../quorum.js';
  * requests, and follow them when they lead (thesis 4.1), or it would never catch up. Their *replies* do not count.
  */
 export type SenderStatus = 'member' | 'unknown' | 'retired';
+
+/**
+ * Stands in the voter sets for another incarnation of this node, and never answers. A founder whose disk was emptied takes itself for a
+ * voter by the genesis, and may then receive the membership that names its old incarnation. It must not count as that voter, which may have
+ * acknowledged entries. It must still campaign, because it may be the only node that holds this membership. No node can have this name.
+ */
+const OTHER_INCARNATION = nodeId('(other incarnation)');
 
 export class Members {
   readonly membership: Membership;
@@ -39,7 +47,10 @@ export class Members {
     // Incoming voters last, so that they override outgoing ones.
     for (const voter of [...(outgoing ?? []), ...voters]) this.#voters.set(voter.id, voter);
     for (const learner of learners) this.#learners.set(learner.id, learner);
-    const idsOf = (set: readonly Voter[]): readonly NodeId[] => set.map((voter) => voter.id);
+    const isOtherIncarnation = (voter: Voter): boolean =>
+      voter.id === self && voter.incarnation !== null && voter.incarnation !== incarnation;
+    const idsOf = (set: readonly Voter[]): readonly NodeId[] =>
+      set.map((voter) => (isOtherIncarnation(voter) ? OTHER_INCARNATION : voter.id));
     this.sets = outgoing === null ? [idsOf(voters)] : [idsOf(voters), idsOf(outgoing)];
     const others = (ids: Iterable<NodeId>): readonly NodeId[] =>
       [...new Set(ids)].filter((id) => id !== self).sort();
