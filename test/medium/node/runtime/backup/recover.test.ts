@@ -1,9 +1,8 @@
 /** `taad recover` on real directories without a process: what it refuses, with which reason, and that it writes all or nothing. */
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import test from 'ava';
-import type { ExecutionContext } from 'ava';
+import test, { type ExecutionContext } from 'ava';
 import { parse, stringify } from 'yaml';
 import { NO_WRITES } from '#audit/storage.js';
 import { clusterFiles } from '#lab/cluster-files.js';
@@ -37,6 +36,9 @@ import {
   encodeRecoveryOrder,
   recoveryToBeSigned,
 } from '#evidence/members/recovery.js';
+import { statementOf } from '#state-machine/orders/index.js';
+import { checkpointText } from '#evidence/log/checkpoint.js';
+import { formatNote } from '#evidence/log/note.js';
 import { directoryOf } from '../../../../support/state-machine/cluster.js';
 import { keyedCluster } from '../../../../support/state-machine/keyed-cluster.js';
 import { directoryFor } from '../../../../support/directory-for.js';
@@ -297,4 +299,44 @@ test('a survivor that lacks old records says so in its outline, and is recovered
     message: /lacks up to 512 of .* --abandon-history/,
   });
   t.regex(await recover(tokyo, path, true), /tokyo goes on alone/);
+});
+
+test('a member that lacks published records, or whose log is damaged, is not recovered', async (t) => {
+  const { directory, open, configuration, ordered } = await stage(t);
+  const tokyo = configuration('tokyo');
+  const path = await ordered(['tokyo', 'osaka']);
+  const { logSize } = parse(await recoveryOutline(tokyo)) as { logSize: number };
+  const size = logSize + 1;
+  const text = checkpointText({
+    origin: 'taa.recover.test/log',
+    size,
+    root: new Uint8Array(32),
+    membership: null,
+  });
+  const note = formatNote({
+    text,
+    signatures: [{ name: 'tokyo', keyId: '00000000', signature: new Uint8Array(64) }],
+  });
+  const store = await open('tokyo');
+  await promisifyCall((done) => store.ledger.write({ ...NO_WRITES, checkpoints: [{ size, note }] }, done));
+  await store.close();
+  await t.throwsAsync(recover(tokyo, path), { code: 'RECOVERY_BEHIND' });
+
+  const raft = join(directory, 'nodes/tokyo/data/raft');
+  for (const name of readdirSync(raft)) rmSync(join(raft, name));
+  await t.throwsAsync(recover(tokyo, path), { code: 'RECOVERY_NODE_SUSPECT' });
+});
+
+test('a recovery file with an order of another kind is refused', async (t) => {
+  const { configuration, ordered } = await stage(t);
+  const path = await ordered([]);
+  const { order } = decodeRecovery(new Uint8Array(readFileSync(path)));
+  const statement = statementOf({
+    cluster: 'taa.recover.test',
+    nonce: new Uint8Array(16),
+    expires: taiNs(1n),
+    order: { command: 'eraseDocument', document: new Uint8Array(32), reason: 'asked for' },
+  });
+  writeFileSync(path, encodeRecovery({ order: { ...order, statement }, signatures: [] }));
+  await t.throwsAsync(recover(configuration('tokyo'), path), { code: 'RECOVERY_MALFORMED' });
 });

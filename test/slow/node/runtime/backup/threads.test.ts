@@ -6,6 +6,7 @@ import test from 'ava';
 import { preparedBundles } from '#node/runtime/backup/restore-threads.js';
 import { backupStage, requireIntact } from '../../../../support/node/runtime/backup-stage.js';
 import { flipBit } from '../../../../support/node/store/bit-flips.js';
+import { backedUp } from '../../../../support/node/runtime/backed-up.js';
 
 const BUNDLES = 40;
 
@@ -46,3 +47,13 @@ test.serial(
     t.is(await requireIntact(t, stage, again.data), stage.ledger.size);
   },
 );
+
+test.serial('a restore recomputes a higher tile, also above a damaged one', async (t) => {
+  t.timeout(300_000);
+  const stage = await backedUp(t, 256 * 256);
+  for (const name of ['tile/1/000', 'tile/0/007']) flipBit(join(stage.to, name), 40);
+  const again = stage.configuration('again');
+  const { warned } = await stage.restore(again.file);
+  t.regex(warned, /^\S+tile\/1\/000 .* recomputed\n\S+tile\/0\/007 .* recomputed$/);
+  t.is(await requireIntact(t, stage, again.data), stage.ledger.size);
+});

@@ -11,29 +11,18 @@ import { sha256 } from '#base/crypto.js';
 import { encodePack } from '#node/store/backup/files.js';
 import { promisifyCall } from '#node/store/index.js';
 import { checkpointKey } from '#node/store/ledger/values.js';
-import { filesIn } from '../../../../support/archive/archived-log.js';
-import { backupStage, requireIntact } from '../../../../support/node/runtime/backup-stage.js';
+import { backedUp, filesIn } from '../../../../support/node/runtime/backed-up.js';
+import { requireIntact } from '../../../../support/node/runtime/backup-stage.js';
 import { flipBit } from '../../../../support/node/store/bit-flips.js';
 
 const PACK = 'checkpoints/00000000';
 
-async function backedUpTwice(t: ExecutionContext, records = 600) {
-  t.timeout(300_000);
-  const stage = await backupStage(t);
-  stage.register('tsa');
-  const plan = stage.document('the plan');
-  stage.records(records);
-  await stage.commit();
-  const firstSize = stage.ledger.size;
-  stage.digest();
-  await stage.commit();
-  await stage.backUp();
+async function backedUpWithCopy(t: ExecutionContext, records = 600) {
+  const stage = await backedUp(t, records);
   const second = stage.at('second');
   cpSync(stage.to, second, { recursive: true });
   return {
     ...stage,
-    plan,
-    firstSize,
     second,
     again: stage.configuration('again'),
     flip: (...names: string[]): void => names.forEach((name) => flipBit(join(stage.to, name), 40)),
@@ -42,12 +31,10 @@ async function backedUpTwice(t: ExecutionContext, records = 600) {
 }
 
 const contentsOf = (path: string): readonly string[] =>
-  filesIn(path)
-    .filter((name) => !name.startsWith('lock'))
-    .map((name) => `${name} ${hexOf(sha256(readFileSync(join(path, name))))}`);
+  filesIn(path).map((name) => `${name} ${hexOf(sha256(readFileSync(join(path, name))))}`);
 
-test.serial('without a head, a run keeps the checkpoints and bodies that only the backup has', async (t) => {
-  const stage = await backedUpTwice(t);
+test('without a head, a run keeps the checkpoints and bodies that only the backup has', async (t) => {
+  const stage = await backedUpWithCopy(t);
   const { ledger } = stage.node;
   const erased = stage.cluster.steps.flatMap(({ bodies }) => bodies.map(({ hash }) => hash));
   await promisifyCall((done) => ledger.write({ ...NO_WRITES, erased }, done));
@@ -58,8 +45,8 @@ test.serial('without a head, a run keeps the checkpoints and bodies that only th
   t.like(await stage.audit(), { verdict: 'intact', checkpoints: 2 });
 });
 
-test.serial('without a head, a run changes nothing unless the ledger continues what is stored', async (t) => {
-  const stage = await backedUpTwice(t);
+test('without a head, a run changes nothing unless the ledger continues what is stored', async (t) => {
+  const stage = await backedUpWithCopy(t);
   const { to, flip, remove } = stage;
   const storeCheckpoint = (size: number): void => {
     const note = stage.checkpoint(undefined, { size, root: new Uint8Array(32) });
@@ -89,31 +76,28 @@ test.serial('without a head, a run changes nothing unless the ledger continues w
   }
 });
 
-test.serial(
-  'a restore names all that is missing, and takes from other copies only what it can prove',
-  async (t) => {
-    const { to, second, again, ...stage } = await backedUpTwice(t);
-    const [body = ''] = filesIn(to).filter((name) => name.startsWith('bodies/'));
-    const lost = ['tile/entries/000', 'tile/0/001', 'tile/entries/001', body, stage.plan.name];
-    const foreign = (await backedUpTwice(t, 610)).to;
-    for (const name of [body, stage.plan.name]) writeFileSync(join(foreign, name), 'something else');
-    stage.remove(...lost, PACK);
-    const { message } = await t.throwsAsync(stage.restore(again.file, [], to, [foreign]), {
-      code: 'BACKUP_DAMAGED',
-    });
-    t.true(message.includes(lost.join(', ')), message);
-    await t.throwsAsync(stage.restore(again.file, [], to, [stage.data]), { code: 'RESTORE_COPY_UNFIT' });
-    for (const name of ['head', 'head.copy']) for (const copy of [foreign, second]) rmSync(join(copy, name));
-    const note = stage.checkpoint(['tokyo'], await promisifyCall((done) => stage.ledger.headAt(9, done)));
-    writeFileSync(join(foreign, PACK), encodePack([{ size: 9, note }]));
-    await stage.restore(again.file, [], to, [foreign, second]);
-    t.like(await stage.audit(again.data), { verdict: 'intact', checkpoints: 2 });
-    t.is(readFileSync(join(again.data, stage.plan.name), 'utf8'), 'the plan');
-  },
-);
+test('a restore names all that is missing, and takes from other copies only what it can prove', async (t) => {
+  const { to, second, again, ...stage } = await backedUpWithCopy(t);
+  const [body = ''] = filesIn(to).filter((name) => name.startsWith('bodies/'));
+  const lost = ['tile/entries/000', 'tile/0/001', 'tile/entries/001', body, stage.plan.name];
+  const foreign = (await backedUpWithCopy(t, 610)).to;
+  for (const name of [body, stage.plan.name]) writeFileSync(join(foreign, name), 'something else');
+  stage.remove(...lost, PACK);
+  const { message } = await t.throwsAsync(stage.restore(again.file, [], to, [foreign]), {
+    code: 'BACKUP_DAMAGED',
+  });
+  t.true(message.includes(lost.join(', ')), message);
+  await t.throwsAsync(stage.restore(again.file, [], to, [stage.data]), { code: 'RESTORE_COPY_UNFIT' });
+  for (const name of ['head', 'head.copy']) for (const copy of [foreign, second]) rmSync(join(copy, name));
+  const note = stage.checkpoint(['tokyo'], await promisifyCall((done) => stage.ledger.headAt(9, done)));
+  writeFileSync(join(foreign, PACK), encodePack([{ size: 9, note }]));
+  await stage.restore(again.file, [], to, [foreign, second]);
+  t.like(await stage.audit(again.data), { verdict: 'intact', checkpoints: 2 });
+  t.is(readFileSync(join(again.data, stage.plan.name), 'utf8'), 'the plan of Taro');
+});
 
-test.serial('a restore takes records and bodies from an archive', async (t) => {
-  const stage = await backedUpTwice(t);
+test('a restore takes records and bodies from an archive', async (t) => {
+  const stage = await backedUpWithCopy(t);
   const { to, again } = stage;
   await withDirectorySource(to, (source) => exportArchive(stage.at('archive'), source));
   stage.remove(...filesIn(to).filter((name) => /^(tile|bodies)\//.test(name)));
@@ -121,8 +105,8 @@ test.serial('a restore takes records and bodies from an archive', async (t) => {
   t.is(await requireIntact(t, stage, again.data), stage.ledger.size);
 });
 
-test.serial('a restore takes no erased document from an older backup', async (t) => {
-  const { to, second, plan, ...stage } = await backedUpTwice(t);
+test('a restore takes no erased document from an older backup', async (t) => {
+  const { to, second, plan, ...stage } = await backedUpWithCopy(t);
   plan.erase();
   await stage.commit();
   await stage.backUp();
@@ -140,12 +124,4 @@ test.serial('a restore takes no erased document from an older backup', async (t)
   cpSync(join(second, 'head.copy'), join(to, 'head.copy'));
   stage.flip('head');
   t.regex(await restore('outdated', to, [second]), /its copy may be of an earlier run/);
-});
-
-test.serial('a restore recomputes a higher tile, also above a damaged one', async (t) => {
-  const stage = await backedUpTwice(t, 256 * 256);
-  stage.flip('tile/1/000', 'tile/0/007');
-  const { warned } = await stage.restore(stage.again.file);
-  t.regex(warned, /^\S+tile\/1\/000 .* recomputed\n\S+tile\/0\/007 .* recomputed$/);
-  t.is(await requireIntact(t, stage, stage.again.data), stage.ledger.size);
 });
