@@ -78,13 +78,17 @@ static ulong destroy(ulong session, ulong object) {
 
 static ulong get_attribute(ulong session, ulong object, Attribute *template, ulong count) {
   if (has("unreadable") && template->type == CKA_EC_POINT) return CKR_GENERAL_ERROR;
-  return real->call[GET_ATTRIBUTE](session, object, template, count);
+  ulong result = real->call[GET_ATTRIBUTE](session, object, template, count);
+  if (has("stays-extractable") && template->type == CKA_EXTRACTABLE && template->value != NULL) *(char *)template->value = 1;
+  return result;
 }
 
 /* A YubiHSM 2 signs 3,134 bytes. This limit is lower, so that every command of a node exceeds it without any load. */
 static ulong sign(ulong session, void *data, ulong length, void *signature, ulong *signature_length) {
   if (has("short-messages") && length > 512) return CKR_DATA_LEN_RANGE;
-  return real->call[SIGN](session, data, length, signature, signature_length);
+  ulong result = real->call[SIGN](session, data, length, signature, signature_length);
+  if (has("wrong-signatures") && signature != NULL) *(char *)signature ^= 1;
+  return result;
 }
 
 static ulong login(ulong session, ulong user, void *pin, ulong length) {

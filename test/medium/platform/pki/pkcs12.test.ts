@@ -75,3 +75,21 @@ withOpenssl('a wrong passphrase and a wrong file are told apart', (t) => {
   changed[200] = (changed[200] ?? 0) ^ 1;
   says(changed, 'café', /^a\.p12: the passphrase is wrong, or the file is damaged$/);
 });
+
+withOpenssl('a PKCS#12 file that cannot be used is refused with its cause', (t) => {
+  const plain = Buffer.from(exported('secret', '-nomac', '-keypbe', 'NONE', '-certpbe', 'NONE'));
+  // The key follows the certificate. Its algorithm becomes an OID that nobody has assigned.
+  const ecPublicKey = Buffer.from('2a8648ce3d0201', 'hex');
+  plain[plain.lastIndexOf(ecPublicKey) + ecPublicKey.length - 1] = 0x7f;
+  const emptySequence = Uint8Array.of(0x30, 0);
+  const files = [
+    [exported('secret', '-nokeys'), /holds 0 keys/],
+    [exported('secret', '-nocerts'), /holds no certificate of its key/],
+    [exported('secret', '-macalg', 'sha224'), /the MAC of the file is of an unsupported type/],
+    [exported('secret', '-keypbe', 'CAMELLIA-256-CBC'), /unsupported method, though the passphrase is right/],
+    [plain, /the key in the file is of an unsupported type/],
+    [emptySequence, /PKCS#12/],
+  ] as const;
+  for (const [file, message] of files)
+    t.throws(() => readPkcs12(file, Buffer.from('secret'), 'a.p12'), { code: 'PKCS12_UNREADABLE', message });
+});

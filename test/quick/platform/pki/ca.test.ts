@@ -5,6 +5,7 @@ import {
   createRoot,
   openAuthority,
   IssueRefusedError,
+  requireIssuer,
   type IssueRequest,
 } from '#platform/pki/ca.js';
 import { generateKey, softwareSigner } from '#platform/pki/signer.js';
@@ -161,4 +162,14 @@ test('a leaf cannot issue: a certificate signed by another leaf’s key is refus
     t.deepEqual(parseCertificate(fakeRoot).subject, issuer);
     return openAuthority(fakeRoot, nodeKey).issue({ ...request, identity: { ...identity, name: 'evil' } });
   }
+});
+
+test('only the certificate of a CA that may sign certificates is accepted as an issuer', (t) => {
+  const refused = { instanceOf: IssueRefusedError };
+  t.notThrows(() => requireIssuer(authority.certificate));
+  t.throws(() => openAuthority(authority.issue(request), nodeKey), { ...refused, message: /not .* of a CA/ });
+  t.throws(() => requireIssuer({ ...authority.certificate, keyUsage: null }), {
+    ...refused,
+    message: /-addext keyUsage=critical,keyCertSign/,
+  });
 });
