@@ -1,49 +1,16 @@
 /** The copy of a damaged ledger: what it saves, what it refuses, and what a crash leaves. */
 
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import test, { type ExecutionContext } from 'ava';
+import test from 'ava';
 import { unopenableDatabase } from '#node/store/damage/opening.js';
 import { isSalvaged, isTableDamage, requestRebuild } from '#node/store/damage/rebuild.js';
 import { engineAt } from '#node/store/engines/engine.js';
 import { ALL_KEYS, withStore } from '#node/store/engines/kv.js';
-import { openDataDirectory, promisifyCall, type DataDirectory, type DiskEngine } from '#node/store/index.js';
 import { bundleKey, putSealed } from '#node/store/ledger/values.js';
-import { backupStage } from '../../../../support/node/runtime/backup-stage.js';
 import { flipBit, flipInTable } from '../../../../support/node/store/bit-flips.js';
+import { stoppedNode, storedBundles } from '../../../../support/node/store/stopped-node.js';
 import { diskEngines } from '../../../../support/node/store/harness.js';
-
-async function stoppedNode(t: ExecutionContext, engine: DiskEngine) {
-  const { node, data, records, commit } = await backupStage(t, { engine });
-  records(1_100);
-  await commit();
-  await promisifyCall((done) => node.ledger.sync(done));
-  await node.close();
-  const failures: string[] = [];
-  const damage = {
-    tolerated: () => undefined,
-    rebuilding: () => undefined,
-    notRebuilt: (why: string) => failures.push(why),
-  };
-  const start = (): Promise<DataDirectory> => openDataDirectory({ ...node.identity, path: data, damage });
-  return { layout: node.directory, tree: join(node.directory.ledger, 'tree'), start, failures };
-}
-
-async function storedBundles(start: () => Promise<DataDirectory>): Promise<readonly boolean[]> {
-  const node = await start();
-  const bundles = await Promise.all([0, 1, 2, 3].map((index) => node.ledger.storedBundle(index)));
-  await node.close();
-  return bundles.map((bundle) => bundle !== null);
-}
 
 for (const engine of diskEngines) {
   test.serial(
@@ -91,16 +58,6 @@ for (const engine of diskEngines) {
     t.false(isSalvaged(layout));
   });
 }
-
-test.serial('a database of another node is refused, and not copied into a new ledger', async (t) => {
-  const { layout, tree, start, failures } = await stoppedNode(t, 'leveldb');
-  const other = await stoppedNode(t, 'leveldb');
-  rmSync(tree, { recursive: true });
-  cpSync(other.tree, tree, { recursive: true });
-  await t.throwsAsync(start(), { code: 'LEDGER_VALUE_DAMAGED' });
-  t.deepEqual(failures, ['it belongs to another node or incarnation']);
-  t.false(isSalvaged(layout) || existsSync(`${layout.ledger}.new`));
-});
 
 test.serial(
   'when LevelDB refuses writes after compacting a damaged footer, the error is known to need a rebuild',
