@@ -2,7 +2,7 @@ import test from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { generateKey, softwareSigner } from '#platform/pki/signer.js';
 import { taiNs } from '#base/time/types.js';
-import { encode } from '#base/cbor.js';
+import { decode, encode, type CborMap } from '#base/cbor.js';
 import { nodeVerifier } from '#base/crypto.js';
 import {
   GenesisError,
@@ -104,6 +104,19 @@ test('certificates that do not lead to a trust anchor are refused', (t) => {
   t.throws(() => verifyGenesis(signGenesis(misused, admin), nodeVerifier), {
     message: /issued for something else/,
   });
+});
+
+test('a trust anchor that is no certificate is refused, also beside a sound one', (t) => {
+  const trustAnchors = [...genesis.trustAnchors, Uint8Array.of(1, 2, 3)];
+  t.throws(() => verifyGenesis(signGenesis({ ...genesis, trustAnchors }, admin), nodeVerifier), {
+    code: 'GENESIS_INCONSISTENT',
+    message: /trust anchor 1/,
+  });
+});
+
+test('a policy that is no map is refused', (t) => {
+  const document = new Map(decode(encodeGenesis(genesis)) as CborMap).set('policy', []);
+  t.throws(() => decodeGenesis(encode(document)), { code: 'GENESIS_MALFORMED', message: /genesis\.policy/ });
 });
 
 test('only administrators of role admin give birth to a cluster', (t) => {
