@@ -103,6 +103,7 @@ static ulong login(ulong session, ulong user, void *pin, ulong length) {
 }
 
 ulong C_GetFunctionList(FunctionList **list) {
+  if (has("no-functions")) return CKR_GENERAL_ERROR;
   ulong (*get)(FunctionList **) = dlsym(dlopen(SOFTHSM_LIBRARY, RTLD_NOW), "C_GetFunctionList");
   ulong result = get(&real);
   wrapped = *real;

@@ -1,6 +1,6 @@
 /** What a backup takes from a node whose ledger is damaged, and what it mends of its own files. */
 
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { NO_WRITES, type LedgerWrites } from '#audit/storage.js';
@@ -12,6 +12,7 @@ import { bodyKey } from '#node/store/ledger/values.js';
 import { SMALL_LOG } from '#node/store/backup/recheck.js';
 import { backedUp, filesIn, onDay, spoil } from '../../../../support/node/runtime/backed-up.js';
 import { requireIntact } from '../../../../support/node/runtime/backup-stage.js';
+import { skipPauses } from '../../../../support/skipped-pauses.js';
 
 test('a backup reports damage of the node, keeps its own sound copy, and still saves what is new', async (t) => {
   const stage = await backedUp(t);
@@ -127,4 +128,24 @@ test('a run fails if a body that no order has erased is lost at the node and in 
     await t.throwsAsync(stage.backUp(), { code: 'BACKUP_DAMAGED' });
     t.deepEqual(readFileSync(join(stage.to, 'head')), head);
   }
+});
+
+test.serial('a node that lacks old records, or what is published, leaves the backup as it is', async (t) => {
+  const stage = await backedUp(t, 1);
+  const head = readFileSync(join(stage.to, 'head'));
+  skipPauses(t);
+  const size = stage.ledger.size + 1;
+  const note = stage.checkpoint(undefined, { size, root: new Uint8Array(32) });
+  await write(stage, { checkpoints: [{ size, note }] });
+  await t.throwsAsync(stage.backUp(), { code: 'BACKUP_NOT_YET', message: /does not hold what is published/ });
+  const next = { kind: 'bundle', index: 0 } as const;
+  await write(stage, { origin: { appliedIndex: 1, appliedTerm: 1, time: 1n, size, present: 0, next } });
+  await t.throwsAsync(stage.backUp(), { code: 'BACKUP_NOT_YET', message: /lacks old records/ });
+  t.deepEqual(readFileSync(join(stage.to, 'head')), head);
+});
+
+test('a folder of a backup that cannot be listed is not taken for an empty one', async (t) => {
+  const stage = await backedUp(t, 1);
+  writeFileSync(join(stage.to, 'keys'), '');
+  await t.throwsAsync(stage.backUp(), { code: 'DIRECTORY_UNUSABLE' });
 });

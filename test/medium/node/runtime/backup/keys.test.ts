@@ -1,13 +1,17 @@
 /** The copies of a node’s keys in its backup, with which a cluster is recovered after the loss of every site. */
 
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { readLogKey } from '#operations/operator/recovery-file.js';
 import { openKeyDirectory, readPassphrase } from '#platform/pki/key-store.js';
 import { taiNs } from '#base/time/types.js';
+import { moveToToken } from '#platform/pki/signers/index.js';
 import { backedUp, backedUpWithKeys, filesIn } from '../../../../support/node/runtime/backed-up.js';
 import { until } from '../../../../support/cluster/until.js';
+import { hasSoftHsm, SoftHsm } from '../../../../support/hsm/softhsm.js';
+import { needs } from '../../../../support/needs.js';
+import { backupStage } from '../../../../support/node/runtime/backup-stage.js';
 
 test('keys are copied only on request and encrypted, with a warning until a quorum has copies, and retired ones are removed', async (t) => {
   const stage = await backedUp(t);
@@ -77,4 +81,20 @@ test('a damaged copy of a key fails the run and the audit, is no wrong passphras
   );
   t.notThrows(() => readLogKey(copies, keysPassphraseFile));
   t.like(await stage.audit(), { verdict: 'intact' });
+});
+
+const withToken = hasSoftHsm ? test.serial : needs('SoftHSM', test.serial.skip);
+
+withToken('the token of the node itself does not count as the spare of its log key', async (t) => {
+  const stage = await backupStage(t);
+  await stage.commit();
+  const spareLogKey = new SoftHsm(stage.at('hsm')).initToken('tokyo').uri('log');
+  moveToToken(stage.at('nodes/tokyo/keys/log.key'), null, spareLogKey);
+  const keysPassphraseFile = stage.at('safe.pass');
+  writeFileSync(keysPassphraseFile, 'a long sentence\n', { mode: 0o600 });
+  await t.throwsAsync(stage.backUp({ keysPassphraseFile, spareLogKey }), {
+    code: 'PKCS11_URI_INVALID',
+    message: /the node itself uses/,
+  });
+  t.false(existsSync(stage.to));
 });

@@ -121,3 +121,8 @@ withQuirks('a token whose keys can be extracted passes the trial for no key', (t
   for (const { problems } of trials)
     t.regex(problems.join(), /^generate: .* cannot be extracted,import: .* extracted$/);
 });
+
+withQuirks('a library that does not list its functions is unusable', (t) => {
+  const uri = withQuirk(t, 'no-functions')(emptyToken(t).uri('log'));
+  t.throws(() => openSigner(uri, null), { code: 'PKCS11_LIBRARY_UNUSABLE', message: /C_GetFunctionList/ });
+});

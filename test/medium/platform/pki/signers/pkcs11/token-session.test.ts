@@ -17,6 +17,7 @@ import type { TokenRequest } from '#platform/pki/signers/pkcs11/protocol.js';
 import { TokenSession } from '#platform/pki/signers/pkcs11/token-session.js';
 import { parseTokenUri } from '#platform/pki/signers/pkcs11/uri.js';
 import { directoryFor } from '../../../../../support/directory-for.js';
+import { unitCertificate } from '../../../../../support/evidence/token-maker.js';
 
 const LOCATION = 'pkcs11:token=safe;object=log?module-path=/usr/lib/token.so';
 const uri = parseTokenUri(LOCATION);
@@ -56,6 +57,12 @@ const rsaKey = (bits: number): Partial<Cryptoki> => ({
     type === CKA.MODULUS ? Buffer.alloc(bits / 8, 0xff) : Buffer.of(1, 0, 1),
 });
 
+/** The public key is only in a certificate, and its curve is not allowed. */
+const certifiedP521: Partial<Cryptoki> = {
+  find: (_session, template) => (new Map(template).get(CKA.CLASS) === CKO.PUBLIC_KEY ? [] : [0]),
+  bytes: () => Buffer.from(unitCertificate(generateKeyPairSync('ec', { namedCurve: 'P-521' }).privateKey)),
+};
+
 /** Without changes, the token has one Ed25519 key, and wants no PIN. */
 function sessionWith(changes: Partial<Cryptoki>, given = request): TokenSession {
   const library: Partial<Cryptoki> = {
@@ -84,6 +91,7 @@ test('a key is used only if the URI names one token, and one pair of an allowed 
     ['two private keys', holding(2, 1), 'PKCS11_AMBIGUOUS'],
     ['two public keys', holding(1, 2), 'PKCS11_AMBIGUOUS'],
     ['an unknown curve', { number: () => CKK.EC }, 'PKCS11_KEY_TYPE'],
+    ['a certificate of another curve', certifiedP521, 'PKCS11_KEY_TYPE'],
     ['a short RSA key', rsaKey(2048), 'PKCS11_KEY_TYPE'],
   ];
   for (const [what, token, code] of tokens) t.throws(() => sessionWith(token).key(uri), { code }, what);

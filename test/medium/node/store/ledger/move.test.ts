@@ -1,0 +1,63 @@
+/** The moves of a ledger to another engine that are refused. test/slow/node/store/ledger/move.test.ts has those that succeed. */
+
+import fs, { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { NO_WRITES } from '#audit/storage.js';
+import {
+  moveLedger,
+  promisifyCall,
+  recordedEngine,
+  type DataDirectory,
+  type DiskEngine,
+} from '#node/store/index.js';
+import { INCARNATION_KEY } from '#node/store/raft-log/outline.js';
+import { directoryFor } from '../../../../support/directory-for.js';
+import { needs } from '../../../../support/needs.js';
+import { hasRocksdb, openNode } from '../../../../support/node/store/harness.js';
+import { replaceFs, systemError } from '../../../../support/replaced-fs.js';
+
+const withRocksdb = hasRocksdb ? test.serial : needs('RocksDB', test.serial.skip);
+
+async function stoppedNode(
+  t: ExecutionContext,
+  engine: DiskEngine,
+  work?: (node: DataDirectory) => Promise<unknown>,
+): Promise<string> {
+  const node = await openNode(directoryFor(t), engine);
+  await work?.(node);
+  await node.close();
+  return node.directory.path;
+}
+
+async function requireRefused(t: ExecutionContext, path: string, code: string): Promise<void> {
+  await t.throwsAsync(
+    moveLedger(path, 'rocksdb', () => undefined),
+    { code },
+  );
+  t.is(await recordedEngine(path), 'leveldb');
+}
+
+withRocksdb('a ledger that does not name its node is not moved', async (t) => {
+  const path = await stoppedNode(t, 'leveldb', ({ ledger }) =>
+    ledger.databases.tree.batch([{ type: 'del', key: INCARNATION_KEY }], true),
+  );
+  await requireRefused(t, path, 'LEDGER_VALUE_DAMAGED');
+});
+
+withRocksdb('a move that fills the volume says so', async (t) => {
+  const path = await stoppedNode(t, 'leveldb');
+  replaceFs(t, fs.promises, 'rename', () => Promise.reject(systemError('ENOSPC')));
+  await requireRefused(t, path, 'STORAGE_FAILED');
+});
+
+withRocksdb('of two ledgers that both lack records, neither replaces the other', async (t) => {
+  const next = { kind: 'bundle', index: 0 } as const;
+  const origin = { appliedIndex: 1, appliedTerm: 1, time: 1n, size: 300, present: 0, next };
+  const beginFetching = ({ ledger }: DataDirectory) =>
+    promisifyCall((done) => ledger.write({ ...NO_WRITES, origin }, done));
+  const path = await stoppedNode(t, 'leveldb', beginFetching);
+  const former = await stoppedNode(t, 'rocksdb', beginFetching);
+  cpSync(join(former, 'ledger'), join(path, 'ledger.rocksdb'), { recursive: true });
+  await requireRefused(t, path, 'ENGINE_MISMATCH');
+});
