@@ -1,6 +1,6 @@
 /** `taad backup` on real directories: what a run writes, what it refuses, and what it leaves to the node. */
 
-import fs, { existsSync, readdirSync, readFileSync, statSync, writeFileSync, renameSync } from 'node:fs';
+import fs, { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test from 'ava';
@@ -14,7 +14,6 @@ import { BackupRecorder } from '#node/runtime/backup/records.js';
 import type { CommandResult } from '#node/core/proposing/proposals.js';
 import { decodeHead, encodeHead, type BackupHead } from '#node/store/backup/head.js';
 import { promisifyCall } from '#node/store/index.js';
-import { askCurrentSize } from '#node/runtime/backup/current-size.js';
 import { backedUp, filesIn, spoil } from '../../../../support/node/runtime/backed-up.js';
 import { replaceFs, systemError } from '../../../../support/replaced-fs.js';
 import { mountedAt } from '../../../../support/node/runtime/mounts.js';

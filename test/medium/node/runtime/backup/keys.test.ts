@@ -8,7 +8,6 @@ import { openKeyDirectory, readPassphrase } from '#platform/pki/key-store.js';
 import { taiNs } from '#base/time/types.js';
 import { moveToToken } from '#platform/pki/signers/index.js';
 import { backedUp, backedUpWithKeys, filesIn } from '../../../../support/node/runtime/backed-up.js';
-import { until } from '../../../../support/cluster/until.js';
 import { hasSoftHsm, SoftHsm } from '../../../../support/hsm/softhsm.js';
 import { needs } from '../../../../support/needs.js';
 import { backupStage } from '../../../../support/node/runtime/backup-stage.js';

@@ -9,7 +9,6 @@ import { readLastRuns } from '#node/runtime/backup/last-runs.js';
 import { copyOffsite } from '#node/runtime/backup/offsite.js';
 import { backedUp, spoil } from '../../../../support/node/runtime/backed-up.js';
 import { mountedAt } from '../../../../support/node/runtime/mounts.js';
-import { until } from '../../../../support/cluster/until.js';
 import { backupStage, requireIntact } from '../../../../support/node/runtime/backup-stage.js';
 import { hasRestic, resticRepository } from '../../../../support/node/runtime/restic.js';
 import { needs } from '../../../../support/needs.js';

@@ -31,8 +31,6 @@ import type { DetachedBody } from '#audit/types.js';
 import { backedUp, filesIn, spoil } from '../../../../support/node/runtime/backed-up.js';
 import { replaceFs, systemError } from '../../../../support/replaced-fs.js';
 import { backupStage, requireIntact } from '../../../../support/node/runtime/backup-stage.js';
-import { verified } from '../../../../support/archive/archived-log.js';
-import { needs } from '../../../../support/needs.js';
 
 test('the golden backup, of a cluster at version 5, goes on verifying and being restored', async (t) => {
   const stage = await backupStage(t);
