@@ -1,6 +1,6 @@
 /** A whole client on a slow disk: what it tells its program or its node survives a power cut at that moment, and `close` waits for slow partners. */
 
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mock } from 'node:test';
 import test, { type ExecutionContext } from 'ava';
@@ -47,8 +47,8 @@ async function tsaOnSlowDisk(t: ExecutionContext) {
   return { cluster, options, announce, disk, cutAt, ...tsa };
 }
 
-/** It has recorded one token, whose list the node has not answered. */
-async function tsaWithToken(t: ExecutionContext) {
+/** It may issue, and its unit records its tokens. */
+async function recordingTsa(t: ExecutionContext) {
   const tsa = await tsaOnSlowDisk(t);
   const { cluster, client } = tsa;
   await client.permitted(PERMISSION_TIMEOUT_MS);
@@ -56,7 +56,13 @@ async function tsaWithToken(t: ExecutionContext) {
   cluster.tellDeviceState({ registered: units, tokenLog: { rate: 100, burst: 100, units } });
   await until(() => client.tokenLog().isActive, 'the quota');
   await client.permitted(PERMISSION_TIMEOUT_MS);
-  await client.recordToken(stamp());
+  return tsa;
+}
+
+/** It has recorded one token, whose list the node has not answered. */
+async function tsaWithToken(t: ExecutionContext) {
+  const tsa = await recordingTsa(t);
+  await tsa.client.recordToken(stamp());
   return tsa;
 }
 
@@ -187,5 +193,21 @@ test.serial(
     t.true(errors.includes('TOKENS_WAITING'));
     t.is(await journalledIn(disk.afterPowerCut()), 1);
     t.deepEqual(await client.recordTokenHashes([]), { accepted: 0, refusal: 'TOKEN_NOT_STORED' });
+  },
+);
+
+test.serial('recordToken refuses a token that the disk does not take', async (t) => {
+  const { client, options } = await recordingTsa(t);
+  writeFileSync(join(options.store, 'tokens'), 'in the way');
+  await t.throwsAsync(client.recordToken(stamp()), { code: 'TOKEN_NOT_STORED' });
+});
+
+test.serial(
+  'recordToken refuses a token if the interlock closes while the disk writes its hash',
+  async (t) => {
+    const { client } = await recordingTsa(t);
+    const refused = t.throwsAsync(client.recordToken(stamp()), { code: 'CLIENT_CLOSED' });
+    skipPauses(t);
+    await Promise.all([client.close(), refused]);
   },
 );

@@ -96,6 +96,16 @@ test.serial('a client signs its interlockReport with the key that tls.passphrase
   t.deepEqual(await signedChecks(cluster), report);
 });
 
+test.serial(
+  'recordToken needs recordsTokens, because the audits must state that tokens are recorded',
+  async (t) => {
+    const { options } = await startCluster(t, ['n1']);
+    await t.throwsAsync(connectTsa(t, options).client.recordToken(Uint8Array.of(1)), {
+      code: 'OPTIONS_INVALID',
+    });
+  },
+);
+
 function auditRarely(cluster: RealCluster): void {
   cluster.policy = { ...cluster.policy, interval: durNs(HOUR), lease: durNs(3n * HOUR) };
 }

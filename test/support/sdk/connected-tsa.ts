@@ -23,10 +23,11 @@ export function connectTsa(
 
 /** Two nodes, of which the options name only the first. `announce` tells the TSA of the second. */
 export async function startWithUnlistedNode(t: ExecutionContext) {
-  const { cluster, options } = await startCluster(t, ['n1', 'n2']);
+  const { cluster, options, servers } = await startCluster(t, ['n1', 'n2']);
   const unlisted = options.endpoints.slice(1);
   return {
     cluster,
+    servers,
     options: { ...options, endpoints: options.endpoints.slice(0, 1) },
     announce: () => cluster.broadcast({ kind: 'members', history: new Uint8Array(0), addresses: unlisted }),
   };

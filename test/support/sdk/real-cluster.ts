@@ -163,6 +163,17 @@ export class RealCluster {
     );
   }
 
+  /** Appends a record to the log. @returns its proof under a published checkpoint */
+  record(leaf: Uint8Array): Uint8Array {
+    const index = this.tree.leaves.length;
+    this.tree.push(leaf);
+    return encodeRecordProof({
+      checkpoint: this.#checkpoint('n1'),
+      members: [],
+      record: this.#proven(index),
+    });
+  }
+
   /** Puts a TSA's list of tokens on record, and sends the proof. The nodes leave a list unanswered until a test calls this. */
   recordList(statement: Uint8Array): void {
     const list = decodeAnyDeviceReport(statement)?.report;
@@ -170,13 +181,7 @@ export class RealCluster {
     const time = taiNow();
     const window = { time, since: 0n, until: time + this.policy.lease };
     const signed = { device: this.device, statement, key: new Uint8Array(32), count: hashCount(list) };
-    const index = this.tree.leaves.length;
-    this.tree.push(encode({ v: 1, type: 'tokenList', ...signed, ...window }));
-    const proof = encodeRecordProof({
-      checkpoint: this.#checkpoint('n1'),
-      members: [],
-      record: this.#proven(index),
-    });
+    const proof = this.record(encode({ v: 1, type: 'tokenList', ...signed, ...window }));
     this.broadcast({ kind: 'tokenListOutcome', at: taiNs(list.at), proof, reason: '' });
   }
 
