@@ -3,14 +3,24 @@
  * mail and webhooks, which the safe has copied too. The cluster has two nodes, so each commit needs both.
  */
 
-import { appendFileSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  copyFileSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { stringify } from 'yaml';
+import { builtinLeapTable } from '#base/time/leap-table.js';
 import { LabCluster } from '#lab/lab-cluster.js';
 import { writeSafeNote } from '#node/runtime/backup/safe-note.js';
 import { collectSafe } from '#operations/installer/safe/collect.js';
 import { keyPairScene, writePair } from '../../../support/agent/key-pair-scene.js';
+import { leapSecondsList } from '../../../support/base/time/transfer-files.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
@@ -22,6 +32,8 @@ import { hangFile } from '../../../support/platform/hung-file.js';
 const VALID = { daysLeft: 5 };
 const SITES = ['tokyo', 'osaka'];
 const NODE_FILES = ['tsa-ca', 'tsa-account', 'tls.crt', 'tls.key', 'mail-ca', 'mail-account', 'webhook-ca'];
+/** With a terminal, SIGHUP would stop the nodes. */
+const WITHOUT_TERMINAL = { wrapper: ['setsid'] };
 
 async function startNodes(t: ExecutionContext) {
   const mount = directoryFor(t);
@@ -45,8 +57,7 @@ async function startNodes(t: ExecutionContext) {
     sites: SITES,
     policy: new Map(),
     notices: { smtp, webhook: { ca: at('webhook-ca') } },
-    // With a terminal, SIGHUP would stop the nodes.
-    process: { wrapper: ['setsid'] },
+    process: WITHOUT_TERMINAL,
   });
   t.teardown(() => cluster.close());
   const tsa = {
@@ -115,4 +126,29 @@ test('nodes, gate and SignServer go on while all their replaceable files hang, a
 
   cluster.launch('tokyo');
   await until('a start while the files hang', async () => (await cluster.statusOf('tokyo')).node === 'tokyo');
+});
+
+/** @throws if the process closes a file meanwhile */
+const hasOpen = (pid: number, file: string): boolean =>
+  readdirSync(`/proc/${pid}/fd`).some((fd) => readlinkSync(`/proc/${pid}/fd/${fd}`) === realpathSync(file));
+
+test('SIGTERM ends a node whose check of the next start hangs in its worker', async (t) => {
+  t.timeout(600_000);
+  // Of a running node, only that worker reads the list.
+  const leapSeconds = join(directoryFor(t), 'leap-seconds.list');
+  writeFileSync(leapSeconds, leapSecondsList(builtinLeapTable));
+  const cluster = await LabCluster.start({
+    directory: directoryFor(t),
+    sites: ['tokyo'],
+    policy: new Map(),
+    leapSeconds,
+    process: WITHOUT_TERMINAL,
+  });
+  t.teardown(() => cluster.close());
+  t.teardown(hangFile(leapSeconds));
+  const node = cluster.process('tokyo');
+  node.signal('SIGHUP');
+  await until('the read of the list', () => hasOpen(node.pid, leapSeconds));
+  node.signal('SIGTERM');
+  t.deepEqual(await node.exited, { code: null, signal: 'SIGTERM' });
 });
