@@ -222,7 +222,7 @@ const configKeys = {
   },
   'Access to TSAs': {
     'tsaAccess[].url': [
-      'The URL of a TSA that is audited by token, as `taactl client show` prints it, or of a service for anchors. The files of this item are used for exactly this URL. They are read again after each failed request.',
+      'The URL of a TSA that is audited by token, as `taactl client show` prints it, or of a service for anchors. The files of this item are used for exactly this URL. The node reads them every five seconds.',
       'required in each item',
     ],
     'tsaAccess[].accountFile': [
