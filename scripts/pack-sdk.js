@@ -119,6 +119,9 @@ const guides = {
   'ja/tsa/sdk.md': 'sdk.ja.md',
   'guides/tsa/joining.md': 'joining.md',
   'ja/tsa/joining.md': 'joining.ja.md',
+  'guides/tsa/plain-clock.md': 'plain-clock.md',
+  'ja/tsa/plain-clock.md': 'plain-clock.ja.md',
+  'reference/sdk-rules.md': 'sdk-rules.md',
   'reference/error-reasons.md': 'error-reasons.md',
 };
 

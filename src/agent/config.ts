@@ -1,4 +1,4 @@
-/** The agent's YAML file (docs/guides/tsa/agent-reference.md). Only that file is read here: closing must work even if keys are unreadable. */
+/** The agent's YAML file (docs/reference/agent.md). Only that file is read here: closing must work even if keys are unreadable. */
 
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';

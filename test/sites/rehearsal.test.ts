@@ -542,7 +542,6 @@ test.serial('every block of the four guides was typed, except those for other si
     'restic forget', // storage that only appends
     'chown -R taa-agent:', // a restored agent, whose store test/slow/agent/lost-records.test.ts restores
     '--authority lab-data', // a laboratory
-    'clock-1', // a plain clock, whose blocks test/slow/agent/guide.test.ts runs
   ];
   const omitted = [operator, backup, joining, agent].flatMap((reader) => reader.omitted);
   t.deepEqual(

@@ -46,7 +46,7 @@ test('a configuration that would defeat the agent is refused, with line and reme
   for (const [text, message] of Object.entries(refused)) t.throws(() => parse(text), { message }, text);
 });
 
-for (const page of ['guides/tsa/agent-reference.md', 'ja/tsa/agent-reference.md'])
+for (const page of ['reference/agent.md', 'ja/tsa/agent-reference.md'])
   test(`${page} and the page of metrics have every key, metric, outcome and alert of the agent`, (t) => {
     const keys = Object.entries(configKeys).flatMap(([section, names]) =>
       names.map((name) => (section === '' ? name : `${section}.${name}`)),

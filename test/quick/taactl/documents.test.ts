@@ -108,8 +108,14 @@ test('the index lists every page, and every guide has a translation', (t) => {
     [],
   );
   const namesIn = (folder: string) => readdirSync(join(root, 'docs', folder), { recursive: true }).sort();
-  // That reference has steps for operators, which are translated like a guide.
-  t.deepEqual(namesIn('ja'), [...namesIn('guides'), 'ansible-variables.md', 'earlier-versions.md'].sort());
+  // These pages of the reference are for operators and subscribers, and are translated like a guide.
+  const references = [
+    'ansible-variables.md',
+    'earlier-versions.md',
+    'tsa/agent-reference.md',
+    'tsa/subscriber-reference.md',
+  ];
+  t.deepEqual(namesIn('ja'), [...namesIn('guides'), ...references].sort());
 });
 
 test('the samples of output in the README and in the ten pages fit 100 columns, in both languages', (t) => {

@@ -1,6 +1,6 @@
 /**
  * A TSA that does only what docs/guides/tsa/agent.md says, with real nodes: it joins, changes its unit, and then makes two mistakes.
- * A plain clock joins beside it, as joining.md says.
+ * A plain clock joins beside it, as plain-clock.md says.
  */
 
 import { execFile, spawnSync } from 'node:child_process';
@@ -27,8 +27,8 @@ import { until } from '../../support/cluster/until.js';
 
 const readGuide = (name: string): string =>
   readFileSync(join(findPackageRoot(), 'docs/guides/tsa', name), 'utf8');
-const [joining = '', plainClockGuide = ''] = readGuide('joining.md').split('## A plain clock');
-const guide = readGuide('agent.md') + joining;
+const guide = readGuide('agent.md') + readGuide('joining.md');
+const plainClockGuide = readGuide('plain-clock.md');
 const base = mkdtempSync(join(tmpdir(), 'taa-agent-guide-'));
 const file = (name: string): string => join(base, name);
 const first = createUnit('Unit 1');

@@ -112,7 +112,7 @@ async function startPair(t: ExecutionContext, change = (text: string): string =>
   ]);
   const [port = 0] = await freePorts(1);
   const file = join(directory, `haproxy-${pairs}.cfg`);
-  const text = configurationIn('guides/tsa/agent.md')
+  const text = configurationIn('guides/tsa/agent-pairs.md')
     .replace('bind :8318', `bind 127.0.0.1:${port}`)
     .replace('192.0.2.11:8318 check port 7410', `127.0.0.1:${a.gate} check port ${a.status}`)
     .replace('192.0.2.12:8318 check port 7410', `127.0.0.1:${b.gate} check port ${b.status}`);
@@ -149,8 +149,8 @@ async function startPair(t: ExecutionContext, change = (text: string): string =>
 }
 
 test('both guides have the same configuration for HAProxy', (t) => {
-  t.regex(configurationIn('guides/tsa/agent.md'), /healthz/);
-  t.is(configurationIn('ja/tsa/agent.md'), configurationIn('guides/tsa/agent.md'));
+  t.regex(configurationIn('guides/tsa/agent-pairs.md'), /healthz/);
+  t.is(configurationIn('ja/tsa/agent-pairs.md'), configurationIn('guides/tsa/agent-pairs.md'));
 });
 
 withHaproxy(

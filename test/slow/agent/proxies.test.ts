@@ -86,7 +86,7 @@ for (const inherited of [
 
 withHaproxy('HAProxy names the true sender, and avoids a closed host, below lenient defaults', async (t) => {
   const { scene, stamp, port, upstream } = await mocks(t);
-  const supplied = (/```haproxy\n([^`]*)```/.exec(read('docs/guides/tsa/agent.md'))?.[1] ?? '')
+  const supplied = (/```haproxy\n([^`]*)```/.exec(read('docs/guides/tsa/agent-pairs.md'))?.[1] ?? '')
     .replace(/bind .*/, `bind 127.0.0.1:${port}`)
     .replaceAll(/^( *server \S+) .*/gm, `$1 127.0.0.1:${upstream} check`);
   const defaults =
