@@ -536,8 +536,6 @@ test.serial('no program has broken a limit of ntp.nict.jp', (t) => {
 test.serial('every block of the four guides was typed, except those for other situations', (t) => {
   const elsewhere = [
     '--also-from', // a damaged backup
-    'ca renew spare.crt', // this and the next: lost keys, as in test/slow/cluster/first-use/spares.test.ts
-    '"$NUMBER" --config spare',
     'ssh-keyscan', // SFTP, as in ./sftp.test.ts
     'restic forget', // storage that only appends
     'chown -R taa-agent:', // a restored agent, whose store test/slow/agent/lost-records.test.ts restores

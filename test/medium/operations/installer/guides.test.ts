@@ -42,7 +42,7 @@ test('three sites are installed with 29 commands', (t) => {
 
 test('a site is replaced with 8 commands', (t) => {
   t.is(
-    commandsBetween('members.md', 'Replace a node', 'Move the leader').length,
+    commandsBetween('members.md', 'Replace a node', 'Reusing the old machine').length,
     2,
     'in place of the request and the order',
   );

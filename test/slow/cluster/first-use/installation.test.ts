@@ -381,9 +381,7 @@ test('the blocks of the guides replace a node on its own machine, with the setti
   services.tokyo.child.kill();
   await services.tokyo.ended;
   atOffice(
-    step('troubleshooting.md', 'taad.old') +
-      step('members.md', '--site osaka') +
-      step('members.md', 'ca enrol'),
+    step('members.md', 'taad.old') + step('members.md', '--site osaka') + step('members.md', 'ca enrol'),
   );
   orderAndApprove(step('members.md', 'node replace'));
   const up = step('members.md', 'taad up').replace(

@@ -1,4 +1,4 @@
-/** The spare administrator and the second root of docs/guides/operator.md. Each machine of the guide is a directory, and one node serves. */
+/** The spare administrator and the second root, as operator.md and people.md describe them. Each machine of the guides is a directory, and one node serves. */
 
 import { randomInt } from 'node:crypto';
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,7 +18,7 @@ import '../../../support/platform/pki/decryption-cache.js';
 import { runInShell, runnableBlocks } from '../../../support/taactl/documents.js';
 import { taactl } from '../../../support/taactl/run.js';
 
-const blocks = runnableBlocks('guides/operator.md');
+const blocks = [...runnableBlocks('guides/operator.md'), ...runnableBlocks('guides/people.md')];
 const block = (words: string): string =>
   blocks.find((code) => code.includes(words))?.replaceAll('/usr/lib/taad', findPackageRoot()) ?? 'false';
 
