@@ -117,8 +117,9 @@ test.serial('private keys are encrypted and readable by their owner only', (t) =
 test('English and Japanese documents hold the same commands', (t) => {
   for (const name of [
     'operator',
+    'people',
     'certificates',
-    'troubleshooting',
+    'members',
     'audit/auditor',
     'audit/verify-log',
     'audit/archiving',
