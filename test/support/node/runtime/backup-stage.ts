@@ -136,7 +136,7 @@ export async function backupStage(
     return note;
   };
 
-  const order = (act: Order, body = new Uint8Array(0), bodySalt = new Uint8Array(0)): void => {
+  const order = (act: Order, body: Uint8Array = new Uint8Array(0), bodySalt = new Uint8Array(0)): void => {
     const { name, signer } = files.administrator;
     const expires = taiNs(cluster.now + 60n * S);
     const statement = statementOf({

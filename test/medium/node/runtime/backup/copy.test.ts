@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import test from 'ava';
 import { NO_WRITES, type LedgerWrites } from '#audit/storage.js';
 import { entriesPath, TILE_WIDTH } from '#audit/tiles.js';
-import { hexOf } from '#base/bytes.js';
+import { encodeDetails } from '#state-machine/subscribers/details.js';
+import { concat, hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { promisifyCall } from '#node/store/index.js';
 import { bodyKey } from '#node/store/ledger/values.js';
@@ -148,4 +149,28 @@ test('a folder of a backup that cannot be listed is not taken for an empty one',
   const stage = await backedUp(t, 1);
   writeFileSync(join(stage.to, 'keys'), '');
   await t.throwsAsync(stage.backUp(), { code: 'DIRECTORY_UNUSABLE' });
+});
+
+test('erased personal data leaves the backup, although the node has not removed it yet', async (t) => {
+  const stage = await backedUp(t, 1);
+  const salt = new Uint8Array(16);
+  const setName = (name: string, replaces: Uint8Array | null): Uint8Array => {
+    const body = encodeDetails({ name, language: 'en', contacts: [] });
+    const details = sha256(concat([salt, body]));
+    stage.order({ command: 'setSubscriber', subscriber: 's', replaces, details, again: null }, body, salt);
+    return details;
+  };
+  const isInNextBackup = async (text: string): Promise<boolean> => {
+    await stage.commit();
+    stage.digest();
+    await stage.commit();
+    await stage.backUp();
+    return filesIn(stage.to).some((name) => readFileSync(join(stage.to, name)).includes(text));
+  };
+  const former = setName('the former name', null);
+  t.true(await isInNextBackup('the former name'));
+  setName('the new name', former);
+  stage.order({ command: 'eraseSubscriber', subscriber: 's', reason: 'on request' });
+  t.false(await isInNextBackup('the former name'));
+  await requireIntact(t, stage);
 });

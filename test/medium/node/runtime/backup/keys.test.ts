@@ -1,12 +1,15 @@
 /** The copies of a node’s keys in its backup, with which a cluster is recovered after the loss of every site. */
 
-import { readdirSync, readFileSync, rmSync, writeFileSync, existsSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { readLogKey } from '#operations/operator/recovery-file.js';
 import { openKeyDirectory, readPassphrase } from '#platform/pki/key-store.js';
 import { taiNs } from '#base/time/types.js';
 import { moveToToken } from '#platform/pki/signers/index.js';
+import { allowsRecovery } from '#node/runtime/backup/keys.js';
+import { readKeysInBackup } from '#node/runtime/backup/safe-note.js';
+import type { Membership } from '#evidence/members/membership.js';
 import { backedUp, backedUpWithKeys, filesIn } from '../../../../support/node/runtime/backed-up.js';
 import { hasSoftHsm, SoftHsm } from '../../../../support/hsm/softhsm.js';
 import { needs } from '../../../../support/needs.js';
@@ -18,6 +21,8 @@ test('keys are copied only on request and encrypted, with a warning until a quor
   const keysPassphraseFile = stage.at('safe.pass');
   writeFileSync(keysPassphraseFile, 'a long sentence\n', { mode: 0o600 });
   t.regex((await stage.backUp({ keysPassphraseFile })).warned, /only that of tokyo is known/);
+  const note = await readKeysInBackup(stage.data, 'tokyo', { run: (_path, read) => read(() => undefined) });
+  t.like(note, { hasLogKey: true, changedFiles: [] });
   writeFileSync(join(stage.to, 'keys/.DS_Store'), '');
   const copies = join(stage.to, 'keys/tokyo');
   for (const name of ['tls', 'issuing', 'log'])
@@ -96,4 +101,34 @@ withToken('the token of the node itself does not count as the spare of its log k
     message: /the node itself uses/,
   });
   t.false(existsSync(stage.to));
+});
+
+test('copies of log keys allow a recovery only if they are of enough voters at enough sites', (t) => {
+  const members = [
+    { id: 'tokyo-1', site: 'tokyo', kind: 'full' },
+    { id: 'tokyo-2', site: 'tokyo', kind: 'full' },
+    { id: 'tokyo-3', site: 'tokyo', kind: 'full' },
+    { id: 'osaka', site: 'osaka', kind: 'full' },
+    { id: 'naha', site: 'naha', kind: 'witness' },
+    { id: 'kobe', site: 'kobe', kind: 'standby' },
+  ];
+  const membership = { members, quorum: 3, distinctSites: 2 } as unknown as Membership;
+  const copies = [
+    [['tokyo-1', 'tokyo-2', 'osaka'], true],
+    [['tokyo-1', 'tokyo-2', 'naha'], true],
+    [['tokyo-1', 'osaka'], false],
+    [['tokyo-1', 'tokyo-2', 'tokyo-3'], false],
+    [['tokyo-1', 'osaka', 'kobe'], false],
+    [['tokyo-1', 'osaka', 'former'], false],
+  ] as const;
+  for (const [nodes, isEnough] of copies) t.is(allowsRecovery(membership, nodes), isEnough, nodes.join());
+});
+
+test('a run does not call copies of keys without checksums verified', async (t) => {
+  const stage = await backedUp(t, 1);
+  mkdirSync(join(stage.to, 'keys/tokyo'), { recursive: true });
+  writeFileSync(join(stage.to, 'keys/tokyo/log.key'), 'a copy from an earlier release');
+  const { said, warned } = await stage.backUp();
+  t.regex(warned, /keys\/tokyo has no checksums, and was NOT verified/);
+  t.regex(said, /all of it except keys\/tokyo was read back/);
 });

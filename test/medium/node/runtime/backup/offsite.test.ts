@@ -1,11 +1,11 @@
 /** `taad offsite` with the real restic. test/slow/node/runtime/backup has the faults of a storage that restic retries for a minute. */
 
-import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync, readFileSync } from 'node:fs';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { createHash, randomBytes } from 'node:crypto';
 import test from 'ava';
-import { readLastRuns } from '#node/runtime/backup/last-runs.js';
+import { lastBackupsFile, readLastRuns } from '#node/runtime/backup/last-runs.js';
 import { copyOffsite } from '#node/runtime/backup/offsite.js';
 import { backedUp, spoil } from '../../../../support/node/runtime/backed-up.js';
 import { mountedAt } from '../../../../support/node/runtime/mounts.js';
@@ -145,3 +145,29 @@ resticTest('a run fails if the storage confirms what it has not done', async (t)
     await t.throwsAsync(copyOffsite(options, silent), { code, message });
   }
 });
+
+resticTest(
+  'a run reads the parts of the days without a run too, and a repository on its own disk is no off-site one',
+  async (t) => {
+    const stage = await backedUp(t, 1);
+    const { environment } = await resticRepository(stage.at('repository'));
+    mkdirSync(stage.at('bin'));
+    const logging = `#!/bin/sh\necho "$*" >> '${stage.at('commands')}'\nPATH=\${PATH#*:} exec restic "$@"\n`;
+    writeFileSync(stage.at('bin/restic'), logging, { mode: 0o700 });
+    // This day has the first part of 30.
+    const today = 21_000;
+    const due = lastBackupsFile(stage.data, 'offsite.unchecked');
+    writeFileSync(due, `${today - 1}\n`);
+    const options = {
+      dataDirectory: stage.data,
+      from: stage.to,
+      keepDays: 28,
+      environment: { ...environment, PATH: `${stage.at('bin')}:${environment['PATH']}` },
+      nowMs: today * 86_400_000,
+    };
+    await t.throwsAsync(copyOffsite(options, silent), { code: 'OFFSITE_ON_OWN_DISK' });
+    const parts = readFileSync(stage.at('commands'), 'utf8').match(/(?<=--read-data-subset=)\S+/g);
+    t.deepEqual(parts, ['30/30', '1/30']);
+    t.is(readFileSync(due, 'utf8'), `${today + 1}\n`);
+  },
+);

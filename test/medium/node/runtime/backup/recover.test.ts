@@ -24,7 +24,13 @@ import {
 import { openKeyDirectory } from '#platform/pki/key-store.js';
 import { decodeMembership, incarnationOf } from '#raft/membership.js';
 import { logIndex, term, type Entry } from '#raft/types.js';
-import { chooseEngine, openDataDirectory, promisifyCall, type DataDirectory } from '#node/store/index.js';
+import {
+  chooseEngine,
+  requireRecovered,
+  openDataDirectory,
+  promisifyCall,
+  type DataDirectory,
+} from '#node/store/index.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { taiNs } from '#base/time/types.js';
 import { nodeVerifier } from '#base/crypto.js';
@@ -339,4 +345,20 @@ test('a recovery file with an order of another kind is refused', async (t) => {
   });
   writeFileSync(path, encodeRecovery({ order: { ...order, statement }, signatures: [] }));
   await t.throwsAsync(recover(configuration('tokyo'), path), { code: 'RECOVERY_MALFORMED' });
+});
+
+test('a restored directory may start after its recovery, also if the first run was killed at its end', async (t) => {
+  const { directory, configuration, ordered } = await stage(t);
+  const data = join(directory, 'nodes/tokyo/data');
+  const markAsRestored = (): void => {
+    writeFileSync(join(data, 'awaits-recovery'), '');
+    t.throws(() => requireRecovered(data), { code: 'DIRECTORY_AWAITS_RECOVERY' });
+  };
+  const path = await ordered(['tokyo', 'osaka']);
+  markAsRestored();
+  await recover(configuration('tokyo'), path);
+  t.notThrows(() => requireRecovered(data));
+  markAsRestored();
+  await t.throwsAsync(recover(configuration('tokyo'), path), { code: 'RECOVERY_DONE' });
+  t.notThrows(() => requireRecovered(data));
 });

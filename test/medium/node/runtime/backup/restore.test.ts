@@ -243,3 +243,17 @@ test('a restore drill skips the rules that it has verified, but no byte', async 
   spoil(join(stage.to, entriesPath(0)));
   await t.throwsAsync(drill(), { code: 'BACKUP_DAMAGED' });
 });
+
+test('a checkpoint of members that the backup does not know yet shows what a recovery loses', async (t) => {
+  const stage = await backedUp(t, 1);
+  const { size } = stage.ledger;
+  const note = Buffer.from(
+    stage.checkpoint(undefined, { size: size + 5, root: new Uint8Array(32) }),
+  ).toString();
+  writeFileSync(stage.at('later'), note.replace('\n\n', `\nmembers 2 ${'A'.repeat(43)}=\n\n`));
+  const { said } = await stage.restore(stage.configuration('again').file, [stage.at('later')]);
+  t.regex(
+    said,
+    new RegExp(`LOST: records ${size} to ${size + 4}\\..* members that this backup does not know`),
+  );
+});

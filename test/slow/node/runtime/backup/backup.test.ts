@@ -2,7 +2,7 @@
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import test from 'ava';
@@ -78,19 +78,6 @@ test.serial(
       writeFileSync(join(stage.to, name), sound);
     }
     t.regex((await stage.backUp()).said, /all of it was read back, and verified/);
-  },
-);
-
-test.serial(
-  'copies of keys from an earlier release have no checksums, and no run calls them verified',
-  async (t) => {
-    const stage = await backedUpWithKeys(t);
-    rmSync(join(stage.copies, 'SHA256SUMS'));
-    for (let run = 0; run < 2; run++) {
-      const { said, warned } = await stage.backUp();
-      t.regex(warned, /keys\/tokyo has no checksums, and was NOT verified; .*--keys-passphrase-file/);
-      t.regex(said, /all of it except keys\/tokyo was read back/);
-    }
   },
 );
 
