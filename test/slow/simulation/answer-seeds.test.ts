@@ -66,7 +66,8 @@ for (const [title, seed] of [
   ['the doubt about withheld tokens ends when the probes confirm the clock', 931_000_256],
   ['an agent without the gate reports a lasting fault in advance', 932_000_186],
   ['leaving out the audit after a leap second does not turn a No into a Yes', 932_000_271],
-  ['a stop counts from its submission to a node that has just lost its quorum', 940_000_089],
+  ['a stop counts from when a node finds that it cannot commit the stop', 940_000_089],
+  ['a stop does not count while a node that was just cut off tries to commit the stop', 940_000_515],
 ] as const)
   test.serial(`${title} (seed ${seed})`, async (t) => {
     t.timeout(600_000);

@@ -148,18 +148,17 @@ export class Cluster {
   *tryOrder(order: Order, { detached, accepted }: OrderOptions = {}): Story<boolean> {
     const command = this.sign(order, detached);
     const givenAt = this.#time.now;
-    const firstSubmissions = new Map<NodeCore, number>();
-    const result = yield* this.#commit((core, done) => {
-      const submittedAt = firstSubmissions.get(core) ?? this.#time.now;
-      firstSubmissions.set(core, submittedAt);
-      // A node carries a stop out at once, even if it turns out to have lost its quorum.
-      const inEffectBy = order.command === 'stopClient' ? submittedAt : Infinity;
+    let carriedOutAt = Infinity;
+    const result = yield* this.#commit((core, done) =>
       core.submitSigned(command, (answer) => {
+        // A node that cannot commit a stop carries the stop out by itself, before it answers.
+        if (answer.status === 'unknown' && order.command === 'stopClient')
+          carriedOutAt = Math.min(carriedOutAt, this.#time.now);
         if (answer.status === 'accepted')
-          accepted?.(Math.min(Math.max(givenAt, this.#takenAt(command)), this.#time.now, inEffectBy));
+          accepted?.(Math.min(Math.max(givenAt, this.#takenAt(command)), this.#time.now, carriedOutAt));
         done(answer);
-      });
-    });
+      }),
+    );
     this.#time.trace(
       `${order.command}: ${result.status === 'refused' ? `${result.reason} ${result.detail}` : 'accepted'}`,
     );
