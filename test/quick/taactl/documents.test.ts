@@ -108,10 +108,12 @@ test('the index lists every page, and every guide has a translation', (t) => {
     [],
   );
   const namesIn = (folder: string) => readdirSync(join(root, 'docs', folder), { recursive: true }).sort();
-  // These pages of the reference are for operators and subscribers, and are translated like a guide.
+  // These pages of the reference are for operators, subscribers and auditors, and are translated like a guide.
   const references = [
     'ansible-variables.md',
+    'answers.md',
     'earlier-versions.md',
+    'log-checks.md',
     'tsa/agent-reference.md',
     'tsa/subscriber-reference.md',
   ];
@@ -169,14 +171,14 @@ test('the pages about formats name the golden files: each one or, of a folder, s
 });
 
 (hasOpenssl ? test : needs('openssl', test.skip))(
-  'docs/guides/audit/auditor.md: OpenSSL verifies a certificate at the time of its measurement, and not after its signer’s end',
+  'docs/guides/audit/other-verifiers.md: OpenSSL verifies a certificate at the time of its measurement, and not after its signer’s end',
   (t) => {
     const directory = directoryFor(t, 'taa-auditor-');
     const golden = join(root, 'test/fixtures/v1');
     copyFileSync(join(golden, 'statement.cms'), join(directory, 'audit.p7m'));
     const anchor = encodePem('CERTIFICATE', readFileSync(join(golden, 'root.crt.der')));
     writeFileSync(join(directory, 'roots.crt'), anchor);
-    const [block = ''] = runnableBlocks('guides/audit/auditor.md', 'run-with-openssl');
+    const [block = ''] = runnableBlocks('guides/audit/other-verifiers.md', 'run-with-openssl');
     t.is(runInShell(block, directory).code, 0);
     t.regex(runInShell(block.replace('2026-11-18', '2029-11-18'), directory).err, /certificate has expired/);
   },

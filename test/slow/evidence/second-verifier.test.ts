@@ -66,9 +66,10 @@ needsPython(`a verifier made from the document alone says what this one says${wi
   t.is((await reportOf(genesis, file('receipt', damaged))).verdict, 'refused');
 });
 
-test('the program of the auditor’s guide verifies a certificate', async (t) => {
+test('the first program of other-verifiers.md verifies a certificate', async (t) => {
   const [example = ''] =
-    /(?<=```js\n)[^`]*/.exec(readFileSync(fixture('../../docs/guides/audit/auditor.md'), 'utf8')) ?? [];
+    /(?<=```js\n)[^`]*/.exec(readFileSync(fixture('../../docs/guides/audit/other-verifiers.md'), 'utf8')) ??
+    [];
   // Inside the package, so that `taa/verify` is resolved as in the program of an auditor.
   const directory = mkdtempSync(fixture('../../dist/example-'));
   t.teardown(() => rmSync(directory, { recursive: true }));

@@ -121,6 +121,7 @@ test('English and Japanese documents hold the same commands', (t) => {
     'certificates',
     'members',
     'audit/auditor',
+    'audit/other-verifiers',
     'audit/verify-log',
     'audit/archiving',
   ]) {
