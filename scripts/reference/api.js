@@ -69,9 +69,10 @@ const entry = ({ name, signature, comment, tags }) =>
     .filter(Boolean)
     .join('\n\n');
 
-function page(name, introduction) {
+/** @param titles the sections that the page lists */
+function page(name, titles, introduction) {
   const all = exportsOf(name);
-  const parts = Object.keys(sections).flatMap((title) => {
+  const parts = titles.flatMap((title) => {
     const entries = all.filter(({ section }) => section === title).map(entry);
     return entries.length === 0 ? [] : [`## ${title}`, ...entries];
   });
@@ -81,11 +82,13 @@ function page(name, introduction) {
 export const sdkPage = () =>
   page(
     'sdk',
+    Object.keys(sections),
     'A TSA uses this library to have its clock audited. Begin with `connect`, and with [the guide](../guides/tsa/sdk.md).',
   );
 
 export const verifyPage = () =>
   page(
     'verify',
-    'This library verifies [evidence](formats.md) offline. Begin with `verifyGenesis`, and go on with `judgeCertificate`, `judgeMoment` or\n`checkDocuments`.',
+    ['Functions', 'Classes', 'Constants'],
+    'This library verifies [evidence](formats.md) offline. Begin with `verifyGenesis`, and go on with `judgeCertificate`, `judgeMoment` or\n`checkDocuments`. The types that the signatures name, such as `CheckRow`, are described in the file `types.d.ts` of the package `taa-sdk`.',
   );
