@@ -83,7 +83,7 @@ const configKeys = {
     ],
     'clock.sources[].name': ['The name of the source in records and output.', 'required'],
     'clock.sources[].role': [
-      '`reference` steers the clock, and `monitor` only detects anomalies. `standard` is a [frequency standard](../guides/time-sources.md#a-frequency-standard), which needs `key` and `ratePpb`.',
+      '`reference` steers the clock, and `monitor` only detects anomalies. `standard` is a [frequency standard](../guides/time-hardware.md#a-frequency-standard), which needs `key` and `ratePpb`.',
       'required, except with `chronyd`',
     ],
     'clock.sources[].operator': [
@@ -100,7 +100,7 @@ const configKeys = {
       'none',
     ],
     'clock.sources[].stratum': [
-      'The stratum that a frequency standard must report. [Declare it](../guides/time-sources.md#declare-the-standard) together with `refid`.',
+      'The stratum that a frequency standard must report. [Declare it](../guides/time-hardware.md#declare-the-standard) together with `refid`.',
       'none',
     ],
     'clock.sources[].ratePpb': [
@@ -108,7 +108,7 @@ const configKeys = {
       'required for a `standard`',
     ],
     'clock.sources[].leastErrorUs': [
-      'The error that is assumed of a reference whenever it states a smaller one, 1 to 10,000 µs. See [your own time server](../guides/time-sources.md#your-own-time-server).',
+      'The error that is assumed of a reference whenever it states a smaller one, 1 to 10,000 µs. See [your own time server](../guides/time-hardware.md#your-own-time-server).',
       'required with `timeStamps: kernel` or `pollSeconds`',
     ],
     'clock.sources[].timeStamps': [

@@ -112,8 +112,12 @@ test('the index lists every page, and every guide has a translation', (t) => {
   const references = [
     'ansible-variables.md',
     'answers.md',
+    'capacity-reference.md',
+    'criteria-reference.md',
     'earlier-versions.md',
+    'hsm-reference.md',
     'log-checks.md',
+    'time-sources-reference.md',
     'tsa/agent-reference.md',
     'tsa/subscriber-reference.md',
   ];

@@ -35,7 +35,9 @@ while True:
 `;
 
 /** The guide's example of a declaration, which is the one for this recipe. */
-const declared = parse(/^- (\{ name: rubidium.*)$/m.exec(read('docs/guides/time-sources.md'))?.[1] ?? '') as {
+const declared = parse(
+  /^- (\{ name: rubidium.*)$/m.exec(read('docs/guides/time-hardware.md'))?.[1] ?? '',
+) as {
   readonly stratum: number;
   readonly refid: string;
 };

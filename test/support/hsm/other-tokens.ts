@@ -1,4 +1,4 @@
-/** A token of NSS and one of a simulated TPM, each made in a directory by the commands of docs/guides/hsm.md. */
+/** A token of NSS and one of a simulated TPM, each made in a directory by the commands of docs/reference/hsm.md. */
 
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -23,7 +23,7 @@ export const hasTpm =
   ['libtpm2_pkcs11.so.1', 'libtss2-tcti-swtpm.so.0', 'libtss2-tcti-tabrmd.so.0'].every(hasLibrary);
 
 function followGuide(words: string, directory: string, environment = {}, afterwards = ''): void {
-  const blocks = runnableBlocks('guides/hsm.md');
+  const blocks = [...runnableBlocks('guides/hsm.md'), ...runnableBlocks('reference/hsm.md')];
   const script = ['new_pin()', words].map((each) => blocks.find((text) => text.includes(each)) ?? 'false\n');
   const { code, out, err } = runInShell(script.join('') + afterwards, directory, environment);
   if (code !== 0) throw new Error(out + err);

@@ -104,7 +104,7 @@ export class ClockAlarms {
     if (state === 'unexpected' && identity !== null)
       return (
         `the frequency standard ${name} answers with ${describeIdentity(identity)}, which is not as declared, and so would not carry the clock ` +
-        'through an outage; its server may have fallen back to its own crystal, or follow an antenna again (docs/guides/time-sources.md)'
+        'through an outage; its server may have fallen back to its own crystal, or follow an antenna again (docs/guides/time-hardware.md)'
       );
     if (dropped === null) return null;
     return (

@@ -107,12 +107,12 @@ export const clocks = inArea('clocks', {
     ja: '監視用時刻源が基準時刻源を見張っています。',
   }),
   CLOCK_STANDARD: problem(check, {
-    en: 'The frequency standard is silent, has stepped, or differs from its declaration. Check the server of the [standard](time-sources.md#a-frequency-standard), and that nothing sets or steers it. The finding about a step or the rate ends after a day.',
-    ja: '周波数標準器が応答しないか、時刻が飛んだか、申告と異なります。[標準器](time-sources.md#周波数標準器)のサーバを点検し、時刻の設定や同期が行われていないことを確かめてください。飛びと偏差の検出事項は 1 日後に消えます。',
+    en: 'The frequency standard is silent, has stepped, or differs from its declaration. Check the server of the [standard](time-hardware.md#a-frequency-standard), and that nothing sets or steers it. The finding about a step or the rate ends after a day.',
+    ja: '周波数標準器が応答しないか、時刻が飛んだか、申告と異なります。[標準器](time-hardware.md#周波数標準器)のサーバを点検し、時刻の設定や同期が行われていないことを確かめてください。飛びと偏差の検出事項は 1 日後に消えます。',
   }),
   CLOCK_STANDARD_UNDECLARED: problem(check, {
-    en: 'A node would not notice if its standard fell back to a crystal. [Declare `stratum` and `refid`](time-sources.md#declare-the-standard).',
-    ja: '標準器が水晶発振器に切り替わっても、ノードが気付けません。[`stratum` と `refid` を申告](time-sources.md#標準器を申告する)してください。',
+    en: 'A node would not notice if its standard fell back to a crystal. [Declare `stratum` and `refid`](time-hardware.md#declare-the-standard).',
+    ja: '標準器が水晶発振器に切り替わっても、ノードが気付けません。[`stratum` と `refid` を申告](time-hardware.md#標準器を申告する)してください。',
   }),
   standard: note(setUp, {
     en: 'A node has a frequency standard.',

@@ -219,6 +219,7 @@ function filesWithTokenKeys(): readonly string[] {
 
 test('the guide on keys in hardware has the same commands in both languages', (t) => {
   t.deepEqual(runnableBlocks('ja/hsm.md'), blocks);
+  t.deepEqual(runnableBlocks('ja/hsm-reference.md'), runnableBlocks('reference/hsm.md'));
 });
 
 scene('the guide leads from empty tokens to a cluster that certifies', async (t) => {
