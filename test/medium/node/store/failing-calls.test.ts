@@ -78,6 +78,33 @@ test('a journal that was cut short while it is open hands out no part of a value
   await t.throwsAsync(store.get(KEY), { code: 'STORAGE_READ_FAILED' });
 });
 
+type Done = (error: Error | null, bytes: number) => void;
+
+test.serial('a read of the journal that fails for another cause than the disk gives no zeros', async (t) => {
+  const { store } = await journalWithOneValue(t);
+  t.teardown(() => store.close());
+  const mend = replaceFs(t, fs, 'read', (...args: unknown[]) =>
+    (args.at(-1) as Done)(systemError('EACCES'), 0),
+  );
+  const value = store.get(KEY).finally(mend);
+  await t.throwsAsync(value, { code: 'DIRECTORY_UNUSABLE' });
+});
+
+test.serial('a journal that cannot grow fails before its space runs out', async (t) => {
+  const { store } = await journalWithOneValue(t);
+  t.teardown(() => store.close());
+  const { writev } = fs;
+  replaceFs(t, fs, 'writev', (file: number, parts: Uint8Array[], at: number, done: Done) => {
+    const isGrowing = parts.every((part) => part.every((byte) => byte === 0));
+    if (isGrowing) done(systemError('ENOSPC'), 0);
+    else writev(file, parts, at, done);
+  });
+  const put = (bytes: number) => store.batch([{ type: 'put', key: KEY, value: new Uint8Array(bytes) }], true);
+  // A new file has 64 KiB, and grows in the background once half of them are used.
+  await put(40_000);
+  await t.throwsAsync(put(1), { code: 'STORAGE_FAILED' });
+});
+
 test('a journal with a change that only a later version knows is not opened', async (t) => {
   const { path, store, file } = await journalWithOneValue(t);
   await store.close();
