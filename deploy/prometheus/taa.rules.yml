@@ -44,21 +44,21 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Prometheus watches no node of a TAA cluster. Its configuration needs a job whose name begins with taa.
-          runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
+          runbook: docs/reference/findings.md#other-codes-and-alerts
       - alert: TaaNodeDown
         expr: up{job=~"taa.*"} == 0
         for: 2m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} does not answer. Start it, or repair its power or network.'
-          runbook: docs/guides/troubleshooting.md#the-cluster
+          runbook: docs/reference/findings.md#the-cluster
       # Each restart resets the delay of TaaNodeDown. An upgrade with a reboot and a step back makes three restarts.
       - alert: TaaNodeRestartsOften
         expr: changes(process_start_time_seconds{job=~"taa.*"}[1h]) > 3
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} has restarted {{ $value }} times within an hour. journalctl -u taad there says why it ended.'
-          runbook: docs/guides/troubleshooting.md#the-cluster
+          runbook: docs/reference/findings.md#the-cluster
       # Prometheus keeps in ALERTS_FOR_STATE when the condition of each alert began, so each change is a new beginning. A rolling upgrade
       # makes fewer than ten. Waiting orders are no fault. A sound clock far from NICT has short holdovers, so the two alerts about those
       # count only if their condition held for an hour of the three. TaaTsaWithoutCertificate begins anew with each TSA that reboots,
@@ -73,14 +73,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The fault that {{ $labels.fault }} watches comes and goes: it began {{ $value }} times in three hours. The labels say where; read the journals there.'
-          runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
+          runbook: docs/reference/findings.md#other-codes-and-alerts
       - alert: TaaNoLeader
         expr: max by (job) (taa_raft_has_leader) == 0 or max by (job) (up{job=~"taa.*"}) == 0
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: 'The cluster {{ $labels.job }} has no leader: nothing is certified. Bring back any node or link.'
-          runbook: docs/guides/troubleshooting.md#the-cluster
+          runbook: docs/reference/findings.md#the-cluster
       - alert: TaaServiceLost
         expr: max by (job) (taa_node_findings{code="SERVICE_LOST"}) > 0
         labels: { severity: critical }
@@ -94,28 +94,28 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'A node, clock or link does not work, so the service now depends on {{ $labels.site }}. Run taactl doctor to see what to repair.'
-          runbook: docs/guides/troubleshooting.md#the-cluster
+          runbook: docs/reference/findings.md#the-cluster
       - alert: TaaLinkBroken
         expr: max by (job, from, to) (taa_link_broken) == 1
         for: 7m
         labels: { severity: critical }
         annotations:
           summary: 'Log entries cannot travel from {{ $labels.from }} to {{ $labels.to }}. Run taactl doctor to see what passes.'
-          runbook: docs/guides/troubleshooting.md#links
+          runbook: docs/reference/findings.md#links
       - alert: TaaNotPublished
         expr: max by (job) (instance_reason:taa_node_impairment:pressing{reason="NOT_PUBLISHED"}) == 1
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: 'The cluster {{ $labels.job }} publishes nothing, so no audit ends. Too few nodes sign its log.'
-          runbook: docs/guides/troubleshooting.md#the-cluster
+          runbook: docs/reference/findings.md#the-cluster
       - alert: TaaNodeStalled
         expr: instance_reason:taa_node_impairment:pressing{reason=~".+_STALLED"}
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: 'The work of {{ $labels.instance }} does not advance ({{ $labels.reason }}). Run taactl doctor.'
-          runbook: docs/guides/troubleshooting.md#disk-and-process
+          runbook: docs/reference/findings.md#disks
       # The node calls these alarms off when their checks pass.
       - alert: TaaCheckFails
         expr: taa_node_alarm_age_seconds{code=~"DISK_SLOW|STORAGE_TOO_SMALL|NTP_FAILED"}
@@ -123,7 +123,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} reports {{ $labels.code }}. taactl status says what to do.'
-          runbook: docs/guides/troubleshooting.md#disk-and-process
+          runbook: docs/reference/findings.md#disks
       # The finding outlasts a flood by up to ten minutes, so a short flood raises no alert.
       - alert: TaaDeviceFillsLedger
         expr: max by (job) (taa_node_findings{code="DEVICE_FILLS_LEDGER"}) > 0
@@ -131,7 +131,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'A TSA fills the ledgers of {{ $labels.job }}. taactl doctor names the TSA, and the bytes that a year would take.'
-          runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
+          runbook: docs/reference/findings.md#tsas
       # Whatever else a node knows to be wrong. The codes that are left out have alerts of their own.
       - alert: TaaFindingStands
         expr: taa_node_findings{level="problem",code!~"backup|certificate|index|link|notice|DEVICE_FILLS_LEDGER|SERVICE_LOST|TSA_ACCESS_CERTIFICATE_EXPIRED"}
@@ -147,14 +147,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The nodes of {{ $labels.job }} run different programs. Finish the upgrade, one node at a time.'
-          runbook: docs/guides/troubleshooting.md#versions
+          runbook: docs/reference/findings.md#versions
       - alert: TaaIndexIncomplete
         expr: taa_storage_unindexed_records > 0
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} answers no queries about past audits until its index is built. Upgrade no other node.'
-          runbook: docs/guides/troubleshooting.md#service
+          runbook: docs/reference/findings.md#service
       # By the number of failures too: a token that is overloaded fails and recovers in turn.
       - alert: TaaSignerUnavailable
         expr: taa_node_signer_available == 0 or increase(taa_node_signer_failures_total[2m]) > 2
@@ -162,7 +162,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The {{ $labels.key }} key of {{ $labels.instance }} does not sign on its token; taactl status says why.'
-          runbook: docs/guides/troubleshooting.md#signing-keys
+          runbook: docs/reference/findings.md#signing-keys
       - alert: TaaNodeImpaired
         expr: taa_node_impairment{reason!~"CLOCK_.+|.+_STALLED|NOT_PUBLISHED|SIGNER_UNAVAILABLE"} == 1
         for: 10m
@@ -184,7 +184,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The clock of {{ $labels.instance }} is in holdover: it hears no reference, or only over a long way, and becomes less certain.'
-          runbook: docs/guides/troubleshooting.md#the-clock
+          runbook: docs/reference/findings.md#clocks
       # Half of the holdover is spent: 40 minutes are left of 80, or 36 hours of 72. Subscribers are told at the same time.
       - alert: TaaHoldoverRunsOut
         expr: (taa_clock_holdover_left_seconds > 0) <= taa_clock_reference_age_seconds and ignoring (state) taa_clock_state{state="holdover"} == 1 unless instance:taa_node:starting
@@ -192,35 +192,35 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'The clock of {{ $labels.instance }} stops in {{ $value | humanizeDuration }} unless its reference answers again.'
-          runbook: docs/guides/troubleshooting.md#the-clock
+          runbook: docs/reference/findings.md#clocks
       - alert: TaaClockBeyondAlarmLimit
         expr: taa_clock_uncertainty_seconds >= ignoring (limit) taa_clock_limit_seconds{limit="alarm"}
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: 'The clock of {{ $labels.instance }} is only certain to {{ $value | humanizeDuration }}, the alarm limit of the policy.'
-          runbook: docs/guides/troubleshooting.md#the-clock
+          runbook: docs/reference/findings.md#clocks
       - alert: TaaClockNearStopLimit
         expr: instance:taa_clock_uncertainty:ratio_of_stop >= 0.8 unless instance:taa_node:starting
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: 'The uncertainty of the clock of {{ $labels.instance }} is at {{ $value | humanizePercentage }} of the limit beyond which it measures nothing.'
-          runbook: docs/guides/troubleshooting.md#the-clock
+          runbook: docs/reference/findings.md#clocks
       - alert: TaaClocksContradict
         expr: taa_clock_peer_verdict{verdict="disagree"} == 1
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: 'The clocks of {{ $labels.instance }} and {{ $labels.peer }} contradict each other. Compare their references.'
-          runbook: docs/guides/troubleshooting.md#the-clock
+          runbook: docs/reference/findings.md#clocks
       - alert: TaaLeapTableEnds
         expr: last_over_time(taa_clock_leap_table_left_days[10m]) < 60
         for: 1h
         labels: { severity: warning }
         annotations:
           summary: 'The leap-seconds.list of {{ $labels.instance }} ends in {{ $value }} days. Approve a new one.'
-          runbook: docs/guides/troubleshooting.md#the-clock
+          runbook: docs/reference/findings.md#clocks
 
       # For a day, because what happened once is not over.
       - alert: TaaMembersContradict
@@ -228,7 +228,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} saw a member break the rules ({{ $labels.code }}). Its journal says which one.'
-          runbook: docs/guides/troubleshooting.md#the-cluster
+          runbook: docs/reference/findings.md#the-cluster
       # Not for a TSA that its owner shut down less than three days ago. A leader of release 0.12 or earlier does not count those.
       - alert: TaaTsaWithoutCertificate
         expr: >-
@@ -238,21 +238,21 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'TSAs of {{ $labels.job }} without a certificate in force, which may not issue: {{ $value }} ({{ $labels.state }}).'
-          runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
+          runbook: docs/reference/findings.md#tsas
       # Other sites take the audits over, so TaaTsaWithoutCertificate stays silent about a firewall or a password at one site.
       - alert: TaaTokenAuditsFail
         expr: increase(taa_audit_by_token_total{outcome=~"TSA_.*"}[1h]) > 2.5 or increase(taa_audit_by_token_total{outcome=~"TSA_WRONG_SIGNER|TSA_REPLAYED"}[1h]) > 0
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} got no usable token from a TSA within the last hour ({{ $labels.outcome }}). Its journal says from which one.'
-          runbook: docs/guides/troubleshooting.md#service
+          runbook: docs/reference/findings.md#service
 
       - alert: TaaAnchorOverdue
         expr: max by (job) (taa_node_anchors_overdue) > 0
         labels: { severity: warning }
         annotations:
           summary: 'Outside services that have not time-stamped a checkpoint of {{ $labels.job }} for 30 hours: {{ $value }}. After 48 hours, tokens lose their outside date. Run taactl doctor.'
-          runbook: docs/guides/troubleshooting.md#service
+          runbook: docs/reference/findings.md#service
 
       - alert: TaaOrderWaits
         expr: max by (job) (taa_node_waiting_orders) > 0
@@ -260,7 +260,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Orders of {{ $labels.job }} that wait for another signature: {{ $value }}. See taactl approval list.'
-          runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
+          runbook: docs/reference/findings.md#other-codes-and-alerts
 
       # Every node knows the age, so this also fires if the leader does not even try.
       - alert: TaaNoticeWaits
@@ -269,7 +269,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'A notice of {{ $labels.job }} has not reached a subscriber for {{ $value | humanizeDuration }}. taactl status says why.'
-          runbook: docs/guides/troubleshooting.md#service
+          runbook: docs/reference/findings.md#service
       # The node calls this alarm off when the notices leave.
       - alert: TaaNoticesBlocked
         expr: taa_node_alarm_age_seconds{code="NOTICES_WAIT"}
@@ -277,14 +277,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} cannot send notices until somebody acts. taactl status says why.'
-          runbook: docs/guides/troubleshooting.md#service
+          runbook: docs/reference/findings.md#service
       # For a day: a refused notice waits no longer, so no other alert shows it.
       - alert: TaaNoticeRefused
         expr: taa_node_alarm_age_seconds{code="NOTICE_REFUSED"} < 86400
         labels: { severity: warning }
         annotations:
           summary: 'A contact of a subscriber has refused a notice. The journal of {{ $labels.instance }} says which one.'
-          runbook: docs/guides/troubleshooting.md#service
+          runbook: docs/reference/findings.md#service
 
       # One alert, not eighty on the first day.
       - alert: TaaCriteriaNotMet
@@ -293,7 +293,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Criteria for which {{ $labels.job }} has no evidence: {{ $value }}. See taactl compliance status.'
-          runbook: docs/guides/troubleshooting.md#service
+          runbook: docs/reference/findings.md#service
       # Route it by its label "responsible".
       - alert: TaaEntryDue
         expr: max by (job, entry, kind, responsible, colour) (taa_compliance_due_entry) == 1
@@ -301,7 +301,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Entry {{ $labels.entry }} of the register ({{ $labels.kind }}) is {{ $labels.colour }}. See taactl register show {{ $labels.entry }}.'
-          runbook: docs/guides/troubleshooting.md#service
+          runbook: docs/reference/findings.md#service
 
       # The limits at which the node itself begins to warn, and to raise alarms.
       - alert: TaaCertificateEnds
@@ -310,20 +310,20 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value }} days. Renew it.'
-          runbook: docs/guides/troubleshooting.md#expiry
+          runbook: docs/reference/findings.md#expiry
       - alert: TaaCertificateEndsSoon
         expr: taa_node_certificate_left_days < 30
         labels: { severity: critical }
         annotations:
           summary: 'The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value }} days. Renew it now.'
-          runbook: docs/guides/troubleshooting.md#expiry
+          runbook: docs/reference/findings.md#expiry
       # The node warns in the last sixth of the certificate's lifetime, and at most 30 days ahead.
       - alert: TaaTsaAccessCertificateEnds
         expr: taa_node_findings{code="TSA_ACCESS_CERTIFICATE_ENDS"} > 0
         labels: { severity: warning }
         annotations:
           summary: 'A client certificate in tsaAccess of {{ $labels.instance }} ends soon. taactl status names the file.'
-          runbook: docs/guides/troubleshooting.md#expiry
+          runbook: docs/reference/findings.md#expiry
       # TaaTokenAuditsFail and TaaAnchorOverdue tell whether the TSA minds.
       - alert: TaaTsaAccessCertificateExpired
         expr: taa_node_findings{code="TSA_ACCESS_CERTIFICATE_EXPIRED"} > 0
@@ -331,7 +331,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'A client certificate in tsaAccess of {{ $labels.instance }} has expired, or is not valid yet. taactl status names the file.'
-          runbook: docs/guides/troubleshooting.md#expiry
+          runbook: docs/reference/findings.md#expiry
       # A renewal that has not taken over. The hour leaves time to copy a certificate and its key one after the other.
       - alert: TaaFilesNotInUse
         expr: last_over_time(taa_node_findings{code=~"TSA_ACCESS_CERTIFICATE_UNUSABLE|FILE_UNUSABLE"}[10m]) > 0
@@ -339,28 +339,28 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} cannot use the file of a certificate, password or CA. Correct that file before the next restart; taactl status names it.'
-          runbook: docs/guides/troubleshooting.md#expiry
+          runbook: docs/reference/findings.md#expiry
       - alert: TaaExpiryDue
         expr: max by (job, kind) (taa_compliance_expiry_entries{urgency="soon"}) > 0
         for: 1h
         labels: { severity: warning }
         annotations:
           summary: 'Entries of the kind {{ $labels.kind }} end or fill up soon. taactl expiry says what to do.'
-          runbook: docs/guides/troubleshooting.md#expiry
+          runbook: docs/reference/findings.md#expiry
       - alert: TaaExpiryUrgent
         expr: max by (job, kind) (taa_compliance_expiry_entries{urgency=~"urgent|over"}) > 0
         for: 1h
         labels: { severity: critical }
         annotations:
           summary: 'Entries of the kind {{ $labels.kind }} are at or near their end. Run taactl expiry now.'
-          runbook: docs/guides/troubleshooting.md#expiry
+          runbook: docs/reference/findings.md#expiry
       - alert: TaaDiskNearlyFull
         expr: taa_storage_data_directory_free_bytes < 4 * 2^30 or taa_storage_data_directory_free_bytes < 0.1 * taa_storage_data_directory_size_bytes
         for: 5m
         labels: { severity: critical }
         annotations:
           summary: 'Only {{ $value | humanize1024 }}B are free for the data of {{ $labels.instance }}. The disks of the other nodes fill alike.'
-          runbook: docs/guides/troubleshooting.md#disk-and-process
+          runbook: docs/reference/findings.md#disks
       - alert: TaaStorageDamaged
         expr: taa_storage_damage_age_seconds < 86400
         labels: { severity: warning }
@@ -380,7 +380,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The last {{ $labels.kind }} backup of {{ $labels.instance }} failed. taactl status says why.'
-          runbook: docs/guides/troubleshooting.md#backups
+          runbook: docs/reference/findings.md#backups
       # Only while every node answers, because the one that is down may have the backup.
       - alert: TaaNoBackup
         expr: min by (job) (max_over_time(up{job=~"taa.*"}[10m])) == 1 unless on (job) last_over_time(taa_storage_backup_age_seconds{kind="local"}[10m])
@@ -388,7 +388,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'No node of {{ $labels.job }} has made a backup. Make one at each site, and enable taad-backup.timer.'
-          runbook: docs/guides/troubleshooting.md#backups
+          runbook: docs/reference/findings.md#backups
       # Also if nothing fails, because nothing runs.
       - alert: TaaBackupOverdue
         expr: taa_storage_backup_age_seconds > 2 * 86400
@@ -396,7 +396,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The last {{ $labels.kind }} backup of {{ $labels.instance }} is more than two days old. Check taad-backup.timer there.'
-          runbook: docs/guides/troubleshooting.md#backups
+          runbook: docs/reference/findings.md#backups
 
       # The timer runs every four hours, so one run may fail. A publication that nobody watches counts as out of date.
       - alert: TaaPublicEvidenceStale
@@ -408,4 +408,4 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The public evidence is out of date, or the job coverage-{{ $labels.job }} does not fetch its metrics.txt. Check taa-coverage.service and the web server.'
-          runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
+          runbook: docs/reference/findings.md#other-codes-and-alerts

@@ -192,14 +192,14 @@ tests:
           - exp_labels: { job: taa, kind: person, severity: warning }
             exp_annotations:
               summary: 'Entries of the kind person end or fill up soon. taactl expiry says what to do.'
-              runbook: docs/guides/troubleshooting.md#expiry
+              runbook: docs/reference/findings.md#expiry
       - alertname: TaaExpiryUrgent
         eval_time: 80m
         exp_alerts:
           - exp_labels: { job: taa, kind: cap, severity: critical }
             exp_annotations:
               summary: 'Entries of the kind cap are at or near their end. Run taactl expiry now.'
-              runbook: docs/guides/troubleshooting.md#expiry
+              runbook: docs/reference/findings.md#expiry
 
   - name: Prometheus was given no node
     interval: 1m
@@ -212,7 +212,7 @@ tests:
           - exp_labels: { severity: warning }
             exp_annotations:
               summary: 'Prometheus watches no node of a TAA cluster. Its configuration needs a job whose name begins with taa.'
-              runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
+              runbook: docs/reference/findings.md#other-codes-and-alerts
 
   - name: one node is lost, and one of the two others would be one too many
     interval: 1m
@@ -229,14 +229,14 @@ tests:
           - exp_labels: { job: taa, instance: osaka, severity: warning }
             exp_annotations:
               summary: 'osaka does not answer. Start it, or repair its power or network.'
-              runbook: docs/guides/troubleshooting.md#the-cluster
+              runbook: docs/reference/findings.md#the-cluster
       - alertname: TaaOneMoreLossStopsService
         eval_time: 12m
         exp_alerts:
           - exp_labels: { job: taa, site: fukuoka, severity: critical }
             exp_annotations:
               summary: 'A node, clock or link does not work, so the service now depends on fukuoka. Run taactl doctor to see what to repair.'
-              runbook: docs/guides/troubleshooting.md#the-cluster
+              runbook: docs/reference/findings.md#the-cluster
       - { alertname: TaaNoLeader, eval_time: 10m, exp_alerts: [] }
 
   - name: for five minutes and a scrape, osaka shows all that a rebooting, hanging or cut-off node can, and nobody is woken
@@ -292,7 +292,7 @@ tests:
           - exp_labels: { job: taa, instance: osaka, reason: DISK_STALLED, severity: critical }
             exp_annotations:
               summary: 'The work of osaka does not advance (DISK_STALLED). Run taactl doctor.'
-              runbook: docs/guides/troubleshooting.md#disk-and-process
+              runbook: docs/reference/findings.md#disks
 
   - name: osaka crashes every five minutes, while tokyo is upgraded, rebooted and taken back
     interval: 1m
@@ -308,7 +308,7 @@ tests:
           - exp_labels: { job: taa, instance: osaka, severity: warning }
             exp_annotations:
               summary: 'osaka has restarted 4 times within an hour. journalctl -u taad there says why it ended.'
-              runbook: docs/guides/troubleshooting.md#the-cluster
+              runbook: docs/reference/findings.md#the-cluster
 
   - name: the nodes do not reach each other
     interval: 1m
@@ -324,7 +324,7 @@ tests:
           - exp_labels: { job: taa, severity: critical }
             exp_annotations:
               summary: 'The cluster taa has no leader: nothing is certified. Bring back any node or link.'
-              runbook: docs/guides/troubleshooting.md#the-cluster
+              runbook: docs/reference/findings.md#the-cluster
 
   - name: every node is down
     interval: 1m
@@ -338,7 +338,7 @@ tests:
           - exp_labels: { job: taa, severity: critical }
             exp_annotations:
               summary: 'The cluster taa has no leader: nothing is certified. Bring back any node or link.'
-              runbook: docs/guides/troubleshooting.md#the-cluster
+              runbook: docs/reference/findings.md#the-cluster
 
   - name: too few nodes sign the log, and one lacks records
     interval: 1m
@@ -352,7 +352,7 @@ tests:
           - exp_labels: { job: taa, severity: critical }
             exp_annotations:
               summary: 'The cluster taa publishes nothing, so no audit ends. Too few nodes sign its log.'
-              runbook: docs/guides/troubleshooting.md#the-cluster
+              runbook: docs/reference/findings.md#the-cluster
       - { alertname: TaaNodeImpaired, eval_time: 5m, exp_alerts: [] }
       - alertname: TaaNodeImpaired
         eval_time: 15m
@@ -379,21 +379,21 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, reason: DISK_STALLED, severity: critical }
             exp_annotations:
               summary: 'The work of tokyo does not advance (DISK_STALLED). Run taactl doctor.'
-              runbook: docs/guides/troubleshooting.md#disk-and-process
+              runbook: docs/reference/findings.md#disks
       - alertname: TaaCheckFails
         eval_time: 6m
         exp_alerts:
           - exp_labels: { job: taa, instance: osaka, code: NTP_FAILED, severity: warning }
             exp_annotations:
               summary: 'osaka reports NTP_FAILED. taactl status says what to do.'
-              runbook: docs/guides/troubleshooting.md#disk-and-process
+              runbook: docs/reference/findings.md#disks
       - alertname: TaaIndexIncomplete
         eval_time: 11m
         exp_alerts:
           - exp_labels: { job: taa, instance: osaka, severity: warning }
             exp_annotations:
               summary: 'osaka answers no queries about past audits until its index is built. Upgrade no other node.'
-              runbook: docs/guides/troubleshooting.md#service
+              runbook: docs/reference/findings.md#service
 
   - name: a token is unplugged for a minute, and later for good
     interval: 1m
@@ -407,7 +407,7 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, key: log, severity: warning }
             exp_annotations:
               summary: 'The log key of tokyo does not sign on its token; taactl status says why.'
-              runbook: docs/guides/troubleshooting.md#signing-keys
+              runbook: docs/reference/findings.md#signing-keys
 
   - name: half of a holdover of 80 minutes is spent, and then half of one of 72 hours
     interval: 1m
@@ -426,14 +426,14 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, severity: critical }
             exp_annotations:
               summary: 'The clock of tokyo stops in 38m 0s unless its reference answers again.'
-              runbook: docs/guides/troubleshooting.md#the-clock
+              runbook: docs/reference/findings.md#clocks
       - alertname: TaaHoldoverRunsOut
         eval_time: 85m
         exp_alerts:
           - exp_labels: { job: taa, instance: osaka, severity: critical }
             exp_annotations:
               summary: 'The clock of osaka stops in 1d 11h 35m 0s unless its reference answers again.'
-              runbook: docs/guides/troubleshooting.md#the-clock
+              runbook: docs/reference/findings.md#clocks
 
   - name: a clock loses its reference, until it does not serve any more
     interval: 1m
@@ -457,7 +457,7 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, state: holdover, severity: warning }
             exp_annotations:
               summary: 'The clock of tokyo is in holdover: it hears no reference, or only over a long way, and becomes less certain.'
-              runbook: docs/guides/troubleshooting.md#the-clock
+              runbook: docs/reference/findings.md#clocks
       - { alertname: TaaClockBeyondAlarmLimit, eval_time: 21m, exp_alerts: [] }
       - alertname: TaaClockBeyondAlarmLimit
         eval_time: 28m
@@ -465,7 +465,7 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, severity: warning }
             exp_annotations:
               summary: 'The clock of tokyo is only certain to 25ms, the alarm limit of the policy.'
-              runbook: docs/guides/troubleshooting.md#the-clock
+              runbook: docs/reference/findings.md#clocks
       - { alertname: TaaClockNearStopLimit, eval_time: 40m, exp_alerts: [] }
       - alertname: TaaClockNearStopLimit
         eval_time: 48m
@@ -473,7 +473,7 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, severity: critical }
             exp_annotations:
               summary: 'The uncertainty of the clock of tokyo is at 90% of the limit beyond which it measures nothing.'
-              runbook: docs/guides/troubleshooting.md#the-clock
+              runbook: docs/reference/findings.md#clocks
       - alertname: TaaClockDoesNotServe
         eval_time: 70m
         exp_alerts:
@@ -504,14 +504,14 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, peer: osaka, verdict: disagree, severity: warning }
             exp_annotations:
               summary: 'The clocks of tokyo and osaka contradict each other. Compare their references.'
-              runbook: docs/guides/troubleshooting.md#the-clock
+              runbook: docs/reference/findings.md#clocks
       - alertname: TaaMembersContradict
         eval_time: 10m
         exp_alerts:
           - exp_labels: { job: taa, instance: tokyo, code: FORGED_MEASUREMENT, severity: critical }
             exp_annotations:
               summary: 'tokyo saw a member break the rules (FORGED_MEASUREMENT). Its journal says which one.'
-              runbook: docs/guides/troubleshooting.md#the-cluster
+              runbook: docs/reference/findings.md#the-cluster
       - { alertname: TaaMembersContradict, eval_time: 2h, exp_alerts: [] }
 
   - name: a cluster with two sites depends on both by design
@@ -564,7 +564,7 @@ tests:
           - exp_labels: { job: taa, state: expired, severity: warning }
             exp_annotations:
               summary: 'TSAs of taa without a certificate in force, which may not issue: 2 (expired).'
-              runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
+              runbook: docs/reference/findings.md#tsas
 
   - name: a link between two followers is broken
     interval: 1m
@@ -578,7 +578,7 @@ tests:
           - exp_labels: { severity: critical, job: taa, from: osaka, to: fukuoka }
             exp_annotations:
               summary: 'Log entries cannot travel from osaka to fukuoka. Run taactl doctor to see what passes.'
-              runbook: docs/guides/troubleshooting.md#links
+              runbook: docs/reference/findings.md#links
   - name: one site cannot reach a TSA, another saw a wrong signer once; a single timeout is no alert
     interval: 1m
     input_series:
@@ -601,11 +601,11 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, outcome: TSA_UNREACHABLE, severity: warning }
             exp_annotations:
               summary: 'tokyo got no usable token from a TSA within the last hour (TSA_UNREACHABLE). Its journal says from which one.'
-              runbook: docs/guides/troubleshooting.md#service
+              runbook: docs/reference/findings.md#service
           - exp_labels: { job: taa, instance: osaka, outcome: TSA_WRONG_SIGNER, severity: warning }
             exp_annotations:
               summary: 'osaka got no usable token from a TSA within the last hour (TSA_WRONG_SIGNER). Its journal says from which one.'
-              runbook: docs/guides/troubleshooting.md#service
+              runbook: docs/reference/findings.md#service
 
   - name: an outside service stays down
     interval: 1m
@@ -618,7 +618,7 @@ tests:
           - exp_labels: { job: taa, severity: warning }
             exp_annotations:
               summary: 'Outside services that have not time-stamped a checkpoint of taa for 30 hours: 1. After 48 hours, tokens lose their outside date. Run taactl doctor.'
-              runbook: docs/guides/troubleshooting.md#service
+              runbook: docs/reference/findings.md#service
 
   - name: what ends, and what is full
     interval: 1m
@@ -655,32 +655,32 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, severity: warning }
             exp_annotations:
               summary: 'The leap-seconds.list of tokyo ends in 59 days. Approve a new one.'
-              runbook: docs/guides/troubleshooting.md#the-clock
+              runbook: docs/reference/findings.md#clocks
       - alertname: TaaCertificateEnds
         eval_time: 80m
         exp_alerts:
           - exp_labels: { job: taa, instance: tokyo, certificate: tls, severity: warning }
             exp_annotations:
               summary: 'The tls certificate of tokyo ends in 59 days. Renew it.'
-              runbook: docs/guides/troubleshooting.md#expiry
+              runbook: docs/reference/findings.md#expiry
       - alertname: TaaCertificateEndsSoon
         eval_time: 80m
         exp_alerts:
           - exp_labels: { job: taa, instance: tokyo, certificate: issuing, severity: critical }
             exp_annotations:
               summary: 'The issuing certificate of tokyo ends in 29 days. Renew it now.'
-              runbook: docs/guides/troubleshooting.md#expiry
+              runbook: docs/reference/findings.md#expiry
       - alertname: TaaDiskNearlyFull
         eval_time: 80m
         exp_alerts:
           - exp_labels: { job: taa, instance: osaka, severity: critical }
             exp_annotations:
               summary: 'Only 3GiB are free for the data of osaka. The disks of the other nodes fill alike.'
-              runbook: docs/guides/troubleshooting.md#disk-and-process
+              runbook: docs/reference/findings.md#disks
           - exp_labels: { job: taa, instance: tokyo, severity: critical }
             exp_annotations:
               summary: 'Only 5GiB are free for the data of tokyo. The disks of the other nodes fill alike.'
-              runbook: docs/guides/troubleshooting.md#disk-and-process
+              runbook: docs/reference/findings.md#disks
 
   - name: an order waits for a second signature
     interval: 1m
@@ -694,7 +694,7 @@ tests:
           - exp_labels: { job: taa, severity: warning }
             exp_annotations:
               summary: 'Orders of taa that wait for another signature: 1. See taactl approval list.'
-              runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
+              runbook: docs/reference/findings.md#other-codes-and-alerts
 
   - name: the paper of a building has expired
     interval: 1m
@@ -710,7 +710,7 @@ tests:
           - exp_labels: { job: taa, severity: warning }
             exp_annotations:
               summary: 'Criteria for which taa has no evidence: 1. See taactl compliance status.'
-              runbook: docs/guides/troubleshooting.md#service
+              runbook: docs/reference/findings.md#service
       - alertname: TaaEntryDue
         eval_time: 80m
         exp_alerts:
@@ -725,7 +725,7 @@ tests:
               }
             exp_annotations:
               summary: 'Entry 7 of the register (fire-alarm) is red. See taactl register show 7.'
-              runbook: docs/guides/troubleshooting.md#service
+              runbook: docs/reference/findings.md#service
 
   - name: the mail account is rejected for two hours, and then one address is refused
     interval: 1m
@@ -754,14 +754,14 @@ tests:
           - exp_labels: { severity: warning, job: taa, instance: tokyo, code: NOTICES_WAIT }
             exp_annotations:
               summary: tokyo cannot send notices until somebody acts. taactl status says why.
-              runbook: docs/guides/troubleshooting.md#service
+              runbook: docs/reference/findings.md#service
       - eval_time: 90m
         alertname: TaaNoticeWaits
         exp_alerts:
           - exp_labels: { severity: warning, job: taa }
             exp_annotations:
               summary: A notice of taa has not reached a subscriber for 1h 30m 0s. taactl status says why.
-              runbook: docs/guides/troubleshooting.md#service
+              runbook: docs/reference/findings.md#service
       - { eval_time: 130m, alertname: TaaNoticeWaits, exp_alerts: [] }
       - { eval_time: 130m, alertname: TaaNoticesBlocked, exp_alerts: [] }
       - eval_time: 130m
@@ -770,7 +770,7 @@ tests:
           - exp_labels: { severity: warning, job: taa, instance: tokyo, code: NOTICE_REFUSED }
             exp_annotations:
               summary: A contact of a subscriber has refused a notice. The journal of tokyo says which one.
-              runbook: docs/guides/troubleshooting.md#service
+              runbook: docs/reference/findings.md#service
 
   - name: damage is found, and a scrub does not end
     interval: 1m
@@ -813,7 +813,7 @@ tests:
           - exp_labels: { severity: warning, job: taa, instance: tokyo, kind: offsite }
             exp_annotations:
               summary: The last offsite backup of tokyo failed. taactl status says why.
-              runbook: docs/guides/troubleshooting.md#backups
+              runbook: docs/reference/findings.md#backups
       - { eval_time: 12m, alertname: TaaBackupFailed, exp_alerts: [] }
       - { eval_time: 10m, alertname: TaaBackupOverdue, exp_alerts: [] }
       - eval_time: 18m
@@ -822,7 +822,7 @@ tests:
           - exp_labels: { severity: warning, job: taa, instance: osaka, kind: local }
             exp_annotations:
               summary: The last local backup of osaka is more than two days old. Check taad-backup.timer there.
-              runbook: docs/guides/troubleshooting.md#backups
+              runbook: docs/reference/findings.md#backups
 
   - name: a TSA floods the log for half an hour
     interval: 1m
@@ -838,7 +838,7 @@ tests:
           - exp_labels: { severity: warning, job: taa }
             exp_annotations:
               summary: A TSA fills the ledgers of taa. taactl doctor names the TSA, and the bytes that a year would take.
-              runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
+              runbook: docs/reference/findings.md#tsas
 
   - name: a firewall cuts off every TSA for ten minutes
     interval: 1m
@@ -878,7 +878,7 @@ tests:
           - exp_labels: { severity: warning, job: taa }
             exp_annotations:
               summary: No node of taa has made a backup. Make one at each site, and enable taad-backup.timer.
-              runbook: docs/guides/troubleshooting.md#backups
+              runbook: docs/reference/findings.md#backups
       - { eval_time: 5h, alertname: TaaMixedVersions, exp_alerts: [] }
       - eval_time: 6h5m
         alertname: TaaMixedVersions
@@ -886,7 +886,7 @@ tests:
           - exp_labels: { severity: warning, job: taa }
             exp_annotations:
               summary: The nodes of taa run different programs. Finish the upgrade, one node at a time.
-              runbook: docs/guides/troubleshooting.md#versions
+              runbook: docs/reference/findings.md#versions
 
   - name: public evidence that is old, lacks a day, or is not watched
     interval: 5m
@@ -911,15 +911,15 @@ tests:
           - exp_labels: { severity: warning, job: taa-old }
             exp_annotations:
               summary: The public evidence is out of date, or the job coverage-taa-old does not fetch its metrics.txt. Check taa-coverage.service and the web server.
-              runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
+              runbook: docs/reference/findings.md#other-codes-and-alerts
           - exp_labels: { severity: warning, job: taa-overdue }
             exp_annotations:
               summary: The public evidence is out of date, or the job coverage-taa-overdue does not fetch its metrics.txt. Check taa-coverage.service and the web server.
-              runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
+              runbook: docs/reference/findings.md#other-codes-and-alerts
           - exp_labels: { severity: warning, job: taa-unwatched }
             exp_annotations:
               summary: The public evidence is out of date, or the job coverage-taa-unwatched does not fetch its metrics.txt. Check taa-coverage.service and the web server.
-              runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
+              runbook: docs/reference/findings.md#other-codes-and-alerts
 
   - name: a link is broken for five minutes of every six, until it is repaired after an hour
     interval: 1m
@@ -935,7 +935,7 @@ tests:
           - exp_labels: { job: taa, from: osaka, to: tokyo, fault: TaaLinkBroken, severity: warning }
             exp_annotations:
               summary: 'The fault that TaaLinkBroken watches comes and goes: it began 10 times in three hours. The labels say where; read the journals there.'
-              runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
+              runbook: docs/reference/findings.md#other-codes-and-alerts
       - { alertname: TaaFaultRecurs, eval_time: 90m, exp_alerts: [] }
 
   - name: a finding pauses once in each quarter of an hour, and a clock is in holdover for nine minutes of every ten
@@ -960,12 +960,12 @@ tests:
               }
             exp_annotations:
               summary: 'The fault that TaaFindingStands watches comes and goes: it began 10 times in three hours. The labels say where; read the journals there.'
-              runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
+              runbook: docs/reference/findings.md#other-codes-and-alerts
           - exp_labels:
               { job: taa, instance: osaka, state: holdover, fault: TaaClockInHoldover, severity: warning }
             exp_annotations:
               summary: 'The fault that TaaClockInHoldover watches comes and goes: it began 15 times in three hours. The labels say where; read the journals there.'
-              runbook: docs/guides/troubleshooting.md#other-codes-and-alerts
+              runbook: docs/reference/findings.md#other-codes-and-alerts
 
   - name: the three nodes at other sites are each upgraded, rebooted and taken back, orders are approved, and a distant clock has short holdovers
     interval: 1m
@@ -1042,11 +1042,11 @@ tests:
           - exp_labels: { job: taa, state: expired, severity: warning }
             exp_annotations:
               summary: 'TSAs of taa without a certificate in force, which may not issue: 1 (expired).'
-              runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
+              runbook: docs/reference/findings.md#tsas
           - exp_labels: { job: taa, state: failed, severity: warning }
             exp_annotations:
               summary: 'TSAs of taa without a certificate in force, which may not issue: 1 (failed).'
-              runbook: docs/guides/troubleshooting.md#the-tsas-are-not-served
+              runbook: docs/reference/findings.md#tsas
 
   - name: a renewal that takes half an hour raises no alert, and one that never takes over does
     interval: 1m
@@ -1070,7 +1070,7 @@ tests:
               }
             exp_annotations:
               summary: 'tokyo cannot use the file of a certificate, password or CA. Correct that file before the next restart; taactl status names it.'
-              runbook: docs/guides/troubleshooting.md#expiry
+              runbook: docs/reference/findings.md#expiry
 
   - name: a client certificate of tsaAccess nears its end, and then expires
     interval: 1m
@@ -1087,7 +1087,7 @@ tests:
               { job: taa, instance: tokyo, code: TSA_ACCESS_CERTIFICATE_ENDS, level: note, severity: warning }
             exp_annotations:
               summary: 'A client certificate in tsaAccess of tokyo ends soon. taactl status names the file.'
-              runbook: docs/guides/troubleshooting.md#expiry
+              runbook: docs/reference/findings.md#expiry
       - alertname: TaaTsaAccessCertificateExpired
         eval_time: 35m
         exp_alerts:
@@ -1101,5 +1101,5 @@ tests:
               }
             exp_annotations:
               summary: 'A client certificate in tsaAccess of tokyo has expired, or is not valid yet. taactl status names the file.'
-              runbook: docs/guides/troubleshooting.md#expiry
+              runbook: docs/reference/findings.md#expiry
       - { alertname: TaaFindingStands, eval_time: 35m, exp_alerts: [] }

@@ -2,7 +2,7 @@
 // test/medium/platform/wire/generated.test.ts fails when one is out of date.
 import { sdkPage, verifyPage } from './api.js';
 import { commandsPage } from './commands.js';
-import { troubleshootingPage } from './findings.js';
+import { findingsPage } from './findings.js';
 import { recordsPage } from './records.js';
 import { code, compiled, made, table } from './markdown.js';
 import { policy } from './policy.js';
@@ -250,6 +250,6 @@ export const referencePages = {
   'reference/policy.md': policy,
   'reference/configuration.md': configuration,
   'reference/exit-codes.md': exitCodes,
-  'guides/troubleshooting.md': troubleshootingPage('en', 'guides/troubleshooting.md'),
-  'ja/troubleshooting.md': troubleshootingPage('ja', 'ja/troubleshooting.md'),
+  'reference/findings.md': findingsPage('en', 'reference/findings.md'),
+  'ja/findings.md': findingsPage('ja', 'ja/findings.md'),
 };

@@ -453,7 +453,7 @@ test.serial(
   'recovery.md: on a machine that differs, the safe and the head of the backup make a survivor',
   async (t) => {
     await unpackSafe(tokyo);
-    const up = filled(block('troubleshooting.md', 'taad up'), { $HASH: await publishedHash() });
+    const up = filled(block('recovery.md', 'taad up'), { $HASH: await publishedHash() });
     await t.throwsAsync(tokyo.run(up), { message: /SITE_NOT_RESTORED/ });
     await collectReceipts(tokyo);
 

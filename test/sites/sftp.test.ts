@@ -160,10 +160,10 @@ test.serial("every site is lost, and Tokyo's safe and Osaka's backup make a surv
   t.regex(await unpackSafe(tokyo), /its latest snapshot is/);
   await fetchBackupOf(osaka, tokyo);
   await collectReceipts(tokyo);
-  t.regex(await tokyo.run(block('troubleshooting.md', '--checkpoint')), /no record is missing/);
+  t.regex(await tokyo.run(block('recovery.md', '--checkpoint')), /no record is missing/);
   await recover(tokyo, osaka);
   await tokyo.write('offsite.env', 'RESTIC_REPOSITORY=sftp:tokyo@storage.example.jp:taa-tokyo-recovered\n');
-  const output = await tokyo.run(await withHash(block('troubleshooting.md', 'taad up')));
+  const output = await tokyo.run(await withHash(block('recovery.md', 'taad up')));
   t.regex(output, OPENS);
   t.regex(output, /^The node runs alone/m);
 });

@@ -39,7 +39,7 @@ const explanations: Readonly<Record<Divergence, string>> = {
   missedRecovery:
     'it shows a recovery that these nodes do not know. Check that the endpoints name the members since the last recovery, and no node that was given up',
   rollback:
-    'the log lacks records that the file proves. If that lasts while taactl status shows a quorum, keep a copy of the file, and follow "The log was rolled back" in docs/guides/troubleshooting.md',
+    'the log lacks records that the file proves. If that lasts while taactl status shows a quorum, keep a copy of the file, and follow "The log was rolled back" in docs/guides/recovery.md',
 };
 
 /** @param held the doubts in the file @param next those that the node has given */

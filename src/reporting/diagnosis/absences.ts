@@ -24,7 +24,7 @@ export const absenceTexts = (
     },
     remedy: {
       en: `Check its power and its network. Then, on ${node}, run: \`systemctl status taad\``,
-      ja: `電源とネットワークを確認してから、${node} で \`systemctl status taad\` を実行してください。ディスクやマシンを失った場合の手順は、docs/ja/troubleshooting.md の「ノードの交換」にあります。`,
+      ja: `電源とネットワークを確認してから、${node} で \`systemctl status taad\` を実行してください。ディスクやマシンを失った場合の手順は、docs/ja/members.md の「ノードの交換」にあります。`,
     },
   },
   hidden: {
@@ -71,6 +71,6 @@ export const absenceTexts = (
 
 /** Follows the remedy if the missing nodes have cost the quorum. */
 export const withoutMajority: Bilingual = {
-  en: 'If too few nodes can come back, follow "The majority is lost" in docs/guides/troubleshooting.md.',
-  ja: '過半数のノードを復帰できない場合は、docs/ja/troubleshooting.md の「過半数の喪失」に従ってください。',
+  en: 'If too few nodes can come back, follow "The majority is lost" in docs/guides/recovery.md.',
+  ja: '過半数のノードを復帰できない場合は、docs/ja/recovery.md の「過半数の喪失」に従ってください。',
 };

@@ -1,5 +1,5 @@
 /**
- * Every finding, declared once. The nodes, `taactl doctor`, `taactl status`, the console and the tables of the troubleshooting guide all
+ * Every finding, declared once. The nodes, `taactl doctor`, `taactl status`, the console and the tables of docs/reference/findings.md all
  * read this catalogue, and test/quick/reporting/diagnosis holds the alerts and the codes that nodes log against it.
  */
 
@@ -30,18 +30,18 @@ export type FindingName = keyof typeof catalogue;
 export const declarationOf = (code: string): Declaration | undefined =>
   Object.hasOwn(catalogue, code) ? catalogue[code as FindingName] : undefined;
 
-const LINK = /\[([^\]]+)\]\(([^)#]*)[^)]*\)/g;
+const LINK = /\[([^\]]+)\]\(([^)#]+)[^)]*\)/g;
 
 const references: Readonly<Record<Language, (page: string) => string>> = {
   en: (page) => ` See docs/guides/${page}.`,
   ja: (page) => `手順は docs/ja/${page} にあります。`,
 };
 
-/** The two parts of the texts, for readers outside the guide. Instead of its link, a remedy ends with the path of that page. */
+/** The two parts of the texts, for readers outside the manual. Instead of its link, a remedy ends with the path of that page. */
 export function wordingOf(texts: Bilingual): { readonly title: Bilingual; readonly remedy: Bilingual } {
   const partsIn = (language: Language): readonly string[] => {
-    const pages = [...texts[language].matchAll(LINK)].map(([, , page]) => page || 'troubleshooting.md');
-    const text = texts[language].replace(LINK, '$1') + pages.map(references[language]).join('');
+    const pages = new Set([...texts[language].matchAll(LINK)].map(([, , page = '']) => page));
+    const text = texts[language].replace(LINK, '$1') + [...pages].map(references[language]).join('');
     return text.split(/(?:\.(?: |$)|。)(.*)/);
   };
   const [en = '', enRemedy = ''] = partsIn('en');

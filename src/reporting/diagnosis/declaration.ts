@@ -47,7 +47,7 @@ export const hours = (count: number): Lifetime => ({ kind: 'event', durationMs: 
 
 /**
  * The first sentence of each language is the title, and the rest is the remedy. The remedy may have `code` and [links](backup.md), which
- * start from the troubleshooting guide of that language. Codes with the same texts are one entry in the console, and one row in the guide.
+ * name a page in docs/guides or docs/ja. Codes with the same texts are one entry in the console, and one row in the table of findings.
  */
 export interface Texts extends Readonly<Record<Language, string>> {
   /** The alerts of deploy/prometheus/taa.rules.yml that watch this finding in particular. */

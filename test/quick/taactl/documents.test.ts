@@ -115,6 +115,7 @@ test('the index lists every page, and every guide has a translation', (t) => {
     'capacity-reference.md',
     'criteria-reference.md',
     'earlier-versions.md',
+    'findings.md',
     'hsm-reference.md',
     'log-checks.md',
     'time-sources-reference.md',

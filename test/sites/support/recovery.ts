@@ -1,4 +1,4 @@
-/** The loss of every site, and the way back as troubleshooting.md and recovery.md describe it. */
+/** The loss of every site, and the way back as recovery.md describes it. */
 
 import { currentPackage } from './artifacts.js';
 import { CHRONY_SOURCE, install, publishedHash, untilOutput, writeYaml } from './cluster.js';
@@ -34,7 +34,7 @@ export async function bringPassphrase(site: Machine): Promise<void> {
 export async function unpackSafe(site: Machine): Promise<string> {
   await bringPassphrase(site);
   return site.run(
-    filled(block('troubleshooting.md', 'unpack-safe'), { osaka: site.name, $HASH: await publishedHash() }),
+    filled(block('recovery.md', 'unpack-safe'), { osaka: site.name, $HASH: await publishedHash() }),
   );
 }
 
@@ -52,10 +52,10 @@ export async function loseAndRestore(survivor: Machine, cosigner: Machine): Prom
   await office.carry('/mnt/copy', '.', survivor, '/mnt/copy', 'root');
   await survivor.run(inlineCommand('backup.md', 'sudo chown -R taad /mnt/copy'));
   await collectReceipts(survivor);
-  const report = await survivor.run(block('troubleshooting.md', '--checkpoint'));
+  const report = await survivor.run(block('recovery.md', '--checkpoint'));
   await recover(survivor, cosigner);
   await survivor.run(
-    filled(block('troubleshooting.md', 'taad up'), {
+    filled(block('recovery.md', 'taad up'), {
       '--offsite offsite.env': '',
       $HASH: await publishedHash(),
     }),
@@ -72,7 +72,7 @@ export async function collectReceipts(survivor: Machine): Promise<void> {
 
 /** On a machine with a restored backup. @param flag for the last `taad recover` */
 export async function recover(survivor: Machine, cosigner: Machine, flag = ''): Promise<void> {
-  const [outline = '', sign = '', apply = ''] = partsOf(block('troubleshooting.md', 'taactl recovery order'));
+  const [outline = '', sign = '', apply = ''] = partsOf(block('recovery.md', 'taactl recovery order'));
   await survivor.run(outline);
   await survivor.carry('.', 'outline.yaml', office, '.');
   await office.run(sign.replaceAll('osaka', cosigner.name));

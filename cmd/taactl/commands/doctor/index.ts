@@ -16,7 +16,7 @@ import { doctorExitCode, doctorJson } from './result.js';
 import { doctorText } from './text.js';
 
 const READ_JOURNALS =
-  'If no node answers, read journalctl -u taad -g FATAL at each site: one bug can end them all (docs/guides/troubleshooting.md#every-node-crashes)';
+  'If no node answers, read journalctl -u taad -g FATAL at each site: one bug can end them all (docs/guides/recovery.md#every-node-crashes)';
 
 /** This is no finding, because discovering the nodes or checking their genesis fails before any diagnosis. */
 function pointToJournals(error: unknown): never {

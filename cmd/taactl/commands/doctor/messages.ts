@@ -48,7 +48,7 @@ export const messages = bilingual({
   },
   ja: {
     columns: { area: '分野', state: '状態', covers: '確認内容' },
-    // The headings of docs/ja/troubleshooting.md.
+    // The headings of docs/ja/findings.md.
     areaNames: {
       tsas: 'TSA',
       cluster: 'クラスタ',

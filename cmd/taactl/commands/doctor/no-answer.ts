@@ -10,7 +10,7 @@ const JAPANESE_ADVICE = [
   verdictTexts.ja.noAnswer,
   '  まず、この端末のネットワークと、taactl の接続先（endpoints）を確認してください。',
   '  問題がなければ、各拠点で systemctl status taad と journalctl -u taad -g FATAL を実行します。',
-  '  全ノードが終了している場合は、docs/ja/troubleshooting.md の「全ノードが異常終了する」に従ってください。',
+  '  全ノードが終了している場合は、docs/ja/recovery.md の「全ノードが異常終了する」に従ってください。',
   `  ${ENGLISH_DETAIL}`,
 ];
 

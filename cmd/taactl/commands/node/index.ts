@@ -79,7 +79,7 @@ const replace = command(
   {
     summary: 'Replace a member with a new node, as when a site is lost or moves',
     details:
-      'The old member leaves for good. Before this order, the new node makes a request with "taactl node request", which "taactl ca enrol" answers. The guide docs/guides/troubleshooting.md has all steps.',
+      'The old member leaves for good. Before this order, the new node makes a request with "taactl node request", which "taactl ca enrol" answers. The guide docs/guides/members.md has all steps.',
     examples: ['taactl node replace fukuoka answers/nagoya.member.yaml --reason "the site closes"'],
   },
   (sub) =>

@@ -40,7 +40,7 @@ export class ReportedStops {
     });
     const remedy = wasRecovered
       ? 'enter it again with taactl recovery review'
-      : 'the nodes seem to have been put back to a snapshot; see "The log was rolled back" in the troubleshooting guide. If taactl client show lacks the stop, enter it again with taactl client stop';
+      : 'the nodes seem to have been put back to a snapshot; see "The log was rolled back" in docs/guides/recovery.md. If taactl client show lacks the stop, enter it again with taactl client stop';
     this.#alarm.update(
       lost && `device ${device} obeys stop order ${lost.order}, whose record was lost; ${remedy}`,
       device,

@@ -21,8 +21,8 @@ const noTime: Texts = {
 };
 const waitsForRelease: Texts = {
   alerts: ['TaaClockDoesNotServe'],
-  en: 'A clock is quarantined or disputed. Compare the references with `taactl clock sources`, and repair a wrong one. If `taactl clock status` still says "not by itself", [release the clock](#the-clock).',
-  ja: '隔離中、または食い違いが未解決の時計があります。`taactl clock sources` で各拠点の基準時刻源を比べ、誤っているものがあれば直してください。それでも `taactl clock status` が not by itself と表示する場合は、[時計を解除](#時計)します。',
+  en: 'A clock is quarantined or disputed. Compare the references with `taactl clock sources`, and repair a wrong one. If `taactl clock status` still says "not by itself", [release the clock](troubleshooting.md#the-clock).',
+  ja: '隔離中、または食い違いが未解決の時計があります。`taactl clock sources` で各拠点の基準時刻源を比べ、誤っているものがあれば直してください。それでも `taactl clock status` が not by itself と表示する場合は、[時計を解除](troubleshooting.md#時計)します。',
 };
 const source: Texts = {
   en: 'A time source or the clock of the host needs attention. Check the servers in `taactl clock sources`, and `chronyc tracking`.',
@@ -70,8 +70,8 @@ export const clocks = inArea('clocks', {
     ja: '時刻サーバに利用を拒否されたため、1 日間問い合わせません。サーバの運用者に確認し、利用が再び認められたら時計を解除してください。',
   }),
   CLOCK_WAITS: problem(check, {
-    en: 'A clock cannot synchronise yet. On a new host, wait until chronyd has settled. If `taactl clock status` shows disputed clocks, [release those clocks](#the-clock). If the path to the reference is too long for `taaStop`, [raise the limits](time-sources.md#the-reference).',
-    ja: '時計がまだ同期できません。新しいホストでは、chronyd が安定するまで待ってください。`taactl clock status` で食い違いが未解決の時計があれば、[それらの時計を解除](#時計)します。基準時刻源までの経路が `taaStop` に対して長すぎる場合は、[限度を上げます](time-sources.md#基準時刻源)。',
+    en: 'A clock cannot synchronise yet. On a new host, wait until chronyd has settled. If `taactl clock status` shows disputed clocks, [release those clocks](troubleshooting.md#the-clock). If the path to the reference is too long for `taaStop`, [raise the limits](time-sources.md#the-reference).',
+    ja: '時計がまだ同期できません。新しいホストでは、chronyd が安定するまで待ってください。`taactl clock status` で食い違いが未解決の時計があれば、[それらの時計を解除](troubleshooting.md#時計)します。基準時刻源までの経路が `taaStop` に対して長すぎる場合は、[限度を上げます](time-sources.md#基準時刻源)。',
   }),
   // The clock calls off a failed write, but not a file that it rejected at its start.
   CLOCK_MEMORY: problem(untilDismissed(check), {

@@ -16,13 +16,13 @@ import {
 
 const suspect: Texts = {
   alerts: ['TaaMembersContradict'],
-  en: 'A node has lost entries that it had acknowledged. [Replace the node](#replace-a-node) while the others keep running, because a new leader would count its vote again. Check the write cache of its disk, and whether its machine was rolled back to a snapshot.',
-  ja: '確認応答済みのエントリを失ったノードがあります。リーダーが替わるとその票が再び数えられるため、ほかのノードの稼働中に[交換](#ノードの交換)してください。ディスクの書き込みキャッシュと、マシンがスナップショットに戻されていないかも点検します。',
+  en: 'A node has lost entries that it had acknowledged. [Replace the node](members.md#replace-a-node) while the others keep running, because a new leader would count its vote again. Check the write cache of its disk, and whether its machine was rolled back to a snapshot.',
+  ja: '確認応答済みのエントリを失ったノードがあります。リーダーが替わるとその票が再び数えられるため、ほかのノードの稼働中に[交換](members.md#ノードの交換)してください。ディスクの書き込みキャッシュと、マシンがスナップショットに戻されていないかも点検します。',
 };
 const forged: Texts = {
   alerts: ['TaaMembersContradict'],
-  en: 'A node has made a false claim, so its keys may be stolen or its program altered. What that node submitted is void. Identify the node from the field `node` of the surrounding records, and [replace it](#replace-a-node).',
-  ja: 'ノードが虚偽の内容を提出しており、鍵の盗難かプログラムの改ざんが疑われます。そのノードが提出した内容は無効です。前後の記録のフィールド `node` からノードを特定し、[交換](#ノードの交換)してください。',
+  en: 'A node has made a false claim, so its keys may be stolen or its program altered. What that node submitted is void. Identify the node from the field `node` of the surrounding records, and [replace it](members.md#replace-a-node).',
+  ja: 'ノードが虚偽の内容を提出しており、鍵の盗難かプログラムの改ざんが疑われます。そのノードが提出した内容は無効です。前後の記録のフィールド `node` からノードを特定し、[交換](members.md#ノードの交換)してください。',
 };
 const changeWaits: Texts = {
   en: 'An ordered change of the members cannot take effect. Remove the named cause; `taactl node list` shows the progress.',
@@ -32,13 +32,13 @@ const changeWaits: Texts = {
 export const cluster = inArea('cluster', {
   NO_QUORUM: problem(status, {
     alerts: ['TaaNoLeader'],
-    en: 'A node is not in contact with a leader, and certifies nothing. Restore nodes or links that `taactl status` shows as down. Only if most nodes are gone for good, [recover the cluster](#the-majority-is-lost).',
-    ja: 'リーダーと通信できず、時刻差証明書を発行できないノードがあります。`taactl status` で停止しているノードや回線を調べ、復旧してください。過半数のノードを永久に失った場合に限り、[クラスタを復旧](#過半数の喪失)します。',
+    en: 'A node is not in contact with a leader, and certifies nothing. Restore nodes or links that `taactl status` shows as down. Only if most nodes are gone for good, [recover the cluster](recovery.md#the-majority-is-lost).',
+    ja: 'リーダーと通信できず、時刻差証明書を発行できないノードがあります。`taactl status` で停止しているノードや回線を調べ、復旧してください。過半数のノードを永久に失った場合に限り、[クラスタを復旧](recovery.md#過半数の喪失)します。',
   }),
   UNREACHABLE: problem(status, {
     alerts: ['TaaNodeDown', 'TaaNodeRestartsOften'],
-    en: 'A node does not answer. Check its power and its network. If the node has ended, `journalctl -u taad` there says why. If its disk or machine is lost, [replace the node](#replace-a-node).',
-    ja: '応答しないノードがあります。電源とネットワークを確認してください。ノードが終了していれば、その理由はその拠点の `journalctl -u taad` で確認できます。ディスクやマシンを失った場合は[交換](#ノードの交換)します。',
+    en: 'A node does not answer. Check its power and its network. If the node has ended, `journalctl -u taad` there says why. If its disk or machine is lost, [replace the node](members.md#replace-a-node).',
+    ja: '応答しないノードがあります。電源とネットワークを確認してください。ノードが終了していれば、その理由はその拠点の `journalctl -u taad` で確認できます。ディスクやマシンを失った場合は[交換](members.md#ノードの交換)します。',
   }),
   criticalSites: problem(status, {
     alerts: ['TaaOneMoreLossStopsService'],
@@ -61,8 +61,8 @@ export const cluster = inArea('cluster', {
     ja: 'エントリ、コマンド、または時刻監査の処理が進みません。ほかのノードのディスクや回線に原因がないか調べてください。',
   }),
   CATCHING_UP: problem(status, {
-    en: 'A node is fetching what it missed. Wait, and stop no other node. If this lasts, look for lost packets, often the large ones (MTU). If the message says that no other node has all records, [Node was changed everywhere at once](upgrading.md#from-node-20-to-a-newer-node).',
-    ja: 'ノードが未取得の記録を取得しています。ほかのノードを止めずに待ってください。続く場合は、パケットの損失（多くは大きなパケット。MTU）を調べます。すべてのノードがこの状態なら、[全ノードの Node を一度に変更した場合](upgrading.md#node-20-から新しい-node-への移行)の対処をします。',
+    en: 'A node is fetching what it missed. Wait, and stop no other node. If this lasts, look for lost packets, often the large ones (MTU). If the message says that no other node has all records, [the version of Node.js was changed at every site at once](upgrading.md#from-node-20-to-a-newer-node).',
+    ja: 'ノードが未取得の記録を取得しています。ほかのノードを止めずに待ってください。続く場合は、パケットの損失（多くは大きなパケット。MTU）を調べます。すべてのノードがこの状態なら、[全拠点で Node.js のバージョンを一度に変更した場合](upgrading.md#node-20-から新しい-node-への移行)の対処をします。',
   }),
   FETCHING_HISTORY: note(status, {
     en: 'A node lacks old records, and fetches them in the background. If no member gives them, [bring the history back](recovery.md#when-no-member-has-the-history).',
@@ -104,8 +104,8 @@ export const cluster = inArea('cluster', {
   FORGED_MEASUREMENT: problem(hours(24), forged),
   NAME_SHARED: problem(check, {
     alerts: ['TaaMembersContradict'],
-    en: "Two processes run under one member's name, as after a machine was cloned. Stop the copy, and destroy its keys. Then [replace the node](#replace-a-node), because the two may have voted differently.",
-    ja: 'マシンの複製などにより、1 つのメンバー名を 2 つのプロセスが使っています。複製を止めて、その鍵を破棄してください。別々に投票したおそれがあるので、その後[ノードを交換](#ノードの交換)します。',
+    en: "Two processes run under one member's name, as after a machine was cloned. Stop the copy, and destroy its keys. Then [replace the node](members.md#replace-a-node), because the two may have voted differently.",
+    ja: 'マシンの複製などにより、1 つのメンバー名を 2 つのプロセスが使っています。複製を止めて、その鍵を破棄してください。別々に投票したおそれがあるので、その後[ノードを交換](members.md#ノードの交換)します。',
   }),
   MEMBERSHIP_ANOMALY: problem(hours(24), {
     alerts: ['TaaMembersContradict'],

@@ -85,8 +85,8 @@ export const service = inArea('service', {
     ja: '疑義について、判断または登録が必要です。`taactl doubt list` で確認し、提案中の疑義は[確定または撤回](doubts.md)してください。終期のない疑義は、時計を止めた時刻がわかれば `taactl doubt correct` で終期を指定します。過去の疑義が未登録なら `taactl doubt enter` を、復旧の後なら `taactl recovery review` を実行します。復元した場合は、過去の記録と索引がノードにそろってから `taactl doubt enter` を実行します。',
   }),
   STOP_NOT_ON_RECORD: problem(check, {
-    en: 'A TSA obeys a stop order whose record was lost. After a recovery, [enter the stop again](recovery.md). Otherwise [the log was rolled back](#the-log-was-rolled-back).',
-    ja: '記録が失われた停止指示に、TSA が従っています。復旧の後であれば、[停止を出し直して](recovery.md)ください。それ以外の場合は、[ログが巻き戻されています](#ログの巻き戻し)。',
+    en: 'A TSA obeys a stop order whose record was lost. After a recovery, [enter the stop again](recovery.md#finding-out-what-is-lost). Otherwise [the log was rolled back](recovery.md#the-log-was-rolled-back).',
+    ja: '記録が失われた停止指示に、TSA が従っています。復旧の後であれば、[停止を出し直して](recovery.md#失われた内容を調べる)ください。それ以外の場合は、[ログが巻き戻されています](recovery.md#ログの巻き戻し)。',
   }),
   FAILURE_NOT_RECORDED: problem(untilDismissed(kept), {
     en: 'An audit by token found a fault that the node could not record. Tell the subscriber, and enter an incident in the register.',

@@ -52,8 +52,8 @@ export const disks = inArea('disks', {
   }),
   LEDGER_DAMAGED: problem(status, {
     alerts: ['TaaStorageDamaged'],
-    en: 'A part of the ledger is damaged. The node [repairs the damage](#damaged-data) from the other nodes. Check its disk.',
-    ja: '記録データベースの一部が壊れています。ノードは、ほかのノードから取得して[修復](#データの破損)します。ディスクを点検してください。',
+    en: 'A part of the ledger is damaged. The node [repairs the damage](troubleshooting.md#damaged-data) from the other nodes. Check its disk.',
+    ja: '記録データベースの一部が壊れています。ノードは、ほかのノードから取得して[修復](troubleshooting.md#データの破損)します。ディスクを点検してください。',
   }),
   SCRUB_FAILED: problem(check, {
     alerts: ['TaaScrubOverdue'],
@@ -61,12 +61,12 @@ export const disks = inArea('disks', {
     ja: '記録データベースの毎月の点検、または修復に失敗しました。その拠点で、ディスクの空き容量（`df`）と入出力エラー（`journalctl -k`）を確認してください。',
   }),
   LOG_SUSPECT: problem(status, {
-    en: 'A part of the consensus log is damaged. Wait if the message says "is fetched again". Otherwise keep a copy of the data directory, and [replace the node](#replace-a-node).',
-    ja: '合意ログの一部が壊れています。ノードが自動的に取得し直せる場合は、待てば解消します。解消しない場合は、データディレクトリのコピーを保存して、[ノードを交換](#ノードの交換)します。',
+    en: 'A part of the consensus log is damaged. Wait if the message says "is fetched again". Otherwise keep a copy of the data directory, and [replace the node](members.md#replace-a-node).',
+    ja: '合意ログの一部が壊れています。ノードが自動的に取得し直せる場合は、待てば解消します。解消しない場合は、データディレクトリのコピーを保存して、[ノードを交換](members.md#ノードの交換)します。',
   }),
   LEDGER_DIVERGED: problem(check, {
-    en: 'The ledger of a node differs from the published log. Keep a copy of the data directory, and [replace the node](#replace-a-node).',
-    ja: 'ノードの記録データベースが、公開済みのログと一致しません。データディレクトリのコピーを保存して、[ノードを交換](#ノードの交換)してください。',
+    en: 'The ledger of a node differs from the published log. Keep a copy of the data directory, and [replace the node](members.md#replace-a-node).',
+    ja: 'ノードの記録データベースが、公開済みのログと一致しません。データディレクトリのコピーを保存して、[ノードを交換](members.md#ノードの交換)してください。',
   }),
   spaceUnknown: notChecked(status, {
     en: 'The free space of a volume is not known. Use `df` there.',

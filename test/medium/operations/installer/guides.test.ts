@@ -52,7 +52,7 @@ test('a site is replaced with 8 commands', (t) => {
 test('three sites and a TSA are back at new addresses after at most 49 commands', (t) => {
   const commands = [
     ...['Every site is lost', 'The majority is lost'].flatMap((heading) =>
-      commandsIn(section('troubleshooting.md', heading)),
+      commandsIn(section('recovery.md', heading)),
     ),
     ...commandsBetween('backup.md', 'Restoring', 'Restoring a damaged backup'),
     ...commandsBetween('recovery.md', 'New addresses', 'Finishing the recovery'),

@@ -1,4 +1,4 @@
-/** The declarations of the findings, against the alerts for Prometheus, the guide, and what was released. */
+/** The declarations of the findings, against the alerts for Prometheus, the manual, and what was released. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,7 +28,7 @@ test('every alert belongs to a declared finding, and every declared alert exists
   for (const alert of existing)
     t.true(
       declared.has(alert),
-      `Add ${alert} to "alerts" of the finding that it watches, in src/reporting/diagnosis/areas. If there is no such finding, add the alert to GENERAL in this test, and give it a row in both troubleshooting guides`,
+      `Add ${alert} to "alerts" of the finding that it watches, in src/reporting/diagnosis/areas. If there is no such finding, add the alert to GENERAL in this test, and give it a row in docs/reference/findings.md and docs/ja/findings.md`,
     );
   for (const alert of declared)
     t.true(
@@ -89,7 +89,7 @@ const sectionsOf = (page: string): ReadonlyMap<string, string> =>
       .map((text) => [anchorOf(text.split('\n')[0] ?? ''), text]),
   );
 
-test('the section of the guide to which an alert leads explains that alert', (t) => {
+test('the section of the manual to which an alert leads explains that alert', (t) => {
   for (const { alert, annotations } of alerts) {
     const [page = '', anchor = ''] = annotations?.runbook?.split('#') ?? [];
     t.true(
@@ -99,17 +99,19 @@ test('the section of the guide to which an alert leads explains that alert', (t)
   }
 });
 
-for (const [language, folder] of [
-  ['en', 'docs/guides'],
-  ['ja', 'docs/ja'],
+const withoutLinkTargets = (text: string): string => text.replaceAll(/\]\([^)]*\)/g, ']');
+
+for (const [language, reference, folder] of [
+  ['en', 'docs/reference/findings.md', 'docs/guides'],
+  ['ja', 'docs/ja/findings.md', 'docs/ja'],
 ] as const)
-  test(`${folder}/troubleshooting.md has every finding with its remedy, whose links lead somewhere`, (t) => {
-    const guide = read(`${folder}/troubleshooting.md`);
+  test(`${reference} has every finding with its remedy, whose links lead somewhere`, (t) => {
+    const rows = withoutLinkTargets(read(reference)).split('\n');
     for (const declared of declarations) {
       const { code, severity, [language]: text } = declared;
       t.true(
-        guide.split('\n').some((row) => row.includes(`\`${code}\``) && row.includes(text)),
-        `${code} has no current row in ${folder}/troubleshooting.md. Run npm run generate`,
+        rows.some((row) => row.includes(`\`${code}\``) && row.includes(withoutLinkTargets(text))),
+        `${code} has no current row in ${reference}. Run npm run generate`,
       );
       const { title, remedy } = wordingOf(declared);
       t.regex(
@@ -123,11 +125,59 @@ for (const [language, folder] of [
       );
       for (const [, page = '', anchor = ''] of text.matchAll(/\]\(([^)#]*)#?([^)]*)\)/g))
         t.true(
-          sectionsOf(`${folder}/${page || 'troubleshooting.md'}`).has(anchor),
+          page !== '' && sectionsOf(`${folder}/${page}`).has(anchor),
           `The remedy of ${code} links to ${page}#${anchor}, which ${folder} does not have`,
         );
     }
   });
+
+// Installed alert rules and running nodes go on naming these sections, so a section whose text moves stays as a pointer.
+const RELEASED_SECTIONS = {
+  'docs/guides/troubleshooting.md': [
+    'when-something-is-wrong',
+    'findings',
+    'the-tsas-are-not-served',
+    'the-clock',
+    'disk-and-process',
+    'damaged-data',
+    'the-majority-is-lost',
+    'every-node-crashes',
+    'the-log-was-rolled-back',
+    'alarms',
+    'the-cluster',
+    'links',
+    'signing-keys',
+    'backups',
+    'versions',
+    'expiry',
+    'service',
+    'other-codes-and-alerts',
+  ],
+  'docs/ja/troubleshooting.md': ['ノードの交換', '過半数の喪失', '全ノードが異常終了する'],
+  'docs/guides/recovery.md': ['when-no-member-has-the-history'],
+};
+
+test('the guides keep every section that a released alert rule or message names', (t) => {
+  for (const [page, anchors] of Object.entries(RELEASED_SECTIONS)) {
+    const sections = sectionsOf(page);
+    t.deepEqual(
+      anchors.filter((anchor) => !sections.has(anchor)),
+      [],
+      `Put these headings back into ${page}, each with a link to the place of its text`,
+    );
+  }
+});
+
+test('a remedy names a page once, however many of its links lead there', (t) => {
+  const { remedy } = wordingOf({
+    en: 'A fault. Do [this](recovery.md#one), or [that](recovery.md#two).',
+    ja: '異常です。[これ](recovery.md#一)か[あれ](recovery.md#二)を行います。',
+  });
+  t.deepEqual(remedy, {
+    en: 'Do this, or that. See docs/guides/recovery.md.',
+    ja: 'これかあれを行います。手順は docs/ja/recovery.md にあります。',
+  });
+});
 
 test('released codes keep their areas', (t) => {
   const released = {

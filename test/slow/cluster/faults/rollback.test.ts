@@ -1,6 +1,6 @@
 /**
  * All real nodes are put back to a snapshot of their disks. A stopped TSA stays stopped, a running agent and a returning SDK find the
- * conflict, and the troubleshooting guide brings back what was lost.
+ * conflict, and the guide to a recovery brings back what was lost.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -209,7 +209,7 @@ test.serial(
 
 /** The commands of the guide's section, with this test's folder and times. */
 function commandsOfGuide(): readonly string[][] {
-  const guide = readFileSync('docs/guides/troubleshooting.md', 'utf8');
+  const guide = readFileSync('docs/guides/recovery.md', 'utf8');
   const [, section = ''] = /^## The log was rolled back$([^]*?)^## /m.exec(guide) ?? [];
   const values: Record<string, string> = {
     'stores/': at('stores'),
