@@ -114,6 +114,7 @@ test('the index lists every page, and every guide has a translation', (t) => {
     'answers.md',
     'capacity-reference.md',
     'criteria-reference.md',
+    'doubts-reference.md',
     'earlier-versions.md',
     'findings.md',
     'hsm-reference.md',
