@@ -91,8 +91,8 @@ function describeGroup(audits: Bilingual, anchor: AuditAnchor | null): Line {
     return line(
       'doubt',
       bilingual(
-        `None under the given roots covers ${audits.en}. A TAA that is anchored gets one each day.`,
-        `指定したルート証明書で検証でき、${audits.ja} を対象とするものはありません。アンカーを設定した TAA は、1 日 1 回付与を受けます。`,
+        `None under the given roots covers ${audits.en}. A TAA that is anchored gets at least one each day.`,
+        `指定したルート証明書で検証でき、${audits.ja} を対象とするものはありません。アンカーを設定した TAA は、1 日に 1 回以上付与を受けます。`,
       ),
     );
   const at = wholeSecond(taiFromDate(1000 * anchor.time), builtinLeapTable);
