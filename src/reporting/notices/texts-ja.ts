@@ -10,6 +10,9 @@ ${text}
 お問い合わせ: {contact}
 {service}（通知番号 {number}）`;
 
+/** A sentence of its own, so that the commands in a notice also work with an older taactl, whose `cert get` has no such option. */
+const IN_JAPANESE = 'コマンドに --language ja を付けると、結果が日本語で表示されます。';
+
 export const deviceTerminatedJa = template(
   '対象機器へのサービス終了のお知らせ',
   `{device} へのサービスを終了します。
@@ -339,6 +342,7 @@ TAA のノード: {node}
 
 取得済みの証拠ファイルには、この疑義は反映されていません。taactl cert get で取得し直し、関係者にお知らせください。
 記録済みのタイムスタンプには影響しない場合があります。タイムスタンプを付け直す前に、taactl check で各文書を確認してください。
+${IN_JAPANESE}
 この期間の月次レポートは訂正します。対象期間を訂正した場合、または疑義を撤回した場合は、改めてお知らせします。`,
   ),
   doubtCorrected: template(
@@ -350,7 +354,8 @@ TAA のノード: {node}
 対象期間: {period}
 理由: {reason}
 
-証拠ファイルを taactl cert get で取得し直してください。内容が変わる月次レポートは訂正します。`,
+証拠ファイルを taactl cert get で取得し直してください。${IN_JAPANESE}
+内容が変わる月次レポートは訂正します。`,
   ),
   doubtWithdrawn: template(
     '疑義の撤回',
@@ -362,7 +367,8 @@ TAA のノード: {node}
 理由: {reason}
 
 危殆化が報告された鍵は、引き続き使用できません。
-証拠ファイルを taactl cert get で取得し直してください。内容が変わる月次レポートは訂正します。`,
+証拠ファイルを taactl cert get で取得し直してください。${IN_JAPANESE}
+内容が変わる月次レポートは訂正します。`,
   ),
   recordsLost: template(
     '記録の消失と全機器の保留',
@@ -399,7 +405,8 @@ TAA のノード: {node}
     `{device} の時刻監査または証拠についてお知らせした問題は、原因が解消しました。
 検知していた期間: {since} から {until} まで
 
-個々のタイムスタンプが保証されるかどうかは、taactl cert get --token で確認できます。`,
+個々のタイムスタンプが保証されるかどうかは、taactl cert get --token で確認できます。
+${IN_JAPANESE}`,
   ),
   tokensUnusable: template(
     'TSA の時刻監査の実施不能',
@@ -419,6 +426,7 @@ TSA の状態をご確認のうえ、URL、時刻監査用アカウント、証�
 期間: {since} から {until} まで
 この結果となった時刻監査: {failures} 回
 
-この期間のタイムスタンプが保証されるかどうかは、taactl cert get --token で確認できます。`,
+この期間のタイムスタンプが保証されるかどうかは、taactl cert get --token で確認できます。
+${IN_JAPANESE}`,
   ),
 };

@@ -55,6 +55,13 @@ test('every kind of notice has a text in both languages, for any values', (t) =>
   }
 });
 
+test('a Japanese notice that names cert get or check says how to get their answers in Japanese', (t) => {
+  const texts = noticeKinds.map((kind) => messageOf(kind, 'ja', null, { number: '1' }).text);
+  const withCommands = texts.filter((text) => /taactl (cert get|check)/.test(text));
+  t.not(withCommands.length, 0);
+  for (const text of withCommands) t.true(text.includes('--language ja'), text);
+});
+
 test('a notice says what happened, since when in JST and UTC, what it means and what to do', (t) => {
   const since = at('2026-12-23T20:00:00Z');
   const { subject, text } = read(
