@@ -1,4 +1,4 @@
-/** What `taactl cert get` says about the files that it writes, in English and Japanese. Scripts read the English names. */
+/** What `taactl cert get` says about the files that it writes or cannot write, in English and Japanese. Scripts read the English names. */
 
 import { bilingual, type Line } from '#evidence/answer/text.js';
 import { detail } from './moment-text.js';
@@ -14,6 +14,16 @@ const labels = {
 } as const;
 
 export const fileLine = (kind: keyof typeof labels, file: string): Line => detail(labels[kind], file);
+
+export const noDeviceFound = bilingual(
+  'no device was found whose time-stamping unit signed this token, so there is no evidence to write',
+  'このトークンに署名したタイムスタンプユニットを持つ機器が見つからないため、保存できる証拠はありません',
+);
+
+export const nameTheDevice = bilingual(
+  'if you know the device, name it: taactl cert get DEVICE --token FILE',
+  '機器が分かる場合は、taactl cert get DEVICE --token FILE で指定してください',
+);
 
 export const bracketNotWritten = detail(labels.bracket, bilingual('not written', '保存していません'));
 

@@ -7,7 +7,6 @@ import { existsSync } from 'node:fs';
 import { format, parse } from 'node:path';
 import { hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
-import type { Language } from '#base/language.js';
 import type { DeviceEvidence, FetchedDoubts } from '#operations/auditor/evidence/source.js';
 import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
 import { describeRefusal } from '#evidence/answer/messages.js';
@@ -33,7 +32,6 @@ import { readRoots } from '../archive/shared.js';
 
 interface GetFlags extends LogFlags {
   readonly out: string;
-  readonly language: Language;
   readonly final?: boolean | undefined;
   readonly tsaRoots?: string | undefined;
 }

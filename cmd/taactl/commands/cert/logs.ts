@@ -1,6 +1,8 @@
 /** The log that `taactl cert get` reads: that of a running cluster, or a copy. The code that reads a log is loaded only when it is needed. */
 
+import type { Language } from '#base/language.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
+import { joinClauses } from '#evidence/answer/text.js';
 import type { MomentQuery } from '#evidence/moment/index.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { EvidenceSource, MomentEvidence } from '#operations/auditor/evidence/source.js';
@@ -10,11 +12,13 @@ import { RpcError } from '#platform/wire/rpc-error.js';
 import { exitCodeOf } from '../../../shared/outcome.js';
 import { unitScanReporter } from '../../cli/progress.js';
 import { withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { nameTheDevice, noDeviceFound } from './get-text.js';
 
 export interface LogFlags extends GlobalFlags {
   /** Undefined only with a token, whose signer then names the device. */
   readonly device?: string | undefined;
   readonly dataDir?: string | undefined;
+  readonly language: Language;
 }
 
 interface OpenLog {
@@ -64,31 +68,28 @@ export const withSource = <T>(
   work: (source: EvidenceSource) => Promise<T>,
 ): Promise<T> => withLog(flags, session, async (log) => work(await log.sourceOf(flags.device ?? '')));
 
-const NAME_THE_DEVICE = 'if you know the device, name it: taactl cert get DEVICE --token FILE';
-
 export async function fetchMoment(
   log: OpenLog,
-  { device }: LogFlags,
+  { device, language }: LogFlags,
   query: MomentQuery,
 ): Promise<MomentEvidence> {
   if (device !== undefined || query.token === null) {
     const { evidenceOfMoment } = await import('#operations/auditor/evidence/source.js');
     return evidenceOfMoment(await log.sourceOf(device ?? ''), query, query.when);
   }
-  const evidence = await log.evidenceFor(query.token).catch(throwWithAdvice);
+  const evidence = await log
+    .evidenceFor(query.token)
+    .catch((error: unknown) => throwWithAdvice(error, language));
   if (evidence !== null) return evidence;
-  throw notFoundError(
-    `no device was found whose time-stamping unit signed this token, so there is no evidence to write; ${NAME_THE_DEVICE}`,
-  );
+  throw notFoundError(joinClauses(noDeviceFound, nameTheDevice)[language]);
 }
 
 /** The earlier units are needed only to find the device, so a user who knows the device can do without them. */
-function throwWithAdvice(error: unknown): never {
+function throwWithAdvice(error: unknown, language: Language): never {
   if (!(error instanceof JudgeNotReady)) throw error;
-  const { cause } = error;
+  const { cause, reason } = error;
   if (cause instanceof RpcError && cause.reason === 'CATCHING_UP')
-    throw new RpcError('CATCHING_UP', `${cause.detail}; until then, ${NAME_THE_DEVICE}`);
-  throw new CliError(exitCodeOf(cause), 'SCAN_FAILED', `${error.reason.en}, or ${NAME_THE_DEVICE}`, {
-    cause,
-  });
+    throw new RpcError('CATCHING_UP', `${cause.detail}; until then, ${nameTheDevice.en}`);
+  const message = joinClauses(reason, nameTheDevice)[language];
+  throw new CliError(exitCodeOf(cause), 'SCAN_FAILED', message, { cause });
 }

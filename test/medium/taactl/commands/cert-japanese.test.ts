@@ -9,12 +9,14 @@ import { bytesOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { durNs } from '#base/time/types.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
+import { generateKey } from '#platform/pki/signer.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { LongLog } from '../../../support/evidence/long-log.js';
 import { audited, bracketOf, thefts, token } from '../../../support/evidence/stories/answer-stories.js';
 import { TokenStory } from '../../../support/evidence/stories/token-audit-stories.js';
+import { makeToken } from '../../../support/evidence/token-maker.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { taactl } from '../../../support/taactl/run.js';
 
@@ -153,6 +155,12 @@ test('cert get in Japanese leaves no English title or value, and keeps its JSON 
   t.regex(await compare(tokenOf('good')), /^一覧ファイル +\.\/out\.tokens$/m);
   t.regex(await compare(tokenOf('stopped')), /^自由記述 .*「fire」$/m);
   t.regex(await compare(tokenOf('altered')), /^ブラケット +保存していません$/m);
+
+  writeFileSync(join(folder, 'foreign.tsr'), makeToken(generateKey('ecdsa-p256')));
+  const foreign = await taactl(['cert', 'get', ...tokenOf('foreign'), ...subscriber], japanese);
+  t.is(foreign.code, 1);
+  t.regex(foreign.err, /^taactl: NOT_FOUND: /);
+  t.is(englishIn(foreign.err.replace(/^taactl:/, '')), null, foreign.err);
 
   const newerDoubts = await backend.doubts.file(log.device, false, AbortSignal.abort(), false);
   backend.doubts.file = () => Promise.resolve(olderDoubts);
