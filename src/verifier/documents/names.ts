@@ -21,6 +21,9 @@ export function certificatePartOf(name: string): CertificatePart | null {
   return certificateParts.find((part) => part === ending) ?? null;
 }
 
+/** Only its receipt marks a PDF as a printed certificate, because an ordinary signed file may be named `birth-cert-2024.p7m`. */
+export const isReceiptName = (name: string): boolean => certificatePartOf(name) === 'receipt';
+
 const LITTER =
   /^((eh)?thumbs\.db|desktop\.ini|\.ds_store|\.localized|\.directory|icon\r|\._.*|~\$.*|\.~lock\..*#|.*:zone\.identifier)$/i;
 /** The request for a token, the evidence about it, and what an interrupted save leaves. */

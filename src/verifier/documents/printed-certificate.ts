@@ -8,7 +8,7 @@
 import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
 import { examineDocument } from './examine.js';
 import { LimitError, PRINTED_LIMITS } from './limits.js';
-import { certificatePartOf, type CertificatePart } from './names.js';
+import { certificatePartOf, isReceiptName, type CertificatePart } from './names.js';
 import { outcomeOfError, outcomes } from './outcomes.js';
 import { Digests } from './pairing/digests.js';
 import { isPlainName, listAttachments, readAttachment, type Attachment } from './pdf/attachments.js';
@@ -106,8 +106,7 @@ export async function readPrintedCertificate(file: DocumentFile): Promise<Printe
     evidence: faultOfError(error),
     names: [],
   }));
-  const isPart = (name: string): boolean => certificatePartOf(name) !== null;
-  if (!names.some(isPart)) return { evidence, isStamped: false, holdsOnlyCertificate: false };
+  if (!names.some(isReceiptName)) return { evidence, isStamped: false, holdsOnlyCertificate: false };
 
   const examination = { file, links: [], isSearched: true, withHash: false };
   const { findings, signatures = [] } = await examineDocument(examination, new Digests());
@@ -115,7 +114,7 @@ export async function readPrintedCertificate(file: DocumentFile): Promise<Printe
   // An altered contract must not get a green answer because somebody has attached a genuine certificate to it.
   if ([...findings, ...signatures].some(mayBeChanged))
     return { evidence: faults.changed, isStamped, holdsOnlyCertificate: false };
-  const holdsOnlyCertificate = names.every((name) => isPart(name) || isPlainName(name));
+  const holdsOnlyCertificate = names.every((name) => certificatePartOf(name) !== null || isPlainName(name));
   return { evidence, isStamped, holdsOnlyCertificate };
 }
 

@@ -1,6 +1,6 @@
 /** Lists and reads the files that a PDF embeds (ISO 32000-2 §7.11.4). The check of documents reads only their names. */
 
-import { certificatePartOf } from '../names.js';
+import { certificatePartOf, isReceiptName } from '../names.js';
 import { malformed, requireWithin } from './errors.js';
 import { isDictionary, isStream, type Dictionary, type Entry, type Stream } from './objects.js';
 import type { Revision } from './revision.js';
@@ -17,8 +17,8 @@ export const isPlainName = (name: string): boolean =>
   /\.(txt|[ct]sv|xml|json|png|jpe?g|gif|tiff?|od[tsp]|(doc|xls|ppt)x)$/i.test(name);
 
 /**
- * `plain` if the name of each attachment shows that it holds no stamps. Otherwise the first other name decides: `certificate` if a printed
- * audit certificate gives that name to an attachment.
+ * `plain` if the name of each attachment shows that it holds no stamps, and `certificate` if the only other attachments are named like
+ * those of a printed audit certificate.
  * @throws PdfError
  */
 export async function attachmentsOf(
@@ -26,11 +26,15 @@ export async function attachmentsOf(
   catalog: Dictionary,
 ): Promise<'none' | 'plain' | 'certificate' | 'other'> {
   const files = await findSpecifications(revision, catalog);
+  if (files.length === 0) return 'none';
+  const names: string[] = [];
   for (const file of files) {
     const name = (await readName(revision, file)) ?? '';
-    if (!isPlainName(name)) return certificatePartOf(name) === null ? 'other' : 'certificate';
+    if (!isPlainName(name) && certificatePartOf(name) === null) return 'other';
+    names.push(name);
   }
-  return files.length === 0 ? 'none' : 'plain';
+  if (names.some(isReceiptName)) return 'certificate';
+  return names.every(isPlainName) ? 'plain' : 'other';
 }
 
 /** A PDF may list an attachment in several places, and it is returned once. @throws PdfError */

@@ -251,6 +251,7 @@ test.serial(
       { 'contract.pdf': replaced(await stamped(contractWith(evidence)), '10000 yen', '90000 yen') },
       { 'cover.pdf': contractWith({ ...evidence, 'contract.pdf': sample('stamped.pdf') }) },
       { 'contract.pdf': contractWith({}) },
+      { 'contract.pdf': contractWith({ 'birth-cert-2024.p7m': Buffer.from('signed') }) },
     ];
     for (const [i, files] of documents.entries())
       t.is((await onPage({ ...files, genesis })).is, 'documents', `case ${i}`);

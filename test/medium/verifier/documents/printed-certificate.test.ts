@@ -140,6 +140,8 @@ test('the check of documents does not open a printed certificate, and names the 
   const { documents } = await recordOf({
     'sheet.pdf': sample('printed-certificate.pdf'),
     'other.pdf': contractWith({ 'contract.pdf': Buffer.from('contract') }),
+    'signed.pdf': contractWith({ 'birth-cert-2024.p7m': Buffer.from('signed') }),
+    'cover.pdf': contractWith({ ...parts, 'contract.pdf': Buffer.from('contract') }),
   });
   t.deepEqual(
     documents.map(({ file, answer, reason }) => [
@@ -151,6 +153,8 @@ test('the check of documents does not open a printed certificate, and names the 
     [
       ['sheet.pdf', 'notOpened', true, true],
       ['other.pdf', 'notOpened', false, false],
+      ['signed.pdf', 'notOpened', false, false],
+      ['cover.pdf', 'notOpened', false, false],
     ],
   );
 });
