@@ -83,7 +83,7 @@ async function answer(run) {
     page.evidence && evidenceSection(page.evidence, run.now, true),
     page.pools && taaSection(page.trusted),
   ].filter((section) => section !== null);
-  const asksMoment = files.length > 0 && subjectOf({ files, builtIn }) === 'audits';
+  const asksMoment = files.length > 0 && printed === null && subjectOf({ files, builtIn }) === 'audits';
   byId('moment').hidden = !asksMoment;
   for (const field of [from, until]) field.parentElement.hidden = asksMoment || printed !== null;
   if (files.length === 0) {

@@ -99,6 +99,7 @@ export type InputProblem =
   | 'moment'
   | 'document'
   | 'oneKind'
+  | 'printedAlone'
   | 'oneQuestion'
   | 'oneOfEach'
   | 'readableMoment'
@@ -292,6 +293,7 @@ function outcomeOfOwnTaa(outcomes: readonly VerifyOutcome[]): VerifyOutcome {
 
 /** Whoever wrote the PDF chose its genesis. So that genesis is used only in place of a missing one, and only with its typed fingerprint. */
 function examinePrinted(request: VerifyRequest, printed: PrintedEvidence | PrintedFault): VerifyOutcome {
+  if (hasAudits(request.files)) return lacking('printedAlone');
   if (!printed.ok) return { is: 'unopened', fault: printed };
   if (hasKind(request.files, 'unknown', 'tooLarge', 'unreadable')) return lacking('knownFiles');
   if (request.outsideDateRoots !== undefined) return lacking('proofForOutsideDate');

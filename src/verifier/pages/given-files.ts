@@ -42,8 +42,8 @@ async function recogniseIn(name: string, source: ByteSource): Promise<GivenFile>
     : recognise(await source.read(0, source.size));
 }
 
-/** An unrecognised file may be a damaged doubts file, for which the visitor gets a message. */
-const besidePrinted: readonly FileKind[] = ['genesis', 'doubts', 'unknown'];
+/** The visitor gets a message for a second certificate or receipt, and for an unrecognised file, which may be a damaged doubts file. */
+const besidePrinted: readonly FileKind[] = ['genesis', 'doubts', 'certificate', 'receipt', 'unknown'];
 
 /**
  * The attachments of a printed audit certificate, if the files ask about nothing else. Beside another document or a stamp, or with a stamp

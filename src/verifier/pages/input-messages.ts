@@ -116,6 +116,13 @@ export const inputProblemMessages: Readonly<
       '証明ファイルには、必要な証拠がすべて含まれています。ほかの証拠は、証明ファイルを外して検証してください。',
     ),
   ],
+  printedAlone: [
+    bilingual('Give either the PDF or the separate files', 'PDF か個別のファイルの一方を指定してください'),
+    bilingual(
+      'A certificate and its receipt are attached to the PDF. Remove the separate certificate and receipt, or remove the PDF.',
+      'この PDF には、時刻差証明書とその受領証が添付されています。個別の時刻差証明書と受領証を外すか、PDF を外してください。',
+    ),
+  ],
   oneQuestion: [
     bilingual('A token or a moment, not both', 'トークンと時点は同時に指定できません'),
     bilingual(

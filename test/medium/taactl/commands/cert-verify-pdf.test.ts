@@ -259,10 +259,11 @@ test.serial(
 );
 
 test.serial('the page names why it cannot answer for a printed certificate', async (t) => {
-  const { genesis, sheet } = await stories();
+  const { own, genesis, sheet } = await stories();
   const damaged = contractWith({ 'cert-6.receipt': stream('damaged', '/Filter /FlateDecode') });
   t.like(await onPage({ 'sheet.pdf': damaged, genesis }), { is: 'unopened', fault: { code: 'unreadable' } });
   const files = { 'sheet.pdf': sheet, genesis };
+  t.like(await onPage({ ...files, 'audit.receipt': own.receipt }), { lack: 'printedAlone' });
   t.like(await onPage(files, { confirmed: true }), { lack: 'tokenForConfirmed' });
   t.like(await onPage(files, { outsideDateRoots: [genesis] }), { lack: 'proofForOutsideDate' });
 });
