@@ -12,7 +12,7 @@ import {
   readlinkSync,
   type Stats,
 } from 'node:fs';
-import { readlink } from 'node:fs/promises';
+import { readlink, stat } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 
 /** The expected contents of a file, and their maximum size in bytes. */
@@ -73,6 +73,13 @@ export const fileProblem = (code: string, path: string): string | null =>
 
 /** Standard input cannot be opened again if it is a socket, or the pipe of another account. */
 const STANDARD_INPUT = '/dev/stdin';
+
+/** Whether reading uses the contents up. That also holds for a file on standard input, which is not rewound. Never rejects. */
+export async function isPipe(path: string): Promise<boolean> {
+  if (path === STANDARD_INPUT) return true;
+  const found = await stat(path).catch(() => null);
+  return found?.isFIFO() ?? false;
+}
 
 /**
  * Reads a file, or a pipe such as the shell creates for `<(command)`.

@@ -6,7 +6,7 @@
  * the file that hangs.
  */
 
-import { NamedFileError, readNamedFileInBackground, type FileKind } from './named-file.js';
+import { isPipe, NamedFileError, readNamedFileInBackground, type FileKind } from './named-file.js';
 
 /** Far longer than a busy disk takes for one answer. A whole read takes several answers, and may last longer on a slow mount. */
 const HANG_MS = 10_000;
@@ -29,6 +29,8 @@ type Access<T> = (answered: () => void) => Promise<T>;
 
 export class ReadLane {
   readonly #hangMs: number;
+  /** What each pipe has given, by path. */
+  readonly #piped = new Map<string, Buffer>();
   #queue: Promise<unknown> = Promise.resolve();
   #isReading = false;
   #hang: HungFileError | null = null;
@@ -47,9 +49,19 @@ export class ReadLane {
     return this.#hang;
   }
 
-  /** @throws NamedFileError, HungFileError */
+  /**
+   * A pipe, as from a password manager, keeps the bytes that it has given once. A second read would find it empty, or wait for a writer.
+   * @throws NamedFileError, HungFileError
+   */
   read(path: string, kind: FileKind): Promise<Buffer> {
-    return this.run(path, (answered) => readNamedFileInBackground(path, kind, answered));
+    return this.run(path, async (answered) => {
+      const isPiped = await isPipe(path);
+      answered();
+      if (!isPiped) return readNamedFileInBackground(path, kind, answered);
+      const bytes = this.#piped.get(path) ?? (await readNamedFileInBackground(path, kind, answered));
+      if (bytes.length > 0) this.#piped.set(path, bytes);
+      return bytes;
+    });
   }
 
   /**

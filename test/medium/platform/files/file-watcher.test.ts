@@ -2,7 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { open, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
@@ -149,6 +149,33 @@ test('a file that answers slowly is read, even if the whole read takes longer th
   }
   await writer.close();
   t.is((await reading).toString(), 'x'.repeat(15));
+});
+
+test('a pipe is read once, and a file that takes its place is read again', async (t) => {
+  const path = join(directoryFor(t), 'passphrase');
+  execFileSync('mkfifo', [path]);
+  const lane = new ReadLane();
+  const [first] = await Promise.all([lane.read(path, kind), writeFile(path, 'secret')]);
+  t.is(first.toString(), 'secret');
+  // With this writer, a second read of the pipe gives other bytes, and does not hang.
+  const writer = await open(path, 'r+');
+  await writer.write('more');
+  const second = lane.read(path, kind);
+  await Promise.race([second, delay(1_000)]);
+  await writer.close();
+  t.is((await second).toString(), 'secret');
+  rmSync(path);
+  writeFileSync(path, 'renewed');
+  t.is((await lane.read(path, kind)).toString(), 'renewed');
+});
+
+test('standard input keeps its bytes for every later read', (t) => {
+  const script = `
+    const { ReadLane } = await import(${JSON.stringify(import.meta.resolve('#platform/files/read-lane.js'))});
+    const lane = new ReadLane();
+    for (let i = 0; i < 2; i++) process.stdout.write(await lane.read('/dev/stdin', ${JSON.stringify(kind)}));`;
+  const output = execFileSync(process.execPath, ['--input-type=module', '-e', script], { input: 'secret;' });
+  t.is(output.toString(), 'secret;secret;');
 });
 
 test('a thread that was busy for longer than the limit blames no file', async (t) => {
