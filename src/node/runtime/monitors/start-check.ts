@@ -6,6 +6,7 @@
 import { rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { codeOf, messageOf } from '#base/thrown.js';
+import { isPipe } from '#platform/files/named-file.js';
 import { HungFileError, readLanes } from '#platform/files/read-lane.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
@@ -29,8 +30,8 @@ export class StartCheck {
   readonly #blocked: CheckAlarm;
   readonly #unwritable: CheckAlarm;
   /** The fingerprints of the files at the last check, and at the last full check. The start itself counts as the first of both. */
-  #seen = '';
-  #examined = '';
+  #seen: string | null = null;
+  #examined: string | null = null;
   #checksSinceFull = 0;
   #work: Promise<void>;
   #timer: NodeJS.Timeout | undefined;
@@ -71,6 +72,7 @@ export class StartCheck {
 
   async #checkFiles(isRequested: boolean): Promise<void> {
     const found = await this.#fingerprint();
+    if (found === null) return;
     // Until two checks agree, somebody may still be writing the files.
     const isSettled = found === this.#seen;
     this.#seen = found;
@@ -86,9 +88,13 @@ export class StartCheck {
     );
   }
 
-  /** Owners and modes count too, because a start refuses a key that others may read. */
-  async #fingerprint(): Promise<string> {
+  /**
+   * Owners and modes count too, because a start refuses a key that others may read.
+   * @returns null if the configuration came from a pipe, because nobody can tell what the next start will get
+   */
+  async #fingerprint(): Promise<string | null> {
     const { configFile, config } = this.#options;
+    if (await readLanes.ownKeys.run(configFile, () => isPipe(configFile))) return null;
     const { directory, tlsCertificate, passphraseFile } = config.keys;
     const keys = ['tls.key', 'issuing.key', 'log.key'].map((name) => join(directory, name));
     const files = [configFile, config.genesis, tlsCertificate, passphraseFile, ...keys].filter(
