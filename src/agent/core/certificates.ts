@@ -74,7 +74,10 @@ function validityFindings(
   if (state === 'valid') return [];
   const { subject, peers, consequence, codes } = wording[user];
   const fact = `${subject} ${describeValidity(validity, now)}`;
-  const remedy = `${describeRenewal(validity, file, peers)}. The agent needs no restart`;
+  // A running gate refuses a file that has lost an intermediate certificate which is still valid.
+  const refusesRemoval = user === 'gate' && state === 'ending' && validity.endsWithIssuer === true;
+  const restart = refusesRemoval ? 'Restart the agent after such a removal' : 'The agent needs no restart';
+  const remedy = `${describeRenewal(validity, file, peers)}. ${restart}`;
   const code = codes[state];
   return state === 'ending'
     ? [{ level: 'note', code, message: `${fact}; ${remedy}` }]
