@@ -18,13 +18,14 @@ const raftScripts = readdirSync('test/support/raft/scripts', { recursive: true, 
 
 /** What an entry names, and is not there. */
 function missingFrom({ scripts = [], tests = [], simulated = [] }: Pitfall): readonly string[] {
-  const path = (file: string): string =>
-    ['slow', 'medium'].map((tier) => `test/${tier}/${file}.test.ts`).find(existsSync) ??
-    `test/quick/${file}.test.ts`;
+  const hasTest = (file: string, title: string): boolean =>
+    ['quick', 'medium', 'slow']
+      .map((tier) => `test/${tier}/${file}.test.ts`)
+      .some((path) => existsSync(path) && textOf(path).includes(title));
   return [
     ...scripts.filter((name) => !raftScripts.some((path) => path.endsWith(`/${name}.txt`))),
     ...tests
-      .filter(([file, title = '']) => !existsSync(path(file)) || !textOf(path(file)).includes(title))
+      .filter(([file, title = '']) => !hasTest(file, title))
       .map(([file, title = '']) => `${file}: ${title}`),
     ...simulated.filter((name) => !new RegExp(`\\b${name}\\b`).test(simulators)),
   ];
