@@ -10,6 +10,7 @@ import { blocksOf } from '../../sites/support/guides.js';
 import { needs } from '../../support/needs.js';
 import { commandsIn, refusalOf } from '../../support/taactl/documented-commands.js';
 import { runInShell, runnableBlocks } from '../../support/taactl/documents.js';
+import { mainGuides } from '../../support/taactl/main-guides.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { hasOpenssl } from '../../support/openssl.js';
 
@@ -126,10 +127,8 @@ test('the index lists every page, and every guide has a translation', (t) => {
   t.deepEqual(namesIn('ja'), [...namesIn('guides'), ...references].sort());
 });
 
-test('the samples of output in the README and in the ten pages fit 100 columns, in both languages', (t) => {
-  const [, manual = ''] = read('docs/README.md').split(/^### /m);
-  const pages = [...manual.matchAll(/\]\((.+?)\)/g)].map(([, page = '']) => join('docs', page));
-  t.is(pages.length, 20);
+test('the samples of output in the README and in the main guides fit 100 columns, in both languages', (t) => {
+  const pages = mainGuides.flatMap((page) => [join('docs/guides', page), join('docs/ja', page)]);
   const tooWide = ['README.md', ...pages].flatMap((name) =>
     blocksOf(read(name), 'text')
       .flatMap((sample) => sample.split('\n'))

@@ -8,6 +8,7 @@ import { everyCommand, type CommandDescription } from '../../../cmd/shared/help/
 import { agent } from '../../../cmd/taa-agent/help.js';
 import { describeProgram } from '../../../cmd/taactl/description.js';
 import { taad } from '../../../cmd/taad/help.js';
+import { mainGuides } from '../../support/taactl/main-guides.js';
 
 /** Phrases in which the words mean something else. Add a phrase here when a new sentence needs it. */
 const otherMeanings = [
@@ -42,11 +43,9 @@ function proseOfHelp(command: CommandDescription): string {
   return [command.heading, command.summary, command.details, ...explanations, ...command.examples].join('\n');
 }
 
-test('the README and the ten pages call a TSA a TSA', (t) => {
+test('the README and the main guides call a TSA a TSA', (t) => {
   const read = (name: string): string => readFileSync(join(findPackageRoot(), name), 'utf8');
-  const [, manual = ''] = read('docs/README.md').split(/^### /m);
-  const pages = [...manual.matchAll(/\]\((guides\/.+?)\)/g)].map(([, page]) => `docs/${page}`);
-  t.is(pages.length, 10);
+  const pages = mainGuides.map((page) => `docs/guides/${page}`);
   const found = ['README.md', ...pages].flatMap((name) =>
     linesWithDiscardedWords(proseOfPage(read(name))).map((line) => `${name}: ${line}`),
   );
