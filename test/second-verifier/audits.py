@@ -89,16 +89,25 @@ def failure_between(evidence: Evidence, first: Audit | None, end: Audit | None) 
 
 
 def gate_opening(evidence: Evidence, moment: Moment) -> int | None:
-    """When the first certificate within the moment came, if the evidence proves that nothing permitted the time before it."""
-    first = next((audit for audit in evidence.audits if moment.earliest < audit.issued <= moment.latest), None)
+    """When the first certificate within the moment gave a lease, if the evidence proves that nothing permitted the time before it."""
+    within = [audit for audit in evidence.audits if moment.earliest < audit.issued <= moment.latest]
+    opening = next((audit for audit in within if audit.issued <= audit.lease_end), None)
     in_force = audits_around(evidence.audits, moment).in_force
-    if first is None or first.number is None or first.recoveries != (in_force.recoveries if in_force else 0):
+    if opening is None or opening.recoveries != (in_force.recoveries if in_force else 0):
         return None
-    if any(lapse["since"] < moment.earliest and lapse["certificates"] == first.number - 1 for lapse in evidence.lapses):
-        return first.issued
-    failure = in_force and is_unbroken(span(evidence, in_force, first)) and failure_between(evidence, in_force, first)
+    was_closed = any(is_unbroken(span(evidence, audit, opening)) and _was_closed_until(audit, in_force, evidence, moment)
+                     for audit in within if audit.sequence <= opening.sequence)
+    return opening.issued if was_closed else None
+
+
+def _was_closed_until(audit: Audit, in_force: Audit | None, evidence: Evidence, moment: Moment) -> bool:
+    if audit.number is None:
+        return False
+    if any(lapse["since"] < moment.earliest and lapse["certificates"] == audit.number - 1 for lapse in evidence.lapses):
+        return True
+    failure = in_force and is_unbroken(span(evidence, in_force, audit)) and failure_between(evidence, in_force, audit)
     has_failed = failure and failure.record and failure.record["time"] <= moment.earliest
-    return first.issued if has_failed and in_force.record.get("restrictions") == first.record.get("restrictions") else None
+    return bool(has_failed) and in_force.record.get("restrictions") == audit.record.get("restrictions")
 
 
 def may_have_passed(later: list[Audit], evidence: Evidence, around: Around, moment: Moment) -> bool:

@@ -13,20 +13,35 @@ import { taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
 import { auditsAround, failureBetween, isUnbroken, passesBetween } from './audits.js';
 import type { Evidence, PassedAudit } from './evidence.js';
 
-/** When the first certificate within the moment was recorded; null unless the device had no permission until then. */
+/** When the first certificate within the moment that gave a lease was recorded; null unless the device had no permission until then. */
 export function gateOpeningDuring(evidence: Evidence, moment: TaiInterval): TaiNs | null {
-  const first = evidence.passes.find(({ issued }) => moment.earliest < issued && issued <= moment.latest);
-  if (first?.number == null) return null;
+  const within = evidence.passes.filter(({ issued }) => moment.earliest < issued && issued <= moment.latest);
+  // After a lost quorum, a certificate may be recorded when its lease has already ended. Such a certificate opens nothing.
+  const opening = within.find(({ issued, leaseEnd }) => issued <= leaseEnd);
+  if (opening === undefined) return null;
   const { inForce } = auditsAround(evidence.passes, moment);
   // A recovery may have lost the record of a lease that the gate still held.
-  if (first.recoveries !== (inForce?.recoveries ?? 0)) return null;
-  const previous = first.number - 1;
+  if (opening.recoveries !== (inForce?.recoveries ?? 0)) return null;
+  const wasClosed = within
+    .slice(0, within.indexOf(opening) + 1)
+    .filter((audit) => isUnbroken(passesBetween(evidence, audit, opening)))
+    .some((audit) => wasClosedUntil(audit, inForce, evidence, moment));
+  return wasClosed ? taiNs(opening.issued) : null;
+}
+
+/** Whether the evidence proves that nothing permitted the moment before the certificate of this audit. */
+function wasClosedUntil(
+  audit: PassedAudit,
+  inForce: PassedAudit | null,
+  evidence: Evidence,
+  moment: TaiInterval,
+): boolean {
+  if (audit.number === null) return false;
+  const previous = audit.number - 1;
   const hadNoLease = evidence.lapses.some(
     ({ since, certificates }) => since < moment.earliest && certificates === previous,
   );
-  return hadNoLease || (inForce !== null && followsOnlyFailures(inForce, first, evidence, moment))
-    ? taiNs(first.issued)
-    : null;
+  return hadNoLease || (inForce !== null && followsOnlyFailures(inForce, audit, evidence, moment));
 }
 
 /** A device that had not heard of a stop may have issued within its lease, so no restriction may lie between the two audits. */

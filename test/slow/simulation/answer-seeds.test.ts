@@ -68,6 +68,7 @@ for (const [title, seed] of [
   ['leaving out the audit after a leap second does not turn a No into a Yes', 932_000_271],
   ['a stop counts from when a node finds that it cannot commit the stop', 940_000_089],
   ['a stop does not count while a node that was just cut off tries to commit the stop', 940_000_515],
+  ['a certificate that is recorded after its lease does not hide when the gate opened', 940_000_635],
 ] as const)
   test.serial(`${title} (seed ${seed})`, async (t) => {
     t.timeout(600_000);

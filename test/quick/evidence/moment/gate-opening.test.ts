@@ -3,14 +3,37 @@ import { taiNs } from '#base/time/types.js';
 import type { Evidence } from '#evidence/moment/evidence.js';
 import { gateOpeningDuring } from '#evidence/moment/gate-opening.js';
 
+const MOMENT = { earliest: taiNs(100n), latest: taiNs(200n) };
+
+const certificate = (number: number, times: { issued: bigint; leaseEnd: bigint }, recoveries = 0) => ({
+  ...times,
+  measured: { earliest: 0n, latest: 1n },
+  sequence: number,
+  number,
+  recoveries,
+});
+
+/** @param lapseAfter how many certificates the device had when a record stated that it held no lease */
+function openingOf(passes: readonly object[], lapseAfter: number) {
+  const evidence = { passes, lapses: [{ since: 0n, certificates: lapseAfter }] } as unknown as Evidence;
+  return gateOpeningDuring(evidence, MOMENT);
+}
+
 test('a first certificate shows when the gate opened, unless a recovery may have lost an earlier lease', (t) => {
-  const openingAfter = (recoveries: number) => {
-    const passes = [
-      { issued: 150n, measured: { earliest: 148n, latest: 149n }, sequence: 1, number: 1, recoveries },
-    ];
-    const evidence = { passes, lapses: [{ since: 0n, certificates: 0 }] } as unknown as Evidence;
-    return gateOpeningDuring(evidence, { earliest: taiNs(100n), latest: taiNs(200n) });
-  };
-  t.is(openingAfter(0), taiNs(150n));
-  t.is(openingAfter(1), null);
+  const times = { issued: 150n, leaseEnd: 300n };
+  t.is(openingOf([certificate(1, times)], 0), taiNs(150n));
+  t.is(openingOf([certificate(1, times, 1)], 0), null);
+});
+
+test('a certificate that is recorded after its lease opens no gate, but the next certificate does', (t) => {
+  const late = certificate(1, { issued: 120n, leaseEnd: 90n });
+  const inTime = certificate(2, { issued: 150n, leaseEnd: 300n });
+  t.is(openingOf([late], 0), null);
+  t.is(openingOf([late, inTime], 0), taiNs(150n));
+  t.is(openingOf([late, inTime], 1), taiNs(150n));
+});
+
+test('a certificate that is left out hides when the gate opened', (t) => {
+  const late = certificate(1, { issued: 120n, leaseEnd: 90n });
+  t.is(openingOf([late, certificate(3, { issued: 150n, leaseEnd: 300n })], 0), null);
 });

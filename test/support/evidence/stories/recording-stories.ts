@@ -455,6 +455,18 @@ export const confirmedStories: Readonly<Record<string, ConfirmedStory>> = {
     },
     false,
   ],
+  'it is confirmed, and its lease began within its accuracy, after a certificate that came too late': [
+    'yes',
+    'recorded',
+    CONFIRMED,
+    (scene) => {
+      const measuredLongAgo = scene.recording().at(-190);
+      measuredLongAgo.audit(0n, 189n * S);
+      scene.pass(-0.5).at(10).recordTokens([scene.token], 'confirmed');
+      scene.pass(30);
+    },
+    false,
+  ],
   'it is confirmed, and its first lease began within a doubt that people added': [
     'inDoubt',
     null,
