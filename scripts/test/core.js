@@ -10,8 +10,8 @@ export const core = {
   'a cluster that lost its majority cannot be recovered': ['cluster/members/recovery.test.ts'],
   // The real directories of the first and the last release go through an upgrade, node by node. .ci/nightly has the releases between.
   'what a release stored does not open': [
-    'cluster/releases/upgrade-from-5.test.ts',
-    'cluster/releases/upgrade-from-last.test.ts',
+    'cluster/upgrades/upgrade-from-5.test.ts',
+    'cluster/upgrades/upgrade-from-last.test.ts',
     'cluster/releases/released-directory.test.ts',
   ],
   'nodes of two releases judge a command differently': ['state-machine/released-limits.test.ts'],

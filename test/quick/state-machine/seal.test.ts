@@ -46,7 +46,7 @@ test('the seal names what is added, removed or moved, and lets the open version 
 
 test('every release has a test that upgrades its data directories', (t) => {
   for (const version of releasedVersions)
-    t.true(existsSync(`test/slow/cluster/releases/upgrade-from-${version}.test.ts`), `version ${version}`);
+    t.true(existsSync(`test/slow/cluster/upgrades/upgrade-from-${version}.test.ts`), `version ${version}`);
 });
 
 test('the example of a first change in CONTRIBUTING.md edits a file outside the seal', (t) => {
