@@ -93,7 +93,7 @@ const sharedProcesses = {
   'slow shared cluster': /^test\/slow\/cluster\/shared\//,
   'slow cluster faults': /^test\/slow\/cluster\/(commands|faults)\//,
   'slow cluster members': /^test\/slow\/cluster\/members\//,
-  'slow cluster releases': /^test\/slow\/cluster\/releases\//,
+  'slow cluster releases': /^test\/slow\/cluster\/(releases|upgrades)\//,
   'slow cluster first use': /^test\/slow\/cluster\/first-use\//,
   'slow simulation': /^test\/slow\/(raft|simulation)\//,
   'slow auditing': /^test\/slow\/operations\/auditor\//,
