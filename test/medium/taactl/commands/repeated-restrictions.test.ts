@@ -31,6 +31,7 @@ async function scene(t: ExecutionContext) {
   return {
     ...people,
     admin: node.backend.admin,
+    device: tsa.device,
     waiting: () => tsa.cluster.stateMachine.waitingOrders().map(({ leaf }) => Number(leaf)),
     revokeKey: () =>
       tsa.order({ command: 'revokeCredential', device: tsa.device, spki: tsa.key.spki, reason: 'stolen' }),
@@ -118,12 +119,13 @@ test.serial('a second stop names every release that waits', async (t) => {
 });
 
 test.serial('a second stop keeps its refusal if the waiting orders cannot be listed', async (t) => {
-  const { sven, admin } = await scene(t);
+  const { sven, admin, device } = await scene(t);
   await sven('client stop tsa1 --reason first');
   admin.waitingOrders = () => {
     throw new RpcError('INTERNAL');
   };
-  const { err } = await sven('client stop tsa1 --reason second');
+  // By id, because the list in which a name is looked up also reads the waiting orders.
+  const { err } = await sven(`client stop ${device} --reason second`);
   t.regex(err, /ALREADY_STOPPED.*may be waiting: taactl approval list/);
 });
 
