@@ -18,7 +18,7 @@ const domain = bytesOf('taa notice v1\0');
 const PERMANENT: readonly number[] = [400, 410, 413, 415, 422];
 /** The target is not named, because a URL may hold the subscriber's secret. */
 const REDIRECT_REMEDY =
-  '; redirects are not followed, so ask the subscriber for the final URL, and enter it with taactl subscriber set';
+  '; redirects are not followed, so look at the URL with taactl subscriber show. Once the subscriber has named the final URL, enter it with taactl subscriber set';
 
 export interface WebhookOptions {
   readonly cluster: string;
