@@ -1,6 +1,6 @@
 /** Documents on a real disk. */
 
-import {
+import fs, {
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -17,11 +17,13 @@ import { concat, equalBytes } from '#base/bytes.js';
 import type { Document } from '#node/core/environment.js';
 import { documentOf } from '../../../support/node/core/memory-documents.js';
 import { hex } from '../../../support/evidence/random.js';
+import { replaceFs, systemError } from '../../../support/replaced-fs.js';
 
 async function storeIn(t: ExecutionContext) {
   const directory = mkdtempSync(join(tmpdir(), 'taa-documents-'));
   t.teardown(() => rmSync(directory, { recursive: true }));
-  return { directory, store: await DocumentFiles.open(directory) };
+  const damaged: string[] = [];
+  return { directory, damaged, store: await DocumentFiles.open(directory, (hash) => damaged.push(hash)) };
 }
 
 const add = (store: DocumentFiles, hash: Uint8Array, piece: DocumentPiece): Promise<number> =>
@@ -116,4 +118,65 @@ test('whoever sends documents that no order names cannot fill the disk', async (
   });
   await promisifyCall((done) => store.tidy(() => true, done));
   t.is(await add(store, hash, piece), 100);
+});
+
+test.serial(
+  'a reader gets no piece of a lost document, the node is told, and a good copy replaces the file',
+  async (t) => {
+    const { hash, salt, bytes } = documentOf('plan', 1000);
+    const failReads = () => replaceFs(t, fs.promises, 'open', () => Promise.reject(systemError('EIO')));
+    const losses: readonly (readonly [string, number, (file: string) => unknown])[] = [
+      ['changed at its end', 0, (file) => writeFileSync(file, bytes.with(-1, ~(bytes.at(-1) ?? 0)))],
+      ['larger than any document', 0, (file) => truncateSync(file, 2 ** 40)],
+      ['unreadable', 0, failReads],
+      ['deleted', 0, rmSync],
+      ['deleted between two pieces', 100, rmSync],
+    ];
+    for (const [loss, at, lose] of losses) {
+      const { directory, store, damaged } = await storeIn(t);
+      const put = () => promisifyCall((done) => store.put(hash, { salt, bytes }, done));
+      const read = () => promisifyCall<DocumentPiece | null>((done) => store.read(hash, at, 10, done));
+      await put();
+      const mend = lose(join(directory, `${hex(hash)}.${hex(salt)}`));
+      t.is(await read(), null, loss);
+      if (typeof mend === 'function') (mend as () => void)();
+      t.false(store.has(hash), loss);
+      t.is(await read(), null, loss);
+      t.is(await promisifyCall((done) => store.get(hash, done)), null, loss);
+      t.deepEqual(damaged, [hex(hash)], loss);
+      await put();
+      t.deepEqual((await read())?.bytes, bytes.slice(at, at + 10), loss);
+    }
+  },
+);
+
+test('an upload begins again if what is stored of it is too long, and a whole copy replaces a part', async (t) => {
+  const { directory, store } = await storeIn(t);
+  const { hash, salt, bytes } = documentOf('plan', 1000);
+  const piece = { salt, size: 1000, at: 0, bytes: bytes.slice(0, 600) };
+  t.is(await add(store, hash, { ...piece, size: 2000, bytes: new Uint8Array(1500) }), 1500);
+  t.is(await add(store, hash, piece), 0);
+  t.is(await add(store, hash, piece), 600);
+  for (const unfit of [{ at: 600 }, { size: 0, bytes: new Uint8Array(0) }])
+    await t.throwsAsync(add(store, hash, { ...piece, ...unfit }), { code: 'DOCUMENT_DAMAGED' });
+  await promisifyCall((done) => store.put(hash, { salt, bytes }, done));
+  t.is(await add(store, hash, piece), 1000, 'a second sender need not go on');
+  t.deepEqual(readdirSync(directory), [`${hex(hash)}.${hex(salt)}`]);
+});
+
+test('an erasure removes the part of an upload, also after a restart, and tidying spares foreign files', async (t) => {
+  const { directory, store } = await storeIn(t);
+  const { hash, salt, bytes } = documentOf('plan', 1000);
+  const begin = () => add(store, hash, { salt, size: 1000, at: 0, bytes: bytes.slice(0, 600) });
+  writeFileSync(join(directory, 'notes'), '');
+  for (const eraser of [() => Promise.resolve(store), () => DocumentFiles.open(directory)]) {
+    await begin();
+    const files = await eraser();
+    await promisifyCall((done) => files.erase(hash, done));
+    t.deepEqual(readdirSync(directory), ['notes']);
+  }
+  await begin();
+  for (const file of readdirSync(directory)) utimesSync(join(directory, file), 0, 0);
+  await promisifyCall((done) => store.tidy((name) => name === hex(hash), done));
+  t.deepEqual(readdirSync(directory), ['notes'], 'an abandoned part goes although an order names it');
 });

@@ -237,3 +237,16 @@ test('a lack of file descriptors is not taken for damage', async (t) => {
   await t.throwsAsync(diagnose(store, bytes('key')), { code: 'DIRECTORY_UNUSABLE' });
   await store.close();
 });
+
+test('a database that does not open for a cause outside it is not called damaged', async (t) => {
+  for (const [cause, code, message] of [
+    ['IO error: 000005.log: No space left on device', 'STORAGE_FAILED', /disk is full/],
+    ['IO error: CURRENT: Permission denied', 'DIRECTORY_UNUSABLE', /sudo -u/],
+    ['IO error: LOCK: Read-only file system', 'DIRECTORY_UNUSABLE', /fsck/],
+    ['Corruption: block checksum mismatch', 'STORAGE_OPEN_FAILED', /keep a copy/],
+  ] as const) {
+    const open = (): Promise<never> =>
+      Promise.reject(new Error('failed to open', { cause: new Error(cause) }));
+    await t.throwsAsync(openKeyValueStore({ ...memoryEngine(), open }), { code, message }, cause);
+  }
+});

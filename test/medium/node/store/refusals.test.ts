@@ -1,6 +1,14 @@
 /** Data directories that must not be used as they are, and volumes that cannot take a write. */
 
-import fs, { copyFileSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import fs, {
+  copyFileSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import test, { type ExecutionContext } from 'ava';
 import { hexOf } from '#base/bytes.js';
 import { encode } from '#base/cbor.js';
@@ -22,6 +30,7 @@ import { directoryFor } from '../../../support/directory-for.js';
 import { documentOf } from '../../../support/node/core/memory-documents.js';
 import { entries, genesis, hardState, openNode, persist } from '../../../support/node/store/harness.js';
 import { replaceFs, systemError } from '../../../support/replaced-fs.js';
+import { requestRebuild } from '#node/store/damage/rebuild.js';
 
 type Stopped = Pick<DataDirectory, 'directory' | 'identity'>;
 
@@ -177,3 +186,29 @@ test.serial(
     t.deepEqual(readdirSync(path), []);
   },
 );
+
+test.serial(
+  'nothing is backed up from a ledger under repair, or by another account than that of the node',
+  async (t) => {
+    const changes: readonly (readonly [(node: Stopped) => void, string])[] = [
+      [({ directory }) => requestRebuild(directory), 'LEDGER_VALUE_DAMAGED'],
+      [({ directory }) => mkdirSync(`${directory.ledger}.damaged`), 'LEDGER_VALUE_DAMAGED'],
+      [({ directory }) => giveToAnotherUser(t, directory.identity), 'DIRECTORY_UNUSABLE'],
+    ];
+    for (const [change, code] of changes) {
+      const node = await stoppedNode(t);
+      change(node);
+      await t.throwsAsync(
+        RunningNode.withReader(node.directory.path, () => Promise.resolve()),
+        { code },
+      );
+    }
+  },
+);
+
+test('a lock that a full disk or a copy has left incomplete stops no backup', async (t) => {
+  const { directory } = await stoppedNode(t);
+  mkdirSync(`${directory.path}/backup/lock`, { recursive: true });
+  writeFileSync(`${directory.path}/backup/lock/CURRENT`, 'MANIFEST-000002\n');
+  await t.notThrowsAsync(RunningNode.withReader(directory.path, () => Promise.resolve()));
+});

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { Recheck } from '#node/store/backup/recheck.js';
+import { decodeLastRun, encodeLastRun, Recheck } from '#node/store/backup/recheck.js';
 import { onDay } from '../../../../support/node/runtime/backed-up.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 
@@ -23,4 +23,28 @@ test('each file is rechecked once in 30 days, and at most a twentieth on one day
   // The timer may leave 27 hours between two runs.
   for (let day = 0; day < 30; day++) t.true(due(day, day + 27 / 24).length <= 50);
   t.deepEqual(due(5, 4), all, 'a clock that was set back');
+});
+
+test('a file is read if it is new, empty or missing, or if the note of the last run is damaged or a month old', (t) => {
+  const directory = directoryFor(t);
+  writeFileSync(join(directory, 'file'), 'contents');
+  writeFileSync(join(directory, 'empty'), '');
+  const last = { timeMs: onDay(0).nowMs, size: 512 };
+  const recheck = new Recheck(directory, last, last.timeMs);
+  t.deepEqual(
+    ['file', 'empty', 'missing'].map((file) => recheck.skips(file, 1, 512)),
+    [true, false, false],
+  );
+  t.false(recheck.skips('file', 1, 513));
+  t.true(new Recheck(directory, last, onDay(30).nowMs).isFull);
+  const note = encodeLastRun(last);
+  t.deepEqual(
+    decodeLastRun(note, () => ({})),
+    last,
+  );
+  for (const [at, byte] of note.entries())
+    t.is(
+      decodeLastRun(note.with(at, byte ^ 1), () => ({})),
+      null,
+    );
 });

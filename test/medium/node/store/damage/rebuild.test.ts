@@ -1,4 +1,4 @@
-/** When a damaged ledger is not rebuilt. test/slow/node/store/ledger/rebuild.test.ts has what a rebuild saves. */
+/** When a damaged ledger is not rebuilt. ./salvage.test.ts has what a rebuild saves. */
 
 import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The moves of a ledger to another engine that are refused. test/slow/node/store/ledger/move.test.ts has those that succeed. */
+/** The moves of a ledger to another engine that are refused. ./engine-change.test.ts has those that succeed. */
 
 import fs, { cpSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,6 +16,7 @@ import { directoryFor } from '../../../../support/directory-for.js';
 import { needs } from '../../../../support/needs.js';
 import { hasRocksdb, openNode } from '../../../../support/node/store/harness.js';
 import { replaceFs, systemError } from '../../../../support/replaced-fs.js';
+import { giveToAnotherUser } from '../../../../support/another-owner.js';
 
 const withRocksdb = hasRocksdb ? test.serial : needs('RocksDB', test.serial.skip);
 
@@ -60,4 +61,16 @@ withRocksdb('of two ledgers that both lack records, neither replaces the other',
   const former = await stoppedNode(t, 'rocksdb', beginFetching);
   cpSync(join(former, 'ledger'), join(path, 'ledger.rocksdb'), { recursive: true });
   await requireRefused(t, path, 'ENGINE_MISMATCH');
+});
+
+test.serial('the ledger of another account, of a running node or of no node is not moved', async (t) => {
+  const move = (path: string) => moveLedger(path, 'leveldb', () => undefined);
+  await t.throwsAsync(move(directoryFor(t)), { code: 'DIRECTORY_NOT_FOUND' });
+  const node = await openNode(directoryFor(t), 'leveldb');
+  const { path, identity } = node.directory;
+  await t.throwsAsync(move(path), { code: 'DIRECTORY_LOCKED' });
+  await node.close();
+  t.deepEqual(await move(path), { how: 'not' });
+  giveToAnotherUser(t, identity);
+  await t.throwsAsync(move(path), { code: 'DIRECTORY_UNUSABLE', message: /sudo -u/ });
 });

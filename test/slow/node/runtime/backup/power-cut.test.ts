@@ -5,25 +5,8 @@ import test, { type ExecutionContext } from 'ava';
 import { PowerCutDisks } from '../../../../support/cluster/power-cut.js';
 import { needs } from '../../../../support/needs.js';
 import { backupStage, requireIntact } from '../../../../support/node/runtime/backup-stage.js';
-import { UnsyncedFiles, writeFolder } from '../../../../support/node/store/unsynced-files.js';
-
-type Stage = Awaited<ReturnType<typeof backupStage>>;
-
-/** Two more bundles, a detached body and a document. @returns the size of the log */
-async function grow(stage: Stage, name: string): Promise<number> {
-  stage.register(name);
-  stage.document(`training of ${name}`);
-  stage.records(512);
-  stage.digest();
-  await stage.commit();
-  return stage.ledger.size;
-}
-
-function watch(t: ExecutionContext, folder: string): UnsyncedFiles {
-  const disk = new UnsyncedFiles(folder);
-  t.teardown(() => disk.close());
-  return disk;
-}
+import { writeFolder } from '../../../../support/node/store/unsynced-files.js';
+import { grow, watch, type Stage } from '../../../../support/node/runtime/backup-disk.js';
 
 async function requireNextRunSound(t: ExecutionContext, stage: Stage, to: string): Promise<void> {
   t.notRegex((await stage.backUp({ to })).warned, /damaged/);
@@ -61,47 +44,6 @@ test.serial('after a power cut in the first run, the next run completes the back
     await requireNextRunSound(t, stage, stage.at('after-the-cut'));
   }
 });
-
-test.serial('a run makes the files durable that a killed run has left', async (t) => {
-  const stage = await backupStage(t);
-  await grow(stage, 'first');
-  await stage.backUp();
-  const size = await grow(stage, 'second');
-  const disk = watch(t, stage.to);
-  const killAtDirectory = (path: string): void => {
-    if (path.endsWith('tile/entries')) throw new Error('killed');
-  };
-  await t.throwsAsync(
-    disk.statesDuring(() => stage.backUp(), killAtDirectory),
-    { message: 'killed' },
-  );
-  await disk.statesDuring(() => stage.backUp());
-  writeFolder(stage.at('after-the-cut'), disk.synced);
-  t.is(await requireIntact(t, stage, stage.at('after-the-cut')), size);
-});
-
-test.serial(
-  'a bundle and its tile take one sync each, and their directories one for the whole run',
-  async (t) => {
-    const stage = await backupStage(t);
-    await grow(stage, 'first');
-    await stage.backUp();
-    await grow(stage, 'second');
-    const synced: string[] = [];
-    await watch(t, stage.to).statesDuring(
-      () => stage.backUp(),
-      (path) => synced.push(...(/tile\/.*/.exec(path) ?? [])),
-    );
-    t.deepEqual(synced, [
-      'tile/entries/002.new',
-      'tile/0/002.new',
-      'tile/entries/003.new',
-      'tile/0/003.new',
-      'tile/entries',
-      'tile/0',
-    ]);
-  },
-);
 
 const opened = PowerCutDisks.open();
 const onDisk = 'disks' in opened ? test.serial : needs('loop devices', test.serial.skip);

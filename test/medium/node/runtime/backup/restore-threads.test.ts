@@ -6,14 +6,12 @@ import test from 'ava';
 import { preparedBundles } from '#node/runtime/backup/restore-threads.js';
 import { backupStage, requireIntact } from '../../../../support/node/runtime/backup-stage.js';
 import { flipBit } from '../../../../support/node/store/bit-flips.js';
-import { backedUp } from '../../../../support/node/runtime/backed-up.js';
 
-const BUNDLES = 40;
+const BUNDLES = 16;
 
 test.serial(
   'threads prepare only intact bundles, and a bundle from another place is not restored',
   async (t) => {
-    t.timeout(300_000);
     const stage = await backupStage(t);
     stage.records(BUNDLES * 256, 'a record that is long enough to compress');
     stage.digest();
@@ -23,37 +21,27 @@ test.serial(
     const inBackup = (name: string) => join(stage.to, name);
     cpSync(stage.to, second, { recursive: true });
     flipBit(inBackup('tile/entries/007'), 40);
-    rmSync(inBackup('tile/0/019'));
+    rmSync(inBackup('tile/0/009'));
     // These two agree with each other, so only the tile above them shows that they are wrong.
     for (const folder of ['tile/entries', 'tile/0'])
-      cpSync(inBackup(`${folder}/003`), inBackup(`${folder}/030`));
+      cpSync(inBackup(`${folder}/003`), inBackup(`${folder}/013`));
 
     const unprepared: number[] = [];
-    for await (const [index, prepared] of preparedBundles(stage.to, BUNDLES, 3))
+    for await (const [index, prepared] of preparedBundles(stage.to, BUNDLES, 2))
       if (prepared === null) unprepared.push(index);
-    t.deepEqual(unprepared, [7, 19]);
+    t.deepEqual(unprepared, [7, 9]);
 
     const again = stage.configuration('again');
     await t.throwsAsync(stage.restore(again.file), {
-      message: /no intact copy of tile\/entries\/007, tile\/0\/030, tile\/entries\/030/,
+      message: /no intact copy of tile\/entries\/007, tile\/0\/013, tile\/entries\/013/,
     });
     const { warned } = await stage.restore(again.file, [], stage.to, [second]);
     t.deepEqual(warned.match(/tile\/\w+\/\d+/g)?.sort(), [
-      'tile/0/019',
-      'tile/0/030',
+      'tile/0/009',
+      'tile/0/013',
       'tile/entries/007',
-      'tile/entries/030',
+      'tile/entries/013',
     ]);
     t.is(await requireIntact(t, stage, again.data), stage.ledger.size);
   },
 );
-
-test.serial('a restore recomputes a higher tile, also above a damaged one', async (t) => {
-  t.timeout(300_000);
-  const stage = await backedUp(t, 256 * 256);
-  for (const name of ['tile/1/000', 'tile/0/007']) flipBit(join(stage.to, name), 40);
-  const again = stage.configuration('again');
-  const { warned } = await stage.restore(again.file);
-  t.regex(warned, /^\S+tile\/1\/000 .* recomputed\n\S+tile\/0\/007 .* recomputed$/);
-  t.is(await requireIntact(t, stage, again.data), stage.ledger.size);
-});

@@ -21,7 +21,7 @@ import {
   plain,
   readEntries,
   temporaryDirectory,
-} from '../../../support/node/store/harness.js';
+} from '../../../../support/node/store/harness.js';
 
 const PAGE = 4096;
 const engine = diskEngines[0] ?? 'leveldb';

@@ -7,10 +7,15 @@ import { unopenableDatabase } from '#node/store/damage/opening.js';
 import { isSalvaged, isTableDamage, requestRebuild } from '#node/store/damage/rebuild.js';
 import { engineAt } from '#node/store/engines/engine.js';
 import { ALL_KEYS, withStore } from '#node/store/engines/kv.js';
-import { bundleKey, putSealed } from '#node/store/ledger/values.js';
+import { bodyKey, bundleKey, checkpointKey, putSealed, SNAPSHOT_KEY } from '#node/store/ledger/values.js';
 import { flipBit, flipInTable } from '../../../../support/node/store/bit-flips.js';
 import { stoppedNode, storedBundles } from '../../../../support/node/store/stopped-node.js';
-import { diskEngines } from '../../../../support/node/store/harness.js';
+import { NO_WRITES, type LedgerWrites } from '#audit/storage.js';
+import { encodeKeptSnapshot } from '#audit/kept-snapshot.js';
+import { openDataDirectory } from '#node/store/index.js';
+import { directoryFor } from '../../../../support/directory-for.js';
+import { asked, diskEngines, openNode } from '../../../../support/node/store/harness.js';
+import type { DetachedBody } from '#audit/types.js';
 
 for (const engine of diskEngines) {
   test.serial(
@@ -72,5 +77,77 @@ test.serial(
     await database.compact(ALL_KEYS);
     t.true(isTableDamage(await t.throwsAsync(write())));
     t.false(isTableDamage(new Error('Corruption of something else')));
+  },
+);
+
+test.serial(
+  'a rebuild keeps the synced snapshot, the origin, and the bodies and checkpoints that are intact',
+  async (t) => {
+    const path = directoryFor(t);
+    const damaged = await openNode(path, 'leveldb');
+    const bodies = [1, 2, 255].map((byte) => ({
+      hash: new Uint8Array(32).fill(byte),
+      salt: new Uint8Array(16),
+      bytes: Uint8Array.of(byte),
+    }));
+    const checkpoints = [9, 10, 300].map((size) => ({ size, note: Buffer.from(`size ${size}`) }));
+    const snapshot = {
+      appliedIndex: 7,
+      appliedTime: 1n,
+      size: 300,
+      edge: [],
+      tail: [],
+      state: Uint8Array.of(1),
+    };
+    const next = { kind: 'bundle', index: 0 } as const;
+    const origin = { appliedIndex: 7, appliedTerm: 1, time: 1n, size: 300, present: 0, next };
+    const kept = encodeKeptSnapshot({
+      ...snapshot,
+      index: 7,
+      term: 1,
+      leaf: Uint8Array.of(1),
+      leafIndex: 299,
+    });
+    const writes: LedgerWrites = {
+      ...NO_WRITES,
+      bodies,
+      checkpoints,
+      oldCheckpoints: true,
+      snapshot,
+      origin,
+      kept,
+    };
+    await asked((done) => damaged.ledger.write(writes, done));
+    await asked((done) => damaged.ledger.sync(done));
+    const lost = [SNAPSHOT_KEY, bodyKey(new Uint8Array(32).fill(2)), checkpointKey(10)];
+    await damaged.ledger.databases.index.batch(
+      lost.map((key) => ({ type: 'put', key, value: Buffer.from('garbled') })),
+      true,
+    );
+    await damaged.close();
+    requestRebuild(damaged.directory);
+
+    const damage = { tolerated: () => t.fail(), rebuilding: () => undefined, notRebuilt: t.fail };
+    const node = await openDataDirectory({ ...damaged.identity, path, damage });
+    t.teardown(() => node.close());
+    const { ledger } = node;
+    const textOf = async (read: Parameters<typeof asked<Uint8Array | null>>[0]) =>
+      Buffer.from((await asked(read)) ?? []).toString('latin1');
+    t.like(await asked((done) => ledger.loadSnapshot(done)), { appliedIndex: 7, size: 300 });
+    t.deepEqual(await asked((done) => ledger.loadOrigin(done)), origin);
+    t.is(await textOf(ledger.loadKept), Buffer.from(kept).toString('latin1'));
+    // The node fetches the checkpoints only of bundles that have none, so the intact one of size 9 must go too.
+    t.is(await textOf((done) => ledger.readCheckpoint(1, done)), 'size 300');
+    const page = (after: Uint8Array, maxBytes: number) =>
+      asked<readonly DetachedBody[]>((done) => ledger.readBodies(after, maxBytes, done));
+    t.deepEqual(
+      (await page(new Uint8Array(32), 100)).map(({ bytes }) => bytes[0]),
+      [1, 255],
+    );
+    t.deepEqual(
+      (await page(new Uint8Array(32), 0)).map(({ bytes }) => bytes[0]),
+      [1],
+      'a page has one at least',
+    );
   },
 );
