@@ -9,7 +9,13 @@ import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import { taiNs, type TaiInterval } from '#base/time/types.js';
 import { doubtsAfter } from '#evidence/doubts/causes.js';
 import { NO_DOUBTS, withDoubts } from '#evidence/doubts/known-doubts.js';
-import { doubtsAbout, liftedDoubtsAbout, type Doubt, type DoubtQuery } from '#evidence/doubts/doubt.js';
+import {
+  doubtsAbout,
+  doubtsAboutList,
+  liftedDoubtsAbout,
+  type Doubt,
+  type DoubtQuery,
+} from '#evidence/doubts/doubt.js';
 import { decodeDoubtsFile, encodeDoubtsFile, verifyDoubts } from '#evidence/doubts/file.js';
 import { DoubtTree, MAX_DOUBTS } from '#evidence/doubts/lists.js';
 import { leafHash, verifyInclusion } from '#evidence/log/merkle.js';
@@ -17,6 +23,7 @@ import { NaiveTree } from '../../support/audit/naive-tree.js';
 import { clusterId, S, START } from '../../support/state-machine/cluster.js';
 import { clockChange } from '../../support/state-machine/doubt-stories.js';
 import { AuditedDevice, DAY } from '../../support/evidence/audited-device.js';
+import { amended, doubtOf } from '../../support/evidence/stories/plain-doubts.js';
 import { Random, text } from '../../support/evidence/random.js';
 import { runs } from '../../support/runs.js';
 
@@ -25,24 +32,12 @@ import { runs } from '../../support/runs.js';
 const STOLEN = sha256(text('stolen'));
 const at = (time: number): TaiInterval => ({ earliest: taiNs(BigInt(time)), latest: taiNs(BigInt(time)) });
 
-/** From 100 to 200. */
-const doubt = (fields: Partial<Doubt> & Pick<Doubt, 'cause'>): Doubt => ({
-  id: 7,
-  devices: [],
-  node: null,
-  key: null,
-  since: taiNs(100n),
-  until: taiNs(200n),
-  reported: taiNs(200n),
-  amendment: null,
-  ...fields,
-});
-
-const deviceKey = doubt({ cause: 'deviceKey', devices: ['d-1'], key: STOLEN });
-const unitKey = doubt({ cause: 'unitKey', devices: ['d-1'], key: STOLEN });
-const nodeKey = doubt({ cause: 'nodeKey', node: 'n1', key: STOLEN });
-const clockFault = doubt({ cause: 'clockFault', node: 'n1' });
-const recovery = doubt({ cause: 'recovery' });
+const deviceKey = doubtOf({ cause: 'deviceKey', devices: ['d-1'], key: STOLEN });
+const unitKey = doubtOf({ cause: 'unitKey', devices: ['d-1'], key: STOLEN });
+const nodeKey = doubtOf({ cause: 'nodeKey', node: 'n1', key: STOLEN });
+const clockFault = doubtOf({ cause: 'clockFault', node: 'n1' });
+const wrongTime = doubtOf({ cause: 'wrongTime', devices: ['d-1'] });
+const recovery = doubtOf({ cause: 'recovery' });
 
 const certificate = (time: number, node = 'n1', device = 'd-1'): DoubtQuery => ({
   device,
@@ -55,6 +50,12 @@ const moment = (before: number, time: number, after: number, tokenKey?: Uint8Arr
   certificates: [before, after].map((measured) => ({ node: 'n1', measured: at(measured) })),
   moment: at(time),
   tokenKey,
+});
+
+/** An audit by token, whose tokens this key has signed. */
+const byToken = (time: number, key?: Uint8Array): DoubtQuery => ({
+  device: 'd-1',
+  certificates: [{ node: 'n1', measured: at(time), byToken: true, unitKey: key }],
 });
 
 const decisions: readonly (readonly [what: string, Doubt, DoubtQuery, isInDoubt: boolean])[] = [
@@ -90,6 +91,15 @@ const decisions: readonly (readonly [what: string, Doubt, DoubtQuery, isInDoubt:
   ['a token before the period', unitKey, moment(80, 90, 110, STOLEN), true],
   ['a token that the stolen key signed long after its report', unitKey, moment(900, 950, 990, STOLEN), true],
   ['a token of another unit after the report', unitKey, moment(190, 210, 220, sha256(text('sound'))), false],
+  ['an audit in the period by tokens of the stolen key', unitKey, byToken(150, STOLEN), true],
+  ['an audit in the period by tokens of an unknown key', unitKey, byToken(150), true],
+  ['an audit in the period by tokens of another key', unitKey, byToken(150, sha256(text('sound'))), false],
+  ['an audit by tokens of the key before its theft', unitKey, byToken(99, STOLEN), false],
+  ['a moment in the period, without a token', unitKey, moment(90, 150, 210), true],
+  ['a moment after the period, without a token', unitKey, moment(190, 210, 220), false],
+  ['a moment that the clock may have written', wrongTime, moment(90, 150, 210), true],
+  ['another moment, even if its audit is in the period', wrongTime, moment(190, 210, 220), false],
+  ['a certificate alone', wrongTime, certificate(150), false],
   ['a moment in the lost period', recovery, moment(90, 150, 210), true],
   ['a certificate whose record was lost', recovery, certificate(150, 'n2', 'd-2'), true],
   ['a moment before the lost period', recovery, moment(80, 90, 95), false],
@@ -99,6 +109,14 @@ for (const [what, one, query, isInDoubt] of decisions)
   test(`a ${one.cause} doubt ${isInDoubt ? 'applies' : 'does not apply'} to ${what}`, (t) => {
     t.deepEqual(doubtsAbout([one], query), isInDoubt ? [one] : []);
   });
+
+test('a list of tokens is void only if it was recorded during a standing doubt about the key that signed it', (t) => {
+  const list = { device: 'd-1', key: STOLEN, time: 150n };
+  t.deepEqual(doubtsAboutList([deviceKey], list), [deviceKey]);
+  for (const other of [{ device: 'd-2' }, { key: sha256(text('sound')) }, { time: 99n }, { time: 201n }])
+    t.deepEqual(doubtsAboutList([deviceKey], { ...list, ...other }), []);
+  t.deepEqual(doubtsAboutList([amended(deviceKey, 'withdrawn'), wrongTime, recovery], list), []);
+});
 
 test('a withdrawn or narrowed doubt is still shown for the times that it no longer covers', (t) => {
   const change = { time: taiNs(300n), leaf: 9, original: { since: taiNs(100n), until: taiNs(200n) } };

@@ -64,6 +64,8 @@ const contradictions: readonly [why: string, change: Partial<Genesis>][] = [
     'a TLS identity of another role',
     { members: [{ ...first, tlsIdentity: 'taa://taa.test/admin/n1' }, second] },
   ],
+  ['a site that is no name', { members: [{ ...first, site: 'To kyo' }, second, third] }],
+  ['a short log key', { members: [{ ...first, logKey: first.logKey.subarray(1) }, second, third] }],
   ['a cluster id in capitals', { clusterId: 'TAA.test' }],
   ['no trust anchor', { trustAnchors: [] }],
   [

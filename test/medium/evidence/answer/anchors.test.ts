@@ -69,6 +69,12 @@ test('an outside time-stamp of another log, or of another checkpoint, covers no 
   for (const [given, reason] of [
     [foreign.anchors, /does not hold audit 1: .* the log was rewritten/],
     [swapped, /its imprint is not that of its checkpoint/],
+    [own.anchors.map((each) => ({ ...each, token: bytesOf('lost') })), /not the time-stamp token/],
+    [own.anchors.map((each) => ({ ...each, checkpoint: bytesOf('lost') })), /it names no checkpoint/],
+    [
+      own.anchors.map((each) => ({ ...each, proofs: each.proofs.map(({ index }) => ({ index, path: [] })) })),
+      /does not hold audit 1/,
+    ],
   ] as const) {
     t.deepEqual(own.named(both, given), ['1 none ', '2 none ']);
     t.regex(judgeAnchors(own.judged, given, both).refused.join(), reason);
@@ -111,6 +117,7 @@ test('cert verify and verify.html name the same outside time-stamp, and ask for 
   t.like((await verify(...trusting, '--output', 'json')).json(), {
     anchors: { audits: [{ sequence: 1, anchor: { signer: 'First', timing: 'late' } }], refused: [] },
   });
+  t.regex(page(file, story.tsa.unit.root), /None under the given roots covers audits 1 and 2/);
   t.regex((await taactl(['cert', 'show', anchors])).out, /anchor +of \S+.* with proofs for \d+, \d+/);
   t.regex((await verify('--anchors', evidence[0] ?? '')).err, /is not an anchors file/);
 });

@@ -153,6 +153,7 @@ test('an evidence file is refused if a statement or its record is changed, a par
   const { tsa, audit, answers } = story();
   audit([0]);
   const file = await publishedEvidence(tsa);
+  const ofNeighbour = await new AuditedDevice(SUPPORTED_VERSION, LEASE, tsa.keyed, 'tsa2').doubtsFile();
   const flipped = (['statement', 'record'] as const).map((part) =>
     changed(file, ({ days }) => ({
       days: days.map((day) => ({
@@ -164,6 +165,8 @@ test('an evidence file is refused if a statement or its record is changed, a par
   for (const wrong of [
     ...flipped,
     changed(file, () => ({ doubts: [] })),
+    changed(file, ({ doubts }) => ({ doubts: [...doubts, new Uint8Array(9)] })),
+    changed(file, () => ({ doubts: [ofNeighbour] })),
     changed(file, () => ({ certificates: [] })),
   ])
     t.is(answers(wrong, [30]), 'EVIDENCE_NOT_PROVEN');

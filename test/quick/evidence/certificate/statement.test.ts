@@ -30,7 +30,7 @@ import { parseCertificate } from '#base/x509.js';
 import { needs } from '../../../support/needs.js';
 import { born, clusterId, genesisFixture } from '../../../support/evidence/genesis-fixture.js';
 import { Random } from '../../../support/evidence/random.js';
-import { ms, statement } from '../../../support/evidence/statement-fixture.js';
+import { ms, statement, tokenStatement } from '../../../support/evidence/statement-fixture.js';
 import { hasOpenssl } from '../../../support/openssl.js';
 import { runs } from '../../../support/runs.js';
 
@@ -124,7 +124,52 @@ test('a difference has its midpoint, rounded down, and a half-width that reaches
 
 const { legs, measuredAt, validity, clock, limits, policy } = statement;
 const failing = differenceOf(ms(699), ms(701));
+const { tokenAudit } = tokenStatement;
+const labelledFrom = (utc: string) => ({ validity: { ...validity, from: { ...validity.from, utc } } });
+const withExtension = (id: string) => ({
+  extensions: [{ oid: id, critical: false, value: new Uint8Array(1) }],
+});
 const contradictions: readonly [why: string, change: Partial<TimeAuditStatement>][] = [
+  ['a pass of an interval that touches only the negative limit', { result: differenceOf(ms(-500), ms(5.4)) }],
+  ['a combined interval that ends below its legs', { result: differenceOf(ms(-3.2), ms(5.3)) }],
+  [
+    'an estimate above its interval, although the uncertainty fits',
+    { result: { ...statement.result, offset: ms(6), uncertainty: ms(9.2) } },
+  ],
+  [
+    'an estimate below its interval, although the uncertainty fits',
+    { result: { ...statement.result, offset: ms(-4), uncertainty: ms(9.4) } },
+  ],
+  [
+    'an understated uncertainty of the first leg',
+    { legs: { ...legs, tsaMinusTaa: { ...legs.tsaMinusTaa, uncertainty: ms(1) } } },
+  ],
+  [
+    'an understated uncertainty of the second leg',
+    { legs: { ...legs, taaMinusUtc: { ...legs.taaMinusUtc, uncertainty: ms(1) } } },
+  ],
+  ['a negative delay', { legs: { ...legs, tsaMinusTaa: { ...legs.tsaMinusTaa, delay: ms(-1) } } }],
+  ['no limit of the offset', { verdict: 'inconclusive', lease: ms(0), limits: { ...limits, offset: ms(0) } }],
+  ['no limit of the delay', { verdict: 'inconclusive', lease: ms(0), limits: { ...limits, delay: ms(0) } }],
+  [
+    'a measurement that ends before it begins',
+    { measuredAt: { ...measuredAt, earliest: measuredAt.latest, latest: measuredAt.earliest } },
+  ],
+  ['a validity labelled two seconds early', labelledFrom('2026-11-18T11:07:28.000000001Z')],
+  ['a validity labelled a fraction of a second late', labelledFrom('2026-11-18T11:07:30.500000001Z')],
+  ['a label with 90 seconds', labelledFrom('2026-11-18T11:06:90.000000001Z')],
+  ['a label with 67 minutes', labelledFrom('2026-11-18T10:67:30.000000001Z')],
+  ['a label with 35 hours', labelledFrom('2026-11-17T35:07:30.000000001Z')],
+  ['a label on 49 October', labelledFrom('2026-10-49T11:07:30.000000001Z')],
+  ['a label in another zone', labelledFrom('2026-11-18T11:07:30.000000001+09:00')],
+  ['a negative serial', { serial: -1 }],
+  ['a node that is no name', { auditor: { ...statement.auditor, node: 'n 1' } }],
+  ['an overlong name', { source: { oid: null, name: 'x'.repeat(513) } }],
+  ['a lease after an audit by token', { tokenAudit }],
+  ['tokens without a resolution', { lease: ms(0), tokenAudit: { ...tokenAudit, resolution: ms(0) } }],
+  ['a short hash of the unit', { lease: ms(0), tokenAudit: { ...tokenAudit, unit: new Uint8Array(31) } }],
+  ['an audit by token among the unknown extensions', withExtension(taaOids.tokenAudit)],
+  ['an outage among the unknown extensions', withExtension(taaOids.referenceOutage)],
   ['a pass of an interval that touches the limit', { limits: { ...limits, offset: ms(5.4) } }],
   ['a pass of an interval that touches the negative limit', { limits: { ...limits, offset: ms(3.2) } }],
   ['a pass on a disrupted clock', { clock: { ...clock, state: 'disrupted' } }],
@@ -191,6 +236,12 @@ test('a fail is encoded when the whole interval lies outside', (t) => {
   };
   t.is(decodeStatement(encodeStatement(failed)).verdict, 'fail');
   t.throws(() => encodeStatement({ ...failed, verdict: 'pass' }), { code: 'STATEMENT_INCONSISTENT' });
+  const behind: TimeAuditStatement = {
+    ...failed,
+    result: differenceOf(ms(-701), ms(-699)),
+    legs: { ...failed.legs, tsaMinusTaa: { ...legs.tsaMinusTaa, ...differenceOf(ms(-700), ms(-700)) } },
+  };
+  t.is(decodeStatement(encodeStatement(behind)).verdict, 'fail');
 });
 
 test('a critical extension is refused by those who do not know it', (t) => {

@@ -38,6 +38,21 @@ test('published evidence loses neither a day nor a doubt of a partner', (t) => {
   );
 });
 
+test('published evidence gives way to that of a later recovery or of a later device, although days are lost', (t) => {
+  const held = { device: 'd-1', recoveries: 1, statements: new Map([[1, {}]]), doubts: [file()] };
+  const statements = new Map<number, object>();
+  const ofSuccessor = (leaf: number) => ({
+    ...held,
+    device: 'd-2',
+    statements,
+    doubts: [file({ device: 'd-2', leaf })],
+  });
+  t.true(mayReplaceEvidence(held, { ...held, recoveries: 2, statements }));
+  t.false(mayReplaceEvidence(held, { ...held, recoveries: 0 }));
+  t.true(mayReplaceEvidence(held, ofSuccessor(11)));
+  t.false(mayReplaceEvidence(held, ofSuccessor(9)));
+});
+
 for (const [divergence, published, inLog] of [
   ['rollback', [], []],
   ['rollback', [1n], [1n]],

@@ -31,3 +31,8 @@ test('a common view proves the reference wrong only if more than half of the sat
   t.deepEqual(errorsFoundMs(0, 50, 70, 60), [50n]);
   t.deepEqual(errorsFoundMs(-60, 0, -50), [-50n]);
 });
+
+test('a satellite that only one receiver has tracked does not count in a common view', (t) => {
+  const periods = wrongPeriods(epochOf('OWN', [0, 50, 60]), epochOf('NICT', [0]), 30n * NS_PER_MS);
+  t.deepEqual(periods, []);
+});

@@ -37,3 +37,20 @@ test('a certificate that is left out hides when the gate opened', (t) => {
   const late = certificate(1, { issued: 120n, leaseEnd: 90n });
   t.is(openingOf([late, certificate(3, { issued: 150n, leaseEnd: 300n })], 0), null);
 });
+
+test('a failure before the moment shows a closed gate only if no certificate or restriction can lie in between', (t) => {
+  const standing = { restrictions: 0 };
+  const inForce = { ...certificate(1, { issued: 10n, leaseEnd: 190n }), standing };
+  const next = { ...certificate(2, { issued: 150n, leaseEnd: 300n }), sequence: 5, standing };
+  const openingAfter = (failedAt: bigint | null, change: object = {}) => {
+    const failures = failedAt === null ? [] : [{ sequence: 2, time: failedAt, tokenAudit: null }];
+    const evidence = { passes: [inForce, { ...next, ...change }], failures, standings: [], lapses: [] };
+    return gateOpeningDuring(evidence as unknown as Evidence, MOMENT);
+  };
+  t.is(openingAfter(50n), taiNs(150n));
+  t.is(openingAfter(null), null, 'no failure');
+  t.is(openingAfter(101n), null, 'the failure came within the moment');
+  t.is(openingAfter(50n, { number: 3 }), null, 'a certificate is left out');
+  t.is(openingAfter(50n, { standing: { restrictions: 2 } }), null, 'a stop lies in between');
+  t.is(openingAfter(50n, { issued: 201n }), null, 'the gate opened after the moment');
+});
