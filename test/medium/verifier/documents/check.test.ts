@@ -151,6 +151,28 @@ const cases: readonly (readonly [string, Files, string])[] = [
     { 'a.xml': joined('<a><Signature xmlns="http://www.w3.org/2000/09/xmldsig#"/></a>') },
     'unsupported',
   ],
+  [
+    'XAdES at the end of a long file',
+    { 'a.xml': joined('\ufeff <a>', ' '.repeat(CHUNK_BYTES), '<b xmlns="http://uri.etsi.org/01903"/></a>') },
+    'unsupported',
+  ],
+  ['a text about XAdES', { 'a.txt': joined('See http://uri.etsi.org/01903') }, 'noStamp'],
+  ['a text about containers', { 'a.asice': joined('vnd.etsi.asic _xmlsignatures/sig') }, 'noStamp'],
+  [
+    'ASiC under another name',
+    { 'a.edoc': joined('PK\x03\x04 application/vnd.etsi.asic-e+zip') },
+    'unsupported',
+  ],
+  ['an archive that begins with a stamped PDF', { 'a.tar': joined('a.pdf\0', pdf) }, 'notOpened'],
+  [
+    'a PDF with white space in its token',
+    { 'a.pdf': replaced(pdf, /(Contents <\w{9})(\w*)00>/, '$1\r\n$2>') },
+    'yes',
+  ],
+  ['CAdES that is padded with zeros', { 'a.p7m': joined(attached, '\0\0\0') }, 'yes'],
+  ['CAdES under any name', { 'a.dat': attached }, 'yes'],
+  ['a text under the name of CAdES', { 'a.p7m': joined('AAAA') }, 'unreadable'],
+  ['a response under any name', { 'a.txt': invoice, 'b.dat': tsr }, 'yes'],
   ['ASiC', { 'a.asice': joined('PK\x03\x04') }, 'unsupported'],
   ['other XML and ZIP', { 'a.xml': joined('<a/>'), 'b.docx': joined('PK\x03\x04') }, 'noStamp noStamp'],
 ];
@@ -222,6 +244,21 @@ test('a range that leaves out more than the /Contents string gets no yes, althou
     ['yes', 'altered', 'altered', 'noStamp'],
   );
   t.is(await answerFor(9, 4_100, '/Contents', 0), 'altered');
+});
+
+test('a range must have four numbers and cover its own entry, and may hold comments', async (t) => {
+  const answerFor = (range: string, isInside = true): Promise<string> => {
+    const entry = `/ByteRange [${range}]`;
+    const head = `%PDF-1.7\n1 0 obj << ${isInside ? entry : ''}`.padEnd(91);
+    const text = `${head}/Contents<${'0'.repeat(3_998)}>`.padEnd(4_200);
+    const response = readTimeStampResponse(tokenOver(joined(text.slice(0, 100), text.slice(4_100))));
+    const file = joined(text, isInside ? '' : entry);
+    if (response?.status === 'granted') file.write(Buffer.from(response.token).toString('hex'), 101);
+    return answersOf({ 'a.pdf': file });
+  };
+  t.is(await answerFor('0 100 % the gap\n4100\x00100'), 'yes');
+  t.is(await answerFor('0 100 4100 100 4200 0'), 'altered');
+  t.is(await answerFor('0 100 4100 100', false), 'altered');
 });
 
 test('the row of an earlier revision says what was added', async (t) => {

@@ -223,6 +223,82 @@ const folders: readonly (readonly [string, Files, string])[] = [
     },
     'x.zip/表 yes, x.zip/表 yes',
   ],
+  [
+    'a token that is named after a token, but is for another file',
+    { a: invoice, 'a.tsr': tsr, 'a.tsr.tsr': tokenOver(other) },
+    'a yes, a.tsr altered',
+  ],
+  [
+    'a token over a token whose document is lost',
+    { 'a.tsr': tsr, 'a.tsr.tsr': tokenOver(tsr) },
+    'a.tsr yes contentMissing',
+  ],
+  [
+    'a token with the name of a signature',
+    { 'a.txt': invoice, 'a.txt.p7s': contentsOf(pdf), 'b.pdf': pdf },
+    'a.txt altered, b.pdf yes',
+  ],
+  [
+    'a refusal beside a document that has a token of its full name',
+    { 'a.txt': invoice, 'a.txt.tsr': tsr, 'a.tsr': refusal },
+    'a.tsr unreadable, a.txt yes',
+  ],
+  [
+    'a refusal of the full name beside a good token',
+    { 'a.txt': invoice, 'a.txt.tst': tsr, 'a.txt.tsr': refusal },
+    'a.txt yes unreadable',
+  ],
+  [
+    'a refusal of the same stem as a signature',
+    { 'a.p7m': sample('attached.p7m'), 'a.tsr': refusal },
+    'a.p7m yes, a.tsr unreadable',
+  ],
+  [
+    'a token for a file that is named like a token',
+    { 'a.tsr': other, 'a.tsr.tsr': tokenOver(other) },
+    'a.tsr yes unreadable',
+  ],
+  [
+    'two lost tokens of one stem',
+    { 'a.tsr': tsr, 'a.tst': tokenOver(other) },
+    'a.tsr contentMissing, a.tst contentMissing',
+  ],
+  [
+    'an unrelated file of the same stem, one folder up',
+    { 'a.txt': other, 'ts/a.tsr': tsr },
+    'a.txt noStamp, ts/a.tsr contentMissing',
+  ],
+  [
+    'a token with the exact name among names in two cases',
+    { 'a.txt': invoice, 'A.txt': other, 'a.txt.tsr': tsr },
+    'A.txt noStamp, a.txt yes',
+  ],
+  [
+    'a folder in a ZIP file',
+    {
+      'x.zip': zipOf([
+        ['y/', new Uint8Array(0)],
+        ['y/a.pdf', pdf],
+      ]),
+    },
+    'x.zip/y/a.pdf yes',
+  ],
+  ['an empty file in a ZIP file', { 'x.zip': zipOf([['a', new Uint8Array(0)]]) }, 'x.zip/a noStamp'],
+  [
+    'a ZIP file whose two headers name different files',
+    { 'x.zip': replaced(zipOf([['a.pdf', pdf]]), 'a.pdf', 'b.pdf') },
+    'x.zip/a.pdf unreadable',
+  ],
+  [
+    'a ZIP file with bytes after its directory',
+    { 'x.zip': Buffer.concat([zip.subarray(0, -22), other, zip.subarray(-22)]) },
+    'x.zip unreadable',
+  ],
+  [
+    'an edited ZIP file beside its token',
+    { 'x.zip': zip, 'x.zip.tsr': tokenOver(other.subarray(1)) },
+    'x.zip altered, x.zip/a.pdf yes, x.zip/b.txt noStamp',
+  ],
   ['a PDF with the name of litter', { '._a.pdf': edited(pdf) }, '._a.pdf altered'],
 ];
 for (const [title, files, expected] of folders)

@@ -17,7 +17,12 @@ import {
 } from '../../../support/verifier/documents/attachments.js';
 import { recordOf, replaced, sample } from '../../../support/verifier/documents/documents.js';
 import { handlers, protect } from '../../../support/verifier/documents/pdf-protection.js';
-import { deflatedStream, stream, xrefFormats } from '../../../support/verifier/documents/pdf-updates.js';
+import {
+  appendRevision,
+  deflatedStream,
+  stream,
+  xrefFormats,
+} from '../../../support/verifier/documents/pdf-updates.js';
 
 const read = (pdf: Uint8Array): Promise<PrintedCertificate> =>
   readPrintedCertificate({ name: 'sheet.pdf', open: () => Promise.resolve(bytesSource(pdf)) });
@@ -95,6 +100,8 @@ test('a PDF without exactly one readable certificate gives the cause', async (t)
     [sample('stamped.pdf'), 'noCertificate'],
     [contractWith({ 'dinner.receipt': Buffer.from('receipt') }), 'noCertificate'],
     [contractWith({ ...parts, 'cert-7.receipt': Buffer.from('another') }), 'severalCertificates'],
+    [contractWith({ ...parts, 'cert-7.p7m': Buffer.from('another') }), 'severalCertificates'],
+    [contractWith(parts, { protection: protect(handlers['AES-128'], { password: 'secret' }) }), 'encrypted'],
     [contractWith({ ...parts, 'cert-7.genesis': Buffer.from('another') }), 'severalCertificates'],
     [contractWith(parts).subarray(0, -20), 'unreadable'],
     // A doubts file that cannot be read is never left out.
@@ -134,6 +141,8 @@ test('a stamped PDF gives its attachments only while it is unchanged', async (t)
   });
   t.is(await contentsOf(replaced(await stamped(contractWith(parts)), '10000 yen', '90000 yen')), 'changed');
   t.is(await contentsOf(withAttachments(await stamped(contractWith({})), parts)), 'changed');
+  const withStrayText = Buffer.concat([await stamped(contractWith(parts)), Buffer.from('Total 90000\n')]);
+  t.is(await contentsOf(appendRevision(withStrayText, {})), 'changed');
 });
 
 test('the check of documents does not open a printed certificate, and names the command that does', async (t) => {

@@ -1,5 +1,6 @@
 /** A second stamp hides no edit: the document fails, or it keeps its Yes and gets a warning. An honest document gets none. */
 
+import { createHash } from 'node:crypto';
 import test from 'ava';
 import { exitCodeOfCheck, printReport } from '../../../../cmd/taactl/commands/check/output.js';
 import { CHUNK_BYTES } from '#verifier/documents/source.js';
@@ -82,6 +83,14 @@ function withContents(pdf: Uint8Array, contents: Uint8Array): Buffer {
       .padEnd(old.length - 2, '0')}>`,
   );
 }
+
+const signedWith = (sign: (range: Uint8Array) => Uint8Array): Buffer =>
+  fillSignature(newPdf({ ...contract, 40: emptySignature }), sign);
+/** adbe.pkcs7.sha1 */
+const overSha1 = (range: Uint8Array): Uint8Array =>
+  signatureOver(createHash('sha1').update(range).digest(), { isAttached: true });
+/** adbe.x509.rsa_sha1 */
+const bareRsa = (): Uint8Array => Uint8Array.of(4, 1, 1);
 
 const bill = sample('invoice.txt');
 const ofSupplier = signatureOver(bill);
@@ -204,6 +213,73 @@ const histories: readonly (readonly [string, History, string])[] = [
     'a signature and bytes that are not understood',
     () => beside('a.pdf', Buffer.concat([signed, Buffer.from('garbage')])),
     'yes notCompared',
+  ],
+  ['a signature over the SHA-1 of its range', () => beside('a.pdf', signedWith(overSha1)), 'yes'],
+  [
+    'a signature over the SHA-1 of its range, and an edit in place',
+    () => beside('a.pdf', edited(signedWith(overSha1))),
+    'yes signatureMismatch',
+  ],
+  ['a bare RSA signature', () => beside('a.pdf', signedWith(bareRsa)), 'yes notCompared'],
+  [
+    'a bare RSA signature and an edit that moves bytes',
+    () => beside('a.pdf', replaced(signedWith(bareRsa), '10000 yen', '100000 yen')),
+    'yes signatureMismatch',
+  ],
+  [
+    'an erased signature',
+    () =>
+      beside(
+        'a.pdf',
+        signedWith(() => new Uint8Array(0)),
+      ),
+    'yes notCompared',
+  ],
+  [
+    'an erased signature and an edit that moves bytes',
+    () =>
+      beside(
+        'a.pdf',
+        replaced(
+          signedWith(() => new Uint8Array(0)),
+          '10000 yen',
+          '100000 yen',
+        ),
+      ),
+    'yes notCompared',
+  ],
+  [
+    'reserved space in an object stream',
+    () =>
+      beside(
+        'a.pdf',
+        newPdf(
+          { ...contract, 40: '<< /ByteRange [0 0 0 0] /Contents <0000> >>' },
+          { format: 'objectStream' },
+        ),
+      ),
+    'yes',
+  ],
+  [
+    'an old stamp in an object stream, under an escaped key',
+    (invoice) =>
+      beside(
+        'a.pdf',
+        newPdf(
+          { ...contract, 40: `<< /Byte#52ange [0 1 2 3] /Contents ${contentsOf(invoice)} >>` },
+          { format: 'objectStream' },
+        ),
+      ),
+    'altered',
+  ],
+  [
+    'a note in an object stream beside reserved space',
+    () =>
+      beside(
+        'a.pdf',
+        newPdf({ ...contract, 40: '[<< /Contents (Paid) >> /ByteRange]' }, { format: 'objectStream' }),
+      ),
+    'yes',
   ],
   ['a sound CAdES signature', () => beside('a.p7m', signedCades), 'yes'],
   ['an edit in a CAdES signature', () => beside('a.p7m', edited(signedCades)), 'yes signatureMismatch'],

@@ -1,36 +1,14 @@
 /** The files beside a document, which nobody asked about, help to find its stamp and never spoil its check. */
 
 import test from 'ava';
-import { context, explicit, integer, octetString, oid, retag, sequence, setOf } from '#base/der.js';
-import { oids } from '#base/oids.js';
-import { generateKey } from '#platform/pki/signer.js';
-import { checkDocuments } from '#verifier/documents/check.js';
+import { checkDocuments, documentResults } from '#verifier/documents/check.js';
 import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
-import { mlDsaOid, mlDsaUnit, signWithMlDsa } from '../../../../support/evidence/ml-dsa.js';
-import { makeToken } from '../../../../support/evidence/token-maker.js';
-import { tokenOver, trustingJudge } from '../../../../support/verifier/documents/documents.js';
-import { signatureOver } from '../../../../support/verifier/documents/signatures.js';
+import { sample, tokenOver, trustingJudge } from '../../../../support/verifier/documents/documents.js';
+import { signatureOver, withSignatureStamp } from '../../../../support/verifier/documents/signatures.js';
+import { zipOf } from '../../../../support/verifier/documents/zip.js';
 
-const DATA = '1.2.840.113549.1.7.1';
-const SIGNATURE_TIME_STAMP = '1.2.840.113549.1.9.16.2.14';
 const invoice = Buffer.from('an invoice');
-
-/** A detached signature with a time-stamp. It has no signed attributes, and so states no digest of its document. */
-function stampedWithoutDigest(document: Uint8Array): Uint8Array {
-  const { der, issuer, serial } = mlDsaUnit('44');
-  const algorithm = sequence(oid(oids.sha512));
-  const stamp = sequence(oid(SIGNATURE_TIME_STAMP), setOf(makeToken(generateKey('ecdsa-p256'), {})));
-  const signer = sequence(
-    integer(1),
-    sequence(issuer, integer(serial)),
-    algorithm,
-    sequence(oid(mlDsaOid('44'))),
-    octetString(signWithMlDsa('44', document)),
-    retag(context(1, true), setOf(stamp)),
-  );
-  const fields = [integer(1), setOf(algorithm), sequence(oid(DATA)), explicit(0, der), setOf(signer)];
-  return sequence(oid(oids.signedData), explicit(0, sequence(...fields)));
-}
+const other = Buffer.from('another document');
 
 const fileOf = (name: string, bytes: Uint8Array, isNeighbour: boolean): DocumentFile => ({
   name,
@@ -39,7 +17,8 @@ const fileOf = (name: string, bytes: Uint8Array, isNeighbour: boolean): Document
 });
 
 const neighbours: Readonly<Record<string, () => Uint8Array>> = {
-  'a stamped signature that states no digest': () => stampedWithoutDigest(Buffer.from('another document')),
+  'a stamped signature that states no digest': () =>
+    signatureOver(other, { isDirect: true, unsigned: withSignatureStamp }),
   'a signature of the document without a stamp': () => signatureOver(invoice),
 };
 
@@ -54,3 +33,106 @@ for (const [what, signature] of Object.entries(neighbours))
     for await (const { answer } of checkDocuments(files, trustingJudge)) answers.push(answer);
     t.deepEqual(answers, ['yes']);
   });
+
+const asked = (name: string, bytes: Uint8Array): DocumentFile => fileOf(name, bytes, false);
+const neighbour = (name: string, bytes: Uint8Array): DocumentFile => fileOf(name, bytes, true);
+const locked = (name: string, isNeighbour: boolean): DocumentFile => ({
+  name,
+  isNeighbour,
+  open: () => Promise.reject(new Error('permission denied')),
+});
+const token = tokenOver(invoice);
+
+async function resultsOf(files: readonly DocumentFile[]): Promise<string> {
+  const lines: string[] = [];
+  for await (const { file, answer } of documentResults(files, trustingJudge)) lines.push(`${file} ${answer}`);
+  return lines.sort().join(', ');
+}
+
+const checks: readonly (readonly [string, readonly DocumentFile[], string])[] = [
+  [
+    'a token whose document was renamed',
+    [asked('a.tsr', token), neighbour('b', other), neighbour('c', invoice)],
+    'c yes',
+  ],
+  [
+    'a token beside a file that cannot be opened',
+    [asked('a.tsr', token), locked('a.doc', true), locked('b.pdf', false), neighbour('c', invoice)],
+    'b.pdf unreadable, c yes',
+  ],
+  ['a token whose document cannot be opened', [asked('a.tsr', token), locked('a', false)], 'a unreadable'],
+  [
+    'a token with two equal namesakes, of which one is asked about',
+    [asked('a.tsr', token), neighbour('a.bak', invoice), asked('a.txt', invoice)],
+    'a.txt yes',
+  ],
+  [
+    'a token with two equal files, of which one is asked about',
+    [asked('a.tsr', token), neighbour('b', invoice), asked('c', invoice)],
+    'c yes',
+  ],
+  [
+    'an edited document whose original nobody asked about',
+    [asked('a.txt', other), asked('a.txt.tsr', token), neighbour('a.bak', invoice)],
+    'a.txt altered',
+  ],
+  [
+    'an edited document and an unrelated namesake',
+    [neighbour('a.doc', Buffer.from('notes')), asked('a.txt', other), asked('a.tsr', token)],
+    'a.txt altered',
+  ],
+  [
+    'a document among damaged tokens and ZIP files that nobody asked about',
+    [
+      asked('a.txt', invoice),
+      neighbour('a.tsr', other),
+      neighbour('x.zip', zipOf([['b.txt', other]])),
+      neighbour('b.pdf', sample('stamped.pdf')),
+    ],
+    'a.txt noStamp',
+  ],
+];
+
+for (const [title, files, expected] of checks)
+  test(`the check of ${title} lists: ${expected}`, async (t) => void t.is(await resultsOf(files), expected));
+
+test('the search for a renamed document reads no neighbour beyond its budget of 1 GB', async (t) => {
+  let reads = 0;
+  const read = (): Promise<Uint8Array> => {
+    reads += 1;
+    return Promise.reject(new Error('too slow'));
+  };
+  const large = (name: string): DocumentFile => ({
+    name,
+    isNeighbour: true,
+    open: () => Promise.resolve({ size: 600_000_000, read }),
+  });
+  t.is(
+    await resultsOf([asked('a.tsr', token), large('b.iso'), large('c.iso'), neighbour('d', invoice)]),
+    'd yes',
+  );
+  t.is(reads, 1);
+});
+
+test('a check closes every file that it opens, and its progress ends at the number of files', async (t) => {
+  let openFiles = 0;
+  const counted = (name: string, bytes: Uint8Array): DocumentFile => ({
+    name,
+    open: () => {
+      openFiles += 1;
+      return Promise.resolve({ ...bytesSource(bytes), close: () => void (openFiles -= 1) });
+    },
+  });
+  const files = [
+    counted('a', invoice),
+    counted('a.tsr', token),
+    counted('b.zip', other),
+    counted('c.pdf', other),
+  ];
+  let progress = '';
+  const onProgress = (done: number, count: number): void => void (progress = `${done} of ${count}`);
+  const answers: string[] = [];
+  for await (const { answer } of checkDocuments(files, trustingJudge, { onProgress })) answers.push(answer);
+  t.deepEqual(answers, ['yes', 'unreadable', 'unreadable']);
+  t.deepEqual([openFiles, progress], [0, '4 of 4']);
+});

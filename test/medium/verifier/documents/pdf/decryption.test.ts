@@ -153,10 +153,49 @@ test('what viewers may decrypt in different ways gives "cannot tell"', async (t)
     ['/Standard', '/Adobe.PubSec'],
     ['/AESV2', '/AESV3'],
     ['/V 4 /R 4', '/V 6 /R 7'],
+    ['/R 4', '/R 3'],
+    [/\/P -\d+/, ''],
   ] as const) {
     const other = { ...protection, entries: protection.entries.replace(from, to) };
     t.regex(await afterEdit(writeAgain(4), { protection: other }), unusual, to);
   }
+});
+
+test('a damaged encryption dictionary gives "cannot tell"', async (t) => {
+  const damages = [
+    ['RC4 of 128 bits', '/Length 128', '/Length 32'],
+    ['RC4 of 128 bits', '/Length 128', '/Length 256'],
+    ['RC4 of 128 bits', '/Length 128', '/Length 100'],
+    ['RC4 of 128 bits', '/Length 128', '/Length (128)'],
+    ['AES-256 in revision 5', /\/UE <\w\w/, '/UE <'],
+    ['AES-256 in revision 5', /\w\w> \/UE/, '> /UE'],
+    ['AES-256 in revision 5', '/AESV3', '/AESV2'],
+  ] as const;
+  for (const [name, from, to] of damages) {
+    const sound = protect(handlers[name]);
+    const protection = { ...sound, entries: sound.entries.replace(from, to) };
+    t.regex(await afterEdit(edits.changed['another amount'], { protection }), /^cannotTell.*encrypted/, to);
+  }
+});
+
+test('the text of a note in a protected PDF is decrypted, unlike the value of a signature', async (t) => {
+  const story: Story = {
+    protection: protect(handlers['AES-128']),
+    prepare: (d) => d.replace(14, ']', ` ${d.add('<< /Subtype /Text /Contents (Paid) /T () >>')}]`),
+  };
+  t.is(await afterEdit(writeAgain(16), story), 'unchanged: ');
+  t.regex(await afterEdit((d) => d.replace(16, 'Paid', 'Void'), story), /^changed/);
+});
+
+test('with a password, a further font may be the one for which a text waits', async (t) => {
+  const story: Story = {
+    protection: protect(handlers['AES-128'], { password: 'secret' }),
+    prepare: (d) => d.extend(6, 'NeedAppearances', 'true'),
+  };
+  t.regex(
+    await afterEdit((d) => d.replace(6, '/F1', '/F3 5 0 R /F1'), story),
+    /^cannotTell.*a font was added/,
+  );
 });
 
 test('the value of a signature in a protected PDF is not decrypted', async (t) => {

@@ -136,6 +136,168 @@ for (const [name, [prepare, edit, expected]] of Object.entries(prepared))
     t.regex(await afterEdit(edit, prepare), expected);
   });
 
+const WIDGET = '/Subtype /Widget /Rect [0 0 0 0]';
+
+/** Lists the field in the form. If it has a child, the child gets the next number. */
+const addToForm =
+  (entries: string, child?: string): Edit =>
+  (d) => {
+    const field = d.add(`<< ${entries} >>`);
+    d.replace(6, '/Fields [', `$&${field} `);
+    if (child !== undefined)
+      d.extend(parseInt(field), 'Kids', `[${d.add(`<< /Parent ${field} ${child} >>`)}]`);
+  };
+
+const newFields: readonly (readonly [entries: string, child: string | undefined, expected: string])[] = [
+  ['/FT /Sig /T (a)', undefined, 'unchanged: signatureField'],
+  ['/FT /Sig /V << /Type /DocTimeStamp >>', undefined, 'unchanged: stamp'],
+  ['/FT /Sig /V << >>', WIDGET, 'unchanged: signature'],
+  ['/T (Group)', `/FT /Sig /V << >> ${WIDGET}`, 'unchanged: signature'],
+  ['/FT /Sig /AP << >>', undefined, 'visibleSignature: visibleField'],
+  ['/FT /Sig /AP << >>', WIDGET, 'visibleSignature: signatureField,visibleField'],
+  ['/FT /Sig /Subtype /Widget', undefined, 'visibleSignature: visibleSignature'],
+  ['/FT /Sig /Rect [0 0 0 0 9]', undefined, 'visibleSignature: visibleSignature'],
+  ['/FT /Sig /Rect [/a 0 /b 0]', undefined, 'visibleSignature: visibleSignature'],
+  [`/FT /Sig ${WIDGET} /MK << /BG [0] >>`, undefined, 'visibleSignature: visibleField'],
+  ['/T (Group)', undefined, 'changed: the form differs'],
+  ['/T (Group)', `/FT /Tx /V (Paid) ${WIDGET}`, 'changed: the form differs'],
+  ['/T (Group) /AP << >>', `/FT /Sig ${WIDGET}`, 'changed: the form differs'],
+  ['/T (Group) /Rect [0 0 0 0]', `/FT /Sig ${WIDGET}`, 'changed: the form differs'],
+  ['/FT /Sig', '/Subtype /FreeText /Rect [0 0 99 99]', 'changed: the form differs'],
+  ['/FT /Sig /V (Paid)', undefined, 'changed: the form differs'],
+  ['/FT /Sig /A << /S /Hide >>', undefined, 'changed: the form differs'],
+];
+
+test('a later revision may add only signature fields, alone or in a group, and any that can draw is named', async (t) => {
+  for (const [entries, child, expected] of newFields)
+    t.is(await afterEdit(addToForm(entries, child)), expected, `${entries}, ${child}`);
+});
+
+const nothing: Edit = () => undefined;
+const group = addToForm('/T (Group) /Kids []');
+const addToGroup =
+  (entries: string): Edit =>
+  (d) =>
+    d.replace(16, '[]', `[${d.add(`<< /Parent 16 0 R ${WIDGET} ${entries} >>`)}]`);
+const addSecondFont: Edit = (d) => d.replace(6, '/F1', '/F2 5 0 R /F1');
+/** A second annotation on page 2. */
+const annotation =
+  (entries: string): Edit =>
+  (d) =>
+    d.replace(14, ']', ` << ${entries} >>]`);
+const TEXT_FIELD = '/Subtype /Widget /FT /Tx /Rect [0 0 99 20]';
+const WAITS = /^cannotTell.*a font was added for the text/;
+const SAME = /^unchanged: $/;
+
+const stories: Record<string, readonly [prepare: Edit, edit: Edit, expected: RegExp]> = {
+  'a signature joins a group': [group, addToGroup('/FT /Sig /V << >>'), /^unchanged: signature$/],
+  'a text field joins a group': [group, addToGroup('/FT /Tx'), /^changed: the form/],
+  'a signature inherits an action': [
+    addToForm('/T (Group) /Kids [] /AA << >>'),
+    addToGroup('/FT /Sig'),
+    /^changed: the form/,
+  ],
+  'a group gets a value': [group, (d) => d.extend(16, 'V', '<< >>'), /^changed: the form/],
+  'a signature field gets a text': [nothing, (d) => d.extend(15, 'V', '(Paid)'), /^changed: the form/],
+  'a note inherits from the field that is signed': [
+    annotation('/Subtype /FreeText /Parent 15 0 R'),
+    (d) => d.fill(15),
+    /^changed: the form/,
+  ],
+  'a signature stands before the old annotations': [
+    nothing,
+    (d) => d.replace(14, '[', `[${d.add(`<< /FT /Sig /V << >> ${WIDGET} >>`)} `),
+    /^unchanged: signature$/,
+  ],
+  'an annotation moves into an object of its own': [
+    annotation('/Subtype /Text'),
+    (d) => d.replace(14, /<<.*>>/, d.add('<< /Subtype /Text >>')),
+    SAME,
+  ],
+  'contents gain operators at their end': [
+    nothing,
+    (d) => (d.objects[13] = stream('BT /F1 14 Tf 5 170 Td (Terms) Tj ET 0 0 99 99 re f')),
+    /^changed: page 2/,
+  ],
+  'a picture gets another frame': [nothing, (d) => d.replace(10, '0 0 100 20]', '0 0 100 9]'), /^changed/],
+  'contents are replaced by a copy': [
+    nothing,
+    (d) => d.replace(7, '13 0 R', d.add(contract[13] ?? '')),
+    /^cannotTell.*replaced by a copy/,
+  ],
+  'a box gains a number': [nothing, (d) => d.replace(2, '200]', '200 9]'), /^changed: the list of pages/],
+  'a box is removed': [
+    (d) => d.extend(7, 'CropBox', '[0 0 99 99]'),
+    (d) => d.replace(7, /\/CropBox.*]/, ''),
+    /^changed/,
+  ],
+  'the default appearance is replaced': [
+    (d) => d.extend(6, 'DA', '(0 g)'),
+    (d) => d.replace(6, '0 g', '1 g'),
+    /^changed: the form/,
+  ],
+  'a font of the form is removed': [nothing, (d) => d.replace(6, '/F1 5 0 R', ''), /^changed: the form/],
+  'the shared fonts are freed': [
+    (d) => d.replace(6, /\/DR .*/, '/DR 8 0 R >>'),
+    (d) => (d.objects[8] = null),
+    /^changed/,
+  ],
+  'the shared resources lose their fonts': [
+    (d) => d.replace(6, /\/DR .*/, '/DR 8 0 R >>'),
+    (d) => d.replace(8, '/Font << /F1 5 0 R >>', ''),
+    /^changed/,
+  ],
+  'the shared resources are written again': [
+    (d) => d.replace(6, /\/DR .*/, '/DR 8 0 R >>'),
+    (d) => d.replace(8, '<<', '<< '),
+    SAME,
+  ],
+  'a note waits for its font': [annotation('/Subtype /FreeText /DA (/F2 9 Tf)'), addSecondFont, WAITS],
+  'a caption waits for its font': [
+    annotation(`${TEXT_FIELD} /MK << >> /DA (/F2 9 Tf)`),
+    addSecondFont,
+    WAITS,
+  ],
+  'a list waits for its font': [annotation(`${TEXT_FIELD} /Opt [] /DA (/F2 9 Tf)`), addSecondFont, WAITS],
+  "a text waits for the form's font": [
+    (d) => [annotation(`${TEXT_FIELD} /V (a)`)(d), d.extend(6, 'DA', '(/F2 9 Tf)')],
+    addSecondFont,
+    WAITS,
+  ],
+  'only a note waits for its font': [
+    (d) => [
+      annotation('/Subtype /FreeText /DA (/F2 9 Tf)')(d),
+      [3, 6].map((number) => d.replace(number, '9 0 R', '')),
+    ],
+    addSecondFont,
+    WAITS,
+  ],
+  'an empty field names the new font': [annotation(`${TEXT_FIELD} /DA (/F2 9 Tf)`), addSecondFont, SAME],
+  'a hidden text names the new font': [
+    annotation(`${WIDGET} /FT /Tx /V (a) /DA (/F2 9 Tf)`),
+    addSecondFont,
+    SAME,
+  ],
+  'a text with a picture names the new font': [(d) => d.replace(9, '/F1', '/F2'), addSecondFont, SAME],
+  'a list of annotations has always had a gap': [(d) => d.replace(14, ']', ' null (a)]'), nothing, SAME],
+  'the metadata have always been missing': [(d) => d.extend(1, 'Metadata', '900 0 R'), nothing, SAME],
+  'validation data lack a certificate': [
+    nothing,
+    (d) => d.extend(1, 'DSS', d.add('<< /Certs [900 0 R] >>')),
+    /^cannotTell.*object 900 is missing/,
+  ],
+  'a page has always been listed twice': [
+    (d) => d.replace(2, '7 0 R', '3 0 R'),
+    nothing,
+    /^cannotTell.*tree/,
+  ],
+};
+
+for (const [name, [prepare, edit, expected]] of Object.entries(stories))
+  test(`a PDF in which ${name} gets its verdict`, async (t) => {
+    t.regex(await afterEdit(edit, prepare), expected);
+  });
+
 test('an object changes with its object stream, although its own entry stays', async (t) => {
   const first = appendRevision(stamped, { 5: contract[5] ?? '' }, { format: 'objectStream' });
   const replaced = stream('5 0 << /BaseFont /Courier >>', '/Type /ObjStm /N 1 /First 4');
