@@ -1,14 +1,15 @@
 /** The whole agent, with its threads, against nodes whose sessions are scripted. */
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { Agent, startAgent } from '#agent/agent.js';
 import { readAgentConfig } from '#agent/config.js';
-import { TIME_NOT_AVAILABLE, readResponse } from '#agent/core/tokens.js';
+import { NOT_RECORDED, TIME_NOT_AVAILABLE, readResponse } from '#agent/core/tokens.js';
 import { connectOptionsOf } from '#agent/identity.js';
 import { errorText, type AgentEvent } from '#agent/log.js';
 import { freePorts } from '#lab/ports.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
 import { NS_PER_MS, taiNs } from '#base/time/types.js';
 import { post, writeAgentFiles } from '../../support/agent/setup.js';
 import { startScriptedTsa } from '../../support/agent/snapshots.js';
@@ -113,4 +114,31 @@ test('a gate that the last run left closed is not reported open while its thread
   t.teardown(() => agent.stop());
   await until('the first audit', () => codes.includes('OPEN') || codes.includes('TSA_CLOCK_WRONG'));
   t.false(codes.includes('OPEN'));
+});
+
+test('a gate whose journal cannot be written lets no token out, and is unhealthy until the disk works again', async (t) => {
+  const { cluster, options } = await startCluster(t, ['n1']);
+  const [listen, status] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
+  const directory = directoryFor(t, 'taa-agent-');
+  const settings = { gate: { listen, tsa: await startScriptedTsa(t) }, status, discover: false };
+  const config = readAgentConfig(writeAgentFiles(directory, options, settings));
+  const agent = await startAgent(config, { log: () => undefined, fatal: (error) => t.fail(String(error)) });
+  t.teardown(() => agent.stop());
+  const stamp = (): Promise<Buffer> => post(`http://${listen}/`, Buffer.from('a request'));
+  const hasHealth = (code: string): Promise<void> =>
+    until(code, async () =>
+      (await (await fetch(`http://${status}/status`)).text()).includes(`"health":"${code}"`),
+    );
+  await hasHealth('OPEN');
+  const obstacle = join(directory, 'store', 'tokens');
+  writeFileSync(obstacle, 'in the way');
+  const units = [createUnit('TSU').certificate];
+  cluster.tellDeviceState({ registered: units, tokenLog: { rate: 100, burst: 100, units } });
+  await until('a refusal', async () => (await stamp()).equals(NOT_RECORDED));
+  await hasHealth('TOKEN_NOT_STORED');
+  t.is((await fetch(`http://${status}/healthz`)).status, 503);
+
+  // No client comes, because a load balancer sends none to an unhealthy host.
+  rmSync(obstacle);
+  await hasHealth('OPEN');
 });

@@ -6,6 +6,7 @@ import { createServer, type ServerResponse } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import { mock } from 'node:test';
 import test, { type ExecutionContext } from 'ava';
 import { Agent, startAgent } from '#agent/agent.js';
 import { checkTokens } from '#agent/check.js';
@@ -83,9 +84,10 @@ test('an agent that fails says no goodbye, even if a signal follows', async (t) 
 
 test.serial('an agent that gets a lease and then fails to start says no goodbye', async (t) => {
   const { config, environment, opened, saidGoodbye } = await setUp(t);
-  const original = Object.getOwnPropertyDescriptors(Agent.prototype).startThreads;
-  t.teardown(() => Object.defineProperty(Agent.prototype, 'startThreads', original));
-  Agent.prototype.startThreads = () => opened().then(() => Promise.reject(new Error('the port is in use')));
+  const failLate = () => opened().then(() => Promise.reject(new Error('the port is in use')));
+  // Only once, so that the agents of later tests start even if this test never ends.
+  const replaced = mock.method(Agent.prototype, 'startThreads', failLate, { times: 1 });
+  t.teardown(() => replaced.mock.restore());
   await t.throwsAsync(startAgent(config, environment), { message: 'the port is in use' });
   t.false(await saidGoodbye());
 });

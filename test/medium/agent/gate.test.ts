@@ -26,8 +26,11 @@ import { until } from '../../support/cluster/until.js';
 import { QUERY_HEADERS, post } from '../../support/agent/setup.js';
 import { NOON_MS, clocksAt, granted, snapshotOf, stopped, timeOf } from '../../support/agent/snapshots.js';
 import { inBer } from '../../support/evidence/token-maker.js';
+import { skipPauses } from '../../support/skipped-pauses.js';
 
 const QUERY = Buffer.from('a request');
+const RAW_REQUEST =
+  'POST / HTTP/1.1\r\nHost: gate\r\nContent-Type: application/timestamp-query\r\nContent-Length: 1\r\n\r\n?';
 const TOKEN = granted('20261124120000Z');
 const NOT_AVAILABLE = Buffer.from(TIME_NOT_AVAILABLE);
 
@@ -398,9 +401,7 @@ test('a request succeeds although the TSA has closed the kept-alive connection',
 /** A connection whose one request has been answered. */
 async function idleConnection(port: number): Promise<{ readonly socket: Socket; readonly response: string }> {
   const socket = connect(port, '127.0.0.1');
-  socket.write(
-    'POST / HTTP/1.1\r\nHost: gate\r\nContent-Type: application/timestamp-query\r\nContent-Length: 1\r\n\r\n?',
-  );
+  socket.write(RAW_REQUEST);
   const [response] = (await once(socket, 'data')) as [Buffer];
   return { socket, response: response.toString('latin1') };
 }
@@ -434,6 +435,27 @@ test('a gate that is full of requests turns a client away and logs that, but adm
   for (const response of held) response.end(TOKEN);
   for (const { response } of await Promise.all(burst)) t.regex(response, /^HTTP\/1.1 200/);
   t.regex((await idleConnection(port)).response, /^HTTP\/1.1 200/);
+});
+
+test('a client that pipelines its requests gets no more of them to the TSA than the limit', async (t) => {
+  const { scene, port } = await setUp(t, { maxConnections: 2 });
+  const socket = connect(port, '127.0.0.1');
+  socket.write(RAW_REQUEST.repeat(3));
+  await until('three answers', () => scene.outcomes.length === 3);
+  t.deepEqual(scene.outcomes, ['refused', 'granted', 'granted']);
+  t.deepEqual((await text(socket)).match(/(?<=HTTP\/1.1 )\d+/g), ['200', '200', '503']);
+});
+
+test.serial('a gate that stops gives up on a client that never ends its request', async (t) => {
+  const { gate, port } = await setUp(t);
+  const socket = connect(port, '127.0.0.1');
+  t.teardown(() => socket.destroy());
+  socket.write(RAW_REQUEST.slice(0, -1));
+  await once(gate.server, 'request');
+  const pauses = skipPauses(t);
+  await gate.drain();
+  t.true(pauses.length > 0);
+  t.false(socket.closed);
 });
 
 test('a client that closes its side after the request gets its token', async (t) => {

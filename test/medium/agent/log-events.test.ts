@@ -1,7 +1,9 @@
 /** What the agent logs about its audits, probes, receipts and HTTPS certificate, with the codes by which operators search the log. */
 
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { startAgent } from '#agent/agent.js';
@@ -38,8 +40,13 @@ class EventLog {
 }
 
 /** The files of an agent and its node. A test can change the files before it calls `start`. */
-async function prepareAgent(t: ExecutionContext, settings: object, cluster = new RealCluster()) {
-  const { options } = await startCluster(t, ['n1'], cluster);
+async function prepareAgent(
+  t: ExecutionContext,
+  settings: object,
+  cluster = new RealCluster(),
+  nodes = ['n1'],
+) {
+  const { options } = await startCluster(t, nodes, cluster);
   const file = writeAgentFiles(directoryFor(t, 'taa-agent-'), options, { discover: false, ...settings });
   const config = readAgentConfig(file);
   const logged = new EventLog();
@@ -49,18 +56,26 @@ async function prepareAgent(t: ExecutionContext, settings: object, cluster = new
     return agent;
   };
   const oldMonth = join(connectOptionsOf(config).store, 'certificates', 'd-1', '2001', '01');
-  return { logged, start, oldMonth };
+  return { logged, start, oldMonth, cluster, directory: config.directory };
 }
 
-class InconclusiveCluster extends RealCluster {
+/** Its audits end with this verdict, and without a certificate. */
+class StrictCluster extends RealCluster {
+  readonly #verdict: 'fail' | 'inconclusive';
+
+  constructor(verdict: 'fail' | 'inconclusive') {
+    super();
+    this.#verdict = verdict;
+  }
+
   override host(node: string): SessionHost {
     const host = super.host(node);
-    const undecided = { verdict: 'inconclusive', reason: 'DELAY', receipt: new Uint8Array(0) } as const;
+    const outcome = { verdict: this.#verdict, reason: 'DELAY', receipt: new Uint8Array(0) };
     return {
       open: (caller, send, end) =>
         host.open(
           caller,
-          (message) => send(message.kind === 'outcome' ? { ...message, ...undecided } : message),
+          (message) => send(message.kind === 'outcome' ? { ...message, ...outcome } : message),
           end,
         ),
     };
@@ -68,11 +83,56 @@ class InconclusiveCluster extends RealCluster {
 }
 
 test('the agent warns of an inconclusive audit, and says that the TSA may have to stop', async (t) => {
-  const { logged, start } = await prepareAgent(t, {}, new InconclusiveCluster());
+  const { logged, start } = await prepareAgent(t, {}, new StrictCluster('inconclusive'));
   await start();
   const { severity, message } = await logged.first('AUDIT_INCONCLUSIVE');
   t.is(severity, 'warning');
   t.regex(message, /^the audit by n1 gave no certificate: .*must stop when its lease ends/);
+});
+
+test('a failed audit is an alarm of the agent', async (t) => {
+  const { logged, start } = await prepareAgent(t, {}, new StrictCluster('fail'));
+  await start();
+  t.like(await logged.first('AUDIT_FAILED'), { severity: 'alarm' });
+});
+
+test('passed audits are counted and not logged, and a rewritten log is an alarm until its evidence is moved away', async (t) => {
+  const status = `127.0.0.1:${(await freePorts(1)).join()}`;
+  // A conflict needs the failed proofs of two sites.
+  const { logged, start, cluster, directory } = await prepareAgent(t, { status }, new RealCluster(), [
+    'n1',
+    'n2',
+  ]);
+  const shows = (sample: RegExp): Promise<void> =>
+    until(String(sample), async () => sample.test(await (await fetch(`http://${status}/metrics`)).text()));
+  await start();
+  t.like(await logged.first('OPEN'), { severity: 'info' });
+  await shows(/^taa_agent_audits_total\{verdict="pass"\} [1-9]/m);
+  await shows(/^taa_agent_clock_error_seconds 0.009$/m);
+  await shows(/^taa_agent_connected 1$/m);
+  t.false(logged.events.some(({ code }) => code.startsWith('AUDIT_')));
+
+  cluster.rewriteLog();
+  t.like(await logged.first('LOG_CONFLICT'), { severity: 'alarm' });
+  await shows(/^taa_agent_log_conflicts 1$/m);
+  await shows(/^taa_agent_last_error_timestamp_seconds\{code="LOG_CONFLICT"\}/m);
+  rmSync(join(directory, 'store', 'conflicts'), { recursive: true });
+  await shows(/^taa_agent_log_conflicts 0$/m);
+});
+
+test('the agent does not start without its NTP port, or if it cannot note the outputs that must be closed', async (t) => {
+  const taken = createSocket('udp4');
+  t.teardown(() => void taken.close());
+  await once(taken.bind(0, '127.0.0.1'), 'listening');
+  const { start, directory } = await prepareAgent(t, { ntp: `127.0.0.1:${taken.address().port}` });
+  await t.throwsAsync(start(), {
+    any: true,
+    code: 'LISTEN_FAILED',
+    message: /another program uses the port/,
+  });
+  rmSync(join(directory, 'outputs.json'));
+  mkdirSync(join(directory, 'outputs.json'));
+  await t.throwsAsync(start(), { any: true, code: 'STORE_UNUSABLE', message: /outputs\.json/ });
 });
 
 test('the agent deletes a month of receipts that is older than keepReceipts, and names the folder', async (t) => {

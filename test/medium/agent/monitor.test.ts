@@ -276,3 +276,21 @@ for (const checks of ['gate', 'probes'] as const)
     agent.run(20);
     t.deepEqual([agent.monitor.interlockReport.wrongProbe, agent.taa.requestedAudits], [undefined, 1]);
   });
+
+test('withheld tokens are all counted on record after the TAA was unreachable', (t) => {
+  const agent = agentWith('gate');
+  agent.run(1);
+  agent.taa.isReachable = false;
+  agent.tsa.answersProbes = false;
+  agent.tsa.offsetMs = 5_000;
+  for (let token = 0; token < 3; token++) {
+    agent.stamp();
+    agent.run(10);
+  }
+  agent.taa.isReachable = true;
+  agent.run(400);
+  t.deepEqual(
+    agent.taa.wrongTokens.map(({ count }) => count),
+    [1, 2],
+  );
+});

@@ -10,7 +10,14 @@ import { ntpTimeOf } from '#agent/outputs/ntp.js';
 import { SignServerStatus } from '#agent/outputs/sign-server.js';
 import { StatusFile } from '#agent/outputs/status-file.js';
 import { SignServerStandIn } from '../../support/agent/sign-server.js';
-import { NOON_MS, clocksAt, snapshotOf, stopped, timeOf } from '../../support/agent/snapshots.js';
+import {
+  NOON_MS,
+  clocksAt,
+  snapshotOf,
+  startScriptedTsa,
+  stopped,
+  timeOf,
+} from '../../support/agent/snapshots.js';
 import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
 
@@ -66,6 +73,13 @@ test('a SignServer with another clock is not told true, and a wrong worker is na
   const wrong = await signServerScene(t, { worker: 'Other' });
   await wrong.tell(open);
   t.regex(wrong.events[0]?.message ?? '', /HTTP status 404; check that Other is a StatusPropertiesWorker/);
+});
+
+test('a server that answers without confirming the time status counts as a failure', async (t) => {
+  const { output, events, tell } = await signServerScene(t, { url: await startScriptedTsa(t) });
+  await tell(stopped);
+  t.true(output.health.isFailing);
+  t.regex(events[0]?.message ?? '', /the response does not confirm it/);
 });
 
 test('the status file has the newest status, and is removed if it cannot be replaced', async (t) => {

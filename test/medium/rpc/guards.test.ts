@@ -1,6 +1,7 @@
 /** What a listener guards beyond the roles: the limits of a refused key, a suspension during a wait, lost trust, and the record of readers. */
 
 import { once } from 'node:events';
+import { mock } from 'node:test';
 import { connect } from 'node:tls';
 import { Client } from '@grpc/grpc-js';
 import test, { type ExecutionContext } from 'ava';
@@ -40,12 +41,12 @@ async function yamadaWithTwoKeys(t: ExecutionContext, limits: Partial<RpcLimits>
   const fresh = pki.material('admin', 'yamada');
   const cluster = new Cluster();
   cluster.order('ada', { command: 'registerPerson', name: 'yamada', role: 'admin', spki: keyIn(stolen) });
-  const { node, client } = await startFake(t, { limits });
+  const { node, client, metrics } = await startFake(t, { limits });
   node.refuse = (caller, acts) => admissionRefusal(cluster.stateMachine, caller, acts);
   const logAs = (who: TlsMaterial) => client('taa.v1.LogService', 'administration', who);
   const replaceKey = (): void =>
     void cluster.order('ada', { command: 'rotatePerson', name: 'yamada', spki: keyIn(fresh), reason: '' });
-  return { node, logAs, stolen: logAs(stolen), fresh: logAs(fresh), replaceKey };
+  return { node, metrics, logAs, stolen: logAs(stolen), fresh: logAs(fresh), replaceKey };
 }
 
 type Log = Awaited<ReturnType<typeof yamadaWithTwoKeys>>['fresh'];
@@ -94,6 +95,28 @@ test.serial(
     };
     t.deepEqual(await callRepeatedly(stolen, 1), ['CREDENTIAL_NOT_REGISTERED']);
     t.like(node.denials, [{ reason: 'CREDENTIAL_NOT_REGISTERED' }]);
+  },
+);
+
+test.serial(
+  'a call that its caller gives up while the node catches up takes no place afterwards',
+  async (t) => {
+    const { node, fresh, replaceKey, metrics } = await yamadaWithTwoKeys(t, { openCallsPerIdentity: 1 });
+    const onCall = mock.method(metrics, 'onCall');
+    let catchUp: (() => void) | undefined;
+    node.freshness = () => new Promise((resolve) => (catchUp = () => resolve('current')));
+    // The node does not know the new key yet, so it waits before it would refuse the call.
+    const abandoned = fresh.GetCheckpoint({}, () => undefined);
+    await until(() => catchUp !== undefined, 'the wait');
+    abandoned.cancel();
+    await until(
+      () => onCall.mock.calls.some((call) => call.arguments[0].status === 'CANCELLED'),
+      'the end of the call',
+    );
+    replaceKey();
+    node.freshness = () => Promise.resolve('current');
+    catchUp?.();
+    t.deepEqual(await callRepeatedly(fresh, 1), ['OK']);
   },
 );
 

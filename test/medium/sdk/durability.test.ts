@@ -1,6 +1,6 @@
 /** A whole client on a slow disk: what it tells its program or its node survives a power cut at that moment, and `close` waits for slow partners. */
 
-import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mock } from 'node:test';
 import test, { type ExecutionContext } from 'ava';
@@ -13,6 +13,7 @@ import { ProvenLists } from '#sdk/store/proven-lists.js';
 import { TokenJournal } from '#sdk/store/token-journal.js';
 import { HOUR, NS_PER_MS, NS_PER_S, durNs } from '#base/time/types.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
+import { directoryFor } from '../../support/directory-for.js';
 import { until } from '../../support/rpc/fake-node.js';
 import {
   PERMISSION_TIMEOUT_MS,
@@ -157,6 +158,26 @@ test.serial(
     await Promise.all([client.close(), restarted.close()]);
   },
 );
+
+test.serial('a token that one node has contradicted gets no record after a kill', async (t) => {
+  const { options, client } = await recordingTsa(t);
+  const now = client.now();
+  const time = now.state === 'unsynchronised' ? 0n : now.best - HOUR;
+  const hash = new Uint8Array(32).fill(0xab);
+  const check = { at: process.hrtime.bigint(), time, limit: NS_PER_S };
+  t.like(await client.recordTokenHashes([{ hash, time, check }]), { accepted: 1 });
+  await until(() => existsSync(join(options.store, 'CONTRADICTED')), 'the mark');
+  skipPauses(t);
+  const store = directoryFor(t);
+  cpSync(options.store, store, { recursive: true, filter: (file) => !file.includes('LOCK') });
+
+  const restarted = connectTsa(t, { ...options, store, recordsTokens: true });
+  await until(() => restarted.errors.includes('TOKENS_EXPIRED'), 'the refuted token');
+  await Promise.all([client.close(), restarted.client.close()]);
+  t.like(restarted.client.tokenLog(), { waiting: 0, expired: 1 });
+  t.regex(readFileSync(join(store, 'expired-tokens.csv'), 'utf8'), /,(ab){32}\n/);
+  t.false(existsSync(join(store, 'CONTRADICTED')));
+});
 
 test.serial(
   'close waits for a node that is slow to record the last token, and keeps the proven list',

@@ -1,6 +1,7 @@
 /** The TSA's two steps of joining, with the operator's step between them made by hand. */
 
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { generateKeyPairSync } from 'node:crypto';
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { hexOf } from '#base/bytes.js';
@@ -61,6 +62,25 @@ test('a repeated request keeps the key, and takes the new name', (t) => {
   t.is(readApplicant(request, clusterId, undefined).identity.name, 'tsa-2');
   t.throws(() => requestEnrolment({ directory, name: 'TSA 1' }), { code: 'OPTIONS_INVALID' });
   t.throws(() => requestEnrolment({ directory, name: 'a', passphrase: 'p' }), { message: /not encrypted/ });
+});
+
+test('a request makes no key with an empty passphrase, takes no key of another kind, and names a file that it cannot write', (t) => {
+  const directory = directoryFor(t);
+  const key = join(directory, 'tsa.key');
+  const name = 'tsa-1';
+  t.throws(() => requestEnrolment({ directory, name, passphrase: '' }), { message: /is empty/ });
+  t.false(existsSync(key));
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-384' });
+  writeFileSync(key, privateKey.export({ type: 'pkcs8', format: 'pem' }));
+  t.throws(() => requestEnrolment({ directory, name }), { message: /not an ECDSA P-256 key/ });
+  t.throws(() => requestEnrolment({ directory: key, name }), { code: 'STORE_UNUSABLE' });
+});
+
+test('enrolling again replaces a damaged copy of the enrolment', (t) => {
+  const { directory, request, enrolWith } = requested(t);
+  writeFileSync(join(directory, 'enrolment.json'), '{');
+  enrolWith(enrolmentFor(request));
+  t.like(enrolledOptions(directory), { cluster: clusterId });
 });
 
 test('a passphrase protects the key as strongly as those of the nodes', (t) => {

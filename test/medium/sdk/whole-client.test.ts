@@ -1,19 +1,42 @@
 /** The guarantees of the SDK as a program gets them: from `connect`, over TLS, with real receipts. Their rules have tests in ./core. */
 
+import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
+import { encode } from '#base/cbor.js';
+import { HOUR, taiNs } from '#base/time/types.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
+import type { SessionHost } from '#rpc/backend.js';
+import { TokenJournal } from '#sdk/store/token-journal.js';
 import { connect, InterlockClosedError, type SdkError } from '#sdk/index.js';
-import { NaiveTree } from '../../support/audit/naive-tree.js';
 import { until } from '../../support/rpc/fake-node.js';
-import { startCluster } from '../../support/sdk/real-cluster.js';
+import { connectTsa, firstReport } from '../../support/sdk/connected-tsa.js';
+import { skipPauses } from '../../support/skipped-pauses.js';
+import { RealCluster, startCluster } from '../../support/sdk/real-cluster.js';
 
-async function permittedTsa(t: ExecutionContext) {
-  const { cluster, options } = await startCluster(t);
-  const client = connect(options);
+async function permittedTsa(t: ExecutionContext, scripted = new RealCluster()) {
+  const { cluster, options } = await startCluster(t, ['n1', 'n2'], scripted);
+  const client = connect({ ...options, recordsTokens: true });
   t.teardown(() => client.close());
   const errors: SdkError[] = [];
   client.on('error', (error) => errors.push(error));
   await client.permitted(60_000);
-  return { cluster, client, errors };
+  return { cluster, options, client, errors };
+}
+
+/** Its unit records its tokens, and it has recorded one whose time is right. */
+async function tsaWithToken(t: ExecutionContext) {
+  const tsa = await permittedTsa(t);
+  const { cluster, client } = tsa;
+  const units = [createUnit('TSU').certificate];
+  const tokenLog = { rate: 100, burst: 100, units, takesConfirmed: true };
+  cluster.tellDeviceState({ registered: units, tokenLog });
+  await until(() => client.tokenLog().isActive, 'the quota');
+  const now = client.now();
+  const time = now.state === 'unsynchronised' ? 0n : now.best;
+  const check = { at: process.hrtime.bigint(), time, limit: HOUR };
+  await client.recordTokenHashes([{ hash: new Uint8Array(32).fill(0xab), time, check }]);
+  return { ...tsa, time };
 }
 
 test.serial('a TSA reports a log in which an earlier record was replaced', async (t) => {
@@ -22,9 +45,7 @@ test.serial('a TSA reports a log in which an earlier record was replaced', async
   await until(() => (client.lastCertificate()?.sequence ?? 0) >= 3, 'three certificates');
   t.deepEqual(conflicts(), []);
 
-  const rewritten = new NaiveTree();
-  for (const leaf of cluster.tree.leaves.with(1, Uint8Array.of(0))) rewritten.push(leaf);
-  cluster.tree = rewritten;
+  cluster.rewriteLog();
   await until(() => conflicts().length > 0, 'the conflict');
   t.regex(conflicts()[0]?.message ?? '', /the log of the TAA was rewritten/);
 });
@@ -35,4 +56,71 @@ test.serial('a TSA may not issue after its lease, even before any timer of the S
   // The thread sleeps, so no later audit and no tick can come in between.
   while (process.hrtime.bigint() <= end) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
   t.throws(() => client.assertMayIssue(), { instanceOf: InterlockClosedError });
+});
+
+test.serial(
+  'a TSA finds a log that was rewritten while it was down, and says so at each start',
+  async (t) => {
+    const { cluster, options, client } = await permittedTsa(t);
+    await client.close();
+    cluster.rewriteLog();
+    const second = connectTsa(t, options);
+    await until(() => second.errors.includes('LOG_CONFLICT'), 'the conflict');
+    const [evidence = ''] = await second.client.logConflicts();
+    t.deepEqual(readdirSync(evidence).sort(), ['conflict.json', 'earlier.receipt', 'later.receipt']);
+    await second.client.close();
+
+    cluster.auditsUpTo = cluster.sequence;
+    const third = connectTsa(t, options);
+    await until(() => third.errors.includes('LOG_CONFLICT'), 'the saved conflict');
+  },
+);
+
+test.serial('a TSA notes for its next run that two sites have confirmed a token', async (t) => {
+  const { cluster, options, client } = await tsaWithToken(t);
+  await firstReport(cluster, 'tokenList');
+  skipPauses(t);
+  await client.close();
+  t.deepEqual([...(await new TokenJournal(options.store).readNotes())], [['ab'.repeat(32), 'confirmed']]);
+});
+
+test.serial(
+  'a TSA lists a token whose record came too late, once the nodes have no earlier one',
+  async (t) => {
+    const { cluster, options, client, time } = await tsaWithToken(t);
+    const { statement, report } = await firstReport(cluster, 'tokenList');
+    const signed = { device: cluster.device, statement, key: new Uint8Array(32), count: 1 };
+    const late = { time: time + HOUR, since: time + 1n, until: time + HOUR };
+    const proof = cluster.record(encode({ v: 1, type: 'tokenList', ...signed, ...late }));
+    cluster.broadcast({ kind: 'tokenListOutcome', at: taiNs(report.at), proof, reason: '' });
+    await until(() => client.tokenLog().expired === 1, 'the loss');
+    await client.close();
+    t.regex(readFileSync(join(options.store, 'expired-tokens.csv'), 'utf8'), /,(ab){32}\n/);
+  },
+);
+
+/** Nodes of an early release, which do not say in Welcome that a stop was released. */
+class EarlyCluster extends RealCluster {
+  override host(node: string): SessionHost {
+    const host = super.host(node);
+    return {
+      open: (caller, send, end) =>
+        host.open(
+          caller,
+          (message) => send(message.kind === 'welcome' ? { ...message, released: undefined } : message),
+          end,
+        ),
+    };
+  }
+}
+
+test.serial('a stop that an early node no longer names ends if its log has lost no records', async (t) => {
+  const { cluster, options, client } = await permittedTsa(t, new EarlyCluster());
+  cluster.stop = { order: 1, reason: 'a drill' };
+  cluster.broadcast({ kind: 'stopOrder', ...cluster.stop });
+  await until(() => cluster.acknowledged.length > 0, 'the acknowledgement');
+  await client.close();
+  t.true(existsSync(join(options.store, 'STOP')));
+  cluster.stop = null;
+  await t.notThrowsAsync(connectTsa(t, options).client.permitted(60_000));
 });

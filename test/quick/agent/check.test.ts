@@ -26,12 +26,12 @@ function statusServer(tokens: Partial<TokenStatus>, sdk: Partial<SdkState> = {})
 }
 
 /** An agent whose file was written just now, and has no finding. @param server listens at the agent's `status` */
-async function agentWith(t: ExecutionContext, server: Server | null) {
+async function agentWith(t: ExecutionContext, server: Server | null, settings = '', stored: object = {}) {
   const directory = directoryFor(t);
   const probing = { isClosed: false, trustedAt: null };
-  const state = { probing, faults: [], findings: [], writtenMs: Date.now() };
+  const state = { probing, faults: [], findings: [], writtenMs: Date.now(), ...stored };
   writeFileSync(join(directory, 'tokens.json'), JSON.stringify(state));
-  let text = `directory: ${JSON.stringify(directory)}\n`;
+  let text = `directory: ${JSON.stringify(directory)}\n${settings}\n`;
   if (server !== null) {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     t.teardown(() => server.close());
@@ -87,4 +87,13 @@ test('taa-agent check gives no ok for the fresh file of an agent that was killed
   const check = await agentWith(t, server);
   await once(server.close(), 'close');
   t.deepEqual(await check(), ['note STATUS_PORT']);
+});
+
+test('taa-agent check judges a plain clock as a clock, and gives no ok for an old or damaged file', async (t) => {
+  const checked = async (settings: string, stored?: object) => (await agentWith(t, null, settings, stored))();
+  t.deepEqual(await checked('plainClock: true'), ['ok CLOCK']);
+  t.deepEqual(await checked('', { writtenMs: Date.now() - 600_000 }), ['note TOKENS']);
+  t.deepEqual(await checked('', { findings: null }), ['note TOKENS']);
+  for (const probing of [{ trustedAt: null }, { isClosed: false }])
+    t.deepEqual(await checked('', { probing }), ['problem TOKENS']);
 });

@@ -26,10 +26,27 @@ test('the shipped configuration enables nothing, and each commented line enables
 });
 
 test('a configuration that would defeat the agent is refused, with line and remedy', (t) => {
-  const gate = (tsa: string): string => `gate: { listen: 0.0.0.0:8318, tsa: '${tsa}' }`;
+  const gate = (tsa: string, more = ''): string => `gate: { listen: 0.0.0.0:8318, tsa: '${tsa}', ${more} }`;
   const refused = {
     [`plainClock: true\n${gate('http://127.0.0.1:8080')}`]: /runs no TSA, but gate names one/,
     'gaet: {}': /:1: gaet: unknown key/,
+    'gate: { listen: 127.0.0.1:1, requireRegisteredUnits: true }': /requireRegisteredUnits: unknown key/,
+    'probe: { evry: 5s }': /evry: unknown key/,
+    'signServer: { certficate: c }': /certficate: unknown key/,
+    'chrony: { port: 0 }': /port: unknown key/,
+    'endpoints: [{ node: n1, adress: a }]': /adress: unknown key/,
+    [gate('http://127.0.0.1:8080', 'probe: { evry: 5s }')]: /evry: unknown key/,
+    [gate('http://127.0.0.1:8080', 'key: gate.key')]: /certificate: is missing/,
+    [gate('http://127.0.0.1:8080', 'certificate: gate.crt')]: /key: is missing/,
+    [gate('http://127.0.0.1:8080', 'publicPaths: [/pub/*]')]: /not the path of a URL/,
+    [gate('http://127.0.0.1:8080', 'publicPaths: [chain.pem]')]: /not the path of a URL/,
+    [`${gate('http://127.0.0.1:8080')}\nprobe: { every: 5s }`]: /move the settings to gate.probe/,
+    [gate('ftp://127.0.0.1:8080')]: /not an HTTP URL/,
+    [gate('http://u@127.0.0.1')]: /user name or password/,
+    [gate('http://:secret@127.0.0.1')]: /user name or password/,
+    "gate: { listen: 192.0.2.1:8318, tsa: 'http://192.0.2.1:8318' }": /the gate itself/,
+    "onClose: ['']": /names no program/,
+    'ntp: localhost:123': /not a loopback address/,
     'ntp: 0.0.0.0:123': /not a loopback address/,
     'clock: distributed': /only by NTP/,
     'onClose: systemctl stop tsa': /must be a list/,
@@ -44,6 +61,16 @@ test('a configuration that would defeat the agent is refused, with line and reme
       /anybody could set/,
   };
   for (const [text, message] of Object.entries(refused)) t.throws(() => parse(text), { message }, text);
+});
+
+test('a configuration that only resembles a mistake is accepted', (t) => {
+  for (const text of [
+    "gate: { listen: 0.0.0.0:8318, tsa: 'http://192.0.2.1:8318' }",
+    "gate: { listen: 192.0.2.1:8318, tsa: 'http://127.0.0.1:8318' }",
+    "gate: { listen: 0.0.0.0:1, tsa: 'http://127.0.0.1:2/tsa' }\nsignServer: { url: 'http://[::1]', worker: w }",
+    "onClose: ['/opt/my tsa/stop']",
+  ])
+    t.notThrows(() => parse(text), text);
 });
 
 for (const page of ['reference/agent.md', 'ja/tsa/agent-reference.md'])
@@ -100,6 +127,7 @@ test('check finds a chronyd that slews too fast, or that may follow the agent', 
     '# maxslewrate 500': ['CHRONY_SLEW'],
     'maxslewrate 7\ninclude DIR/missing.conf': ['CHRONY_SLEW'],
     'maxslewrate 7\nleapsecmode slew': ['CHRONY_LEAP_SECOND'],
+    'maxslewrate 7\nleapsecmode ignore': ['CHRONY_LEAP_SECOND'],
     'maxslewrate 7\ninclude DIR/more.conf': ['CHRONY_FOLLOWS_AGENT'],
     'maxslewrate 7\nsourcedir DIR/sources.d': ['CHRONY_FOLLOWS_AGENT'],
     'maxslewrate 7\nserver 127.0.0.1 port 1123 noselect\nserver 127.0.0.1\nserver 192.0.2.1 port 1123': [],

@@ -71,6 +71,7 @@ test('only months that have ended are pruned', async (t) => {
   }
   const prune = (beforeMs: number): Promise<string[]> =>
     pruneReceipts(directory, beforeMs, new AbortController().signal);
+  t.deepEqual(await pruneReceipts(directory, Infinity, AbortSignal.abort()), [], 'a stop does not wait');
   t.deepEqual(await prune(Date.UTC(2026, 1) - 1), [join(directory, 'd-1/2025/12')]);
   t.deepEqual(await prune(Date.UTC(2026, 1)), [join(directory, 'd-1/2026/01')]);
   t.is(

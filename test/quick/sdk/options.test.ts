@@ -149,6 +149,24 @@ const wrong: readonly {
     code: 'OPTIONS_INVALID',
     says: /acknowledgesStops/,
   },
+  {
+    what: 'discovery by a word',
+    change: () => ({ discover: 'no' as never }),
+    code: 'OPTIONS_INVALID',
+    says: /`discover`/,
+  },
+  {
+    what: 'the recording of tokens by a word',
+    change: () => ({ recordsTokens: 'yes' as never }),
+    code: 'OPTIONS_INVALID',
+    says: /`recordsTokens`/,
+  },
+  {
+    what: 'a report of the interlock in place of the function that gives it',
+    change: () => ({ interlockReport: { checks: 'token' } as never }),
+    code: 'OPTIONS_INVALID',
+    says: /`interlockReport`/,
+  },
   { what: 'no store', change: () => ({ store: '' }), code: 'OPTIONS_INVALID', says: /store/ },
   {
     what: 'a genesis that is none',

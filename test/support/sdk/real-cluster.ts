@@ -174,6 +174,13 @@ export class RealCluster {
     });
   }
 
+  /** Replaces the first measurement in the log, which the receipts so far prove. */
+  rewriteLog(): void {
+    const rewritten = new NaiveTree();
+    for (const leaf of this.tree.leaves.with(1, Uint8Array.of(0))) rewritten.push(leaf);
+    this.tree = rewritten;
+  }
+
   /** Puts a TSA's list of tokens on record, and sends the proof. The nodes leave a list unanswered until a test calls this. */
   recordList(statement: Uint8Array): void {
     const list = decodeAnyDeviceReport(statement)?.report;

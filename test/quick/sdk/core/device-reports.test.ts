@@ -60,3 +60,17 @@ test('a cluster of version 9 gets the checks with the first audit, and each repo
   run(cluster, 12n * S);
   t.deepEqual([cluster.reports.length, tsa.storedFaults], [4, []]);
 });
+
+test('a fault that is reported again with a longer period replaces the one that waits', (t) => {
+  const { tsa } = scene();
+  const first = { at: 9n * S, from: 5n * S, until: 6n * S, offset: S };
+  const earlier = { ...first, from: 4n * S };
+  const later = { ...earlier, until: 7n * S };
+  for (const fault of [first, earlier, later]) {
+    tsa.handle({ kind: 'tokenFault', fault });
+    t.deepEqual(tsa.storedFaults, [fault]);
+  }
+  const second = { ...later, at: 8n * S };
+  tsa.handle({ kind: 'tokenFault', fault: second });
+  t.deepEqual(tsa.storedFaults, [second, later]);
+});
