@@ -93,3 +93,16 @@ withOpenssl('a PKCS#12 file that cannot be used is refused with its cause', (t) 
   for (const [file, message] of files)
     t.throws(() => readPkcs12(file, Buffer.from('secret'), 'a.p12'), { code: 'PKCS12_UNREADABLE', message });
 });
+
+withOpenssl('the certificate of the key is told from the other certificates in a PKCS#12 file', (t) => {
+  const made = ['-nodes', '-keyout', 'ca.key', '-out', 'ca.pem', '-subj', '/CN=Authority', '-days', '30'];
+  openssl('req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', ...made);
+  const derOf = (name: string): Uint8Array => new Uint8Array(openssl('x509', '-in', name, '-outform', 'DER'));
+  const file = exported('secret', '-certfile', 'ca.pem');
+  const { certificate, authorities } = readPkcs12(file, Buffer.from('secret'), 'a.p12');
+  t.deepEqual(certificate.der, derOf('crt.pem'));
+  t.deepEqual(
+    authorities.map(({ der }) => der),
+    [derOf('ca.pem')],
+  );
+});
