@@ -34,6 +34,12 @@ export class SoftHsm {
     process.env['SOFTHSM2_CONF'] = configuration;
   }
 
+  /** Each half of a pair is an object in a file of its own, which is named by a UUID. */
+  countObjects(): number {
+    const names = readdirSync(this.tokens, { recursive: true, encoding: 'utf8' });
+    return names.filter((name) => /-\w+\.object$/.test(name)).length;
+  }
+
   initToken(label: string): SoftToken {
     const pin = randomBytes(8).toString('hex');
     const before = readdirSync(this.tokens);

@@ -8,7 +8,7 @@ import { readKeyFile } from '#platform/pki/key-store.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import { destroySigner, importSigner, keyReference, openSigner } from '#platform/pki/signers/index.js';
 import { openTokenKey } from '#platform/pki/signers/pkcs11/index.js';
-import { tryToken } from '#platform/pki/signers/pkcs11/trial.js';
+import { longMessageProblem, tryToken } from '#platform/pki/signers/pkcs11/trial.js';
 import { parseTokenUri } from '#platform/pki/signers/pkcs11/uri.js';
 import { giveToAnotherUser } from '../../../../support/another-owner.js';
 import { directoryFor } from '../../../../support/directory-for.js';
@@ -113,13 +113,24 @@ withQuirks('a signature of a token that does not verify is not handed out', (t) 
   t.throws(() => key.signNow(Uint8Array.of(1)), { code: 'PKCS11_FAILED', message: /does not verify/ });
 });
 
-withQuirks('a token whose keys can be extracted passes the trial for no key', (t) => {
-  const uri = withQuirk(t, 'stays-extractable')(emptyToken(t).uri('any'));
+withQuirks('a token whose keys can be extracted passes the trial for no key, and keeps only its own', (t) => {
+  const hsm = new SoftHsm(directoryFor(t));
+  const uri = withQuirk(t, 'stays-extractable')(hsm.initToken('tokyo').uri('log;id=%01'));
+  const { spki } = generateSigner(uri, 'ed25519');
   const trials = tryToken(parseTokenUri(uri));
   const unfit = { canHold: false, canGenerate: false, canImport: false };
   t.like(trials, [unfit, unfit, unfit]);
   for (const { problems } of trials)
     t.regex(problems.join(), /^generate: .* cannot be extracted,import: .* extracted$/);
+  t.is(hsm.countObjects(), 2);
+  t.deepEqual(openSigner(uri, null).spki, spki);
+});
+
+withQuirks('a log key is reported if its token signs only short messages', (t) => {
+  const uri = emptyToken(t).uri('log');
+  t.is(longMessageProblem(generateSigner(uri, 'ed25519')), null);
+  const limited = openSigner(withQuirk(t, 'short-messages')(uri), null);
+  t.regex(longMessageProblem(limited) ?? '', /does not sign a message of 1 MiB/);
 });
 
 withQuirks('a library that does not list its functions is unusable', (t) => {

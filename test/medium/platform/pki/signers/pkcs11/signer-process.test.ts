@@ -3,7 +3,7 @@
 import { execFileSync, type ChildProcess } from 'node:child_process';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { nodeVerifier } from '#base/crypto.js';
@@ -71,10 +71,7 @@ function connectedToken(t: ExecutionContext, quirks?: string) {
       encoding: 'utf8',
       stdio: 'pipe',
     });
-  const objects = (): number =>
-    readdirSync(hsm.tokens, { recursive: true, encoding: 'utf8' }).filter((name) =>
-      /-\w+\.object$/.test(name),
-    ).length;
+  const objects = (): number => hsm.countObjects();
   const logins = (): number => readFileSync(join(directory, 'logins')).length;
   return { token, connection, ask, signs, pkcs11Tool, objects, logins };
 }
@@ -156,12 +153,12 @@ withOpenSc('an import that has left only one half of its pair can be repeated', 
   const { ask, signs, pkcs11Tool, objects } = connectedToken(t);
   const { operation } = newImport('ecdsa-p256');
   await ask('other', generate('ed25519'));
-  await ask('log;id=%01', operation);
+  await ask('log', operation);
   for (const half of ['privkey', 'pubkey']) {
-    pkcs11Tool('--delete-object', '--type', half, '--id', '01');
+    pkcs11Tool('--delete-object', '--type', half, '--label', 'log');
     // This error ends the session, as the crash would have.
     await t.throwsAsync(ask('other', generate('ed25519')), { code: 'PKCS11_KEY_EXISTS' });
-    await ask('log;id=%01', operation);
+    await ask('log', operation);
     t.true(await signs('log'), half);
     t.is(objects(), 4, half);
   }
