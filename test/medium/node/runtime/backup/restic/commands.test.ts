@@ -13,8 +13,10 @@ function resticThat(t: ExecutionContext, script: string, options: Partial<Comman
   const program = `#!/bin/sh\necho "$1" >>commands\n[ "$1" = unlock ] && exit 0\n${script}\n`;
   writeFileSync(join(folder, 'restic'), program, { mode: 0o700 });
   const environment = { PATH: `${folder}:/usr/bin:/bin` };
+  const journal: string[] = [];
   return {
-    restic: resticCommands(folder, { environment, ...options }, () => undefined),
+    restic: resticCommands(folder, { environment, ...options }, (line) => journal.push(line)),
+    journal,
     commands: () => readFileSync(join(folder, 'commands'), 'utf8').trim().split('\n'),
   };
 }
@@ -38,4 +40,21 @@ test.serial('wrong data in a repository count as damage after the second reading
 test.serial('a restic that hangs for good is ended', async (t) => {
   const { restic } = resticThat(t, 'exec sleep 600', { stallMs: 30 });
   await t.throwsAsync(restic('backup'), { code: 'OFFSITE_FAILED', message: /without progress/ });
+});
+
+test.serial('a command that has got over a lock or a cut transfer by itself is not repeated', async (t) => {
+  for (const remark of ['repository is already locked by PID 7', 'ciphertext verification failed']) {
+    const { restic, commands } = resticThat(t, `echo "${remark}" >&2`, {
+      lockWait: { pauseMs: 0, pauses: 0 },
+    });
+    await restic('backup');
+    t.deepEqual(commands(), ['backup'], remark);
+  }
+});
+
+test.serial('the journal gets the errors of restic without the password of the storage', async (t) => {
+  const error = 'Fatal: rest:https://taad:secret@127.0.0.1/tokyo refuses';
+  const { restic, journal } = resticThat(t, `echo "${error}" >&2; exit 1`);
+  await t.throwsAsync(restic('backup'), { code: 'OFFSITE_FAILED' });
+  t.deepEqual(journal, ['restic backup: Fatal: rest:https://127.0.0.1/tokyo refuses']);
 });
