@@ -76,6 +76,26 @@ test('an order about a person needs the right role, and always leaves an adminis
   }
 });
 
+test('nobody gets a key that can sign no orders, by an appointment or by a replacement', (t) => {
+  const admin = person('ada', 'admin');
+  const keys = [
+    ['P-256', newKey(), 'ok'],
+    ['Ed25519', spkiOf(generateKey('ed25519')), 'PERSON_NOT_ALLOWED'],
+    ['cut short', newKey().subarray(0, 40), 'PERSON_NOT_ALLOWED'],
+  ] as const;
+  for (const [what, spki, outcome] of keys) {
+    const orders: readonly PersonOrder[] = [
+      { command: 'registerPerson', name: 'bob', role: 'admin', spki },
+      // The only administrator would lock everybody out with this one.
+      { command: 'rotatePerson', name: 'ada', spki, reason: '' },
+    ];
+    for (const order of orders) {
+      const change = changePeople([admin], order, admin);
+      t.is(change.ok ? 'ok' : change.fault, outcome, `${order.command}: ${what}`);
+    }
+  }
+});
+
 const outcomeOf = (change: MembershipChange): string => (change.ok ? 'ok' : change.fault);
 
 test('a new member shares neither its name nor a key with a present or former member', (t) => {
