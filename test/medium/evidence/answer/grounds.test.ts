@@ -33,7 +33,7 @@ import {
   settledScene,
 } from '../../../support/evidence/stories/recording-stories.js';
 import { inBer } from '../../../support/evidence/token-maker.js';
-import { Scene } from '../../../support/evidence/stories/token-stories.js';
+import { Scene, stop } from '../../../support/evidence/stories/token-stories.js';
 
 function judge(
   { tsa, token }: RecordingScene,
@@ -166,6 +166,7 @@ test('a new token is not shown until it is recorded, and its row says when to as
   const before = verdictOfMoment(judge(scene, await scene.files()));
   t.like(before, { answer: 'notShown', askAgainAt: made.earliest + 300n * S });
   t.regex(before.reason.en, /may still be on its way; check again after 2026-12-23 00:11:26 UTC/);
+  t.notRegex(before.reason.en, /ask the TSA/);
   t.notRegex(
     JSON.stringify(describeMoment(judge(scene, await scene.files()))),
     /not on record(?! yet)|outside the TSA/,
@@ -178,6 +179,43 @@ test('a new token is not shown until it is recorded, and its row says when to as
     askAgainAt: made.earliest + 2n * S + 2n * DAY,
   });
 });
+
+test('a row advises asking the TSA or adding its list only where that can change the answer', async (t) => {
+  const stepsOf = (scene: RecordingScene, files: readonly Uint8Array[]) =>
+    verdictOfMoment(judge(scene, files))
+      .reason.en.match(/ask the TSA whether|add the TSA's list/gi)
+      ?.join()
+      .toLowerCase() ?? '';
+  const stories: readonly (readonly [string, (scene: RecordingScene) => unknown, boolean])[] = [
+    ['not shown', (scene) => scene.unrecorded(), true],
+    ['in doubt', (scene) => scene.unrecorded().reportStolenUnit(), true],
+    ['no', (scene) => stop(scene.recording().pass(-30).at(-20)), false],
+  ];
+  for (const [answer, tell, isOpen] of stories) {
+    const scene = settledScene(tell);
+    t.is(stepsOf(scene, await scene.files()), isOpen ? 'ask the tsa whether' : '', answer);
+    t.is(stepsOf(scene, await scene.withoutLists()), isOpen ? "add the tsa's list" : '', answer);
+  }
+});
+
+for (const [lease, passes, isInPart] of [
+  ['covers the whole moment', [-30, 30], false],
+  ['ends within the moment', [-179], true],
+  ['begins within the moment', [-1], true],
+] as const)
+  test(`the Yes for a confirmed token claims a permission ${isInPart ? 'in part' : 'throughout'} if the lease ${lease}`, async (t) => {
+    const scene = new RecordingScene().recording().pass(passes[0]);
+    scene.at(10).recordTokens([scene.token], 'confirmed');
+    const judged = judge(
+      scene,
+      await scene
+        .pass(...passes.slice(1))
+        .idle(3)
+        .files(),
+    );
+    t.is(judged.answer, 'yes');
+    t.is(JSON.stringify(describeMoment(judged)).includes('to issue in a part of the moment'), isInPart);
+  });
 
 test('a record holds for every encoding of its token', async (t) => {
   const scene = new RecordingScene().recorded();
