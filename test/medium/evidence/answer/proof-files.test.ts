@@ -191,6 +191,24 @@ test('a proof holds one day and one list, and does not grow when it is saved aga
   t.is(poolOf(scene, first, second).partsFor(scene.read).length, decodeProofFile(first).files.length);
 });
 
+test('a proof stores a shared file once, and a renewal for one token keeps the files of the others', (t) => {
+  const { read } = new RecordingScene();
+  const other = { ...read, info: Uint8Array.of(1) };
+  // Each token gets its own copy of the bytes, as from separate requests.
+  const filesOf = (...parts: readonly number[]) => parts.map((part) => Uint8Array.of(part));
+  const contentsOf = (proof: Uint8Array) => {
+    const { files, stamps } = decodeProofFile(proof);
+    return { stored: files.length, ofTokens: [...stamps.values()].map((own) => own.join()) };
+  };
+  const proof = encodeProofFile([
+    { token: read, files: filesOf(1, 2, 1) },
+    { token: other, files: filesOf(2, 3) },
+  ]);
+  t.deepEqual(contentsOf(proof), { stored: 3, ofTokens: ['1,2', '2,3'] });
+  const renewed = encodeProofFile([{ token: read, files: filesOf(3, 4) }], proof);
+  t.deepEqual(contentsOf(renewed), { stored: 3, ofTokens: ['3,4', '2,3'] });
+});
+
 test('a damaged proof never gives Yes, Altered or "not on record"', async (t) => {
   const scene = new RecordingScene().recorded().idle(3);
   const files = await scene.files();
