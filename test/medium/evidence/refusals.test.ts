@@ -5,6 +5,7 @@ import test from 'ava';
 import { bytesOf } from '#base/bytes.js';
 import { encode } from '#base/cbor.js';
 import { nodeVerifier } from '#base/crypto.js';
+import { context, DerReader, explicit, sequence, setOf, Tag } from '#base/der.js';
 import { oids } from '#base/oids.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { decodeCoverageStatement } from '#evidence/coverage/statement.js';
@@ -15,10 +16,12 @@ import { parseCheckpointText } from '#evidence/log/checkpoint.js';
 import { MAX_NOTE_BYTES } from '#evidence/log/note.js';
 import { formatTlogProof, parseTlogProof } from '#evidence/log/tlog-proof.js';
 import { PeerRefusedError, serverRefusal } from '#evidence/peer.js';
+import { listOf } from '#evidence/renewal/outside-token.js';
 import { assembleSigned, certificateToBeSigned, encodeName } from '#platform/pki/certificate-encoding.js';
 import { generateKey, softwareSigner, spkiOf } from '#platform/pki/signer.js';
-import { judgeMoment, verifyReport } from '#verifier/index.js';
+import { judgeMoment, readTimeStampToken, verifyReport } from '#verifier/index.js';
 import { fixture } from '../../support/evidence/fixtures.js';
+import { makeToken } from '../../support/evidence/token-maker.js';
 
 const golden = (name: string): Uint8Array => readFileSync(fixture(`formats/${name}`));
 const trustOf = (name: string) => trustOfGenesis(verifyGenesis(golden(name), nodeVerifier).genesis);
@@ -111,6 +114,20 @@ test('a report verifies only with a receipt, and only with its own', (t) => {
   t.like(verifyReport(report, receipt, trust, nodeVerifier), { ok: true });
   t.like(verifyReport(report, golden('receipt.cbor'), trust, nodeVerifier), { ok: false });
   t.like(verifyReport(report.subarray(1), receipt, trust, nodeVerifier), { ok: false });
+});
+
+test('a token with a second signature is refused, because the answer would cover only the first', (t) => {
+  const sound = makeToken(generateKey('ecdsa-p256'));
+  const contentInfo = DerReader.whole(sound, Tag.sequence);
+  const type = contentInfo.any().bytes;
+  const signedData = contentInfo.into(context(0, true)).into(Tag.sequence);
+  const fields = listOf(signedData, () => signedData.any());
+  const signer = fields.at(-1)?.content ?? t.fail();
+  const head = fields.slice(0, -1).map(({ bytes }) => bytes);
+  const readWith = (...signers: readonly Uint8Array[]) =>
+    readTimeStampToken(sequence(type, explicit(0, sequence(...head, setOf(...signers)))));
+  t.not(readWith(signer), null);
+  t.is(readWith(signer, signer), null);
 });
 
 test('a question about a file that is no token is refused', (t) => {

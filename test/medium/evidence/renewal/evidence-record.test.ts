@@ -3,6 +3,7 @@
 import { sign } from 'node:crypto';
 import test from 'ava';
 import { MAX_BER_DEPTH } from '#base/ber.js';
+import { bytesOf } from '#base/bytes.js';
 import { context, encode, explicit, integer, octetString, oid, sequence, setOf, Tag } from '#base/der.js';
 import { oids } from '#base/oids.js';
 import { readEvidenceRecord } from '#evidence/renewal/evidence-record.js';
@@ -56,6 +57,9 @@ test('a record that cannot be read is unsupported if it may be sound, and otherw
     ['encrypted data', recordOf(encode(context(1, true), oid('1.2.3')), chains), 'unsupported'],
     ['two hashes in a chain', withStamps([token], [tokenWith('sha512')]), 'unsupported'],
     ['a tree of another hash', withStamps([explicit(0, oid(oids.sha512)), token]), 'unsupported'],
+    ['XML', bytesOf('<?xml version="1.0"?><EvidenceRecord/>'), 'unsupported'],
+    ['XML without a declaration', bytesOf('\n<EvidenceRecord/>'), 'unsupported'],
+    ['an unknown hash', withStamps([explicit(0, oid('1.2.3')), token]), 'unsupported'],
     ['no chain', recordOf(sequence()), 'damaged'],
     ['an empty chain', withStamps(), 'damaged'],
     ['a short hash in a tree', withStamps([treeOf(31), token]), 'damaged'],
