@@ -158,6 +158,15 @@ test('a doubt that ended before the upgrade can be corrected only after `doubt e
   t.deepEqual(story.correct({ until: 300 }).periods, [[150, 360]]);
 });
 
+test('a doubt from before the upgrade loses its beginning without `doubt enter`, because that needs no measured error', (t) => {
+  const story = failed(60, 9).audits(1);
+  story.source.raiseVersion(10);
+  const { id: doubt, until } = story.newest;
+  t.is(refusalOf(story, { since: 100 }), 'DOUBT_NOT_ALLOWED');
+  story.source.order({ command: 'correctDoubt', doubt, since: null, until, reason: 'it was never right' });
+  t.like(story.newest, { since: null, until });
+});
+
 test('a doubt that is open during the upgrade can be corrected without `doubt enter`', (t) => {
   const story = failed(60, 9);
   story.source.raiseVersion(10);
