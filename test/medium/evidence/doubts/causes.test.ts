@@ -4,6 +4,7 @@ import test from 'ava';
 import { decode, encode, type CborMap, type CborObject } from '#base/cbor.js';
 import { sha256 } from '#base/crypto.js';
 import { HOUR, NS_PER_S as S, taiNs } from '#base/time/types.js';
+import { MAX_CLOCK_DOUBTS_EACH, MAX_PROPOSED_EACH } from '#evidence/doubts/caps.js';
 import { doubtsAfter } from '#evidence/doubts/causes.js';
 import { OPEN_END, type Doubt } from '#evidence/doubts/doubt.js';
 import { DoubtsInLog } from '#evidence/doubts/doubts-in-log.js';
@@ -74,6 +75,23 @@ test('a further report of a faulty clock adds a doubt unless the same fault goes
   t.true(isAdded(amended(fault, 'withdrawn')));
   t.true(isAdded({ ...fault, node: 'n2' }));
   t.true(isAdded({ ...fault, cause: 'nodeKey' }));
+});
+
+test('beyond the cap, a clock fault lengthens a doubt at version 7, joins a proposal at version 8, and stays apart later', (t) => {
+  const fault = doubtOf({ cause: 'clockFault', node: 'n1' });
+  const faults = (count: number) => Array.from({ length: count }, (_, i) => ({ ...fault, id: 100 + i }));
+  const known = { ...NO_DOUBTS, doubts: faults(MAX_CLOCK_DOUBTS_EACH), proposed: faults(MAX_PROPOSED_EACH) };
+  const record = recordOf(transition('synchronised', 'disrupted', 'outvoted'));
+  const lastPeriodsAt = (version: number) => {
+    const { doubts, proposed = [] } = doubtsAfter(known, 1_000, record, version);
+    return [doubts, proposed].flatMap((list) => periodsOf(list.slice(-1)));
+  };
+  const old = { since: fault.since, until: fault.until };
+  const lengthened = { ...old, until: taiNs(NOW) };
+  const apart = { since: taiNs(NOW - 600n * S), until: taiNs(NOW) };
+  t.deepEqual(lastPeriodsAt(7), [lengthened, old]);
+  t.deepEqual(lastPeriodsAt(8), [old, lengthened]);
+  for (const version of [9, SUPPORTED_VERSION]) t.deepEqual(lastPeriodsAt(version), [old, apart]);
 });
 
 // ---- stolen keys ---------------------------------------------------------------------------------------------------
