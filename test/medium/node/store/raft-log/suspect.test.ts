@@ -1,10 +1,11 @@
 /** What a damaged log is told to be: repairable in place exactly when nothing that was promised is in doubt. */
 
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { LogRepair } from '#node/core/catch-up/log-repair.js';
 import { decodeSnapshotMessage } from '#node/core/catch-up/snapshot-messages.js';
+import type { LogBatch } from '#raft/storage.js';
 import { logIndex, type Entry } from '#raft/types.js';
 import type { DataDirectory } from '#node/store/data-directory.js';
 import { journalEngine } from '#node/store/journal/journal.js';
@@ -313,3 +314,49 @@ test('a guard that is damaged proves nothing: the directory is refused with the 
     message: /taactl node replace/,
   });
 });
+
+async function persistAndStop(path: string, batch: LogBatch): Promise<void> {
+  const node = await openNode(path, engine);
+  await persist(node.log, batch);
+  await node.close();
+}
+
+/** What may follow term 3 without a vote. */
+const laterHardStates = [
+  ['a vote', hardState(3, 'n3')],
+  ['a term', hardState(4)],
+] as const;
+
+for (const [what, later] of laterHardStates) {
+  test(`${what} that a crash kept from the guard makes no log suspect, and hinders no repair`, async (t) => {
+    const path = await build();
+    await persistAndStop(path, { hardState: hardState(3), entries: [] });
+    const guard = readFileSync(join(path, 'guard'));
+    await persistAndStop(path, { hardState: later, entries: [] });
+    const startAfterCrash = async () => {
+      writeFileSync(join(path, 'guard'), guard);
+      const node = await openSuspect(path, engine, {});
+      t.deepEqual((await loaded(node.log)).hardState, later);
+      await node.close();
+      return node.suspect;
+    };
+    t.is(await startAfterCrash(), null);
+    await alter(path, blockKey(40), flip);
+    t.is((await startAfterCrash())?.repair?.until, logIndex(90));
+  });
+
+  test(`a log that has forgotten ${what} is not repaired in place for a damaged block`, async (t) => {
+    const path = await build();
+    await persistAndStop(path, { hardState: hardState(3), entries: [] });
+    const earlier = join(temporaryDirectory(), 'raft');
+    cpSync(join(path, 'raft'), earlier, { recursive: true });
+    await persistAndStop(path, { hardState: later, entries: [] });
+    rmSync(join(path, 'raft'), { recursive: true });
+    cpSync(earlier, join(path, 'raft'), { recursive: true });
+    await alter(path, blockKey(40), flip);
+    const node = await openSuspect(path, engine, {});
+    t.teardown(() => node.close());
+    // The start meets the block first, so only the plan of the repair can notice what else is lost.
+    t.like(node.suspect, { error: { code: 'LOG_RECORD_DAMAGED' }, repair: null });
+  });
+}
