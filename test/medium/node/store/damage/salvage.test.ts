@@ -7,10 +7,17 @@ import { unopenableDatabase } from '#node/store/damage/opening.js';
 import { isSalvaged, isTableDamage, requestRebuild } from '#node/store/damage/rebuild.js';
 import { engineAt } from '#node/store/engines/engine.js';
 import { ALL_KEYS, withStore } from '#node/store/engines/kv.js';
-import { bodyKey, bundleKey, checkpointKey, putSealed, SNAPSHOT_KEY } from '#node/store/ledger/values.js';
+import {
+  bodyKey,
+  bundleKey,
+  checkpointKey,
+  putSealed,
+  SNAPSHOT_KEY,
+  SYNCED_SNAPSHOT_KEY,
+} from '#node/store/ledger/values.js';
 import { flipBit, flipInTable } from '../../../../support/node/store/bit-flips.js';
 import { stoppedNode, storedBundles } from '../../../../support/node/store/stopped-node.js';
-import { NO_WRITES, type LedgerWrites } from '#audit/storage.js';
+import { NO_WRITES, type LedgerSnapshot, type LedgerWrites } from '#audit/storage.js';
 import { encodeKeptSnapshot } from '#audit/kept-snapshot.js';
 import { openDataDirectory } from '#node/store/index.js';
 import { directoryFor } from '../../../../support/directory-for.js';
@@ -149,5 +156,62 @@ test.serial(
       [1],
       'a page has one at least',
     );
+  },
+);
+
+test.serial('a database that no longer names its manifest is found while the node runs', async (t) => {
+  const node = await openNode(directoryFor(t), 'leveldb');
+  t.teardown(() => node.close());
+  const { ledger } = node.directory;
+  const tree = join(ledger, 'tree');
+  writeFileSync(join(tree, 'CURRENT'), '');
+  t.is(await unopenableDatabase(ledger, 'leveldb'), tree);
+});
+
+test.serial(
+  'a rebuild takes no snapshot that is unreadable, and none with values of a later one',
+  async (t) => {
+    const snapshotAt = (appliedIndex: number) => ({
+      appliedIndex,
+      appliedTime: 1n,
+      size: 3,
+      edge: [],
+      tail: [],
+      state: Uint8Array.of(1),
+    });
+    const next = { kind: 'bundle', index: 0 } as const;
+    const origin = { appliedIndex: 9, appliedTerm: 1, time: 1n, size: 3, present: 0, next };
+    const kept = encodeKeptSnapshot({
+      ...snapshotAt(9),
+      index: 9,
+      term: 1,
+      leaf: Uint8Array.of(1),
+      leafIndex: 2,
+    });
+    const rows = [
+      { title: 'both are lost', later: {}, lost: [SNAPSHOT_KEY, SYNCED_SNAPSHOT_KEY], resumesAt: undefined },
+      { title: 'a later origin', later: { origin }, lost: [SNAPSHOT_KEY], resumesAt: undefined },
+      { title: 'a later kept snapshot', later: { kept }, lost: [SNAPSHOT_KEY], resumesAt: 7 },
+    ];
+    for (const { title, later, lost, resumesAt } of rows) {
+      const path = directoryFor(t);
+      const damaged = await openNode(path, 'leveldb');
+      await asked((done) => damaged.ledger.write({ ...NO_WRITES, snapshot: snapshotAt(7) }, done));
+      await asked((done) => damaged.ledger.sync(done));
+      await asked((done) => damaged.ledger.write({ ...NO_WRITES, snapshot: snapshotAt(9), ...later }, done));
+      await damaged.ledger.databases.index.batch(
+        lost.map((key) => ({ type: 'put', key, value: Buffer.from('garbled') })),
+        true,
+      );
+      await damaged.close();
+      requestRebuild(damaged.directory);
+
+      const damage = { tolerated: () => t.fail(title), rebuilding: () => undefined, notRebuilt: t.fail };
+      const node = await openDataDirectory({ ...damaged.identity, path, damage });
+      t.teardown(() => node.close());
+      t.is((await asked<LedgerSnapshot | null>(node.ledger.loadSnapshot))?.appliedIndex, resumesAt, title);
+      t.is(await asked(node.ledger.loadOrigin), null, title);
+      t.is(await asked(node.ledger.loadKept), null, title);
+    }
   },
 );

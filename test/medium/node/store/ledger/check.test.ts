@@ -1,17 +1,20 @@
-/** A ledger that is still being filled cannot fall back to an older snapshot, which would forget what it lacks. */
+/** The checks of a ledger that is still being filled. It may have gaps, and an older snapshot would forget what it lacks. */
 
 import test from 'ava';
 import { openKeyValueStore } from '#node/store/engines/kv.js';
 import { memoryEngine } from '#node/store/engines/memory.js';
 import { LedgerDamagedError } from '#node/store/errors.js';
-import { snapshotDespite, usableSnapshot } from '#node/store/ledger/check.js';
+import { snapshotDespite, usableSnapshot, verifyLedger } from '#node/store/ledger/check.js';
 import {
+  bundleKey,
+  decodeSnapshot,
   encodeOrigin,
   encodeSnapshot,
   ORIGIN_KEY,
   putSealed,
   SNAPSHOT_KEY,
   SYNCED_SNAPSHOT_KEY,
+  tileKey,
 } from '#node/store/ledger/values.js';
 import type { WriteNumbers } from '#node/store/ledger/write-numbers.js';
 
@@ -37,4 +40,26 @@ test('after a lost write or damage, the synced snapshot serves only if the ledge
   await databases.index.batch([putSealed(ORIGIN_KEY, origin)], true);
   await t.throwsAsync(usableSnapshot(databases, withLostWrite), { code: 'LEDGER_VALUE_DAMAGED' });
   await t.throwsAsync(snapshotDespite(damage, databases), { is: damage });
+});
+
+test('the full check allows gaps only while a ledger is being filled, and damage never', async (t) => {
+  const snapshot = { ...decodeSnapshot(snapshotAt(9)), size: 2 * 256 };
+  const keys = [bundleKey(0), bundleKey(1), tileKey(0, 0), tileKey(0, 1)];
+  const origin = { appliedIndex: 9, appliedTerm: 1, time: 1n, size: snapshot.size, present: 0 };
+  const filling = encodeOrigin({ ...origin, next: { kind: 'bundle', index: 0 } });
+  const filled = encodeOrigin({ ...origin, next: null });
+  for (const key of keys) {
+    const tree = await openKeyValueStore(memoryEngine());
+    const index = await openKeyValueStore(memoryEngine());
+    const verifyWith = async (stored: Uint8Array): Promise<unknown> => {
+      await index.batch([putSealed(ORIGIN_KEY, stored)], false);
+      return verifyLedger({ tree, index }, snapshot);
+    };
+    const others = keys.filter((other) => other !== key).map((other) => putSealed(other, Uint8Array.of(1)));
+    await tree.batch(others, false);
+    await t.notThrowsAsync(verifyWith(filling));
+    await t.throwsAsync(verifyWith(filled), { code: 'LEDGER_VALUE_DAMAGED', message: /is missing/ });
+    await tree.batch([{ type: 'put', key, value: Buffer.from('garbled') }], false);
+    await t.throwsAsync(verifyWith(filling), { code: 'LEDGER_VALUE_DAMAGED' });
+  }
 });

@@ -61,6 +61,28 @@ withBoth('a crash between any two steps of a move is settled by the next start',
   t.deepEqual(ledgers(path), ['ledger', 'ledger.rocksdb']);
 });
 
+withBoth('a move that a crash interrupted can be repeated or reverted without a start', async (t) => {
+  const crashed = await known('rocksdb');
+  const moved = `${crashed}.moved`;
+  cpSync(crashed, moved, { recursive: true });
+  await moveLedger(moved, 'leveldb', () => undefined);
+  renameSync(join(moved, 'ledger'), join(crashed, 'ledger.leveldb'));
+  renameSync(join(crashed, 'ledger'), join(crashed, 'ledger.rocksdb'));
+  const rows = [
+    { named: 'rocksdb', to: 'leveldb', how: 'copied' },
+    { named: 'leveldb', to: 'leveldb', how: 'not' },
+    { named: 'leveldb', to: 'rocksdb', how: 'copied' },
+  ] as const;
+  for (const { named, to, how } of rows) {
+    const path = `${crashed}.${named}-${to}`;
+    cpSync(crashed, path, { recursive: true });
+    await nameEngine(path, named);
+    t.like(await moveLedger(path, to, () => undefined), { how }, path);
+    t.true(ledgers(path).includes('ledger'), path);
+    t.is(await outcome(() => openNode(path, to)), 'intact', path);
+  }
+});
+
 /** As a program does that cannot read RocksDB. */
 const openWithLevel = (path: string): Promise<DataDirectory> =>
   openDataDirectory({ path, clusterId: 'c1', nodeId: 'n1', engine: 'leveldb' });

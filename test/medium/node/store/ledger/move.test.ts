@@ -1,6 +1,6 @@
 /** The moves of a ledger to another engine that are refused. ./engine-change.test.ts has those that succeed. */
 
-import fs, { cpSync } from 'node:fs';
+import fs, { cpSync, existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { NO_WRITES } from '#audit/storage.js';
@@ -15,6 +15,7 @@ import { INCARNATION_KEY } from '#node/store/raft-log/outline.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { needs } from '../../../../support/needs.js';
 import { hasRocksdb, openNode } from '../../../../support/node/store/harness.js';
+import { build, outcome } from '../../../../support/node/store/known-directory.js';
 import { replaceFs, systemError } from '../../../../support/replaced-fs.js';
 import { giveToAnotherUser } from '../../../../support/another-owner.js';
 
@@ -50,6 +51,23 @@ withRocksdb('a move that fills the volume says so', async (t) => {
   const path = await stoppedNode(t, 'leveldb');
   replaceFs(t, fs.promises, 'rename', () => Promise.reject(systemError('ENOSPC')));
   await requireRefused(t, path, 'STORAGE_FAILED');
+});
+
+withRocksdb('a copy that the disk has not kept does not replace the ledger', async (t) => {
+  const path = directoryFor(t);
+  await build(path, 'rocksdb');
+  for (const database of ['tree', 'index']) {
+    const copy = join(path, 'ledger.new', database);
+    const loseWrites = (): void => {
+      for (const name of readdirSync(copy)) if (name.endsWith('.log')) rmSync(join(copy, name));
+    };
+    await t.throwsAsync(moveLedger(path, 'leveldb', loseWrites), {
+      code: 'LEDGER_VALUE_DAMAGED',
+      message: new RegExp(`${database} differs from it`),
+    });
+    t.false(existsSync(copy));
+  }
+  t.is(await outcome(() => openNode(path, 'rocksdb')), 'intact');
 });
 
 withRocksdb('of two ledgers that both lack records, neither replaces the other', async (t) => {
