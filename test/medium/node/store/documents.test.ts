@@ -180,3 +180,25 @@ test('an erasure removes the part of an upload, also after a restart, and tidyin
   await promisifyCall((done) => store.tidy((name) => name === hex(hash), done));
   t.deepEqual(readdirSync(directory), ['notes'], 'an abandoned part goes although an order names it');
 });
+
+test.serial('a document that cannot be opened for another cause than the disk is not lost', async (t) => {
+  const { store, damaged } = await storeIn(t);
+  const { hash, salt, bytes } = documentOf('plan', 1000);
+  await promisifyCall((done) => store.put(hash, { salt, bytes }, done));
+  const read = (at: number) => promisifyCall<DocumentPiece | null>((done) => store.read(hash, at, 10, done));
+  const mend = replaceFs(t, fs.promises, 'open', () => Promise.reject(systemError('EMFILE')));
+  for (const at of [0, 100]) await t.throwsAsync(read(at), { code: 'EMFILE' });
+  mend();
+  t.deepEqual(damaged, []);
+  t.deepEqual((await read(0))?.bytes, bytes.slice(0, 10));
+});
+
+test.serial('a piece that fills the volume is not acknowledged, and its upload leaves no file', async (t) => {
+  const { directory, store } = await storeIn(t);
+  const { hash, salt, bytes } = documentOf('plan', 1000);
+  await add(store, hash, { salt, size: 1000, at: 0, bytes: bytes.slice(0, 300) });
+  replaceFs(t, fs.promises, 'open', () => Promise.reject(systemError('ENOSPC')));
+  const second = { salt, size: 1000, at: 300, bytes: bytes.slice(300, 600) };
+  await t.throwsAsync(add(store, hash, second), { code: 'ENOSPC' });
+  t.deepEqual(readdirSync(directory), []);
+});

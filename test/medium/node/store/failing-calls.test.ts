@@ -3,12 +3,14 @@
 import fs, { mkdirSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
+import { mock } from 'node:test';
 import test, { type ExecutionContext } from 'ava';
 import { unopenableDatabase } from '#node/store/damage/opening.js';
 import { layoutOf, raiseVersion } from '#node/store/directory-files.js';
 import { engineAt } from '#node/store/engines/engine.js';
 import { openKeyValueStore } from '#node/store/engines/kv.js';
 import { memoryEngine } from '#node/store/engines/memory.js';
+import { inspectDirectory } from '#node/store/index.js';
 import { decodeFileHead, sealFrame, SECTOR } from '#node/store/journal/format.js';
 import { journalEngine } from '#node/store/journal/journal.js';
 import { copyConsistently } from '#node/store/ledger/database-copy.js';
@@ -17,7 +19,7 @@ import { inspectLedger } from '#node/store/ledger/inspection.js';
 import { readHardState } from '#node/store/raft-log/outline.js';
 import { createSlotFile, openSlotFile } from '#node/store/slot-file.js';
 import { directoryFor } from '../../../support/directory-for.js';
-import { openNode } from '../../../support/node/store/harness.js';
+import { entries, hardState, openNode, persist } from '../../../support/node/store/harness.js';
 import { replaceFs, systemError, withReplacedFs } from '../../../support/replaced-fs.js';
 
 const failingWith = (code: string) => () => Promise.reject(systemError(code));
@@ -51,15 +53,52 @@ test.serial('after a short write, a slot file acknowledges no write any more', a
   await createSlotFile(path, 'guard', incarnation, Uint8Array.of(0));
   const file = await openSlotFile(path, 'guard', incarnation, { readOnly: false });
   t.teardown(() => file.close());
-  const handle = await open(path);
-  await handle.close();
-  const everyHandle = Object.getPrototypeOf(handle) as FileHandle;
+  const everyHandle = await handlePrototype(path);
   const mend = replaceFs(t, everyHandle, 'write', () => Promise.resolve({ bytesWritten: 512 }));
   const error = await t.throwsAsync(file.write(Uint8Array.of(1)));
   mend();
   await t.throwsAsync(file.write(Uint8Array.of(2)), { is: error });
   t.deepEqual([...file.payload], [0]);
 });
+
+async function handlePrototype(path: string): Promise<FileHandle> {
+  const handle = await open(path);
+  await handle.close();
+  return Object.getPrototypeOf(handle) as FileHandle;
+}
+
+test.serial('a stop that cannot write the guard says so, and still releases the directory', async (t) => {
+  const path = directoryFor(t);
+  const node = await openNode(path, 'leveldb');
+  await persist(node.log, { hardState: hardState(1), entries: [] });
+  const everyHandle = await handlePrototype(node.directory.guard);
+  // The guard learns of entries only after its lag, which this keeps from ever passing.
+  mock.timers.enable({ apis: ['setTimeout'] });
+  t.teardown(() => mock.timers.reset());
+  await persist(node.log, { entries: entries(1, 3) });
+  const mend = replaceFs(t, everyHandle, 'write', failingWith('EIO'));
+  await t.throwsAsync(node.close(), { code: 'STORAGE_FAILED', message: /guard/ });
+  mend();
+  mock.timers.reset();
+  await (await openNode(path, 'leveldb')).close();
+});
+
+test.serial(
+  'an inspection that may not read a part fails, and does not call that part damaged',
+  async (t) => {
+    const node = await openNode(directoryFor(t), 'leveldb');
+    await node.close();
+    const { path, guard, witness } = node.directory;
+    const real = fs.promises.open;
+    for (const part of [guard, witness]) {
+      const mend = replaceFs(t, fs.promises, 'open', (file: string, flags?: string | number) =>
+        file === part ? Promise.reject(systemError('EACCES')) : real(file, flags),
+      );
+      await t.throwsAsync(inspectDirectory(path, null), { code: 'DIRECTORY_UNUSABLE' }, part);
+      mend();
+    }
+  },
+);
 
 const KEY = Uint8Array.of(1);
 

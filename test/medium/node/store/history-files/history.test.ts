@@ -1,6 +1,6 @@
 /** The history beside the ledger: kept, made again, and never short of a part that is missing. */
 
-import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import fs, { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { encodeLabItems } from '#state-machine/records.js';
@@ -14,6 +14,7 @@ import { S } from '../../../../support/state-machine/cluster.js';
 import { AuditedDevice } from '../../../../support/evidence/audited-device.js';
 import { harms } from '../../../../support/node/store/bit-flips.js';
 import { temporaryDirectory } from '../../../../support/node/store/harness.js';
+import { systemError, withReplacedFs } from '../../../../support/replaced-fs.js';
 
 const BUNDLE = 256;
 const STRETCH = 2 * BUNDLE;
@@ -152,4 +153,39 @@ test('many files reach a query as a few groups, also after one of them was rebui
     history.query([], (parts) => parts.length),
     2,
   );
+});
+
+const failingWith = (code: string) => (): never => {
+  throw systemError(code);
+};
+
+test('a stretch that could not be stored leaves no part of a file, and is begun again', (t) => {
+  const directory = join(temporaryDirectory(), 'history');
+  const history = new History(directory, STRETCH);
+  t.teardown(() => history.close());
+  const rows = ask(history);
+  const write = fs.writeFileSync;
+  const fillDisk = (file: string): never => {
+    write(file, 'the beginning');
+    throw systemError('ENOSPC');
+  };
+  t.throws(() => withReplacedFs('writeFileSync', fillDisk, () => follow(history)), { code: 'ENOSPC' });
+  t.deepEqual(readdirSync(directory), []);
+  t.is(follow(history), 2 * STRETCH);
+  t.deepEqual(ask(history), rows);
+});
+
+test('a file that cannot be opened for the moment is not taken for a damaged or missing one', (t) => {
+  const directory = join(temporaryDirectory(), 'history');
+  const start = (): History => new History(directory, STRETCH);
+  const first = start();
+  follow(first);
+  const rows = ask(first);
+  first.close();
+  for (const call of ['readdirSync', 'openSync'] as const)
+    t.throws(() => withReplacedFs(call, failingWith('EMFILE'), start), { code: 'EMFILE' }, call);
+  const history = start();
+  t.teardown(() => history.close());
+  t.throws(() => withReplacedFs('openSync', failingWith('EMFILE'), () => ask(history)), { code: 'EMFILE' });
+  t.deepEqual(ask(history), rows);
 });
