@@ -151,8 +151,9 @@ test('a folder of a backup that cannot be listed is not taken for an empty one',
   await t.throwsAsync(stage.backUp(), { code: 'DIRECTORY_UNUSABLE' });
 });
 
-test('erased personal data leaves the backup, although the node has not removed it yet', async (t) => {
-  const stage = await backedUp(t, 1);
+test('erased personal data leaves the backup in a daily run, although the node has not removed it yet', async (t) => {
+  // A smaller log is read in full by every run.
+  const stage = await backedUp(t, SMALL_LOG, onDay(0));
   const salt = new Uint8Array(16);
   const setName = (name: string, replaces: Uint8Array | null): Uint8Array => {
     const body = encodeDetails({ name, language: 'en', contacts: [] });
@@ -164,7 +165,7 @@ test('erased personal data leaves the backup, although the node has not removed 
     await stage.commit();
     stage.digest();
     await stage.commit();
-    await stage.backUp();
+    await stage.backUp(onDay(0));
     return filesIn(stage.to).some((name) => readFileSync(join(stage.to, name)).includes(text));
   };
   const former = setName('the former name', null);

@@ -1,6 +1,6 @@
 /** Backups that have lost several files: what a run may overwrite, and what a restore may take from elsewhere. */
 
-import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { NO_WRITES } from '#audit/storage.js';
@@ -14,6 +14,7 @@ import { checkpointKey } from '#node/store/ledger/values.js';
 import { backedUp, filesIn } from '../../../../support/node/runtime/backed-up.js';
 import { requireIntact } from '../../../../support/node/runtime/backup-stage.js';
 import { flipBit } from '../../../../support/node/store/bit-flips.js';
+import { replaceFs, systemError } from '../../../../support/replaced-fs.js';
 
 const PACK = 'checkpoints/00000000';
 
@@ -124,4 +125,48 @@ test('a restore takes no erased document from an older backup', async (t) => {
   cpSync(join(second, 'head.copy'), join(to, 'head.copy'));
   stage.flip('head');
   t.regex(await restore('outdated', to, [second]), /its copy may be of an earlier run/);
+});
+
+/** Makes the reads of these files fail, until another file takes their place. @returns what ends that */
+function failReads(t: ExecutionContext, files: readonly string[], code: string): () => void {
+  const inodes = new Map(files.map((file) => [file, fs.statSync(file).ino]));
+  const { readFile } = fs.promises;
+  return replaceFs(t, fs.promises, 'readFile', (file: string, encoding?: BufferEncoding) =>
+    inodes.has(file) && inodes.get(file) === fs.statSync(file).ino
+      ? Promise.reject(systemError(code))
+      : readFile(file, encoding),
+  );
+}
+
+test.serial(
+  'files that the disk cannot read are restored from another copy, and written again by a run',
+  async (t) => {
+    const { to, second, again, ...stage } = await backedUpWithCopy(t);
+    const [body = ''] = filesIn(to).filter((name) => name.startsWith('bodies/'));
+    const lost = ['tile/entries/000', 'tile/0/000', PACK, body, stage.plan.name];
+    failReads(
+      t,
+      lost.map((name) => join(to, name)),
+      'EIO',
+    );
+    await stage.restore(again.file, [], to, [second]);
+    t.like(await stage.audit(again.data), { verdict: 'intact', checkpoints: 2 });
+    t.regex((await stage.backUp()).warned, /^5 files were damaged/);
+    t.deepEqual(contentsOf(to), contentsOf(second));
+  },
+);
+
+test.serial('a file that a run may not read is not taken for a lost one', async (t) => {
+  const stage = await backedUpWithCopy(t, 1);
+  // Written anew, the pack would lack this checkpoint, which only the backup still has.
+  await stage.node.ledger.databases.index.batch(
+    [{ type: 'del', key: checkpointKey(stage.firstSize) }],
+    false,
+  );
+  for (const name of [PACK, 'head', 'genesis']) {
+    const mend = failReads(t, [join(stage.to, name)], 'EACCES');
+    await t.throwsAsync(stage.backUp(), { code: 'DIRECTORY_UNUSABLE' }, name);
+    mend();
+    t.deepEqual(contentsOf(stage.to), contentsOf(stage.second), name);
+  }
 });

@@ -20,7 +20,13 @@ import { sha256, nodeVerifier } from '#base/crypto.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { recoveryOutline } from '#node/runtime/backup/recover.js';
 import { decodeHead, encodeHead, type BackupHead } from '#node/store/backup/head.js';
-import { promisifyCall, requireRecovered, openDataDirectory, Backup } from '#node/store/index.js';
+import {
+  inspectDirectory,
+  promisifyCall,
+  requireRecovered,
+  openDataDirectory,
+  Backup,
+} from '#node/store/index.js';
 import { readStateFile } from '#operations/auditor/state/file.js';
 import { restoreAndVerify } from '#operations/procedures/drills/restore.js';
 import { openVerifiedBackup } from '#node/runtime/backup/restore.js';
@@ -51,6 +57,9 @@ test('a restored directory has every record, body and document, a committed log,
   t.like(await stage.audit(data), { verdict: 'intact', head: { size: stage.ledger.size }, checkpoints: 2 });
   t.is(readFileSync(join(data, stage.plan.name), 'utf8'), 'the plan of Taro');
   t.true(existsSync(join(data, 'clock/memory')), 'without it, the clock would wait for an operator');
+  // The guard notes a snapshot only once it is synced.
+  const { guard } = await inspectDirectory(data, null);
+  t.is(guard?.ledgerIndex, stage.cluster.index, 'the ledger is durable');
   const { clusterId, nodeId, engine, incarnation } = await readIdentity(layoutOf(data));
   t.notDeepEqual(incarnation, stage.node.identity.incarnation);
   const node = await openDataDirectory({ path: data, clusterId, nodeId, engine });
