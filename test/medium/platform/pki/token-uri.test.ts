@@ -35,6 +35,8 @@ test('a wrong PKCS#11 URI is refused with its cause, and a PIN in it is never re
     [`pkcs11:object=a${library}?pin-source=pin`, /a second "\?"/],
     [`pkcs11:object=a${library}&pin-source=~/pin`, /write the whole path/],
     ['pkcs11:object=a', /absolute path of the token's library/],
+    ['pkcs11:object=a?module-path=p11.so', /absolute path of the token's library/],
+    ['pkcs11:object=a?module-path=./p11.so', /absolute path of the token's library/],
     ['pkcs11:object=a?module-name=p11', /module-name after the "\?"; supported there are module-path/],
     [`pkcs11:token=a${library}`, /names no key/],
     [`pkcs11:label=a${library}`, /attribute label before/],
