@@ -46,6 +46,34 @@ test.serial('entries, proofs and tiles can be read, and a missing one gives its 
   t.is((body as RpcError).detail, 'the body was erased');
 });
 
+test.serial('a proof is given for the whole log, and refused for a tree that cannot have it', async (t) => {
+  const { client } = await startFake(t);
+  // The log has three leaves. BEYOND_LOG tells a reader that another node, or a later call, may succeed.
+  const log = client('taa.v1.LogService', 'administration', ['auditor', 'eve']);
+  const inclusions = [
+    [{ leafIndex: 2, size: 3 }, 'OK'],
+    [{ leafIndex: 2, size: 4 }, 'BEYOND_LOG'],
+    [{ leafIndex: 2, size: 2 }, 'MALFORMED_MESSAGE'],
+  ] as const;
+  for (const [request, reason] of inclusions)
+    t.is(
+      reasonOf(await answerOf((done) => log.GetInclusionProof(request, done))),
+      reason,
+      JSON.stringify(request),
+    );
+  const consistencies = [
+    [{ firstSize: 3, secondSize: 3 }, 'OK'],
+    [{ firstSize: 3, secondSize: 4 }, 'BEYOND_LOG'],
+    [{ firstSize: 0, secondSize: 3 }, 'MALFORMED_MESSAGE'],
+  ] as const;
+  for (const [request, reason] of consistencies)
+    t.is(
+      reasonOf(await answerOf((done) => log.GetConsistencyProof(request, done))),
+      reason,
+      JSON.stringify(request),
+    );
+});
+
 test.serial('many large leaves come in several answers that a gRPC client accepts', async (t) => {
   const { node, client } = await startFake(t);
   const log = client('taa.v1.LogService', 'administration', ['auditor', 'eve']);

@@ -341,3 +341,23 @@ test.serial('a clock that an address or a peer contradicts is no second site for
     t.true(answer instanceof RpcError && answer.reason === 'CLOCK_DISPUTED' && answer.retryable);
   }
 });
+
+for (const [when, failing] of [
+  ['receives', 0],
+  ['answers', 1],
+] as const)
+  test.serial(`a clock that fails only while the node ${when} the request tells no time`, async (t) => {
+    const { node, client } = await startFake(t);
+    const tsa = client('taa.v1.TimeService', 'clients', ['client', 'tsa-1']);
+    const good = node.backend.clockReading();
+    const faults = [
+      [{ state: 'disrupted' }, 'CLOCK_DISRUPTED'],
+      [{ peers: 'disagree' }, 'CLOCK_DISPUTED'],
+    ] as const;
+    for (const [fault, reason] of faults) {
+      let readings = 0;
+      const clockReading = () => (readings++ === failing ? { ...good, ...fault } : good);
+      Object.assign(node.backend, { clockReading });
+      t.like(await answerOf((done) => tsa.GetTime({ nonce }, done)), { reason });
+    }
+  });

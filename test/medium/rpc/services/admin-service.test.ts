@@ -3,6 +3,7 @@
 import { Metadata } from '@grpc/grpc-js';
 import test, { type ExecutionContext } from 'ava';
 import { DAY, DAY_S, durNs, taiNs } from '#base/time/types.js';
+import type { ListClientsResponse__Output } from '#platform/wire/gen/taa/v1/ListClientsResponse.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { ClientView } from '#rpc/backend.js';
 import { newExpiry } from '#state-machine/expiry/expiry.js';
@@ -54,6 +55,25 @@ test('the list of devices tells each state that a device has, and none that it l
   t.like(await answerOf((done) => admin.ListClients({}, done)), {
     clients: cases.map(([, , expected]) => expected),
   });
+});
+
+test('the list of devices names each waiting order beside the devices that it concerns', async (t) => {
+  const { node, admin } = await asOperator(t);
+  const proposal = { signer: 'olga', approvedBy: [], signatures: 2, approvers: ['ada'], until: taiNs(100n) };
+  node.backend.admin.waitingOrders = () => [
+    { ...proposal, leaf: 4, command: 'releaseClient', devices: ['d-2', 'd-1'] },
+    { ...proposal, leaf: 5, command: 'registerPerson', devices: [] },
+    { ...proposal, leaf: 6, command: 'setPolicy', devices: ['d-1'] },
+  ];
+  const answer = await answerOf<ListClientsResponse__Output>((done) => admin.ListClients({}, done));
+  if (answer instanceof RpcError) throw answer;
+  t.deepEqual(
+    answer.clients.map((one) => [one.device, one.waitingCommands]),
+    [
+      ['d-1', ['releaseClient', 'setPolicy']],
+      ['d-2', ['releaseClient']],
+    ],
+  );
 });
 
 test('a node gets what staff ask with their identity, and nothing of a request that it refuses', async (t) => {
