@@ -14,6 +14,7 @@ import {
   secureContextOptions,
   type TlsMaterial,
 } from '#platform/pki/tls.js';
+import { metadataOf } from '#platform/wire/consistency.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { access, type ListenerName } from '#rpc/access.js';
 import type { RpcLimits } from '#rpc/limits.js';
@@ -119,6 +120,32 @@ test.serial(
     t.deepEqual(await callRepeatedly(fresh, 1), ['OK']);
   },
 );
+
+test.serial('a node that lags admits a person whose new key it learns by catching up', async (t) => {
+  const { node, fresh, replaceKey } = await yamadaWithTwoKeys(t, {});
+  node.freshness = () => {
+    node.freshness = () => Promise.resolve('current');
+    replaceKey();
+    return node.freshness(false);
+  };
+  t.deepEqual(await callRepeatedly(fresh, 1), ['OK']);
+});
+
+test.serial('without a quorum, a node still answers whoever needs no current state', async (t) => {
+  const { node, client } = await startFake(t);
+  node.freshness = () => Promise.reject(new RpcError('NO_QUORUM'));
+  const admin = client('taa.v1.AdminService', 'administration', ['operator', 'olga']);
+  const statusWith = async (freshness: 'local' | null): Promise<string> =>
+    reasonOf(await answerOf((done) => admin.GetStatus({}, metadataOf(freshness), done)));
+  t.is(await statusWith(null), 'OK', 'an admitted person');
+
+  node.refuse = () => ({ reason: 'CREDENTIAL_SUSPENDED', detail: '' });
+  t.is(await statusWith(null), 'NO_QUORUM', 'the suspension may have been lifted');
+  t.is(await statusWith('local'), 'CREDENTIAL_SUSPENDED', 'a person who asks for the local state');
+  const tsa = client('taa.v1.TimeService', 'clients', ['client', 'tsa-1']);
+  const time = await answerOf((done) => tsa.GetTime({ nonce: new Uint8Array(16) }, done));
+  t.is(reasonOf(time), 'CREDENTIAL_SUSPENDED', 'a device');
+});
 
 // ---- a distrusted root ---------------------------------------------------------------------------------------------
 
