@@ -6,7 +6,11 @@ import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { channelOptions, clientCredentials, type TlsMaterial } from '#platform/pki/tls.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
-import { inMemoryCertificates, type KnownCertificates } from '#rpc/peers/member-certificates.js';
+import {
+  checkMemberChain,
+  inMemoryCertificates,
+  type KnownCertificates,
+} from '#rpc/peers/member-certificates.js';
 import { createPeerNetwork, type PeerEvent } from '#rpc/peers/peers.js';
 import { startServers } from '#rpc/server.js';
 import { parseCertificate } from '#base/x509.js';
@@ -195,4 +199,21 @@ test.serial('a person with an expired certificate is refused, even on the port f
     t.teardown(() => health.close());
     t.true((await answerOf((done) => health.Check({ service: '' }, done))) instanceof RpcError, listener);
   }
+});
+
+test.serial('the chain of a member may have expired, but must once have been valid as a whole', (t) => {
+  const root = parseCertificate(cluster.rootDer);
+  const leaf = parseCertificate(certificateOf(keyOf('n2')(ended)));
+  // The CA issues nothing beyond the dates of its root, so the parsed root gets other dates.
+  const checkUnder = (notBefore: number, notAfter: number) => (): void =>
+    checkMemberChain({
+      leaf,
+      intermediates: [],
+      trustAnchors: [{ ...root, notBefore, notAfter }],
+      keyUsage: 'digitalSignature',
+    });
+  t.notThrows(checkUnder(leaf.notBefore - DAY_S, leaf.notBefore + DAY_S));
+  t.notThrows(checkUnder(leaf.notAfter - DAY_S, leaf.notAfter + DAY_S));
+  t.throws(checkUnder(leaf.notAfter + 1, leaf.notAfter + DAY_S), { code: 'EXPIRED' });
+  t.throws(checkUnder(leaf.notBefore - DAY_S, leaf.notBefore - 1), { code: 'EXPIRED' });
 });

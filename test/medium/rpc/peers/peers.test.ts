@@ -278,6 +278,17 @@ const directoryWith = (change: Partial<PeerDirectory>): PeerDirectory => ({
   ...change,
 });
 
+test.serial('a member without any configured address is dialled at the one that it announces', async (t) => {
+  const ports = await portsOf(['n1', 'n2']);
+  const n1 = await startMember(t, { name: 'n1', ports: new Map([...ports].slice(0, 1)) });
+  n1.network.setDirectory(directoryWith({ members: [n2InDirectory] }));
+  const address = { host: '127.0.0.1', port: ports.get('n2') ?? 0 };
+  const clock = { host: '127.0.0.1', port: 7405 };
+  const n2 = await startMember(t, { name: 'n2', ports, announces: { announcement: { address, clock } } });
+  await until(() => connected(n2), 'all streams');
+  t.deepEqual(n1.network.announcedClockOf('n2'), clock);
+});
+
 for (const [what, directory, reason] of [
   ['a removed member', directoryWith({ former: ['n2'] }), 'NODE_REMOVED'],
   [
