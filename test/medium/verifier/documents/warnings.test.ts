@@ -285,6 +285,17 @@ const histories: readonly (readonly [string, History, string])[] = [
   ['an edit in a CAdES signature', () => beside('a.p7m', edited(signedCades)), 'yes signatureMismatch'],
   ['an outdated signature for usage rights', () => beside('a.pdf', filledInForm('UR3')), 'yes'],
   [
+    'an outdated signature beside one for usage rights',
+    () => {
+      const another = contentsOf(signedWith(signatureOver));
+      const form = appendRevision(filledInForm('UR3'), {
+        41: `<< /ByteRange [0 1 2 4] /Contents ${another} >>`,
+      });
+      return beside('a.pdf', form);
+    },
+    'yes signatureMismatch',
+  ],
+  [
     'an outdated certifying signature',
     () => beside('a.pdf', filledInForm('DocMDP')),
     'yes signatureMismatch',
@@ -585,5 +596,25 @@ test('a text file with converted line ends is altered, with a hint', async (t) =
     const [result] = (await recordOf({ 'a.csv': file, 'a.csv.tsr': tokenOver(stamped) })).documents;
     t.is(result?.answer, 'altered');
     t.regex(result?.reason.en ?? '', hint);
+  }
+});
+
+test('a document is called unchanged only under a good token, and never said to match a forged one', async (t) => {
+  const token = tokenOver(bill);
+  const backdated = replaced(token, '20260401', '20260301');
+  // A token ends with its signature.
+  const forged = token.map((byte, i) => (i === token.length - 1 ? byte ^ 1 : byte));
+  const withoutEvidence: TokenJudge = () => null;
+  const cases = [
+    [bill, token, trustingJudge, { answer: 'yes', integrity: 'unchanged' }],
+    [bill, token, withoutEvidence, { answer: 'noEvidence', integrity: 'matches' }],
+    [bill, forged, trustingJudge, { answer: 'altered', integrity: 'altered' }],
+    [bill, backdated, trustingJudge, { answer: 'altered', integrity: 'altered' }],
+    [edited(bill), token, trustingJudge, { answer: 'altered', integrity: 'altered' }],
+    [edited(bill), token, withoutEvidence, { answer: 'altered', integrity: 'altered' }],
+  ] as const;
+  for (const [i, [document, stamp, judge, expected]] of cases.entries()) {
+    const { documents } = await recordOf({ 'a.txt': document, 'a.txt.tsr': stamp }, {}, judge);
+    t.like(documents, [expected], `case ${i}`);
   }
 });

@@ -373,6 +373,13 @@ for (const [name, [prepare, add]] of Object.entries(sharings))
       t.regex(await afterEdit((d) => [addFont(d), edit?.(d)], prepare), /^changed/);
   });
 
+test('shared resources are changed if a list of fonts takes the place of another value, or the reverse', async (t) => {
+  const withoutList: Edit = (d) => d.replace(8, '<< /F1 5 0 R >>', '7');
+  const withList: Edit = (d) => d.replace(8, '/Font 7', '/Font << /F1 5 0 R >>');
+  t.regex(await afterEdit(withoutList, shareResources), /^changed/);
+  t.regex(await afterEdit(withList, (d) => [shareResources(d), withoutList(d)]), /^changed/);
+});
+
 test('an object of the stamped revision must end within the stamped bytes', async (t) => {
   // The contents of page 2 state a length that ends with a stream of the next revision, which thus draws on the page.
   const stating = (length: number): Buffer =>
