@@ -359,3 +359,28 @@ test('people may save the list of unchecked tokens with a spreadsheet, or delete
   await story.audit();
   t.deepEqual(story.lost, LAST_SEVEN);
 });
+
+test('a list of unchecked tokens with a spoilt row is reported and kept, and is checked once people have corrected it', async (t) => {
+  const story = await afterLoss(t);
+  story.states['n3'] = 'down';
+  await story.audit(true);
+  const file = join(story.store, 'unchecked-tokens', '1.csv');
+  const text = readFileSync(file, 'utf8');
+  story.states['n3'] = 'whole';
+  // A spreadsheet may take a time for a local date, and a hash for a number.
+  for (const spoilt of [
+    text.replace(/\d{4}-[\d-]+T[\d:.]+Z/, '15/01/27 08:00'),
+    text.replace(/[\da-f]{64}/, '4E+55'),
+  ]) {
+    writeFileSync(file, spoilt);
+    await story.start();
+    story.errors.length = 0;
+    await story.audit();
+    t.true(story.errors.includes('STORE_UNUSABLE'));
+    t.is(readFileSync(file, 'utf8'), spoilt);
+  }
+  writeFileSync(file, text);
+  await story.start();
+  await story.audit();
+  t.deepEqual(story.lost, LAST_SEVEN);
+});

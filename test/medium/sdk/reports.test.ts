@@ -1,6 +1,6 @@
 /** A device fetches the report of its subscriber over real TLS, and believes only what the receipt signs. */
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { bytesOf, hexOf } from '#base/bytes.js';
@@ -112,6 +112,19 @@ test.serial('a report that a node altered is not stored; one that is on its way 
     ++asked <= 2 ? Promise.reject(new RpcError('CATCHING_UP')) : honest(...part);
   t.is((await client.report(MONTH)).number, 1);
 });
+
+test.serial(
+  'a report whose receipt cannot be written is refused, and is not stored without it',
+  async (t) => {
+    const world = december();
+    world.report('s-1', bytesOf('three failures'));
+    const { client, store } = await deviceAt(t, world);
+    const file = join(store, 'reports', '2026-11-1.cbor');
+    mkdirSync(`${file}.receipt`, { recursive: true });
+    await t.throwsAsync(client.report(MONTH), { code: 'STORE_UNUSABLE' });
+    t.false(existsSync(file));
+  },
+);
 
 test.serial('a receipt signs one file, and only with the confirmation of that report', async (t) => {
   const world = december();

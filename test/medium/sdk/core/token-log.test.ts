@@ -193,6 +193,21 @@ test('after a restart, no token is appended to a file whose end may be torn', (t
   t.is(story.tsa.journal.size, 2);
 });
 
+test('a file of an earlier run stays until its last token is recorded, so that a second crash loses none', (t) => {
+  const story = new Recording();
+  story.setAll({ onList: () => 'RATE_LIMITED' });
+  story.issue(300);
+  story.run(S);
+  story.setAll({ onList: ({ hashes }) => (hashes.length / 32 === 256 ? {} : 'RATE_LIMITED') });
+  story.restart();
+  story.run(5n * S);
+  t.is(story.unrecorded, 300 - 256);
+  story.setAll({ onList: () => ({}) });
+  story.restart();
+  story.run(130n * S);
+  t.deepEqual([story.unrecorded, story.tsa.journal.size], [0, 0]);
+});
+
 const withholdings: Record<string, Partial<VirtualNode>> = {
   'refuses every list': { onList: () => 'COMMAND_REFUSED' },
   'refuses only the first list': {
