@@ -217,6 +217,17 @@ test.serial(
   },
 );
 
+test.serial('recordToken records no token from before its request, and none of a stopped TSA', async (t) => {
+  const { cluster, client } = await recordingTsa(t);
+  // Without the time of the request, this age would be allowed for signing.
+  const requestedAt = process.hrtime.bigint();
+  await t.throwsAsync(client.recordToken(stamp(-5_000), requestedAt), { code: 'TOKEN_TIME_WRONG' });
+  cluster.order('a drill');
+  await until(() => cluster.acknowledged.length > 0, 'the acknowledgement');
+  await t.throwsAsync(client.recordToken(stamp()), { code: 'STOPPED' });
+  t.like(client.tokenLog(), { waiting: 0, recorded: 0 });
+});
+
 test.serial('recordToken refuses a token that the disk does not take', async (t) => {
   const { client, options } = await recordingTsa(t);
   writeFileSync(join(options.store, 'tokens'), 'in the way');

@@ -1,9 +1,11 @@
 /** A program without types can hand a client anything. One malformed report or entry would hold up all that follow it. */
 
 import test from 'ava';
+import { decode, type CborMap } from '#base/cbor.js';
 import { NS_PER_S } from '#base/time/types.js';
 import { generateKey } from '#platform/pki/signer.js';
 import { makeToken } from '../../support/evidence/token-maker.js';
+import { until } from '../../support/rpc/fake-node.js';
 import { PERMISSION_TIMEOUT_MS, connectTsa } from '../../support/sdk/connected-tsa.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';
 
@@ -63,4 +65,26 @@ test.serial('recordToken refuses what is no token, and a request time from anoth
     await client.permitted(PERMISSION_TIMEOUT_MS);
     await t.throwsAsync(client.recordToken(damaged), { code: 'TOKEN_INVALID' });
   }
+});
+
+test.serial('a client signs no malformed interlockReport, and goes on being audited', async (t) => {
+  const { cluster, options } = await startCluster(t, ['n1']);
+  cluster.takesInterlock = true;
+  const sound = { checks: 'token', probed: true, records: false };
+  const malformed = [
+    { ...sound, checks: 'everything' },
+    { ...sound, probed: 1 },
+    { ...sound, records: 'no' },
+    { ...sound, probedOffset: { low: -1, high: 1 } },
+    { ...sound, wrongProbe: true },
+    null,
+  ];
+  // The client asks once for each audit.
+  const reports = [...malformed];
+  const interlockReport = () => (reports.length > 0 ? reports.shift() : sound) as never;
+  connectTsa(t, { ...options, interlockReport, auditEveryNs: NS_PER_S / 10n });
+  const isStated = (): boolean[] =>
+    cluster.heardOf('signedReadings').map(({ statement }) => (decode(statement) as CborMap).has('interlock'));
+  await until(() => isStated().includes(true), 'an audit with a report');
+  t.is(reports.length, 0);
 });

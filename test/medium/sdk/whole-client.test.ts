@@ -4,11 +4,12 @@ import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { encode } from '#base/cbor.js';
-import { HOUR, taiNs } from '#base/time/types.js';
+import { HOUR, NS_PER_S, taiNs } from '#base/time/types.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
+import type { SessionResponse } from '#platform/wire/messages.js';
 import type { SessionHost } from '#rpc/backend.js';
 import { TokenJournal } from '#sdk/store/token-journal.js';
-import { connect, InterlockClosedError, type SdkError } from '#sdk/index.js';
+import { connect, HostClock, InterlockClosedError, type SdkError } from '#sdk/index.js';
 import { until } from '../../support/rpc/fake-node.js';
 import { connectTsa, firstReport } from '../../support/sdk/connected-tsa.js';
 import { skipPauses } from '../../support/skipped-pauses.js';
@@ -99,23 +100,29 @@ test.serial(
   },
 );
 
-/** Nodes of an early release, which do not say in Welcome that a stop was released. */
-class EarlyCluster extends RealCluster {
+/** Its nodes change each message of a session before they send it. */
+class AlteredCluster extends RealCluster {
+  readonly #alter: (message: SessionResponse) => SessionResponse;
+
+  constructor(alter: (message: SessionResponse) => SessionResponse) {
+    super();
+    this.#alter = alter;
+  }
+
   override host(node: string): SessionHost {
     const host = super.host(node);
     return {
-      open: (caller, send, end) =>
-        host.open(
-          caller,
-          (message) => send(message.kind === 'welcome' ? { ...message, released: undefined } : message),
-          end,
-        ),
+      open: (caller, send, end) => host.open(caller, (message) => send(this.#alter(message)), end),
     };
   }
 }
 
 test.serial('a stop that an early node no longer names ends if its log has lost no records', async (t) => {
-  const { cluster, options, client } = await permittedTsa(t, new EarlyCluster());
+  // Nodes of an early release do not say in Welcome that a stop was released.
+  const early = new AlteredCluster((message) =>
+    message.kind === 'welcome' ? { ...message, released: undefined } : message,
+  );
+  const { cluster, options, client } = await permittedTsa(t, early);
   cluster.stop = { order: 1, reason: 'a drill' };
   cluster.broadcast({ kind: 'stopOrder', ...cluster.stop });
   await until(() => cluster.acknowledged.length > 0, 'the acknowledgement');
@@ -123,4 +130,32 @@ test.serial('a stop that an early node no longer names ends if its log has lost 
   t.true(existsSync(join(options.store, 'STOP')));
   cluster.stop = null;
   await t.notThrowsAsync(connectTsa(t, options).client.permitted(60_000));
+});
+
+test.serial(
+  'the host’s clock learns from the nodes of a leap second that is newer than the program',
+  async (t) => {
+    const cluster = new AlteredCluster((message) => {
+      if (message.kind !== 'time') return message;
+      const { earliest, best, latest, taiMinusUtc } = message.received;
+      const instant = {
+        earliest: taiNs(earliest + NS_PER_S),
+        best: taiNs(best + NS_PER_S),
+        latest: taiNs(latest + NS_PER_S),
+        taiMinusUtc: taiMinusUtc + 1,
+      };
+      return { ...message, received: instant, transmitted: instant };
+    });
+    const { options } = await startCluster(t, ['n1'], cluster);
+    const clock = new HostClock();
+    const { client } = connectTsa(t, { ...options, clock });
+    await until(() => client.now().state !== 'unsynchronised', 'distributed time');
+    const byBuiltInTable = new HostClock().now();
+    t.true(clock.now() - byBuiltInTable > NS_PER_S / 2n);
+  },
+);
+
+test.serial('a TSA compares its time with a second site', async (t) => {
+  const { client } = await permittedTsa(t);
+  await t.notThrowsAsync(until(() => client.secondSite() === 'agrees', 'the comparison'));
 });
