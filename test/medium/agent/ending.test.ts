@@ -172,6 +172,8 @@ for (const host of ['127.0.0.1', '127.0.0.2'])
       await until('the request at the TSA', () => held.length === 1);
       agent.child.kill('SIGTERM');
       for (const each of ['127.0.0.1', '127.0.0.2']) await until('a refusal', () => isRefused(each, port));
+      const status = await (await fetch(`http://${host}:${statusPort}/status`)).text();
+      t.regex(status, /"health":"AGENT_STOPPED"/, 'a load balancer learns of the stop before it has ended');
       held[0]?.end(granted(new Date().toISOString().replace(/[-:T]|\.\d+/g, '')));
       t.is(readResponse(await underWay).kind, 'token');
       t.is(await agent.exited, 0);
