@@ -1,6 +1,6 @@
 /** What the machines boot and install. All but the packages of this checkout is made once, and kept outside the checkout. */
 
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { RELEASES, type Release } from '../../support/cluster/builds/released-program.js';
@@ -48,6 +48,8 @@ async function packagedNode(): Promise<string> {
 
 async function pack(source: string, folder: string, ...flags: readonly string[]): Promise<void> {
   const script = join(source, 'scripts/pack-release.js');
+  // A release without this option never compiles RocksDB.
+  const asksForPrebuilt = isPrebuilt && readFileSync(script, 'utf8').includes('--prebuilt-rocksdb');
   // Compressing and unpacking would take most of the test's time.
   await run([
     'env',
@@ -57,7 +59,7 @@ async function pack(source: string, folder: string, ...flags: readonly string[])
     '--deb',
     '--node',
     await packagedNode(),
-    ...(isPrebuilt ? ['--prebuilt-rocksdb'] : []),
+    ...(asksForPrebuilt ? ['--prebuilt-rocksdb'] : []),
     ...flags,
     folder,
   ]);
