@@ -3,7 +3,7 @@
 import test from 'ava';
 import { stringify } from 'yaml';
 import { until } from '../support/cluster/until.js';
-import { currentPackage, releasedPackage } from './support/artifacts.js';
+import { currentPackage, isPrebuilt, releasedPackage } from './support/artifacts.js';
 import {
   CHRONY_SOURCE,
   TIME_SOURCE,
@@ -171,8 +171,10 @@ test.serial('the next run upgrades one node at a time, and does not raise the ve
   await office.run('taactl audit verify');
 });
 
-test.serial('the upgraded nodes keep their ledgers in LevelDB', async (t) => {
-  for (const site of sites) t.regex(await site.run('sudo cat /var/lib/taad/identity'), /^engine leveldb$/m);
+test.serial('the upgraded nodes keep the engine of their ledgers', async (t) => {
+  // The earlier release has a RocksDB only under Node 20.
+  const engine = isPrebuilt ? /^engine rocksdb$/m : /^engine leveldb$/m;
+  for (const site of sites) t.regex(await site.run('sudo cat /var/lib/taad/identity'), engine);
 });
 
 const timeOf = async (site: Machine, property: string): Promise<number> =>

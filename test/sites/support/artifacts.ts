@@ -8,7 +8,7 @@ import { bash, run } from './shell.js';
 
 export const CACHE = process.env['TAA_SITES_CACHE'] ?? '/var/cache/taa-sites';
 /** With TAA_SITES_PREBUILT=1, the packages bring Node 20, whose RocksDB needs no compilation. */
-const isPrebuilt = process.env['TAA_SITES_PREBUILT'] === '1';
+export const isPrebuilt = process.env['TAA_SITES_PREBUILT'] === '1';
 const VARIANT = isPrebuilt ? '-prebuilt' : '';
 const checkout = findPackageRoot();
 
