@@ -6,10 +6,12 @@ import fs, { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { mock } from 'node:test';
 import test from 'ava';
 import { decodeFrameHead, encodeFrame, SECTOR } from '#node/store/journal/format.js';
 import { FILE_BYTES, journalEngine } from '#node/store/journal/journal.js';
 import { openKeyValueStore, type KeyValueStore, type Operation } from '#node/store/engines/kv.js';
+import { JournalFile } from '#node/store/journal/file.js';
 import { seeded, temporaryDirectory } from '../../../../support/node/store/harness.js';
 import { contentsAfter } from '../../../../support/node/store/journal-writer.js';
 
@@ -392,3 +394,16 @@ test.serial(
     await store.close();
   },
 );
+
+test.serial('values that lie side by side are read together, and not with a call for each', async (t) => {
+  const store = await open(join(temporaryDirectory(), 'journal'));
+  t.teardown(() => store.close());
+  await store.batch(
+    Array.from({ length: 200 }, (_, index) => put(`key ${1_000 + index}`, 'value')),
+    true,
+  );
+  const read = mock.method(JournalFile.prototype, 'read');
+  t.teardown(() => read.mock.restore());
+  t.is(Object.keys(await contents(store)).length, 200);
+  t.is(read.mock.callCount(), 1);
+});
