@@ -323,3 +323,15 @@ test('no order of crashes, outages, full disks and lost answers loses a token th
     t.deepEqual([story.unrecorded, story.tsa.journal.size, story.tsa.state], [0, 0, 'open'], `seed ${seed}`);
   }
 });
+
+test('recorded tokens leave the journal although newer ones are always waiting', (t) => {
+  const story = new Recording();
+  // A list fills every few seconds, and never takes the last token.
+  for (let second = 0; second < 20; second++) {
+    story.issue(100);
+    story.run(S);
+  }
+  t.like(story.tsa.session.tokenLog(), { recorded: 7 * 256 });
+  const kept = [...story.tsa.journal.values()].flat().length;
+  t.true(kept <= 3 * 256, `the journal has ${kept} tokens`);
+});
