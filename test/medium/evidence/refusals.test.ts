@@ -13,6 +13,7 @@ import { readingsOf } from '#evidence/device-statements.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { formatIdentity, type Role } from '#evidence/identity.js';
 import { parseCheckpointText } from '#evidence/log/checkpoint.js';
+import { leafHash, nodeHash, verifyInclusion } from '#evidence/log/merkle.js';
 import { MAX_NOTE_BYTES } from '#evidence/log/note.js';
 import { formatTlogProof, parseTlogProof } from '#evidence/log/tlog-proof.js';
 import { PeerRefusedError, serverRefusal } from '#evidence/peer.js';
@@ -136,4 +137,12 @@ test('a question about a file that is no token is refused', (t) => {
     ok: false,
     codes: ['TOKEN_UNREADABLE'],
   });
+});
+
+test('an inclusion proof that is longer than the tree is high proves nothing', (t) => {
+  const left = leafHash(bytesOf('left'));
+  const right = leafHash(bytesOf('right'));
+  const root = nodeHash(left, right);
+  t.true(verifyInclusion(1, 2, right, [left], root));
+  t.false(verifyInclusion(0, 1, right, [left], root), 'the second leaf does not pass for the first');
 });

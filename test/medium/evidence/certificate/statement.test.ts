@@ -7,6 +7,7 @@ import { DerReader, encode, explicit, integer, octetString, oid, sequence, Tag }
 import { oids, taaOids } from '#base/oids.js';
 import { parseCertificate } from '#base/x509.js';
 import { clockConfirmation } from '#evidence/certificate/confirmation.js';
+import { assembleStatement, statementToBeSigned } from '#evidence/certificate/signed-statement.js';
 import { encodeStatement, type TimeAuditStatement } from '#evidence/certificate/statement.js';
 import { signToken } from '#lab/rfc3161/token.js';
 import { decodeStatement, verifyStatement } from '#verifier/index.js';
@@ -84,4 +85,19 @@ test('a signed statement is refused for the type of its key, or for too many cer
     t.like(verdict, { ok: false, code: 'CMS_MALFORMED' });
     t.regex(verdict.ok ? '' : verdict.message, cause);
   }
+});
+
+test('the refusal of a statement that another node has signed names both nodes', (t) => {
+  const { genesis, issuing, rootDer } = genesisFixture();
+  const certificate = genesis.members.find(({ id }) => id === 'n2')?.issuingCertificate;
+  const signer = issuing.get('n2');
+  if (certificate === undefined || signer === undefined) throw new Error('no member n2');
+  const content = encodeStatement(statement);
+  const cms = assembleStatement(
+    content,
+    certificate,
+    signer.signNow(statementToBeSigned(content, certificate)),
+  );
+  const verdict = verifyStatement(cms, { trustAnchors: [rootDer] }, nodeVerifier);
+  t.regex(verdict.ok ? '' : verdict.message, /names \S+\/n1, but \S+\/n2 signed it/);
 });
