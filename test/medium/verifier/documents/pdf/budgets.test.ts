@@ -11,7 +11,7 @@ import type { Value } from '#verifier/documents/pdf/objects.js';
 import { Revision } from '#verifier/documents/pdf/revision.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import { rowsOf } from '../../../../support/verifier/documents/documents.js';
-import { compared, contract } from '../../../../support/verifier/documents/pdf-edits.js';
+import { compared, contract, Draft } from '../../../../support/verifier/documents/pdf-edits.js';
 import {
   appendRevision,
   newPdf,
@@ -107,3 +107,11 @@ for (const [work, run] of Object.entries(kindsOfWork))
     await t.notThrowsAsync(withStepsLeft(100_000));
     await t.throwsAsync(withStepsLeft(8_000), { code: 'limit', message: /limit of 50000000 steps/ });
   });
+
+test('a new field that many parents share is examined once, and not for each path to it', async (t) => {
+  const draft = new Draft();
+  let field = draft.add('<< /FT /Sig /T (Shared) >>');
+  for (let level = 0; level < 40; level++) field = draft.add(`<< /Kids [${field} ${field}] >>`);
+  draft.replace(6, '/Fields [', `$&${field} `);
+  t.is(await verdictOn(draft.saveOnto(stamped)), 'unchanged');
+});

@@ -284,3 +284,14 @@ test('browsers decrypt PDFs with the same results as Node', (t) => {
       t.deepEqual(ofBrowser.aesCbc(...given), ofNode.aesCbc(...given));
     }
 });
+
+test('a further stamp needs no password if the form has only signatures, whose names may repeat', async (t) => {
+  const story: Story = {
+    protection: protect(handlers['AES-128'], { password: 'secret' }),
+    prepare: (d) => {
+      d.replace(3, '[9 0 R ', '[');
+      d.replace(6, '[9 0 R ', '[');
+    },
+  };
+  t.is(await afterEdit(edits.unchanged['a further stamp'], story), 'unchanged: stamp');
+});

@@ -37,6 +37,15 @@ function pointedAtFirst(file: Buffer, number: number): Buffer {
   return replaced(file, new RegExp(`(?<=\\n${number} 1\\n)\\d{10}`), offset);
 }
 
+/** The new object stands behind the table that lists it. */
+function withObjectBehindTable(): Buffer {
+  const object = '16 0 obj\n(new)\nendobj\n';
+  const moved = pdfText(withObjects(added))
+    .replace(object, '')
+    .replace(/startxref\n\d+(?=\n%%EOF\n$)/, `${object}startxref\n${stamped.length}`);
+  return pointedAtFirst(pdfBytes(moved), 16);
+}
+
 /** The stamped revision names the section of the later one as its own. */
 function pointingForward(file: Buffer): Buffer {
   const [later = ''] = /\d+(?=\n%%EOF\n$)/.exec(pdfText(file)) ?? [];
@@ -90,6 +99,7 @@ const files: readonly (readonly [cause: string, file: Buffer])[] = [
     withObjects({ 16: stream('17 0 17 2 1 2', '/Type /ObjStm /N 2 /First 10') }),
   ],
   ['object 17 lies outside its revision', pointedAtFirst(withObjects({ 17: '(new)' }), 17)],
+  ['object 16 lies outside its revision', withObjectBehindTable()],
   ['no "endobj"', withObjects({ 16: '(one) (two)' })],
   ['no "endstream"', withObjects({ 16: stream('data').replace('/Length 4', '/Length 2') })],
   ['no "endobj"', withObjects({ 16: `${stream('data')} (more)` })],
