@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import {
+import fs, {
   chmodSync,
   chownSync,
   mkdtempSync,
@@ -24,6 +24,7 @@ import {
 import { encodePem } from '#platform/pki/pem.js';
 import { generateKey, rawEd25519, softwareSigner, spkiOf, type Signer } from '#platform/pki/signer.js';
 import { nodeVerifier } from '#base/crypto.js';
+import { destroyFileKey } from '#platform/pki/signers/file/index.js';
 import { needs } from '../../../support/needs.js';
 import { hasOpenssl } from '../../../support/openssl.js';
 import { withReplacedFs } from '../../../support/replaced-fs.js';
@@ -261,3 +262,21 @@ const hasLimits = spawnSync('prlimit', ['--version']).status === 0;
     );
   },
 );
+
+test('a key file that is destroyed is not left open', (t) => {
+  const file = fresh('destroyed.key');
+  writeSecretFile(file, 'a key');
+  const { openSync, closeSync } = fs;
+  const stillOpen = new Set<number>();
+  const open = (...given: Parameters<typeof openSync>): number => {
+    const descriptor = openSync(...given);
+    stillOpen.add(descriptor);
+    return descriptor;
+  };
+  const close = (descriptor: number): void => {
+    stillOpen.delete(descriptor);
+    closeSync(descriptor);
+  };
+  withReplacedFs('openSync', open, () => withReplacedFs('closeSync', close, () => destroyFileKey(file)));
+  t.deepEqual([...stillOpen], []);
+});
