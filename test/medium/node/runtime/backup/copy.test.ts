@@ -1,6 +1,6 @@
 /** What a backup takes from a node whose ledger is damaged, and what it mends of its own files. */
 
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { NO_WRITES, type LedgerWrites } from '#audit/storage.js';
@@ -11,9 +11,11 @@ import { sha256 } from '#base/crypto.js';
 import { promisifyCall } from '#node/store/index.js';
 import { bodyKey } from '#node/store/ledger/values.js';
 import { SMALL_LOG } from '#node/store/backup/recheck.js';
+import { codeOf } from '#base/thrown.js';
 import { backedUp, filesIn, onDay, spoil } from '../../../../support/node/runtime/backed-up.js';
 import { requireIntact } from '../../../../support/node/runtime/backup-stage.js';
 import { skipPauses } from '../../../../support/skipped-pauses.js';
+import { replaceFs, systemError } from '../../../../support/replaced-fs.js';
 
 test('a backup reports damage of the node, keeps its own sound copy, and still saves what is new', async (t) => {
   const stage = await backedUp(t);
@@ -175,3 +177,21 @@ test('erased personal data leaves the backup in a daily run, although the node h
   t.false(await isInNextBackup('the former name'));
   await requireIntact(t, stage);
 });
+
+test.serial(
+  'a fault of the backup’s disk while an old file is mended is not blamed on the node',
+  async (t) => {
+    const stage = await backedUp(t, TILE_WIDTH);
+    const file = join(stage.to, entriesPath(0));
+    rmSync(file);
+    const { openSync } = fs;
+    const restore = replaceFs(t, fs, 'openSync', (...given: Parameters<typeof openSync>): number => {
+      if (given[0] !== file || !existsSync(file)) return openSync(...given);
+      // Only the reading back fails, so the backup has a sound copy afterwards.
+      restore();
+      throw systemError('EIO');
+    });
+    const error = await t.throwsAsync(stage.backUp(), { message: /EIO/ });
+    t.notRegex(codeOf(error) ?? '', /NODE_DAMAGED/);
+  },
+);
