@@ -332,3 +332,14 @@ for (const [version, offset, accuracyMs, remark] of [
     t.is(verdict?.reason.en.split('the stated accuracy is ')[1], remark);
     for await (const { faults } of verifyCoverage(tsa.log(), tsa.trust)) t.deepEqual(faults, []);
   });
+
+test('at version 9, a No awaits no decision, although a doubt about that time is proposed', async (t) => {
+  // The lease of the only audit ended long before the token.
+  const scene = new RecordingScene(9).pass(-200).idle(1);
+  const { tsa } = scene;
+  const { now } = tsa.cluster;
+  tsa.sendReport({ report: 'tokenFault', at: now, from: made.earliest - S, until: now, offset: S });
+  const judged = judge(scene, await scene.files());
+  t.true(judged.doubts.awaitsDecision);
+  t.like(verdictOfMoment(judged), { answer: 'no', awaitsDecision: undefined });
+});
