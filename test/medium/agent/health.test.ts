@@ -2,6 +2,7 @@
 
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
+import { PassThrough } from 'node:stream';
 import test from 'ava';
 import { healthStatus } from '#agent/core/health.js';
 import { OtherProgramWatch } from '#agent/core/other-program.js';
@@ -203,4 +204,18 @@ test('the findings of an agent include its clone', (t) => {
   agent.monitor.published({ ...snapshot, statistics }, null);
   agent.run(5);
   t.deepEqual(agent.findings, ['problem CERTIFICATE_SHARED']);
+});
+
+test('the status server holds 4096 silent connections, and closes the oldest for a further one', (t) => {
+  const server = createStatusServer({} as SharedState, [], () => undefined);
+  // Streams stand in for sockets, of which a process may not be allowed so many.
+  const connections = Array.from({ length: 4_097 }, (_, remotePort) =>
+    Object.assign(new PassThrough(), { remotePort }),
+  );
+  t.teardown(() => {
+    for (const connection of connections) connection.destroy();
+  });
+  for (const connection of connections) server.emit('connection', connection);
+  const closed = connections.filter(({ destroyed }) => destroyed).map(({ remotePort }) => remotePort);
+  t.deepEqual(closed, [0]);
 });
