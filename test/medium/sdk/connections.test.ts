@@ -6,6 +6,10 @@ import { NS_PER_S } from '#base/time/types.js';
 import { rootKeyHash } from '#evidence/roots.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
 import type { SdkError } from '#sdk/index.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { Directory } from '#sdk/core/directory.js';
+import { NodePool } from '#sdk/node-pool.js';
+import { checkOptions } from '#sdk/options.js';
 import { genesisFixture, signGenesis } from '../../support/evidence/genesis-fixture.js';
 import { until } from '../../support/rpc/fake-node.js';
 import {
@@ -14,7 +18,7 @@ import {
   firstReport,
   startWithUnlistedNode,
 } from '../../support/sdk/connected-tsa.js';
-import { startCluster } from '../../support/sdk/real-cluster.js';
+import { RealCluster, startCluster } from '../../support/sdk/real-cluster.js';
 
 test.serial(
   'a client takes no certificate and no node under a distrusted root, also after a restart',
@@ -63,4 +67,24 @@ test.serial('the units and the withheld tokens that a program reports reach its 
   t.like((await firstReport(cluster, 'wrongTokens')).report, withheld);
   t.like((await firstReport(cluster, 'unitReport')).report, { signerProblem: 'unregistered' });
   t.like(client.deviceState(), { takesWrongTokens: true });
+});
+
+test.serial('a session that its node ends without an error is reported as lost', async (t) => {
+  const cluster = new RealCluster();
+  cluster.host = () => ({
+    open: (_caller, _send, end) => ({ receive: () => end(null), closed: () => undefined }),
+  });
+  const options = checkOptions((await startCluster(t, ['n1'], cluster)).options);
+  const directory = new Directory({ ...options, verifier: nodeVerifier, isAddress: () => true });
+  const pool = new NodePool(options, directory, () => undefined);
+  t.teardown(() => pool.close());
+  // A whole client would hide the fault, because it also gives up a session that stays silent.
+  const losses: unknown[] = [];
+  const session = pool.openSession('n1', {
+    received: () => undefined,
+    lost: (failure) => losses.push(failure),
+  });
+  session.send({ kind: 'hello', session: new Uint8Array(16), software: 'test' });
+  await until(() => losses.length > 0, 'the end of the session');
+  t.deepEqual(losses, [null]);
 });

@@ -155,3 +155,11 @@ test.serial(
     t.is(await lock.beat(), 'another program');
   },
 );
+
+test.serial('a client that has closed asks no node for the time', async (t) => {
+  const { pool, channel } = await poolWithLostNode(t);
+  const survey = mock.method(channel, 'survey');
+  pool.close();
+  t.is(await pool.answerOf('n1'), null);
+  t.is(survey.mock.callCount(), 0);
+});
