@@ -1,5 +1,6 @@
 /** Certificates of nodes that run out, or are renewed, while the cluster runs: on real sockets. */
 
+import type { TLSSocket } from 'node:tls';
 import test, { type ExecutionContext } from 'ava';
 import { freePorts } from '#lab/ports.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';
@@ -9,6 +10,7 @@ import { RpcError } from '#platform/wire/rpc-error.js';
 import {
   checkMemberChain,
   inMemoryCertificates,
+  MemberCertificates,
   type KnownCertificates,
 } from '#rpc/peers/member-certificates.js';
 import { createPeerNetwork, type PeerEvent } from '#rpc/peers/peers.js';
@@ -216,4 +218,21 @@ test.serial('the chain of a member may have expired, but must once have been val
   t.notThrows(checkUnder(leaf.notAfter - DAY_S, leaf.notAfter + DAY_S));
   t.throws(checkUnder(leaf.notAfter + 1, leaf.notAfter + DAY_S), { code: 'EXPIRED' });
   t.throws(checkUnder(leaf.notBefore - DAY_S, leaf.notBefore - 1), { code: 'EXPIRED' });
+});
+
+test.serial('an expired certificate that names another cluster is refused, even with a member’s key', (t) => {
+  const spki = spkiOf(generateKey('ecdsa-p256'));
+  const members = new MemberCertificates({
+    clusterId,
+    trustAnchors: [cluster.rootDer],
+    registeredKey: () => spki,
+    known: inMemoryCertificates(),
+  });
+  const refusalOf = (named: string): Error | null => {
+    const identity = { clusterId: named, role: 'node', name: 'n2' } as const;
+    const raw = cluster.authority.issue({ identity, purpose: 'tls', spki, ...ended });
+    return members.refusal({ getPeerCertificate: () => ({ raw }) } as unknown as TLSSocket, 'client');
+  };
+  t.is(refusalOf(clusterId), null);
+  t.regex(refusalOf('other.test')?.message ?? '', /is not a node of/);
 });
