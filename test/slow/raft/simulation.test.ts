@@ -45,6 +45,10 @@ test('a leader without a vote, or a witness, hands over safely (seeds 1003482 an
   for (const seed of [1_003_482, 1_005_156]) t.deepEqual(runScenario(seed).violations, []);
 });
 
+test('a world empties no voter while another is still reading its log (seed 142004988)', (t) => {
+  t.deepEqual(runScenario(142_004_988).violations, []);
+});
+
 test('a seed is one world: run twice, everything happens at the same instants', (t) => {
   for (let seed = 1; seed <= runs(10, 2); seed++) {
     const first = runScenario(seed);

@@ -148,7 +148,10 @@ export class Reconfigurer {
     const agreed = nodes.every((node) => {
       const known = node.raft?.membership();
       const participation = node.raft?.status().participation;
-      return participation === 'outside' || (known?.index === index && known?.committed === true);
+      // A voter calls itself outside until it has read its log, which may hold a change that needs the victim.
+      if (participation === 'outside')
+        return !current.voters.some((voter) => this.#world.identity(voter) === node);
+      return known?.index === index && known?.committed === true;
     });
     if (victim === undefined || !agreed || current.outgoing !== null) return null;
     const stays = (voter: Voter): boolean => {
