@@ -38,7 +38,8 @@ export const RELEASE_0_9 = '6440d5b1';
 export const RELEASE_0_10 = '8709e1f3';
 export const RELEASE_0_11 = '7184d90d8';
 export const RELEASE_0_12 = 'a4db64ff4';
-export const LAST_RELEASE = '3bc185b7b';
+export const RELEASE_0_13 = '3bc185b7b';
+export const LAST_RELEASE = '15b83e358';
 export const ALL_RELEASES = [
   ...Object.values(RELEASES),
   RELEASE_0_8,
@@ -46,6 +47,7 @@ export const ALL_RELEASES = [
   RELEASE_0_10,
   RELEASE_0_11,
   RELEASE_0_12,
+  RELEASE_0_13,
   LAST_RELEASE,
 ] as const;
 export type ReleasedVersion = keyof typeof RELEASES;
