@@ -237,7 +237,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'TSAs of {{ $labels.job }} without a certificate in force, which may not issue: {{ $value }} ({{ $labels.state }}).'
+          summary: 'TSAs of {{ $labels.job }} without a certificate in force, which may not issue: {{ $value }} ({{ $labels.state }}). Run taactl doctor.'
           runbook: docs/reference/findings.md#tsas
       # Other sites take the audits over, so TaaTsaWithoutCertificate stays silent about a firewall or a password at one site.
       - alert: TaaTokenAuditsFail

@@ -563,7 +563,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: taa, state: expired, severity: warning }
             exp_annotations:
-              summary: 'TSAs of taa without a certificate in force, which may not issue: 2 (expired).'
+              summary: 'TSAs of taa without a certificate in force, which may not issue: 2 (expired). Run taactl doctor.'
               runbook: docs/reference/findings.md#tsas
 
   - name: a link between two followers is broken
@@ -1041,11 +1041,11 @@ tests:
         exp_alerts:
           - exp_labels: { job: taa, state: expired, severity: warning }
             exp_annotations:
-              summary: 'TSAs of taa without a certificate in force, which may not issue: 1 (expired).'
+              summary: 'TSAs of taa without a certificate in force, which may not issue: 1 (expired). Run taactl doctor.'
               runbook: docs/reference/findings.md#tsas
           - exp_labels: { job: taa, state: failed, severity: warning }
             exp_annotations:
-              summary: 'TSAs of taa without a certificate in force, which may not issue: 1 (failed).'
+              summary: 'TSAs of taa without a certificate in force, which may not issue: 1 (failed). Run taactl doctor.'
               runbook: docs/reference/findings.md#tsas
 
   - name: a renewal that takes half an hour raises no alert, and one that never takes over does
