@@ -17,7 +17,7 @@ import { contradictionClause } from './contradiction-messages.js';
 import { doubtLines, doubtReason, missingLines, missingNames } from './findings-messages.js';
 import { besideUnknownPartner, groupLines, groupReason } from './group-messages.js';
 import { partsOf, type Part } from './part-messages.js';
-import { plainYes, shownAnswer, yesByAudits, type Shown } from './plain-yes.js';
+import { plainYes, shownAnswer, yesByAudits, yesBySpotChecks, type Shown } from './plain-yes.js';
 import { checkAgain, prospectsOf } from './prospects.js';
 import { asSentences, nextStep } from './reason.js';
 import { refusalReason, type Refusal } from './refusal-messages.js';
@@ -51,7 +51,7 @@ export interface AnswerWords {
 export const answers: Readonly<Record<Shown<Answer>, readonly [AnswerWords['tone'], Bilingual]>> = {
   yes: plainYes,
   yesByAudits,
-  yesWithoutInterlock: ['good', bilingual('Yes, without interlock', 'はい（インターロックなし）')],
+  yesWithoutInterlock: yesBySpotChecks,
   provisional: ['doubt', bilingual('Provisional', '暫定')],
   inDoubt: ['bad', bilingual('In doubt', '疑義あり')],
   no: ['bad', bilingual('No', 'いいえ')],
@@ -59,7 +59,7 @@ export const answers: Readonly<Record<Shown<Answer>, readonly [AnswerWords['tone
   altered: ['bad', bilingual('Altered', '改変あり')],
 };
 
-const provisionalWithoutInterlock = bilingual('Provisional, without interlock', '暫定（インターロックなし）');
+const provisionalBySpotChecks = bilingual('Provisional, by spot checks', '暫定（抜き取り検査）');
 
 const withHeadword = (word: Bilingual, { en, ja }: Bilingual): Bilingual =>
   bilingual(`${word.en}: ${en}.`, `${word.ja}：${ja}。`);
@@ -88,7 +88,7 @@ export function describeMoment(judged: JudgedMoment, name: string | null = null)
     ...(signer === null ? [] : [notChecked]),
   ];
   const shown = signer === null ? judged.answer : shownAnswer(judged.answer, isConfirmed(judged.record));
-  const prospects = signer === null ? [] : prospectsOf(judged, answers.yesWithoutInterlock[1]);
+  const prospects = signer === null ? [] : prospectsOf(judged);
   const qualifiers = [
     ...(prospects.length === 0 ? [] : [checkAgain, ...prospects]),
     ...qualifiersOf(judged),
@@ -280,7 +280,7 @@ function headwordOf(
   answer: Shown<Answer>,
 ): Bilingual {
   const [, word] = answers[answer];
-  if (answer === 'provisional') return withoutInterlock ? provisionalWithoutInterlock : word;
+  if (answer === 'provisional') return withoutInterlock ? provisionalBySpotChecks : word;
   if (!covered || closed === undefined) return word;
   const { en, ja } = asKnownAtClosing(closed);
   return bilingual(`${word.en}, ${en}`, `${word.ja}（${ja}）`.replace('）（', '。'));

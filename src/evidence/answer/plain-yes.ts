@@ -15,5 +15,5 @@ export const shownAnswer = <Answer>(answer: Answer, isConfirmed: boolean | undef
 
 export const plainYes = ['good', bilingual('Yes', 'はい')] as const;
 export const yesByAudits = ['good', bilingual('Yes, by audits', 'はい（監査による）')] as const;
-/** What the holder of a document reads for `yesWithoutInterlock`, who knows nothing of interlocks. */
+/** What people read for `yesWithoutInterlock`. */
 export const yesBySpotChecks = ['good', bilingual('Yes, by spot checks', 'はい（抜き取り検査）')] as const;

@@ -12,15 +12,12 @@ import type { Bilingual, Clause } from './text.js';
 
 export const checkAgain = nextStep('check again with newer evidence', '新しい証拠で検証し直してください');
 
-/**
- * The clause continues the next step, as in "Check again after 4 January. The answer can then become Yes."
- * @param bySpotChecks the reader's word for a yes without interlock
- */
-export function prospectClause(
-  token: { readonly withoutInterlock: boolean; readonly isConfirmed: boolean },
-  bySpotChecks: Bilingual = yesBySpotChecks[1],
-): Clause {
-  const best = token.withoutInterlock ? bySpotChecks : token.isConfirmed ? plainYes[1] : yesByAudits[1];
+/** The clause continues the next step, as in "Check again after 4 January. The answer can then become Yes." */
+export function prospectClause(token: {
+  readonly withoutInterlock: boolean;
+  readonly isConfirmed: boolean;
+}): Clause {
+  const [, best] = token.withoutInterlock ? yesBySpotChecks : token.isConfirmed ? plainYes : yesByAudits;
   const en = best === plainYes[1] ? best.en : `only "${best.en}"`;
   const step = nextStep(
     `the answer can then become ${en}`,
@@ -33,13 +30,15 @@ export type Prospects = Pick<JudgedMoment, 'missing' | 'withoutInterlock'> &
   Partial<Pick<JudgedMoment, 'record' | 'inForce'>>;
 
 /** Empty unless the answer is provisional, and can become final. */
-export function prospectsOf(
-  { missing, withoutInterlock, record = null, inForce = null }: Prospects,
-  bySpotChecks?: Bilingual,
-): readonly Bilingual[] {
+export function prospectsOf({
+  missing,
+  withoutInterlock,
+  record = null,
+  inForce = null,
+}: Prospects): readonly Bilingual[] {
   if (missing.length === 0) return [];
   // No later evidence supplies a missing record, or settles the permission of an audit that does not count restrictions.
   const isNeverSettled = !withoutInterlock && inForce !== null && !countsRestrictions(inForce);
   if (missing.includes('record') || isNeverSettled) return [];
-  return [prospectClause({ withoutInterlock, isConfirmed: isConfirmed(record) }, bySpotChecks)];
+  return [prospectClause({ withoutInterlock, isConfirmed: isConfirmed(record) })];
 }

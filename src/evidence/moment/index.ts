@@ -14,7 +14,7 @@
  * order could still be recorded late.
  *
  * A TSA that is audited by token has no lease. Only two passes that lie close together vouch for its clock,
- * and its yes is "without interlock".
+ * and its yes is "by spot checks".
  *
  * What was found out later about keys, clocks and lost records comes from a *doubts file*.
  *

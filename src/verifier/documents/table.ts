@@ -5,7 +5,7 @@ import { safeText } from '#base/safe-text.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import { answers, type AnswerWords } from '#evidence/answer/messages.js';
-import { yesBySpotChecks, shownAnswer, type Shown } from '#evidence/answer/plain-yes.js';
+import { shownAnswer, type Shown } from '#evidence/answer/plain-yes.js';
 import { asSentences } from '#evidence/answer/reason.js';
 import {
   bilingual,
@@ -31,7 +31,7 @@ export const headwords: Readonly<Record<Shown<RowAnswer>, readonly [AnswerWords[
   signedLater: ['good', bilingual('Signed later', '後から署名')],
   yes: answers.yes,
   yesByAudits: answers.yesByAudits,
-  yesWithoutInterlock: yesBySpotChecks,
+  yesWithoutInterlock: answers.yesWithoutInterlock,
   provisional: answers.provisional,
   noStamp: ['doubt', bilingual('No stamp', 'タイムスタンプなし')],
   noEvidence: ['doubt', bilingual('No evidence', '証拠なし')],

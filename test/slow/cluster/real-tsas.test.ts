@@ -161,10 +161,10 @@ async function followGuide(
   // On a busy machine the other sites may miss their turns, and the last site takes over. The simulator checks the turns.
   t.regex(
     answer,
-    /^Provisional, without interlock: the clock was vouched for by audits from (two sites|one site)/,
+    /^Provisional, by spot checks: the clock was vouched for by audits from (two sites|one site)/,
   );
   t.regex(answer, /^signer +Yes: the token was signed by CN=Example Unit 1/m);
-  t.regex(shell(verify), /^Provisional, without interlock: /);
+  t.regex(shell(verify), /^Provisional, by spot checks: /);
   const page = readFileSync(join(findPackageRoot(), 'docs', GUIDE), 'utf8');
   const outputs = [...page.matchAll(/```sh run\n[^`]*```\n\n```text\n([^`]*)```/g)];
   t.is(outputs.length, 3);

@@ -113,7 +113,7 @@ test('cert verify and verify.html name the same outside time-stamp, and ask for 
   const verified = await verify(...trusting, '--final');
   t.is(verified.code, 0, verified.err);
   for (const text of [verified.out, page(file, roots), page(file, first.root)])
-    t.regex(text, /Yes, without interlock[^]*The log held audits 1 and 2 at [^]*First[^]*LATE: /);
+    t.regex(text, /Yes, by spot checks[^]*The log held audits 1 and 2 at [^]*First[^]*LATE: /);
   t.like((await verify(...trusting, '--output', 'json')).json(), {
     anchors: { audits: [{ sequence: 1, anchor: { signer: 'First', timing: 'late' } }], refused: [] },
   });

@@ -114,9 +114,9 @@ test('the answer without interlock says whether two sites audited', async (t) =>
   const one = new TokenStory().passAgain('n1').settle();
   const { title, tone } = describeMoment(await answerAbout(two));
   t.is(tone, 'good');
-  t.regex(title.en, /^Yes, without interlock: .* from two sites/);
-  t.regex(title.ja, /^はい（インターロックなし）：.*2 つの拠点/);
-  t.regex(describeMoment(await answerAbout(one)).title.en, /^Yes, without interlock: .* from one site/);
+  t.regex(title.en, /^Yes, by spot checks: .* from two sites/);
+  t.regex(title.ja, /^はい（抜き取り検査）：.*2 つの拠点/);
+  t.regex(describeMoment(await answerAbout(one)).title.en, /^Yes, by spot checks: .* from one site/);
   t.regex(lineOf(await answerAbout(one), 'sites') ?? '', /rest on that site alone/);
 });
 
@@ -156,7 +156,7 @@ test('without interlock, the answer waits for a doubts file, and for an audit tw
   const [bracket] = await story.evidence();
   const judged = judge(story, [bracket]);
   t.like(judged, { answer: 'provisional', covered: true, missing: ['settlement', 'doubts'] });
-  t.regex(describeMoment(judged).title.en, /^Provisional, without interlock: /);
+  t.regex(describeMoment(judged).title.en, /^Provisional, by spot checks: /);
   t.regex(lineOf(judged, 'missing') ?? '', /no stop or failed audit was recorded late/);
   story.wait(2n * DAY - 20n * S);
   story.tsa.audit();
@@ -201,7 +201,7 @@ test('a certificate by token says that there is no interlock, also in verify.htm
   const audit = verifyCertificateBundle(null, receipt, source.trust, nodeVerifier);
   const judged = audit.ok ? judgeCertificate(audit, [doubts], source.trust, nodeVerifier) : audit;
   if (!judged.ok) throw new Error(judged.message);
-  t.regex(describeCertificate(judged).title.en, /^Yes, without interlock: the certificate is genuine/);
+  t.regex(describeCertificate(judged).title.en, /^Yes, by spot checks: the certificate is genuine/);
   const files = [source.genesisFile, receipt, doubts].map(recognise);
   const page = JSON.stringify(answerOf(examine({ files, at: '', published: '' }), taiNs(tsa.cluster.now)));
   t.regex(page, /By 2 RFC 3161 tokens with a resolution of 1(\.0+)?\ss, without interlock/);
