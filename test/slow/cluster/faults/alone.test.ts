@@ -92,7 +92,7 @@ test.serial(
       const silence = Number(/for (\d+) ns/.exec(record.get('detail') as string)?.[1]);
       const peer = record.get('node') as string;
       t.log(`${peer} noticed after ${(silence / 1e6).toFixed(0)} ms`);
-      // test/slow/clock/core/peers.test.ts checks the upper limit, in virtual time.
+      // test/medium/clock/core/peers.test.ts checks the upper limit, in virtual time.
       t.true(silence >= Number(peerTuning.silentNs), `after ${silence} ns`);
     }
   },
