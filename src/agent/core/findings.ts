@@ -62,14 +62,8 @@ const signerFindings: Partial<Record<SignerVerdict, AgentFinding>> = {
 export function tokenFindings(facts: TokenFacts): readonly AgentFinding[] {
   const { device, tsa, awaitedUnits, unrecordedFaults } = facts;
   const findings = [...unitFindings(facts), ...(tsa === null ? [] : tsaFindings(tsa)), ...endFindings(facts)];
-  if (awaitedUnits.length > 0) {
-    const remedy =
-      device?.takesReports === true
-        ? 'tell the operator of the TAA the SHA-256 by another channel'
-        : 'the TAA takes no announcements now, so send its operator the certificate';
-    const units = awaitedUnits.slice(0, MAX_ANNOUNCED_UNITS).join(', ');
-    findings.push(finding('note', 'UNIT_AWAITS_APPROVAL', `not registered yet: ${units}; ${remedy}`));
-  }
+  if (awaitedUnits.length > 0)
+    findings.push(finding('note', 'UNIT_AWAITS_APPROVAL', awaitedText(awaitedUnits, device)));
   if (unrecordedFaults > 0)
     findings.push(
       finding(
@@ -79,6 +73,19 @@ export function tokenFindings(facts: TokenFacts): readonly AgentFinding[] {
       ),
     );
   return findings;
+}
+
+/**
+ * Before a node has listed the registered units, the agent cannot know whether a unit is among them. The note appears all the same,
+ * because people and scripts take its absence as the approval.
+ */
+function awaitedText(awaitedUnits: readonly string[], device: DeviceStateMessage | null): string {
+  const units = awaitedUnits.slice(0, MAX_ANNOUNCED_UNITS).join(', ');
+  if (device === null) return `no node has said yet whether these units are registered: ${units}`;
+  const remedy = device.takesReports
+    ? 'tell the operator of the TAA the SHA-256 by another channel'
+    : 'the TAA takes no announcements now, so send its operator the certificate';
+  return `not registered yet: ${units}; ${remedy}`;
 }
 
 /** From the order on, because joining another TAA takes weeks. After the end, the closed interlock says what is left to do. */

@@ -118,6 +118,16 @@ test('with nodes that name no units, tokens pass unless a registered unit is req
   t.deepEqual(gateWith(null).findings(), ['note UNITS_UNKNOWN']);
 });
 
+test('the agent calls a unit unregistered only after a node has listed the registered units', (t) => {
+  const noteOf = (device: DeviceStateMessage | null) =>
+    tokenFindings({ device, tsa: null, awaitedUnits: ['59b9'], unrecordedFaults: 0, now: NOON_S }).find(
+      ({ code }) => code === 'UNIT_AWAITS_APPROVAL',
+    )?.message;
+  t.is(noteOf(null), 'no node has said yet whether these units are registered: 59b9');
+  t.regex(noteOf({ ...deviceWith(unit), takesReports: true }) ?? '', /^not registered yet: 59b9; tell/);
+  t.regex(noteOf({ ...deviceWith(unit), takesReports: false }) ?? '', /takes no announcements/);
+});
+
 test('an old token closes the gate only if it has the nonce of the probe', (t) => {
   const { check, outcome, findings } = gateWith(deviceWith(unit));
   const old = responseOf(unit, -60_000);
