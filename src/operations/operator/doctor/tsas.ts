@@ -141,6 +141,16 @@ export const untriedNodes = ({ service }: Status): readonly string[] =>
         .filter((counts) => counts.reached === 0 && !isUnreachable(counts, service.connected))
         .map(({ node }) => node);
 
+/** The note names no total: the nodes leave out stopped and failing TSAs, so their total would differ from that of `tsaSummary`. */
+const withoutLease = (count: number): DoctorFinding =>
+  found('withoutLease', null, {
+    en:
+      count === 1
+        ? 'one TSA should have a lease, but has none'
+        : `${count} TSAs should have a lease, but have none`,
+    ja: `リースがあるはずの TSA のうち、${count} 台が発行できません`,
+  });
+
 /**
  * A TSA that is switched off, or that may not connect to some site, is its owner's choice, and so only a note.
  * @param best the leader's answer, if there is one
@@ -165,12 +175,7 @@ export function tsaFindings(best: Status): readonly DoctorFinding[] {
     ),
     ...(leased === expected || best.warningSubjects.includes('SERVICE_LOST')
       ? []
-      : [
-          found('withoutLease', null, {
-            en: `${expected - leased} of ${expected} TSAs may not issue for want of a lease`,
-            ja: `${expected} 台中 ${expected - leased} 台の TSA が発行できません`,
-          }),
-        ]),
+      : [withoutLease(expected - leased)]),
     ...reach
       .filter((counts) => isUnreachable(counts, connected))
       .map(({ node, failed }) =>

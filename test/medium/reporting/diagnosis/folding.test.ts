@@ -363,3 +363,12 @@ test('a lost quorum explains an ended lease, but not a failed audit', (t) => {
     ['b'],
   );
 });
+
+test('the note about missing leases names no total, which would leave out the failing TSAs', (t) => {
+  const noteOf = (expected: number, leased: number): string | undefined => {
+    const service = { expected, leased, connected: leased, reach: [] };
+    return messagesOf(summaryOf(names.map((node) => seen(node, { service })))).at(-1);
+  };
+  t.regex(noteOf(2, 1) ?? '', /note: one TSA should have a lease, but has none\./);
+  t.regex(noteOf(5, 3) ?? '', /note: 2 TSAs should have a lease, but have none\./);
+});
