@@ -79,8 +79,13 @@ interface OtherHead {
   readonly checkpoint: Checkpoint;
 }
 
+export interface NodeAuditReport extends AuditReport {
+  /** The other nodes whose newest checkpoint was held against the verified tree, whatever the result. */
+  readonly comparedWith: readonly string[];
+}
+
 /** @throws RpcError when the primary node cannot be read */
-export async function auditNode(options: NodeAuditOptions): Promise<AuditReport> {
+export async function auditNode(options: NodeAuditOptions): Promise<NodeAuditReport> {
   const audit = new NodeAudit(options);
   return audit.run();
 }
@@ -107,7 +112,7 @@ class NodeAudit {
     this.#earlier = new KeptCheckpoints([...options.earlier, ...(this.#keeper?.kept ?? [])]);
   }
 
-  async run(): Promise<AuditReport> {
+  async run(): Promise<NodeAuditReport> {
     const { primary, others } = this.#options;
     const { note: newestNote, members } = await primary.reader.checkpoint();
     const newest = this.#verifyCheckpoint(`${primary.node}: newest checkpoint`, newestNote, members);
@@ -116,6 +121,7 @@ class NodeAudit {
     const heads = (
       await Promise.all(others.map((other) => this.#otherHead(other, former.includes(other.node))))
     ).filter((head) => head !== undefined);
+    const comparedWith: string[] = [];
     if (newest !== null) {
       this.#addTarget(newest, `${primary.node}: checkpoint of size ${newest.size}`, 'rootMismatch');
       for (const head of heads) {
@@ -139,7 +145,7 @@ class NodeAudit {
       if (fault !== null) this.#addFinding(damage('leafRefused', `leaf ${newest.size - 1}`, fault));
       await this.#bodies(heads.filter((head) => head !== null));
       for (const head of heads) {
-        if (head !== null && head.checkpoint.size > newest.size) await this.#checkConsistency(head, newest);
+        if (head !== null && (await this.#finishComparison(head, newest))) comparedWith.push(head.node);
       }
       await this.#checkProofService(newest);
     }
@@ -156,6 +162,7 @@ class NodeAudit {
       ...(newest === null || isShorter ? {} : { checkpoint: newestNote }),
       records: this.#checks.counts,
       findings: this.#findings,
+      comparedWith,
       ...(this.#keeper === null ? {} : { state: this.#keeper.report }),
     };
   }
@@ -306,7 +313,10 @@ class NodeAudit {
     }
   }
 
-  async #checkConsistency(head: OtherHead, newest: Checkpoint): Promise<void> {
+  /** @returns whether the other node's checkpoint could be compared with the verified tree */
+  async #finishComparison(head: OtherHead, newest: Checkpoint): Promise<boolean> {
+    // The download has compared a smaller checkpoint, if it came that far.
+    if (head.checkpoint.size <= newest.size) return head.checkpoint.size <= this.#edge.size;
     const where = `${head.node}: ${newest.size} → ${head.checkpoint.size}`;
     try {
       const path = await head.reader.consistencyProof(newest.size, head.checkpoint.size);
@@ -314,8 +324,10 @@ class NodeAudit {
       if (!verifyConsistency(newest.size, size, path, newest.root, root)) {
         this.#addFinding(damage('fork', where, 'its log is not a continuation of this one'));
       }
+      return true;
     } catch (error) {
       this.#addFinding(gap('notReached', where, RpcError.from(error).message));
+      return false;
     }
   }
 

@@ -12,7 +12,8 @@ test('a log is verified from another node while the first is still fetching old 
   const { genesis, admin } = genesisFixture();
   const trusted = file('genesis', signGenesis(genesis, admin));
   const verified = await ask('audit', 'verify', '--genesis', trusted, '-o', 'json');
-  t.like(verified.json(), { downloadedFrom: 'n2', comparedWith: ['n1'] });
+  t.like(verified.json(), { downloadedFrom: 'n2' });
+  t.deepEqual(verified.json()['comparedWith'], [], 'a fake node has no valid checkpoint to compare');
 });
 
 test('a first node that is cut off does not hide what the others have on record', async (t) => {

@@ -190,13 +190,13 @@ async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> 
       ...anchors.document,
       trustedGenesis: hexOf(trusted.hash),
       downloadedFrom: primary.node,
-      comparedWith: others.map(({ node }) => node),
+      comparedWith: report.comparedWith,
     };
     print(session, flags, document, () =>
       reportTable(report, [
         ['genesis', hexOf(trusted.hash)],
         ['downloaded from', primary.node],
-        ['compared with', others.map(({ node }) => node).join(', ') || '-'],
+        ['compared with', report.comparedWith.join(', ') || '-'],
         ...anchors.rows,
       ]),
     );

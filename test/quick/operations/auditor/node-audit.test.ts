@@ -93,7 +93,14 @@ function threeNodes(alter: (leaf: Uint8Array) => Uint8Array = (leaf) => leaf) {
     const earlier = [{ name: 'kept.txt', note }];
     return auditNode({ genesis, primary: { node: 'n1', reader: shown(3) }, others: [], earlier });
   };
-  return { audit, cutOff, rewritten, noteOf, withheld, unproven, beside, bodyOf };
+  const against = (primary: RemoteLog, other: RemoteLog) =>
+    auditNode({
+      genesis,
+      primary: { node: 'n1', reader: primary },
+      others: [{ node: 'n2', reader: other }],
+      earlier: [],
+    });
+  return { shown, against, audit, cutOff, rewritten, noteOf, withheld, unproven, beside, bodyOf };
 }
 
 test('a log that is shorter than a saved checkpoint is reported as possibly rolled back, and no checkpoint is saved', async (t) => {
@@ -142,6 +149,15 @@ test('a node that goes away at the end of a verification leaves an incomplete re
   t.is(verdict, 'incomplete');
   t.is(head.size, 3);
   t.like(findings, [{ code: 'notReached', where: 'n1: proofs' }]);
+});
+
+test('a log counts as compared only with the nodes whose checkpoint was held against it', async (t) => {
+  const { audit, against, shown } = threeNodes();
+  t.deepEqual((await audit(3, 2, 4)).comparedWith, ['n2', 'n3']);
+  t.deepEqual((await audit(3, null, 3)).comparedWith, ['n3']);
+  const withoutProof = { ...shown(4), consistencyProof: () => Promise.reject(new RpcError('UNREACHABLE')) };
+  t.deepEqual((await against(shown(3), withoutProof)).comparedWith, []);
+  t.deepEqual((await against(shown(3, 2), shown(3))).comparedWith, [], 'the download ended before its size');
 });
 
 test('a node that withholds leaves gets the verdict incomplete, and its checkpoint is not saved', async (t) => {
