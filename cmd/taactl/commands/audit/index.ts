@@ -11,7 +11,8 @@ import { recordTypes } from '#state-machine/records.js';
 import { refusalReasons } from '#state-machine/refusals.js';
 import { hexOf } from '#base/bytes.js';
 import { csvOf } from '#base/csv.js';
-import { isErrorReason, reasonInfo } from '#platform/wire/reasons.js';
+import { isErrorReason } from '#platform/wire/reasons.js';
+import { pastMeaningOf } from './past-reasons.js';
 import { verifyCommand } from './verify.js';
 import { warnOfStaleLeapTable } from '../clock/answers.js';
 import { renderFitted } from '../../../shared/output/layout.js';
@@ -99,7 +100,7 @@ function meaningOf(view: RecordView | null): readonly (readonly [string, string]
   const refusals: Readonly<Record<string, string>> = refusalReasons;
   const meaning = textOf(view, 'type') === 'refused' ? refusals[reason] : undefined;
   if (meaning !== undefined) return [['which means', meaning]];
-  return isErrorReason(reason) ? [['which means', reasonInfo(reason).meaning]] : [];
+  return isErrorReason(reason) ? [['which means', pastMeaningOf(reason)]] : [];
 }
 
 // ---- reading -------------------------------------------------------------------------------------------------------

@@ -14,12 +14,13 @@ import { taiFromDate } from '#base/time/leap-table.js';
 import { taiNs, type TaiNs, DAY, NS_PER_S } from '#base/time/types.js';
 import { formatJstOf, formatUtcOf } from '#base/time/utc-label.js';
 import { hasFeature } from '#evidence/features.js';
-import { isErrorReason, reasonInfo } from '#platform/wire/reasons.js';
+import { isErrorReason } from '#platform/wire/reasons.js';
 import type { PastAuditQuery } from '#operations/auditor/evidence/history-queries.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
 import type { ListedDoubts } from '#operations/cluster-client/doubts.js';
 import { isOpenEnded, type Doubt } from '#evidence/doubts/doubt.js';
 import { dataDir, warnOfLogScan, type LogFlags } from '../audit/index.js';
+import { pastMeaningOf } from '../audit/past-reasons.js';
 import { warnOfStaleLeapTable } from '../clock/answers.js';
 import { lookUpDevice, nameOf, selectDevice } from '#operations/cluster-client/device-lookup.js';
 import { periodOf, periodOptions } from '../../cli/period.js';
@@ -233,7 +234,7 @@ function auditTable(audits: readonly Audit[]): string {
   if (audits.length === 0) return '';
   const reasons = [...new Set(audits.map(reasonOf))].filter(isErrorReason).sort();
   const meanings = [
-    ...reasons.map((reason) => `${reason}: ${reasonInfo(reason).meaning}\n`),
+    ...reasons.map((reason) => `${reason}: ${pastMeaningOf(reason)}\n`),
     ...[...new Set(audits.flatMap(({ doubts }) => doubts))].map(doubtText),
   ];
   return [renderTable(columns, audits), ...(meanings.length === 0 ? [] : ['\n', ...meanings])].join('');

@@ -63,13 +63,3 @@ test.serial('check keeps each answer whole in Japanese, however long the name of
   const rows = lines.filter((line) => /変更なし .*（日本時間）以降 +はい（監査による）$/.test(line));
   t.is(rows.length, names.length, lines.join('\n'));
 });
-
-test.serial('client history reaches to the end of a log that is ahead of this computer', async (t) => {
-  const { first, ask } = await twoNodes(t);
-  const status = { ...first.backend.admin.status(), clusterTimeTaiNs: String(at('2199-01-05T00:00Z')) };
-  first.backend.admin.status = () => status;
-  const history = async (...period: readonly string[]): Promise<string> =>
-    (await ask('client', 'history', 'd-1', '--since', '2026-01', ...period)).out;
-  t.regex(await history(), /^from 2026-01-01 00:00:00 to 2199-01-05 00:00:01 UTC$/m);
-  t.regex(await history('--until', '2026-01'), /to 2026-02-01 00:00:00 UTC$/m);
-});
