@@ -229,38 +229,38 @@ async function setUpTsa(): Promise<void> {
       new $unit -CA unit-ca.crt -CAkey unit-ca.key -addext extendedKeyUsage=critical,timeStamping -addext basicConstraints=CA:false
     done
     cp unit-1.key unit.key && cp unit-1.crt unit.crt
-    sudo systemd-run --unit=tsa --uid=$USER --same-dir python3 openssl-tsa.py
-    sudo apt install chrony`);
+    sudo systemd-run --unit=tsa --uid=$USER --same-dir python3 openssl-tsa.py`);
   await tsa.receive(await currentPackage('taa-agent'));
-  await tsa.run(`sudo ${inlineCommand('tsa/agent.md', 'apt install ./')}`);
 }
 
-test.serial('joining.md and agent.md: a TSA joins, and its gate opens', async (t) => {
+test.serial('joining.md: a TSA joins, and its gate opens', async (t) => {
   await setUpTsa();
+  await joining.type(tsa, 'apt install');
   const FINGERPRINT = hashIn(await joining.type(tsa, 'taa-agent request'));
   await tsa.carry('.', 'tsa.csr', authority, '.');
   await joining.type(authority, 'ca issue');
   await authority.carry('.', 'issued tsa.csr', office, '.');
   const HASH = hashIn(await joining.type(office, '--certificate', { FINGERPRINT }), 'genesis');
+  // The machines reach no mail server, so a notice to this address would wait.
+  await office.run(filled(joining.read('subscriber set'), { ' --email ops@stamps.example': '' }));
   await office.carry('.', 'tsa-1.enrolment', tsa, '.');
   await tsa.run(joining.read('taa-agent enrol').replace(/[\da-f]{64}/, HASH));
+  await joining.type(tsa, 'makestep');
   await tsa.run(
-    `sudo tee -a /etc/taa-agent/agent.yaml <<'END'\n${block('tsa/agent.md', 'gate:', 'yaml')}END`,
+    `sudo tee -a /etc/taa-agent/agent.yaml <<'END'\n${block('tsa/joining.md', 'gate:', 'yaml')}END`,
   );
-  await agent.type(tsa, 'makestep');
-  t.is(joining.read('enable --now taa-agent'), agent.read('enable --now taa-agent'));
-  const [start = '', check = ''] = commandsOf(agent.read('enable --now taa-agent'));
+  const [start = '', check = ''] = commandsOf(joining.read('enable --now taa-agent'));
   await tsa.run(start);
   t.notRegex(await untilSuccess(tsa, check, /^ok +TOKENS/m), /^problem/m);
 });
 
-test.serial('agent.md: a document is stamped through the gate', async (t) => {
+test.serial('joining.md: a document is stamped through the gate', async (t) => {
   const document = new PdfDocument();
   document.text('Invoice 0412').end();
   await tsa.write('document.pdf', await buffer(document));
   // The guide asks to wait for the accuracy that the tokens state.
   await sleep(1_000);
-  t.regex(await agent.type(tsa, 'openssl ts -query'), /^Verification: OK$/m);
+  t.regex(await joining.type(tsa, 'openssl ts -query'), /^Verification: OK$/m);
   await tsa.carry('.', 'document.pdf document.tsr', office, 'documents');
 });
 
@@ -364,7 +364,7 @@ test.serial(
     await until('a new certificate', async () => (await sizeOfReceipts()) !== before, 300_000);
     await untilSuccess(
       tsa,
-      `mkdir -p later && cp document.pdf *.crt later && cd later\n${agent.read('openssl ts -query')}`,
+      `mkdir -p later && cp document.pdf *.crt later && cd later\n${joining.read('openssl ts -query')}`,
       /^Verification: OK$/m,
     );
     t.log(`the TSA stamped ${secondsSince(begunMs)} s after the power had returned`);
@@ -540,6 +540,7 @@ test.serial('every block of the four guides was typed, except those for other si
     'restic forget', // storage that only appends
     'chown -R taa-agent:', // a restored agent, whose store test/slow/agent/lost-records.test.ts restores
     '--authority lab-data', // a laboratory
+    'client ntp-keys', // nodes that serve NTP, as in ./options.test.ts and test/slow/agent/guide.test.ts
   ];
   const omitted = [operator, backup, joining, agent].flatMap((reader) => reader.omitted);
   t.deepEqual(

@@ -1,5 +1,5 @@
 /**
- * A TSA that does only what docs/guides/tsa/agent.md says, with real nodes: it joins, changes its unit, and then makes two mistakes.
+ * A TSA that does only what joining.md and agent.md of docs/guides/tsa say, with real nodes: it joins, changes its unit, and then makes two mistakes.
  * A plain clock joins beside it, as plain-clock.md says.
  */
 
@@ -95,6 +95,7 @@ test.before(async () => {
     directory: file('cluster'),
     sites: ['tokyo', 'osaka'],
     policy: new Map(),
+    ntp: true,
   });
   ends.push(() => cluster.close());
   tsa = await startTimeStampServer({ unit: first, wholeSeconds: true });
@@ -137,6 +138,7 @@ test.serial('a TSA that joins by the guide has its unit registered', async (t) =
   );
   t.regex(enrolled, /^unit +CN=Unit 1, until/m);
   t.regex(enrolled, /does not record its tokens, and that choice is for ever/);
+  t.regex(await operator(...argumentsInGuide('taactl client ntp-keys')), /^server 127\.0\.0\.1 port/m);
   t.regex(await agentCommand('enrol', /^genesis +(\w+)/m.exec(enrolled)?.[1]), /^This TSA is/);
   startAgent();
   await saveToken('first');

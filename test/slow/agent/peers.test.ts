@@ -95,7 +95,7 @@ test.after.always(async () => {
 });
 
 /** Runs the guide's block that time-stamps a file, at another port. @returns what `openssl ts` says of the response */
-function stampAsInGuide(port: number, page = 'guides/tsa/agent.md'): string {
+function stampAsInGuide(port: number, page = 'guides/tsa/joining.md'): string {
   const [block = ''] = runnableBlocks(page, 'run-with-openssl');
   const { out, err } = runInShell(block.replace(':8318', `:${port}`), directory, { no_proxy: '*' });
   return out + err;
@@ -123,7 +123,7 @@ testWith(
   'openssl ts verifies a token that has passed the gate, and reads timeNotAvailable after a stop',
   async (t) => {
     // On a busy machine the gate may be closed for a moment.
-    for (const page of ['guides/tsa/agent.md', 'ja/tsa/agent.md'])
+    for (const page of ['guides/tsa/joining.md', 'ja/tsa/joining.md'])
       await until(`a token by ${page}`, () => /^Verification: OK$/m.test(stampAsInGuide(ports.gate, page)));
     await whileStopped(() => {
       t.regex(stampAsInGuide(ports.gate), /status code: rejection, .*failure codes: timeNotAvailable/);
