@@ -69,6 +69,9 @@ test('the clock changes its state as the table of transitions says', (t) => {
     ['acquiring', 'too wide', assess({ halfWidthNs: 51n }), 'acquiring', 4],
     ['acquiring', 'in doubt among the peers', assess({ inDoubt: true }), 'acquiring', 4],
     ['acquiring', 'below the high-water mark', assess({ aboveHighWater: false }), 'acquiring', 4],
+    ['acquiring', 'carried by its standard', assess({ samples: 0, isCarried: true }), 'holdover', 4],
+    ['acquiring', 'resumed', assess({ samples: 0, isResumed: true }), 'synchronised', 4],
+    ['acquiring', 'resumed, but stale', assess({ ageNs: 601n, isResumed: true }), 'holdover', 4],
     ['synchronised', 'good', assess({}), 'synchronised', 4],
     ['synchronised', 'stale', assess({ ageNs: 601n }), 'holdover', 4],
     ['synchronised', 'above the sync limit', assess({ halfWidthNs: 11n }), 'holdover', 4],
@@ -76,6 +79,8 @@ test('the clock changes its state as the table of transitions says', (t) => {
     ['synchronised', 'above the hold limit', assess({ halfWidthNs: 51n }), 'outOfTolerance', 4],
     ['holdover', 'good', assess({}), 'synchronised', 4],
     ['holdover', 'stale', assess({ ageNs: 601n }), 'holdover', 4],
+    ['holdover', 'carried by its standard', assess({ isCarried: true }), 'holdover', 4],
+    ['holdover', 'the reference has jumped', assess({ waitsAfterJump: true }), 'holdover', 4],
     ['holdover', 'above the hold limit', assess({ halfWidthNs: 51n }), 'outOfTolerance', 4],
     ['outOfTolerance', 'good bound is not enough', assess({}), 'outOfTolerance', 4],
     ['outOfTolerance', 'sample', sample, 'acquiring', 5],
@@ -195,6 +200,23 @@ test('an absurd rate stays latched until an operator releases it, whatever sampl
   t.false(free.rateHeld);
 });
 
+test('a clock that waits for an operator does not acquire time again, whatever else happens to it', (t) => {
+  const after = (from: ClockMachine, ...events: MachineEvent[]): ClockMachine =>
+    events.reduce((current, event) => machineStep(current, event, limits).machine, from);
+  const disputed = after(machine('synchronised'), { ...disruption, reason: 'disputed' });
+  const rateHeld = after(machine('synchronised'), { kind: 'excessRate' });
+  const rows: [string, ClockMachine, MachineEvent][] = [
+    ['a dispute, then another disruption', disputed, disruption],
+    ['a dispute, then outvoted samples', disputed, { kind: 'reacquire' }],
+    ['a dispute, then a leap second is learnt', disputed, { kind: 'leapLearnt' }],
+    ['an absurd rate, then outvoted samples', rateHeld, { kind: 'reacquire' }],
+  ];
+  for (const [what, held, event] of rows) {
+    t.false(isServing(after(held, event, sample, assess({})).state), what);
+    t.is(after(held, event, released, sample, assess({})).state, 'synchronised', `${what}, and a release`);
+  }
+});
+
 test('three disruptions latch if they lie within one hour of wall time, four in two hours do not', (t) => {
   const minute = 60_000_000_000n;
   const at = (times: bigint[]): ClockState =>
@@ -210,6 +232,7 @@ test('three disruptions latch if they lie within one hour of wall time, four in 
   t.is(at([0n, 20n, 40n]), 'quarantined');
   t.is(at([0n, 40n, 80n, 120n]), 'disrupted');
   t.is(at([0n, 40n]), 'disrupted');
+  t.is(at([600n, 620n, 0n]), 'disrupted', 'the host’s clock was set back by ten hours');
 });
 
 test('the budget fills evenly, and gains nothing from a clock set back', (t) => {

@@ -63,6 +63,7 @@ test('the NTP server answers only valid client requests', (t) => {
     ['an empty MAC', signed(KEY).subarray(0, 52), keyed(true), 'unauthenticated'],
     ['a response', withFirstOctet(0x24), open, 'malformed'],
     ['a control message', withFirstOctet(0x26), open, 'malformed'],
+    ['version 2', withFirstOctet(0x13), open, 'malformed'],
     ['version 5', withFirstOctet(0x2b), open, 'malformed'],
     ['a short datagram', plain.subarray(0, 47), open, 'malformed'],
   ];
@@ -83,6 +84,16 @@ test('the server answers over UDP, and a port that is taken is an error', async 
   await t.throwsAsync(startNtpServer({ ...open, host: '127.0.0.1', port: server.port }), {
     code: 'EADDRINUSE',
   });
+});
+
+test('the bound of a served time is the longer side of the clock’s interval', (t) => {
+  const best = taiNs(TIME.posixNs);
+  const boundOf = (below: bigint, above: bigint) => {
+    const interval = { earliest: taiNs(best - below), latest: taiNs(best + above) };
+    return servedTimeOf({ ...interval, best, taiMinusUtc: 37, leap: 'none' }, 0)?.boundNs;
+  };
+  t.is(boundOf(5n, 9n), 9n);
+  t.is(boundOf(9n, 5n), 9n);
 });
 
 test('a leap second is announced on its day only, and no time is served in it or in doubt', (t) => {
