@@ -1,8 +1,9 @@
-/** Which people a node lets in: replicated state decides, at the moment of asking. */
+/** Whom a node lets in, which replicated state decides at the moment of asking, and when its clock may measure. */
 
 import test from 'ava';
-import { admissionRefusal } from '#node/core/sessions/admission.js';
-import { Cluster, clusterId, keyOf } from '../../../../support/state-machine/cluster.js';
+import { taiNs, type ClockReading } from '#base/time/types.js';
+import { admissionRefusal, clockRefusal } from '#node/core/sessions/admission.js';
+import { Cluster, MS, START, clusterId, keyOf } from '../../../../support/state-machine/cluster.js';
 import { appoint, personKey, raised } from '../../../../support/state-machine/people-story.js';
 
 const caller = (role: string, name: string, spki: Uint8Array) => ({
@@ -76,4 +77,28 @@ test('a suspended key of a device is refused as suspended, not as unregistered',
   );
   const other = caller('client', 'tsa1', keyOf('other'));
   t.is(admissionRefusal(cluster.stateMachine, other)?.reason, 'CREDENTIAL_NOT_REGISTERED');
+});
+
+test('a node measures only with a serving clock that is within the policy, and that nothing contradicts', (t) => {
+  const limit = 10n * MS;
+  const sound = {
+    state: 'synchronised',
+    peers: 'agree',
+    earliest: START - limit,
+    best: START,
+    latest: START + limit,
+  } as ClockReading;
+  const rows: [string, Partial<ClockReading>, string | undefined][] = [
+    ['a bound at the limit', {}, undefined],
+    ['in holdover, without news of the peers', { state: 'holdover', peers: 'unknown' }, undefined],
+    ['a bound beyond the limit', { latest: taiNs(START + limit + 1n) }, 'CLOCK_OUT_OF_TOLERANCE'],
+    ['a peer contradicts it', { peers: 'disagree' }, 'CLOCK_DISPUTED'],
+    ['an address of the reference contradicts it', { isQuestioned: true }, 'CLOCK_DISPUTED'],
+    // The state tells the operator more than the contradiction does.
+    ['quarantined, against a peer', { state: 'quarantined', peers: 'disagree' }, 'CLOCK_QUARANTINED'],
+    ['quarantined, against an address', { state: 'quarantined', isQuestioned: true }, 'CLOCK_QUARANTINED'],
+  ];
+  for (const [what, change, reason] of rows) {
+    t.is<unknown, unknown>(clockRefusal({ ...sound, ...change }, limit)?.reason, reason, what);
+  }
 });
