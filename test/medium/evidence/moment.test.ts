@@ -255,6 +255,35 @@ test('a stop counts from the time when it happened, even if it is recorded after
   }
 });
 
+test('a later stop does not make up for a stop that is left out of the evidence', async (t) => {
+  const tsa = new AuditedDevice();
+  const first = tsa.audit();
+  const stopAndPass = (): void => {
+    tsa.wait(MINUTE);
+    stop(tsa, 'its room was open');
+    release(tsa);
+    tsa.audit();
+  };
+  stopAndPass();
+  const beforeSecondStop = tsa.cluster.leaves.length;
+  stopAndPass();
+  const log = tsa.log();
+  const secondStop = await Promise.all(
+    tsa.cluster.steps
+      .filter(
+        ({ leaf, records }) => leaf !== null && leaf >= beforeSecondStop && records[0]?.has('restriction'),
+      )
+      .map(async ({ leaf }) => ({
+        index: leaf ?? 0,
+        ...(await log.inclusionProof(leaf ?? 0, await log.size())),
+      })),
+  );
+  t.is(secondStop.length, 2, 'the stop and its release');
+  t.true((await judged(tsa, first + 30n * S)).issuing.permitted);
+  const exchanged = await judged(tsa, first + 30n * S, (bracket) => ({ ...bracket, records: secondStop }));
+  t.like(exchanged.issuing, { permitted: false, because: 'RESTRICTED_BETWEEN' });
+});
+
 test('a stop by a node that never knew the time counts from two days before its record', async (t) => {
   const tsa = new AuditedDevice();
   const first = tsa.audit();

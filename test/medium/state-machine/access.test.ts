@@ -268,6 +268,7 @@ test('a device’s keys can overlap, are suspended at commit, and can be restore
   cluster.order('sven', { command: 'suspendCredential', device, spki, reason: 'lost' });
   t.like(cluster.audit(device, 1).outcome, { kind: 'voided', reason: 'CREDENTIAL_SUSPENDED' });
   t.is(cluster.measure('n1', byNext(2)).reason, 'NOT_SIGNED_BY_DEVICE');
+  t.like(cluster.stateMachine.judge(byNext(2)), { verdict: 'inconclusive', reason: 'CREDENTIAL_SUSPENDED' });
   t.true(cluster.order('sven', { command: 'restoreCredential', device, spki, reason: 'found' }).accepted);
   t.is(
     cluster.order('sven', { command: 'restoreCredential', device, spki, reason: '' }).reason,

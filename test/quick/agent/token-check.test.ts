@@ -138,6 +138,20 @@ test('an old token closes the gate only if it has the nonce of the probe', (t) =
   t.is(outcome(unit, 1_000), 'closedMeanwhile');
 });
 
+test('a token is withheld if the gate closed while the TSA made it, even if the gate is open again', (t) => {
+  const { check } = gateWith(deviceWith(unit));
+  check.probed(REQUEST, responseOf(unit, -60_000), openAt(1_000), openAt(1_000));
+  t.true(check.probing.isClosed);
+  // The TSA writes whole seconds, so it takes a probe on either side of a tick to confirm its clock.
+  for (const ms of [1_900, 2_100]) check.probed(REQUEST, responseOf(unit, ms), openAt(ms), openAt(ms));
+  t.false(check.probing.isClosed);
+  const response = responseOf(unit, 3_000);
+  const judgeAskedAt = (ms: number) =>
+    check.judge(readResponse(response) as Token, response, openAt(ms), openAt(3_000));
+  t.deepEqual(judgeAskedAt(999), { outcome: 'closedMeanwhile' });
+  t.is(judgeAskedAt(2_500), null);
+});
+
 test('a cached copy of a token that passed is withheld without a finding, and another old token is a finding', (t) => {
   const { check, outcome, findings } = gateWith(deviceWith(unit));
   const response = responseOf(unit, 0);
