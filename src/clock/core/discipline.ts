@@ -441,7 +441,7 @@ export class Discipline {
   }
 
   /**
-   * Acts on the outcome of a round of comparisons with the peers. ./peers.ts defines the verdicts. If this
+   * Acts on the outcome of a round of comparisons with the peers. ./peer-verdict.ts defines the verdicts. If this
    * clock is outvoted or disputed:
    * - A clock that serves time stops at once.
    * - A clock that does not serve yet is only kept from serving. But if the round also puts its oscillator in

@@ -1,16 +1,7 @@
 /**
  * Compares this node's clock with its peers' clocks in rounds. In a round the node queries all peers at once, and reaches a verdict when
  * all have answered or the window has closed. It never relies on what one peer says about another: whether B and C agree is computed from
- * their own responses.
- *
- * - *outvoted*: a majority of the voters agree with each other and contradict this node. Voters that do not serve yet count too: their
- *   bounds are just as valid, and otherwise one wrong serving clock could block them for ever.
- * - *disputed*: this node's bound contradicts that of a peer that is not outvoted, and no majority agrees with this node either. Nobody can
- *   tell which is right, so both stop.
- * - *doubted*: the same, but each of the two has a majority, or only their oscillators moved apart. Neither clock is used for measurements
- *   until a later round shows which is wrong.
- * - *agree*: a majority of the cluster, including this node, agrees.
- * - *unknown*: too few peers answer.
+ * their own responses. ./peer-verdict.ts defines the verdicts of a round.
  *
  * `agree` and `disputed` need two rounds in a row, because a step between two responses of one round looks like a dispute. `outvoted` and
  * `doubted` take effect at once. One or two lost datagrams do not end `agree`.
@@ -27,6 +18,14 @@ import {
   type PeerExchange,
   type Range,
 } from './peer-relation.js';
+import {
+  areComparable,
+  decideVerdict,
+  findFacts,
+  type Conflict,
+  type RoundVerdict,
+  type RoundViews,
+} from './peer-verdict.js';
 
 export interface MonitoredPeer {
   readonly name: string;
@@ -66,8 +65,6 @@ export const peerTuning = {
   deadlockNs: 1000n * NS_PER_MS,
 } as const;
 
-export type RoundVerdict = 'agree' | 'unknown' | 'outvoted' | 'disputed' | 'doubted';
-
 export type PeerNoteCode = 'peerSilent' | 'peerBack' | 'peerDisagrees' | 'peerAgrees';
 
 /** A change in the relation to one peer. Each becomes an event. */
@@ -84,16 +81,6 @@ export interface PeerNote {
 export interface QuietChange {
   readonly peer: string;
   readonly isQuiet: boolean;
-}
-
-/** The clocks that a round has compared. */
-export interface RoundViews {
-  readonly self: NodeView;
-  readonly selfVotes: boolean;
-  /** The other voters that have answered. */
-  readonly voters: readonly NodeView[];
-  /** Of all voters, whether they have answered or not. */
-  readonly majority: number;
 }
 
 export interface RoundOutcome {
@@ -154,17 +141,6 @@ interface Round {
   readonly begun: MonoNs;
   readonly wanted: boolean;
   readonly answers: Map<string, PeerExchange>;
-}
-
-/** Two nodes whose clocks cannot both be right, and why. */
-interface Conflict {
-  readonly a: number;
-  readonly b: number;
-  /** The two oscillators have moved apart. */
-  readonly oscillators: boolean;
-  /** The two served bounds contradict each other. This node's own claim counts even before it serves time. */
-  readonly promises: boolean;
-  readonly detail: string;
 }
 
 export class PeerMonitor {
@@ -341,61 +317,60 @@ export class PeerMonitor {
     return Math.floor(voters / 2) + 1;
   }
 
+  /** Every step but the facts and the verdict also updates what the monitor remembers, so each must run in every round. */
   #evaluateRound(round: Round, now: MonoNs, self: NodeView): RoundOutcome {
-    const views = [self];
-    const voters = new Set(this.#votes ? [0] : []);
+    const { answered, views } = this.#viewsOf(round, now, self);
+    const conflicts = this.#findConflicts(self, answered, now);
+    const newDispute = this.#findDisputedPeer(round);
+    const dispute = newDispute ?? this.#previousDispute;
+    this.#previousDispute = newDispute;
+
+    const facts = findFacts(views, conflicts);
+    const verdict = decideVerdict(facts, dispute !== null);
+
+    const isUndecided = verdict === 'doubted' && !facts.hasMajority;
+    const undecidedPeers = isUndecided ? facts.openObjections.map(({ b }) => b.name) : [];
+    const deadlock = this.#findDeadlock(round, now, undecidedPeers);
+    const notes = this.#peers.flatMap((peer) => {
+      const view = answered.find(({ name }) => name === peer.name);
+      if (view === undefined) return this.#noteMissedRound(peer, round, now);
+      return noteAnswer(peer, self, view, facts.objections);
+    });
+    const settledVerdict = this.#applyHysteresis(verdict);
+    const awaitsNoPeer = this.#peers.every((peer) => isMissing(peer, now) || round.answers.has(peer.name));
+    this.#isCalm = conflicts.length === 0 && dispute === null && this.#verdict === 'agree' && awaitsNoPeer;
+
+    const toldConflicts = facts.isOutvoted ? facts.ownConflicts : facts.objections;
+    const reasons = [...toldConflicts.map(({ detail }) => detail), dispute, deadlock];
+    return {
+      verdict: settledVerdict,
+      // The first round of a dispute stops no clock yet, but must keep one from starting.
+      inDoubt: verdict === 'outvoted' || verdict === 'disputed' || verdict === 'doubted',
+      oscillators: facts.objections.some(({ oscillators }) => oscillators),
+      deadlocked: deadlock !== null && !facts.hasMajority,
+      wanted: round.wanted,
+      detail: reasons.filter((reason) => reason !== null).join('; '),
+      notes,
+      views,
+    };
+  }
+
+  /** @returns the clocks of all peers that have `answered`, and the `views` that have a vote */
+  #viewsOf(
+    round: Round,
+    now: MonoNs,
+    self: NodeView,
+  ): { readonly answered: readonly NodeView[]; readonly views: RoundViews } {
+    const answered: NodeView[] = [];
+    const voters: NodeView[] = [];
     for (const { name, votes } of this.#peers) {
       const exchange = round.answers.get(name);
       if (exchange === undefined) continue;
-      if (votes) voters.add(views.length);
-      views.push(peerViewAt(name, exchange, now));
+      const view = peerViewAt(name, exchange, now);
+      answered.push(view);
+      if (votes) voters.push(view);
     }
-    const conflicts = this.#conflicts(views, now);
-    const analysis = analyseConflicts(views.length, conflicts, voters, this.#majority);
-    const agrees = (view: NodeView, i: number): boolean =>
-      i === 0 || (self.claim !== null && view.serving && view.claim !== null && !analysis.against(0, i));
-    const hasMajority = views.filter((view, i) => voters.has(i) && agrees(view, i)).length >= this.#majority;
-    const accused = conflicts.filter(({ a }) => a === 0);
-    const own = accused.filter(({ oscillators, promises }) => oscillators || promises);
-    const open = own.filter(({ b }) => !analysis.outvoted.has(b));
-    const leftNow = this.#findDisputedPeer(round);
-    const left = leftNow ?? this.#previousDispute;
-    this.#previousDispute = leftNow;
-    const verdict = analysis.outvoted.has(0)
-      ? 'outvoted'
-      : !hasMajority && (open.some(({ promises }) => promises) || left !== null)
-        ? 'disputed'
-        : open.length > 0
-          ? 'doubted'
-          : hasMajority
-            ? 'agree'
-            : 'unknown';
-    const undecided = verdict === 'doubted' && !hasMajority ? open.map(({ b }) => views[b]?.name) : [];
-    const deadlock = this.#findDeadlock(round, now, undecided);
-    const notes = this.#peers.flatMap((peer) => this.#updatePeer(peer, round, now, views, own));
-    const settled = this.#applyHysteresis(verdict);
-    this.#isCalm =
-      conflicts.length === 0 &&
-      left === null &&
-      this.#verdict === 'agree' &&
-      this.#peers.every((peer) => isMissing(peer, now) || round.answers.has(peer.name));
-    return {
-      verdict: settled,
-      inDoubt: verdict === 'outvoted' || verdict === 'disputed' || verdict === 'doubted',
-      oscillators: own.some(({ oscillators }) => oscillators),
-      deadlocked: deadlock !== null && !hasMajority,
-      wanted: round.wanted,
-      detail: [...(verdict === 'outvoted' ? accused : own).map(({ detail }) => detail), left, deadlock]
-        .filter((why) => why !== null)
-        .join('; '),
-      notes,
-      views: {
-        self,
-        selfVotes: this.#votes,
-        voters: views.filter((_view, i) => i > 0 && voters.has(i)),
-        majority: this.#majority,
-      },
-    };
+    return { answered, views: { self, selfVotes: this.#votes, voters, majority: this.#majority } };
   }
 
   /**
@@ -406,16 +381,17 @@ export class PeerMonitor {
    * can claim a dispute at will, and one lost datagram from the others must not be enough to confirm it.
    */
   #findDisputedPeer(round: Round): string | null {
-    let left: string | null = null;
+    let found: string | null = null;
     for (const peer of this.#peers) {
       const exchange = round.answers.get(peer.name);
       if (exchange === undefined) continue;
       const { epoch, disputed } = exchange;
-      if (disputed && peer.said !== null && !peer.said.disputed && peer.said.epoch < epoch)
-        left = `${peer.name} stopped for a dispute`;
+      const before = peer.said;
+      const hasJustStopped = disputed && before !== null && !before.disputed && before.epoch < epoch;
+      if (hasJustStopped) found = `${peer.name} stopped for a dispute`;
       peer.said = { epoch, disputed };
     }
-    return left;
+    return found;
   }
 
   /**
@@ -424,7 +400,7 @@ export class PeerMonitor {
    *
    * @param undecided the peers in conflict with this node in this round, without a majority for either
    */
-  #findDeadlock(round: Round, now: MonoNs, undecided: readonly (string | undefined)[]): string | null {
+  #findDeadlock(round: Round, now: MonoNs, undecided: readonly string[]): string | null {
     let found: string | null = null;
     for (const peer of this.#peers) {
       const epoch = round.answers.get(peer.name)?.epoch;
@@ -464,35 +440,34 @@ export class PeerMonitor {
     }
   }
 
-  #conflicts(views: readonly NodeView[], at: MonoNs): readonly Conflict[] {
+  /** Compares each pair of clocks once. */
+  #findConflicts(self: NodeView, answered: readonly NodeView[], at: MonoNs): readonly Conflict[] {
+    const clocks = [self, ...answered];
     const found: Conflict[] = [];
-    views.forEach((a, i) => {
-      views.slice(i + 1).forEach((b, offset) => {
-        const conflict = this.#conflict(a, b, at, i === 0);
-        if (conflict !== null) found.push({ a: i, b: i + 1 + offset, ...conflict });
-      });
-    });
+    for (const [place, a] of clocks.entries()) {
+      for (const b of clocks.slice(place + 1)) {
+        const conflict = this.#findConflict(a, b, at, a === self);
+        if (conflict !== null) found.push(conflict);
+      }
+    }
     return found;
   }
 
-  /** @param own whether `a` is this node. Its claim counts even before it serves time, so that a wrong one is never served */
-  #conflict(a: NodeView, b: NodeView, at: MonoNs, own: boolean): Omit<Conflict, 'a' | 'b'> | null {
+  /** @param isOwn whether `a` is this node. Its claim counts even before it serves time, so that a wrong one is never served */
+  #findConflict(a: NodeView, b: NodeView, at: MonoNs, isOwn: boolean): Conflict | null {
     const moved = this.#track(a.name, b.name).update(a, b, at);
     const excluded = claimsExclude(a, b);
-    const promises = b.serving && (own || a.serving) && excluded;
+    const promises = b.serving && (isOwn || a.serving) && excluded;
     if (moved !== null) {
       const least = moved.lo > 0n ? moved.lo : moved.hi;
-      return {
-        oscillators: true,
-        promises,
-        detail: `the oscillator of ${b.name} moved by ${least.toString()} ns against that of ${a.name}`,
-      };
+      const detail = `the oscillator of ${b.name} moved by ${least.toString()} ns against that of ${a.name}`;
+      return { a, b, oscillators: true, promises, detail };
     }
     if (!excluded || a.claim === null || b.claim === null) return null;
     const say = ({ name, claim }: NodeView): string =>
       `${name} says [${(claim?.lo ?? 0n).toString()}, ${(claim?.hi ?? 0n).toString()}] ns`;
     const detail = `${b.name} is ${describeGap(b.claim, a.claim)} ${a.name} (TAI − own oscillator: ${say(a)}, ${say(b)})`;
-    return { oscillators: false, promises, detail };
+    return { a, b, oscillators: false, promises, detail };
   }
 
   #track(a: string, b: string): OscillatorTrack {
@@ -502,53 +477,55 @@ export class PeerMonitor {
     return known;
   }
 
-  #updatePeer(
-    peer: Peer,
-    round: Round,
-    now: MonoNs,
-    views: readonly NodeView[],
-    own: readonly Conflict[],
-  ): readonly PeerNote[] {
-    const notes: PeerNote[] = [];
-    const at = views.findIndex(({ name }) => name === peer.name);
-    const note = (code: PeerNoteCode, detail: string): void =>
-      void notes.push({ code, peer: peer.name, detail });
-    if (!round.answers.has(peer.name)) {
-      peer.missed++;
-      peer.missedInARow++;
-      peer.unansweredSince ??= round.begun;
-      // Only at the moment when the answers stop: where UDP is blocked, missing answers say nothing about the peer.
-      const hasJustStopped = peer.heardMono !== null && peer.missedInARow === peerTuning.waitedRounds;
-      const stillAsks = peer.askedMono !== null && peer.askedMono >= round.begun;
-      if (hasJustStopped && !stillAsks) this.#setQuiet(peer, true);
-      const hasHadItsTime = peer.heardMono !== null || now - peer.watchedSince >= peerTuning.firstAnswerNs;
-      if (!peer.silent && isMissing(peer, now) && hasHadItsTime) {
-        const since = peer.heardMono ?? peer.watchedSince;
-        peer.silent = true;
-        peer.verdict = 'unknown';
-        note('peerSilent', `no answer from the clock of ${peer.name} for ${(now - since).toString()} ns`);
-      }
-      return notes;
-    }
-    if (peer.silent) {
-      peer.silent = false;
-      note('peerBack', `the clock of ${peer.name} answers again`);
-    }
-    const conflict = own.find(({ b }) => b === at);
-    const before = peer.verdict;
-    const self = views[0] as NodeView;
-    const view = views[at] as NodeView;
-    peer.difference =
-      self.claim === null || view.claim === null
-        ? null
-        : { lo: view.claim.lo - self.claim.hi, hi: view.claim.hi - self.claim.lo };
-    const known = self.claim !== null && view.claim !== null && view.serving;
-    peer.verdict = conflict !== undefined ? 'disagree' : known ? 'agree' : 'unknown';
-    if (peer.verdict === 'disagree' && before !== 'disagree') note('peerDisagrees', conflict?.detail ?? '');
-    if (peer.verdict === 'agree' && before === 'disagree')
-      note('peerAgrees', `the clock of ${peer.name} agrees with this one again`);
-    return notes;
+  #noteMissedRound(peer: Peer, round: Round, now: MonoNs): readonly PeerNote[] {
+    peer.missed++;
+    peer.missedInARow++;
+    peer.unansweredSince ??= round.begun;
+    // Only at the moment when the answers stop: where UDP is blocked, missing answers say nothing about the peer.
+    const hasJustStopped = peer.heardMono !== null && peer.missedInARow === peerTuning.waitedRounds;
+    const stillAsks = peer.askedMono !== null && peer.askedMono >= round.begun;
+    if (hasJustStopped && !stillAsks) this.#setQuiet(peer, true);
+    const hasHadItsTime = peer.heardMono !== null || now - peer.watchedSince >= peerTuning.firstAnswerNs;
+    const becomesSilent = !peer.silent && isMissing(peer, now) && hasHadItsTime;
+    if (!becomesSilent) return [];
+    peer.silent = true;
+    peer.verdict = 'unknown';
+    const since = peer.heardMono ?? peer.watchedSince;
+    const detail = `no answer from the clock of ${peer.name} for ${(now - since).toString()} ns`;
+    return [{ code: 'peerSilent', peer: peer.name, detail }];
   }
+}
+
+/** Updates what the status says about a peer that has answered. @param view the peer's clock */
+function noteAnswer(
+  peer: Peer,
+  self: NodeView,
+  view: NodeView,
+  objections: readonly Conflict[],
+): readonly PeerNote[] {
+  const notes: PeerNote[] = [];
+  const note = (code: PeerNoteCode, detail: string): void =>
+    void notes.push({ code, peer: peer.name, detail });
+  if (peer.silent) {
+    peer.silent = false;
+    note('peerBack', `the clock of ${peer.name} answers again`);
+  }
+  peer.difference =
+    self.claim === null || view.claim === null
+      ? null
+      : { lo: view.claim.lo - self.claim.hi, hi: view.claim.hi - self.claim.lo };
+  const objection = objections.find(({ b }) => b === view);
+  const hasDisagreed = peer.verdict === 'disagree';
+  if (objection !== undefined) {
+    peer.verdict = 'disagree';
+    if (!hasDisagreed) note('peerDisagrees', objection.detail);
+  } else if (areComparable(self, view)) {
+    peer.verdict = 'agree';
+    if (hasDisagreed) note('peerAgrees', `the clock of ${peer.name} agrees with this one again`);
+  } else {
+    peer.verdict = 'unknown';
+  }
+  return notes;
 }
 
 const isMissing = ({ unansweredSince }: Peer, now: MonoNs): boolean =>
@@ -572,35 +549,3 @@ const newPeer = ({ name, votes }: MonitoredPeer, now: MonoNs): Peer => ({
   said: null,
   atOdds: null,
 });
-
-/** Which nodes contradict each other, and which are contradicted by a majority of the voters that agree among themselves. */
-function analyseConflicts(
-  size: number,
-  conflicts: readonly Conflict[],
-  voters: ReadonlySet<number>,
-  majority: number,
-): { readonly outvoted: ReadonlySet<number>; readonly against: (a: number, b: number) => boolean } {
-  const against = (a: number, b: number): boolean =>
-    conflicts.some((pair) => (pair.a === a && pair.b === b) || (pair.a === b && pair.b === a));
-  const nodes = Array.from({ length: size }, (_node, i) => i);
-  const outvoted = new Set(
-    nodes.filter((node) => {
-      const accusers = nodes.filter((other) => other !== node && voters.has(other) && against(node, other));
-      return largestAgreeing(accusers, against) >= majority;
-    }),
-  );
-  return { outvoted, against };
-}
-
-/** Size of the largest group of nodes without a conflict among them. */
-function largestAgreeing(nodes: readonly number[], against: (a: number, b: number) => boolean): number {
-  const [first, ...rest] = nodes;
-  if (first === undefined) return 0;
-  const withFirst =
-    1 +
-    largestAgreeing(
-      rest.filter((other) => !against(first, other)),
-      against,
-    );
-  return withFirst > rest.length ? withFirst : Math.max(withFirst, largestAgreeing(rest, against));
-}

@@ -28,7 +28,7 @@ import type { MonoNs } from '#base/time/types.js';
 import { boundsExclude, middleOf, scaleUp, withRate, type Bound } from '../bound.js';
 import { claimAt, waitsAfterJump } from '../own-view.js';
 import { excludes, type Range } from '../peer-relation.js';
-import type { RoundViews } from '../peers.js';
+import type { RoundViews } from '../peer-verdict.js';
 import { everyPeerHasAskedNs, tuning, type ClockProfile } from '../profile.js';
 import type { MonitorView } from '../sources/monitors.js';
 import type { CarriedTime } from './carried-time.js';

@@ -5,7 +5,8 @@
 
 import type { MonoNs } from '#base/time/types.js';
 import { OscillatorTrack, type NodeView } from '../peer-relation.js';
-import { peerTuning, type RoundViews } from '../peers.js';
+import type { RoundViews } from '../peer-verdict.js';
+import { peerTuning } from '../peers.js';
 
 /**
  * `fellBehind` and `ranAhead`: some oscillator has moved, and no majority shows that it was another's. A paused machine falls behind. A

@@ -15,7 +15,7 @@ import { scaleUp, type Bound } from '../bound.js';
 import type { LeapTracker } from '../leap/leap-tracker.js';
 import { claimAt, waitsAfterJump } from '../own-view.js';
 import { excludes, hull, type Range } from '../peer-relation.js';
-import type { RoundViews } from '../peers.js';
+import type { RoundViews } from '../peer-verdict.js';
 import type { ClockProfile } from '../profile.js';
 import type { Timekeeper } from '../timekeeper.js';
 import type { CarriedTime } from './carried-time.js';

@@ -21,7 +21,7 @@ import { boundFromSample, intersectSample, scaleUp, type Bound } from '../bound.
 import type { LeapTracker } from '../leap/leap-tracker.js';
 import { claimAt } from '../own-view.js';
 import { claimsExclude, excludes, hull, type Range } from '../peer-relation.js';
-import type { RoundViews } from '../peers.js';
+import type { RoundViews } from '../peer-verdict.js';
 import { tuning, type ClockProfile } from '../profile.js';
 import type { Sample } from '../sample.js';
 import type { Timekeeper } from '../timekeeper.js';

@@ -14,7 +14,7 @@ import { MINUTE, NS_PER_MS, NS_PER_S, type MonoNs } from '#base/time/types.js';
 import type { Bound } from '../bound.js';
 import { claimAt } from '../own-view.js';
 import type { NodeView, Range } from '../peer-relation.js';
-import type { RoundViews } from '../peers.js';
+import type { RoundViews } from '../peer-verdict.js';
 import { widthOf } from './link.js';
 
 /** The paths between the sites hide a smaller gap. */

@@ -4,7 +4,8 @@ import test from 'ava';
 import { THIS_NODE } from '#clock/core/own-view.js';
 import { NOTHING_KNOWN } from '#clock/core/packets/peer-packet.js';
 import type { NodeView, PeerExchange } from '#clock/core/peer-relation.js';
-import { PeerMonitor, type RoundOutcome } from '#clock/core/peers.js';
+import type { RoundVerdict } from '#clock/core/peer-verdict.js';
+import { PeerMonitor, peerTuning, type RoundOutcome } from '#clock/core/peers.js';
 import { monoNs, NS_PER_MS, taiNs, type MonoNs } from '#base/time/types.js';
 
 interface Clock {
@@ -68,17 +69,23 @@ function play(members: string, rounds: readonly Round[]) {
     monitor,
     outcomes,
     last: outcomes.at(-1) as RoundOutcome,
-    pauseMs: Number((monitor.nextMono() - begun) / NS_PER_MS),
+    pauseNs: monitor.nextMono() - begun,
   };
 }
 
 const repeated = (count: number, round: Round): Round[] => Array.from({ length: count }, () => round);
 
-const verdicts: readonly [title: string, members: string, round: Round, verdict: string][] = [
+const verdicts: readonly [title: string, members: string, round: Round, verdict: RoundVerdict][] = [
   ['two of three voters confirm each other', 'self a b', { self: right, a: right }, 'agree'],
   ['a standby does not confirm a voter', 'self a b + s', { self: right, s: right }, 'unknown'],
   ['a standby does not count its own vote', 'a b c + self', { self: right, a: right }, 'unknown'],
   ['two of three voters confirm a standby', 'a b c + self', { self: right, a: right, b: right }, 'agree'],
+  [
+    'a voter that does not serve yet counts its own vote',
+    'self a b',
+    { self: notServing(right), a: right },
+    'agree',
+  ],
   ['two of four voters are no majority', 'self a b c', { self: right, a: right }, 'unknown'],
   ['a standby does not raise the majority', 'self a b + s', { self: right, a: right }, 'agree'],
   [
@@ -172,13 +179,42 @@ test('a clock is confirmed only from the second agreeing round in a row', (t) =>
   t.is(verdictAfter([agreeing, agreeing]), 'agree');
 });
 
+test('a confirmation lasts through two rounds without a majority, and ends with the third', (t) => {
+  const verdictAfter = (lonely: number) =>
+    play('self a b', [...repeated(3, agreeing), ...repeated(lonely, { self: right })]).monitor.verdict;
+  t.deepEqual([1, 2, 3].map(verdictAfter), ['agree', 'agree', 'unknown']);
+});
+
+test('the bound of a peer that does not serve is given as a reason only if it outvotes the clock', (t) => {
+  const waiting = notServing(ahead);
+  t.is(play('self a b', [{ self: right, a: waiting }]).last.detail, '');
+  t.regex(play('self a b', [{ self: right, a: waiting, b: waiting }]).last.detail, /^a is .*; b is /);
+});
+
+const all: Round = { self: right, a: right, b: right };
+const { restNs, roundNs } = peerTuning;
+
+const paces: readonly [title: string, rounds: readonly Round[], pauseNs: bigint][] = [
+  ['confirmed clocks are compared at the pace of rest', [all, all], restNs],
+  ['a clock that is not confirmed yet is compared often', [all], roundNs],
+  ['a conflict makes the rounds frequent', [all, all, { ...all, b: ahead }], roundNs],
+  ['a peer’s dispute makes the rounds frequent', [all, all, { ...all, b: stoppedForDispute }], roundNs],
+  ['a missing answer makes the rounds frequent', [all, all, agreeing], roundNs],
+  ['the rounds rest again once a peer is silent', [all, all, ...repeated(4, agreeing)], restNs],
+];
+
+for (const [title, rounds, pauseNs] of paces)
+  test(title, (t) => {
+    t.is(play('self a b', rounds).pauseNs, pauseNs);
+  });
+
 test('a dispute keeps a clock from starting at once, and stops the clock in the second round', (t) => {
   const { outcomes } = play('self a b', [agreeing, ...repeated(2, { self: right, a: ahead })]);
   t.like(outcomes[1], { verdict: 'unknown', inDoubt: true });
   t.like(outcomes[2], { verdict: 'disputed', inDoubt: true });
 });
 
-const peerStops: readonly [title: string, before: Round, after: Round, verdict: string][] = [
+const peerStops: readonly [title: string, before: Round, after: Round, verdict: RoundVerdict][] = [
   [
     'a peer that stops for a dispute stops a clock without a majority',
     agreeing,
@@ -217,17 +253,40 @@ for (const [title, before, after, verdict] of peerStops)
   });
 
 const apart: Round = { self: right, a: jumped };
-/** More rounds than fit into `peerTuning.deadlockNs`. */
-const LONG = 7;
+/** After so many rounds of a conflict, the next one comes `peerTuning.deadlockNs` after the first. */
+const PATIENCE = Number(peerTuning.deadlockNs / roundNs);
+const waited: readonly Round[] = [agreeing, ...repeated(PATIENCE, apart)];
+const anew: Round = { self: right, a: { ...withoutTime, epoch: 2 } };
 
-test('two oscillators that move apart are doubted at once, and deadlocked after a second without a majority', (t) => {
-  const { outcomes, last } = play('self a b', [agreeing, ...repeated(LONG, apart)]);
-  t.like(outcomes[1], { verdict: 'doubted', oscillators: true, deadlocked: false });
-  t.like(last, { verdict: 'doubted', deadlocked: true });
+test('two oscillators that move apart are doubted at once', (t) => {
+  t.like(play('self a b', [agreeing, apart]).last, { verdict: 'doubted', oscillators: true });
 });
 
-test('a peer that ends a conflict by a new epoch deadlocks only a clock without a majority', (t) => {
-  const anew: Round = { self: right, a: { ...withoutTime, epoch: 2 } };
-  t.true(play('self a b', [agreeing, apart, anew]).last.deadlocked);
-  t.false(play('self a b', [agreeing, apart, { ...anew, b: right }]).last.deadlocked);
-});
+const deadlocks: readonly [title: string, rounds: readonly Round[], isDeadlocked: boolean][] = [
+  ['two oscillators in conflict wait a second for a majority', waited, false],
+  ['two oscillators in conflict are deadlocked after a second', [...waited, apart], true],
+  ['a lost answer in a conflict is no deadlock', [agreeing, apart, { self: right }], false],
+  [
+    'a clock that is outvoted at the end of its wait is not deadlocked',
+    [...waited, { self: ahead, a: jumped, b: right }],
+    false,
+  ],
+  [
+    'the wait for a deadlock begins only when the majority is lost',
+    [...repeated(PATIENCE + 1, { self: right, a: ahead, b: wide }), apart],
+    false,
+  ],
+  ['a dispute is no deadlock', repeated(PATIENCE + 1, { self: right, a: ahead }), false],
+  ['a peer that ends a conflict by a new epoch deadlocks this clock', [agreeing, apart, anew], true],
+  [
+    'a peer’s new epoch deadlocks no clock that has a majority',
+    [agreeing, apart, { ...anew, b: right }],
+    false,
+  ],
+  ['a peer’s new epoch without a conflict is no deadlock', [agreeing, anew], false],
+];
+
+for (const [title, rounds, isDeadlocked] of deadlocks)
+  test(title, (t) => {
+    t.is(play('self a b', rounds).last.deadlocked, isDeadlocked);
+  });
