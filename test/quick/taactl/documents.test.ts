@@ -62,15 +62,15 @@ test('a documented command that does not exist is found', async (t) => {
   );
 });
 
+const scriptsIn = (folder: string): object =>
+  (JSON.parse(read(join(folder, 'package.json'))) as { readonly scripts: object }).scripts;
+
 test('every npm script in the documents exists', (t) => {
-  const { scripts } = JSON.parse(read('package.json')) as {
-    readonly scripts: Readonly<Record<string, string>>;
-  };
-  const named = documents.flatMap((name) =>
-    [...read(name).matchAll(/npm run (?:(?:-s|--silent) )?([a-z-]+)/g)].map(([, script = '']) => script),
-  );
+  const named = documents.flatMap((name) => [
+    ...read(name).matchAll(/npm run (?:(?:-s|--silent) )?([a-z-]+)(?: --prefix ([\w/]+))?/g),
+  ]);
   t.deepEqual(
-    named.filter((script) => scripts[script] === undefined),
+    named.filter(([, script = '', folder = '.']) => !(script in scriptsIn(folder))).map(([words]) => words),
     [],
   );
 });

@@ -3,6 +3,7 @@ export const mainGuides = [
   'concepts.md',
   'tutorial.md',
   'operator.md',
+  'routine.md',
   'service.md',
   'people.md',
   'backup.md',
