@@ -107,7 +107,7 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: 'The cluster {{ $labels.job }} publishes nothing, so no audit ends. Too few nodes sign its log.'
+          summary: 'The cluster {{ $labels.job }} publishes nothing, so no audit ends. Too few nodes sign its log. Run taactl doctor to see which ones.'
           runbook: docs/reference/findings.md#the-cluster
       - alert: TaaNodeStalled
         expr: instance_reason:taa_node_impairment:pressing{reason=~".+_STALLED"}
@@ -176,36 +176,36 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: 'The clock of {{ $labels.instance }} does not serve ({{ $labels.reason }}): the node measures nothing.'
+          summary: 'The clock of {{ $labels.instance }} does not serve ({{ $labels.reason }}): the node measures nothing. taactl clock status says whether it recovers by itself.'
           runbook: docs/guides/troubleshooting.md#the-clock
       - alert: TaaClockInHoldover
         expr: taa_clock_state{state="holdover"} == 1
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'The clock of {{ $labels.instance }} is in holdover: it hears no reference, or only over a long way, and becomes less certain.'
-          runbook: docs/reference/findings.md#clocks
+          summary: 'The clock of {{ $labels.instance }} is in holdover: it hears no reference, or only over a long way, and becomes less certain. taactl clock status says how long it lasts; raise taaStop before it stops.'
+          runbook: docs/guides/time-sources.md#when-nict-is-silent
       # Half of the holdover is spent: 40 minutes are left of 80, or 36 hours of 72. Subscribers are told at the same time.
       - alert: TaaHoldoverRunsOut
         expr: (taa_clock_holdover_left_seconds > 0) <= taa_clock_reference_age_seconds and ignoring (state) taa_clock_state{state="holdover"} == 1 unless instance:taa_node:starting
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: 'The clock of {{ $labels.instance }} stops in {{ $value | humanizeDuration }} unless its reference answers again.'
-          runbook: docs/reference/findings.md#clocks
+          summary: 'The clock of {{ $labels.instance }} stops in {{ $value | humanizeDuration }} unless its reference answers again. To gain time, raise taaStop before it stops.'
+          runbook: docs/guides/time-sources.md#when-nict-is-silent
       - alert: TaaClockBeyondAlarmLimit
         expr: taa_clock_uncertainty_seconds >= ignoring (limit) taa_clock_limit_seconds{limit="alarm"}
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'The clock of {{ $labels.instance }} is only certain to {{ $value | humanizeDuration }}, the alarm limit of the policy.'
+          summary: 'The clock of {{ $labels.instance }} is only certain to {{ $value | humanizeDuration }}, the alarm limit of the policy. taactl clock status says how long it lasts.'
           runbook: docs/reference/findings.md#clocks
       - alert: TaaClockNearStopLimit
         expr: instance:taa_clock_uncertainty:ratio_of_stop >= 0.8 unless instance:taa_node:starting
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: 'The uncertainty of the clock of {{ $labels.instance }} is at {{ $value | humanizePercentage }} of the limit beyond which it measures nothing.'
+          summary: 'The uncertainty of the clock of {{ $labels.instance }} is at {{ $value | humanizePercentage }} of the limit beyond which it measures nothing. To gain time, raise taaStop before the clock stops.'
           runbook: docs/reference/findings.md#clocks
       - alert: TaaClocksContradict
         expr: taa_clock_peer_verdict{verdict="disagree"} == 1
@@ -359,7 +359,7 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: 'Only {{ $value | humanize1024 }}B are free for the data of {{ $labels.instance }}. The disks of the other nodes fill alike.'
+          summary: 'Only {{ $value | humanize1024 }}B are free for the data of {{ $labels.instance }}. Enlarge the volume, because a node that cannot write exits. The disks of the other nodes fill alike.'
           runbook: docs/reference/findings.md#disks
       - alert: TaaStorageDamaged
         expr: taa_storage_damage_age_seconds < 86400

@@ -351,7 +351,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: taa, severity: critical }
             exp_annotations:
-              summary: 'The cluster taa publishes nothing, so no audit ends. Too few nodes sign its log.'
+              summary: 'The cluster taa publishes nothing, so no audit ends. Too few nodes sign its log. Run taactl doctor to see which ones.'
               runbook: docs/reference/findings.md#the-cluster
       - { alertname: TaaNodeImpaired, eval_time: 5m, exp_alerts: [] }
       - alertname: TaaNodeImpaired
@@ -425,15 +425,15 @@ tests:
         exp_alerts:
           - exp_labels: { job: taa, instance: tokyo, severity: critical }
             exp_annotations:
-              summary: 'The clock of tokyo stops in 38m 0s unless its reference answers again.'
-              runbook: docs/reference/findings.md#clocks
+              summary: 'The clock of tokyo stops in 38m 0s unless its reference answers again. To gain time, raise taaStop before it stops.'
+              runbook: docs/guides/time-sources.md#when-nict-is-silent
       - alertname: TaaHoldoverRunsOut
         eval_time: 85m
         exp_alerts:
           - exp_labels: { job: taa, instance: osaka, severity: critical }
             exp_annotations:
-              summary: 'The clock of osaka stops in 1d 11h 35m 0s unless its reference answers again.'
-              runbook: docs/reference/findings.md#clocks
+              summary: 'The clock of osaka stops in 1d 11h 35m 0s unless its reference answers again. To gain time, raise taaStop before it stops.'
+              runbook: docs/guides/time-sources.md#when-nict-is-silent
 
   - name: a clock loses its reference, until it does not serve any more
     interval: 1m
@@ -456,15 +456,15 @@ tests:
         exp_alerts:
           - exp_labels: { job: taa, instance: tokyo, state: holdover, severity: warning }
             exp_annotations:
-              summary: 'The clock of tokyo is in holdover: it hears no reference, or only over a long way, and becomes less certain.'
-              runbook: docs/reference/findings.md#clocks
+              summary: 'The clock of tokyo is in holdover: it hears no reference, or only over a long way, and becomes less certain. taactl clock status says how long it lasts; raise taaStop before it stops.'
+              runbook: docs/guides/time-sources.md#when-nict-is-silent
       - { alertname: TaaClockBeyondAlarmLimit, eval_time: 21m, exp_alerts: [] }
       - alertname: TaaClockBeyondAlarmLimit
         eval_time: 28m
         exp_alerts:
           - exp_labels: { job: taa, instance: tokyo, severity: warning }
             exp_annotations:
-              summary: 'The clock of tokyo is only certain to 25ms, the alarm limit of the policy.'
+              summary: 'The clock of tokyo is only certain to 25ms, the alarm limit of the policy. taactl clock status says how long it lasts.'
               runbook: docs/reference/findings.md#clocks
       - { alertname: TaaClockNearStopLimit, eval_time: 40m, exp_alerts: [] }
       - alertname: TaaClockNearStopLimit
@@ -472,14 +472,14 @@ tests:
         exp_alerts:
           - exp_labels: { job: taa, instance: tokyo, severity: critical }
             exp_annotations:
-              summary: 'The uncertainty of the clock of tokyo is at 90% of the limit beyond which it measures nothing.'
+              summary: 'The uncertainty of the clock of tokyo is at 90% of the limit beyond which it measures nothing. To gain time, raise taaStop before the clock stops.'
               runbook: docs/reference/findings.md#clocks
       - alertname: TaaClockDoesNotServe
         eval_time: 70m
         exp_alerts:
           - exp_labels: { job: taa, instance: tokyo, reason: CLOCK_OUT_OF_TOLERANCE, severity: warning }
             exp_annotations:
-              summary: 'The clock of tokyo does not serve (CLOCK_OUT_OF_TOLERANCE): the node measures nothing.'
+              summary: 'The clock of tokyo does not serve (CLOCK_OUT_OF_TOLERANCE): the node measures nothing. taactl clock status says whether it recovers by itself.'
               runbook: docs/guides/troubleshooting.md#the-clock
 
   - name: two clocks contradict each other, and a node writes what another one never measured
@@ -675,11 +675,11 @@ tests:
         exp_alerts:
           - exp_labels: { job: taa, instance: osaka, severity: critical }
             exp_annotations:
-              summary: 'Only 3GiB are free for the data of osaka. The disks of the other nodes fill alike.'
+              summary: 'Only 3GiB are free for the data of osaka. Enlarge the volume, because a node that cannot write exits. The disks of the other nodes fill alike.'
               runbook: docs/reference/findings.md#disks
           - exp_labels: { job: taa, instance: tokyo, severity: critical }
             exp_annotations:
-              summary: 'Only 5GiB are free for the data of tokyo. The disks of the other nodes fill alike.'
+              summary: 'Only 5GiB are free for the data of tokyo. Enlarge the volume, because a node that cannot write exits. The disks of the other nodes fill alike.'
               runbook: docs/reference/findings.md#disks
 
   - name: an order waits for a second signature

@@ -101,6 +101,11 @@ test('every link between the documents leads to a file and a section', (t) => {
 
 const formatPages = ['docs/reference/formats.md', 'docs/internals/node-formats.md'].map(read).join('\n');
 
+/** The English pages with their Japanese twins, which the index lists side by side. */
+const twins = [
+  ...read('docs/README.md').matchAll(/\]\(([\w/-]+\.md)\)(?: \| | \()\[[^\]]+\]\((ja\/.+?)\)/g),
+].map(([, english = '', japanese = '']) => ({ english: `docs/${english}`, japanese: `docs/${japanese}` }));
+
 test('the index lists every page, and every guide has a translation', (t) => {
   const index = read('docs/README.md');
   const pages = documents.filter((name) => /^docs\/.+\//.test(name)).map((name) => relative('docs', name));
@@ -108,23 +113,34 @@ test('the index lists every page, and every guide has a translation', (t) => {
     pages.filter((page) => !index.includes(`](${page})`)),
     [],
   );
-  const namesIn = (folder: string) => readdirSync(join(root, 'docs', folder), { recursive: true }).sort();
-  // These pages of the reference are for operators, subscribers and auditors, and are translated like a guide.
-  const references = [
-    'ansible-variables.md',
-    'answers.md',
-    'capacity-reference.md',
-    'criteria-reference.md',
-    'doubts-reference.md',
-    'earlier-versions.md',
-    'findings.md',
-    'hsm-reference.md',
-    'log-checks.md',
-    'time-sources-reference.md',
-    'tsa/agent-reference.md',
-    'tsa/subscriber-reference.md',
-  ];
-  t.deepEqual(namesIn('ja'), [...namesIn('guides'), ...references].sort());
+  const paired = twins.flatMap(({ english, japanese }) => [english, japanese]);
+  t.deepEqual(
+    documents.filter((name) => /^docs\/(guides|ja)\//.test(name) && !paired.includes(name)),
+    [],
+  );
+});
+
+/** What a translation keeps: the order of headings, code blocks and rows of tables. */
+const outlineOf = (markdown: string): readonly string[] =>
+  markdown.replaceAll(/^ *(```.*)[^]*?^ *```/gm, '$1').match(/^(#+ |```.*|\|)/gm) ?? [];
+
+/** Flags such as --dry-run, and codes such as NO_QUORUM. */
+const flagsAndCodesOf = (markdown: string): ReadonlySet<string> =>
+  new Set(markdown.match(/(?<![\w#-])--[a-z][a-z-]+|\b[A-Z]+_[A-Z_]+\b/g));
+
+test('a Japanese twin has the headings, blocks, rows, flags and codes of its English page', (t) => {
+  // Of these pages, only the parts for operators are translated.
+  const excerpts = ['docs/ja/doubts-reference.md', 'docs/ja/earlier-versions.md'];
+  for (const { english, japanese } of twins.filter((twin) => !excerpts.includes(twin.japanese))) {
+    const remedy = `Bring ${japanese} up to date with ${english}`;
+    t.deepEqual(outlineOf(read(japanese)), outlineOf(read(english)), remedy);
+    const translated = flagsAndCodesOf(read(japanese));
+    t.deepEqual(
+      [...flagsAndCodesOf(read(english))].filter((word) => !translated.has(word)),
+      [],
+      remedy,
+    );
+  }
 });
 
 test('the samples of output in the README and in the main guides fit 100 columns, in both languages', (t) => {

@@ -23,7 +23,7 @@ import { obstaclesOf, restartText } from './restart-text.js';
 export const listCommand = command(
   'list',
   {
-    summary: 'List the members with their site, kind and progress',
+    summary: 'List the members, and say which sites are safe to restart or reboot',
     examples: ['taactl node list'],
   },
   (sub) => sub,

@@ -45,8 +45,8 @@ export const clocks = inArea('clocks', {
   longHoldover: problem(status, {
     code: 'clockState',
     alerts: ['TaaClockInHoldover', 'TaaHoldoverRunsOut', 'TaaClockBeyondAlarmLimit', 'TaaClockNearStopLimit'],
-    en: 'A clock stays in holdover. See `taactl clock sources`. If the reference is silent, restore the connection. If it answers over a long path, [raise the limits](time-sources.md#the-reference).',
-    ja: 'ホールドオーバーが続いている時計があります。`taactl clock sources` を確認してください。基準時刻源が応答していなければ、接続を復旧します。応答していて経路が長い場合は、[限度を上げます](time-sources.md#基準時刻源)。',
+    en: 'A clock stays in holdover. If `taactl clock status` shows too little time for a repair, [raise `taaStop` before the clocks stop](time-sources.md#when-nict-is-silent). Then see `taactl clock sources`. If the reference is silent, restore the connection. If it answers over a long path, [raise the limits](time-sources.md#the-reference) for good.',
+    ja: 'ホールドオーバーが続いている時計があります。`taactl clock status` の残り時間が修理に足りなければ、[時計が停止する前に `taaStop` を上げて](time-sources.md#nict-が応答しないとき)ください。次に `taactl clock sources` を確認し、基準時刻源が応答していなければ、接続を復旧します。応答していて経路が長い場合は、[限度を恒久的に上げます](time-sources.md#基準時刻源)。',
   }),
   peerDisagrees: problem(status, {
     alerts: ['TaaClocksContradict'],

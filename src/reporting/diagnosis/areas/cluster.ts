@@ -117,8 +117,8 @@ export const cluster = inArea('cluster', {
     ja: 'ノードは動いていますが、再起動できない状態です。再起動の前に、最近変更した設定、鍵、証明書のファイルを直してください。ノードは変更から 1 分以内に検査し直します。',
   }),
   FILE_HANGS: problem(check, {
-    en: 'A file that a node reads does not answer. Repair the disk or mount of the named file before you restart the node. The node goes on with the keys, passwords and certificates that it has, but may notice no renewal until then.',
-    ja: 'ノードが読み込むファイルが応答しません。ノードを再起動する前に、表示されたファイルのディスクまたはマウントを復旧してください。ノードは読み込み済みの鍵、パスワード、証明書で動作を続けますが、復旧するまではファイルの更新を検出できないことがあります。',
+    en: 'A file that a node reads does not answer. Repair the disk or mount of the named file before you restart the node. The node goes on with the keys, passwords and certificates that it has, but may notice no renewal until then. After `umount -l`, the finding stays until a restart.',
+    ja: 'ノードが読み込むファイルが応答しません。ノードを再起動する前に、表示されたファイルのディスクまたはマウントを復旧してください。ノードは読み込み済みの鍵、パスワード、証明書で動作を続けますが、復旧するまではファイルの更新を検出できないことがあります。`umount -l` で切り離した場合、この検出事項は再起動するまで残ります。',
   }),
   COMMENT_IN_VALUE: note(check, {
     en: 'A value in the configuration of a node includes a comment. A full-width space stands before `#`. Write a plain space there, or put the whole value in quotes to keep it, and restart the node. If the value is a directory that the node has used, rename that directory while the node is stopped.',

@@ -67,8 +67,8 @@ export const expiry = inArea('expiry', {
   }),
   TSA_ACCESS_CERTIFICATE_UNUSABLE: note(check, {
     alerts: ['TaaFilesNotInUse'],
-    en: 'A node cannot use the files of a client certificate for a TSA. Check that certificate, key and passphrase belong together, and that the certificate is valid now. The node keeps the pair that it has, but a restart takes the files as they are.',
-    ja: 'ノードが、TSA への接続に使うクライアント証明書のファイルを使用できません。証明書、秘密鍵、パスフレーズの組み合わせと、証明書が有効期間内であることを確認してください。ノードは読み込み済みの証明書を使い続けますが、再起動するとファイルをそのまま読み込みます。',
+    en: 'A node cannot use the files of a client certificate for a TSA. Before any restart, check that certificate, key and passphrase belong together, and that the certificate is valid now. The node keeps the pair that it has, but a restart takes the files as they are.',
+    ja: 'ノードが、TSA への接続に使うクライアント証明書のファイルを使用できません。再起動する前に、証明書、秘密鍵、パスフレーズの組み合わせと、証明書が有効期間内であることを確認してください。ノードは読み込み済みの証明書を使い続けますが、再起動するとファイルをそのまま読み込みます。',
   }),
   FILE_UNUSABLE: note(check, {
     alerts: ['TaaFilesNotInUse'],

@@ -25,8 +25,8 @@ const ntp: Texts = {
 };
 const index: Texts = {
   alerts: ['TaaIndexIncomplete'],
-  en: 'The index of past audits is incomplete, so queries need another node. Building the index takes about an hour for each year of records. Upgrade no other node meanwhile, and check the disk if the message names an error.',
-  ja: '過去の時刻監査の索引が未完成のため、問い合わせにはほかのノードが必要です。索引の作成には、記録 1 年分につき約 1 時間かかります。その間、ほかのノードは更新しないでください。その時間を過ぎても終わらなければ、ディスクを点検します。',
+  en: 'The index of past audits is incomplete, so queries need another node. Upgrade no other node until the index is built, which takes about an hour for each year of records. Check the disk if the message names an error.',
+  ja: '過去の時刻監査の索引が未完成のため、問い合わせにはほかのノードが必要です。索引ができるまで、ほかのノードは更新しないでください。索引の作成には、記録 1 年分につき約 1 時間かかります。その時間を過ぎても終わらなければ、ディスクを点検します。',
 };
 const criteria: Texts = {
   alerts: ['TaaCriteriaNotMet', 'TaaEntryDue'],
@@ -119,8 +119,8 @@ export const service = inArea('service', {
   }),
   ANCHOR_OVERDUE: problem(check, {
     alerts: ['TaaAnchorOverdue'],
-    en: 'An outside service has given no time-stamp for 30 hours. After 48 hours, recorded tokens lose their outside date for good. Have the service repaired, or name [another service](anchoring.md) in the policy.',
-    ja: '外部のサービスから 30 時間、タイムスタンプが得られていません。48 時間を過ぎると、記録済みのトークンは外部による日付の証明を永久に失います。サービスの復旧を依頼するか、ポリシーで[別のサービス](anchoring.md)を指定してください。',
+    en: 'An outside service has given no time-stamp for 30 hours. Have the service repaired, or name [another service](anchoring.md) in the policy. After 48 hours, recorded tokens lose their outside date for good.',
+    ja: '外部のサービスから 30 時間、タイムスタンプが得られていません。サービスの復旧を依頼するか、ポリシーで[別のサービス](anchoring.md)を指定してください。48 時間を過ぎると、記録済みのトークンは外部による日付の証明を永久に失います。',
   }),
   TSA_UNREACHABLE: noToken,
   TSA_TIMEOUT: noToken,

@@ -26,8 +26,8 @@ export const disks = inArea('disks', {
   }),
   DISK_SLOW: problem(check, {
     alerts: ['TaaCheckFails'],
-    en: 'A disk is so slow that its node could vote too late. Check the load on the disk and the machine, and stop no other node.',
-    ja: 'ディスクが遅く、ノードの投票が間に合わないおそれがあります。ディスクとマシンの負荷を確認してください。その間、ほかのノードは停止しないでください。',
+    en: 'A disk is so slow that its node could vote too late. Stop no other node, and check the load on the disk and the machine.',
+    ja: 'ディスクが遅く、ノードの投票が間に合わないおそれがあります。ほかのノードは停止せずに、ディスクとマシンの負荷を確認してください。',
   }),
   disk: problem(status, space),
   DISK_SPACE: problem(status, space),

@@ -99,6 +99,15 @@ test('the section of the manual to which an alert leads explains that alert', (t
   }
 });
 
+test('an alert about holdover leads to the step that must be taken before the clocks stop', (t) => {
+  const aboutHoldover = alerts.filter(({ alert }) => alert.includes('Holdover'));
+  t.is(aboutHoldover.length, 2);
+  for (const { annotations } of aboutHoldover) {
+    const [page = '', anchor = ''] = annotations?.runbook?.split('#') ?? [];
+    t.regex(sectionsOf(page).get(anchor) ?? '', /^1\. .*raise `taaStop`/m);
+  }
+});
+
 const withoutLinkTargets = (text: string): string => text.replaceAll(/\]\([^)]*\)/g, ']');
 
 for (const [language, reference, folder] of [
@@ -154,7 +163,28 @@ const RELEASED_SECTIONS = {
     'other-codes-and-alerts',
   ],
   'docs/ja/troubleshooting.md': ['ノードの交換', '過半数の喪失', '全ノードが異常終了する'],
-  'docs/guides/recovery.md': ['when-no-member-has-the-history'],
+  'docs/reference/findings.md': [
+    'tsas',
+    'the-cluster',
+    'links',
+    'clocks',
+    'signing-keys',
+    'disks',
+    'backups',
+    'versions',
+    'expiry',
+    'service',
+    'other-codes-and-alerts',
+  ],
+  'docs/guides/recovery.md': [
+    'when-no-member-has-the-history',
+    'every-node-crashes',
+    'the-majority-is-lost',
+    'the-log-was-rolled-back',
+  ],
+  'docs/ja/recovery.md': ['過半数の喪失', '全ノードが異常終了する'],
+  'docs/guides/operator.md': ['without-the-package'],
+  'docs/guides/time-sources.md': ['when-nict-is-silent'],
 };
 
 test('the guides keep every section that a released alert rule or message names', (t) => {
