@@ -8,7 +8,9 @@ import { join } from 'node:path';
 import test from 'ava';
 import { labState } from '#console/view/lab/api.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
+import { enrol, requestEnrolment } from '#sdk/index.js';
 import { readTimeStampToken } from '#evidence/time-stamp-token.js';
+import { blocksOf } from '../../../sites/support/guides.js';
 import { callConsole, pullLever } from '../../../support/cluster/lab-console.js';
 import { until } from '../../../support/cluster/until.js';
 import { hasOpenssl } from '../../../support/openssl.js';
@@ -145,4 +147,19 @@ scene('with Tokyo stopped, the other sites go on certifying, as the README shows
   t.is(shown.split('\n').length, 6);
   await until('the status that the README shows', () => statesIn(runOnTerminal(status).out) === shown);
   await waitForNextAudit();
+});
+
+test.serial('the README’s example of the SDK gives the time to a TSA that has joined', (t) => {
+  const tsa = join(directory, 'my-tsa');
+  requestEnrolment({ directory: tsa, name: 'my-tsa' });
+  const registered = run(
+    'taactl client enrol my-tsa/tsa.csr --subscriber s-1 --authority lab --out my.enrolment',
+  );
+  t.is(registered.code, 0, registered.err);
+  enrol({ directory: tsa, file: join(directory, 'my.enrolment') });
+
+  const [example = ''] = blocksOf(readme, 'js');
+  const input = `${example.replace('/var/lib/my-tsa', tsa)} console.log(genTime); await client.close();`;
+  const ran = spawnSync(process.execPath, ['--input-type=module'], { cwd: root, input, encoding: 'utf8' });
+  t.regex(ran.stdout, /^\d{4}-\d\d-\d\dT/, ran.stderr);
 });
