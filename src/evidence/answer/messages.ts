@@ -69,22 +69,12 @@ const withHeadword = (word: Bilingual, { en, ja }: Bilingual): Bilingual =>
  * @param name of the TSA, where the caller knows it from the register
  */
 export function describeMoment(judged: JudgedMoment, name: string | null = null): AnswerWords {
-  const { moment, signer, leapTable } = judged;
+  const { signer } = judged;
   const own = decidingDevice(judged);
-  const from = instant(moment.earliest, leapTable);
-  const to = instant(moment.latest, leapTable);
-  const when =
-    from.en === to.en ? to : bilingual(`Between ${from.en} and ${to.en}`, `${from.ja}から ${to.ja}の間`);
   const lines = [
-    { field: 'moment', label: bilingual('Moment', '時点'), text: when },
-    ...accuracyLines(judged),
-    ...groupLines(judged, reasonOf),
+    ...momentLines(judged),
     ...missingLines(own),
-    ...doubtLines(own),
-    ...caveatLines(own),
-    ...partsOf(own).map((part) => lineOf(part, own)),
-    ...basisLines(judged),
-    ...(own.withoutInterlock ? tokenAuditLines(own) : []),
+    ...groundLines(judged, partsOf(own)),
     ...(signer === null ? [] : [notChecked]),
   ];
   const shown = signer === null ? judged.answer : shownAnswer(judged.answer, isConfirmed(judged.record));
@@ -99,6 +89,42 @@ export function describeMoment(judged: JudgedMoment, name: string | null = null)
     ...describe(judged, reason, name ?? tsaNameIn(judged), [], qualifiers, shown),
     lines,
   };
+}
+
+/**
+ * What the evidence shows about a token, for a check that has compared the document and names the next step itself. So no line says what
+ * is missing, and a part that is not shown has no remark, which would say how to fetch a bracket.
+ */
+export function evidenceLines(judged: JudgedMoment): readonly Line[] {
+  const parts = partsOf(decidingDevice(judged)).map((part) =>
+    part.answer === 'notShown' ? { ...part, remark: undefined } : part,
+  );
+  return [...momentLines(judged), ...groundLines(judged, parts)];
+}
+
+/** The moment, and the devices that answer for it. */
+function momentLines(judged: JudgedMoment): readonly Line[] {
+  const from = instant(judged.moment.earliest, judged.leapTable);
+  const to = instant(judged.moment.latest, judged.leapTable);
+  const when =
+    from.en === to.en ? to : bilingual(`Between ${from.en} and ${to.en}`, `${from.ja}から ${to.ja}の間`);
+  return [
+    { field: 'moment', label: bilingual('Moment', '時点'), text: when },
+    ...accuracyLines(judged),
+    ...groupLines(judged, reasonOf),
+  ];
+}
+
+/** The doubts, the parts and the basis of the answer. */
+function groundLines(judged: JudgedMoment, parts: readonly Part[]): readonly Line[] {
+  const own = decidingDevice(judged);
+  return [
+    ...doubtLines(own),
+    ...caveatLines(own),
+    ...parts.map((part) => lineOf(part, own)),
+    ...basisLines(judged),
+    ...(own.withoutInterlock ? tokenAuditLines(own) : []),
+  ];
 }
 
 /** In a group, the parts describe one device, and so does what they lack. */

@@ -109,7 +109,7 @@ const refusalClause = (why: string): Bilingual =>
     `トークンの記録に付いた外部タイムスタンプは採用できません（${bidiIsolate(why)}）`,
   );
 
-function dateClause({ time, signer, timing }: AuditAnchor): Bilingual {
+export function dateClause({ time, signer, timing }: AuditAnchor): Bilingual {
   const at = wholeSecond(taiFromDate(1000 * time), builtinLeapTable);
   const service = bidiIsolate(signer);
   const fault = {

@@ -71,6 +71,8 @@ export async function* documentResults(
 export interface CheckedDocument {
   readonly file: DocumentFile;
   readonly stamps: readonly FoundStamp[];
+  /** Those of the stamped ZIP file in which the document lies. If they count for the document, their rows follow its own rows. */
+  readonly stampsOfZip: readonly FoundStamp[];
   /** Null if the document is left out because it lies outside the period. */
   readonly result: DocumentResult | null;
 }
@@ -86,11 +88,12 @@ export async function* checkFolder(
   for await (const examined of documents) {
     const { file, findings } = examined;
     const stamps = findings.filter(isStamp);
+    const stampsOfZip = (examined.stampsOfZip ?? []).filter(isStamp);
     const areAllOutside =
       stamps.length === findings.length &&
       stamps.every(({ time, fault }) => fault === null && isOutside(time));
     if (areAllOutside && (await needNoVerdict(stamps, judge))) {
-      yield { file, stamps, result: null };
+      yield { file, stamps, stampsOfZip, result: null };
       continue;
     }
     const result = await resultOf(examined, judge, options);
@@ -98,7 +101,7 @@ export async function* checkFolder(
       result.integrity === 'unchanged' && result.time !== null
         ? datesOf(result.time, result.rows).every(isOutside)
         : areAllOutside && isDated(result);
-    yield { file, stamps, result: isHidden ? null : result };
+    yield { file, stamps, stampsOfZip, result: isHidden ? null : result };
   }
 }
 

@@ -63,8 +63,8 @@ const faults = {
       'この PDF には、時刻差証明書とその受領証が添付されていません',
     ),
     bilingual(
-      'a scan or a reprint loses the attachments, so ask the sender for the original PDF; for a time-stamped document, run taactl check',
-      'スキャンや再印刷では添付ファイルが失われるため、元の PDF を提供者から入手してください。タイムスタンプ付きの文書は、taactl check で検証してください',
+      'a scan or a reprint loses the attachments, so ask the sender for the original PDF; for a time-stamped document, run taactl check --details',
+      'スキャンや再印刷では添付ファイルが失われるため、元の PDF を提供者から入手してください。タイムスタンプ付きの文書は、taactl check --details で検証してください',
     ),
   ),
   severalCertificates: fault(

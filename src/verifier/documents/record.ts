@@ -112,7 +112,7 @@ export const hasSeveralTaas = ({ geneses }: CheckRecord): boolean => geneses.len
 export const laboratoryLine = ({ geneses }: CheckRecord): Bilingual | null =>
   geneses.some(({ laboratory }) => laboratory) ? laboratoryCaveat : null;
 
-export const byName = (a: DocumentResult, b: DocumentResult): number =>
+export const byName = (a: { readonly file: string }, b: { readonly file: string }): number =>
   a.file < b.file ? -1 : Number(a.file > b.file);
 
 export const documentCount = ({ documents }: CheckRecord): Bilingual =>

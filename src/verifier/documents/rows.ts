@@ -93,6 +93,10 @@ export type Integrity =
   /** There is no stamp to compare it with, or it cannot be read. */
   | 'unchecked';
 
+/** Whether the document, as people see it now, is the one that was stamped. */
+export const isMatching = (integrity: Integrity): boolean =>
+  integrity === 'unchanged' || integrity === 'matches';
+
 /** One result of `checkDocuments`: the answer for a time-stamp, or a finding about a file. It sets the optional keys too. */
 export interface CheckRow extends Outcome {
   readonly file: string;

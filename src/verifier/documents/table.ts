@@ -18,6 +18,7 @@ import {
 import { baseName, withoutExtension } from './names.js';
 import {
   isCovered,
+  isMatching,
   type CheckRow,
   type DocumentResult,
   type Integrity,
@@ -154,9 +155,10 @@ export function documentCells(
     text: safeText(text),
   });
   const beside = [...new Set(rows.filter(({ document }) => document !== null).map(stampFileText))];
-  const isMatching = integrity === 'unchanged' || integrity === 'matches';
   // Where the document itself fails, the clock of a later stamp may be the cause.
-  const shown = [result, ...(isMatching ? [] : rows)].map((one) => shownAnswer(one.clock, one.isConfirmed));
+  const shown = [result, ...(isMatching(integrity) ? [] : rows)].map((one) =>
+    shownAnswer(one.clock, one.isConfirmed),
+  );
   const clocks = [...new Set(shown)].filter((one) => one !== null);
   // A right clock must not make a failing document look good.
   const clockWord = (one: Shown<RowAnswer>): readonly [Tone, Bilingual] =>
@@ -166,7 +168,7 @@ export function documentCells(
     cell(beside.length === 0 ? file : `${file} (${beside.join(', ')})`),
     cell(
       integrityDetail(result)?.[language] ?? '',
-      isMatching ? integrityWords[integrity] : headwords[answer],
+      isMatching(integrity) ? integrityWords[integrity] : headwords[answer],
     ),
     clocks.length === 0 || integrity === 'altered' ? cell('-') : cell('', ...clocks.map(clockWord)),
     cell(tsa ?? '-'),

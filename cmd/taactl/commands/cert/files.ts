@@ -138,7 +138,7 @@ export function readCertificateInput(file: string): CertificateInput {
   const bytes = readEvidenceFile(file);
   if (isPdf(bytes))
     throw usageError(
-      `${file} is a PDF; for a printed certificate, run taactl cert verify; for a time-stamped document, run taactl check`,
+      `${file} is a PDF; for a printed certificate, run taactl cert verify; for a time-stamped document, run taactl check --details`,
     );
   return bytes[0] === DER_SEQUENCE
     ? { certificate: bytes, receipt: null }

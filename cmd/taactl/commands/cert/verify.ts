@@ -286,7 +286,7 @@ function judgeByProofs(
 ): JudgedMoment | MomentRefusal {
   if (asked === null || !('token' in asked))
     throw usageError(
-      'a proof file answers for tokens: give --token FILE, or run taactl check on its document',
+      'a proof file answers for tokens: put it beside its document, and run taactl check DOCUMENT --details; for a token alone, give --token FILE',
     );
   const pool = new EvidencePool(trustOfGenesis(genesis), nodeVerifier, taiFromDate(Date.now()));
   for (const name of names) {
@@ -300,7 +300,7 @@ function judgeByProofs(
   const judged = pool.judgeMoment(asked.token);
   if (judged !== null) return judged;
   throw usageError(
-    'the proof file is for another token, or rests on published statements; run taactl check on the document',
+    'the proof file is for another token, or rests on published statements; run taactl check DOCUMENT --details',
   );
 }
 

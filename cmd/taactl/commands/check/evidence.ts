@@ -48,6 +48,8 @@ export interface Evidence extends Pick<Circumstances, 'geneses'> {
 
 export interface ProofSource extends Pick<TokenEvidence, 'partsFor'>, Pick<OpenLog, 'possiblyOld'> {
   readonly newPools: () => TaaPools;
+  /** Pools that demand no outside date, whatever the flags say. */
+  readonly newPlainPools: () => TaaPools;
 }
 
 const globalFlagsOf = (flags: EvidenceFlags): GlobalFlags => ({ ...flags, genesis: flags.genesis?.[0] });
@@ -157,6 +159,7 @@ class Sources {
     return {
       ...combineTaas(taas),
       newPools: () => this.#newPools(),
+      newPlainPools: () => new TaaPools(this.#geneses, nodeVerifier, this.#now),
       possiblyOld: () => logs.flatMap((log) => log.possiblyOld() ?? [])[0] ?? null,
       refused: files.refused,
       geneses: this.#geneses.map((one) => trustedTaa(one, this.#isPinned)),

@@ -32,6 +32,7 @@ export const checkCommand = command(
       "It says whether each document is unchanged and since when, and whether the TSA's clock was right. The evidence comes from the cluster, or offline from the proof files beside the documents, --evidence or --data-dir. For documents of several TAAs, give --genesis for each TAA.",
     examples: [
       'taactl check contract.pdf --genesis genesis',
+      'taactl check contract.pdf --genesis genesis --details',
       'taactl check invoices --save-proof --report report.html',
       'taactl check invoices --evidence tsa-1.evidence --genesis genesis --csv-file stamps.csv',
       'taactl check contract.pdf --genesis genesis --confirmed --final',
@@ -91,6 +92,10 @@ export const checkCommand = command(
         'save-proof',
         flag('write the evidence for each document into DOCUMENT.proof, for checks offline'),
       )
+      .option(
+        'details',
+        flag('also show the audits, the permission, the signer and the doubts behind each stamp'),
+      )
       .option('report', optionalString('also write a report for an examiner into this HTML file'))
       .option('csv', flag('print a row for each stamp, for a spreadsheet'))
       .option('csv-file', optionalString('also write a row for each stamp into this CSV file'))
@@ -101,6 +106,8 @@ export const checkCommand = command(
     const language = terminalLanguage(flags, session);
     const isData = output === 'json' || output === 'yaml';
     if (csv && isData) throw usageError(`give --csv or -o ${output}, not both`);
+    if (flags.details && (csv || isData))
+      throw usageError(`give --details or ${csv ? '--csv' : `-o ${output}`}, not both`);
     if (paths.includes('')) throw usageError('a path is empty; name a file or a folder');
     if (report !== undefined) requireReportPath(report);
     if (csvFile !== undefined) await requireCsvPath(csvFile);
@@ -140,6 +147,10 @@ export const checkCommand = command(
       });
       if (flags.saveProof && 'partsFor' in evidence)
         checked = savingProofs(checked, folder, evidence, (proof) => proofs.push(proof));
+      const details = flags.details
+        ? new (await import('./details.js')).DetailsPrinter(flags, session, language, evidence)
+        : null;
+      if (details !== null) checked = details.collect(checked, folder);
       const record = await recordCheck(folder, checked, {
         checkedAt,
         from,
@@ -152,6 +163,7 @@ export const checkCommand = command(
       });
       const result = { ...record, fileCount: files.filter(isAsked).length, proofs };
       printReport(session, csv ? 'csv' : output, language, result);
+      details?.print();
       if (report !== undefined) await writeReport(report, record, fileLanguage(flags));
       if (csvFile !== undefined) await writeCsv(csvFile, record, fileLanguage(flags));
       if (evidence.failure !== null) throw evidence.failure;

@@ -12,6 +12,7 @@ import { bilingual, untranslated, type Bilingual } from '#evidence/answer/text.j
 import type { CheckedDocument } from '#verifier/documents/check.js';
 import type { Folder } from '#verifier/documents/folder.js';
 import { addTo, PROOF_EXTENSION } from '#verifier/documents/names.js';
+import type { DocumentFile } from '#verifier/documents/source.js';
 import type { FoundStamp } from '#verifier/documents/stamp.js';
 import { decodeProofFile, encodeProofFile } from '#evidence/proof/file.js';
 import type { Evidence, ProofSource } from './evidence.js';
@@ -34,10 +35,14 @@ export interface SavedProof {
   readonly freeText: readonly string[];
 }
 
+/** The documents in a ZIP file share the proof file beside that ZIP file. */
+export const proofPathOf = (file: DocumentFile, { containers }: Folder): string =>
+  (containers.get(file) ?? file).name + PROOF_EXTENSION;
+
 /** Passes the documents on, and reports each proof. An altered document gets none, and keeps the one that it has. */
 export async function* savingProofs(
   checked: AsyncIterable<CheckedDocument>,
-  { containers, zips }: Folder,
+  folder: Folder,
   evidence: Evidence & ProofSource,
   onProof: (proof: SavedProof) => void,
 ): AsyncGenerator<CheckedDocument, void> {
@@ -46,9 +51,9 @@ export async function* savingProofs(
     yield document;
     const { file, stamps, result } = document;
     if (result === null || result.integrity === 'altered' || result.integrity === 'unchecked') continue;
-    const onDisk = containers.get(file) ?? file;
-    const path = onDisk.name + PROOF_EXTENSION;
-    if (!zips.has(onDisk)) onProof(await saveProof(path, stamps, evidence));
+    const path = proofPathOf(file, folder);
+    if (!folder.zips.has(folder.containers.get(file) ?? file))
+      onProof(await saveProof(path, stamps, evidence));
     else if ((ofZips.get(path)?.length ?? 0) <= MAX_STAMPS)
       for (const stamp of stamps) addTo(ofZips, path, stamp);
   }
