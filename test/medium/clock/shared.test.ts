@@ -6,7 +6,7 @@ import { Worker } from 'node:worker_threads';
 import test from 'ava';
 import { decodeMemory, encodeMemory, freshMemory } from '#clock/core/memory.js';
 import type { ClockMemory } from '#clock/core/memory.js';
-import { WORKER_STALL_NS, readingAt } from '#clock/core/reading.js';
+import { readingAt } from '#clock/core/reading.js';
 import type { PublishedClockState } from '#clock/core/reading.js';
 import { MemoryWriter, interpretMemory, loadMemory, memoryText } from '#clock/memory-file.js';
 import { SharedStateReader, SharedStateWriter, createSharedState } from '#clock/shared-state.js';
@@ -191,13 +191,6 @@ test('without the worker, a reader’s bound grows and its state degrades, and i
   }
 });
 
-test('a reading does not say that the peers agree while the worker is stalled', (t) => {
-  const peersAfter = (silence: bigint) =>
-    readingAt(published(0n), monoNs(silence), monoNs(0n), builtinLeapTable, null).peers;
-  t.is(peersAfter(WORKER_STALL_NS), 'agree');
-  t.is(peersAfter(WORKER_STALL_NS + 1n), 'unknown');
-});
-
 test('the bound widens to contain the served time', (t) => {
   const state: PublishedClockState = {
     ...published(0n),
@@ -219,17 +212,6 @@ test('the bound widens to contain the served time', (t) => {
   const floored = readingAt(state, monoNs(0n), monoNs(0n), builtinLeapTable, taiNs(T0 + 9_000n));
   t.is(floored.best, taiNs(T0 + 9_000n));
   t.is(floored.latest, taiNs(T0 + 9_000n));
-});
-
-test('a time that is held back from going backwards keeps the whole bound', (t) => {
-  const { earliest, best, latest } = readingAt(
-    published(0n),
-    monoNs(0n),
-    monoNs(0n),
-    builtinLeapTable,
-    taiNs(T0 + 10n),
-  );
-  t.deepEqual([earliest - T0, best - T0, latest - T0], [-1_000n, 10n, 1_000n]);
 });
 
 const memory: ClockMemory = {

@@ -43,7 +43,13 @@ test('a response has the time, and the whole bound in its root dispersion', (t) 
 });
 
 test('without time at either reading, a response has leap indicator 3, no time stamps, and still a MAC', (t) => {
-  for (const readings of [[null], [TIME, null], [{ ...TIME, boundNs: 70_000n * NS_PER_S }]]) {
+  const tooWide = { ...TIME, boundNs: 70_000n * NS_PER_S };
+  for (const readings of [
+    [null, TIME],
+    [TIME, null],
+    [tooWide, TIME],
+    [TIME, tooWide],
+  ]) {
     const response = responseOf(signed(KEY), { ...keyed(true), now: () => readings.shift() ?? null });
     t.like(response.packet, { leap: 3, stratum: 0, origin: 42n, receive: 0n, transmit: 0n });
     t.true(macIsGood(KEY, response.covered, response.mac));
