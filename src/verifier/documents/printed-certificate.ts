@@ -2,7 +2,7 @@
  * Takes the evidence out of a printed audit certificate, for `taactl cert verify` and the verification page.
  *
  * The PDF is only an envelope. Anybody can attach genuine evidence to any text, or attach a genesis of their own. So the caller verifies
- * the attachments under a genesis that the reader trusts, and says nothing about the PDF itself.
+ * the attachments under a genesis that the reader trusts, and vouches for nothing that the PDF shows.
  */
 
 import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
@@ -15,6 +15,7 @@ import { isPlainName, listAttachments, readAttachment, type Attachment } from '.
 import { PdfError } from './pdf/errors.js';
 import { PdfFile } from './pdf/file.js';
 import { Revision } from './pdf/revision.js';
+import { readStructure } from './pdf/structure.js';
 import { withOpenFile, type ByteSource, type DocumentFile } from './source.js';
 import { isAltered, type Found, type StampFinding } from './stamp.js';
 
@@ -26,6 +27,8 @@ export interface PrintedEvidence {
   readonly receipt: Uint8Array;
   readonly doubts: readonly Uint8Array[];
   readonly genesis: Uint8Array | null;
+  /** Of the PDF. Merging two sheets gives a PDF with both pages, and with the attachments of only one. */
+  readonly pages: number;
 }
 
 /** Why a PDF gives no evidence. It is no verdict on any certificate. */
@@ -163,6 +166,7 @@ async function readEvidence(
     receipt: await read(receipt),
     doubts,
     genesis: genesis === undefined ? null : await read(genesis),
+    pages: (await readStructure(revision)).pages.length,
   };
 }
 

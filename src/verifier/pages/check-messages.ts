@@ -43,10 +43,10 @@ export const checkWords = {
     'For example 2026-11-24 21:00:00 JST. Without a zone it is UTC.',
     '例: 2026-11-24 21:00:00 JST。タイムゾーンを省略すると UTC として扱います。',
   ),
-  published: bilingual('Fingerprint of the TAA (optional)', 'TAA の識別値（任意）'),
+  published: bilingual('Fingerprint of the TAA', 'TAA の識別値'),
   publishedHint: bilingual(
-    'Take it from the TAA, not from whoever gave you the files. For several TAAs, type each one.',
-    'ファイルの提供者からではなく、運用規程など TAA の公表資料から転記してください。TAA が複数ある場合は、すべて入力してください。',
+    'Take it from the TAA, not from whoever gave you the files. For several TAAs, type each one. You can leave this field empty if you add the TAA’s file “genesis”.',
+    'ファイルの提供者からではなく、運用規程など TAA の公表資料から転記してください。TAA が複数ある場合は、すべて入力してください。TAA のファイル「genesis」を追加する場合は、省略できます。',
   ),
   confirmed: bilingual('Demand confirmed stamps', '確認済みのタイムスタンプを要求'),
   confirmedHint: bilingual(

@@ -10,6 +10,7 @@ import { nodeVerifier } from '#base/crypto.js';
 import type { CheckOptions } from '../documents/check.js';
 import { demandConfirmed } from '../documents/confirmed.js';
 import type { PrintedEvidence, PrintedFault } from '../documents/printed-certificate.js';
+import type { Envelope } from '../documents/printed-messages.js';
 import { readInstant } from '#platform/files/written-instant.js';
 import { WrittenValueError } from '#platform/files/written-value.js';
 import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
@@ -115,13 +116,14 @@ export interface TrustedGenesis extends VerifiedGenesis {
 
 export type VerifyOutcome =
   | { readonly is: 'lacking'; readonly lack: InputProblem }
-  /** `isAttached`: the evidence is that of a printed certificate. */
-  | ({ readonly is: 'refused'; readonly isAttached?: true } & Refusal)
+  /** `attachedTo`: the evidence is that of a printed certificate. */
+  | ({ readonly is: 'refused'; readonly attachedTo?: Envelope } & Refusal)
   | { readonly is: 'unopened'; readonly fault: PrintedFault }
   | {
       readonly is: 'attachedCertificate';
       readonly trusted: TrustedGenesis;
       readonly judged: JudgedCertificate;
+      readonly attachedTo: Envelope;
     }
   /** The caller checks the documents, which takes asynchronous reads. Without a genesis it finds only changes. */
   | { readonly is: 'documents'; readonly trusted: readonly TrustedGenesis[] }
@@ -309,15 +311,17 @@ function examinePrinted(request: VerifyRequest, printed: PrintedEvidence | Print
 }
 
 function examineAttached(
-  { certificate, receipt, doubts }: PrintedEvidence,
+  { certificate, receipt, doubts, pages }: PrintedEvidence,
   trusted: TrustedGenesis,
 ): VerifyOutcome {
   const trust = trustOfGenesis(trusted.genesis);
   const audit = verifyCertificateBundle(certificate, receipt, trust, nodeVerifier);
   const judged = audit.ok ? judgeCertificate(audit, doubts, trust, nodeVerifier) : audit;
+  // `findPrintedCertificate` leaves a PDF with a time-stamp to the check of documents.
+  const attachedTo = { isStamped: false, pages };
   return judged.ok
-    ? { is: 'attachedCertificate', trusted, judged }
-    : { ...judged, is: 'refused', isAttached: true };
+    ? { is: 'attachedCertificate', trusted, judged, attachedTo }
+    : { ...judged, is: 'refused', attachedTo };
 }
 
 function examineUnder(request: VerifyRequest, trusted: TrustedGenesis): VerifyOutcome {

@@ -33,8 +33,12 @@ import { inHolderTerms } from '../documents/holder-terms.js';
 import { outcomes } from '../documents/outcomes.js';
 import {
   aboutAttachments,
+  askToCompare,
   comparisonLines,
   describeAttachedCertificate,
+  onlyAttachmentIsGenuine,
+  withoutGreen,
+  type Envelope,
 } from '../documents/printed-messages.js';
 import { shownAnswer } from '#evidence/answer/plain-yes.js';
 import { headwords, timeText, warned } from '../documents/table.js';
@@ -61,7 +65,7 @@ export function answerOf(finding: VerifyOutcome, now: TaiNs): Presentation {
         sections: [],
       };
     case 'attachedCertificate':
-      return withGenesisCaveat(attachedAnswer(finding.judged), finding.trusted);
+      return withoutTicks(withGenesisCaveat(attachedAnswer(finding), finding.trusted));
     case 'documents':
       return {
         tone: 'plain',
@@ -80,10 +84,10 @@ export function answerOf(finding: VerifyOutcome, now: TaiNs): Presentation {
   }
 }
 
-export function refusalOf(refusal: Refusal & { readonly isAttached?: true }): Presentation {
+export function refusalOf(refusal: Refusal & { readonly attachedTo?: Envelope }): Presentation {
   const { codes, message } = refusal;
   const words = describeRefusal(refusal);
-  const { tone, title, scope } = refusal.isAttached ? aboutAttachments(words) : words;
+  const { tone, title, scope } = refusal.attachedTo ? aboutAttachments(words, refusal.attachedTo) : words;
   const detail = {
     label: bilingual('In detail', '詳細（英語）'),
     text: untranslated(bidiIsolate(message)),
@@ -173,14 +177,41 @@ function certificateAnswer(judged: JudgedCertificate): Presentation {
   return { ...shown, lead: joinSentences(shown.lead, hint) };
 }
 
-function attachedAnswer(judged: JudgedCertificate): Presentation {
-  const shown = toPresentation(describeAttachedCertificate(judged), []);
+function attachedAnswer({
+  judged,
+  attachedTo,
+}: Extract<VerifyOutcome, { is: 'attachedCertificate' }>): Presentation {
+  const words = describeAttachedCertificate(judged, attachedTo);
+  const answer = joinSentences(words.title, words.scope);
   const comparison = {
     heading: bilingual('Compare with the sheet', '書面との照合'),
     lines: comparisonLines(judged.audit.statement),
   };
-  return { ...shown, sections: [...shown.sections, comparison, auditSection(judged.audit)] };
+  const audit = auditSection(judged.audit);
+  const heading = bilingual('The attached certificate', '添付の時刻差証明書');
+  const shown = {
+    ...toPresentation(words, []),
+    sections: [{ heading, lines: words.lines }, comparison, audit],
+  };
+  if (!judged.covered) return shown;
+  if (judged.answer === 'provisional') return { ...shown, title: askToCompare, lead: answer };
+  const lines = [{ label: bilingual('The answer', '判定'), text: answer }, ...words.lines];
+  return {
+    tone: words.tone,
+    title: askToCompare,
+    lead: onlyAttachmentIsGenuine(judged, attachedTo),
+    sections: [comparison, { heading, lines }, audit],
+  };
 }
+
+const withoutTicks = (answer: Presentation): Presentation => ({
+  ...answer,
+  tone: withoutGreen(answer.tone),
+  sections: answer.sections.map(({ heading, lines }) => ({
+    heading,
+    lines: lines.map((line) => ({ ...line, tone: withoutGreen(line.tone ?? 'plain') })),
+  })),
+});
 
 function tokenAnswer({ genTime, verdict }: Extract<VerifyOutcome, { is: 'token' }>): Presentation {
   const found = verdict ?? outcomes.noEvidence;

@@ -17,6 +17,7 @@ import {
   untranslated,
   type Bilingual,
   type Line,
+  type Tone,
 } from '#evidence/answer/text.js';
 import type { AnswerWords } from '#evidence/answer/messages.js';
 import { isOpenEnded, type Doubt, type DoubtPeriod } from '#evidence/doubts/doubt.js';
@@ -43,7 +44,10 @@ const plain = (text: string): string => safeText(text).replaceAll('\u00a0', ' ')
 
 export type AnswerFlags = GlobalFlags & { readonly language?: Language };
 
-export const firstLine = ({ title, scope }: AnswerWords, language: Language = 'en'): string =>
+/** The answer about a printed certificate may also be without colour. */
+export type TerminalAnswer = Omit<AnswerWords, 'tone'> & { readonly tone: Tone };
+
+export const firstLine = ({ title, scope }: TerminalAnswer, language: Language = 'en'): string =>
   plain(joinSentences(title, scope)[language]);
 
 export const lineFields = (lines: readonly Line[], language: Language = 'en'): Fields =>
@@ -58,8 +62,8 @@ export const detail = (label: Bilingual, text: Bilingual | string): Line => ({
   text: typeof text === 'string' ? untranslated(text) : text,
 });
 
-/** Select Graphic Rendition of ECMA-48: green, yellow and red. */
-const colours = { good: 32, doubt: 33, bad: 31 } as const;
+/** Select Graphic Rendition of ECMA-48: green, yellow, red and the default colour. */
+const colours = { good: 32, doubt: 33, bad: 31, plain: 39 } as const;
 
 /** The width to wrap at, or null if lines stay whole: programs that read a pipe expect one field on each line. */
 const terminalWidth = (
@@ -71,7 +75,7 @@ const terminalWidth = (
 export function printFirstLine(
   { stdout, environment }: Session,
   flags: AnswerFlags,
-  words: AnswerWords,
+  words: TerminalAnswer,
 ): void {
   if (flags.output === 'json' || flags.output === 'yaml') return;
   const hasColour = stdout.isTTY === true && !environment['NO_COLOR'] && environment['TERM'] !== 'dumb';
@@ -87,7 +91,7 @@ const HEADING_COLUMNS = 8;
 export function printAnswer(
   session: Session,
   flags: AnswerFlags,
-  words: AnswerWords,
+  words: TerminalAnswer,
   document: Readonly<Record<string, Json>>,
   fields: Fields,
 ): void {

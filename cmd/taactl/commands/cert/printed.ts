@@ -1,17 +1,21 @@
 /** `taactl cert verify FILE.pdf`: finds the printed certificate among the arguments, takes out its attachments, and words the answer. */
 
 import type { JudgedCertificate } from '#evidence/answer/certificate.js';
-import type { AnswerWords } from '#evidence/answer/messages.js';
-import { bilingual, type Line } from '#evidence/answer/text.js';
+import { bilingual, type Bilingual, type Line } from '#evidence/answer/text.js';
 import { isDoubtsFile } from '#evidence/moment/files.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { readFileOf } from '#operations/operator/trust.js';
 import type { PrintedEvidence } from '#verifier/documents/printed-certificate.js';
-import { comparisonLines, describeAttachedCertificate } from '#verifier/documents/printed-messages.js';
+import {
+  comparisonLines,
+  describeAttachedCertificate,
+  withoutGreen,
+} from '#verifier/documents/printed-messages.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import type { Language } from '#base/language.js';
 import type { Json } from '../../../shared/output/output.js';
 import { isPdf, readEvidenceFile } from './files.js';
+import type { TerminalAnswer } from './moment-text.js';
 
 export interface PrintedInput extends PrintedEvidence {
   readonly file: string;
@@ -25,6 +29,22 @@ interface PrintedFlags {
   readonly token?: string | undefined;
   readonly language: Language;
 }
+
+const notForMoment = bilingual(
+  'a printed certificate proves one measurement; for a moment, run taactl cert get DEVICE --at TIME --out NAME',
+  '印刷用の時刻差証明書が証明するのは、1 回の測定の結果です。時点については、taactl cert get DEVICE --at TIME --out NAME を実行してください',
+);
+
+const notForToken = bilingual(
+  'a printed certificate proves one measurement; for a token, run taactl cert get --token FILE --out NAME',
+  '印刷用の時刻差証明書が証明するのは、1 回の測定の結果です。トークンについては、taactl cert get --token FILE --out NAME を実行してください',
+);
+
+const onlyDoubtsBeside = (file: string): Bilingual =>
+  bilingual(
+    `${file} holds its certificate and its receipt; give only doubts files with it`,
+    `${file} には時刻差証明書と受領証が添付されています。あわせて指定できるのは、疑義ファイルだけです`,
+  );
 
 /**
  * @returns null if none of the files is a PDF
@@ -44,12 +64,10 @@ export async function readPrintedInput(
   });
   if (!evidence.ok) throw usageError(`${file}: ${evidence.reason[language]}`);
   if ((at ?? token) !== undefined)
-    throw usageError(
-      'a printed certificate proves one measurement; for a moment, fetch its evidence with taactl cert get --at TIME or --token FILE',
-    );
+    throw usageError((token === undefined ? notForMoment : notForToken)[language]);
   const further = named.filter((name) => name !== file);
   if (receipt !== undefined || !further.every((name) => isDoubtsFile(readEvidenceFile(name))))
-    throw usageError(`${file} holds its certificate and its receipt; give only doubts files with it`);
+    throw usageError(onlyDoubtsBeside(file)[language]);
   return { ...evidence, file, isStamped };
 }
 
@@ -62,18 +80,19 @@ const stampLine: Line = {
   ),
 };
 
-export function describePrinted(judged: JudgedCertificate, { isStamped }: PrintedInput): AnswerWords {
-  const words = describeAttachedCertificate(judged);
+export function describePrinted(judged: JudgedCertificate, printed: PrintedInput): TerminalAnswer {
+  const words = describeAttachedCertificate(judged, printed);
   const lines = [
     ...words.lines,
-    ...(isStamped ? [stampLine] : []),
+    ...(printed.isStamped ? [stampLine] : []),
     ...comparisonLines(judged.audit.statement),
   ];
-  return { ...words, lines };
+  return { ...words, tone: withoutGreen(words.tone), lines };
 }
 
-export const printedJson = ({ file, isStamped }: PrintedInput): Json => ({
+export const printedJson = ({ file, isStamped, pages }: PrintedInput): Json => ({
   file,
   isStamped,
+  pages,
   isTextChecked: false,
 });

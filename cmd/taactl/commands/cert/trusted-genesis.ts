@@ -1,12 +1,14 @@
 /** Decides which genesis `taactl cert verify` trusts: the reader's own file, or the one in a printed certificate if its fingerprint is given. */
 
 import { nodeVerifier } from '#base/crypto.js';
+import type { Language } from '#base/language.js';
 import type { RefusalCode } from '#evidence/answer/refusal-messages.js';
+import { bilingual, type Bilingual } from '#evidence/answer/text.js';
 import { hashGenesisFile, parseFingerprints } from '#evidence/fingerprint.js';
 import { GenesisError, verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { readGenesisFile } from '#operations/operator/trust.js';
-import { requireSetting, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
 
 interface TrustedGenesis extends VerifiedGenesis {
   readonly ok: true;
@@ -21,34 +23,54 @@ interface RefusedGenesis {
   readonly expected: string;
 }
 
+const genesisMissing = ({ en, ja }: Bilingual): Bilingual =>
+  bilingual(
+    `--genesis is missing: ${en}; give the flag, set TAACTL_GENESIS, or use a context`,
+    `--genesis が指定されていません。${ja}。ジェネシスのファイルは、--genesis、環境変数 TAACTL_GENESIS、またはコンテキストで指定してください`,
+  );
+
+const noGenesis = genesisMissing(
+  bilingual('evidence is verified against it', '証拠の検証には、ジェネシスが必要です'),
+);
+
+const onlyAttachedGenesis = genesisMissing(
+  bilingual(
+    'anybody can attach a genesis to a PDF, so the attached one counts only with --genesis-hash and the fingerprint that the TAA publishes',
+    'PDF には誰でもジェネシスを添付できるため、添付のジェネシスを使うには、TAA が公表している識別値を --genesis-hash で指定する必要があります',
+  ),
+);
+
+const noFingerprint = bilingual(
+  '--genesis-hash takes the fingerprint that the TAA publishes, which has 64 hexadecimal digits',
+  '--genesis-hash には、TAA が公表している識別値（16 進数 64 桁）を指定してください',
+);
+
 /**
  * @param printed the attachments of the printed certificate, if one is verified
  * @throws CliError if nothing says which TAA to trust, or the reader's own file is no sound genesis
  */
 export function chooseGenesis(
-  flags: GlobalFlags & { readonly genesisHash?: string | undefined },
+  flags: GlobalFlags & { readonly genesisHash?: string | undefined; readonly language: Language },
   session: Session,
   printed: { readonly genesis: Uint8Array | null } | null,
 ): TrustedGenesis | RefusedGenesis {
-  const expected = flags.genesisHash === undefined ? null : parseGenesisHash(flags.genesisHash);
+  const expected =
+    flags.genesisHash === undefined ? null : parseGenesisHash(flags.genesisHash, flags.language);
   const attached = printed?.genesis ?? null;
   // A typed fingerprint goes before the genesis of the environment or the context, which may be that of another TAA.
   if (expected !== null && attached !== null && flags.genesis === undefined)
     return verifyExpected(attached, expected);
-  const why =
-    attached === null
-      ? 'evidence is verified against it'
-      : 'anybody can attach a genesis to a PDF, so the attached one counts only with --genesis-hash and the fingerprint that the TAA publishes';
-  const own = readGenesisFile(requireSetting(resolveFlags(flags, session), 'genesis', why));
+  const file = resolveFlags(flags, session).genesis;
+  if (file === undefined)
+    throw usageError((attached === null ? noGenesis : onlyAttachedGenesis)[flags.language]);
+  const own = readGenesisFile(file);
   return expected === null ? { ...own, ok: true } : verifyExpected(own.bytes, expected);
 }
 
-function parseGenesisHash(typed: string): string {
+function parseGenesisHash(typed: string, language: Language): string {
   const [hash, second] = parseFingerprints(typed) ?? [];
   if (hash !== undefined && second === undefined) return hash;
-  throw usageError(
-    '--genesis-hash takes the fingerprint that the TAA publishes, which has 64 hexadecimal digits',
-  );
+  throw usageError(noFingerprint[language]);
 }
 
 /** As on the verification page, the SHA-256 of the whole file counts too, because early TAA policies state that value. */

@@ -361,7 +361,8 @@ async function answerCertificate(
   const judged = audit.ok ? judgeCertificate(audit, doubts, trust, nodeVerifier) : audit;
   const origin = printed === undefined ? {} : { attachedTo: printedJson(printed) };
   if (!judged.ok) {
-    const words = printed === undefined ? describeRefusal(judged) : aboutAttachments(describeRefusal(judged));
+    const words =
+      printed === undefined ? describeRefusal(judged) : aboutAttachments(describeRefusal(judged), printed);
     printRefusal(run, judged, { fields: audit.ok ? used : [], document: origin }, words);
     if (pdf !== null)
       warnerOf(run.session)(`${pdf.file} is not written, because the evidence does not verify`);

@@ -14,6 +14,7 @@ import { bytesSource } from '#verifier/documents/source.js';
 import { examine, type VerifyOutcome, type VerifyRequest } from '#verifier/pages/examination.js';
 import { findPrintedCertificate, readGivenFile } from '#verifier/pages/given-files.js';
 import { answerOf } from '#verifier/pages/outcome-messages.js';
+import { runTaactl } from '../../../../cmd/taactl/program.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { audited, thefts } from '../../../support/evidence/stories/answer-stories.js';
@@ -81,6 +82,8 @@ async function onPage(given: Files, settings: Partial<VerifyRequest> = {}): Prom
   return examine({ files, printed, at: '', published: '', ...settings }, taiNs(0n));
 }
 
+const NO_STAMP = /The PDF contains no time-stamp/;
+
 const yesOnPage = { is: 'attachedCertificate', judged: { answer: 'yes' } };
 
 test.serial(
@@ -144,8 +147,8 @@ test.serial('the attached genesis counts for nothing by itself', async (t) => {
 
   const byFile = await verify(t, { ...pdf, genesis }, 'sheet.pdf --genesis genesis -o json');
   t.deepEqual([byFile.code, byFile.json()['verified']], [4, false]);
-  t.like(await onPage({ ...pdf, genesis }), { is: 'refused', isAttached: true });
-  t.like(await onPage(pdf, { builtIn: { genesis } }), { is: 'refused', isAttached: true });
+  t.like(await onPage({ ...pdf, genesis }), { is: 'refused', attachedTo: { isStamped: false } });
+  t.like(await onPage(pdf, { builtIn: { genesis } }), { is: 'refused', attachedTo: { isStamped: false } });
 });
 
 test.serial('--genesis-hash also checks a genesis file', async (t) => {
@@ -196,11 +199,10 @@ test.serial('given doubts files add to the attached one, and never replace it', 
 });
 
 test.serial(
-  'under any text, each verdict names the attached certificate and says that the text is not checked',
+  'an attached certificate that fails is red, and its verdict says that the text is not checked',
   async (t) => {
     const { own, forged, genesis } = await stories();
     const cases = [
-      [own.receipt, own.clean, /^Yes: the attached certificate no\. 6 is genuine/],
       [own.receipt, own.stolen, /^In doubt: /],
       [forged.receipt, own.clean, /^(Not verified|Altered): /],
     ] as const;
@@ -210,15 +212,108 @@ test.serial(
         genesis,
       };
       const [firstLine = ''] = (await verify(t, files, 'contract.pdf --genesis genesis')).out.split('\n');
-      const { title, lead } = answerOf(await onPage(files), taiNs(0n));
+      const { tone, title, lead } = answerOf(await onPage(files), taiNs(0n));
+      t.is(tone, 'bad');
       for (const text of [firstLine, `${title.en} ${lead.en}`]) {
         t.regex(text, verdict);
         t.regex(text, /about the attached certificate only\. The printed text is not checked\./);
-        t.notRegex(text, /pdf/i);
+        t.regex(text, NO_STAMP);
       }
     }
   },
 );
+
+test.serial(
+  'a genuine certificate makes no PDF green, and the page asks to compare the printed values',
+  async (t) => {
+    const { own, genesis, sheet } = await stories();
+    const invoice = contractWith({ 'cert-6.receipt': own.receipt, 'cert-6.doubts': own.clean });
+    for (const pdf of [sheet, invoice]) {
+      const files = { 'a.pdf': pdf, genesis };
+      const { tone, title, lead, sections } = answerOf(
+        await onPage({ 'a.pdf': pdf }, { builtIn: { genesis } }),
+        taiNs(0n),
+      );
+      t.is(tone, 'plain');
+      t.false(sections.some(({ lines }) => lines.some((line) => line.tone === 'good')));
+      t.regex(title.en, /^Compare the printed values/);
+      t.regex(
+        lead.en,
+        /^The attached certificate no\. 6 is genuine, but .* The printed text is not checked\./,
+      );
+      t.notRegex(title.en + lead.en + title.ja + lead.ja, /Yes|はい/);
+      t.regex(lead.en, NO_STAMP);
+
+      const { code, out } = await verify(t, files, 'a.pdf --genesis genesis');
+      const [firstLine = ''] = out.split('\n');
+      t.is(code, 0);
+      t.regex(
+        firstLine,
+        /^Yes: the attached certificate no\. 6 is genuine.* The printed text is not checked\./,
+      );
+      t.regex(firstLine, NO_STAMP);
+    }
+  },
+);
+
+test.serial(
+  'on a terminal, a receipt gets a green Yes, and its printed certificate gets no colour',
+  async (t) => {
+    const { own, genesis, sheet } = await stories();
+    const onTerminal: typeof runTaactl = (input, io) =>
+      runTaactl(input, { ...io, stdout: { ...io.stdout, isTTY: true } });
+    const directory = directoryFor(t);
+    const path = (name: string, bytes: Uint8Array): string => {
+      writeFileSync(join(directory, name), bytes);
+      return join(directory, name);
+    };
+    const flags = ['--genesis', path('genesis', genesis), '--doubts', path('a.doubts', own.clean)];
+    const shown = async (file: string) =>
+      (await taactl(['cert', 'verify', file, ...flags], {}, undefined, onTerminal)).out;
+    t.true((await shown(path('a.receipt', own.receipt))).startsWith('\x1b[1;32mYes'));
+    t.true((await shown(path('a.pdf', sheet))).startsWith('\x1b[1;39mYes'));
+  },
+);
+
+test.serial('a provisional certificate stays amber on the page, which asks to compare too', async (t) => {
+  const { own, genesis } = await stories();
+  const { tone, title, lead } = answerOf(await onPage({ 'a.pdf': await own.print([]), genesis }), taiNs(0n));
+  t.is(tone, 'doubt');
+  t.regex(title.en, /^Compare the printed values/);
+  t.regex(lead.en, /^Provisional: the attached certificate/);
+});
+
+test.serial('both verifiers name the number of pages if there are several', async (t) => {
+  const { own, genesis, sheet } = await stories();
+  const contract = contractWith({ 'cert-6.receipt': own.receipt, 'cert-6.doubts': own.clean });
+  for (const [pdf, pages, sentence] of [
+    [sheet, 1, undefined],
+    [contract, 2, 'The PDF has 2 pages, and none of them is checked.'],
+  ] as const) {
+    const files = { 'a.pdf': pdf, genesis };
+    const { json } = await verify(t, files, 'a.pdf --genesis genesis -o json');
+    t.like(json(), { answer: 'yes', attachedTo: { pages } });
+    for (const text of [String(json()['summary']), answerOf(await onPage(files), taiNs(0n)).lead.en])
+      t.is(/The PDF has \d+ page[^.]*\./.exec(text)?.[0], sentence);
+  }
+});
+
+test.serial('a Japanese reader is told in Japanese what a printed certificate needs', async (t) => {
+  const { own, genesis, sheet } = await stories();
+  const files = { 'sheet.pdf': sheet, 'a.receipt': own.receipt, genesis };
+  const mistakes = [
+    ['sheet.pdf', /--genesis が指定されていません.*--genesis-hash/],
+    ['a.receipt', /--genesis が指定されていません。証拠の検証には/],
+    ['sheet.pdf --genesis-hash abc', /16 進数 64 桁/],
+    ['sheet.pdf --at 2026-12-23T00:06:26Z', /1 回の測定/],
+    ['sheet.pdf a.receipt', /疑義ファイルだけです/],
+  ] as const;
+  for (const [words, message] of mistakes) {
+    const { code, err } = await verify(t, files, `${words} --language ja`);
+    t.is(code, 2);
+    t.regex(err, message);
+  }
+});
 
 testWithPoppler('both verifiers show the values to compare as the sheet prints them', async (t) => {
   const { own, genesis } = await stories();
@@ -227,7 +322,7 @@ testWithPoppler('both verifiers show the values to compare as the sheet prints t
     const files = { 'sheet.pdf': await own.print([own.clean], language), genesis };
     const printed = bare(pagesOf(files['sheet.pdf']).join(''));
     const { out } = await verify(t, files, `sheet.pdf --genesis genesis --language ${language}`);
-    const [, ...values] = answerOf(await onPage(files), taiNs(0n)).sections[1]?.lines ?? [];
+    const [, ...values] = answerOf(await onPage(files), taiNs(0n)).sections[0]?.lines ?? [];
     t.true(values.length >= 12);
     for (const { label, text } of values) {
       const row = bare(label[language] + text[language]);
@@ -275,7 +370,9 @@ test.serial(
     const files = { 'sheet.pdf': await stamped(sheet), genesis };
     const { json } = await verify(t, files, 'sheet.pdf --genesis genesis -o json');
     t.like(json(), { answer: 'yes', attachedTo: { isStamped: true } });
-    t.regex((await verify(t, files, 'sheet.pdf --genesis genesis')).out, /^stamp of the PDF .*taactl check/m);
+    const { out } = await verify(t, files, 'sheet.pdf --genesis genesis');
+    t.regex(out, /^stamp of the PDF .*taactl check/m);
+    t.notRegex(out, NO_STAMP);
   },
 );
 

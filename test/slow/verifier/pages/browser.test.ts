@@ -57,7 +57,8 @@ test('a browser verifies the golden evidence and a status from a disk, and sends
   await says('Type the fingerprint of the TAA');
   await page.getByLabel('Fingerprint of the TAA').fill(PRINTED_FINGERPRINT);
   await page.keyboard.press('Enter');
-  await says('Yes: the attached certificate no.');
+  await says('Compare the printed values');
+  t.is(await page.locator('.good').count(), 0);
   await says('Compare with the sheet');
   t.deepEqual(await barriersOf(page), []);
   await chosen.setInputFiles(fixture('documents/stamped.pdf'));
