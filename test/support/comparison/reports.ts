@@ -60,10 +60,10 @@ const PARAMETER = '\0';
  */
 export function keyOfAdvice(
   sentence: string,
-  advice: Readonly<Record<string, string | ((parameter: string) => string)>>,
+  advice: Readonly<Record<string, string | ((...parameters: string[]) => string)>>,
 ): string {
   for (const [key, message] of Object.entries(advice)) {
-    const template = typeof message === 'string' ? message : message(PARAMETER);
+    const template = typeof message === 'string' ? message : message(PARAMETER, PARAMETER);
     const parts = template.split(PARAMETER).map((part) => part.replaceAll(/[^\w\s]/g, String.raw`\$&`));
     if (new RegExp(`^${parts.join('.+')}$`).test(sentence)) return key;
   }

@@ -148,6 +148,8 @@ const english = {
     checkDated: (when: string): string =>
       `Check all documents whose time-stamp is dated ${when}. ${CHECK_AGAIN_EN}`,
     gap: 'If you issued tokens in that time, check them (taactl check), and stamp the documents again if they get no Yes.',
+    clockIncident: (who: string, when: string): string =>
+      `The TAA recorded an incident of its own clocks ${when}, which may be why ${who} passed no audit for a time. Ask the TAA if in doubt.`,
     noAudit: (who: string): string =>
       `Unless you switched ${who} off on purpose, check the host and its connection to the TAA.`,
     inconclusive: (who: string): string =>
@@ -252,6 +254,8 @@ const japanese: ResultMessages = {
     checkDated: (when) =>
       `タイムスタンプの日付が${when}の文書を、すべて taactl check で検証してください。${CHECK_AGAIN_JA}`,
     gap: 'その間に発行したトークンがあれば検証し（taactl check）、判定が「はい」でなければタイムスタンプを付け直してください。',
+    clockIncident: (who, when) =>
+      `${who} が時刻監査に合格しなかった時間は、${when}に記録されたTAA側の時計の障害による可能性があります。ご不明な点はTAAにお問い合わせください。`,
     noAudit: (who) => `${who} を意図的に停止していない場合は、ホストの状態とTAAへの接続を確認してください。`,
     inconclusive: (who) => `${who} の時計と、TAAとの間の通信の遅延を確認してください。`,
     noToken: (who) => `${who} がTAAの要求に有効なトークンを返すことを確認してください。`,

@@ -1,0 +1,86 @@
+/** A report does not blame the subscriber alone for a loss that the TAA's own clocks may have caused. */
+
+import test from 'ava';
+import { closing, incident } from '../../../support/reporting/reports/concern-stories.js';
+import { LastHours, minute } from '../../../support/reporting/reports/last-hours.js';
+import { novemberPages } from '../../../support/reporting/reports/pages.js';
+
+const CLOCK_INCIDENT =
+  'The TAA recorded an incident of its own clocks on 30 November (UTC), which may be why tsa-1 passed no audit for a time. Ask the TAA if in doubt.';
+const CHECK_HOST = 'Unless you switched tsa-1 off on purpose, check the host and its connection to the TAA.';
+const CHECK_CLOCK = 'Check the clock of tsa-1, and the delay of the network between that host and the TAA.';
+
+type Step = (log: LastHours) => void;
+
+const nothing: Step = () => undefined;
+const clockFails =
+  (at: number): Step =>
+  (log) =>
+    log.quarantined('n2', minute(at));
+const closed =
+  (at: number, outcome?: 'mistaken'): Step =>
+  (log) =>
+    log.order(minute(at), closing(log, outcome));
+
+interface Story {
+  /** From minute 221 to minute 223. */
+  readonly before?: Step;
+  /** Up to minute 233. */
+  readonly loss?: Step;
+  /** After the last audit, in minute 238. */
+  readonly after?: Step;
+}
+
+/** The TSA passes each audit, except from minute 226 to minute 233. */
+function month({ before = nothing, loss = (log) => log.idle(228, 232), after = nothing }: Story): LastHours {
+  const log = new LastHours();
+  log.idle(4, 216);
+  log.audits(218, 221);
+  before(log);
+  log.audits(223, 225);
+  loss(log);
+  log.audits(234, 238);
+  after(log);
+  log.audits(240, 240);
+  return log;
+}
+
+/** Without the advice about the doubt that a faulty clock causes. */
+const adviceOf = async (story: Story) =>
+  (await novemberPages(month(story))).advice.filter((advice) => !advice.startsWith('Check all documents'));
+
+test('a loss without audits during an incident of the TAA’s clocks names that incident first', async (t) => {
+  const story = { before: clockFails(222), after: closed(239) };
+  t.deepEqual(await adviceOf(story), [CLOCK_INCIDENT, CHECK_HOST]);
+  t.regex(
+    (await novemberPages(month(story), 'ja')).advice.join(),
+    /11月30日（UTC）に記録されたTAA側の時計の障害/,
+  );
+});
+
+test('a loss by inconclusive audits names an incident of the TAA’s clocks that is still open', async (t) => {
+  const advice = await adviceOf({ before: clockFails(222), loss: (log) => log.audits(226, 233, 500n) });
+  t.deepEqual(advice, [CLOCK_INCIDENT, CHECK_CLOCK]);
+});
+
+test('a failed audit is not put down to the TAA’s clocks', async (t) => {
+  const advice = await adviceOf({ before: clockFails(222), loss: (log) => log.audits(226, 233, 2_000n) });
+  t.regex(advice.join('\n'), /^Find out why the clock of tsa-1 was wrong[^\n]*$/);
+});
+
+const unrelated: Readonly<Record<string, Story>> = {
+  'was closed before the loss': {
+    before: (log) => {
+      clockFails(222)(log);
+      closed(223)(log);
+    },
+  },
+  'began after the loss': { after: clockFails(239) },
+  'was withdrawn': { before: clockFails(222), after: closed(239, 'mistaken') },
+  'is not about clocks': { before: (log) => log.order(minute(222), incident({ subscribers: ['s-1'] })) },
+};
+
+for (const [title, story] of Object.entries(unrelated))
+  test(`the advice about a loss names no incident that ${title}`, async (t) => {
+    t.deepEqual(await adviceOf(story), [CHECK_HOST]);
+  });
