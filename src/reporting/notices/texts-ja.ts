@@ -3,7 +3,7 @@
 import type { NoticeKind } from '#state-machine/subscribers/notice-kinds.js';
 
 const template = (subject: string, text: string): string => `【時刻監査】${subject}
-{subscriber} 様
+{subscriber} 御中
 
 ${text}
 

@@ -153,8 +153,9 @@ The Service consists of:
    (5) the OID of the policy, and the time source.
 3. An audit certificate is handed out with its receipt, after it has been recorded in the log.
 4. If audit certificates turn out to be unreliable, the Company records a doubt about their period and notifies the subscribers concerned.
-5. The validity of an audit certificate is the longest period after the measurement for which it can attest the device's clock. The
-   certificate remains evidence of that period after its validity has ended.
+5. The validity of an audit certificate is the longest period after the measurement for which it can attest the device's clock. A later
+   failed time audit or stop order ends the validity at that time. The certificate remains evidence of that period after its validity has
+   ended.
 
 ### Article 14 (Monthly reports)
 

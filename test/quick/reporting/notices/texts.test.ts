@@ -76,7 +76,7 @@ test('a notice says what happened, since when in JST and UTC, what it means and 
   t.is(subject, '【時刻監査】時刻監査の不合格');
   t.is(
     text,
-    `Yamada 様
+    `Yamada 御中
 
 tsa1 (d-12) が時刻監査に不合格となりました。
 発生日時: 2026-12-24 05:00:00 JST (2026-12-23 20:00:00 UTC)

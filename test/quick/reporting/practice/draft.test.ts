@@ -22,6 +22,15 @@ const articlesOf = (text: string): readonly string[] =>
 const numberOf = (article: string): number => Number(ARTICLE_HEADING.exec(article)?.[1]);
 const numbersIn = (text: string): readonly number[] => (text.match(/\d+/g) ?? []).map(Number);
 
+test('a failed audit or a stop ends the validity of a certificate, as a printed certificate says', (t) => {
+  const ofCertificates = (text: string): string => articlesOf(text).find((one) => numberOf(one) === 13) ?? '';
+  t.regex(
+    ofCertificates(japanese),
+    /不合格となったとき、又は停止の指示を受けたときは、有効期間はその時点で終了/,
+  );
+  t.regex(ofCertificates(english), /failed time audit or stop order ends the validity/);
+});
+
 /** The rows of the last table, without its header. */
 const annexOf = (text: string) =>
   (readSource(text).sections.at(-1)?.lines ?? [])
