@@ -48,9 +48,7 @@ export function describeOutsideEvidence(
   return {
     found,
     lines:
-      anchors === null
-        ? [line('doubt', adviceFor(rootsWithoutAnchors, moment.device))]
-        : describeAnchors(found),
+      anchors === null ? [line('doubt', adviceFor(rootsWithoutAnchors, moment))] : describeAnchors(found),
   };
 }
 
@@ -113,6 +111,6 @@ const anchorsWithoutRoots: Line = line(
 );
 
 const rootsWithoutAnchors: Bilingual = bilingual(
-  'No anchors file is given. The TAA has one a day after the audits: taactl cert get DEVICE --at TIME --out NAME --tsa-roots FILE.',
-  'アンカーファイルが指定されていません。時刻監査の翌日以降に取得してください（taactl cert get DEVICE --at TIME --out NAME --tsa-roots FILE）。',
+  'No anchors file is given. The TAA has one a day after the audits: taactl cert get DEVICE --at TIME --out NAME --tsa-roots ROOTS.',
+  'アンカーファイルが指定されていません。時刻監査の翌日以降に取得してください（taactl cert get DEVICE --at TIME --out NAME --tsa-roots ROOTS）。',
 );

@@ -10,7 +10,15 @@ import { settlesAt } from '../moment/issuing.js';
 import type { Judged, Missing } from './answer.js';
 import { closingLines, fetchFromArchive, missingRecord } from './closing-messages.js';
 import { contradictionLines } from './contradiction-messages.js';
-import { joinClauses, joinSentences, bilingual, wholeSecond, type Line, type Bilingual } from './text.js';
+import {
+  adviceFor,
+  joinClauses,
+  joinSentences,
+  bilingual,
+  wholeSecond,
+  type Line,
+  type Bilingual,
+} from './text.js';
 
 /** Says what caused a doubt, and which period the doubt covers. The text has no final stop. */
 export function doubtReason(doubt: Doubt, leapTable: LeapTable): Bilingual {
@@ -145,6 +153,19 @@ const stolenSigner: Line = {
   ),
 };
 
+const noDoubtOfMoment = (date: Bilingual): Bilingual =>
+  bilingual(
+    `None: as known on ${date.en}, no stolen key, faulty clock or loss of records concerns it.`,
+    `ありません。${date.ja}時点で、関係する鍵の盗難、時計の異常、記録の喪失は報告されていません。`,
+  );
+
+/** Does not speak of clocks: the TSA's clock may have gone wrong after the audit, which leaves the certificate free of doubt. */
+const noDoubtOfCertificate = (date: Bilingual): Bilingual =>
+  bilingual(
+    `None: as known on ${date.en}, no doubt is registered against this certificate.`,
+    `${date.ja}時点で、本証明書に対する疑義の登録はありません。`,
+  );
+
 export function doubtLines(judged: Judged & Partial<JudgedMoment>): readonly Line[] {
   const { doubts, knownAt, leapTable, record = null, stolenUnits = [] } = judged;
   const date = wholeSecond(doubts.asOf ?? knownAt, leapTable);
@@ -154,10 +175,7 @@ export function doubtLines(judged: Judged & Partial<JudgedMoment>): readonly Lin
     field: 'doubts',
     label,
     tone: 'good',
-    text: bilingual(
-      `None: as known on ${date.en}, no stolen key, faulty clock or loss of records concerns it.`,
-      `ありません。${date.ja}時点で、関係する鍵の盗難、時計の異常、記録の喪失は報告されていません。`,
-    ),
+    text: (judged.moment === undefined ? noDoubtOfCertificate : noDoubtOfMoment)(date),
   };
   return [
     ...contradictionLines(doubts.contradiction),
@@ -193,29 +211,26 @@ export const missingLines = (judged: Judged | JudgedMoment): readonly Line[] =>
     label: bilingual('Missing', '不足'),
     tone: 'doubt',
     text: joinSentences(
-      missing === 'doubts' || !('moment' in judged)
-        ? missingDoubts(judged)
-        : {
-            nextAudit: missingNextAudit,
-            settlement: missingSettlement,
-            supplement: missingSupplement,
-            record: () => missingRecord,
-          }[missing](judged),
+      adviceFor(describeMissing(missing, judged), judged),
       judged.doubts.closed === undefined || missing === 'record' ? null : fetchFromArchive,
     ),
   }));
 
-const missingNextAudit = ({ device }: Judged): Bilingual =>
-  bilingual(
-    `The next audit would show whether an audit failed or the TSA was stopped before the moment. Add its receipt, or fetch a bracket for this moment: taactl cert get ${device} --at TIME --out NAME.`,
-    `その時点までに時刻監査の不合格や停止がなかったことは、次の時刻監査で確認できます。その受領証を追加するか、この時点のブラケットを取得してください（taactl cert get ${device} --at TIME --out NAME）。`,
-  );
+function describeMissing(missing: Missing, judged: Judged | JudgedMoment): Bilingual {
+  if (missing === 'doubts' || !('moment' in judged)) return missingDoubts(judged);
+  if (missing === 'settlement') return missingSettlement(judged);
+  return { nextAudit: missingNextAudit, supplement: missingSupplement, record: missingRecord }[missing];
+}
 
-const missingSupplement = (): Bilingual =>
-  bilingual(
-    'Around the moment there are further audits that a doubt may concern, or changes of the time-stamping units. Add the file NAME.supplement, which taactl cert get writes beside the bracket.',
-    'その時点の前後に、疑義の対象になりうる別の時刻監査か、タイムスタンプユニットの変更があります。taactl cert get がブラケットと同じ場所に書き出す NAME.supplement を追加してください。',
-  );
+const missingNextAudit = bilingual(
+  'The next audit would show whether an audit failed or the TSA was stopped before the moment. Add its receipt, or fetch a bracket for this moment: taactl cert get DEVICE --at TIME --out NAME.',
+  'その時点までに時刻監査の不合格や停止がなかったことは、次の時刻監査で確認できます。その受領証を追加するか、この時点のブラケットを取得してください（taactl cert get DEVICE --at TIME --out NAME）。',
+);
+
+const missingSupplement = bilingual(
+  'Around the moment there are further audits that a doubt may concern, or changes of the time-stamping units. Add the file NAME.supplement, which taactl cert get writes beside the bracket.',
+  'その時点の前後に、疑義の対象になりうる別の時刻監査か、タイムスタンプユニットの変更があります。taactl cert get がブラケットと同じ場所に書き出す NAME.supplement を追加してください。',
+);
 
 /** From when on evidence can settle the answer. */
 export const settlementOf = (judged: JudgedMoment): TaiNs =>
@@ -227,7 +242,7 @@ export const settlementOf = (judged: JudgedMoment): TaiNs =>
   );
 
 function missingSettlement(judged: JudgedMoment): Bilingual {
-  const { inForce, withoutInterlock, leapTable, device } = judged;
+  const { inForce, withoutInterlock, leapTable } = judged;
   if (!withoutInterlock && (inForce === null || !countsRestrictions(inForce)))
     return bilingual(
       'The answer cannot become final: audits from before state machine version 6 do not show whether a stop was recorded late. Ask the TAA for its audit log.',
@@ -238,17 +253,12 @@ function missingSettlement(judged: JudgedMoment): Bilingual {
     ? bilingual('stop or failed audit', '停止や不合格')
     : bilingual('stop', '停止');
   return bilingual(
-    `The answer becomes final with an audit or a daily record of the device after ${until.en}, which shows that no ${late.en} was recorded late. Fetch the bracket after that: taactl cert get ${device} --at TIME --out NAME.`,
-    `後から記録された${late.ja}がないことは、${until.ja}より後の時刻監査、または機器の日次の記録で確定します。その後にブラケットを取得してください（taactl cert get ${device} --at TIME --out NAME）。`,
+    `The answer becomes final with an audit or a daily record of the device after ${until.en}, which shows that no ${late.en} was recorded late. Fetch the bracket after that: taactl cert get DEVICE --at TIME --out NAME.`,
+    `後から記録された${late.ja}がないことは、${until.ja}より後の時刻監査、または機器の日次の記録で確定します。その後にブラケットを取得してください（taactl cert get DEVICE --at TIME --out NAME）。`,
   );
 }
 
-function missingDoubts({
-  doubts: { state, asOf, awaitsReview, isStale },
-  leapTable,
-  device,
-}: Judged): Bilingual {
-  const command = `taactl cert get ${device} --doubts-only --out NAME`;
+function missingDoubts({ doubts: { state, asOf, awaitsReview, isStale }, leapTable }: Judged): Bilingual {
   if (awaitsReview === true)
     return bilingual(
       'Doubts are unknown: the TAA has lost records, and has not yet confirmed which reports were among them. Fetch the doubts file again after its review.',
@@ -261,8 +271,8 @@ function missingDoubts({
     );
   if (asOf === null)
     return bilingual(
-      `A doubts file would show whether a key was reported stolen, a clock was faulty or records were lost. Fetch it: ${command}.`,
-      `鍵の盗難、時計の異常、記録の喪失の有無は、疑義ファイルで確認できます。TAA から取得してください（${command}）。`,
+      'A doubts file would show whether a key was reported stolen, a clock was faulty or records were lost. Fetch it: taactl cert get DEVICE --doubts-only --out NAME.',
+      '鍵の盗難、時計の異常、記録の喪失の有無は、疑義ファイルで確認できます。TAA から取得してください（taactl cert get DEVICE --doubts-only --out NAME）。',
     );
   const date = wholeSecond(asOf, leapTable);
   if (isStale === true)
@@ -272,11 +282,11 @@ function missingDoubts({
     );
   if (state === 'current')
     return bilingual(
-      `The doubts file of ${date.en} is from less than two days after the moment, so it may lack a wrong clock that was found later. Fetch it again: ${command}.`,
-      `疑義ファイル（${date.ja}）は、判定が確定する時期（その時点の 2 日後）より前のもので、後から判明した時計の誤りが載っていない可能性があります。取得し直してください（${command}）。`,
+      `The doubts file of ${date.en} is from less than two days after the moment, so it may lack a wrong clock that was found later. Fetch it again: taactl cert get DEVICE --doubts-only --out NAME.`,
+      `疑義ファイル（${date.ja}）は、判定が確定する時期（その時点の 2 日後）より前のもので、後から判明した時計の誤りが載っていない可能性があります。取得し直してください（taactl cert get DEVICE --doubts-only --out NAME）。`,
     );
   return bilingual(
-    `The doubts file of ${date.en} is older than the moment, or than a compromise or recovery in the evidence. The TAA makes a new one at each change and daily: ${command}.`,
-    `疑義ファイル（${date.ja}）は、その時点、または証拠にある鍵の盗難や復旧より前のものです。TAA は変更のたびと毎日、新しいものを作成します（${command}）。`,
+    `The doubts file of ${date.en} is older than the moment, or than a compromise or recovery in the evidence. The TAA makes a new one at each change and daily: taactl cert get DEVICE --doubts-only --out NAME.`,
+    `疑義ファイル（${date.ja}）は、その時点、または証拠にある鍵の盗難や復旧より前のものです。TAA は変更のたびと毎日、新しいものを作成します（taactl cert get DEVICE --doubts-only --out NAME）。`,
   );
 }

@@ -49,8 +49,8 @@ const states: Readonly<Record<GroupMember['state'], Bilingual>> = {
   closed: bilingual('Its interlock was closed.', 'インターロックは閉じていました。'),
   notCleared: bilingual('It may have made the token, and', 'この機器がトークンを作成した可能性があり、'),
   notGiven: bilingual(
-    'Its evidence is not given. taactl cert get --token FILE writes the files of all devices; give them all.',
-    '証拠が指定されていません。taactl cert get --token FILE が書き出す、すべての機器のファイルを指定してください。',
+    'Its evidence is not given. taactl cert get --token FILE --out NAME writes the files of all devices; give them all.',
+    '証拠が指定されていません。taactl cert get --token FILE --out NAME が書き出す、すべての機器のファイルを指定してください。',
   ),
 };
 

@@ -337,7 +337,7 @@ function lineOf({ answer, reason, remark, ...line }: Part, judged: JudgedMoment)
     answer === 'yes' && doubts.standing.length > 0
       ? (['doubt', bilingual('Only if the doubt is unfounded', '疑義が解消された場合に限り')] as const)
       : answers[answer === 'yes' && isOpen ? 'provisional' : answer];
-  const advice = remark ? adviceFor(remark, judged.device) : null;
+  const advice = remark ? adviceFor(remark, judged) : null;
   return { ...line, tone, text: joinSentences(withHeadword(word, reason), advice) };
 }
 

@@ -47,7 +47,7 @@ export function partsOf(judged: JudgedMoment): readonly Part[] {
     const label = bilingual('Was it permitted to issue?', '発行は許可されていたか');
     parts.push({ field: 'issuing', label, answer: issuingAnswer(judged), ...issuing });
   }
-  if (judged.unexplained !== null) parts.push(unexplainedPart(judged.unexplained, judged.device));
+  if (judged.unexplained !== null) parts.push(unexplainedPart(judged.unexplained));
   if (judged.signer === null) return parts;
   const label = bilingual('Did this TSA sign the token?', 'この TSA のトークンか');
   return [
@@ -87,7 +87,7 @@ const recordRemarks: Readonly<Partial<Record<string, Bilingual>>> = {
   ),
 };
 
-const unexplainedPart = (cause: 'deviceKey' | 'recovery', device: string): Part => ({
+const unexplainedPart = (cause: 'deviceKey' | 'recovery'): Part => ({
   field: 'doubts',
   label: bilingual('Doubts', '疑義'),
   answer: 'notShown',
@@ -102,8 +102,8 @@ const unexplainedPart = (cause: 'deviceKey' | 'recovery', device: string): Part 
           '直前の時刻監査の後にクラスタが復旧されていますが、失われた記録の期間を示す最新の疑義ファイルがありません',
         ),
   remark: bilingual(
-    `Fetch the doubts file: taactl cert get ${device} --doubts-only --out NAME.`,
-    `疑義ファイルを TAA から取得してください（taactl cert get ${device} --doubts-only --out NAME）。`,
+    'Fetch the doubts file: taactl cert get DEVICE --doubts-only --out NAME.',
+    '疑義ファイルを TAA から取得してください（taactl cert get DEVICE --doubts-only --out NAME）。',
   ),
 });
 
@@ -453,8 +453,8 @@ function describeSigner(answer: SignerAnswer, isRecorded: boolean): PartMessage 
     `the signature of the token is not judged: this algorithm (${answer.algorithm}) is not relied on`,
     `このアルゴリズム（${answer.algorithm}）は判定の対象外のため、トークンの署名は判定しません`,
     bilingual(
-      'The token may be genuine. Verify its signature with openssl cms -verify.',
-      'トークンが真正である可能性はあります。署名は openssl cms -verify で検証してください。',
+      'The token may be genuine. Verify its signature with the unit’s certificate in PEM: openssl cms -verify -inform DER -in TOKEN -binary -noverify -certfile UNIT -nointern -out CONTENT. From a response (.tsr), first take out the token: openssl ts -reply -in RESPONSE -token_out -out TOKEN.',
+      'トークンが真正である可能性はあります。署名は、ユニットの証明書（PEM）を使って検証してください（openssl cms -verify -inform DER -in TOKEN -binary -noverify -certfile UNIT -nointern -out CONTENT）。応答（.tsr）の場合は、先にトークンを取り出します（openssl ts -reply -in RESPONSE -token_out -out TOKEN）。',
     ),
   );
 }

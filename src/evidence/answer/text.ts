@@ -53,10 +53,18 @@ export function joinClauses(...texts: readonly Bilingual[]): Bilingual {
 export const asSentence = ({ en, ja }: Bilingual): Bilingual =>
   bilingual(`${en.charAt(0).toUpperCase()}${en.slice(1)}.`, `${ja}。`);
 
-/** Makes advice ready to paste. Evidence knows a device only by its id. */
-export function adviceFor({ en, ja }: Bilingual, device: string): Bilingual {
-  const named = (text: string): string => text.replace('cert get DEVICE', () => `cert get ${device}`);
-  return bilingual(named(en), named(ja));
+/**
+ * Fits the command in a piece of advice to the question. Evidence knows a device only by its id. A question about a token gets `--token`,
+ * because `--at` fetches neither the list of tokens nor the evidence of the devices that share the token's unit.
+ */
+export function adviceFor(
+  { en, ja }: Bilingual,
+  { device, signer = null }: { readonly device: string; readonly signer?: object | null },
+): Bilingual {
+  const question = signer === null ? '--at TIME' : '--token FILE';
+  const fitted = (text: string): string =>
+    text.replace('cert get DEVICE', () => `cert get ${device}`).replace('--at TIME', question);
+  return bilingual(fitted(en), fitted(ja));
 }
 
 export type Tone = 'good' | 'doubt' | 'bad' | 'plain';

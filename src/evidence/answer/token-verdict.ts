@@ -122,6 +122,25 @@ export const forgedToken: TokenVerdict = {
   reason: bilingual('the signature of the token is wrong', 'トークンの署名が正しくありません'),
 };
 
+/**
+ * Why a subscriber gets no evidence for a token of a unit that it has removed, or registered only later. The words are the same whether or
+ * not another subscriber had the unit at the token's time, so they reveal nothing about other subscribers.
+ */
+export const unitNotHeld = joinClauses(
+  bilingual(
+    "this token is of a time-stamping unit that you have registered, but none of your TSAs had that unit at the token's time",
+    'このトークンは、登録したことのあるタイムスタンプユニットによるものですが、トークンの時点では、ご利用のどの TSA にもそのユニットは登録されていませんでした',
+  ),
+  nextStep(
+    'only the TAA sees all TSAs, so for the answer ask its staff to run taactl check on the document',
+    'すべての TSA を確認できるのは TAA だけです。判定が必要な場合は、この文書を taactl check で検証するよう TAA に依頼してください',
+  ),
+  nextStep(
+    'if the token is a file of its own, taactl cert get DEVICE --token FILE proves that one TSA did not have the unit',
+    'トークンが単独のファイルであれば、特定の TSA にそのユニットがなかったことを taactl cert get DEVICE --token FILE で証明できます',
+  ),
+);
+
 /** What speaks against a token counts, whichever evidence shows it. Otherwise the evidence that shows the most counts. */
 const precedence: readonly Answer[] = [
   'altered',

@@ -166,7 +166,7 @@ export function readEvidence(
   if (!verified.every((file) => isOfOneLog(file, verified[0] ?? file)))
     return refuse(
       'NOT_ONE_CHECKPOINT',
-      'the cluster went on with one member between the parts of this evidence, and numbers may have repeated; fetch all of it anew under one checkpoint (taactl cert get DEVICE --at TIME)',
+      'the cluster went on with one member between the parts of this evidence, and numbers may have repeated; fetch all of it anew under one checkpoint (taactl cert get DEVICE --token FILE --out NAME, or for a moment taactl cert get DEVICE --at TIME --out NAME)',
     );
   return assembleEvidence(verified);
 }

@@ -33,8 +33,6 @@ const en = {
   estimate: 'Best estimate (ms)',
   high: 'Upper bound (ms)',
   afterValidity: 'The certificate can still be verified after this period.',
-  noDoubt: (date: string): string =>
-    `None: as known on ${date}, no doubt is registered against this certificate.`,
   signers: 'Log signed by',
   signersOf: (nodes: readonly string[], records: string): string =>
     `${nodes.join(', ')} (${records} records)`,
@@ -85,7 +83,6 @@ const ja: CertificateMessages = {
   estimate: '推定値（ms）',
   high: '上限（ms）',
   afterValidity: '有効期間の満了後も検証できます。',
-  noDoubt: (date) => `${date}時点で、本証明書に対する疑義の登録はありません。`,
   signers: 'ログに署名したノード',
   signersOf: (nodes, records) => `${nodes.join('、')}（記録 ${records} 件）`,
   fingerprint: 'TAA の識別値',

@@ -161,15 +161,8 @@ function terms(context: Context): readonly Row[] {
     [words.signers, words.signersOf(nodes, countText(checkpoint.size))],
     [words.fingerprint, fingerprint],
     ...missingLines(judged).map((line) => rowOf(line, language)),
-    ...doubtLines(judged).map((line) => doubtRow(line, context)),
+    ...doubtLines(judged).map((line) => rowOf(line, language)),
   ];
-}
-
-/** The verifiers' line for "no doubts" says that no faulty clock was reported. On a sheet, that would seem to rule out a later failed audit. */
-function doubtRow(line: Line, context: Context): Row {
-  const { judged, words, language } = context;
-  if (line.field !== 'doubts') return rowOf(line, language);
-  return [line.label[language], words.noDoubt(secondText(judged.doubts.asOf ?? judged.knownAt, context))];
 }
 
 function namesNote({ names, words }: Context): readonly Block[] {

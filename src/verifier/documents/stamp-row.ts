@@ -16,7 +16,7 @@ import {
 } from '#evidence/time-stamp-token.js';
 import { demandConfirmed, type DemandedVerdict } from './confirmed.js';
 import { inHolderTerms } from './holder-terms.js';
-import { forgedToken, type TokenJudge } from '#evidence/answer/token-verdict.js';
+import { forgedToken, unitNotHeld, type TokenJudge } from '#evidence/answer/token-verdict.js';
 import { algorithmNotJudged, outcomes } from './outcomes.js';
 import { isCovered, type CheckRow, type Integrity, type Outcome, type RowAnswer } from './rows.js';
 import { faultOf, isStamp, type StampFinding } from './stamp.js';
@@ -47,7 +47,7 @@ export async function judgeClock(
 ): Promise<ClockVerdict | null> {
   if (!isStamp(finding) || (finding.fault !== null && finding.fault.answer !== 'notShown')) return null;
   const judged = await judge(finding.token, finding.bytes);
-  if (judged === null) return withoutEvidence(finding.token);
+  if (judged === null) return withoutEvidence(finding.token, judge);
   const verdict = demandsConfirmed ? demandConfirmed(judged) : judged;
   return isCovered(verdict.answer) ? verdict : { ...verdict, reason: inHolderTerms(verdict.reason) };
 }
@@ -64,12 +64,17 @@ function isUnjudged(finding: StampFinding, clock: ClockVerdict | null): boolean 
 
 const speaksAgainst = ({ answer }: ClockVerdict): boolean => ['altered', 'no', 'inDoubt'].includes(answer);
 
-function withoutEvidence(token: TimeStampToken): ClockVerdict {
+async function withoutEvidence(token: TimeStampToken, { knowsSigner }: TokenJudge): Promise<ClockVerdict> {
   const signature = checkSignature(token, []);
   if (signature === 'wrong') return forgedToken;
-  return typeof signature === 'object'
-    ? { ...algorithmNotJudged(signature.notJudged), answer: 'notShown' }
-    : { ...outcomes.noEvidence, answer: 'noEvidence' };
+  if (typeof signature === 'object')
+    return { ...algorithmNotJudged(signature.notJudged), answer: 'notShown' };
+  // Only the judge of a subscriber knows a signer and still gives no verdict.
+  const isOwnUnit = (await knowsSigner?.(token)) === true;
+  return {
+    answer: 'noEvidence',
+    reason: isOwnUnit ? inHolderTerms(unitNotHeld) : outcomes.noEvidence.reason,
+  };
 }
 
 const additionNames: Readonly<Record<Addition, Bilingual>> = {

@@ -112,7 +112,7 @@ function readDoubtsFile(name: string): Uint8Array {
   const bytes = readEvidenceFile(name, '--doubts');
   if (isDoubtsFile(bytes)) return bytes;
   throw usageError(
-    `${name} is not a doubts file, or it is damaged or of a newer version; fetch one with taactl cert get DEVICE --doubts-only`,
+    `${name} is not a doubts file, or it is damaged or of a newer version; fetch one with taactl cert get DEVICE --doubts-only --out NAME`,
   );
 }
 
@@ -130,7 +130,7 @@ function readAnchors(file: string): readonly ProvingAnchor[] {
   const anchors = readAnchorsFile(readEvidenceFile(file, '--anchors'));
   if (anchors !== null) return anchors;
   throw usageError(
-    `${file} is not an anchors file, or it is damaged or of a newer version; fetch one with taactl cert get --tsa-roots`,
+    `${file} is not an anchors file, or it is damaged or of a newer version; fetch the evidence again, and add --tsa-roots to taactl cert get`,
   );
 }
 

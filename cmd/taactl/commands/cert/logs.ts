@@ -3,9 +3,10 @@
 import type { Language } from '#base/language.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import { joinClauses } from '#evidence/answer/text.js';
+import { unitNotHeld } from '#evidence/answer/token-verdict.js';
 import type { MomentQuery } from '#evidence/moment/index.js';
-import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { EvidenceSource, MomentEvidence } from '#operations/auditor/evidence/source.js';
+import type { UnitHolders } from '#operations/auditor/evidence/unit-holders.js';
 import { lookUpDevice, selectDevice } from '#operations/cluster-client/device-lookup.js';
 import { CliError, notFoundError } from '#operations/cluster-client/errors.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
@@ -21,10 +22,11 @@ export interface LogFlags extends GlobalFlags {
   readonly language: Language;
 }
 
+type Holders = Pick<UnitHolders<unknown>, 'evidenceFor' | 'known'>;
+
 interface OpenLog {
   readonly sourceOf: (device: string) => Promise<EvidenceSource>;
-  /** Null if the caller can see no device that may have made the token. */
-  readonly evidenceFor: (token: TimeStampToken) => Promise<MomentEvidence | null>;
+  readonly holders: () => Promise<Holders>;
 }
 
 export async function withLog<T>(
@@ -41,9 +43,9 @@ export async function withLog<T>(
     return withDirectoryLog(dataDir, (log) =>
       work({
         sourceOf: (device) => Promise.resolve(directorySource(log, selectDevice(log.devices, device))),
-        evidenceFor: async (token) => {
+        holders: async () => {
           const units = await unitsInCopy(log, unitScanReporter(session, dataDir));
-          return new UnitHolders(units, (device) => directorySource(log, device)).evidenceFor(token);
+          return new UnitHolders(units, (device) => directorySource(log, device));
         },
       }),
     );
@@ -52,11 +54,9 @@ export async function withLog<T>(
     work({
       // Look the device up first: a search for an unknown one would read the whole log.
       sourceOf: async (device) => clusterSource(access.connection, await lookUpDevice(access, device)),
-      evidenceFor: async (token) => {
+      holders: async () => {
         const units = await unitsInCluster(access);
-        return new UnitHolders(units, (client) => clusterSource(access.connection, client)).evidenceFor(
-          token,
-        );
+        return new UnitHolders(units, (client) => clusterSource(access.connection, client));
       },
     }),
   );
@@ -77,10 +77,12 @@ export async function fetchMoment(
     const { evidenceOfMoment } = await import('#operations/auditor/evidence/source.js');
     return evidenceOfMoment(await log.sourceOf(device ?? ''), query, query.when);
   }
-  const evidence = await log
+  const holders = await log.holders();
+  const evidence = await holders
     .evidenceFor(query.token)
     .catch((error: unknown) => throwWithAdvice(error, language));
   if (evidence !== null) return evidence;
+  if (holders.known(query.token).length > 0) throw notFoundError(unitNotHeld[language]);
   throw notFoundError(joinClauses(noDeviceFound, nameTheDevice)[language]);
 }
 

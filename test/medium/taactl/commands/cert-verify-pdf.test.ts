@@ -315,6 +315,21 @@ test.serial('a Japanese reader is told in Japanese what a printed certificate ne
   }
 });
 
+testWithPoppler(
+  'both verifiers say about doubts what the sheet says, and nothing about the clock since',
+  async (t) => {
+    const { own, genesis } = await stories();
+    const bare = (text: string): string => text.replace(/\s/g, '');
+    const files = { 'sheet.pdf': await own.print([own.clean], 'ja'), genesis };
+    const { out } = await verify(t, files, 'sheet.pdf --genesis genesis --language ja');
+    const onThePage = JSON.stringify(answerOf(await onPage(files), taiNs(0n)));
+    for (const text of [pagesOf(files['sheet.pdf']).join(''), out, onThePage]) {
+      t.regex(bare(text), /時点で、本証明書に対する疑義の登録はありません。/);
+      t.notRegex(bare(text), /時計の異常/);
+    }
+  },
+);
+
 testWithPoppler('both verifiers show the values to compare as the sheet prints them', async (t) => {
   const { own, genesis } = await stories();
   const bare = (text: string): string => text.replace(/[\s/:]|ms$/g, '');

@@ -150,6 +150,30 @@ test('staff get a No for a token of a unit that no device had any more', async (
   t.deepEqual(await story.answers(), { staff: 'no', subscriber: 'noEvidence' });
 });
 
+test('a subscriber is told that its TSAs lacked the unit, in words that do not show whether another subscriber had it', async (t) => {
+  const told = async (hasMoved: boolean) => {
+    const story = new Story(t);
+    story.useAndRemove(story.own);
+    if (hasMoved) story.second.units([story.unit]);
+    story.audits();
+    story.stamp();
+    new LongLog().stamp(story.folder, 'foreign', story.own.cluster.now);
+    const { subscriber } = await story.listen();
+    const reasons = async (token: string) => {
+      const checked = await taactl(['check', token, '-o', 'json', ...subscriber]);
+      const { rows } = checked.json() as { rows: readonly { reason: string }[] };
+      const { err } = await taactl(['cert', 'get', '--token', token, ...subscriber]);
+      return [String(rows[0]?.reason), err];
+    };
+    return { own: await reasons(story.token), foreign: await reasons(join(story.folder, 'foreign.tsr')) };
+  };
+  const { own, foreign } = await told(false);
+  for (const reason of own)
+    t.regex(reason, /none of your TSAs had that (unit|signing key) at the token's time/);
+  for (const reason of foreign) t.notRegex(reason, /your TSAs/);
+  t.deepEqual((await told(true)).own, own);
+});
+
 test('a token from before the first unit was registered is Not shown, also for the subscriber', async (t) => {
   const story = new Story(t);
   story.audits();
