@@ -1,20 +1,7 @@
 // The settings of VitePress. build.js writes the folder "pages" first.
 import { englishGroups, guideGroups } from '../contents.js';
 import { likeGitHub, sectionNameOf } from './markdown.js';
-
-/**
- * Splits a text into the words of the search. Japanese has no spaces, so the dictionary of Intl.Segmenter finds its words.
- * VitePress sends the source of this function to the browser, so it must use nothing from outside.
- */
-function wordsOf(text) {
-  const segmenter = new Intl.Segmenter('ja', { granularity: 'word' });
-  return text
-    .normalize('NFKC')
-    .split(/[^\p{L}\p{N}\p{M}_]+/u)
-    .flatMap((run) =>
-      /^\w+$/.test(run) ? [run] : [...segmenter.segment(run)].map(({ segment }) => segment),
-    );
-}
+import { miniSearch } from './search.js';
 
 const japaneseSearch = {
   button: { buttonText: '検索', buttonAriaLabel: '検索' },
@@ -45,7 +32,7 @@ export default {
       provider: 'local',
       options: {
         detailedView: true,
-        miniSearch: { options: { tokenize: wordsOf }, searchOptions: { combineWith: 'AND', fuzzy: false } },
+        miniSearch,
         locales: { ja: { translations: japaneseSearch } },
       },
     },

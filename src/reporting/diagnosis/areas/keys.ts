@@ -24,7 +24,7 @@ export const signers = inArea('signers', {
     ja: 'ノードの発行用証明書の期限が切れています。[証明書を更新](certificates.md)してください。次の手順は `taactl expiry` が表示します。',
   }),
   SUSPENSION_OUTSTANDING: problem(status, {
-    en: 'A stolen key of a person still works. [Complete the suspension](people.md#suspending-a-person), or replace the key.',
+    en: 'A stolen key of a person still works. [Complete the suspension](people.md#suspending-a-person-to-remove-their-access), or replace the key.',
     ja: '盗まれた担当者の鍵がまだ使えます。[資格の停止](people.md#資格の停止)を完了するか、鍵を交換してください。',
   }),
   logKey: problem(status, {
