@@ -12,7 +12,7 @@ const madeFrom = new WeakMap<Node, Tag>();
 export function render(parent: Element, view: Child): void {
   const unused = new Map<string, ChildNode[]>();
   for (const node of [...parent.childNodes].reverse()) {
-    const kind = kindOf(madeFrom.get(node) ?? '');
+    const kind = kindOfNode(node);
     const same = unused.get(kind);
     if (same === undefined) unused.set(kind, [node]);
     else same.push(node);
@@ -35,6 +35,22 @@ const kindOf = (child: Tag | string): string =>
     ? ''
     : `${child.name} ${child.attributes.key ?? ''} ${'plot' in child.attributes}`;
 
+/** A browser's translation puts elements of its own in the place of texts. No view wants their kind, so they make way for fresh texts. */
+function kindOfNode(node: Node): string {
+  const made = node instanceof Text ? node.data : madeFrom.get(node);
+  return made === undefined ? 'foreign' : kindOf(made);
+}
+
+/** Whether both tags hold the same texts, and nothing else. */
+function haveSameText(before: Tag, wanted: Tag): boolean {
+  const shown = flat(before.children);
+  const children = flat(wanted.children);
+  return (
+    shown.length === children.length &&
+    children.every((child, position) => typeof child === 'string' && child === shown[position])
+  );
+}
+
 function create(parent: Element, wanted: Tag | string): ChildNode {
   if (typeof wanted === 'string') return document.createTextNode('');
   const isSvg = wanted.name === 'svg' || parent.namespaceURI === SVG;
@@ -42,14 +58,17 @@ function create(parent: Element, wanted: Tag | string): ChildNode {
 }
 
 function update(element: Element, wanted: Tag): void {
-  const before: Attributes = madeFrom.get(element)?.attributes ?? {};
+  const last = madeFrom.get(element);
+  const before: Attributes = last?.attributes ?? {};
   const { attributes } = wanted;
   madeFrom.set(element, wanted);
   for (const name of Object.keys({ ...before, ...attributes }))
     if (before[name] !== attributes[name] && !notAttributes.includes(name))
       set(element, name, attributes[name]);
-  if (attributes.plot === undefined) render(element, wanted.children);
-  else drawPlot(element as HTMLElement, attributes.plot);
+  // A text that is still true keeps its translation, which would otherwise flicker with each refresh.
+  const isCurrent = last !== undefined && haveSameText(last, wanted);
+  if (attributes.plot !== undefined) drawPlot(element as HTMLElement, attributes.plot);
+  else if (!isCurrent) render(element, wanted.children);
 }
 
 function set(element: Element, name: string, value: Attributes[string]): void {
