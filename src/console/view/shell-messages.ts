@@ -39,8 +39,9 @@ export const shellMessages = bilingual({
       },
       failed: { title: 'That did not work', remedy: '' },
       closed: {
-        title: 'The console is closed',
-        remedy: 'Start it again with taactl console, and open the new address.',
+        title: 'The console does not answer',
+        remedy:
+          'Reload this page. If that fails, the console has ended: start it again with taactl console, and open the new address.',
       },
       stranger: {
         title: 'This tab has no key to the console',
@@ -89,8 +90,9 @@ export const shellMessages = bilingual({
       },
       failed: { title: '処理できませんでした', remedy: '' },
       closed: {
-        title: 'コンソールは終了しています',
-        remedy: 'taactl console で起動し直し、新しいアドレスを開いてください。',
+        title: 'コンソールが応答しません',
+        remedy:
+          'このページを再読み込みしてください。表示できない場合は、コンソールが終了しています。taactl console で起動し直し、新しいアドレスを開いてください。',
       },
       stranger: {
         title: 'このタブにはコンソールの鍵がありません',

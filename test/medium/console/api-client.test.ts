@@ -2,6 +2,7 @@
 
 import test from 'ava';
 import { session } from '#console/view/api.js';
+import { shellMessages } from '#console/view/shell-messages.js';
 import { refusalOf } from '../../support/console/world.js';
 
 /** The module is compiled with the types of a browser, so a test cannot import it by name. */
@@ -22,4 +23,9 @@ test.serial('a request that reaches no console fails as closed, which ends the p
     configurable: true,
   });
   t.is(await refusalOf(callApi(session, {})), 'closed CLOSED');
+});
+
+test('one lost request does not prove that the console has ended, so the advice begins with a reload', (t) => {
+  t.regex(shellMessages.en.failures.closed.remedy, /^Reload this page\. If that fails, .*taactl console/);
+  t.regex(shellMessages.ja.failures.closed.remedy, /^このページを再読み込み.*taactl console/);
 });

@@ -200,7 +200,7 @@ test.serial('an auditor reads everything, orders nothing, and leaves nothing ope
 
   child.kill('SIGINT');
   t.deepEqual(await once(child, 'exit'), [0, null]);
-  await sees(page, 'The console is closed');
+  await sees(page, 'The console does not answer');
   await t.throwsAsync(fetch(address));
   t.deepEqual(await page.context().cookies(), []);
   await page.close();
