@@ -57,6 +57,7 @@ const ownRemedies = {
   LOG_UNCHECKED:
     'Let this host reach every site. If it does, tell the operator of the TAA: a rewritten log might go unnoticed.',
   WRONG_NODE: 'Correct `endpoints`: each must name the node that listens at its address.',
+  RUNTIME_UNSUPPORTED: 'Run this program with Node.js. Bun cannot run the SDK.',
   // Overrides the general remedy, which addresses people who sign orders. Here a node's record about this TSA was refused.
   COMMAND_REFUSED:
     'Do nothing: the client tries another node. If it lasts, tell the operator of the TAA, whose audit log says why.',

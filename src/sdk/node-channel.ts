@@ -19,10 +19,12 @@ import { unaryCall } from '#platform/wire/unary-call.js';
 import { NS_PER_MS, clockReason, durNs, type MonoNs } from '#base/time/types.js';
 import type { LinkFailure, Survey } from './core/events.js';
 import type { TimeExchange } from './core/time-bound.js';
+import type { SdkErrorCode } from './errors.js';
 import { monotonicNow } from './local-clocks.js';
 import type { ListPage, ListSearch } from './records/log-questions.js';
 import {
   DistrustedRootError,
+  UncheckedIdentityError,
   channelOptionsFor,
   credentialsFor,
   type Credential,
@@ -72,7 +74,7 @@ const logMethods = () => serviceDefinition('taa.v1.LogService');
 export class NodeChannel {
   readonly address: string;
   readonly #client: Clients['taa.v1.TimeService'];
-  /** Why the last handshake rejected the server at this address; null if it is the expected node. */
+  /** Why the server at this address was last refused; null if it is the expected node. */
   #refusal: Error | null = null;
   #closed = false;
 
@@ -110,7 +112,7 @@ export class NodeChannel {
   /** Reports a server with the wrong certificate as WRONG_NODE; grpc-js only calls it unreachable. */
   #explainFailure(failure: LinkFailure): LinkFailure {
     if (this.#refusal === null || failure.code !== 'UNREACHABLE') return failure;
-    const code = this.#refusal instanceof DistrustedRootError ? 'ROOT_DISTRUSTED' : 'WRONG_NODE';
+    const code = codeOfRefusal(this.#refusal);
     return { code, message: this.#refusal.message, retryable: false, cause: failure.cause };
   }
 
@@ -209,6 +211,11 @@ export class NodeChannel {
     this.#closed = true;
     this.#client.close();
   }
+}
+
+function codeOfRefusal(refusal: Error): SdkErrorCode {
+  if (refusal instanceof UncheckedIdentityError) return 'RUNTIME_UNSUPPORTED';
+  return refusal instanceof DistrustedRootError ? 'ROOT_DISTRUSTED' : 'WRONG_NODE';
 }
 
 const FLUSH_MS = 1_000;

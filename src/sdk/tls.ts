@@ -5,7 +5,7 @@
 
 import { constants, createPrivateKey, createPublicKey, sign, type KeyObject } from 'node:crypto';
 import { createSecureContext, type DetailedPeerCertificate, type SecureContext } from 'node:tls';
-import { credentials, type ChannelCredentials, type ClientOptions } from '@grpc/grpc-js';
+import { credentials, Metadata, status, type ChannelCredentials, type ClientOptions } from '@grpc/grpc-js';
 import { messageOf } from '#base/thrown.js';
 import { chainToPresent, ownChain } from '#platform/files/certificate-chain.js';
 import { nodeVerifier, type SignatureAlgorithm } from '#base/crypto.js';
@@ -140,6 +140,19 @@ export class DistrustedRootError extends Error {
   override readonly name = 'DistrustedRootError';
 }
 
+/** The JavaScript runtime has made a TLS connection without calling `checkServerIdentity`, as Bun 1.3 does. */
+export class UncheckedIdentityError extends Error {
+  override readonly name = 'UncheckedIdentityError';
+  /** grpc-js gives the refused call this status. */
+  readonly code = status.UNAVAILABLE;
+
+  constructor() {
+    super(
+      'this JavaScript runtime, unlike Node.js, does not let the SDK check the identity of a server, so no call was sent',
+    );
+  }
+}
+
 /** The node that a connection must reach. */
 export interface ExpectedNode {
   readonly cluster: string;
@@ -151,15 +164,17 @@ export interface ExpectedNode {
 }
 
 /**
- * Channel credentials for one named node: any other server at its address is refused.
- * @param onHandshake called in each handshake, with null for the expected node, otherwise with the reason for refusal
+ * Channel credentials for one named node: any other server at its address is refused. No call is sent until a handshake has shown that node,
+ * so a runtime that skips the check fails closed.
+ * @param onCheck called in each handshake and for each refused call: with null for the expected node, otherwise with the reason for refusal
  */
 export function credentialsFor(
   { context }: Credential,
   { cluster, node, tlsKey, remainingRoots }: ExpectedNode,
-  onHandshake: (refusal: Error | null) => void,
+  onCheck: (refusal: Error | null) => void,
 ): ChannelCredentials {
-  return credentials.createFromSecureContext(context, {
+  let hasSeenNode = false;
+  const tls = credentials.createFromSecureContext(context, {
     rejectUnauthorized: true,
     checkServerIdentity: (_host, shown) => {
       const identity = { clusterId: cluster, role: 'node', name: node } as const;
@@ -167,10 +182,22 @@ export function credentialsFor(
       const refusal =
         serverRefusal(shown.raw, spki === null ? identity : { ...identity, spki }) ??
         rootRefusal(shown, node, remainingRoots());
-      onHandshake(refusal);
+      if (refusal === null) hasSeenNode = true;
+      onCheck(refusal);
       return refusal ?? undefined;
     },
   });
+  // grpc-js asks call credentials once the connection is open, and before it sends anything of the call.
+  const guard = credentials.createFromMetadataGenerator((_call, answer) => {
+    if (hasSeenNode) {
+      answer(null, new Metadata());
+      return;
+    }
+    const refusal = new UncheckedIdentityError();
+    onCheck(refusal);
+    answer(refusal);
+  });
+  return credentials.combineChannelCredentials(tls, guard);
 }
 
 /** @param shown Node links each certificate to its issuer, and a root to itself */
