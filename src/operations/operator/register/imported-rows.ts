@@ -20,18 +20,23 @@ export type EarlierImport = { readonly entry: number } | { readonly waitingOrder
 
 export type FindEarlierImport = (row: NewEntry) => EarlierImport | undefined;
 
-/** All that a list says of an entry. The hash of the texts covers title, note and names. */
+/**
+ * All that a list says of an entry, except who may read it: other readers do not make another paper. The hash of the texts covers the title,
+ * the note and the names of people who are not registered.
+ */
 const identityOf = ({
   kind,
-  fields: { sites, subscribers, from, until, documents, texts },
+  fields: { sites, subscribers, responsible, from, until, due, documents, texts },
 }: NewEntry): string =>
   hexOf(
     encode([
       kind,
       sites ?? [],
       subscribers ?? [],
+      responsible ?? null,
       from ?? null,
       until ?? null,
+      due ?? null,
       documents ?? [],
       texts ?? null,
     ]),

@@ -33,7 +33,7 @@ async function scene(t: ExecutionContext) {
     waiting: async () => ((await ann('approval list -o json')).json() as { orders: unknown[] }).orders.length,
     opened: (): number => keyed.cluster.stateMachine.register().entries.size,
     importRows: (rows: readonly string[], ...flags: readonly string[]) => {
-      writeFileSync(list, ['kind,title,responsible,from,until,file', ...rows].join('\n'));
+      writeFileSync(list, ['kind,title,responsible,from,until,file,due', ...rows].join('\n'));
       return ann(['register import', list, ...flags].join(' '));
     },
   };
@@ -129,6 +129,19 @@ test.serial(
     t.is((await importRows([second])).code, 0);
   },
 );
+
+for (const [column, first, second] of [
+  ['due', 'training,Drill,ann,,,,2099-04-01', 'training,Drill,ann,,,,2099-10-01'],
+  ['responsible', 'training,Drill,ann,,,,', 'training,Drill,bob,,,,'],
+] as const)
+  test.serial(`a row that differs only in ${column} is another entry, and is opened once`, async (t) => {
+    const { importRows, opened, appoint } = await scene(t);
+    appoint('bob', 'operator');
+    await importRows([first]);
+    const imported = await importRows([second]);
+    t.deepEqual([imported.code, opened()], [0, 2], imported.err);
+    for (const row of [first, second]) t.is((await importRows([row])).code, exitCodes.usage);
+  });
 
 test.serial('a list of more than 1000 rows is refused', async (t) => {
   const { importRows, opened } = await scene(t);
