@@ -1,6 +1,7 @@
 /** Runs a node as the process `taad --config FILE`: sets up the log output, answers signals, and decides how the process ends. */
 
 import { closeSync, openSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { threadGcFlags, usualGcFlags } from '#node/runtime/process/gc-flags.js';
 import { readConfig } from '#node/runtime/config/index.js';
@@ -12,6 +13,9 @@ import { LastExitFile } from '#node/runtime/process/last-exit.js';
 import { raiseSessionPriority } from '#node/runtime/process/cpu-priority.js';
 import { endKeyWorkers } from '#node/runtime/keys/key-worker.js';
 import { endProcess } from '#node/store/index.js';
+
+/** How long an aborted start waits for a disk that does not take its note. */
+const NOTE_LIMIT_MS = 2_000;
 
 const isJournald = isJournaldStream(1, process.env['JOURNAL_STREAM']);
 let node: string | null = null;
@@ -41,6 +45,14 @@ function exitOnFatalError(error: unknown): void {
   exitWithFailure(70, message);
 }
 
+/** A node that still starts has nothing to hand over. It only notes why it ends, and lets the signal end it, whatever is half open. */
+async function abortStart(why: string, signal: NodeJS.Signals | undefined): Promise<void> {
+  await Promise.race([lastEnd?.recordExit(`on ${why} during its start`), delay(NOTE_LIMIT_MS)]);
+  if (signal === undefined) return;
+  process.removeAllListeners(signal);
+  process.kill(process.pid, signal);
+}
+
 /** With a terminal, SIGHUP means that it was closed, and the nodes of a laboratory must not outlive it. A service has none. */
 function hasTerminal(): boolean {
   try {
@@ -58,20 +70,19 @@ async function run(file: string, version: string): Promise<void> {
   raiseSessionPriority();
   // The bulk of the program is loaded only now, so that a mistake in the configuration is reported in half the time.
   const { startDaemon } = await import('#node/runtime/daemon.js');
-  lastEnd = new LastExitFile(config.dataDirectory);
   let daemon: Daemon | null = null;
   process.on('uncaughtException', (error) => {
     if (daemon === null) exitOnFatalError(error);
     else daemon.core.fail(error);
   });
   let stopping = false;
-  const stop = (why: string): void => {
+  const stop = (why: string, signal?: NodeJS.Signals): void => {
     if (stopping) return;
     stopping = true;
     log({ severity: 'info', code: 'STOPPING', message: `stopping on ${why}` });
     endKeyWorkers();
     // A fatal error in the meantime ends the process by itself, with its own status.
-    Promise.resolve(daemon?.stop()).then(
+    (daemon?.stop() ?? abortStart(why, signal)).then(
       () => {
         if (!ending) void exitProcess(0);
       },
@@ -82,6 +93,10 @@ async function run(file: string, version: string): Promise<void> {
       },
     );
   };
+  // Until the data directory is open, a signal ends the process by itself. A handler could not run while a key file hangs.
+  lastEnd = new LastExitFile(config.dataDirectory, () => {
+    for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stop(signal, signal));
+  });
   const inTerminal = hasTerminal();
   // By default SIGHUP ends the process without a hand-over, and systemd would take that for a clean exit and not restart it.
   process.on('SIGHUP', () => {
@@ -119,8 +134,6 @@ async function run(file: string, version: string): Promise<void> {
   };
   daemon = await startDaemon(options);
   for (const flag of usualGcFlags(process.versions.node)) setFlagsFromString(flag);
-  process.on('SIGTERM', () => stop('SIGTERM'));
-  process.on('SIGINT', () => stop('SIGINT'));
   log({ severity: 'info', code: 'STARTED', message: `${config.node} runs`, version, pid: process.pid });
 }
 

@@ -17,15 +17,19 @@ const STOPPED = 'by a clean stop';
 
 export class LastExitFile {
   readonly #path: string;
+  readonly #onFirstBegin: () => void;
   #begun = false;
 
-  constructor(dataDirectory: string) {
+  /** @param onFirstBegin called just before the file first says "killed": from then on, the process must record a stop */
+  constructor(dataDirectory: string, onFirstBegin: () => void = () => undefined) {
+    this.#onFirstBegin = onFirstBegin;
     this.#path = join(dataDirectory, 'last-end');
   }
 
   /** Called once, when this process has locked the data directory. @returns how the last process ended; null if unknown */
   begin(): string | null {
     const last = this.#read();
+    if (!this.#begun) this.#onFirstBegin();
     this.#begun = true;
     try {
       const file = openSync(this.#path, constants.O_WRONLY | constants.O_CREAT, 0o600);

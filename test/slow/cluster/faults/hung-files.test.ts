@@ -152,3 +152,29 @@ test('SIGTERM ends a node whose check of the next start hangs in its worker', as
   node.signal('SIGTERM');
   t.deepEqual(await node.exited, { code: null, signal: 'SIGTERM' });
 });
+
+test('SIGTERM ends a start that hangs, and the next start says so', async (t) => {
+  t.timeout(600_000);
+  const directory = directoryFor(t);
+  const cluster = await LabCluster.start({ directory, sites: ['tokyo'], policy: new Map() });
+  t.teardown(() => cluster.close());
+  const first = cluster.process('tokyo');
+  first.signal('SIGTERM');
+  await first.exited;
+
+  // A start reads this file after it has opened the data directory.
+  const findings = join(directory, 'nodes/tokyo/data/findings');
+  writeFileSync(findings, '');
+  const release = hangFile(findings);
+  t.teardown(release);
+  const starting = cluster.launch('tokyo');
+  const lastEnds = (): readonly string[] =>
+    readFileSync(cluster.logFile('tokyo'), 'utf8').match(/(?<=the last process ended )[^"]*/g) ?? [];
+  await until('the open data directory', () => lastEnds().length > 0);
+  starting.signal('SIGTERM');
+  t.deepEqual(await starting.exited, { code: null, signal: 'SIGTERM' });
+
+  release();
+  await cluster.startNode('tokyo');
+  t.deepEqual(lastEnds(), ['by a clean stop', 'on SIGTERM during its start']);
+});
