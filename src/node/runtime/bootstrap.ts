@@ -6,7 +6,7 @@ import { startClock, type BoundLimits, type ClockService } from '#clock/index.js
 import { makeDirectory } from '#platform/files/atomic-file.js';
 import type { DataDirectory } from '../store/index.js';
 import type { LeapTable } from '#base/time/leap-table.js';
-import { messageOf } from '#base/thrown.js';
+import { HungFileError } from '#platform/files/read-lane.js';
 import type { Genesis } from '#evidence/genesis.js';
 import type { Logger } from '../core/environment.js';
 import { CheckAlarm } from '../core/health/check-alarm.js';
@@ -72,7 +72,7 @@ async function openOwnCredentials(config: NodeConfig, genesis: Genesis, logger: 
   const hang = new CheckAlarm('FILE_HANGS', logger, 'warning');
   // Fingerprint the credential files before reading them, so that no later change is missed.
   const contents = await credentialsFingerprint(config).catch((error: unknown) => {
-    hang.update(`the start waits, because ${messageOf(error)}`);
+    if (error instanceof HungFileError) hang.update(`the start waits, because ${error.message}`);
     return '';
   });
   const credentials = openCredentials(config, genesis);

@@ -4,7 +4,7 @@
  */
 
 import type { FileGroup, FileWatcher } from '#platform/files/file-watcher.js';
-import { HungFileError, readLanes, type ReadLane } from '#platform/files/read-lane.js';
+import { StalledReadError, readLanes, type ReadLane } from '#platform/files/read-lane.js';
 import type { Logger } from '../core/environment.js';
 import { CheckAlarm } from '../core/health/check-alarm.js';
 
@@ -39,18 +39,18 @@ export class WatchedFiles<T extends object> {
     return this.#inUse;
   }
 
-  /** For somebody who has just edited the files, and tries them. @throws why the present files cannot be used, unless a read hangs */
+  /** For somebody who has just edited the files, and tries them. @throws why the present files cannot be read or used */
   async readNow(): Promise<T> {
     await this.#watcher.readNow();
-    if (this.#error !== null && !(this.#error instanceof HungFileError)) throw this.#error;
+    if (this.#error !== null) throw this.#error;
     return this.get();
   }
 
   #take(found: T | Error): void {
     if (!(found instanceof Error)) this.#inUse = found;
     this.#error = found instanceof Error ? found : null;
-    // A hung file has its own finding, and so has the work that fails because the files have never been usable.
-    if (found instanceof HungFileError || this.#inUse === null) return;
+    // A hung file and a stalled disk have their own findings, and so has the work that fails because the files have never been usable.
+    if (found instanceof StalledReadError || this.#inUse === null) return;
     const kept = 'The node keeps what it has read before, but only until its next restart';
     this.#alarm.update(this.#error && `${this.#error.message}. ${kept}`, this.#about);
   }
@@ -75,6 +75,6 @@ export function reportHungFiles(
 }
 
 /** For `catch`, in a check that keeps its last result while a read hangs. */
-export function ignoreHungFile(error: unknown): void {
-  if (!(error instanceof HungFileError)) throw error;
+export function ignoreStalledRead(error: unknown): void {
+  if (!(error instanceof StalledReadError)) throw error;
 }

@@ -41,7 +41,7 @@ export const fileKinds = {
 /** Gives a parser the bytes of a file: `readNamedFile`, or a look-up in what ./file-watcher.ts has read. @throws NamedFileError */
 export type ReadFile = (path: string, kind: FileKind) => Buffer;
 
-/** `code` is the system's error code, FILE_TOO_LARGE, FILE_NOT_TEXT or FILE_HANGS. */
+/** `code` is the system's error code, FILE_TOO_LARGE, FILE_NOT_TEXT, FILE_HANGS or THREADS_BUSY. */
 export class NamedFileError extends Error {
   override readonly name = 'NamedFileError';
   readonly code: string;
@@ -72,7 +72,7 @@ export const fileProblem = (code: string, path: string): string | null =>
   remedies[code] === undefined ? null : `${path} ${remedies[code].join('; ')}`;
 
 /** Standard input cannot be opened again if it is a socket, or the pipe of another account. */
-const STANDARD_INPUT = '/dev/stdin';
+export const STANDARD_INPUT = '/dev/stdin';
 
 /** Whether reading uses the contents up. That also holds for a file on standard input, which is not rewound. Never rejects. */
 export async function isPipe(path: string): Promise<boolean> {
@@ -140,6 +140,7 @@ export async function readNamedFileInBackground(
     for (const step of ['open', 'data', 'end']) stream.on(step, answered);
     bytes = await buffer(stream);
   } catch (cause) {
+    answered();
     throw systemError(path, cause, await readlink(path).catch(() => null));
   }
   if (bytes.length > kind.most) throw tooLarge(path, kind, null);

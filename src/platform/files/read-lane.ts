@@ -2,10 +2,13 @@
  * Lets a service read files in the background, one at a time, so that a mount that hangs cannot stop the service.
  *
  * A read that hangs keeps one of the four threads that Node has for all files and for DNS, and no timeout frees that thread. So a lane
- * starts no further read until the hung read has returned. Nobody waits that long: the lane's reads fail meanwhile, with an error that names
- * the file that hangs.
+ * starts no further read until the hung read has returned. Nobody waits that long: the lane's reads fail meanwhile.
+ *
+ * A sound file gets no answer either while other work holds all four threads, such as the writes to a frozen disk. So the lane blames a file
+ * only if a later job that touches no file has returned. The threads take their jobs in order, so the read has then reached its file.
  */
 
+import { randomFill } from 'node:crypto';
 import { isPipe, NamedFileError, readNamedFileInBackground, type FileKind } from './named-file.js';
 
 /** Far longer than a busy disk takes for one answer. A whole read takes several answers, and may last longer on a slow mount. */
@@ -13,7 +16,15 @@ const HANG_MS = 10_000;
 /** The wait is counted in ticks of a timer, so that a thread that was busy or paused does not blame a file. */
 const TICKS = 20;
 
-export class HungFileError extends NamedFileError {
+/** After this silence, the lane tries whether a thread is free. An ordinary read has ended long before. */
+const PROBE_TICKS = TICKS / 4;
+/** The time that a file has for its answer once a thread was free. */
+const GRACE_TICKS = TICKS / 2;
+
+/** The lane has given up waiting. That says nothing against the file that was asked for, so a caller goes on with what it has. */
+export abstract class StalledReadError extends NamedFileError {}
+
+export class HungFileError extends StalledReadError {
   /** The file whose read hangs, which need not be the file that the caller has asked for. */
   readonly file: string;
 
@@ -21,6 +32,34 @@ export class HungFileError extends NamedFileError {
     const problem = 'does not answer, and other files are not read until it does';
     super('FILE_HANGS', file, problem, 'check its disk or mount');
     this.file = file;
+  }
+}
+
+class BusyThreadsError extends StalledReadError {
+  constructor(path: string) {
+    const problem = 'cannot be read yet, because other work holds all threads for files';
+    super('THREADS_BUSY', path, problem, 'check whether a disk of this host has stalled');
+  }
+}
+
+/** The wait for one answer of the file system. */
+class Silence {
+  #ticks = 0;
+  /** Null until the probe has returned. */
+  #tickOfFreeThread: number | null = null;
+
+  tick(): void {
+    this.#ticks += 1;
+    if (this.#ticks === PROBE_TICKS)
+      randomFill(new Uint8Array(1), () => (this.#tickOfFreeThread = this.#ticks));
+  }
+
+  get isTooLong(): boolean {
+    return this.#ticks >= TICKS;
+  }
+
+  get isFaultOfFile(): boolean {
+    return this.#tickOfFreeThread !== null && this.#ticks - this.#tickOfFreeThread >= GRACE_TICKS;
   }
 }
 
@@ -33,6 +72,8 @@ export class ReadLane {
   readonly #piped = new Map<string, Buffer>();
   #queue: Promise<unknown> = Promise.resolve();
   #isReading = false;
+  /** Whether the lane has given up on the outstanding read. */
+  #isStalled = false;
   #hang: HungFileError | null = null;
 
   constructor(hangMs = HANG_MS) {
@@ -44,14 +85,14 @@ export class ReadLane {
     return this.#isReading;
   }
 
-  /** Null unless a read hangs now. */
+  /** Null unless a file is known to hang now. */
   get hang(): HungFileError | null {
     return this.#hang;
   }
 
   /**
    * A pipe, as from a password manager, keeps the bytes that it has given once. A second read would find it empty, or wait for a writer.
-   * @throws NamedFileError, HungFileError
+   * @throws NamedFileError, StalledReadError
    */
   read(path: string, kind: FileKind): Promise<Buffer> {
     return this.run(path, async (answered) => {
@@ -67,7 +108,7 @@ export class ReadLane {
   /**
    * Gives any other access to one file, such as `stat`, its turn in the lane.
    * @param hangMs for an access that takes longer than a read
-   * @throws HungFileError, and what `access` throws
+   * @throws StalledReadError, and what `access` throws
    */
   run<T>(path: string, access: Access<T>, hangMs = this.#hangMs): Promise<T> {
     const result = this.#queue.then(() => this.#start(path, access, hangMs));
@@ -76,25 +117,34 @@ export class ReadLane {
   }
 
   #start<T>(path: string, access: Access<T>, hangMs: number): Promise<T> {
-    if (this.#hang !== null) throw this.#hang;
-    let ticks = 0;
-    const reading = access(() => (ticks = 0));
+    if (this.#isStalled) throw this.#stallError(path);
+    let silence = new Silence();
+    const reading = access(() => (silence = new Silence()));
     this.#isReading = true;
     return new Promise((resolve, reject) => {
       const timer = setInterval(() => {
-        ticks += 1;
-        if (ticks < TICKS) return;
-        clearInterval(timer);
-        this.#hang = new HungFileError(path);
-        reject(this.#hang);
+        silence.tick();
+        if (!silence.isTooLong) return;
+        this.#isStalled = true;
+        // Otherwise the timer goes on, because the file may still hang once a thread is free.
+        if (silence.isFaultOfFile) {
+          clearInterval(timer);
+          this.#hang = new HungFileError(path);
+        }
+        reject(this.#stallError(path));
       }, hangMs / TICKS);
       const ended = (): void => {
         clearInterval(timer);
         this.#isReading = false;
+        this.#isStalled = false;
         this.#hang = null;
       };
       reading.finally(ended).then(resolve, reject);
     });
+  }
+
+  #stallError(path: string): StalledReadError {
+    return this.#hang ?? new BusyThreadsError(path);
   }
 }
 

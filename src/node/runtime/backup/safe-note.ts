@@ -9,7 +9,8 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { bytesOf } from '#base/bytes.js';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import { checksumOf } from '#platform/files/checksums.js';
-import { HungFileError, type ReadLane } from '#platform/files/read-lane.js';
+import { fileKinds } from '#platform/files/named-file.js';
+import { StalledReadError, type ReadLane } from '#platform/files/read-lane.js';
 import { pemContents } from '#platform/pki/pem.js';
 import { KEYS, type KeyCopies } from './keys.js';
 import { lastBackupsFile, writeLastBackupsFile } from './last-runs.js';
@@ -105,33 +106,37 @@ export const noteKeysInBackup = (dataDirectory: string, filled: FilledSafe): Pro
   writeLastBackupsFile(dataDirectory, KEYS_IN_BACKUP, bytesOf(`${JSON.stringify(filled)}\n`));
 
 /** A running node reads in a lane. A command reads directly, and waits for a slow file. */
-type Lane = Pick<ReadLane, 'run'>;
-const directly: Lane = { run: (_path, access) => access(() => undefined) };
+type Lane = Pick<ReadLane, 'read' | 'run'>;
+const directly: Lane = { read: (path) => readFile(path), run: (_path, access) => access(() => undefined) };
 
-/** Null if the note is missing or damaged, or was left by another node. @throws HungFileError */
+/** Null if the note is missing or damaged, or was left by another node. @throws StalledReadError */
 export const readSafeNote = (configFile: string, node: string, lane = directly): Promise<SafeNote | null> =>
   readNote(noteFile(configFile), node, lane);
 
-/** @throws HungFileError */
+/** @throws StalledReadError */
 export const readKeysInBackup = (dataDirectory: string, node: string, lane: Lane): Promise<SafeNote | null> =>
   readNote(lastBackupsFile(dataDirectory, KEYS_IN_BACKUP), node, lane);
 
 async function readNote(path: string, node: string, lane: Lane): Promise<SafeNote | null> {
   try {
-    const filled = JSON.parse(await lane.run(path, () => readFile(path, 'utf8'))) as FilledSafe;
+    const filled = JSON.parse((await lane.read(path, fileKinds.configuration)).toString()) as FilledSafe;
     if (filled.node !== node) return null;
     const { mtimeMs: filledMs } = await lane.run(path, () => stat(path));
     const changedFiles: string[] = [];
     for (const [file, copied] of Object.entries(filled.checksums)) {
-      const present = await lane.run(file, () => readFile(file).then(checksumOf, () => null));
+      const present = await lane.read(file, fileKinds.document).then(checksumOf, nullUnlessStalled);
       // A file that this process cannot see, such as a credential of the node's unit, has not changed for that reason.
       if (present !== null && present !== copied) changedFiles.push(file);
     }
     return { ...filled, filledMs, changedFiles };
   } catch (error) {
-    if (error instanceof HungFileError) throw error;
-    return null;
+    return nullUnlessStalled(error);
   }
+}
+
+function nullUnlessStalled(error: unknown): null {
+  if (error instanceof StalledReadError) throw error;
+  return null;
 }
 
 /**

@@ -7,7 +7,7 @@
  */
 
 import { NamedFileError } from '#platform/files/named-file.js';
-import { HungFileError } from '#platform/files/read-lane.js';
+import { StalledReadError } from '#platform/files/read-lane.js';
 import { addressText } from '#platform/wire/host-port.js';
 import { ConfigError } from '#platform/program/config-section.js';
 import { senderAddress, type SmtpConfig } from '../config/notices.js';
@@ -185,7 +185,7 @@ export function classifySmtpError(
       reply: 'mail server: no OAuth token',
       cause,
     };
-  if (error instanceof HungFileError)
+  if (error instanceof StalledReadError)
     return { kind: 'unavailable', isPermanent: false, reply: 'sender failure', cause };
   if (command === undefined && isAboutFile(error))
     return { kind: 'unavailable', isPermanent: true, reply: 'mail server misconfigured', cause };

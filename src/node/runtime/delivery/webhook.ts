@@ -4,7 +4,7 @@
  */
 
 import { bytesOf, concat } from '#base/bytes.js';
-import { HungFileError } from '#platform/files/read-lane.js';
+import { StalledReadError } from '#platform/files/read-lane.js';
 import { httpExchange, type HttpResponse } from './http-client.js';
 import { errorText, networkErrorSummary } from './network-errors.js';
 import { ProxyError, type EnvironmentVariables } from './proxy.js';
@@ -64,7 +64,7 @@ export class WebhookTransport implements Transport {
       const signature = Buffer.from(await sign(concat([domain, body]))).toString('base64');
       prepared = { signature, roots: await roots() };
     } catch (error) {
-      const isPermanent = !(error instanceof HungFileError);
+      const isPermanent = !(error instanceof StalledReadError);
       return { kind: 'unavailable', isPermanent, reply: 'sender failure', cause: errorText(error) };
     }
     try {

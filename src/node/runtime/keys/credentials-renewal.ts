@@ -7,10 +7,10 @@
  */
 
 import { createHash } from 'node:crypto';
-import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOf } from '#base/thrown.js';
-import { HungFileError, readLanes } from '#platform/files/read-lane.js';
+import { fileKinds, STANDARD_INPUT } from '#platform/files/named-file.js';
+import { StalledReadError, readLanes } from '#platform/files/read-lane.js';
 import type { TlsMaterial } from '#platform/pki/tls.js';
 import { equalBytes } from '#base/bytes.js';
 import { posixLabel, type PosixSeconds } from '#base/calendar.js';
@@ -26,14 +26,12 @@ import type {
   IssuingKeysRequest,
 } from './credentials-worker.js';
 import { operatorMessage } from '#platform/program/failure.js';
-import { ignoreHungFile } from '../watched-files.js';
+import { ignoreStalledRead } from '../watched-files.js';
 import { askKeyWorker } from './key-worker.js';
 
 const POLL_MS = 5_000;
 /** Refused credentials are retried, because a certificate may become valid only seconds later by this host's clock. */
 const RETRY_MS = 60_000;
-/** No file of a key or certificate is larger; a wrong path may name a disk image. */
-const MAX_BYTES = 1 << 20;
 
 export interface RenewalOptions {
   readonly config: NodeConfig;
@@ -87,7 +85,7 @@ export class CredentialsRenewal {
 
   /** Never rejects. */
   poll(): Promise<void> {
-    return this.#enqueue(() => this.#loadIfChanged().catch(ignoreHungFile));
+    return this.#enqueue(() => this.#loadIfChanged().catch(ignoreStalledRead));
   }
 
   /** Reloads at once, for SIGHUP, and always logs the result. Never rejects. */
@@ -180,27 +178,32 @@ const isSame = (a: TlsMaterial, b: TlsMaterial): boolean =>
   a.chain.length === b.chain.length &&
   a.chain.every((der, i) => equalBytes(der, b.chain[i] ?? new Uint8Array(0)));
 
-/** A hash of the certificate, key and passphrase files, or of the errors from reading them. @throws HungFileError */
+/** A hash of the certificate, key and passphrase files, or of the errors from reading them. @throws StalledReadError */
 export const credentialsFingerprint = ({ keys }: Pick<NodeConfig, 'keys'>): Promise<string> =>
   fingerprintOf([keys.tlsCertificate, join(keys.directory, 'tls.key'), keys.passphraseFile]);
 
-/** A hash of the contents of these files of the node's own keys, or of the errors from reading them. @throws HungFileError */
+/** A hash of the contents of these files of the node's own keys, or of the errors from reading them. @throws StalledReadError */
 export async function fingerprintOf(files: readonly (string | null)[]): Promise<string> {
   const hash = createHash('sha256');
   for (const file of files) {
-    if (file === null) continue;
-    hash.update(await readLanes.ownKeys.run(file, () => contentsOf(file).catch(messageOf)));
+    // Standard input cannot be replaced, and this read would use up the passphrase that the start needs.
+    if (file === null || file === STANDARD_INPUT) continue;
+    hash.update(await contentsOrError(file));
     hash.update('\0');
   }
   return hash.digest('hex');
 }
 
-async function contentsOf(file: string): Promise<Buffer | string> {
-  const { size } = await stat(file);
-  return size > MAX_BYTES ? `${size} bytes` : readFile(file);
+async function contentsOrError(file: string): Promise<Buffer | string> {
+  try {
+    return await readLanes.ownKeys.read(file, fileKinds.pem);
+  } catch (error) {
+    if (error instanceof StalledReadError) throw error;
+    return messageOf(error);
+  }
 }
 
-/** Reads and decrypts keys in a worker thread. @throws HungFileError */
+/** Reads and decrypts keys in a worker thread. @throws StalledReadError */
 export function openKeysInWorker(request: CredentialsRequest): Promise<CredentialsAnswer>;
 export function openKeysInWorker(request: IssuingKeysRequest): Promise<IssuingAnswer>;
 export async function openKeysInWorker(
@@ -211,7 +214,7 @@ export async function openKeysInWorker(
   try {
     return await askKeyWorker(script, request, `a file of the keys in ${keys.directory}`);
   } catch (error) {
-    if (error instanceof HungFileError) throw error;
+    if (error instanceof StalledReadError) throw error;
     return { problem: messageOf(error) };
   }
 }

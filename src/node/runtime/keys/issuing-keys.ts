@@ -9,7 +9,7 @@ import { equalBytes } from '#base/bytes.js';
 import { codeOf } from '#base/thrown.js';
 import type { Logger, NodeSigner } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
-import { HungFileError } from '#platform/files/read-lane.js';
+import { StalledReadError } from '#platform/files/read-lane.js';
 import { destroyRetiredKey, rotateKeyFile } from '#platform/pki/key-store.js';
 import type { SignDone } from '#platform/pki/signer.js';
 import { keyDigest } from '#state-machine/members/retired-keys.js';
@@ -134,7 +134,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
       if (isSettled) this.#alarm.update(await this.#reconcile());
     } catch (error) {
       // A file that hangs has its own finding.
-      if (!(error instanceof HungFileError)) this.#alarm.update(operatorMessage(error));
+      if (!(error instanceof StalledReadError)) this.#alarm.update(operatorMessage(error));
     }
   }
 

@@ -21,7 +21,7 @@ export const endKeyWorkers = (): void => ending.abort();
 /**
  * Never settles after `endKeyWorkers`, because no answer matters then.
  * @param files what the worker reads, for the finding if it hangs
- * @returns the worker's one message @throws HungFileError, or the worker's error
+ * @returns the worker's one message @throws StalledReadError, or the worker's error
  */
 export function askKeyWorker<T>(script: URL, workerData: unknown, files: string): Promise<T> {
   return new Promise((resolve, reject) => {

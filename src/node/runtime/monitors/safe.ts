@@ -22,7 +22,7 @@ import {
   replacedKeys,
   type SafeNote,
 } from '../backup/safe-note.js';
-import { ignoreHungFile } from '../watched-files.js';
+import { ignoreStalledRead } from '../watched-files.js';
 
 const FILL = 'fill the safe again (docs/guides/backup.md)';
 /**
@@ -81,7 +81,7 @@ export class SafeMonitor {
   /** Called at each poll of the files. While a read hangs, the result of the last check stands. */
   check(): Promise<void> {
     this.#checking ??= this.#compare()
-      .catch(ignoreHungFile)
+      .catch(ignoreStalledRead)
       .finally(() => (this.#checking = null));
     return this.#checking;
   }

@@ -29,7 +29,7 @@ const statInLane = (file: string): Promise<Stats> => readLanes.ownKeys.run(file,
 /**
  * Symbolic links are followed: what counts is the volume on which the secret lies.
  * @param root of the file system, for tests
- * @throws HungFileError, NamedFileError, KeyFileError
+ * @throws StalledReadError, NamedFileError, KeyFileError
  */
 export async function passphraseProtection(
   { directory, passphraseFile }: Pick<NodeConfig['keys'], 'directory' | 'passphraseFile'>,

@@ -7,13 +7,13 @@ import { rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { codeOf, messageOf } from '#base/thrown.js';
 import { isPipe } from '#platform/files/named-file.js';
-import { HungFileError, readLanes } from '#platform/files/read-lane.js';
+import { StalledReadError, readLanes } from '#platform/files/read-lane.js';
 import type { Logger } from '../../core/environment.js';
 import { CheckAlarm } from '../../core/health/check-alarm.js';
 import type { NodeConfig } from '../config/index.js';
 import { fingerprintOf } from '../keys/credentials-renewal.js';
 import { askKeyWorker } from '../keys/key-worker.js';
-import { ignoreHungFile } from '../watched-files.js';
+import { ignoreStalledRead } from '../watched-files.js';
 
 const CHECK_MS = 20_000;
 /** The full check also finds a change to any other file that the configuration names. It is costly, and so runs every 15 minutes. */
@@ -45,7 +45,7 @@ export class StartCheck {
       .then((found) => {
         this.#seen = found;
         this.#examined = found;
-      }, ignoreHungFile)
+      }, ignoreStalledRead)
       .then(() => this.#schedule());
   }
 
@@ -53,7 +53,7 @@ export class StartCheck {
   check(isRequested = false): Promise<void> {
     this.#work = this.#work.then(async () => {
       if (this.#isClosed) return;
-      await this.#checkFiles(isRequested).catch(ignoreHungFile);
+      await this.#checkFiles(isRequested).catch(ignoreStalledRead);
       this.#unwritable.update(await creationProblem(this.#options.config.dataDirectory), 'new files');
       this.#schedule();
     });
@@ -110,13 +110,13 @@ export class StartCheck {
 const ownerAndModeOf = (path: string): Promise<string> =>
   stat(path).then(({ uid, mode }) => `${uid}/${mode}`, codeOf);
 
-/** @throws HungFileError */
+/** @throws StalledReadError */
 async function obstacleOfStart(configFile: string): Promise<string | null> {
   const script = new URL('./start-check-worker.js', import.meta.url);
   try {
     return await askKeyWorker<string | null>(script, configFile, `a file that ${configFile} names`);
   } catch (error) {
-    if (error instanceof HungFileError) throw error;
+    if (error instanceof StalledReadError) throw error;
     return `its program cannot read the configuration (${messageOf(error)})`;
   }
 }

@@ -3,7 +3,7 @@
 import { createSecureContext, type SecureContext } from 'node:tls';
 import type { PosixSeconds } from '#base/calendar.js';
 import type { FileWatcher } from '#platform/files/file-watcher.js';
-import { HungFileError } from '#platform/files/read-lane.js';
+import { StalledReadError } from '#platform/files/read-lane.js';
 import type { KeyPair } from '#platform/pki/key-pair.js';
 import { decideTakeOver, type PairRefusal } from '#platform/pki/take-over.js';
 import type { ValidityPeriod } from '#platform/pki/validity.js';
@@ -113,7 +113,7 @@ class WatchedCertificate {
 
   #offer(found: OpenedPair | Error, now: PosixSeconds): void {
     this.#error = found instanceof Error ? found : null;
-    if (found instanceof HungFileError) return;
+    if (found instanceof StalledReadError) return;
     const inUse = this.#inUse?.keyPair ?? null;
     const offered = found instanceof Error ? found : found.keyPair;
     const decision = decideTakeOver({ inUse, offered, needsIntermediate: false }, now);

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { readNotices, type SmtpConfig } from '#node/runtime/config/notices.js';
 import { mailSecretsIn, rootsIn } from '#node/runtime/delivery/secrets.js';
+import { sendTestMail } from '#node/runtime/delivery/mail-test.js';
 import { classifySmtpError } from '#node/runtime/delivery/smtp-errors.js';
 import { FindingBoard } from '#node/runtime/findings/board.js';
 import { reportHungFiles, WatchedFiles } from '#node/runtime/watched-files.js';
@@ -68,7 +69,6 @@ test('the password in use stays while its file hangs, and one finding names the 
   t.teardown(release);
   await settle();
   t.like(await files.get(), { account: { pass: 'old' } });
-  t.like(await files.readNow(), { account: { pass: 'old' } });
   t.deepEqual(findings(), ['FILE_HANGS']);
   t.like(board.active('FILE_HANGS'), [{ about: file }]);
   release();
@@ -76,6 +76,16 @@ test('the password in use stays while its file hangs, and one finding names the 
   while (findings().length > 0) await settle().then(() => new Promise(setImmediate));
   await settle();
   t.like(await files.get(), { account: { pass: 'new' } });
+});
+
+test('the mail test names a file that hangs, and does not try the old password', async (t) => {
+  const { file, smtp, start } = setUp(t, HANG_MS);
+  const files = start();
+  await files.get();
+  t.teardown(hangFile(file));
+  const readingNow = { ...smtp, secrets: () => files.readNow() };
+  const { problem } = await sendTestMail(readingNow, { cluster: 'taa.example', node: 'tokyo' }, null);
+  t.true(problem.includes(`${file} does not answer`), problem);
 });
 
 test('a file that hangs from the start delays only the mail that needs it', async (t) => {

@@ -8,9 +8,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { FileWatcher, openInBackground, type FileGroup } from '#platform/files/file-watcher.js';
 import { fileKinds, type NamedFileError } from '#platform/files/named-file.js';
-import { HungFileError, ReadLane } from '#platform/files/read-lane.js';
+import { ReadLane, StalledReadError } from '#platform/files/read-lane.js';
 import { directoryFor } from '../../../support/directory-for.js';
-import { hangFile } from '../../../support/platform/hung-file.js';
+import { hangFile, slowFile } from '../../../support/platform/hung-file.js';
 
 const kind = fileKinds.passphrase;
 const NEVER_MS = 1_000_000_000;
@@ -134,20 +134,16 @@ test('a lane starts no read beside another one, however long that read hangs', a
     lane.run(path, () => new Promise(() => void begun.push(path))).catch((error: unknown) => error);
   const errors = [...(await Promise.all([read('hung'), read('queued')])), await read('later')];
   t.deepEqual(begun, ['hung']);
-  t.true(errors.every((error) => error instanceof HungFileError && error.file === 'hung'));
-  t.is(lane.hang?.file, 'hung');
+  t.true(errors.every((error) => error instanceof StalledReadError));
+  while (lane.hang === null) await delay(5);
+  t.is(lane.hang.file, 'hung');
 });
 
 test('a file that answers slowly is read, even if the whole read takes longer than the limit', async (t) => {
   const file = join(directoryFor(t), 'slow');
-  execFileSync('mkfifo', [file]);
+  const written = slowFile(file, 'x'.repeat(15));
   const reading = new ReadLane(1_000).read(file, kind);
-  const writer = await open(file, 'w');
-  for (let i = 0; i < 15; i++) {
-    await writer.write('x');
-    await delay(100);
-  }
-  await writer.close();
+  await written;
   t.is((await reading).toString(), 'x'.repeat(15));
 });
 

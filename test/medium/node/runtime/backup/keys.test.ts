@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { readLogKey } from '#operations/operator/recovery-file.js';
 import { openKeyDirectory, readPassphrase } from '#platform/pki/key-store.js';
+import { ReadLane } from '#platform/files/read-lane.js';
 import { taiNs } from '#base/time/types.js';
 import { moveToToken } from '#platform/pki/signers/index.js';
 import { allowsRecovery } from '#node/runtime/backup/keys.js';
@@ -21,7 +22,7 @@ test('keys are copied only on request and encrypted, with a warning until a quor
   const keysPassphraseFile = stage.at('safe.pass');
   writeFileSync(keysPassphraseFile, 'a long sentence\n', { mode: 0o600 });
   t.regex((await stage.backUp({ keysPassphraseFile })).warned, /only that of tokyo is known/);
-  const note = await readKeysInBackup(stage.data, 'tokyo', { run: (_path, read) => read(() => undefined) });
+  const note = await readKeysInBackup(stage.data, 'tokyo', new ReadLane());
   t.like(note, { hasLogKey: true, changedFiles: [] });
   writeFileSync(join(stage.to, 'keys/.DS_Store'), '');
   const copies = join(stage.to, 'keys/tokyo');

@@ -1,4 +1,4 @@
-/** The check of the safe while a file hangs. test/slow/safeguards/backups.test.ts has the ways in which a safe becomes stale. */
+/** The check of the safe while a file hangs or is slow. test/slow/safeguards/backups.test.ts has the ways in which a safe becomes stale. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { FindingBoard } from '#node/runtime/findings/board.js';
 import { SafeMonitor } from '#node/runtime/monitors/safe.js';
 import { ReadLane } from '#platform/files/read-lane.js';
 import { directoryFor } from '../../../../support/directory-for.js';
-import { hangFile } from '../../../../support/platform/hung-file.js';
+import { hangFile, slowFile } from '../../../../support/platform/hung-file.js';
 
 const HANG_MS = 1_000;
 
@@ -51,4 +51,10 @@ test('a stale safe stays stale while one of its files hangs', async (t) => {
   await monitor.check();
   t.like(monitor.note, { hasLogKey: true, changedFiles: [at('log.key')] });
   t.deepEqual(findings(), ['SAFE_STALE']);
+});
+
+test('the check of the safe reads a file that answers slowly', async (t) => {
+  const { at, monitor } = await filledSafe(t);
+  await Promise.all([slowFile(at('ca.crt'), 'the next authority'.repeat(5)), monitor.check()]);
+  t.like(monitor.note, { changedFiles: [at('ca.crt')] });
 });
