@@ -6,7 +6,7 @@ import { stringify } from 'yaml';
 import { rootSection, Section } from '#platform/program/config-section.js';
 import { fileKinds, readNamedFile, readNamedText } from '#platform/files/named-file.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
-import { readYaml } from '#platform/files/yaml-text.js';
+import { readYaml, type YamlText } from '#platform/files/yaml-text.js';
 import { configOf } from '#node/runtime/config/index.js';
 import { PUBLIC_MONITORS } from '../operator/enrolment/node-configuration.js';
 import {
@@ -68,7 +68,7 @@ export function readSettings(file: string, first: string): Settings {
     clock: { sources: [...sources, ...(isDecided ? [] : monitorsOf(root, monitors))] },
   });
   // All else has passed, so a fault is one of the monitors.
-  configOf(new Section(file, { ...yaml, lineOf: () => yaml.lineOf(['monitors']) }, [], values));
+  configOf(new Section(file, withMonitorsAsSources(yaml, sources.length), [], values));
 
   const files = new Map<string, Uint8Array>();
   const installed = renameFiles(values, (key, name) => {
@@ -87,6 +87,13 @@ export function readSettings(file: string, first: string): Settings {
     suppliedChrony().replace(/^server .*/m, (line) => lines.join('\n') || line),
   );
 }
+
+/** Leads a message about `clock.sources.N` to the monitor that has become this source. @param first the N of the first monitor */
+const withMonitorsAsSources = (yaml: YamlText, first: number): YamlText => ({
+  ...yaml,
+  lineOf: () => yaml.lineOf(['monitors']),
+  sourceOf: ([, , position, ...rest]) => yaml.sourceOf(['monitors', Number(position) - first, ...rest]),
+});
 
 function monitorsOf(root: Section, decision: unknown): readonly unknown[] {
   if (decision === 'none') return [];

@@ -7,7 +7,7 @@ import { X509Certificate } from 'node:crypto';
 import { policyOfGenesis } from '#state-machine/policy.js';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { fileKinds, readNamedText } from '#platform/files/named-file.js';
-import { readYaml, YamlError } from '#platform/files/yaml-text.js';
+import { readYaml, YamlError, type YamlText } from '#platform/files/yaml-text.js';
 import { requireIssuer } from '#platform/pki/ca.js';
 import { pemContents } from '#platform/pki/pem.js';
 import { builtinLeapTable, taiMinusUtcAtPosix } from '#base/time/leap-table.js';
@@ -185,7 +185,7 @@ export function genesisMemberOf(file: string, member: Member): GenesisMember {
  * @throws GenesisInputError
  */
 export function readMemberFile(file: string, clusterId: string, address: string | null): Member {
-  const map = readYamlMap(file);
+  const map = readYamlMap(file).value;
   const chosen = address ?? map['address'];
   if (typeof chosen !== 'string' || (address === null && parseHostPort(chosen) === null))
     throw new GenesisInputError(
@@ -273,17 +273,20 @@ function readAdministrator(
   return { name: identity.name, role: identity.role, spki: certificate.spki };
 }
 
+export interface YamlMap extends YamlText {
+  readonly value: Readonly<Record<string, unknown>>;
+}
+
 /** @throws GenesisInputError, NamedFileError */
-export function readYamlMap(file: string): Readonly<Record<string, unknown>> {
-  let value: unknown;
+export function readYamlMap(file: string): YamlMap {
+  let yaml: YamlText;
   try {
-    value = readYaml(readNamedText(file, fileKinds.configuration)).value;
+    yaml = readYaml(readNamedText(file, fileKinds.configuration));
   } catch (cause) {
     if (!(cause instanceof YamlError)) throw cause;
     throw new GenesisInputError(`${file}:${cause.line}: not YAML: ${cause.message}`, { cause });
   }
-  if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
-    return value as Readonly<Record<string, unknown>>;
-  }
+  const { value } = yaml;
+  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return yaml as YamlMap;
   throw new GenesisInputError(`${file}: "key: value" lines are expected`);
 }

@@ -28,6 +28,10 @@ export interface YamlText {
   readonly warnings: readonly YamlWarning[];
   /** The line (from 1) of the value at this path, or of the nearest enclosing value. */
   readonly lineOf: (path: readonly (string | number)[]) => number;
+  /** Like `value`, but numbers and booleans are texts in the spelling of the source: `0012` stays `'0012'`. Null stays null. */
+  readonly asTyped: () => unknown;
+  /** The single value at this path as it was typed, for a message that quotes it. Undefined if the text has none there. */
+  readonly sourceOf: (path: readonly (string | number)[]) => string | undefined;
 }
 
 /** Maximum nesting. Hand-written files stay below it, and the parser crashes the process at several thousand levels. */
@@ -59,6 +63,8 @@ export function readYaml(given: string, keys: 'exact' | 'normalised' = 'exact'):
     value: expandAliases(document),
     warnings: findCommentsInValues(text, document, lineAt),
     lineOf: (path) => lineOf(document, path, lineAt),
+    asTyped: () => valueAsTyped(document),
+    sourceOf: (path) => textAt(valueAsTyped(document), path),
   };
 }
 
@@ -107,6 +113,8 @@ function pasteErrorBehind(text: string, fault: YAMLError, faultLine: number): Ya
  */
 function describePasteError(line: string): string | null {
   if (line.startsWith('```')) return 'the line with ``` belongs to a web page; remove it';
+  if (/^\s*\uff03/.test(line))
+    return 'the line begins with a full-width # (U+FF03); write a plain # for a comment';
   if (/^ *\t/.test(line)) return 'the line is indented with a tab; YAML takes only spaces there';
   const [found] = line.match(LOOKALIKES) ?? [];
   if (found === undefined) return null;
@@ -117,11 +125,12 @@ function describePasteError(line: string): string | null {
 const codePointOf = (character: string): string =>
   `U+${character.charCodeAt(0).toString(16).padStart(4, '0').toUpperCase()}`;
 
-const SPECIAL_SPACE_BEFORE_HASH = /[\u00a0\u2000-\u200b\u202f\u3000]#/g;
+/** A special space before `#`, with or without plain spaces between the two; or any space before a full-width `#`. */
+const MISTYPED_COMMENT = /[\u00a0\u2000-\u200b\u202f\u3000][ \t]*#|[\s\u200b]\uff03/g;
 
 /**
- * Only a plain space or a tab begins a comment, but a Japanese input method types a full-width space. The value keeps that space and the
- * comment, because a program may have worked with this value for years, for example as the name of its data directory.
+ * Only a plain `#` after a plain space or a tab begins a comment, but a Japanese input method types both in full width. The value keeps what
+ * was typed, because a program may have worked with this value for years, for example as the name of its data directory.
  */
 function findCommentsInValues(
   text: string,
@@ -132,17 +141,33 @@ function findCommentsInValues(
   visit(document, {
     Scalar: (_, { type, range }) => {
       if (type !== 'PLAIN' || range == null) return;
-      const [start, end] = range;
-      for (const found of text.slice(start, end).matchAll(SPECIAL_SPACE_BEFORE_HASH)) {
-        const space = found[0].startsWith('\u3000') ? 'a full-width space' : 'a special space';
-        warnings.push({
-          line: lineAt(start + found.index),
-          message: `${space} (${codePointOf(found[0])}) stands before #, so the comment is a part of the value; write a plain space there, or put the whole value in quotes to keep it`,
-        });
+      // A match may begin with the space before the value, and may end with the # of a real comment after the value.
+      const start = Math.max(range[0] - 1, 0);
+      const end = range[1] + commentMarkAt(text, range[1]).length;
+      for (const found of text.slice(start, end).matchAll(MISTYPED_COMMENT)) {
+        const lastOffset = start + found.index + found[0].length - 1;
+        warnings.push({ line: lineAt(lastOffset), message: describeMistypedComment(found[0]) });
       }
     },
   });
   return warnings;
+}
+
+/** The spaces and the `#` of a comment that begins at this offset; empty if none does. */
+function commentMarkAt(text: string, offset: number): string {
+  const mark = /[ \t]+#/y;
+  mark.lastIndex = offset;
+  return mark.exec(text)?.[0] ?? '';
+}
+
+/** @param typed a match of `MISTYPED_COMMENT` */
+function describeMistypedComment(typed: string): string {
+  const orKeep = 'or put the whole value in quotes to keep it';
+  if (typed.endsWith('\uff03'))
+    return `a full-width # (U+FF03) begins no comment, so the comment is a part of the value; write a plain space and a plain # there, ${orKeep}`;
+  const space = typed.startsWith('\u3000') ? 'a full-width space' : 'a special space';
+  const kept = /[ \t]#$/.test(typed) ? 'that space' : 'the comment';
+  return `${space} (${codePointOf(typed)}) stands before #, so ${kept} is a part of the value; write a plain space there, ${orKeep}`;
 }
 
 function requireShallow(text: string): void {
@@ -204,6 +229,23 @@ function expandAliases(document: Document): unknown {
       : cause.message;
     throw new YamlError(1, problem, { cause });
   }
+}
+
+function valueAsTyped(document: Document): unknown {
+  const copy = document.clone();
+  visit(copy, {
+    Scalar: (_, scalar) => {
+      // The merge key `<<` of YAML 1.1 is a symbol.
+      if (scalar.value !== null && typeof scalar.value !== 'symbol') scalar.value = scalar.source;
+    },
+  });
+  return expandAliases(copy);
+}
+
+function textAt(root: unknown, path: readonly (string | number)[]): string | undefined {
+  let value = root;
+  for (const step of path) value = (value as Readonly<Record<string, unknown>> | null | undefined)?.[step];
+  return typeof value === 'string' ? value : undefined;
 }
 
 function lineOf(

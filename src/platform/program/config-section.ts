@@ -75,9 +75,14 @@ export class Section {
     const value = this.#values.get(key);
     if (typeof value === 'string' && value !== '') return value;
     if (typeof value === 'number' || typeof value === 'boolean')
-      throw this.error(key, `must be a string`, `put it in quotes: ${key}: "${value}"`);
+      throw this.error(key, `must be a string`, `put it in quotes: ${key}: "${this.#sourceOf(key)}"`);
     if (value === null || value === '') throw this.error(key, 'is empty', `write "${key}: …"`);
     throw this.error(key, value === undefined ? 'is missing' : 'must be a string', `add "${key}: …"`);
+  }
+
+  /** The value as it was typed: YAML reads `010` as 10. A value that was merged in from elsewhere has no source here. */
+  #sourceOf(key: string): string {
+    return this.#yaml.sourceOf([...this.#path, key]) ?? String(this.#values.get(key));
   }
 
   optionalText(key: string): string | null {
@@ -104,7 +109,11 @@ export class Section {
     if (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max) return value;
     const meant = typeof value === 'string' ? wholeNumberIn(value) : null;
     if (meant === null || meant < min || meant > max)
-      throw this.error(key, `${String(value)} is not possible`, `use a whole number from ${min} to ${max}`);
+      throw this.error(
+        key,
+        `${this.#sourceOf(key)} is not possible`,
+        `use a whole number from ${min} to ${max}`,
+      );
     throw value === String(meant)
       ? this.error(key, 'is a quoted string', `remove the quotes: ${key}: ${meant}`)
       : this.error(key, `"${String(value)}" is not a plain number`, `write ${key}: ${meant}`);

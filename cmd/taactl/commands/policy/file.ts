@@ -3,6 +3,7 @@
 import { encode, type CborInput, type CborObject } from '#base/cbor.js';
 import { decodeMap, parse } from '#base/cbor-reader.js';
 import { usageError } from '#operations/cluster-client/errors.js';
+import type { YamlText } from '#platform/files/yaml-text.js';
 import { policyKeys, type KeyGroup, type PolicyKey } from '#state-machine/policy-keys.js';
 import { isGroup, readChange, type PolicyChange } from '#state-machine/policy.js';
 import { parseDuration } from '../../cli/durations.js';
@@ -13,7 +14,8 @@ import { parseDuration } from '../../cli/durations.js';
  */
 export async function readPolicyFile(file: string): Promise<CborObject> {
   const { readYamlMap } = await import('#operations/operator/genesis-making.js');
-  const policy = keysIn(`${file}: `, policyKeys, readYamlMap(file));
+  const { value, sourceOf } = readYamlMap(file);
+  const policy = keysIn(`${file}: `, policyKeys, value, sourceOf);
   changeOf(file, policy);
   return policy;
 }
@@ -36,6 +38,7 @@ const keysIn = (
   prefix: string,
   known: Readonly<Record<string, PolicyKey | KeyGroup>>,
   map: object,
+  sourceOf: YamlText['sourceOf'],
 ): CborObject =>
   Object.fromEntries(
     Object.entries(map).map(([name, value]: [string, unknown]) => {
@@ -43,15 +46,23 @@ const keysIn = (
       const entry = Object.hasOwn(known, name) ? known[name] : undefined;
       if (entry === undefined)
         throw usageError(`${place} is not a known key; the keys are ${Object.keys(known).join(', ')}`);
-      if (!isGroup(entry)) return [name, valueIn(place, name, entry, value)];
-      if (typeof value === 'object' && value !== null) return [name, keysIn(`${place}.`, entry.keys, value)];
+      if (!isGroup(entry)) return [name, valueIn(place, name, entry, value, sourceOf([name]))];
+      if (typeof value === 'object' && value !== null)
+        return [name, keysIn(`${place}.`, entry.keys, value, (path) => sourceOf([name, ...path]))];
       throw usageError(
         `${place}: write its keys below it; the keys are ${Object.keys(entry.keys).join(', ')}`,
       );
     }),
   );
 
-function valueIn(place: string, name: string, { type }: PolicyKey, value: unknown): CborInput {
+/** @param typed the value as it stands in the file */
+function valueIn(
+  place: string,
+  name: string,
+  { type }: PolicyKey,
+  value: unknown,
+  typed = String(value),
+): CborInput {
   switch (type.kind) {
     case 'duration':
     case 'period':
@@ -62,9 +73,9 @@ function valueIn(place: string, name: string, { type }: PolicyKey, value: unknow
       throw usageError(`${place} is ${type.range}, without a unit`);
     }
     case 'text':
-      // YAML reads an unquoted 1.2 as a number.
+      // YAML reads an unquoted 1.20 as the number 1.2.
       if (typeof value === 'string') return value;
-      throw usageError(`${place} must be a string; put it in quotes: ${name}: "${String(value)}"`);
+      throw usageError(`${place} must be a string; put it in quotes: ${name}: "${typed}"`);
     case 'urls':
       if (Array.isArray(value) && value.every((item) => typeof item === 'string')) return value;
       throw usageError(

@@ -75,7 +75,9 @@ function columnOf(
 }
 
 function rowsOfYaml(file: string, text: string): readonly EntryListRow[] {
-  const { value, lineOf } = readYaml(text, 'normalised');
+  const { asTyped, lineOf } = readYaml(text, 'normalised');
+  // Every cell is a text, as in a table: the subscriber 0012 is not the subscriber 12.
+  const value = asTyped();
   const isMap = (item: unknown): item is Readonly<Record<string, unknown>> =>
     typeof item === 'object' && item !== null && !Array.isArray(item);
   const path = isMap(value) && 'entries' in value ? ['entries'] : [];

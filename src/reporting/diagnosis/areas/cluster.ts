@@ -121,8 +121,8 @@ export const cluster = inArea('cluster', {
     ja: 'ノードが読み込むファイルが応答しません。ノードを再起動する前に、表示されたファイルのディスクまたはマウントを復旧してください。ノードは読み込み済みの鍵、パスワード、証明書で動作を続けますが、復旧するまではファイルの更新を検出できないことがあります。`umount -l` で切り離した場合、この検出事項は再起動するまで残ります。',
   }),
   COMMENT_IN_VALUE: note(check, {
-    en: 'A value in the configuration of a node includes a comment. A full-width space stands before `#`. Write a plain space there, or put the whole value in quotes to keep it, and restart the node. If the value is a directory that the node has used, rename that directory while the node is stopped.',
-    ja: 'ノードの設定値にコメントが含まれています。`#` の前が全角スペースになっています。半角スペースに直すか、その値のままでよければ値全体を引用符で囲み、ノードを再起動してください。使用中のディレクトリの値を直す場合は、ノードの停止中にディレクトリの名前も変更します。',
+    en: 'A value in the configuration of a node includes a comment. The `#`, or a space before it, was typed in full width. Write a plain space and a plain `#` there, or put the whole value in quotes to keep it, and restart the node. If the value is a directory that the node has used, rename that directory while the node is stopped.',
+    ja: 'ノードの設定値にコメントが含まれています。`#` か、その前のスペースが全角になっています。どちらも半角に直すか、その値のままでよければ値全体を引用符で囲み、ノードを再起動してください。使用中のディレクトリの値を直す場合は、ノードの停止中にディレクトリの名前も変更します。',
   }),
   ACCEPT_FAILED: problem(hours(1), {
     en: 'A node cannot accept connections. Check whether a program uses up the files or the memory of its host.',

@@ -77,6 +77,7 @@ for (const [place, text, value, lines] of [
   ['in place of a value', 'b: \u3000# x', { b: '\u3000# x' }, [1]],
   ['in a list, with CRLF', 'b:\r\n  - x\r\n  - y\u3000#z\r\n', { b: ['x', 'y\u3000#z'] }, [3]],
   ['on a line that continues a value', 'b: data\n  \u3000# x\n', { b: 'data \u3000# x' }, [2]],
+  ['and before a plain space', 'b: data\u3000 # x', { b: 'data\u3000' }, [1]],
   ['inside quotes', 'b: "data\u3000# x"', { b: 'data\u3000# x' }, []],
   ['inside a block of text', 'b: |\n  data\u3000# x\n', { b: 'data\u3000# x\n' }, []],
   ['inside a comment', 'b: data # x\u3000# y', { b: 'data' }, []],
@@ -89,3 +90,35 @@ for (const [place, text, value, lines] of [
       [...lines],
     );
   });
+
+for (const [place, text, value, lines] of [
+  ['after a full-width space', 'a: 1\nb: data\u3000＃保存先', { a: 1, b: 'data\u3000＃保存先' }, [2]],
+  ['after a plain space', 'b: data ＃x', { b: 'data ＃x' }, [1]],
+  ['in place of a value', 'b: ＃x', { b: '＃x' }, [1]],
+  ['on a line that continues a value', 'b: data\n  ＃x\n', { b: 'data ＃x' }, [2]],
+  ['inside a word', 'b: room＃2', { b: 'room＃2' }, []],
+  ['inside quotes', 'b: "data ＃x"', { b: 'data ＃x' }, []],
+  ['inside a comment', 'b: data # x ＃y', { b: 'data' }, []],
+] as const)
+  test(`a full-width # ${place} keeps the value, and ${lines.length > 0 ? 'gets a' : 'needs no'} warning`, (t) => {
+    const yaml = readYaml(text);
+    t.deepEqual(yaml.value, value);
+    t.deepEqual(
+      yaml.warnings.map(({ line }) => line),
+      [...lines],
+    );
+    for (const { message } of yaml.warnings) t.regex(message, /write a plain space and a plain #/);
+  });
+
+test('a line of comment that begins with a full-width # is refused with that cause', (t) => {
+  const error = t.throws(() => readYaml('a: 1\n＃ 保存先\nb: data\n'), { instanceOf: YamlError });
+  t.like(error, { line: 2 });
+  t.regex(error.message, /U\+FF03/);
+});
+
+test('asking for the source of a number leaves the parsed value a number', (t) => {
+  const yaml = readYaml('a: [{ b: 010 }]');
+  t.is(yaml.sourceOf(['a', 0, 'b']), '010');
+  t.is(yaml.sourceOf(['a', 1, 'b']), undefined);
+  t.deepEqual(yaml.value, { a: [{ b: 10 }] });
+});

@@ -63,7 +63,8 @@ test('a number in quotes is refused with the advice to remove the quotes', (t) =
   says('keepEntries: 20_000', /"20_000" is not a plain number; write keepEntries: 20000$/);
   says('keepEntries: ２００００', /write keepEntries: 20000$/);
   says('keepEntries: "3"', /3 is not possible; use a whole number from 16 to 100000000$/);
-  says('engine: 5', /store\.engine: must be a string; put it in quotes: engine: "5"$/);
+  says('keepEntries: 0x3', /0x3 is not possible/);
+  says('engine: 010', /store\.engine: must be a string; put it in quotes: engine: "010"$/);
   t.throws(() => parseConfig('taad.yaml', 'lab: "true"'), {
     message: /lab: is a quoted string; remove the quotes: lab: true$/,
   });

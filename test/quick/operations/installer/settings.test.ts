@@ -75,6 +75,7 @@ test('wrong settings are refused with their line', (t) => {
       /site\.yaml:2: chronySources: .*\[server 192\.0\.2\.123\]/,
     ],
     ['monitors: none\nchronySources: [ntp.example.jp iburst]', /is not a line of chrony\.conf/],
+    [`monitors: [${OWN.replace('own', '010')}]`, /name: "010"$/],
     ['monitors: none\nnode: osaka', /site\.yaml:2: node: is set by/],
     [example.replace('smtp.account', 'absent'), /absent does not exist/],
   ] as const;

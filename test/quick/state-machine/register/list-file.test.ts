@@ -28,6 +28,43 @@ test('two columns with one meaning are refused', (t) => {
   ]);
 });
 
+test('a YAML list gives the cells that were typed, as a CSV list does', (t) => {
+  const cellOf = (name: string, list: string) => parseEntryList(name, text(list))[0]?.cells.title;
+  const numbers = [
+    '0012',
+    '2026.10',
+    '0300000000',
+    '12E3',
+    '0x1F',
+    '0o17',
+    '+81',
+    '.inf',
+    '12345678901234567890',
+  ];
+  for (const typed of [...numbers, 'True', 'FALSE', '20270401', '2027-04-01']) {
+    t.is(cellOf('a.csv', `kind,title\ntraining,${typed}\n`), typed);
+    for (const version of ['', '%YAML 1.1\n---\n'])
+      t.is(cellOf('a.yaml', `${version}- title: ${typed}\n`), typed);
+  }
+});
+
+test('sequences and aliases of a YAML list keep their text too, and null is an empty cell', (t) => {
+  const list = `
+entries:
+  - { subscribers: &both [0012, &one 0013], note: null, due: ~ }
+  - subscribers: *both
+    title: *one
+    note:
+`;
+  t.deepEqual(
+    parseEntryList('a.yaml', text(list)).map(({ cells }) => cells),
+    [
+      { subscribers: '0012\n0013', note: '', due: '' },
+      { subscribers: '0012\n0013', title: '0013', note: '' },
+    ],
+  );
+});
+
 test('an unquoted comma in a title is refused with its line', (t) => {
   t.throws(() => parseEntryList('a.csv', text('kind,title\ntraining,A\ntraining,Course, spring\n')), {
     message: /^a\.csv, line 3: it has more cells than the 2 of the header; put quotes/,

@@ -9,12 +9,12 @@ test.after.always(() => rmSync(directory, { recursive: true }));
 
 test('an OID that YAML takes for a number is refused with the advice to quote it', async (t) => {
   const file = join(directory, 'policy.yaml');
-  writeFileSync(file, 'policyOid: 1.2\n');
+  writeFileSync(file, 'policyOid: 1.20\n');
   await t.throwsAsync(readPolicyFile(file), {
-    message: /policyOid must be a string; put it in quotes: policyOid: "1\.2"$/,
+    message: /policyOid must be a string; put it in quotes: policyOid: "1\.20"$/,
   });
-  writeFileSync(file, 'policyOid: "1.2"\n');
-  t.deepEqual(await readPolicyFile(file), { policyOid: '1.2' });
+  writeFileSync(file, 'policyOid: "1.20"\n');
+  t.deepEqual(await readPolicyFile(file), { policyOid: '1.20' });
 });
 
 test('a value out of range is refused with its key and the accepted values', async (t) => {
