@@ -128,6 +128,14 @@ test('the clock changes its state as the table of transitions says', (t) => {
         4,
       ]),
     ['synchronised', 'a doubt is released', { kind: 'released', inDoubt: true }, 'unsynchronised', 5],
+    ['synchronised', 'the reference jumped', { kind: 'revised', reason: 'referenceJumped' }, 'holdover', 5],
+    [
+      'synchronised',
+      'an address was outvoted',
+      { kind: 'revised', reason: 'addressOutvoted' },
+      'synchronised',
+      5,
+    ],
     ['unsynchronised', 'moved while nothing was known', { kind: 'moved' }, 'unsynchronised', 5],
     ['quarantined', 'moved while nothing was known', { kind: 'moved' }, 'quarantined', 5],
     ['synchronised', 'read with a wrong TAI − UTC', { kind: 'leapLearnt' }, 'unsynchronised', 5],
@@ -215,6 +223,14 @@ test('a clock that waits for an operator does not acquire time again, whatever e
     t.false(isServing(after(held, event, sample, assess({})).state), what);
     t.is(after(held, event, released, sample, assess({})).state, 'synchronised', `${what}, and a release`);
   }
+});
+
+test('a dispute that has ended counts among a clock’s disruptions, unless the clock was only its witness', (t) => {
+  const disputed = machine('disrupted', { disputed: true, disruptions: [10n, 20n] });
+  const disruptionsAfter = (isWitness: boolean) =>
+    machineStep(disputed, { kind: 'disputeEnded', isWitness }, limits).machine.disruptions;
+  t.deepEqual(disruptionsAfter(false), [10n, 20n]);
+  t.deepEqual(disruptionsAfter(true), [10n]);
 });
 
 test('three disruptions latch if they lie within one hour of wall time, four in two hours do not', (t) => {
