@@ -14,7 +14,7 @@ import {
   readCheckpoint,
   verifyCheckpoint,
 } from '#evidence/log/checkpoint.js';
-import { parseNote } from '#evidence/log/note.js';
+import { formatNote, parseNote } from '#evidence/log/note.js';
 import { Random, text } from '../../support/evidence/random.js';
 import {
   World,
@@ -229,6 +229,16 @@ test('cosignatures for a size that is not reached yet are kept, and count once i
   t.deepEqual(kinds(desk.step(lines('naha', [headBy('naha', 10)]))), ['published'], 'the two others suffice');
 });
 
+test('a peer’s cosignature is not lost to its next size, or to a repetition without a time-stamp', (t) => {
+  for (const later of [headBy('osaka', 12), headBy('osaka', 10, rootAt(10), null)]) {
+    const desk = new Desk();
+    desk.step(lines('osaka', [headBy('osaka', 10)]));
+    desk.step(lines('osaka', [later]));
+    desk.cosign(10);
+    t.is(desk.machine.status().published, 10);
+  }
+});
+
 test('cosignatures that are forged, from strangers, for another log or malformed are ignored', (t) => {
   const desk = new Desk();
   desk.cosign(10);
@@ -262,11 +272,15 @@ test('a plain line with a forged stamp counts for the quorum, but not for the ti
 });
 
 test('a flood of sizes by one peer displaces only its own lines', (t) => {
-  const desk = new Desk();
-  desk.step(lines('naha', [headBy('naha', 10)]));
-  for (let size = 1000; size < 3000; size++) desk.step(lines('osaka', [headBy('osaka', size)]));
-  desk.cosign(10);
-  t.is(desk.machine.status().published, 10);
+  const publishedWith = (cosigner: string): number => {
+    const desk = new Desk();
+    desk.step(lines(cosigner, [headBy(cosigner, 10)]));
+    for (let size = 1000; size < 2000; size++) desk.step(lines('osaka', [headBy('osaka', size)]));
+    desk.cosign(10);
+    return desk.machine.status().published;
+  };
+  t.is(publishedWith('naha'), 10);
+  t.is(publishedWith('osaka'), 0);
 });
 
 test('a peer that signs another root at our size is shown with its note, once, and only if it really signed', (t) => {
@@ -283,6 +297,7 @@ test('a peer that signs another root at our size is shown with its note, once, a
 
   const later = new Desk();
   later.step(lines('osaka', [fork]));
+  later.step(lines('stranger', [fork]));
   t.deepEqual(kinds(later.step(boundary(10))), ['forkEvidence', 'saveWitness'], 'noticed when we reach it');
 });
 
@@ -386,6 +401,28 @@ test('all nodes restart on a quiet log before anything was published: the last b
   t.deepEqual(kinds(desk.step({ kind: 'tick' })), ['broadcast', 'saveWitness']);
   desk.sign(desk.step({ kind: 'witnessSaved', size: 10 }));
   t.deepEqual(kinds(desk.step(lines('naha', [headBy('naha', 10)]))), ['published']);
+});
+
+test('a size that a node set out to sign before a crash is published, although its tree has grown since', (t) => {
+  const desk = new Desk({ witness: headAt(10), size: 12 });
+  desk.sign(desk.step({ kind: 'rootAt', head: headAt(10) }));
+  t.deepEqual(kinds(desk.step(lines('osaka', [headBy('osaka', 10)]))), ['published']);
+});
+
+test('a node adopts a peer’s checkpoint only with a quorum of valid signatures, and with no other line', (t) => {
+  const ahead = new Desk();
+  ahead.cosign(10);
+  const note = parseNote(publishedNote(ahead.step(lines('osaka', [headBy('osaka', 10)]))));
+  const adopts = (signatures: typeof note.signatures): boolean => {
+    const behind = new Desk({ self: 'naha', size: 10, boundary: headAt(10) });
+    const bytes = encodeMessage({ kind: 'note', note: formatNote({ ...note, signatures }) });
+    return kinds(behind.step({ kind: 'message', from: 'tokyo', bytes })).includes('published');
+  };
+  const [first] = note.signatures;
+  if (first === undefined) throw new Error('the note is not signed');
+  t.true(adopts(note.signatures));
+  t.false(adopts([first]), 'no quorum');
+  t.false(adopts([...note.signatures, { ...first, name: 'stranger.example' }]), 'the line of a stranger');
 });
 
 test('a node that missed a publication is given the note when it asks again, and checks it against its own tree', (t) => {
