@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import type { Ran } from './run.js';
+import { resultOf, type Ran } from './run.js';
 
 const program = join(import.meta.dirname, '../../../cmd/taactl.js');
 const id = 61_234;
@@ -15,12 +15,7 @@ export function asOrdinary(...args: readonly string[]): Ran {
     encoding: 'utf8',
     env: { PATH: process.env['PATH'], HOME: '/nonexistent', TAACTL_COLUMNS: '1000' },
   });
-  return {
-    code: status ?? -1,
-    out: stdout,
-    err: stderr,
-    json: () => JSON.parse(stdout) as Record<string, unknown>,
-  };
+  return resultOf(status ?? -1, stdout, stderr);
 }
 
 /** Declares a test that needs such an account. It is skipped where the program lies in a directory that is closed to others. */

@@ -28,7 +28,19 @@ export async function taactl(
       interrupted: () => interrupted,
     },
   );
-  return { code, out, err, json: () => JSON.parse(out) as Record<string, unknown> };
+  return resultOf(code, out, err);
+}
+
+/** A command that fails prints no JSON, and its standard error says why. So `json` quotes that text when it throws. */
+export function resultOf(code: number, out: string, err: string): Ran {
+  const json = (): Record<string, unknown> => {
+    try {
+      return JSON.parse(out) as Record<string, unknown>;
+    } catch (cause) {
+      throw new Error(`taactl printed no JSON, and exited with ${code}:\n${err}${out}`, { cause });
+    }
+  };
+  return { code, out, err, json };
 }
 
 /** An operator's mistake never shows a stack, and the message is one line. */

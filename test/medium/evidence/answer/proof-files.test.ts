@@ -283,7 +283,7 @@ test('cert verify finds the list beside a bracket, takes a proof file, and answe
   t.regex(out, /^はい（監査による）：.*2026-12-23 09:06:36（日本時間）から記録されています。/);
   t.notRegex(out, /^[a-z]|measured/m);
   for (const file of [bracket, path('token.proof')])
-    t.like(JSON.parse((await verify(file, ...token, '-o', 'json')).out), {
+    t.like((await verify(file, ...token, '-o', 'json')).json(), {
       covered: true,
       basis: 'recorded',
       record: { recorded: true, since: '2026-12-23T00:06:36.000000000Z' },
