@@ -24,6 +24,7 @@ import type { PeerSocketOptions } from '#clock/peer-socket.js';
 import { monoNs, taiNs } from '#base/time/types.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { Random } from '../../support/clock/random.js';
+import { mockTimers } from '../../support/mock-timers.js';
 
 const fixture = (name: string): Uint8Array =>
   new Uint8Array(readFileSync(join(findPackageRoot(), 'test/fixtures/formats/clock', name)));
@@ -135,10 +136,10 @@ test.serial(
 );
 
 /** What `act` does sees this time, and its timers run in it. Nothing else runs meanwhile: it must not wait. */
-function inVirtualTime(act: (advance: (ms: number) => void) => void): void {
+function inVirtualTime(t: ExecutionContext, act: (advance: (ms: number) => void) => void): void {
   let now = performance.now();
   const clock = mock.method(performance, 'now', () => now);
-  mock.timers.enable({ apis: ['setTimeout'] });
+  mockTimers(t, { apis: ['setTimeout'] });
   try {
     act((ms) => {
       now += ms;
@@ -154,7 +155,7 @@ test('keys change every period, and no node uses a key before its peer has it', 
   const random = new Random(31);
   const delayMs = 20;
   const periodMs = 1_000;
-  inVirtualTime((advance) => {
+  inVirtualTime(t, (advance) => {
     for (let world = 0; world < 20; world++) {
       const held: Record<string, readonly PeerKey[]> = { a: [], b: [] };
       const used = new Set<number>();

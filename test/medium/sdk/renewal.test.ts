@@ -18,6 +18,7 @@ import { until } from '../../support/rpc/fake-node.js';
 import { connectTsa, laterAudit } from '../../support/sdk/connected-tsa.js';
 import { RealCluster, clientOptions, startCluster } from '../../support/sdk/real-cluster.js';
 import { slowDisk } from '../../support/slow-disk.js';
+import { mockTimers } from '../../support/mock-timers.js';
 
 const HALF_HOUR_MS = 1_800_000;
 const renewedEnd = nowSeconds() + (9 * 365 + 30) * DAY_S;
@@ -68,8 +69,7 @@ function renewalWith(
 }
 
 test.serial('a node without a renewal is asked twice an hour, until the client closes', async (t) => {
-  mock.timers.enable({ apis: ['setInterval'] });
-  t.teardown(() => mock.timers.reset());
+  mockTimers(t, { apis: ['setInterval'] });
   const { renewal, events } = renewalWith(t, () => null);
   renewal.start();
   renewal.start();

@@ -17,6 +17,7 @@ import { StoreLock } from '#sdk/store/store-lock.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { RealCluster, clientOptions } from '../../support/sdk/real-cluster.js';
 import { skipPauses } from '../../support/skipped-pauses.js';
+import { mockTimers } from '../../support/mock-timers.js';
 
 const cluster = new RealCluster();
 const ignore = (): void => undefined;
@@ -29,7 +30,7 @@ function settings(t: ExecutionContext) {
 
 /** Virtual time for `setTimeout`, with the longest jitter. */
 function virtualSeconds(t: ExecutionContext) {
-  mock.timers.enable({ apis: ['setTimeout'] });
+  mockTimers(t, { apis: ['setTimeout'] });
   mock.method(Math, 'random', () => 1);
   t.teardown(() => mock.reset());
   const clock = {
@@ -52,6 +53,7 @@ async function poolWithLostNode(t: ExecutionContext) {
   const { options, directory } = settings(t);
   const clock = virtualSeconds(t);
   const pool = new NodePool(options, directory, ignore);
+  t.teardown(() => pool.close());
   const triedAt = new Set<number>();
   const channel = {
     address: directory.addressOf('n1'),

@@ -12,6 +12,7 @@ import { writeAgentFiles } from '../../support/agent/setup.js';
 import { nowSeconds } from '../../support/platform/pki/material.js';
 import { until } from '../../support/rpc/fake-node.js';
 import { RealCluster, clientOptions, pemOf } from '../../support/sdk/real-cluster.js';
+import { mockTimers } from '../../support/mock-timers.js';
 
 const cluster = new RealCluster();
 const DAY_S = 86_400;
@@ -38,7 +39,7 @@ test.serial('a TSA is told at its start that its certificate is about to end', a
 test.serial('a running TSA is warned daily from two months before its certificate expires', async (t) => {
   // All clients share one timer for their ticks. That timer stays real, or two months would take a hundred million ticks.
   t.teardown(everyTick(() => undefined));
-  mock.timers.enable({ apis: ['setInterval', 'Date'], now: Date.now() });
+  mockTimers(t, { apis: ['setInterval', 'Date'], now: Date.now() });
   const { client, told } = tsaWith(t, 61.5);
   const pass = (days: number): void => {
     for (let day = 0; day < days; day += 1) mock.timers.tick(DAY_S * 1000);

@@ -21,6 +21,7 @@ import { createSlotFile, openSlotFile } from '#node/store/slot-file.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { entries, hardState, openNode, persist } from '../../../support/node/store/harness.js';
 import { replaceFs, systemError, withReplacedFs } from '../../../support/replaced-fs.js';
+import { mockTimers } from '../../../support/mock-timers.js';
 
 const failingWith = (code: string) => () => Promise.reject(systemError(code));
 
@@ -73,8 +74,7 @@ test.serial('a stop that cannot write the guard says so, and still releases the 
   await persist(node.log, { hardState: hardState(1), entries: [] });
   const everyHandle = await handlePrototype(node.directory.guard);
   // The guard learns of entries only after its lag, which this keeps from ever passing.
-  mock.timers.enable({ apis: ['setTimeout'] });
-  t.teardown(() => mock.timers.reset());
+  mockTimers(t, { apis: ['setTimeout'] });
   await persist(node.log, { entries: entries(1, 3) });
   const mend = replaceFs(t, everyHandle, 'write', failingWith('EIO'));
   await t.throwsAsync(node.close(), { code: 'STORAGE_FAILED', message: /guard/ });

@@ -8,6 +8,7 @@ import test from 'ava';
 import { TokenConnection } from '#platform/pki/signers/pkcs11/connection.js';
 import { TokenError } from '#platform/pki/signers/pkcs11/errors.js';
 import { parseTokenUri } from '#platform/pki/signers/pkcs11/uri.js';
+import { mockTimers } from '../../../support/mock-timers.js';
 
 const HANG_TIMEOUT_MS = 20_000;
 
@@ -28,8 +29,7 @@ test.serial(
       );
 
     // No answer can arrive in between, because the thread never waits.
-    mock.timers.enable({ apis: ['setTimeout'] });
-    t.teardown(() => mock.timers.reset());
+    mockTimers(t, { apis: ['setTimeout'] });
     request();
     mock.timers.tick(HANG_TIMEOUT_MS / 2);
     request();

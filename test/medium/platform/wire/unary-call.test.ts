@@ -10,6 +10,7 @@ import { openClient, socketsOf } from '#platform/wire/clients.js';
 import type { RpcError } from '#platform/wire/rpc-error.js';
 import { unaryCall } from '#platform/wire/unary-call.js';
 import { heldName } from '../../../support/network/held-name.js';
+import { mockTimers } from '../../../support/mock-timers.js';
 
 /** A call with a deadline of 5 s that never gets its answer, and another call on its connection that gets data. */
 async function hangingCall(t: ExecutionContext) {
@@ -26,7 +27,7 @@ async function hangingCall(t: ExecutionContext) {
   const [other] = (await once(server, 'stream')) as [ServerHttp2Stream];
   other.on('error', ignore).respond({ 'content-type': 'application/grpc' });
   const { session } = other;
-  mock.timers.enable({ apis: ['setInterval'] });
+  mockTimers(t, { apis: ['setInterval'] });
   t.teardown(() => {
     mock.timers.reset();
     session?.destroy();
@@ -83,7 +84,7 @@ test.serial('a deadline says in plain words when there never was a connection', 
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const client = openClient('taa.v1.LogService', address, credentials.createInsecure());
-  mock.timers.enable({ apis: ['setInterval'] });
+  mockTimers(t, { apis: ['setInterval'] });
   t.teardown(() => {
     mock.timers.reset();
     client.close();
@@ -102,7 +103,7 @@ async function callByName(t: ExecutionContext) {
   const name = heldName(t);
   const address = `${name.host}:${(server.address() as AddressInfo).port}`;
   const client = openClient('taa.v1.LogService', address, credentials.createInsecure());
-  mock.timers.enable({ apis: ['setInterval'] });
+  mockTimers(t, { apis: ['setInterval'] });
   t.teardown(() => {
     mock.timers.reset();
     client.close();

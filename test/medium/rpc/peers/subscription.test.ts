@@ -11,6 +11,7 @@ import { PeerLocation } from '#rpc/peers/location.js';
 import { PeerSubscription, defaultTiming, type SubscriptionOptions } from '#rpc/peers/subscription.js';
 import { socketsTo } from '../../../support/network/open-sockets.js';
 import { cluster, clusterId, serverIdentity, until } from '../../../support/rpc/fake-node.js';
+import { mockTimers } from '../../../support/mock-timers.js';
 
 function subscribe(
   t: ExecutionContext,
@@ -69,8 +70,7 @@ test.serial(
 test.serial(
   'the pauses before the dials of a peer that is never found double up to a limit, and end with close',
   async (t) => {
-    mock.timers.enable({ apis: ['setTimeout'] });
-    t.teardown(() => mock.timers.reset());
+    mockTimers(t, { apis: ['setTimeout'] });
     let nowMs = 0;
     const dialledAtMs: number[] = [];
     const location = new PeerLocation({ host: '127.0.0.1', port: 0 });

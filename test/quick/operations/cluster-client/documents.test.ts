@@ -4,12 +4,12 @@ import { mock } from 'node:test';
 import test from 'ava';
 import type { Connection } from '#operations/cluster-client/connection.js';
 import { documentOf, sendDocument } from '#operations/cluster-client/documents.js';
+import { mockTimers } from '../../../support/mock-timers.js';
 
 const MINUTE_MS = 60_000;
 
 test.serial('the five minutes for replication begin after the upload, however long that took', async (t) => {
-  mock.timers.enable({ apis: ['Date'] });
-  t.teardown(() => mock.timers.reset());
+  mockTimers(t, { apis: ['Date'] });
   let minutesAfterUpload = 0;
   const call = (_method: string, { at, data }: { at: number; data: Uint8Array }) => {
     if (at > 0 && data.length === 0) minutesAfterUpload += 1;

@@ -5,12 +5,12 @@ import type { Socket } from 'node:net';
 import { mock } from 'node:test';
 import test, { type ExecutionContext } from 'ava';
 import { SilenceWatch } from '#platform/wire/silence-watch.js';
+import { mockTimers } from '../../../support/mock-timers.js';
 
 const WINDOW_BYTES = 4 << 20;
 
 function watched(t: ExecutionContext) {
-  mock.timers.enable({ apis: ['setInterval'] });
-  t.teardown(() => mock.timers.reset());
+  mockTimers(t, { apis: ['setInterval'] });
   const socket = Object.assign(new EventEmitter(), { bytesRead: 0, bytesWritten: 0 });
   let isClosed = false;
   const watch = new SilenceWatch(socket as unknown as Socket, () => (isClosed = true), WINDOW_BYTES);

@@ -8,6 +8,7 @@ import { ArchiveMonitor } from '#node/runtime/backup/archive-monitor.js';
 import { lastBackupsFile } from '#node/runtime/backup/last-runs.js';
 import { FindingBoard } from '#node/runtime/findings/board.js';
 import { directoryFor } from '../../../../support/directory-for.js';
+import { mockTimers } from '../../../../support/mock-timers.js';
 
 const NOW_MS = Date.UTC(2026, 2, 10);
 
@@ -74,8 +75,7 @@ test.serial('a good run of a unit of the archive ends the warning about that uni
 });
 
 test.serial('the archive is checked without being asked, until its monitor is closed', (t) => {
-  mock.timers.enable({ apis: ['setInterval'] });
-  t.teardown(() => mock.timers.reset());
+  mockTimers(t, { apis: ['setInterval'] });
   const { monitor } = watchedArchive(t);
   let checks = 0;
   monitor.check = (): Promise<void> => {

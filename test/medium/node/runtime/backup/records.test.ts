@@ -15,6 +15,7 @@ import { readBackupMade, type BackupMade } from '#state-machine/members/backups.
 import { hasSoftHsm, SoftHsm } from '../../../../support/hsm/softhsm.js';
 import { needs } from '../../../../support/needs.js';
 import { backupStage } from '../../../../support/node/runtime/backup-stage.js';
+import { mockTimers } from '../../../../support/mock-timers.js';
 
 type Stage = Awaited<ReturnType<typeof backupStage>>;
 
@@ -114,8 +115,7 @@ test('a backup leaves no record, and no field, that the version of the state mac
 
 test.serial('a backup warns if its newest record is more than an hour old', async (t) => {
   const newestMs = Date.now();
-  mock.timers.enable({ apis: ['Date'], now: newestMs });
-  t.teardown(() => mock.timers.reset());
+  mockTimers(t, { apis: ['Date'], now: newestMs });
   const stage = await backupStage(t);
   await stage.commit();
   const warningsAfter = async (minutes: number): Promise<string> => {

@@ -9,6 +9,7 @@ import type { ActiveFinding } from '#node/runtime/findings/board.js';
 import { FindingFile } from '#node/runtime/findings/file.js';
 import type { Logger } from '#node/core/environment.js';
 import { directoryFor } from '../../../../support/directory-for.js';
+import { mockTimers } from '../../../../support/mock-timers.js';
 
 const silent: Logger = { notify: () => undefined };
 
@@ -34,8 +35,7 @@ test.serial('a failed write of the findings is repeated although no finding chan
   const file = await FindingFile.open(directory, silent);
   const flush = mock.method(file, 'flush');
   const startedWrites = () => Promise.all(flush.mock.calls.map(async ({ result }) => result));
-  mock.timers.enable({ apis: ['setTimeout'] });
-  t.teardown(() => mock.timers.reset());
+  mockTimers(t, { apis: ['setTimeout'] });
   file.save(suspects('n2'));
   await startedWrites();
   t.deepEqual(await keptIn(directory), []);

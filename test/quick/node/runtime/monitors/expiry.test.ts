@@ -5,12 +5,12 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import test from 'ava';
 import { startExpiryLog } from '#node/runtime/monitors/expiry.js';
 import { faultsInto, planted } from '../../../../support/node/core/contained-faults.js';
+import { mockTimers } from '../../../../support/mock-timers.js';
 
 test.serial(
   'a throw in the list of what expires gives a finding, and one more attempt a minute later',
   async (t) => {
-    mock.timers.enable({ apis: ['setTimeout'] });
-    t.teardown(() => mock.timers.reset());
+    mockTimers(t, { apis: ['setTimeout'] });
     const findings: string[] = [];
     let attempts = 0;
     const job = startExpiryLog(

@@ -11,6 +11,7 @@ import { TokenError } from '#platform/pki/signers/pkcs11/errors.js';
 import type { TokenRequest } from '#platform/pki/signers/pkcs11/protocol.js';
 import { parseTokenUri } from '#platform/pki/signers/pkcs11/uri.js';
 import { replaceFs, systemError } from '../../../../../support/replaced-fs.js';
+import { mockTimers } from '../../../../../support/mock-timers.js';
 
 const HANG_TIMEOUT_MS = 20_000;
 const FAILED = 'PKCS11_FAILED';
@@ -42,8 +43,7 @@ function scriptedConnection(t: ExecutionContext) {
     return processes.at(-1);
   });
   replaceFs(t, childProcess, 'spawn', spawn);
-  mock.timers.enable({ apis: ['setTimeout', 'Date'] });
-  t.teardown(() => mock.timers.reset());
+  mockTimers(t, { apis: ['setTimeout', 'Date'] });
   const connection = new TokenConnection();
   const results: string[] = [];
   /** @returns the newest process */
