@@ -159,3 +159,16 @@ test.serial('a TSA compares its time with a second site', async (t) => {
   const { client } = await permittedTsa(t);
   await t.notThrowsAsync(until(() => client.secondSite() === 'agrees', 'the comparison'));
 });
+
+test.serial(
+  'a TSA ends its session at each node that it leaves, and its last session when it closes',
+  async (t) => {
+    const { cluster, client } = await permittedTsa(t);
+    const hellos = cluster.heardOf('hello').length;
+    cluster.broadcast({ kind: 'goingAway', reason: 'SHUTTING_DOWN' });
+    await until(() => cluster.heardOf('hello').length > hellos, 'the next session');
+    await until(() => cluster.openSessions === 1, 'the end of the former session');
+    await client.close();
+    await t.notThrowsAsync(until(() => cluster.openSessions === 0, 'the end of the last session'));
+  },
+);

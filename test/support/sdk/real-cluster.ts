@@ -130,6 +130,11 @@ export class RealCluster {
     this.tree.push(encode({ v: 1, type: 'genesis' }));
   }
 
+  /** The sessions that have said hello, and have not ended since. */
+  get openSessions(): number {
+    return this.#live.size;
+  }
+
   /** To the client of every session. */
   broadcast(message: SessionResponse): void {
     for (const send of this.#live) send(message);

@@ -7,7 +7,7 @@ import { verifyCoverage } from '#operations/auditor/coverage/verify.js';
 import { restoreStateMachine } from '#state-machine/state-machine.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { generateKey } from '#platform/pki/signer.js';
-import { DAY, MINUTE, NS_PER_S as S, taiNs } from '#base/time/types.js';
+import { DAY, durNs, MINUTE, NS_PER_S as S, taiNs } from '#base/time/types.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { encodeWithinLimit } from '#reporting/reports/coverage/derive.js';
 import { decodeEvidenceFile, encodeEvidenceFile, type EvidenceFile } from '#evidence/coverage/file.js';
@@ -97,6 +97,34 @@ test('a stop that is recorded after later audits ends the covered period, and it
   const file = await publishedEvidence(tsa);
   t.is(answers(file, [27, 29, 35, 55]), 'yes notShown notShown notShown');
   t.false(Buffer.from(file).includes('confidential'));
+});
+
+/** A derivation reads 256 records of a device on each side of the day. */
+const MORE_THAN_ARE_READ = 260;
+
+test('a flood of other records after midnight does not hide the audit that vouches for the end of the day', async (t) => {
+  const { tsa, audit, goTo, answers } = story();
+  audit([0, 60, 120]);
+  goTo(160);
+  for (let left = MORE_THAN_ARE_READ; left > 0; left--)
+    tsa.order({
+      command: 'setDevicePolicy',
+      device: tsa.device,
+      policy: { interval: durNs(BigInt(30 + (left % 2)) * S) },
+    });
+  audit([180, 240]);
+  t.is(answers(await publishedEvidence(tsa), [130, 148]), 'yes yes');
+});
+
+test('a stop ends the covered period, however many audits are recorded before the stop', async (t) => {
+  const { tsa, audit, goTo, answers } = story();
+  audit([0, 60]);
+  goTo(100);
+  const record = tsa.stopUnrecorded('a suspicion');
+  audit([120, 180]);
+  for (let left = MORE_THAN_ARE_READ; left > 0; left--) tsa.voidedAudit();
+  record();
+  t.is(answers(await publishedEvidence(tsa), [30, 110]), 'yes notShown');
 });
 
 test('a later doubt applies to covered tokens within the distance to their audits, until it is withdrawn', async (t) => {

@@ -104,6 +104,15 @@ test('the doubt about a new unit begins at the last passed audit of the unit tha
   t.deepEqual(story.periods, [[3_550, Infinity]]);
 });
 
+test('the doubt about a unit that fails at a new URL begins at its own last pass, not at that of another unit', (t) => {
+  const story = new WrongClockStory().audits(10);
+  story.tsa.units([story.tsa.unit.certificate, other.certificate]);
+  story.audits(5, 0, other);
+  setUrl(story, 'https://standby.example/');
+  // The unit last passed at 90 s, and is a minute behind.
+  t.deepEqual(story.audits(1, -60).periods, [[30, Infinity]]);
+});
+
 test('a failed audit raises a new doubt after people have ended the previous doubt', (t) => {
   const story = failing();
   const { id, since } = firstDoubt(story);
@@ -182,6 +191,13 @@ test('the proposed doubt from a late record comes into force when the next audit
   t.deepEqual(story.proposed, [[30, Infinity]]);
   t.deepEqual([story.audits(1, -60).periods, story.proposed], [[[30, Infinity]], []]);
   t.deepEqual(faultsOfLog(story.source), []);
+});
+
+test('the doubt about a unit that fails at a new URL begins at its last pass, not at a failure that was recorded late', (t) => {
+  const { story } = delayed(outage);
+  setUrl(story, 'https://standby.example/');
+  // The unit last passed at 90 s, and is a minute behind.
+  t.deepEqual(story.audits(1, -60).periods, [[30, Infinity]]);
 });
 
 test('a failed audit directly before an outage of all sites waits, so that the outage does not count as its error', (t) => {

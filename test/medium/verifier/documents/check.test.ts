@@ -217,6 +217,12 @@ test('a flip of a stamped byte of a PDF is an alteration, unless it hides the st
   }
 });
 
+test('the brackets of the /Contents string are not stamped, and yet neither of them may change', async (t) => {
+  const opening = pdf.indexOf('/Contents <') + '/Contents '.length;
+  for (const at of [opening, pdf.indexOf('>', opening)])
+    t.regex(await answersOf({ 'a.pdf': flipped(pdf, at) }), /^(altered|unreadable)$/, `byte ${at}`);
+});
+
 test('a range that leaves out more than the /Contents string gets no yes, although its digest is right', async (t) => {
   const answerFor = (
     start: number,

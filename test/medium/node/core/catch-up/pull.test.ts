@@ -287,6 +287,30 @@ test('a ledger becomes whole although one peer repeats the same bodies', (t) => 
   t.true(holdsAll(node));
 });
 
+/** The first request of this kind gets an answer about bodies that belongs to an earlier request. */
+function lateBodiesAt(kind: SnapshotMessage['kind'], after: Uint8Array): World['answer'] {
+  const late = whole.answer({ kind: 'askBodies', after, size: whole.snapshot.size });
+  let isOnItsWay = true;
+  return (asked) => {
+    if (!isOnItsWay || asked.kind !== kind) return whole.answer(asked);
+    isOnItsWay = false;
+    return late;
+  };
+}
+
+const middleHash = bodies.map(({ hash }) => Buffer.from(hash)).sort((a, b) => a.compare(b))[20] as Uint8Array;
+
+for (const [title, kind] of [
+  ['a node that begins anew skips no bodies for an answer that was meant for its former run', 'askBodies'],
+  ['a late answer about bodies does not disturb a node that has gone on to the tiles', 'askTiles'],
+] as const)
+  test(title, (t) => {
+    const node = fillingNode(lateBodiesAt(kind, middleHash));
+    node.run(40);
+    t.true(node.state.completed);
+    t.true(holdsAll(node));
+  });
+
 test('a node has every body before it asks for an old record', (t) => {
   const node = fillingNode((asked) => (asked.kind === 'askBodies' ? whole.answer(asked) : null));
   t.false(node.catchUp.hasBodies);

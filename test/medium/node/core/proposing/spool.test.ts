@@ -3,7 +3,7 @@ import { appendFileSync, promises, readdirSync, readFileSync, writeFileSync } fr
 import { syncBuiltinESMExports } from 'node:module';
 import { dirname, join } from 'node:path';
 import test from 'ava';
-import { needs } from '../../../../support/needs.js';
+import { linuxTest } from '../../../../support/open-files.js';
 import type { ExecutionContext } from 'ava';
 import { decodeCommand } from '#state-machine/commands/commands.js';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
@@ -478,8 +478,6 @@ test.serial('records that follow a failed emptying of the spool can be read back
   await spool.close();
   t.deepEqual(await load(new SpoolFile(at)), [Uint8Array.of(2)]);
 });
-
-const linuxTest = process.platform === 'linux' ? test.serial : needs('Linux', test.serial.skip);
 
 linuxTest('a record that a full disk refuses leaves no descriptor open', async (t) => {
   const spool = new SpoolFile(path(t));

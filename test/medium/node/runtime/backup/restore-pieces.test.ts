@@ -5,10 +5,11 @@ import { join } from 'node:path';
 import test from 'ava';
 import { concat } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
-import { encodePack, packPath, saltedPath } from '#node/store/backup/files.js';
+import { encodePack, PACK_SIZES, packPath, saltedPath } from '#node/store/backup/files.js';
 import { encodeDetails } from '#state-machine/subscribers/details.js';
 import { backedUp, spoil } from '../../../../support/node/runtime/backed-up.js';
 import { backupStage, requireIntact } from '../../../../support/node/runtime/backup-stage.js';
+import { linuxTest, openFilesIn } from '../../../../support/open-files.js';
 
 const PACK = packPath(0);
 
@@ -94,4 +95,38 @@ test('of a damaged file of checkpoints, those are restored that belong to the re
   const { warned } = await stage.restore(file, [], stage.to, [other]);
   t.regex(warned, /2 of its checkpoints were recovered/);
   t.like(await stage.audit(data), { verdict: 'intact', checkpoints: 2 });
+});
+
+test('the other checkpoints of a damaged file are restored although one of them is no longer readable', async (t) => {
+  const stage = await backedUp(t, 1);
+  const pack = readFileSync(join(stage.to, PACK));
+  // The first line of a checkpoint names the log, and the second line states the size.
+  const sizeAt = pack.indexOf(`\n${stage.firstSize}\n`) + 1;
+  writeFileSync(join(stage.to, PACK), pack.fill('?', sizeAt, sizeAt + 1));
+  const { file, data } = stage.configuration('again');
+  t.regex((await stage.restore(file)).warned, /1 of its checkpoints were recovered/);
+  t.like(await stage.audit(data), { verdict: 'intact', checkpoints: 1 });
+});
+
+test('a damaged file of checkpoints is not filled up with those of another file that has got its name', async (t) => {
+  const stage = await backedUp(t, 1);
+  stage.records(PACK_SIZES);
+  await stage.commit();
+  await stage.backUp();
+  cpSync(join(stage.to, packPath(1)), join(stage.to, PACK));
+  const { file, data } = stage.configuration('again');
+  t.regex((await stage.restore(file)).warned, /0 of its checkpoints were recovered/);
+  t.like(await stage.audit(data), { verdict: 'intact', checkpoints: 1 });
+});
+
+linuxTest('a backup and its restore leave no file open, whether the restore succeeds or fails', async (t) => {
+  const stage = await backedUp(t);
+  const restored = stage.configuration('restored');
+  await stage.restore(restored.file);
+  t.deepEqual([stage.to, restored.data].flatMap(openFilesIn), []);
+
+  rmSync(join(stage.to, 'tile'), { recursive: true });
+  await t.throwsAsync(stage.restore(stage.configuration('failed').file), { code: 'BACKUP_DAMAGED' });
+  const ofNode = openFilesIn(stage.data);
+  t.deepEqual(openFilesIn(stage.at()), ofNode);
 });

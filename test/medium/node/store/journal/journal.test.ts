@@ -14,6 +14,7 @@ import { openKeyValueStore, type KeyValueStore, type Operation } from '#node/sto
 import { JournalFile } from '#node/store/journal/file.js';
 import { seeded, temporaryDirectory } from '../../../../support/node/store/harness.js';
 import { contentsAfter } from '../../../../support/node/store/journal-writer.js';
+import { linuxTest, openFilesIn } from '../../../../support/open-files.js';
 
 const text = (value: string): Uint8Array => new TextEncoder().encode(value);
 const put = (key: string, value: Uint8Array | string): Operation => ({
@@ -406,4 +407,17 @@ test.serial('values that lie side by side are read together, and not with a call
   t.teardown(() => read.mock.restore());
   t.is(Object.keys(await contents(store)).length, 200);
   t.is(read.mock.callCount(), 1);
+});
+
+linuxTest('a journal keeps none of its files open once it is closed, in any of its lives', async (t) => {
+  const path = join(temporaryDirectory(), 'journal');
+  for (const key of ['a', 'b', 'c']) {
+    const store = await open(path);
+    await store.batch([put(key, key)], true);
+    t.notDeepEqual(openFilesIn(path), []);
+    await store.close();
+    t.deepEqual(openFilesIn(path), []);
+  }
+  await (await look(path)).close();
+  t.deepEqual(openFilesIn(path), []);
 });
