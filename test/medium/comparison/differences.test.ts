@@ -12,6 +12,8 @@ type Change = (program: Program) => Program;
 
 /** The seed of a month in which one TSA passes every audit. */
 const GOOD_MONTH = 1;
+/** The seed of a month with several faults. */
+const MONTH_WITH_FAULTS = 32;
 
 const unchanged: Change = (program) => ({ ...program });
 
@@ -74,7 +76,30 @@ test('the comparison notices the colour, the availability, the advice and the by
   });
   const comparison = await compareMonth(programs, GOOD_MONTH, '');
   t.deepEqual(comparison.verdicts, ['good']);
-  t.deepEqual(fieldsIn(comparison), ['colour', 'colourWithoutLog', 'availability', 'advice', 'cbor', 'csv']);
+  t.deepEqual(fieldsIn(comparison), [
+    'colour',
+    'colourWithoutLog',
+    'weights',
+    'weightsWithoutLog',
+    'availability',
+    'advice',
+    'cbor',
+    'csv',
+  ]);
+});
+
+test('the comparison notices a fault that has become a remark, although the month stays red', async (t) => {
+  const programs = await programsWith((program) => {
+    const findings = program.reports.findings as NonNullable<Program['reports']['findings']>;
+    const findingsOf: typeof findings.findingsOf = (...given) =>
+      findings
+        .findingsOf(...given)
+        .map((finding, place) => (place === 0 ? finding : { ...finding, weight: 'remark' }));
+    return { ...program, reports: { ...program.reports, findings: { findingsOf } } };
+  });
+  const comparison = await compareMonth(programs, MONTH_WITH_FAULTS, '');
+  t.deepEqual(comparison.verdicts, ['bad']);
+  t.deepEqual(fieldsIn(comparison), ['weights', 'weightsWithoutLog']);
 });
 
 test('the comparison notices a row that only one program has', async (t) => {

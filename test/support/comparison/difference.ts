@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { TokenVerdict } from '#evidence/answer/token-verdict.js';
 import type { JudgedMoment, MomentRefusal } from '#evidence/moment/index.js';
 import type { Colour } from '#reporting/compliance/core/finding.js';
+import type { Finding } from '#reporting/reports/rendering/result/finding.js';
 import type { MonthFacts } from './months.js';
 
 export interface AnswerResult {
@@ -17,6 +18,9 @@ export interface ReportResult {
   readonly colour: string;
   /** The colour for a reader who has the report's original, and no log. */
   readonly colourWithoutLog: string;
+  /** The weight of each finding, in the order of the result box. One fault makes a month red, so the colour hides the other findings. */
+  readonly weights: readonly Finding['weight'][];
+  readonly weightsWithoutLog: readonly Finding['weight'][];
   /** By TSA, as the first table states it. */
   readonly availability: readonly string[];
   /** Keys of `advice` in the messages of the result box, sorted. */

@@ -1,5 +1,6 @@
 /** The modules that decide verdicts, loaded from one built checkout: the working tree, or a release. */
 
+import { existsSync } from 'node:fs';
 import type * as CryptoModule from '#base/crypto.js';
 import type * as BracketModule from '#operations/auditor/evidence/bracket.js';
 import type * as SourceModule from '#operations/auditor/evidence/source.js';
@@ -10,18 +11,25 @@ import type * as TableModule from '#reporting/compliance/core/table.js';
 import type * as GatherModule from '#reporting/compliance/gather.js';
 import type * as DeriveModule from '#reporting/reports/derive.js';
 import type * as NamesModule from '#reporting/reports/log-names.js';
+import type * as ContextModule from '#reporting/reports/rendering/context.js';
 import type * as CsvModule from '#reporting/reports/rendering/csv.js';
 import type * as PageModule from '#reporting/reports/rendering/report-page.js';
+import type * as FindingsModule from '#reporting/reports/rendering/result/findings.js';
 import type * as MessagesModule from '#reporting/reports/rendering/result/messages.js';
+import type * as PhrasesModule from '#reporting/reports/rendering/result/phrases.js';
 import type * as ScanModule from '#reporting/reports/scan.js';
 import type * as VerdictModule from '#evidence/answer/token-verdict.js';
 import type * as MomentModule from '#evidence/moment/index.js';
 import type * as ProofModule from '#evidence/proof/file.js';
 import type * as PoolModule from '#evidence/proof/pool.js';
-import { importFrom } from '../cluster/builds/other-builds.js';
+import { builtPathIn, importFrom } from '../cluster/builds/other-builds.js';
+
+/** Release 0.11.0 lacks this module, because its reports had no remarks. */
+const FINDINGS = 'reporting/reports/rendering/result/findings';
 
 export async function loadProgram(checkout: string) {
   const load = <Module>(path: string): Promise<Module> => importFrom<Module>(checkout, `src/${path}.js`);
+  const hasFindings = existsSync(builtPathIn(checkout, `src/${FINDINGS}.js`));
   return {
     crypto: await load<typeof CryptoModule>('base/crypto'),
     errors: await load<typeof RpcErrorModule>('platform/wire/rpc-error'),
@@ -40,6 +48,9 @@ export async function loadProgram(checkout: string) {
       page: await load<typeof PageModule>('reporting/reports/rendering/report-page'),
       csv: await load<typeof CsvModule>('reporting/reports/rendering/csv'),
       messages: await load<typeof MessagesModule>('reporting/reports/rendering/result/messages'),
+      context: await load<typeof ContextModule>('reporting/reports/rendering/context'),
+      phrases: await load<typeof PhrasesModule>('reporting/reports/rendering/result/phrases'),
+      findings: hasFindings ? await load<typeof FindingsModule>(FINDINGS) : null,
     },
     compliance: {
       facts: await load<typeof FactsModule>('reporting/compliance/core/cluster-facts'),

@@ -13,7 +13,10 @@ export async function compareMonth(programs: Programs, seed: number, replay: str
   const { log, facts } = generateMonth(seed);
   const released = await readReport(programs.released, log.cluster.leaves);
   const current = await readReport(programs.current, log.cluster.leaves);
-  const fields = differingFields(released, current);
+  const hasWeights = programs.released.reports.findings !== null;
+  const fields = differingFields(released, current).filter(
+    (field) => hasWeights || !field.startsWith('weights'),
+  );
   const story = facts.story.join('; ');
   return {
     verdicts: [current.colour],
@@ -33,12 +36,20 @@ async function readReport({ reports }: Program, leaves: readonly Uint8Array[]): 
   const { report, file, hash } = derived;
   const { names } = await reports.names.readReportNames(log, () => Promise.resolve(null), report, String);
   const render = (shown: ReportNames) => pagesOf(report, shown, 'en', reports.page.reportPage);
+  const weigh = (known: ReportNames) => {
+    const shown = reports.context.renderContext(report, known, 'en');
+    const findings = reports.findings?.findingsOf(shown, new reports.phrases.Phrases(shown)) ?? [];
+    return findings.map(({ weight }) => weight);
+  };
+  const withoutLog = { ...names, background: undefined };
   const pages = render(names);
   const csv = [reports.csv.csvOf(report, hash, names, 'en'), reports.csv.csvOf(report, hash, names, 'ja')];
   const { advice } = reports.messages.resultMessagesIn('en');
   return {
     colour: pages.tone,
-    colourWithoutLog: render({ ...names, background: undefined }).tone,
+    colourWithoutLog: render(withoutLog).tone,
+    weights: weigh(names),
+    weightsWithoutLog: weigh(withoutLog),
     availability: pages.rows.map(availabilityIn),
     advice: [...new Set(pages.advice.map((sentence) => keyOfAdvice(sentence, advice)))].sort(),
     cbor: hexOf(sha256(file)),

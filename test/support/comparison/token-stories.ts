@@ -1,23 +1,75 @@
 /** Fixed stories about a token, for circumstances that the generators meet too rarely. */
 
 import { taiNs } from '#base/time/types.js';
+import type { Answer } from '#verifier/index.js';
+import { thefts } from '../evidence/stories/answer-stories.js';
 import { leapSecondStories } from '../evidence/stories/leap-second-stories.js';
+import { Scene, sceneOf, stop } from '../evidence/stories/token-stories.js';
 import type { Question } from './answers.js';
 import { logOf } from './histories.js';
 
-export const tokenStoryTitles: readonly string[] = Object.keys(leapSecondStories);
+interface Told {
+  readonly scene: Scene;
+  /** The other host that has the token's unit. */
+  readonly partner?: string;
+}
+
+/** With the answer that the token's own evidence gives. A story that gave another answer would have missed its circumstance. */
+type Story = readonly [answer: Answer, tell: () => Told];
+
+/** The partner of a sound host is stopped 30 s before the token, with a lease that lasts beyond the token. */
+function partnerAcknowledgesAt(seconds: number): Told {
+  const scene = new Scene();
+  const partner = scene.partner();
+  scene.at(-50, partner).audit();
+  stop(scene.pass(-40).at(-30, partner));
+  scene.at(seconds, partner).acknowledgeStop();
+  return { scene: scene.pass(30).idle(3), partner: partner.device };
+}
+
+/** The report of a theft also removes the unit. */
+function stolenBeforeToken(): Told {
+  const scene = new Scene();
+  const tsa = scene.pass(-60).at(-30);
+  thefts.unitKey(tsa, taiNs(tsa.cluster.now));
+  return { scene: scene.pass(30).idle(3) };
+}
+
+const otherStories: Readonly<Record<string, Story>> = {
+  'its TSA is audited by token': [
+    'yesWithoutInterlock',
+    () => ({ scene: sceneOf('two units behind one URL were both audited') }),
+  ],
+  'the partner acknowledged its stop before the token': ['yes', () => partnerAcknowledgesAt(-10)],
+  'the partner acknowledged its stop within the accuracy': ['notShown', () => partnerAcknowledgesAt(0)],
+  'the partner acknowledged its stop after the token': ['notShown', () => partnerAcknowledgesAt(10)],
+  'its unit had been reported as stolen': ['inDoubt', stolenBeforeToken],
+};
+
+const ofLeapSeconds = Object.entries(leapSecondStories).map(([title, [answer, tell]]): [string, Story] => [
+  title,
+  [answer, () => ({ scene: tell() })],
+]);
+
+export const fixedStories: ReadonlyMap<string, Story> = new Map([
+  ...ofLeapSeconds,
+  ...Object.entries(otherStories),
+]);
+
+export const tokenStoryTitles: readonly string[] = [...fixedStories.keys()];
 
 export function questionOfStory(title: string): Question {
-  const story = leapSecondStories[title];
+  const story = fixedStories.get(title);
   if (story === undefined) throw new Error(`there is no story "${title}"`);
   const [, tell] = story;
-  const { tsa, token, device } = tell();
+  const { scene, partner = null } = tell();
+  const { tsa, token, device } = scene;
   return {
     story: title,
     facts: { followsLeapSecond: tsa.leap === 'announced' },
     token,
     device,
-    partner: null,
+    partner,
     trust: tsa.trust,
     log: logOf(tsa),
     earlyFiles: () => Promise.resolve([]),
