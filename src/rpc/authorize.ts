@@ -145,21 +145,26 @@ export class AuthInterceptor {
       this.#options.backend.failed(method, caller, error.cause);
   }
 
+  /**
+   * Every call passes three checks before its handler runs: the certificate and its role, the caller's rate, and the admission by replicated
+   * state. A call that fails a check gets its status here, and never reaches the handler.
+   */
   readonly interceptor: ServerInterceptor = (method, call) => {
     // Laboratory appends are exempt, because they are sent as fast as possible.
     if (!method.path.startsWith('/taa.v1.LabService/')) limitReceived(call);
     const started = performance.now();
-    const stream = method.requestStream || method.responseStream;
+    const isStream = method.requestStream || method.responseStream;
     let status = 'CANCELLED';
+    /** Null until the call is admitted. */
     let caller: CertifiedCaller | null = null;
-    let release: (() => void) | null = null;
+    let releaseSlot: (() => void) | null = null;
     let stopWaiting: (() => void) | null = null;
     let hasFinished = false;
     // Runs at the end of every call: grpc-js reports each as cancelled after its status was sent.
-    const finished = (): void => {
+    const finish = (): void => {
       hasFinished = true;
-      release?.();
-      release = null;
+      releaseSlot?.();
+      releaseSlot = null;
       stopWaiting?.();
       stopWaiting = null;
       const seconds = (performance.now() - started) / 1_000;
@@ -168,7 +173,7 @@ export class AuthInterceptor {
         method: method.path,
         status,
         seconds,
-        stream,
+        stream: isStream,
       });
     };
     const refuse = (caught: unknown): void => {
@@ -178,24 +183,24 @@ export class AuthInterceptor {
       call.sendStatus(refusal);
     };
     /** Ends an open call with a status, and resets it if the client does not read that (./reset-stream.ts). */
-    const end = (caught: unknown): void => {
+    const endOpenCall = (caught: unknown): void => {
       stopWaiting?.();
       const timer = setTimeout(() => resetStreamNow(call), GRACE_MS);
       stopWaiting = () => clearTimeout(timer);
       refuse(caught);
     };
     const admit = (
-      known: CertifiedCaller,
+      certified: CertifiedCaller,
       metadata: Metadata,
       proceed: (metadata: Metadata) => void,
     ): void => {
       if (hasFinished) return;
       try {
-        this.#admit(method.path, known);
-        caller = known;
-        release = stream ? this.#openStream(caller) : this.#openCall(caller);
+        this.#admit(method.path, certified);
+        caller = certified;
+        releaseSlot = isStream ? this.#openStream(caller) : this.#openCall(caller);
         this.#callers.set(metadata, caller);
-        if (stream) stopWaiting = this.#watchStream(method.path, caller, end);
+        if (isStream) stopWaiting = this.#watchStream(method.path, caller, endOpenCall);
       } catch (caught) {
         refuse(caught);
         return;
@@ -207,24 +212,24 @@ export class AuthInterceptor {
         next({
           onReceiveMetadata: (metadata, proceed) => {
             try {
-              const known = this.#authorise(method.path, call);
-              const isRefused = this.#refusalOf(known, false) !== null;
-              this.#requireRate(known, isRefused);
-              if (!isRefused || !waitsBeforeRefusal(known, metadata)) admit(known, metadata, proceed);
+              const certified = this.#authorise(method.path, call);
+              const isRefused = this.#refusalOf(certified, false) !== null;
+              this.#requireRate(certified, isRefused);
+              if (!isRefused || !waitsBeforeRefusal(certified, metadata)) admit(certified, metadata, proceed);
               else
                 void this.#options.backend.log
                   .freshness(false)
-                  .then(() => admit(known, metadata, proceed), refuse);
+                  .then(() => admit(certified, metadata, proceed), refuse);
             } catch (caught) {
               refuse(caught);
             }
           },
           // A single request is handled only now, which a caller can put off until long after the call was admitted.
           onReceiveHalfClose: (proceed) => {
-            if (method.requestStream || (caller !== null && this.#readmit(method.path, caller, end)))
+            if (method.requestStream || (caller !== null && this.#readmit(method.path, caller, endOpenCall)))
               proceed();
           },
-          onCancel: finished,
+          onCancel: finish,
         });
       },
       sendStatus: (sent, next) => {

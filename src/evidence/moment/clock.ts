@@ -77,7 +77,10 @@ export type ClockAnswer =
       readonly soFar?: true;
     };
 
-/** @param unitKey of the registered unit that signed the token; null without one */
+/**
+ * Decides one of three cases: no pass came before the moment; an audit failed after that pass; or no audit failed.
+ * @param unitKey of the registered unit that signed the token; null without one
+ */
 export function judgeClock(
   around: AuditsAround,
   evidence: Evidence,
@@ -87,7 +90,7 @@ export function judgeClock(
   const { before, after, rollOver } = around;
   // A TSA may keep signing with its old key after a roll-over. So every later failed audit counts, not only those before `after`.
   const failure = failureBetween(evidence, before, rollOver === 'from' ? null : after);
-  const failed = (audit: FailedAudit) => ({
+  const byFailure = (audit: FailedAudit) => ({
     answer: {
       ...no('AUDIT_FAILED'),
       ...(isFailedThroughout(audit, evidence, around, moment) && ({ throughout: true } as const)),
@@ -96,25 +99,26 @@ export function judgeClock(
   });
   // Only the failure's own record can show that it came before the moment rather than after it.
   if (before === null) {
-    const isBefore =
+    const hasFailedBeforeMoment =
       failure?.time != null &&
       (failure.time <= moment.latest || isFailedThroughout(failure, evidence, around, moment));
-    return isBefore ? failed(failure) : { answer: no('NO_AUDIT_BEFORE'), failure: null };
+    return hasFailedBeforeMoment ? byFailure(failure) : { answer: no('NO_AUDIT_BEFORE'), failure: null };
   }
   const leaseEnd = leaseEndOf(passesBetween(evidence, before, after).filter((audit) => audit !== after));
-  const isValid = moment.latest < before.bundle.statement.validity.to.tai;
-  const isLeased = isValid && before.tokenAudit === null && moment.latest <= leaseEnd;
+  const isCertificateValid = moment.latest < before.bundle.statement.validity.to.tai;
+  const isWithinLease = isCertificateValid && before.tokenAudit === null && moment.latest <= leaseEnd;
   const hasLapsed = endsInLapse(evidence, around, moment);
   const byLease = { answer: { vouched: true, by: 'lease' }, failure } as const;
   if (failure !== null) {
     // Without a lapse, an audit that is left out may have renewed the lease. Before version 8, whose certificates have no numbers, no
     // record could show a lapse.
-    const isEndKnown = hasLapsed || before.number === null;
-    const isAfterLease = isEndKnown && failure.time !== null && failure.time > leaseEnd;
-    return isLeased && isAfterLease ? byLease : failed(failure);
+    const isLeaseEndKnown = hasLapsed || before.number === null;
+    const hasFailedAfterLease = isLeaseEndKnown && failure.time !== null && failure.time > leaseEnd;
+    return isWithinLease && hasFailedAfterLease ? byLease : byFailure(failure);
   }
-  const answer = judgePair(before, around, evidence, isValid, unitKey);
-  return isLeased && (hasLapsed || !answer.vouched) ? byLease : { answer, failure };
+  const byBracket = judgePair(before, around, evidence, isCertificateValid, unitKey);
+  // The bracket is the stronger ground. After a lapse, however, the next pass says nothing about the tokens of the lease.
+  return isWithinLease && (hasLapsed || !byBracket.vouched) ? byLease : { answer: byBracket, failure };
 }
 
 type NotVouched = Extract<ClockAnswer, { vouched: false }>;

@@ -95,45 +95,50 @@ export function examineDevice(asked: DeviceCase): Examination {
   const { around } = audits;
   const relied = reliedAudits(around, asked);
   const doubts = findingsAbout(asked, relied);
+  // The records may show the cause of a doubt, such as a stolen key. Only a doubts file can say which period that cause affects.
   const isExplained = doubts.state === 'current' || doubts.isStale === true || doubts.standing.length > 0;
   const unexplained = isExplained ? null : doubtCauseOf(asked.evidence, around);
   const completeness = provenCompleteness(asked);
-  const proven = partsOf(asked, audits, completeness);
+  // The rules get only what the records prove. For example, a stop may have been released in records that the evidence lacks.
+  const provenParts = partsOf(asked, audits, completeness);
   const neededForNo = evidenceNeededForNo(asked);
   const facts: DeviceFacts = {
-    parts: partAnswersOf(proven, doubts),
+    parts: partAnswersOf(provenParts, doubts),
     doubts,
-    isForbiddenSoFar: 'soFar' in proven.clock || 'soFar' in proven.issuing,
+    isForbiddenSoFar: 'soFar' in provenParts.clock || 'soFar' in provenParts.issuing,
     mayBeOfUnknownPartner: mayBeOfUnknownPartner(asked),
     neededForNo,
     isUnexplained: unexplained !== null,
-    missing: [...missingEvidenceOf(proven, around, relied, asked, doubts), ...missingByDoubts(doubts)],
+    missing: [...missingEvidenceOf(provenParts, around, relied, asked, doubts), ...missingByDoubts(doubts)],
     withoutInterlock: asked.evidence.passes.some(({ tokenAudit }) => tokenAudit !== null),
   };
   // With the moment's own bracket, the reader is shown a prohibition as one that has lasted.
   const assumesCompleteness = neededForNo === null && completeness !== COMPLETE;
-  const parts = assumesCompleteness ? partsOf(asked, audits, COMPLETE) : proven;
-  return { facts, parts, around, relied, unexplained };
+  const shownParts = assumesCompleteness ? partsOf(asked, audits, COMPLETE) : provenParts;
+  return { facts, parts: shownParts, around, relied, unexplained };
 }
 
 const BY_CONFIRMATION: ClockAnswer = { vouched: true, by: 'confirmation' };
 
+/** Answers each question about the moment. @param completeness how far the evidence is known to lack no release and no pass */
 function partsOf(
   asked: DeviceCase,
   { around, clock }: ReturnType<typeof bestAudits>,
   completeness: Completeness,
 ): MomentParts {
   const { evidence, moment, signer, record } = asked;
+  // A token's time comes from the TSA's clock, which may be behind by its limit. A moment without a token is given in true time.
   const lag = asked.tokenKey === null ? 0n : widestLimit(around.before?.bundle ?? null, null);
   const issuing = judgeIssuing(around, evidence, moment, lag, mayBePermittedInPart(asked), (objection) =>
     objectionSoFar(objection, completeness),
   );
   const permission = issuing.answer;
-  const needsNoAudits = isConfirmed(record) && !clock.answer.vouched;
+  const restsOnConfirmation = isConfirmed(record) && !clock.answer.vouched;
   const isForbiddenByFailure = !permission.permitted && permission.because === 'AUDIT_FAILED';
   return {
     moment: asked.claimed ?? moment,
-    clock: needsNoAudits ? BY_CONFIRMATION : clockSoFar(clock.answer, completeness),
+    clock: restsOnConfirmation ? BY_CONFIRMATION : clockSoFar(clock.answer, completeness),
+    // If only the time since the gate opened was judged, the permission covers a part of the moment that the token claims.
     issuing: asked.claimed && permission.permitted ? { ...permission, inPart: true as const } : permission,
     signer,
     record: signer && record,

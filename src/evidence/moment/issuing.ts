@@ -99,28 +99,31 @@ export function judgeIssuing(
   }
   const failure = failureBetween(evidence, audit, after);
   // A clock that is behind, although within its limit, dates a token from just after a stop before it.
-  const imminent = restrictionsAt(evidence, audit, moment.latest + lag).map((one) =>
-    no('RESTRICTED', false, one),
+  const imminentRestrictions = restrictionsAt(evidence, audit, moment.latest + lag).map((restriction) =>
+    no('RESTRICTED', false, restriction),
   );
-  const all = [...objectionsTo(audit, failure, around, evidence, moment), ...imminent];
-  const atStart = objectionsTo(audit, failure, around, evidence, beginningOf(moment));
-  const objections = all.filter(
+  const inAnyPart = [...objectionsTo(audit, failure, around, evidence, moment), ...imminentRestrictions];
+  const atBeginning = objectionsTo(audit, failure, around, evidence, beginningOf(moment));
+  // If a part of the moment is enough, a restriction still counts in any part, and another objection only if it held at the beginning.
+  const objections = inAnyPart.filter(
     ({ because }) =>
-      !mayBeInPart || because === 'RESTRICTED' || atStart.some((one) => one.because === because),
+      !mayBeInPart || because === 'RESTRICTED' || atBeginning.some((early) => early.because === because),
   );
   const weighed = objections.map(weigh);
-  const objection =
+  // An objection that holds for the whole moment comes first, and then one that holds as far as the evidence goes.
+  const strongest =
     weighed.find(({ partly }) => partly !== true) ?? weighed.find(({ soFar }) => soFar) ?? weighed[0];
-  if (objection !== undefined) return { answer: objection, failure };
-  const from = settlesAt(moment, isByToken ? (after?.measured ?? null) : null);
+  if (strongest !== undefined) return { answer: strongest, failure };
+  // Nothing objects. That is final once a late enough record counts the restrictions, and the evidence has each of them.
+  const settlement = settlesAt(moment, isByToken ? (after?.measured ?? null) : null);
   const settled = evidence.standings.some(
-    ({ time, restrictions }) => time >= from && hasRestrictionsUpTo(restrictions, evidence, audit),
+    ({ time, restrictions }) => time >= settlement && hasRestrictionsUpTo(restrictions, evidence, audit),
   );
   if (isByToken) return { answer: { ...no('NO_INTERLOCK'), settled }, failure };
   return {
     answer: lacksRestriction(evidence, audit, after)
       ? no('RESTRICTED_BETWEEN')
-      : { permitted: true, settled, ...(all.length > 0 && { inPart: true as const }) },
+      : { permitted: true, settled, ...(inAnyPart.length > 0 && { inPart: true as const }) },
     failure,
   };
 }
@@ -135,9 +138,9 @@ function objectionsTo(
 ): readonly NotPermitted[] {
   const { after } = around;
   const objections = restrictionsAt(evidence, audit, moment.latest).map((restriction) => {
-    const { kind, leaf, from, by = from } = restriction;
+    const { kind, leaf, from, by: inEffectBy = from } = restriction;
     // Only a release ends a stop. The other restrictions end with the next audit that is passed.
-    const mayBeOver =
+    const mayHaveEnded =
       kind === 'stopped'
         ? lacksRestriction(evidence, audit, after)
         : mayHavePassedSince(
@@ -146,18 +149,19 @@ function objectionsTo(
             around,
             moment,
           );
-    return no('RESTRICTED', by <= moment.earliest && !mayBeOver, restriction);
+    // The restriction holds throughout if it was certainly in effect at the beginning, and nothing can have ended it.
+    return no('RESTRICTED', inEffectBy <= moment.earliest && !mayHaveEnded, restriction);
   });
   // A failed audit ends the lease at once.
   if (failure !== null && (failure.time === null || failure.time <= moment.latest))
     objections.push(no('AUDIT_FAILED', isFailedThroughout(failure, evidence, around, moment)));
-  const audits = passesBetween(evidence, audit, after);
-  if (audit.tokenAudit === null && moment.latest > leaseEndOf(audits)) {
+  const leases = passesBetween(evidence, audit, after);
+  if (audit.tokenAudit === null && moment.latest > leaseEndOf(leases)) {
     // Records from before version 8 state no lapse, so their audit numbers must show that no renewal is left out.
-    const isOutside = ({ issued, leaseEnd }: PassedAudit): boolean =>
+    const missesMoment = ({ issued, leaseEnd }: PassedAudit): boolean =>
       leaseEnd < moment.earliest || issued > moment.latest;
     const isShownByNumbers =
-      audit.number === null && after !== null && isUnbroken(audits) && audits.every(isOutside);
+      audit.number === null && after !== null && isUnbroken(leases) && leases.every(missesMoment);
     objections.push(no('LEASE_ENDED', isShownByNumbers || lapseDuring(evidence.lapses, moment) !== null));
   }
   return objections;
