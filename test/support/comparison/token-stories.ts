@@ -1,10 +1,13 @@
 /** Fixed stories about a token, for circumstances that the generators meet too rarely. */
 
 import { taiNs } from '#base/time/types.js';
+import { generateKey } from '#platform/pki/signer.js';
 import type { Answer } from '#verifier/index.js';
 import { thefts } from '../evidence/stories/answer-stories.js';
 import { leapSecondStories } from '../evidence/stories/leap-second-stories.js';
 import { Scene, sceneOf, stop } from '../evidence/stories/token-stories.js';
+import { unitCertificate } from '../evidence/token-maker.js';
+import { TokenAuditedDevice } from '../state-machine/token-device.js';
 import type { Question } from './answers.js';
 import { logOf } from './histories.js';
 
@@ -27,11 +30,24 @@ function partnerAcknowledgesAt(seconds: number): Told {
   return { scene: scene.pass(30).idle(3), partner: partner.device };
 }
 
-/** The report of a theft also removes the unit. */
+/** Both hosts are sound, and only the first has an interlock. */
+function partnerIsAuditedByToken(): Told {
+  const scene = new Scene();
+  const partner = new TokenAuditedDevice(scene.tsa.keyed);
+  const units = [unitCertificate(partner.unit.key)];
+  partner.units(units);
+  scene.signWith(partner.unit.key).tsa.units(units);
+  scene.pass(-40).at(-30, partner).audit();
+  scene.pass(20).at(30, partner).audit();
+  return { scene: scene.idle(3), partner: partner.device };
+}
+
+/** Without the theft, the token of a unit that is no longer registered would get a No. */
 function stolenBeforeToken(): Told {
   const scene = new Scene();
   const tsa = scene.pass(-60).at(-30);
   thefts.unitKey(tsa, taiNs(tsa.cluster.now));
+  scene.at(-20).units([unitCertificate(generateKey('ecdsa-p256'))]);
   return { scene: scene.pass(30).idle(3) };
 }
 
@@ -40,10 +56,11 @@ const otherStories: Readonly<Record<string, Story>> = {
     'yesWithoutInterlock',
     () => ({ scene: sceneOf('two units behind one URL were both audited') }),
   ],
+  'the partner is audited by token': ['yesWithoutInterlock', partnerIsAuditedByToken],
   'the partner acknowledged its stop before the token': ['yes', () => partnerAcknowledgesAt(-10)],
   'the partner acknowledged its stop within the accuracy': ['notShown', () => partnerAcknowledgesAt(0)],
   'the partner acknowledged its stop after the token': ['notShown', () => partnerAcknowledgesAt(10)],
-  'its unit had been reported as stolen': ['inDoubt', stolenBeforeToken],
+  'its unit had been reported as stolen, and replaced': ['inDoubt', stolenBeforeToken],
 };
 
 const ofLeapSeconds = Object.entries(leapSecondStories).map(([title, [answer, tell]]): [string, Story] => [
