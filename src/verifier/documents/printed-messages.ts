@@ -2,6 +2,8 @@
 
 import { describeGenuineCertificate, type AnswerWords } from '#evidence/answer/messages.js';
 import type { JudgedCertificate } from '#evidence/answer/certificate.js';
+import { contradictionClause } from '#evidence/answer/contradiction-messages.js';
+import { asSentences } from '#evidence/answer/reason.js';
 import {
   bilingual,
   joinSentences,
@@ -70,13 +72,17 @@ export const askToCompare = bilingual(
 );
 
 /** Stands in place of a Yes, which a reader would take for an answer about the printed text. */
-export const onlyAttachmentIsGenuine = ({ audit }: JudgedCertificate, envelope: Envelope): Bilingual =>
+export const onlyAttachmentIsGenuine = (
+  { audit, doubts }: JudgedCertificate,
+  envelope: Envelope,
+): Bilingual =>
   joinSentences(
     bilingual(
       `The attached certificate no. ${audit.statement.serial} is genuine, but anybody can attach it to any PDF. The printed text is not checked.`,
       `添付の時刻差証明書（第 ${audit.statement.serial} 号）は真正ですが、誰でも任意の PDF に添付できます。書面の記載内容は検証していません。`,
     ),
     ...envelopeSentences(envelope),
+    doubts.contradiction === undefined ? null : asSentences(contradictionClause(doubts.contradiction)),
   );
 
 const howToCompare: Line = {

@@ -283,6 +283,18 @@ test.serial('a provisional certificate stays amber on the page, which asks to co
   t.regex(lead.en, /^Provisional: the attached certificate/);
 });
 
+test.serial(
+  'the box of a genuine certificate still warns of doubts files that contradict each other',
+  async (t) => {
+    const { genesis, sheet } = await stories();
+    const outcome = await onPage({ 'a.pdf': sheet, genesis });
+    if (outcome.is !== 'attachedCertificate') throw new Error(outcome.is);
+    const contradiction = { device: outcome.judged.device, doubt: 7, earlierLeaf: 8, laterLeaf: 9 };
+    const judged = { ...outcome.judged, doubts: { ...outcome.judged.doubts, contradiction } };
+    t.regex(answerOf({ ...outcome, judged }, taiNs(0n)).lead.en, /contradict each other about doubt 7/);
+  },
+);
+
 test.serial('both verifiers name the number of pages if there are several', async (t) => {
   const { own, genesis, sheet } = await stories();
   const contract = contractWith({ 'cert-6.receipt': own.receipt, 'cert-6.doubts': own.clean });
