@@ -222,6 +222,24 @@ test('a stop survives the restart; only its release in a live session and a new 
   t.is(story.state(), 'open');
 });
 
+test('a release without a stop does not take the place of a node’s confirmation', (t) => {
+  for (const order of [0, 7]) {
+    const story = new Story();
+    t.false(story.interlock.stopReleased(order));
+    t.false(story.audit());
+    t.is(story.state(), 'NOT_CONFIRMED');
+  }
+});
+
+test('no pass opens the interlock while another program uses the store', (t) => {
+  const story = new Story().opened();
+  story.interlock.storeUsedBy('process 4711');
+  t.false(story.audit());
+  t.is(story.state(), 'STORE_IN_USE');
+  story.interlock.storeUsedBy(null);
+  t.true(story.audit());
+});
+
 test('a damaged stop file keeps it closed whatever nodes and audits say', (t) => {
   const story = new Story({ kind: 'damaged', detail: 'STOP cannot be read' });
   story.opened();
@@ -342,6 +360,30 @@ test('uptime that jitters within its resolution, and slow reads, are no jump', (
     t.is(story.interlock.takeJump(), null);
     story.machine.passes(late);
   }
+});
+
+test('a monotonic clock that goes back is a jump, at either end of a reading or within one', (t) => {
+  const reading = (before: bigint, after: bigint): LocalClocks => ({
+    before: monoNs(before),
+    uptime: null,
+    after: monoNs(after),
+  });
+  const isJump = (before: bigint, after: bigint): boolean =>
+    new Interlock({ kind: 'none' }, reading(10n, 20n)).hasJumped(reading(before, after));
+  t.false(isJump(10n, 20n), 'the same reading again');
+  t.true(isJump(9n, 20n));
+  t.true(isJump(10n, 19n));
+  t.true(isJump(40n, 30n));
+});
+
+test('a slow first reading of the clocks does not hide a later suspend', (t) => {
+  const machine = new Machine();
+  const slow = { ...machine.clocks(), before: monoNs(machine.mono - NS_PER_S) };
+  const interlock = new Interlock({ kind: 'none' }, slow);
+  interlock.observe(machine.clocks());
+  t.false(interlock.hasUntakenJump);
+  machine.uptime += 70n * NS_PER_MS;
+  t.true(interlock.hasJumped(machine.clocks()));
 });
 
 test('where the platform has no uptime, a frozen program is still noticed', (t) => {
