@@ -113,4 +113,9 @@ test('at most 4,096 subscribers have details, and at most 16,384 versions of the
   const refused = setSubscriber(cluster, 's-0');
   t.is(refused.reason, 'TOO_MANY_SUBSCRIBERS');
   t.regex(detailOf(refused), /taactl subscriber erase/);
+
+  const two = { signatures: 2, roles: ['admin', 'security-officer'] } as const;
+  const change = { audit: {}, approvals: { permits: two, routine: two } };
+  requireAccepted(cluster.order('ada', { command: 'setClusterPolicy', basedOn: 1, change }));
+  t.is(setSubscriber(cluster, 's-0').reason, 'TOO_MANY_SUBSCRIBERS', 'an order that would wait');
 });

@@ -186,6 +186,30 @@ for (const [name, [forge, refusal, finding]] of Object.entries(forgeries))
     t.regex(findings(tsa, [...tsa.cluster.leaves.slice(0, leaf ?? 0), forged]).join('\n'), finding);
   });
 
+test('an audit by token is refused if it claims TAI or signed readings, or names a checkpoint beyond the log', (t) => {
+  const tsa = new TokenAuditedDevice();
+  const { cluster, keyed } = tsa;
+  const size = cluster.leaves.length + 100;
+  const policy = cluster.stateMachine.checkpointPolicy(size);
+  const checkpoint = keyed.fixture.note(policy, size, new Uint8Array(32), ['n1', 'n2', 'n3']);
+  const rows: [string, MeasurementFacts, string][] = [
+    ['TAI', { ...tsa.facts(), timescale: 'tai' }, 'MALFORMED'],
+    ['a statement', { ...tsa.facts(), clientStatement: bytesOf('readings') }, 'MALFORMED'],
+    ['a signature', { ...tsa.facts(), clientSignature: bytesOf('signature') }, 'MALFORMED'],
+    ['a checkpoint beyond the log', tsa.facts({ binding: { checkpoint } }), 'CHECKPOINT_NOT_RECENT'],
+  ];
+  for (const [what, facts, reason] of rows) t.is(cluster.measure('n1', facts).reason, reason, what);
+});
+
+test('a node cannot hide another node’s failed audit by recording one with the same seed first', (t) => {
+  const tsa = new TokenAuditedDevice();
+  const wrong = tsa.facts({ offset: 2n * S });
+  const first = { ...tsa.failureFacts('TSA_TIMEOUT', 'n2'), seed: wrong.seed } as MeasurementFacts;
+  t.true(tsa.cluster.measure('n2', first).accepted);
+  tsa.cluster.measure('n1', wrong);
+  t.like(lastAudit(tsa), { node: 'n1', judgement: { verdict: 'fail' } });
+});
+
 test('the auditor finds a judgement by token that was made narrower, and a wrong signer that was left out', (t) => {
   const tsa = new TokenAuditedDevice();
   tsa.fail('TSA_WRONG_SIGNER');
@@ -286,6 +310,10 @@ test('the budget and the delay limit of audits by token come from the cluster, u
   const tokenAudit = { maxTokens: 1, maxDelay: durNs(MS) };
   keyed.order({ command: 'setClusterPolicy', basedOn: 1, change: { audit: {}, tokenAudit } });
   t.is(cluster.measure('n1', tsa.facts()).reason, 'POLICY_CHANGED');
+  t.true(
+    cluster.measure('n1', tsa.facts({ offset: 2n * S })).accepted,
+    'a failure counts beyond the budget too',
+  );
   keyed.order({ command: 'setDevicePolicy', device, policy: {}, maxTokens: 2 });
   cluster.restart();
   tsa.audit();

@@ -5,6 +5,7 @@ import type { Approvals } from '#state-machine/model.js';
 import type { Order } from '#state-machine/orders/index.js';
 import { MAX_WAITING_EACH } from '#state-machine/state.js';
 import { APPROVAL_TIMEOUT } from '#state-machine/approval/waiting-orders.js';
+import { encodeDetails } from '#state-machine/subscribers/details.js';
 import { concat } from '#base/bytes.js';
 import { decode, type CborMap, type CborValue } from '#base/cbor.js';
 import { sha256 } from '#base/crypto.js';
@@ -56,6 +57,7 @@ test('an order waits for its second signature, and then does what it would have 
   by('ada', { command: 'suspendPerson', name: 'olga', reason: 'left' });
   const proposed = by('ada', restore);
   t.deepEqual(typesOf(proposed), ['orderProposed']);
+  t.deepEqual(proposed.bodies, []);
   t.like(Object.fromEntries(proposed.records[0] ?? []), {
     command: 'restorePerson',
     signer: 'ada',
@@ -143,6 +145,51 @@ test('the holder of one key cannot become the only approver', (t) => {
   const few = cluster.order('ada', { ...asks(TWO), basedOn: 3 } as Order);
   t.is(few.reason, 'POLICY_NOT_ALLOWED');
   t.regex(detailOf(few), /appoint more people first/);
+});
+
+const suspension = (name: string): Order => ({ command: 'suspendPerson', name, reason: '' });
+
+test('the suspension of the last active administrator but one waits, even if other roles could still sign', (t) => {
+  const { by } = withThree({ permits: { signatures: 2, roles: ['admin', 'security-officer'] } });
+  t.deepEqual(typesOf(by('ada', suspension('eve'))), ['person']);
+  t.deepEqual(typesOf(by('ada', suspension('bob'))), ['orderProposed']);
+});
+
+test('a person who signs no permissions is suspended at once, however few administrators are left', (t) => {
+  const { by, propose, approve } = withThree();
+  by('eve', suspension('eve'));
+  t.true(approve('ada', propose(suspension('bob'), 'sven')).accepted);
+  t.deepEqual(typesOf(by('sven', suspension('olga'))), ['person']);
+});
+
+test('people who suspend themselves keep no vote, and the suspension of an unknown person is refused', (t) => {
+  const { cluster, by } = withThree();
+  t.true(by('eve', suspension('eve')).accepted);
+  const eve = cluster.stateMachine.people().find(({ name }) => name === 'eve');
+  t.like(eve, { suspended: true, unconfirmed: undefined });
+  t.is(by('ada', suspension('nobody')).reason, 'PERSON_UNKNOWN');
+});
+
+test('the contacts in a waiting order can be erased after that order was rejected', (t) => {
+  const { cluster, by, propose, approve } = withThree({
+    ...TWO,
+    routine: { signatures: 2, roles: ['admin'] },
+  });
+  const body = encodeDetails({ name: 'Example K.K.', language: 'ja', contacts: [] });
+  const bodySalt = cluster.random.bytes(16);
+  const details = sha256(concat([bodySalt, body]));
+  const order: Order = { command: 'setSubscriber', subscriber: 's-1', replaces: null, details, again: null };
+  const waiting = cluster.order('olga', order, { body, bodySalt }).records[0]?.get('waiting') as Uint8Array;
+  t.true(by('bob', { command: 'rejectOrder', waiting, reason: 'a wrong address' }).accepted);
+  const erased = approve('bob', propose({ command: 'eraseSubscriber', subscriber: 's-1', reason: 'asked' }));
+  t.deepEqual(erased.records.at(-1)?.get('bodies'), [details]);
+});
+
+test('an order is accepted before any clock has given the cluster a time', (t) => {
+  const cluster = new Cluster();
+  const expires = cluster.now;
+  cluster.now = 0n;
+  t.true(cluster.order('ada', prefer, { expires }).accepted);
 });
 
 test('an order that can no longer be carried out is refused at its last approval, and ends', (t) => {

@@ -32,6 +32,7 @@ test('a correct clock is measured, confirmed and certified, and the certificate 
   t.is(hex(audit.leafHash), hex(leafHash(measured.leaves[0] as Uint8Array)));
 
   t.true(cluster.confirm(audit).accepted);
+  t.like(cluster.confirm(audit), { accepted: true, leaf: null }, 'proposed again, it makes no second record');
   const issued = cluster.issue(cluster.audit(device, 1));
   t.deepEqual(typesOf(issued), ['certificate']);
   const done = cluster.audit(device, 1);

@@ -81,6 +81,11 @@ test('an inconclusive measurement states its reason', (t) => {
       facts({ samples: [sample(0n, 0n, 0n, 1n), sample(10n, 900n * MS, 900n * MS, 12n)] }),
       'READINGS_INCONSISTENT',
     ],
+    [
+      'two clocks, of which the right one answers last and faster',
+      facts({ samples: [sample(0n, 900n * MS, 900n * MS, 2n), sample(10n, 10n, 10n, 11n)] }),
+      'READINGS_INCONSISTENT',
+    ],
     ['not synchronised', facts({ clockState: 'unsynchronised' }), 'CLOCK_NOT_SYNCHRONISED'],
     ['acquiring', facts({ clockState: 'acquiring' }), 'CLOCK_NOT_SYNCHRONISED'],
     ['out of tolerance', facts({ clockState: 'outOfTolerance' }), 'CLOCK_OUT_OF_TOLERANCE'],
