@@ -141,7 +141,7 @@ async function followGuide(
   offset: bigint,
   signer = unit,
 ): Promise<void> {
-  const [registration = '', status = '', stamp = '', get = '', verify = ''] = runnableBlocks(GUIDE);
+  const [registration = '', status = '', stamp = '', check = ''] = runnableBlocks(GUIDE);
   const shell = shellFor(name, url, signer);
   const registered = shell(registration);
   const first = await auditAfter(name, 0, 'passed');
@@ -157,21 +157,17 @@ async function followGuide(
     // After inconclusive audits the two passes may be too far apart to vouch for this token, so another one is made.
     if (passedAt - before < VOUCHED_GAP_MS) break;
   }
-  const answer = shell(get);
+  const answer = shell(check);
   // On a busy machine the other sites may miss their turns, and the last site takes over. The simulator checks the turns.
-  t.regex(
-    answer,
-    /^Provisional, by spot checks: the clock was vouched for by audits from (two sites|one site)/,
-  );
+  t.regex(answer, /^sites +(Two|One)/m);
+  t.regex(answer, /^1 document: 1 Provisional\.[^]*^Saved contract\.txt\.proof\./m);
+  t.regex(answer, /"Yes,\s+by\s+spot\s+checks"/);
   t.regex(answer, /^signer +Yes: the token was signed by CN=Example Unit 1/m);
-  t.regex(shell(verify), /^Provisional, by spot checks: /);
   const page = readFileSync(join(findPackageRoot(), 'docs', GUIDE), 'utf8');
   const outputs = [...page.matchAll(/```sh run\n[^`]*```\n\n```text\n([^`]*)```/g)];
   t.is(outputs.length, 3);
-  // The guide shows a terminal, which wraps the answer's sentence. A pipe gets that sentence on one line.
-  const unwrapped = (text: string) =>
-    text.replace(/^Provisional.*(\n.+)*/, (all) => all.replaceAll('\n', ' '));
-  const documented = outputs.flatMap(([, text = '']) => labelsOf(unwrapped(text)));
+  // The guide shows a terminal, where the answer comes first. A pipe gets that answer in a table.
+  const documented = outputs.flatMap(([, text = '']) => labelsOf(text.replace(/^Provisional: .*/, '')));
   const seen = labelsOf(registered + shown + answer);
   t.deepEqual(
     documented.filter((label) => !seen.includes(label)),

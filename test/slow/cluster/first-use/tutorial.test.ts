@@ -12,15 +12,13 @@ import { block } from '../../../sites/support/guides.js';
 import { pullLever } from '../../../support/cluster/lab-console.js';
 import { until } from '../../../support/cluster/until.js';
 import { runInShell, runnableBlocks } from '../../../support/taactl/documents.js';
+import { taactlOnScreen } from '../../../support/taactl/run.js';
 
 const root = findPackageRoot();
 const TUTORIAL = 'guides/tutorial.md';
 
 /** The first word of each line. Ids, times and counts differ between runs, and these labels do not. */
-// The line "permission" appears only if an earlier audit was still in force, which depends on timing.
-// Only a terminal gets the rule "Details", and wraps the answer before "each token".
-const labelsOf = (output: string): readonly string[] =>
-  output.match(/^(?!permission |Details |each token)\S+/gm) ?? [];
+const labelsOf = (output: string): readonly string[] => output.match(/^[^\s…]+/gm) ?? [];
 
 test('the tutorial leads to a verified Yes, with the output that it shows', async (t) => {
   t.timeout(300_000);
@@ -44,7 +42,7 @@ test('the tutorial leads to a verified Yes, with the output that it shows', asyn
   });
   let printed = '';
   laboratory.stdout.on('data', (chunk: Buffer) => (printed += chunk.toString()));
-  await until('the first certificate', () => /certificate \d+ by/.test(printed));
+  await until('the sample invoice', () => printed.includes('sample-invoice.pdf'));
 
   const variables = /export TAACTL_.*/.exec(printed)?.[0] ?? '';
   const online = runInShell([variables, ...blocks.slice(0, -2)].join('\n'), directory);
@@ -59,14 +57,24 @@ test('the tutorial leads to a verified Yes, with the output that it shows', asyn
 
   await pullLever(printed, 'skip-days');
   const fetched = runInShell(`${variables}\n${blocks.at(-2) ?? ''}`, data);
-  t.regex(fetched.out, /^Yes: /, fetched.err);
+  t.regex(fetched.out, /^1 document: 1 Yes\.[^]*^Saved sample-invoice\.pdf\.proof\.$/m, fetched.err);
   await stop();
-  const offline = runInShell(blocks.at(-1) ?? '', data);
+  const offline = runInShell(`${variables}\n${blocks.at(-1) ?? ''}`, data);
   t.is(offline.code, 0, offline.err);
 
   const page = readFileSync(join(root, 'docs', TUTORIAL), 'utf8');
   const shown = [...page.matchAll(/```text\n([^`]*)```/g)].map(([, output = '']) => output);
-  t.deepEqual(labelsOf(offline.out), labelsOf(shown.at(-1) ?? ''));
+  // A terminal shows one document as a card, and a pipe as a table.
+  const invoice = join(data, 'sample-invoice.pdf');
+  const screen = await taactlOnScreen(
+    ['check', invoice, '--genesis', join(data, 'genesis'), '--details'],
+    100,
+  );
+  const sample = labelsOf(shown.at(-1) ?? '');
+  t.deepEqual(
+    [...new Set(labelsOf(screen.out))].filter((label) => sample.includes(label)),
+    [...new Set(sample)],
+  );
   const seen = labelsOf(online.out);
   const missing = labelsOf(shown.slice(0, -1).join('')).filter((label) => !seen.includes(label));
   t.deepEqual(missing, []);
