@@ -1,27 +1,109 @@
 /**
  * Makes one result for a document from the findings about its stamps. The terminal, the report and the CSV file all show this result.
- * One finding decides the result, the first of these that exists:
- *
- * 1. One that shows an alteration or a change, or whose later revisions are not understood. A new stamp undoes none of these, or a forger
- *    could edit a file, confuse the reader and stamp again. A visible signature is the one change that a good stamp makes good.
- * 2. One that fails for another reason, such as a No, In doubt or Not shown for a known TSA.
- * 3. The earliest stamp with a Yes that covers what people see now, or else the earliest such stamp that is provisional.
- * 4. One that cannot be judged, such as the stamp of a supplier's unknown TSA, or an unconfirmed stamp under the demand for confirmed ones.
- *    Beside any of the others, it is only a remark, or a warning if it could hide an edit.
+ * One finding decides the result, and `documentRules` chooses that finding. The others become remarks and warnings.
  */
 
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import { explainAnswer, withoutProspects } from '#evidence/answer/reason.js';
 import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
+import { applyRules } from '#evidence/moment/rules/rule.js';
 import type { Examined } from './examine.js';
 import type { TokenJudge } from '#evidence/answer/token-verdict.js';
-import { isCovered, type CheckRow, type DocumentResult, type RowAnswer } from './rows.js';
+import { isCovered, isMatching, type CheckRow, type DocumentResult, type RowAnswer } from './rows.js';
+import type { LaterRevisions } from './pdf/revisions.js';
 import { judgeClock, rowOf, type JudgedFinding } from './stamp-row.js';
 import { isStamp, type StampFinding, type Found } from './stamp.js';
 import { gravestFirst, timeText } from './table.js';
 import { distinctWarnings, stolenKey, versionToCompare, warningsOfFinding } from './warnings.js';
 
-const laterVerdict = ({ later }: StampFinding): string => later?.verdict ?? 'unchanged';
+/**
+ * Which finding decides the result of a document? The first rule that applies chooses it. docs/reference/check.md, "The result of a
+ * document", has the same list under the same names.
+ *
+ * The rules about the document come first, because a new stamp must undo none of them. Otherwise a forger could edit a file, confuse the
+ * reader, and stamp the file again.
+ */
+export const documentRules = [
+  alteredStamp,
+  changedRevision,
+  uncoveredVisibleSignature,
+  unknownBytes,
+  failingStamp,
+  earliestYes,
+  earliestProvisional,
+  nothingJudged,
+] as const;
+
+interface DocumentFinding extends JudgedFinding {
+  readonly finding: StampFinding;
+  /** What the revisions after this stamp did to the PDF. */
+  readonly later: LaterRevisions['verdict'];
+}
+
+interface DocumentFacts {
+  /** By the time that each stamp states. Findings without a time come first, and findings of the same time keep the order of the file. */
+  readonly byTime: readonly DocumentFinding[];
+  /** The first in the order of the file. */
+  readonly firstFound: DocumentFinding;
+  /** A stamp with a Yes or a provisional answer covers the document as people see it now. */
+  readonly hasGoodStamp: boolean;
+}
+
+/** Example: one byte of a stamped PDF differs. The result is Altered, even if the PDF was stamped again. */
+function alteredStamp({ byTime }: DocumentFacts): DocumentFinding | null {
+  return byTime.find(({ row }) => row.integrity === 'altered') ?? null;
+}
+
+/** The last stamp before a change dates that change. Example: stamps of 1 and 2 April, and then an edit, give "Changed after" 2 April. */
+function changedRevision({ byTime }: DocumentFacts): DocumentFinding | null {
+  return byTime.findLast(({ later }) => later === 'changed') ?? null;
+}
+
+/**
+ * A visible signature is the one change that a good stamp makes good.
+ *
+ * Example: a second party signs a stamped contract visibly. The rule applies unless the contract then gets another good stamp.
+ */
+function uncoveredVisibleSignature({ byTime, hasGoodStamp }: DocumentFacts): DocumentFinding | null {
+  if (hasGoodStamp) return null;
+  return byTime.findLast(({ later }) => later === 'visibleSignature') ?? null;
+}
+
+/** Example: bytes that are no revision follow a stamp. They could hide an edit, so the result is Cannot tell. */
+function unknownBytes({ byTime }: DocumentFacts): DocumentFinding | null {
+  return byTime.find(({ row, later }) => later === 'cannotTell' || row.answer === 'unstampedBytes') ?? null;
+}
+
+/**
+ * The gravest answer decides, and of equal answers the earliest. A stamp that cannot be judged fails no document, such as the stamp of a
+ * supplier's unknown TSA, or an unconfirmed stamp under the demand for confirmed ones.
+ *
+ * Example: the first stamp gets Yes, and the second No. The result is No.
+ */
+function failingStamp({ byTime }: DocumentFacts): DocumentFinding | null {
+  const failing = byTime.filter(
+    ({ row, isUnjudged }) => !isUnjudged && !isCovered(row.answer) && row.answer !== 'signedLater',
+  );
+  const [gravest] = failing.sort((a, b) => gravestFirst(a.row.answer, b.row.answer));
+  return gravest ?? null;
+}
+
+/** Example: the stamp of 1 April is provisional, and those of 2 and 3 April get Yes. The document is unchanged since 2 April. */
+function earliestYes({ byTime }: DocumentFacts): DocumentFinding | null {
+  return byTime.find(({ row }) => row.integrity === 'unchanged' && row.answer !== 'provisional') ?? null;
+}
+
+/** Example: the stamps of yesterday and today are both provisional. The document is provisionally unchanged since yesterday. */
+function earliestProvisional({ byTime }: DocumentFacts): DocumentFinding | null {
+  return byTime.find(({ row }) => row.integrity === 'unchanged' && row.answer === 'provisional') ?? null;
+}
+
+/** A stamp that matches says more than one that cannot be read. Example: the evidence does not know the TSA, which gives No evidence. */
+function nothingJudged({ byTime, firstFound }: DocumentFacts): DocumentFinding {
+  return byTime.find(({ row }) => row.integrity === 'matches') ?? firstFound;
+}
+
+const laterVerdict = ({ later }: StampFinding): LaterRevisions['verdict'] => later?.verdict ?? 'unchanged';
 
 /** @param examined with at least one finding @throws only what `judge` throws */
 export async function judgeDocument(
@@ -46,25 +128,12 @@ export async function judgeDocument(
     later: laterVerdict(finding),
   }));
   const byTime = judged.toSorted((a, b) => Number((a.row.time ?? 0n) - (b.row.time ?? 0n)));
-  const first = judged[0] as JudgedFinding;
-  const [failing] = byTime
-    .filter(({ row, isUnjudged }) => !isUnjudged && !isCovered(row.answer) && row.answer !== 'signedLater')
-    .sort((a, b) => gravestFirst(a.row.answer, b.row.answer));
-  const deciding =
-    byTime.find(({ row }) => row.integrity === 'altered') ??
-    byTime.findLast(({ later }) => later === 'changed') ??
-    byTime.findLast(({ later }) => later === 'visibleSignature' && !hasGoodStamp) ??
-    byTime.find(({ row, later }) => later === 'cannotTell' || row.answer === 'unstampedBytes') ??
-    failing ??
-    byTime.find(({ row }) => row.integrity === 'unchanged' && row.answer !== 'provisional') ??
-    byTime.find(({ row }) => row.integrity === 'unchanged') ??
-    byTime.find(({ row }) => row.integrity === 'matches') ??
-    first;
+  const firstFound = judged[0] as DocumentFinding;
+  const deciding = applyRules(documentRules, { byTime, firstFound, hasGoodStamp });
   const { time, clock, isConfirmed, tsa, taa } = deciding.row;
   // A good stamp has made the signature good, so this stamp fails by its clock alone.
   const integrity =
     deciding.row.integrity === 'visibleSignature' && hasGoodStamp ? 'matches' : deciding.row.integrity;
-  const isMatching = integrity === 'unchanged' || integrity === 'matches';
   const thefts = clocked.flatMap(({ clock }) =>
     clock?.theftReportedAt !== undefined && isCovered(clock.answer) ? stolenKey(clock.theftReportedAt) : [],
   );
@@ -72,7 +141,9 @@ export async function judgeDocument(
   const reason = joinClauses(
     ...deciding.remarks,
     ...byTime.flatMap((other) => remarkOn(other, deciding)),
-    ...(isMatching ? visibleSignatureRemark([...byTime.map(({ finding }) => finding), ...signatures]) : []),
+    ...(isMatching(integrity)
+      ? visibleSignatureRemark([...byTime.map(({ finding }) => finding), ...signatures])
+      : []),
   );
   return {
     file,
@@ -87,7 +158,7 @@ export async function judgeDocument(
     taa,
     certificateEnds: byTime.at(-1)?.row.certificateEnds ?? null,
     rows: judged.map(({ row }) => row),
-    warnings: isMatching
+    warnings: isMatching(integrity)
       ? distinctWarnings([
           ...byTime.flatMap(({ finding }) => warningsOfFinding(finding)),
           ...warnings,
@@ -112,7 +183,7 @@ async function withClock(finding: StampFinding, judge: TokenJudge, demandsConfir
 
 /** What is wrong with the document comes before what is wrong with the clock. */
 function answerOf({ answer, integrity }: Pick<Required<CheckRow>, 'answer' | 'integrity'>): RowAnswer {
-  const isDescribedByRow = integrity === 'unchanged' || integrity === 'matches' || integrity === 'unchecked';
+  const isDescribedByRow = isMatching(integrity) || integrity === 'unchecked';
   return isDescribedByRow || answer === 'unstampedBytes' ? answer : integrity;
 }
 

@@ -94,7 +94,7 @@ export type Integrity =
   | 'unchecked';
 
 /** Whether the document, as people see it now, is the one that was stamped. */
-export const isMatching = (integrity: Integrity): boolean =>
+export const isMatching = (integrity: Integrity): integrity is 'unchanged' | 'matches' =>
   integrity === 'unchanged' || integrity === 'matches';
 
 /** One result of `checkDocuments`: the answer for a time-stamp, or a finding about a file. It sets the optional keys too. */

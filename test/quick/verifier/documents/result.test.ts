@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import test from 'ava';
 import { untranslated } from '#evidence/answer/text.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
-import { judgeDocument } from '#verifier/documents/result.js';
+import { documentRules, judgeDocument } from '#verifier/documents/result.js';
 import { examineToken, type StampFinding } from '#verifier/documents/stamp.js';
 import type { Answer, RowAnswer, TokenJudge } from '#verifier/index.js';
+import { namesOf } from '../../../support/evidence/rules.js';
 import { april, tokenOver } from '../../../support/verifier/documents/documents.js';
 
 const revisions = ['unchanged', 'changed', 'visibleSignature', 'cannotTell'] as const;
@@ -133,15 +134,27 @@ const judgeOf =
     return { answer, reason: why, tsa: 'TSA', certificateEnds: 2e9, device: 'd-1', knownAt: null };
   };
 
-const resultsInManual = (): readonly string[] => {
+/** The cells of each row. */
+function rowsInManual(): readonly (readonly string[])[] {
   const page = readFileSync(join(findPackageRoot(), 'docs/reference/check.md'), 'utf8');
-  const [rows = ''] = /(?<=^## The result of a document\n[^]*?^\| --- .*\n)(\|.*\n)+/m.exec(page) ?? [];
-  return rows.match(/(?<=\| )[^|]+(?= \|$)/gm) ?? [];
-};
+  const block = page.split('\n\n').find((one) => one.startsWith('| Rule | Applies if | Result |')) ?? '';
+  const [, , ...rows] = block.split('\n');
+  return rows.map((row) =>
+    row
+      .split('|')
+      .slice(1)
+      .map((cell) => cell.trim()),
+  );
+}
 
-test('the model of the result of a document has the rows of the table in check.md', (t) => {
+test('check.md has a table of the rules for a document, in the order of the code and of the model', (t) => {
+  const rows = rowsInManual();
   t.deepEqual(
-    resultsInManual().map((result, i) => result.slice(0, table[i]?.[0].length)),
+    rows.map(([name]) => name),
+    namesOf(documentRules).map((name) => `\`${name}\``),
+  );
+  t.deepEqual(
+    rows.map(([, , result = ''], i) => result.slice(0, table[i]?.[0].length)),
     table.map(([result]) => result),
   );
 });
