@@ -1,5 +1,6 @@
 /** One taactl command line, run in this process: what it printed and how it ended. */
 
+import { widthOf } from '../../../cmd/shared/output/text-width.js';
 import { runTaactl } from '../../../cmd/taactl/program.js';
 
 export interface Ran {
@@ -41,6 +42,15 @@ export function resultOf(code: number, out: string, err: string): Ran {
     }
   };
   return { code, out, err, json };
+}
+
+/** Like `taactl`, but the output goes to a terminal. @throws Error if a line is wider than the terminal, which would break it inside a word */
+export async function taactlOnScreen(args: readonly string[], columns = 80): Promise<Ran> {
+  const ran = await taactl(args, { TAACTL_COLUMNS: '' }, undefined, (options, context) =>
+    runTaactl(options, { ...context, stdout: { ...context.stdout, isTTY: true, columns } }),
+  );
+  if (ran.out.split('\n').some((line) => widthOf(line) > columns)) throw new Error(`too wide:\n${ran.out}`);
+  return ran;
 }
 
 /** An operator's mistake never shows a stack, and the message is one line. */
