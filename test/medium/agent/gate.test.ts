@@ -76,6 +76,7 @@ async function setUp(t: ExecutionContext, change: Partial<GateConfig> = {}, path
     () => undefined,
   );
   const availability = new TsaAvailability(() => scene.clocks.wallMs);
+  const check = new TokenCheck({ every: 0n, timeout: 0n, requireRegisteredUnit: false }, nodeVerifier);
   const gate = new Gate(
     { ...defaults, ...addresses, ...limits, ...change },
     {
@@ -86,7 +87,7 @@ async function setUp(t: ExecutionContext, change: Partial<GateConfig> = {}, path
         observe: () => ({ ...scene, status: statusAt(scene.snapshot, scene.clocks) }),
         count: (outcome) => void scene.outcomes.push(outcome),
       },
-      check: new TokenCheck({ every: 0n, timeout: 0n, requireRegisteredUnit: false }, nodeVerifier),
+      check,
       log: (event) => scene.events.push(event),
     },
   );
@@ -94,7 +95,7 @@ async function setUp(t: ExecutionContext, change: Partial<GateConfig> = {}, path
   const url = `http://127.0.0.1:${port}`;
   const send = (init: RequestInit = {}, target = '/'): Promise<Response> =>
     fetch(url + target, { method: 'POST', headers: QUERY_HEADERS, body: QUERY, redirect: 'manual', ...init });
-  return { scene, gate, recorder, availability, tsa, port, send, stamp: () => post(url, QUERY) };
+  return { scene, gate, check, recorder, availability, tsa, port, send, stamp: () => post(url, QUERY) };
 }
 
 test('request, token and authentication pass the gate unchanged', async (t) => {
@@ -261,6 +262,13 @@ test('a closed gate answers timeNotAvailable, and does not ask the TSA', async (
   const response = await stamp();
   t.deepEqual(response, NOT_AVAILABLE);
   t.regex(JSON.stringify(readToken(response)), /rejection.*timeNotAvailable/);
+  t.is(scene.received.length, 0);
+});
+
+test('a gate that a wrong probe has closed does not ask the TSA, although the interlock is open', async (t) => {
+  const { scene, check, stamp } = await setUp(t);
+  check.probing.restore({ isClosed: true, trustedAt: null });
+  t.deepEqual(await stamp(), NOT_AVAILABLE);
   t.is(scene.received.length, 0);
 });
 
@@ -526,4 +534,13 @@ test('the gate records no token that it withholds, and asks for none that it cou
   scene.record('TOKEN_QUOTA_EXCEEDED');
   t.deepEqual(await stamp(), Buffer.from(NOT_RECORDED));
   t.deepEqual([scene.batches.length, scene.received.length], [0, 1]);
+});
+
+test('the gate asks for no token while the disk of its journal hangs', async (t) => {
+  const { scene, recorder, stamp } = await setUp(t);
+  scene.record();
+  Object.defineProperty(recorder, 'isStalled', { value: true });
+  scene.answer = (response) => response.end('The TSA was asked.');
+  t.deepEqual(await stamp(), Buffer.from(NOT_RECORDED));
+  t.is(scene.received.length, 0);
 });
