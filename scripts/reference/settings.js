@@ -297,7 +297,7 @@ const exitMeanings = {
   verificationFailed: 'The evidence does not verify: it is altered, damaged or from another cluster.',
   denied: 'Your certificate or role does not permit this.',
   notFullyChecked:
-    'Nothing is altered, but the result is not a full yes: data is missing, part of the work was left out, or [the answer](../guides/audit/auditor.md#the-answer) is no, in doubt or not shown.',
+    'Nothing is altered, but the result is not a full yes: data is missing, part of the work was left out, or [the answer](answers.md#the-answer) is no, in doubt or not shown.',
   waiting:
     'The order is recorded, and takes effect when [enough people have approved it](../guides/people.md#approving-an-order).',
 };
