@@ -11,6 +11,7 @@ import { FindingBoard } from '#node/runtime/findings/board.js';
 import { reportHungFiles, WatchedFiles } from '#node/runtime/watched-files.js';
 import { rootSection } from '#platform/program/config-section.js';
 import { directoryFor } from '../../../support/directory-for.js';
+import { SmtpServer } from '../../../support/node/runtime/delivery/smtp-server.js';
 import { hangFile } from '../../../support/platform/hung-file.js';
 import { manualWatcher } from '../../../support/platform/manual-watcher.js';
 
@@ -83,7 +84,10 @@ test('the mail test names a file that hangs, and does not try the old password',
   const files = start();
   await files.get();
   t.teardown(hangFile(file));
-  const readingNow = { ...smtp, secrets: () => files.readNow() };
+  const mail = await SmtpServer.start({});
+  t.teardown(() => mail.close());
+  const server = { host: '127.0.0.1', port: mail.port };
+  const readingNow = { ...smtp, server, secrets: () => files.readNow() };
   const { problem } = await sendTestMail(readingNow, { cluster: 'taa.example', node: 'tokyo' }, null);
   t.true(problem.includes(`${file} does not answer`), problem);
 });
