@@ -12,6 +12,7 @@ import {
   changeMembership,
   membershipOfGenesis,
 } from '#evidence/members/membership.js';
+import { orderToBeSigned } from '#evidence/orders.js';
 import { hex } from '../../../support/evidence/random.js';
 import {
   Cluster,
@@ -21,8 +22,10 @@ import {
   eventsOf,
   factsOf,
   genesisOf,
+  keyOf,
   memberOf,
   runOf,
+  signLine,
   typesOf,
 } from '../../../support/state-machine/cluster.js';
 
@@ -527,6 +530,7 @@ test('a verifier does not follow membership orders that were refused or wrongly 
   const elsewhere = cluster.signed('ada', addNode('x9'), { cluster: 'other.test' });
   const unreadable = cluster.signed('ada', { command: 'raiseVersion', version: 2 });
   const note = cluster.checkpointBy(['n1', 'n2', 'n3']);
+  const byEd25519 = signLine(keyOf('ada'), orderToBeSigned(step.order.statement));
   const stories: readonly (readonly [string, Parameters<typeof followMembership>[0], RegExp])[] = [
     ['never attested', [step, { order: stray, note }], /its checkpoint does not hold \(otherMembership\)/],
     ['in place of the one that was', [{ order: stray, note: step.note }], /otherMembership/],
@@ -540,7 +544,7 @@ test('a verifier does not follow membership orders that were refused or wrongly 
     ],
     [
       'a weak algorithm',
-      [{ ...step, order: { ...step.order, algorithm: 'ed25519' } }],
+      [{ ...step, order: { ...step.order, algorithm: 'ed25519', signature: byEd25519 } }],
       /signature of ada is wrong/,
     ],
     ['twice', [step, step], /NAME|name or a key/],

@@ -378,6 +378,16 @@ export const confirmedStories: Readonly<Record<string, ConfirmedStory>> = {
       reportWrongClock(scene.pass(30).tsa);
     },
   ],
+  'it was listed as plain, and then as confirmed': [
+    'yes',
+    'recorded',
+    CONFIRMED,
+    (scene) => {
+      scene.recording().pass(-30).at(5).recordTokens([scene.token]);
+      scene.at(20).recordTokens([scene.token], 'confirmed');
+      scene.pass(30);
+    },
+  ],
   'it is confirmed, and the next audit failed': [
     'yes',
     'recorded',
