@@ -30,8 +30,8 @@ export const tokenFaults = {
     ja: 'タイムスタンプトークンの内容が、署名されたダイジェストと一致しません',
   },
   pdf: notAToken(
-    'the file is a PDF document, not a time-stamp token; to check the document and see the audits behind its time-stamps, run taactl check --details on the PDF',
-    'このファイルは PDF 文書であり、タイムスタンプトークンではありません。文書を検証し、タイムスタンプの根拠となる時刻監査を表示するには、この PDF に taactl check --details を実行してください',
+    'the file is a PDF document, not a time-stamp token; use taactl check, or extract the token (the /Contents of a document time-stamp), and give that',
+    'このファイルは PDF 文書であり、タイムスタンプトークンではありません。taactl check を使うか、トークン（文書タイムスタンプの /Contents）を取り出して指定してください',
   ),
   cades: container('a CMS or CAdES signature', ' CMS（CAdES）署名'),
   zip: container('a ZIP archive, such as an ASiC container', ' ZIP アーカイブ（ASiC コンテナなど）'),
