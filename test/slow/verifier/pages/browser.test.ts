@@ -55,7 +55,7 @@ test('a browser verifies the golden evidence and a status from a disk, and sends
   await page.getByRole('button', { name: 'Start again' }).click();
   await chosen.setInputFiles(fixture('documents/printed-certificate.pdf'));
   await says('Type the fingerprint of the TAA');
-  await page.getByLabel('Fingerprint of the TAA').fill(PRINTED_FINGERPRINT);
+  await page.getByLabel('Fingerprint of the TAA', { exact: true }).fill(PRINTED_FINGERPRINT);
   await page.keyboard.press('Enter');
   await says('Compare the printed values');
   t.is(await page.locator('.good').count(), 0);
