@@ -2,8 +2,8 @@
 
 import test from 'ava';
 import { taiNs, type ClockReading } from '#base/time/types.js';
-import { admissionRefusal, clockRefusal } from '#node/core/sessions/admission.js';
-import { Cluster, MS, START, clusterId, keyOf } from '../../../../support/state-machine/cluster.js';
+import { admissionRefusal, clockRefusal, leapRefusal } from '#node/core/sessions/admission.js';
+import { Cluster, MS, S, START, clusterId, keyOf } from '../../../../support/state-machine/cluster.js';
 import { appoint, personKey, raised } from '../../../../support/state-machine/people-story.js';
 
 const caller = (role: string, name: string, spki: Uint8Array) => ({
@@ -23,6 +23,10 @@ test('a registered person connects only with the registered role and key; an unr
   ]) {
     t.is(admissionRefusal(stateMachine, other)?.reason, 'CREDENTIAL_NOT_REGISTERED', other.identity);
   }
+});
+
+test('a node is not mistaken for a person of the same name', (t) => {
+  t.is(admissionRefusal(new Cluster().stateMachine, caller('node', 'ada', keyOf('n1'))), null);
 });
 
 test('a suspension and a new key count from the moment that they are applied', (t) => {
@@ -101,4 +105,17 @@ test('a node measures only with a serving clock that is within the policy, and t
   for (const [what, change, reason] of rows) {
     t.is<unknown, unknown>(clockRefusal({ ...sound, ...change }, limit)?.reason, reason, what);
   }
+});
+
+test('no lease is given that could last across a midnight whose leap second is in doubt', (t) => {
+  const lease = 180n * S;
+  const endOfMonth = (BigInt(Date.UTC(2027, 6, 1) / 1000) + 37n) * S;
+  const reasonFor = (leap: ClockReading['leap'], before: bigint) => {
+    const now = taiNs(endOfMonth - before);
+    return leapRefusal({ leap, earliest: now, latest: now, taiMinusUtc: 37 } as ClockReading, lease)?.reason;
+  };
+  t.is(reasonFor('infoStale', lease + 2n * S), undefined);
+  t.is(reasonFor('infoStale', lease), 'LEAP_TABLE_STALE');
+  t.is(reasonFor('none', lease), undefined);
+  t.is(reasonFor('doubtful', 10n * lease), 'LEAP_TABLE_STALE');
 });

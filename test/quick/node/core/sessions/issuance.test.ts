@@ -4,8 +4,9 @@ import test from 'ava';
 import { Issuance } from '#node/core/sessions/issuance.js';
 import type { NodeCommands } from '#node/core/proposing/node-commands.js';
 import type { Environment, LogEvent } from '#node/core/environment.js';
-import { equalBytes } from '#base/bytes.js';
+import { concat, equalBytes } from '#base/bytes.js';
 import type { ClockReading } from '#base/time/types.js';
+import type { ConfirmBy } from '#state-machine/model.js';
 import {
   Cluster,
   MS,
@@ -19,9 +20,10 @@ import {
 
 const notYetValid = Uint8Array.of(9);
 
-/** Knows a certificate that begins after every measurement. */
+/** Knows a certificate that begins after every measurement. As in CMS, the signature also covers the issuing certificate. */
 const statements: typeof deps.statements = {
   ...deps.statements,
+  toBeSigned: (content, certificate) => concat([content, certificate]),
   validity: (certificate) => ({
     notBefore: equalBytes(certificate, notYetValid) ? Infinity : 0,
     notAfter: Infinity,
@@ -31,7 +33,7 @@ const statements: typeof deps.statements = {
 
 type Signed = (error: Error | null, signature?: Uint8Array) => void;
 
-/** Node n1 with one confirmed audit. Its key answers when the story says so. */
+/** Node n1 with one passed audit, which is confirmed unless the story says otherwise. Its key answers when the story says so. */
 class SigningNode {
   readonly cluster = new Cluster(genesisOf(), { ...deps, statements });
   readonly device = this.cluster.device('tsa1');
@@ -41,14 +43,25 @@ class SigningNode {
   readonly proposed: string[] = [];
   readonly logged: LogEvent[] = [];
   readonly issuance: Issuance;
+  mono = 0n;
+  requestsForRounds = 0;
 
-  constructor(clock: Partial<ClockReading> = {}, mayIssue = true) {
+  constructor(clock: Partial<ClockReading> = {}, { mayIssue = true, isConfirmed = true } = {}) {
     const { cluster, device } = this;
     cluster.measure('n1', factsOf(device, 'tsa1', 1, 3n * MS));
-    cluster.confirm(cluster.audit(device, 1));
-    const reading = { state: 'synchronised', peers: 'agree', epoch: 1, samples: 11, peerRounds: 4, ...clock };
+    if (isConfirmed) cluster.confirm(cluster.audit(device, 1));
+    const reading = {
+      state: 'synchronised',
+      peers: 'agree',
+      epoch: 1,
+      best: cluster.now,
+      samples: 10,
+      peerRounds: 4,
+      ...clock,
+    };
     const environment = {
-      clockReading: () => reading,
+      clockReading: () => ({ ...reading, mono: this.mono }),
+      requestPeerRounds: () => (this.requestsForRounds += 1),
       signer: { issue: (message: Uint8Array, done: Signed) => this.requests.push({ message, done }) },
       logger: { notify: (event: LogEvent) => this.logged.push(event) },
     } as unknown as Environment;
@@ -83,7 +96,9 @@ test('an audit that was voided while its certificate was being signed, or makes 
   const stop = ({ cluster, device }: SigningNode) =>
     cluster.order('olga', { command: 'stopClient', device, reason: 'drill' });
   const renew = (node: SigningNode) => node.renewIssuer(notYetValid);
+  const renewInTime = (node: SigningNode) => node.renewIssuer(Uint8Array.of(8));
   t.deepEqual(proposedAfter(nothing), ['issue']);
+  t.deepEqual(proposedAfter(renewInTime), [], 'the signature covers the old issuing certificate');
   t.deepEqual(proposedAfter(stop), []);
   t.deepEqual(proposedAfter(renew), [], 'a new issuing certificate does not cover the measurement');
 });
@@ -102,7 +117,7 @@ test('a node signs only while its clock serves uncontradicted time, and the node
     ['the clock is disrupted', new SigningNode({ state: 'disrupted' }), 0],
     ['a peer contradicts the clock', new SigningNode({ peers: 'disagree' }), 0],
     ['the addresses of the reference vote on the clock', new SigningNode({ isQuestioned: true }), 0],
-    ['the node may not issue', new SigningNode({}, false), 0],
+    ['the node may not issue', new SigningNode({}, { mayIssue: false }), 0],
   ];
   for (const [what, node, signatures] of rows) {
     node.issuance.advance();
@@ -127,4 +142,23 @@ test('a key that fails raises an alarm and issues nothing, and the next attempt 
     const logged = node.logged.map(({ severity, code }) => `${severity} ${code}`);
     t.deepEqual(logged, ['alarm SIGNING_FAILED', 'info SIGNING_FAILED'], what);
   }
+});
+
+test('a measurement that waits for the peers asks for more rounds every 100 ms, if rounds can still confirm it', (t) => {
+  /** How often the node has asked after 0, 99, 100, 199 and 200 ms. */
+  const requestsOf = (node: SigningNode, confirmBy: ConfirmBy = 'peers'): number[] => {
+    node.cluster.order('ada', { command: 'setClusterPolicy', basedOn: 1, change: { audit: {}, confirmBy } });
+    return [0n, 99n, 100n, 199n, 200n].map((ms) => {
+      node.mono = (1000n + ms) * MS;
+      node.issuance.advance();
+      return node.requestsForRounds;
+    });
+  };
+  const measured = (clock: Partial<ClockReading> = {}) => new SigningNode(clock, { isConfirmed: false });
+  const never = [0, 0, 0, 0, 0];
+  t.deepEqual(requestsOf(measured()), [0, 0, 1, 1, 2]);
+  t.deepEqual(requestsOf(measured(), 'reference'), never);
+  t.deepEqual(requestsOf(measured({ peers: 'disagree' })), never);
+  t.deepEqual(requestsOf(measured({ peerRounds: 6 })), never, 'two rounds have confirmed it');
+  t.deepEqual(requestsOf(new SigningNode()), never, 'the confirmation is on record');
 });
