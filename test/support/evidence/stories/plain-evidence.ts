@@ -51,8 +51,12 @@ export function afterRestrictions(restrictions: number): Pick<PassedAudit, 'stan
 export const BEFORE_6 = { number: null, standing: null } as const;
 export const BEFORE_8 = { number: null } as const;
 
-export const failure = (sequence: number, second: number) =>
-  ({ sequence, time: at(second), began: at(second), tokenAudit: null }) as Evidence['failures'][number];
+type Failure = Evidence['failures'][number];
+
+export function failure(sequence: number, second: number): Failure {
+  const facts: Partial<Failure> = { sequence, time: at(second), began: at(second), tokenAudit: null };
+  return facts as Failure;
+}
 
 export function restriction(
   kind: Restriction['kind'],
