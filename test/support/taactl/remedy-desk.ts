@@ -15,7 +15,7 @@ const COMMAND =
 
 export const commandsIn = (text: string): readonly string[] => text.match(COMMAND) ?? [];
 
-/** In the command lines of a desk, `./NAME` is a file in the desk's folder. */
+/** In the command lines of a desk, `./NAME` is a file in the desk's folder. A line with its own `--genesis` gets no connection. */
 export class RemedyDesk {
   readonly log: LongLog;
   readonly folder: string;
@@ -29,7 +29,7 @@ export class RemedyDesk {
     this.#t = t;
     this.log = new LongLog(version);
     this.folder = directoryFor(t, 'taa-remedy-');
-    this.values = { DEVICE: this.log.device, FILE: './a.tsr' };
+    this.values = { DEVICE: this.log.device, FILE: './a.tsr', DOCUMENT: './a.txt' };
   }
 
   /** From now on, commands reach a node that has the log as it is now. */
@@ -57,7 +57,8 @@ export class RemedyDesk {
       return stdout + stderr;
     }
     const isOffline = args[0] === 'cert' && args[1] !== 'get';
-    const { out, err } = await taactl([...args, ...(isOffline ? this.#genesis : this.#connection)]);
+    const settings = isOffline ? this.#genesis : this.#connection;
+    const { out, err } = await taactl([...args, ...(args.includes('--genesis') ? [] : settings)]);
     return out + err;
   }
 

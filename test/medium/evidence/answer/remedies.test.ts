@@ -53,6 +53,7 @@ interface Story {
 }
 
 const YES = /^Yes\b/;
+const YES_WITH_AUDITS = /Yes, by audits[^]*audit 2 was passed before/;
 const VERIFY_TOKEN = 'taactl cert verify NAME.bracket --token FILE';
 const tokenGetsYes = { shownBy: VERIFY_TOKEN, reaches: YES };
 const momentGetsYes = { shownBy: 'taactl cert verify NAME.bracket --at TIME', reaches: YES };
@@ -291,14 +292,20 @@ const stories: Readonly<Record<string, Story>> = {
       {
         says: /a proof file answers for tokens/,
         after: 'taactl cert verify ./a.txt.proof',
-        typed: giving('./a.txt'),
-        reaches: /Yes, by audits/,
+        reaches: YES_WITH_AUDITS,
       },
       {
         says: /the proof file is for another token/,
         after: 'taactl cert verify ./a.txt.proof --token ./foreign.tsr',
-        typed: giving('./foreign.txt'),
+        typed: ([command = '']) => [command.replace('DOCUMENT', './foreign.txt')],
         reaches: /No evidence/,
+      },
+      {
+        says: /Ask the TSA or its TAA for the proof file/,
+        after: 'taactl check ./b.txt --details --genesis ./genesis',
+        typed: giving('./b.txt'),
+        shownBy: 'taactl check ./b.txt --details --genesis ./genesis',
+        reaches: YES_WITH_AUDITS,
       },
       {
         says: /no: taactl cert verify does that/,
