@@ -5,6 +5,7 @@ import { concat } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { encode, explicit, octetString, oid } from '#base/der.js';
 import { readSignedData, readSignerInfo } from '#verifier/documents/signatures/signed-data.js';
+import { mlDsaOid, mlDsaUnit } from '../../../support/evidence/ml-dsa.js';
 import { replaced, rowsOf, tokenOver, type Files } from '../../../support/verifier/documents/documents.js';
 import { contract } from '../../../support/verifier/documents/pdf-edits.js';
 import {
@@ -16,6 +17,8 @@ import {
   attribute,
   bareTokenOver,
   contentAndCertificates,
+  emptySignature,
+  fillSignature,
   SIGNATURE_TIME_STAMP,
   signatureOf,
   signatureOver,
@@ -121,6 +124,24 @@ test('a stamped countersignature of another signature dates nothing', async (t) 
     await answersOf({ 'a.p7m': signatureOver(invoice, { isAttached: true, unsigned: () => [foreign] }) }),
     'altered',
   );
+});
+
+test('a signature with a hash function or a key that is not judged is not shown, and is not called altered', async (t) => {
+  const options = { isAttached: true, unsigned: withSignatureStamp };
+  const byUnknownHash = signatureOver(invoice, { ...options, hash: 'shake256', algorithm: '1.2.3' });
+  t.is(await answersOf({ 'a.p7m': byUnknownHash }), 'notShown');
+
+  const byUnknownKey = Buffer.from(signatureOver(invoice, options));
+  const keyAt = byUnknownKey.indexOf(mlDsaUnit('44').spki);
+  byUnknownKey.set(oid('2.16.840.1.101.3.4.3.99'), byUnknownKey.indexOf(oid(mlDsaOid('44')), keyAt));
+  t.is(await answersOf({ 'a.p7m': byUnknownKey }), 'notShown');
+});
+
+test('the signature of a PDF counts as detached if its content is empty', async (t) => {
+  const pdf = fillSignature(newPdf({ ...contract, 40: emptySignature }), (range) =>
+    signatureOf([signerOver(range, { unsigned: withSignatureStamp })], octetString(new Uint8Array(0))),
+  );
+  t.is(await answersOf({ 'a.pdf': pdf }), 'yes');
 });
 
 test('a document in nested segments is signed as a whole', async (t) => {
