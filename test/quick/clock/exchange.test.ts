@@ -1,7 +1,13 @@
-/** Whether a request without an answer has left the host, as the kernel tells it. */
+/** How a request ends: whether it has left the host, as the kernel tells it, and that its socket is closed. */
 
 import { execFileSync, spawnSync } from 'node:child_process';
+import { mock } from 'node:test';
 import test from 'ava';
+import { sendNtpRequest } from '#clock/exchange.js';
+import { unprotected } from '#clock/protection.js';
+import type { SocketEvents } from '#clock/request-socket.js';
+import { monoNs } from '#base/time/types.js';
+import { mockTimers } from '../../support/mock-timers.js';
 import { needs } from '../../support/needs.js';
 
 const IN_NAMESPACE = ['--user', '--map-root-user', '--net'];
@@ -29,3 +35,49 @@ isolatedTest('a request without a route counts as not sent, and one to a closed 
   ]);
   t.deepEqual(output.toString().trim().split('\n'), ['notSent', 'notSent', 'noAnswer']);
 });
+
+const WINDOW_MS = 1_000;
+
+interface Pending {
+  readonly events: SocketEvents;
+  readonly cancel: () => void;
+  /** The server copies the request's transmit time into the origin field of its response. */
+  readonly response: Uint8Array;
+}
+
+const receive = ({ events }: Pending, bytes: Uint8Array): void =>
+  events.onDatagram({ m1: monoNs(0n), m4: monoNs(1n), bytes });
+
+const endings: readonly [ending: string, end: (pending: Pending) => void, silences: number][] = [
+  ['its response', (pending) => receive(pending, pending.response), 0],
+  ['the end of its window', () => mock.timers.tick(WINDOW_MS), 1],
+  ['an error of the network', ({ events }) => events.onFailure(), 1],
+  ['its cancellation', ({ cancel }) => cancel(), 0],
+  [
+    'a flood of other datagrams',
+    (pending) => {
+      for (let left = 4; left > 0; left--) receive(pending, new Uint8Array(48));
+    },
+    1,
+  ],
+];
+
+for (const [ending, end, silences] of endings)
+  test.serial(`the socket of an NTP request is closed once after ${ending}`, (t) => {
+    mockTimers(t, { apis: ['setTimeout'] });
+    const counts = { closes: 0, silences: 0 };
+    const sent: Omit<Pending, 'cancel'>[] = [];
+    const cancel = sendNtpRequest(
+      { address: '127.0.0.1', family: 4, port: 123, protect: unprotected, windowMs: WINDOW_MS },
+      { onAnswer: () => undefined, onSilence: () => counts.silences++ },
+      (_to, packet, events) => {
+        sent.push({ events, response: Uint8Array.from(packet).copyWithin(24, 40, 48) });
+        return { wasSent: () => true, close: () => counts.closes++ };
+      },
+    );
+    for (const request of sent) end({ ...request, cancel });
+    t.deepEqual(counts, { closes: 1, silences });
+    mock.timers.tick(WINDOW_MS);
+    cancel();
+    t.deepEqual(counts, { closes: 1, silences });
+  });

@@ -18,3 +18,17 @@ test('a rate bound is proven only if it leaves room for later wander of the osci
     t.false(proof.proves(sign * (room + 10n), RHO_PPB));
   }
 });
+
+test('a rate is no longer proven by samples from long before the oscillator changed', (t) => {
+  const proof = new RateProof(15n * MINUTE);
+  const QUARTER = 15n * MINUTE;
+  const QUARTERS = 400n;
+  for (let quarter = 0n; quarter <= QUARTERS; quarter++)
+    proof.add(exactSample(quarter * QUARTER, NOVEMBER_2026));
+  t.true(proof.proves(0n, 15_000n));
+  // For the last hour the rate is 40 ppm, while its average over all 101 hours stays below 1 ppm.
+  for (let quarter = 1n; quarter <= 4n; quarter++)
+    proof.add(exactSample((QUARTERS + quarter) * QUARTER, NOVEMBER_2026 + (quarter * QUARTER) / 25_000n));
+  t.false(proof.proves(0n, 15_000n));
+  t.true(proof.proves(40_000n, 15_000n));
+});

@@ -19,6 +19,8 @@ export class AnchoredCluster {
   pace: number | undefined;
   /** Who asked which service. */
   readonly asked: (readonly [node: string, url: string])[] = [];
+  /** The connections that a node has got, and has not closed. */
+  openConnections = 0;
   onRequest: (node: SmallNode) => void = () => undefined;
 
   constructor() {
@@ -77,12 +79,13 @@ export class AnchoredCluster {
             behaviour === 'answers' ? unit : expired,
             reference.now() - 37n * S,
           );
-        later(() =>
+        later(() => {
+          this.openConnections += 1;
           done({
             exchange: (request, answered) => later(() => answered(respond(request))),
-            close: () => undefined,
-          }),
-        );
+            close: () => void (this.openConnections -= 1),
+          });
+        });
       },
     };
   }

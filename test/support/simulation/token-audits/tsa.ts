@@ -10,7 +10,12 @@ import { DerReader, encode, integer, oid, sequence, Tag, utf8String } from '#bas
 import { oids } from '#base/oids.js';
 import { rejection } from '#lab/rfc3161/responder.js';
 import { encodeGenTime, signToken } from '#lab/rfc3161/token.js';
-import type { RequestProfile, TsaProblem, TsaTransport } from '#node/core/token-audits/transport.js';
+import type {
+  TsaConnection,
+  RequestProfile,
+  TsaProblem,
+  TsaTransport,
+} from '#node/core/token-audits/transport.js';
 import { NS_PER_S } from '#base/time/types.js';
 import { encodeUnits } from '#evidence/moment/units.js';
 import { simulatedSign } from '../environment/signatures.js';
@@ -82,6 +87,8 @@ export class SimulatedTokenTsa {
   /** Added to its clock. */
   stepped = 0n;
   requests = 0;
+  /** The connections that a node has got, and has not closed. */
+  readonly connections = new Set<TsaConnection>();
   /** Which unit answers the next request. */
   balancer = (): number => this.requests % this.#profile.units;
   /** It rejects requests that do not follow this. */
@@ -166,16 +173,21 @@ export class SimulatedTokenTsa {
           });
         });
     };
+    const open = (timeout: number): TsaConnection => {
+      const connection: TsaConnection = {
+        exchange: (request, answered) => exchange(request, timeout, answered),
+        close: () => void this.connections.delete(connection),
+      };
+      this.connections.add(connection);
+      return connection;
+    };
     return {
       connect: (_url, timeout, done) =>
         later(this.#latency(), () =>
           done(
             this.fault === 'down' && this.#meetFault() !== null
               ? { failure: 'TSA_UNREACHABLE', detail: 'connection refused' }
-              : {
-                  exchange: (request, answered) => exchange(request, Number(timeout), answered),
-                  close: () => undefined,
-                },
+              : open(Number(timeout)),
           ),
         ),
     };

@@ -6,7 +6,7 @@ import { MS } from '../../../../support/state-machine/cluster.js';
 import { Prng } from '../../../../support/simulation/prng.js';
 import { causes } from '../../../../support/simulation/token-audits/invariants.js';
 import { auditUntil, LoneAuditor } from '../../../../support/simulation/token-audits/single-audits.js';
-import type { TokenTsaProfile } from '../../../../support/simulation/token-audits/tsa.js';
+import { tsaFaults, type TokenTsaProfile } from '../../../../support/simulation/token-audits/tsa.js';
 
 const auditorOf = (profile: Partial<TokenTsaProfile> = {}): LoneAuditor =>
   new LoneAuditor(new Prng(1), { offsetMs: 0, driftPpm: 0, decimals: 0, latencyMs: 1, units: 1, ...profile });
@@ -120,4 +120,13 @@ test('an expired unit does not pass, and a valid one whose clock is beyond its v
     detail: 'the registered certificate of its unit is not valid now',
   });
   t.is(auditorOf({ offsetMs: 20 * 365 * 86_400_000 }).audit().judgement.verdict, 'fail');
+});
+
+test('an audit closes each of its connections, whatever the TSA does', (t) => {
+  const auditor = auditorOf();
+  for (const fault of [null, ...tsaFaults]) {
+    auditor.tsa.fault = fault;
+    auditor.audit();
+    t.is(auditor.tsa.connections.size, 0, fault ?? 'no fault');
+  }
 });

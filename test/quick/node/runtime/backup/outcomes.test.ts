@@ -1,12 +1,15 @@
 import { mkdirSync, readdirSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { mock } from 'node:test';
 import test, { type ExecutionContext } from 'ava';
 import { withOutcome } from '#node/runtime/backup/last-runs.js';
 import { BackupMonitor } from '#node/runtime/monitors/backups.js';
 import { layoutOf } from '#node/store/directory-files.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { taiNs } from '#base/time/types.js';
+import { until } from '../../../../support/cluster/until.js';
 import { directoryFor } from '../../../../support/directory-for.js';
+import { mockTimers } from '../../../../support/mock-timers.js';
 
 const START_MS = Date.UTC(2026, 2, 1);
 const HOUR_MS = 3_600_000;
@@ -26,6 +29,7 @@ function watchedBackups(t: ExecutionContext, recordedUntil: number | null = null
   });
   monitor.close();
   return {
+    dataDirectory,
     clock,
     logged,
     monitor,
@@ -83,6 +87,29 @@ test('a backup that has fallen silent counts as failed until another has ended w
   await succeed('local');
   t.is(await warnings(), '');
 });
+
+test.serial(
+  'a long backup renews its heartbeat again and again, and no longer once it has ended',
+  async (t) => {
+    const { dataDirectory, file, succeed, warnings } = watchedBackups(t);
+    const heartbeats = (): string[] =>
+      readdirSync(file('')).filter((name) => name.startsWith('local.running'));
+    mockTimers(t, { apis: ['setInterval'] });
+    await withOutcome(dataDirectory, 'local', async () => {
+      for (const beat of ['second', 'third']) {
+        for (const name of heartbeats()) utimesSync(file(name), 0, 0);
+        t.regex(await warnings(), /^BACKUP_FAILED/);
+        mock.timers.tick(10_000);
+        await until(`the ${beat} heartbeat`, async () => (await warnings()) === '', 30_000);
+      }
+      return { until: taiFromDate(START_MS) };
+    });
+    mock.timers.tick(10_000);
+    // A further heartbeat would be written sooner than this whole run.
+    await succeed('offsite');
+    t.deepEqual(heartbeats(), []);
+  },
+);
 
 test('a backup by hand does not hide that the unit has failed', async (t) => {
   const { file, succeed, warnings } = watchedBackups(t);
