@@ -90,6 +90,7 @@ const overview = {
     '# Check a time-stamped PDF\ntaactl check contract.pdf --genesis genesis',
     '# Replace a site\ntaactl node replace osaka answers/nagoya.member.yaml --reason "site lost"',
   ],
+  sharedFlagsLine: 'Run "taactl --help" for the shared flags, such as -o json.',
   exitCodes: {
     0: 'ok',
     1: 'failed',

@@ -10,6 +10,8 @@ export interface CommandHelp {
   readonly examples: readonly string[];
   /** Marks a command that never connects, and lists the connection flags that it reads nevertheless. */
   readonly offline?: readonly string[];
+  /** Marks a command that connects, and also needs the shared flag `--genesis`, above all to verify evidence. */
+  readonly readsGenesis?: true;
 }
 
 export interface OptionDescription {
@@ -42,6 +44,8 @@ export interface CommandDescription extends CommandHelp {
 
 export interface ProgramDescription extends CommandDescription {
   readonly name: string;
+  /** The line that stands for the shared flags in the help of a command. Without it, each command's help lists them. */
+  readonly sharedFlagsLine?: string;
   /** The meaning of each exit code. */
   readonly exitCodes: Readonly<Record<number, string>>;
 }
@@ -87,13 +91,16 @@ export const examplesOf = (command: CommandDescription): readonly string[] =>
     ? command.examples
     : command.commands.flatMap((inner) => examplesOf(inner).slice(0, 1));
 
-/** The command's own options, followed by the connection flags that it reads although it is offline. */
+/** The command's own options, followed by the shared flags that a reader would not expect it to read. */
 export const flagsOf = (
   program: CommandDescription,
   command: CommandDescription,
 ): readonly OptionDescription[] => [
   ...command.options.filter(({ heading }) => heading === undefined),
-  ...program.options.filter(({ name }) => command.offline?.includes(name)),
+  ...program.options.filter(
+    ({ name }) =>
+      command.offline?.includes(name) === true || (name === 'genesis' && command.readsGenesis === true),
+  ),
 ];
 
 /** For example `taactl client stop <device>`. */

@@ -62,24 +62,29 @@ function commandSections({ commands }: CommandDescription, width: number): reado
   );
 }
 
-/** A group connects if one of its commands does. */
-const connects = ({ offline, commands }: CommandDescription): boolean =>
-  commands.length === 0 ? offline === undefined : commands.some(connects);
+function sharedFlagSections(
+  program: ProgramDescription,
+  command: CommandDescription,
+  width: number,
+): readonly string[] {
+  if (command !== program && program.sharedFlagsLine !== undefined)
+    return [wrap(program.sharedFlagsLine, width).join('\n')];
+  const own = flagsOf(program, command);
+  const shared = program.options.filter(({ name }) => !own.some((one) => one.name === name));
+  return ['Connection flags', 'General flags'].flatMap((title) =>
+    flagSection(
+      title,
+      shared.filter(({ heading }) => heading === title),
+      width,
+    ),
+  );
+}
 
 /** @param words the help is that of the last command that they name, or of the program if they name none */
 export function helpText(program: ProgramDescription, words: readonly string[], columns = 0): string {
   const width = Math.min(columns || MAX_COLUMNS, MAX_COLUMNS);
   const command = commandNamed(program, words);
   const isGroup = command.commands.length > 0;
-  const own = flagsOf(program, command);
-  const shared = (title: string) =>
-    flagSection(
-      title,
-      program.options.filter(
-        ({ heading, name }) => heading === title && !own.some((one) => one.name === name),
-      ),
-      width,
-    );
   const paragraphs = [`${command.summary}.`, ...(command.details === undefined ? [] : [command.details])];
   const parts = [
     ...paragraphs.map((text) => wrap(text, width).join('\n')),
@@ -92,13 +97,12 @@ export function helpText(program: ProgramDescription, words: readonly string[], 
         width,
       ),
     ),
-    ...flagSection('Flags', own, width),
+    ...flagSection('Flags', flagsOf(program, command), width),
     ...section(
       'Examples',
       examplesOf(command).flatMap((example) => example.split('\n')),
     ),
-    ...(connects(command) ? shared('Connection flags') : []),
-    ...shared('General flags'),
+    ...sharedFlagSections(program, command, width),
     ...section('Exit codes', command === program ? twoColumns(Object.entries(program.exitCodes), width) : []),
     ...(isGroup
       ? [

@@ -82,20 +82,31 @@ test('the help of every command fits a terminal of 80 columns, except for its ex
     }
 });
 
-test("a command's help shows its own flags, then its examples, then the shared flags", async (t) => {
-  t.deepEqual((await helpOf('clients stop')).match(/^[A-Z ]+$/gm), [
-    'USAGE',
-    'ARGUMENTS',
-    'FLAGS',
-    'EXAMPLES',
-    'CONNECTION FLAGS',
-    'GENERAL FLAGS',
-  ]);
+test("a command's help shows its own flags, then its examples, then one line for the shared flags", async (t) => {
+  const help = await helpOf('clients stop');
+  t.deepEqual(help.match(/^[A-Z ]+$/gm), ['USAGE', 'ARGUMENTS', 'FLAGS', 'EXAMPLES']);
+  t.regex(help, /\n\nRun "taactl --help" for the shared flags, such as -o json.*\n$/);
+  t.notRegex(help, /--genesis|--passphrase-file/);
 });
 
-test('the help spells an alias with one dash', async (t) => {
-  const help = await helpOf('check');
+test('the overview lists the shared flags, and spells an alias with one dash', async (t) => {
+  const help = await helpOf('');
+  t.regex(help, /^CONNECTION FLAGS\n {2}--endpoints /m);
   t.regex(help, /^ {2}-o, --output /m);
+});
+
+test('the help of a command that verifies evidence, or whose example names a genesis, explains --genesis', async (t) => {
+  const program = await describeProgram();
+  const withExample = everyCommand(program)
+    .filter(({ commands, examples }) => commands.length === 0 && examples.join(' ').includes('--genesis '))
+    .map(({ words }) => words.join(' '));
+  const verifying = ['cert get', 'audit prove', 'report get', 'archive renew', 'recovery review', 'console'];
+  for (const line of [...withExample, ...verifying])
+    t.regex(helpText(program, line.split(' ')), /^ {2}--genesis /m, line);
+});
+
+test('the help of node list says that it tells whether a restart is safe', async (t) => {
+  t.regex(await helpOf('node'), /^ {2}list +.*safe to restart/m);
 });
 
 test('an offline command shows only the connection flags that it reads, and accepts the others', async (t) => {

@@ -19,6 +19,7 @@ export const exportCommand = command(
     summary: 'Export the whole log as plain files, with a description and a verifier',
     details: 'An earlier export in the directory is extended and repaired.',
     examples: ['taactl archive export /mnt/archive --genesis genesis'],
+    readsGenesis: true,
   },
   (sub) =>
     sub

@@ -54,6 +54,7 @@ export const renewCommand = command(
       'taactl archive renew /mnt/archive --tsa https://tsa.example.jp/tsr --tsa-roots roots.pem',
       'taactl archive renew /mnt/archive --tsa https://tsa.example.jp/tsr --tsa-roots roots.pem --every 30d',
     ],
+    readsGenesis: true,
   },
   (sub) =>
     sub

@@ -395,6 +395,7 @@ const prove = command(
   {
     summary: 'Print a proof that a record is in the published log (C2SP tlog-proof)',
     examples: ['taactl audit prove 1200 > 1200.tlog-proof'],
+    readsGenesis: true,
   },
   (sub) =>
     sub

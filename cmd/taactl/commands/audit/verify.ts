@@ -37,6 +37,7 @@ export const verifyCommand = command(
       'taactl audit verify --genesis genesis',
       'taactl audit verify --genesis genesis --data-dir /mnt/backup/taad',
     ],
+    readsGenesis: true,
   },
   (sub) =>
     sub

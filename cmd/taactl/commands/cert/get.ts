@@ -42,6 +42,7 @@ export const getCommand = command(
     summary: 'Fetch the evidence for one audit, a moment or a time-stamp token',
     details: "The evidence may be of any age. It comes with the TSA's current doubts file.",
     examples: ['taactl cert get tsa-1 7 --out audit-7', 'taactl cert get --token contract.tsr'],
+    readsGenesis: true,
   },
   (sub) =>
     sub

@@ -44,6 +44,7 @@ const show = command(
   {
     summary: 'Show a certificate, receipt, bracket or doubts file without verifying it',
     examples: ['taactl cert show audit-7.p7m'],
+    readsGenesis: true,
   },
   (sub) =>
     sub

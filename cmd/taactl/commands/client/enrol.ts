@@ -61,6 +61,7 @@ export const enrolCommand = command(
       'taactl client enrol tsa.csr --subscriber acme --authority ca --record-tokens --out tsa-1.enrolment',
       'taactl client enrol clock.csr --subscriber acme --authority ca --plain-clock --out clock-1.enrolment',
     ],
+    readsGenesis: true,
   },
   (sub) =>
     withDryRun(sub)

@@ -12,6 +12,7 @@ export const consoleCommand = command(
     summary: "Open the cluster's console in a browser on this machine",
     details: 'Orders that you give in the browser are confirmed in this terminal.',
     examples: ['taactl console', 'taactl console --port 8080 --no-open'],
+    readsGenesis: true,
   },
   (sub) =>
     sub

@@ -88,6 +88,7 @@ const verify = command(
   {
     summary: 'Verify the recorded coverage statements against the log',
     examples: ['taactl coverage verify --genesis genesis --since 2026-11'],
+    readsGenesis: true,
   },
   (sub) =>
     periodOptions(sub).option(

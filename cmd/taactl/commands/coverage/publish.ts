@@ -15,6 +15,7 @@ export const publishCommand = command(
     details:
       'Only TSAs that have opted in are published, and their hourly token lists only with a consent of their own. Run this command every few hours.',
     examples: ['taactl coverage publish --genesis genesis --out /var/www/taa/evidence'],
+    readsGenesis: true,
   },
   (sub) =>
     sub.option(

@@ -62,6 +62,7 @@ export const reviewCommand = command(
     summary: 'Review what is known about the records that a recovery lost',
     details: 'In a terminal, it goes on to confirm people and keys, and to release TSAs.',
     examples: ['taactl recovery review --receipts kept'],
+    readsGenesis: true,
   },
   (sub) =>
     sub.option('receipts', receipts).option('ask', {
@@ -102,6 +103,7 @@ export const reenterCommand = command(
     summary: 'Enter the lost reports of stolen keys and wrong clocks again',
     details: 'These are the reports that "taactl recovery review" lists.',
     examples: ['taactl recovery reenter --receipts kept'],
+    readsGenesis: true,
   },
   (sub) => sub.option('receipts', { ...receipts, demandOption: true }),
   (flags, session) =>
@@ -132,6 +134,7 @@ export const releaseCommand = command(
     examples: [
       'taactl recovery release tsa-1 tsa-2 --confirm "$REVIEW_CODE" --reason "reviewed with the subscriber"',
     ],
+    readsGenesis: true,
   },
   (sub) =>
     withDryRun(sub)

@@ -132,6 +132,7 @@ const get = command(
   {
     summary: 'Write a monthly report as PDF, HTML, CSV or CBOR',
     examples: ['taactl report get acme 2026-11 --format pdf'],
+    readsGenesis: true,
   },
   (sub) =>
     sub
@@ -206,6 +207,7 @@ const verify = command(
       'taactl report verify acme 2026-11',
       'taactl report verify acme 2026-11 --file report.cbor --receipt report.receipt --genesis genesis',
     ],
+    readsGenesis: true,
   },
   (sub) =>
     sub

@@ -93,6 +93,7 @@ export const exportFinalCommand = command(
     details:
       'Each subscriber gets a folder with the genesis and the final doubts of its TSAs. A TSA with public evidence also gets its evidence file, its page and its hourly token lists. If outside services have anchored different checkpoints, the folder has a copy for each service in anchored-by. A second folder, SUBSCRIBER.private, gets proof files for the recorded tokens that the public evidence does not answer for. Run the command again after a new doubt.',
     examples: ['taactl service export-final --genesis genesis --out final'],
+    readsGenesis: true,
   },
   (sub) =>
     sub

@@ -23,6 +23,7 @@ export const pageCommand = command(
     summary: 'Write the public status page for a web server',
     details: 'The status is signed and names no TSA. Run this command every few minutes.',
     examples: ['taactl service page --out /var/www/taa'],
+    readsGenesis: true,
   },
   (sub) =>
     sub
