@@ -1,8 +1,21 @@
-/** `taa-agent check`: prints one line for each finding. */
+/** `taa-agent check`: prints one line for each finding. On a terminal, a sentence that sums them up comes first. */
 
-import { checkConfigFile, checkHost, checkLog, checkOwnFiles, checkTokens } from '#agent/check.js';
+import {
+  checkConfigFile,
+  checkHost,
+  checkLog,
+  checkOwnFiles,
+  checkTokens,
+  serviceCode,
+} from '#agent/check.js';
 import type { AgentConfig } from '#agent/config.js';
+import { statusWords, type AgentFinding } from '#agent/core/status.js';
 import { safeText } from '#base/safe-text.js';
+import { columnsOf, isScreen } from '../shared/output/layout.js';
+import type { Sink } from '../shared/output/output.js';
+import { fitLines, wrapAdvice } from '../shared/output/prose.js';
+
+const LEVEL_WIDTH = 8;
 
 /** @returns the exit code */
 export async function check(config: AgentConfig): Promise<number> {
@@ -13,7 +26,31 @@ export async function check(config: AgentConfig): Promise<number> {
     ...(await checkTokens(config)),
     ...(await checkLog(config)),
   ];
-  for (const { level, code, message } of findings)
-    process.stdout.write(`${level.padEnd(8)}${code}: ${safeText(message)}\n`);
+  process.stdout.write(checkText(findings, config.plainClock, process.stdout));
   return findings.some(({ level }) => level === 'problem') ? 1 : 0;
+}
+
+export function checkText(findings: readonly AgentFinding[], isPlainClock: boolean, stdout: Sink): string {
+  const lines = findings.map(
+    ({ level, code, message }) => `${level.padEnd(LEVEL_WIDTH)}${code}: ${safeText(message)}`,
+  );
+  if (!isScreen(stdout, 'table')) return `${lines.join('\n')}\n`;
+  const columns = columnsOf(stdout, {});
+  const wrapped = lines.flatMap((line) => wrapAdvice(line, columns, ' '.repeat(LEVEL_WIDTH)));
+  return `${fitLines(openingOf(findings, isPlainClock), columns)}\n\n${wrapped.join('\n')}\n`;
+}
+
+/** Only the running agent's "ok" shows that the TSA may issue. The absence of problems does not. */
+function openingOf(findings: readonly AgentFinding[], isPlainClock: boolean): string {
+  const codesOf = (wanted: AgentFinding['level']): string =>
+    [...new Set(findings.filter(({ level }) => level === wanted).map(({ code }) => code))].join(', ');
+  if (codesOf('problem') !== '') return `Something needs attention: ${codesOf('problem')}.`;
+  const { open } = statusWords(isPlainClock);
+  const notes = codesOf('note');
+  const service = findings.find(({ code }) => code === serviceCode(isPlainClock));
+  if (service === undefined) return `No problem was found, but read the notes: ${notes}.`;
+  if (service.level !== 'ok') return `It is not known whether ${open}: the agent does not run.`;
+  return notes === ''
+    ? `All is well: ${open}.`
+    : `No problem was found, and ${open}, but read the notes: ${notes}.`;
 }

@@ -159,10 +159,13 @@ export async function checkTokens(config: AgentConfig): Promise<readonly AgentFi
   return [...ofFiles, ...ofAgent];
 }
 
+/** The code of the finding that says that all is well, or that no agent runs to tell. */
+export const serviceCode = (isPlainClock: boolean): string => (isPlainClock ? 'CLOCK' : 'TOKENS');
+
 /** Whether today's tokens would get a Yes, or a plain clock is certified, as the running agent sees it. */
 async function checkRunningAgent(config: AgentConfig): Promise<readonly AgentFinding[]> {
   const { directory, gate, probe, plainClock } = config;
-  const code = plainClock ? 'CLOCK' : 'TOKENS';
+  const code = serviceCode(plainClock);
   const question = plainClock ? 'the clock is certified' : 'tokens would get a Yes';
   try {
     // The files are listed before the agent is asked, because the agent deletes the file of a unit once that unit is registered.

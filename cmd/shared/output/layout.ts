@@ -1,4 +1,4 @@
-/** How wide the output for people may be. */
+/** How wide the output for people may be, and what a terminal shows that a pipe does not. */
 
 import type { OutputFormat, Sink } from './output.js';
 import { fitLines } from './prose.js';
@@ -11,6 +11,12 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 /** A serial line, or a terminal that nobody has sized, reports 0 columns, and is treated as a pipe. */
 export const isSized = ({ isTTY, columns = 0 }: Sink): boolean => isTTY === true && columns > 0;
+
+/**
+ * Whether a person reads the output on a terminal, and has not asked for everything with `-o wide`. Only such a screen opens with its
+ * answer and folds equal rows, because scripts rely on what a pipe gets.
+ */
+export const isScreen = (sink: Sink, format: OutputFormat): boolean => format === 'table' && isSized(sink);
 
 export function columnsOf(sink: Sink, environment: Environment): number {
   const asked = Number(environment['TAACTL_COLUMNS']);
@@ -26,7 +32,7 @@ export function renderFitted(
 ): string {
   if (format === 'wide') return render();
   const columns = columnsOf(stdout, environment);
-  return isSized(stdout)
+  return isScreen(stdout, format)
     ? fitLines(withMaxWidth(columns, render, true), columns)
     : withMaxWidth(columns, render);
 }

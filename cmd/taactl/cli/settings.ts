@@ -24,8 +24,8 @@ import {
 } from '../../shared/output/output.js';
 import { rememberNames } from './known-names.js';
 import { requireForSubscribers } from './subscriber-role.js';
-import { renderFitted } from '../../shared/output/layout.js';
-import { renderFields } from '../../shared/output/table.js';
+import { isScreen, renderFitted } from '../../shared/output/layout.js';
+import { printable, renderFields } from '../../shared/output/table.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { requiredString, optionalString } from '../../shared/options.js';
 import { expandHome } from '../../shared/typed-arguments.js';
@@ -117,6 +117,23 @@ export function print(session: Session, flags: GlobalFlags, value: Json, table: 
     printStreamed(stdout, flags.output, value, fitted);
   else printDocument(stdout, flags.output, value, () => `${fitted()}\n`);
 }
+
+interface AnswerText {
+  /** One sentence that answers the question of the command. It must never sound better than the rest, or than the exit code. */
+  readonly opening: () => string;
+  readonly rest: () => string;
+}
+
+/** Like `print`, but a screen opens with the answer. */
+export const printAnswer = (
+  session: Session,
+  flags: GlobalFlags,
+  value: Json,
+  { opening, rest }: AnswerText,
+): void =>
+  print(session, flags, value, () =>
+    isScreen(session.stdout, flags.output) ? `${printable(opening())}\n\n${rest()}` : rest(),
+  );
 
 /** Tells the person of something that does not end the command. */
 export const warnerOf =

@@ -8,7 +8,14 @@ import type { CommittedOrder, Details } from '#operations/operator/submit-order.
 import type { ClusterAccess, Connection } from '#operations/cluster-client/connection.js';
 import { lookUpDevice, isDeviceId, nameOf } from '#operations/cluster-client/device-lookup.js';
 import type { printPlanned } from './dry-run.js';
-import { print, withConnection, type GlobalFlags, type Session, warnerOf } from '../cli/settings.js';
+import {
+  print,
+  printAnswer,
+  withConnection,
+  type GlobalFlags,
+  type Session,
+  warnerOf,
+} from '../cli/settings.js';
 import { renderFields } from '../../shared/output/table.js';
 import { noteWaiting } from './waiting.js';
 import { requireVersion } from '#operations/cluster-client/answers.js';
@@ -37,6 +44,8 @@ export interface SubmitOptions {
     connected: ClusterAccess,
     leaf: number,
   ) => Promise<Readonly<Record<string, string>>>;
+  /** The sentence with which a terminal opens once the order has taken effect. The target is null if no node has told its name. */
+  readonly opening?: (target: Target | null) => string;
 }
 
 /** `device` is what the person typed, if the command takes a device. */
@@ -61,7 +70,7 @@ export async function submitConnected(
   session: Session,
   connected: ClusterAccess,
   built: Order,
-  { details = null, extraFields = [], fetchResults }: SubmitOptions = {},
+  { details = null, extraFields = [], fetchResults, opening }: SubmitOptions = {},
 ): Promise<void> {
   const { connection, credentials } = connected;
   const { order, target } = await resolveTarget(flags, session, connected, built);
@@ -85,6 +94,7 @@ export async function submitConnected(
     target: target ?? (await fetchTarget(connection, order)),
     said: isDone ? said : [],
     results: isDone && fetchResults ? await fetchResults(connected, committed.leaf) : {},
+    opening: isDone ? opening : undefined,
   });
   if (!isDone) await warnOfLiftingOrders(connection, session, order);
   const named = 'identity' in order ? order : target?.client;
@@ -145,13 +155,14 @@ function explained(error: unknown, order: Order, target: Target | null): unknown
 interface OrderResult extends TargetedOrder {
   readonly said: Fields;
   readonly results: Readonly<Record<string, string>>;
+  readonly opening: SubmitOptions['opening'];
 }
 
 function printCommitted(
   flags: GlobalFlags,
   session: Session,
   committed: CommittedOrder,
-  { order, target, said, results }: OrderResult,
+  { order, target, said, results, opening }: OrderResult,
 ): void {
   const waiting = noteWaiting(committed, session);
   const device = committed.device ?? deviceIn(order) ?? null;
@@ -168,7 +179,7 @@ function printCommitted(
     ...waiting?.json,
   };
   const isTargetSaid = said.some((field) => field.join(' ') === target?.text);
-  print(session, flags, document, () =>
+  const rest = (): string =>
     renderFields([
       ['command', order.command],
       ...(isTargetSaid ? [] : targetFields(target)),
@@ -179,8 +190,9 @@ function printCommitted(
       ['committed by', committed.node],
       ...(waiting?.fields ?? []),
       ...consequenceFields(consequences, waiting !== null),
-    ]),
-  );
+    ]);
+  if (opening === undefined) print(session, flags, document, rest);
+  else printAnswer(session, flags, document, { opening: () => opening(target), rest });
 }
 
 /** Runs instead of signing under --dry-run. */

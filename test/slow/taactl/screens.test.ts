@@ -3,23 +3,20 @@
  * With TAA_WRITE_SCREENS=1 this test writes them anew.
  */
 
-import { execFile } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify, stripVTControlCharacters } from 'node:util';
 import test from 'ava';
 import { NS_PER_MS } from '#base/time/types.js';
 import { LAB_POLICY, Laboratory } from '#lab/laboratory.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { widthOf } from '../../../cmd/shared/output/table.js';
-import { commandLine } from '../../support/cluster/command-line.js';
 import { TIMEOUT_MS, until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
+import { inTerminal, keptScreen } from '../../support/terminal.js';
 
 const COLUMNS = 80;
-const KEPT = join(findPackageRoot(), 'test/fixtures/screens');
 
-async function screenOf({ cluster: { files, ports } }: Laboratory, command: string): Promise<string> {
+function screenOf({ cluster: { files, ports } }: Laboratory, command: string): Promise<string> {
   const { certificate, key, authority } = files.administrator.files;
   const env = {
     PATH: process.env['PATH'],
@@ -32,12 +29,8 @@ async function screenOf({ cluster: { files, ports } }: Laboratory, command: stri
     TAACTL_KEY: key,
     TAACTL_GENESIS: files.genesisFile,
   };
-  const line = `stty cols ${COLUMNS}; "$NODE" "$PROGRAM" ${command}; echo "[exit code $?]"`;
-  const { stdout } = await promisify(execFile)('script', ['-qec', line, '/dev/null'], {
-    env,
-    cwd: files.plan.directory,
-  });
-  return stripVTControlCharacters(stdout).replaceAll('\r', '');
+  const line = `"$NODE" "$PROGRAM" ${command}; echo "[exit code $?]"`;
+  return inTerminal(line, { env, cwd: files.plan.directory, columns: COLUMNS });
 }
 
 test('every screen says its answer, and fits a terminal of 80 columns', async (t) => {
@@ -54,10 +47,11 @@ test('every screen says its answer, and fits a terminal of 80 columns', async (t
       if (!expected.test(screen)) throw new Error(`\n${screen}`);
       return true;
     });
-    const file = join(KEPT, `${name}.txt`);
-    const prompt = `$ taactl ${command}\n`;
-    if (process.env['TAA_WRITE_SCREENS'] === '1') writeFileSync(file, prompt + screen);
-    t.regex(readFileSync(file, 'utf8').replace(prompt, ''), expected, `${file} is out of date`);
+    t.regex(
+      keptScreen(name, `taactl ${command}`, screen),
+      expected,
+      `the kept screen ${name} is out of date`,
+    );
     // A terminal would break such a line inside a word.
     t.deepEqual(
       screen.split('\n').filter((line) => widthOf(line) > COLUMNS),
@@ -80,8 +74,32 @@ test('every screen says its answer, and fits a terminal of 80 columns', async (t
   const well = /^The service runs, and survives the loss of any one site\.\n.*1 of 1 may issue.*code 0/s;
   await shows('healthy-status', 'status', well);
   await shows('healthy-doctor', 'doctor', well);
-  await shows('healthy-node-list', 'node list', /^NODE .*LEADS +ACTIVE.*one site may fail +yes/s);
-  await shows('healthy-clock-status', 'clock status', /^NODE +STATE .*BOUND .*PEERS/);
+  await shows(
+    'healthy-node-list',
+    'node list',
+    /^It is safe to restart any one site\.\n\nNODE .*LEADS +ACTIVE.*one site may fail +yes/s,
+  );
+  await shows(
+    'healthy-clock-status',
+    'clock status',
+    /^The clocks of tokyo, osaka, fukuoka are synchronised, but no monitor answers\.\n\nNODE +STATE .*BOUND .*PEERS/,
+  );
+  await shows('healthy-client-show', 'client show tsa-honest', /^tsa-honest: May issue\.\n\ndevice /);
+  await shows(
+    'healthy-expiry',
+    'expiry',
+    /^Nothing with a known end is due for renewal; the next end is on .*\n\nKIND /,
+  );
+  await shows(
+    'laboratory-compliance-status',
+    'compliance status O8.2',
+    /^O8\.2: Not every criterion is green: 1 red and 0 amber, of 1\.\n\nO8\.2 .*code 1/s,
+  );
+  await shows(
+    'help-client-stop',
+    'client stop --help',
+    /\n\nRun "taactl --help" for the shared flags.*\n\[exit/,
+  );
   await shows('healthy-approval-list', 'approval list', /^ORDER .*\n\(none\)\n/);
   await shows(
     'check-one-file',
@@ -108,7 +126,16 @@ test('every screen says its answer, and fits a terminal of 80 columns', async (t
     /^The service runs, but not every TSA is in order\..*1 of 2 may issue/s,
   );
   await shows('failing-tsa-client-list', 'client list', failing);
-  await shows('failing-tsa-client-show', 'client show tsa-wrong', failing);
+  await shows(
+    'failing-tsa-client-show',
+    'client show tsa-wrong',
+    new RegExp(`^tsa-wrong: Failed\\.\n\n.*${failing.source}`, 's'),
+  );
+  await shows(
+    'failing-tsa-client-history',
+    'client history tsa-wrong',
+    /^FROM .*RESULT\n.* \d+ +\+\d+\.\d+ +failed\n/m,
+  );
   await shows('failing-tsa-audit-tail', 'audit tail', /found the clock of tsa-wrong \+\d+\sms/);
 
   await cluster.process('tokyo').kill();
@@ -127,16 +154,40 @@ test('every screen says its answer, and fits a terminal of 80 columns', async (t
     'doctor --language ja',
     /^サービスは稼働中ですが、あと 1 拠点を失うと停止します。.*tokyo が停止しています.*不合格です：tsa-wrong.*code 1/s,
   );
-  await shows('site-down-node-list', 'node list', /one site may fail +no/);
+  await shows(
+    'site-down-node-list',
+    'node list',
+    /^It is not safe to restart .*; not active: tokyo\..*one site may fail +no/s,
+  );
+  await shows(
+    'site-down-clock-status',
+    'clock status',
+    /^No answer: tokyo; synchronised: osaka, fukuoka; no monitor answers\.\n.*code 6/s,
+  );
+  await shows(
+    'site-down-clock-history',
+    'clock history --node osaka',
+    /\d+ comparisons until.*peerSilent \(tokyo\).*-o wide: every comparison/s,
+  );
   await shows(
     'site-down-audit-tail',
     'audit tail --type clockAnomaly -n 4',
     /gets no answer from the clock of tokyo\./,
   );
 
-  t.is((await commandLine(cluster)('client', 'stop', 'tsa-honest', '--reason', 'under repair')).code, 0);
+  await shows(
+    'stopped-tsa-client-stop',
+    'client stop tsa-honest --reason "under repair"',
+    /^tsa-honest is ordered to stop, and must not issue until it is released\.\n\ncommand .*code 0/s,
+  );
+  await shows('stopped-tsa-client-show', 'client show tsa-honest', /^tsa-honest: Stopped\.\n\ndevice /);
   await shows('stopped-tsa-client-list', 'client list', /taactl client release tsa-honest --reason TEXT\n/);
   await shows('stopped-tsa-incidents', 'register list --kind incident', /SINCE.*\(tsa-honest\)/s);
+  await shows(
+    'stopped-tsa-client-release',
+    'client release tsa-honest --reason repaired',
+    /^tsa-honest is released, and must pass an audit before it issues again\.\n\ncommand .*code 0/s,
+  );
 
   await cluster.process('osaka').kill();
   await shows(

@@ -30,6 +30,8 @@ import { printable, renderTable, type TableColumn } from '../../../shared/output
 import { command } from '../../cli/options.js';
 import { utc } from '#operations/operator/time-text.js';
 import { flag } from '../../../shared/options.js';
+import { isScreen } from '../../../shared/output/layout.js';
+import { runsOf, type AuditRun } from './audit-runs.js';
 
 const DOUBTS_UNKNOWN =
   'Not all doubts are known, so a certificate without a mark may be in doubt, too. The cluster knows them from state machine version 7 on, once earlier ones are entered (taactl doubt enter) and any recovery is reviewed.';
@@ -43,7 +45,8 @@ export const historyCommand = command(
   'history <device>',
   {
     summary: 'List the past audits of a TSA, with offset, limit and outcome',
-    details: 'By default it lists the last 24 hours.',
+    details:
+      'By default it lists the last 24 hours. On a terminal, consecutive audits with the same outcome share a row, and -o wide shows every audit.',
     examples: [
       'taactl client history tsa-1',
       'taactl client history tsa-1 --since 2026-11 --until 2026-11 --failed --csv',
@@ -78,7 +81,7 @@ export const historyCommand = command(
       () =>
         [
           `${printable(name)}${byToken ? ' (audited by token, without interlock)' : ''}: ${summaryOf(audits)}\nfrom ${readableLabel(utc(from))} to ${readableLabel(utc(to))} UTC\n`,
-          auditTable(audits),
+          auditTable(audits, isScreen(session.stdout, output)),
           ...(areDoubtsKnown ? [] : [`${DOUBTS_UNKNOWN}\n`]),
         ].join('\n'),
     );
@@ -203,9 +206,14 @@ const labelled = (row: AuditRow) => ({ best: instantOf(row), taiMinusUtc: row.ta
 /** Shortens `2026-12-31T23:59:60.123456789Z` to `2026-12-31 23:59:60`. */
 const readableLabel = (label: string): string => label.slice(0, 19).replace('T', ' ');
 
+const jstOf = (row: AuditRow): string => readableLabel(formatJstOf(labelled(row)));
+
+const shownReason = (audit: Audit): string =>
+  audit.doubts.map(({ id }) => `doubt ${id}`).join(', ') || reasonOf(audit);
+
 const columns: readonly TableColumn<Audit>[] = [
   { title: 'time (UTC)', detail: true, value: (row) => readableLabel(formatUtcOf(labelled(row))) },
-  { title: 'time (JST)', value: (row) => readableLabel(formatJstOf(labelled(row))) },
+  { title: 'time (JST)', value: jstOf },
   { title: 'result', value: shownResult },
   {
     title: 'TSA - UTC (ms)',
@@ -220,7 +228,7 @@ const columns: readonly TableColumn<Audit>[] = [
   { title: 'limit (ms)', detail: true, value: ({ limit }) => String(msOf(limit)), right: true },
   { title: 'audit', detail: true, value: ({ sequence }) => String(sequence), right: true },
   { title: 'node', detail: true, value: ({ node }) => node },
-  { title: 'reason', value: (row) => row.doubts.map(({ id }) => `doubt ${id}`).join(', ') || reasonOf(row) },
+  { title: 'reason', value: shownReason },
 ];
 
 const signedOrNone = (ns: bigint | undefined): string => (ns === undefined ? '-' : signedMs(ns));
@@ -229,15 +237,50 @@ const msText = (ns: bigint | undefined): string => (ns === undefined ? '-' : msO
 const doubtText = ({ id, since, until, reported, ...doubt }: Doubt): string =>
   `doubt ${id}: ${concernTitle({ kind: 'doubt', cause: causeCodeOf(doubt) }, 'en')}; from ${since === null ? 'an unknown time' : utc(since)} ${isOpenEnded({ until }) ? 'on' : `to ${utc(until)}`}, reported at ${utc(reported)}\n`;
 
+const outcomeOf = (audit: Audit): string =>
+  [shownResult(audit), shownReason(audit)].filter(Boolean).join(': ');
+
+/** The offset that is farthest from zero; undefined if no audit of the run measured one. */
+function worstOffset(run: AuditRun<Audit>): bigint | undefined {
+  const magnitude = (ns: bigint): bigint => (ns < 0n ? -ns : ns);
+  const offsets = run.flatMap((audit) => offsetOf(audit)?.offset ?? []);
+  return offsets.length === 0 ? undefined : offsets.reduce((a, b) => (magnitude(b) > magnitude(a) ? b : a));
+}
+
+function runTable(audits: readonly Audit[]): string {
+  const isOneYear = new Set(audits.map((audit) => jstOf(audit).slice(0, 4))).size === 1;
+  const timeColumn = (
+    title: string,
+    auditOf: (run: AuditRun<Audit>) => Audit,
+  ): TableColumn<AuditRun<Audit>> => ({
+    title,
+    value: (run) => jstOf(auditOf(run)),
+    // The line above the table names the year.
+    short: (run) => jstOf(auditOf(run)).slice(isOneYear ? 'YYYY-'.length : 0),
+  });
+  const table = renderTable<AuditRun<Audit>>(
+    [
+      timeColumn('from (JST)', ([first]) => first),
+      timeColumn('to (JST)', (run) => run.at(-1) ?? run[0]),
+      { title: 'audits', value: ({ length }) => String(length), right: true },
+      { title: 'worst (ms)', value: (run) => signedOrNone(worstOffset(run)), right: true },
+      { title: 'result', value: ([first]) => outcomeOf(first) },
+    ],
+    runsOf(audits, outcomeOf),
+  );
+  return `${table}(WORST: TSA - UTC at its largest. A pause ends a row. -o wide: every audit)\n`;
+}
+
 /** The table of audits, followed by the meaning of every reason and doubt in it. */
-function auditTable(audits: readonly Audit[]): string {
+function auditTable(audits: readonly Audit[], isFolded: boolean): string {
   if (audits.length === 0) return '';
   const reasons = [...new Set(audits.map(reasonOf))].filter(isErrorReason).sort();
   const meanings = [
     ...reasons.map((reason) => `${reason}: ${pastMeaningOf(reason)}\n`),
     ...[...new Set(audits.flatMap(({ doubts }) => doubts))].map(doubtText),
   ];
-  return [renderTable(columns, audits), ...(meanings.length === 0 ? [] : ['\n', ...meanings])].join('');
+  const table = isFolded ? runTable(audits) : renderTable(columns, audits);
+  return [table, ...(meanings.length === 0 ? [] : ['\n', ...meanings])].join('');
 }
 
 const csvOfAudits = (device: string, audits: readonly Audit[]): string =>

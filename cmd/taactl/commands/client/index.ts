@@ -9,6 +9,7 @@ import { readNamedFile } from '#platform/files/named-file.js';
 import type { Details } from '#operations/operator/submit-order.js';
 import { enrolCommand } from './enrol.js';
 import { keyCommands } from './keys.js';
+import { orderedClient, releaseOpening, stopOpening, type OrderedClient } from './openings.js';
 import { historyCommand } from './history.js';
 import { ntpKeysCommand } from './ntp-keys.js';
 import { listCommand, showCommand } from './list.js';
@@ -179,13 +180,19 @@ const order = (
   name: 'stop' | 'release' | 'deregister',
   orderName: 'stopClient' | 'releaseClient' | 'deregisterClient',
   help: CommandHelp,
+  sentence?: (client: OrderedClient) => string,
 ): Command =>
   command(
     `${name} <device>`,
     help,
     (sub) => withDryRun(sub).positional('device', deviceId).option('reason', publicReason),
     (flags, session) =>
-      submitOrder(flags, session, { command: orderName, device: flags.device, reason: flags.reason }),
+      submitOrder(
+        flags,
+        session,
+        { command: orderName, device: flags.device, reason: flags.reason },
+        sentence && { opening: (target) => sentence(orderedClient(flags.device, target?.client)) },
+      ),
   );
 
 export const clientCommands = group('client', 'Enrol, inspect, stop and retire TSAs and plain clocks', [
@@ -200,16 +207,26 @@ export const clientCommands = group('client', 'Enrol, inspect, stop and retire T
   ...unitCommands,
   ...tokenLogCommands,
   ntpKeysCommand,
-  order('stop', 'stopClient', {
-    summary: 'Stop a TSA from issuing time-stamps',
-    details:
-      'The stop lasts until "taactl client release" lifts it. Stopping a TSA that passed its last audit opens an incident. For a TSA that is gone for good, use "taactl client retire".',
-    examples: ['taactl client stop tsa-1 --reason "its clock is being checked"'],
-  }),
-  order('release', 'releaseClient', {
-    summary: 'Lift the stop order of a TSA',
-    examples: ['taactl client release tsa-1 --reason "its clock was repaired"'],
-  }),
+  order(
+    'stop',
+    'stopClient',
+    {
+      summary: 'Stop a TSA from issuing time-stamps',
+      details:
+        'The stop lasts until "taactl client release" lifts it. Stopping a TSA that passed its last audit opens an incident. For a TSA that is gone for good, use "taactl client retire".',
+      examples: ['taactl client stop tsa-1 --reason "its clock is being checked"'],
+    },
+    stopOpening,
+  ),
+  order(
+    'release',
+    'releaseClient',
+    {
+      summary: 'Lift the stop order of a TSA',
+      examples: ['taactl client release tsa-1 --reason "its clock was repaired"'],
+    },
+    releaseOpening,
+  ),
   retireCommand,
   order('deregister', 'deregisterClient', {
     summary: 'Undo the registration of a TSA that was never measured',

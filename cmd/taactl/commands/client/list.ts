@@ -18,7 +18,7 @@ import { troubleLine } from '../doctor/lines.js';
 import { jsonOf } from '../../cli/answers.js';
 import { nameOf, lookUpDevice } from '#operations/cluster-client/device-lookup.js';
 import type { Json } from '../../../shared/output/output.js';
-import { deviceId, print, withConnection, warnerOf, type Session } from '../../cli/settings.js';
+import { deviceId, print, printAnswer, withConnection, warnerOf, type Session } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
@@ -35,6 +35,7 @@ import { statedBasis, type Basis } from '#evidence/moment/basis.js';
 import { interlockChecks } from '#evidence/interlock-report.js';
 import { basisNames } from '#evidence/answer/basis-messages.js';
 import { safeText } from '#base/safe-text.js';
+import { showOpening } from './openings.js';
 
 /** A device with the nodes that have a session with it; each node only knows its own sessions. */
 export interface ListedClient extends Client__Output {
@@ -191,9 +192,14 @@ function stateOf({ judged, stopAcknowledged }: ClientWithState): string {
 }
 
 /** An ordered end can still be cancelled, so its date is shown until it has come. */
+function comingEndOf({ serviceEndTaiNs, now }: ClientWithState): string | null {
+  const end = taiNs(BigInt(serviceEndTaiNs));
+  return end > now ? utc(end).slice(0, 10) : null;
+}
+
 function stateWithEnd(client: ClientWithState): string {
-  const end = taiNs(BigInt(client.serviceEndTaiNs));
-  return end > client.now ? `${stateOf(client)}, ends ${utc(end).slice(0, 10)}` : stateOf(client);
+  const end = comingEndOf(client);
+  return end === null ? stateOf(client) : `${stateOf(client)}, ends ${end}`;
 }
 
 function auditAge({ judged: { auditAgeS }, lastSequence }: ClientWithState): string {
@@ -250,12 +256,17 @@ export const showCommand = command(
     withConnection(flags, session, async (connected) => {
       for (const client of await fetchClientsWithState(connected, flags.device, session)) {
         const units = (await fetchUnits(connected, client.units)).map((der) => unitOf(client, der));
-        print(
-          session,
-          flags,
-          { ...documentOf(client), timeStampingUnits: units },
-          () => clientFields(client, units) + adviceFor([client], connected),
-        );
+        const document = { ...documentOf(client), timeStampingUnits: units };
+        printAnswer(session, flags, document, {
+          opening: () =>
+            showOpening({
+              judged: client.judged,
+              stopAcknowledged: client.stopAcknowledged,
+              endsOn: comingEndOf(client),
+              isAccuracyDisproved: client.disprovedAccuracy !== null,
+            }),
+          rest: () => clientFields(client, units) + adviceFor([client], connected),
+        });
       }
     }),
 );

@@ -5,11 +5,13 @@ import type { Argv } from 'yargs';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import { posixLabel } from '#base/calendar.js';
-import type { ClockHistoryFact, Period } from '#operations/auditor/clock-charts/history.js';
+import type { ClockHistoryFact, ComparisonFact, Period } from '#operations/auditor/clock-charts/history.js';
 import { warnOfStaleLeapTable } from './answers.js';
+import { foldComparisons, type ComparisonRun } from './comparison-runs.js';
 import { formatPs } from '../../cli/durations.js';
 import { periodOf, startOf } from '../../cli/period.js';
 import { readDuration } from '#platform/files/written-duration.js';
+import { isScreen } from '../../../shared/output/layout.js';
 import type { Json } from '../../../shared/output/output.js';
 import { print, printFields, withConnection, type Session } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
@@ -44,7 +46,7 @@ export const historyCommand = command(
   {
     summary: 'List the recorded events of the clocks',
     details:
-      'The events are comparisons, state changes, anomalies, leap seconds, restarts and later corrections.',
+      'The events are comparisons, state changes, anomalies, leap seconds, restarts and later corrections. On a terminal, consecutive comparisons with one source share a row, and -o wide shows every comparison.',
     examples: [
       'taactl clock history --since 24h --node tokyo',
       'taactl clock history --since 2026-11-01 --until 2026-11-24',
@@ -69,7 +71,9 @@ export const historyCommand = command(
         toTaiNs: period.to.toString(),
         facts: facts.map(factJson),
       };
-      print(session, flags, document, () => factTable(facts));
+      print(session, flags, document, () =>
+        isScreen(session.stdout, flags.output) ? foldedFactTable(facts) : factTable(facts),
+      );
     }),
 );
 
@@ -182,21 +186,44 @@ export function factJson(fact: ClockHistoryFact): Json {
   };
 }
 
-export const factTable = (facts: readonly ClockHistoryFact[]): string =>
-  renderTable<ClockHistoryFact>(
+type HistoryRow = ClockHistoryFact | ComparisonRun;
+
+const firstOf = (row: HistoryRow): ClockHistoryFact => (row.kind === 'comparisons' ? row.facts[0] : row);
+
+export const factTable = (rows: readonly HistoryRow[]): string =>
+  renderTable<HistoryRow>(
     [
-      { title: 'leaf', detail: true, value: ({ leaf }) => String(leaf), right: true },
+      { title: 'leaf', detail: true, value: (row) => String(firstOf(row).leaf), right: true },
       {
         title: 'time (UTC)',
-        value: ({ time }) => utcOrNull(time)?.slice(0, 23) ?? 'not known',
-        short: ({ time }) => utcOrNull(time)?.slice(0, 19) ?? 'not known',
+        value: (row) => utcOrNull(firstOf(row).time)?.slice(0, 23) ?? 'not known',
+        short: (row) => utcOrNull(firstOf(row).time)?.slice(0, 19) ?? 'not known',
       },
-      { title: 'node', value: ({ node }) => node },
-      { title: 'what', value: factLabel },
-      { title: 'says', value: (fact) => `${formatDurationsInText(describeFact(fact))}${delayText(fact)}` },
+      { title: 'node', value: (row) => firstOf(row).node },
+      { title: 'what', value: (row) => factLabel(firstOf(row)) },
+      { title: 'says', value: (row) => (row.kind === 'comparisons' ? runText(row) : factText(row)) },
     ],
-    facts,
+    rows,
   );
+
+export function foldedFactTable(facts: readonly ClockHistoryFact[]): string {
+  const rows = foldComparisons(facts);
+  const hint =
+    rows.length < facts.length ? '(A pause or an event ends a row. -o wide: every comparison)\n' : '';
+  return factTable(rows) + hint;
+}
+
+const factText = (fact: ClockHistoryFact): string =>
+  `${formatDurationsInText(describeFact(fact))}${delayText(fact)}`;
+
+/** Shows the comparison with the largest offset, and the widest bound of the whole run. */
+function runText({ facts }: ComparisonRun): string {
+  const magnitude = ({ offsetNs }: ComparisonFact): bigint => (offsetNs < 0n ? -offsetNs : offsetNs);
+  const worst = facts.reduce((a, b) => (magnitude(b) > magnitude(a) ? b : a));
+  const { halfWidthNs } = facts.reduce((a, b) => ((b.halfWidthNs ?? -1n) > (a.halfWidthNs ?? -1n) ? b : a));
+  const until = utc((facts.at(-1) ?? facts[0]).time).slice(0, 19);
+  return `${facts.length} comparisons until ${until}, at worst ${factText({ ...worst, halfWidthNs, committed: null })}`;
+}
 
 function delayText({ delayed, committed, time }: ClockHistoryFact): string {
   if (!delayed) return '';

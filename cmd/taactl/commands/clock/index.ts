@@ -12,8 +12,9 @@ import { fetchClocks } from './answers.js';
 import { historyCommand, plotCommand } from './history.js';
 import { importCommand } from './import.js';
 import { leapCommand } from './leap.js';
+import { clockOpening } from './opening.js';
 import { releaseCommand } from './release.js';
-import { print, printFields, withConnection, type Session } from '../../cli/settings.js';
+import { print, printAnswer, printFields, withConnection, type Session } from '../../cli/settings.js';
 import { answerJson } from '../status/index.js';
 import { answerCell } from '../status/text.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
@@ -48,9 +49,12 @@ const status = command(
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const answers = await fetchClocks(connected, session);
-      print(session, flags, { nodes: answers.map(answerJson) }, () =>
-        connected.connection.isOfSubscriber ? subscriberClockTable(answers) : clockTable(answers),
-      );
+      const document = { nodes: answers.map(answerJson) };
+      printAnswer(session, flags, document, {
+        opening: () => clockOpening(answers),
+        rest: () =>
+          connected.connection.isOfSubscriber ? subscriberClockTable(answers) : clockTable(answers),
+      });
     }),
 );
 

@@ -16,6 +16,7 @@ import { renderFields } from '../../../shared/output/table.js';
 import { command, group } from '../../cli/options.js';
 import {
   print,
+  printAnswer,
   requireSetting,
   resolveFlags,
   type GlobalFlags,
@@ -112,17 +113,17 @@ const status = command(
   async (flags, session) => {
     const rows = flags.rows ?? [];
     const scheme = filterScheme(schemes[flags.scheme], rows);
-    const { detailsOf, overviewOf } = await import('./text.js');
+    const { detailsOf, openingOf, overviewOf } = await import('./text.js');
     const { withDeviceNames } = await import('#operations/auditor/compliance-source.js');
     const { jsonOf } = await import('#reporting/compliance/core/table-json.js');
     await withTable(flags, session, scheme, (table, { deviceNames }) => {
       const document = jsonOf(table);
-      print(session, flags, document, () =>
-        withDeviceNames(
-          (rows.length === 0 ? overviewOf : detailsOf)(table, terminalLanguage(flags, session)),
-          deviceNames,
-        ),
-      );
+      const textOf = rows.length === 0 ? overviewOf : detailsOf;
+      const chosen = terminalLanguage(flags, session);
+      printAnswer(session, flags, document, {
+        opening: () => openingOf(document.counts, rows, chosen),
+        rest: () => withDeviceNames(textOf(table, chosen), deviceNames),
+      });
       if (document.counts.red > 0) session.exitCode = exitCodes.failed;
     });
   },

@@ -15,6 +15,9 @@ const en = {
   andMore: (rows: string, count: number) => `${rows} and ${count} more`,
   counts: (scheme: string, green: number, amber: number, red: number) =>
     `${scheme}: ${green} green, ${amber} amber, ${red} red`,
+  notGreen: (all: number, red: number, amber: number) =>
+    `Not every criterion is green: ${red} red and ${amber} amber, of ${all}.`,
+  aboutRows: (rows: readonly string[], answer: string) => `${rows.join(', ')}: ${answer}`,
   laboratory: (cluster: string) => `${cluster} (a laboratory)`,
   asOf: (time: string) => `as of ${time}`,
   timeless: 'which has no time yet',
@@ -34,6 +37,8 @@ const ja: typeof en = {
   missingPapers: (count) => `${count} 件の文書が台帳に未登録です。一覧に記入して取り込んでください`,
   andMore: (rows, count) => `${rows} ほか ${count} 項目`,
   counts: (scheme, green, amber, red) => `${scheme}：緑 ${green}、黄 ${amber}、赤 ${red}`,
+  notGreen: (all, red, amber) => `緑でない基準があります。${all} 項目中、赤が ${red}、黄が ${amber} です。`,
+  aboutRows: (rows, answer) => `${rows.join('、')}：${answer}`,
   laboratory: (cluster) => `${cluster}（実験環境）`,
   asOf: (time) => `${time} 時点`,
   timeless: '時刻未確定',

@@ -80,6 +80,21 @@ function introductionOf({ laboratory }: Table, documents: number, language: Lang
   return [messages[language].legend, ...(documents > 1 ? [why.documentsWhy] : [])];
 }
 
+/**
+ * The sentence with which a terminal opens.
+ * @param typed the rows that the person has chosen; empty for all
+ */
+export function openingOf(
+  { green, amber, red }: Readonly<Record<Colour, number>>,
+  typed: readonly string[],
+  language: Language,
+): string {
+  const say = messages[language];
+  const answer =
+    red + amber === 0 ? registerMessages[language].allGreen : say.notGreen(green + amber + red, red, amber);
+  return typed.length === 0 ? answer : say.aboutRows(typed, answer);
+}
+
 export function overviewOf(table: Table, language: Language): string {
   const say = messages[language];
   const grid = renderTable<JudgedRow>(

@@ -1,12 +1,19 @@
 /** `taactl expiry`: everything that ends or fills up, and the cluster's two steps of the yearly renewal. */
 
 import { shellQuote } from '#base/safe-text.js';
-import { urgencyOf, type Expiry } from '#state-machine/expiry/expiry.js';
-import { capNamed, dateOf, lineBelowList, warningsOf } from '#state-machine/expiry/texts.js';
+import { urgencies, urgencyOf, type Expiry } from '#state-machine/expiry/expiry.js';
+import {
+  capNamed,
+  dateOf,
+  lineBelowList,
+  warningsOf,
+  type ExpiryWarning,
+} from '#state-machine/expiry/texts.js';
 import { hexOf } from '#base/bytes.js';
 import { posixLabel } from '#base/calendar.js';
 import { subjectOf } from '#platform/files/certificate-chain.js';
 import { exitCodes } from '#operations/cluster-client/errors.js';
+import { someNames } from '#operations/operator/doctor/tsa-names.js';
 import { refuseExisting, writeTogether } from '#operations/operator/new-files.js';
 import type { HolderCertificate } from '#operations/operator/renewal/certificates.js';
 import { fetchFreshExpiries } from '#operations/operator/renewal/list.js';
@@ -16,7 +23,14 @@ import { expandWildcards } from '#platform/files/wildcards.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command, named } from '../../cli/options.js';
-import { print, printFields, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+import {
+  print,
+  printAnswer,
+  printFields,
+  withConnection,
+  type GlobalFlags,
+  type Session,
+} from '../../cli/settings.js';
 
 function entryJson(entry: Expiry, now: number) {
   const { kind, name, device, source, key, used, limit } = entry;
@@ -41,12 +55,30 @@ function entryJson(entry: Expiry, now: number) {
 
 const day = (label: string | null): string => label?.slice(0, 10) ?? '-';
 
+const NOTHING_DUE = 'Nothing with a known end is due for renewal';
+
+/** The most urgent warning, or else the next end. */
+function openingOf(due: readonly ExpiryWarning[], entries: readonly ReturnType<typeof entryJson>[]): string {
+  const [worst] = due.toSorted((a, b) => urgencies.indexOf(b.urgency) - urgencies.indexOf(a.urgency));
+  if (worst !== undefined) {
+    const count = due.length === 1 ? '' : `; ${due.length} warnings follow the table`;
+    return `${worst.problem.en.replace(/^./, (first) => first.toUpperCase())}${count}.`;
+  }
+  const unknown = entries.filter(({ state }) => state === 'unknown').map(({ name }) => name);
+  if (unknown.length > 0) return `${NOTHING_DUE}, but no end is known for ${someNames(unknown)}.`;
+  const [next] = entries
+    .flatMap(({ state, until }) => (state === 'ok' && until !== null ? [until] : []))
+    .sort();
+  return next === undefined ? `${NOTHING_DUE}.` : `${NOTHING_DUE}; the next end is on ${day(next)}.`;
+}
+
 async function list(flags: GlobalFlags, session: Session): Promise<void> {
   const expiries = await withConnection(flags, session, ({ connection }) => fetchFreshExpiries(connection));
   const now = Date.now() / 1000;
   const entries = expiries.map((entry) => entryJson(entry, now));
-  const warnings = warningsOf(expiries, now).map(lineBelowList);
-  print(session, flags, { entries, warnings }, () => {
+  const due = warningsOf(expiries, now);
+  const warnings = due.map(lineBelowList);
+  const rest = (): string => {
     const shown = entries.filter(
       ({ kind, state }) => flags.output === 'wide' || kind !== 'cap' || state !== 'ok',
     );
@@ -71,10 +103,11 @@ async function list(flags: GlobalFlags, session: Session): Promise<void> {
     const roomy = entries.length - shown.length;
     const lines = [
       ...(roomy === 0 ? [] : [`${roomy} limits, such as the number of TSAs, have room; -o wide lists them.`]),
-      ...(warnings.length === 0 ? ['Nothing with a known end is due for renewal.'] : warnings),
+      ...(warnings.length === 0 ? [`${NOTHING_DUE}.`] : warnings),
     ];
     return `${table}\n${lines.join('\n')}\n`;
-  });
+  };
+  printAnswer(session, flags, { entries, warnings }, { opening: () => openingOf(due, entries), rest });
 }
 
 function writeCertificates(file: string, holders: readonly HolderCertificate[]): void {

@@ -6,7 +6,7 @@ import type { Language } from '#base/language.js';
 import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 import type { NodeStatus__Output } from '#platform/wire/gen/taa/v1/NodeStatus.js';
 import { jsonOf, yesNo } from '../../cli/answers.js';
-import { print, withConnection } from '../../cli/settings.js';
+import { printAnswer, withConnection } from '../../cli/settings.js';
 import { messages as doctorMessages } from '../doctor/messages.js';
 import { preferenceOf } from '../status/text.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
@@ -24,6 +24,8 @@ export const listCommand = command(
   'list',
   {
     summary: 'List the members, and say which sites are safe to restart or reboot',
+    details:
+      'Run it before each restart or reboot: the line "safe to restart" names the sites that must wait, and why.',
     examples: ['taactl node list'],
   },
   (sub) => sub,
@@ -59,12 +61,11 @@ export const listCommand = command(
           incarnation: incarnationOf(row),
         })),
       };
-      print(
-        session,
-        flags,
-        document,
-        () => `${nodeTable(nodes, document.leader)}\n${remarks(view, explainMissingLeader(view, answers))}`,
-      );
+      printAnswer(session, flags, document, {
+        opening: () => openingOf(view, nodes),
+        rest: () =>
+          `${nodeTable(nodes, document.leader)}\n${remarks(view, explainMissingLeader(view, answers))}`,
+      });
     }),
 );
 
@@ -110,6 +111,33 @@ export function memberRows(
 
 const incarnationOf = ({ incarnation }: Pick<MemberRow, 'incarnation'>): string =>
   hexOf(new Uint8Array(incarnation));
+
+/** Says first whether a restart is safe, and then what else is not in order. */
+function openingOf(view: GetStatusResponse__Output, nodes: readonly MemberRow[]): string {
+  if (!isLeader(view)) return `It is not known whether a restart is safe: ${whyUnknown(view)}.`;
+  const unsafe = [...new Set(obstaclesOf(view).map(({ site }) => site))];
+  const namesOf = (isMeant: (row: MemberRow) => boolean): readonly string[] =>
+    nodes.filter(isMeant).map(({ node }) => node);
+  const concerns: readonly (readonly [label: string, names: readonly string[]])[] = [
+    ['not active', namesOf(({ recentlyActive }) => recentlyActive === false)],
+    ['suspect log', namesOf(({ suspect }) => suspect === true)],
+    ['broken link', view.brokenLinks.map(({ from, to }) => `${from} to ${to}`)],
+    ['not reached by a TSA yet', untriedNodes(view)],
+  ];
+  const clauses = [
+    unsafe.length === 0
+      ? 'It is safe to restart any one site'
+      : `It is not safe to restart ${unsafe.join(' or ')}`,
+    ...concerns
+      .filter(([, names]) => names.length > 0)
+      .map(([label, names]) => `${label}: ${names.join(', ')}`),
+    ...(view.membershipPending || !view.membershipAttested ? ['a change of members is under way'] : []),
+  ];
+  return `${clauses.join('; ')}.`;
+}
+
+const whyUnknown = ({ leader }: GetStatusResponse__Output): string =>
+  leader === '' ? 'nobody leads' : 'the leader did not answer';
 
 function nodeTable(nodes: readonly MemberRow[], leader: string | null): string {
   const yesNoUnknown = (value: boolean | null): string => (value === null ? UNKNOWN : yesNo(value));
@@ -167,9 +195,8 @@ function changeOf(view: GetStatusResponse__Output): string {
 
 /** Only the leader knows which members are down. */
 export function survivalOf(view: GetStatusResponse__Output): string {
-  const { criticalSites, leader } = view;
-  if (!isLeader(view))
-    return leader === '' ? `${UNKNOWN}: nobody leads` : `${UNKNOWN}: the leader did not answer`;
+  const { criticalSites } = view;
+  if (!isLeader(view)) return `${UNKNOWN}: ${whyUnknown(view)}`;
   if (criticalSites.length > 0) return `no: the loss of ${criticalSites.join(' or ')} stops the service`;
   const untried = untriedNodes(view);
   return untried.length === 0

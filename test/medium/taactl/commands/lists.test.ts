@@ -2,32 +2,16 @@
 
 import test from 'ava';
 import { taiFromDate } from '#base/time/leap-table.js';
-import { runTaactl } from '../../../../cmd/taactl/program.js';
-import { widthOf } from '../../../../cmd/shared/output/table.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { optIn, publishedEvidence } from '../../../support/evidence/coverage.js';
 import { LongLog } from '../../../support/evidence/long-log.js';
+import { taactlOnScreen } from '../../../support/taactl/run.js';
 import { twoNodes } from '../../../support/taactl/two-nodes.js';
-
-const COLUMNS = 80;
 
 const at = (label: string) => taiFromDate(Date.parse(label));
 
-async function screenOf(...args: readonly string[]): Promise<readonly string[]> {
-  let out = '';
-  await runTaactl(
-    { arguments: args, version: '0.0.0-test' },
-    {
-      stdout: { isTTY: true, columns: COLUMNS, write: (text: string) => (out += text) },
-      stderr: { write: () => undefined },
-      environment: { HOME: '/nonexistent' },
-      interrupted: () => new AbortController().signal,
-    },
-  );
-  const lines = out.split('\n');
-  if (lines.some((line) => widthOf(line) > COLUMNS)) throw new Error(`too wide:\n${out}`);
-  return lines;
-}
+const screenOf = async (...args: readonly string[]): Promise<readonly string[]> =>
+  (await taactlOnScreen(args)).out.split('\n');
 
 test.serial('service list keeps the state and both dates of an interruption in its row', async (t) => {
   const { first, flags } = await twoNodes(t);

@@ -1,0 +1,84 @@
+/** The sentence with which `taactl clock status` opens on a terminal. */
+
+import { formatMs } from '#base/time/duration-text.js';
+import { enumLabel } from '#operations/cluster-client/answers.js';
+import { boundOf, type ClockAnswer } from '#operations/cluster-client/clocks.js';
+import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
+import { clockStateNames } from '#reporting/diagnosis/clock-states.js';
+
+type Clock = GetClockResponse__Output;
+
+const SYNCHRONISED = 'synchronised';
+
+/** What the tables can hold against a clock, whatever its state. The worst comes first. */
+const faults: readonly (readonly [text: string, isTrueOf: (clock: Clock) => boolean])[] = [
+  ['the reference is wrong', ({ anomaly }) => anomaly === 'confirmed'],
+  ['the reference is suspected', ({ anomaly }) => anomaly === 'suspected'],
+  [
+    'a peer disagrees',
+    ({ peers, clockPeers }) =>
+      peers === 'disagree' || clockPeers.some(({ verdict }) => verdict === 'disagree'),
+  ],
+  ['a peer is silent', ({ clockPeers }) => clockPeers.some(({ silent }) => silent)],
+  [
+    'no majority of the peers confirms the time',
+    ({ peers, clockPeers }) => peers === 'unknown' && clockPeers.length > 0,
+  ],
+  ['the reference is silent', ({ carriedBy }) => carriedBy === 'standard' || carriedBy === 'oscillator'],
+  [
+    'the next leap second is in doubt',
+    ({ leap }) => ['infoStale', 'doubtful'].includes(enumLabel(leap) ?? ''),
+  ],
+  ['the leap-second list is not approved', ({ leapStatus }) => leapStatus?.approved === false],
+  [
+    'the frequency standard is not ready',
+    ({ standard }) => standard !== null && !['ready', 'carrying'].includes(standard.state),
+  ],
+  ['no monitor answers', ({ unmonitored }) => unmonitored],
+];
+
+const stateOf = (answer: ClockAnswer): string =>
+  'value' in answer ? (enumLabel(answer.value.state) ?? 'unknown') : 'no answer';
+
+const namesOf = (answers: readonly ClockAnswer[]): string => answers.map(({ node }) => node).join(', ');
+
+/** It names the nodes instead of saying "all", because `--endpoints` may name only some members. */
+export function clockOpening(answers: readonly ClockAnswer[]): string {
+  const absent = answers.filter((answer) => 'error' in answer).map(({ node }) => node);
+  // The sentence names a node that does not answer, so it need not add that the others miss this node too.
+  const answered = answers
+    .filter((answer) => 'value' in answer)
+    .map(({ node, value }) => ({
+      node,
+      value: {
+        ...value,
+        clockPeers: value.clockPeers.filter(({ name, silent }) => !(silent && absent.includes(name))),
+      },
+    }));
+  const faultClauses = faults.flatMap(([text, isTrueOf]) => {
+    const where = answered.filter(({ value }) => isTrueOf(value));
+    if (where.length === 0) return [];
+    return where.length === answered.length ? [text] : [`${text} at ${namesOf(where)}`];
+  });
+  const states = new Set(answers.map(stateOf));
+  if (states.size > 1 || !states.has(SYNCHRONISED))
+    return `${[...stateClauses(answers), ...faultClauses].join('; ')}.`;
+  const head =
+    answers.length === 1
+      ? `The clock of ${namesOf(answers)} is synchronised`
+      : `The clocks of ${namesOf(answers)} are synchronised`;
+  if (faultClauses.length > 0) return `${head}, but ${faultClauses.join('; ')}.`;
+  const bounds = answered.map(({ value }) => boundOf(value) ?? 0n);
+  return `${head}, within ±${formatMs(bounds.reduce((a, b) => (a > b ? a : b)))}.`;
+}
+
+/** For example `No answer: tokyo` and `synchronised: osaka, fukuoka`. The synchronised clocks come last. */
+function stateClauses(answers: readonly ClockAnswer[]): readonly string[] {
+  const states = [...new Set(answers.map(stateOf))];
+  states.sort((a, b) => Number(a === SYNCHRONISED) - Number(b === SYNCHRONISED));
+  return states.map((state, place) => {
+    const name = (clockStateNames.en[state] ?? state).toLowerCase();
+    const label = place === 0 ? name.replace(/^./, (first) => first.toUpperCase()) : name;
+    return `${label}: ${namesOf(answers.filter((answer) => stateOf(answer) === state))}`;
+  });
+}
