@@ -9,7 +9,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import test from 'ava';
+import test, { type ExecutionContext } from 'ava';
 import { SIGNER_NOT_REGISTERED, TIME_NOT_AVAILABLE, readResponse } from '#agent/core/tokens.js';
 import { fingerprintOf, readTokenState } from '#agent/tokens/files.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
@@ -22,8 +22,11 @@ import { pemOf } from '#sdk/tls.js';
 import { DAY, NS_PER_MS } from '#base/time/types.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { AgentProcess, agentProgram, post } from '../../support/agent/setup.js';
-import { commandLine } from '../../support/cluster/command-line.js';
+import { commandLine, connection } from '../../support/cluster/command-line.js';
 import { until } from '../../support/cluster/until.js';
+import { taactlOnScreen } from '../../support/taactl/run.js';
+import { inTerminal, keptScreen, linesNotShown } from '../../support/terminal.js';
+import { block, blocksOf } from '../../sites/support/guides.js';
 
 const readGuide = (name: string): string =>
   readFileSync(join(findPackageRoot(), 'docs/guides/tsa', name), 'utf8');
@@ -54,6 +57,21 @@ const agentCommand = (word: string, value?: string, text = guide, config = 'agen
     const args = [agentProgram, ...argumentsInGuide(`taa-agent ${word}`, value, text), '--config', config];
     execFile(process.execPath, args, { cwd: base }, (_error, out, err) => resolve(out + err));
   });
+
+/** What `taa-agent check` shows on a terminal, as the samples of the guides do. */
+const checkOnScreen = (config: string, columns = 100): Promise<string> =>
+  inTerminal(`"$NODE" "$AGENT" check --config ${config}; echo "[exit code $?]"`, {
+    cwd: base,
+    env: { NODE: process.execPath, AGENT: agentProgram, PATH: process.env['PATH'] },
+    columns,
+  });
+
+/** Waits for a screen of `taa-agent check`, and holds the kept one against the same pattern. */
+async function keepCheck(t: ExecutionContext, name: string, expected: RegExp): Promise<void> {
+  let screen = '';
+  await until(name, async () => expected.test((screen = await checkOnScreen('agent.yaml', 80))));
+  t.regex(keptScreen(name, 'taa-agent check', screen), expected, `the kept screen ${name} is out of date`);
+}
 
 async function operator(...args: string[]): Promise<string> {
   const { code, out, err } = await commandLine(cluster)(...args);
@@ -143,6 +161,13 @@ test.serial('a TSA that joins by the guide has its unit registered', async (t) =
   startAgent();
   await saveToken('first');
   await untilChecked(/^ok +TOKENS/m);
+  await keepCheck(t, 'healthy-agent-check', /^All is well: the TSA may issue\.\n\nok .*code 0/s);
+  // The names of the cluster and of chrony's file are this test's own.
+  const sample = block('tsa/joining.md', 'TSA_PORT', 'text').replaceAll(
+    /^ok +(CREDENTIAL|CHRONY_SLEW).*$/gm,
+    '…',
+  );
+  t.deepEqual(linesNotShown(sample, await checkOnScreen('agent.yaml')), []);
 });
 
 test.serial('a plain clock joins by the guide, is certified, and raises no alarm', async (t) => {
@@ -174,7 +199,18 @@ test.serial('a plain clock joins by the guide, is certified, and raises no alarm
     clock.events.filter(({ code }) => /LEASE|UNIT|OUTPUT/.test(code)),
     [],
   );
-  t.regex(await operator(...argumentsInGuide('taactl client history', '', plainClockGuide)), / passed +[-+]/);
+  const history = await taactlOnScreen(
+    [
+      ...argumentsInGuide('taactl client history', '', plainClockGuide),
+      ...connection(cluster.files.administrator, cluster.ports),
+    ],
+    100,
+  );
+  const samples = blocksOf(plainClockGuide, 'text').filter((sample) => /CLOCK:|WORST/.test(sample));
+  // The guide's clock has had several audits.
+  const screens = (await checkOnScreen('clock.yaml')) + history.out.replace('1 audit,', '1 audits,');
+  t.is(samples.length, 2);
+  t.deepEqual(linesNotShown(samples.join(''), screens), []);
   t.notRegex(await operator('client', 'show', 'clock-1'), /would not get a Yes/);
 
   // Whatever a node says, only the host's own setting opens an agent that has no lease.
@@ -241,6 +277,11 @@ test.serial('a unit that is used without notice is withheld, shown and reported'
   await agent.logged('SIGNER_UNREGISTERED');
   await until('the report', isReported);
   await untilChecked(/^problem SIGNER_UNREGISTERED/m);
+  await keepCheck(
+    t,
+    'wrong-signer-agent-check',
+    /^Something needs attention: .*SIGNER_UNREGISTERED.*code 1/s,
+  );
   t.regex(await get('/status'), /"level":"problem","code":"SIGNER_UNREGISTERED"/);
   t.regex(await get('/metrics'), /^taa_agent_finding\{code="SIGNER_UNREGISTERED",level="problem"\} 1$/m);
   await t.throwsAsync(operator('client', 'approve-unit', 'tsa-1', '0'.repeat(64)), {

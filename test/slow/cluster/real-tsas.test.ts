@@ -17,11 +17,12 @@ import { readMeasurementRecord, readCertificateRecord } from '#evidence/log/audi
 import { readSignedData } from '#evidence/certificate/cms.js';
 import { decodeStatement, type TimeAuditStatement } from '#verifier/index.js';
 import { AgentProcess, writeAgentFiles } from '../../support/agent/setup.js';
+import { block } from '../../sites/support/guides.js';
 import { commandLine, connection } from '../../support/cluster/command-line.js';
 import { until } from '../../support/cluster/until.js';
 import { needs } from '../../support/needs.js';
 import { hasOpenssl } from '../../support/openssl.js';
-import { runInShell, runnableBlocks } from '../../support/taactl/documents.js';
+import { runInShell, runInTerminal, runnableBlocks } from '../../support/taactl/documents.js';
 import {
   hasBouncyCastle,
   makeUnit,
@@ -109,7 +110,11 @@ async function auditAfter(name: string, time: number, outcome: string): Promise<
 }
 
 /** A shell in a new folder, with the administrator's settings, the unit's certificate and `TSA_URL`. */
-function shellFor(name: string, url: string, { certificate }: Unit = unit): (script: string) => string {
+function shellFor(
+  name: string,
+  url: string,
+  { certificate }: Unit = unit,
+): (script: string, run?: typeof runInShell) => string {
   const folder = join(directory, name);
   mkdirSync(folder);
   copyFileSync(certificate, join(folder, 'unit.pem'));
@@ -123,8 +128,8 @@ function shellFor(name: string, url: string, { certificate }: Unit = unit): (scr
     TSA_URL: url,
     no_proxy: '127.0.0.1',
   };
-  return (script) => {
-    const { code, out, err } = runInShell(script.replaceAll('appliance-1', name), folder, environment);
+  return (script, run = runInShell) => {
+    const { code, out, err } = run(script.replaceAll('appliance-1', name), folder, environment);
     if (code !== 0) throw new Error(`${script} ended with ${code}: ${out}${err}`);
     return out;
   };
@@ -152,7 +157,7 @@ async function followGuide(
     const before = passedAt;
     // A genTime in whole seconds stands for that whole second, so the audits around the token must keep clear of it.
     await until('the next second but one', () => Date.now() > before + 2_000);
-    shown += shell(`${status}${stamp}`);
+    shown += shell(`${status}${stamp}`, runInTerminal);
     passedAt = Date.parse((await auditAfter(name, Date.now() + 2_000, 'passed')).utc);
     // After inconclusive audits the two passes may be too far apart to vouch for this token, so another one is made.
     if (passedAt - before < VOUCHED_GAP_MS) break;
@@ -166,6 +171,8 @@ async function followGuide(
   const page = readFileSync(join(findPackageRoot(), 'docs', GUIDE), 'utf8');
   const outputs = [...page.matchAll(/```sh run\n[^`]*```\n\n```text\n([^`]*)```/g)];
   t.is(outputs.length, 3);
+  const [opening = ''] = block('token-audits.md', 'audited by token at', 'text').split('\n');
+  t.true(shown.includes(`${opening.replace('appliance-1', name)}\n`), shown);
   // The guide shows a terminal, where the answer comes first. A pipe gets that answer in a table.
   const documented = outputs.flatMap(([, text = '']) => labelsOf(text.replace(/^Provisional: .*/, '')));
   const seen = labelsOf(registered + shown + answer);

@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { scriptArguments, visibleText } from '../terminal.js';
 
 const root = join(import.meta.dirname, '../../../..');
 
@@ -23,10 +24,13 @@ export interface ScriptResult {
   readonly err: string;
 }
 
-export function runInShell(
-  script: string,
+type Environment = Readonly<Record<string, string>>;
+
+function spawnWithPrograms(
+  command: string,
+  args: readonly string[],
   directory: string,
-  environment: Readonly<Record<string, string>> = {},
+  environment: Environment,
 ): ScriptResult {
   const bin = join(directory, '.bin');
   mkdirSync(bin, { recursive: true });
@@ -38,11 +42,27 @@ export function runInShell(
     );
     chmodSync(path, 0o755);
   }
-  // With a socket as its input, bash takes itself for a remote shell and would read the machine's startup file.
-  const { status, stdout, stderr } = spawnSync('bash', ['--norc', '-euo', 'pipefail', '-c', script], {
+  const { status, stdout, stderr } = spawnSync(command, args, {
     cwd: directory,
     encoding: 'utf8',
     env: { ...process.env, HOME: directory, PATH: `${bin}:${process.env['PATH'] ?? ''}`, ...environment },
   });
   return { code: status, out: stdout, err: stderr };
+}
+
+/** With a socket as its input, bash takes itself for a remote shell and would read the machine's startup file. */
+const BASH_FLAGS = ['--norc', '-euo', 'pipefail', '-c'];
+
+export const runInShell = (script: string, directory: string, environment: Environment = {}): ScriptResult =>
+  spawnWithPrograms('bash', [...BASH_FLAGS, script], directory, environment);
+
+/** Like `runInShell`, but `out` is what a terminal shows, as the samples of the guides are. It includes standard error. */
+export function runInTerminal(
+  script: string,
+  directory: string,
+  environment: Environment = {},
+): ScriptResult {
+  const args = scriptArguments(`bash ${BASH_FLAGS.join(' ')} "$GUIDE_SCRIPT"`);
+  const result = spawnWithPrograms('script', args, directory, { ...environment, GUIDE_SCRIPT: script });
+  return { ...result, out: visibleText(result.out) };
 }

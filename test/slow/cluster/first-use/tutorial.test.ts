@@ -11,7 +11,7 @@ import { requestEnrolment } from '#sdk/index.js';
 import { block } from '../../../sites/support/guides.js';
 import { pullLever } from '../../../support/cluster/lab-console.js';
 import { until } from '../../../support/cluster/until.js';
-import { runInShell, runnableBlocks } from '../../../support/taactl/documents.js';
+import { runInShell, runInTerminal, runnableBlocks } from '../../../support/taactl/documents.js';
 import { taactlOnScreen } from '../../../support/taactl/run.js';
 
 const root = findPackageRoot();
@@ -45,8 +45,8 @@ test('the tutorial leads to a verified Yes, with the output that it shows', asyn
   await until('the sample invoice', () => printed.includes('sample-invoice.pdf'));
 
   const variables = /export TAACTL_.*/.exec(printed)?.[0] ?? '';
-  const online = runInShell([variables, ...blocks.slice(0, -2)].join('\n'), directory);
-  t.is(online.code, 0, online.err);
+  const online = runInTerminal([variables, ...blocks.slice(0, -2)].join('\n'), directory);
+  t.is(online.code, 0, online.out);
 
   // joining.md continues in this laboratory.
   const units = [createUnit('Unit 1').certificate];

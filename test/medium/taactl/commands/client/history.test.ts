@@ -2,16 +2,84 @@
 
 import test, { type ExecutionContext } from 'ava';
 import { taiFromDate } from '#base/time/leap-table.js';
+import { MINUTE, NS_PER_MS, taiNs } from '#base/time/types.js';
+import { NodeDoubtsBackend } from '#node/runtime/backends/doubts.js';
+import { block } from '../../../../sites/support/guides.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { LongLog } from '../../../../support/evidence/long-log.js';
-import { taactl } from '../../../../support/taactl/run.js';
+import { taactl, taactlOnScreen } from '../../../../support/taactl/run.js';
 import { twoNodes } from '../../../../support/taactl/two-nodes.js';
+import { linesNotShown } from '../../../../support/terminal.js';
 
 /** @returns the command line that lists every audit of the log's TSA */
 async function historyOf(t: ExecutionContext, log: LongLog): Promise<readonly string[]> {
-  const { auditor } = await log.listen(t, directoryFor(t));
+  const { auditor, backend } = await log.listen(t, directoryFor(t));
+  const core = { stateMachine: log.cluster.stateMachine, nodeCommands: { doubtRoot: () => undefined } };
+  backend.doubts.known = () => new NodeDoubtsBackend(core, backend.log).known();
   return ['client', 'history', log.device, '--since', '2000-01', '--until', '2099-12', ...auditor];
 }
+
+const WRONG = 700n * NS_PER_MS;
+
+/** The count, the worst offset and the result of each folded row. */
+async function foldedRows(args: readonly string[]): Promise<readonly string[]> {
+  const { out } = await taactlOnScreen(args);
+  const rows = out.matchAll(/^[\d-]+ [\d:]+ {2}[\d-]+ [\d:]+ +(.*)$/gm);
+  return [...rows].map(([, cells = '']) => cells.replaceAll(/ +/g, ' '));
+}
+
+test.serial(
+  'a terminal shows equal audits as one row, and -o wide and a pipe show every audit',
+  async (t) => {
+    const log = new LongLog();
+    log.audits(2, 3n * NS_PER_MS);
+    log.audits(1, -9n * NS_PER_MS);
+    log.audits(2, WRONG);
+    log.audits(1, NS_PER_MS);
+    const history = await historyOf(t, log);
+    t.deepEqual(await foldedRows(history), ['3 -9.000 passed', '2 +700.000 failed', '1 +1.000 passed']);
+    const [, , ...sample] = block('token-audits.md', 'WORST', 'text').split('\n');
+    t.deepEqual(linesNotShown(sample.join('\n'), (await taactlOnScreen(history, 100)).out), []);
+    const wide = await taactlOnScreen([...history, '-o', 'wide'], 1_000);
+    t.is(wide.out.match(/ (passed|failed) +[-+]/g)?.length, 6);
+    t.is(wide.out, (await taactl(history)).out);
+    const csv = [...history, '--csv'];
+    t.is((await taactlOnScreen(csv, 1_000)).out, (await taactl(csv)).out);
+  },
+);
+
+test.serial('a folded row of audits ends at a pause, so that "passed" hides no outage', async (t) => {
+  const log = new LongLog();
+  log.audits(2);
+  // The lease of three minutes bridges one missed audit, but not two.
+  log.wait(MINUTE);
+  log.audits(1);
+  log.wait(2n * MINUTE);
+  log.audits(2);
+  t.deepEqual(await foldedRows(await historyOf(t, log)), ['3 0.000 passed', '2 0.000 passed']);
+});
+
+test.serial('a folded row of audits ends at a doubt', async (t) => {
+  const log = new LongLog();
+  log.audits(2);
+  const since = taiNs(log.cluster.now);
+  log.audits(2);
+  log.order({ command: 'addDoubt', node: 'n1', since, until: taiNs(log.cluster.now), reason: 'found' });
+  log.audits(1);
+  t.regex(
+    (await foldedRows(await historyOf(t, log))).join(),
+    /^2 0.000 passed,2 0.000 in doubt: doubt \d+,1 0.000 passed$/,
+  );
+});
+
+test.serial('--failed folds no failures across a passed audit that it leaves out', async (t) => {
+  const log = new LongLog();
+  log.audits(2, WRONG);
+  log.audits(1);
+  log.audits(1, WRONG);
+  const failed = [...(await historyOf(t, log)), '--failed'];
+  t.deepEqual(await foldedRows(failed), ['2 +700.000 failed', '1 +700.000 failed']);
+});
 
 test.serial('the history of a released TSA speaks of its stop in the past tense', async (t) => {
   const log = new LongLog();
@@ -19,7 +87,9 @@ test.serial('the history of a released TSA speaks of its stop in the past tense'
   log.audits(1);
   log.order({ command: 'releaseClient', device: log.device, reason: 'repaired' });
   log.audits(1);
-  const { out } = await taactl(await historyOf(t, log));
+  const history = await historyOf(t, log);
+  t.deepEqual(await foldedRows(history), ['1 0.000 inconclusive: CLIENT_STOPPED', '1 0.000 passed']);
+  const { out } = await taactl(history);
   t.regex(out, /: 2 audits, 1 passed, 1 inconclusive\n/);
   t.regex(out, /^CLIENT_STOPPED: A stop order stood against this device at that time\.$/m);
 });

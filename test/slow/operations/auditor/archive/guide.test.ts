@@ -1,15 +1,15 @@
 /** The commands of docs/guides/audit/archiving.md, as written, with a running cluster and an outside time-stamping service. */
 
-import { execFile } from 'node:child_process';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import test from 'ava';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { startTimeStampServer } from '#lab/rfc3161/server.js';
 import { encodePem } from '#platform/pki/pem.js';
+import { block } from '../../../../sites/support/guides.js';
+import { inTerminal, linesNotShown } from '../../../../support/terminal.js';
 import { commandLine, connection } from '../../../../support/cluster/command-line.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { needs } from '../../../../support/needs.js';
@@ -65,8 +65,12 @@ import { hasPython, withoutPython } from '../../../../support/evidence/second-ve
       TSA_URL: service.url,
       AUDIT_NUMBER: String(sequence),
     };
-    const { stdout } = await promisify(execFile)('bash', ['-euc', script], { cwd: directory, env });
+    const stdout = await inTerminal('bash -euc "$GUIDE_SCRIPT"', {
+      cwd: directory,
+      env: { ...env, GUIDE_SCRIPT: script },
+    });
     t.log(stdout);
+    t.deepEqual(linesNotShown(block('audit/archiving.md', 'WORST', 'text'), stdout), []);
     t.regex(stdout, /"verdict": "intact".*"certificates": [1-9]/);
     t.regex(stdout, /first time-stamp +exports/);
 
