@@ -70,7 +70,9 @@ import { hasPython, withoutPython } from '../../../../support/evidence/second-ve
       env: { ...env, GUIDE_SCRIPT: script },
     });
     t.log(stdout);
-    t.deepEqual(linesNotShown(block('audit/archiving.md', 'WORST', 'text'), stdout), []);
+    // This cluster is too young for a daily list of doubts.
+    const sample = block('audit/archiving.md', 'WORST', 'text').replace(/^doubts file .*/m, '…');
+    t.deepEqual(linesNotShown(sample, stdout), []);
     t.regex(stdout, /"verdict": "intact".*"certificates": [1-9]/);
     t.regex(stdout, /first time-stamp +exports/);
 
