@@ -74,6 +74,7 @@ export const historyCommand = command(
       return;
     }
     const output = flags.json ? 'json' : flags.output;
+    const isOneYear = utc(from).slice(0, 4) === utc(to).slice(0, 4);
     print(
       session,
       { ...flags, output },
@@ -81,7 +82,10 @@ export const historyCommand = command(
       () =>
         [
           `${printable(name)}${byToken ? ' (audited by token, without interlock)' : ''}: ${summaryOf(audits)}\nfrom ${readableLabel(utc(from))} to ${readableLabel(utc(to))} UTC\n`,
-          auditTable(audits, isScreen(session.stdout, output)),
+          withMeanings(
+            audits,
+            isScreen(session.stdout, output) ? runTable(audits, isOneYear) : renderTable(columns, audits),
+          ),
           ...(areDoubtsKnown ? [] : [`${DOUBTS_UNKNOWN}\n`]),
         ].join('\n'),
     );
@@ -247,15 +251,14 @@ function worstOffset(run: AuditRun<Audit>): bigint | undefined {
   return offsets.length === 0 ? undefined : offsets.reduce((a, b) => (magnitude(b) > magnitude(a) ? b : a));
 }
 
-function runTable(audits: readonly Audit[]): string {
-  const isOneYear = new Set(audits.map((audit) => jstOf(audit).slice(0, 4))).size === 1;
+/** @param isOneYear whether the period above the table lies within one year, which a narrow table may then leave out */
+function runTable(audits: readonly Audit[], isOneYear: boolean): string {
   const timeColumn = (
     title: string,
     auditOf: (run: AuditRun<Audit>) => Audit,
   ): TableColumn<AuditRun<Audit>> => ({
     title,
     value: (run) => jstOf(auditOf(run)),
-    // The line above the table names the year.
     short: (run) => jstOf(auditOf(run)).slice(isOneYear ? 'YYYY-'.length : 0),
   });
   const table = renderTable<AuditRun<Audit>>(
@@ -272,14 +275,13 @@ function runTable(audits: readonly Audit[]): string {
 }
 
 /** The table of audits, followed by the meaning of every reason and doubt in it. */
-function auditTable(audits: readonly Audit[], isFolded: boolean): string {
+function withMeanings(audits: readonly Audit[], table: string): string {
   if (audits.length === 0) return '';
   const reasons = [...new Set(audits.map(reasonOf))].filter(isErrorReason).sort();
   const meanings = [
     ...reasons.map((reason) => `${reason}: ${pastMeaningOf(reason)}\n`),
     ...[...new Set(audits.flatMap(({ doubts }) => doubts))].map(doubtText),
   ];
-  const table = isFolded ? runTable(audits) : renderTable(columns, audits);
   return [table, ...(meanings.length === 0 ? [] : ['\n', ...meanings])].join('');
 }
 

@@ -4,6 +4,7 @@ import test, { type ExecutionContext } from 'ava';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { MINUTE, NS_PER_MS, taiNs } from '#base/time/types.js';
 import { NodeDoubtsBackend } from '#node/runtime/backends/doubts.js';
+import { utc } from '#operations/operator/time-text.js';
 import { block } from '../../../../sites/support/guides.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { LongLog } from '../../../../support/evidence/long-log.js';
@@ -23,7 +24,7 @@ const WRONG = 700n * NS_PER_MS;
 
 /** The count, the worst offset and the result of each folded row. */
 async function foldedRows(args: readonly string[]): Promise<readonly string[]> {
-  const { out } = await taactlOnScreen(args);
+  const { out } = await taactlOnScreen(args, 100);
   const rows = out.matchAll(/^[\d-]+ [\d:]+ {2}[\d-]+ [\d:]+ +(.*)$/gm);
   return [...rows].map(([, cells = '']) => cells.replaceAll(/ +/g, ' '));
 }
@@ -92,6 +93,17 @@ test.serial('the history of a released TSA speaks of its stop in the past tense'
   const { out } = await taactl(history);
   t.regex(out, /: 2 audits, 1 passed, 1 inconclusive\n/);
   t.regex(out, /^CLIENT_STOPPED: A stop order stood against this device at that time\.$/m);
+});
+
+test.serial('a narrow terminal leaves out the year of an audit only if the period tells it', async (t) => {
+  const log = new LongLog();
+  log.order({ command: 'stopClient', device: log.device, reason: 'maintenance' });
+  log.audits(1);
+  const history = await historyOf(t, log);
+  const month = utc(taiNs(log.cluster.now)).slice(0, 7);
+  const ofMonth = history.map((word) => (['2000-01', '2099-12'].includes(word) ? month : word));
+  t.regex((await taactlOnScreen(ofMonth)).out, /^\d\d-\d\d [\d:]{8} .* inconclusive: CLIENT_STOPPED$/m);
+  t.regex((await taactlOnScreen(history)).out, /^\d{4}-\d\d-\d\d [\d:]{8} /m);
 });
 
 test.serial('client history reaches to the end of a log that is ahead of this computer', async (t) => {
