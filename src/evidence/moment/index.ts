@@ -39,6 +39,7 @@ import type { EvidenceRefusal, FailedAudit } from './evidence.js';
 import type { MomentFile } from './files.js';
 import { judgeGroup, type GroupMember } from './group.js';
 import type { IssuingAnswer } from './issuing.js';
+import { tokenFaults } from '../token/faults.js';
 import type { VerifiedTokenLists } from './list-file.js';
 import { readMakerFacts, readOneCase, type MomentContext } from './cases/read-cases.js';
 import { isConfirmed, type RecordAnswer } from './recording.js';
@@ -248,10 +249,17 @@ export function readMomentQuery(asked: Asked): MomentQuery | MomentQueryRefusal 
   const token = readToken(asked.token);
   if ('fault' in token) {
     const code = token.fault === 'altered' ? 'TOKEN_ALTERED' : 'TOKEN_UNREADABLE';
-    return { ok: false, codes: [code], message: token.en, messageJa: token.ja };
+    const { en, ja } = token === tokenFaults.pdf ? pdfAsToken : token;
+    return { ok: false, codes: [code], message: en, messageJa: ja };
   }
   return queryOfToken(token);
 }
+
+/** The text of the fault is sealed, because the state machine can record it. A person who asks about a PDF needs this advice instead. */
+const pdfAsToken = {
+  en: 'the file is a PDF document, not a time-stamp token; to check the document and see the audits behind its time-stamps, run taactl check --details on the PDF',
+  ja: 'このファイルは PDF 文書であり、タイムスタンプトークンではありません。文書を検証し、タイムスタンプの根拠となる時刻監査を表示するには、この PDF に taactl check --details を実行してください',
+};
 
 export const queryOfToken = (token: TimeStampToken): MomentQuery => ({
   when: { read: token.made, posixSeconds: BigInt(token.seconds), isLeapSecond: false },

@@ -90,7 +90,9 @@ export const verifyCommand = command(
 function ofFile(data: ProtectedData, trust: EvidenceTrust): Outcome {
   const judged = verifySingleFile(data, trust);
   const files = [...data.required.keys()];
-  const fields = [['files', `${files.join(', ')}; check their contents with taactl check or taactl cert verify`]] as const;
+  const fields = [
+    ['files', `${files.join(', ')}; check their contents with taactl check or taactl cert verify`],
+  ] as const;
   return { findings: judged.findings, evidence: [judged], audit: null, document: { files }, fields };
 }
 
