@@ -45,9 +45,10 @@ function month({ before = nothing, loss = (log) => log.idle(228, 232), after = n
   return log;
 }
 
-/** Without the advice about the doubt that a faulty clock causes. */
-const adviceOf = async (story: Story) =>
-  (await novemberPages(month(story))).advice.filter((advice) => !advice.startsWith('Check all documents'));
+/** A faulty clock also causes a doubt, which has advice of its own. */
+const isNotAboutDoubt = (advice: string): boolean => !advice.startsWith('Check all documents');
+
+const adviceOf = async (story: Story) => (await novemberPages(month(story))).advice.filter(isNotAboutDoubt);
 
 test('a loss without audits during an incident of the TAA’s clocks names that incident first', async (t) => {
   const story = { before: clockFails(222), after: closed(239) };
@@ -56,6 +57,21 @@ test('a loss without audits during an incident of the TAA’s clocks names that 
     (await novemberPages(month(story), 'ja')).advice.join(),
     /11月30日（UTC）に記録されたTAA側の時計の障害/,
   );
+});
+
+test('the incident also comes before the advice about a doubt, and about a longer loss that it cannot have caused', async (t) => {
+  const log = new LastHours();
+  log.audits(120, 122);
+  log.idle(124, 216);
+  log.audits(218, 221);
+  clockFails(222)(log);
+  log.audits(223, 225);
+  log.audits(226, 233, 500n);
+  log.audits(234, 240);
+  const { advice } = await novemberPages(log);
+  t.is(advice[0], CLOCK_INCIDENT);
+  t.deepEqual(advice.slice(1).filter(isNotAboutDoubt), [CHECK_HOST, CHECK_CLOCK]);
+  t.false(advice.every(isNotAboutDoubt));
 });
 
 test('a loss by inconclusive audits names an incident of the TAA’s clocks that is still open', async (t) => {

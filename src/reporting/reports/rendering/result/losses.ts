@@ -2,8 +2,7 @@
 
 import { max } from '#base/time/arithmetic.js';
 import { MINUTE } from '#base/time/types.js';
-import type { IncidentCause } from '#state-machine/register/kinds.js';
-import { unservedCauses, type DeviceReport, type ReportedConcern, type Span } from '../../core/format.js';
+import { unservedCauses, type DeviceReport, type Span } from '../../core/format.js';
 import { intersectSpans, subtractSpans, type Spans } from '../../core/spans.js';
 import type { RenderContext } from '../context.js';
 import { availabilityWithDrills, isDrillPeriod, type ShownCause } from '../drills.js';
@@ -117,7 +116,7 @@ function lossOfCause(
   cause: Cause,
   affected: readonly DeviceReport[],
   length: bigint,
-  shown: RenderContext,
+  { words }: RenderContext,
   phrases: Phrases,
 ): Loss {
   const { say } = phrases;
@@ -125,51 +124,14 @@ function lossOfCause(
   const withoutInterlock = affected.some((device) => device.withoutInterlock);
   // A TSA without an interlock goes on issuing, so it only misses its audits.
   const tell = withoutInterlock ? say.unaudited : say.unserved;
-  const why = cause === 'announced' || cause === 'resuming' ? say.causes[cause] : shown.words.causes[cause];
+  const why = cause === 'announced' || cause === 'resuming' ? say.causes[cause] : words.causes[cause];
   const isOwn = cause === 'noAudit' || cause === 'inconclusive' || cause === 'noToken' || cause === 'failed';
   return {
-    sentence: tell(who, lengthText(length, shown.words), why, affected.length > 1),
-    advice: [
-      ...clockIncidentAdvice(cause, affected, shown, phrases),
-      ...(isOwn ? [say.advice[cause](who)] : []),
-      ...(withoutInterlock ? [say.advice.gap] : []),
-    ],
+    sentence: tell(who, lengthText(length, words), why, affected.length > 1),
+    advice: [...(isOwn ? [say.advice[cause](who)] : []), ...(withoutInterlock ? [say.advice.gap] : [])],
     weight: affected.some((device) => weightOf(device) === 'fault') ? 'fault' : 'remark',
     length,
   };
-}
-
-const CLOCK_INCIDENT: IncidentCause = 'clockOutOfTolerance';
-
-/**
- * While the TAA's clocks fail, a sound TSA gets no audits, or inconclusive ones. An incident lasts until the staff close it, and so proves
- * no cause. The advice about the TSA therefore stays, and follows this advice.
- */
-function clockIncidentAdvice(
-  cause: Cause,
-  affected: readonly DeviceReport[],
-  { report }: RenderContext,
-  phrases: Phrases,
-): readonly string[] {
-  if (cause !== 'noAudit' && cause !== 'inconclusive') return [];
-  const { concerns, period: month } = report.content;
-  const overlaps = ({ since, reported, until }: ReportedConcern, { availability }: DeviceReport): boolean => {
-    const lasted = { from: since ?? reported, to: until ?? month.to };
-    return availability.periods.some(
-      (period) => period.cause === cause && intersectSpans(period, lasted) !== null,
-    );
-  };
-  const incidents = concerns
-    .filter(
-      (concern) => concern.kind === 'incident' && concern.cause === CLOCK_INCIDENT && !concern.withdrawn,
-    )
-    .filter((incident) => affected.some((device) => overlaps(incident, device)));
-  if (incidents.length === 0) return [];
-  const who = phrases.who(
-    affected.filter((device) => incidents.some((incident) => overlaps(incident, device))),
-  );
-  const when = phrases.days(incidents.map(({ reported }) => ({ from: reported, to: reported })));
-  return [phrases.say.advice.clockIncident(who, when)];
 }
 
 /** A report without availability shows a loss only by its gaps between certificates. */

@@ -6,6 +6,7 @@
 import type { RenderContext } from '../context.js';
 import { auditCount, countText } from '../figures.js';
 import type { ResultBox } from '../page.js';
+import { adviceAboutClockIncidents } from './clock-incidents.js';
 import { adviceAboutDoubts } from './doubted-documents.js';
 import { findingsOf } from './findings.js';
 import { Phrases } from './phrases.js';
@@ -22,6 +23,7 @@ export function resultBox(shown: RenderContext): ResultBox {
   const others = findings.filter((finding) => finding !== gravest);
   const unready = tsasToStart(shown);
   const advice = new Set([
+    ...adviceAboutClockIncidents(shown, phrases),
     ...opening.advice,
     ...adviceAboutDoubts(shown, phrases),
     ...others.flatMap((finding) => finding.advice),
