@@ -11,12 +11,12 @@ import { pagesOf } from '../reporting/reports/pages.js';
 
 export async function compareMonth(programs: Programs, seed: number, replay: string): Promise<Comparison> {
   const { log, facts } = generateMonth(seed);
-  const released = await readReport(programs.released, log.cluster.leaves);
   const current = await readReport(programs.current, log.cluster.leaves);
-  const hasWeights = programs.released.reports.findings !== null;
-  const fields = differingFields(released, current).filter(
-    (field) => hasWeights || !field.startsWith('weights'),
-  );
+  const ofRelease = await readReport(programs.released, log.cluster.leaves);
+  // A release without weights cannot differ in them.
+  const { weights, weightsWithoutLog } = programs.released.reports.findings === null ? current : ofRelease;
+  const released = { ...ofRelease, weights, weightsWithoutLog };
+  const fields = differingFields(released, current);
   const story = facts.story.join('; ');
   return {
     verdicts: [current.colour],
