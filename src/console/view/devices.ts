@@ -146,7 +146,7 @@ const advice = bilingual<Readonly<Record<ToldState, string>>>({
 type Step = Readonly<Record<Language | 'command', string>>;
 
 /** The commands for TAA staff: first one that only reads, and then perhaps one that changes something, with its condition. */
-type Steps = readonly [read?: Step | undefined, change?: Step];
+type Steps = readonly [read?: Step | undefined, change?: Step | undefined];
 
 const SHOW: Step = { en: '', ja: '状態の詳細を見る：', command: 'taactl client show DEVICE' };
 const HISTORY: Step = { en: '', ja: '時刻監査の履歴を見る：', command: 'taactl client history DEVICE' };
@@ -223,6 +223,8 @@ export interface AdviceFor {
   readonly name: string;
   /** The order that ends the state awaits approval. */
   readonly isRemedyWaiting?: boolean;
+  /** The advice stands below the output of `taactl client show`, and so need not send the reader there. */
+  readonly isBelowClientShow?: boolean;
 }
 
 function stepText(step: Step, language: Language, name: string): Child {
@@ -242,8 +244,9 @@ export function deviceAdvice(
   language: Language,
   reader: AdviceFor,
 ): Child {
-  const [read] = stateSteps[state];
-  const steps: Steps = reader.isRemedyWaiting === true ? [read, approve] : stateSteps[state];
+  const [read, change] = stateSteps[state];
+  const hasRead = reader.isBelowClientShow === true && read?.command === SHOW.command;
+  const steps: Steps = [hasRead ? undefined : read, reader.isRemedyWaiting === true ? approve : change];
   return [
     advice[language][state],
     state === 'failed' && kinds.map((kind) => afterFailure[language][kind]),

@@ -132,7 +132,7 @@ export const listCommand = command(
               { title: 'verdict', value: (row) => enumLabel(row.lastVerdict) ?? '-' },
             ],
             clients,
-          ) + adviceFor(clients, connected),
+          ) + adviceFor(clients, connected, 'list'),
       );
     }),
 );
@@ -208,9 +208,15 @@ function auditAge({ judged: { auditAgeS }, lastSequence }: ClientWithState): str
 }
 
 /** One paragraph of advice for each state in the list that needs attention. */
-const adviceFor = (clients: readonly ClientWithState[], { connection }: ClusterAccess): string =>
+const adviceFor = (
+  clients: readonly ClientWithState[],
+  { connection: { isOfSubscriber } }: ClusterAccess,
+  command: 'list' | 'show',
+): string =>
   troublesOf(clients.map(({ judged }) => judged))
-    .map((trouble) => `\n${troubleLine(trouble, connection.isOfSubscriber)}\n`)
+    .map(
+      (trouble) => `\n${troubleLine(trouble, { isOfSubscriber, isBelowClientShow: command === 'show' })}\n`,
+    )
     .concat(clients.map(noTokenNote))
     .concat(clients.filter(({ announcedUnits }) => announcedUnits.length > 0).map(announcementNote))
     .concat(clients.map(accuracyNote))
@@ -265,7 +271,7 @@ export const showCommand = command(
               endsOn: comingEndOf(client),
               isAccuracyDisproved: client.disprovedAccuracy !== null,
             }),
-          rest: () => clientFields(client, units) + adviceFor([client], connected),
+          rest: () => clientFields(client, units) + adviceFor([client], connected, 'show'),
         });
       }
     }),

@@ -2,7 +2,7 @@
 
 import type { Bilingual, Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
-import { deviceAdvice, gapAdvice, gapMessages } from '#console/view/devices.js';
+import { deviceAdvice, type AdviceFor, gapAdvice, gapMessages } from '#console/view/devices.js';
 import { flat, textOf, type Child } from '#console/view/html.js';
 import { messages as overviewMessages } from '#console/view/overview/messages.js';
 import { kindsOf, type DeviceTrouble } from '#operations/cluster-client/device-troubles.js';
@@ -58,11 +58,11 @@ export function findingLines(findings: readonly Shown[]): ReadonlyMap<string, re
 
 export function troubleLine(
   trouble: DeviceTrouble,
-  isOfSubscriber: boolean,
+  shownTo: Pick<AdviceFor, 'isOfSubscriber' | 'isBelowClientShow'>,
   language: Language = 'en',
 ): string {
   const names = trouble.devices.map(({ name }) => name);
-  const reader = { isOfSubscriber, name: names[0] ?? '' };
+  const reader = { ...shownTo, name: names[0] ?? '' };
   const [title, advice] =
     'gap' in trouble
       ? [gapMessages(trouble.gap, language).title, gapAdvice(trouble.gap, language, reader)]
@@ -99,7 +99,10 @@ export function messageText(
     where.length === areas.length ? say.allAreas : where.map((area) => say.areaNames[area]).join(say.comma);
   const lines = [
     ...inState('problem'),
-    ...troubles.map((trouble): Message => [troubleLine(trouble, false, language), ['tsas']]),
+    ...troubles.map((trouble): Message => [
+      troubleLine(trouble, { isOfSubscriber: false }, language),
+      ['tsas'],
+    ]),
     ...inState('notChecked'),
     ...inState('note'),
   ].map(([line, where]) => (command === 'status' ? line : `[${tagOf(where)}] ${line}`));

@@ -69,6 +69,20 @@ test.serial(
   },
 );
 
+test.serial(
+  'the list advises client show for a stopped TSA, and client show advises only the release',
+  async (t) => {
+    const { tsa, flags } = await scene(t);
+    tsa.order({ command: 'stopClient', device: tsa.device, reason: 'repair' });
+    const advisedBy = async (...words: string[]) => {
+      const { out } = await taactl(['client', ...words, ...flags]);
+      return out.match(/taactl client \w+/g);
+    };
+    t.deepEqual(await advisedBy('list'), ['taactl client show', 'taactl client release']);
+    t.deepEqual(await advisedBy('show', 'tsa1'), ['taactl client release']);
+  },
+);
+
 test.serial('client show opens with the ordered end of a TSA that may still issue', async (t) => {
   const { tsa, show } = await scene(t);
   registerUnit(tsa);
