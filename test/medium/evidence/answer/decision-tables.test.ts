@@ -3,7 +3,7 @@
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';
 import { taiNs } from '#base/time/types.js';
-import { encodeProofFile, EvidencePool } from '#verifier/index.js';
+import { encodeProofFile, EvidencePool, judgeMoment } from '#verifier/index.js';
 import { endsInLapse } from '#evidence/moment/audits.js';
 import type { Evidence, PassedAudit } from '#evidence/moment/evidence.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
@@ -54,6 +54,25 @@ for (const [story, tell, expected] of clocks)
     const clock = (await scene.idle(3).fetch()).joint?.clock;
     t.is<unknown, unknown>(clock?.vouched === true ? clock.by : clock?.because, expected);
   });
+
+test('a stop just after a token’s moment counts, because the TSA’s clock may be behind, but not for a true time', async (t) => {
+  const scene = new RecordingScene();
+  scene
+    .pass(-30)
+    .at(2)
+    .wait(200n * MS);
+  const stoppedAt = scene.tsa.cluster.now;
+  stop(scene.tsa);
+  const { files } = await scene.idle(3).fetch();
+  const { token, tsa } = scene;
+  const ofToken = judgeMoment(files, { token }, tsa.trust, nodeVerifier);
+  if (!ofToken.ok) throw new Error(ofToken.message);
+  t.is(stoppedAt - ofToken.moment.latest, 200n * MS);
+  t.like(ofToken.issuing, { permitted: false, because: 'RESTRICTED', partly: true });
+  t.like(judgeMoment(files, { at: ofToken.moment }, tsa.trust, nodeVerifier), {
+    issuing: { permitted: true },
+  });
+});
 
 test('a lapse shows the end of a lease only if no renewal before it is left out', (t) => {
   const endsWith = (...numbers: readonly number[]): boolean => {

@@ -13,6 +13,7 @@ import {
   at,
   evidenceOf,
   pass,
+  passByToken,
   restriction,
 } from '../../../support/evidence/stories/plain-evidence.js';
 
@@ -110,4 +111,21 @@ test('a pass from before version 6 permits issuing, but no newer record settles 
     permitted: true,
     settled: false,
   });
+});
+
+test('a lease begins with its certificate, while an audit by token counts from its measurement', (t) => {
+  const certifiedLater = { issued: at(10) };
+  t.is(summaryOf({ passes: [pass(1, 30)] }), 'NO_AUDIT_BEFORE');
+  t.is(summaryOf({ passes: [pass(1, -30, certifiedLater)] }), 'NOT_YET_CERTIFIED');
+  t.is(summaryOf({ passes: [{ ...passByToken(1, -30), ...certifiedLater }] }), 'NO_INTERLOCK');
+});
+
+test('an answer settles two days after the moment, but by token only two days after the next audit', (t) => {
+  const isSettled = (audit: typeof passByToken, second: number) => {
+    const record: Partial<DeviceStateRecord> = { time: at(2 * 86_400 + second), restrictions: 0 };
+    return answerFor({ passes: [audit(1, -30), audit(2, 30)], standings: [record as DeviceStateRecord] })
+      .settled;
+  };
+  t.deepEqual([isSettled(pass, 2), isSettled(pass, 3)], [false, true]);
+  t.deepEqual([isSettled(passByToken, 29), isSettled(passByToken, 30)], [false, true]);
 });

@@ -69,6 +69,7 @@ test('preparing the next card leaves the present TLS key in force, and a new TLS
 
 test('a TLS key belongs to one person, never signs, and is refused once it is reported as compromised', (t) => {
   const cluster = withCard();
+  t.is(admission(cluster, card), 'admitted', 'the signing key connects too');
   t.is(cluster.order('sven', tlsKey(card, nextFile)).reason, 'ROLE_NOT_ALLOWED');
   t.is(cluster.order('ada', tlsKey(card, nextFile, 'nobody')).reason, 'PERSON_UNKNOWN');
   t.is(cluster.order('ada', tlsKey(card, card)).reason, 'PERSON_NOT_ALLOWED');

@@ -180,3 +180,12 @@ test('the first rule of the table that applies gives a document its answer and i
   t.deepEqual(differences.slice(0, 5), []);
   t.is(rowsUsed.size, table.length);
 });
+
+test('an unexpected error of the judge is thrown, and does not become an answer', async (t) => {
+  const findings = [findingOf({ later: 'unchanged' }, await tokenOf(1))];
+  const error = new Error('the evidence cannot be read');
+  await t.throwsAsync(
+    judgeDocument('a.pdf', { findings, sha256: null }, () => Promise.reject(error)),
+    { is: error },
+  );
+});
