@@ -37,6 +37,8 @@ test.serial(
       leapStatus: null,
     };
     first.backend.admin.clock = () => sound;
+    const references = model.sources.filter(({ role }) => role === 'reference');
+    const withMonitors = references.flatMap((source) => [source, { ...source, role: 'monitor' }]);
     const both = 'The clocks of n1, n2 are synchronised';
     const scenes: readonly (readonly [Partial<Clock> | null, string])[] = [
       [{}, `${both}, within ±0.001 ms.`],
@@ -54,7 +56,8 @@ test.serial(
       [{ clockPeers: model.clockPeers }, `${both}, but a peer is silent at n2.`],
       [{ leap: 'LEAP_STATE_DOUBTFUL' }, `${both}, but the next leap second is in doubt at n2.`],
       [{ leapStatus: model.leapStatus }, `${both}, but the leap-second list is not approved at n2.`],
-      [{ unmonitored: true }, `${both}, but no monitor answers at n2.`],
+      [{ unmonitored: true, sources: withMonitors }, `${both}, but no monitor answers at n2.`],
+      [{ unmonitored: true, sources: references }, `${both}, within ±0.001 ms.`],
     ];
     for (const [change, expected] of scenes) {
       second.backend.admin.clock = change === null ? unreachable : () => ({ ...sound, ...change });

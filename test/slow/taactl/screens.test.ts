@@ -82,7 +82,7 @@ test('every screen says its answer, and fits a terminal of 80 columns', async (t
   await shows(
     'healthy-clock-status',
     'clock status',
-    /^The clocks of tokyo, osaka, fukuoka are synchronised, but no monitor answers\.\n\nNODE +STATE .*BOUND .*PEERS/,
+    /^The clocks of tokyo, osaka, fukuoka are synchronised, within ±[\d.]+ ms\.\n\nNODE +STATE .*BOUND .*PEERS/,
   );
   await shows('healthy-client-show', 'client show tsa-honest', /^tsa-honest: May issue\.\n\ndevice /);
   await shows(
@@ -162,7 +162,7 @@ test('every screen says its answer, and fits a terminal of 80 columns', async (t
   await shows(
     'site-down-clock-status',
     'clock status',
-    /^No answer: tokyo; synchronised: osaka, fukuoka; no monitor answers\.\n.*code 6/s,
+    /^No answer: tokyo; synchronised: osaka, fukuoka\.\n.*code 6/s,
   );
   await shows(
     'site-down-clock-history',

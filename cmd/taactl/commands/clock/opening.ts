@@ -34,7 +34,11 @@ const faults: readonly (readonly [text: string, isTrueOf: (clock: Clock) => bool
     'the frequency standard is not ready',
     ({ standard }) => standard !== null && !['ready', 'carrying'].includes(standard.state),
   ],
-  ['no monitor answers', ({ unmonitored }) => unmonitored],
+  // A clock without monitors is the operator's decision, and no fault.
+  [
+    'no monitor answers',
+    ({ unmonitored, sources }) => unmonitored && sources.some(({ role }) => role === 'monitor'),
+  ],
 ];
 
 const stateOf = (answer: ClockAnswer): string =>
