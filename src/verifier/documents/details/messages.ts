@@ -111,6 +111,18 @@ export const linesWithoutEvidence = (row: CheckRow, proofFile: string): readonly
   line(labels.audits, noAudits('noEvidence', proofFile)),
 ];
 
+/** For a check that trusts no TAA, so that even a proof file beside the document shows nothing. */
+export const linesWithoutGenesis = (row: CheckRow, proofFile: string): readonly Line[] => [
+  line(labels.reason, row.reason),
+  line(
+    labels.audits,
+    bilingual(
+      `Evidence counts only with the TAA's genesis. Put the proof file ${proofFile} beside the document, and add --genesis. The TSA or its TAA can give you the proof file, but take the genesis from the TAA itself.`,
+      `証拠を検証するには、TAA のジェネシスが必要です。証明ファイル ${proofFile} を文書と同じ場所に置き、--genesis を指定してください。証明ファイルは TSA または TAA に請求できます。ジェネシスは TAA から直接入手してください。`,
+    ),
+  ),
+];
+
 /** For a stamp that is not shown to be for the document, although another stamp is. */
 export const linesOfForeignStamp = (row: CheckRow): readonly Line[] => [line(labels.reason, row.reason)];
 

@@ -119,9 +119,19 @@ test.serial('evidence without single audits says so, and names the proof file', 
   const byStatement = await detailsOf(t, contract, ...genesis, '--evidence', at('tsa.evidence'));
   t.deepEqual(outlineOf(byStatement), ['Yes, by audits']);
   t.regex(byStatement, /^audits +.*names no single audits\. Ask .* proof file \S+contract\.pdf\.proof/m);
-  const without = await detailsOf(t, contract);
+  const without = await detailsOf(t, contract, ...genesis);
   t.deepEqual(outlineOf(without), ['No evidence']);
   t.regex(without, /^audits +.*has no audits for this stamp\. Ask .* proof file \S+contract\.pdf\.proof/m);
+});
+
+test.serial('a holder who has the proof file but gives no genesis is told to add the genesis', async (t) => {
+  const { contract, weekLater } = await contractScene(t);
+  const { auditor, genesis } = await weekLater();
+  await taactl(['check', contract, ...auditor, '--save-proof']);
+  const forgotten = await detailsOf(t, contract);
+  t.deepEqual(outlineOf(forgotten), ['No evidence']);
+  t.regex(forgotten, /^audits +Evidence counts only with the TAA's genesis\..* add --genesis\./m);
+  t.deepEqual(outlineOf(await detailsOf(t, contract, ...genesis)), ['Yes, by audits 2 3']);
 });
 
 test.serial(
