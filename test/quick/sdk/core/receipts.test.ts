@@ -34,6 +34,11 @@ test('a verified certificate says whether the device had a recording unit, so th
   t.deepEqual([await hasUnitAt(1), await hasUnitAt(2)], [undefined, true]);
 });
 
+test('a receipt that too few nodes have cosigned is refused', (t) => {
+  const { receipt } = make({ plain: ['n1'] });
+  t.throws(() => readReceipt(receipt, trust, nodeVerifier), { code: 'VERIFICATION_FAILED' });
+});
+
 test('a receipt proves a claim only if it is of a pass of this device and audit, on readings that this TSA signed', (t) => {
   const clientStatement = text('the readings of this request');
   const claim = { device: subject.device, sequence: subject.sequence, statements: [clientStatement] };
