@@ -32,14 +32,46 @@ export function floorDiv(a: bigint, b: bigint): bigint {
   return a >= 0n ? a / b : -((b - 1n - a) / b);
 }
 
-/** Days since 1970-01-01 of a Gregorian date. Eras of 400 years from 0000-03-01 make leap days fall at the end. */
+const EPOCH_YEAR = 1970;
+/** 400 years have 97 leap days. */
+const MEAN_DAYS_PER_YEAR = 365 + 97 / 400;
+/** The days that precede January, February and so on, in a year without a leap day. */
+const DAYS_BEFORE_MONTH: readonly number[] = [0, 31, 59, 90, 120, 151, 181, 212, 243, 273, 304, 334];
+
+const isLeapYear = (year: number): boolean => year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
+
+/** Counts the leap years from the year 1 up to and including `year`. The count goes on backwards for earlier years. */
+const leapYearsThrough = (year: number): number =>
+  Math.floor(year / 4) - Math.floor(year / 100) + Math.floor(year / 400);
+
+/** Days from 1970-01-01 to 1 January of `year`. */
+function daysBeforeYear(year: number): number {
+  const leapDays = leapYearsThrough(year - 1) - leapYearsThrough(EPOCH_YEAR - 1);
+  return 365 * (year - EPOCH_YEAR) + leapDays;
+}
+
+/** Days from 1 January to the first of `month`, which is 1 … 12. */
+function daysBeforeMonth(year: number, month: number): number {
+  const leapDay = month > 2 && isLeapYear(year) ? 1 : 0;
+  return (DAYS_BEFORE_MONTH[month - 1] ?? 0) + leapDay;
+}
+
+/**
+ * Days since 1970-01-01 of a Gregorian date. A day or a month that does not exist is carried over: 31 April is 1 May, and month 13 is the
+ * next January. So a date exists exactly if civilFromDays gives it back.
+ */
 export function daysFromCivil(year: number, month: number, day: number): number {
-  const y = month <= 2 ? year - 1 : year;
-  const era = Math.floor(y / 400);
-  const yearOfEra = y - era * 400;
-  const dayOfYear = Math.floor((153 * (month + (month > 2 ? -3 : 9)) + 2) / 5) + day - 1;
-  const dayOfEra = yearOfEra * 365 + Math.floor(yearOfEra / 4) - Math.floor(yearOfEra / 100) + dayOfYear;
-  return era * 146_097 + dayOfEra - 719_468;
+  const carriedYears = Math.floor((month - 1) / 12);
+  const wholeYear = year + carriedYears;
+  return daysBeforeYear(wholeYear) + daysBeforeMonth(wholeYear, month - 12 * carriedYears) + day - 1;
+}
+
+/** The year in which a day lies. No 1 January is two days from where years of the mean length put it, so one correction is enough. */
+function yearOfDay(days: number): number {
+  const estimate = EPOCH_YEAR + Math.floor(days / MEAN_DAYS_PER_YEAR);
+  if (days < daysBeforeYear(estimate)) return estimate - 1;
+  if (days >= daysBeforeYear(estimate + 1)) return estimate + 1;
+  return estimate;
 }
 
 /** Inverse of daysFromCivil. */
@@ -48,24 +80,11 @@ export function civilFromDays(days: number): {
   readonly month: number;
   readonly day: number;
 } {
-  const z = days + 719_468;
-  const era = Math.floor(z / 146_097);
-  const dayOfEra = z - era * 146_097;
-  const yearOfEra = Math.floor(
-    (dayOfEra -
-      Math.floor(dayOfEra / 1460) +
-      Math.floor(dayOfEra / 36_524) -
-      Math.floor(dayOfEra / 146_096)) /
-      365,
-  );
-  const dayOfYear = dayOfEra - (365 * yearOfEra + Math.floor(yearOfEra / 4) - Math.floor(yearOfEra / 100));
-  const shifted = Math.floor((5 * dayOfYear + 2) / 153);
-  const month = shifted < 10 ? shifted + 3 : shifted - 9;
-  return {
-    year: yearOfEra + era * 400 + (month <= 2 ? 1 : 0),
-    month,
-    day: dayOfYear - Math.floor((153 * shifted + 2) / 5) + 1,
-  };
+  const year = yearOfDay(days);
+  const daysIntoYear = days - daysBeforeYear(year);
+  let month = 1;
+  while (month < 12 && daysBeforeMonth(year, month + 1) <= daysIntoYear) month++;
+  return { year, month, day: daysIntoYear - daysBeforeMonth(year, month) + 1 };
 }
 
 /** The first 00:00:00 UTC of a month after a UTC instant, POSIX seconds. */

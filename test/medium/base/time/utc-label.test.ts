@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import test from 'ava';
 import { builtinLeapTable, taiMinusUtcAt, withLeap } from '#base/time/leap-table.js';
 import {
@@ -105,6 +106,24 @@ test('the calendar agrees with the platform on every day from 1600 to 2400', (t)
       `day ${day}`,
     );
   }
+});
+
+test('days and months that do not exist are carried over as the platform carries them, also outside the years 0 to 9999', (t) => {
+  const wrong = [];
+  const date = new Date(0);
+  for (const year of [-200_000, -400, -100, -1, 0, 1, 1900, 1970, 2000, 2027, 2028, 9999, 10_000, 200_000])
+    for (let month = 0; month <= 99; month++)
+      for (const day of [0, 1, 28, 29, 30, 31, 32, 99]) {
+        const days = date.setUTCFullYear(year, month - 1, day) / 86_400_000;
+        const expected = {
+          year: date.getUTCFullYear(),
+          month: date.getUTCMonth() + 1,
+          day: date.getUTCDate(),
+        };
+        if (daysFromCivil(year, month, day) !== days || !isDeepStrictEqual(civilFromDays(days), expected))
+          wrong.push([year, month, day]);
+      }
+  t.deepEqual(wrong, []);
 });
 
 test('labels are right before 1970 and at the ends of the range', (t) => {
