@@ -25,14 +25,23 @@ export interface Estimate {
 }
 
 /**
- * Critical number of sign runs at the 5 % level, for n = 0 … 64 points. With no more runs than this the line does not fit
- * (chrony regress.c).
+ * The normal distribution's one-sided 5 % quantile. Rounded like this, it gives the critical numbers that chrony uses. The exact 1.645 would
+ * change some of them, and so the clock's windows.
  */
-export const criticalRuns: readonly number[] = [
-  0, 0, 0, 0, 0, 0, 0, 0, 2, 3, 3, 3, 4, 4, 5, 5, 5, 6, 6, 7, 7, 7, 8, 8, 9, 9, 9, 10, 10, 11, 11, 11, 12, 12,
-  13, 13, 14, 14, 14, 15, 15, 16, 16, 17, 17, 18, 18, 18, 19, 19, 20, 20, 21, 21, 21, 22, 22, 23, 23, 24, 24,
-  25, 25, 26, 26,
-];
+const RUNS_QUANTILE = 1.65;
+/** Fewer points are too few for the normal approximation, and always pass the runs test. */
+const MIN_RUNS_POINTS = 8;
+
+/**
+ * With no more runs of equal sign than this, a line through `points` points does not fit. This is the Wald–Wolfowitz test in its normal
+ * approximation, for equally many positive and negative residuals.
+ */
+export function criticalRuns(points: number): number {
+  if (points < MIN_RUNS_POINTS) return 0;
+  const mean = points / 2 + 1;
+  const variance = (points * (points - 2)) / (4 * (points - 1));
+  return Math.floor(mean - RUNS_QUANTILE * Math.sqrt(variance));
+}
 
 /** Student's t, two-sided 99.9 %, for 1 … 40 degrees of freedom. */
 const tTable: readonly number[] = [
@@ -148,7 +157,7 @@ export function isCurved(points: readonly Point[], { residuals }: Line): boolean
 }
 
 const isStraight = (points: readonly Point[], line: Line): boolean =>
-  countRuns(line.residuals) > (criticalRuns[points.length] ?? 0) &&
+  countRuns(line.residuals) > criticalRuns(points.length) &&
   (points.length < tuning.minBendSamples || !isCurved(points, line));
 
 function median(sorted: readonly number[]): number {
@@ -179,12 +188,20 @@ function delayDirectionOf(samples: readonly Sample[], newest: Sample): DelayDire
   return there < back ? 1 : -1;
 }
 
-/** Converts samples to points weighted by their distance: a sample one spread worse than the best has a quarter of its weight. */
+/** The median sample is taken to be this many spreads worse than the best. The value is chrony's (`SD_TO_DIST_RATIO` in sourcestats.c). */
+const MEDIAN_EXCESS_IN_SPREADS = 0.7;
+const MIN_SPREAD_NS = 1000;
+
+/**
+ * Converts samples to points weighted by their distance, as chrony weights them: a sample one spread worse than the best has a quarter of
+ * its weight.
+ */
 function toPoints(samples: readonly Sample[], newest: Sample, direction: DelayDirection): Point[] {
   const distances = samples.map((sample) => Number(sampleDistance(sample)));
   const sorted = [...distances].sort((a, b) => a - b);
   const least = sorted[0] ?? 0;
-  const spread = Math.min(Math.max((median(sorted) - least) / 0.7, 1000), Math.max(least, 1000));
+  const measuredSpread = (median(sorted) - least) / MEDIAN_EXCESS_IN_SPREADS;
+  const spread = Math.max(Math.min(measuredSpread, least), MIN_SPREAD_NS);
   const leastDelay = Math.min(...samples.map(({ delay }) => Number(delay)));
   return samples.map((sample, i) => ({
     t: Number(sample.mid - newest.mid) / 1e9,

@@ -147,11 +147,21 @@ test('5 % of random sign sequences have no more runs than the critical number', 
     const trials = 4000;
     for (let i = 0; i < trials; i++) {
       const signs = Array.from({ length: n }, () => (random.chance(0.5) ? 1 : -1));
-      if (countRuns(signs) <= (criticalRuns[n] ?? 0)) few++;
+      if (countRuns(signs) <= criticalRuns(n)) few++;
     }
     const share = few / trials;
     t.true(share > 0.01 && share < 0.1, `${n} points: ${share}`);
   }
+});
+
+test('the critical numbers of runs begin at eight points, and never change between releases', (t) => {
+  t.deepEqual([0, 7, 8, 64].map(criticalRuns), [0, 0, 2, 26]);
+  // The sum notices one changed number, such as with the quantile 1.645.
+  const all = Array.from({ length: 65 }, (_, points) => criticalRuns(points));
+  t.is(
+    all.reduce((sum, runs) => sum + runs),
+    786,
+  );
 });
 
 test('the runs test flags a noisy line only by chance, and a parabola always', (t) => {
