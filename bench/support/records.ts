@@ -6,7 +6,7 @@ const VARIANTS = 64;
 
 const variants = Array.from({ length: VARIANTS }, pseudoRandom());
 
-/** xorshift32, continued over all variants: the same bytes in every run. */
+/** George Marsaglia's xorshift32, continued over all variants: the same bytes in every run. */
 function pseudoRandom(): () => Buffer {
   let state = 0x2545_f491;
   return () => {

@@ -1,6 +1,7 @@
 /**
- * The core's only randomness: a seeded generator held in its state (mulberry32,
- * 32 bits). It spreads election timers; neither safety nor secrecy depends on it.
+ * The core's only randomness: a seeded generator held in its state. It spreads election timers; neither safety nor secrecy depends on it.
+ * The generator is Tommy Ettinger's mulberry32, which is in the public domain. The tests use it too, and their kept seeds depend on its
+ * exact numbers.
  */
 
 export class Prng {

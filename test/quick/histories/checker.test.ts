@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { findPackageRoot } from '#platform/files/package-root.js';
+import { Prng } from '#raft/core/prng.js';
 import { check } from '../../support/histories/checker.js';
 import type { Rule } from '../../support/histories/checker.js';
 import { HISTORY_FORMAT, HISTORY_VERSION, parseHistory } from '../../support/histories/history.js';
@@ -221,7 +222,8 @@ for (const [what, operations] of good) {
 }
 
 test('the rule for the order is exact: a search over all orders agrees on every small history', (t) => {
-  const random = generator(20_261_124);
+  const prng = new Prng(20_261_124);
+  const random = (below: number): number => prng.nextUint32() % below;
   let linearizable = 0;
   const cases = 4_000;
   for (let number = 0; number < cases; number++) {
@@ -249,17 +251,6 @@ test('the example of the format is a history, and is good', (t) => {
   t.is(history.operations.length, 4);
   t.deepEqual(check(history), []);
 });
-
-/** mulberry32. */
-function generator(seed: number): (below: number) => number {
-  let state = seed;
-  return (below) => {
-    state = (state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-    return ((mixed ^ (mixed >>> 14)) >>> 0) % below;
-  };
-}
 
 /** Up to five operations on a log of up to three records, with instants that never touch. */
 function smallHistory(random: (below: number) => number): readonly Operation[] {

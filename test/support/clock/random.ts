@@ -1,19 +1,17 @@
-/** A small seeded generator (mulberry32): the same seed gives the same run. */
+/** Seeded draws for the tests of the clock: the same seed gives the same run. */
+
+import { Prng } from '#raft/core/prng.js';
 
 export class Random {
-  #state: number;
+  readonly #prng: Prng;
 
   constructor(seed: number) {
-    this.#state = seed >>> 0;
+    this.#prng = new Prng(seed);
   }
 
   /** In [0, 1). */
   unit(): number {
-    this.#state = (this.#state + 0x6d2b79f5) >>> 0;
-    let t = this.#state;
-    t = Math.imul(t ^ (t >>> 15), t | 1);
-    t ^= t + Math.imul(t ^ (t >>> 7), t | 61);
-    return ((t ^ (t >>> 14)) >>> 0) / 2 ** 32;
+    return this.#prng.between(0, 1);
   }
 
   /** Whole number in [0, below). */

@@ -1,19 +1,17 @@
-/** A small seeded generator for property tests (mulberry32): the same seed gives the same test. */
+/** Seeded draws for property tests: the same seed gives the same test. */
+
+import { Prng } from '#raft/core/prng.js';
 
 export class Random {
-  #state: number;
+  readonly #prng: Prng;
 
   constructor(seed: number) {
-    this.#state = seed >>> 0;
+    this.#prng = new Prng(seed);
   }
 
   /** Uniform in 0 … below − 1; `below` ≤ 2^32. */
   below(below: number): number {
-    this.#state = (this.#state + 0x6d2b79f5) >>> 0;
-    let t = this.#state;
-    t = Math.imul(t ^ (t >>> 15), t | 1);
-    t ^= t + Math.imul(t ^ (t >>> 7), t | 61);
-    return Math.floor((((t ^ (t >>> 14)) >>> 0) / 0x1_0000_0000) * below);
+    return Math.floor(this.#prng.between(0, below));
   }
 
   bytes(length: number): Uint8Array {

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodePorts } from '#lab/cluster-files.js';
 import { LabCluster, LAB_SITES } from '#lab/lab-cluster.js';
 import { LinkProxy } from '#lab/link-proxy.js';
+import { Prng } from '#raft/core/prng.js';
 import { Client, readAll, Recording } from './clients.js';
 import { HISTORY_FORMAT, HISTORY_VERSION } from './history.js';
 import type { Fault, History } from './history.js';
@@ -51,7 +52,8 @@ class Recorder {
 
   constructor(options: RecordOptions) {
     this.#options = options;
-    this.#random = generator(options.seed);
+    const prng = new Prng(options.seed);
+    this.#random = () => prng.between(0, 1);
     // Also when the recording is interrupted.
     process.once('exit', this.#removeDirectory);
   }
@@ -202,15 +204,4 @@ async function persistently<T>(attempt: () => Promise<T>): Promise<T> {
       await sleep(100);
     }
   }
-}
-
-/** mulberry32, 0 ≤ value < 1. */
-function generator(seed: number): () => number {
-  let state = seed;
-  return () => {
-    state = (state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 4_294_967_296;
-  };
 }

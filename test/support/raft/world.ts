@@ -224,6 +224,7 @@ export class World {
     return length > LARGEST_MESSAGE;
   }
 
+  /** Mixes the numbers into the trace, by the step of FNV-1a. */
   record(...numbers: readonly number[]): void {
     let hash = this.trace;
     for (const number of numbers) {

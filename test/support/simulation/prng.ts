@@ -1,9 +1,12 @@
-/** The one source of chance in a simulated world: the same seed gives the same draws (xoshiro128**). */
+/**
+ * The one source of chance in a simulated world: the same seed gives the same draws. The generator is xoshiro128** 1.1 of David Blackman
+ * and Sebastiano Vigna, which is in the public domain.
+ */
 export class Prng {
   #s: [number, number, number, number];
 
   constructor(seed: number) {
-    // splitmix32 spreads small seeds over the state.
+    // splitmix32, with multipliers from the project hash-prospector, spreads small seeds over the state.
     let x = seed >>> 0;
     const next = (): number => {
       x = (x + 0x9e3779b9) >>> 0;

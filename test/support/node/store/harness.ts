@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Prng } from '#raft/core/prng.js';
 import type { LogBatch, StoredLog, RaftLogStore } from '#raft/storage.js';
 import { logIndex, term, type Entry, type EntryKind, type HardState } from '#raft/types.js';
 import { openDataDirectory, type DataDirectory } from '#node/store/data-directory.js';
@@ -111,14 +112,8 @@ export const plain = (list: readonly Entry[]): unknown =>
     payload: Buffer.from(e.payload.length > 64 ? sha256(e.payload) : e.payload).toString('hex'),
   }));
 
-/** A small seeded generator (mulberry32): the same seed gives the same story. */
+/** Whole numbers below a limit: the same seed gives the same story. */
 export function seeded(seed: number): (below: number) => number {
-  let state = seed >>> 0;
-  return (below) => {
-    state = (state + 0x6d2b79f5) >>> 0;
-    let t = state;
-    t = Math.imul(t ^ (t >>> 15), t | 1);
-    t ^= t + Math.imul(t ^ (t >>> 7), t | 61);
-    return ((t ^ (t >>> 14)) >>> 0) % below;
-  };
+  const prng = new Prng(seed);
+  return (below) => prng.nextUint32() % below;
 }
