@@ -52,10 +52,20 @@ def _compress(point) -> bytes:
 
 
 def _add(p, q):
-    a, b = (p[1] - p[0]) * (q[1] - q[0]), (p[1] + p[0]) * (q[1] + q[0])
-    c, d = 2 * D * p[3] * q[3], 2 * p[2] * q[2]
-    e, f, g, h = b - a, d - c, d + c, b + a
-    return e * f % P, g * h % P, f * g % P, e * h % P
+    """The addition law of the curve. Both quotients are brought to one denominator, z, which saves the divisions.
+
+    x = (x1·y2 + x2·y1) / (1 + d·x1·x2·y1·y2)        y = (y1·y2 + x1·x2) / (1 − d·x1·x2·y1·y2)
+    """
+    x1, y1, z1, xy1 = p
+    x2, y2, z2, xy2 = q
+    one = z1 * z2
+    product = D * xy1 * xy2
+    x_numerator = (x1 * y2 + x2 * y1) % P
+    y_numerator = (y1 * y2 + x1 * x2) % P
+    x_denominator = (one + product) % P
+    y_denominator = (one - product) % P
+    return (x_numerator * y_denominator % P, y_numerator * x_denominator % P,
+            x_denominator * y_denominator % P, x_numerator * y_numerator % P)
 
 
 def _multiply(scalar: int, point):
