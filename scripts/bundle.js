@@ -23,6 +23,9 @@ const entries = {
   'console/view/log/verifier': 'console/record-proof.ts',
 };
 
+/** A page reaches people who have no other part of the program, and who would take the notices of its packages for its own. */
+const OWN_LICENCE =
+  'Part of taa. Copyright 2026 the authors of taa, licensed under the Apache License, Version 2.0. Each notice below covers only the package that it names.';
 const licenceOf = (name) => readFileSync(join(root, 'node_modules', name, 'LICENSE'), 'utf8');
 
 // The bundles are not minified, so that anyone who relies on a page can read its code.
@@ -35,7 +38,7 @@ await build({
   target: 'es2022',
   charset: 'utf8',
   banner: {
-    js: `/*! Contains @noble/curves and @noble/hashes:\n\n${licenceOf('@noble/curves')}\nMay contain @noble/ciphers:\n\n${licenceOf('@noble/ciphers')}\nMay contain @noble/post-quantum:\n\n${licenceOf('@noble/post-quantum')}\nMay contain fflate:\n\n${licenceOf('fflate')}*/`,
+    js: `/*! ${OWN_LICENCE}\n\nContains @noble/curves and @noble/hashes:\n\n${licenceOf('@noble/curves')}\nMay contain @noble/ciphers:\n\n${licenceOf('@noble/ciphers')}\nMay contain @noble/post-quantum:\n\n${licenceOf('@noble/post-quantum')}\nMay contain fflate:\n\n${licenceOf('fflate')}*/`,
   },
   plugins: [browserCrypto],
   logLevel: 'error',

@@ -4,8 +4,9 @@
 
 Prints one line of JSON. Exit status: 0 verified, 4 refused. Needs Python 3.11 and nothing else.
 
-This is a second implementation, written from docs/reference/formats.md alone, without a look at the first one
-(src/evidence). Whatever one of them accepts and the other refuses is a mistake in one, or in the document.
+This is a second implementation of docs/reference/formats.md. It shares no code with the first one (src/evidence),
+but the same project maintains both, so it is no outside review. Whatever one of them accepts and the other refuses
+is a mistake in one, or in the document.
 """
 
 import json

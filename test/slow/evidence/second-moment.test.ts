@@ -1,4 +1,4 @@
-/** What a bracket proves about a moment, judged by both verifiers: the second one was written from docs/reference/formats.md. */
+/** What a bracket proves about a moment, judged by both verifiers, which share no code. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

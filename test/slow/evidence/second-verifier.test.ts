@@ -1,6 +1,6 @@
 /**
- * test/second-verifier was written in another language, from docs/reference/formats.md alone. It must accept and refuse what this program
- * does, or the document does not suffice to read the evidence without this program.
+ * test/second-verifier implements docs/reference/formats.md in another language, and shares no code with this program. It must accept and
+ * refuse what this program does. A difference is a mistake in one of them, or in the document.
  */
 
 import { execFile } from 'node:child_process';
@@ -49,7 +49,7 @@ const accepted: readonly CertificateStory[] = [
   ['with what confirmed the clock', witnessed('agree', 'suspected', confirmation), []],
 ];
 
-needsPython(`a verifier made from the document alone says what this one says${withoutPython}`, async (t) => {
+needsPython(`the second verifier says what this one says${withoutPython}`, async (t) => {
   t.timeout(120_000);
   const directory = directoryFor(t, 'taa-second-verifier-');
   const file = (name: string, bytes: Uint8Array): string => {

@@ -28,6 +28,10 @@ the rules of verification, in enough detail to write another verifier. Whoever
 could change this directory could also change the verifier in it, so read it
 first, or compare it with another copy.
 
+The verifier shares no code with the program that wrote this archive, but the
+same project, taa, maintains both. "verifier" and "docs" are Copyright 2026 the
+authors of taa, and licensed under the Apache License, Version 2.0.
+
 このディレクトリは、TAA の監査ログを、最初の記録からファイル checkpoint
 まで収めたものです。すべての加入者の時刻監査の結果を含み、bodies には氏名と連絡先が
 あります。公開したり、加入者に渡したりしないでください。
@@ -40,6 +44,10 @@ UNFINISHED というファイルがある場合、最後のエクスポートは
 docs/whole-log.md にあります。docs の文書だけで、別の検証プログラムを書くことが
 できます。このディレクトリを改変できる人は同梱の検証プログラムも改変できます。
 実行する前に内容を読むか、別のコピーと比べてください。
+
+この検証プログラムは、アーカイブを書き出したプログラムとコードを共有していませんが、
+どちらも同じプロジェクト（taa）が保守しています。verifier と docs のライセンスは
+Apache License, Version 2.0 です。
 `;
 
 /** The contents by path in the archive. */

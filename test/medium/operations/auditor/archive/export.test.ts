@@ -35,7 +35,7 @@ test('an extended archive has the same files as a new one, and fetches only what
   const log = new ArchivedLog().audit(2).growTo(300);
   const path = await log.exported(t);
   t.like(await verified(path), { code: 0, verdict: 'intact', size: '300', records: { certificates: '2' } });
-  t.regex(readFileSync(join(path, 'README.txt'), 'utf8'), /^CONFIDENTIAL/);
+  t.regex(readFileSync(join(path, 'README.txt'), 'utf8'), /^CONFIDENTIAL.*Apache License, Version 2\.0/s);
   // A size at which level 0 has no partial tile, and one behind it.
   for (const size of [512, 520]) {
     const source = await log.growTo(size).source();
