@@ -26,7 +26,7 @@ import { runs } from '../../../support/runs.js';
 
 const checkpoint: Checkpoint = { origin: ORIGIN, size: 1234, root: sha256(text('root')) };
 
-/** The example of golang.org/x/mod/sumdb/note. */
+/** The example of golang.org/x/mod/sumdb/note (The Go Authors, BSD-3-Clause). */
 const goNote = `If you think cryptography is the answer to your problem,
 then you don't know what your problem is.
 

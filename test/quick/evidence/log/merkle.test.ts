@@ -11,7 +11,7 @@ import { NaiveTree } from '../../../support/audit/naive-tree.js';
 import { Random, hex, unhex } from '../../../support/evidence/random.js';
 import { runs } from '../../../support/runs.js';
 
-/** The test tree of the Certificate Transparency reference implementation. */
+/** The test tree of the Certificate Transparency reference implementation (Google, Apache-2.0). */
 const ctLeaves = [
   '',
   '00',
