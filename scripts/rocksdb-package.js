@@ -15,8 +15,8 @@ export function compileOnlyOnRequest() {
   const file = join(rocksdbPackage, 'package.json');
   const manifest = JSON.parse(readFileSync(file, 'utf8'));
   delete manifest.scripts;
-  // Locally compiled binaries are excluded, because a tarball must suit all platforms.
-  manifest.files = ['*.js', 'prebuilds'];
+  // Locally compiled binaries are excluded, because a tarball must suit all platforms. The licences cover the prebuilt binaries.
+  manifest.files = ['*.js', 'prebuilds', 'deps/**/LICENSE*', 'deps/**/COPYING'];
   writeFileSync(file, `${JSON.stringify(manifest, null, 2)}\n`);
   rmSync(recipe);
 }

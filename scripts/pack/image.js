@@ -19,6 +19,7 @@ export const imageTools = { '/usr/bin/tini': 'tini', '/usr/bin/prlimit': 'util-l
 /** A numeric user id, so that Kubernetes can verify that it is not root. */
 const ACCOUNT = 65532;
 const PACKAGE_LIST = 'var/lib/dpkg/status.d';
+const COMMON_LICENCES = '/usr/share/common-licenses';
 const dataOf = ({ name }) => `var/lib/${name}`;
 
 const entrypointOf = ({ name }) => [
@@ -28,6 +29,15 @@ const entrypointOf = ({ name }) => [
   ...['/usr/bin/prlimit', '--core=0', '--'],
   `/usr/bin/${name}`,
 ];
+
+/** Copies the copyright file of a Debian package, and the licence texts to which that file only points, such as the GPL. */
+function copyLicences(root, name) {
+  const copyright = `/usr/share/doc/${name}/copyright`;
+  const text = readFileSync(copyright, 'utf8');
+  const common = readdirSync(COMMON_LICENCES).map((licence) => join(COMMON_LICENCES, licence));
+  for (const file of [copyright, ...common.filter((path) => text.includes(path))])
+    write(join(root, file), readFileSync(file));
+}
 
 /** Writes the system files of the image, without the program, to `root`. */
 function layOutSystem(root, program) {
@@ -42,7 +52,7 @@ function layOutSystem(root, program) {
   for (const name of packagesOf(files)) {
     const status = run('dpkg-query', ['--status', `${name}:${program.architecture}`]);
     write(join(root, PACKAGE_LIST, name), status);
-    write(join(root, 'usr/share/doc', name, 'copyright'), readFileSync(`/usr/share/doc/${name}/copyright`));
+    copyLicences(root, name);
   }
   write(join(root, 'etc/os-release'), readFileSync('/etc/os-release'));
   write(

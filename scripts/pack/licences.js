@@ -23,3 +23,9 @@ export function addMissingLicences(release, packages) {
     copyFileSync(join(import.meta.dirname, supplied), join(folder, 'LICENSE'));
   }
 }
+
+/** The binary of RocksDB contains xxHash, whose licence stands only in source files, which no package keeps. */
+export function addXxhashLicence(release) {
+  const rocksdb = join(release, 'node_modules/rocksdb/deps/rocksdb/rocksdb');
+  copyFileSync(join(import.meta.dirname, 'licences/xxhash.txt'), join(rocksdb, 'LICENSE.xxhash'));
+}

@@ -1,6 +1,6 @@
 // The file layout shared by the Debian package and the image: the release and its own Node in /usr/lib/NAME, programs in /usr/bin. Debian
 // 12's Node 18 is too old, and a bundled Node changes only with an upgrade of the program, one site at a time.
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { addCompiledRocksdb, rocksdbLoads } from '../rocksdb-binary.js';
@@ -48,6 +48,22 @@ function keepOwnBinaries(folder, isOwn) {
   return kept;
 }
 
+/** Removes the C++ sources of a storage engine, and keeps the licences of the libraries in its binary. */
+function removeSources(folder) {
+  rmSync(join(folder, 'binding.cc'));
+  keepOnlyLicences(join(folder, 'deps'));
+}
+
+/** Files such as COPYING.AGPLv3 go too: they belong to sources that are not in the binary. */
+function keepOnlyLicences(folder) {
+  for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    const path = join(folder, entry.name);
+    if (entry.isDirectory()) keepOnlyLicences(path);
+    else if (!/^(LICENSE.*|COPYING)$/.test(entry.name)) rmSync(path);
+  }
+  if (readdirSync(folder).length === 0) rmdirSync(folder);
+}
+
 /** npm installs koffi's binaries only for the processor of this machine. @returns the one for glibc */
 function keepOwnBinary(modules, arch) {
   const folder = join(modules, '@koromix', `koffi-linux-${arch}`);
@@ -86,6 +102,7 @@ function addRocksdb(folder, node, { prebuiltRocksdb }) {
 function copyTaad(home, node, options) {
   const manifest = copyRelease(home);
   const modules = join(home, 'node_modules');
+  for (const engine of ['classic-level', 'rocksdb']) removeSources(join(modules, engine));
   const binaries = [
     ...keepOwnBinaries(join(modules, 'classic-level', 'prebuilds'), (name) => name === `linux-${node.arch}`),
     ...addRocksdb(join(modules, 'rocksdb'), node, options),
@@ -130,7 +147,7 @@ const products = {
 export async function layOutProgram(root, node, name, options) {
   const { copy, units, files, folders, command } = products[name];
   const home = join(root, 'usr/lib', name);
-  const { version, description, bin, components, binaries = [] } = await copy(home, node, options);
+  const { version, description, license, bin, components, binaries = [] } = await copy(home, node, options);
   const nodeFile = join(home, 'bin', 'node');
   mkdirSync(dirname(nodeFile));
   copyFileSync(node.binary, nodeFile);
@@ -154,6 +171,7 @@ export async function layOutProgram(root, node, name, options) {
     command,
     version,
     description,
+    license,
     components: [...components, nodeComponent(node.version)],
     nodeVersion: node.version,
     architecture: architectures[node.arch],

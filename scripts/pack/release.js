@@ -1,14 +1,14 @@
 // The contents of a release, shared by all package formats.
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { addMissingLicences } from './licences.js';
+import { addMissingLicences, addXxhashLicence } from './licences.js';
 import { npmComponents } from './sbom.js';
 
 export const checkout = join(import.meta.dirname, '..', '..');
 const readJson = (...path) => JSON.parse(readFileSync(join(checkout, ...path), 'utf8'));
 
-/** Development dependencies of which the build copies parts into the packages: the font and the plots. */
-const copiedIn = ['@expo-google-fonts/biz-udpgothic', 'uplot'];
+/** Development dependencies of which the build copies parts into the packages, the font and the plots, with the licence of those parts. */
+const copiedIn = { '@expo-google-fonts/biz-udpgothic': 'OFL-1.1', uplot: 'MIT' };
 
 /** Copies the build and all that belongs to it into `folder`. @returns its package.json, with the `components` of its SBOM */
 export function copyRelease(folder) {
@@ -20,11 +20,14 @@ export function copyRelease(folder) {
   for (const path of [...manifest.files, 'README.md', 'LICENSE', ...needed])
     cpSync(join(checkout, path), join(folder, path), { recursive: true, verbatimSymlinks: true });
   addMissingLicences(folder, shipped);
+  addXxhashLicence(folder);
   const released = { ...manifest, scripts: { 'build-rocksdb': scripts['build-rocksdb'] } };
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(released, null, 2)}\n`);
-  const folders = [
-    ...shipped.map((path) => join(folder, path)),
-    ...copiedIn.map((name) => join(checkout, 'node_modules', name)),
+  const components = [
+    ...shipped.flatMap((path) => npmComponents(join(folder, path))),
+    ...Object.entries(copiedIn).flatMap(([name, licence]) =>
+      npmComponents(join(checkout, 'node_modules', name), licence),
+    ),
   ];
-  return { ...released, components: folders.flatMap(npmComponents) };
+  return { ...released, components };
 }

@@ -1,4 +1,4 @@
-/** Makes a whole release, unpacks each package, and compares what is in it with its software bill of materials (SBOM). */
+/** Makes a whole release, unpacks each package, and compares its contents and licence texts with its software bill of materials (SBOM). */
 
 import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { folderOfNode, nodeBinary } from '../../support/cluster/builds/node-binary.js';
+import { missingLicences } from '../../support/cluster/builds/packed-licences.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { hasRocksdb, noRocksdb, rocksdbPackOptions } from '../../support/node/store/harness.js';
 
@@ -52,7 +53,7 @@ function componentsShownBy(path: string): string[] {
 const canPack = ['/usr/bin/tini', '/usr/bin/dpkg-deb'].every(existsSync);
 
 (canPack && hasRocksdb ? test.serial : test.skip)(
-  `each package of a release has a checksum, and an SBOM of exactly what is in it${canPack ? noRocksdb : ' (it needs tini and dpkg)'}`,
+  `each package of a release has a checksum, an SBOM of exactly what is in it, and the text of every licence${canPack ? noRocksdb : ' (it needs tini and dpkg)'}`,
   async (t) => {
     t.timeout(900_000);
     const work = directoryFor(t);
@@ -84,6 +85,16 @@ const canPack = ['/usr/bin/tini', '/usr/bin/dpkg-deb'].every(existsSync);
         );
       const { components, metadata } = readJson(`${file}.cdx.json`);
       t.deepEqual(components.map(nameAndVersion).sort(), [...new Set(found)].sort(), name);
+      t.deepEqual(missingLicences(folder, files, [metadata.component, ...components]), [], name);
+      // The npm package keeps LevelDB's sources, for platforms without a prebuilt binary.
+      const unwanted = name.endsWith('.tgz')
+        ? /\/rocksdb\/.*(\.cc|\.h|AGPLv3)$/
+        : /\/(rocksdb|classic-level)\/.*(\.cc|\.h|AGPLv3)$/;
+      t.deepEqual(
+        files.filter((path) => unwanted.test(path)),
+        [],
+        `sources of a storage engine in ${name}`,
+      );
       if (name.endsWith('.oci.tar')) {
         // What a scanner needs to look up the packages of the system.
         t.is(components.filter(({ type }: { type: string }) => type === 'operating-system').length, 1);

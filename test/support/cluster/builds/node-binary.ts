@@ -28,7 +28,10 @@ export function folderOfNode(parent: string, executable: string): string {
   const folder = join(parent, 'node');
   mkdirSync(join(folder, 'bin'), { recursive: true });
   symlinkSync(executable, join(folder, 'bin/node'));
-  writeFileSync(join(folder, 'LICENSE'), 'the licence of Node\n');
+  writeFileSync(
+    join(folder, 'LICENSE'),
+    'Stands for the licence of Node: Permission is hereby granted, free of charge\n',
+  );
   return folder;
 }
 
