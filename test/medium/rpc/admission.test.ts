@@ -157,6 +157,17 @@ test.serial('a call that was opened before the report is refused when its reques
   t.is(await outcomeOf(call), REFUSED);
 });
 
+// Unlike a read of the log, GetTime asks for no admission of its own, so only the interceptor stands before its handler.
+test.serial('a key that is suspended after its call was opened gets no time', async (t) => {
+  const { node, open, setKeyState } = await connectAs(t, 'client');
+  setKeyState(['registered']);
+  const admission = mock.method(node, 'refuse');
+  const call = open('clients', '/taa.v1.TimeService/GetTime');
+  await until(() => admission.mock.callCount() > 0, 'the call to be admitted');
+  setKeyState(['registered', 'suspended']);
+  t.is(await outcomeOf(call), REFUSED);
+});
+
 test.serial('only the first call of a connection fetches the certificate from the socket', async (t) => {
   const { open } = await connectAs(t, 'auditor');
   const call = (): Promise<string> => outcomeOf(open('administration', '/taa.v1.AdminService/GetStatus'));
