@@ -144,7 +144,7 @@ export class DistrustedRootError extends Error {
 export class UncheckedIdentityError extends Error {
   override readonly name = 'UncheckedIdentityError';
   /** grpc-js gives the refused call this status. */
-  readonly code = status.UNAVAILABLE;
+  readonly code: number = status.UNAVAILABLE;
 
   constructor() {
     super(
