@@ -9,6 +9,7 @@ import ts from 'typescript';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { CertificateStore, HostClock, connect } from '#sdk/index.js';
 import type { ClosedCode, SdkErrorCode, ServedTime, TsaClock } from '#sdk/index.js';
+import { until } from '../../support/cluster/until.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';
 
 const root = findPackageRoot();
@@ -99,7 +100,10 @@ test('the host clock of the guide passes its audits, and learns the leap seconds
   const client = connect({ ...options, clock });
   t.teardown(() => client.close());
   await client.permitted();
-  t.true(learnt.has('synchronised'));
+  // The first audit can pass before the client has exchanged enough times to be synchronised.
+  await t.notThrowsAsync(
+    until('the clock has learnt from a synchronised time', () => learnt.has('synchronised')),
+  );
 });
 
 /** Complete by its type: a new reason does not compile until the guides name it. */
