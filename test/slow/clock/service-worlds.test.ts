@@ -40,7 +40,7 @@ test('after two rounds of reboots and a power cut, the addresses still vote at o
   t.deepEqual([serviceWorld(81), serviceWorld(171)], [null, null]);
 });
 
-const PARTS = ['src/base', 'src/clock', 'src/base/time', 'src/evidence', 'test/support/clock'];
+const PARTS = ['src/base', 'src/clock', 'src/evidence', 'src/raft/core', 'test/support/clock'];
 const MOST_WORLDS = 12;
 
 function importAltered(
