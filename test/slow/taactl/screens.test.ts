@@ -121,22 +121,22 @@ test('every screen says its answer, and fits a terminal of 80 columns', async (t
   t.teardown(() => wrong.close());
   const failing = /One TSA failed the audit: tsa-wrong\.\n.*taactl client history tsa-wrong\n/s;
   await shows(
-    'failing-tsa-status',
+    'failing-tsa/status',
     'status',
     /^The service runs, but not every TSA is in order\..*1 of 2 may issue/s,
   );
-  await shows('failing-tsa-client-list', 'client list', failing);
+  await shows('failing-tsa/client-list', 'client list', failing);
   await shows(
-    'failing-tsa-client-show',
+    'failing-tsa/client-show',
     'client show tsa-wrong',
     new RegExp(`^tsa-wrong: Failed\\.\n\n.*${failing.source}`, 's'),
   );
   await shows(
-    'failing-tsa-client-history',
+    'failing-tsa/client-history',
     'client history tsa-wrong',
     /^FROM .*RESULT\n.* \d+ +\+\d+\.\d+ +failed\n/m,
   );
-  await shows('failing-tsa-audit-tail', 'audit tail', /found the clock of tsa-wrong \+\d+\sms/);
+  await shows('failing-tsa/audit-tail', 'audit tail', /found the clock of tsa-wrong \+\d+\sms/);
 
   await cluster.process('tokyo').kill();
   await shows(
@@ -145,46 +145,46 @@ test('every screen says its answer, and fits a terminal of 80 columns', async (t
     /\n\ntokyo is down: .*\n {2}.*\nOne TSA failed .*\n( {2}.*\n)+\[exit code 6/,
   );
   await shows(
-    'site-down-doctor',
+    'site-down/doctor',
     'doctor',
     /^The service runs, but cannot lose another site\..*tokyo is down.*code 1/s,
   );
   await shows(
-    'site-down-doctor-in-japanese',
+    'site-down/doctor-in-japanese',
     'doctor --language ja',
     /^サービスは稼働中ですが、あと 1 拠点を失うと停止します。.*tokyo が停止しています.*不合格です：tsa-wrong.*code 1/s,
   );
   await shows(
-    'site-down-node-list',
+    'site-down/node-list',
     'node list',
     /^It is not safe to restart .*; not active: tokyo\..*one site may fail +no/s,
   );
   await shows(
-    'site-down-clock-status',
+    'site-down/clock-status',
     'clock status',
     /^No answer: tokyo; synchronised: osaka, fukuoka\.\n.*code 6/s,
   );
   await shows(
-    'site-down-clock-history',
+    'site-down/clock-history',
     'clock history --node osaka',
     /\d+ comparisons until.*peerSilent \(tokyo\).*-o wide: every comparison/s,
   );
   await shows(
-    'site-down-audit-tail',
+    'site-down/audit-tail',
     'audit tail --type clockAnomaly -n 4',
     /gets no answer from the clock of tokyo\./,
   );
 
   await shows(
-    'stopped-tsa-client-stop',
+    'stopped-tsa/client-stop',
     'client stop tsa-honest --reason "under repair"',
     /^tsa-honest is ordered to stop, and must not issue until it is released\.\n\ncommand .*code 0/s,
   );
-  await shows('stopped-tsa-client-show', 'client show tsa-honest', /^tsa-honest: Stopped\.\n\ndevice /);
-  await shows('stopped-tsa-client-list', 'client list', /taactl client release tsa-honest --reason TEXT\n/);
-  await shows('stopped-tsa-incidents', 'register list --kind incident', /SINCE.*\(tsa-honest\)/s);
+  await shows('stopped-tsa/client-show', 'client show tsa-honest', /^tsa-honest: Stopped\.\n\ndevice /);
+  await shows('stopped-tsa/client-list', 'client list', /taactl client release tsa-honest --reason TEXT\n/);
+  await shows('stopped-tsa/incidents', 'register list --kind incident', /SINCE.*\(tsa-honest\)/s);
   await shows(
-    'stopped-tsa-client-release',
+    'stopped-tsa/client-release',
     'client release tsa-honest --reason repaired',
     /^tsa-honest is released, and must pass an audit before it issues again\.\n\ncommand .*code 0/s,
   );
