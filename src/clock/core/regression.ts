@@ -1,7 +1,7 @@
 /**
- * Estimates the best time with a weighted straight line through the recent samples (chrony's method, sourcestats.c and regress.c). The
- * window adapts: the oldest sample is dropped while the residuals have too few runs of equal sign or follow a curve. Statistics are
- * acceptable here, because the guaranteed bound (`bound.ts`) does not depend on this estimate.
+ * Estimates the best time with a weighted straight line through the recent samples, which is chrony's method. The window adapts: the
+ * oldest sample is dropped while the residuals have too few runs of equal sign or follow a curve. Statistics are acceptable here, because
+ * the guaranteed bound (`bound.ts`) does not depend on this estimate.
  *
  * Floats are used on differences only: offsets relative to the newest sample, ages in seconds.
  */
@@ -74,36 +74,42 @@ export interface Line {
   readonly residuals: readonly number[];
 }
 
-/** Weighted least squares with the mean time removed, so that slope and mean are uncorrelated. At least 3 points. */
-export function fitLine(points: readonly Point[]): Line {
-  let sw = 0;
-  let st = 0;
-  let sy = 0;
-  for (const { t, y, w } of points) {
-    sw += 1 / w;
-    st += t / w;
-    sy += y / w;
-  }
-  const u = st / sw;
-  let stt = 0;
-  let sty = 0;
-  for (const { t, y, w } of points) {
-    stt += (t - u) ** 2 / w;
-    sty += (y * (t - u)) / w;
-  }
-  const slope = stt > 0 ? sty / stt : 0;
-  const intercept = sy / sw - slope * u;
-  const residuals = points.map(({ t, y }) => y - intercept - slope * t);
+type Term = (point: Point, index: number) => number;
+
+/** A point counts less the larger its variance is. */
+function weightedSum(points: readonly Point[], term: Term): number {
   let sum = 0;
-  points.forEach(({ w }, i) => (sum += (residuals[i] ?? 0) ** 2 / w));
-  const variance = sum / Math.max(points.length - 2, 1);
-  const sigmaSlope = stt > 0 ? Math.sqrt(variance / stt) : Infinity;
+  let index = 0;
+  for (const point of points) sum += term(point, index++) / point.w;
+  return sum;
+}
+
+const totalWeight = (points: readonly Point[]): number => weightedSum(points, () => 1);
+
+const weightedMean = (points: readonly Point[], term: Term): number =>
+  weightedSum(points, term) / totalWeight(points);
+
+/**
+ * Weighted least squares, of at least 3 points. The line passes through the centroid of the points, and its slope is the covariance of
+ * time and offset divided by the variance of time. The errors of the centroid and of the slope are uncorrelated, so their variances add.
+ */
+export function fitLine(points: readonly Point[]): Line {
+  const centroid = { t: weightedMean(points, ({ t }) => t), y: weightedMean(points, ({ y }) => y) };
+  const timeSquares = weightedSum(points, ({ t }) => (t - centroid.t) ** 2);
+  const products = weightedSum(points, ({ t, y }) => y * (t - centroid.t));
+  const slope = timeSquares > 0 ? products / timeSquares : 0;
+  const intercept = centroid.y - slope * centroid.t;
+  const residualOf = ({ t, y }: Point): number => y - intercept - slope * t;
+  const degreesOfFreedom = Math.max(points.length - 2, 1);
+  const variance = weightedSum(points, (point) => residualOf(point) ** 2) / degreesOfFreedom;
+  const sigmaSlope = timeSquares > 0 ? Math.sqrt(variance / timeSquares) : Infinity;
+  const centroidVariance = variance / totalWeight(points);
   return {
     intercept,
     slope,
     sigmaSlope,
-    sigmaIntercept: Math.sqrt(variance / sw + (u * sigmaSlope) ** 2),
-    residuals,
+    sigmaIntercept: Math.sqrt(centroidVariance + (centroid.t * sigmaSlope) ** 2),
+    residuals: points.map(residualOf),
   };
 }
 
@@ -128,32 +134,18 @@ const CURVATURE_THRESHOLD = 2;
  * standard error.
  */
 export function isCurved(points: readonly Point[], { residuals }: Line): boolean {
-  let sw = 0;
-  let st = 0;
-  for (const { t, w } of points) {
-    sw += 1 / w;
-    st += t / w;
-  }
-  const u = st / sw;
-  let s2 = 0;
-  let s3 = 0;
-  for (const { t, w } of points) {
-    s2 += (t - u) ** 2 / w;
-    s3 += (t - u) ** 3 / w;
-  }
-  let qq = 0;
-  let qr = 0;
-  let rr = 0;
-  points.forEach(({ t, w }, i) => {
-    const residual = residuals[i] ?? 0;
-    // The quadratic term, made orthogonal to the constant and linear ones.
-    const q = (t - u) ** 2 - s2 / sw - (s3 / s2) * (t - u);
-    qq += q ** 2 / w;
-    qr += (q * residual) / w;
-    rr += residual ** 2 / w;
-  });
-  const variance = (rr - qr ** 2 / qq) / Math.max(points.length - 3, 1);
-  return qr ** 2 / qq > CURVATURE_THRESHOLD ** 2 * variance;
+  const meanTime = weightedMean(points, ({ t }) => t);
+  const timeSquares = weightedSum(points, ({ t }) => (t - meanTime) ** 2);
+  const timeCubes = weightedSum(points, ({ t }) => (t - meanTime) ** 3);
+  const timeVariance = timeSquares / totalWeight(points);
+  // The quadratic term, made orthogonal to the constant and linear ones.
+  const bendOf = ({ t }: Point): number =>
+    (t - meanTime) ** 2 - timeVariance - (timeCubes / timeSquares) * (t - meanTime);
+  const products = weightedSum(points, (point, index) => bendOf(point) * (residuals[index] ?? 0));
+  const explained = products ** 2 / weightedSum(points, (point) => bendOf(point) ** 2);
+  const unexplained = weightedSum(points, (_, index) => (residuals[index] ?? 0) ** 2) - explained;
+  const variance = unexplained / Math.max(points.length - 3, 1);
+  return explained > CURVATURE_THRESHOLD ** 2 * variance;
 }
 
 const isStraight = (points: readonly Point[], line: Line): boolean =>

@@ -107,8 +107,8 @@ test('the rate error from the regression is added to the minimum ρ, which the h
   t.is(rhoFor(15_000n, 100n, 4_000n), 19_100n);
 });
 
-/** Least squares by the normal equations, with weights written out as repeated points. */
-function naiveLine(points: readonly Point[]): { intercept: number; slope: number } {
+/** Least squares by the normal equations. The standard errors are on the diagonal of their inverted matrix. */
+function naiveLine(points: readonly Point[]) {
   let n = 0;
   let st = 0;
   let sy = 0;
@@ -121,11 +121,21 @@ function naiveLine(points: readonly Point[]): { intercept: number; slope: number
     stt += (t * t) / w;
     sty += (t * y) / w;
   }
-  const slope = (n * sty - st * sy) / (n * stt - st * st);
-  return { slope, intercept: (sy - slope * st) / n };
+  const determinant = n * stt - st * st;
+  const slope = (n * sty - st * sy) / determinant;
+  const intercept = (sy - slope * st) / n;
+  let squares = 0;
+  for (const { t, y, w } of points) squares += (intercept + slope * t - y) ** 2 / w;
+  const variance = squares / (points.length - 2);
+  return {
+    slope,
+    intercept,
+    sigmaSlope: Math.sqrt((variance * n) / determinant),
+    sigmaIntercept: Math.sqrt((variance * stt) / determinant),
+  };
 }
 
-test('the fitted line agrees with the normal equations', (t) => {
+test('the fitted line and its standard errors agree with the normal equations', (t) => {
   const random = new Random(4);
   for (let i = 0; i < 500; i++) {
     const points = Array.from({ length: 3 + random.below(60) }, (_, k) => ({
@@ -135,8 +145,8 @@ test('the fitted line agrees with the normal equations', (t) => {
     }));
     const fitted = fitLine(points);
     const naive = naiveLine(points);
-    t.true(Math.abs(fitted.intercept - naive.intercept) < 1e-3 * (1 + Math.abs(naive.intercept)));
-    t.true(Math.abs(fitted.slope - naive.slope) < 1e-3 * (1 + Math.abs(naive.slope)));
+    for (const key of ['intercept', 'slope', 'sigmaIntercept', 'sigmaSlope'] as const)
+      t.true(Math.abs(fitted[key] - naive[key]) < 1e-3 * (1 + Math.abs(naive[key])), key);
   }
 });
 
