@@ -24,9 +24,8 @@ a source that you trust:
 
 If a file named UNFINISHED is here, the last export did not finish.
 docs/formats.md (section "Archive") describes every file, and docs/whole-log.md
-the rules of verification, in enough detail to write another verifier. Whoever
-could change this directory could also change the verifier in it, so read it
-first, or compare it with another copy.
+the rules of verification. Whoever could change this directory could also change
+the verifier in it, so read it first, or compare it with another copy.
 
 The verifier shares no code with the program that wrote this archive, but the
 same project, taa, maintains both. "verifier" and "docs" are Copyright 2026 the
@@ -41,9 +40,8 @@ authors of taa, and licensed under the Apache License, Version 2.0.
 
 UNFINISHED というファイルがある場合、最後のエクスポートは完了していません。
 各ファイルの形式は docs/formats.md の「Archive」に、検証の規則は
-docs/whole-log.md にあります。docs の文書だけで、別の検証プログラムを書くことが
-できます。このディレクトリを改変できる人は同梱の検証プログラムも改変できます。
-実行する前に内容を読むか、別のコピーと比べてください。
+docs/whole-log.md にあります。このディレクトリを改変できる人は同梱の検証
+プログラムも改変できます。実行する前に内容を読むか、別のコピーと比べてください。
 
 この検証プログラムは、アーカイブを書き出したプログラムとコードを共有していませんが、
 どちらも同じプロジェクト（taa）が保守しています。verifier と docs のライセンスは
