@@ -9,7 +9,7 @@ import type { ExecutionContext } from 'ava';
 import { channelOptions, clientCredentials, secureContextOptions } from '#platform/pki/tls.js';
 import { createPeerNetwork } from '#rpc/peers/peers.js';
 import { startServers } from '#rpc/server.js';
-import type { ListenerName } from '#rpc/access.js';
+import { access, listenerNames, type ListenerName } from '#rpc/access.js';
 import type { LabBackend } from '#rpc/backend.js';
 import type { Role } from '#evidence/identity.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
@@ -87,28 +87,39 @@ test.serial('malformed bytes end a session, and its stream only', async (t) => {
   t.false(answer instanceof RpcError);
 });
 
-test.serial(
-  'random bytes on every method get a documented error reason, and the node keeps running',
-  async (t) => {
-    const fake = await startFake(t, { lab: { append: (_records, done) => done({ firstLeaf: 0 }) } });
-    const random = new Random(20261124);
-    const admin = rawClient(t, fake, 'administration', 'admin');
-    const methods = ['GetStatus', 'SubmitCommand', 'ListClients', 'GetClock'].map(
-      (name) => `/taa.v1.AdminService/${name}`,
-    );
-    for (let round = 0; round < 60; round += 1) {
-      const answer = await unaryRaw(admin, random.pick(methods), Buffer.from(random.bytes(random.below(64))));
-      if (answer instanceof RpcError) t.not(answer.reason, 'INTERNAL', answer.message);
-    }
-    for (let round = 0; round < 10; round += 1) {
-      const stream = admin.makeBidiStreamRequest('/taa.v1.LabService/Append', bytes, bytes);
-      stream.write(Buffer.from(random.bytes(1 + random.below(64))));
-      stream.end();
-      t.not((await endOf(stream))?.reason, 'INTERNAL');
-    }
-    t.false((await unaryRaw(admin, '/taa.v1.AdminService/GetStatus', Buffer.alloc(0))) instanceof RpcError);
-  },
-);
+/** Sends one message, whatever kind of call the method is. A stream that is accepted has no end, so its first answer is enough. */
+async function refusalOfOne(client: Client, method: string, message: Buffer): Promise<RpcError | null> {
+  const stream = client.makeBidiStreamRequest(method, bytes, bytes);
+  stream.end(message);
+  const answered = new Promise<null>((resolve) => stream.once('data', () => resolve(null)));
+  const refusal = await Promise.race([answered, endOf(stream)]);
+  stream.cancel();
+  return refusal;
+}
+
+for (const listener of listenerNames)
+  test.serial(
+    `random bytes on every method for ${listener} cause no internal error, and the node keeps running`,
+    async (t) => {
+      const fake = await startFake(t, { lab: { append: (_records, done) => done({ firstLeaf: 0 }) } });
+      const random = new Random(20261124);
+      const clientFor = (method: string) =>
+        rawClient(t, fake, listener, access[listener][method]?.[0] ?? 'admin');
+      for (const method of Object.keys(access[listener])) {
+        const client = clientFor(method);
+        for (let round = 0; round < 4; round += 1) {
+          const message = Buffer.from(random.bytes(1 + random.below(64)));
+          const refusal = await refusalOfOne(client, method, message);
+          // Reflection is a library's, and answers as gRPC does by default. Only a laboratory serves it.
+          if (method.startsWith('/grpc.reflection.')) continue;
+          t.not(refusal?.reason, 'INTERNAL', `${method}: ${refusal?.message}`);
+        }
+        client.close();
+      }
+      const check = '/grpc.health.v1.Health/Check';
+      t.false((await unaryRaw(clientFor(check), check, Buffer.alloc(0))) instanceof RpcError);
+    },
+  );
 
 test.serial(
   'a message over 128 KiB of a client is refused with the limit; far over it, the transport refuses it',
