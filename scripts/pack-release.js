@@ -3,9 +3,9 @@
 // the same release is packed together with a Node runtime. With --agent, taa-agent is packed instead, in the same three forms.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { build } from './build.js';
-import { readCommandLine, wrongUse } from './command-line.js';
+import { destinationOf, readCommandLine, wrongUse } from './command-line.js';
 import { packFolder } from './pack-folder.js';
 import { writeAgent } from './pack/agent.js';
 import { debTools, packDeb } from './pack/deb.js';
@@ -31,10 +31,9 @@ const { values, positionals } = readCommandLine(usage, {
   'prebuilt-rocksdb': { type: 'boolean' },
 });
 const isWithNode = values.deb || values.image;
-if (positionals.length > 1) wrongUse(usage, 'give one directory');
 for (const name of ['node', 'prebuilt-rocksdb'])
   if (name in values && !isWithNode) wrongUse(usage, `--${name} belongs to --deb or --image`);
-const destination = resolve(positionals[0] ?? '.');
+const destination = destinationOf(usage, positionals);
 
 async function packTarball(work) {
   build();

@@ -4,17 +4,21 @@ import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'no
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { build } from './build.js';
-import { readCommandLine } from './command-line.js';
+import { destinationOf, readCommandLine } from './command-line.js';
 import { packFolder } from './pack-folder.js';
 import { bundle, bundledComponents, copyGuides, notices } from './pack/bundle.js';
 
 const usage =
   'usage: npm run pack-sdk [-- DIR]; the package is written to DIR, by default the current directory';
-const [destination = '.'] = readCommandLine(usage).positionals;
+const destination = destinationOf(usage, readCommandLine(usage).positionals);
 const root = join(import.meta.dirname, '..');
 // Two runs at once must not share their files.
 const folder = join(root, 'dist', `taa-sdk-${process.pid}`);
-process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
+const typesFolder = `${folder}-types`;
+process.on('exit', () => {
+  for (const path of [folder, typesFolder]) rmSync(path, { recursive: true, force: true });
+});
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
 /** The parts of the package, each with the module that is its entry. */
 const modules = { sdk: 'sdk', verify: 'verifier' };
 const parts = Object.keys(modules);
@@ -52,10 +56,9 @@ async function exportsOf(part) {
 /** Writes types.d.ts: every type that the exports of both parts reach, and nothing that must be installed. */
 async function writeTypes() {
   const { generateDtsBundle } = await import('dts-bundle-generator');
-  const work = `${folder}-types`;
-  mkdirSync(work, { recursive: true });
+  mkdirSync(typesFolder, { recursive: true });
   const { compilerOptions } = JSON.parse(readFileSync(join(root, 'tsconfig.json'), 'utf8'));
-  const entry = join(work, 'entry.d.ts');
+  const entry = join(typesFolder, 'entry.d.ts');
   writeFileSync(entry, parts.map((part) => `export * from '../src/${modules[part]}/index.js';\n`).join(''));
   // No exported type depends on a package. Leaving package types out is ten times faster, and such a dependency would not compile.
   const options = {
@@ -64,8 +67,8 @@ async function writeTypes() {
     types: [],
     paths: { '@grpc/grpc-js': ['./outside.d.ts'] },
   };
-  writeFileSync(join(work, 'outside.d.ts'), 'export {};\n');
-  const config = join(work, 'tsconfig.json');
+  writeFileSync(join(typesFolder, 'outside.d.ts'), 'export {};\n');
+  const config = join(typesFolder, 'tsconfig.json');
   writeFileSync(config, JSON.stringify({ compilerOptions: options, files: [entry] }));
   const output = { noBanner: true, exportReferencedTypes: false };
   const [text] = generateDtsBundle([{ filePath: entry, output }], { preferredConfigPath: config });
@@ -73,7 +76,6 @@ async function writeTypes() {
   // The compiler of a TSA may not know this symbol yet.
   const symbol = 'declare global { interface SymbolConstructor { readonly asyncDispose: unique symbol } }';
   write('types.d.ts', `${text}\n${symbol}\n`);
-  rmSync(work, { recursive: true });
 }
 
 /** The same objects for `require` and for `import`, so that `instanceof` holds across both. */

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { readCommandLine, wrongUse } from './command-line.js';
+import { destinationOf, readCommandLine, wrongUse } from './command-line.js';
 
 const usage = `usage: npm run release -- [--node FOLDER] [--prebuilt-rocksdb] DIR
 Writes all packages of taad, taa-agent and the SDK, a CycloneDX SBOM for each, and SHA256SUMS to DIR, which must be new or empty.
@@ -13,8 +13,8 @@ const { values, positionals } = readCommandLine(usage, {
   node: { type: 'string' },
   'prebuilt-rocksdb': { type: 'boolean' },
 });
-if (positionals.length !== 1) wrongUse(usage, 'give one directory');
-const destination = resolve(positionals[0]);
+if (positionals.length === 0) wrongUse(usage, 'give one directory');
+const destination = destinationOf(usage, positionals);
 // The checksums would vouch for whatever else lies there.
 if (existsSync(destination) && readdirSync(destination).length > 0)
   wrongUse(usage, `${destination} is not empty`);

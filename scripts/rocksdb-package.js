@@ -10,13 +10,15 @@ export const rocksdbPackage = join(import.meta.dirname, '..', 'node_modules', 'r
 
 /** Does nothing if it was done before, or if the package is not there. */
 export function compileOnlyOnRequest() {
-  const recipe = join(rocksdbPackage, 'binding.gyp');
-  if (!existsSync(recipe)) return;
   const file = join(rocksdbPackage, 'package.json');
-  const manifest = JSON.parse(readFileSync(file, 'utf8'));
+  if (!existsSync(file)) return;
+  const before = readFileSync(file, 'utf8');
+  const manifest = JSON.parse(before);
   delete manifest.scripts;
   // Locally compiled binaries are excluded, because a tarball must suit all platforms. The licences cover the prebuilt binaries.
   manifest.files = ['*.js', 'prebuilds', 'deps/**/LICENSE*', 'deps/**/COPYING'];
-  writeFileSync(file, `${JSON.stringify(manifest, null, 2)}\n`);
-  rmSync(recipe);
+  const after = `${JSON.stringify(manifest, null, 2)}\n`;
+  // `npm install` keeps the package as the build of another release has left it, so the whole text is compared.
+  if (after !== before) writeFileSync(file, after);
+  rmSync(join(rocksdbPackage, 'binding.gyp'), { force: true });
 }

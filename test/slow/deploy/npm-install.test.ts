@@ -72,6 +72,7 @@ test.serial('a package from git has the programs and the libraries', async (t) =
   const project = newFolder('project');
   writeFileSync(join(project, 'package.json'), '{ "name": "project", "private": true }');
   await install(project, repository);
+  await run(project, 'npm', 'ci', '--dry-run', '--prefer-offline');
   for (const program of ['taad', 'taactl'])
     t.is(await run(project, join('node_modules', '.bin', program), '--version'), version);
   writeFileSync(join(project, 'program.mjs'), usesLibraries);
@@ -124,3 +125,16 @@ test.serial('a tarball installs without compiling RocksDB, and brings the labora
   t.true(report.verified, output);
   t.deepEqual(readdirSync(empty), []);
 });
+
+test.serial(
+  'a project that has installed the tarball can run npm ci, also on another platform',
+  async (t) => {
+    const packed = await run(folder, process.execPath, join(root, 'scripts', 'pack-release.js'), folder);
+    const project = newFolder('tested project');
+    writeFileSync(join(project, 'package.json'), '{ "name": "project", "private": true }');
+    await install(project, '--save-dev', join(folder, packed));
+    await run(project, 'npm', 'ci', '--dry-run', '--offline', '--os=darwin', '--cpu=arm64');
+    await run(project, 'npm', 'ci', '--offline', '--no-audit', '--no-fund');
+    t.is(await run(project, join('node_modules', '.bin', 'taactl'), '--version'), version);
+  },
+);
