@@ -18,7 +18,6 @@ const typesFolder = `${folder}-types`;
 process.on('exit', () => {
   for (const path of [folder, typesFolder]) rmSync(path, { recursive: true, force: true });
 });
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
 /** The parts of the package, each with the module that is its entry. */
 const modules = { sdk: 'sdk', verify: 'verifier' };
 const parts = Object.keys(modules);

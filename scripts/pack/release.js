@@ -1,6 +1,7 @@
 // The contents of a release, shared by all package formats.
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { forgetAbsentBinaries } from '../koffi-package.js';
 import { addMissingLicences, addXxhashLicence } from './licences.js';
 import { npmComponents } from './sbom.js';
 
@@ -19,6 +20,7 @@ export function copyRelease(folder) {
   const needed = shipped.filter((path) => /^node_modules\/(@[^/]+\/)?[^/]+$/.test(path));
   for (const path of [...manifest.files, 'README.md', 'LICENSE', ...needed])
     cpSync(join(checkout, path), join(folder, path), { recursive: true, verbatimSymlinks: true });
+  forgetAbsentBinaries(folder);
   addMissingLicences(folder, shipped);
   addXxhashLicence(folder);
   const released = { ...manifest, scripts: { 'build-rocksdb': scripts['build-rocksdb'] } };

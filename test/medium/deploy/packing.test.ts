@@ -23,7 +23,7 @@ for (const script of ['pack-release.js', 'pack-sdk.js', 'release.js'])
   });
 
 /** Runs a function of a script in a checkout with these installed packages. @returns the manifest of the first package afterwards */
-function prepared(t: ExecutionContext, script: string, name: string, packages: Record<string, object>) {
+function prepared(t: ExecutionContext, script: string, call: string, packages: Record<string, object>) {
   const root = directoryFor(t);
   const manifestOf = (installed: string): string => join(root, 'node_modules', installed, 'package.json');
   for (const [installed, manifest] of Object.entries(packages)) {
@@ -31,7 +31,7 @@ function prepared(t: ExecutionContext, script: string, name: string, packages: R
     writeFileSync(manifestOf(installed), JSON.stringify(manifest));
   }
   cpSync(join(scripts, script), join(root, 'scripts', 'prepare.mjs'));
-  const program = `(await import('./scripts/prepare.mjs')).${name}()`;
+  const program = `(await import('./scripts/prepare.mjs')).${call}`;
   execFileSync(process.execPath, ['--input-type=module', '--eval', program], { cwd: root });
   const [first = ''] = Object.keys(packages);
   return JSON.parse(readFileSync(manifestOf(first), 'utf8')) as Record<string, unknown>;
@@ -39,12 +39,20 @@ function prepared(t: ExecutionContext, script: string, name: string, packages: R
 
 test('rocksdb is bundled with its licences, also if an earlier release has prepared the package', (t) => {
   const rocksdb = { files: ['*.js', 'prebuilds'] };
-  const { files } = prepared(t, 'rocksdb-package.js', 'compileOnlyOnRequest', { rocksdb });
+  const { files } = prepared(t, 'rocksdb-package.js', 'compileOnlyOnRequest()', { rocksdb });
   t.deepEqual(files, ['*.js', 'prebuilds', 'deps/**/LICENSE*', 'deps/**/COPYING']);
 });
 
-test('the bundled koffi needs only the binaries that are bundled with it', (t) => {
-  const koffi = { optionalDependencies: { '@koromix/here': '1', '@koromix/elsewhere': '1' } };
-  const manifest = prepared(t, 'koffi-package.js', 'prepareKoffiForBundling', { koffi, '@koromix/here': {} });
+const withKoffi = {
+  koffi: { optionalDependencies: { '@koromix/here': '1', '@koromix/elsewhere': '1' } },
+  '@koromix/here': {},
+};
+
+test('a packed koffi needs only the binaries that are bundled with it', (t) => {
+  const manifest = prepared(t, 'koffi-package.js', "forgetAbsentBinaries('.')", withKoffi);
   t.deepEqual(manifest, { optionalDependencies: { '@koromix/here': '1' } });
+});
+
+test("a build leaves koffi's binaries for all platforms in the checkout's list", (t) => {
+  t.deepEqual(prepared(t, 'koffi-package.js', 'removeInstallScript()', withKoffi), withKoffi.koffi);
 });
