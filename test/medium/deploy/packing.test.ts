@@ -30,8 +30,12 @@ function prepared(t: ExecutionContext, script: string, call: string, packages: R
     mkdirSync(join(root, 'node_modules', installed), { recursive: true });
     writeFileSync(manifestOf(installed), JSON.stringify(manifest));
   }
-  cpSync(join(scripts, script), join(root, 'scripts', 'prepare.mjs'));
-  const program = `(await import('./scripts/prepare.mjs')).${call}`;
+  cpSync(scripts, join(root, 'scripts'), {
+    recursive: true,
+    filter: (path) => path !== join(scripts, 'site'),
+  });
+  writeFileSync(join(root, 'package.json'), '{ "type": "module" }');
+  const program = `(await import('./scripts/${script}')).${call}`;
   execFileSync(process.execPath, ['--input-type=module', '--eval', program], { cwd: root });
   const [first = ''] = Object.keys(packages);
   return JSON.parse(readFileSync(manifestOf(first), 'utf8')) as Record<string, unknown>;

@@ -25,7 +25,7 @@ function checkout(t: ExecutionContext) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), text, { mode: 0o755 });
   };
-  for (const script of ['rocksdb-binary.js', 'rocksdb-package.js'])
+  for (const script of ['rocksdb-binary.js', 'rocksdb-package.js', 'pack/installed-manifest.js'])
     cpSync(join(findPackageRoot(), 'scripts', script), join(root, 'scripts', script));
   write('package.json', '{ "type": "module" }');
   write('package-lock.json', lockOf('locked'));
