@@ -66,7 +66,7 @@ export function daysFromCivil(year: number, month: number, day: number): number 
   return daysBeforeYear(wholeYear) + daysBeforeMonth(wholeYear, month - 12 * carriedYears) + day - 1;
 }
 
-/** The year in which a day lies. No 1 January is two days from where years of the mean length put it, so one correction is enough. */
+/** The year in which a day lies. An estimate from the mean length of a year is less than two days off, so one correction is enough. */
 function yearOfDay(days: number): number {
   const estimate = EPOCH_YEAR + Math.floor(days / MEAN_DAYS_PER_YEAR);
   if (days < daysBeforeYear(estimate)) return estimate - 1;

@@ -42,6 +42,7 @@ test.serial(
     const both = 'The clocks of n1, n2 are synchronised';
     const scenes: readonly (readonly [Partial<Clock> | null, string])[] = [
       [{}, `${both}, within ±0.001 ms.`],
+      [{ now: null }, `${both}.`],
       [null, 'No answer: n2; synchronised: n1.'],
       [{ state: 'CLOCK_STATE_QUARANTINED' }, 'Quarantined: n2; synchronised: n1.'],
       [{ state: 'CLOCK_STATE_UNSPECIFIED' }, 'Unknown: n2; synchronised: n1.'],

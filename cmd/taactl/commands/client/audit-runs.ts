@@ -6,7 +6,7 @@ import { instantOf, type AuditRow } from '#reporting/history/audit-row.js';
 /** Consecutive audits with the same outcome. */
 export type AuditRun<Row> = readonly [Row, ...Row[]];
 
-/** A run never reaches across a time in which the TSA had no lease, or its audits lay too far apart to vouch for it, or its "passed" would hide an outage. */
+/** A run ends where the lease ran out, or where two audits lie too far apart. Otherwise one row of "passed" would hide an outage. */
 function followsAtOnce(earlier: AuditRow, later: AuditRow): boolean {
   // A number is missing after a recovery, and where `--failed` has left out a passed audit.
   if (later.sequence !== earlier.sequence + 1) return false;

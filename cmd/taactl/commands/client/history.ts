@@ -10,6 +10,7 @@ import {
   type AuditRow,
 } from '#reporting/history/audit-row.js';
 import { csvOf } from '#base/csv.js';
+import { abs } from '#base/time/arithmetic.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { taiNs, type TaiNs, DAY, NS_PER_S } from '#base/time/types.js';
 import { formatJstOf, formatUtcOf } from '#base/time/utc-label.js';
@@ -246,9 +247,8 @@ const outcomeOf = (audit: Audit): string =>
 
 /** The offset that is farthest from zero; undefined if no audit of the run measured one. */
 function worstOffset(run: AuditRun<Audit>): bigint | undefined {
-  const magnitude = (ns: bigint): bigint => (ns < 0n ? -ns : ns);
   const offsets = run.flatMap((audit) => offsetOf(audit)?.offset ?? []);
-  return offsets.length === 0 ? undefined : offsets.reduce((a, b) => (magnitude(b) > magnitude(a) ? b : a));
+  return offsets.length === 0 ? undefined : offsets.reduce((a, b) => (abs(b) > abs(a) ? b : a));
 }
 
 /** @param isOneYear whether the period above the table lies within one year, which a narrow table may then leave out */

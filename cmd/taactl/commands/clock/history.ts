@@ -2,10 +2,11 @@
 
 import { writeFileSync } from 'node:fs';
 import type { Argv } from 'yargs';
+import { abs } from '#base/time/arithmetic.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import { posixLabel } from '#base/calendar.js';
-import type { ClockHistoryFact, ComparisonFact, Period } from '#operations/auditor/clock-charts/history.js';
+import type { ClockHistoryFact, Period } from '#operations/auditor/clock-charts/history.js';
 import { warnOfStaleLeapTable } from './answers.js';
 import { foldComparisons, type ComparisonRun } from './comparison-runs.js';
 import { formatPs } from '../../cli/durations.js';
@@ -218,8 +219,7 @@ const factText = (fact: ClockHistoryFact): string =>
 
 /** Shows the comparison with the largest offset, and the widest bound of the whole run. */
 function runText({ facts }: ComparisonRun): string {
-  const magnitude = ({ offsetNs }: ComparisonFact): bigint => (offsetNs < 0n ? -offsetNs : offsetNs);
-  const worst = facts.reduce((a, b) => (magnitude(b) > magnitude(a) ? b : a));
+  const worst = facts.reduce((a, b) => (abs(b.offsetNs) > abs(a.offsetNs) ? b : a));
   const { halfWidthNs } = facts.reduce((a, b) => ((b.halfWidthNs ?? -1n) > (a.halfWidthNs ?? -1n) ? b : a));
   const until = utc((facts.at(-1) ?? facts[0]).time).slice(0, 19);
   return `${facts.length} comparisons until ${until}, at worst ${factText({ ...worst, halfWidthNs, committed: null })}`;

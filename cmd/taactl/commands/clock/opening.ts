@@ -1,5 +1,6 @@
 /** The sentence with which `taactl clock status` opens on a terminal. */
 
+import { max } from '#base/time/arithmetic.js';
 import { formatMs } from '#base/time/duration-text.js';
 import { enumLabel } from '#operations/cluster-client/answers.js';
 import { boundOf, type ClockAnswer } from '#operations/cluster-client/clocks.js';
@@ -72,8 +73,9 @@ export function clockOpening(answers: readonly ClockAnswer[]): string {
       ? `The clock of ${namesOf(answers)} is synchronised`
       : `The clocks of ${namesOf(answers)} are synchronised`;
   if (faultClauses.length > 0) return `${head}, but ${faultClauses.join('; ')}.`;
-  const bounds = answered.map(({ value }) => boundOf(value) ?? 0n);
-  return `${head}, within ±${formatMs(bounds.reduce((a, b) => (a > b ? a : b)))}.`;
+  const bounds = answered.map(({ value }) => boundOf(value));
+  if (!bounds.every((bound) => bound !== null)) return `${head}.`;
+  return `${head}, within ±${formatMs(bounds.reduce(max))}.`;
 }
 
 /** For example `No answer: tokyo` and `synchronised: osaka, fukuoka`. The synchronised clocks come last. */
