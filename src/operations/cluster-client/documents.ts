@@ -1,5 +1,6 @@
 /** Uploads and downloads documents in chunks, so that an interrupted transfer can resume. */
 
+import { setTimeout as delay } from 'node:timers/promises';
 import { concat, hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { saltedHash } from '#base/salted-hash.js';
@@ -10,6 +11,8 @@ const CHUNK_BYTES = 512 * 1024;
 /** How long to wait for replication to a majority. Links between sites may be slow, and each reply waits a few seconds for progress. */
 const REPLICATION_TIMEOUT_MS = 300_000;
 const CALL_TIMEOUT_MS = 15_000;
+/** A node allows a person 200 calls a second. An import uploads thousands of small documents, and must leave calls for its orders. */
+const MIN_UPLOAD_CALL_MS = 7;
 
 export interface Document {
   readonly salt: Uint8Array;
@@ -36,7 +39,9 @@ export function documentOf(secret: Uint8Array, bytes: Uint8Array): Document {
 export async function sendDocument(connection: Connection, { salt, bytes, hash }: Document): Promise<void> {
   const put = async (at: number, data: Uint8Array) => {
     const request = { hash, salt, size: bytes.length, at, data };
-    return (await connection.call('PutDocument', request, CALL_TIMEOUT_MS)).value;
+    const call = connection.call('PutDocument', request, CALL_TIMEOUT_MS);
+    const [{ value }] = await Promise.all([call, delay(MIN_UPLOAD_CALL_MS)]);
+    return value;
   };
   let until = Date.now() + REPLICATION_TIMEOUT_MS;
   let answer = await put(0, new Uint8Array(0));
