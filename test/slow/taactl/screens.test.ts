@@ -167,7 +167,8 @@ test('every screen says its answer, and fits a terminal of 80 columns', async (t
   await shows(
     'site-down/clock-history',
     'clock history --node osaka',
-    /\d+ comparisons until.*peerSilent \(tokyo\).*-o wide: every comparison/s,
+    // The comparisons lie before or after the anomaly, depending on how long the earlier screens took.
+    /^(?=.*peerSilent \(tokyo\)).*\d+ comparisons until.*-o wide: every comparison/s,
   );
   await shows(
     'site-down/audit-tail',
