@@ -6,6 +6,6 @@
 import type { IntendedDifference } from './intended-difference.js';
 
 /** The release that the list is about. */
-export const INTENDED_SINCE = '15b83e358';
+export const INTENDED_SINCE = '7401b28cf';
 
 export const intendedDifferences: readonly IntendedDifference[] = [];
