@@ -1,11 +1,19 @@
 /**
- * A TAA publishes one value, its *fingerprint*: the SHA-256 of the genesis document without the signatures. `sha256sum genesis` prints
- * another value, which TAA policies of release 0.12 and earlier state. This file tells the two apart for whoever gives the wrong one.
+ * The reader names the TAA. Anybody can make a genesis, so one that came with the evidence counts only if the reader has given its
+ * *fingerprint*, the one value that a TAA publishes: the SHA-256 of the genesis document without the signatures. `sha256sum genesis` prints
+ * another value, which TAA policies of release 0.12 and earlier state.
  */
 
 import { hexOf } from '#base/bytes.js';
-import { sha256 } from '#base/crypto.js';
-import { decodeSignedGenesis, genesisHash } from './genesis.js';
+import { sha256, type SignatureVerifier } from '#base/crypto.js';
+import {
+  decodeSignedGenesis,
+  GenesisError,
+  genesisHash,
+  verifyGenesis,
+  type GenesisErrorCode,
+  type VerifiedGenesis,
+} from './genesis.js';
 
 /** The two hashes of a genesis file, in hexadecimal. */
 export interface GenesisHashes {
@@ -27,6 +35,44 @@ export function parseFingerprints(typed: string): readonly string[] | null {
     .replace(/[\s:,;、-]/g, '');
   const values: readonly string[] = digits.match(/[0-9a-f]{64}/g) ?? [];
   return values.join('') === digits ? values : null;
+}
+
+/** Null unless the text is exactly one fingerprint. */
+export function parseFingerprint(typed: string): string | null {
+  const [first = null, second] = parseFingerprints(typed) ?? [];
+  return second === undefined ? first : null;
+}
+
+export interface NamedGenesis extends VerifiedGenesis, GenesisHashes {
+  readonly ok: true;
+  readonly bytes: Uint8Array;
+}
+
+export interface RefusedGenesis {
+  readonly ok: false;
+  /** `OTHER_GENESIS`: the reader has not named this genesis. */
+  readonly code: 'OTHER_GENESIS' | GenesisErrorCode;
+  readonly message: string;
+}
+
+/**
+ * Verifies a genesis file if the reader has named it. The SHA-256 of the whole file identifies a genesis as surely, so it counts too.
+ * @param named what the reader gave, from `parseFingerprints`. If it is empty, every genesis is refused
+ */
+export function verifyNamedGenesis(
+  bytes: Uint8Array,
+  named: readonly string[],
+  verifier: SignatureVerifier,
+): NamedGenesis | RefusedGenesis {
+  try {
+    const hashes = hashGenesisFile(bytes);
+    if (!named.includes(hashes.fingerprint) && !named.includes(hashes.fileHash))
+      return { ok: false, code: 'OTHER_GENESIS', message: `its fingerprint is ${hashes.fingerprint}` };
+    return { ...verifyGenesis(bytes, verifier), ...hashes, ok: true, bytes };
+  } catch (error) {
+    if (!(error instanceof GenesisError)) throw error;
+    return { ok: false, code: error.code, message: error.message };
+  }
 }
 
 /**
