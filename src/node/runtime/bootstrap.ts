@@ -13,8 +13,8 @@ import { CheckAlarm } from '../core/health/check-alarm.js';
 import { limitsOf } from './timekeeping/policy-limits.js';
 import { bufferClockEvents } from './timekeeping/records.js';
 import type { NodeConfig } from './config/index.js';
-import { openCredentials } from './keys/credentials.js';
-import { credentialsFingerprint } from './keys/credentials-renewal.js';
+import { openCredentials, readIssuingFiles } from './keys/credentials.js';
+import { credentialsFingerprint, fingerprintOf } from './keys/credentials-renewal.js';
 import { readGenesis, requireConfigFitsGenesis } from './config/genesis-file.js';
 import type { LastExitFile } from './process/last-exit.js';
 import { readLeapList, readLeapListCopy } from './timekeeping/leap-list.js';
@@ -35,7 +35,7 @@ export async function bootstrapNode({ config, logger, lastEnd }: BootstrapOption
   const { genesisBytes, genesis: verified } = readGenesis(config);
   requireConfigFitsGenesis(config, verified);
   const { genesis } = verified;
-  const { contents, keys, tls } = await openOwnCredentials(config, genesis, logger);
+  const { contents, keySources, tls } = await openOwnCredentials(config, genesis, logger);
   const configuredList = readLeapList(config.clock.leapSeconds);
   const suspicions = new Suspicions(logger);
   const store = await openStore(config, verified, genesisBytes, logger, suspicions);
@@ -53,7 +53,7 @@ export async function bootstrapNode({ config, logger, lastEnd }: BootstrapOption
     genesis,
     genesisBytes,
     genesisHash,
-    keys,
+    keySources,
     tls,
     contents,
     leapList,
@@ -67,17 +67,26 @@ export async function bootstrapNode({ config, logger, lastEnd }: BootstrapOption
 
 export type Bootstrap = Awaited<ReturnType<typeof bootstrapNode>>;
 
-/** A node cannot start without its own keys, so it waits for a file that hangs, but first names that file. */
+/**
+ * A node cannot start without its own keys, so it waits for a file that hangs, but first names that file. All keys are read here, before
+ * the process handles SIGTERM itself: a handler could not run during a read that hangs.
+ */
 async function openOwnCredentials(config: NodeConfig, genesis: Genesis, logger: Logger) {
   const hang = new CheckAlarm('FILE_HANGS', logger, 'warning');
-  // Fingerprint the credential files before reading them, so that no later change is missed.
-  const contents = await credentialsFingerprint(config).catch((error: unknown) => {
+  const nameHungFile = (error: unknown): string => {
     if (error instanceof HungFileError) hang.update(`the start waits, because ${error.message}`);
     return '';
-  });
-  const credentials = openCredentials(config, genesis);
+  };
+  // Fingerprint the credential files before reading them, so that no later change is missed.
+  const contents = await credentialsFingerprint(config).catch(nameHungFile);
+  const signingKeyFiles = ['log', 'issuing', 'issuing.next'].map((name) =>
+    join(config.keys.directory, `${name}.key`),
+  );
+  await fingerprintOf(signingKeyFiles).catch(nameHungFile);
+  const { keys, tls } = openCredentials(config, genesis);
+  const keySources = { log: keys.source('log'), issuing: readIssuingFiles(keys) };
   hang.update(null);
-  return { contents, ...credentials };
+  return { contents, keySources, tls };
 }
 
 async function startNodeClock(

@@ -15,7 +15,6 @@ import type { Environment } from '../core/environment.js';
 import { announcementOf, PeerAddressesFile } from './peer-addresses-file.js';
 import { connectClockPeers, type ClockPeers } from './timekeeping/peers.js';
 import type { StoreMaintenance } from './config/index.js';
-import { readIssuingFiles } from './keys/credentials.js';
 import { KnownCertificatesFile } from './keys/known-certificates.js';
 import { IssuingKeys } from './keys/issuing-keys.js';
 import { SigningKeys } from './keys/signing-keys.js';
@@ -61,7 +60,7 @@ export interface HostOptions extends BootstrapOptions {
 }
 
 export async function openHostEnvironment({ config, logger }: HostOptions, bootstrap: Bootstrap) {
-  const { genesis, tls, keys, store, clock, leapList } = bootstrap;
+  const { genesis, tls, keySources, store, clock, leapList } = bootstrap;
   const peerWatch = new PeerMonitor(() => network.statistics().map(({ peer }) => peer), logger);
   const knownCertificates = new KnownCertificatesFile(config.dataDirectory);
   const announcements = new PeerAddressesFile(config.dataDirectory);
@@ -124,8 +123,8 @@ export async function openHostEnvironment({ config, logger }: HostOptions, boots
     tsaClient: new TsaClient(tsaAccess, process.env),
     metrics: new Metrics(),
     signingKeys,
-    logKey: signingKeys.open('log', keys.source('log')),
-    issuingKeys: new IssuingKeys(config, readIssuingFiles(keys), signingKeys, logger),
+    logKey: signingKeys.open('log', keySources.log),
+    issuingKeys: new IssuingKeys(config, keySources.issuing, signingKeys, logger),
   };
 }
 

@@ -4,6 +4,7 @@
  */
 
 import {
+  chmodSync,
   appendFileSync,
   copyFileSync,
   readdirSync,
@@ -152,6 +153,27 @@ test('SIGTERM ends a node whose check of the next start hangs in its worker', as
   node.signal('SIGTERM');
   t.deepEqual(await node.exited, { code: null, signal: 'SIGTERM' });
 });
+
+for (const name of ['issuing.key', 'log.key'])
+  test(`a start that hangs on ${name} names that file, and SIGTERM ends it`, async (t) => {
+    t.timeout(600_000);
+    const directory = directoryFor(t);
+    const cluster = await LabCluster.start({ directory, sites: ['tokyo'], policy: new Map() });
+    t.teardown(() => cluster.close());
+    cluster.process('tokyo').signal('SIGTERM');
+    await cluster.process('tokyo').exited;
+
+    const key = join(directory, 'nodes/tokyo/keys', name);
+    t.teardown(hangFile(key));
+    chmodSync(key, 0o600);
+    const starting = cluster.launch('tokyo');
+    const logLines = (): string[] => readFileSync(cluster.logFile('tokyo'), 'utf8').split('\n');
+    await until('the finding', () =>
+      logLines().some((line) => line.includes('FILE_HANGS') && line.includes(key)),
+    );
+    starting.signal('SIGTERM');
+    t.deepEqual(await starting.exited, { code: null, signal: 'SIGTERM' });
+  });
 
 test('SIGTERM ends a start that hangs, and the next start says so', async (t) => {
   t.timeout(600_000);
