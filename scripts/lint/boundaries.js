@@ -17,7 +17,7 @@ const modules = {
   clock: [...foundation, 'platform/files', 'platform/wire'],
   'clock/ntp-server': [...foundation, 'clock', 'platform/wire'],
   audit: foundation,
-  'platform/pki': [...foundation, 'platform/files'],
+  'platform/pki': [...foundation, 'platform/files', 'platform/wire'],
   'state-machine/register': foundation,
   'state-machine': [...foundation, 'audit', 'state-machine/register'],
   'reporting/notices': [...foundation, 'state-machine', 'state-machine/register'],

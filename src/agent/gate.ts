@@ -129,7 +129,7 @@ export class Gate {
     this.#recorder = recorder;
     this.#log = throttled(log);
     this.#logAlways = log;
-    this.#tsa = new Upstream({ ...config, url });
+    this.#tsa = new Upstream({ ...config, url, caSetting: 'gate.ca' });
     this.#proxies = new TrustedProxies(config.trustedProxies);
     this.#path = keepsClientPath(url) ? null : url.pathname + url.search;
     const limits = {

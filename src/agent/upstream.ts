@@ -9,6 +9,7 @@ import type { Socket } from 'node:net';
 import type { KeyPairOptions } from '#platform/pki/key-pair.js';
 import { ANSWERED_WITHOUT_TLS, isAnsweredWithoutTls } from '#platform/program/plain-http.js';
 import { dial, withLateHandshake } from '#platform/wire/sockets/dial.js';
+import { alwaysCheckServer, unknownCaRemedy } from '#platform/wire/sockets/tls-client.js';
 import { hostOf, portOf } from './address.js';
 import { AgentError, errorText } from './log.js';
 import { readBody, readCertificates } from './network.js';
@@ -17,6 +18,8 @@ export interface UpstreamOptions {
   readonly url: URL;
   /** The file with the trusted roots; null for those of Node. */
   readonly ca: string | null;
+  /** The key of `ca` in the configuration, for the message about an unknown CA. */
+  readonly caSetting: string;
   /** A client certificate. Each request takes the pair that is in use then, and no connection that was made with another pair. */
   readonly keyPair?: () => KeyPairOptions | null;
   /** For the whole exchange, from the connection to the last byte. */
@@ -58,6 +61,12 @@ function withOwnDial(agent: Agent): Agent {
   return Object.assign(agent, { createConnection });
 }
 
+function withRemedy(error: NodeJS.ErrnoException, caSetting: string): Error {
+  if (isAnsweredWithoutTls(error)) return new AgentError('EPROTO', ANSWERED_WITHOUT_TLS, { cause: error });
+  error.message += unknownCaRemedy(error, caSetting);
+  return error;
+}
+
 export class Upstream {
   readonly #options: UpstreamOptions;
   readonly #pool: Agent;
@@ -75,7 +84,9 @@ export class Upstream {
     const isTls = url.protocol === 'https:';
     const roots = ca === null ? {} : { ca: readCertificates(ca) };
     const agent = (keepAlive: boolean): Agent =>
-      withOwnDial(isTls ? new HttpsAgent({ ...roots, keepAlive }) : new Agent({ keepAlive }));
+      withOwnDial(
+        isTls ? new HttpsAgent({ ...roots, ...alwaysCheckServer, keepAlive }) : new Agent({ keepAlive }),
+      );
     this.#options = options;
     this.#pool = agent(true);
     this.#fresh = agent(false);
@@ -109,7 +120,7 @@ export class Upstream {
     body: Uint8Array | null,
     done: (result: UpstreamResponse | Error) => void,
   ): () => void {
-    const { url, keyPair, timeoutMs, maxResponseBytes } = this.#options;
+    const { url, keyPair, caSetting, timeoutMs, maxResponseBytes } = this.#options;
     let current: ClientRequest | null = null;
     let dialling: AbortController | null = null;
     const openSocket = (): Promise<Socket> => {
@@ -153,9 +164,7 @@ export class Upstream {
         // A server may close an idle connection at the moment at which it is used again.
         const isClosedIdle = request.reusedSocket && ['ECONNRESET', 'EPIPE'].includes(error.code ?? '');
         if (isClosedIdle && !hasResponse) attempt(this.#fresh);
-        else if (isAnsweredWithoutTls(error))
-          fail(new AgentError('EPROTO', ANSWERED_WITHOUT_TLS, { cause: error }));
-        else fail(error);
+        else fail(withRemedy(error, caSetting));
       });
       request.on('response', (response) => {
         hasResponse = true;

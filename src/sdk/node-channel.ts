@@ -24,7 +24,6 @@ import { monotonicNow } from './local-clocks.js';
 import type { ListPage, ListSearch } from './records/log-questions.js';
 import {
   DistrustedRootError,
-  UncheckedIdentityError,
   channelOptionsFor,
   credentialsFor,
   type Credential,
@@ -36,6 +35,7 @@ import {
   timeAnswer,
   timeRequestToProto,
 } from '#platform/wire/mapping/session.js';
+import { UncheckedIdentityError } from '#platform/wire/checked-credentials.js';
 
 export interface SessionStream {
   send(message: SessionRequest): void;

@@ -4,8 +4,13 @@
  */
 
 import { constants, createPrivateKey, createPublicKey, sign, type KeyObject } from 'node:crypto';
-import { createSecureContext, type DetailedPeerCertificate, type SecureContext } from 'node:tls';
-import { credentials, Metadata, status, type ChannelCredentials, type ClientOptions } from '@grpc/grpc-js';
+import {
+  createSecureContext,
+  type DetailedPeerCertificate,
+  type PeerCertificate,
+  type SecureContext,
+} from 'node:tls';
+import type { ChannelCredentials, ClientOptions } from '@grpc/grpc-js';
 import { messageOf } from '#base/thrown.js';
 import { chainToPresent, ownChain } from '#platform/files/certificate-chain.js';
 import { nodeVerifier, type SignatureAlgorithm } from '#base/crypto.js';
@@ -16,6 +21,7 @@ import { daysLeft } from '#evidence/certificate-expiry.js';
 import { peerOf, serverRefusal, tlsContextProfile } from '#evidence/peer.js';
 import { isIssuedUnder } from '#evidence/roots.js';
 import { keyAlgorithm, parseCertificate } from '#base/x509.js';
+import { checkedCredentials } from '#platform/wire/checked-credentials.js';
 import { SdkError } from './errors.js';
 
 /** The certificate and private key with which the TSA authenticates itself to the nodes. */
@@ -140,19 +146,6 @@ export class DistrustedRootError extends Error {
   override readonly name = 'DistrustedRootError';
 }
 
-/** The JavaScript runtime has made a TLS connection without calling `checkServerIdentity`, as Bun 1.3 does. */
-export class UncheckedIdentityError extends Error {
-  override readonly name = 'UncheckedIdentityError';
-  /** grpc-js gives the refused call this status. */
-  readonly code: number = status.UNAVAILABLE;
-
-  constructor() {
-    super(
-      'this JavaScript runtime, unlike Node.js, does not let the SDK check the identity of a server, so no call was sent',
-    );
-  }
-}
-
 /** The node that a connection must reach. */
 export interface ExpectedNode {
   readonly cluster: string;
@@ -164,8 +157,7 @@ export interface ExpectedNode {
 }
 
 /**
- * Channel credentials for one named node: any other server at its address is refused. No call is sent until a handshake has shown that node,
- * so a runtime that skips the check fails closed.
+ * Channel credentials for one named node: any other server at its address is refused.
  * @param onCheck called in each handshake and for each refused call: with null for the expected node, otherwise with the reason for refusal
  */
 export function credentialsFor(
@@ -173,31 +165,15 @@ export function credentialsFor(
   { cluster, node, tlsKey, remainingRoots }: ExpectedNode,
   onCheck: (refusal: Error | null) => void,
 ): ChannelCredentials {
-  let hasSeenNode = false;
-  const tls = credentials.createFromSecureContext(context, {
-    rejectUnauthorized: true,
-    checkServerIdentity: (_host, shown) => {
-      const identity = { clusterId: cluster, role: 'node', name: node } as const;
-      const spki = tlsKey();
-      const refusal =
-        serverRefusal(shown.raw, spki === null ? identity : { ...identity, spki }) ??
-        rootRefusal(shown, node, remainingRoots());
-      if (refusal === null) hasSeenNode = true;
-      onCheck(refusal);
-      return refusal ?? undefined;
-    },
-  });
-  // grpc-js asks call credentials once the connection is open, and before it sends anything of the call.
-  const guard = credentials.createFromMetadataGenerator((_call, answer) => {
-    if (hasSeenNode) {
-      answer(null, new Metadata());
-      return;
-    }
-    const refusal = new UncheckedIdentityError();
-    onCheck(refusal);
-    answer(refusal);
-  });
-  return credentials.combineChannelCredentials(tls, guard);
+  const refusalOf = (shown: PeerCertificate): Error | null => {
+    const identity = { clusterId: cluster, role: 'node', name: node } as const;
+    const spki = tlsKey();
+    return (
+      serverRefusal(shown.raw, spki === null ? identity : { ...identity, spki }) ??
+      rootRefusal(shown, node, remainingRoots())
+    );
+  };
+  return checkedCredentials(context, refusalOf, onCheck);
 }
 
 /** @param shown Node links each certificate to its issuer, and a root to itself */

@@ -52,6 +52,7 @@ export class SignServerStatus implements Output {
     this.#server = new Upstream({
       url,
       ca: config.ca,
+      caSetting: 'signServer.ca',
       keyPair: () => this.#keyPair,
       timeoutMs: TIMEOUT_MS,
       maxResponseBytes: 1_000_000,

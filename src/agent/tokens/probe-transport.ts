@@ -24,7 +24,8 @@ function readProbeHeaders({ headersFile }: ProbeConfig): readonly string[] {
 
 /** Connects only with the first probe. @throws NamedFileError, AgentError */
 export function probeTransport(config: ProbeConfig): ProberPorts['send'] {
-  const tsa = new Upstream({ ...config, url: new URL(config.tsa) });
+  const caSetting = 'gate.ca, or without a gate in probe.ca';
+  const tsa = new Upstream({ ...config, url: new URL(config.tsa), caSetting });
   const headers = ['Content-Type', 'application/timestamp-query', ...readProbeHeaders(config)];
   return (request, done) => tsa.post(config.path, headers, request, done);
 }

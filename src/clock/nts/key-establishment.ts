@@ -8,8 +8,9 @@
 
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { connect, type TLSSocket } from 'node:tls';
+import type { TLSSocket } from 'node:tls';
 import { tlsContextProfile } from '#evidence/peer.js';
+import { connectTls } from '#platform/wire/sockets/tls-client.js';
 import {
   AES_SIV_CMAC_256,
   MAX_KE_BYTES,
@@ -80,7 +81,7 @@ function conclude(socket: TLSSocket, answer: Uint8Array, address: string): Estab
 /** Establishes keys with one address, within five seconds. */
 function establishAt({ server, port, ca }: NtsServer, address: string): Promise<EstablishmentResult> {
   return new Promise((resolve) => {
-    const socket = connect({
+    const socket = connectTls({
       ...tlsContextProfile,
       host: address,
       port,

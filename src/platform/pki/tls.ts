@@ -5,8 +5,9 @@
 
 import { constants } from 'node:crypto';
 import { createSecureContext, type PeerCertificate, type SecureContextOptions } from 'node:tls';
-import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
+import type { ChannelCredentials } from '@grpc/grpc-js';
 import { chainToPresent } from '../files/certificate-chain.js';
+import { checkedCredentials } from '../wire/checked-credentials.js';
 import type { Identity } from '#evidence/identity.js';
 import {
   PeerRefusedError,
@@ -44,10 +45,8 @@ export function secureContextOptions(material: TlsMaterial): SecureContextOption
 
 /** Client side of gRPC, towards one expected server (or any of its role). */
 export function clientCredentials(material: TlsMaterial, expected: ExpectedPeer): ChannelCredentials {
-  return credentials.createFromSecureContext(createSecureContext(secureContextOptions(material)), {
-    rejectUnauthorized: true,
-    checkServerIdentity: identityCheck(expected),
-  });
+  const context = createSecureContext(secureContextOptions(material));
+  return checkedCredentials(context, (shown) => serverRefusal(shown.raw, expected));
 }
 
 /**

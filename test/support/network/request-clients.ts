@@ -138,7 +138,9 @@ const gate =
   (route: Route) =>
   async (scene: Scene): Promise<Client> => {
     const url = new URL((await serveHttp(scene, route)).url);
-    const tsa = new Upstream(Object.assign(scene.limit, { url, ca: scene.ca, maxResponseBytes: 99 }));
+    const tsa = new Upstream(
+      Object.assign(scene.limit, { url, ca: scene.ca, caSetting: 'gate.ca', maxResponseBytes: 99 }),
+    );
     const attempt = (): Promise<boolean> =>
       new Promise(
         (resolve) =>

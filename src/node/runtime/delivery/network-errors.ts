@@ -2,12 +2,13 @@
 
 import { safeText } from '#base/safe-text.js';
 import { messageOf } from '#base/thrown.js';
+import { UNKNOWN_CA } from '#platform/wire/sockets/tls-client.js';
 
 /** Matched against the error's code and message: nodemailer replaces the code, and keeps the message of Node or OpenSSL. */
 const summaries: readonly (readonly [RegExp, string])[] = [
   [/CERT_HAS_EXPIRED|certificate has expired/, 'certificate expired'],
   [/CERT_ALTNAME|does not match certificate/, 'certificate mismatch'],
-  [/self.signed certificate|unable to (get|verify).*certificate/, 'unknown CA'],
+  [UNKNOWN_CA, 'unknown CA'],
   [/certificate/i, 'certificate invalid'],
   [/ENOTFOUND|EAI_AGAIN|EDNS/, 'name not found'],
   [/ECONNREFUSED/, 'connection refused'],

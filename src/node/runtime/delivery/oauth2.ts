@@ -1,6 +1,7 @@
 /** Access tokens for SMTP's AUTH XOAUTH2, by the client credentials grant of OAuth 2.0 (RFC 6749 §4.4), as Microsoft 365 issues them. */
 
 import { bytesOf } from '#base/bytes.js';
+import { unknownCaRemedy } from '#platform/wire/sockets/tls-client.js';
 import type { OAuth2Config } from '../config/notices.js';
 import { httpExchange, type HttpRequest } from './http-client.js';
 import { errorText, oneLine } from './network-errors.js';
@@ -44,7 +45,8 @@ export async function requestToken(
     maxResponseBytes: MAX_RESPONSE_BYTES,
     signal: AbortSignal.timeout(TIMEOUT_MS),
   }).catch((error: unknown) => {
-    throw new TokenError(`${endpoint} cannot be reached (${errorText(error)})`, false);
+    const remedy = unknownCaRemedy(error, 'notices.smtp.ca');
+    throw new TokenError(`${endpoint} cannot be reached (${errorText(error)})${remedy}`, false);
   });
   const { access_token: token, expires_in: expiresIn, error, error_description: description } = jsonIn(body);
   // Some endpoints write the number of seconds as a string.

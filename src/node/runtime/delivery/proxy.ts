@@ -6,9 +6,10 @@
 import { request as httpRequest } from 'node:http';
 import { BlockList, isIP, type Socket } from 'node:net';
 import { unescape } from 'node:querystring';
-import { connect, type ConnectionOptions } from 'node:tls';
+import type { ConnectionOptions } from 'node:tls';
 import type { HostPort } from '#platform/wire/host-port.js';
 import { dial, withLateHandshake } from '#platform/wire/sockets/dial.js';
+import { connectTls } from '#platform/wire/sockets/tls-client.js';
 import { errorText, networkErrorSummary } from './network-errors.js';
 import type { DeliveryFailure } from './transport.js';
 
@@ -48,7 +49,7 @@ export const tlsNamesOf = (host: string): ConnectionOptions => ({
 
 /** Begins TLS on a connected socket, for an HTTP request that takes the result at once. */
 export const tlsForRequest = (socket: Socket, host: string, trust: ConnectionOptions): Socket =>
-  connect({ ...trust, ...tlsNamesOf(host), socket: withLateHandshake(socket) });
+  connectTls({ ...trust, ...tlsNamesOf(host), socket: withLateHandshake(socket) });
 
 /**
  * The proxy to use, or null for a direct connection. Plain http is for laboratories and loopback only, and never uses a proxy.

@@ -10,6 +10,7 @@ import type * as Nodemailer from 'nodemailer';
 import type { SMTPTransportGetSocket } from 'nodemailer/lib/smtp-transport';
 import type { XOAuth2ProvisionCallback } from 'nodemailer/lib/xoauth2';
 import { dial } from '#platform/wire/sockets/dial.js';
+import { alwaysCheckServer } from '#platform/wire/sockets/tls-client.js';
 import { senderAddress, senderName, type OAuth2Config, type SmtpConfig } from '../config/notices.js';
 import { requestToken, type AccessToken } from './oauth2.js';
 import type { EnvironmentVariables } from './proxy.js';
@@ -147,7 +148,7 @@ function settingsOf(
     secure: tls === 'implicit',
     requireTLS: tls === 'starttls',
     ignoreTLS: tls === 'none',
-    tls: { secureContext: contextTrusting(ca) },
+    tls: { ...alwaysCheckServer, secureContext: contextTrusting(ca) },
     ...(account !== null && { auth: account }),
     ...(oauth2 !== null &&
       clientSecret !== null && {

@@ -5,6 +5,7 @@
 
 import { bytesOf, concat } from '#base/bytes.js';
 import { StalledReadError } from '#platform/files/read-lane.js';
+import { unknownCaRemedy } from '#platform/wire/sockets/tls-client.js';
 import { httpExchange, type HttpResponse } from './http-client.js';
 import { errorText, networkErrorSummary } from './network-errors.js';
 import { ProxyError, type EnvironmentVariables } from './proxy.js';
@@ -114,9 +115,11 @@ function retryAfter(value = '', date = ''): number | undefined {
 
 /** A proxy's error does not come from the recipient, so it never counts as a refusal. */
 function classifyError(error: unknown): DeliveryAttempt {
-  if (error instanceof ProxyError)
-    return { kind: error.isPermanent ? 'blocked' : 'deferred', reply: error.reply, cause: error.message };
+  const remedy = unknownCaRemedy(error, 'notices.webhook.ca');
+  if (error instanceof ProxyError) {
+    const kind = error.isPermanent ? 'blocked' : 'deferred';
+    return { kind, reply: error.reply, cause: error.message + remedy };
+  }
   const reply = networkErrorSummary(error);
-  const remedy = reply === 'unknown CA' ? '; if you trust its CA, name that CA in notices.webhook.ca' : '';
   return { kind: 'deferred', reply, cause: `the webhook cannot be reached (${errorText(error)})${remedy}` };
 }

@@ -18,6 +18,7 @@ import { promisifyCall } from '../../store/index.js';
 import { httpExchange } from '../delivery/http-client.js';
 import { errorText } from '../delivery/network-errors.js';
 import { policyValue } from '#state-machine/policy.js';
+import { unknownCaRemedy } from '#platform/wire/sockets/tls-client.js';
 
 /** Unit: ms. */
 export interface PracticeTiming {
@@ -209,7 +210,8 @@ async function fetchAndCompare(url: string, page: Uint8Array, closed: AbortSigna
       ? { page: 'registered', why: '' }
       : { page: 'other', why: `the page at ${url} is not the TAA policy of the register` };
   } catch (error) {
-    return { page: 'unreachable', why: `the TAA policy cannot be read at ${url} (${errorText(error)})` };
+    const problem = `the TAA policy cannot be read at ${url} (${errorText(error)})`;
+    return { page: 'unreachable', why: problem + unknownCaRemedy(error, 'NODE_EXTRA_CA_CERTS') };
   }
 }
 

@@ -9,7 +9,6 @@ import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import { connect as connectTls } from 'node:tls';
 import { httpDetail } from '../../core/token-audits/back-off.js';
 import type {
   RequestProfile,
@@ -21,6 +20,7 @@ import { NS_PER_MS, type DurNs } from '#base/time/types.js';
 import type { TsaFailure } from '#evidence/token/audit.js';
 import { ANSWERED_WITHOUT_TLS, isAnsweredWithoutTls } from '#platform/program/plain-http.js';
 import { dial, LookUpError } from '#platform/wire/sockets/dial.js';
+import { connectTls, unknownCaRemedy } from '#platform/wire/sockets/tls-client.js';
 import { errorText, networkErrorSummary } from '../delivery/network-errors.js';
 import {
   addressOf,
@@ -221,7 +221,7 @@ const isOfLookUp = (error: unknown): boolean =>
 
 function tsaErrorOf(error: unknown): TsaError {
   if (error instanceof TsaError) return error;
-  const message = errorText(error);
+  const message = errorText(error) + unknownCaRemedy(error, 'tsaAccess, as "ca"');
   if (error instanceof ProxyError) return new TsaError('TSA_UNREACHABLE', error.reply, message);
   if (/alert (certificate|bad certificate|unknown ca|access denied)/.test(message))
     return new TsaError('TSA_ACCESS_DENIED', 'the TLS client certificate is missing or refused', message);
@@ -229,9 +229,7 @@ function tsaErrorOf(error: unknown): TsaError {
     return new TsaError('TSA_UNREACHABLE', 'no TLS at https URL', ANSWERED_WITHOUT_TLS);
   if (message.startsWith('Parse Error'))
     return new TsaError('TSA_BAD_RESPONSE', 'the response is not HTTP', message);
-  const summary = networkErrorSummary(error);
-  const remedy = summary === 'unknown CA' ? '; if you trust its CA, name it as "ca" in tsaAccess' : '';
-  return new TsaError('TSA_UNREACHABLE', summary, message + remedy);
+  return new TsaError('TSA_UNREACHABLE', networkErrorSummary(error), message);
 }
 
 function problemOf(error: unknown): TsaProblem {

@@ -1,0 +1,26 @@
+/**
+ * What every outgoing TLS connection shares: the server's certificate is always checked, and a refusal names the setting that mends it.
+ * test/medium/network/foreign-certificate.test.ts tries each kind of connection, and fails for a file that adds an untried kind.
+ */
+
+import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
+import { messageOf } from '#base/thrown.js';
+
+/**
+ * For the TLS options of a library. Node's default follows NODE_TLS_REJECT_UNAUTHORIZED, which people set for a whole host to get past a
+ * company's proxy.
+ */
+export const alwaysCheckServer = { rejectUnauthorized: true } as const;
+
+export const connectTls = (options: ConnectionOptions): TLSSocket =>
+  connect({ ...options, ...alwaysCheckServer });
+
+/** Matches the message, because Nodemailer replaces the error's code. */
+export const UNKNOWN_CA = /self.signed certificate|unable to (get|verify).*certificate/;
+
+/**
+ * The end of a message about a failed connection; empty unless the server's CA is unknown.
+ * @param setting where the operator names the roots for this connection, such as `gate.ca`
+ */
+export const unknownCaRemedy = (error: unknown, setting: string): string =>
+  UNKNOWN_CA.test(messageOf(error)) ? `; if you trust its CA, name that CA in ${setting}` : '';
