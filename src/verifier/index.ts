@@ -1,17 +1,21 @@
 /**
  * The public interface of `taa/verify`, the library with which other programs verify a TAA's evidence
- * offline: audit certificates, time-stamped documents, monthly reports and the log. The library needs no
- * server, and trusts only the keys that the caller provides. It reads no files, no network and no clock.
+ * offline: time-stamped documents, audit certificates, monthly reports and the log. The library needs no
+ * server, and trusts only the TAA that the caller names. It reads no files, no network and no clock.
  *
- * To verify an audit certificate with its receipt:
+ * Begin with `Verifier`:
  *
- *     const { genesis } = verifyGenesis(genesisFile, nodeVerifier, publishedHash);
- *     const result = verifyCertificateBundle(certificate, receipt, trustOfGenesis(genesis), nodeVerifier);
+ *     const verifier = new Verifier({ genesis, fingerprint });
+ *     const { answer, next } = await verifier.checkDocument({ name, bytes, proof }, new Date());
  *
- * That shows that the certificate is genuine. A later finding, such as a stolen key, can still make a genuine
- * certificate unreliable. `judgeCertificate` and `judgeMoment` therefore also take a *doubts file*, which
- * lists such findings, and say whether the certificate can be relied on.
+ * The other exports are the parts of which it is made, for programs with other questions.
  */
+
+// The entry: may I rely on this document, or on this audit certificate?
+export { TrustError, Verifier, type AddedFile, type VerifierOptions } from './entry/verifier.js';
+export type { DocumentAnswer, FileAnswer, SentDocument } from './entry/document.js';
+export type { CertificateAnswer, SentCertificate } from './entry/certificate.js';
+export type { NextStep } from '#evidence/answer/next-step.js';
 
 // Time-audit statements: what an audit certificate says, and whether its node signed it.
 export { decodeStatement, StatementError, type TimeAuditStatement } from '#evidence/certificate/statement.js';

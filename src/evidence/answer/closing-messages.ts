@@ -30,6 +30,7 @@ export const afterClosing = {
   gapProof: nextStep(
     "get the exact answer as a proof file from the TSA (NAME.gaps.proof) or from the keeper of the TAA's archive, because the TAA has closed",
     'TAA は閉鎖しているため、正確な判定には、TSA（NAME.gaps.proof）または TAA のアーカイブの保管者から証明ファイルを入手してください',
+    'askForProof',
   ),
 } as const;
 

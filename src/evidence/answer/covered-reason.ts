@@ -46,6 +46,7 @@ export const yesReasons = {
 export const stampAgainWithRecord = nextStep(
   'have the document stamped again by a TSA that records its tokens',
   'トークンを記録する TSA で、文書にタイムスタンプを付与し直してください',
+  'askSender',
 );
 
 export function checkAgainAfter(time: TaiNs): Bilingual {

@@ -101,6 +101,7 @@ const reasons = {
 const getNewProof = nextStep(
   'get a new proof file, which holds the outside time-stamp if the TAA has one',
   '新しい証明ファイルを入手してください。TAA が外部タイムスタンプを取得済みであれば、そこに含まれます',
+  'askForProof',
 );
 
 const refusalClause = (why: string): Bilingual =>

@@ -13,16 +13,24 @@ import {
   joinSentences,
   type Bilingual,
   type Clause,
+  type Remedy,
 } from './text.js';
 
-/** Makes a clause that tells the reader what to do, such as "check again after 4 January". */
-export const nextStep = (en: string, ja: string): Clause => ({ en, ja, isNextStep: true });
+/**
+ * Makes a clause that tells the reader what to do, such as "check again after 4 January".
+ * @param remedy the same for programs. They are told to wait with `fetchEvidence` until the `askAgainAt` of the verdict
+ */
+export const nextStep = (en: string, ja: string, remedy: Remedy = 'fetchEvidence'): Clause => ({
+  en,
+  ja,
+  remedy,
+});
 
 export const causesOf = (reason: Bilingual): readonly Clause[] =>
-  clausesOf(reason).filter((clause) => clause.isNextStep !== true);
+  clausesOf(reason).filter((clause) => clause.remedy === undefined);
 
 export const nextStepsOf = (reason: Bilingual): readonly Clause[] =>
-  clausesOf(reason).filter((clause) => clause.isNextStep === true);
+  clausesOf(reason).filter((clause) => clause.remedy !== undefined);
 
 /** For the reason of a token in an answer that depends on more than that token. For example, a changed document never becomes Yes. */
 export const withoutProspects = (reason: Bilingual): Bilingual =>

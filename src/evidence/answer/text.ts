@@ -21,10 +21,13 @@ export const joinSentences = (...parts: readonly (Bilingual | null)[]): Bilingua
   return bilingual(given.map(({ en }) => en).join(' '), given.map(({ ja }) => ja).join(''));
 };
 
+/** What a clause tells the reader to do. ./next-step.ts explains the values, and gives them to programs. */
+export type Remedy = 'wait' | 'fetchEvidence' | 'askForProof' | 'askSender';
+
 /** A sentence without its capital letter and its final stop, so that it can also stand inside another sentence. */
 export interface Clause extends Bilingual {
-  /** The clause tells the reader what to do. ./reason.ts decides where such a clause goes. */
-  readonly isNextStep?: true;
+  /** Present if the clause tells the reader what to do. ./reason.ts decides where such a clause goes. */
+  readonly remedy?: Remedy;
   /** The clause says which answer a provisional one can become. It is true of no other answer, so ./reason.ts leaves it out there. */
   readonly isProspect?: true;
 }

@@ -103,14 +103,17 @@ const steps = {
   fetchAgain: nextStep(
     'get the evidence again from the TSA or its TAA',
     'TSA または TAA から証拠を入手し直してください',
+    'askForProof',
   ),
   addList: nextStep(
     "add the TSA's list of tokens for that hour",
     'その時間帯の TSA のトークン一覧を追加してください',
+    'askForProof',
   ),
   askTsa: nextStep(
     'ask the TSA whether it issued this token',
     'このトークンを発行したかどうかを TSA に問い合わせてください',
+    'askSender',
   ),
 } as const;
 
@@ -134,10 +137,12 @@ export const unitNotHeld = joinClauses(
   nextStep(
     'only the TAA sees all TSAs, so for the answer ask its staff to run taactl check on the document',
     'すべての TSA を確認できるのは TAA だけです。判定が必要な場合は、この文書を taactl check で検証するよう TAA に依頼してください',
+    'askForProof',
   ),
   nextStep(
     'if the token is a file of its own, taactl cert get DEVICE --token FILE proves that one TSA did not have the unit',
     'トークンが単独のファイルであれば、特定の TSA にそのユニットがなかったことを taactl cert get DEVICE --token FILE で証明できます',
+    'askForProof',
   ),
 );
 

@@ -5,10 +5,10 @@ import { equalBytes, hexOf } from '#base/bytes.js';
 import { sha256, type SignatureVerifier } from '#base/crypto.js';
 import { builtinLeapTable, taiMinusUtcAtPosix } from '#base/time/leap-table.js';
 import { beginningOf, monthAt } from '#base/time/month.js';
-import { NS_PER_MS, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
+import { DAY, NS_PER_MS, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
 import { conclude, recordAnswer } from '../answer/answer.js';
 import { accuracyOfDay, recordReason } from '../answer/basis-messages.js';
-import { coveredReason } from '../answer/covered-reason.js';
+import { checkAgainAfter, coveredReason } from '../answer/covered-reason.js';
 import { findingsOf, type Findings } from '../answer/findings.js';
 import { doubtReason } from '../answer/findings-messages.js';
 import { objectionAmong, theftAmong, type Stance } from '../answer/stance.js';
@@ -364,30 +364,46 @@ function stanceInGap({ evidence, token: { made }, match }: Query): Stance {
   };
 }
 
-function gapOf({ made }: TimeStampToken, span: TaiInterval | null, isFinal: boolean): Bilingual {
-  if (isTooLong(made))
-    return bilingual('the token states an accuracy of more than 2 s', 'トークンの精度が 2 秒を超えています');
-  return !isFinal && (span === null || made.latest > span.latest)
-    ? bilingual(
-        'the evidence for this time is not published yet, which takes up to four days',
-        'この時刻の証拠は未公開です（公開まで最長 4 日）',
-      )
-    : bilingual(
-        'the token is not covered by the published periods',
-        'このトークンは、公開されている保証期間の対象外です',
-      );
+/** Three days after the end of the token's day. That leaves the publisher some hours after `dueAt`. */
+const publishedBy = ({ made }: TimeStampToken): TaiNs =>
+  taiNs(windowOf(dayOf(made.latest)).latest + 3n * DAY);
+
+function isAfterLastStatement({ token: { made }, evidence }: Query): boolean {
+  const span = spanOf(evidence);
+  return !isTooLong(made) && (span === null || made.latest > span.latest);
 }
 
-function answerInGap({ token, evidence, cluster, closed: ofOthers }: Query): Outcome {
-  const closed = evidence.doubts[0]?.closed ?? ofOthers ?? null;
-  const reason = gapOf(token, spanOf(evidence), closed !== null);
+const gaps = {
+  tooLong: bilingual('the token states an accuracy of more than 2 s', 'トークンの精度が 2 秒を超えています'),
+  notPublished: bilingual(
+    'the evidence for this time is not published yet, which takes up to four days',
+    'この時刻の証拠は未公開です（公開まで最長 4 日）',
+  ),
+  notCovered: bilingual(
+    'the token is not covered by the published periods',
+    'このトークンは、公開されている保証期間の対象外です',
+  ),
+} as const;
+
+function answerInGap(query: Query): Outcome {
+  const { token, evidence, cluster } = query;
+  const closed = evidence.doubts[0]?.closed ?? query.closed ?? null;
+  const gap = isTooLong(token.made) ? gaps.tooLong : gaps.notCovered;
   if (closed !== null) {
     const advice = hasStatementFor(evidence, token) ? 'gapProof' : 'finalEvidence';
-    return withAdviceAfterClosing<Outcome>({ answer: 'notShown', reason, closed }, advice);
+    return withAdviceAfterClosing<Outcome>({ answer: 'notShown', reason: gap, closed }, advice);
   }
-  const advice = nextStep(
+  const ask = bilingual(
     `ask the TSA or its TAA (${cluster}) for a proof file`,
     `TSA または TAA（${cluster}）に証明ファイルを請求してください`,
   );
-  return { answer: 'notShown', reason: joinClauses(reason, advice) };
+  const askForProof = nextStep(ask.en, ask.ja, 'askForProof');
+  if (!isAfterLastStatement(query)) return { answer: 'notShown', reason: joinClauses(gap, askForProof) };
+  const askAgainAt = publishedBy(token);
+  // A file from after that date would hold the statement, so waiting for the next file promises nothing.
+  if (knownAtOf(evidence) >= askAgainAt)
+    return { answer: 'notShown', reason: joinClauses(gaps.notPublished, askForProof) };
+  const later = checkAgainAfter(askAgainAt);
+  const advice = nextStep(`${later.en}, or ${ask.en}`, `${later.ja}。または、${ask.ja}`, 'fetchEvidence');
+  return { answer: 'notShown', reason: joinClauses(gaps.notPublished, advice), askAgainAt };
 }

@@ -39,15 +39,8 @@ import {
   withContradiction,
   type TokenVerdict,
 } from '../answer/token-verdict.js';
-import type { Closing } from '../doubts/closing.js';
-import { verifyDoubts, type VerifiedDoubts } from '../doubts/file.js';
-import {
-  addsToDoubts,
-  closingAmong,
-  lastOfEachHistory,
-  mergeDoubts,
-  type MergedDoubts,
-} from '../doubts/histories.js';
+import { verifyDoubts } from '../doubts/file.js';
+import type { MergedDoubts } from '../doubts/histories.js';
 import { kindOfEvidence } from '../file-kinds.js';
 import { sharedChecks, type SharedChecks } from '../moment/shared-checks.js';
 import {
@@ -61,6 +54,7 @@ import { filesHolding, hourOf, listFileName, type VerifiedTokenLists } from '../
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
 import { decodeProofFile } from './file.js';
 import { excerptsOfLists } from './list-excerpts.js';
+import { PooledDoubts } from './pooled-doubts.js';
 
 /** A year of hourly files can take gigabytes. Beyond this the oldest are dropped, and a verdict names them again when it needs them. */
 const MAX_HOURLY_BYTES = 1 << 27;
@@ -123,21 +117,20 @@ const notProven = ({ message }: { readonly message: string }): EvidenceFileRefus
 /** Judges tokens offline by all the evidence that was added to it. No method throws, whatever the bytes. */
 export class EvidencePool {
   readonly #trust: BundleTrust;
-  readonly #verifier: SignatureVerifier;
+  #verifier: SignatureVerifier;
   /** Without the cache, since a statement's judge verifies each token only once. */
   readonly #tokenVerifier: SignatureVerifier;
-  readonly #checks: SharedChecks;
+  #checks: SharedChecks;
   readonly #now: TaiNs;
+  readonly #options: PoolOptions;
   readonly #demand: OutsideDateDemand | undefined;
-  readonly #general: Source[] = [];
+  #general: Source[] = [];
   /** By the hexadecimal hash of a token. */
-  readonly #ofToken = new Map<string, readonly Source[]>();
+  #ofToken = new Map<string, readonly Source[]>();
   /** By hour, and then by the digest of the file. */
-  readonly #hourly = new Map<number, Map<string, Source & { readonly size: number }>>();
+  #hourly = new Map<number, ReadonlyMap<string, Source & { readonly size: number }>>();
   #hourlyBytes = 0;
-  /** By device, the files that no later one continues. */
-  readonly #doubts = new Map<string, readonly (VerifiedDoubts & { readonly bytes: Uint8Array })[]>();
-  #closed: Closing | null = null;
+  #doubts = new PooledDoubts();
 
   /**
    * @param trust from `trustOfGenesis`
@@ -149,7 +142,24 @@ export class EvidencePool {
     this.#checks = sharedChecks(trust, this.#verifier);
     this.#tokenVerifier = verifier;
     this.#now = now;
+    this.#options = options;
     this.#demand = options.outsideDateRoots && new OutsideDateDemand(options.outsideDateRoots, now);
+  }
+
+  /**
+   * A pool for one check at another present time, with all the evidence of this pool. A file that is added to either pool stays out of the
+   * other, but its doubts count in both.
+   */
+  forkAt(now: TaiNs): EvidencePool {
+    const fork = new EvidencePool(this.#trust, this.#tokenVerifier, now, this.#options);
+    fork.#verifier = this.#verifier;
+    fork.#checks = this.#checks;
+    fork.#doubts = this.#doubts;
+    fork.#general = [...this.#general];
+    fork.#ofToken = new Map(this.#ofToken);
+    fork.#hourly = new Map(this.#hourly);
+    fork.#hourlyBytes = this.#hourlyBytes;
+    return fork;
   }
 
   /** Adds a proof file, an evidence file, a list file or a doubts file. */
@@ -203,28 +213,33 @@ export class EvidencePool {
     if ('ok' in sources) return [];
     const { devices = [], files } = this.#decide(token, sources) ?? {};
     const lists = sources.flatMap((source) => source.lists).filter(({ device }) => devices.includes(device));
-    return [...(files?.() ?? []), ...this.#doubtsFilesOf(devices), ...excerptsOfLists(lists, token)];
+    return [...(files?.() ?? []), ...this.#doubts.filesOf(devices), ...excerptsOfLists(lists, token)];
   }
 
   /** A report in any of the doubts files that this key of a unit was stolen. @param key SHA-256 of its SubjectPublicKeyInfo */
   theftOf(key: Uint8Array): Theft | null {
-    for (const device of this.#doubts.keys()) {
-      const known = this.#doubtsOf(device);
+    for (const device of this.#doubts.devices) {
+      const known = this.#doubts.of(device);
       const doubt = known?.doubts.find((one) => isTheftOf(one, key));
-      if (known && doubt) return { doubt, knownAt: known.asOf, files: this.#doubtsFilesOf([device]) };
+      if (known && doubt) return { doubt, knownAt: known.asOf, files: this.#doubts.filesOf([device]) };
     }
     return null;
   }
 
   /** The devices whose doubts files were added. */
   get devices(): readonly string[] {
-    return [...this.#doubts.keys()];
+    return this.#doubts.devices;
+  }
+
+  /** The doubts files of a device that count, from whatever kind of file. */
+  doubtsFilesOf(device: string): readonly Uint8Array[] {
+    return this.#doubts.filesOf([device]);
   }
 
   /** Whether the added files are newer than this doubts file, have a doubt that it lacks, or contradict it. */
   knowsMoreThan(doubtsFile: Uint8Array): boolean {
     const doubts = verifyDoubts(doubtsFile, this.#trust, this.#verifier);
-    return !doubts.ok || addsToDoubts(this.#doubts.get(doubts.device) ?? [], doubts);
+    return !doubts.ok || this.#doubts.knowMoreThan(doubts);
   }
 
   #withOutsideDate(verdict: TokenVerdict, token: TimeStampToken, sources: readonly Source[]): TokenVerdict {
@@ -268,7 +283,7 @@ export class EvidencePool {
   }
 
   #addHour(hour: number, source: Source, file: Uint8Array): void {
-    const files = this.#hourly.get(hour) ?? new Map<string, Source & { readonly size: number }>();
+    const files = new Map(this.#hourly.get(hour));
     const digest = hexOf(sha256(file));
     if (!files.has(digest)) this.#hourlyBytes += file.length;
     this.#hourly.set(hour, files.set(digest, { ...source, size: file.length }));
@@ -297,7 +312,7 @@ export class EvidencePool {
     const evidence = verifyEvidenceFile(file, this.#trust, this.#verifier);
     if (!evidence.ok) return evidence;
     for (const [i, doubts] of evidence.doubts.entries())
-      this.#keepDoubts(doubts, evidence.file.doubts[i] as Uint8Array);
+      this.#doubts.keep(doubts, evidence.file.doubts[i] as Uint8Array);
     into.coverage.push(evidence);
     return null;
   }
@@ -308,7 +323,7 @@ export class EvidencePool {
     if (doubts !== null) {
       const verified = verifyDoubts(doubts, this.#trust, this.#verifier);
       if (!verified.ok) return notProven(verified);
-      this.#keepDoubts(verified, doubts);
+      this.#doubts.keep(verified, doubts);
     }
     if (lists !== undefined) {
       const verified = this.#checks.lists(lists);
@@ -316,23 +331,6 @@ export class EvidencePool {
       into.lists.push(verified);
     }
     return (excerpt ?? doubts ?? lists) === undefined ? unreadable : null;
-  }
-
-  #keepDoubts(doubts: VerifiedDoubts, bytes: Uint8Array): void {
-    const known = this.#doubts.get(doubts.device) ?? [];
-    this.#doubts.set(doubts.device, lastOfEachHistory([...known, { ...doubts, bytes }]));
-    if ((doubts.closed ?? this.#closed) !== null)
-      this.#closed = closingAmong([...this.#doubts.values()].flat());
-  }
-
-  #doubtsOf(device: string): MergedDoubts | null {
-    const merged = mergeDoubts(this.#doubts.get(device) ?? []);
-    // The file of another device may show that the log was opened again.
-    return merged?.closed !== undefined && this.#closed === null ? { ...merged, closed: undefined } : merged;
-  }
-
-  #doubtsFilesOf(devices: readonly string[]): readonly Uint8Array[] {
-    return devices.flatMap((device) => this.#doubts.get(device) ?? []).map(({ bytes }) => bytes);
   }
 
   #keptFor(token: TimeStampToken): readonly Source[] {
@@ -378,12 +376,12 @@ export class EvidencePool {
     const context = {
       lists,
       now: this.#now,
-      closed: this.#closed,
+      closed: this.#doubts.closed,
       verifier: this.#tokenVerifier,
       cluster: this.#trust.clusterId,
     };
     const candidates = coverage.flatMap((evidence) => {
-      const doubts = evidence.doubts.map((own): MergedDoubts => this.#doubtsOf(own.device) ?? own);
+      const doubts = evidence.doubts.map((own): MergedDoubts => this.#doubts.of(own.device) ?? own);
       const covered = judgeByCoverage({ ...evidence, doubts }, token, { ...context, isAccuracyJudged });
       if (covered === null) return [];
       const verdict = withContradiction(covered, doubts.find((one) => one.contradiction)?.contradiction);
@@ -400,9 +398,9 @@ export class EvidencePool {
     const context = {
       lists: all.lists,
       now: this.#now,
-      closed: this.#closed,
+      closed: this.#doubts.closed,
       inLog: [],
-      doubtsOf: (device: string) => this.#doubtsOf(device),
+      doubtsOf: (device: string) => this.#doubts.of(device),
     };
     const judge = ({ brackets }: Source): BracketCandidate => {
       const opened = brackets.map(this.#checks.open);

@@ -50,9 +50,9 @@ export const distinctGeneses = <T extends VerifiedGenesis>(geneses: readonly T[]
 
 /** No method throws, whatever the bytes. */
 export class TaaPools {
-  /** In the order of the geneses. */
-  readonly all: readonly TaaPool[];
-  readonly #origins: readonly string[];
+  #all: readonly TaaPool[];
+  #origins: readonly string[];
+  readonly #verifier: SignatureVerifier;
 
   /** @param geneses none twice; `add` needs at least one */
   constructor(
@@ -62,8 +62,9 @@ export class TaaPools {
     options?: PoolOptions,
   ) {
     const names = geneses.map(({ genesis }) => genesis.clusterId);
+    this.#verifier = verifier;
     this.#origins = names.map(logOrigin);
-    this.all = geneses.map(({ genesis, hash: bytes }) => {
+    this.#all = geneses.map(({ genesis, hash: bytes }) => {
       const trust = trustOfGenesis(genesis);
       const hash = hexOf(bytes);
       const id = genesis.clusterId;
@@ -75,6 +76,19 @@ export class TaaPools {
         hasSigned: (file) => isSignedCheckpoint(checkpointOf(file), signers),
       };
     });
+  }
+
+  /** In the order of the geneses. */
+  get all(): readonly TaaPool[] {
+    return this.#all;
+  }
+
+  /** `EvidencePool.forkAt` for each pool. */
+  forkAt(now: TaiNs): TaaPools {
+    const fork = new TaaPools([], this.#verifier, now);
+    fork.#origins = this.#origins;
+    fork.#all = this.#all.map((one) => ({ ...one, pool: one.pool.forkAt(now) }));
+    return fork;
   }
 
   /** @param how `addDoubtsOf` for a proof file that the caller gives to the pool again with its token */

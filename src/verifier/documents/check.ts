@@ -37,6 +37,8 @@ export interface CheckOptions {
    * so does a document without a confirmed stamp.
    */
   readonly confirmed?: boolean;
+  /** The present time. Without it, the `next` of a result is `wait` even if its `askAgainAt` has passed. */
+  readonly now?: TaiNs;
   /** Computes the SHA-256 of each document, which may take a second pass over it. */
   readonly withHashes?: boolean;
   /** @param fileCount includes the files in ZIP files */
@@ -112,10 +114,10 @@ export async function* checkFolder(
 async function resultOf(
   examined: ExaminedFile,
   judge: TokenJudge,
-  { confirmed }: CheckOptions,
+  { confirmed, now }: CheckOptions,
 ): Promise<DocumentResult> {
   const { file, findings, stampsOfZip = [], contents } = examined;
-  const own = await judgeDocument(file.name, examined, judge, confirmed);
+  const own = await judgeDocument(file.name, examined, judge, confirmed, now);
   if (contents !== undefined) return { ...own, contents };
   if (isCovered(own.answer) || stampsOfZip.length === 0) return own;
   const withZip = await judgeDocument(
@@ -123,6 +125,7 @@ async function resultOf(
     { ...examined, findings: [...findings, ...stampsOfZip] },
     judge,
     confirmed,
+    now,
   );
   return isCovered(withZip.answer) ? withZip : own;
 }

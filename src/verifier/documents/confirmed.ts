@@ -22,6 +22,7 @@ export interface DemandedVerdict extends TokenVerdict {
 const stampAgain = nextStep(
   'have the document stamped again, and check that the new stamp is confirmed',
   '文書にタイムスタンプを付与し直し、新しいタイムスタンプが確認済みになることを確かめてください',
+  'askSender',
 );
 
 /** No later evidence confirms a token, so there is no time at which to ask again. */

@@ -3,16 +3,25 @@
  * One finding decides the result, and `documentRules` chooses that finding. The others become remarks and warnings.
  */
 
+import type { TaiNs } from '#base/time/types.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
+import { chooseNextStep, type StepFacts } from '#evidence/answer/next-step.js';
 import { explainAnswer, withoutProspects } from '#evidence/answer/reason.js';
 import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
 import { applyRules } from '#evidence/moment/rules/rule.js';
 import type { Examined } from './examine.js';
 import type { TokenJudge } from '#evidence/answer/token-verdict.js';
-import { isCovered, isMatching, type CheckRow, type DocumentResult, type RowAnswer } from './rows.js';
+import {
+  isCovered,
+  isMatching,
+  type CheckRow,
+  type DocumentResult,
+  type Integrity,
+  type RowAnswer,
+} from './rows.js';
 import type { LaterRevisions } from './pdf/revisions.js';
 import { judgeClock, rowOf, type JudgedFinding } from './stamp-row.js';
-import { isStamp, type StampFinding, type Found } from './stamp.js';
+import { faultOf, isStamp, type StampFinding, type Found } from './stamp.js';
 import { gravestFirst, timeText } from './table.js';
 import { distinctWarnings, stolenKey, versionToCompare, warningsOfFinding } from './warnings.js';
 
@@ -36,6 +45,8 @@ export const documentRules = [
 
 interface DocumentFinding extends JudgedFinding {
   readonly finding: StampFinding;
+  /** What the evidence says about its token; null if that was not asked. */
+  readonly verdict: StepFacts | null;
   /** What the revisions after this stamp did to the PDF. */
   readonly later: LaterRevisions['verdict'];
 }
@@ -111,6 +122,7 @@ export async function judgeDocument(
   { findings, signatures = [], warnings = [], sha256 }: Examined,
   judge: TokenJudge,
   demandsConfirmed = false,
+  now?: TaiNs,
 ): Promise<DocumentResult> {
   const clocked = [];
   for (const finding of findings) clocked.push(await withClock(finding, judge, demandsConfirmed));
@@ -125,6 +137,7 @@ export async function judgeDocument(
   const judged = clocked.map(({ finding, clock }) => ({
     ...rowOf(file, finding, clock, hasGoodStamp),
     finding,
+    verdict: clock,
     later: laterVerdict(finding),
   }));
   const byTime = judged.toSorted((a, b) => Number((a.row.time ?? 0n) - (b.row.time ?? 0n)));
@@ -156,6 +169,7 @@ export async function judgeDocument(
     isConfirmed,
     tsa,
     taa,
+    ...stepAfter(decidingStep(deciding, byTime, integrity), now),
     certificateEnds: byTime.at(-1)?.row.certificateEnds ?? null,
     rows: judged.map(({ row }) => row),
     warnings: isMatching(integrity)
@@ -166,6 +180,27 @@ export async function judgeDocument(
         ])
       : [],
   };
+}
+
+/** A visible signature is made good by a later stamp, so the step for that stamp is the step for the document. */
+function decidingStep(
+  deciding: DocumentFinding,
+  byTime: readonly DocumentFinding[],
+  integrity: Integrity,
+): StepFacts {
+  if (isMatching(integrity)) return stepFactsOf(deciding);
+  const covering = byTime.findLast(({ row }) => row.integrity === 'matches');
+  if (integrity === 'visibleSignature' && covering !== undefined) return stepFactsOf(covering);
+  // No evidence mends the document itself, so only a step in the reason of its fault counts.
+  return faultOf(deciding.finding) ?? { answer: integrity, reason: joinClauses() };
+}
+
+const stepFactsOf = ({ verdict, row }: DocumentFinding): StepFacts =>
+  verdict ?? { answer: row.answer, reason: row.reason };
+
+function stepAfter(facts: StepFacts, now: TaiNs | undefined): Pick<DocumentResult, 'next' | 'askAgainAt'> {
+  const next = chooseNextStep(facts, now);
+  return { next, askAgainAt: next === 'wait' ? (facts.askAgainAt ?? null) : null };
 }
 
 /** A stamp that the judge cannot answer yet fails its document, because its answer may turn out to be No. */

@@ -2,6 +2,7 @@
 
 import type { TaiNs } from '#base/time/types.js';
 import type { Answer } from '#evidence/answer/answer.js';
+import type { NextStep } from '#evidence/answer/next-step.js';
 import { shownAnswer, type Shown } from '#evidence/answer/plain-yes.js';
 import type { Bilingual } from '#evidence/answer/text.js';
 import type { OtherTaa, TaaName, TokenVerdict } from '#evidence/answer/token-verdict.js';
@@ -169,6 +170,10 @@ export interface DocumentResult extends Outcome {
   readonly tsa: string | null;
   /** The TAA whose evidence decided `clock`. */
   readonly taa?: TaaName | null;
+  /** Whether to wait, to fetch something or to ask the sender. */
+  readonly next: NextStep;
+  /** When the wait ends. Null unless `next` is `wait`, and a date is known. */
+  readonly askAgainAt: TaiNs | null;
   /** Of the newest stamp. */
   readonly certificateEnds: TaiNs | null;
   readonly rows: readonly Required<CheckRow>[];

@@ -79,7 +79,7 @@ export async function checkOnPage({
     if (added?.kind === 'evidence') further.push(added);
   }
   const { judge } = combineTaas(pools.all.map((pool) => evidence.of(pool)));
-  const checked = checkFolder(folder, judge, { ...options, withHashes: true });
+  const checked = checkFolder(folder, judge, { ...options, now: options.checkedAt, withHashes: true });
   const geneses = trusted.map((one) => trustedTaa(one, one.pinnedBy !== null));
   const circumstances = {
     ...options,

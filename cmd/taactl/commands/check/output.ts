@@ -213,6 +213,7 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
       ...result,
       taa: taa ? { ...taa } : null,
       time: utcOrNull(result.time),
+      askAgainAt: utcOrNull(result.askAgainAt),
       certificateEnds: utcOrNull(result.certificateEnds),
       isCertificateExpired: isExpired(result, checkedAt),
       reason: result.reason[language],

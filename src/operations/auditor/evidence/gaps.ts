@@ -8,6 +8,8 @@ import { RpcError } from '#platform/wire/rpc-error.js';
 import { CliError } from '../../cluster-client/errors.js';
 import { SearchCutShort } from './device-search.js';
 
+const checkAgainLater = nextStep('check again later', '後でもう一度検証してください', 'wait');
+
 /** Null unless the error concerns only this token, so that the run can go on. */
 export function reasonOfGap(error: unknown): Bilingual | null {
   if (error instanceof RpcError && error.reason === 'NOT_FOUND')
@@ -18,7 +20,7 @@ export function reasonOfGap(error: unknown): Bilingual | null {
         'no checkpoint covers its audits yet',
         '時刻監査の記録を含むチェックポイントがまだありません',
       ),
-      nextStep('check again later', '後でもう一度検証してください'),
+      checkAgainLater,
     );
   if (error instanceof SearchCutShort)
     return joinClauses(
@@ -26,6 +28,7 @@ export function reasonOfGap(error: unknown): Bilingual | null {
       nextStep(
         'check the token against an archive with --data-dir',
         '--data-dir でアーカイブを指定して確認してください',
+        'askForProof',
       ),
     );
   if (error instanceof CliError && error.code === 'USAGE')
@@ -34,6 +37,7 @@ export function reasonOfGap(error: unknown): Bilingual | null {
       nextStep(
         'ask about one device with taactl cert get DEVICE --token FILE',
         'taactl cert get DEVICE --token FILE で機器を指定してください',
+        'askForProof',
       ),
     );
   return null;
@@ -50,8 +54,8 @@ export function needsIndex(refusal: RpcError): JudgeNotReady {
           `${progress.size} 件中 ${progress.read} 件を読み込み済み`,
         ];
   const reason = bilingual(
-    `this stamp needs the index of the log, which the nodes are still building (${en}); check again later`,
-    `このタイムスタンプの判定には、ノードが作成中のログの索引が必要です（${ja}）。後でもう一度検証してください`,
+    `this stamp needs the index of the log, which the nodes are still building (${en})`,
+    `このタイムスタンプの判定には、ノードが作成中のログの索引が必要です（${ja}）`,
   );
-  return new JudgeNotReady(reason, { cause: refusal });
+  return new JudgeNotReady(joinClauses(reason, checkAgainLater), { cause: refusal });
 }

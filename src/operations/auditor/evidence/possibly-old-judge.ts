@@ -8,6 +8,7 @@ import { possiblyOldReason, type PossiblyOld } from '../../cluster-client/possib
 const awaitQuorum = nextStep(
   'check again when the cluster has a quorum',
   '過半数のノードが復旧してから検証し直してください',
+  'wait',
 );
 
 /**

@@ -1,0 +1,48 @@
+/** The verified doubts files in an evidence pool, by device. They count for every token, whichever file brought them. */
+
+import type { Closing } from '../doubts/closing.js';
+import type { VerifiedDoubts } from '../doubts/file.js';
+import {
+  addsToDoubts,
+  closingAmong,
+  lastOfEachHistory,
+  mergeDoubts,
+  type MergedDoubts,
+} from '../doubts/histories.js';
+
+export class PooledDoubts {
+  /** By device, the files that no later one continues. */
+  readonly #files = new Map<string, readonly (VerifiedDoubts & { readonly bytes: Uint8Array })[]>();
+  #closed: Closing | null = null;
+
+  get devices(): readonly string[] {
+    return [...this.#files.keys()];
+  }
+
+  /** Null unless the files show that the TAA has closed. */
+  get closed(): Closing | null {
+    return this.#closed;
+  }
+
+  keep(doubts: VerifiedDoubts, bytes: Uint8Array): void {
+    const known = this.#files.get(doubts.device) ?? [];
+    this.#files.set(doubts.device, lastOfEachHistory([...known, { ...doubts, bytes }]));
+    if ((doubts.closed ?? this.#closed) !== null)
+      this.#closed = closingAmong([...this.#files.values()].flat());
+  }
+
+  of(device: string): MergedDoubts | null {
+    const merged = mergeDoubts(this.#files.get(device) ?? []);
+    // The file of another device may show that the log was opened again.
+    return merged?.closed !== undefined && this.#closed === null ? { ...merged, closed: undefined } : merged;
+  }
+
+  filesOf(devices: readonly string[]): readonly Uint8Array[] {
+    return devices.flatMap((device) => this.#files.get(device) ?? []).map(({ bytes }) => bytes);
+  }
+
+  /** Whether the kept files are newer than this one, have a doubt that it lacks, or contradict it. */
+  knowMoreThan(doubts: VerifiedDoubts): boolean {
+    return addsToDoubts(this.#files.get(doubts.device) ?? [], doubts);
+  }
+}

@@ -1,0 +1,157 @@
+/** The entry's answer for one document. It lays the sender's files out as a folder, and checks that folder as `taactl check` does. */
+
+import { min } from '#base/time/arithmetic.js';
+import type { TaiNs } from '#base/time/types.js';
+import type { Answer } from '#evidence/answer/answer.js';
+import { mostUrgentFirst, type NextStep } from '#evidence/answer/next-step.js';
+import type { Bilingual } from '#evidence/answer/text.js';
+import { encodeProofFile, MAX_STAMPS } from '#evidence/proof/file.js';
+import type { TaaPools } from '#evidence/proof/taa-pools.js';
+import { checkFolder, type CheckedDocument } from '../documents/check.js';
+import { combineTaas, type TokenEvidence } from '../documents/combine-judges.js';
+import { FileEvidence } from '../documents/evidence.js';
+import { isEvidenceName } from '../documents/names.js';
+import { missingListsOf } from '../documents/record.js';
+import type { DocumentResult, DocumentWarning, Integrity, RowAnswer } from '../documents/rows.js';
+import { gravestFirst } from '../documents/table.js';
+import { plainText, utcOrNull } from './json.js';
+import { layOut, resultWithoutStamp, type SentFolder } from './sent-folder.js';
+
+/** A document, with the files that came with it. */
+export interface SentDocument {
+  /** The file name. Its ending tells the format, such as `.pdf` or `.zip`. */
+  readonly name: string;
+  readonly bytes: Uint8Array;
+  /** A time-stamp token or a detached CAdES signature, unless the stamp is in the document. */
+  readonly token?: Uint8Array | null | undefined;
+  /** The document's proof file. One that does not verify is ignored, and named in `refusedEvidence`. */
+  readonly proof?: Uint8Array | null | undefined;
+}
+
+/** The answer for one file, as plain JSON. Times are in UTC, such as `2026-11-24T12:00:00.000000000Z`. */
+export interface FileAnswer {
+  /** The name of the document. A file in a ZIP file is named like `march.zip/invoice.pdf`. */
+  readonly file: string;
+  /** In hexadecimal. Null if the file cannot be unpacked. */
+  readonly sha256: string | null;
+  /** `clock` if the document matches its stamp, and otherwise what is wrong with the document. */
+  readonly answer: RowAnswer;
+  /** What to do now. You may rely on the document if this is `none`. */
+  readonly next: NextStep;
+  /** When to check again. Null unless `next` is `wait`, and a date is known. */
+  readonly askAgainAt: string | null;
+  /** The names of the lists to fetch, if `next` is `fetchLists`. */
+  readonly missingLists: readonly string[];
+  /** Sentences for people, in English and Japanese. */
+  readonly reason: Bilingual;
+  readonly integrity: Integrity;
+  /** The time that the deciding stamp states. It is proven only with a Yes. */
+  readonly time: string | null;
+  /** The answer for the token of that stamp alone. */
+  readonly clock: Answer | 'noEvidence' | null;
+  /** Two sites confirmed the time of that token. Otherwise people are shown a `yes` as "Yes, by audits". */
+  readonly isConfirmed: boolean;
+  readonly tsa: string | null;
+  /** The answer says nothing of what became known after this. */
+  readonly knownAt: string | null;
+  /** Signs of an edit before the stamp, and the like. They change no answer. */
+  readonly warnings: readonly DocumentWarning[];
+}
+
+/** The result of `Verifier.checkDocument`. For a ZIP file it repeats the worst of `contents`, so that no bad file hides behind a good one. */
+export interface DocumentAnswer extends FileAnswer {
+  /** For a ZIP file, the answer for each document in it, and for the ZIP file itself if that is stamped. Otherwise empty. */
+  readonly contents: readonly FileAnswer[];
+  /** The files in a ZIP file that are neither documents nor evidence, such as `Thumbs.db`. */
+  readonly skipped: readonly string[];
+  /** The sender's evidence that was not used, and why. */
+  readonly refusedEvidence: readonly { readonly file: string; readonly reason: string }[];
+}
+
+export interface DocumentContext {
+  /** They get the sender's evidence, so they must serve no other check. */
+  readonly pools: TaaPools;
+  readonly now: TaiNs;
+  readonly confirmed: boolean;
+}
+
+interface CheckedFolder extends Pick<TokenEvidence, 'partsFor'> {
+  readonly sent: SentFolder;
+  readonly checked: readonly CheckedDocument[];
+  readonly refused: FileEvidence['refused'];
+}
+
+async function checkSent(
+  document: SentDocument,
+  { pools, now, confirmed }: DocumentContext,
+): Promise<CheckedFolder> {
+  const sent = await layOut(document);
+  const evidence = new FileEvidence(pools);
+  for (const file of sent.evidence) await evidence.add(file);
+  const { judge, partsFor } = combineTaas(pools.all.map((pool) => evidence.of(pool)));
+  const checked: CheckedDocument[] = [];
+  for await (const one of checkFolder(sent.folder, judge, { now, confirmed, withHashes: true }))
+    // A token that is for another file gets a result of its own, about which nobody has asked.
+    if (one.file !== sent.token) checked.push(one);
+  return { sent, checked, refused: evidence.refused, partsFor };
+}
+
+export async function answerDocument(
+  document: SentDocument,
+  context: DocumentContext,
+): Promise<DocumentAnswer> {
+  const { sent, checked, refused } = await checkSent(document, context);
+  const { folder, givenName } = sent;
+  const results = checked.flatMap(({ result }) => result ?? []);
+  const answers = results.map((result) => answerOf(result, givenName));
+  const [worst] = answers.toSorted(
+    (a, b) => gravestFirst(a.answer, b.answer) || mostUrgentFirst(a.next, b.next),
+  );
+  const withResult = new Set(checked.map(({ file }) => file));
+  return {
+    ...(worst ?? answerOf(await resultWithoutStamp(document), (name) => name)),
+    contents: folder.zips.size > 0 ? answers : [],
+    skipped: [...folder.skipped]
+      .filter((file) => folder.containers.has(file) && !withResult.has(file) && !isEvidenceName(file.name))
+      .map(({ name }) => givenName(name)),
+    refusedEvidence: [...refused].map(([file, { reason }]) => ({ file: givenName(file), reason })),
+  };
+}
+
+function answerOf(result: DocumentResult, givenName: SentFolder['givenName']): FileAnswer {
+  const dates = result.rows.flatMap(({ knownAt }) => knownAt ?? []);
+  return {
+    file: givenName(result.file),
+    sha256: result.sha256,
+    answer: result.answer,
+    next: result.next,
+    askAgainAt: utcOrNull(result.askAgainAt),
+    missingLists: missingListsOf(result.rows),
+    reason: plainText(result.reason),
+    integrity: result.integrity,
+    time: utcOrNull(result.time),
+    clock: result.clock,
+    isConfirmed: result.isConfirmed,
+    tsa: result.tsa,
+    knownAt: utcOrNull(dates.length === 0 ? null : dates.reduce(min)),
+    warnings: result.warnings.map(({ code, text }) => ({ code, text: plainText(text) })),
+  };
+}
+
+export async function makeProof(
+  document: SentDocument,
+  context: DocumentContext,
+): Promise<Uint8Array | null> {
+  const { checked, partsFor } = await checkSent(document, context);
+  const stamps = checked.filter(deservesProof).flatMap((one) => one.stamps);
+  if (stamps.length > MAX_STAMPS) return null;
+  const proven = [];
+  for (const { token, bytes } of stamps) {
+    const files = await partsFor(token, bytes);
+    if (files.length > 0) proven.push({ token, files });
+  }
+  return proven.length === 0 ? null : encodeProofFile(proven);
+}
+
+const deservesProof = ({ result }: CheckedDocument): boolean =>
+  result !== null && result.integrity !== 'altered' && result.integrity !== 'unchecked';

@@ -1,0 +1,58 @@
+/**
+ * Lays a document out as a folder, with its token and its proof file beside it. In a folder the names say which file is what. Here the
+ * caller has said so, and the sender chose the name. So a document that is named `a.proof` or `~$a.xlsx` stays a document.
+ */
+
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
+import { decodedText } from '#evidence/token/envelope.js';
+import { isSignedData } from '#evidence/file-kinds.js';
+import { openFolder, type Folder } from '../documents/folder.js';
+import { isSkippedName, PROOF_EXTENSION, withoutExtension } from '../documents/names.js';
+import { outcomes } from '../documents/outcomes.js';
+import { judgeDocument } from '../documents/result.js';
+import type { DocumentResult } from '../documents/rows.js';
+import { bytesSource, type DocumentFile } from '../documents/source.js';
+import type { SentDocument } from './document.js';
+
+export interface SentFolder {
+  readonly folder: Folder;
+  readonly token: DocumentFile | null;
+  /** The proof file, and the evidence in a ZIP file. */
+  readonly evidence: readonly DocumentFile[];
+  /** Turns a name in the folder back into the caller's name for that file. */
+  readonly givenName: (name: string) => string;
+}
+
+export async function layOut({ name, bytes, token, proof }: SentDocument): Promise<SentFolder> {
+  const own = documentName(name);
+  const tokenFile = token == null ? null : inMemory(own + endingOfToken(token), token);
+  const folder = await openFolder([inMemory(own, bytes), ...(tokenFile === null ? [] : [tokenFile])]);
+  // A copy, because the doubts in it outlive the check, and the caller may use its buffer again.
+  const proofs = proof == null ? [] : [inMemory(own + PROOF_EXTENSION, new Uint8Array(proof))];
+  return {
+    folder,
+    token: tokenFile,
+    evidence: [...proofs, ...folder.evidence],
+    givenName: (inFolder) => name + inFolder.slice(own.length),
+  };
+}
+
+const inMemory = (name: string, bytes: Uint8Array): DocumentFile => ({
+  name,
+  open: () => Promise.resolve(bytesSource(bytes)),
+});
+
+/** A name that a folder would skip is replaced, and keeps its ending if that is the ending of a document. */
+function documentName(name: string): string {
+  const ending = name.slice(withoutExtension(name).length);
+  return [name, `document${ending}`].find((one) => !isSkippedName(one)) ?? 'document';
+}
+
+/** A signature is read only under the name of one. Under that name a bare token is read too, but not a TSA's response. */
+const endingOfToken = (token: Uint8Array): string =>
+  isSignedData(token) || isSignedData(decodedText(token) ?? token) ? '.p7s' : '.tsr';
+
+/** For a file of which a check of the folder has nothing to say, such as a ZIP file that holds only system files. */
+export const resultWithoutStamp = ({ name, bytes }: SentDocument): Promise<DocumentResult> =>
+  judgeDocument(name, { findings: [outcomes.noStamp], sha256: hexOf(sha256(bytes)) }, () => null);

@@ -1,0 +1,146 @@
+/**
+ * The entry of `taa/verify`. It holds the trust in one TAA and the caller's evidence, and answers for a document or an audit certificate.
+ * It has no rule of its own: `taactl` and the verification page reach their answers through the same functions.
+ */
+
+import { hexOf } from '#base/bytes.js';
+import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { CodedError } from '#base/errors.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import { trustOfGenesis, type BundleTrust } from '#evidence/certificate/bundle.js';
+import type { EvidenceFileRefusal } from '#evidence/coverage/file.js';
+import { parseFingerprint, verifyNamedGenesis } from '#evidence/fingerprint.js';
+import type { GenesisErrorCode, VerifiedGenesis } from '#evidence/genesis.js';
+import { TaaPools } from '#evidence/proof/taa-pools.js';
+import { answerCertificate, type CertificateAnswer, type SentCertificate } from './certificate.js';
+import { answerDocument, makeProof, type DocumentAnswer, type SentDocument } from './document.js';
+
+/** Whose evidence a `Verifier` trusts, and what it demands beyond a Yes. */
+export interface VerifierOptions {
+  /** The TAA's genesis file. It may come from anybody, because the fingerprint decides. */
+  readonly genesis: Uint8Array;
+  /** The 64 hexadecimal digits that the TAA publishes. Never take them from the sender of a document. */
+  readonly fingerprint: string;
+  /** Counts only confirmed stamps, as `taactl check --confirmed` does. */
+  readonly confirmed?: boolean | undefined;
+  /** DER root certificates of outside time-stamping services. Demands an outside date, as `taactl check --tsa-roots` does. */
+  readonly outsideDateRoots?: readonly Uint8Array[] | undefined;
+}
+
+/** What `Verifier.addEvidence` found in a file, or why it does not use the file. */
+export type AddedFile =
+  | { readonly ok: true; readonly kind: 'evidence' | 'proof' | 'lists' | 'doubts' }
+  | EvidenceFileRefusal;
+
+/** Thrown by `new Verifier` if the genesis is not the one that the fingerprint names, or if either is malformed. */
+export class TrustError extends CodedError<'FINGERPRINT_INVALID' | 'OTHER_GENESIS' | GenesisErrorCode> {
+  override readonly name = 'TrustError';
+}
+
+/**
+ * Answers whether you may rely on a time-stamped document or on an audit certificate. No file of a sender makes a method throw.
+ * A verifier may serve many checks, also at the same time. Of a sender's files it keeps only the verified doubts.
+ */
+export class Verifier {
+  /** True if the TAA is a laboratory, whose answers prove no traceability to UTC(NICT). */
+  readonly isLaboratory: boolean;
+  readonly #trust: BundleTrust;
+  readonly #confirmed: boolean;
+  /** Never asked itself. Each check asks a fork, which has the present time of that check. */
+  readonly #pools: TaaPools;
+  /** By the digest of the file. */
+  readonly #added = new Map<string, AddedFile>();
+
+  /** @throws TrustError */
+  constructor({ genesis, fingerprint, confirmed = false, outsideDateRoots }: VerifierOptions) {
+    const named = requireNamedGenesis(genesis, fingerprint);
+    this.isLaboratory = named.genesis.lab;
+    this.#trust = trustOfGenesis(named.genesis);
+    this.#confirmed = confirmed;
+    this.#pools = new TaaPools([named], nodeVerifier, taiNs(0n), { outsideDateRoots });
+  }
+
+  /**
+   * Adds an evidence file, an hourly list, a proof file or a doubts file for all later checks. The same file may be added again.
+   * A newer evidence file adds to the older one, so make a new verifier for each day's download.
+   */
+  addEvidence(file: Uint8Array): AddedFile {
+    requireBytes({ file });
+    const digest = hexOf(sha256(file));
+    const known = this.#added.get(digest);
+    if (known !== undefined) return known;
+    const { taken, refusal } = this.#pools.add(new Uint8Array(file));
+    const kind = taken[0]?.added.kind ?? 'proof';
+    const added: AddedFile = refusal ?? { ok: true, kind };
+    // A pool drops its oldest lists to save memory, and then asks for them again.
+    if (added.ok && kind !== 'lists') this.#added.set(digest, added);
+    return added;
+  }
+
+  /**
+   * Gives one result, whatever the name and the bytes of the document.
+   * @param now the present time, against which evidence ages
+   */
+  async checkDocument(document: SentDocument, now: Date): Promise<DocumentAnswer> {
+    return answerDocument(document, this.#contextFor(document, now));
+  }
+
+  /**
+   * Makes the proof file to store with a document, from the sender's proof and the added evidence.
+   * @returns null if the document is altered or has no stamp, or if there is no evidence about its stamps
+   */
+  async makeProof(document: SentDocument, now: Date): Promise<Uint8Array | null> {
+    return makeProof(document, this.#contextFor(document, now));
+  }
+
+  /**
+   * Says whether an audit certificate is genuine, and whether it can still be relied on.
+   * @param now the present time, against which the doubts age
+   */
+  checkCertificate(sent: SentCertificate, now: Date): CertificateAnswer {
+    const { receipt, certificate, doubts } = sent;
+    requireBytes({ receipt }, { certificate, doubts });
+    const present = parsePresent(now);
+    return answerCertificate(sent, { trust: this.#trust, pools: this.#pools.forkAt(present), now: present });
+  }
+
+  #contextFor({ bytes, token, proof }: SentDocument, now: Date) {
+    requireBytes({ bytes }, { token, proof });
+    const present = parsePresent(now);
+    return { pools: this.#pools.forkAt(present), now: present, confirmed: this.#confirmed };
+  }
+}
+
+/** @param typed callers in JavaScript may give anything, such as an environment variable that is not set */
+function requireNamedGenesis(genesis: Uint8Array, typed: unknown): VerifiedGenesis {
+  requireBytes({ genesis });
+  const fingerprint = typeof typed === 'string' ? parseFingerprint(typed) : null;
+  if (fingerprint === null)
+    throw new TrustError(
+      'FINGERPRINT_INVALID',
+      'anybody can make a genesis, so give as fingerprint the 64 hexadecimal digits that the TAA publishes',
+    );
+  const named = verifyNamedGenesis(new Uint8Array(genesis), [fingerprint], nodeVerifier);
+  if (named.ok) return named;
+  throw new TrustError(
+    named.code,
+    `this is not the genesis of the TAA ${fingerprint}: ${named.message}; get the genesis from that TAA`,
+  );
+}
+
+/** A file name in place of the contents must not be reported as the sender's fault. @throws TypeError */
+function requireBytes(required: Record<string, unknown>, optional: Record<string, unknown> = {}): void {
+  const given = Object.entries(optional).filter(([, value]) => value != null);
+  for (const [name, value] of [...Object.entries(required), ...given])
+    if (!ArrayBuffer.isView(value))
+      throw new TypeError(`${name} must be the contents of a file, as a Uint8Array or a Buffer`);
+}
+
+/** @throws TypeError */
+function parsePresent(now: Date | undefined): TaiNs {
+  // A test runner may have a `Date` of its own, so `instanceof` would refuse too much.
+  const posixMs = typeof now?.getTime === 'function' ? now.getTime() : NaN;
+  if (Number.isNaN(posixMs)) throw new TypeError('now must be the present time, as in new Date()');
+  return taiFromDate(posixMs);
+}
