@@ -557,7 +557,7 @@ export class TsaClient {
         this.#store.storeFaults(effect.faults);
         break;
       case 'appendTokens':
-        this.#store.appendTokens(effect.segment, effect.tokens);
+        this.#store.appendTokens(effect.segment, effect.tokens, effect.open);
         break;
       case 'noteTokens':
         this.#store.noteTokens(effect.note, effect.segment, effect.tokens);

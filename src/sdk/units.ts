@@ -63,7 +63,7 @@ export function checkRequestedAt(requestedAt: unknown, now: bigint): void {
 }
 
 const isTimeCheck = ({ at, time, limit }: TimeCheck): boolean =>
-  typeof at === 'bigint' && typeof time === 'bigint' && typeof limit === 'bigint' && limit > 0n;
+  isInt64(at) && isInt64(time) && isInt64(limit) && limit > 0n;
 
 /** One malformed entry would fail the write of all tokens in its group. @throws SdkError OPTIONS_INVALID */
 export function checkEntries(tokens: readonly TokenEntry[]): readonly TokenEntry[] {
@@ -78,5 +78,8 @@ export function checkEntries(tokens: readonly TokenEntry[]): readonly TokenEntry
   if (tokens.some(({ hash }) => equalBytes(hash, CONFIRMED_MARK)))
     throw new SdkError('OPTIONS_INVALID', 'a `hash` of 32 zero bytes is not the SHA-256 of a token');
   if (tokens.every(({ check }) => check === undefined || isTimeCheck(check))) return tokens;
-  throw new SdkError('OPTIONS_INVALID', 'a `check` needs `at`, `time` and a positive `limit` as bigints');
+  throw new SdkError(
+    'OPTIONS_INVALID',
+    'a `check` needs `at`, `time` and a positive `limit` as bigints of 64 bits',
+  );
 }

@@ -13,7 +13,7 @@ import type {
 } from '#platform/wire/messages.js';
 import type { InterlockStatus, LocalClocks, Stop } from './interlock.js';
 import type { TimeExchange } from './time-bound.js';
-import type { TokenEntry, TokenNote } from './tokens/token-entry.js';
+import type { OpenComparison, TokenEntry, TokenNote } from './tokens/token-entry.js';
 import type { AcceptedTokens } from './tokens/token-log.js';
 
 /** A reading of the clock from which this TSA takes the time of its tokens. */
@@ -162,6 +162,8 @@ export type ClientEvent =
       readonly marked: ReadonlySet<string>;
       /** The last `noteTokens` about each token, by its hash in hexadecimal. */
       readonly notes: ReadonlyMap<string, TokenNote>;
+      /** The `open` of each `appendTokens` of this boot, by the hash in hexadecimal. */
+      readonly open: ReadonlyMap<string, OpenComparison>;
     }
   /** Answered by the notification `tokensAccepted`. */
   | { readonly kind: 'recordTokens'; readonly request: number; readonly tokens: readonly TokenEntry[] }
@@ -223,7 +225,13 @@ export type ClientEffect =
   /** Replaces the stored faults. The next run gets each as `tokenFault`. */
   | { readonly kind: 'storeFaults'; readonly faults: readonly TokenFault[] }
   /** Appends to a segment of the journal. Answered by `tokensAppended` once that is durable, or has failed. */
-  | { readonly kind: 'appendTokens'; readonly segment: number; readonly tokens: readonly TokenEntry[] }
+  | {
+      readonly kind: 'appendTokens';
+      readonly segment: number;
+      readonly tokens: readonly TokenEntry[];
+      /** These must survive a kill by then, but no power cut. */
+      readonly open: readonly OpenComparison[];
+    }
   /** Never answered. The `dropTokens` of the segment removes its notes too. */
   | {
       readonly kind: 'noteTokens';

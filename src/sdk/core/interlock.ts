@@ -150,6 +150,13 @@ export interface VerifiedPass extends Pick<Permission, 'device' | 'sequence'> {
   readonly coversFrom: MonoNs;
 }
 
+/** A sign that this machine's clocks, or the program's view of them, cannot be trusted. */
+export interface ClockJump {
+  readonly detail: string;
+  /** Only the program stood still: the uptime shows that the monotonic clock ran on. */
+  readonly isStall: boolean;
+}
+
 interface Lease {
   readonly permission: Permission;
   readonly coversFrom: MonoNs;
@@ -222,7 +229,7 @@ export class Interlock {
    */
   #unstored: { readonly epoch: number; readonly reason: string } | null = null;
   /** A jump that `takeJump` has not returned yet. */
-  #jump: string | null = null;
+  #jump: ClockJump | null = null;
 
   constructor(stored: StoredStop, clocks: LocalClocks) {
     this.#stop = stored.kind === 'stop' ? stored.stop : null;
@@ -246,6 +253,14 @@ export class Interlock {
 
   get stop(): Stop | null {
     return this.#stop;
+  }
+
+  /**
+   * Uptime − monotonic clock, which changes only if the machine is suspended or the monotonic clock jumps. Null if the platform has no
+   * uptime. Unit: ns.
+   */
+  get timeSuspended(): bigint | null {
+    return this.#uptimeOffset?.low ?? null;
   }
 
   /** A node has confirmed in Welcome, from committed state, that no stop order is in force and any earlier one was released. */
@@ -416,12 +431,12 @@ export class Interlock {
     this.#beganBefore = this.#began;
     this.#began = null;
     if (behind > JUMP_TOLERANCE) {
-      this.#jumped(`the monotonic clock fell ${milliseconds(behind)} behind the timers`);
+      this.#jumped(discontinuity(`the monotonic clock fell ${milliseconds(behind)} behind the timers`));
     }
   }
 
   /** The last clock jump since the previous call, whichever method found it; null if there was none. */
-  takeJump(): string | null {
+  takeJump(): ClockJump | null {
     const jump = this.#jump;
     this.#jump = null;
     return jump;
@@ -489,12 +504,13 @@ export class Interlock {
     return reason === null ? null : { code: 'CLOCK_DISAGREES', reason };
   }
 
-  #jumped(what: string): void {
+  #jumped({ detail, isStall }: ClockJump): void {
     this.#ticks = 0;
     this.#began = null;
     this.#beganBefore = null;
-    this.#jump = what;
-    this.#close('CLOCK_JUMPED', what);
+    // A stall must not hide an earlier suspend that nobody has taken yet.
+    this.#jump = { detail, isStall: isStall && this.#jump?.isStall !== false };
+    this.#close('CLOCK_JUMPED', detail);
   }
 
   #close(code: ClosedCode, reason: string, remedy?: string): void {
@@ -504,20 +520,30 @@ export class Interlock {
     this.#closed = { code, reason, remedy };
   }
 
-  #detectJump(clocks: LocalClocks): string | null {
+  #detectJump(clocks: LocalClocks): ClockJump | null {
     const { before, after } = this.#last;
     // Equal values are allowed, because the same reading may be passed in twice.
     if (clocks.before < before || clocks.after < after || clocks.after < clocks.before) {
-      return 'the monotonic clock went backwards';
+      return discontinuity('the monotonic clock went backwards');
     }
+    const change = this.#detectOffsetChange(clocks);
     const gap = clocks.before - after;
-    if (gap > LONGEST_GAP) return `this program did not run for ${milliseconds(gap)}`;
+    if (gap <= LONGEST_GAP) return change;
+    return {
+      detail: `this program did not run for ${milliseconds(gap)}`,
+      isStall: change === null && clocks.uptime !== null,
+    };
+  }
+
+  #detectOffsetChange(clocks: LocalClocks): ClockJump | null {
     const now = uptimeOffsetOf(clocks);
     if (now === null || this.#uptimeOffset === null) return null;
     const ahead = now.low - this.#uptimeOffset.high;
     const behind = this.#uptimeOffset.low - now.high;
-    if (ahead > JUMP_TOLERANCE) return `this machine was suspended for about ${milliseconds(ahead)}`;
-    if (behind > JUMP_TOLERANCE) return `the monotonic clock jumped ahead by ${milliseconds(behind)}`;
+    if (ahead > JUMP_TOLERANCE)
+      return discontinuity(`this machine was suspended for about ${milliseconds(ahead)}`);
+    if (behind > JUMP_TOLERANCE)
+      return discontinuity(`the monotonic clock jumped ahead by ${milliseconds(behind)}`);
     // Narrow the interval, but never move it. Many short suspends, each below the tolerance, then add up and
     // are detected.
     if (ahead <= 0n && behind <= 0n) this.#uptimeOffset = intersection(this.#uptimeOffset, now);
@@ -526,6 +552,8 @@ export class Interlock {
 }
 
 export const storeInUse = (other: string): string => `${other} uses the same store`;
+
+const discontinuity = (detail: string): ClockJump => ({ detail, isStall: false });
 
 const closed = (
   code: ClosedCode,

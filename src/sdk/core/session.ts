@@ -305,11 +305,11 @@ export class ClientSession {
         break;
       case 'journalRead':
         this.#ownClock.unconfirmed.inherit(
-          this.#tokens.restore(event.segments, event.marked, event.notes, now).map(({ time }) => time),
+          this.#tokens.restore(event, this.#interlock.timeSuspended, now).map(({ time }) => time),
         );
         break;
       case 'recordTokens':
-        this.#tokens.record(event.request, event.tokens, now);
+        this.#tokens.record(event.request, event.tokens, this.#interlock.timeSuspended, now);
         break;
       case 'tokensAppended':
         this.#tokens.appended(event.failure, now);
@@ -345,12 +345,12 @@ export class ClientSession {
 
   /** Reacts to a clock jump, which the interlock may have found earlier, during `assertMayIssue`. */
   #handleClockJump(now: MonoNs): void {
-    const found = this.#interlock.takeJump();
-    if (found === null) return;
-    this.#effects.error('CLOCK_JUMPED', found, true);
+    const jump = this.#interlock.takeJump();
+    if (jump === null) return;
+    this.#effects.error('CLOCK_JUMPED', jump.detail, true);
     this.#clock.forget();
     this.#sites.forget();
-    this.#tokens.clockJumped(now);
+    if (!jump.isStall) this.#tokens.clockJumped(now);
     this.#reportSuspectedPause();
     this.#ownClock.unconfirmed.forgetReading();
     this.#ownClock.setLimit(null);

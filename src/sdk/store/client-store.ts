@@ -11,7 +11,7 @@ import { FailureStore, failureOf } from './failure-store.js';
 import { FaultStore } from './fault-store.js';
 import type { TokenFault } from '#evidence/device-reports.js';
 import { TokenJournal } from './token-journal.js';
-import type { TokenEntry, TokenNote } from '../core/tokens/token-entry.js';
+import type { OpenComparison, TokenEntry, TokenNote } from '../core/tokens/token-entry.js';
 import { DirectoryStore } from './directory-store.js';
 import { StoreLockHolder } from './store-lock-holder.js';
 import type { CheckedOptions } from '../options.js';
@@ -77,8 +77,12 @@ export class ClientStore {
 
   async #restoreJournal(): Promise<void> {
     const { segments, faults } = await this.#journal.read();
-    const [marked, notes] = await Promise.all([this.#journal.readMarks(segments), this.#journal.readNotes()]);
-    this.#listener.handle({ kind: 'journalRead', segments, marked, notes });
+    const [marked, notes, open] = await Promise.all([
+      this.#journal.readMarks(segments),
+      this.#journal.readNotes(),
+      this.#journal.readOpenComparisons(),
+    ]);
+    this.#listener.handle({ kind: 'journalRead', segments, marked, notes, open });
     for (const fault of faults) this.#listener.error(new SdkError('TOKENS_EXPIRED', fault));
   }
 
@@ -107,10 +111,10 @@ export class ClientStore {
     });
   }
 
-  appendTokens(segment: number, tokens: readonly TokenEntry[]): void {
+  appendTokens(segment: number, tokens: readonly TokenEntry[], open: readonly OpenComparison[]): void {
     const done = (failure: string | null): void => this.#listener.handle({ kind: 'tokensAppended', failure });
     this.#write(
-      this.#journal.append(segment, tokens),
+      this.#journal.append(segment, tokens, open),
       (cause) => done(`${this.#journal.directory} cannot be written: ${messageOf(cause)}`),
       () => done(null),
     );

@@ -2,6 +2,7 @@
 
 import { readFileSync, readlinkSync } from 'node:fs';
 import { codeOf } from '#base/thrown.js';
+import { readBootId } from './boot.js';
 
 /** A thread of a process. The start times, in ticks since boot, tell it from a later one with the same id. */
 export interface Task {
@@ -37,7 +38,7 @@ function readPidNamespace(): PidNamespace {
     const [shownPid, , id] = readlinkSync('/proc/thread-self').split('/').map(Number);
     // Such a /proc shows the processes of another namespace.
     if (shownPid !== pid || id === undefined) return unknown;
-    const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim();
+    const boot = readBootId();
     const thread = { id, began: statOf(pid, id)?.began ?? '' };
     return {
       name: `${boot} ${readlinkSync('/proc/self/ns/pid')}`,

@@ -3,7 +3,7 @@
  * (4). Entries have one size, so a damaged one costs no other. ../core/tokens/journal-writer.ts decides what is written and deleted.
  * The file `CONTRADICTED` beside that folder has the same entries, for the tokens that the next run must not record.
  * `<segment>.confirmed` and `<segment>.tolerated` repeat the entries of the tokens with that note. They are files of their own, because
- * earlier releases take every entry of a segment for a token.
+ * earlier releases take every entry of a segment for a token. ./open-comparisons.ts describes `<segment>.open`.
  */
 
 import { appendFileSync, rmSync, statSync, truncateSync } from 'node:fs';
@@ -17,8 +17,16 @@ import { builtinLeapTable } from '#base/time/leap-table.js';
 import { taiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
 import { HASH_BYTES } from '#evidence/log/merkle.js';
-import { EXPIRED_FILE, tokenNotes, type TokenEntry, type TokenNote } from '../core/tokens/token-entry.js';
+import {
+  EXPIRED_FILE,
+  tokenNotes,
+  type OpenComparison,
+  type TokenEntry,
+  type TokenNote,
+} from '../core/tokens/token-entry.js';
+import { readMonotonicClockName } from './boot.js';
 import { isMissing, nullIfMissing } from './durable-file.js';
+import { decodeOpenComparisons, encodeOpenComparisons } from './open-comparisons.js';
 
 const CHECKSUM_AT = HASH_BYTES + 8;
 const ENTRY_BYTES = CHECKSUM_AT + 4;
@@ -30,6 +38,17 @@ const HAS_SYNCED_WRITES = process.platform === 'linux';
 const { O_WRONLY, O_APPEND, O_CREAT, O_EXCL, O_DSYNC } = constants;
 const CREATE_FLAGS = O_WRONLY | O_APPEND | O_CREAT | O_EXCL | (HAS_SYNCED_WRITES ? O_DSYNC : 0);
 
+/** The extensions of the files that belong to a segment, and end with it. */
+const companions = [...tokenNotes, 'open'] as const;
+type Companion = (typeof companions)[number];
+
+interface OpenSegment {
+  readonly segment: number;
+  readonly file: FileHandle;
+  /** Null until the first comparison is written. */
+  comparisons: FileHandle | null;
+}
+
 export interface JournalContents {
   /** Oldest first. A file that cannot be read is left out, so that it is not deleted. */
   readonly segments: ReadonlyMap<number, readonly TokenEntry[]>;
@@ -39,7 +58,8 @@ export interface JournalContents {
 
 export class TokenJournal {
   readonly directory: string;
-  #open: { readonly segment: number; readonly file: FileHandle } | null = null;
+  readonly #clock: string | null;
+  #open: OpenSegment | null = null;
   /** The segments that this run has read or created. It deletes no other. */
   readonly #own = new Set<number>();
   /** Settles when the last expired tokens are listed and the last marks are synced, or could not be. */
@@ -51,7 +71,9 @@ export class TokenJournal {
   /** Counts the calls of `mark`. */
   #markings = 0;
 
-  constructor(store: string) {
+  /** @param clock the name of this process's monotonic clock. Without one, no comparison stays open for the next run */
+  constructor(store: string, clock: string | null = readMonotonicClockName()) {
+    this.#clock = clock;
     this.directory = join(store, 'tokens');
     this.#marksFile = join(store, 'CONTRADICTED');
   }
@@ -87,16 +109,29 @@ export class TokenJournal {
     return { segments, faults };
   }
 
-  /** Resolves when the tokens are durable. Calls must not overlap. */
-  async append(segment: number, tokens: readonly TokenEntry[]): Promise<void> {
-    const known = this.#open?.segment === segment ? this.#open.file : null;
-    const file = known ?? (await this.#create(segment));
-    // In parallel, so that the disk can combine the two.
-    await Promise.all([
-      file.appendFile(encodeEntries(tokens)),
+  /** Resolves when the tokens are durable, and their comparisons would survive a kill. Calls must not overlap. */
+  async append(
+    segment: number,
+    tokens: readonly TokenEntry[],
+    comparisons: readonly OpenComparison[] = [],
+  ): Promise<void> {
+    const known = this.#open?.segment === segment ? this.#open : null;
+    const target = known ?? (await this.#create(segment));
+    // In parallel, so that a token waits for the disk only once. After a failure, no write may outlive the call.
+    const writes = await Promise.allSettled([
+      target.file.appendFile(encodeEntries(tokens)),
+      this.#appendComparisons(target, comparisons),
       known === null ? syncDirectory(this.directory) : undefined,
     ]);
-    if (!HAS_SYNCED_WRITES) await file.datasync();
+    const failed = writes.find((write) => write.status === 'rejected');
+    if (failed !== undefined) throw failed.reason;
+    if (!HAS_SYNCED_WRITES) await target.file.datasync();
+  }
+
+  async #appendComparisons(target: OpenSegment, comparisons: readonly OpenComparison[]): Promise<void> {
+    if (comparisons.length === 0 || this.#clock === null) return;
+    target.comparisons ??= await open(this.#fileOf(target.segment, 'open'), 'w', 0o600);
+    await target.comparisons.appendFile(encodeOpenComparisons(comparisons, this.#clock));
   }
 
   /** Resolves when the note is durable, or its segment is dropped. */
@@ -111,22 +146,36 @@ export class TokenJournal {
     return noted;
   }
 
-  /**
-   * The notes by hash, in hexadecimal. A note that cannot be read counts as never made. Removes the notes whose segment is gone, as after a
-   * run of an earlier release. Never rejects.
-   */
+  /** The notes by hash, in hexadecimal. A note that cannot be read counts as never made. Never rejects. */
   async readNotes(): Promise<ReadonlyMap<string, TokenNote>> {
     const notes = new Map<string, TokenNote>();
-    const names = await readdir(this.directory).catch((): string[] => []);
     for (const note of tokenNotes)
-      for (const name of names.filter((one) => one === `${parseInt(one, 10)}.${note}`)) {
-        const file = join(this.directory, name);
-        if (!names.includes(name.replace(note, 'v1'))) await rm(file).catch(() => undefined);
-        const bytes = await readFile(file).catch(() => Buffer.alloc(0));
+      for await (const bytes of this.#readCompanions(note))
         for (const { hash } of decodeEntries(bytes, CHECKSUM_SEEDS[note]).tokens)
           notes.set(hexOf(hash), note);
-      }
     return notes;
+  }
+
+  /** The comparisons that earlier runs of this boot have written, by hash in hexadecimal. Never rejects. */
+  async readOpenComparisons(): Promise<ReadonlyMap<string, OpenComparison>> {
+    const comparisons = new Map<string, OpenComparison>();
+    if (this.#clock === null) return comparisons;
+    for await (const bytes of this.#readCompanions('open'))
+      for (const comparison of decodeOpenComparisons(bytes, this.#clock))
+        comparisons.set(hexOf(comparison.hash), comparison);
+    return comparisons;
+  }
+
+  /** Removes the files whose segment is gone, as after a run of an earlier release. A file that cannot be read counts as empty. */
+  async *#readCompanions(extension: Companion): AsyncGenerator<Buffer> {
+    const names = new Set(await readdir(this.directory).catch((): string[] => []));
+    for (const name of names) {
+      const segment = parseInt(name, 10);
+      if (name !== `${segment}.${extension}`) continue;
+      const file = this.#fileOf(segment, extension);
+      if (names.has(`${segment}.v1`)) yield await readFile(file).catch(() => Buffer.alloc(0));
+      else await rm(file).catch(() => undefined);
+    }
   }
 
   /** Appends the tokens to a file for people, who must have their documents stamped again. */
@@ -180,25 +229,25 @@ export class TokenJournal {
     await this.#listing;
     await rm(this.#fileOf(segment), { force: true });
     await this.#noting;
-    for (const note of tokenNotes) await rm(this.#fileOf(segment, note), { force: true });
+    for (const extension of companions) await rm(this.#fileOf(segment, extension), { force: true });
   }
 
   /** Never rejects, since all that was acknowledged is synced. */
   async close(): Promise<void> {
-    const file = this.#open?.file;
+    const last = this.#open;
     this.#open = null;
-    await file?.close().catch(() => undefined);
+    await Promise.allSettled([last?.file.close(), last?.comparisons?.close()]);
   }
 
-  async #create(segment: number): Promise<FileHandle> {
+  async #create(segment: number): Promise<OpenSegment> {
     await Promise.all([this.close(), makeDirectory(this.directory)]);
     const file = await open(this.#fileOf(segment), CREATE_FLAGS, 0o600);
-    this.#open = { segment, file };
+    this.#open = { segment, file, comparisons: null };
     this.#own.add(segment);
-    return file;
+    return this.#open;
   }
 
-  #fileOf(segment: number, extension: TokenNote | 'v1' = 'v1'): string {
+  #fileOf(segment: number, extension: Companion | 'v1' = 'v1'): string {
     return join(this.directory, `${segment}.${extension}`);
   }
 }

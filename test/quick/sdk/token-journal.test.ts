@@ -107,6 +107,60 @@ test('the notes of a segment that an earlier release has deleted are removed', a
   t.deepEqual([await notesIn(store), readdirSync(directory)], ['', []]);
 });
 
+const comparison = (number: number, allowsBackdating = false) => ({
+  hash: entry(number).hash,
+  check: { at: 5n, time: 6n, limit: 7n, ...(allowsBackdating && { allowsBackdating }) },
+  timeSuspended: -8n,
+});
+
+async function journalWithComparisons(store: string, clock: string | null): Promise<TokenJournal> {
+  const journal = new TokenJournal(store, clock);
+  await journal.append(1, [entry(1), entry(2)], [comparison(1)]);
+  await journal.append(1, [entry(3)], [comparison(3, true)]);
+  await journal.close();
+  return journal;
+}
+
+const comparisonsIn = async (store: string, clock: string | null) => [
+  ...(await new TokenJournal(store, clock).readOpenComparisons()).values(),
+];
+
+test('open comparisons are read back only on the same monotonic clock, and end with their segment', async (t) => {
+  const store = directoryFor(t);
+  const journal = await journalWithComparisons(store, 'boot');
+  t.deepEqual(await comparisonsIn(store, 'boot'), [comparison(1), comparison(3, true)]);
+  t.deepEqual(await comparisonsIn(store, 'next boot'), []);
+  t.deepEqual(await comparisonsIn(store, null), []);
+  t.regex(
+    readFileSync(join(store, 'tokens/1.open'), 'hex'),
+    /^(01){32}0{15}50{15}60{15}7f{15}8004f22ba61(03){32}/,
+  );
+  await journal.drop(1);
+  t.deepEqual(readdirSync(journal.directory), []);
+});
+
+test('a system that does not name its boot stores no comparison', async (t) => {
+  const { directory } = await journalWithComparisons(directoryFor(t), null);
+  t.deepEqual(readdirSync(directory), ['1.v1']);
+});
+
+test('a damaged or torn comparison costs no other, and those of a deleted segment are removed', async (t) => {
+  const store = directoryFor(t);
+  const { directory } = await journalWithComparisons(store, 'boot');
+  const file = join(directory, '1.open');
+  writeFileSync(file, Buffer.concat([readFileSync(file).with(35, 9), Buffer.from('torn')]));
+  t.deepEqual(await comparisonsIn(store, 'boot'), [comparison(3, true)]);
+  rmSync(join(directory, '1.v1'));
+  t.deepEqual([await comparisonsIn(store, 'boot'), readdirSync(directory)], [[], []]);
+});
+
+test('tokens whose comparisons cannot be written count as not stored', async (t) => {
+  const journal = new TokenJournal(directoryFor(t), 'boot');
+  t.teardown(() => journal.close());
+  mkdirSync(join(journal.directory, '1.open'), { recursive: true });
+  await t.throwsAsync(journal.append(1, [entry(1)], [comparison(1)]), { code: 'EISDIR' });
+});
+
 test('a mark is in its file when the call returns, and only marks from before are cleared', async (t) => {
   const store = directoryFor(t);
   const journal = new TokenJournal(store);

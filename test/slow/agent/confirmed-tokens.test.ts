@@ -7,6 +7,7 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import {
   copyFileSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -55,10 +56,10 @@ interface Stamp {
 
 const base = mkdtempSync(join(tmpdir(), 'taa-confirmed-'));
 const ends: (() => unknown)[] = [];
-const stamps: Record<'right' | 'wrong' | 'rightUnrecorded', Stamp[]> = {
+const stamps: Record<'right' | 'wrong' | 'rightByAudits', Stamp[]> = {
   right: [],
   wrong: [],
-  rightUnrecorded: [],
+  rightByAudits: [],
 };
 let cluster: LabCluster | undefined;
 /** How far the cluster's time is ahead of this machine's. */
@@ -107,12 +108,16 @@ async function addHost(name: string, subscriber: string, unit: ReturnType<typeof
     '60s',
   );
   await order('client', 'add-unit', name, unit.certificate, ...(records ? ['--record-tokens'] : []));
-  const clocks = { lostMs: 0, hostErrorMs: 0, signerErrorMs: 0, bootMs: 0 };
+  const clocks = { lostMs: 0, hostErrorMs: 0, signerErrorMs: 0, bootMs: 0, reboots: 0 };
   const setClocks = (changes: Partial<typeof clocks> = {}): void => {
-    const { lostMs, hostErrorMs, bootMs } = Object.assign(clocks, changes);
-    writeFileSync(join(directory, 'shifts'), `${lostMs} ${aheadMs + hostErrorMs} ${bootMs}`.padEnd(64), {
-      flag: 'r+',
-    });
+    const { lostMs, hostErrorMs, bootMs, reboots } = Object.assign(clocks, changes);
+    writeFileSync(
+      join(directory, 'shifts'),
+      `${lostMs} ${aheadMs + hostErrorMs} ${bootMs} ${reboots}`.padEnd(64),
+      {
+        flag: 'r+',
+      },
+    );
   };
   writeFileSync(join(directory, 'shifts'), '');
 
@@ -226,22 +231,28 @@ step('the tokens that leave a paused machine are listed for stamping again', asy
   );
 });
 
-/** The only way from a host to the TAA, which leads to one site. */
-async function linkToOneSite() {
+/** The only ways from a host to the TAA, which lead to these sites. */
+async function linkTo(...nodes: readonly string[]) {
   const sockets: Socket[] = [];
-  const server = createTcpServer((near) => {
-    const far = connect(cluster?.ports.get('tokyo')?.clients ?? 0, '127.0.0.1');
-    for (const socket of [near, far]) sockets.push(socket.setNoDelay().on('error', () => undefined));
-    near.pipe(far).pipe(near);
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const cut = (): void => {
-    server.close();
-    for (const socket of sockets) socket.destroy();
-  };
+  let isCut = false;
+  const endpoints = [];
+  for (const node of nodes) {
+    const server = createTcpServer((near) => {
+      const far = connect(cluster?.ports.get(node)?.clients ?? 0, '127.0.0.1');
+      for (const socket of [near, far]) sockets.push(socket.setNoDelay().on('error', () => undefined));
+      near.pipe(far).pipe(near);
+      if (isCut) cut();
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    ends.push(() => server.close());
+    endpoints.push({ node, address: `127.0.0.1:${(server.address() as AddressInfo).port}` });
+  }
+  function cut(): void {
+    isCut = true;
+    for (const socket of sockets.splice(0)) socket.destroy();
+  }
   ends.push(cut);
-  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-  return { cut, settings: { discover: false, endpoints: [{ node: 'tokyo', address }] } };
+  return { cut, mend: () => (isCut = false), settings: { discover: false, endpoints } };
 }
 
 /** The files that the recipe of the guide finds among the responses in this directory. */
@@ -267,7 +278,7 @@ for (const [name, reached, signal] of [
     const host = await addHost(name, name, unit);
     const wrong: Stamp[] = [];
     while (wrong.length === 0) {
-      const link = await linkToOneSite();
+      const link = await linkTo('tokyo');
       const agent = host.start(link.settings);
       await host.stamp();
       if (name === 'none') link.cut();
@@ -286,6 +297,90 @@ for (const [name, reached, signal] of [
       new Set(wrong.map(({ file }) => `${file}.tsr`)),
     );
   });
+
+type Host = Awaited<ReturnType<typeof addHost>>;
+
+/** Ends or holds up the agent, while the host's clock is corrected. @returns the agent that runs afterwards */
+type Interruption = (host: Host, agent: AgentProcess, settings: object) => Promise<AgentProcess>;
+
+const endedBy =
+  (signal: NodeJS.Signals, isRebooted: boolean): Interruption =>
+  async (host, agent, settings) => {
+    agent.child.kill(signal);
+    await agent.exited;
+    host.setClocks({ hostErrorMs: 0 });
+    // The monotonic clock and the uptime go back together, so that only the boot id tells this from a pause.
+    if (isRebooted) host.setClocks({ lostMs: host.clocks.lostMs + 20_000, reboots: host.clocks.reboots + 1 });
+    return host.start(settings);
+  };
+
+const stalled: Interruption = async (host, agent) => {
+  agent.child.kill('SIGSTOP');
+  await sleep(11_000);
+  host.setClocks({ hostErrorMs: 0 });
+  agent.child.kill('SIGCONT');
+  await agent.logged('CLOCK_JUMPED');
+  return agent;
+};
+
+const expiredOf = ({ directory }: Host): readonly string[] => {
+  const file = join(directory, 'store', 'expired-tokens.csv');
+  return existsSync(file) ? (readFileSync(file, 'utf8').match(/[\da-f]{64}/g) ?? []) : [];
+};
+
+/** Issues tokens while the host reaches no node, interrupts the agent, and waits until the journal is empty again. */
+async function issueInOutage(name: string, pauseMs: number, interrupt: Interruption) {
+  const host = await addHost(name, name, makeUnit(join(base, `unit-${name}`), name, 'ec'));
+  const link = await linkTo('tokyo', 'osaka');
+  const agent = host.start(link.settings);
+  await host.stamp();
+  link.cut();
+  agent.child.kill('SIGSTOP');
+  await sleep(pauseMs);
+  host.setClocks({ lostMs: pauseMs, hostErrorMs: -pauseMs });
+  agent.child.kill('SIGCONT');
+  const issued: Stamp[] = [];
+  await until('three tokens', async () => {
+    const stamp = await host.ask();
+    return stamp !== null && issued.push(stamp) === 3;
+  });
+  const next = await interrupt(host, agent, link.settings);
+  link.mend();
+  await host.stamp();
+  await stop(next);
+  return { issued, expired: expiredOf(host) };
+}
+
+for (const [name, event, interrupt] of [
+  ['restarted', 'a restart', endedBy('SIGTERM', false)],
+  ['killed', 'a kill', endedBy('SIGKILL', false)],
+  ['stalled', 'a stall', stalled],
+] as const)
+  step(`${event} of the agent in an outage hides no pause, and without a pause costs no token`, async (t) => {
+    t.timeout(TIMEOUT_MS);
+    const [paused, sound] = await Promise.all([
+      issueInOutage(`${name}-paused`, PAUSE_MS, interrupt),
+      issueInOutage(name, 0, interrupt),
+    ]);
+    t.deepEqual(
+      paused.expired,
+      paused.issued.map(({ hash }) => hash),
+    );
+    t.deepEqual(sound.expired, []);
+    stamps.wrong.push(...paused.issued);
+    stamps.right.push(...sound.issued);
+  });
+
+step('a reboot or a power cut in an outage costs no token', async (t) => {
+  t.timeout(TIMEOUT_MS);
+  for (const { issued, expired } of await Promise.all([
+    issueInOutage('rebooted', 0, endedBy('SIGTERM', true)),
+    issueInOutage('power-cut', 0, endedBy('SIGKILL', true)),
+  ])) {
+    t.deepEqual(expired, []);
+    stamps.rightByAudits.push(...issued);
+  }
+});
 
 step('a standby that comes back with a wrong signer puts the times of its partner in doubt', async (t) => {
   t.timeout(TIMEOUT_MS);
@@ -325,7 +420,7 @@ step(
     await startClusterAhead(2 * STANDBY_OFF_MS);
     const agent = active.start();
     await agent.logged('OPEN');
-    stamps.rightUnrecorded.push(await active.stamp());
+    stamps.rightByAudits.push(await active.stamp());
     // The wrong clock must not write the time of that token.
     await sleep(8_000);
     standby.setClocks({ hostErrorMs: -3_000, bootMs: Math.floor(1000 * uptime()) - 1000 });
@@ -367,7 +462,7 @@ step('a month later the right tokens have a final Yes, and the wrong ones have n
         out + err,
       );
   }
-  for (const stamp of stamps.rightUnrecorded) {
+  for (const stamp of stamps.rightByAudits) {
     await until('the settlement', async () => !(await operator(...check(stamp))).out.includes('provisional'));
     t.regex((await operator(...check(stamp))).out, /"answer": ?"yes"/);
   }

@@ -97,12 +97,12 @@ for (const [title, traits] of Object.entries(keptWorlds))
     t.deepEqual(failuresOf(summary), []);
   });
 
-for (const [fault, event] of [
-  ['pauseBeforeReboot', 'is rebooted'],
-  ['pauseBeforeStall', 'has its clock corrected while its agent stalls'],
+for (const [fault, event, isErased] of [
+  ['pauseBeforeReboot', 'is rebooted', true],
+  ['pauseBeforeStall', 'has its clock corrected while its agent stalls', false],
 ] as const)
   test.serial(
-    `no wrong token gets a plain Yes if a host that reaches no node is paused, and ${event}`,
+    `no wrong token gets ${isErased ? 'a plain' : 'any'} Yes if a host that reaches no node is paused, and ${event}`,
     async (t) => {
       t.timeout(600_000);
       const checkWorld = await soundBuild();
@@ -111,7 +111,7 @@ for (const [fault, event] of [
         await checkWorld(describeSeed(seed, { ...UNSEEN_PAUSE, faults: [fault] }), summary);
       t.deepEqual(failuresOf(summary), []);
       t.deepEqual(summary.plainExceptions, {});
-      t.true((summary.exceptions['unprovedError'] ?? 0) > 0, 'wrong tokens get a Yes by audits');
+      t.is((summary.exceptions['unprovedError'] ?? 0) > 0, isErased, 'wrong tokens get a Yes by audits');
     },
   );
 

@@ -84,6 +84,7 @@ export class Host implements AgentHost, Machine {
         expired: new Set(),
         marked: new Set(),
         notes: new Map(),
+        open: new Map(),
         logBase: null,
         newestReceipt: null,
         agent: null,
@@ -135,6 +136,7 @@ export class Host implements AgentHost, Machine {
 
   boot(): void {
     this.installation.clock.boot();
+    this.installation.disk.open.clear();
     this.start();
   }
 

@@ -297,8 +297,8 @@ export const answerMutants: readonly AnswerMutant[] = [
     property: 'useful',
     traits: { ...PLAIN, method: 'agent', records: true, changes: ['restart'] },
     file: 'src/sdk/core/session.js',
-    find: 'restore(event.segments,',
-    replace: 'restore(new Map(),',
+    find: 'restore(event,',
+    replace: 'restore({ ...event, segments: new Map() },',
   },
   {
     id: 'no-heirs',
@@ -512,8 +512,8 @@ export const answerMutants: readonly AnswerMutant[] = [
     property: 'useful',
     traits: { ...PLAIN, method: 'agent', records: true, changes: ['restart'], interval: 5 * S },
     file: 'src/sdk/core/session.js',
-    find: 'event.notes',
-    replace: 'new Map()',
+    find: 'restore(event,',
+    replace: 'restore({ ...event, notes: new Map(), open: new Map() },',
   },
   {
     id: 'old-no',

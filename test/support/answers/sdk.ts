@@ -14,7 +14,12 @@ import {
 import { LogWatch, viewOf, type LogView, type LogWatchPorts } from '#sdk/core/log-watch.js';
 import { verifyClaim } from '#sdk/core/receipts.js';
 import { ClientSession } from '#sdk/core/session.js';
-import { entryOfFreshToken, type TokenEntry, type TokenNote } from '#sdk/core/tokens/token-entry.js';
+import {
+  entryOfFreshToken,
+  type OpenComparison,
+  type TokenEntry,
+  type TokenNote,
+} from '#sdk/core/tokens/token-entry.js';
 import { TICK_MS } from '#sdk/ticks.js';
 import { durNs } from '#base/time/types.js';
 import { encodeDeviceReport, type TokenFault } from '#evidence/device-reports.js';
@@ -53,6 +58,8 @@ export interface Installation {
     readonly expired: Set<string>;
     readonly marked: Set<string>;
     readonly notes: Map<string, TokenNote>;
+    /** Only those of this boot. */
+    readonly open: Map<string, OpenComparison>;
     logBase: LogView | null;
     newestReceipt: LogView | null;
     agent: TokenState | null;
@@ -124,7 +131,7 @@ export class Sdk {
     this.#logWatch.restore(disk.logBase, disk.newestReceipt);
     const isKept = ({ hash }: TokenEntry): boolean => !disk.expired.has(hexOf(hash));
     const segments = new Map([...disk.journal].map(([number, tokens]) => [number, tokens.filter(isKept)]));
-    this.handle({ kind: 'journalRead', segments, marked: disk.marked, notes: disk.notes });
+    this.handle({ kind: 'journalRead', segments, marked: disk.marked, notes: disk.notes, open: disk.open });
     for (const fault of disk.faults) this.handle({ kind: 'tokenFault', fault });
     this.#later(0, () => this.#tick(1));
   }
@@ -239,6 +246,7 @@ export class Sdk {
       case 'appendTokens':
         return this.#later(2 * MS, () => {
           disk.journal.set(effect.segment, [...(disk.journal.get(effect.segment) ?? []), ...effect.tokens]);
+          for (const comparison of effect.open) disk.open.set(hexOf(comparison.hash), comparison);
           this.handle({ kind: 'tokensAppended', failure: null });
         });
       case 'noteTokens':

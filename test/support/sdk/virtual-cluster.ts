@@ -27,7 +27,7 @@ import type {
   SessionRequest,
   SessionResponse,
 } from '#platform/wire/messages.js';
-import type { TokenEntry, TokenNote } from '#sdk/core/tokens/token-entry.js';
+import type { OpenComparison, TokenEntry, TokenNote } from '#sdk/core/tokens/token-entry.js';
 import {
   decodeDeviceReport,
   type DeviceReport,
@@ -534,6 +534,11 @@ const nothing = (request: number, reason: string): OutcomeMessage => ({
 export interface ClientOptions {
   readonly notes?: ReadonlyMap<string, TokenNote>;
   readonly marked?: ReadonlySet<string>;
+  /** The comparisons that earlier runs of this boot have stored. */
+  readonly open?: ReadonlyMap<string, OpenComparison>;
+  /** What the clocks of its machine have lost before it starts. */
+  readonly paused?: bigint;
+  readonly suspended?: bigint;
   readonly stored?: StoredStop;
   /** The TSA issues with a clock of its own that is off by this. */
   readonly ownOffset?: bigint;
@@ -561,12 +566,13 @@ export class VirtualTsa {
   readonly journal: Map<number, readonly TokenEntry[]>;
   readonly notes: Map<string, TokenNote>;
   readonly marked: Set<string>;
+  readonly open: Map<string, OpenComparison>;
   diskFails = false;
   /** Receipts that do not verify. */
   forged: (receipt: string) => boolean = () => false;
-  suspended = 0n;
+  suspended: bigint;
   /** The time that all clocks of its virtual machine have lost. */
-  #paused = 0n;
+  paused: bigint;
   /** Every instant at which the interlock was asked and said yes. */
   readonly issued: bigint[] = [];
   /** What was issued against the rules, as an observer from outside sees it. */
@@ -587,6 +593,8 @@ export class VirtualTsa {
 
   constructor(cluster: VirtualCluster, options: ClientOptions = {}) {
     this.#cluster = cluster;
+    this.paused = options.paused ?? 0n;
+    this.suspended = options.suspended ?? 0n;
     this.disk = options.stored ?? { kind: 'none' };
     this.#ownClock = options.ownOffset !== undefined;
     this.ownOffset = options.ownOffset ?? 0n;
@@ -623,24 +631,31 @@ export class VirtualTsa {
     this.journal = new Map(options.journal);
     this.notes = new Map(options.notes);
     this.marked = new Set(options.marked);
-    this.handle({ kind: 'journalRead', segments: this.journal, marked: this.marked, notes: this.notes });
+    this.open = new Map(options.open);
+    const { journal: segments, marked, notes, open } = this;
+    this.handle({ kind: 'journalRead', segments, marked, notes, open });
     this.#tick();
     cluster.scheduler.after(SURVEY, () => this.#survey());
   }
 
   clocks(): LocalClocks {
-    const running = this.#cluster.scheduler.now - this.#paused;
+    const running = this.#cluster.scheduler.now - this.paused;
     const mono = monoNs(3n * S + running - this.suspended);
     return { before: mono, uptime: 9n * S + running, after: mono };
   }
 
   /** Its virtual machine stands still, and is not told unless it is suspended. Answers that were on their way wait in the socket. */
   pause(length: bigint, isSuspended = false): void {
+    this.stall(length);
+    if (isSuspended) this.suspended += length;
+    else this.paused += length;
+  }
+
+  /** Its program stands still, while the clocks of its machine run on. */
+  stall(length: bigint): void {
     const backlog: (() => void)[] = [];
     this.#backlog = backlog;
     run(this.#cluster, length);
-    if (isSuspended) this.suspended += length;
-    else this.#paused += length;
     this.#backlog = null;
     // Later than a sync takes, so that the TSA can issue before it reads its sockets.
     for (const task of backlog) this.#cluster.scheduler.after(10n * MS, task);
@@ -784,6 +799,7 @@ export class VirtualTsa {
         this.storedFaults = effect.faults;
         break;
       case 'appendTokens':
+        for (const comparison of effect.open) this.open.set(hexOf(comparison.hash), comparison);
         later(4n * MS, () => this.#append(effect.segment, effect.tokens));
         break;
       case 'listExpired':

@@ -11,6 +11,7 @@
  *   no second site answers                             plain, unless ./tolerated-tokens.ts gets its answer
  *
  * A pause between the check and the answers refutes a right token, and never confirms a wrong one. So comparisons are frequent.
+ * The monotonic clock runs on while the program restarts or stalls, so the comparison stays open across both. A reboot or a suspend ends it.
  *
  * One node, or the TSA's own clock, can only *contradict* a token. Invariant: such a token is recorded only after a proof that its time was
  * within the limit, by two sites or by each node that objected. It is refuted when no such proof can come any more.
@@ -89,9 +90,13 @@ export class WaitingTokens<T> {
     this.#ratePpb = ratePpb;
   }
 
+  canCompare(check: TimeCheck | undefined): check is TimeCheck {
+    return check !== undefined && check.at > this.#steadySince;
+  }
+
   /** @returns false if no comparison could decide about the token */
   add(token: T, check: TimeCheck | undefined, since: MonoNs): boolean {
-    if (check === undefined || check.at <= this.#steadySince) return false;
+    if (!this.canCompare(check)) return false;
     const waiting = { token, check, since, toleratedAt: null, undecidedAt: null, objectors: NOBODY };
     this.#waiting.push(waiting);
     if (this.#isOwnClockAhead) this.#object(waiting, OWN_CLOCK);

@@ -8,7 +8,7 @@
 
 import { NS_PER_S, type MonoNs } from '#base/time/types.js';
 import type { Effects } from '../effects.js';
-import type { TokenEntry, TokenNote } from './token-entry.js';
+import type { OpenComparison, TokenEntry, TokenNote } from './token-entry.js';
 
 /** Bounds both the number of files and the recorded tokens that a crash sends again. */
 const SHORTEST_SEGMENT = NS_PER_S;
@@ -20,6 +20,7 @@ export interface JournalledToken extends TokenEntry {
 /** The tokens of one caller. `done` gets none if the write has failed. */
 interface Append {
   readonly tokens: readonly TokenEntry[];
+  readonly open: readonly OpenComparison[];
   readonly done: (durable: readonly JournalledToken[], now: MonoNs) => void;
 }
 
@@ -94,10 +95,11 @@ export class JournalWriter {
     const segment = this.#segment;
     const appends = this.#waiting;
     const tokens = appends.flatMap((append) => append.tokens);
+    const open = appends.flatMap((append) => append.open);
     this.#waiting = [];
     this.#writing = { segment, appends };
     this.#hold(segment, tokens.length);
-    this.#effects.add({ kind: 'appendTokens', segment, tokens });
+    this.#effects.add({ kind: 'appendTokens', segment, tokens, open });
   }
 
   #hold(segment: number, change: number): void {

@@ -34,7 +34,15 @@ export interface TokenEntry {
   readonly check?: TimeCheck;
 }
 
-/** What the store notes about a journalled token for the next run: two sites have confirmed its time, or one node had no objection. */
+/** What a later run needs to compare a token about which no node has answered. It is of use only within the same boot. */
+export interface OpenComparison {
+  readonly hash: Uint8Array;
+  readonly check: TimeCheck;
+  /** `Interlock.timeSuspended` at the check. */
+  readonly timeSuspended: bigint;
+}
+
+/** What the store notes about a journalled token for the next run: two sites have confirmed its time, or the nodes had no objection. */
 export const tokenNotes = ['tolerated', 'confirmed'] as const;
 export type TokenNote = (typeof tokenNotes)[number];
 

@@ -6,28 +6,51 @@
  *                                └──► refuted ──► listed for people ─────────────────────────────┘
  *
  * Invariant: a hash leaves the journal only if its token is refuted, or by a verified record, which either counts for its token or shows
- * that no later one will. ../../records/record-check.ts then takes over. A contradicted token is marked on disk at once, and the next run refutes it, because that run cannot compare it any
- * more. So one lying node and a restart can cost right tokens their record, but no restart records a token that was seen to be wrong.
- * A confirmation is noted on disk too, and the next run keeps it unless the token is marked.
+ * that no later one will. ../../records/record-check.ts then takes over.
+ *
+ * The disk tells the next run how far each token has come:
+ *
+ *   marked as contradicted                          refuted, since that run does not know who objected
+ *   noted as confirmed or tolerated                 recorded as such
+ *   open, with no reboot or suspend since           compared
+ *   otherwise                                       recorded as plain
+ *
+ * So one lying node and a restart can cost right tokens their record, but no restart records a token that was seen to be wrong.
  *
  * Each certificate moves the window of later lists, so no audit is requested while an old hash that may still count is unrecorded. Its age
  * decides nothing, because only the cluster knows for how long it was out of service.
  */
 
-import { min } from '#base/time/arithmetic.js';
+import { abs, min } from '#base/time/arithmetic.js';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
-import { MINUTE, NS_PER_S, clamp, taiNs, type DurNs, type MonoNs, type TaiNs } from '#base/time/types.js';
+import {
+  MINUTE,
+  NS_PER_S,
+  clamp,
+  monoNs,
+  taiNs,
+  type DurNs,
+  type MonoNs,
+  type TaiNs,
+} from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
 import type { DeviceReport } from '#evidence/device-reports.js';
 import { countsFor, LIST_LOOKBACK, type TokenListRecord, type TokenQuota } from '#evidence/token-lists.js';
 import type { TokenListOutcome, TokenLogTerms } from '#platform/wire/messages.js';
 import type { Effects } from '../effects.js';
-import type { ClientPorts, VerifiedCertificate } from '../events.js';
+import type { ClientEvent, ClientPorts, VerifiedCertificate } from '../events.js';
+import { JUMP_TOLERANCE } from '../interlock.js';
 import { WaitingTokens, type Comparison, type Decided } from './confirmation.js';
 import { JournalWriter, type JournalledToken } from './journal-writer.js';
 import { ListQueue, type ListKind, type QueuedList } from './list-queue.js';
-import { EXPIRED_FILE, tokenNotes, type TokenEntry, type TokenNote } from './token-entry.js';
+import {
+  EXPIRED_FILE,
+  tokenNotes,
+  type OpenComparison,
+  type TokenEntry,
+  type TokenNote,
+} from './token-entry.js';
 import { ToleratedTokens } from './tolerated-tokens.js';
 
 const COMPARE_EVERY = NS_PER_S;
@@ -122,11 +145,13 @@ export class TokenLog {
 
   // ---- from the TSA to the journal ---------------------------------------------------------------------------------
 
-  /** @returns the tokens that will be recorded, except those that only the wait for a second site has kept in the journal */
+  /**
+   * @param timeSuspended that of the interlock
+   * @returns the tokens that may be recorded, except the tolerated ones
+   */
   restore(
-    segments: ReadonlyMap<number, readonly TokenEntry[]>,
-    marked: ReadonlySet<string>,
-    notes: ReadonlyMap<string, TokenNote>,
+    { segments, marked, notes, open }: Extract<ClientEvent, { kind: 'journalRead' }>,
+    timeSuspended: bigint | null,
     now: MonoNs,
   ): readonly TokenEntry[] {
     this.#isRestored = true;
@@ -140,23 +165,41 @@ export class TokenLog {
       now,
     );
     this.#effects.add({ kind: 'clearMarks' });
-    for (const token of kept)
-      this.#queue.add(token, noteOf(token) === 'confirmed' ? 'confirmed' : 'plain', now);
+    for (const token of kept) {
+      const note = noteOf(token);
+      if (note === undefined && this.#reopen(token, open.get(hexOf(token.hash)), timeSuspended)) continue;
+      this.#queue.add(token, note === 'confirmed' ? 'confirmed' : 'plain', now);
+    }
     this.#queue.seal();
     this.#used = { tokens: this.#journal.size, at: now };
     return kept.filter((token) => noteOf(token) !== 'tolerated');
   }
 
-  /** Answered by the notification `tokensAccepted`. */
-  record(request: number, tokens: readonly TokenEntry[], now: MonoNs): void {
+  /** @returns false if no comparison could decide about this token of an earlier run */
+  #reopen(token: JournalledToken, open: OpenComparison | undefined, timeSuspended: bigint | null): boolean {
+    if (open === undefined || timeSuspended === null) return false;
+    // The monotonic clock stands still during a suspend, so a comparison across one would refute right tokens.
+    if (abs(timeSuspended - open.timeSuspended) > JUMP_TOLERANCE) return false;
+    return this.#waiting.add(token, open.check, monoNs(open.check.at));
+  }
+
+  /**
+   * Answered by the notification `tokensAccepted`.
+   * @param timeSuspended that of the interlock
+   */
+  record(request: number, tokens: readonly TokenEntry[], timeSuspended: bigint | null, now: MonoNs): void {
     const admission = this.#admission(tokens.length, now);
     if (admission.accepted === 0 || this.#quota === null) {
       this.#answer(request, admission, now);
       return;
     }
     this.#used = { tokens: this.#usedAt(this.#quota, now) + admission.accepted, at: now };
+    const accepted = tokens.slice(0, admission.accepted);
     this.#journal.append({
-      tokens: tokens.slice(0, admission.accepted),
+      tokens: accepted,
+      open: accepted.flatMap(({ hash, check }) =>
+        timeSuspended !== null && this.#waiting.canCompare(check) ? [{ hash, check, timeSuspended }] : [],
+      ),
       done: (durable, at) => {
         for (const [i, token] of durable.entries())
           if (!this.#waiting.add(token, tokens[i]?.check, now)) this.#queue.add(token, 'plain', now);
@@ -228,7 +271,11 @@ export class TokenLog {
   }
 
   compared(comparison: Comparison, now: MonoNs): void {
-    this.#route([...this.#tolerated.decide(comparison, now), ...this.#waiting.decide(comparison, now)], now);
+    this.#route(
+      [...this.#tolerated.decide(comparison, now), ...this.#waiting.decide(comparison, now)],
+      true,
+      now,
+    );
   }
 
   /** Marks the tokens that were contradicted since the last call. */
@@ -241,28 +288,31 @@ export class TokenLog {
   }
 
   clockJumped(now: MonoNs): void {
-    this.#route([...this.#tolerated.release(), ...this.#waiting.forget(now)], now);
+    this.#route([...this.#tolerated.release(), ...this.#waiting.forget(now)], false, now);
   }
 
   /** The program is about to end, so no token waits for a second site any more. */
   drain(now: MonoNs): void {
     this.#isDraining = true;
-    this.#route(this.#tolerated.release(), now);
+    this.#route(this.#tolerated.release(), false, now);
   }
 
-  #route(decided: readonly Decided<JournalledToken>[], now: MonoNs): void {
+  /** @param areAnswered whether answers of nodes have led to these decisions */
+  #route(decided: readonly Decided<JournalledToken>[], areAnswered: boolean, now: MonoNs): void {
     const refuted: JournalledToken[] = [];
     const takesConfirmed = this.#quota?.takesConfirmed === true;
     const noted: Record<TokenNote, JournalledToken[]> = { tolerated: [], confirmed: [] };
     for (const decision of decided) {
       const { token, confirmation, since } = decision;
-      if (confirmation === 'refuted') refuted.push(token);
-      else if (!takesConfirmed) this.#queue.add(token, 'plain', since);
-      else if (!this.#isDraining && this.#tolerated.add(decision, now)) noted.tolerated.push(token);
-      else {
-        this.#queue.add(token, confirmation, since);
-        if (confirmation === 'confirmed') noted.confirmed.push(token);
+      if (confirmation === 'refuted') {
+        refuted.push(token);
+        continue;
       }
+      const kind = takesConfirmed ? confirmation : 'plain';
+      const awaitsSecondSite = takesConfirmed && !this.#isDraining && this.#tolerated.add(decision, now);
+      if (!awaitsSecondSite) this.#queue.add(token, kind, since);
+      // Without a note, the next run would compare the token again, and a later pause would refute it.
+      if (areAnswered) noted[kind === 'confirmed' ? 'confirmed' : 'tolerated'].push(token);
     }
     for (const note of tokenNotes) this.#journal.note(note, noted[note]);
     this.#giveUp(

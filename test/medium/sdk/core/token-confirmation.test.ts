@@ -61,11 +61,15 @@ class Story {
   }
 
   restart(options: ClientOptions = {}): void {
-    const { journal, marked, notes, expired } = this.tsa;
+    const { journal, marked, notes, open, expired, paused, suspended } = this.tsa;
     this.tsa.crash();
     this.cluster.outcomes.clear();
-    this.tsa = new VirtualTsa(this.cluster, { journal, marked, notes, ...options });
+    this.tsa = new VirtualTsa(this.cluster, { journal, marked, notes, open, paused, suspended, ...options });
     this.tsa.expired.push(...expired);
+  }
+
+  reboot(): void {
+    this.restart({ open: new Map(), paused: 0n, suspended: 0n });
   }
 
   setReachable(isReachable: boolean, ...nodes: string[]): void {
@@ -245,7 +249,7 @@ test('a contradiction does not fade while the bounds of the time grow', (t) => {
 test('without a node, a clock that is corrected forward contradicts the waiting tokens before the refusal returns', (t) => {
   for (const [step, fate] of [
     [8n * S, 'refuted'],
-    [-8n * S, 'plain'],
+    [-8n * S, 'confirmed'],
   ] as const) {
     const story = new Story({ hasOwnClock: true });
     story.setReachable(false, 'n1', 'n2', 'n3');
@@ -333,7 +337,7 @@ test('an audit does not flush the tokens that wait for their comparison', (t) =>
   t.deepEqual(story.outcome(), ['refuted']);
 });
 
-test('a suspend or a restart leaves the waiting tokens plain', (t) => {
+test('a suspend or a reboot leaves the waiting tokens plain', (t) => {
   const suspended = new Story();
   suspended.issue();
   suspended.run(5n * MS);
@@ -343,19 +347,121 @@ test('a suspend or a restart leaves the waiting tokens plain', (t) => {
   const restarted = new Story();
   restarted.issue();
   restarted.run(5n * MS);
-  restarted.restart();
+  restarted.reboot();
   t.deepEqual(restarted.outcome(), ['plain']);
 });
 
-test('a confirmed token stays confirmed through crashes, and only the others count as unconfirmed', (t) => {
+const ALL_NODES = ['n1', 'n2', 'n3'];
+
+/** The host reaches no node, loses so much time in a pause, and issues a token. Its clock is right again before a node answers. */
+function issuedInOutage(pause: bigint): Story {
+  const story = new Story({ hasOwnClock: true });
+  story.setReachable(false, ...ALL_NODES);
+  story.tsa.ownOffset = -pause;
+  story.tsa.pause(pause);
+  story.issue();
+  story.run(S);
+  story.tsa.ownOffset = 0n;
+  return story;
+}
+
+const breaksWithinOneBoot: Readonly<Record<string, (story: Story) => unknown>> = {
+  'a crash': (story) => story.restart({ ownOffset: 0n }),
+  'a stall': ({ tsa }) => tsa.stall(11n * S),
+  'a shutdown, a start, a stall and a crash'(story) {
+    story.restart();
+    story.tsa.handle({ kind: 'drain' });
+    story.run(5n * S);
+    story.restart();
+    story.tsa.stall(11n * S);
+    story.run(S);
+    story.restart();
+  },
+};
+for (const [name, interrupt] of Object.entries(breaksWithinOneBoot))
+  test(`the comparison of a token that no node has answered for stays open through ${name}`, (t) => {
+    for (const [pause, outage, nodes, fate] of [
+      [8n * S, 10n * S, ALL_NODES, 'refuted'],
+      [0n, 10n * S, ALL_NODES, 'confirmed'],
+      [0n, 10n * S, ['n1'], 'plain'],
+      [0n, 3_600n * S, ALL_NODES, 'plain'],
+      [0n, 3_600n * S, ['n1'], 'plain'],
+    ] as const) {
+      const story = issuedInOutage(pause);
+      interrupt(story);
+      story.run(outage);
+      t.is(story.tsa.marked.size, 0);
+      story.setReachable(true, ...nodes);
+      story.run(40n * S);
+      t.deepEqual([story.tsa.state, story.outcome()], ['open', [fate]]);
+    }
+  });
+
+const breaksOfTheClock: Readonly<Record<string, (story: Story) => unknown>> = {
+  'a reboot': (story) => story.reboot(),
+  'a suspend and a crash'(story) {
+    story.tsa.pause(8n * S, true);
+    story.restart();
+  },
+  'a suspend during a stall'({ tsa }) {
+    tsa.stall(11n * S);
+    tsa.pause(8n * S, true);
+  },
+  'a suspend after the next start'(story) {
+    story.restart();
+    story.tsa.pause(8n * S, true);
+  },
+};
+for (const [name, interrupt] of Object.entries(breaksOfTheClock))
+  test(`the right token of an outage is recorded as plain after ${name}`, (t) => {
+    const story = issuedInOutage(0n);
+    interrupt(story);
+    story.run(S);
+    story.setReachable(true, ...ALL_NODES);
+    t.deepEqual(story.outcome(), ['plain']);
+  });
+
+test('a token that was checked before a suspend, and journalled after it, is not compared by the next run', (t) => {
+  const story = new Story();
+  const check = { at: story.tsa.clocks().after, time: story.cluster.truth };
+  story.tsa.pause(8n * S, true);
+  story.run(10n * S);
+  story.issue(1, check);
+  story.run(5n * MS);
+  story.restart();
+  t.deepEqual(story.outcome(), ['plain']);
+});
+
+test('a clock that has drifted ahead during a long outage and a restart costs no token', (t) => {
+  for (const nodes of [ALL_NODES, ['n1']]) {
+    const story = issuedInOutage(0n);
+    story.restart({ ownOffset: S });
+    story.run(3_600n * S);
+    story.setReachable(true, ...nodes);
+    t.deepEqual(story.outcome(), ['plain']);
+  }
+});
+
+test('a pause after a crash refutes no token that the nodes have left plain before', (t) => {
+  for (const takesConfirmed of [true, false]) {
+    const story = new Story({ takesConfirmed });
+    story.issue(1, { allowsBackdating: true });
+    story.run(2n * S);
+    t.deepEqual(story.fates, ['waiting']);
+    story.restart({ paused: 3n * S });
+    t.deepEqual(story.outcome(), ['plain']);
+  }
+});
+
+test('a confirmed token stays confirmed through reboots, and only the others count as unconfirmed', (t) => {
   const story = new Story();
   story.issue(2);
   story.run(2n * S);
   story.issue();
   story.run(5n * MS);
   t.deepEqual(distinct(story.fates), ['waiting']);
-  story.restart();
-  story.restart();
+  story.reboot();
+  story.reboot();
   t.deepEqual(story.outcome(), ['confirmed', 'confirmed', 'plain']);
   t.like(story.tsa.session.tokenLog(), { recorded: 3, unconfirmed: 1 });
 });

@@ -393,8 +393,24 @@ test('where the platform has no uptime, a frozen program is still noticed', (t) 
   interlock.observe(clocks(9n * NS_PER_S));
   t.is(interlock.takeJump(), null);
   interlock.observe(clocks(20n * NS_PER_S));
-  t.regex(interlock.takeJump() ?? '', /did not run/);
+  t.like(interlock.takeJump(), { detail: 'this program did not run for 11000 ms', isStall: false });
   t.is(interlock.takeJump(), null, 'it is told once');
+});
+
+test('a program that did not run has only stalled, unless the machine was suspended then or before', (t) => {
+  /** Each reading is the monotonic clock and the uptime, in seconds. */
+  const isStallAfter = (...readings: readonly (readonly [bigint, bigint])[]): boolean | undefined => {
+    const interlock = new Interlock({ kind: 'none' }, { before: monoNs(0n), uptime: 0n, after: monoNs(0n) });
+    for (const [mono, uptime] of readings) {
+      const at = monoNs(mono * NS_PER_S);
+      interlock.observe({ before: at, uptime: uptime * NS_PER_S, after: at });
+    }
+    return interlock.takeJump()?.isStall;
+  };
+  t.true(isStallAfter([11n, 11n]));
+  t.false(isStallAfter([11n, 13n]));
+  t.false(isStallAfter([13n, 11n]));
+  t.false(isStallAfter([1n, 3n], [12n, 14n]));
 });
 
 test('a closed client never opens its interlock again', (t) => {

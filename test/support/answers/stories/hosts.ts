@@ -72,7 +72,7 @@ export function* pauseInOutage(world: World): Story {
 /** Longer than the SDK trusts its own clocks without a tick. */
 const STALL = 11 * S;
 
-/** A host that reaches no node is paused, and issues. Its clock is corrected while its program does not run, so nobody sees the error. */
+/** A host that reaches no node is paused, and issues. Its clock is corrected while its program does not run, so no clock shows the error. */
 function* pauseUnseen(world: World, whileCorrected: (host: Host, correct: () => void) => Story): Story {
   const { prng, time, facts } = world;
   const host = prng.pick(world.hosts);
