@@ -3,6 +3,10 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync, readSync, writeSync } from 'node:fs';
 
+/** A terminal in bracketed paste mode puts these around pasted text. As a part of the PIN, they would cost one of the token's tries. */
+const PASTE_START = '\x1b[200~';
+const PASTE_END = '\x1b[201~';
+
 /** Null if there is no terminal that can hide what is typed. */
 export function askForPin(prompt: string): Uint8Array | null {
   let terminal: number;
@@ -19,7 +23,7 @@ export function askForPin(prompt: string): Uint8Array | null {
     const line = Buffer.alloc(1024);
     const typed = line.toString('utf8', 0, readSync(terminal, line)).replace(/\r?\n$/, '');
     writeSync(terminal, '\n');
-    return Buffer.from(typed);
+    return Buffer.from(typed.replaceAll(PASTE_START, '').replaceAll(PASTE_END, ''));
   } finally {
     stty('echo');
     closeSync(terminal);

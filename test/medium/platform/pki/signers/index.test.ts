@@ -106,6 +106,18 @@ withToken('without a terminal, or with an empty line typed, the PIN is missing a
   t.throws(() => openSigner(uri, null), { code: 'PKCS11_PIN_MISSING' });
 });
 
+withToken('a pasted PIN is read without the markers of the terminal', (t) => {
+  const program = secretFile(
+    t,
+    `import('${import.meta.resolve('#platform/pki/signers/pkcs11/terminal-pin.js')}')
+      .then(({ askForPin }) => console.log('read', JSON.stringify(String(askForPin('PIN: ')))));`,
+  );
+  const command = `'${process.execPath}' '${program}'`;
+  const input = '\x1b[200~2468\x1b[201~\n';
+  const { stdout } = spawnSync('script', ['-qec', command, '/dev/null'], { input, encoding: 'utf8' });
+  t.regex(stdout, /read "2468"/);
+});
+
 withQuirks('a signature of a token that does not verify is not handed out', (t) => {
   const uri = emptyToken(t).uri('log');
   generateSigner(uri, 'ed25519');
