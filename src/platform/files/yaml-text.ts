@@ -3,7 +3,18 @@
  * number.
  */
 
-import { LineCounter, isScalar, Lexer, parseDocument, visit, type Document, type YAMLError } from 'yaml';
+import {
+  LineCounter,
+  isMap,
+  isNode,
+  isScalar,
+  Lexer,
+  parseDocument,
+  visit,
+  type Document,
+  type Node,
+  type YAMLError,
+} from 'yaml';
 
 export class YamlError extends Error {
   override readonly name = 'YamlError';
@@ -32,6 +43,8 @@ export interface YamlText {
   readonly asTyped: () => unknown;
   /** The single value at this path as it was typed, for a message that quotes it. Undefined if the text has none there. */
   readonly sourceOf: (path: readonly (string | number)[]) => string | undefined;
+  /** The keys at the top whose values hold no anchor that an alias uses. A reader that skips such a key loses what was written there. */
+  readonly unaliasedTopKeys: () => readonly { readonly name: string; readonly line: number }[];
 }
 
 /** Maximum nesting. Hand-written files stay below it, and the parser crashes the process at several thousand levels. */
@@ -65,6 +78,7 @@ export function readYaml(given: string, keys: 'exact' | 'normalised' = 'exact'):
     lineOf: (path) => lineOf(document, path, lineAt),
     asTyped: () => valueAsTyped(document),
     sourceOf: (path) => textAt(valueAsTyped(document), path),
+    unaliasedTopKeys: () => unaliasedTopKeys(document, lineAt),
   };
 }
 
@@ -229,6 +243,23 @@ function expandAliases(document: Document): unknown {
       : cause.message;
     throw new YamlError(1, problem, { cause });
   }
+}
+
+function unaliasedTopKeys(
+  document: Document,
+  lineAt: (offset: number) => number,
+): ReturnType<YamlText['unaliasedTopKeys']> {
+  const used = new Set<string | undefined>();
+  visit(document, { Alias: (_, { source }) => void used.add(source) });
+  const holdsUsedAnchor = (value: Node): boolean => {
+    let isFound = false;
+    visit(value, { Value: (_, { anchor }) => void (isFound ||= used.has(anchor)) });
+    return isFound;
+  };
+  const pairs = isMap(document.contents) ? document.contents.items : [];
+  return pairs
+    .filter(({ value }) => !(isNode(value) && holdsUsedAnchor(value)))
+    .map(({ key }) => ({ name: String(key), line: lineAt((isNode(key) ? key.range?.[0] : 0) ?? 0) }));
 }
 
 function valueAsTyped(document: Document): unknown {

@@ -75,7 +75,7 @@ function columnOf(
 }
 
 function rowsOfYaml(file: string, text: string): readonly EntryListRow[] {
-  const { asTyped, lineOf } = readYaml(text, 'normalised');
+  const { asTyped, lineOf, unaliasedTopKeys } = readYaml(text, 'normalised');
   // Every cell is a text, as in a table: the subscriber 0012 is not the subscriber 12.
   const value = asTyped();
   const isMap = (item: unknown): item is Readonly<Record<string, unknown>> =>
@@ -83,6 +83,13 @@ function rowsOfYaml(file: string, text: string): readonly EntryListRow[] {
   const path = isMap(value) && 'entries' in value ? ['entries'] : [];
   const items = isMap(value) ? value['entries'] : value;
   if (!Array.isArray(items)) throw faultAt(file, 1, 'a list of entries is expected: "- kind: …" for each');
+  const [unread] = unaliasedTopKeys().filter(({ name }) => name !== 'entries');
+  if (unread !== undefined)
+    throw faultAt(
+      file,
+      unread.line,
+      `there is no key ${unread.name} beside entries; move what it holds into the entries, or remove it`,
+    );
   return items.map((item: unknown, n) => {
     const line = lineOf([...path, n]);
     if (!isMap(item)) throw faultAt(file, line, 'an entry is a map: kind: …, title: …');

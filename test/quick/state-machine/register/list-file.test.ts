@@ -28,6 +28,18 @@ test('two columns with one meaning are refused', (t) => {
   ]);
 });
 
+test('a key beside the entries of a YAML list is refused with its line, unless an alias uses its anchor', (t) => {
+  const entries = 'entries:\n  - { kind: contract, title: A, readers: team }\n';
+  const parse = (list: string) => parseEntryList('a.yaml', text(list));
+  t.throws(() => parse(`defaults: { readers: team }\n${entries}`), { message: /line 1: .* key defaults / });
+  t.throws(() => parse(`${entries}entries-2027:\n  - { kind: contract, title: B }\n`), {
+    message: /line 3: .* key entries-2027 /,
+  });
+  t.throws(() => parse(`unused: &u team\n${entries}`), { message: /line 1: .* key unused / });
+  for (const anchors of ['team: &t team', 'names: { readers: &t team }'])
+    t.like(parse(`${anchors}\n${entries.replace('team', '*t')}`), [{ cells: { readers: 'team' } }]);
+});
+
 test('a YAML list gives the cells that were typed, as a CSV list does', (t) => {
   const cellOf = (name: string, list: string) => parseEntryList(name, text(list))[0]?.cells.title;
   const numbers = [
