@@ -121,6 +121,7 @@ const asBareSignature = (found: Found): readonly BareSignature[] =>
 export const lacksOnlyStamp = (finding: StampFinding): boolean =>
   isUnopened(finding) ||
   finding === outcomes.notPdf ||
+  finding === outcomes.cadesNamedPdf ||
   (!isStamp(finding) && finding.answer === 'unstampedBytes');
 
 const isUnopened = (finding: StampFinding): boolean => !isStamp(finding) && finding.answer === 'notOpened';

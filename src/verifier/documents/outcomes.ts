@@ -122,6 +122,11 @@ export const outcomes = {
     'the file is named like a PDF, but is none',
     '拡張子は PDF ですが、PDF ファイルではありません',
   ),
+  cadesNamedPdf: outcome(
+    'unreadable',
+    'the file is named like a PDF, but is a CAdES signature, and a viewer may show what was not signed; give it the extension .p7m',
+    '拡張子は PDF ですが、CAdES 署名のファイルです。ビューアーが署名されていない内容を表示するおそれがあります。拡張子を .p7m に変更してください',
+  ),
   pdfNotOpened: withUnopened(
     bilingual(
       'a part of the PDF that has a password or is malformed',

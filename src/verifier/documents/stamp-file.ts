@@ -38,8 +38,7 @@ export async function readStampFile(name: string, source: ByteSource): Promise<S
   const head = await readBetween(source, 0, HEAD_BYTES);
   const isToken = isTokenName(name) || isResponse(head);
   if (!isToken && !isSignedData(head) && !isCadesName(name)) return null;
-  // People open such a file as a PDF, so an answer about anything else in it would mislead them.
-  if (isPdfName(name)) return { is: 'unreadable', outcome: outcomes.notPdf };
+  if (isPdfName(name)) return readNamedLikePdf(source);
   if (isToken)
     return source.size > MAX_TOKEN_BYTES
       ? { is: 'unreadable', outcome: outcomeOfFault(tokenFaults.tooLarge) }
@@ -54,6 +53,29 @@ export async function readStampFile(name: string, source: ByteSource): Promise<S
   if (data.contentType === oids.timeStampToken) return { is: 'token', bytes };
   const rest = bytes.subarray(data.bytes.length);
   return { is: 'cades', data, trailingBytes: rest.every(isPadding) ? 0 : rest.length };
+}
+
+/** People open such a file as a PDF, so an answer about anything but the PDF that their viewer shows would mislead them. */
+async function readNamedLikePdf(source: ByteSource): Promise<StampFile> {
+  const file = source.size > MAX_CADES_BYTES ? null : await source.read(0, source.size);
+  const data = file && unlessMalformed(() => readSignedData(file));
+  if (!file || !data || data.contentType === oids.timeStampToken)
+    return { is: 'unreadable', outcome: outcomes.notPdf };
+  return showsOnlySignedPdf(file, data)
+    ? { is: 'cades', data, trailingBytes: 0 }
+    : { is: 'unreadable', outcome: outcomes.cadesNamedPdf };
+}
+
+/** What a viewer looks for when it repairs a PDF. */
+const PDF_SYNTAX = /[\d\s\0]obj|xref|trailer|%PDF-/;
+
+/** Whether the signed PDF stands in the file in one piece, and the unsigned bytes around it hold nothing that a viewer could read. */
+function showsOnlySignedPdf(file: Uint8Array, { bytes, content }: SignedData): boolean {
+  if (content?.buffer !== file.buffer || latin1Of(content.subarray(0, 5)) !== '%PDF-') return false;
+  if (!file.subarray(bytes.length).every(isPadding)) return false;
+  const start = content.byteOffset - file.byteOffset;
+  const around = [file.subarray(0, start), file.subarray(start + content.length)];
+  return !around.some((part) => PDF_SYNTAX.test(latin1Of(part)));
 }
 
 /** The digest of the document, as the file states it; null if it is damaged, or a signature without signed attributes. */

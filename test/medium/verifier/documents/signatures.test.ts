@@ -194,3 +194,27 @@ test('a stamped signature of a text holds with either line end, but not for data
     t.is(await answersOf({ 'a.csv': Buffer.from(file), 'a.p7s': signature }), expected, JSON.stringify(file));
   }
 });
+
+const signedPdf = (options: SignerOptions = { unsigned: withSignatureStamp }): Uint8Array =>
+  signatureOver(newPdf(contract), { isAttached: true, ...options });
+
+test('a CAdES file that has kept the name of its PDF gets the answer of a .p7m file', async (t) => {
+  t.is(await answersOf({ 'a.pdf': signedPdf() }), 'yes');
+  t.is(await answersOf({ 'a.pdf': edited(signedPdf()) }), 'altered');
+  t.is(await answersOf({ 'a.pdf': signedPdf({}) }), await answersOf({ 'a.p7m': signedPdf({}) }));
+});
+
+test('a CAdES file that is named like a PDF is unreadable if a viewer could show something unsigned', async (t) => {
+  const forged = withAmountChanged(newPdf(contract));
+  const hiding: Unsigned = (value) => [
+    ...withSignatureStamp(value),
+    attribute('1.2.3.4', octetString(forged)),
+  ];
+  const files = {
+    'a PDF in an unsigned attribute': signedPdf({ unsigned: hiding }),
+    'a PDF after the signature': concat([signedPdf(), forged]),
+    'another kind of document': signatureOver(invoice, { isAttached: true, unsigned: withSignatureStamp }),
+  };
+  for (const [what, file] of Object.entries(files))
+    t.is(await answersOf({ 'a.pdf': file }), 'unreadable', what);
+});
