@@ -28,9 +28,15 @@ export async function writeFileAtomically(path: string, bytes: Uint8Array, mode 
   } catch (error) {
     // On a full disk the partial file would use up the remaining space.
     await unlink(temporary).catch(() => undefined);
-    throw error;
+    throw withPath(error, path);
   }
   await syncDirectory(dirname(path));
+}
+
+/** Node names no file in the error of a write to a descriptor, but a message about a full disk must. */
+export function withPath(error: unknown, path: string): unknown {
+  if (error instanceof Error) (error as NodeJS.ErrnoException).path ??= path;
+  return error;
 }
 
 async function openNew(path: string, mode: number): Promise<FileHandle> {

@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import { TEMPORARY_SUFFIX } from './atomic-file.js';
+import { TEMPORARY_SUFFIX, withPath } from './atomic-file.js';
 
 /**
  * On failure no partial file is left behind.
@@ -36,7 +36,7 @@ function createSynced(file: string, contents: string | Uint8Array, mode: number,
     finish();
   } catch (error) {
     unlinkSync(file);
-    throw error;
+    throw withPath(error, file);
   }
 }
 

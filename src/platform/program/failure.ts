@@ -8,9 +8,15 @@ import { fileProblem } from '../files/named-file.js';
 
 export function operatorMessage(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  const { code, path } = error as { readonly code?: unknown; readonly path?: unknown };
+  const { code, path, syscall } = error as Partial<Record<'code' | 'path' | 'syscall', unknown>>;
   const text = error.message.split('\n')[0] ?? '';
   if (typeof code !== 'string') return text;
+  if (syscall === 'uv_cwd' && code === 'ENOENT')
+    return `${code}: the current folder has been deleted; change to a folder that exists`;
+  if (syscall !== undefined && isDiskFull(code)) {
+    const file = typeof path === 'string' ? path : 'a file';
+    return `${code}: ${file} could not be written, because its disk is full; free space there, or write to another disk`;
+  }
   const problem = typeof path === 'string' ? fileProblem(code, path) : null;
   if (problem !== null) return `${code}: ${problem}`;
   return text.startsWith(code) ? text : `${code}: ${text}`;

@@ -47,6 +47,13 @@ const hasFull = existsSync('/dev/full');
   },
 );
 
+test('a command in a deleted folder says so, and what to do', (t) => {
+  const line = `rmdir "$PWD" && exec '${process.execPath}' '${program}' check a.pdf`;
+  const ran = spawnSync('sh', ['-c', line], { cwd: directoryFor(t), encoding: 'utf8' });
+  t.true(isOneSentence(ran.stderr), ran.stderr);
+  t.regex(ran.stderr, /the current folder has been deleted; change to/);
+});
+
 test('a temporary directory that cannot be used is told with the remedy', async (t) => {
   const { path } = await copiedDirectory();
   const ran = spawnSync(process.execPath, [program, 'audit', 'tail', '--data-dir', path], {

@@ -7,6 +7,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { withPath } from '#platform/files/atomic-file.js';
 import type { EntryFacts } from '#reporting/compliance/core/cluster-facts.js';
 import { encodeManifest, summaryOf } from '#reporting/compliance/core/manifest.js';
 import { diagramNames } from '#reporting/compliance/core/dossier/configuration.js';
@@ -77,8 +78,13 @@ class Folder {
   }
 
   write(path: string, bytes: Uint8Array): void {
-    mkdirSync(dirname(join(this.#root, path)), { recursive: true, mode: 0o700 });
-    writeFileSync(join(this.#root, path), bytes, { flag: 'wx' });
+    const file = join(this.#root, path);
+    mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+    try {
+      writeFileSync(file, bytes, { flag: 'wx' });
+    } catch (error) {
+      throw withPath(error, file);
+    }
     this.summaries.set(path, summaryOf(bytes));
   }
 }
