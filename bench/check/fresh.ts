@@ -56,7 +56,12 @@ export async function measureFresh(folder: string, files: number, builds: readon
     orderly();
   }
   const directory = cluster.dataDirectory(cluster.names[0] as string);
-  await measure('a data directory', some, fewer, ['--data-dir', directory]);
+  await measure('a data directory', some, fewer, [
+    '--data-dir',
+    directory,
+    '--genesis',
+    cluster.files.genesisFile,
+  ]);
 }
 
 async function awaitAudits({ honest }: Laboratory, count: number): Promise<void> {

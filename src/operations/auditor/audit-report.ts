@@ -58,6 +58,18 @@ export const gap = (code: string, where: string, detail: string): AuditFinding =
   isGap: true,
 });
 
+export const TAA_NOT_NAMED = 'taaNotNamed';
+
+/** For a log that was checked against its own genesis. A forger's log passes that check too, so it is never intact. */
+export function withUnnamedTaa<Report extends Pick<AuditReport, 'verdict' | 'findings'>>(
+  report: Report,
+  remedy: string,
+): Report {
+  const unnamed = gap(TAA_NOT_NAMED, 'genesis', `it came with the log, and anybody can make one; ${remedy}`);
+  const findings = [...report.findings, unnamed];
+  return { ...report, findings, verdict: verdictOf(findings) };
+}
+
 export const PROGRAM_TOO_OLD = 'programTooOld';
 
 /** A finding that the log goes on under newer rules; empty if it does not. */

@@ -2,6 +2,7 @@
 
 import { fileKinds, NamedFileError, readNamedFile, type FileKind } from '#platform/files/named-file.js';
 import { nodeVerifier } from '#base/crypto.js';
+import { verifyNamedGenesis } from '#evidence/fingerprint.js';
 import { GenesisError, verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
 import { CliError, exitCodes, usageError } from '../cluster-client/errors.js';
 
@@ -16,6 +17,15 @@ export function readGenesisFile(file: string): VerifiedGenesis & { readonly byte
       throw usageError(`--genesis ${file}: ${cause.message}`, { cause });
     throw new CliError(exitCodes.verificationFailed, cause.code, `${file}: ${cause.message}`, { cause });
   }
+}
+
+/** Reads a genesis file that may have come with the evidence. @throws CliError verificationFailed unless one of the fingerprints names it */
+export function readNamedGenesis(file: string, fingerprints: readonly string[]): VerifiedGenesis {
+  const bytes = readFileOf('--genesis-hash', file, fileKinds.genesis);
+  const named = verifyNamedGenesis(bytes, fingerprints, nodeVerifier);
+  if (named.ok) return named;
+  const message = `${file} is not the genesis that --genesis-hash names: ${named.message}. Check the value that you gave, and do not rely on these files`;
+  throw new CliError(exitCodes.verificationFailed, named.code, message);
 }
 
 /** @throws CliError usage naming the flag */

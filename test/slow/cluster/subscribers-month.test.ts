@@ -247,6 +247,8 @@ act('an auditor derives the same reports from a copied directory', async (t) => 
       file,
       '--data-dir',
       copy,
+      '--genesis',
+      cluster.files.genesisFile,
       '-o',
       'json',
     ]);

@@ -324,8 +324,8 @@ test.serial(
     t.is((await taactl(['audit', 'tail', '--data-dir', file('tsa')])).code, 2, 'no data directory');
 
     const untrusted = await verify();
-    t.is(untrusted.code, 0);
-    t.regex(untrusted.err, /its own genesis/);
+    t.is(untrusted.code, 6);
+    t.regex(untrusted.out, /^taaNotNamed /m);
     t.regex(untrusted.out, /^consensus log +replayed to entry \d+ of \d+$/m);
 
     const genesis = readFileSync(join(copy, 'genesis'));

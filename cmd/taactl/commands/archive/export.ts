@@ -90,7 +90,10 @@ export const exportCommand = command(
               ] as const,
             ]),
         ['written', `${written.files} files, ${sizeText(written.bytes)}`],
-        ['next', 'check it with taactl archive verify, and time-stamp it with taactl archive renew'],
+        [
+          'next',
+          'check it with taactl archive verify --genesis FILE, and time-stamp it with taactl archive renew',
+        ],
       ]),
     );
     if (missingBodies.length > 0 || possiblyOld) session.exitCode = exitCodes.notFullyChecked;

@@ -9,7 +9,12 @@ import {
 } from '#operations/auditor/archive/evidence.js';
 import { readSingleFile, verifySingleFile } from '#operations/auditor/archive/single-file.js';
 import { omittedChecks, verifyArchive, type ArchiveReport } from '#operations/auditor/archive/verify.js';
-import { verdictOf, type AuditFinding, type AuditReport } from '#operations/auditor/audit-report.js';
+import {
+  verdictOf,
+  withUnnamedTaa,
+  type AuditFinding,
+  type AuditReport,
+} from '#operations/auditor/audit-report.js';
 import { throttleProgress } from '#operations/auditor/progress.js';
 import { hexOf } from '#base/bytes.js';
 import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
@@ -17,6 +22,7 @@ import { flag, optionalString } from '../../../shared/options.js';
 import type { Json } from '../../../shared/output/output.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { progressOf } from '../../cli/progress.js';
+import { findNamedGenesis, genesisHashOption, NAME_THE_TAA, type NamingFlags } from '../../cli/named-taa.js';
 import { command } from '../../cli/options.js';
 import { print, warnerOf, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { describeAnchors } from '../audit/anchors.js';
@@ -30,7 +36,6 @@ import {
   recordJson,
   recordText,
   target,
-  trustedGenesisOf,
   type TargetFlags,
 } from './shared.js';
 
@@ -49,12 +54,16 @@ export const verifyCommand = command(
   'verify <target>',
   {
     summary: "Verify an archive or a file's evidence record, and say when renewal is due",
-    examples: ['taactl archive verify /mnt/archive --genesis genesis --tsa-roots roots.pem'],
+    examples: [
+      'taactl archive verify /mnt/archive --genesis genesis --tsa-roots roots.pem',
+      'taactl archive verify /mnt/archive --genesis-hash FINGERPRINT',
+    ],
     offline: ['genesis'],
   },
   (sub) =>
     sub
       .positional('target', target)
+      .option('genesis-hash', genesisHashOption)
       .option(
         'tsa-roots',
         optionalString(
@@ -79,6 +88,10 @@ export const verifyCommand = command(
       throw usageError(
         '--checkpoint needs the records of an archive, so it cannot be used with a single file or --files-only',
       );
+    if (flags.genesisHash !== undefined && single !== null)
+      throw usageError(
+        '--genesis-hash is for an archive; of a single file, only the evidence record is verified',
+      );
     printOutcome(
       flags,
       session,
@@ -97,23 +110,23 @@ function ofFile(data: ProtectedData, trust: EvidenceTrust): Outcome {
 }
 
 async function ofArchive(
-  flags: TargetFlags & { readonly filesOnly: boolean; readonly checkpoint?: string[] | undefined },
+  flags: TargetFlags &
+    NamingFlags & { readonly filesOnly: boolean; readonly checkpoint?: string[] | undefined },
   session: Session,
   trust: EvidenceTrust,
 ): Promise<Outcome> {
-  const trusted = trustedGenesisOf(flags, session);
+  const trusted = findNamedGenesis({ ...flags, dataDir: flags.target }, session);
   const earlier = readSavedCheckpoints(flags, trusted?.genesis ?? null);
-  if (trusted === null)
-    warnerOf(session)(
-      'no --genesis was given: the archive is checked against its own genesis, which proves only that it is self-consistent',
-    );
-  const report = await verifyArchive(flags.target, {
+  // The finding comes at the end, which may be hours away.
+  if (trusted === null) warnerOf(session)(`the verdict cannot be intact unless you ${NAME_THE_TAA}`);
+  const verified = await verifyArchive(flags.target, {
     ...trust,
     trusted,
     filesOnly: flags.filesOnly,
     progress: progressOf(session, 'leaves read'),
     audit: { earlier, progress: throttleProgress(progressReporter(session)) },
   });
+  const report = trusted === null ? withUnnamedTaa(verified, NAME_THE_TAA) : verified;
   const { head, audit } = report;
   const anchors = audit && describeAnchors(audit, report.anchors, trust.roots);
   const notChecked = omittedChecks(report);
@@ -179,7 +192,7 @@ function printOutcome(
     const head =
       audit === null
         ? renderFields([['verdict', verdict === 'intact' ? verdict : verdict.toUpperCase()], ...own])
-        : reportFields({ ...audit, verdict }, own);
+        : reportFields({ ...audit, verdict, findings }, own);
     if (findings.length === 0) return head;
     // A table would shorten the names of files.
     return `${head}\n${findings.map(({ code, where, detail }) => `${code}: ${where}: ${detail}\n`).join('')}`;

@@ -1,7 +1,12 @@
 /** `taactl audit verify`: verifies the whole log of the running nodes or of a copied data directory, and prints the findings. */
 
 import { resolve } from 'node:path';
-import { PROGRAM_TOO_OLD, type AuditReport } from '#operations/auditor/audit-report.js';
+import {
+  PROGRAM_TOO_OLD,
+  TAA_NOT_NAMED,
+  withUnnamedTaa,
+  type AuditReport,
+} from '#operations/auditor/audit-report.js';
 import type { DirectoryReport } from '#operations/auditor/offline/report.js';
 import { readSavedCheckpoints } from '#operations/auditor/saved-checkpoints.js';
 import { progressText, throttleProgress, type Progress } from '#operations/auditor/progress.js';
@@ -11,16 +16,15 @@ import { hexOf } from '#base/bytes.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { replaceFile, requireWritable } from '../../../shared/output/output.js';
 import { recoveryJson, recoveryText } from '../recovery/answers.js';
-import {
-  print,
-  requireSetting,
-  resolveFlags,
-  withConnection,
-  type GlobalFlags,
-  type Session,
-} from '../../cli/settings.js';
+import { print, warnerOf, withConnection, type Session } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import { readGenesisFile } from '#operations/operator/trust.js';
+import {
+  findNamedGenesis,
+  genesisHashOption,
+  NAME_THE_TAA,
+  requireNamedGenesis,
+  type NamingFlags,
+} from '../../cli/named-taa.js';
 import { command } from '../../cli/options.js';
 import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { utc } from '#operations/operator/time-text.js';
@@ -42,6 +46,7 @@ export const verifyCommand = command(
   (sub) =>
     sub
       .option('data-dir', optionalString('a backup or a copied data directory, verified offline'))
+      .option('genesis-hash', genesisHashOption)
       .option('checkpoint', {
         type: 'string',
         array: true,
@@ -64,7 +69,7 @@ export const verifyCommand = command(
   },
 );
 
-type VerifyFlags = GlobalFlags & {
+type VerifyFlags = NamingFlags & {
   readonly checkpoint?: string[] | undefined;
   readonly saveCheckpoint?: string | undefined;
   readonly state?: string | undefined;
@@ -85,7 +90,9 @@ async function runOptions(
   if (state === undefined) return given;
   if (state === '') throw usageError('--state needs the name of a file');
   if (trusted === null)
-    throw usageError('--state needs --genesis, because a state belongs to the genesis that you trust');
+    throw usageError(
+      '--state needs --genesis or --genesis-hash, because a state belongs to the genesis that you trust',
+    );
   if (saveCheckpoint !== undefined && resolve(saveCheckpoint) === resolve(state))
     throw usageError('--state and --save-checkpoint name the same file; use two different files');
   const { readStateFile } = await import('#operations/auditor/state/file.js');
@@ -98,25 +105,22 @@ export const progressReporter =
     void stderr.write(`taactl: ${progressText(progress)}\n`);
 
 async function verifyDirectory(flags: VerifyFlags, path: string, session: Session): Promise<void> {
-  const { genesis } = resolveFlags(flags, session);
   const { DirectoryAuditor } = await import('#operations/auditor/offline/auditor.js');
-  const trusted = genesis === undefined ? null : readGenesisFile(genesis);
+  const trusted = findNamedGenesis(flags, session);
   const earlier = readSavedCheckpoints(flags, trusted?.genesis ?? null);
   const roots = flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots);
   const options = await runOptions(flags, trusted);
-  if (trusted === null) {
-    session.stderr.write(
-      'taactl: no --genesis was given: the directory is checked against its own genesis, which proves only that it is self-consistent\n',
-    );
-  }
+  // The finding comes at the end, which may be hours away.
+  if (trusted === null) warnerOf(session)(`the verdict cannot be intact unless you ${NAME_THE_TAA}`);
   const auditor = new DirectoryAuditor(progressReporter(session));
   const audited = await auditor
     .audit({ path, genesis: trusted, earlier, ...options })
     .finally(() => auditor.close());
   const { judgeAnchoredLog } = await import('#operations/auditor/anchors.js');
-  const { report, found } = await judgeAnchoredLog(audited, roots, async (work) =>
+  const { report: judged, found } = await judgeAnchoredLog(audited, roots, async (work) =>
     (await import('#operations/auditor/offline/log.js')).withDirectoryLog(path, work),
   );
+  const report = trusted === null ? withUnnamedTaa(judged, NAME_THE_TAA) : judged;
   const anchors = describeAnchors(report, found, roots);
   const { directory, log } = report;
   const document = {
@@ -159,8 +163,7 @@ function replayText({ lastIndex, replayedAfter, replayedTo }: NonNullable<Direct
 }
 
 async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> {
-  const resolved = resolveFlags(flags, session);
-  const trusted = readGenesisFile(requireSetting(resolved, 'genesis', 'evidence is verified against it'));
+  const trusted = requireNamedGenesis(flags, session);
   const earlier = readSavedCheckpoints(flags, trusted.genesis);
   const roots = flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots);
   const options = await runOptions(flags, trusted);
@@ -263,7 +266,10 @@ function verdictText({ verdict, records, findings }: AuditReport): string {
   if (verdict !== 'incomplete') return verdictTexts[verdict];
   if (findings.some(({ code }) => code === PROGRAM_TOO_OLD))
     return 'could not be fully checked: this program is too old for this log';
-  return records.records === 0 ? 'could not be checked: no record could be read' : verdictTexts[verdict];
+  if (records.records === 0) return 'could not be checked: no record could be read';
+  if (findings.some(({ code }) => code === TAA_NOT_NAMED))
+    return 'could not be fully checked: nothing shows which TAA wrote this log';
+  return verdictTexts[verdict];
 }
 
 const notResumedTexts: Readonly<Record<NotResumed, string>> = {

@@ -19,18 +19,23 @@ import { answerMoment, momentFromFlags, finalFlag } from './verify.js';
 import { fetchMoment, withLog, withSource, type LogFlags } from './logs.js';
 import { bracketNotWritten, doubtsBesideKept, doubtsNotWritten, fileLine, freeTextLine } from './get-text.js';
 import { lineFields, printAnswer } from './moment-text.js';
+import {
+  findNamedGenesis,
+  genesisHashOption,
+  requireNamedGenesis,
+  type NamingFlags,
+} from '../../cli/named-taa.js';
 import { command } from '../../cli/options.js';
 import { languageOption, terminalLanguage } from '../../cli/language.js';
 import { replaceFile } from '../../../shared/output/output.js';
-import { deviceId, print, resolveFlags, type Session } from '../../cli/settings.js';
+import { deviceId, print, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
-import { readGenesisFile } from '#operations/operator/trust.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { flag, optionalString } from '../../../shared/options.js';
 import { tsaRootsOption } from '../audit/anchors.js';
 import { readRoots } from '../archive/shared.js';
 
-interface GetFlags extends LogFlags {
+interface GetFlags extends LogFlags, NamingFlags {
   readonly out: string;
   readonly final?: boolean | undefined;
   readonly tsaRoots?: string | undefined;
@@ -67,6 +72,7 @@ export const getCommand = command(
         'data-dir',
         optionalString('read an archive, a backup or a copied data directory instead of a node'),
       )
+      .option('genesis-hash', genesisHashOption)
       .option('language', languageOption('language of the answer; ja shows Japan time')),
   async (given, session) => {
     if (given.device === undefined && given.token === undefined)
@@ -86,6 +92,10 @@ export const getCommand = command(
       throw usageError('--final is for the answer about a moment; judge a receipt with taactl cert verify');
     if (flags.tsaRoots !== undefined && asked === null)
       throw usageError('--tsa-roots is for the answer about a moment; give --at TIME or --token FILE');
+    if (flags.genesisHash !== undefined && asked === null)
+      throw usageError(
+        '--genesis-hash is for the answer about a moment; judge a receipt with taactl cert verify',
+      );
     requireReplaceable(`${flags.out}.doubts`);
     if (asked !== null) await getBracket(flags, session, asked);
     else if (sequence !== undefined) await getReceipt(flags, session, sequence);
@@ -173,7 +183,9 @@ async function getBracket(flags: GetFlags, session: Session, asked: Asked): Prom
     session.exitCode = exitCodes.verificationFailed;
     return;
   }
-  const given = resolveFlags(flags, session).genesis;
+  // An authenticated connection names the TAA, and a directory does not.
+  const named =
+    flags.dataDir === undefined ? findNamedGenesis(flags, session) : requireNamedGenesis(flags, session);
   const roots = flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots);
   const { devices, inLog, files, genesisFile } = await withLog(flags, session, async (log) => {
     const evidence = await fetchMoment(log, flags, question);
@@ -187,10 +199,9 @@ async function getBracket(flags: GetFlags, session: Session, asked: Asked): Prom
   const { document, lines, kept } = await writeEvidence(devices, genesisFile, roots !== null);
   const anchors = devices.flatMap((one) => (one.anchors && readAnchorsFile(one.anchors)) ?? []);
   // Without --genesis, the answer depends on trusting the node. The file can be verified again elsewhere.
-  const { genesis, hash } =
-    given === undefined ? verifyGenesis(genesisFile, nodeVerifier) : readGenesisFile(given);
+  const { genesis, hash } = named ?? verifyGenesis(genesisFile, nodeVerifier);
   answerMoment(
-    { flags, session, genesis, hash: hexOf(hash), isTheirs: given === undefined },
+    { flags, session, genesis, hash: hexOf(hash), isTheirs: named === null },
     [...files, ...kept],
     asked,
     {

@@ -4,10 +4,11 @@ import { nodeVerifier } from '#base/crypto.js';
 import type { Language } from '#base/language.js';
 import type { RefusalCode } from '#evidence/answer/refusal-messages.js';
 import { bilingual, type Bilingual } from '#evidence/answer/text.js';
-import { hashGenesisFile, parseFingerprints } from '#evidence/fingerprint.js';
-import { GenesisError, verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
+import { verifyNamedGenesis } from '#evidence/fingerprint.js';
+import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { readGenesisFile } from '#operations/operator/trust.js';
+import { parseGenesisHash } from '../../cli/named-taa.js';
 import { resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
 
 interface TrustedGenesis extends VerifiedGenesis {
@@ -40,11 +41,6 @@ const onlyAttachedGenesis = genesisMissing(
   ),
 );
 
-const noFingerprint = bilingual(
-  '--genesis-hash takes the fingerprint that the TAA publishes, which has 64 hexadecimal digits',
-  '--genesis-hash には、TAA が公表している識別値（16 進数 64 桁）を指定してください',
-);
-
 /**
  * @param printed the attachments of the printed certificate, if one is verified
  * @throws CliError if nothing says which TAA to trust, or the reader's own file is no sound genesis
@@ -67,21 +63,7 @@ export function chooseGenesis(
   return expected === null ? { ...own, ok: true } : verifyExpected(own.bytes, expected);
 }
 
-function parseGenesisHash(typed: string, language: Language): string {
-  const [hash, second] = parseFingerprints(typed) ?? [];
-  if (hash !== undefined && second === undefined) return hash;
-  throw usageError(noFingerprint[language]);
-}
-
-/** As on the verification page, the SHA-256 of the whole file counts too, because early TAA policies state that value. */
 function verifyExpected(bytes: Uint8Array, expected: string): TrustedGenesis | RefusedGenesis {
-  try {
-    const { fingerprint, fileHash } = hashGenesisFile(bytes);
-    if (expected === fingerprint || expected === fileHash)
-      return { ...verifyGenesis(bytes, nodeVerifier), ok: true, bytes };
-    return { ok: false, codes: ['OTHER_GENESIS'], message: `its fingerprint is ${fingerprint}`, expected };
-  } catch (error) {
-    if (!(error instanceof GenesisError)) throw error;
-    return { ok: false, codes: [error.code], message: error.message, expected };
-  }
+  const named = verifyNamedGenesis(bytes, [expected], nodeVerifier);
+  return named.ok ? named : { ok: false, codes: [named.code], message: named.message, expected };
 }

@@ -32,7 +32,7 @@ import { renderFields } from '../../../shared/output/table.js';
 import type { Session } from '../../cli/settings.js';
 import { fingerprintLine } from '../cert/details.js';
 import { auditLines, detail, lineFields } from '../cert/moment-text.js';
-import { genesisPathsOf, type Evidence, type EvidenceFlags, type ProofSource } from './evidence.js';
+import type { Evidence, EvidenceFlags, ProofSource } from './evidence.js';
 import { proofPathOf } from './proofs.js';
 
 type DetailsFlags = EvidenceFlags & { readonly confirmed: boolean };
@@ -100,7 +100,7 @@ export class DetailsPrinter {
 
   async #blocksOf(judged: JudgedStamp, proofFile: string): Promise<readonly Block[]> {
     if (!isForDocument(judged.row)) return [linesOfForeignStamp(judged.row)];
-    const hasGenesis = this.#evidence.geneses.length + genesisPathsOf(this.#flags, this.#session).length > 0;
+    const hasGenesis = this.#evidence.hasGenesis;
     if (!hasGenesis) return [linesWithoutGenesis(judged.row, proofFile)];
     let ofTaas: readonly TaaDetails[];
     try {

@@ -6,7 +6,7 @@ import { equalBytes, hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { diskFile } from './document-files.js';
-import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
+import { readFileOf } from '#operations/operator/trust.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { MAX_EVIDENCE_BYTES } from '#evidence/coverage/file.js';
 import { combineTaas, type TaaEvidence, type TokenEvidence } from '#verifier/documents/combine-judges.js';
@@ -21,26 +21,22 @@ import type { DocumentFile } from '#verifier/documents/source.js';
 import { isAboutKey, type Doubt } from '#evidence/doubts/doubt.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { distinctGeneses, TaaPools, type TaaPool } from '#evidence/proof/taa-pools.js';
-import {
-  requireSetting,
-  resolveFlags,
-  warnerOf,
-  type GlobalFlags,
-  type Session,
-} from '../../cli/settings.js';
+import { requireSetting, resolveFlags, warnerOf, type Session } from '../../cli/settings.js';
+import { NAME_THE_TAA } from '../../cli/named-taa.js';
+import { globalFlagsOf, type GenesisFlags } from './geneses.js';
 import type { OpenLog } from './logs.js';
 import { unlessPossiblyOld } from '#operations/auditor/evidence/possibly-old-judge.js';
 
-export interface EvidenceFlags extends Omit<GlobalFlags, 'genesis'> {
-  readonly genesis?: readonly string[] | undefined;
+export interface EvidenceFlags extends GenesisFlags {
   readonly evidence?: readonly string[] | undefined;
-  readonly dataDir?: readonly string[] | undefined;
   readonly tsaRoots?: string | undefined;
   readonly saveProof: boolean;
 }
 
 export interface Evidence extends Pick<Circumstances, 'geneses'> {
   readonly judge: TokenJudge;
+  /** Without evidence, `geneses` is empty even if the reader has named a TAA. */
+  readonly hasGenesis: boolean;
   readonly refused: Circumstances['refusedEvidence'];
   /** Evidence that a flag names is not of a trusted TAA. The command ends with this error, after its report. */
   readonly failure: CliError | null;
@@ -52,16 +48,14 @@ export interface ProofSource extends Pick<TokenEvidence, 'partsFor'>, Pick<OpenL
   readonly newPlainPools: () => TaaPools;
 }
 
-const globalFlagsOf = (flags: EvidenceFlags): GlobalFlags => ({ ...flags, genesis: flags.genesis?.[0] });
-
-/** Those on the command line replace that of the environment or the context. */
-export const genesisPathsOf = (flags: EvidenceFlags, session: Session): readonly string[] =>
-  flags.genesis ?? [resolveFlags(globalFlagsOf(flags), session).genesis ?? []].flat();
-
-/** @param found the evidence that lies among the documents; it adds to any other source */
+/**
+ * @param pinned the geneses that the reader has named
+ * @param found the evidence that lies among the documents; it adds to any other source
+ */
 export async function withEvidence(
   flags: EvidenceFlags,
   session: Session,
+  pinned: readonly VerifiedGenesis[],
   found: readonly DocumentFile[],
   work: (evidence: Evidence | (Evidence & ProofSource)) => Promise<void>,
 ): Promise<void> {
@@ -73,18 +67,31 @@ export async function withEvidence(
     flags.tsaRoots === undefined
       ? undefined
       : (await import('../archive/shared.js')).readRoots(flags.tsaRoots);
-  if (named.length > 0) requireSetting(resolved, 'genesis', 'it says whose evidence to trust');
-  if (!isNamed && !hasCluster && (found.length === 0 || resolved.genesis === undefined)) {
-    if (flags.saveProof)
-      throw usageError('--save-proof needs evidence; give --endpoints, --data-dir or --evidence');
-    warnerOf(session)(
+  if (named.length > 0 && pinned.length === 0)
+    requireSetting(resolved, 'genesis', 'it says whose evidence to trust');
+  const withoutEvidence = (warning: string, remedy: string): Promise<void> => {
+    if (flags.saveProof) throw usageError(`--save-proof needs evidence; ${remedy}`);
+    warnerOf(session)(warning);
+    return work({
+      judge: () => null,
+      geneses: [],
+      hasGenesis: pinned.length > 0,
+      refused: new Map(),
+      failure: null,
+    });
+  };
+  if (directories.length > 0 && pinned.length === 0)
+    return withoutEvidence(
+      `anybody can make a genesis, so only alterations are found until you name the TAA of ${directories.join(' and ')}; ${NAME_THE_TAA}`,
+      NAME_THE_TAA,
+    );
+  if (!isNamed && !hasCluster && (found.length === 0 || pinned.length === 0))
+    return withoutEvidence(
       found.length > 0
         ? "the evidence beside the documents counts only with the TAA's --genesis, so only alterations are found"
         : 'without --evidence, --endpoints or --data-dir there is no evidence about clocks, so only alterations are found',
+      'give --endpoints, --data-dir or --evidence',
     );
-    return work({ judge: () => null, geneses: [], refused: new Map(), failure: null });
-  }
-  const pinned = distinctGeneses(genesisPathsOf(flags, session).map(readGenesisFile));
   const withCluster = async (then: (log: OpenLog) => Promise<void>): Promise<void> =>
     (await import('./logs.js')).withCluster(globalFlagsOf(flags), session, then);
   const workWith = async (logs: readonly OpenLog[]): Promise<void> => {
@@ -120,8 +127,7 @@ class Sources {
     const stated = distinctGeneses(logs.map(({ genesis }) => genesis));
     if (stated.length < logs.length)
       throw usageError('--data-dir names two copies of the log of one TAA; give only the newer copy');
-    if (pinned.length === 0 && logs.length > 1)
-      throw usageError('--genesis is missing: a check with several TAAs needs the genesis of each');
+    // Without a named genesis, the only log is that of the authenticated connection.
     this.#isPinned = pinned.length > 0;
     this.#geneses = this.#isPinned ? pinned : stated;
     this.#logs = logs;
@@ -163,6 +169,7 @@ class Sources {
       possiblyOld: () => logs.flatMap((log) => log.possiblyOld() ?? [])[0] ?? null,
       refused: files.refused,
       geneses: this.#geneses.map((one) => trustedTaa(one, this.#isPinned)),
+      hasGenesis: true,
       failure: this.#failure,
     };
   }

@@ -12,7 +12,8 @@ import { flag, optionalString, optionalStrings } from '../../../shared/options.j
 import { fileLanguage, languageOption, terminalLanguage } from '../../cli/language.js';
 import { command } from '../../cli/options.js';
 import { periodOf } from '../../cli/period.js';
-import { genesisPathsOf, withEvidence } from './evidence.js';
+import { withEvidence } from './evidence.js';
+import { findNamedTaas } from './geneses.js';
 import {
   exitCodeOfCheck,
   printReport,
@@ -37,6 +38,7 @@ export const checkCommand = command(
       'taactl check invoices --evidence tsa-1.evidence --genesis genesis --csv-file stamps.csv',
       'taactl check contract.pdf --genesis genesis --confirmed --final',
       'taactl check contract.pdf --genesis genesis --tsa-roots tsa-roots.pem',
+      'taactl check invoices --data-dir /mnt/archive --genesis-hash FINGERPRINT',
       'taactl check invoices --genesis new.genesis --genesis old.genesis --evidence old.evidence',
     ],
   },
@@ -64,6 +66,12 @@ export const checkCommand = command(
       )
       .option('genesis', {
         ...optionalStrings('trust the TAA of this signed genesis file; may be given again'),
+        nargs: 1,
+      })
+      .option('genesis-hash', {
+        ...optionalStrings(
+          'trust only the TAA with this published fingerprint. Its genesis may then be the one in --data-dir or among the documents; may be given again',
+        ),
         nargs: 1,
       })
       .option('data-dir', {
@@ -120,9 +128,14 @@ export const checkCommand = command(
     // Each file leaves only short-lived garbage. In a long run V8 would let its young generation grow by 30 MB for it.
     setFlagsFromString('--semi-space-growth-factor=1');
     const { files, skippedFolders } = documentFiles(paths);
+    const named = findNamedTaas(
+      flags,
+      session,
+      files.filter(isAsked).map(({ name }) => name),
+    );
     // The files that flags name may lie among the documents, and need no stamp.
     const ofFlags = new Set(
-      [...genesisPathsOf(flags, session), report, csvFile, flags.tsaRoots, ...(flags.evidence ?? [])].map(
+      [...named.paths, report, csvFile, flags.tsaRoots, ...(flags.evidence ?? [])].map(
         (path) => path && resolve(path),
       ),
     );
@@ -134,7 +147,7 @@ export const checkCommand = command(
           : file,
       ),
     );
-    await withEvidence(flags, session, folder.evidence, async (evidence) => {
+    await withEvidence(flags, session, named.geneses, folder.evidence, async (evidence) => {
       const { judge, geneses, refused: refusedEvidence } = evidence;
       const withHashes = csv || isData || report !== undefined || csvFile !== undefined;
       const proofs: SavedProof[] = [];

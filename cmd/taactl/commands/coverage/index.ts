@@ -7,7 +7,7 @@ import { fetchClients } from '#operations/cluster-client/answers.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { lookUpDevice, nameOf } from '#operations/cluster-client/device-lookup.js';
 import { exitCodes, notFoundError } from '#operations/cluster-client/errors.js';
-import { readGenesisFile } from '#operations/operator/trust.js';
+import { genesisHashOption, requireNamedGenesis } from '../../cli/named-taa.js';
 import { MINUTE } from '#base/time/types.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { dayOf, formatDay } from '#evidence/coverage/statement.js';
@@ -19,8 +19,6 @@ import { periodOf, periodOptions } from '../../cli/period.js';
 import {
   deviceId,
   print,
-  requireSetting,
-  resolveFlags,
   warnerOf,
   withConnection,
   type GlobalFlags,
@@ -91,10 +89,12 @@ const verify = command(
     readsGenesis: true,
   },
   (sub) =>
-    periodOptions(sub).option(
-      'data-dir',
-      optionalString('read an archive, a backup or a copied data directory instead of a node'),
-    ),
+    periodOptions(sub)
+      .option(
+        'data-dir',
+        optionalString('read an archive, a backup or a copied data directory instead of a node'),
+      )
+      .option('genesis-hash', genesisHashOption),
   async (flags, session) => {
     const { verifyCoverage } = await import('#operations/auditor/coverage/verify.js');
     const { LogReader } = await import('#operations/cluster-client/log-reader.js');
@@ -102,9 +102,7 @@ const verify = command(
     const { from, to } = periodOf(flags);
     // A day of UTC ends some seconds into the next day of TAI.
     const range = { first: dayOf(from ?? 0n), last: to === null ? Infinity : dayOf(to - MINUTE) };
-    const { genesis } = readGenesisFile(
-      requireSetting(resolveFlags(flags, session), 'genesis', 'the certificates are verified with it'),
-    );
+    const { genesis } = requireNamedGenesis(flags, session);
     const days: VerifiedDay[] = [];
     const read = async (log: BracketSource): Promise<void> => {
       for await (const day of verifyCoverage(

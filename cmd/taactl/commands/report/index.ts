@@ -9,6 +9,7 @@ import { formatMonth, parseMonth, type Month } from '#base/time/month.js';
 import type { VerifiedReport } from '#evidence/report-receipt.js';
 import { languages } from '#state-machine/subscribers/details.js';
 import { command, group, withDryRun } from '../../cli/options.js';
+import { genesisHashOption, requireNamedGenesis, type NamingFlags } from '../../cli/named-taa.js';
 import { submitOrder } from '../../order/submit.js';
 import {
   rederiveReport,
@@ -33,6 +34,7 @@ import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
 import { wholeNumber, CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import {
   listReportRecords,
+  type ReportRecord,
   type ReportSource,
   clusterReportSource,
   scannedReportSource,
@@ -219,10 +221,13 @@ const verify = command(
         'receipt',
         optionalString('verify --file by this receipt and --genesis instead, without the log'),
       )
-      .option('data-dir', dataDir),
+      .option('data-dir', dataDir)
+      .option('genesis-hash', genesisHashOption),
   async (flags, session) => {
     const given = flags.file === undefined ? null : readReportFile(flags.file);
     const wanted = wantedFromFlags({ ...flags, number: flags.number ?? given?.number });
+    if (flags.genesisHash !== undefined && flags.dataDir === undefined)
+      throw usageError('--genesis-hash is for --data-dir');
     if (flags.receipt !== undefined) {
       if (given === null) throw usageError('--file is missing: the report (CBOR) that the receipt signs');
       verifyByReceipt(flags, session, wanted, given.bytes, readFileOf('--receipt', flags.receipt));
@@ -232,8 +237,7 @@ const verify = command(
       await verifyAsSubscriber(flags, session, wanted, given?.bytes ?? null);
       return;
     }
-    await withReports(flags, session, async (log) => {
-      const record = await findReportRecord(log, wanted);
+    await withProvenReport(flags, session, wanted, async (log, record) => {
       const derived = await rederiveReport(log, record);
       if (!equalBytes(derived.hash, record.hash)) throw reportDiffersError(record, derived);
       if (given !== null && !equalBytes(given.bytes, derived.file))
@@ -387,6 +391,26 @@ export async function withReports<T>(
   return withConnection(flags, session, async ({ connection }) =>
     work(await clusterReportSource(connection)),
   );
+}
+
+/** A directory may be a forger's, so its record of the report counts only if the TAA that the reader names has published that record. */
+async function withProvenReport(
+  flags: NamingFlags,
+  session: Session,
+  wanted: WantedReport,
+  work: (log: ReportSource, record: ReportRecord) => Promise<void>,
+): Promise<void> {
+  if (flags.dataDir === undefined)
+    return withReports(flags, session, async (log) => work(log, await findReportRecord(log, wanted)));
+  const { genesis } = requireNamedGenesis(flags, session);
+  const { withDirectoryLog } = await import('#operations/auditor/offline/log.js');
+  const { proveLeaf } = await import('#operations/auditor/evidence/leaf-proof.js');
+  return withDirectoryLog(flags.dataDir, async (stored) => {
+    const log = await scannedReportSource(stored);
+    const record = await findReportRecord(log, wanted);
+    await proveLeaf(stored, record.leaf, genesis);
+    return work(log, record);
+  });
 }
 
 export async function trustedGenesis({ connection }: ClusterAccess, flags: GlobalFlags, session: Session) {

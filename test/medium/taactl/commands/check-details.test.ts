@@ -10,7 +10,7 @@ import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
-import { ArchivedLog } from '../../../support/archive/archived-log.js';
+import { ArchivedLog, genesisBeside } from '../../../support/archive/archived-log.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { first, proofOf, second } from '../../../support/evidence/anchoring.js';
 import { optIn, publishedEvidence } from '../../../support/evidence/coverage.js';
@@ -219,13 +219,13 @@ test.serial('the details say why an old archive gives more than a proof file fro
   await log.doubtsFile();
   const archive = await new ArchivedLog(log).exported(t);
   setToday(t, log.cluster.now + 30n * DAY);
-  const details = await detailsOf(t, contract, '--data-dir', archive);
+  const details = await detailsOf(t, contract, '--data-dir', archive, '--genesis', genesisBeside(archive));
   t.regex(
     details,
     /Yes, by audits\n\nwhy it differs .*alone gives "Provisional"\. The check had further sources.*list of doubts/,
   );
   t.regex(details, /^doubts +This evidence has no current list of doubts/m);
-  t.regex(details, /^genesis +[0-9a-f]{64}; .*compare it/m);
+  t.regex(details, /^genesis +[0-9a-f]{64}$/m);
   t.notRegex(details, /^missing /m);
 });
 

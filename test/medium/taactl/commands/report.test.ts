@@ -11,6 +11,7 @@ import { deriveReport } from '#reporting/reports/derive.js';
 import { scannedLog } from '#reporting/reports/scan.js';
 import { parseMonth } from '#base/time/month.js';
 import { MonthLog, at } from '../../../support/reporting/reports/month-log.js';
+import { hashGenesisFile } from '#evidence/fingerprint.js';
 import { copiedDirectory } from '../../../support/taactl/copied-directory.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';
 
@@ -47,6 +48,7 @@ async function copy(isRight = true): Promise<string> {
 }
 
 const right = copy();
+const named = (path: string): readonly string[] => ['--data-dir', path, '--genesis', join(path, 'genesis')];
 const scratch = mkdtempSync(join(tmpdir(), 'taa-report-'));
 test.after.always(() => rmSync(scratch, { recursive: true, force: true }));
 
@@ -54,7 +56,7 @@ test('an auditor lists, verifies and prints the reports of a copied directory', 
   const data = ['--data-dir', await right];
   const listed = await taactl(['report', 'list', ...data]);
   t.regex(listed.out, /2026-11 +s-1 +1 +[0-9a-f]{16} +n1 +n2\n/);
-  const verified = await taactl(['report', 'verify', 's-1', '2026/11', ...data, '-o', 'json']);
+  const verified = await taactl(['report', 'verify', 's-1', '2026/11', ...named(await right), '-o', 'json']);
   t.is(verified.code, 0, verified.err);
   t.is(verified.json()['confirmedBy'], 'n2');
   const hash = verified.json()['sha256'] as string;
@@ -78,7 +80,7 @@ test('an auditor lists, verifies and prints the reports of a copied directory', 
     '2026-11',
     '--file',
     join(scratch, 'report.cbor'),
-    ...data,
+    ...named(await right),
   ]);
   t.is(compared.code, 0, compared.err);
 });
@@ -120,19 +122,28 @@ test('a report is derived from an archive as from the directory that was exporte
   const archive = join(scratch, 'archive');
   // This log was made without its detached bodies.
   t.regex((await taactl(['archive', 'export', archive, '--data-dir', data])).out, /MISSING/);
-  const verify = (path: string) => taactl(['report', 'verify', 's-1', '2026-11', '--data-dir', path]);
+  const verify = (path: string) => taactl(['report', 'verify', 's-1', '2026-11', ...named(path)]);
   t.like(await verify(archive), { code: 0, out: (await verify(data)).out });
 });
 
+test('a report is verified by a directory only if the TAA that the reader names has published its record', async (t) => {
+  const verify = async (...flags: readonly string[]) =>
+    taactl(['report', 'verify', 's-1', '2026-11', '--data-dir', await right, ...flags]);
+  t.like(await verify(), { code: 2, out: '' });
+  t.like(await verify('--genesis', join(await copy(), 'genesis')), { code: 4, out: '' });
+  const { fingerprint } = hashGenesisFile(readFileSync(join(await right, 'genesis')));
+  t.like(await verify('--genesis-hash', fingerprint), { code: 0 });
+});
+
 test('a report that does not follow from the log is detected', async (t) => {
-  const ran = await taactl(['report', 'verify', 's-1', '2026-11', '--data-dir', await copy(false)]);
+  const ran = await taactl(['report', 'verify', 's-1', '2026-11', ...named(await copy(false))]);
   t.is(ran.code, 4);
   t.true(isOneSentence(ran.err), ran.err);
   t.regex(ran.err, /one of them is wrong/);
 });
 
 test('a request for a report that does not exist is refused in one sentence', async (t) => {
-  const data = ['--data-dir', await right];
+  const data = named(await right);
   const page = join(scratch, 'page.html');
   writeFileSync(page, '<html>');
   const cases: readonly (readonly [readonly string[], number, RegExp])[] = [

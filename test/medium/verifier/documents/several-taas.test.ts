@@ -240,7 +240,7 @@ test('check names the TAA of each answer in the table, the CSV file, the report 
     documents: [{ taa: next }, { taa: old }],
     rows: [{ taa: next, otherTaas: [{ ...old, answer: 'no', isServed: false }] }],
   });
-  t.regex((await check(archives)).text, /^2\n.*needs the genesis of each/);
+  t.regex((await check(archives)).text, /^6\n[^]*5 No evidence[^]*until you name the TAA/);
   t.regex((await check(archives, archives.slice(0, 2), genesis.both)).text, /^2\n.*two copies/);
   t.regex((await check(archives.slice(0, 2), genesis.new, genesis.new)).text, /^6\nFILE .* ENDS +REASON\n/);
 });

@@ -1,0 +1,72 @@
+/** Finds the geneses of the TAAs that the reader of `taactl check` has named, by files or by fingerprints. */
+
+import { basename } from 'node:path';
+import { nodeVerifier } from '#base/crypto.js';
+import { verifyNamedGenesis } from '#evidence/fingerprint.js';
+import type { VerifiedGenesis } from '#evidence/genesis.js';
+import { distinctGeneses } from '#evidence/proof/taa-pools.js';
+import { usageError } from '#operations/cluster-client/errors.js';
+import { readFileOf, readGenesisFile, readNamedGenesis } from '#operations/operator/trust.js';
+import { fileKinds } from '#platform/files/named-file.js';
+import { genesisIn, parseGenesisHash } from '../../cli/named-taa.js';
+import { resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
+
+export interface GenesisFlags extends Omit<GlobalFlags, 'genesis'> {
+  readonly genesis?: readonly string[] | undefined;
+  readonly genesisHash?: readonly string[] | undefined;
+  readonly dataDir?: readonly string[] | undefined;
+}
+
+export interface NamedTaas {
+  /** Empty if the reader has named no TAA. */
+  readonly geneses: readonly VerifiedGenesis[];
+  /** The files from which they were read. */
+  readonly paths: readonly string[];
+}
+
+export const globalFlagsOf = (flags: GenesisFlags): GlobalFlags => ({
+  ...flags,
+  genesis: flags.genesis?.[0],
+});
+
+/**
+ * Flags on the command line replace the genesis of the environment or the context.
+ * @param documents the paths of the files to check, among which the sender may have put a genesis
+ * @throws CliError
+ */
+export function findNamedTaas(
+  flags: GenesisFlags,
+  session: Session,
+  documents: readonly string[],
+): NamedTaas {
+  const own = flags.genesis ?? [resolveFlags(globalFlagsOf(flags), session).genesis ?? []].flat();
+  if (flags.genesisHash === undefined)
+    return { geneses: distinctGeneses(own.map(readGenesisFile)), paths: own };
+  const fingerprints = flags.genesisHash.map((typed) => parseGenesisHash(typed));
+  // Each genesis that a flag brings must be named. Of the others, only the named ones are taken.
+  const brought = [...(flags.genesis ?? []), ...(flags.dataDir ?? []).map(genesisIn)];
+  for (const path of brought) readNamedGenesis(path, fingerprints);
+  const enclosed = documents.filter((path) => /(^|\.)genesis$/i.test(basename(path)));
+  const candidates = [...brought, ...own, ...enclosed].map((path) => ({
+    path,
+    bytes: readFileOf('--genesis-hash', path, fileKinds.genesis),
+  }));
+  const geneses: VerifiedGenesis[] = [];
+  const paths: string[] = [];
+  for (const fingerprint of fingerprints) {
+    const before = geneses.length;
+    for (const { path, bytes } of candidates) {
+      const named = verifyNamedGenesis(bytes, [fingerprint], nodeVerifier);
+      if (!named.ok) continue;
+      geneses.push(named);
+      paths.push(path);
+    }
+    if (geneses.length === before) throw usageError(noGenesisWith(fingerprint, enclosed));
+  }
+  return { geneses: distinctGeneses(geneses), paths };
+}
+
+const noGenesisWith = (fingerprint: string, enclosed: readonly string[]): string =>
+  enclosed.length === 0
+    ? `no genesis here has the fingerprint ${fingerprint}; get that file from the TAA, and give it with --genesis`
+    : `${enclosed.join(', ')} does not have the fingerprint ${fingerprint}; check that value, or get the genesis from the TAA and give it with --genesis`;
