@@ -295,11 +295,23 @@ export async function connectsAsSubscriber(
   );
 }
 
+/** The refusal of a key in the clear outside a laboratory. */
+export async function unencryptedKeyError(flags: GlobalFlags): Promise<CliError> {
+  const { notEncrypted } = await import('#operations/cluster-client/credentials.js');
+  return new CliError(exitCodes.usage, 'KEY_NOT_ENCRYPTED', notEncrypted(flags.key ?? 'the key'));
+}
+
+interface ConnectionOptions {
+  /** For a command that works while no node answers. It must refuse an unencrypted key outside a laboratory itself. */
+  readonly checksKeyItself?: boolean;
+}
+
 /** Reads credentials, connects, runs `work`, closes. gRPC is loaded here, so that help and offline commands stay quick. */
 export async function withConnection<T>(
   given: GlobalFlags,
   session: Session,
   work: (connected: ConnectedToEach) => Promise<T>,
+  { checksKeyItself = false }: ConnectionOptions = {},
 ): Promise<T> {
   const flags = resolveFlags(given, session);
   const endpoints = parseEndpoints(requireSetting(flags, 'endpoints', 'it gives the addresses of the nodes'));
@@ -310,7 +322,7 @@ export async function withConnection<T>(
     passphraseFile: flags.passphraseFile ?? null,
     signingKey: flags.signingKey,
   };
-  const { notEncrypted, readCredentials } = await import('#operations/cluster-client/credentials.js');
+  const { readCredentials } = await import('#operations/cluster-client/credentials.js');
   const { Connection: Connecting } = await import('#operations/cluster-client/connection.js');
   const { OwnCertificate } = await import('#operations/operator/renewal/own-certificate.js');
   const { possiblyOldWarning } = await import('#operations/cluster-client/possibly-old.js');
@@ -366,8 +378,9 @@ export async function withConnection<T>(
       names: (learnt ?? endpoints).map(({ node }) => node),
       isComplete: learnt !== null,
     });
-    if (!credentials.isKeyEncrypted && !(await connection.call('GetStatus', {})).value.laboratory)
-      throw new CliError(exitCodes.usage, 'KEY_NOT_ENCRYPTED', notEncrypted(files.key));
+    const needsLaboratory = !credentials.isKeyEncrypted && !checksKeyItself;
+    if (needsLaboratory && !(await connection.call('GetStatus', {})).value.laboratory)
+      throw await unencryptedKeyError(flags);
     // The console runs for months.
     renewalTimer = setInterval(() => void own.refresh(connection), HOUR_MS);
     const follow = (): void => {

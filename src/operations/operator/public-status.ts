@@ -71,7 +71,9 @@ function serviceOf(sites: readonly SiteState[], begun: readonly Interruption[]):
  * @throws RpcError if the caller is rejected, which says nothing about the service
  * @throws CliError usage if a member is not among the endpoints, and so would be shown as silent
  */
-export async function collectStatus(connection: Connection): Promise<CollectedStatus> {
+export async function collectStatus(
+  connection: Connection,
+): Promise<Omit<CollectedStatus, 'views'> & { readonly views: readonly View[] }> {
   const answers = await connection.callAll('GetStatus', {});
   const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
   const [newest] = views.toSorted((a, b) => Number(b.logSize) - Number(a.logSize));

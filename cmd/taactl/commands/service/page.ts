@@ -9,8 +9,15 @@ import { NS_PER_S } from '#base/time/types.js';
 import { parseDuration } from '../../cli/durations.js';
 import { command } from '../../cli/options.js';
 import { publicStatusOf, collectStatus } from '#operations/operator/public-status.js';
-import { printFields, requireSetting, resolveFlags, withConnection } from '../../cli/settings.js';
+import {
+  printFields,
+  requireSetting,
+  resolveFlags,
+  unencryptedKeyError,
+  withConnection,
+} from '../../cli/settings.js';
 import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
+import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
@@ -44,10 +51,14 @@ export const pageCommand = command(
       'visitors verify the signature with it',
     );
     const trusted = readGenesisFile(file);
-    await withConnection(flags, session, async ({ connection, credentials }) => {
+    const writePage = async ({ connection, credentials }: ClusterAccess): Promise<void> => {
       // Take the time before asking the nodes, so that their answers are at least this new.
       const made = Math.floor(Date.now() / 1000);
       const collected = await collectStatus(connection);
+      // The genesis tells of a laboratory even while no node answers. Visitors refuse a status that names another genesis than theirs.
+      const isLaboratory = trusted.genesis.lab && collected.views.every(({ laboratory }) => laboratory);
+      if (!credentials.isKeyEncrypted && !isLaboratory)
+        throw await unencryptedKeyError(resolveFlags(flags, session));
       const status = {
         genesis: hexOf(trusted.hash),
         made,
@@ -73,7 +84,8 @@ export const pageCommand = command(
         service: status.service,
         stale: posixLabel(status.stale),
       });
-    });
+    };
+    await withConnection(flags, session, writePage, { checksKeyItself: true });
   },
 );
 

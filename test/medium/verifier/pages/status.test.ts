@@ -145,3 +145,33 @@ test('taactl writes the status that a node reports, or that none answers, and ne
   await writeQuietly();
   t.like(written(), { service: 'unreachable' });
 });
+
+test('an unencrypted key writes the page of a stopped laboratory, and never that of a real TAA', async (t) => {
+  const directory = directoryFor(t, 'taa-status-');
+  const file = (name: string, contents: string | Uint8Array): string => {
+    writeFileSync(join(directory, name), contents, { mode: 0o600 });
+    return join(directory, name);
+  };
+  const { genesis, admin } = genesisFixture();
+  const { chain, key } = cluster.material('auditor', 'status-page');
+  const { node, servers } = await startFake(t);
+  const out = join(directory, 'www');
+  const write = (lab: boolean) => {
+    const trustAnchors = [...genesis.trustAnchors, cluster.rootDer];
+    return taactl([
+      ...['service', 'page', '--out', out, '--endpoints', `n1=127.0.0.1:${servers.ports.administration}`],
+      ...['--ca', file('ca.crt', encodePem('CERTIFICATE', cluster.rootDer))],
+      ...['--cert', file('own.crt', chain.map((der) => encodePem('CERTIFICATE', der)).join(''))],
+      ...['--key', file('own.key', key)],
+      ...['--genesis', file('genesis', signGenesis({ ...genesis, lab, trustAnchors }, admin))],
+    ]);
+  };
+
+  t.regex((await write(true)).err, /is not encrypted/, 'a node that answers outranks the genesis');
+  node.backend.admin.status = () => {
+    throw new RpcError('SHUTTING_DOWN');
+  };
+  t.regex((await write(false)).err, /is not encrypted/);
+  t.false(existsSync(out));
+  t.regex((await write(true)).out, /^service +unreachable$/m);
+});
