@@ -7,7 +7,7 @@ import { lengthText } from './figures.js';
 import { fromTo, listed, MAX_ROWS } from './lists.js';
 import type { Block } from './page.js';
 import type { RenderContext } from './context.js';
-import { cutOut, laboratoryEndOf, lengthOfSpans, owedToNone, registeredWithout } from './service-end.js';
+import { cutOut, laboratoryOffSpans, lengthOfSpans, owedToNone, registeredWithout } from './service-end.js';
 
 type Totals = DeviceReport['availability']['totals'];
 
@@ -18,12 +18,12 @@ const countOf = (totals: Totals): number => totals.reduce((sum, { count }) => su
 export function availabilityText(devices: readonly DeviceReport[], shown: RenderContext): string {
   const { report, words, serviceEndOf } = shown;
   const { period } = report.content;
-  const switchedOff = { from: laboratoryEndOf(report) ?? period.to, to: period.to };
+  const switchedOff = laboratoryOffSpans(report);
   let due = 0n;
   let unserved = 0n;
   for (const device of devices) {
     const leftOut = [...serviceEndOf(device.device).notOwed];
-    addSpan(leftOut, switchedOff);
+    for (const span of switchedOff) addSpan(leftOut, span);
     const { totals } = cutOut(device, leftOut).availability;
     const waited = lengthOf(totals.filter(({ cause }) => cause === 'notStarted'));
     due += lengthOfSpans(registeredWithout(device, period, leftOut)) - waited;
@@ -58,7 +58,7 @@ export function availabilityRow(
   const share = availabilityText(devices, shown);
   return [
     devices.length > 1 ? words.availabilityOfAll : words.availability,
-    laboratoryEndOf(report) !== null && share.endsWith('%') ? words.whileLaboratoryRan(share) : share,
+    laboratoryOffSpans(report).length > 0 && share.endsWith('%') ? words.whileLaboratoryRan(share) : share,
   ];
 }
 

@@ -75,8 +75,8 @@ const english = {
     'The table of results and the plots do not count the time before a TSA’s first audit as time without service. The CSV file counts that time.',
   leftOutText:
     'These pages leave out the time in which a TSA was retired, or its service had ended. The CSV file includes that time.',
-  laboratoryOff: (time: string): string =>
-    `This report comes from a laboratory that was switched off from ${time} UTC to the end of the month. That time appears as an outage of the TAA, and is left out of the availability.`,
+  laboratoryOff: (length: string): string =>
+    `This report comes from a laboratory that was switched off, or skipped time, for ${length} of this month. That time appears as an outage of the TAA, and is left out of the availability.`,
   whileLaboratoryRan: (share: string): string => `${share} while the laboratory ran`,
   eachOf: (names: readonly string[]): string =>
     names.length === 1 ? names.join('') : `each of ${names.slice(0, -1).join(', ')} and ${names.at(-1)}`,
@@ -329,8 +329,8 @@ const japanese: ReportMessages = {
     '初回の時刻監査より前の時間は、結果の表とグラフでは非稼働時間に含めていません。CSVファイルでは非稼働時間に含まれます。',
   leftOutText:
     'TSAの廃止後とサービス終了後の時間は、この書面の数値に含めていません。CSVファイルには含まれます。',
-  laboratoryOff: (time) =>
-    `これは実験環境のレポートです。実験環境は ${time} UTC から月末まで停止していました。この時間はTAAの停止として記載し、稼働率の計算からは除いています。`,
+  laboratoryOff: (length) =>
+    `これは実験環境のレポートです。この月のうち ${length}は、実験環境を停止していたか、日時を先に進めていました。この時間はTAAの停止として記載し、稼働率の計算からは除いています。`,
   whileLaboratoryRan: (share) => `${share}（実験環境の動作中）`,
   eachOf: (names) => names.join('、'),
   unserved: '非稼働時間',

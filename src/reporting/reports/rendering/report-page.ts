@@ -27,7 +27,7 @@ import { isolated, type Block, type Page } from './page.js';
 import type { ReportMessages } from './messages.js';
 import type { Language } from '#base/language.js';
 import { resultBox } from './result/result-box.js';
-import { laboratoryEndOf } from './service-end.js';
+import { laboratoryOffSpans, lengthOfSpans } from './service-end.js';
 
 /** The most devices with their own section. If there are more, only those with failures, gaps or stops get one. */
 const MAX_DETAILED = 60;
@@ -81,9 +81,9 @@ const paragraph = (text: string): Block => ({ kind: 'text', text });
 const correction = ({ report, words }: RenderContext): readonly Block[] =>
   report.replaces === null ? [] : [paragraph(words.correction(report.number - 1))];
 
-function laboratoryNotice({ report, words, utc }: RenderContext): readonly Block[] {
-  const end = laboratoryEndOf(report);
-  return end === null ? [] : [paragraph(words.laboratoryOff(utc(end)))];
+function laboratoryNotice({ report, words }: RenderContext): readonly Block[] {
+  const off = laboratoryOffSpans(report);
+  return off.length === 0 ? [] : [paragraph(words.laboratoryOff(lengthText(lengthOfSpans(off), words)))];
 }
 
 function summary(shown: RenderContext): readonly Block[] {

@@ -4,7 +4,7 @@
  */
 
 import { taaOids } from '#base/oids.js';
-import { durNs, type TaiNs } from '#base/time/types.js';
+import { durNs, MINUTE, type TaiNs } from '#base/time/types.js';
 import type { ReportBackground } from '../core/background.js';
 import type { DeviceReport, MonthlyReport, Span } from '../core/format.js';
 import { addSpan, intersectSpans, subtractSpans, type Spans } from '../core/spans.js';
@@ -72,9 +72,14 @@ export function owedToNone(
   );
 }
 
-/** A laboratory skips to the day of its reports by being switched off. Null for a real TAA, whose outages always count. */
-export const laboratoryEndOf = ({ content: { source, outages, period } }: MonthlyReport): TaiNs | null =>
-  source.oid === taaOids.labReference ? (outages.find(({ to }) => to >= period.to)?.from ?? null) : null;
+/** The faults that a visitor causes last minutes. A longer outage of a laboratory is time that it skipped, or a night without it. */
+const LONGEST_LABORATORY_FAULT = 60n * MINUTE;
+
+/** When a laboratory did not run. It skips to the day of its reports by being switched off. Empty for a real TAA, whose outages always count. */
+export const laboratoryOffSpans = ({ content: { source, outages, period } }: MonthlyReport): Spans =>
+  source.oid === taaOids.labReference
+    ? outages.filter(({ from, to }) => to >= period.to || to - from > LONGEST_LABORATORY_FAULT)
+    : [];
 
 export const lengthOfSpans = (spans: readonly Span[]): bigint =>
   spans.reduce((sum, { from, to }) => sum + to - from, 0n);

@@ -74,6 +74,18 @@ test('only a laboratory leaves the skipped rest of its month out of the availabi
   t.regex(pageOf(report, { source }), /Availability\n13\.\d+ %\n/);
 });
 
+test('a laboratory leaves time that it skipped within the month out of the availability, but not a short fault', async (t) => {
+  const availabilityAfter = async (outageMinutes: number): Promise<string | undefined> => {
+    const log = new LastHours();
+    log.audits(1, 30);
+    log.synchronised('n1', minute(30 + outageMinutes));
+    log.audits(31 + outageMinutes, 239);
+    return /Availability\n(\d.*)/.exec(pageOf((await log.november()).report))?.[1];
+  };
+  t.regex((await availabilityAfter(180)) ?? '', /^9\d\.\d+ % while the laboratory ran$/);
+  t.regex((await availabilityAfter(30)) ?? '', /^8\d\.\d+ %$/);
+});
+
 test('a report says one audit in the singular, a site and its node once, and one remark for all clocks', async (t) => {
   const log = new LastHours();
   log.audits(1, 1);
