@@ -24,12 +24,16 @@ export const unitKeysOf = (units: Units): readonly Uint8Array[] =>
 export const isRecordingKey = ({ recordingKeys }: Client__Output, key: Uint8Array): boolean =>
   recordingKeys.some((one) => equalBytes(one, key));
 
-/** @param client undefined for a device that is not registered yet */
-export function recordingWarning(name: string, client?: Client__Output): string {
-  // A gate begins to record by itself.
-  const isReady = client?.records === true || client?.checks === 'token';
+/** The quota stays when the last recording unit is removed, as after a theft. */
+export const hasEverRecorded = ({ tokenRate }: Client__Output): boolean => tokenRate > 0;
+
+/** By what the device stated in its last audit. A gate begins to record by itself. */
+export const canRecord = ({ records, checks, tokenAudit }: Client__Output): boolean =>
+  tokenAudit == null && (records || checks === 'token');
+
+export function recordingWarning(name: string, client: Client__Output): string {
   const rule = `tokens of this key get a Yes only if they are on record, and that cannot be undone. While ${name} has the unit, it gets no lease unless it records its tokens`;
-  return isReady
+  return canRecord(client)
     ? rule
     : `${rule}. It has not stated that it can, and cannot issue until it uses the gate of a current taa-agent, or recordToken of the SDK`;
 }

@@ -81,9 +81,7 @@ async function operator(...args: string[]): Promise<string> {
 
 /** This TSA does not record, so that no test waits a minute for its lists. */
 function approve(fingerprint: string): Promise<void> {
-  const args = argumentsInGuide('taactl client approve-unit', fingerprint).filter(
-    (word) => word !== '--record-tokens',
-  );
+  const args = argumentsInGuide('taactl client approve-unit', fingerprint);
   return until('the announcement', async () => (await operator(...args)) !== '');
 }
 

@@ -33,6 +33,7 @@ test('a new key becomes a recording unit with a warning, and its TSA issues only
   const old = unitCertificate(generateKey('ecdsa-p256'));
   writeFileSync(file('old.der'), old);
   writeFileSync(file('new.der'), unitCertificate(key));
+  writeFileSync(file('next.der'), unitCertificate(generateKey('ecdsa-p256')));
   t.regex((await client('add-unit', file('old.der'))).err, /does not record.*for ever/);
   t.is((await client('remove-unit', hexOf(sha256(old)))).code, 0);
   t.regex((await client('add-unit', file('new.der'), '--record-tokens')).err, /STATE_MACHINE_OLDER/);
@@ -75,6 +76,9 @@ test('a new key becomes a recording unit with a warning, and its TSA issues only
     await report('new.der'),
     /add-unit east CERTIFICATE[^]*^tokens +The stolen key records its tokens/m,
   );
+  const renewed = await client('add-unit', file('next.der'));
+  t.is(renewed.code, 0, renewed.err);
+  t.regex((await client('show')).out, /, recording\n/);
   const verified = await admin('audit', 'verify');
   t.is(verified.code, 0, verified.out + verified.err);
 });

@@ -32,6 +32,7 @@ import { checkBeforeProposing, printDryRun } from '../../order/submit.js';
 import { noteWaiting, type WaitingOutput } from '../../order/waiting.js';
 import { warnOfKey, prepareAddition, recordTokens, unitField } from './units.js';
 import { isPlainClock, plainClockCommand } from '#operations/operator/plain-clock.js';
+import { chooseRecording, type RecordingChoice } from '#operations/operator/recording-choice.js';
 import { isRecordingKey, notRecordingWarning, unitKeysOf } from '#operations/operator/recording-units.js';
 
 interface EnrolFlags extends GlobalFlags {
@@ -46,7 +47,7 @@ interface EnrolFlags extends GlobalFlags {
   readonly fingerprint?: string | undefined;
   readonly clientEndpoints?: string | undefined;
   readonly addKey: boolean;
-  readonly recordTokens: boolean;
+  readonly recordTokens?: boolean | undefined;
   readonly plainClock: boolean;
 }
 
@@ -109,6 +110,7 @@ interface Plan {
   readonly isJoining: boolean;
   /** The units to register. */
   readonly units: Units;
+  readonly choice: RecordingChoice;
 }
 
 const loadEnrolment = () => import('#operations/operator/enrolment/enrol.js');
@@ -127,8 +129,15 @@ async function planOf(flags: EnrolFlags, session: Session, cluster: ClusterAcces
   const isJoining = !plainClock && (await awaitsUnits(cluster.connection, applicant, known));
   const units = isJoining ? applicant.units.map(({ der }) => der) : [];
   for (const { spki } of applicant.units) warnOfKey(session, flags.file, spki);
-  if (flags.recordTokens && units.length === 0) await requireRecording(flags, cluster, applicant, known);
-  return { applicant, key, known, order, plainClock, isJoining, units };
+  if (flags.recordTokens === true && units.length === 0)
+    await requireRecording(flags, cluster, applicant, known);
+  const holder = {
+    name: applicant.identity.name,
+    subscriber: known?.subscriber ?? flags.subscriber,
+    client: known,
+  };
+  const choice = await chooseRecording(cluster, holder, unitKeysOf(units), flags.recordTokens);
+  return { applicant, key, known, order, plainClock, isJoining, units, choice };
 }
 
 /** Everything about the device and its file that can be refused is checked before the first order is signed. */
@@ -182,7 +191,7 @@ async function enrol(flags: EnrolFlags, session: Session, cluster: ClusterAccess
       ['genesis', document.genesisHash],
       ...endpoints.map(({ node, address }) => [`node ${node}`, address] as const),
       ['record', committed === null ? 'none: this key is registered already' : `leaf ${committed.leaf}`],
-      ...unitFields(flags, plan),
+      ...unitFields(plan),
       ...(waiting?.fields ?? []),
       ['next', nextStep(flags.out, plainClock, keyWaiting !== null)],
     ]),
@@ -199,26 +208,21 @@ async function preview(
   cluster: ClusterAccess,
   plan: Plan,
 ): Promise<void> {
-  const { order, units } = plan;
+  const { order, choice } = plan;
   // The order for the units, which gives this warning, can be prepared only for a registered device.
-  if (order !== null && units.length > 0 && !flags.recordTokens) warnerOf(session)(notRecordingWarning);
-  const next = order === null ? await prepareUnits(flags, session, cluster, plan) : { order };
-  await printDryRun(
-    flags,
-    session,
-    cluster,
-    next === null ? [] : [{ ...next, says: unitFields(flags, plan) }],
-  );
+  if (order !== null && choice.ordinary.length > 0) warnerOf(session)(notRecordingWarning);
+  const next = order === null ? await prepareUnits(session, cluster, plan) : { order };
+  await printDryRun(flags, session, cluster, next === null ? [] : [{ ...next, says: unitFields(plan) }]);
 }
 
-function unitFields({ recordTokens: isRecording }: EnrolFlags, { plainClock, units }: Plan): Fields {
+function unitFields({ plainClock, units, choice }: Plan): Fields {
   if (plainClock) return [['plain clock', 'audited, with no lease and no unit']];
   if (units.length === 0) return [];
   return [
     ...units.map((der) => unitField(der)),
     [
       'recording',
-      isRecording
+      choice.ordinary.length < unitKeysOf(units).length
         ? 'yes, for ever: the TSA may issue only through the gate, or with recordToken of the SDK'
         : 'no, for ever',
     ],
@@ -229,7 +233,8 @@ const nextStep = (file: string, plainClock: boolean, isWaiting: boolean): string
   `send ${file} to the ${plainClock ? 'client' : 'TSA'}${isWaiting ? ', which connects once the order is approved' : ''}${plainClock ? '; its agent.yaml needs "plainClock: true"' : ''}`;
 
 function checkPlainClock({ file, recordTokens: isRecording }: EnrolFlags, { units }: Applicant): void {
-  if (isRecording) throw usageError('a plain clock signs no tokens; give --plain-clock or --record-tokens');
+  if (isRecording === true)
+    throw usageError('a plain clock signs no tokens; give --plain-clock or --record-tokens');
   if (units.length > 0)
     throw usageError(
       `${file} names a time-stamping unit, so it is the request of a TSA; leave out --plain-clock, or ask for a request without --unit`,
@@ -265,19 +270,13 @@ function warnWithoutUnits({ file }: EnrolFlags, session: Session, name: string):
   );
 }
 
-const prepareUnits = async (
-  flags: EnrolFlags,
-  session: Session,
-  cluster: ClusterAccess,
-  { applicant, units }: Plan,
-) =>
+const prepareUnits = async (session: Session, cluster: ClusterAccess, { applicant, units, choice }: Plan) =>
   units.length === 0
     ? null
     : prepareAddition(
-        { ...flags, device: applicant.identity.name, isJoining: true },
+        { device: applicant.identity.name, added: units, choice, isJoining: true },
         session,
         cluster,
-        units,
       );
 
 /** Gives the second order of a joining. @returns null unless that order waits for signatures */
@@ -288,7 +287,7 @@ async function registerUnits(
   plan: Plan,
 ): Promise<WaitingOutput | null> {
   try {
-    const change = await prepareUnits(flags, session, cluster, plan);
+    const change = await prepareUnits(session, cluster, plan);
     if (change === null) return null;
     await requireVersion(cluster.connection, change.order);
     return noteWaiting(await submitOnce(change.order, session, cluster, change.details), session);

@@ -23,21 +23,23 @@ import {
   prepareUnitsChange,
   withUnits,
 } from '#operations/operator/units.js';
-import { requiredString, requiredStrings, flag } from '../../../shared/options.js';
+import { requiredString, requiredStrings } from '../../../shared/options.js';
 import { lookUpDevice } from '#operations/cluster-client/device-lookup.js';
 import {
-  isRecordingKey,
+  hasEverRecorded,
   notRecordingWarning,
   recordingWarning,
   requireNewKeys,
   unitKeysOf,
 } from '#operations/operator/recording-units.js';
-import { fetchClients } from '#operations/cluster-client/answers.js';
+import { chooseRecording, type RecordingChoice } from '#operations/operator/recording-choice.js';
 import { expandWildcards } from '#platform/files/wildcards.js';
 
-export const recordTokens = flag(
-  'tokens of this new key get a Yes only if the TSA has recorded them; with or without this flag, the choice is for ever',
-);
+export const recordTokens = {
+  type: 'boolean',
+  describe:
+    'tokens of this new key get a Yes only if the TSA has recorded them. This is the default for a TSA that records; --no-record-tokens is the opposite. The choice is for ever',
+} as const;
 
 export const unitCommands: readonly Command[] = [
   command(
@@ -46,8 +48,8 @@ export const unitCommands: readonly Command[] = [
       summary: 'Register the certificates with which a TSA signs its time-stamps',
       details: "Each certificate stands for a time-stamping unit. It ties the unit's time-stamps to the TSA.",
       examples: [
-        'taactl client add-unit tsa-1 unit.crt --record-tokens',
         'taactl client add-unit tsa-1 unit.crt',
+        'taactl client add-unit tsa-1 unit.crt --record-tokens',
       ],
     },
     (sub) =>
@@ -66,7 +68,7 @@ export const unitCommands: readonly Command[] = [
       const added = files.flatMap(({ units }) => units.map(({ der }) => der));
       await submitChange(flags, session, async (connected) => {
         for (const file of files) await requireOwnRequest(connected, flags.device, file);
-        return prepareAddition(flags, session, connected, added);
+        return chooseAndPrepare(flags, session, connected, added);
       });
     },
   ),
@@ -86,7 +88,7 @@ export const unitCommands: readonly Command[] = [
         .option('record-tokens', recordTokens),
     (flags, session) =>
       submitChange(flags, session, async (connected) =>
-        prepareAddition(flags, session, connected, [
+        chooseAndPrepare(flags, session, connected, [
           await fetchAnnouncedUnit(connected, flags.device, flags.sha256),
         ]),
       ),
@@ -138,35 +140,47 @@ export function unitField(der: Uint8Array, label = 'unit'): readonly [string, st
   return [label, `${subject}, until ${until}`];
 }
 
-/** The order that adds units. It warns that the choice for or against recording is for ever. */
-export async function prepareAddition(
-  flags: { readonly device: string; readonly recordTokens: boolean; readonly isJoining?: boolean },
+/** The order that adds units to a registered TSA, with the kind that the flag or the default gives their keys. */
+async function chooseAndPrepare(
+  flags: { readonly device: string; readonly recordTokens?: boolean | undefined },
   session: Session,
   connected: ClusterAccess,
   added: Units,
 ): Promise<PreparedUnitsChange> {
-  const warn = warnerOf(session);
-  const keys = unitKeysOf(added);
   const client = await lookUpDevice(connected, flags.device);
+  const holder = { name: flags.device, subscriber: client.subscriber, client };
+  const choice = await chooseRecording(connected, holder, unitKeysOf(added), flags.recordTokens);
+  return prepareAddition({ device: flags.device, added, choice }, session, connected);
+}
+
+interface Addition {
+  readonly device: string;
+  readonly added: Units;
+  readonly choice: RecordingChoice;
+  readonly isJoining?: boolean;
+}
+
+/** The order that adds units. It warns that the choice for or against recording is for ever. */
+export async function prepareAddition(
+  { device, added, choice: { recording, ordinary }, isJoining = false }: Addition,
+  session: Session,
+  connected: ClusterAccess,
+): Promise<PreparedUnitsChange> {
+  const warn = warnerOf(session);
+  const client = await lookUpDevice(connected, device);
   const change = await prepareUnitsChange(connected, client.device, (known) => withUnits(known, added));
-  if (flags.recordTokens) {
-    await requireNewKeys(connected, keys, warn);
-    // A TSA that joins has had no chance yet to state that it can record.
-    if (flags.isJoining !== true || Number(client.lastSequence) > 0)
-      warn(recordingWarning(flags.device, client));
-    return { ...change, order: { ...change.order, recording: keys } };
-  }
-  const all = await fetchClients(connected, '');
-  const ordinary = keys.filter((key) => !all.some((other) => isRecordingKey(other, key)));
-  if (ordinary.length < keys.length) warn(recordingWarning(flags.device, client));
+  if (recording.length > 0) await requireNewKeys(connected, recording, warn);
+  // A TSA that joins has had no chance yet to state that it can record.
+  const isNew = isJoining && Number(client.lastSequence) === 0;
+  if (ordinary.length < unitKeysOf(added).length && !isNew) warn(recordingWarning(device, client));
   // A TSA that is audited by token has no choice.
   if (ordinary.length > 0 && client.tokenAudit == null)
     warn(
-      client.tokenRate > 0
-        ? `${flags.device} has recorded its tokens, but those of a new key never need a record: ${notRecordingWarning}`
+      hasEverRecorded(client)
+        ? `${device} has recorded its tokens, but those of this key never need a record: ${notRecordingWarning}`
         : notRecordingWarning,
     );
-  return change;
+  return recording.length === 0 ? change : { ...change, order: { ...change.order, recording } };
 }
 
 async function submitChange(

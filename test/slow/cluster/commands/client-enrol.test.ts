@@ -78,6 +78,20 @@ test.serial(
   },
 );
 
+test.serial(
+  'a further TSA of a subscriber who records is enrolled only with a choice about recording',
+  async (t) => {
+    const { command } = await apply('spare');
+    const undecided = command.replace('owner-of-spare', 'owner-of-east').replace(' --record-tokens', '');
+    const refused = await admin(undecided);
+    t.is(refused.code, 2);
+    t.regex(refused.err, /--record-tokens.*--no-record-tokens/s);
+    t.notRegex((await admin('client list')).out, /spare/);
+    t.false(existsSync(at('spare.enrolment')));
+    t.regex((await admin(`${undecided} --no-record-tokens`)).out, /^recording +no, for ever/m);
+  },
+);
+
 test.serial('files of two TSAs that were mixed up register nothing', async (t) => {
   const { command } = await apply('west');
   const before = readFileSync(at('east.enrolment'), 'utf8');

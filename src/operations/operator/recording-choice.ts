@@ -1,0 +1,94 @@
+/**
+ * Decides whether the keys of added units record their tokens. The choice is for ever, so the default never ends a TSA's recording, and
+ * never gives a recording key to a TSA that could then not issue.
+ */
+
+import { hexOf } from '#base/bytes.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { decodeUnits } from '#evidence/moment/units.js';
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { recordAs } from '#state-machine/records/index.js';
+import { fetchClients } from '../cluster-client/answers.js';
+import type { ClusterAccess } from '../cluster-client/connection.js';
+import { usageError } from '../cluster-client/errors.js';
+import { LogReader } from '../cluster-client/log-reader.js';
+import { canRecord, hasEverRecorded, isRecordingKey, unitKeysOf } from './recording-units.js';
+
+/** Half of the calls that a node lets one person have open. */
+const LISTS_AT_ONCE = 16;
+
+/** The TSA that gets the units. */
+export interface UnitHolder {
+  readonly name: string;
+  readonly subscriber: string;
+  /** Undefined if the TSA is not registered yet. */
+  readonly client: Client__Output | undefined;
+}
+
+/** Keys by their SHA-256. A key in neither list records already. */
+export interface RecordingChoice {
+  /** The keys that the order makes recording ones. */
+  readonly recording: readonly Uint8Array[];
+  /** The keys whose tokens will never need a record. */
+  readonly ordinary: readonly Uint8Array[];
+}
+
+/**
+ * @param isWanted what the signer of the order has asked for; undefined for the default
+ * @throws CliError if no default is safe
+ */
+export async function chooseRecording(
+  connected: ClusterAccess,
+  { name, subscriber, client }: UnitHolder,
+  keys: readonly Uint8Array[],
+  isWanted: boolean | undefined,
+): Promise<RecordingChoice> {
+  if (isWanted === true) return { recording: keys, ordinary: [] };
+  const clients = await fetchClients(connected, '');
+  const undecided = keys.filter((key) => !clients.some((other) => isRecordingKey(other, key)));
+  const hasRecorded = client !== undefined && hasEverRecorded(client);
+  // A TSA that is audited by token has no choice, whatever the subscriber's other TSAs do.
+  const hasRecordingPeer =
+    client?.tokenAudit == null &&
+    clients.some((other) => other.subscriber === subscriber && hasEverRecorded(other));
+  if (isWanted === false || undecided.length === 0 || !(hasRecorded || hasRecordingPeer))
+    return { recording: [], ordinary: undecided };
+
+  const kinds = await fetchKindsOfKeys(new LogReader(connected.connection));
+  const unseen = undecided.filter((key) => !kinds.has(hexOf(key)));
+  const ordinary = undecided.filter((key) => kinds.get(hexOf(key)) === 'ordinary');
+  if (unseen.length === 0 || (hasRecorded && canRecord(client))) return { recording: unseen, ordinary };
+  const why = hasRecorded
+    ? `${name} has recorded its tokens, but its last audit does not say that it still can`
+    : `another TSA of the subscriber ${subscriber} has recorded its tokens, but ${name} never has`;
+  throw usageError(
+    `${why}. Choose for the new key, for ever: --record-tokens if ${name} uses the gate of taa-agent or recordToken of the SDK, or --no-record-tokens, so that a theft of the key costs all its tokens their Yes`,
+  );
+}
+
+/** Each key that a device has ever had, in hexadecimal. Only the log knows the keys of removed units. */
+async function fetchKindsOfKeys(log: LogReader): Promise<ReadonlyMap<string, 'recording' | 'ordinary'>> {
+  const end = await log.size();
+  const found = await log.find({ filter: { type: 'units' }, start: 0, end, limit: end, newest: false });
+  const changes = found.flatMap(({ leaf }) => recordAs('units', recordOf(leaf)) ?? []);
+  const lists = changes.flatMap(({ details }) => details ?? []);
+  const kinds = new Map<string, 'recording' | 'ordinary'>();
+  for (let at = 0; at < lists.length; at += LISTS_AT_ONCE) {
+    const keys = await Promise.all(lists.slice(at, at + LISTS_AT_ONCE).map((list) => fetchKeys(log, list)));
+    for (const key of keys.flat()) kinds.set(hexOf(key), 'ordinary');
+  }
+  for (const key of changes.flatMap(({ recording }) => recording ?? []))
+    if (key !== undefined) kinds.set(hexOf(key), 'recording');
+  return kinds;
+}
+
+/** An erased list names no key. The cluster still remembers its keys, and refuses to make one of them a recording key. */
+async function fetchKeys(log: LogReader, list: Uint8Array): Promise<readonly Uint8Array[]> {
+  try {
+    return unitKeysOf(decodeUnits((await log.body(list)).body) ?? []);
+  } catch (error) {
+    if (RpcError.from(error).reason === 'NOT_FOUND') return [];
+    throw error;
+  }
+}
