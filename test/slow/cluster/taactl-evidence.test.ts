@@ -83,7 +83,7 @@ test.serial('records are read, proven, and their detached bodies fetched', async
   t.regex((await asAdmin('audit', 'tail')).out, /^ *LEAF +CLUSTER TIME \(UTC\) +TYPE/);
 
   const leaf = registration?.leafIndex ?? '';
-  writeFileSync(file('body'), 'something else, which everybody may read', { mode: 0o644 });
+  writeFileSync(file('body'), '', { mode: 0o644 });
   const got = await asAdmin('audit', 'get', leaf, '--body', file('body'), '-o', 'json');
   t.is(got.code, 0, got.err);
   t.is(statSync(file('body')).mode & 0o777, 0o600, 'it names people');

@@ -1,6 +1,5 @@
 /** `taactl audit …`: reading the audit log of a running node or of a copied data directory; ./verify.ts verifies it. */
 
-import { writeFileSync } from 'node:fs';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { taiNs } from '#base/time/types.js';
 import { formatJst } from '#base/time/utc-label.js';
@@ -12,10 +11,12 @@ import { refusalReasons } from '#state-machine/refusals.js';
 import { hexOf } from '#base/bytes.js';
 import { csvOf } from '#base/csv.js';
 import { isErrorReason } from '#platform/wire/reasons.js';
+import { bodyKind, leafKind } from './output-kinds.js';
 import { pastMeaningOf } from './past-reasons.js';
 import { verifyCommand } from './verify.js';
 import { warnOfStaleLeapTable } from '../clock/answers.js';
 import { renderFitted } from '../../../shared/output/layout.js';
+import { requireOutputFile } from '../../cli/output-file.js';
 import { followLog } from '../../cli/follow.js';
 import { printDocument, printStreamed, replaceFile, type Json } from '../../../shared/output/output.js';
 import {
@@ -358,6 +359,7 @@ const get = command(
       .option('data-dir', dataDir),
   async (flags, session) => {
     const index = wholeNumber('LEAF', flags.leaf, 0);
+    if (flags.raw !== undefined) await requireOutputFile('--raw', flags.raw, leafKind);
     await withLog(flags, session, async (reader) => {
       const [leaf] = await reader.page(index, 1);
       if (leaf === undefined)
@@ -367,14 +369,16 @@ const get = command(
           `there is no leaf ${index} in this log of ${await reader.size()}`,
         );
       const record = decodeLeaf({ index, leaf });
-      if (flags.raw !== undefined) writeFileSync(flags.raw, record.leaf);
+      if (flags.raw !== undefined) await replaceFile(flags.raw, record.leaf, 0o644);
       if (flags.body !== undefined) {
         const hashes = bodyFields.map((field) => textOf(record.view, field)).filter((hash) => hash !== '');
         if (hashes.length === 0) throw notFoundError(`leaf ${index} names no body`);
+        const files = [flags.body, `${flags.body}.statement`].slice(0, hashes.length);
+        for (const file of files) await requireOutputFile('--body', file, bodyKind);
         for (const [i, hash] of hashes.entries()) {
           const { body } = await reader.body(Buffer.from(hash, 'hex'));
           // A body may hold personal data, so an existing file, which others might read, is replaced instead of written to.
-          await replaceFile(i === 0 ? flags.body : `${flags.body}.statement`, body, 0o600);
+          await replaceFile(files[i] as string, body, 0o600);
         }
       }
       print(session, flags, recordJson(record), () =>
@@ -404,11 +408,12 @@ const prove = command(
       .option('data-dir', dataDir),
   async (flags, session) => {
     const index = wholeNumber('LEAF', flags.leaf, 0);
+    if (flags.raw !== undefined) await requireOutputFile('--raw', flags.raw, leafKind);
     const { genesis } = resolveFlags(flags, session);
     await withLog(flags, session, async (log) => {
       const trusted = genesis === undefined ? null : readGenesisFile(genesis).genesis;
       const proven = await proveLeaf(log, index, trusted);
-      if (flags.raw !== undefined) writeFileSync(flags.raw, proven.leaf);
+      if (flags.raw !== undefined) await replaceFile(flags.raw, proven.leaf, 0o644);
       const document = {
         leafIndex: String(index),
         size: String(proven.size),

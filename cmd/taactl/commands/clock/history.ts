@@ -1,6 +1,5 @@
 /** `taactl clock history` and `plot`: what the log says of the clocks over a period. */
 
-import { writeFileSync } from 'node:fs';
 import type { Argv } from 'yargs';
 import { abs } from '#base/time/arithmetic.js';
 import { taiFromDate } from '#base/time/leap-table.js';
@@ -22,6 +21,7 @@ import { usageError } from '#operations/cluster-client/errors.js';
 import { formatNs, formatDurationsInText } from '#base/time/duration-text.js';
 import { utc } from '#operations/operator/time-text.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
+import { writeDrawing } from './drawing-file.js';
 
 const kinds = ['comparison', 'transition', 'anomaly', 'leap', 'run', 'correction'] as const;
 
@@ -104,7 +104,7 @@ export const plotCommand = command(
         syncLimitNs: BigInt(value.syncLimitNs),
         holdLimitNs: BigInt(value.holdLimitNs),
       });
-      writeFileSync(flags.svg, drawing);
+      await writeDrawing(flags.svg, drawing);
       const document = {
         file: flags.svg,
         node,

@@ -1,6 +1,5 @@
 /** `taactl clock …`: the nodes' clocks, their sources, what the log says of them, and leap seconds. */
 
-import { writeFileSync } from 'node:fs';
 import { NS_PER_S, taiNs } from '#base/time/types.js';
 import { formatUtcOf } from '#base/time/utc-label.js';
 import { posixLabel } from '#base/calendar.js';
@@ -26,6 +25,7 @@ import { fetchCurrentStatus, enumLabel } from '#operations/cluster-client/answer
 import { boundOf, type ClockAnswer } from '#operations/cluster-client/clocks.js';
 import { requiredString } from '../../../shared/options.js';
 import { refusalReasons } from '#clock/core/sources/refusal-reasons.js';
+import { writeDrawing } from './drawing-file.js';
 
 const reasons: Readonly<Record<string, { readonly what: string } | undefined>> = refusalReasons;
 
@@ -368,7 +368,7 @@ const diagram = command(
     withConnection(flags, session, async (connected) => {
       const { clockDiagram } = await import('#operations/auditor/clock-charts/diagram.js');
       const input = await diagramInput(connected, session);
-      writeFileSync(flags.svg, clockDiagram(input));
+      await writeDrawing(flags.svg, clockDiagram(input));
       const document = { file: flags.svg, nodes: input.nodes.length, clients: input.clients.length };
       printFields(session, flags, document);
     }),

@@ -125,6 +125,11 @@ const arrow = element(
   element('path', { d: 'M0 0 L10 5 L0 10 z' }),
 );
 
+const FONTS = 'DejaVu Sans, Noto Sans CJK JP, Helvetica, Arial, sans-serif';
+
+/** Whether a file that begins with this text was made by `document`. */
+export const isOwnDrawing = (head: string): boolean => head.includes(` font-family="${FONTS}">\n<title>`);
+
 /** A complete SVG file. @param title read out by screen readers and shown by viewers */
 export function document(
   width: number,
@@ -140,7 +145,7 @@ export function document(
       viewBox: `0 0 ${numberOf(width)} ${numberOf(height)}`,
       width,
       height,
-      'font-family': 'DejaVu Sans, Noto Sans CJK JP, Helvetica, Arial, sans-serif',
+      'font-family': FONTS,
     },
     // Joined into one string, because a month's drawing has more parts than a call can take as arguments.
     [
