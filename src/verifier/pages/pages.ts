@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { toBase64 } from '#base/base64.js';
 import { bytesOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
-import type { Language } from '#base/language.js';
+import { languages, type Language } from '#base/language.js';
 import { packageVersion } from '#platform/program/version.js';
 import { joinSentences } from '#evidence/answer/text.js';
 import type { CheckRecord } from '../documents/record.js';
@@ -20,6 +20,8 @@ const readBundle = (name: string): string =>
   readFileSync(new URL(`bundles/${name}`, import.meta.url), 'utf8');
 
 const cspHash = (text: string): string => `'sha256-${toBase64(sha256(bytesOf(text)))}'`;
+
+const END_OF_POLICY = "base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'";
 
 const needsScript =
   '<noscript><div><p>Allow this page to run its script.</p><p lang="ja">このページのスクリプトの実行を許可してください。</p></div></noscript>';
@@ -39,7 +41,7 @@ const head = (language: Language, title: string, policy: string, style: string):
 function page(title: string, scriptName: string, about: string, body: string, mayFetch = false): string {
   const script = readBundle(scriptName);
   const style = readBundle('page.css');
-  const policy = `default-src 'none'; ${mayFetch ? "connect-src 'self'; " : ''}script-src ${cspHash(script)}; style-src ${cspHash(style)}; base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'`;
+  const policy = `default-src 'none'; ${mayFetch ? "connect-src 'self'; " : ''}script-src ${cspHash(script)}; style-src ${cspHash(style)}; ${END_OF_POLICY}`;
   return `${head('en', title, policy, style)}
 <body>
 <header>
@@ -134,3 +136,10 @@ ${htmlOf(tag('main', {}, verdict, reportMarkup(record, language, { version: pack
 </html>
 `;
 }
+
+/** Whether a file that begins with this text was made by `reportPage`. */
+export const isReportPage = (beginning: string): boolean =>
+  languages.some((language) => beginning.includes(`<title>${reportTitle[language]}</title>\n<style>`));
+
+/** Whether a file that begins with this text was made by `statusPage` or `checkPage`. */
+export const isPublicPage = (beginning: string): boolean => beginning.includes(`${END_OF_POLICY}">`);
