@@ -89,6 +89,8 @@ export { decodeUnits, encodeUnits, type SaltedUnits, type Units } from '#evidenc
 
 // The answer about a moment or a certificate, including later doubts, and its messages in English and Japanese.
 export { answerOfRefusal, type Answer, type Judged, type Missing } from '#evidence/answer/answer.js';
+export type { Age, FormerAnswer, Overdue } from '#evidence/age/overdue.js';
+export type { Present, PresentSource } from '#evidence/age/present.js';
 export { basisNames } from '#evidence/answer/basis-messages.js';
 export { judgeCertificate, type JudgedCertificate } from '#evidence/answer/certificate.js';
 export type { Findings } from '#evidence/answer/findings.js';

@@ -10,7 +10,8 @@ from doubts import applies, is_wrong_clock_in_force
 from statement import SECOND
 
 SETTLED_AFTER = 2 * 86_400 * SECOND
-COVERED = (YES, "yesWithoutInterlock", "provisional")
+PROVISIONAL, OVERDUE = "provisional", "overdue"  # an overdue answer is a provisional one that needs newer evidence
+COVERED = (YES, "yesWithoutInterlock", PROVISIONAL, OVERDUE)
 BASES = ("unknown", "hostClock", "sampled", "sdk", "gate", "recorded")  # weakest first
 
 
@@ -23,7 +24,7 @@ class Question(NamedTuple):
     lacks_record: bool = False  # the unit records its tokens, and no list counts
     recorded_at: int | None = None
     is_confirmed: bool = False
-    doubts_since: int = 0  # an older doubts file gives no final answer
+    doubts_since: int = 0  # seven days before the present; an older doubts file or settlement makes the answer overdue
     claimed: Moment | None = None  # the whole moment, if `moment` is the part since the gate opened
     is_token: bool = False
     is_widened: bool = False  # the audits leave open whether a leap second preceded the moment
@@ -76,9 +77,8 @@ def judge(question: Question) -> Judged:
     else:
         has_next = around.after or failure_between(evidence, around.before, None) or \
             ends_in_lapse(evidence, around, Moment(moment.earliest, _permitted_until(question)))
-        is_final = has_next and settled and has_recent_doubts(question, since) and not question.lacks_change and \
-            not _may_hide_doubt(question, around, relied)
-        answer = covered_answer(is_final, evidence.by_token)
+        has_records = has_next and settled and not question.lacks_change and not _may_hide_doubt(question, around, relied)
+        answer = covered_answer([finality(question, since, bool(has_records))], evidence.by_token)
     permitted = issuing == YES and not evidence.by_token
     basis = None if answer not in COVERED else "recorded" if question.recorded_at else _basis(relied)
     return Judged(clock == YES, permitted, permitted and settled, answer, bool(doubts), around, basis)
@@ -181,8 +181,21 @@ def _basis(relied: list[Audit]) -> str:
                    .get(report.get("checks"), "unknown") for report in (audit.record.get("interlock", {}) for audit in relied))
 
 
-def covered_answer(is_final: bool, by_token: bool) -> str:
-    return "provisional" if not is_final else "yesWithoutInterlock" if by_token else YES
+def finality(question: Question, since: int, has_records: bool) -> str:
+    """Yes, provisional or overdue. `has_records`: nothing is missing but for the doubts and the token's record."""
+    doubts = question.evidence.doubts
+    if doubts is None or (not has_records and since + SETTLED_AFTER < question.doubts_since):
+        return OVERDUE
+    if doubts.as_of < question.doubts_since and not (doubts.is_final and has_current_doubts(question)):
+        return OVERDUE
+    return YES if has_records and _has_settled_doubts(question, since) else PROVISIONAL
+
+
+def covered_answer(finalities, by_token: bool) -> str:
+    weakest_answer = max(finalities, key=COVERED.index)
+    if weakest_answer in (PROVISIONAL, OVERDUE):
+        return weakest_answer
+    return "yesWithoutInterlock" if by_token else YES
 
 
 def doubts_about(question: Question, certificates: list[tuple]) -> list[dict]:
@@ -199,12 +212,12 @@ def has_current_doubts(question: Question) -> bool:
         (doubts.recoveries, doubts.leaf) >= (len(evidence.recoveries), compromise)
 
 
-def has_recent_doubts(question: Question, since: int) -> bool:
+def _has_settled_doubts(question: Question, since: int) -> bool:
     """`since`: from when the two days until the settlement count. After the closing, nobody can report the theft of a token's key."""
     doubts = question.evidence.doubts
     if not has_current_doubts(question) or doubts.as_of < since + SETTLED_AFTER:
         return False
-    return not question.key or bool(question.recorded_at) if doubts.is_final else doubts.as_of >= question.doubts_since
+    return not doubts.is_final or not question.key or bool(question.recorded_at)
 
 
 def _certificates(question: Question, relied: list[Audit]) -> list[tuple]:
@@ -230,7 +243,8 @@ def _may_hide_doubt(question: Question, around: Around, relied: list[Audit]) -> 
     if first.number is None or (not is_open and is_unbroken(span(question.evidence, first, relied[-1]))):
         return False
     latest = first.latest + first.reach if is_open else question.moment.latest if question.is_confirmed else relied[-1].latest
-    nodes = {doubt.get("node") for doubt in question.evidence.doubts.entries}
+    doubts = question.evidence.doubts
+    nodes = {doubt.get("node") for doubt in (doubts.entries if doubts else [])}
     return bool(doubts_about(question, [(node, first.earliest, latest, _hash(first.unit)) for node in nodes]))
 
 

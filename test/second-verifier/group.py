@@ -1,6 +1,6 @@
 """The answer about a token: from the device that recorded it, or else from all that share its unit (docs/reference/formats.md, "Groups")."""
 
-from answer import COVERED, Question, covered_answer, doubts_about, has_recent_doubts, judge, reaches_past, weakest
+from answer import COVERED, PROVISIONAL, Question, covered_answer, doubts_about, finality, judge, reaches_past, weakest
 from audits import Moment, audits_around, gate_opening, is_unbroken, lapse_during, last, span
 from bracket import ALTERED, IN_DOUBT, NO, NOT_SHOWN, YES, Evidence
 from errors import Refused
@@ -73,11 +73,11 @@ def _judge_group(group: set[str], questions: list[Question]) -> tuple[str, str |
     answers = [one.answer for one in judged]
     if len(group) == 1:
         return answers[0], judged[0].basis
-    states, finals, bases = zip(*((VOUCHED, one.answer != "provisional", one.basis) if one.answer in COVERED else _clearance(question)
+    states, finals, bases = zip(*((VOUCHED, one.answer, one.basis) if one.answer in COVERED else _clearance(question)
                                   for question, one in zip(questions, judged)))
     is_complete = len(group) == len(devices)
     if is_complete and NOT_CLEARED not in states and any(answer in COVERED for answer in answers):
-        return covered_answer(all(finals), any(evidence.by_token for evidence in devices)), weakest(bases)
+        return covered_answer(finals, any(evidence.by_token for evidence in devices)), weakest(bases)
     not_closed = [one for one, state in zip(judged, states) if state != CLOSED]
     if ALTERED in answers:
         return ALTERED, None
@@ -107,20 +107,22 @@ def _stays_closed(question: Question) -> bool:
     return reaches_past(question) or all(_closed(question.evidence, part) == YES for part in _periods(question))
 
 
-def _clearance(question: Question) -> tuple[str, bool, str | None]:
-    """The state of a device that has no yes of its own, whether that is final, and its basis."""
+def _clearance(question: Question) -> tuple[str, str, str | None]:
+    """The state of a device that has no yes of its own, its finality, and its basis."""
     evidence = question.evidence
-    state, is_final, basis = CLOSED, has_recent_doubts(question, question.moment.latest), None
+    state, finalities, basis = CLOSED, [finality(question, question.moment.latest, True)], None
     for part in _periods(question):
         answer = _closed(evidence, part)
+        if answer == PROVISIONAL:
+            answer = finality(question, question.moment.latest, False)
         if answer == NOT_SHOWN:
             judged = judge(Question(evidence, part, question.key, recorded_at=question.recorded_at, is_confirmed=question.is_confirmed,
-                                    is_widened=question.is_widened))
+                                    is_widened=question.is_widened, doubts_since=question.doubts_since))
             state, answer, basis = VOUCHED, judged.answer, weakest([basis, judged.basis])
         if answer not in COVERED or doubts_about(question, []):
-            return NOT_CLEARED, False, None
-        is_final &= answer != "provisional"
-    return state, is_final, basis
+            return NOT_CLEARED, PROVISIONAL, None
+        finalities.append(answer)
+    return state, max(finalities, key=COVERED.index), basis
 
 
 def _closed(evidence: Evidence, moment: Moment) -> str:

@@ -4,7 +4,7 @@ import base64
 
 import cbor
 from anchors_file import EARLY_BY_S
-from answer import COVERED
+from answer import COVERED, PROVISIONAL
 from bracket import NOT_SHOWN
 from tokens import LATE_AFTER_S, certified_time, utc_label
 from x509 import Certificate
@@ -21,7 +21,8 @@ def with_outside_date(result: dict, gen_time: int, holding: list[bytes], roots: 
         return not_shown
     times = sorted(time for file in holding for time in _stamped_times(cbor.decode(file)["checkpoint"], roots))
     if not times:
-        return not_shown if now > gen_time + LATE_AFTER_S else result | {"answer": "provisional"}
+        awaiting = max(result["answer"], PROVISIONAL, key=COVERED.index)
+        return not_shown if now > gen_time + LATE_AFTER_S else result | {"answer": awaiting}
     in_time = [time for time in times if -EARLY_BY_S <= time - gen_time <= LATE_AFTER_S]
     return (result if in_time else not_shown) | {"outsideDate": utc_label((in_time or times)[0])}
 

@@ -3,6 +3,7 @@
 Prints one line of JSON for each moment: whether the clock was vouched for, whether issuing was permitted, whether that
 is settled, and the answer. For a token it prints the answer, its basis and the number of a known wrong clock's
 doubt, and also takes a proof file. If two doubts files contradict each other, `contradiction` names the doubt.
+A provisional answer has `overdue` if the doubts are missing or the evidence is too old.
 Exit status: 0 answered, 4 refused, 2 a wrong argument.
 """
 
@@ -13,7 +14,7 @@ import time
 from pathlib import Path
 
 from anchors_file import earliest_anchor, read_anchors
-from answer import COVERED, Question, judge, wrong_clock
+from answer import COVERED, OVERDUE, PROVISIONAL, Question, judge, wrong_clock
 from audits import Moment
 from bracket import NOT_SHOWN, Evidence, read_files
 from certificate import TAI_MINUS_UTC
@@ -42,6 +43,15 @@ def contradiction_among(devices: list[Evidence]) -> dict:
     return {"contradiction": ids[0]} if ids else {}
 
 
+def week_before(now: int) -> int:
+    """In TAI nanoseconds. `now`: in POSIX seconds."""
+    return (now + TAI_MINUS_UTC - MAX_DOUBTS_AGE_S) * SECOND
+
+
+def print_result(result: dict) -> None:
+    print(json.dumps(result | {"answer": PROVISIONAL, "overdue": True} if result["answer"] == OVERDUE else result))
+
+
 def answer_token(genesis: Genesis, token: bytes, given: list[bytes], now: int, roots: list[Certificate] | None,
                  demands_confirmed: bool) -> dict:
     """`roots`: None unless an outside date is demanded."""
@@ -51,7 +61,7 @@ def answer_token(genesis: Genesis, token: bytes, given: list[bytes], now: int, r
     list_files = {file: read_lists(genesis, file) for file in files if kind_of(file) == "tokenLists"}
     devices = read_files(genesis, [file for file in files if file not in list_files])
     answer, basis, is_confirmed = judge_token(claim, devices, [record for records in list_files.values() for record in records],
-                                              (now + TAI_MINUS_UTC - MAX_DOUBTS_AGE_S) * SECOND if proofs else 0)
+                                              week_before(now))
     doubt = wrong_clock(basis, devices)
     if demands_confirmed and answer in COVERED and not is_confirmed:
         answer, basis = NOT_SHOWN, None
@@ -69,7 +79,7 @@ def main(arguments: list[str]) -> int:
     parser.add_argument("--with", "--doubts", dest="further", type=contents, action="append", default=[], metavar="FILE",
                         help="a doubts file, a supplement, a list file, or a file of another device of the group")
     parser.add_argument("--now", type=int, default=int(time.time()), metavar="POSIX-SECONDS",
-                        help="the doubts of a proof file give a final answer for seven days, or for ever if the TAA has closed")
+                        help="the present time; doubts give a final answer for seven days, or for ever if the TAA has closed")
     parser.add_argument("--anchors", type=contents, metavar="FILE", help="adds the earliest outside time-stamp of each audit")
     parser.add_argument("--tsa-roots", type=contents, metavar="FILE", help="root certificates of the outside services")
     parser.add_argument("--outside-date", action="store_true",
@@ -90,7 +100,7 @@ def main(arguments: list[str]) -> int:
         if given.token is not None:
             demanded = roots if given.outside_date else None
             files = [given.bracket, *given.further]
-            print(json.dumps(answer_token(genesis, given.token, files, given.now, demanded, given.confirmed)))
+            print_result(answer_token(genesis, given.token, files, given.now, demanded, given.confirmed))
             return 0
         devices = read_files(genesis, [given.bracket, *given.further])
         if len(devices) > 1:
@@ -100,11 +110,11 @@ def main(arguments: list[str]) -> int:
         print(json.dumps({"refused": str(refusal)}))
         return 4
     for moment in given.moments:
-        judged = judge(Question(devices[0], Moment(moment, moment)))
+        judged = judge(Question(devices[0], Moment(moment, moment), doubts_since=week_before(given.now)))
         answer = {name: getattr(judged, name) for name in ("clock", "issuing", "settled", "answer")}
         if anchors is not None:
             answer["anchors"] = [earliest_anchor(audit, anchors) for audit in devices[0].audits if audit in judged.around]
-        print(json.dumps(answer | contradiction_among(devices)))
+        print_result(answer | contradiction_among(devices))
     return 0
 
 

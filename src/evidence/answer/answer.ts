@@ -2,6 +2,7 @@
 
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
+import type { Age } from '../age/overdue.js';
 import type { MomentParts } from '../moment/index.js';
 import { isCoveredAnswer, type Decision, type DeviceFacts } from '../moment/rules/device.js';
 import { deviceRules } from '../moment/rules/index.js';
@@ -39,7 +40,7 @@ export type Missing =
   | 'record';
 
 /** What the answers about a moment and about a certificate have in common. */
-export interface Judged {
+export interface Judged extends Age {
   readonly ok: true;
   readonly answer: Answer;
   /** True for `yes`, `yesWithoutInterlock` and `provisional`. */

@@ -5,11 +5,13 @@
 
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
+import { genuineEvidence, overdueCauses, overdueSteps } from '../age/messages.js';
 import { isConfirmed } from '../moment/recording.js';
 import { applyRules } from '../moment/rules/rule.js';
 import type { Judged } from './answer.js';
 import { afterClosing, asKnownAtClosing, theftUnreportable } from './closing-messages.js';
 import { missingNames } from './findings-messages.js';
+import { shownAnswer } from './plain-yes.js';
 import { checkAgain, prospectsOf, type Prospects } from './prospects.js';
 import { nextStep } from './reason.js';
 import { bilingual, joinClauses, wholeSecond, type Bilingual } from './text.js';
@@ -18,13 +20,13 @@ export const reasonRules = [
   closedWithoutRecord,
   finalYes,
   closedBeforeFinal,
-  staleDoubts,
+  overdueEvidence,
   awaitedDoubts,
   awaitedSettlement,
   awaitedEvidence,
 ] as const;
 
-type Covered = Prospects & Pick<Judged, 'doubts'>;
+type Covered = Prospects & Pick<Judged, 'doubts' | 'overdue' | 'formerly'>;
 
 export interface ReasonFacts extends Covered {
   /** From when on new evidence can make the answer final; null if no such time is known. */
@@ -34,8 +36,14 @@ export interface ReasonFacts extends Covered {
 /** The reason of a Yes or Provisional, followed by the answer that a provisional one can become. */
 export function coveredReason(judged: Covered, finalOn: TaiNs | null = null): Bilingual {
   const reason = applyRules(reasonRules, { ...judged, finalOn });
-  return joinClauses(reason, ...prospectsOf(judged));
+  return joinClauses(...openingOf(judged), reason, ...prospectsOf(judged));
 }
+
+/** Empty unless the answer is overdue. */
+const openingOf = ({ formerly, record = null }: Covered): readonly Bilingual[] =>
+  formerly === undefined
+    ? []
+    : [genuineEvidence(formerly, shownAnswer(formerly.answer, isConfirmed(record)))];
 
 export const yesReasons = {
   yes: bilingual('the clock was vouched for', '時計は保証されていました'),
@@ -95,22 +103,18 @@ function closedBeforeFinal({ doubts }: ReasonFacts): Bilingual | null {
 }
 
 /**
- * The answer was final once, but a theft may have been reported since.
+ * The evidence is too old, or lacks the doubts. A theft or a stop may have been reported since, and waiting does not help.
  *
  * Example: a proof file gave Yes a month ago. The holder needs a list of doubts from the last seven days.
  */
-function staleDoubts({ doubts, missing }: ReasonFacts): Bilingual | null {
-  if (doubts.isStale !== true || missing.length > 1) return null;
-  return joinClauses(
-    checkAgain,
-    bilingual('the list of doubts is more than seven days old', '疑義の一覧が 7 日以上前のものです'),
-  );
+function overdueEvidence({ overdue }: ReasonFacts): Bilingual | null {
+  return overdue === undefined ? null : joinClauses(overdueSteps[overdue], overdueCauses[overdue]);
 }
 
 /**
  * Only a current doubts file is missing.
  *
- * Example: a bracket from three days after the token is given alone. The holder needs the doubts file too.
+ * Example: a bracket from three days after the token is given with the doubts file of the token's day. The holder needs a newer one.
  */
 function awaitedDoubts({ missing }: ReasonFacts): Bilingual | null {
   if (!missing.every((one) => one === 'doubts')) return null;

@@ -277,8 +277,8 @@ function missingDoubts({ doubts: { state, asOf, awaitsReview, isStale }, leapTab
   const date = wholeSecond(asOf, leapTable);
   if (isStale === true)
     return bilingual(
-      `The list of doubts of ${date.en} is more than seven days old. Add a current evidence file of the TSA, or save the proof file again.`,
-      `疑義の一覧（${date.ja}）は 7 日以上前のものです。TSA の最新の証拠ファイルを追加するか、証明ファイルを保存し直してください。`,
+      `The list of doubts of ${date.en} is more than seven days old. Add a current evidence file, proof file or doubts file of the TSA.`,
+      `疑義の一覧（${date.ja}）は 7 日以上前のものです。この TSA の最新の証拠ファイル、証明ファイル、疑義ファイルのいずれかを追加してください。`,
     );
   if (state === 'current')
     return bilingual(

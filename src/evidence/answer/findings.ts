@@ -10,7 +10,7 @@ import { doubtsAbout, isAboutKey, liftedDoubtsAbout, type Doubt, type DoubtQuery
 import { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from '../doubts/file.js';
 import { mergeDoubts, type Contradiction, type MergedDoubts } from '../doubts/histories.js';
 
-/** With an older list of doubts in a proof file or an evidence file, a yes is only provisional, unless the list is final. */
+/** With a list of doubts that is older at the reader's present time, a yes is only provisional, unless the list is final. */
 export const MAX_DOUBTS_AGE = 7n * DAY;
 
 /** What a doubts file says about a certificate or a moment, and whether the file is recent enough to say it. */
@@ -90,8 +90,8 @@ export interface DoubtSources {
   readonly file: MergedDoubts | null;
   /** Doubts read from the log of a cluster that has no complete doubts file. They can only make an answer worse. */
   readonly inLog: readonly Doubt[];
-  /** If it is given, the file must be at most `MAX_DOUBTS_AGE` older. */
-  readonly now?: TaiNs;
+  /** The reader's present time; the file must be at most `MAX_DOUBTS_AGE` older. Absent for the answer of a running cluster. */
+  readonly now?: TaiNs | undefined;
   /** The closing that the files of other devices show. */
   readonly closed?: Closing | null;
   /** A contradiction among the files of another device of the group. */

@@ -3,6 +3,7 @@
  * and verify.html all show this description, in English or Japanese.
  */
 
+import { answerOnItsDate, genuineEvidence, overdueCauses, overdueSteps } from '../age/messages.js';
 import { claimedMoment } from '../moment/accuracy.js';
 import type { JudgedMoment } from '../moment/index.js';
 import { isConfirmed } from '../moment/recording.js';
@@ -12,7 +13,7 @@ import type { Findings } from './findings.js';
 import { answerOfRefusal, conclude, type Answer, type Judged } from './answer.js';
 import { accuracyLines, basisLines, caveatLines, qualifiersOf } from './basis-messages.js';
 import type { JudgedCertificate } from './certificate.js';
-import { asKnownAtClosing, theftUnreportable } from './closing-messages.js';
+import { afterClosing, asKnownAtClosing, theftUnreportable } from './closing-messages.js';
 import { contradictionClause } from './contradiction-messages.js';
 import { doubtLines, doubtReason, missingLines, missingNames } from './findings-messages.js';
 import { besideUnknownPartner, groupLines, groupReason } from './group-messages.js';
@@ -69,7 +70,7 @@ const withHeadword = (word: Bilingual, { en, ja }: Bilingual): Bilingual =>
  * @param name of the TSA, where the caller knows it from the register
  */
 export function describeMoment(judged: JudgedMoment, name: string | null = null): AnswerWords {
-  const { signer } = judged;
+  const { signer, formerly } = judged;
   const own = decidingDevice(judged);
   const lines = [
     ...momentLines(judged),
@@ -77,18 +78,33 @@ export function describeMoment(judged: JudgedMoment, name: string | null = null)
     ...groundLines(judged, partsOf(own)),
     ...(signer === null ? [] : [notChecked]),
   ];
-  const shown = signer === null ? judged.answer : shownAnswer(judged.answer, isConfirmed(judged.record));
+  const asShown = (answer: Answer): Shown<Answer> =>
+    signer === null ? answer : shownAnswer(answer, isConfirmed(judged.record));
   const prospects = signer === null ? [] : prospectsOf(judged);
   const qualifiers = [
-    ...(prospects.length === 0 ? [] : [checkAgain, ...prospects]),
+    ...overdueClauses(judged),
+    ...(formerly === undefined && prospects.length > 0 ? [checkAgain] : []),
+    ...prospects,
     ...qualifiersOf(judged),
     ...askAgainClauses(judged),
   ];
-  const reason = groupReason(judged, reasonOf(own));
+  const reason =
+    formerly === undefined
+      ? groupReason(judged, reasonOf(own))
+      : genuineEvidence(formerly, asShown(formerly.answer));
   return {
-    ...describe(judged, reason, name ?? tsaNameIn(judged), [], qualifiers, shown),
+    ...describe(judged, reason, name ?? tsaNameIn(judged), [], qualifiers, asShown(judged.answer)),
     lines,
   };
+}
+
+/** Why the answer is overdue, and what the reader can add. */
+function overdueClauses({ overdue, doubts }: Judged): readonly Bilingual[] {
+  if (overdue === undefined) return [];
+  return [
+    overdueCauses[overdue],
+    doubts.closed === undefined ? overdueSteps[overdue] : afterClosing.finalEvidence,
+  ];
 }
 
 /**
@@ -232,11 +248,13 @@ export function describeGenuineCertificate(
     `${subject.en} is genuine, and audit ${sequence} ${outcome.en}`,
     `${subject.ja}は真正で、時刻監査 ${sequence} は${outcome.ja}です`,
   );
+  const { formerly } = judged;
   return describe(
     judged,
     reason,
     name ?? audited.distinguishedName,
     judged.withoutInterlock ? [noInterlockLine] : [],
+    formerly === undefined ? [] : [answerOnItsDate(formerly, formerly.answer), ...overdueClauses(judged)],
   );
 }
 
@@ -284,7 +302,7 @@ function describe(
   const [doubt] = answer === 'inDoubt' ? doubts.standing : [];
   const title = doubt
     ? doubtReason(doubt, leapTable)
-    : missing.length > 0
+    : missing.length > 0 && judged.overdue === undefined
       ? appendMissing(reason, judged)
       : reason;
   const tsa = name === null ? bidiIsolate(device) : `${bidiIsolate(name)} (${bidiIsolate(device)})`;

@@ -12,7 +12,7 @@
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
-import type { TaiNs } from '#base/time/types.js';
+import { readPresent, type PresentSource } from '../age/present.js';
 import { anchorsInNote } from '../log/anchor-lines.js';
 import {
   ANCHOR_LATE_AFTER_S,
@@ -30,12 +30,12 @@ import { asProvisional, withContradiction, type TokenVerdict } from './token-ver
 
 export class OutsideDateDemand {
   readonly #roots: readonly Uint8Array[];
-  readonly #now: TaiNs;
+  readonly #now: PresentSource;
   /** By the digest of a note. All tokens of a day share their anchors. */
   readonly #verified = new Map<string, readonly (AnchoredTree | string)[]>();
 
   /** @param roots DER root certificates of the outside services @param now by the holder's own clock */
-  constructor(roots: readonly Uint8Array[], now: TaiNs) {
+  constructor(roots: readonly Uint8Array[], now: PresentSource) {
     this.#roots = roots;
     this.#now = now;
   }
@@ -66,11 +66,12 @@ export class OutsideDateDemand {
   #withoutAnchor(verdict: TokenVerdict, token: TimeStampToken, refusal: string | undefined): TokenVerdict {
     const due = taiFromDate(1000 * (token.seconds + ANCHOR_LATE_AFTER_S));
     const refused = refusal === undefined ? [] : [refusalClause(refusal)];
-    if (this.#now > due) return notShown(verdict, refused[0] ?? joinClauses(reasons.noAnchor, getNewProof));
+    if (readPresent(this.#now) > due)
+      return notShown(verdict, refused[0] ?? joinClauses(reasons.noAnchor, getNewProof));
     // A provisional answer already says when to check again.
     const step = verdict.answer === 'provisional' ? [] : [checkAgainAfter(due)];
     const reason = joinClauses(verdict.reason, reasons.awaited, ...refused, ...step);
-    return { askAgainAt: due, ...asProvisional(verdict, reason) };
+    return { ...(verdict.overdue === undefined && { askAgainAt: due }), ...asProvisional(verdict, reason) };
   }
 
   #anchorsIn(note: Uint8Array): readonly (AnchoredTree | string)[] {
@@ -83,8 +84,10 @@ export class OutsideDateDemand {
 }
 
 /** The reason of the yes is left out, because its date is only the word of the TAA. */
-const notShown = ({ basis: _basis, ...verdict }: TokenVerdict, reason: Bilingual): TokenVerdict =>
-  withContradiction({ ...verdict, answer: 'notShown', reason }, verdict.contradiction);
+const notShown = (
+  { basis: _basis, overdue: _overdue, ...verdict }: TokenVerdict,
+  reason: Bilingual,
+): TokenVerdict => withContradiction({ ...verdict, answer: 'notShown', reason }, verdict.contradiction);
 
 const reasons = {
   noRecord: bilingual(

@@ -3,6 +3,7 @@
  *
  * The code that judges a token collects clauses with `joinClauses`, and marks with `nextStep` those that tell the reader what to do.
  * Provisional and Not shown begin with the next step, because the reader has no final answer yet. Every other answer begins with its cause.
+ * An overdue answer (../age/overdue.ts) has an opening before that step.
  */
 
 import {
@@ -47,10 +48,11 @@ export const asSentences = (text: Bilingual): Bilingual => joinSentences(...clau
 
 /** @param answer of the row or the document that gets this reason */
 export function explainAnswer(answer: string, reason: Bilingual): Bilingual {
-  const causes = causesOf(reason);
+  const openings = answer === 'provisional' ? causesOf(reason).filter(({ isOpening }) => isOpening) : [];
+  const causes = causesOf(reason).filter((cause) => !openings.includes(cause));
   const steps = nextStepsOf(answer === 'provisional' ? reason : withoutProspects(reason));
   const givenSteps = answer === 'notShown' && steps.length === 0 ? [seekOtherProof] : steps;
   const beginsWithStep = answer === 'provisional' || answer === 'notShown';
   const clauses = beginsWithStep ? [...givenSteps, ...causes] : [...causes, ...givenSteps];
-  return joinSentences(...clauses.map(asSentence));
+  return joinSentences(...[...openings, ...clauses].map(asSentence));
 }

@@ -12,6 +12,7 @@
 
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
+import { overdueLast } from '../age/overdue.js';
 import type { Doubt } from '../doubts/doubt.js';
 import type { Answer } from './answer.js';
 import { contradictionClause } from './contradiction-messages.js';
@@ -105,6 +106,7 @@ const ranks: readonly Answer[] = ['yes', 'yesWithoutInterlock', 'provisional', '
 
 const bestFirst = (a: TokenVerdict, b: TokenVerdict): number =>
   ranks.indexOf(a.answer) - ranks.indexOf(b.answer) ||
+  overdueLast(a, b) ||
   confirmedFirst(a, b) ||
   Number(isOnRecord(b)) - Number(isOnRecord(a)) ||
   Number((b.knownAt ?? 0n) - (a.knownAt ?? 0n));

@@ -26,6 +26,8 @@ export type Remedy = 'wait' | 'fetchEvidence' | 'askForProof' | 'askSender';
 
 /** A sentence without its capital letter and its final stop, so that it can also stand inside another sentence. */
 export interface Clause extends Bilingual {
+  /** The clause comes before all others, also before the next step. */
+  readonly isOpening?: true;
   /** Present if the clause tells the reader what to do. ./reason.ts decides where such a clause goes. */
   readonly remedy?: Remedy;
   /** The clause says which answer a provisional one can become. It is true of no other answer, so ./reason.ts leaves it out there. */

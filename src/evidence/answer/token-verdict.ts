@@ -6,6 +6,7 @@
 import type { PosixSeconds } from '#base/calendar.js';
 import { sha256 } from '#base/crypto.js';
 import type { TaiNs } from '#base/time/types.js';
+import { overdueLast, type Overdue } from '../age/overdue.js';
 import { answerOfRefusal, type Answer, type Judged } from './answer.js';
 import { qualifiersOf, type Grounds } from './basis-messages.js';
 import { afterClosing } from './closing-messages.js';
@@ -59,6 +60,8 @@ export interface TokenVerdict {
   readonly isConfirmed?: true;
   /** From when on new evidence can show the record of a new token, settle a provisional answer, or show a no. */
   readonly askAgainAt?: TaiNs;
+  /** Why this provisional answer needs newer evidence, and cannot just wait. `taactl` then exits with 6. */
+  readonly overdue?: Overdue;
   /** It is in doubt only by a proposal, about which people have yet to decide. */
   readonly awaitsDecision?: true;
   /** When the newest doubt in force about a wrong clock with this key was reported. Only with the basis `sampled`, `hostClock` or `unknown`. */
@@ -161,7 +164,7 @@ export const confirmedFirst = (a: TokenVerdict, b: TokenVerdict): number =>
   Number(b.isConfirmed === true) - Number(a.isConfirmed === true);
 
 export const byPrecedence = (a: TokenVerdict, b: TokenVerdict): number =>
-  precedence.indexOf(a.answer) - precedence.indexOf(b.answer) || confirmedFirst(a, b);
+  precedence.indexOf(a.answer) - precedence.indexOf(b.answer) || overdueLast(a, b) || confirmedFirst(a, b);
 
 export const unverifiedEvidence = ({ en, ja }: Bilingual, answer: Answer = 'notShown'): TokenVerdict => ({
   ...unattributed,
@@ -201,8 +204,8 @@ export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerd
 
 /** From when on new evidence can settle a provisional answer, or decide a premature No. A TAA that has closed makes no new evidence. */
 function nextEvidenceAt(judged: JudgedMoment): TaiNs | undefined {
-  const { missing, doubts, askAgainAt } = judged;
-  if (doubts.closed !== undefined) return undefined;
+  const { missing, doubts, askAgainAt, overdue } = judged;
+  if (doubts.closed !== undefined || overdue !== undefined) return undefined;
   const isUnsettled = missing.includes('settlement') || missing.includes('nextAudit');
   return isUnsettled ? settlementOf(judged) : askAgainAt;
 }
@@ -291,12 +294,13 @@ function finalOn(judged: JudgedMoment): TaiNs | null {
 export type Outcome = Omit<TokenVerdict, keyof typeof unattributed>;
 
 /** What a row says about an answer, whether it comes from a bracket or from a coverage statement. */
-export function outcomeOf(judged: Grounds & Pick<Judged, 'doubts'>, reason: Bilingual): Outcome {
-  const { answer, basis, record, doubts, disprovedAccuracy, wrongClock } = judged;
+export function outcomeOf(judged: Grounds & Pick<Judged, 'doubts' | 'overdue'>, reason: Bilingual): Outcome {
+  const { answer, basis, record, doubts, disprovedAccuracy, wrongClock, overdue } = judged;
   return {
     answer,
     reason: joinClauses(reason, ...qualifiersOf(judged), ...stepsForRecord(judged)),
     ...(basis !== null && { basis }),
+    ...(overdue && { overdue }),
     ...(doubts.closed && { closed: doubts.closed }),
     ...(wrongClock && { wrongClockReportedAt: wrongClock.reported }),
     ...(answer === 'inDoubt' && doubts.awaitsDecision && { awaitsDecision: true }),

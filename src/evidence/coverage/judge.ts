@@ -6,6 +6,8 @@ import { sha256, type SignatureVerifier } from '#base/crypto.js';
 import { builtinLeapTable, taiMinusUtcAtPosix } from '#base/time/leap-table.js';
 import { beginningOf, monthAt } from '#base/time/month.js';
 import { DAY, NS_PER_MS, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
+import { ageOf, isOld } from '../age/overdue.js';
+import { readPresent, type PresentSource } from '../age/present.js';
 import { conclude, recordAnswer } from '../answer/answer.js';
 import { accuracyOfDay, recordReason } from '../answer/basis-messages.js';
 import { checkAgainAfter, coveredReason } from '../answer/covered-reason.js';
@@ -70,18 +72,22 @@ export interface EvidenceJudge extends EvidenceSummary {
 /**
  * Verifies an evidence file once, for any number of tokens. Never throws, whatever the bytes.
  * @param trust from `trustOfGenesis`
- * @param now decides whether the doubts in the file are recent enough
+ * @param now decides whether the doubts in the file are recent enough. Give a function if the judge is kept
  */
 export function evidenceJudge(
   file: Uint8Array,
   trust: BundleTrust,
   verifier: SignatureVerifier,
-  now: TaiNs,
+  now: PresentSource,
 ): EvidenceJudge | EvidenceFileRefusal {
   const evidence = verifyEvidenceFile(file, trust, verifier);
   if (!evidence.ok) return evidence;
-  const context = { verifier, now, cluster: trust.clusterId, lists: [] };
-  return { ok: true, judge: (token) => judgeByCoverage(evidence, token, context), ...summaryOf(evidence) };
+  const context = { verifier, cluster: trust.clusterId, lists: [] };
+  return {
+    ok: true,
+    judge: (token) => judgeByCoverage(evidence, token, { ...context, now: readPresent(now) }),
+    ...summaryOf(evidence),
+  };
 }
 
 export const summaryOf = (evidence: VerifiedEvidence): EvidenceSummary => ({
@@ -108,7 +114,8 @@ export const hasStatementFor = ({ statements }: VerifiedEvidence, { made }: Time
 
 interface CoverageContext {
   readonly verifier: SignatureVerifier;
-  readonly now: TaiNs;
+  /** Absent for the answer of a running cluster. */
+  readonly now?: TaiNs | undefined;
   readonly cluster: string;
   readonly lists: readonly VerifiedTokenLists[];
   /** The closing that the files of other devices show. */
@@ -262,12 +269,12 @@ function recordAndFindings(
   });
   // As with brackets, a confirmed list comes first among equal answers.
   const rankOf = ({ doubts, record }: (typeof holders)[number]): number =>
-    2 * severityOf(doubts) + Number(!isConfirmed(record));
+    2 * severityOf(doubts, query) + Number(!isConfirmed(record));
   if (holders.length > 0) return holders.reduce((a, b) => (rankOf(b) < rankOf(a) ? b : a));
   const record = recordAmong(files);
   return files
     .map((file) => judge(file, record))
-    .reduce((a, b) => (severityOf(b.doubts) > severityOf(a.doubts) ? b : a));
+    .reduce((a, b) => (severityOf(b.doubts, query) > severityOf(a.doubts, query) ? b : a));
 }
 
 function answerWithin(cover: Cover, query: Query): Outcome {
@@ -278,7 +285,8 @@ function answerWithin(cover: Cover, query: Query): Outcome {
   );
   const group = new Map(files.map(({ device, doubts }) => [device, doubts]));
   const { record, doubts } = recordAndFindings(cover, query, files);
-  const judged = conclude([recordAnswer({ record })], [], doubts, moment.latest, unit.withoutInterlock);
+  const conclusion = conclude([recordAnswer({ record })], [], doubts, moment.latest, unit.withoutInterlock);
+  const judged = { ...conclusion, ...ageOf(conclusion, query.now) };
   const basis = judged.covered ? basisWithin(cover) : null;
   const [doubt] = doubts.standing;
   const leapTable = builtinLeapTable;
@@ -325,8 +333,11 @@ function withAccuracy(outcome: Outcome, { unit }: Cover, { token, isAccuracyJudg
 }
 
 /** How strongly the findings speak against a yes. */
-const severityOf = ({ standing: inForce, awaitsDecision, state }: Findings): number =>
-  inForce.length > 0 ? (awaitsDecision ? 2 : 3) : Number(state !== 'current');
+function severityOf(findings: Findings, { now }: Query): number {
+  if (findings.standing.length > 0) return findings.awaitsDecision ? 3 : 4;
+  if (now !== undefined && isOld(findings, now)) return 2;
+  return Number(findings.state !== 'current');
+}
 
 function basisWithin({ unit: { recording, withoutInterlock, group, bases }, moment }: Cover): Basis {
   if (recording) return 'recorded';

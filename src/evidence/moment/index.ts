@@ -23,20 +23,25 @@
  */
 
 import type { SignatureVerifier } from '#base/crypto.js';
+import { min } from '#base/time/arithmetic.js';
 import type { TaiInterval, TaiNs } from '#base/time/types.js';
+import { ageOf } from '../age/overdue.js';
+import { readPresent, type Present } from '../age/present.js';
 import type { Answer, Judged } from '../answer/answer.js';
 import type { OtherDeviceRefusal } from '../answer/findings.js';
+import { settlementOf } from '../answer/findings-messages.js';
 import { utcMomentOf, type UtcMoment } from '../answer/leap-seconds.js';
 import type { BundleRefusal, BundleTrust, VerifiedBundle } from '../certificate/bundle.js';
 import type { Doubt } from '../doubts/doubt.js';
 import type { DoubtsRefusal } from '../doubts/file.js';
+import { carriesDoubts, withCarriedDoubts } from '../proof/carried-doubts.js';
 import { readToken, type TimeStampToken, type UnitCertificate } from '../time-stamp-token.js';
 import { withProvenAccuracy, type AuditedOffset, type DisprovedAccuracy } from './accuracy.js';
 import type { Basis } from './basis.js';
 import type { ClockAnswer } from './clock.js';
 import { judgeDevice } from './device.js';
 import type { EvidenceRefusal, FailedAudit } from './evidence.js';
-import type { MomentFile } from './files.js';
+import { openMomentFile, type MomentFile } from './files.js';
 import { judgeGroup, type GroupMember } from './group.js';
 import type { IssuingAnswer } from './issuing.js';
 import { tokenFaults } from '../token/faults.js';
@@ -157,9 +162,11 @@ export type MomentRefusal =
  * permitted to issue.
  * @param files in any order: the receipts of one device, or its bracket and supplement, and its doubts file.
  *   For a token, also pass these files for the other devices of its group, and the list files. Of several
- *   doubts files, the newest counts
+ *   doubts files, the newest counts. An evidence file or a proof file supplies its doubts
  * @param trust leave out its `at`, because the evidence is judged for its own moment
  * @param inLog doubts that the caller has read from the log of a cluster that has no complete doubts file
+ * @param now the present time. With it, evidence that is too old makes the answer provisional and `overdue`.
+ *   Without it, nothing ages, which is safe only if the caller has just fetched the evidence
  * @returns the answer, or why the evidence does not hold; never throws, whatever the bytes
  */
 export function judgeMoment(
@@ -168,9 +175,15 @@ export function judgeMoment(
   trust: BundleTrust,
   verifier: SignatureVerifier,
   inLog: readonly Doubt[] = [],
+  now?: Present,
 ): JudgedMoment | MomentRefusal {
   const query = readMomentQuery(asked);
-  return 'ok' in query ? query : momentJudge(trust, verifier)(files, query, inLog);
+  if ('ok' in query) return query;
+  const devices = files
+    .filter((file) => !carriesDoubts(file))
+    .flatMap((file) => openMomentFile(file).device ?? []);
+  const judge = momentJudge(trust, verifier, now === undefined ? undefined : readPresent(now));
+  return judge(withCarriedDoubts(files, devices), query, inLog);
 }
 
 export type MomentJudge = (
@@ -180,7 +193,7 @@ export type MomentJudge = (
 ) => JudgedMoment | MomentRefusal;
 
 /** Makes a `judgeMoment` for many questions. It verifies the files that they share once, and judges each question in full. */
-export function momentJudge(trust: BundleTrust, verifier: SignatureVerifier): MomentJudge {
+export function momentJudge(trust: BundleTrust, verifier: SignatureVerifier, now?: TaiNs): MomentJudge {
   const checks = sharedChecks(trust, verifier);
   return (files, query, inLog = []) => {
     const opened = files.map(checks.open);
@@ -191,7 +204,7 @@ export function momentJudge(trust: BundleTrust, verifier: SignatureVerifier): Mo
       lists.push(verified);
     }
     const others = opened.filter((file) => file.lists === undefined);
-    return judgeFiles(others, query, { checks, verifier, inLog, lists });
+    return judgeFiles(others, query, { checks, verifier, inLog, lists, now });
   };
 }
 
@@ -204,17 +217,28 @@ export function judgeFiles(
   // A question about a time is about one device, and about no key.
   if (token === null) {
     const asked = readOneCase(opened, query, context);
-    return 'ok' in asked ? asked : judgeDevice(asked);
+    return 'ok' in asked ? asked : judgeCandidate({ kind: 'device', asked }, context.now);
   }
   const facts = readMakerFacts(opened, { when, token }, context);
   if ('ok' in facts) return facts;
   const candidates = applyRules(makerRules, facts);
   if ('ok' in candidates) return candidates;
-  return withProvenAccuracy(bestOf(candidates.map(judgeCandidate)), token);
+  return withProvenAccuracy(bestOf(candidates.map((one) => judgeCandidate(one, context.now))), token);
 }
 
-const judgeCandidate = (candidate: Candidate): JudgedMoment =>
-  candidate.kind === 'device' ? judgeDevice(candidate.asked) : judgeGroup(candidate.devices, candidate.cases);
+function judgeCandidate(candidate: Candidate, now: TaiNs | undefined): JudgedMoment {
+  const judged =
+    candidate.kind === 'device'
+      ? judgeDevice(candidate.asked)
+      : judgeGroup(candidate.devices, candidate.cases);
+  const cases = candidate.kind === 'device' ? [candidate.asked] : candidate.cases;
+  const dates = {
+    settlement: settlementOf(judged),
+    signedAt: cases.map(({ evidence }) => evidence.signedAt).reduce(min),
+    groupDoubts: judged.group.flatMap((member) => member.judged?.doubts ?? []),
+  };
+  return { ...judged, ...ageOf(judged, now, dates) };
+}
 
 /**
  * The order in which the answers of several candidates are preferred. A no comes last, because a no for one
@@ -230,9 +254,9 @@ const bestFirst: readonly Answer[] = [
   'no',
 ];
 
-/** The rank of an answer; lower is better. Of two equal answers, the one for a confirmed token is better. */
-const rankOf = ({ answer, record }: JudgedMoment): number =>
-  2 * bestFirst.indexOf(answer) + Number(!isConfirmed(record));
+/** The rank of an answer; lower is better. Of two equal answers, one that is not overdue is better, and then one for a confirmed token. */
+const rankOf = ({ answer, overdue, record }: JudgedMoment): number =>
+  4 * bestFirst.indexOf(answer) + 2 * Number(overdue !== undefined) + Number(!isConfirmed(record));
 
 /** @param answers at least one answer. Each must hold without the evidence behind the others */
 const bestOf = (answers: readonly JudgedMoment[]): JudgedMoment =>

@@ -18,6 +18,7 @@ import { orNull } from '#base/cbor-reader.js';
 import { sha256, type SignatureVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/signature-cache.js';
 import type { TaiNs } from '#base/time/types.js';
+import { readPresent, type PresentSource } from '../age/present.js';
 import { accuracyDisproved } from '../answer/basis-messages.js';
 import { OutsideDateDemand } from '../answer/outside-date.js';
 import { refusalReason } from '../answer/refusal-messages.js';
@@ -121,7 +122,7 @@ export class EvidencePool {
   /** Without the cache, since a statement's judge verifies each token only once. */
   readonly #tokenVerifier: SignatureVerifier;
   #checks: SharedChecks;
-  readonly #now: TaiNs;
+  readonly #now: PresentSource;
   readonly #options: PoolOptions;
   readonly #demand: OutsideDateDemand | undefined;
   #general: Source[] = [];
@@ -134,9 +135,14 @@ export class EvidencePool {
 
   /**
    * @param trust from `trustOfGenesis`
-   * @param now doubts that are more than seven days older give only a provisional answer, unless they are final
+   * @param now the present time, against which the evidence ages. For a pool that is kept, give a function such as `() => new Date()`
    */
-  constructor(trust: BundleTrust, verifier: SignatureVerifier, now: TaiNs, options: PoolOptions = {}) {
+  constructor(
+    trust: BundleTrust,
+    verifier: SignatureVerifier,
+    now: PresentSource,
+    options: PoolOptions = {},
+  ) {
     this.#trust = trust;
     this.#verifier = cachingVerifier(verifier);
     this.#checks = sharedChecks(trust, this.#verifier);
@@ -375,7 +381,7 @@ export class EvidencePool {
   ): (Candidate & { readonly hasStatement: boolean }) | null {
     const context = {
       lists,
-      now: this.#now,
+      now: readPresent(this.#now),
       closed: this.#doubts.closed,
       verifier: this.#tokenVerifier,
       cluster: this.#trust.clusterId,
@@ -397,7 +403,7 @@ export class EvidencePool {
   #byBrackets(token: TimeStampToken, sources: readonly Source[], all: Source): BracketCandidate | null {
     const context = {
       lists: all.lists,
-      now: this.#now,
+      now: readPresent(this.#now),
       closed: this.#doubts.closed,
       inLog: [],
       doubtsOf: (device: string) => this.#doubts.of(device),

@@ -8,6 +8,7 @@ import { orNull } from '#base/cbor-reader.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/signature-cache.js';
 import type { TaiNs } from '#base/time/types.js';
+import type { PresentSource } from '../age/present.js';
 import { combineAnswers, keyAtStake } from '../answer/several-taas.js';
 import type { TaaName, TokenVerdict } from '../answer/token-verdict.js';
 import { trustOfGenesis } from '../certificate/bundle.js';
@@ -58,7 +59,7 @@ export class TaaPools {
   constructor(
     geneses: readonly VerifiedGenesis[],
     verifier: SignatureVerifier,
-    now: TaiNs,
+    now: PresentSource,
     options?: PoolOptions,
   ) {
     const names = geneses.map(({ genesis }) => genesis.clusterId);

@@ -108,7 +108,7 @@ export async function* checkFolder(
 }
 
 /**
- * Judges one document. If its own stamps give no yes or provisional answer, the stamp on the ZIP file that
+ * Judges one document. If its own stamps give no yes or provisional answer, or an overdue one, the stamp on the ZIP file that
  * contains the document may give one, just as a token beside the document would.
  */
 async function resultOf(
@@ -119,7 +119,7 @@ async function resultOf(
   const { file, findings, stampsOfZip = [], contents } = examined;
   const own = await judgeDocument(file.name, examined, judge, confirmed, now);
   if (contents !== undefined) return { ...own, contents };
-  if (isCovered(own.answer) || stampsOfZip.length === 0) return own;
+  if (isAcceptable(own) || stampsOfZip.length === 0) return own;
   const withZip = await judgeDocument(
     file.name,
     { ...examined, findings: [...findings, ...stampsOfZip] },
@@ -127,8 +127,11 @@ async function resultOf(
     confirmed,
     now,
   );
-  return isCovered(withZip.answer) ? withZip : own;
+  const isBetter = isCovered(own.answer) ? isAcceptable(withZip) : isCovered(withZip.answer);
+  return isBetter ? withZip : own;
 }
+
+const isAcceptable = ({ answer, overdue }: DocumentResult): boolean => isCovered(answer) && overdue === null;
 
 /**
  * Whether the evidence knows the TSA that signed this stamp. Anybody can write a date into a token, so only

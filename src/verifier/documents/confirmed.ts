@@ -26,7 +26,12 @@ const stampAgain = nextStep(
 );
 
 /** No later evidence confirms a token, so there is no time at which to ask again. */
-const withoutGrounds = ({ basis: _basis, askAgainAt: _at, ...rest }: TokenVerdict): TokenVerdict => rest;
+const withoutGrounds = ({
+  basis: _basis,
+  askAgainAt: _at,
+  overdue: _overdue,
+  ...rest
+}: TokenVerdict): TokenVerdict => rest;
 
 export function demandConfirmed(verdict: TokenVerdict): DemandedVerdict {
   if (!isCovered(verdict.answer) || verdict.isConfirmed === true) return verdict;

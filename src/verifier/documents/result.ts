@@ -104,9 +104,16 @@ function earliestYes({ byTime }: DocumentFacts): DocumentFinding | null {
   return byTime.find(({ row }) => row.integrity === 'unchanged' && row.answer !== 'provisional') ?? null;
 }
 
-/** Example: the stamps of yesterday and today are both provisional. The document is provisionally unchanged since yesterday. */
+/**
+ * A stamp whose evidence is overdue counts only if there is no other.
+ *
+ * Example: the stamps of yesterday and today are both provisional. The document is provisionally unchanged since yesterday.
+ */
 function earliestProvisional({ byTime }: DocumentFacts): DocumentFinding | null {
-  return byTime.find(({ row }) => row.integrity === 'unchanged' && row.answer === 'provisional') ?? null;
+  const provisional = byTime.filter(
+    ({ row }) => row.integrity === 'unchanged' && row.answer === 'provisional',
+  );
+  return provisional.find(({ row }) => row.overdue === null) ?? provisional[0] ?? null;
 }
 
 /** A stamp that matches says more than one that cannot be read. Example: the evidence does not know the TSA, which gives No evidence. */
@@ -167,6 +174,7 @@ export async function judgeDocument(
     time,
     clock,
     isConfirmed,
+    overdue: answer === 'provisional' ? deciding.row.overdue : null,
     tsa,
     taa,
     ...stepAfter(decidingStep(deciding, byTime, integrity), now),
@@ -246,6 +254,7 @@ function remarkOn(
   const isSame =
     row.answer === deciding.answer &&
     row.clock === deciding.clock &&
+    (row.overdue === null) === (deciding.overdue === null) &&
     row.isAccuracyDisproved === deciding.isAccuracyDisproved &&
     row.isAccuracyUnchecked === deciding.isAccuracyUnchecked;
   if (isSame || row.answer === 'signedLater') return [];

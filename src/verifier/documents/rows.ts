@@ -1,6 +1,7 @@
 /** The result of checking documents: a row for each stamp and for each thing that could not be checked, and their totals. */
 
 import type { TaiNs } from '#base/time/types.js';
+import type { Overdue } from '#evidence/age/overdue.js';
 import type { Answer } from '#evidence/answer/answer.js';
 import type { NextStep } from '#evidence/answer/next-step.js';
 import { shownAnswer, type Shown } from '#evidence/answer/plain-yes.js';
@@ -128,6 +129,8 @@ export interface CheckRow extends Outcome {
   readonly recordedAt?: TaiNs | null;
   /** When evidence that is still to come can be had. */
   readonly askAgainAt?: TaiNs | null;
+  /** Why a provisional `clock` needs newer evidence, and cannot just wait; otherwise null. */
+  readonly overdue?: Overdue | null;
   readonly awaitsDecision?: boolean;
   /** When a wrong clock with this key was last reported, if the answer rests on sampling. */
   readonly wrongClockReportedAt?: TaiNs | null;
@@ -167,6 +170,8 @@ export interface DocumentResult extends Outcome {
   readonly clock: Answer | 'noEvidence' | null;
   /** Two sites confirmed the time of that token. It is no answer by itself. */
   readonly isConfirmed: boolean;
+  /** Why a provisional `answer` needs newer evidence, and cannot just wait; otherwise null. Do not accept such a document. */
+  readonly overdue: Overdue | null;
   readonly tsa: string | null;
   /** The TAA whose evidence decided `clock`. */
   readonly taa?: TaaName | null;

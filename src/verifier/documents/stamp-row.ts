@@ -184,6 +184,7 @@ export function rowOf(
     basis: clock?.basis ?? null,
     recordedAt: clock?.recordedAt ?? null,
     askAgainAt: clock?.askAgainAt ?? null,
+    overdue: clock?.overdue ?? null,
     awaitsDecision: clock?.awaitsDecision === true,
     wrongClockReportedAt: clock?.wrongClockReportedAt ?? null,
     isAccuracyDisproved: clock?.isAccuracyDisproved === true,

@@ -48,6 +48,9 @@ import { leapSecondStories } from '../../support/evidence/stories/leap-second-st
 import { directoryFor } from '../../support/directory-for.js';
 import { close } from '../../support/evidence/closing.js';
 
+/** The first verifier is asked without a present time, and at time 0 no evidence is old. */
+const NOTHING_AGES = ['--now', '0'];
+
 const python = new SecondVerifier();
 test.after.always(() => python.close());
 const needsPython = hasPython ? test.serial : needs('python3', test.serial.skip);
@@ -175,7 +178,7 @@ async function answerToToken(
 ): Promise<unknown> {
   const file = writerFor(t);
   const [, ...files] = given.flatMap((bytes, i) => ['--with', file(`file${i}`, bytes)]);
-  const words = [file('genesis', tsa.genesisFile), ...files, '--token', file('token', token)];
+  const words = [file('genesis', tsa.genesisFile), ...files, '--token', file('token', token), ...NOTHING_AGES];
   return JSON.parse((await python.run('verify_moment', ...words)).out);
 }
 
@@ -394,7 +397,7 @@ async function compareVerifiers(
   const file = writerFor(t);
   const beside = decodeBracket(bracket).doubts === undefined ? ['--doubts', file('doubts', doubts)] : [];
   const files = [file('genesis', tsa.genesisFile), file('bracket', bracket), ...beside];
-  const { out } = await python.run('verify_moment', ...files, ...moments.map(String));
+  const { out } = await python.run('verify_moment', ...files, ...NOTHING_AGES, ...moments.map(String));
   const own = moments.map((moment) => {
     const judged = judgeMoment([bracket, doubts], instant(moment), tsa.trust, nodeVerifier);
     if (!judged.ok) throw new Error(judged.message);

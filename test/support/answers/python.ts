@@ -24,7 +24,8 @@ export async function compareWithPython(
   try {
     for (const { genesisFile, token, files, answer, isConfirmed, wrongClock } of samples) {
       const [bracket = '', ...further] = files.map(save);
-      const options = ['--token', save(token, 'token'), ...further.flatMap((file) => ['--with', file])];
+      // The samples were judged without a present time, and at time 0 no evidence is old.
+      const options = ['--now', '0', '--token', save(token, 'token'), ...further.flatMap((file) => ['--with', file])];
       const expect = async (expected: string, ...demand: readonly string[]): Promise<void> => {
         const words = [save(genesisFile, 'genesis'), bracket, ...options, ...demand];
         const { out, err } = await python.run('verify_moment', ...words);
