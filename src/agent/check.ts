@@ -110,12 +110,8 @@ async function askAgent(config: AgentConfig): Promise<readonly AgentFinding[] | 
     const message = `the status at ${address} cannot be read: ${errorText(error)}. Check whether the agent hangs, or another program uses that port`;
     return [finding('problem', 'STATUS_PORT', message)];
   }
-  if (served !== null) {
-    const findings = listFindings(served, plainClock);
-    return served.identity === undefined
-      ? findings
-      : keepIfOwnAgent(findings, served.identity, address, config);
-  }
+  if (served !== null)
+    return keepIfOwnAgent(listFindings(served, plainClock), served.identity, address, config);
   // The agent may still run with an earlier configuration, or in another container. But it may also have been killed, so this is no "ok".
   const noted = readFindings(directory);
   const message = `nothing listens at ${address}; start the agent, or restart it if you have changed "status"`;

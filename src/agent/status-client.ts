@@ -19,8 +19,7 @@ export interface ServedStatus {
   readonly reason: string;
   readonly remedy: string;
   readonly findings: readonly AgentFinding[];
-  /** Absent from an agent of release 0.12 or earlier. */
-  readonly identity?: string;
+  readonly identity: string;
 }
 
 /** @returns null if nothing listens at the address @throws if there is no answer in time, or the answer is not an agent's */

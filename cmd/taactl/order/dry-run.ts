@@ -23,8 +23,6 @@ export interface PlannedOrder {
 }
 
 const CHECKED = 'nothing was signed or changed; the cluster checks the order again when it is given';
-const UNCHECKED =
-  'nothing was signed or changed; the node runs an older program that cannot check orders, so the cluster may still refuse this one';
 
 /** @throws CliError denied if the role may not give one of them; RpcError COMMAND_REFUSED if the cluster would refuse the first */
 export async function printPlanned(
@@ -39,7 +37,8 @@ export async function printPlanned(
   const check =
     first === undefined ? null : await checkOrder(connected.connection, first.order, first.details ?? null);
   // `key compromise` can be repeated after an interruption, and then skips what was reported before.
-  if (first?.isRepeatable !== true || check?.refusal !== 'KEY_COMPROMISED') requireAccepted(check);
+  const isRepeated = first?.isRepeatable === true && check?.refusal === 'KEY_COMPROMISED';
+  if (check !== null && !isRepeated) requireAccepted(check);
   const orders = previews.map(
     ({ command, statement, attached, changes, signatures, target, consequences }) => ({
       command,
@@ -64,10 +63,7 @@ export async function printPlanned(
         ['takes effect', signatures === 1 ? 'with your signature alone' : `with ${signatures} signatures`],
       ]),
     );
-    return [
-      ...texts,
-      `dry run: ${first === undefined ? 'there is nothing to sign' : check === null ? UNCHECKED : CHECKED}\n`,
-    ].join('\n');
+    return [...texts, `dry run: ${first === undefined ? 'there is nothing to sign' : CHECKED}\n`].join('\n');
   });
 }
 

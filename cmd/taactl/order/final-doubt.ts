@@ -14,7 +14,7 @@ export async function confirmFinalDoubt(
   connection: Connection,
   orders: readonly Order[],
 ): Promise<void> {
-  // An older node or a busy one must not keep anybody from reporting a theft.
+  // A busy node must not keep anybody from reporting a theft.
   const closed = await fetchClosing(connection).catch(() => null);
   const warnings = closed === null ? [] : finalDoubtWarnings(orders, closed.endedAt);
   if (warnings.length === 0) return;

@@ -205,9 +205,9 @@ async function disruptionsOf(
     });
 }
 
-/** Returns null if the node is too old to know the call or is still building its index; rethrows other errors. */
+/** Returns null if the node is still building its index; rethrows other errors. */
 function nullIfUnable(error: unknown): null {
-  if (error instanceof RpcError && ['METHOD_UNKNOWN', 'CATCHING_UP'].includes(error.reason)) return null;
+  if (error instanceof RpcError && error.reason === 'CATCHING_UP') return null;
   throw error;
 }
 

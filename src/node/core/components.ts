@@ -367,7 +367,6 @@ export class Components {
       rate: options.pullRate,
       peers: () => this.members.peers(),
       hasEarlyVoting: () => this.#hasEarlyVoting(),
-      supportedBy: (peer) => this.stateMachine.programOf(peer)?.supports ?? 0,
       policyAfter: (steps) => policyAfter(genesis, steps, env.verifier),
       members: (size) => this.stateMachine.membershipSteps(size),
       newest: () => this.publication.newest(),

@@ -26,7 +26,7 @@ export async function chooseNodes(
   if (nodes[0] === undefined) throw usageError('--endpoints names no node');
   // Whoever answers goes to the front of the call order.
   for (const { node } of nodes.toReversed()) connection.preferNode(node);
-  await new LogReader(connection).currentCheckpoint();
+  await new LogReader(connection).checkpoint();
   const primary = nodes.find(({ node }) => node === connection.inCallOrder()[0]?.endpoint.node) ?? nodes[0];
   return { primary, others: nodes.filter((other) => other !== primary) };
 }

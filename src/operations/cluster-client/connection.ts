@@ -3,7 +3,7 @@
  * (./failover.ts), and any node forwards a command to the leader. A subscriber's users make the same calls to a separate service.
  *
  * This file adds the promise that reads are current. A read of replicated state comes from a node that has proved to be current, or else
- * `possiblyOld` is set. A local connection and nodes of 0.9.0 and earlier prove nothing, so the promise does not cover them.
+ * `possiblyOld` is set. A local connection asks for no proof, so the promise does not cover it.
  */
 
 import type { TlsMaterial } from '#platform/pki/tls.js';
@@ -12,8 +12,9 @@ import { isStillFetching } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { NodeAnswer } from './answers.js';
 import type { Credentials } from './credentials.js';
-import { failOver, isAboutCaller, isFinal, isMutating } from './failover.js';
+import { failOver, isAboutCaller, isFinal } from './failover.js';
 import {
+  isMutating,
   NodePool,
   type Answer,
   type Call,
@@ -117,17 +118,13 @@ export class Connection {
     request: Request<M>,
     deadlineMs: number = this.isOfSubscriber ? SUBSCRIBER_DEADLINE_MS : CALL_DEADLINE_MS,
     asked: Consistency | null = null,
-  ): Promise<{ readonly value: Answer<M>; readonly node: string; readonly isOfEarlierRelease: boolean }> {
+  ): Promise<{ readonly value: Answer<M>; readonly node: string }> {
     if (this.isReadOnly && isMutating(method)) throw new Error(`a dry run does not call ${method}`);
     const { isLocal = false } = this.#options;
     const call: Call<M> = { method, request, deadlineMs, consistency: isLocal ? 'local' : asked };
     const needsNewest = this.nodes.length > 1 && consistencyOf(method, request, Infinity, asked) !== 'local';
     if (isLocal && needsNewest) await (this.#ordered ??= this.#preferLongestLog());
     let reply = await this.#failOver(call);
-    if (reply.freshness === null && needsNewest) {
-      await (this.#ordered ??= this.#preferLongestLog());
-      if (this.inCallOrder()[0] !== reply.node) reply = await this.#failOver(call);
-    }
     if (isOld(reply.freshness) && performance.now() >= this.#searchAgainAtMs)
       reply = await this.#searchCurrent(call, reply);
     const { node } = reply.node.endpoint;
@@ -136,7 +133,7 @@ export class Connection {
       this.#options.onPossiblyOld?.(this.#possiblyOld);
     }
     if ('error' in reply) throw reply.error;
-    return { value: reply.value, node, isOfEarlierRelease: reply.freshness === null };
+    return { value: reply.value, node };
   }
 
   /** Asks every node for its own view; the answers come in the order of the endpoints, with an error where one did not answer. */
@@ -177,7 +174,7 @@ export class Connection {
         (reply) => typeof reply.freshness === 'string' && isFinal(reply),
       );
       const replies = current === null ? await Promise.all(pending) : [];
-      best = current ?? (await this.#bestUnproved(replies)) ?? best;
+      best = current ?? bestUnproved(replies) ?? best;
       if (!isOld(best.freshness) || !replies.some((reply) => oldStateOf(reply)?.isWorthRetrying)) break;
     }
     this.#pool.prefer((node) => node === best.node);
@@ -185,28 +182,8 @@ export class Connection {
     return best;
   }
 
-  async #bestUnproved<M extends Method>(replies: readonly Reply<M>[]): Promise<Reply<M> | undefined> {
-    // A node that is cut off has not heard of the caller's suspension.
-    const refusal = replies.find((reply) => 'error' in reply && isAboutCaller(reply.error));
-    if (refusal !== undefined) return refusal;
-    const answers = replies.filter(isFinal);
-    if (answers.every(({ freshness }) => freshness !== null)) {
-      const sizeOf = (reply: Reply<M>): number => oldStateOf(reply)?.logSize ?? 0;
-      return answers.toSorted((a, b) => sizeOf(b) - sizeOf(a))[0];
-    }
-    const statuses = await this.#preferLongestLog();
-    const bySize = this.inCallOrder().flatMap((node) => answers.filter((reply) => reply.node === node));
-    const [longest] = bySize;
-    // A subscriber is not told of leaders.
-    if (this.isOfSubscriber) return longest;
-    const led = bySize.find(({ node, freshness }) => freshness === null && statuses.get(node)?.leader);
-    // A node of an earlier release that knows no leader is no more current than those that say so.
-    const unproved = { logSize: 0, ageSeconds: null, isWorthRetrying: false };
-    return led ?? (longest && { ...longest, freshness: longest.freshness ?? unproved });
-  }
-
-  /** The fallback for nodes that prove nothing: later calls try the longest log first, because a node that is cut off stays behind. */
-  async #preferLongestLog(): Promise<ReadonlyMap<Node, Answer<'GetStatus'> | null>> {
+  /** For local reads: later calls try the longest log first, because a node that is cut off stays behind. */
+  async #preferLongestLog(): Promise<void> {
     const call = {
       method: 'GetStatus',
       request: {},
@@ -216,12 +193,20 @@ export class Connection {
     const replies = await Promise.all(this.#pool.askEach(call));
     const statuses = new Map(replies.map((reply) => [reply.node, 'value' in reply ? reply.value : null]));
     this.#pool.prefer((node) => Number(statuses.get(node)?.logSize ?? -1));
-    return statuses;
   }
 }
 
 const oldStateOf = ({ freshness }: Pick<Reply<Method>, 'freshness'>): OldState | null =>
   isOld(freshness) ? freshness : null;
+
+/** Chooses among replies of which none is proved to be current. */
+function bestUnproved<M extends Method>(replies: readonly Reply<M>[]): Reply<M> | undefined {
+  // A node that is cut off has not heard of the caller's suspension.
+  const refusal = replies.find((reply) => 'error' in reply && isAboutCaller(reply.error));
+  if (refusal !== undefined) return refusal;
+  const sizeOf = (reply: Reply<M>): number => oldStateOf(reply)?.logSize ?? 0;
+  return replies.filter(isFinal).toSorted((a, b) => sizeOf(b) - sizeOf(a))[0];
+}
 
 /** The first result that fits, without waiting for the others; null if none fits. */
 const firstOf = <T>(pending: readonly Promise<T>[], fits: (result: T) => boolean): Promise<T | null> =>

@@ -3,12 +3,6 @@
 import type { ConditionFacts } from '#state-machine/audits/device-condition.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 
-/** An older node reports the time of an audit only if it was certified. Unit: TAI ns. */
-function lastAuditOf(client: Client__Output): bigint | null {
-  const isCertified = client.certifiedSequence === client.lastSequence;
-  return BigInt(client.lastAuditTaiNs) || (isCertified && BigInt(client.certifiedTaiNs)) || null;
-}
-
 const verdicts = {
   VERDICT_PASS: 'pass',
   VERDICT_FAIL: 'fail',
@@ -31,6 +25,6 @@ export function conditionFactsIn(client: Client__Output): ConditionFacts {
     lastSequence: Number(client.lastSequence),
     lastVerdict: verdicts[client.lastVerdict],
     lastReason: tokenAudit?.lastReason ?? '',
-    lastAuditAt: lastAuditOf(client),
+    lastAuditAt: BigInt(client.lastAuditTaiNs) || null,
   };
 }

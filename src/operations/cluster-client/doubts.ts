@@ -2,7 +2,6 @@
 
 import type { Doubt } from '#evidence/doubts/doubt.js';
 import { doubtOf } from '#platform/wire/doubts.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Connection } from './connection.js';
 
 /** The node first has a root recorded and published, which takes a round of consensus and one of cosigning. */
@@ -27,8 +26,8 @@ export const NOT_KEPT: FetchedDoubts = {
 
 /** The doubts file of a device, dated about now for staff, and up to a minute ago for subscribers. It is not verified here: give it to `verifyDoubts`. @throws RpcError */
 export async function fetchDoubtsFile(connection: Connection, device: string): Promise<FetchedDoubts> {
-  const answer = await nullIfUnimplemented(connection.call('GetDoubts', { device }, FILE_DEADLINE_MS));
-  const file = new Uint8Array(answer?.value.file ?? []);
+  const { value } = await connection.call('GetDoubts', { device }, FILE_DEADLINE_MS);
+  const file = new Uint8Array(value.file);
   return file.length === 0 ? NOT_KEPT : { ok: true, file };
 }
 
@@ -48,8 +47,8 @@ export interface DoubtsOfNode extends ListedDoubts {
 
 /** The doubts in the state of a node, without proof. Null while the state machine version is below 7. @throws RpcError */
 export async function listDoubts(connection: Connection): Promise<DoubtsOfNode | null> {
-  const listed = (await nullIfUnimplemented(connection.call('ListDoubts', {})))?.value;
-  if (listed?.kept !== true) return null;
+  const listed = (await connection.call('ListDoubts', {})).value;
+  if (!listed.kept) return null;
   const { doubts, proposed, complete, awaitsReview, lacksClockHistory } = listed;
   const applying = listed.listedProposals.map((one): Doubt => ({ ...doubtOf(one), proposed: true }));
   return {
@@ -60,10 +59,3 @@ export async function listDoubts(connection: Connection): Promise<DoubtsOfNode |
     lacksClockHistory,
   };
 }
-
-/** A node whose program lacks the call cannot be part of a cluster at version 7. */
-const nullIfUnimplemented = <T>(call: Promise<T>): Promise<T | null> =>
-  call.catch((error: unknown) => {
-    if (error instanceof RpcError && error.reason === 'METHOD_UNKNOWN') return null;
-    throw error;
-  });

@@ -9,6 +9,7 @@ import { indexProgressIn } from '#platform/wire/missing-history.js';
 import { RpcError, transportTextOf } from '#platform/wire/rpc-error.js';
 import { NoConnection } from '#platform/wire/unary-call.js';
 import {
+  isMutating,
   isSlowLookUp,
   type Call,
   type Failure,
@@ -20,22 +21,11 @@ import {
 /** A node gives up on an order after five seconds, which one slow election can take. Sent again, a signed order still acts only once. */
 const SUBMIT_ROUNDS = 4;
 
-const mutatingMethods: readonly Method[] = [
-  'SubmitCommand',
-  'PutDocument',
-  'TransferLeadership',
-  'DismissFinding',
-  'TestMail',
-  'IssueNtpKey',
-];
-
 class NoEndpoint extends RpcError {
   constructor() {
     super('UNREACHABLE', 'no endpoint was given');
   }
 }
-
-export const isMutating = (method: Method): boolean => mutatingMethods.includes(method);
 
 /**
  * @returns the first value or final error. Failing that, the error of a node with an old state, so that a current node can be sought

@@ -4,7 +4,7 @@ import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetSta
 
 type Status = Pick<GetStatusResponse__Output, 'node' | 'nodes' | 'impairments'>;
 
-/** Whether the node that gave this status may lack records. An older program says that only by `CATCHING_UP`. */
+/** Whether the node that gave this status may lack records. */
 export const lacksHistory = ({ node, nodes, impairments }: Status): boolean =>
   impairments.includes('CATCHING_UP') ||
   nodes.some((member) => member.node === node && member.history === 'fetching');

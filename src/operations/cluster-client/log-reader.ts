@@ -39,7 +39,6 @@ export interface TokenSearch {
 }
 
 export interface RecordSearch {
-  /** Older nodes ignore `types`. */
   readonly filter: { readonly [K in 'type' | 'node' | 'device' | 'person']?: string | undefined } & {
     readonly types?: readonly string[] | undefined;
   };
@@ -55,12 +54,12 @@ export interface RecordSearch {
   readonly requiresEnd?: boolean;
 }
 
-/** Returns null if no node has its history ready, or none supports the query. */
+/** Returns null if no node has its history ready. */
 export async function fromHistory<T>(ask: () => Promise<T> | undefined): Promise<T | null> {
   try {
     return (await ask()) ?? null;
   } catch (error) {
-    if (error instanceof RpcError && ['CATCHING_UP', 'METHOD_UNKNOWN'].includes(error.reason)) return null;
+    if (error instanceof RpcError && error.reason === 'CATCHING_UP') return null;
     throw error;
   }
 }
@@ -83,13 +82,6 @@ export class LogReader {
   ): Promise<{ readonly note: Uint8Array; readonly size: number; readonly members: Uint8Array }> {
     const { value } = await this.#connection.call('GetCheckpoint', { minSize });
     return checkpointIn(value);
-  }
-
-  /** A checkpoint of every acknowledged order, also from a node of an earlier release, which must be told the size to wait for. */
-  async currentCheckpoint(): ReturnType<LogReader['checkpoint']> {
-    const { value, isOfEarlierRelease } = await this.#connection.call('GetCheckpoint', {});
-    const newest = checkpointIn(value);
-    return isOfEarlierRelease ? this.checkpoint(await this.size()).catch(() => newest) : newest;
   }
 
   /** The number of leaves in the log, with those of every acknowledged order. */
@@ -211,7 +203,7 @@ export class LogReader {
 
   /**
    * The lists of several tokens, proved in the tree of `end` leaves.
-   * @returns the lists of the first tokens, as many as the node has searched for; none from an older node
+   * @returns the lists of the first tokens, as many as the node has searched for
    */
   async findLists(
     device: string,
@@ -219,7 +211,6 @@ export class LogReader {
     end: number,
   ): Promise<readonly (readonly IndexedLeaf[])[]> {
     const request = {
-      // An older node ignores the tokens, and sends only the device's first list.
       type: 'tokenList',
       device,
       end,
@@ -231,7 +222,7 @@ export class LogReader {
         .map(({ from, to, hash }) => ({ fromTaiNs: String(from), toTaiNs: String(to), hash })),
     };
     const { value } = await withinRate(() => this.#connection.call('FindEntries', request));
-    if (value.tokenMatches.length > 0) requireSize(value.size, end);
+    requireSize(value.size, end);
     const lists = new Map(
       value.entries.map(({ index, leaf, path }) => [
         index,
@@ -247,7 +238,7 @@ export class LogReader {
   }
 
   /**
-   * The first of `size` leaves that was recorded at or after a time; null if the node is too old to tell, or has no index.
+   * The first of `size` leaves that was recorded at or after a time; null if the node has no index.
    * @param device a subscriber must name one of its own
    */
   async firstAt(time: bigint, size: number, device = ''): Promise<number | null> {

@@ -63,6 +63,17 @@ export type Method = keyof Methods;
 export type Request<M extends Method> = Parameters<Methods[M]['requestSerialize']>[0];
 export type Answer<M extends Method> = ReturnType<Methods[M]['responseDeserialize']>;
 
+const mutatingMethods: readonly Method[] = [
+  'SubmitCommand',
+  'PutDocument',
+  'TransferLeadership',
+  'DismissFinding',
+  'TestMail',
+  'IssueNtpKey',
+];
+
+export const isMutating = (method: Method): boolean => mutatingMethods.includes(method);
+
 type Unary<M extends Method> = (
   request: Request<M>,
   metadata: Metadata,
@@ -256,7 +267,7 @@ export class NodePool {
   ): Promise<Reply<M>> {
     const { endpoint, own } = node;
     const { signal } = this.#options;
-    let freshness: Freshness | null = null;
+    let freshness = null as Freshness | null;
     let call: ClientUnaryCall | undefined;
     const cancel = (): void => call?.cancel();
     signal?.addEventListener('abort', cancel);
@@ -266,6 +277,8 @@ export class NodePool {
         call = client[method](request, metadataOf(consistency), answered);
         return call.once('metadata', (metadata: Metadata) => (freshness = freshnessIn(metadata)));
       });
+      // Without the header, the outdated answer of a node that is cut off would pass for current. A change has taken place all the same.
+      if (freshness === null && !isMutating(method)) throw nodeTooOld(endpoint);
       return { node, freshness, value };
     } catch (caught) {
       const error = RpcError.from(caught);
@@ -288,6 +301,9 @@ const clientFor = <M extends Method>({ admin, log, own }: Node, method: M): Clie
 
 export const isSlowLookUp = (error: RpcError): boolean =>
   error instanceof NoConnection && error.stage === 'lookUp';
+
+const nodeTooOld = ({ node, address }: Endpoint): RpcError =>
+  new RpcError('NODE_TOO_OLD', `${node || address} does not say whether its answer is current`);
 
 const notForSubscribers = ({ address }: Endpoint): RpcError =>
   new RpcError(

@@ -7,7 +7,7 @@ import { readStamp } from '#evidence/token/response.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { Connection } from './connection.js';
 
-/** Nodes of earlier releases ignore the types, and so send the later records of the audit too. */
+/** Newer audits may have been measured since the node listed the TSA. */
 const RECORDS = 4;
 
 /** @returns the stated accuracy in ns, if that audit disproves it; otherwise null @throws RpcError */

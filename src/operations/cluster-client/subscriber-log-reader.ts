@@ -38,7 +38,7 @@ export class SubscriberLogReader extends LogReader {
     return this.find({ filter, start, end, limit: end - start, newest: false, requiresEnd: true });
   }
 
-  /** Of an older node, this finds the index after the device's last record before `time`, which is the same for this device. */
+  /** Without the node's index, this finds the index after the device's last record before `time`, which is the same for this device. */
   override async firstAt(time: bigint, size: number): Promise<number> {
     const told = await super.firstAt(time, size, this.#device);
     if (told !== null) return told;

@@ -77,7 +77,7 @@ export async function planDecisions(connected: ClusterAccess, request: BulkReque
   await requireVersion(connection, first.order);
   const check = await withinRate(() => checkOrder(connection, first.order, null));
   requireAccepted(check);
-  return check?.needsApproval === false ? plan : { ...plan, ...(await nextBatch(connected, steps)) };
+  return check.needsApproval ? { ...plan, ...(await nextBatch(connected, steps)) } : plan;
 }
 
 interface Candidate {

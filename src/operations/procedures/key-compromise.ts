@@ -339,13 +339,7 @@ export async function remainingAccess(
   { connection }: ClusterAccess,
   { key, isRegistered }: ReportPlan,
 ): Promise<readonly string[] | null> {
-  if (!isRegistered)
-    return (await connection.callAll('ListPeople', {}))
-      .filter((answer) => 'value' in answer && !answer.value.refusesReportedKeys)
-      .map(
-        ({ node }) =>
-          `${node} runs an older program, which accepts the key from a person who is not registered. Upgrade ${node}, or register that person's name with another key.`,
-      );
+  if (!isRegistered) return [];
   try {
     return (await fetchPeople(connection))
       .filter((person) => equalBytes(person.spki, key.spki) && keepsReportedKey(person))

@@ -4,6 +4,7 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { hashGenesisFile } from '#evidence/fingerprint.js';
 import { readWrittenText } from '#platform/files/written-text.js';
+import { auditPolicyFromProto } from '#platform/wire/mapping/common.js';
 import { markupFaultsOf } from '#reporting/practice/markdown.js';
 import { fetchDocument } from '../cluster-client/documents.js';
 import { faultsOf, MAX_SOURCE_BYTES, readSource } from '#reporting/practice/source.js';
@@ -67,9 +68,7 @@ export async function fetchPracticeTerms({ connection }: ClusterAccess): Promise
   const { value: policy } = await connection.call('GetPolicy', {});
   const status = await fetchCurrentStatus(connection);
   const { genesis } = (await connection.call('GetGenesis', {})).value;
-  const { audit } = policy;
-  if (audit === null || policy.reportDay === 0)
-    throw new CliError(exitCodes.failed, 'PROGRAM_OLDER', 'the node runs an older program; upgrade it first');
+  const audit = auditPolicyFromProto('audit', policy.audit);
   return {
     cluster: status.cluster,
     genesis: hashGenesisFile(new Uint8Array(genesis)),
@@ -79,11 +78,11 @@ export async function fetchPracticeTerms({ connection }: ClusterAccess): Promise
     sourceOid: policy.sourceOid,
     taaAlarm: BigInt(policy.taaAlarmNs),
     taaStop: BigInt(policy.taaStopNs),
-    limit: BigInt(audit.limitNs),
-    interval: BigInt(audit.intervalNs),
-    maxDelay: BigInt(audit.maxDelayNs),
-    certificateLife: BigInt(audit.certificateLifeNs),
-    lease: BigInt(audit.leaseNs),
+    limit: audit.limit,
+    interval: audit.interval,
+    maxDelay: audit.maxDelay,
+    certificateLife: audit.certificateLife,
+    lease: audit.lease,
     suspensionNotice: BigInt(policy.suspensionNoticeNs),
     terminationNotice: BigInt(policy.terminationNoticeNs),
     reportDay: policy.reportDay,

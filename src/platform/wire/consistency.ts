@@ -161,10 +161,7 @@ export function metadataOf(freshness: Freshness | null): Metadata {
   return metadata;
 }
 
-/**
- * Reads what `metadataOf` writes. Null for a request that leaves the choice to the method, and for the answer
- * of a node of 0.9.0 or earlier.
- */
+/** Reads what `metadataOf` writes. Null if `taa-read` is absent, as in a request that leaves the choice to the method. */
 export function freshnessIn(metadata: Metadata): Freshness | null {
   const [read] = metadata.get(keys.read);
   if (read === undefined) return null;

@@ -49,7 +49,7 @@ export type SessionRequest =
       readonly notices?: boolean | undefined;
       /** How long the client will wait in the admission queue. If absent, no longer than for any other reply. */
       readonly patience?: DurNs | undefined;
-      /** Absent: the client drops its stop order when Welcome names none. */
+      /** A node refuses a Hello without it. */
       readonly stopReport?: StopReport | undefined;
       /** The client takes `policyChanged`, `members` and `rootDistrusted`. Undefined: it does not. */
       readonly follows?: boolean | undefined;

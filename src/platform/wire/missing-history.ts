@@ -1,8 +1,6 @@
 /**
  * What people are told about old records that a node lacks, and what a caller makes of that refusal. The node refuses with `CATCHING_UP`,
- * because that reason makes the clients of every release ask the next node. The error's `missingHistory` tells whether waiting will help.
- *
- * Clients up to release 0.11.0 recognise `STILL_FETCHING`, `NO_SOURCE` and `buildingIndex` by their wording, so that wording must stay.
+ * because that reason makes clients ask the next node. The error's `missingHistory` tells whether waiting will help.
  */
 
 import type { RpcError } from './rpc-error.js';

@@ -3,8 +3,6 @@
 import type { SessionRequest, StopOrderMessage } from './messages.js';
 
 export interface ReportedStop {
-  /** False: the SDK of the device is too old to report stops. */
-  readonly isSupported: boolean;
   /** A stop that the device obeys, that is not in the log, and that nobody has entered again. */
   readonly lost: StopOrderMessage | null;
 }

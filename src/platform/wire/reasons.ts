@@ -256,6 +256,10 @@ export const reasons = {
     meaning: 'The listener does not serve this method.',
     remedy: 'Use the address of the right listener; check that client and node have the same version.',
   }),
+  NODE_TOO_OLD: call('FAILED_PRECONDITION', 'retry', {
+    meaning: 'The node runs a program that is too old for this client.',
+    remedy: 'Use another node, and upgrade this one (docs/guides/upgrading.md).',
+  }),
   // Commands and the log
   COMMAND_REFUSED: call('FAILED_PRECONDITION', 'final', {
     meaning: 'The command was committed and refused; the refusal is on record.',

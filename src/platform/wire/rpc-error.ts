@@ -5,7 +5,6 @@
  */
 
 import { decodeErrorFacts, encodeErrorFacts, type ErrorFacts, type MissingHistory } from './facts/errors.js';
-import { readOlderError } from './facts/older-nodes.js';
 import { MalformedMessage } from './malformed.js';
 import { isErrorReason, reasonInfo, statusCodes, type ErrorReason } from './reasons.js';
 import {
@@ -109,7 +108,7 @@ export class RpcError extends Error {
   }
 }
 
-/** The state machine's refusal of an order. Released programs read the code from the start of the detail, so it stays there too. */
+/** The state machine's refusal of an order. The detail begins with the code, so that people see it too. */
 export const commandRefused = (code: string, sentence: string): RpcError =>
   new RpcError('COMMAND_REFUSED', `${code}: ${sentence}`, { refusal: code });
 
@@ -145,7 +144,7 @@ function fromGrpc(caught: unknown, fields: Readonly<Record<string, unknown>>, co
       cause: caught,
       leader: details.metadata['leader'] ?? null,
       retryAfterMs: parseRetryAfter(details.metadata['retryAfterMs']),
-      ...(decodeErrorFacts(details.metadata) ?? readOlderError(details.reason, details.message)),
+      ...decodeErrorFacts(details.metadata),
     });
   }
   const detailText = typeof fields['details'] === 'string' ? fields['details'] : '';

@@ -191,11 +191,10 @@ function readSample([t1, t2, t3, t4]: readonly bigint[]): AuditSample {
 export function doubtsOfAudit(
   doubts: readonly Doubt[],
   device: string,
-  { node, found, end, lease, unitKey }: Pick<AuditRow, 'node' | 'found' | 'end' | 'lease' | 'unitKey'>,
+  { node, found, end, unitKey }: Pick<AuditRow, 'node' | 'found' | 'end' | 'unitKey'>,
 ): readonly Doubt[] {
   if (end?.kind !== 'certified' || found === null || doubts.length === 0) return [];
-  // A node with an older program states no key, but an audit by token never has a lease.
-  const byToken = unitKey !== '' || lease === 0n;
-  const unit = unitKey === '' ? undefined : fromHex(unitKey);
+  const byToken = unitKey !== '';
+  const unit = byToken ? fromHex(unitKey) : undefined;
   return doubtsAbout(doubts, { device, certificates: [{ node, measured: found, byToken, unitKey: unit }] });
 }

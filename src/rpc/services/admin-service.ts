@@ -294,7 +294,7 @@ export function clientToProto(view: ClientView): Client {
     }),
     ...(reportedStop && {
       reportedStop: {
-        supported: reportedStop.isSupported,
+        supported: true,
         lost: reportedStop.lost !== null,
         ...reportedStop.lost,
       },

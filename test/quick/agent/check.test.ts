@@ -1,7 +1,7 @@
 /** Where `taa-agent check` gets the findings of the running agent: from the status port if there is one, and otherwise from a file. */
 
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -12,13 +12,17 @@ import { judgeCertificate } from '#agent/core/certificates.js';
 import { statusAt, type SdkState, type TokenStatus } from '#agent/core/status.js';
 import { createStatusServer } from '#agent/outputs/status-server.js';
 import type { SharedState } from '#agent/shared-state.js';
+import { writeAgentFiles } from '../../support/agent/setup.js';
 import { clocksAt, snapshotOf, stopped } from '../../support/agent/snapshots.js';
 import { directoryFor } from '../../support/directory-for.js';
+import { clusterId } from '../../support/platform/pki/material.js';
+import { clientOptions, RealCluster } from '../../support/sdk/real-cluster.js';
 
 function statusServer(tokens: Partial<TokenStatus>, sdk: Partial<SdkState> = {}): Server {
   const clocks = clocksAt(0);
   const snapshot = {
     ...snapshotOf(clocks, sdk),
+    identity: `taa://${clusterId}/client/tsa-1`,
     tokens: { closed: null, findings: [], recording: null, ...tokens },
   };
   const observe = () => ({ snapshot, clocks, status: statusAt(snapshot, clocks) });
@@ -31,25 +35,23 @@ async function agentWith(t: ExecutionContext, server: Server | null, settings = 
   const probing = { isClosed: false, trustedAt: null };
   const state = { probing, faults: [], findings: [], writtenMs: Date.now(), ...stored };
   writeFileSync(join(directory, 'tokens.json'), JSON.stringify(state));
-  let text = `directory: ${JSON.stringify(directory)}\n${settings}\n`;
+  const options = clientOptions(t, new RealCluster(), [{ node: 'n1', address: '127.0.0.1:1' }]);
+  const file = writeAgentFiles(directory, options, {});
+  let text = `${readFileSync(file, 'utf8')}${settings}\n`;
   if (server !== null) {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     t.teardown(() => server.close());
     text += `status: 127.0.0.1:${(server.address() as AddressInfo).port}\n`;
   }
   return async (): Promise<readonly string[]> => {
-    const findings = await checkTokens(parseAgentConfig('agent.yaml', text));
+    const findings = await checkTokens(parseAgentConfig(file, text));
     return findings.map(({ level, code }) => `${level} ${code}`);
   };
 }
 
 const cases: readonly (readonly [string, () => Server | null, string])[] = [
   ['reads the file of an agent without a status port', () => null, 'ok TOKENS'],
-  [
-    'says ok if the status has no finding, and names no identity as in release 0.12',
-    () => statusServer({}),
-    'ok TOKENS',
-  ],
+  ['says ok if the status has no finding', () => statusServer({}), 'ok TOKENS'],
   [
     'believes the status, and not a file that a hung disk has left as it was',
     () => statusServer({ gateFault: 'TOKEN_NOT_STORED' }),

@@ -20,6 +20,7 @@ import { openClient } from '#platform/wire/clients.js';
 import type { Clients } from '#platform/wire/clients.js';
 import type { Refusal, SessionRequest, SessionResponse } from '#platform/wire/messages.js';
 import { serviceDefinition } from '#platform/wire/descriptor.js';
+import { OLDEST_SUPPORTED_RELEASE } from '#operations/operator/doctor/versions.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { channelOptions, clientCredentials } from '#platform/pki/tls.js';
 import type { TlsMaterial } from '#platform/pki/tls.js';
@@ -180,7 +181,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
           laboratory: lab !== null,
           node: 'n1',
           site: 'tokyo',
-          version: '0.1.0',
+          version: OLDEST_SUPPORTED_RELEASE,
           role: 'RAFT_ROLE_LEADER',
           term: '4',
           leader: 'n1',
@@ -208,7 +209,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
               administration: '',
               clients: '',
               inForce: true,
-              programVersion: '0.1.0',
+              programVersion: OLDEST_SUPPORTED_RELEASE,
               supportsVersion: 2,
             },
           ],
@@ -319,7 +320,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
             operator: 'insert',
             decision: 'insert',
             tableHash: 'ab'.repeat(20),
-            followsLog: false,
+            followsLog: true,
             tableSource: '/etc/taa/leap-seconds.list',
             tableExpiresPosixS: '1814140800',
             tableDaysLeft: '-2',

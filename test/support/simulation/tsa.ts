@@ -164,7 +164,12 @@ export class SimulatedTsa {
     }
     this.#connection = connection;
     this.#waitingSince = this.#scheduler.now;
-    this.#send({ kind: 'hello', session: this.#session, software: 'simulated TSA' });
+    this.#send({
+      kind: 'hello',
+      session: this.#session,
+      software: 'simulated TSA',
+      stopReport: { stop: null },
+    });
   }
 
   #send(message: SessionRequest): void {

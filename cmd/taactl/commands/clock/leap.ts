@@ -18,13 +18,8 @@ import { renderTable } from '../../../shared/output/table.js';
 import { command, named, withDryRun } from '../../cli/options.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { fetchLeapStatus, type ClockAnswer, type NodeLeap } from '#operations/cluster-client/clocks.js';
-import {
-  day,
-  checkLeapListApproval,
-  changes,
-  checkLeapEntry,
-} from '#operations/operator/orders/leap-checks.js';
-import { flag, requiredString } from '../../../shared/options.js';
+import { day, changes, checkLeapEntry } from '#operations/operator/orders/leap-checks.js';
+import { requiredString } from '../../../shared/options.js';
 
 const show = command(
   ['show', '$0'],
@@ -50,7 +45,6 @@ const show = command(
     }),
 );
 
-/** The node is asked, and not the date, because a node of an earlier release lets a final list expire. */
 const neverEnds = (status: Pick<NodeLeap, 'tableDaysLeft'> | null): boolean =>
   Number(status?.tableDaysLeft) === FINAL_LIST_DAYS;
 
@@ -148,11 +142,7 @@ const approve = command(
   (sub) =>
     withDryRun(sub)
       .option('file', requiredString('the list as published by IERS'))
-      .option('source', requiredString('where the list comes from, e.g. "IERS Bulletin C 73"'))
-      .option(
-        'stop-all',
-        flag('approve it even if all nodes run an older program, and stop until the file is installed'),
-      ),
+      .option('source', requiredString('where the list comes from, e.g. "IERS Bulletin C 73"')),
   async (flags, session) => {
     const bytes = new Uint8Array(readNamedFile(flags.file, fileKinds.leapSeconds));
     const read = (rules: FileRules) =>
@@ -172,7 +162,6 @@ const approve = command(
           return [
             ['check word', table.hash],
             ['ends', endOfList(table.expiresPosix)],
-            ...checkLeapListApproval(table.hash, await fetchLeapStatus(connected), flags.stopAll),
           ];
         },
       },

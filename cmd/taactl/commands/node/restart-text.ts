@@ -2,7 +2,7 @@
 
 import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
 
-type LeaderView = Pick<GetStatusResponse__Output, 'criticalSites' | 'restartObstacles'>;
+type LeaderView = Pick<GetStatusResponse__Output, 'restartObstacles'>;
 
 const reasons: Readonly<Record<string, string>> = {
   critical: 'the service depends on it',
@@ -11,14 +11,8 @@ const reasons: Readonly<Record<string, string>> = {
   reference: 'its clock gets no time from its reference',
 };
 
-/** A leader of release 0.6 or earlier states only the critical sites. */
-export const obstaclesOf = ({
-  criticalSites,
-  restartObstacles,
-}: LeaderView): { site: string; reason: string }[] =>
-  restartObstacles.length > 0
-    ? restartObstacles.map(({ site, reason }) => ({ site, reason }))
-    : criticalSites.map((site) => ({ site, reason: 'critical' }));
+export const obstaclesOf = ({ restartObstacles }: LeaderView): { site: string; reason: string }[] =>
+  restartObstacles.map(({ site, reason }) => ({ site, reason }));
 
 export function restartText(leader: LeaderView): string {
   const obstacles = obstaclesOf(leader).map(

@@ -61,6 +61,8 @@ export const reenteredText = (findings: RecoveryFindings, { waiting, partial }: 
 export function findingsJson({ recovery, people, devices, lostReports, ...rest }: RecoveryFindings): Json {
   return {
     ...rest,
+    // Keys of the JSON stay, because scripts read them.
+    earlierPrograms: [],
     unassignedStops: rest.unassignedStops.map((stop) => ({ ...stop })),
     lostReports: lostReportsJson(lostReports),
     recovery: { ...recovery, lostFrom: utc(recovery.lostFrom), at: utc(recovery.at) },
@@ -116,7 +118,6 @@ export function summaryText(findings: RecoveryFindings): string {
 
 function warningsOf({
   needsSecondMember,
-  earlierPrograms,
   silentNodes,
   unknownDevices,
   unassignedStops,
@@ -128,10 +129,6 @@ function warningsOf({
     ...(needsSecondMember
       ? ['no certificate is issued until you add a second member (taactl node add)']
       : []),
-    ...about(
-      earlierPrograms,
-      'an earlier program runs there, which serves held devices; upgrade it, or keep the TSAs away from it',
-    ),
     ...about(silentNodes, 'no answer, so stops that were reported only there are not shown'),
     ...about(
       devices.filter(({ lostStop, stop }) => lostStop !== null && stop !== null).map(({ name }) => name),
@@ -167,7 +164,6 @@ function stateOf({ isHeld, stop, waitingRelease }: DeviceFindings): string {
 
 const reports: Readonly<Record<DeviceFindings['report'], string>> = {
   notHeard: 'has not connected yet',
-  cannotReport: 'its SDK cannot report stops: ask the TSA',
   noLostStop: 'reports no lost stop',
   lostStop: 'OBEYS A LOST STOP',
 };

@@ -36,7 +36,7 @@ export interface BulkPeers {
 
 export class BulkRequest {
   readonly #net: BulkPeers;
-  readonly #next: (to: string) => SnapshotMessage | null;
+  readonly #next: () => SnapshotMessage | null;
   readonly #ahead: ReadAhead | null;
   #asked = 0;
   #failures = 0;
@@ -57,7 +57,7 @@ export class BulkRequest {
   readonly #silent = new Set<string>();
 
   /** @param next returns the request to send now, or null if there is none */
-  constructor(net: BulkPeers, next: (to: string) => SnapshotMessage | null, ahead: ReadAhead | null = null) {
+  constructor(net: BulkPeers, next: () => SnapshotMessage | null, ahead: ReadAhead | null = null) {
     this.#net = net;
     this.#next = next;
     this.#ahead = ahead;
@@ -155,7 +155,7 @@ export class BulkRequest {
   #ask(): void {
     const peers = this.answering;
     const to = peers[this.#asked % Math.max(1, peers.length)];
-    const request = to === undefined ? null : this.#next(to);
+    const request = to === undefined ? null : this.#next();
     if (to === undefined || request === null) return;
     const isSent = this.#ahead?.send(to, request) ?? this.#net.send(to, encodeSnapshotMessage(request));
     // An unreachable peer says nothing about the speed of the link.

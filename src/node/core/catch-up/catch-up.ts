@@ -11,7 +11,6 @@ import type { RaftLimits } from '#raft/driver-api.js';
 import type { RaftLogStore } from '#raft/storage.js';
 import { DEFAULT_LIMITS } from '#raft/timing.js';
 import { durNs, NS_PER_S, type DurNs } from '#base/time/types.js';
-import { hasFeature } from '#evidence/features.js';
 import type { CheckpointPolicy } from '#evidence/log/checkpoint-policy.js';
 import { EMPTY_ROOT } from '#evidence/log/merkle.js';
 import type { MembershipStep } from '#evidence/members/membership-chain.js';
@@ -64,10 +63,8 @@ export interface CatchUpDeps {
   /** Bytes a second to pull; `PULL_RATE` by default. */
   readonly rate?: number | undefined;
   readonly peers: () => readonly string[];
-  /** Whether the cluster's version lets a node work while it fetches old records. No older program runs in such a cluster. */
+  /** Whether the cluster's version lets a node work while it fetches old records. */
   readonly hasEarlyVoting: () => boolean;
-  /** The newest version of the state machine that a peer's program supports; 0 if that is not known. */
-  readonly supportedBy: (peer: string) => number;
   /** The checkpoint policy after these membership changes, or that of the genesis if they do not verify. */
   readonly policyAfter: (members: readonly MembershipStep[]) => CheckpointPolicy;
   /** The membership changes up to a checkpoint of this size. */
@@ -161,7 +158,6 @@ export class CatchUp {
         ledger,
         store,
         mayMarkBodies: deps.hasEarlyVoting,
-        servesCompressed: (peer) => hasFeature(deps.supportedBy(peer), 'compressedCatchUp'),
         done: () => {
           this.#fill = null;
           deps.completed();

@@ -20,9 +20,7 @@ import { MAX_TILES, type SnapshotMessage } from './snapshot-messages.js';
 export interface LedgerFillDeps extends BulkPeers {
   readonly ledger: Ledger;
   readonly store: Pick<LedgerStore, 'write' | 'sync' | 'compression'>;
-  /** Whether the peer's program answers `askCompressedBundle`. */
-  readonly servesCompressed: (peer: string) => boolean;
-  /** Whether the stored origin may say that the bodies are here. Older programs cannot read such an origin. */
+  /** Whether the stored origin may say that the bodies are here. The stored format has that mark from version 11 on. */
   readonly mayMarkBodies: () => boolean;
   /** Called when every record is stored, verified and durable. */
   readonly done: () => void;
@@ -81,7 +79,7 @@ export class LedgerFill {
       (request) => this.#following(request),
       (from, answer) => this.#take(from, answer),
     );
-    this.#request = new BulkRequest(deps, (to) => this.#next(to), this.#ahead);
+    this.#request = new BulkRequest(deps, () => this.#next(), this.#ahead);
   }
 
   /** The origin with the present position. What precedes that position is written, but may not be synced yet. */
@@ -155,7 +153,7 @@ export class LedgerFill {
         this.#takeBodies(from, message);
         return;
       case 'none':
-        if (message.to !== this.#next(from)?.kind) return;
+        if (message.to !== this.#next()?.kind) return;
         if (position.kind === 'body') this.#noMore(from, false);
         else this.#request.tryNextPeer();
         return;
@@ -164,7 +162,7 @@ export class LedgerFill {
     }
   }
 
-  #next(to: string): SnapshotMessage | null {
+  #next(): SnapshotMessage | null {
     const position = this.#position;
     if (this.#stopped || this.#busy) return null;
     switch (position.kind) {
@@ -172,7 +170,7 @@ export class LedgerFill {
         return this.#askTiles(position.level, position.index);
       case 'bundle':
         // One bundle at a time: a peer may send fewer than were requested, and then the following requests would leave a gap.
-        return this.#deps.store.compression !== undefined && this.#deps.servesCompressed(to)
+        return this.#deps.store.compression !== undefined
           ? { kind: 'askCompressedBundle', index: position.index }
           : { kind: 'askBundles', index: position.index, count: 1 };
       case 'body':

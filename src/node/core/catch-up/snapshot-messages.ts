@@ -81,7 +81,7 @@ export type SnapshotMessage =
     }
   | { readonly kind: 'askBundles'; readonly index: number; readonly count: number }
   | { readonly kind: 'bundles'; readonly index: number; readonly bundles: readonly Uint8Array[] }
-  /** Requests a bundle as the peer stores it. The answer is `bundles` if that is uncompressed. Programs before version 10 do not answer. */
+  /** Requests a bundle as the peer stores it. The answer is `bundles` if that is uncompressed. */
   | { readonly kind: 'askCompressedBundle'; readonly index: number }
   | { readonly kind: 'compressedBundle'; readonly index: number; readonly bytes: Uint8Array }
   /** Requests bodies of the first `size` records. A peer with fewer records cannot know whether there are more bodies. */

@@ -44,17 +44,6 @@ const notOnRecord = ({ order }: StopOrderMessage): Refusal => ({
   detail: `the record of stop order ${order} was lost; the operator of the TAA must enter the stop again before it can be released`,
 });
 
-/** Earlier SDKs show a reason that they do not know as an internal error or a fault of the network. They show the detail as it is. */
-const earlierReasons: Readonly<Record<string, string>> = {
-  CLIENT_HELD: 'CLIENT_STOPPED',
-  SECOND_MEMBER_NEEDED: 'NO_QUORUM',
-};
-
-const forEarlierSdk = ({ reason, detail }: Refusal): Refusal => ({
-  reason: earlierReasons[reason] ?? reason,
-  detail,
-});
-
 export class RecoveryGate {
   readonly #deps: GateDeps;
 
@@ -62,18 +51,14 @@ export class RecoveryGate {
     this.#deps = deps;
   }
 
-  /**
-   * @param report undefined if the SDK does not report stops
-   * @param done null admits the device; any stop that it reported is then either replaced by the current one, or released
-   */
+  /** @param done null admits the device; any stop that it reported is then either replaced by the current one, or released */
   judge(
     device: string,
-    report: StopReport | undefined,
+    { stop: obeyed }: StopReport,
     stage: SessionStage,
     done: (barred: Barred | null) => void,
   ): void {
     const { stateMachine, reported, caughtUp } = this.#deps;
-    const obeyed = report?.stop ?? null;
     if (obeyed === null) reported.forgetReplaced(device);
     this.#isOnRecord(device, obeyed, (isOnRecord) => {
       const stop = this.#replacement(device, isOnRecord === true);
@@ -90,9 +75,9 @@ export class RecoveryGate {
         done(null);
         return;
       }
-      reported.note(device, { isSupported: report !== undefined, lost }, wasRecovered);
+      reported.note(device, { lost }, wasRecovered);
       const refusal = hold ?? (lost && notOnRecord(lost));
-      done(refusal && { refusal: report === undefined ? forEarlierSdk(refusal) : refusal, stop });
+      done(refusal && { refusal, stop });
     });
   }
 

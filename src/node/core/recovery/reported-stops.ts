@@ -32,10 +32,9 @@ export class ReportedStops {
   }
 
   /** @param wasRecovered the review of a recovery also lists the devices that report no lost stop */
-  note(device: string, { isSupported, lost }: ReportedStop, wasRecovered: boolean): void {
+  note(device: string, { lost }: ReportedStop, wasRecovered: boolean): void {
     if (lost === null && !wasRecovered && !this.#reports.has(device)) return;
     this.#reports.set(device, {
-      isSupported,
       lost: lost && { order: lost.order, reason: lost.reason.slice(0, MAX_REASON) },
     });
     const remedy = wasRecovered
@@ -79,7 +78,7 @@ export class ReportedStops {
 
   #endAlarm(device: string): void {
     if (this.#reports.get(device)?.lost == null) return;
-    this.#reports.set(device, { isSupported: true, lost: null });
+    this.#reports.set(device, { lost: null });
     this.#alarm.update(null, device);
   }
 }

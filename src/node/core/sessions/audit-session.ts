@@ -98,7 +98,7 @@ export class AuditSession {
   readonly #send: (message: SessionResponse) => boolean;
   readonly #end: (reason: Refusal) => void;
   #session: Uint8Array | null = null;
-  #stopReport: StopReport | undefined;
+  #stopReport: StopReport = { stop: null };
   #opened = false;
   #live = false;
   /** Unit: TAI ns. */
@@ -280,6 +280,11 @@ export class AuditSession {
       this.#fail(refusal('MALFORMED_MESSAGE', 'Hello comes once, with a session of 16 bytes'));
       return;
     }
+    // Such a client may drop a stop order whose record was lost, and nobody would learn of that stop.
+    if (stopReport === undefined) {
+      this.#fail(NO_STOP_REPORT);
+      return;
+    }
     this.#session = session;
     this.#stopReport = stopReport;
     this.#follows = hello.follows === true;
@@ -293,7 +298,7 @@ export class AuditSession {
     this.#unlessBarred('hello', () => this.#enter(hello));
   }
 
-  /** Ends the session before Welcome if lost records bar the device: released SDKs drop their stop order when Welcome names none. */
+  /** Ends the session before Welcome if lost records bar the device. */
   #unlessBarred(stage: SessionStage, proceed: () => void): void {
     this.#node.recovery.judge(this.#deviceId, this.#stopReport, stage, (barred) => {
       if (this.#closed) return;
@@ -382,7 +387,7 @@ export class AuditSession {
     this.#liveSince = this.#node.env.clockReading().latest;
     if (this.#isMoving) this.#finishAdmission();
     else this.#scheduleAdmissionCheck(1);
-    const obeyed = this.#stopReport?.stop ?? null;
+    const obeyed = this.#stopReport.stop;
     const policy = stateMachine.policyFor(device);
     this.#write({
       kind: 'welcome',
@@ -564,6 +569,10 @@ const refusal = (reason: string, detail: string): Refusal => ({ reason, detail }
 
 const SUSPENDED = refusal('CREDENTIAL_SUSPENDED', 'the key was suspended');
 const REMOVED = refusal('CLIENT_NOT_REGISTERED', 'the device was deregistered');
+const NO_STOP_REPORT = refusal(
+  'MALFORMED_MESSAGE',
+  'Hello lacks stop_report. Upgrade the SDK; a program without the SDK always sets stop_report, empty if it obeys no stop order',
+);
 
 function busy(pause: DurNs): Refusal {
   const retryAfterMs = Number(pause / NS_PER_MS);

@@ -102,10 +102,7 @@ export function absentFiles(
 ): readonly string[] {
   const { size } = state.snapshot;
   const bundles = Array.from({ length: fullTiles(size, 0) - first }, (_, n) => first + n);
-  const tiles = [
-    ...[0, ...compared].flatMap((leaf) => tilesAbove(leaf, size)),
-    ...bundles.flatMap(tilesWith),
-  ];
+  const tiles = [...compared.flatMap((leaf) => tilesAbove(leaf, size)), ...bundles.flatMap(tilesWith)];
   const files = new Set([
     ...(['bodies', 'documents'] as const).flatMap((kind) =>
       backup.head[kind].map((name) => saltedPath(kind, name)),

@@ -34,7 +34,7 @@ import { formatUpTo, type BackupOutput } from './index.js';
 import { readConfig, type NodeConfig } from '../config/index.js';
 import { readGenesis } from '../config/genesis-file.js';
 import { compareExternalCheckpoints, readExternalCheckpoints } from './restore-checkpoints.js';
-import { absentFiles, firstHeadBundle, originOfHead, tilesAbove, type SecondCopy } from './restore-head.js';
+import { absentFiles, firstHeadBundle, originOfHead, type SecondCopy } from './restore-head.js';
 import { RestorePieces, type FurtherCopy } from './restore-pieces.js';
 import { preparedBundles, restoreThreadsFor } from './restore-threads.js';
 import { keysForRecovery } from './keys.js';
@@ -257,14 +257,7 @@ async function copyBackup(
   await write(kept === null ? { snapshot } : { snapshot, kept });
   const first = firstBundle ?? 0;
   const end = fullTiles(snapshot.size, 0);
-  if (first > 0) {
-    await write({ origin: originOfHead(state, first) });
-    // Up to release 0.8.0, an empty member takes a snapshot only with a proof that the tree begins with the record of the genesis.
-    for (const tile of tilesAbove(0, snapshot.size)) {
-      const hashes = await pieces.tile(tile.level, tile.index);
-      if (hashes !== null) await write({ tiles: [{ ...tile, hashes }] });
-    }
-  }
+  if (first > 0) await write({ origin: originOfHead(state, first) });
   for await (const [index, prepared] of preparedBundles(
     backup.path,
     end,

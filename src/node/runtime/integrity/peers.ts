@@ -9,7 +9,6 @@ import {
 import type { NodeCore } from '../../core/node.js';
 import { readCheckpoints } from '../../store/damage/diagnosis.js';
 import type { OpenLedger } from '../../store/ledger/store.js';
-import { firstVersionWith } from '#evidence/features.js';
 
 const TIMEOUT_MS = 10_000;
 
@@ -33,14 +32,11 @@ export class RepairPeers {
     core.onRepairMessage((from, message) => this.#receive(from, message));
   }
 
-  /** The peers whose programs know this request. */
-  knowing({ kind }: Pick<SnapshotMessage, 'kind'>): readonly string[] {
-    const { members, stateMachine } = this.#core;
-    const needed = kind === 'askTiles' || kind === 'askBundles' ? 0 : firstVersionWith.ledgerRepair;
-    return members
+  /** The peers in the order in which they are asked. */
+  inOrder(): readonly string[] {
+    return this.#core.members
       .peers()
-      .filter((peer) => (stateMachine.programOf(peer)?.supports ?? 0) >= needed)
-      .sort((a, b) => Number(a === this.#silent) - Number(b === this.#silent));
+      .toSorted((a, b) => Number(a === this.#silent) - Number(b === this.#silent));
   }
 
   /** Resolves with null if the peer does not answer. Nothing in an answer is verified. */

@@ -45,13 +45,13 @@ export const newRequestId = (): number => randomInt(2 ** 32);
 export class PieceRepair {
   readonly #core: NodeCore;
   readonly #store: OpenLedger;
-  readonly #peers: Pick<RepairPeers, 'ask' | 'knowing'>;
+  readonly #peers: Pick<RepairPeers, 'ask' | 'inOrder'>;
   readonly #isSalvaged: () => boolean;
 
   constructor(
     core: NodeCore,
     store: OpenLedger,
-    peers: Pick<RepairPeers, 'ask' | 'knowing'>,
+    peers: Pick<RepairPeers, 'ask' | 'inOrder'>,
     isSalvaged: () => boolean,
   ) {
     this.#core = core;
@@ -155,7 +155,7 @@ export class PieceRepair {
   async #fetch(piece: LedgerPiece): Promise<LedgerWrites | 'pending' | 'absent'> {
     const request = requestFor(piece);
     let haveAllAnswered = true;
-    for (const peer of this.#peers.knowing(request)) {
+    for (const peer of this.#peers.inOrder()) {
       const answer = await this.#peers.ask(peer, request);
       haveAllAnswered &&= answer !== null;
       const writes = await this.#prove(piece, partsOf(answer));

@@ -3,9 +3,6 @@
  * heartbeats and pings, so every node sends each peer a small report on the control lane and a large probe on the append lane. A report
  * says what its sender receives, so that every node knows the links of the whole cluster.
  *
- * `taactl` up to release 0.11.0 reads each sentence that begins with "the link from A to B" as far as its first colon or semicolon, so
- * that wording must stay.
- *
  * Delays are counted in checks and not in seconds: a pause of this process must not look like a fault of the network.
  */
 
@@ -41,7 +38,7 @@ const UNSTEADY_CHECKS = 30;
 
 interface Peer {
   isConnected: boolean;
-  /** Null if none has arrived lately; programs before 0.4.0 send neither reports nor probes. */
+  /** Null if none has arrived lately. */
   report: LinkReport | null;
   checksSinceReport: number;
   /** Checks before which a report arrived, since the last large message. */

@@ -95,7 +95,6 @@ export class PeerMonitor {
 /** With any other reason, the peer itself has answered. */
 const SILENCES: readonly string[] = ['UNREACHABLE', 'DEADLINE_EXCEEDED', 'SHUTTING_DOWN', 'CANCELLED'];
 
-/** `taactl` up to release 0.11.0 reads the peer and the reason from this sentence, so its wording must stay. */
 const warning = (peer: string, why: RpcError): NodeWarning => ({
   message: `nothing is heard from ${peer}: ${why.message}`,
   peer,

@@ -11,7 +11,7 @@ export async function clusterExportSource(connection: Connection): Promise<Expor
   return {
     genesisFile: new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
     // It covers everything that was committed before this command, such as an erasure.
-    newest: await log.currentCheckpoint(),
+    newest: await log.checkpoint(),
     isPossiblyOld: connection.possiblyOld !== null,
     page: (start, count) => retrying(THROUGH_RESTART, () => log.page(start, count)),
     inclusionProof: (leaf, size) => retrying(THROUGH_RESTART, () => log.inclusionProof(leaf, size)),

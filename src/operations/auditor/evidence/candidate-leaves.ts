@@ -13,7 +13,7 @@ export type WalkedLog = Pick<LogReader, 'leaves'> & Partial<Pick<LogReader, 'fin
 const PAGE = 256;
 
 /**
- * Yields every record among the leaves `start` … `end − 1` that matches the filter. A scan and older nodes yield other records too, so the
+ * Yields every record among the leaves `start` … `end − 1` that matches the filter. A scan yields other records too, so the
  * caller must look at each. Pages start small, because most callers want only the next match.
  */
 export async function* candidateLeaves(

@@ -149,19 +149,13 @@ export class DeviceSearch {
   /** No record of the device precedes this leaf. Registrations are rare, so the index finds one quickly. */
   async #findRegistration(): Promise<number> {
     const filter = { type: 'registration', device: this.device };
-    try {
-      const found = await this.#log.find?.({
-        filter,
-        start: 0,
-        end: await this.#log.size(),
-        limit: 1,
-        newest: false,
-      });
-      return found?.[0]?.index ?? 0;
-    } catch (error) {
-      // Older nodes refuse this search to subscribers.
-      if (error instanceof RpcError && !error.retryable) return 0;
-      throw error;
-    }
+    const found = await this.#log.find?.({
+      filter,
+      start: 0,
+      end: await this.#log.size(),
+      limit: 1,
+      newest: false,
+    });
+    return found?.[0]?.index ?? 0;
   }
 }

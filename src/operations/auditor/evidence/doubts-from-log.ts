@@ -130,7 +130,7 @@ async function indexedRecords(
     for (const type of types)
       pages.push(await log.find({ filter: { type }, start: 0, end, limit: end, newest: false }));
   } catch (error) {
-    if (error instanceof RpcError && ['CATCHING_UP', 'METHOD_UNKNOWN'].includes(error.reason)) return null;
+    if (error instanceof RpcError && error.reason === 'CATCHING_UP') return null;
     throw error;
   }
   return pages.flat().sort((a, b) => a.index - b.index);

@@ -116,7 +116,6 @@ const THROUGH_FIRST_SEARCH: RetryRule = {
   isPassing: ({ reason, missingHistory }) => reason === 'CATCHING_UP' && missingHistory == null,
 };
 
-/** Empty if the node is of release 0.12.0 or earlier. */
 async function ownUnitLists({ connection }: ClusterAccess): Promise<readonly UnitsOfDevice[]> {
   const { value } = await retrying(THROUGH_FIRST_SEARCH, () =>
     connection.call('ListClients', { device: '', withUnitLists: true }),

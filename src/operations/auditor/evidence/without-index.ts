@@ -17,7 +17,7 @@ import { pastRecords } from './history-queries.js';
 export const MAX_SCANNED_LEAVES = 1_024 * SCAN_LEAVES;
 
 /**
- * @returns the answer of the index, or the nodes' refusal; null for a copy of a log, and for nodes that are too old to have an index
+ * @returns the answer of the index, or the nodes' refusal; null for a copy of a log
  * @throws RpcError also if no node has the old records, so that no index will come
  */
 export async function askIndex<T>(ask: () => Promise<T> | undefined): Promise<T | RpcError | null> {
@@ -25,7 +25,6 @@ export async function askIndex<T>(ask: () => Promise<T> | undefined): Promise<T 
     return (await ask()) ?? null;
   } catch (error) {
     if (!(error instanceof RpcError)) throw error;
-    if (error.reason === 'METHOD_UNKNOWN') return null;
     if (error.reason === 'CATCHING_UP' && isWorthRepeating(error)) return error;
     throw error;
   }

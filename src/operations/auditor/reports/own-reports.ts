@@ -104,7 +104,7 @@ const periodIn = ({ fromTaiNs, toTaiNs }: Readonly<{ fromTaiNs: string; toTaiNs:
   to: toTaiNs === '0' ? null : taiNs(BigInt(toTaiNs)),
 });
 
-/** Undefined for a later part of the file, and for a node of an earlier release. */
+/** Undefined for a later part of the file. */
 function backgroundIn({
   rules,
   retirements,

@@ -29,14 +29,13 @@ function failuresOf(members: readonly { readonly node: string }[], answers: read
   return [...names].flatMap((node) => {
     const answer = answers.find((each) => each.node === node);
     if (answer === undefined) return [{ node, problem: 'its address is not known; add it to --endpoints' }];
-    return 'error' in answer ? problemOf(answer.error).map((problem) => ({ node, problem })) : [];
+    return 'error' in answer ? [{ node, problem: problemOf(answer.error) }] : [];
   });
 }
 
-function problemOf(error: RpcError): readonly string[] {
+function problemOf(error: RpcError): string {
   if (isDenied(error)) throw error;
-  // A program that does not know the call has no NTP listener either.
-  return error.reason === 'METHOD_UNKNOWN' ? [] : [error.message];
+  return error.message;
 }
 
 function requireUsable(servers: readonly NtpSource[], failures: number): void {

@@ -25,7 +25,6 @@ const isInOutage = ({ carriedBy }: GetClockResponse__Output): boolean =>
 const isRunningOut = (clock: GetClockResponse__Output): boolean =>
   isInOutage(clock) && BigInt(clock.holdoverLeftNs) <= BigInt(clock.referenceAgeNs);
 
-/** A node of an earlier release states no age, and so gets no delay. */
 const isInBriefHoldover = (clock: GetClockResponse__Output): boolean =>
   clock.holdoverAgeNs !== '0' &&
   BigInt(clock.holdoverAgeNs) < HOLDOVER_DELAY &&

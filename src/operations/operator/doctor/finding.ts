@@ -32,6 +32,10 @@ export const isOneOf = ({ declared }: DoctorFinding, ...kinds: readonly FindingN
 export const byArea = (findings: readonly DoctorFinding[]): readonly DoctorFinding[] =>
   areas.flatMap((area) => findings.filter((finding) => finding.area === area));
 
+/** One cause, such as a node that does not answer, may leave many areas unchecked. */
+export const inAreas = (finding: DoctorFinding, where: readonly Area[]): readonly DoctorFinding[] =>
+  where.map((area) => ({ ...finding, area }));
+
 export type State = Exclude<Severity, 'note'> | 'ok';
 
 export const stateOf = (findings: readonly DoctorFinding[]): State =>

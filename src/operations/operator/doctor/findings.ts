@@ -5,14 +5,12 @@
 
 import type { Bilingual } from '#base/language.js';
 import { catalogue, declarationOf } from '#reporting/diagnosis/catalogue.js';
-import { areas, type Area, type Declaration, type Severity } from '#reporting/diagnosis/declaration.js';
+import { areas, type Declaration, type Severity } from '#reporting/diagnosis/declaration.js';
 import type { Detail } from '#reporting/diagnosis/finding-group.js';
 import { warningLine, type ExpiryWarning } from '#state-machine/expiry/texts.js';
 import { DAY_MS } from '#base/time/types.js';
-import { hasFeature } from '#evidence/features.js';
 import {
   detailsOfImpairment,
-  faultOfLink,
   notesIn,
   warningsIn,
   type LinkFault,
@@ -31,6 +29,7 @@ import { clockFindings, standardsNotes } from './clocks.js';
 import {
   byArea,
   found,
+  inAreas,
   NO_DETAIL,
   nodeWords,
   reported,
@@ -38,6 +37,7 @@ import {
   type DoctorFinding,
 } from './finding.js';
 import { tsaFindings, withoutEndedLoss } from './tsas.js';
+import { mixedVersions, tooOldFindings } from './versions.js';
 
 export interface Observations {
   readonly statuses: readonly StatusAnswer[];
@@ -67,8 +67,9 @@ export function diagnose({ statuses, clocks, expiry }: Observations): readonly D
     ...statuses.flatMap((answer) => {
       if ('value' in answer) return nodeFindings(answer.value, clocks);
       const { node, error } = answer;
+      const declared = error.reason === 'NODE_TOO_OLD' ? catalogue.NODE_TOO_OLD : catalogue.UNREACHABLE;
       return [
-        { ...reported(catalogue.UNREACHABLE, node, nodeWords(error.message)), code: error.reason },
+        { ...reported(declared, node, nodeWords(error.message)), code: error.reason },
         ...inAreas(silence(node), areas),
       ];
     }),
@@ -83,10 +84,6 @@ export function diagnose({ statuses, clocks, expiry }: Observations): readonly D
   ];
   return byArea(withoutEndedLoss(findings, best));
 }
-
-/** One cause, such as a node that does not answer, may leave many areas unchecked. */
-const inAreas = (finding: DoctorFinding, where: readonly Area[]): readonly DoctorFinding[] =>
-  where.map((area) => ({ ...finding, area }));
 
 const silence = (node: string): DoctorFinding =>
   reported(catalogue.noAnswer, node, restatingTitle('the node does not answer'));
@@ -164,7 +161,7 @@ function nodeFindings(status: Status, clocks: Observations['clocks']): readonly 
   const { node, links } = status;
   // `linkFindings` reports each link that is down, so the node's warning about the same fault would be a repetition.
   const repeatsLink = ({ peer, kind }: ReportedFinding): boolean =>
-    links.some((link) => link.peer === peer && faultOfLink(link) === kind);
+    links.some((link) => link.peer === peer && link.fault === kind);
   const clock = clocks.find((answer) => answer.node === node);
   const problems = [
     ...impairmentFindings(status),
@@ -176,40 +173,14 @@ function nodeFindings(status: Status, clocks: Observations['clocks']): readonly 
     ...problems,
     ...alarmFindings(status, problems),
     ...notesIn(status).map((note) => fromNode(node, note, 'note')),
-    // A program before release 0.4.0 reports neither its links, alarms, backups and disk, nor what its warnings are about.
-    ...(status.backups.length === 0
-      ? inAreas(
-          found('tooOld', node, restatingTitle('its program is too old to report this')),
-          areas.filter((area) => area !== 'versions'),
-        )
-      : [...omittedChecks(status), ...linkFindings(status)]),
+    ...tooOldFindings(status),
+    ...(status.diskSizeBytes === '0'
+      ? [found('spaceUnknown', node, restatingTitle('its volume does not report the free space'))]
+      : []),
+    ...linkFindings(status),
     ...(clock !== undefined && 'value' in clock
       ? clockFindings(status, clock.value)
       : inAreas(silence(node), ['clocks'])),
-  ];
-}
-
-function omittedChecks({ node, diskSizeBytes, supportsVersion }: Status): readonly DoctorFinding[] {
-  const lacking = (
-    feature: Parameters<typeof hasFeature>[1],
-    area: Area,
-    what: Bilingual,
-  ): readonly DoctorFinding[] =>
-    hasFeature(supportsVersion, feature)
-      ? []
-      : inAreas(
-          found('tooOld', node, {
-            en: `its program does not check that ${what.en}`,
-            ja: `${what.ja}を確認できません`,
-          }),
-          [area],
-        );
-  return [
-    ...(diskSizeBytes === '0'
-      ? [found('spaceUnknown', node, restatingTitle('its volume does not report the free space'))]
-      : []),
-    ...lacking('progressChecks', 'disks', { en: 'its writes finish', ja: '書き込みの完了' }),
-    ...lacking('nodeFindings', 'backups', { en: 'the keys were copied', ja: '鍵のコピーの有無' }),
   ];
 }
 
@@ -253,7 +224,7 @@ function linkFindings(status: Status): readonly DoctorFinding[] {
     const link = links.find((each) => each.peer === peer);
     if (peer === node || state === 'up') return [];
     const untried = linkChecks.flatMap(([check, name]) => (link?.[check] === 'LINK_CHECK_OK' ? [] : [name]));
-    const kind = link === undefined ? '' : faultOfLink(link);
+    const kind = link?.fault ?? '';
     const finding =
       state === 'down'
         ? reported(catalogue.link, node, describeBrokenLink(peer, link?.problem ?? '', kind))
@@ -307,17 +278,6 @@ function missingBackup(views: readonly Status[], members: number): readonly Doct
       )
     : found('noBackup', null, restatingTitle('no node has made a backup'));
   return [{ ...finding, detail: NO_DETAIL }];
-}
-
-function mixedVersions(views: readonly Status[]): readonly DoctorFinding[] {
-  if (new Set(views.map(({ version }) => version)).size <= 1) return [];
-  const programs = views.map(({ node, version }) => `${node} ${version}`).join(', ');
-  return [
-    found('mixedVersions', null, {
-      en: `the nodes run different programs (${programs})`,
-      ja: `現在のバージョンは ${programs} です`,
-    }),
-  ];
 }
 
 /** The list of expiries words each of its warnings in both languages. */

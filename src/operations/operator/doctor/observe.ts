@@ -14,7 +14,7 @@ export async function observe(connection: Connection): Promise<Situation> {
     connection.callAll('GetClock', {}),
     connection.callAll('ListExpiries', { dueOnly: true }),
   ]);
-  // An older node has no such list, and one that is cut off has an outdated one.
+  // A node that is cut off has an outdated list.
   const lists = answers.filter((answer) => 'value' in answer);
   const list = lists.find(({ node }) => node === bestView(statuses)?.node) ?? lists[0];
   const expiry =

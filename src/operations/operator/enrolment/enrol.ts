@@ -246,7 +246,5 @@ export async function fetchClientEndpoints(connection: Connection): Promise<Enro
     return address === null ? [] : [{ node, address, hint: true }];
   });
   if (endpoints.length > 0) return endpoints;
-  throw usageError(
-    'no node announces an address for TSAs, as nodes of earlier releases do not; give --client-endpoints NAME=HOST:PORT,…',
-  );
+  throw usageError('no node announces an address for TSAs; give --client-endpoints NAME=HOST:PORT,…');
 }

@@ -4,38 +4,32 @@ import type { Order } from '#state-machine/orders/index.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { prepareOrder, type Details } from '../submit-order.js';
 import type { CheckOrderResponse__Output } from '#platform/wire/gen/taa/v1/CheckOrderResponse.js';
-import { commandRefused, RpcError } from '#platform/wire/rpc-error.js';
+import { commandRefused, type RpcError } from '#platform/wire/rpc-error.js';
 import { withAdvice } from './refusal-advice.js';
 
 export type OrderCheck = CheckOrderResponse__Output;
 
-/** Null if the node runs a program that cannot check orders. */
 export async function checkStatement(
   connection: Connection,
   statement: Uint8Array,
   body: Uint8Array = new Uint8Array(0),
-): Promise<OrderCheck | null> {
-  try {
-    return (await connection.call('CheckOrder', { statement, body })).value;
-  } catch (error) {
-    if (RpcError.from(error).reason === 'METHOD_UNKNOWN') return null;
-    throw error;
-  }
+): Promise<OrderCheck> {
+  return (await connection.call('CheckOrder', { statement, body })).value;
 }
 
 export const checkOrder = async (
   connection: Connection,
   order: Order,
   details: Details | null,
-): Promise<OrderCheck | null> =>
+): Promise<OrderCheck> =>
   checkStatement(connection, (await prepareOrder(connection, order)).statement, details?.bytes);
 
-/** Null if the order would be accepted, or was not checked. */
-export const refusalOf = (check: OrderCheck | null): RpcError | null =>
-  check === null || check.refusal === '' ? null : commandRefused(check.refusal, check.detail);
+/** Null if the order would be accepted. */
+export const refusalOf = (check: OrderCheck): RpcError | null =>
+  check.refusal === '' ? null : commandRefused(check.refusal, check.detail);
 
 /** @throws RpcError COMMAND_REFUSED, the same as if the order had been submitted */
-export function requireAccepted(check: OrderCheck | null): void {
+export function requireAccepted(check: OrderCheck): void {
   const refusal = refusalOf(check);
   if (refusal !== null) throw refusal;
 }

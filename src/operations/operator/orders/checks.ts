@@ -9,11 +9,9 @@ import { requireHarmless, requireHarmlessFor } from './policy-gaps.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { checkMembershipOrder } from './membership-checks.js';
 import { fetchLeapStatus } from '../../cluster-client/clocks.js';
-import { checkLeapEntry, checkLeapListApproval } from './leap-checks.js';
-import { parseLeapTable } from '#base/time/leap-table.js';
+import { checkLeapEntry } from './leap-checks.js';
 
 /**
- * @param file the order's attached file; null if there is none, or no node has it
  * @param isForced true if the approver accepts that certificates stop
  * @returns the consequences that do not forbid the order
  * @throws CliError
@@ -22,7 +20,6 @@ export async function consequencesOf(
   connected: ClusterAccess,
   warn: (text: string) => void,
   order: Order,
-  file: Uint8Array | null,
   isForced: boolean,
 ): Promise<Fields> {
   switch (order.command) {
@@ -45,11 +42,6 @@ export async function consequencesOf(
       return [];
     case 'enterLeap':
       return checkLeapEntry(order, await fetchLeapStatus(connected));
-    case 'approveLeapTable': {
-      if (file === null) return [];
-      const { hash } = parseLeapTable(Buffer.from(file).toString('latin1'), order.source);
-      return checkLeapListApproval(hash, await fetchLeapStatus(connected), isForced);
-    }
     default:
       return [];
   }

@@ -9,33 +9,6 @@ import type { NodeLeap } from '../../cluster-client/clocks.js';
 export const day = (posix: string | undefined): string =>
   posix === undefined || posix === '0' ? '-' : posixLabel(Number(posix)).slice(0, 10);
 
-/**
- * Lists the nodes that an approval would stop: those with an older program, which does not take the list from the log.
- * @param mayStopAll true if the operator accepts that all nodes stop
- * @throws CliError usage if no node has the list, because an older list cannot be approved again
- */
-export function checkLeapListApproval(
-  approved: string,
-  nodes: readonly NodeLeap[],
-  mayStopAll = false,
-): readonly (readonly [string, string])[] {
-  const others = nodes
-    .filter(({ tableHash, followsLog }) => !followsLog && tableHash !== approved)
-    .map(({ node }) => node);
-  if (others.length === 0) return [];
-  if (others.length === nodes.length && !mayStopAll) {
-    throw usageError(
-      `--file: no node has this list (clock.leapSeconds), so that all would stop issuing: ${others.join(', ')}; install it first, then approve it`,
-    );
-  }
-  return [
-    [
-      'NOT ISSUING',
-      `${others.join(', ')}, from now on until this list is installed there (clock.leapSeconds)`,
-    ],
-  ];
-}
-
 export const changes = { insert: 1, remove: -1, none: 0 } as const;
 /** The name of each change, by its number in an order. */
 const leapChanges = { 1: 'insert', [-1]: 'remove', 0: 'none' } as const;

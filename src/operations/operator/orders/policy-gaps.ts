@@ -26,7 +26,7 @@ export async function requireHarmless(
     requireNoGaps('TSAs', { ...present, ...audit }, present.interval);
     for (const { device, policy, ownPolicy } of clients) {
       const own = auditPolicyFromProto(device, policy);
-      const kept = differences(own, present, ownPolicy);
+      const kept = exceptionsIn(own, ownPolicy);
       requireNoGaps(device, { ...present, ...audit, ...kept }, own.interval);
     }
   }
@@ -42,18 +42,10 @@ export async function requireHarmless(
 
 /**
  * The exceptions that a device keeps after a change of the cluster policy.
- * @param named the keys of its exceptions, including those that now equal the cluster policy; an older node does not report them
+ * @param named the keys of its exceptions
  */
-const differences = (
-  own: AuditPolicy,
-  cluster: AuditPolicy,
-  named: readonly string[],
-): Partial<AuditPolicy> =>
-  Object.fromEntries(
-    Object.entries(own).filter(
-      ([key, value]) => named.includes(key) || value !== cluster[key as keyof AuditPolicy],
-    ),
-  );
+const exceptionsIn = (own: AuditPolicy, named: readonly string[]): Partial<AuditPolicy> =>
+  Object.fromEntries(Object.entries(own).filter(([key]) => named.includes(key)));
 
 /**
  * @param device null for a device that is about to be registered
@@ -97,7 +89,7 @@ async function fetchAuditPolicy({ connection }: ClusterAccess): Promise<AuditPol
  * Each audit must come before the previous one expires. A lease of zero permits nothing, on purpose.
  *
  * @param who the TSAs concerned, for the message
- * @param followed the interval that a connected TSA uses; released SDKs learn a new one only with their next session
+ * @param followed the interval that a connected TSA uses; a client without `Hello.follows` learns a new one only with its next session
  * @throws CliError usage
  */
 export function requireNoGaps(
@@ -124,7 +116,7 @@ export function requireNoGaps(
   }
   if (followed >= lease) {
     throw usageError(
-      `${who} will ask for an audit every ${formatSpan(followed)} until the next session begins if the SDK or the node is of an earlier release, and could not issue in between with a lease of ${formatSpan(lease)} (LEASE_EXPIRED); change the interval first, and the lease after new sessions`,
+      `${who} will ask for an audit every ${formatSpan(followed)} until the next session begins if its program does not follow changes of the policy, and could not issue in between with a lease of ${formatSpan(lease)} (LEASE_EXPIRED); change the interval first, and the lease after new sessions`,
     );
   }
 }

@@ -36,7 +36,7 @@ function valueText({ type }: PolicyKey, value: unknown): string {
   }
 }
 
-/** The values in force, in the shape of a policy. A node of an earlier release sends 0 for a key that it does not know. */
+/** The values in force, in the shape of a policy. */
 function valuesOf(message: PolicyMessage): Readonly<Record<keyof PolicyChange, unknown>> {
   const plain = plainKeys.map(([name, key]) => {
     const value = message[protoNameOf(name)];

@@ -6,7 +6,6 @@ import { CliError } from '../../cluster-client/errors.js';
 import { statementOf, type Order } from '#state-machine/orders/index.js';
 import { taiNs } from '#base/time/types.js';
 import type { WaitingOrder__Output } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Details } from '../submit-order.js';
 import { fetchAttachment, fetchProposal } from './proposal.js';
 
@@ -44,11 +43,8 @@ export async function* waitingOrdersOf(
   connection: Connection,
   commands: readonly string[],
 ): AsyncGenerator<{ readonly waiting: WaitingOrder__Output; readonly order: Order }> {
-  const listed = await connection.call('ListWaitingOrders', {}).catch((error: unknown) => {
-    // The first release has no approvals.
-    if (RpcError.from(error).reason !== 'METHOD_UNKNOWN') throw error;
-  });
-  for (const waiting of listed?.value.orders ?? []) {
+  const listed = await connection.call('ListWaitingOrders', {});
+  for (const waiting of listed.value.orders) {
     if (!commands.includes(waiting.command)) continue;
     const proposal = await fetchProposal(connection, Number(waiting.leafIndex)).catch(skipUnverified);
     if (proposal !== undefined) yield { waiting, order: proposal.order };

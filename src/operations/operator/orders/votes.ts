@@ -22,7 +22,7 @@ interface InspectedOrder {
   readonly changes: readonly OrderChange[];
   readonly file: Uint8Array | null;
   readonly attached: Fields;
-  /** Why the cluster would refuse it if it were approved now; null if it would not, or if the node cannot tell. */
+  /** Why the cluster would refuse it if it were approved now; null if it would not. */
   readonly refusal: string | null;
   /** The same refusal, as the error that the approval would meet. */
   readonly refusalError: RpcError | null;
@@ -99,7 +99,7 @@ export async function prepareApproval(
   },
 ): Promise<Vote> {
   const found = await inspectOrder(connected, wanted.order);
-  const { proposal, file } = found;
+  const { proposal } = found;
   requireDigest(proposal, wanted.sha256);
   if (found.refusalError !== null && connected.connection.isReadOnly) throw found.refusalError;
   await requireHistoryKept(
@@ -107,7 +107,7 @@ export async function prepareApproval(
     proposal.order,
     wanted.abandonHistory === true ? warn : null,
   );
-  const consequences = await consequencesOf(connected, warn, proposal.order, file, wanted.force);
+  const consequences = await consequencesOf(connected, warn, proposal.order, wanted.force);
   return {
     order: { command: 'approveOrder', waiting: digestOf(proposal) },
     notes: [...inspectedOrderFields(found), ...consequences],

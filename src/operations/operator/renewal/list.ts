@@ -3,7 +3,6 @@
 import { expiryKinds, type Expiry } from '#state-machine/expiry/expiry.js';
 import { warningsOf, type ExpiryWarning } from '#state-machine/expiry/texts.js';
 import type { Expiry__Output } from '#platform/wire/gen/taa/v1/Expiry.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Connection } from '../../cluster-client/connection.js';
 
 export const expiriesFromProto = (entries: readonly Expiry__Output[]): readonly Expiry[] =>
@@ -22,14 +21,8 @@ export const expiriesFromProto = (entries: readonly Expiry__Output[]): readonly 
     };
   });
 
-/** Empty if the node is of a release that has no such list. */
 export async function fetchExpiries(connection: Connection, dueOnly = false): Promise<readonly Expiry[]> {
-  try {
-    return expiriesFromProto((await connection.call('ListExpiries', { dueOnly })).value.expiries);
-  } catch (error) {
-    if (error instanceof RpcError && error.reason === 'METHOD_UNKNOWN') return [];
-    throw error;
-  }
+  return expiriesFromProto((await connection.call('ListExpiries', { dueOnly })).value.expiries);
 }
 
 export const fetchExpiryWarnings = async (connection: Connection): Promise<readonly ExpiryWarning[]> =>

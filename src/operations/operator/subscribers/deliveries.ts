@@ -73,7 +73,5 @@ export function mailTestRows(
 function whyNotTested(error: RpcError | undefined): string {
   if (error === undefined) return 'its address is not known; add it to --endpoints';
   if (isDenied(error)) throw error;
-  return error.reason === 'METHOD_UNKNOWN'
-    ? 'its program is too old for this test; upgrade it'
-    : error.message;
+  return error.message;
 }

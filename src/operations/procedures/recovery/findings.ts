@@ -8,7 +8,6 @@ import type { Connection } from '../../cluster-client/connection.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
 import { EVERYBODY } from '#state-machine/register/entry.js';
 import { taiNs, type TaiNs, NS_PER_S } from '#base/time/types.js';
-import { hasFeature } from '#evidence/features.js';
 import type { People } from '#evidence/members/people.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { GetStatusResponse__Output } from '#platform/wire/gen/taa/v1/GetStatusResponse.js';
@@ -40,7 +39,7 @@ export interface DeviceFindings {
   /** Before version 7: whether the stop order that precedes the release of the hold has been given. */
   readonly hasHoldStop: boolean;
   /** What the device's SDK has reported since the recovery. */
-  readonly report: 'notHeard' | 'cannotReport' | 'noLostStop' | 'lostStop';
+  readonly report: 'notHeard' | 'noLostStop' | 'lostStop';
   readonly lostStop: { readonly order: string; readonly reason: string } | null;
   /** An unsigned hint from its store. It stays when the device is stopped again. */
   readonly storedStop: StoredStop | null;
@@ -53,8 +52,6 @@ export interface RecoveryFindings {
   readonly recovery: RecordedRecovery;
   readonly version: number;
   readonly needsSecondMember: boolean;
-  /** Members whose programs do not enforce a hold. */
-  readonly earlierPrograms: readonly string[];
   /** Nodes that did not answer, so that the devices' reports to them are missing. */
   readonly silentNodes: readonly string[];
   /** The incident for all subscribers; null if none was opened since the recovery. */
@@ -135,9 +132,6 @@ export async function collectFindings(
     recovery,
     version: status.stateMachineVersion,
     needsSecondMember: status.impairments.includes('SECOND_MEMBER_NEEDED'),
-    earlierPrograms: status.nodes
-      .filter(({ supportsVersion: known }) => known > 0 && !hasFeature(known, 'recoveryHolds'))
-      .map(({ node }) => node),
     silentNodes,
     incident: incident?.number ?? null,
     people,
@@ -156,7 +150,7 @@ export async function collectFindings(
 }
 
 /**
- * Holds come from an up-to-date node that supports them. Stop reports come from all nodes, because a device reports to whichever it
+ * Holds come from an up-to-date node. Stop reports come from all nodes, because a device reports to whichever it
  * reaches.
  */
 async function queryNodes(connection: Connection) {
@@ -177,7 +171,7 @@ async function queryNodes(connection: Connection) {
     throw new CliError(
       exitCodes.notReachable,
       'HOLDS_UNKNOWN',
-      'no node that answers knows which devices are held: each is catching up or runs an earlier program; upgrade the program, or wait',
+      'no node that answers knows which devices are held: each is catching up; wait, and try again',
     );
   connection.preferNode(best.status.node);
   const answered = new Set(answers.map(({ status }) => status.node));
@@ -185,15 +179,12 @@ async function queryNodes(connection: Connection) {
   return {
     ...best,
     silentNodes,
-    reports: answers.flatMap(({ clients }) => clients.filter(({ reportedStop }) => reportedStop !== null)),
+    reports: answers.flatMap(({ clients }) => clients.filter(({ reportedStop }) => reportedStop?.supported)),
   };
 }
 
 const knowsHolds = ({ node, nodes, impairments }: GetStatusResponse__Output): boolean =>
-  !impairments.includes('CATCHING_UP') &&
-  nodes.some(
-    (member) => member.node === node && member.inForce && hasFeature(member.supportsVersion, 'recoveryHolds'),
-  );
+  !impairments.includes('CATCHING_UP') && nodes.some((member) => member.node === node && member.inForce);
 
 function deviceIn(
   client: Client__Output,
@@ -201,8 +192,6 @@ function deviceIn(
 ): Omit<DeviceFindings, 'storedStop' | 'lostAudits' | 'waitingRelease'> {
   const hasHoldStop = client.stopped && client.stopReason === HOLD_REASON;
   const lost = reports.find(({ reportedStop }) => reportedStop?.lost === true)?.reportedStop ?? null;
-  const canReport = reports.some(({ reportedStop }) => reportedStop?.supported === true);
-  const heard = canReport ? 'noLostStop' : 'cannotReport';
   return {
     device: client.device,
     name: nameOf(client),
@@ -212,7 +201,7 @@ function deviceIn(
     isHeld: client.held,
     stop: client.stopped && !hasHoldStop ? client.stopReason : null,
     hasHoldStop,
-    report: lost !== null ? 'lostStop' : reports.length === 0 ? 'notHeard' : heard,
+    report: lost !== null ? 'lostStop' : reports.length === 0 ? 'notHeard' : 'noLostStop',
     lostStop: lost && { order: lost.order, reason: lost.reason },
   };
 }

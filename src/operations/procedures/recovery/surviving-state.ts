@@ -1,6 +1,6 @@
 /**
  * What the recovered cluster has, to be compared with the files that people have kept. It comes from the replicated state, because a
- * restored node has no index for hours, and may have no old records. Only for a node of release 0.7 or earlier is the log searched.
+ * restored node has no index for hours, and may have no old records. The log is searched only if no node gives that state.
  */
 
 import { pastRecords } from '../../auditor/evidence/history-queries.js';
@@ -39,7 +39,7 @@ export interface SurvivingState {
   readonly recovery: RecordedRecovery;
   /** One for each recovery, oldest first. */
   readonly forks: readonly Fork[];
-  /** Null for a node of release 0.7 or earlier. */
+  /** Null if the log was searched instead. */
   readonly state: GetRecoveryStateResponse__Output | null;
 }
 

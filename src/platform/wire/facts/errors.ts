@@ -31,11 +31,10 @@ export function encodeErrorFacts({ refusal, missingHistory }: ErrorFacts): Metad
   return metadata;
 }
 
-/** Null if the node has sent no facts. */
-export function decodeErrorFacts(metadata: Metadata): ErrorFacts | null {
-  if (metadata['refusal'] === undefined && metadata['history'] === undefined) return null;
-  return { refusal: metadata['refusal'] ?? null, missingHistory: decodeMissingHistory(metadata) };
-}
+export const decodeErrorFacts = (metadata: Metadata): ErrorFacts => ({
+  refusal: metadata['refusal'] ?? null,
+  missingHistory: decodeMissingHistory(metadata),
+});
 
 /** A kind of a later release is null, so the caller treats the error like any other `CATCHING_UP`. */
 function decodeMissingHistory({ history, indexedRecords, records }: Metadata): MissingHistory | null {

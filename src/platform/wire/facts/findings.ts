@@ -1,10 +1,9 @@
 /**
  * The facts that a node's status carries beside the sentences of its findings, so that `taactl doctor` and the console need not read the
- * sentences. The functions here give the same facts for a node of any release.
+ * sentences.
  */
 
 import type { GetStatusResponse__Output as Status } from '../gen/taa/v1/GetStatusResponse.js';
-import { readOlderFinding, readOlderLinkFault, readOlderShutDowns } from './older-nodes.js';
 
 /** What is wrong with the link from a peer. */
 export type LinkFault =
@@ -33,7 +32,7 @@ export interface NodeWarning {
   readonly kind?: LinkFault | PeerFault | DoubtWarning;
 }
 
-/** A warning whose sentence begins with its code, as in the journal. Released programs read the code from there. */
+/** A warning whose sentence begins with its code, as in the journal. */
 export const codedWarning = (code: string, sentence: string): NodeWarning => ({
   code,
   message: `${code}: ${sentence}`,
@@ -58,36 +57,30 @@ export interface ReportedFinding extends FindingFacts {
   readonly message: string;
 }
 
+const NO_FACTS: FindingFacts = { code: '', peer: '', kind: '' };
+
 export const warningsIn = ({ warnings, warningSubjects, warningFacts }: Status): readonly ReportedFinding[] =>
   warnings.map((message, i) => ({
     subject: warningSubjects[i] ?? '',
     message,
-    ...(warningFacts[i] ?? readOlderFinding(message)),
+    ...(warningFacts[i] ?? NO_FACTS),
   }));
 
 export const notesIn = ({ notes }: Status): readonly ReportedFinding[] =>
-  notes.map(({ subject, message, facts }) => ({ subject, message, ...(facts ?? readOlderFinding(message)) }));
+  notes.map(({ subject, message, facts }) => ({ subject, message, ...(facts ?? NO_FACTS) }));
 
 /** What the node says about one of its impairments; empty if the reason says it all. */
 export const detailsOfImpairment = (status: Status, reason: string): readonly string[] =>
-  status.impairmentDetails.filter(
-    (detail, i) => (status.impairmentDetailReasons[i] ?? readOlderFinding(detail).code) === reason,
-  );
-
-/** A `LinkFault`, or empty for a link that works. */
-export const faultOfLink = ({ fault, problem }: Status['links'][number]): string =>
-  fault !== '' || problem === '' ? fault : readOlderLinkFault(problem);
+  status.impairmentDetails.filter((_detail, i) => status.impairmentDetailReasons[i] === reason);
 
 export interface ShutDowns {
   /** The names of the TSAs that their owners have shut down. */
   readonly tsas: readonly string[];
-  /** Whether there are more. An older node names only the first five. */
-  readonly hasUnnamed: boolean;
   /** Every other TSA that has lost its lease had lost it before one of these shutdowns, without a loss of service. */
   readonly othersEndedBefore: boolean;
 }
 
-export function shutDownsIn({ service, notes }: Status): ShutDowns {
-  const sent = service?.shutDowns ?? null;
-  return sent === null ? readOlderShutDowns(notes) : { ...sent, hasUnnamed: false };
-}
+export const shutDownsIn = ({ service }: Status): ShutDowns & { readonly hasUnnamed: boolean } => ({
+  ...(service?.shutDowns ?? { tsas: [], othersEndedBefore: false }),
+  hasUnnamed: false,
+});

@@ -162,8 +162,8 @@ export const links = inArea('links', {
   PEER_UNREACHABLE: problem(status, brokenLink),
   linkUntried: notChecked(status, {
     code: 'untried',
-    en: 'A link has not been tried yet. Ask again in a minute, or upgrade the node whose program is older.',
-    ja: 'まだ試されていない回線があります。1 分後にもう一度確認するか、プログラムが古いほうのノードを更新してください。',
+    en: 'A link has not been tried yet. Ask again in a minute.',
+    ja: 'まだ試されていない回線があります。1 分後にもう一度確認してください。',
   }),
 });
 
@@ -172,6 +172,10 @@ export const versions = inArea('versions', {
     alerts: ['TaaMixedVersions'],
     en: 'The nodes run different programs. Finish the [upgrade](upgrading.md), one node at a time.',
     ja: 'ノードのプログラムのバージョンがそろっていません。1 台ずつ[更新](upgrading.md)を完了してください。',
+  }),
+  NODE_TOO_OLD: problem(status, {
+    en: 'A node is older than the release before this one. [Upgrade](upgrading.md) the node. If all nodes are that old, stop all of them first.',
+    ja: '直前のリリースより古いノードがあります。そのノードを[更新](upgrading.md)してください。すべてのノードが古い場合は、先に全ノードを停止します。',
   }),
   tooOld: notChecked(status, {
     en: 'The program of a node is too old for some checks. Upgrade the node.',

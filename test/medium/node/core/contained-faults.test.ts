@@ -76,6 +76,7 @@ class Stage {
     );
     peer.receive({
       kind: 'hello',
+      stopReport: { stop: null },
       session: new Uint8Array(16),
       software: 'x',
       notices: true,

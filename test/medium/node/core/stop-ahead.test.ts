@@ -58,7 +58,7 @@ function cutOff(seed: number, genesis = makeGenesis(3)): Stage {
     (message) => told.push(message) > 0,
     () => undefined,
   );
-  peer?.receive({ kind: 'hello', session: new Uint8Array(16), software: '' });
+  peer?.receive({ kind: 'hello', session: new Uint8Array(16), software: '', stopReport: { stop: null } });
   cluster.until(() => told.length === 1, 10n * S, 'a session');
   told.length = 0;
   const links = cluster.nodes.flatMap(({ id }) =>

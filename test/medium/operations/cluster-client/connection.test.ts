@@ -1,6 +1,6 @@
 /** Several endpoints, one answer: what an operator is told when none of them could do what was asked. */
 
-import { once } from 'node:events';
+import { EventEmitter, once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import test from 'ava';
@@ -12,8 +12,22 @@ import { generateKey, softwareSigner } from '#platform/pki/signer.js';
 import { builtinLeapTable, taiFromPosixNs } from '#base/time/leap-table.js';
 import { NS_PER_S } from '#base/time/types.js';
 import { decode, type CborMap } from '#base/cbor.js';
+import { metadataOf } from '#platform/wire/consistency.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { clusterId, testCluster } from '../../../support/platform/pki/material.js';
+
+type Done = (error: RpcError | null, value?: object) => void;
+
+/** Replaces a method of a gRPC client. @param headers those of each answer */
+const answering = (answer: (done: Done) => void, headers = metadataOf('current')): never =>
+  ((...args: readonly unknown[]) => {
+    const call = new EventEmitter();
+    queueMicrotask(() => {
+      call.emit('metadata', headers);
+      answer(args.at(-1) as Done);
+    });
+    return call;
+  }) as never;
 
 test('only the first call waits for a lost node; later calls go to the node that answered', async (t) => {
   const endpoints = ['n0', 'n1', 'n2'].map((node) => ({ node, address: '127.0.0.1:1' }));
@@ -22,12 +36,11 @@ test('only the first call waits for a lost node; later calls go to the node that
   const lost = new Set(['n0']);
   const asked: string[] = [];
   for (const { endpoint, log } of connection.nodes) {
-    log.GetEntries = ((...args: readonly unknown[]) => {
+    log.GetEntries = answering((done) => {
       asked.push(endpoint.node);
-      const done = args.at(-1) as (error: RpcError | null, value?: object) => void;
       if (lost.has(endpoint.node)) done(new RpcError('DEADLINE_EXCEEDED'));
       else done(null, { leaves: [Buffer.of(1)], size: '2' });
-    }) as never;
+    });
     log.Tail = (() => {
       asked.push(`${endpoint.node} tail`);
       return Object.assign(Readable.from([]), { cancel: () => undefined });
@@ -87,10 +100,9 @@ test('the reading of a log goes on after a lost answer', async (t) => {
   t.teardown(() => connection.close());
   const answers = [null, new RpcError('DEADLINE_EXCEEDED'), null, new RpcError('NOT_FOUND')];
   for (const { log } of connection.nodes)
-    log.GetEntries = ((...args: readonly unknown[]) => {
-      const done = args.at(-1) as (error: RpcError | null, value?: object) => void;
+    log.GetEntries = answering((done) => {
       done(answers.shift() ?? null, { leaves: [Buffer.of(1)], size: '3' });
-    }) as never;
+    });
   const read: number[] = [];
   const reading = async (): Promise<void> => {
     for await (const { index } of new LogReader(connection).leaves(0, 3)) read.push(index);
@@ -101,24 +113,26 @@ test('the reading of a log goes on after a lost answer', async (t) => {
   await t.throwsAsync(reading, { code: 'DEADLINE_EXCEEDED' }, 'whoever never answered is not waited for');
 });
 
-test('a receipt that a cut-off node of an earlier release lacks is fetched from another node', async (t) => {
-  const sizes = [7, null, 9];
-  const endpoints = sizes.map((_, i) => ({ node: `n${i}`, address: '127.0.0.1:1' }));
+test('a read without the header taa-read is refused by name, and another node is asked', async (t) => {
+  const endpoints = ['old', 'new'].map((node) => ({ node, address: '127.0.0.1:1' }));
   const connection = new Connection({ cluster: clusterId, endpoints, tls });
   t.teardown(() => connection.close());
-  connection.nodes.forEach(({ admin, log }, i) => {
-    admin.GetStatus = ((...args: readonly unknown[]) => {
-      const done = args.at(-1) as (error: RpcError | null, value?: object) => void;
-      if (sizes[i] === null) done(new RpcError('UNREACHABLE'));
-      else done(null, { logSize: String(sizes[i]) });
-    }) as never;
-    log.GetReceipt = ((...args: readonly unknown[]) => {
-      const done = args.at(-1) as (error: RpcError | null, value?: object) => void;
-      if (i === 2) done(null, { receipt: Buffer.of(1) });
-      else done(new RpcError('NOT_FOUND'));
-    }) as never;
+  for (const { endpoint, admin } of connection.nodes) {
+    const headers = metadataOf(endpoint.node === 'old' ? null : 'current');
+    admin.GetPolicy = answering((done) => done(null, {}), headers);
+    admin.SubmitCommand = answering((done) => done(null, { leafIndex: '7' }), headers);
+  }
+  t.like(
+    await connection.call('SubmitCommand', {}),
+    { node: 'old' },
+    'an order that has acted is no failure',
+  );
+  t.like(await connection.call('GetPolicy', {}), { node: 'new' });
+  connection.setEndpoints(endpoints.slice(0, 1));
+  await t.throwsAsync(connection.call('GetPolicy', {}), {
+    code: 'NODE_TOO_OLD',
+    message: /old does not say/,
   });
-  t.deepEqual(await new LogReader(connection).receipt('d-0', 1), Uint8Array.of(1));
 });
 
 test('bodies are fetched within the node’s rate limit', async (t) => {
@@ -130,10 +144,9 @@ test('bodies are fetched within the node’s rate limit', async (t) => {
   t.teardown(() => connection.close());
   const answers = [new RpcError('RATE_LIMITED'), null, new RpcError('NOT_FOUND')];
   for (const { log } of connection.nodes)
-    log.GetBody = ((...args: readonly unknown[]) => {
-      const done = args.at(-1) as (error: RpcError | null, value?: object) => void;
+    log.GetBody = answering((done) => {
       done(answers.shift() ?? null, { salt: Buffer.of(1), body: Buffer.of(2) });
-    }) as never;
+    });
   const reader = new LogReader(connection);
   t.deepEqual(await reader.body(new Uint8Array(32)), { salt: Uint8Array.of(1), body: Uint8Array.of(2) });
   await t.throwsAsync(reader.body(new Uint8Array(32)), { code: 'NOT_FOUND' });
@@ -148,8 +161,7 @@ async function orderWhere(...failures: readonly RpcError[]): Promise<string> {
   const endpoints = failures.map((_, i) => ({ node: `n${i}`, address: '127.0.0.1:1' }));
   const connection = new Connection({ cluster: clusterId, endpoints, tls });
   connection.nodes.forEach(({ admin }, i) => {
-    admin.GetStatus = ((...args: readonly unknown[]) =>
-      (args.at(-1) as (error: null, value: object) => void)(null, { clusterTimeTaiNs: '0' })) as never;
+    admin.GetStatus = answering((done) => done(null, { clusterTimeTaiNs: '0' }));
     admin.SubmitCommand = ((...args: readonly unknown[]) =>
       (args.at(-1) as (error?: RpcError) => void)(failures[i])) as never;
   });
@@ -189,8 +201,7 @@ test('an order whose outcome is unknown is sent again, unchanged, and its result
   t.teardown(() => connection.close());
   const sent: unknown[] = [];
   for (const { admin } of connection.nodes) {
-    admin.GetStatus = ((...args: readonly unknown[]) =>
-      (args.at(-1) as (error: null, value: object) => void)(null, { clusterTimeTaiNs: '0' })) as never;
+    admin.GetStatus = answering((done) => done(null, { clusterTimeTaiNs: '0' }));
     admin.SubmitCommand = ((request: unknown, ...args: readonly unknown[]) => {
       const done = args.at(-1) as (error: RpcError | null, value?: object) => void;
       done(sent.push(request) < 3 ? new RpcError('OUTCOME_UNKNOWN') : null, { leafIndex: '7' });
@@ -257,10 +268,11 @@ test('an order does not expire at once when cluster time has stood still for a d
   t.teardown(() => connection.close());
   let expires = 0n;
   connection.nodes.forEach(({ admin }, i) => {
-    admin.GetStatus = ((...args: readonly unknown[]) =>
-      (args.at(-1) as (error: null, value: object) => void)(null, {
+    admin.GetStatus = answering((done) =>
+      done(null, {
         clusterTimeTaiNs: String(times[i]),
-      })) as never;
+      }),
+    );
     admin.SubmitCommand = (({ statement }: { statement: Uint8Array }, ...args: readonly unknown[]) => {
       expires = (decode(statement) as CborMap).get('expires') as bigint;
       (args.at(-1) as (error: null, value: object) => void)(null, { leafIndex: '1', raftIndex: '1' });

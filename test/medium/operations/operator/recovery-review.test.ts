@@ -42,7 +42,7 @@ import {
 import { evidenceFileOf } from '../../../support/evidence/coverage.js';
 import { unitCertificate } from '../../../support/evidence/token-maker.js';
 
-const NODES = ['with an index', 'without an index', 'without old records', 'of release 0.7'] as const;
+const NODES = ['with an index', 'without an index', 'without old records', 'without its state'] as const;
 type Node = (typeof NODES)[number];
 
 /** A TSA that stays offline after the recovery, so that only its files tell what is lost. */
@@ -110,7 +110,7 @@ class Story extends TwoSubscribers {
     admin.clients = () => clients.map((one) => ({ ...one, held: one.device.held === true }));
     admin.genesis = () => this.genesisFile;
     admin.recoveryState = () => {
-      if (kind === 'of release 0.7') throw new RpcError('METHOD_UNKNOWN');
+      if (kind === 'without its state') throw new RpcError('CATCHING_UP');
       return recoveryState(stateMachine, leaves.length);
     };
     doubts.known = () =>
@@ -197,7 +197,7 @@ const losses: Readonly<
 for (const [what, [restrictions, tell]] of Object.entries(losses))
   test.serial(`a receipt shows the loss of ${what}, for which no old record is read`, async (t) => {
     const tsa = await tell(t);
-    const searched = await tsa.review('of release 0.7');
+    const searched = await tsa.review('without its state');
     t.like(searched, { lostAudits: { count: 1, restrictions }, uncompared: [] });
     for (const node of NODES.slice(0, 3)) {
       t.deepEqual(await tsa.review(node), searched, node);
@@ -362,7 +362,7 @@ test.serial(
     await tsa.keepDoubts('late');
     restore();
     tsa.recoverAndHold(HOUR);
-    const { lostReports } = await tsa.review('of release 0.7');
+    const { lostReports } = await tsa.review('without its state');
     t.is(lostReports.filter(({ action }) => action !== null).length, 4);
     for (const node of NODES.slice(0, 3))
       t.deepEqual((await tsa.review(node)).lostReports, lostReports, node);

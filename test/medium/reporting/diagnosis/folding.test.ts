@@ -302,11 +302,6 @@ test('a silent TSA is a loss of service, unless the nodes excuse it by a shutdow
   t.is(verdictWith({ service: { shutDowns: { tsas: ['a'] } } }), 'well');
   t.is(verdictWith({ service: { shutDowns: { tsas: ['b'], othersEndedBefore: true } } }), 'tsas');
   t.is(verdictWith({ notes: [{ subject: 'SERVICE_LOSS_DISMISSED' }] }), 'tsas');
-  t.is(
-    verdictWith({ notes: [{ subject: 'TSA_SHUT_DOWN' }] }),
-    'tsas',
-    'an older node has left some TSAs unnamed',
-  );
 });
 
 const tooSlow = { evidenceGap: 'inconclusive' } as const;

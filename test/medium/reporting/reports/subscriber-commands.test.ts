@@ -91,10 +91,9 @@ test('a subscriber gets the availability and the retirements, although only the 
     return readFileSync(file(`${rules}.html`), 'utf8');
   };
   t.regex(await pageWith(4), /\(retired\)<\/td><td class="right">retired</);
-  t.notRegex(await pageWith(0), /retired/, 'a node of an earlier release sends no rules');
 });
 
-test('a subscriber learns from the node that a TSA was never started, and an older node proves no such thing', async (t) => {
+test('a subscriber learns from the node that a TSA was never started', async (t) => {
   const { derived, node, run, file } = await subscriberWithReport(t);
   const device = derived.report.content.devices[1]?.device ?? '';
   const pageWith = async (devices: readonly DeviceBackground[]): Promise<string> => {
@@ -110,7 +109,6 @@ test('a subscriber learns from the node that a TSA was never started, and an old
     await pageWith([{ device, firstAudit: derived.report.content.period.from, keyless: [] }]),
     notStarted,
   );
-  t.notRegex(await pageWith([]), notStarted);
 });
 
 test('a subscriber learns from the node that a TSA passed an audit after the suspension of a key', async (t) => {

@@ -37,7 +37,7 @@ test('the list of devices tells each state that a device has, and none that it l
     [{ tokenAudit }, { terminationProposed: true }, { retirementProposed: false, tokenAudit }],
     [{ tokenLog }, {}, { recordedTokens: '5', tokenRate: 6, tokenBurst: 7, publishesLists: true }],
     [{}, { held: true, retired: true }, { held: true, retired: true }],
-    [{}, { reportedStop: { isSupported: true, lost: null } }, { reportedStop: { supported: true } }],
+    [{}, { reportedStop: { lost: null } }, { reportedStop: { supported: true } }],
     [
       {},
       { lastResults: { certified, failed: true } },

@@ -98,7 +98,7 @@ test('doctor sorts what the nodes report, and never calls ok what they did not r
     [{ status: { warnings: ['it is full'], warningSubjects: ['disk'] } }, 1, 'disks problem disk'],
     [{ status: { warnings: ['new'], warningSubjects: ['ofALaterRelease'] } }, 1, 'cluster problem warning'],
     [{ status: { diskSizeBytes: '0' } }, 6, 'disks notChecked spaceUnknown'],
-    [{ status: { version: '0.2.0' } }, 1, 'versions problem mixedVersions'],
+    [{ status: { version: '99.0.0' } }, 1, 'versions problem mixedVersions'],
     [
       { status: { alarms: [{ code: 'FORGED_MEASUREMENT', ageSeconds: '60' }] } },
       1,
@@ -114,14 +114,7 @@ test('doctor sorts what the nodes report, and never calls ok what they did not r
       1,
       'service problem PRACTICE_PAGE',
     ],
-    [{ status: { supportsVersion: 8 } }, 6, 'disks notChecked tooOld', 'backups notChecked tooOld'],
     [{ status: warning('BACKUP_KEYS_MISSING') }, 1, 'backups problem BACKUP_KEYS_MISSING'],
-    // As a node of release 0.3.0 answers.
-    [
-      { status: { links: [], backups: [], diskSizeBytes: '0' } },
-      6,
-      ...ofAllAreas('notChecked tooOld', ['versions']),
-    ],
   ];
   for (const [change, exitCode, ...expected] of cases) {
     const ran = await doctor(change, '-o', 'json');
@@ -132,6 +125,20 @@ test('doctor sorts what the nodes report, and never calls ok what they did not r
     );
   }
 });
+
+for (const version of ['0.14.0', '0.9.0'])
+  test(`doctor and status flag a node of ${version}, and call no area ok by its report`, async (t) => {
+    const { doctor, ask } = await healthyNodes(t);
+    const ran = await doctor({ status: { version } }, '-o', 'json');
+    const findings = ran.json()['findings'] as readonly DoctorFinding[];
+    const ofNode = findings.filter(({ node }) => node === 'n2');
+    t.is(ran.code, 1);
+    t.deepEqual(
+      ofNode.map(({ area, state, code }) => `${area} ${state} ${code}`).sort(),
+      [...ofAllAreas('notChecked tooOld', ['versions']), 'versions problem NODE_TOO_OLD'].sort(),
+    );
+    t.regex((await ask('status')).out, new RegExp(`^n2: it runs ${version}, and this program needs`, 'm'));
+  });
 
 const warning = (subject: string): Partial<StatusMessage> => ({
   warnings: ['it is wrong'],
@@ -148,7 +155,7 @@ test('every area of doctor has a fault that turns it, and no other, into a probl
     signers: [{ impairments: ['NO_ISSUING_KEY'] }, warning('logKey')],
     disks: [{ impairments: ['DISK_STALLED'] }],
     backups: [warning('backup')],
-    versions: [{ version: '0.2.0' }],
+    versions: [{ version: '99.0.0' }],
     expiry: ['certificate', 'root'].map(warning),
     service: ['index', 'ntp', 'notice', 'register', 'doubt'].map(warning),
   };
@@ -323,7 +330,11 @@ test('the bundle of doctor holds codes and figures, and no text that could name 
     Object.assign(backend.expiry, { list: () => [{ ...unit, ...counts }] });
   const bundle = `${file('place', '')}.json`;
   const change = {
-    status: { ...status, impairmentDetails: [`SIGNER_UNAVAILABLE: ${SECRET}`] },
+    status: {
+      ...status,
+      impairmentDetails: [`SIGNER_UNAVAILABLE: ${SECRET}`],
+      impairmentDetailReasons: ['SIGNER_UNAVAILABLE'],
+    },
     clock: withSecrets,
   };
   const ran = await doctor(change, '--bundle', bundle, '-o', 'wide');
@@ -387,9 +398,10 @@ test('status prints the lines of doctor, except for advice about the set-up', as
   const { doctor, ask } = await healthyNodes(t);
   const found = 'LOG_SUSPECT: entry 7 is damaged; replace the node';
   const status = {
-    version: '0.2.0',
+    version: '99.0.0',
     impairments: ['LOG_SUSPECT', 'CLOCK_QUARANTINED'],
     impairmentDetails: [found],
+    impairmentDetailReasons: ['LOG_SUSPECT'],
     alarms: [{ code: 'FORGED_MEASUREMENT', ageSeconds: '60' }],
     notes: ['FETCHING_HISTORY', 'ONE_ROOT_LEFT'].map((subject) => ({
       subject,
@@ -461,6 +473,7 @@ test('doctor -o json gives each finding and note its released keys, and an alarm
   const status = {
     warnings: [message],
     warningSubjects: ['backup'],
+    warningFacts: [{ code: 'BACKUP_FAILED', peer: '', kind: '' }],
     alarms: [{ code: 'BACKUP_FAILED', ageSeconds: '5' }],
   };
   const { findings, notes } = (await doctor({ status }, '-o', 'json')).json();
@@ -469,6 +482,7 @@ test('doctor -o json gives each finding and note its released keys, and an alarm
   const slow = {
     warnings: ['DISK_SLOW: 3 s'],
     warningSubjects: ['disk'],
+    warningFacts: [{ code: 'DISK_SLOW', peer: '', kind: '' }],
     alarms: [{ code: 'DISK_SLOW', ageSeconds: '5' }],
   };
   t.is(((await doctor({ status: slow }, '-o', 'json')).json()['findings'] as readonly object[]).length, 1);

@@ -54,16 +54,13 @@ test('approval show refuses a record that is no waiting order', async (t) => {
   t.is(await refusal('approval', 'show', '1'), '1 NOT_WAITING');
 });
 
-test('recovery review refuses nodes that know no holds, and a cluster that was never recovered', async (t) => {
+test('recovery review refuses nodes that are catching up, and a cluster that was never recovered', async (t) => {
   const { refusal, node } = await sceneFor(t, 'admin');
   const status = node.backend.admin.status();
-  const nodesSupport = (supportsVersion: number): void => {
-    const nodes = (status.nodes ?? []).map((member) => ({ ...member, inForce: true, supportsVersion }));
-    node.backend.admin.status = () => ({ ...status, nodes });
-  };
-  nodesSupport(5);
+  const nodes = (status.nodes ?? []).map((member) => ({ ...member, inForce: true }));
+  node.backend.admin.status = () => ({ ...status, nodes, impairments: ['CATCHING_UP'] });
   t.is(await refusal('recovery', 'review'), '3 HOLDS_UNKNOWN');
-  nodesSupport(11);
+  node.backend.admin.status = () => ({ ...status, nodes });
   t.is(await refusal('recovery', 'review'), '1 NOT_RECOVERED');
 });
 

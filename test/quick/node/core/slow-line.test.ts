@@ -155,7 +155,6 @@ test('a ledger is filled over a slow line', (t) => {
       const origin = { appliedIndex: 1, appliedTerm: 1, time: 0n, size: 1, present: 0, next };
       const fill = new LedgerFill(origin, {
         ...net,
-        servesCompressed: () => false,
         mayMarkBodies: () => false,
         ledger,
         store,

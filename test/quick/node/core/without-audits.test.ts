@@ -30,7 +30,7 @@ test('a witness sends its clients elsewhere', (t) => {
     (message) => told.push(message) > 0,
     () => undefined,
   );
-  peer?.receive({ kind: 'hello', session: new Uint8Array(16), software: '' });
+  peer?.receive({ kind: 'hello', session: new Uint8Array(16), software: '', stopReport: { stop: null } });
   cluster.until(() => told.length === 1, 10n * S, 'a session');
   peer?.receive({ kind: 'timeQuery', nonce: new Uint8Array(16) });
   peer?.receive({ kind: 'auditRequest', request: 1 });
@@ -56,7 +56,7 @@ test('two nodes of three certify, and one without a majority only serves uncerti
     (message) => told.push(message) > 0,
     () => undefined,
   );
-  peer?.receive({ kind: 'hello', session: new Uint8Array(16), software: '' });
+  peer?.receive({ kind: 'hello', session: new Uint8Array(16), software: '', stopReport: { stop: null } });
   cluster.until(() => told.length > 0, 10n * S, 'a session');
 
   cluster.kill(second);

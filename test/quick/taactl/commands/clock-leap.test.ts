@@ -3,11 +3,7 @@
 import test from 'ava';
 import { CliError } from '#operations/cluster-client/errors.js';
 import type { NodeLeap } from '#operations/cluster-client/clocks.js';
-import {
-  checkLeapAnnouncement,
-  checkLeapEntry,
-  checkLeapListApproval,
-} from '#operations/operator/orders/leap-checks.js';
+import { checkLeapAnnouncement, checkLeapEntry } from '#operations/operator/orders/leap-checks.js';
 
 const posix = (day: string): bigint => BigInt(Date.parse(`${day}T00:00:00Z`)) / 1000n;
 
@@ -26,7 +22,7 @@ const node: NodeLeap = {
   approvedHash: 'a9',
   approvedSource: 'IERS Bulletin C 72',
   approved: true,
-  followsLog: false,
+  followsLog: true,
   announcements: [],
 };
 
@@ -45,32 +41,6 @@ test('a month that is over is refused if a list covers it; one that passed in do
   });
   const later = { ...node, midnightPosixS: posix('2027-08-01').toString() };
   t.deepEqual(checkLeapAnnouncement(posix('2027-07-01'), 'insert', [later]), []);
-});
-
-test('approving a list names the nodes that have another one and stop issuing', (t) => {
-  t.deepEqual(checkLeapListApproval('a9', [node]), []);
-  const [said] = checkLeapListApproval('b0', [
-    node,
-    { ...node, node: 'osaka' },
-    { ...node, node: 'kyoto', tableHash: 'b0' },
-  ]);
-  t.regex(said?.join(' ') ?? '', /^NOT ISSUING tokyo, osaka, from now on until this list is installed there/);
-});
-
-test('the approval of a list is refused if it would stop every node', (t) => {
-  const nodes = [node, { ...node, node: 'osaka' }];
-  t.throws(() => checkLeapListApproval('b0', nodes), {
-    instanceOf: CliError,
-    message: /all would stop issuing/,
-  });
-  t.regex(checkLeapListApproval('b0', nodes, true).join(), /NOT ISSUING/);
-  t.deepEqual(checkLeapListApproval('b0', []), [], 'nobody answers: no reason against an order');
-});
-
-test('an approval stops no node that takes the list from the log', (t) => {
-  const current = { ...node, node: 'osaka', followsLog: true };
-  t.deepEqual(checkLeapListApproval('b0', [current]), []);
-  t.regex(checkLeapListApproval('b0', [current, node]).join(), /NOT ISSUING,tokyo, from/);
 });
 
 test('an entry for several months names a leap second that it withdraws', (t) => {

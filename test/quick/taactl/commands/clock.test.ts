@@ -119,7 +119,6 @@ test('clock status and clock sources say who takes the time stamps, and why the 
     /STAMPS[^]* program\n[^]*tokyo +\S+: no koffi/,
   );
   t.regex(sourceFields('tokyo', answer, withStamps('program', 'no koffi')), /time stamps +program; no koffi/);
-  t.regex(sourceFields('tokyo', answer, withStamps('')), /time stamps +program\n/, 'a node of release 0.8');
 });
 
 test('clock status and clock sources say what carries a clock through an outage, and for how long', (t) => {

@@ -14,20 +14,20 @@ import {
 
 test('the mail test has a row for every member, and marks only tested ones as tested', (t) => {
   const unconfigured = { server: '', recipient: '', reply: '', problem: 'no mail server', warnings: [] };
-  const members = ['full', 'witness', 'old', 'unknown'].map((node) => ({
+  const members = ['full', 'witness', 'down', 'unknown'].map((node) => ({
     node,
     kind: node === 'witness' ? node : 'full',
   }));
   const rows = mailTestRows(members, [
     { node: 'full', value: unconfigured },
     { node: 'witness', value: unconfigured },
-    { node: 'old', error: new RpcError('METHOD_UNKNOWN') },
+    { node: 'down', error: new RpcError('UNREACHABLE') },
   ]);
   t.deepEqual(
     rows.map(({ result }) => result),
     ['failed', 'not needed', 'not tested', 'not tested'],
   );
-  t.regex(rows[2]?.problem ?? '', /too old/);
+  t.regex(rows[2]?.problem ?? '', /^UNREACHABLE/);
   t.throws(() => mailTestRows(members, [{ node: 'full', error: new RpcError('ROLE_NOT_ALLOWED') }]));
 });
 

@@ -32,7 +32,6 @@ const findings = (version: number, devices: readonly DeviceFindings[]): Recovery
   recovery: { leaf: 9, survivor: 'n1', lostFrom: at, at, firstAudit: version < 7 ? null : 1_000_000 },
   version,
   needsSecondMember: false,
-  earlierPrograms: [],
   silentNodes: [],
   incident: 1,
   people: [],

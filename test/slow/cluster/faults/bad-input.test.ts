@@ -176,7 +176,12 @@ test.serial(
       await until(kind, () => at() >= 0);
       return heard.splice(at(), 1)[0] as Extract<SessionResponse, { kind: K }>;
     };
-    say({ kind: 'hello', session: new Uint8Array(randomBytes(16)), software: 'stalls' });
+    say({
+      kind: 'hello',
+      session: new Uint8Array(randomBytes(16)),
+      software: 'stalls',
+      stopReport: { stop: null },
+    });
     await hear('welcome');
     say({ kind: 'auditRequest', request: 1 });
     await hear('probe');

@@ -34,20 +34,11 @@ export interface World {
   readonly roundTripMs?: () => number;
   readonly hasEarlyVoting?: boolean;
   /** The version that a peer's program supports; by default unknown. */
-  readonly supportedBy?: (peer: string) => number;
 }
 
 /** A node that has applied 1,000 entries, with two peers. */
 export function nodeIn(world: World) {
-  const {
-    answer,
-    origin,
-    repair,
-    snapshot,
-    rate,
-    roundTripMs = () => ROUND_TRIP_MS,
-    supportedBy = () => 0,
-  } = world;
+  const { answer, origin, repair, snapshot, rate, roundTripMs = () => ROUND_TRIP_MS } = world;
   const scheduler = new Scheduler();
   const timers = scheduler.timersFor(newLife(), 1);
   const store = new MemoryLedgerStore();
@@ -93,7 +84,6 @@ export function nodeIn(world: World) {
     begun: true,
     pace: { bytes: 1e9, interval: durNs(10n ** 15n) },
     peers: () => ['n2', 'n3'],
-    supportedBy,
     hasEarlyVoting: () => world.hasEarlyVoting ?? false,
     policyAfter: () => testPolicy(),
     members: () => [],

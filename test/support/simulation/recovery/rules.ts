@@ -13,16 +13,12 @@ import type {
 } from '#platform/wire/messages.js';
 import { demand } from '../violation.js';
 
-/** `released` drops its stop when Welcome names none. `reporting` reports its stop, and waits until its release is named. */
-export type Sdk = 'released' | 'reporting';
-
 /** Stops are told apart by their reasons, because a lost one may have had the number of a later one. */
 const numberOf = (reason: string): number => Number(/^stop (\d+)$/.exec(reason)?.[1] ?? 0);
 
 /** What one TSA has been told, across all histories. */
 export class TsaRules {
   readonly name: string;
-  readonly sdk: Sdk;
   /** The stop that it obeys. */
   stop: StopOrderMessage | null = null;
   checks = 0;
@@ -37,9 +33,8 @@ export class TsaRules {
   /** Notices of lost records that were passed on to its program since the last recovery. */
   #toldOfLoss = 0;
 
-  constructor(name: string, sdk: Sdk) {
+  constructor(name: string) {
     this.name = name;
-    this.sdk = sdk;
   }
 
   /** The reason for the next stop order. */
@@ -54,10 +49,9 @@ export class TsaRules {
     this.#toldOfLoss = 0;
   }
 
-  /** People sign that the hold ends. That also ends a lost stop that the SDK cannot report. */
+  /** People sign that the hold ends. */
   signedHoldRelease(): void {
     this.#isHeld = false;
-    if (this.sdk === 'released') this.#stopsReleased = this.#stopsOrdered;
   }
 
   /** People release the stop with this reason. That also ends the earlier ones that it replaced, but no later one that was lost. */
@@ -89,12 +83,12 @@ export class TsaRules {
       () => `${this.name} is welcomed, but nobody has signed for it`,
     );
     if (stop !== null) this.#obey(stop);
-    else if (this.sdk === 'released' || released?.order === this.stop?.order) this.#drop();
+    else if (released?.order === this.stop?.order) this.#drop();
   }
 
-  /** An older stop does not stand for a newer one. A node cannot know that of an SDK that does not report its stop. */
+  /** An older stop does not stand for a newer one. */
   #obey(stop: StopOrderMessage): void {
-    if (this.sdk === 'reporting' && numberOf(stop.reason) < numberOf(this.stop?.reason ?? '')) this.#drop();
+    if (numberOf(stop.reason) < numberOf(this.stop?.reason ?? '')) this.#drop();
     this.stop = stop;
   }
 

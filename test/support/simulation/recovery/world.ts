@@ -26,7 +26,7 @@ import { MS, S } from '../units.js';
 import { demand, Violation } from '../violation.js';
 import type { WorldResult, WorldSetup } from '../world.js';
 import { History, type Backup, type Surroundings } from './history.js';
-import { TsaRules, type Sdk } from './rules.js';
+import { TsaRules } from './rules.js';
 import type { SignedCommandSubmission, SessionPeer } from '#platform/wire/node-types.js';
 
 /** The faults that two members get over by themselves. */
@@ -80,7 +80,7 @@ export class RecoveryWorld {
       trace: (who, what) => trace?.(scheduler.now, who, what),
     };
     this.#evidence = new EvidenceCheck(genesis);
-    this.#tsas = [this.#makeTsa('released'), this.#makeTsa('reporting')];
+    this.#tsas = [this.#makeTsa('first'), this.#makeTsa('second')];
   }
 
   run(): WorldResult {
@@ -371,7 +371,7 @@ export class RecoveryWorld {
   #releaseStop(tsa: Tsa): void {
     const { device, rules } = tsa;
     const obeyed = rules.stop?.reason;
-    if (this.#releaseStopInForce(tsa) === obeyed || rules.stop === null || rules.sdk === 'released') return;
+    if (this.#releaseStopInForce(tsa) === obeyed || rules.stop === null) return;
     const isShown = ({ core, isServing }: SimulatedNode): boolean =>
       isServing && core?.reportedStop(device)?.lost?.reason === rules.stop?.reason;
     this.#await('LostStopIsShown', () => rules.stop === null || this.#history.nodes.some(isShown));
@@ -480,10 +480,9 @@ export class RecoveryWorld {
 
   // --- TSAs
 
-  #makeTsa(sdk: Sdk): Tsa {
-    const name = sdk;
+  #makeTsa(name: string): Tsa {
     const { device } = registrationOf(name);
-    const rules = new TsaRules(name, sdk);
+    const rules = new TsaRules(name);
     const program = new SimulatedTsa(
       this.#scheduler,
       this.#prng.fork(),
@@ -548,11 +547,14 @@ export class RecoveryWorld {
       },
     );
     life.atDeath.push(() => this.#scheduler.after(10 * MS, ended));
-    const report = () => (rules.sdk === 'reporting' ? { stopReport: { stop: rules.stop } } : {});
     return {
       receive: (message) =>
         later(() =>
-          peer.receive(message.kind === 'hello' ? { ...message, notices: true, ...report() } : message),
+          peer.receive(
+            message.kind === 'hello'
+              ? { ...message, notices: true, stopReport: { stop: rules.stop } }
+              : message,
+          ),
         ),
       closed: () => later(() => peer.closed()),
     };

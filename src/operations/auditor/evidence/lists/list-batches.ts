@@ -70,8 +70,6 @@ export class ListBatches {
       batch.map(([, token]) => token),
       end,
     );
-    // An older node would answer none of the later batches either.
-    if (answers.length === 0) this.#expected.clear();
     const found: Found = new Map();
     for (const [i, [name]] of batch.entries()) {
       const lists = answers[i];

@@ -218,6 +218,8 @@ function altered(answer: SnapshotMessage): SnapshotMessage {
       return { ...answer, tiles: lastOther(answer.tiles) };
     case 'bundles':
       return { ...answer, bundles: lastOther(answer.bundles) };
+    case 'compressedBundle':
+      return { ...answer, bytes: answer.bytes.subarray(0, -20) };
     case 'bodies':
       return { ...answer, bodies: answer.bodies.map((body) => ({ ...body, bytes: other(body.bytes) })) };
     default:
@@ -237,7 +239,10 @@ test('a wrong tile, bundle or body of one peer is refused, the right one of anot
     return known === undefined ? altered(answer) : answer;
   });
   node.run(20);
-  t.deepEqual([...first.keys()], ['askBodies', 'tiles of level 1', 'tiles of level 0', 'askBundles']);
+  t.deepEqual(
+    [...first.keys()],
+    ['askBodies', 'tiles of level 1', 'tiles of level 0', 'askCompressedBundle'],
+  );
   for (const [kind, { peers }] of first) t.deepEqual(peers.toSorted(), ['n2', 'n3'], kind);
   t.true(node.state.completed);
   t.true(holdsAll(node));
@@ -246,7 +251,7 @@ test('a wrong tile, bundle or body of one peer is refused, the right one of anot
 test('a ledger whose peer goes away is filled on from another one, and no piece is fetched twice', (t) => {
   const answered: SnapshotMessage[] = [];
   const node = fillingNode((asked, peer) => {
-    if (peer === 'n3' && asked.kind === 'askBundles' && asked.index >= 100) return null;
+    if (peer === 'n3' && asked.kind === 'askCompressedBundle' && asked.index >= 100) return null;
     if (asked.kind !== 'askBodies') answered.push(asked);
     return whole.answer(asked);
   });
@@ -346,7 +351,7 @@ for (const [what, bundles, present] of [
   test(`a node that needs a second snapshot keeps ${what}`, (t) => {
     t.plan(1);
     const node = fillingNode((asked) =>
-      asked.kind === 'askBundles' && asked.index >= bundles ? null : whole.answer(asked),
+      asked.kind === 'askCompressedBundle' && asked.index >= bundles ? null : whole.answer(asked),
     );
     node.run(10);
     node.catchUp.stop();

@@ -15,12 +15,12 @@ const BUNDLES = 120;
 const whole = new PublishedLedger({ size: BUNDLES * TILE_WIDTH, state: text('state') });
 const honest: World['answer'] = (asked) => whole.answer(asked);
 
-/** A node that has just installed the snapshot of `whole`. Unless the world says otherwise, its peers serve compressed bundles. */
+/** A node that has just installed the snapshot of `whole`. */
 function fillingNode(world: Partial<World>) {
   const { size } = whole.snapshot;
   const next = fillStart(size, 0);
   const origin = { appliedIndex: APPLIED, appliedTerm: 1, time: 0n, size, present: 0, next };
-  return nodeIn({ snapshot: whole.snapshot, origin, answer: honest, supportedBy: () => 10, ...world });
+  return nodeIn({ snapshot: whole.snapshot, origin, answer: honest, ...world });
 }
 
 function bundleIn({ store }: Pick<PublishedLedger, 'store'>, index: number): Uint8Array {
@@ -73,25 +73,6 @@ test('on a line that takes a second for an answer, one request is in flight', (t
   node.run(30.5);
   t.is(node.state.asked.length, 31);
 });
-
-for (const [program, supports, kind] of [
-  ['an older program', 9, 'askBundles'],
-  ['a program of version 10', 10, 'askCompressedBundle'],
-] as const)
-  test(`bundles are requested from ${program} with ${kind}, also after a peer of the other kind has failed`, (t) => {
-    const kinds = new Set<string>();
-    const node = fillingNode({
-      supportedBy: (peer) => (peer === 'n2' ? supports : 19 - supports),
-      answer: (asked, peer) => {
-        const index = bundleOf(asked);
-        if (index !== null && peer === 'n2') kinds.add(asked.kind);
-        return peer === 'n3' && (index ?? 0) >= 50 ? null : whole.answer(asked);
-      },
-    });
-    node.run(10);
-    t.deepEqual([...kinds], [kind]);
-    t.true(isWhole(node));
-  });
 
 test('a peer sends a bundle as it stores it: compressed or not', (t) => {
   const kinds = [0, 2, BUNDLES].map((index) => whole.answer({ kind: 'askCompressedBundle', index }).kind);

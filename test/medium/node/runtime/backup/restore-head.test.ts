@@ -61,11 +61,11 @@ async function fetchedHead(t: ExecutionContext, version = SUPPORTED_VERSION, kee
   };
 }
 
-test('the head consists of the first tile and all that the second copy lacks, and is restored only with consent', async (t) => {
+test('the head consists of all that the second copy lacks, and is restored only with consent', async (t) => {
   const { options, fetch, run, lines, configFile, data } = await fetchedHead(t);
   const secondCopy = { records: 7 * 256 + 255 };
   await t.throwsAsync(run(options(secondCopy)), { message: /entries\/007.*--list-files/ });
-  const names = ['0/000', '0/007', '0/008', '0/009', 'entries/007', 'entries/008', 'entries/009'];
+  const names = ['0/007', '0/008', '0/009', 'entries/007', 'entries/008', 'entries/009'];
   t.deepEqual(
     await fetch(options(secondCopy)),
     names.map((name) => `tile/${name}`),

@@ -84,7 +84,6 @@ test('the leader names a site whose clock has reported an obstacle, but not for 
   leader?.attach({ onMessage: (handler) => void (deliver = handler) })(() => undefined);
   const line = (criticalSites: string[]): string =>
     restartText({
-      criticalSites,
       restartObstacles: restartObstacles(members, criticalSites, (id) => leader?.obstacleOf(id) ?? null),
     });
   t.is(line([]), 'any one site');
@@ -97,11 +96,4 @@ test('the leader names a site whose clock has reported an obstacle, but not for 
   );
   for (const monitor of [leader, ...others]) monitor?.announce('all', null);
   t.is(line([]), 'any one site');
-});
-
-test('the critical sites of an earlier release’s leader are not safe to restart', (t) => {
-  t.is(
-    restartText({ criticalSites: ['osaka'], restartObstacles: [] }),
-    'not osaka: the service depends on it',
-  );
 });

@@ -35,6 +35,7 @@ function liveSession(
   replaced: Replaced = {},
   lastAudits: SessionNode['lastAudits'] = new Map(),
   follows = false,
+  hello: { readonly stopReport?: undefined } = {},
 ) {
   const said: SessionResponse[] = [];
   const ended: (Refusal | null)[] = [];
@@ -114,7 +115,14 @@ function liveSession(
     (message) => said.push(message) > 0,
     (reason) => ended.push(reason),
   );
-  session.receive({ kind: 'hello', session: new Uint8Array(16), software: 'x', follows });
+  session.receive({
+    kind: 'hello',
+    session: new Uint8Array(16),
+    software: 'x',
+    follows,
+    stopReport: { stop: null },
+    ...hello,
+  });
   return { session, said, ended };
 }
 
@@ -228,6 +236,15 @@ test('a stop is acknowledged through consensus once, however often the device sa
   t.deepEqual(ended, []);
   acknowledge(6);
   t.like(ended, [{ reason: 'MALFORMED_MESSAGE' }]);
+});
+
+test('a Hello without a stop report is refused by name, and an empty report is welcomed', (t) => {
+  const clock = { taiMinusUtc: 37, epoch: 1 };
+  t.like(liveSession(clock).said, [{ kind: 'welcome' }]);
+  const { said, ended } = liveSession(clock, {}, new Map(), false, { stopReport: undefined });
+  t.deepEqual(said, []);
+  t.like(ended, [{ reason: 'MALFORMED_MESSAGE' }]);
+  t.regex(ended[0]?.detail ?? '', /lacks stop_report/);
 });
 
 test('a release names the order that it lifts, so that it cannot lift another', (t) => {
