@@ -48,6 +48,8 @@ export class DocumentFiles {
   readonly #partial = new Set<string>();
   /** Whether a record names the document, as far as is known. */
   #isNamed: (hash: string) => boolean = () => true;
+  /** No more bytes than these wait for an order; null until they are counted. Counting asks for the size of each file, so it is rare. */
+  #unnamedAtMost: number | null = null;
   /** The tail of the queue that runs operations one at a time, in request order. */
   #last: Promise<unknown> = Promise.resolve();
 
@@ -139,8 +141,9 @@ export class DocumentFiles {
 
   /** Removes old partial files, and old documents that no record names. @param isNamed whether a record names this hash */
   tidy(isNamed: (hash: string) => boolean, done: Done<void>): void {
-    this.#isNamed = isNamed;
     this.#queue(async () => {
+      this.#isNamed = isNamed;
+      this.#unnamedAtMost = null;
       for (const name of await readdir(this.#directory)) {
         const [, hash, , part] = NAME.exec(name) ?? [];
         if (hash === undefined || (part === undefined && isNamed(hash))) continue;
@@ -184,6 +187,7 @@ export class DocumentFiles {
     if (at !== before || (bytes.length === 0 && before < size)) return before;
     if (at === 0) await this.#requireFreeSpace(size);
     this.#partial.add(hexOf(hash));
+    if (this.#unnamedAtMost !== null) this.#unnamedAtMost += bytes.length;
     try {
       await append(path, bytes);
     } catch (error) {
@@ -208,7 +212,9 @@ export class DocumentFiles {
   }
 
   async #requireFreeSpace(size: number): Promise<void> {
-    if (size + (await this.#unnamed()) > MAX_UNNAMED) {
+    if (this.#unnamedAtMost === null || size + this.#unnamedAtMost > MAX_UNNAMED)
+      this.#unnamedAtMost = await this.#countUnnamed();
+    if (size + this.#unnamedAtMost > MAX_UNNAMED) {
       throw new StoreError(
         'DOCUMENTS_NO_ROOM',
         `documents of ${MAX_UNNAMED / 1e9} GB wait for an order that names them, which is the limit`,
@@ -225,7 +231,7 @@ export class DocumentFiles {
   }
 
   /** The total size in bytes of the files that no record names. */
-  async #unnamed(): Promise<number> {
+  async #countUnnamed(): Promise<number> {
     let bytes = 0;
     for (const name of await readdir(this.#directory)) {
       const [, hash] = NAME.exec(name) ?? [];

@@ -120,6 +120,40 @@ test('whoever sends documents that no order names cannot fill the disk', async (
   t.is(await add(store, hash, piece), 100);
 });
 
+test('documents that arrive after a count fill the room, and an order that names them frees it', async (t) => {
+  const { directory, store } = await storeIn(t);
+  let isOrdered = false;
+  await promisifyCall((done) => store.tidy(() => isOrdered, done));
+  const waiting = join(directory, `${'ab'.repeat(32)}.${'cd'.repeat(16)}`);
+  writeFileSync(waiting, '');
+  truncateSync(waiting, 2_000_000_000 - 250);
+  const upload = (name: string): Promise<number> => {
+    const { hash, salt, bytes } = documentOf(name, 100);
+    return add(store, hash, { salt, size: bytes.length, at: 0, bytes });
+  };
+  for (const name of ['first', 'second']) await upload(name);
+  await t.throwsAsync(upload('third'), { code: 'DOCUMENTS_NO_ROOM' });
+  isOrdered = true;
+  t.is(await upload('third'), 100);
+});
+
+test.serial('an upload asks for the size of no other document that waits for its order', async (t) => {
+  const { store } = await storeIn(t);
+  await promisifyCall((done) => store.tidy(() => false, done));
+  const { stat } = fs.promises;
+  let calls = 0;
+  replaceFs(t, fs.promises, 'stat', (...args: Parameters<typeof stat>) => {
+    calls += 1;
+    return stat(...args);
+  });
+  const uploads = 30;
+  for (let i = 0; i < uploads; i++) {
+    const { hash, salt, bytes } = documentOf(`row ${i}`, 100);
+    await add(store, hash, { salt, size: bytes.length, at: 0, bytes });
+  }
+  t.is(calls, uploads);
+});
+
 test.serial(
   'a reader gets no piece of a lost document, the node is told, and a good copy replaces the file',
   async (t) => {
