@@ -26,37 +26,75 @@ const KEYWORD =
   /obj(?=[\s\0\d<[(/%])(?<=([\s\0+-]\d{1,16}|[\r\n]|[\s\0\d]{16})[\s\0]{0,16}obj)|trailer(?![\s\0]{0,16}([^<%\s\0]|<\/))/g;
 const KEYWORD_CONTEXT_BYTES = 64;
 
-/** @throws PdfError */
-export async function explainAppendedBytes(before: Revision, after: Revision): Promise<void> {
-  const { file } = after;
-  // A viewer trusts the hints of a linearised file only while the file has the length that they state.
-  const head = latin1Of(await file.read(0, 1_024));
-  if (head.includes('/Linearized') && Number(/\/L\s+(\d+)/.exec(head)?.[1]) === after.end)
-    throw ambiguous('the stamped revision states the later length');
-  const ends = new Map<number, number>();
-  for (const [index, section] of after.sections.slice(0, -before.sections.length).entries())
-    for (const { start, end } of await spansOf(
-      section,
-      after.upTo(index, after.end),
-      after.upTo(index + 1, after.end),
-    ))
-      ends.set(start, Math.max(end, ends.get(start) ?? 0));
-  let offset = before.end;
-  for (const [start, end] of [...ends].sort(([a], [b]) => a - b)) {
-    // Some writers point at the line end before an object.
-    if (start < offset && start < (await file.trimEnd(offset)))
-      throw ambiguous(`the bytes at offset ${start} are used twice`);
-    await requireOnlyMarkers(file, offset, start);
-    offset = end;
+/** The bytes of a PDF up to its last revision. What a section adds is read once, however many stamps lie before that section. */
+export class AppendedBytes {
+  readonly #last: Revision;
+  readonly #spans = new Map<Section, readonly Span[]>();
+  /** The stretches between objects that hold only markers, as `START END`. */
+  readonly #cleanGaps = new Set<string>();
+  /** The last count of keywords, from that offset to the end of the file. */
+  #keywords: { readonly start: number; readonly count: number } | null = null;
+
+  constructor(last: Revision) {
+    this.#last = last;
   }
-  const end = await file.trimEnd(after.end);
-  await requireOnlyMarkers(file, offset, end);
-  if ((await countKeywords(file, before.end, end)) > ends.size)
-    throw ambiguous('an object within another, or in a comment');
+
+  /** @throws PdfError */
+  async explainAfter(before: Revision): Promise<void> {
+    const after = this.#last;
+    const { file } = after;
+    // A viewer trusts the hints of a linearised file only while the file has the length that they state.
+    const head = latin1Of(await file.read(0, 1_024));
+    if (head.includes('/Linearized') && Number(/\/L\s+(\d+)/.exec(head)?.[1]) === after.end)
+      throw ambiguous('the stamped revision states the later length');
+    const ends = new Map<number, number>();
+    for (const [index, section] of after.sections.slice(0, -before.sections.length).entries())
+      for (const { start, end } of await this.#spansOf(section, index))
+        ends.set(start, Math.max(end, ends.get(start) ?? 0));
+    file.spend('steps', ends.size);
+    let offset = before.end;
+    for (const [start, end] of [...ends].sort(([a], [b]) => a - b)) {
+      // Some writers point at the line end before an object.
+      if (start < offset && start < (await file.trimEnd(offset)))
+        throw ambiguous(`the bytes at offset ${start} are used twice`);
+      await this.#requireCleanGap(offset, start);
+      offset = end;
+    }
+    const end = await file.trimEnd(after.end);
+    await this.#requireCleanGap(offset, end);
+    if ((await this.#countKeywords(before.end, end)) > ends.size)
+      throw ambiguous('an object within another, or in a comment');
+  }
+
+  async #spansOf(section: Section, index: number): Promise<readonly Span[]> {
+    const last = this.#last;
+    const spans =
+      this.#spans.get(section) ??
+      (await readSpans(section, last.upTo(index, last.end), last.upTo(index + 1, last.end)));
+    this.#spans.set(section, spans);
+    return spans;
+  }
+
+  /** Reads only the bytes between this start and that of the last count. */
+  async #countKeywords(start: number, end: number): Promise<number> {
+    const { file } = this.#last;
+    const known = this.#keywords ?? { start: end, count: 0 };
+    const gained = await countKeywords(file, start, known.start);
+    const lost = await countKeywords(file, known.start, start);
+    this.#keywords = { start, count: known.count + gained - lost };
+    return this.#keywords.count;
+  }
+
+  async #requireCleanGap(start: number, end: number): Promise<void> {
+    const gap = `${start} ${end}`;
+    if (this.#cleanGaps.has(gap)) return;
+    await requireOnlyMarkers(this.#last.file, start, end);
+    this.#cleanGaps.add(gap);
+  }
 }
 
 /** Where the section and the objects that it adds stand. */
-async function spansOf(section: Section, revision: Revision, previous: Revision): Promise<readonly Span[]> {
+async function readSpans(section: Section, revision: Revision, previous: Revision): Promise<readonly Span[]> {
   const spans: Span[] = [section];
   const { supplement } = section;
   const isKnown = previous.sections.some((older) => older.supplement?.start === supplement?.start);
@@ -110,7 +148,7 @@ async function requireOnlyMarkers(file: PdfFile, start: number, end: number): Pr
 async function countKeywords(file: PdfFile, start: number, end: number): Promise<number> {
   let count = 0;
   for (let at = start; at < end; at += CHUNK_BYTES) {
-    const from = Math.max(start, at - KEYWORD_CONTEXT_BYTES);
+    const from = Math.max(0, at - KEYWORD_CONTEXT_BYTES);
     const to = Math.min(end, at + CHUNK_BYTES);
     for (const { index } of latin1
       .decode(await file.read(from, to + KEYWORD_CONTEXT_BYTES))

@@ -26,7 +26,8 @@ export interface ObjectStream {
 
 const BLOCK_BYTES = 32_768;
 const CACHED_BLOCKS = 256;
-const CACHED_STEPS = 100_000;
+/** Holds the dictionaries of as many signatures as a file may have, which the comparison for each of them reads again. */
+const CACHED_MEMORY_BYTES = 32_000_000;
 const BYTES_PER_STEP = 64;
 /** Estimates of what parsed values take. */
 const MEMORY_BYTES = { value: 48, container: 192, largeObject: 250_000 } as const;
@@ -40,7 +41,8 @@ export class PdfFile {
   readonly #blocks = new Map<number, Uint8Array>();
   readonly #objects = new Map<number, IndirectObject & { readonly hasData: boolean }>();
   readonly #members = new Map<string, Value>();
-  #stepsAtEviction = 0;
+  /** The estimated bytes of all that was parsed since the caches were emptied. */
+  #cachedMemory = 0;
   readonly #spent: Record<Budget, number> = {
     steps: 0,
     'inflated bytes': 0,
@@ -92,6 +94,7 @@ export class PdfFile {
       start +
       MEMORY_BYTES.value * parser.valueCount +
       MEMORY_BYTES.container * parser.containerCount;
+    this.#cachedMemory += memory;
     if (memory > MEMORY_BYTES.largeObject) this.spend('bytes of memory for large objects', memory);
     return result;
   }
@@ -169,10 +172,10 @@ export class PdfFile {
   }
 
   #makeRoom(): void {
-    if (this.#spent.steps - this.#stepsAtEviction <= CACHED_STEPS) return;
+    if (this.#cachedMemory <= CACHED_MEMORY_BYTES) return;
     this.#objects.clear();
     this.#members.clear();
-    this.#stepsAtEviction = this.#spent.steps;
+    this.#cachedMemory = 0;
   }
 
   async #block(index: number): Promise<Uint8Array> {

@@ -37,6 +37,8 @@ export class Revision {
   /** By the span of their data. All revisions share them. */
   readonly #objectStreams: Map<string, ObjectStream>;
   readonly #containers = new Map<number, ObjectStream>();
+  /** What `locate` has found, because a search passes a section for each later revision. */
+  readonly #locations = new Map<number, Location>();
 
   private constructor(
     file: PdfFile,
@@ -84,10 +86,14 @@ export class Revision {
   }
 
   locate(number: number): Location {
-    this.file.spend('steps', 1 + (this.sections.length >> 3));
+    const known = this.#locations.get(number);
+    this.file.spend('steps', known === undefined ? 1 + (this.sections.length >> 3) : 1);
+    if (known !== undefined) return known;
     for (const { locations } of this.sections) {
       const location = locations.get(number);
-      if (location !== undefined) return location;
+      if (location === undefined) continue;
+      this.#locations.set(number, location);
+      return location;
     }
     return null;
   }

@@ -3,7 +3,7 @@
 import type { Bilingual } from '#evidence/answer/text.js';
 import { CHUNK_BYTES, readBetween, type ByteSource } from '../source.js';
 import { Comparison, findEncryptionDifference, type Addition } from './allowed-changes.js';
-import { explainAppendedBytes, readRemainingObjects } from './appended-bytes.js';
+import { AppendedBytes, readRemainingObjects } from './appended-bytes.js';
 import { limits, PdfError } from './errors.js';
 import { PdfFile } from './file.js';
 import { latin1 } from './objects.js';
@@ -28,13 +28,16 @@ export function revisionComparer(
   const file = new PdfFile(source);
   const results = new Map<number, LaterRevisions>();
   let last: Promise<Revision> | undefined;
+  let appended: AppendedBytes | undefined;
   let trimmedSize: number | undefined;
   return async (end) => {
     try {
       if (end === source.size || end >= (trimmedSize ??= await file.trimEnd(source.size)))
         return { verdict: 'unchanged', additions: [] };
       const after = await (last ??= Revision.last(file));
-      const result = results.get(end) ?? (await compare(await after.earlier(end), after, signedEnds));
+      appended ??= new AppendedBytes(after);
+      const result =
+        results.get(end) ?? (await compare(await after.earlier(end), after, appended, signedEnds));
       results.set(end, result);
       return result;
     } catch (error) {
@@ -49,6 +52,7 @@ const visibleAdditions: readonly Addition[] = ['visibleSignature', 'visibleStamp
 async function compare(
   before: Revision,
   after: Revision,
+  appended: AppendedBytes,
   signedEnds: ReadonlySet<number>,
 ): Promise<LaterRevisions> {
   const encryption = await findEncryptionDifference(before, after);
@@ -58,7 +62,7 @@ async function compare(
   if (reason !== null) return { verdict: 'changed', reason };
   const { equality, additions } = comparison;
   if (equality.uncertainty !== null) throw equality.uncertainty;
-  await explainAppendedBytes(before, after);
+  await appended.explainAfter(before);
   await readRemainingObjects(before, after, equality);
   return {
     verdict: visibleAdditions.some((one) => additions.has(one)) ? 'visibleSignature' : 'unchanged',

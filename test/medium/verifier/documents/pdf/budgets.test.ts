@@ -3,6 +3,7 @@
  * revisions.test.ts, and the limit on sections in the quick test stamped-files.test.ts.
  */
 
+import { mock } from 'node:test';
 import test from 'ava';
 import { GraphEquality } from '#verifier/documents/pdf/equality.js';
 import { limits } from '#verifier/documents/pdf/errors.js';
@@ -10,12 +11,15 @@ import { PdfFile } from '#verifier/documents/pdf/file.js';
 import type { Value } from '#verifier/documents/pdf/objects.js';
 import { Revision } from '#verifier/documents/pdf/revision.js';
 import { bytesSource } from '#verifier/documents/source.js';
-import { rowsOf } from '../../../../support/verifier/documents/documents.js';
+import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
+import { MAX_SIGNATURES } from '#verifier/documents/limits.js';
+import { askOn, rowsOf } from '../../../../support/verifier/documents/documents.js';
 import { compared, contract, Draft } from '../../../../support/verifier/documents/pdf-edits.js';
 import {
   appendRevision,
   newPdf,
   stream,
+  withStamp,
   type Objects,
 } from '../../../../support/verifier/documents/pdf-updates.js';
 
@@ -115,3 +119,17 @@ test('a new field that many parents share is examined once, and not for each pat
   draft.replace(6, '/Fields [', `$&${field} `);
   t.is(await verdictOn(draft.saveOnto(stamped)), 'unchanged');
 });
+
+test.serial(
+  'a PDF with as many stamps as the limit allows has each object parsed once, and gets its Yes',
+  async (t) => {
+    let pdf = (await stampedPdf(askOn(1))) as Uint8Array;
+    for (let stamps = 1; stamps < MAX_SIGNATURES; stamps++) pdf = await withStamp(pdf, askOn(1));
+    const parse = mock.method(PdfFile.prototype, 'parseAt');
+    t.teardown(() => parse.mock.restore());
+    const rows = await rowsOf({ 'a.pdf': pdf });
+    t.is(rows.filter(({ answer }) => answer === 'yes').length, MAX_SIGNATURES);
+    // Each stamp adds four objects and a section. The search for hidden stamps reads the file too.
+    t.true(parse.mock.callCount() <= 2 * 6 * MAX_SIGNATURES, String(parse.mock.callCount()));
+  },
+);
