@@ -91,22 +91,37 @@ export async function matchingLineEnd(
   if (hash === undefined) return null;
   const withLf = createHasher(hash);
   const withCrLf = createHasher(hash);
+  const lf = new Uint8Array(Math.min(source.size, CHUNK_BYTES));
+  const crLf = new Uint8Array(2 * lf.length);
   for (let at = 0; at < source.size; at += CHUNK_BYTES) {
     // One more byte shows whether a CR at the end of the chunk begins a line end.
     const bytes = await readBetween(source, at, at + CHUNK_BYTES + 1);
     if (bytes.includes(0)) return null;
-    const lf = bytes.subarray(0, CHUNK_BYTES).filter((byte, i) => byte !== CR || bytes[i + 1] !== LF);
-    const crLf = new Uint8Array(2 * lf.length);
-    let length = 0;
-    for (const byte of lf) {
-      if (byte === LF) crLf[length++] = CR;
-      crLf[length++] = byte;
-    }
-    withLf.update(lf);
-    withCrLf.update(crLf.subarray(0, length));
+    const { lfLength, crLfLength } = convertLineEnds(bytes, lf, crLf);
+    withLf.update(lf.subarray(0, lfLength));
+    withCrLf.update(crLf.subarray(0, crLfLength));
   }
   if (equalBytes(withLf.digest(), digest)) return 'LF';
   return equalBytes(withCrLf.digest(), digest) ? 'CR LF' : null;
+}
+
+/** Writes a chunk with either line end. A plain loop, because a call for each byte would take many times as long as the hashes. */
+function convertLineEnds(
+  bytes: Uint8Array,
+  lf: Uint8Array,
+  crLf: Uint8Array,
+): { readonly lfLength: number; readonly crLfLength: number } {
+  const end = Math.min(bytes.length, CHUNK_BYTES);
+  let lfLength = 0;
+  let crLfLength = 0;
+  for (let at = 0; at < end; at++) {
+    const byte = bytes[at] as number;
+    if (byte === CR && bytes[at + 1] === LF) continue;
+    if (byte === LF) crLf[crLfLength++] = CR;
+    lf[lfLength++] = byte;
+    crLf[crLfLength++] = byte;
+  }
+  return { lfLength, crLfLength };
 }
 
 /** OpenSSL reads a line in pieces of this length, and takes each as a string that ends at its first NUL. */
