@@ -181,6 +181,8 @@ async function runUntilStopped(directory: string, stopped: AbortSignal): Promise
     await startLaboratory(lab);
     await lab.site.start();
     print(`anybody can check the documents of tsa-honest at ${lab.site.url}`);
+    // Scripts take the settings for the sign that they can stamp.
+    await lab.waitForGate(stopped);
     await writeSettings(lab, shown.address);
     terminal.print(`the settings for tests and scripts are in ${settingsFile(directory)}`);
     const sample = await lab.stampSample(stopped);

@@ -36,6 +36,8 @@ const FIRST_CERTIFICATE_TIMEOUT_MS = 60_000;
 const CLOCKS_TIMEOUT_MS = 10_000;
 /** How often a slow start checks for held clocks that need a release. */
 const HELD_POLL_INTERVAL_MS = 3_000;
+/** Well within the time for which `taad lab --wait` waits (./remote/levers.ts). */
+const GATE_TIMEOUT_MS = 30_000;
 const SAMPLE_POLL_INTERVAL_MS = 250;
 
 const lengthOf = (milliseconds: number): number => milliseconds * 1_000_000;
@@ -196,12 +198,23 @@ export class Laboratory {
     while (!existsSync(path)) {
       await delay(SAMPLE_POLL_INTERVAL_MS);
       if (stopped.aborted) return null;
-      // The stamp waits, because a token from the very moment of the first certificate would get no Yes.
-      if (this.honest.observation.certificates < 2) continue;
-      const pdf = await stampedPdf((request) => this.gate.ask(request, stopped)).catch(() => null);
+      const pdf = await this.#tryStamp(stopped);
       if (pdf !== null) await writeFileAtomically(path, pdf, 0o644);
     }
     return path;
+  }
+
+  /** Resolves when the gate of the honest TSA has issued a token. It gives up after a while, because an earlier run may have stopped that TSA. */
+  async waitForGate(stopped: AbortSignal): Promise<void> {
+    const deadline = performance.now() + GATE_TIMEOUT_MS;
+    while (!stopped.aborted && performance.now() < deadline && (await this.#tryStamp(stopped)) === null)
+      await delay(SAMPLE_POLL_INTERVAL_MS);
+  }
+
+  async #tryStamp(stopped: AbortSignal): Promise<Uint8Array | null> {
+    // A token from the very moment of the first certificate would get no Yes.
+    if (this.honest.observation.certificates < 2) return null;
+    return stampedPdf((request) => this.gate.ask(request, stopped)).catch(() => null);
   }
 
   async observe(): Promise<LabObservation> {

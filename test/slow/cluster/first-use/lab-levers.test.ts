@@ -5,6 +5,8 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
+import { requestDirectly } from '#lab/direct-request.js';
+import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactl } from '../../../support/taactl/run.js';
@@ -27,7 +29,7 @@ test('a wrong use of --pull or --wait starts no laboratory', async (t) => {
   t.false(existsSync(directory));
 });
 
-test('--pull returns once the cluster is gone, and once it certifies again', async (t) => {
+test('--wait returns once the TSA stamps, and --pull once the cluster is gone, and once it certifies again', async (t) => {
   t.timeout(600_000);
   const directory = directoryFor(t);
   const file = join(directory, 'lab-settings.json');
@@ -45,6 +47,12 @@ test('--pull returns once the cluster is gone, and once it certifies again', asy
   t.is(statSync(file).mode & 0o077, 0);
   const settings = readFileSync(file, 'utf8');
   const list = () => taactl(['client', 'list'], JSON.parse(settings) as Record<string, string>);
+  const { TAA_LAB_TSA: tsa } = JSON.parse(settings) as { TAA_LAB_TSA: string };
+  const headers = { 'content-type': 'application/timestamp-query' };
+  const signal = AbortSignal.timeout(300_000);
+  const askOnce = async (body: Uint8Array) =>
+    new Uint8Array((await requestDirectly(tsa, { method: 'POST', headers, body, signal })).body);
+  t.not(await stampedPdf(askOnce), null);
 
   t.regex(await pull('stop-cluster'), /^0 .*has stopped issuing/);
   t.regex((await list()).err, /UNREACHABLE.*no HTTP proxy/s);
