@@ -6,13 +6,24 @@ import { instantOf, type AuditRow } from '#reporting/history/audit-row.js';
 /** Consecutive audits with the same outcome. */
 export type AuditRun<Row> = readonly [Row, ...Row[]];
 
-/** A run ends where the lease ran out, or where two audits lie too far apart. Otherwise one row of "passed" would hide an outage. */
+/** A time without audits. Unit: TAI ns. */
+export interface Pause {
+  readonly from: bigint;
+  readonly to: bigint;
+}
+
+/** Whether the lease ran out meanwhile, or the next audit was long overdue. @param audit gives the policy of that time */
+function isPause({ from, to }: Pause, { lease, interval }: AuditRow): boolean {
+  const length = to - from;
+  return length > MAX_INTERVALS_APART * interval || (lease > 0n && length > lease);
+}
+
+/** A run ends at a pause. Otherwise one row of "passed" would hide an outage. */
 function followsAtOnce(earlier: AuditRow, later: AuditRow): boolean {
   // A number is missing after a recovery, and where `--failed` has left out a passed audit.
   if (later.sequence !== earlier.sequence + 1) return false;
-  const pause = instantOf(later) - instantOf(earlier);
-  const outlastsLease = earlier.lease > 0n && pause > earlier.lease;
-  return pause >= 0n && pause <= MAX_INTERVALS_APART * earlier.interval && !outlastsLease;
+  const between = { from: instantOf(earlier), to: instantOf(later) };
+  return between.from <= between.to && !isPause(between, earlier);
 }
 
 /** @param outcomeOf the result of an audit as it is shown, with its reason and its doubts */
@@ -30,4 +41,29 @@ export function runsOf<Row extends AuditRow>(
     else runs.push([audit]);
   }
   return runs;
+}
+
+/**
+ * Puts the pauses before, between and after the runs.
+ * @param runs of all audits in the period, because an audit that is left out would look like a pause
+ * @param period must not reach beyond what the log knows
+ */
+export function withPauses<Row extends AuditRow>(
+  runs: readonly AuditRun<Row>[],
+  period: Pause,
+): readonly (AuditRun<Row> | Pause)[] {
+  const first = runs[0]?.[0];
+  if (first === undefined) return [];
+  const rows: (AuditRun<Row> | Pause)[] = [];
+  const before = { from: period.from, to: instantOf(first) };
+  // No audit is missing before a TSA's very first one.
+  if (first.sequence > 1 && isPause(before, first)) rows.push(before);
+  for (const [i, run] of runs.entries()) {
+    const last = run.at(-1) ?? run[0];
+    const next = runs[i + 1]?.[0];
+    const after = { from: instantOf(last), to: next === undefined ? period.to : instantOf(next) };
+    rows.push(run);
+    if (isPause(after, last)) rows.push(after);
+  }
+  return rows;
 }

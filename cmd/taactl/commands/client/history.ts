@@ -1,6 +1,5 @@
 /** `taactl client history`: the past audits of one device. */
 
-import { concernTitle, causeCodeOf } from '#state-machine/concerns/titles.js';
 import {
   doubtsOfAudit,
   instantOf,
@@ -10,7 +9,8 @@ import {
   type AuditRow,
 } from '#reporting/history/audit-row.js';
 import { csvOf } from '#base/csv.js';
-import { abs } from '#base/time/arithmetic.js';
+import { abs, min } from '#base/time/arithmetic.js';
+import { formatRoughly } from '#base/time/duration-text.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { taiNs, type TaiNs, DAY, NS_PER_S } from '#base/time/types.js';
 import { formatJstOf, formatUtcOf } from '#base/time/utc-label.js';
@@ -19,7 +19,7 @@ import { isErrorReason } from '#platform/wire/reasons.js';
 import type { PastAuditQuery } from '#operations/auditor/evidence/history-queries.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
 import type { ListedDoubts } from '#operations/cluster-client/doubts.js';
-import { isOpenEnded, type Doubt } from '#evidence/doubts/doubt.js';
+import type { Doubt } from '#evidence/doubts/doubt.js';
 import { dataDir, warnOfLogScan, type LogFlags } from '../audit/index.js';
 import { pastMeaningOf } from '../audit/past-reasons.js';
 import { warnOfStaleLeapTable } from '../clock/answers.js';
@@ -32,7 +32,8 @@ import { command } from '../../cli/options.js';
 import { utc } from '#operations/operator/time-text.js';
 import { flag } from '../../../shared/options.js';
 import { isScreen } from '../../../shared/output/layout.js';
-import { runsOf, type AuditRun } from './audit-runs.js';
+import { runsOf, withPauses, type AuditRun, type Pause } from './audit-runs.js';
+import { doubtText } from './doubt-text.js';
 
 const DOUBTS_UNKNOWN =
   'Not all doubts are known, so a certificate without a mark may be in doubt, too. The cluster knows them from state machine version 7 on, once earlier ones are entered (taactl doubt enter) and any recovery is reviewed.';
@@ -64,7 +65,7 @@ export const historyCommand = command(
     const given = periodOf(flags, now);
     const from = given.from ?? taiNs((given.to ?? now) - DAY);
     const query: HistoryQuery = { device: flags.device, from, to: given.to, now, failed: flags.failed };
-    const { device, name, byToken, to, rows, known } = await (flags.dataDir === undefined
+    const { device, name, byToken, to, newest, rows, known } = await (flags.dataDir === undefined
       ? fromCluster(flags, session, query)
       : fromDirectory(flags.dataDir, session, query));
     const audits = rows.map((row) => ({ ...row, doubts: doubtsOfAudit(known?.doubts ?? [], device, row) }));
@@ -76,6 +77,12 @@ export const historyCommand = command(
     }
     const output = flags.json ? 'json' : flags.output;
     const isOneYear = utc(from).slice(0, 4) === utc(to).slice(0, 4);
+    const foldedTable = (): string => {
+      const runs = runsOf(audits, outcomeOf);
+      // The log knows nothing beyond its own time, whatever this computer's clock says.
+      const logged = { from, to: min(to, newest) };
+      return runTable(flags.failed ? runs : withPauses(runs, logged), isOneYear);
+    };
     print(
       session,
       { ...flags, output },
@@ -85,7 +92,7 @@ export const historyCommand = command(
           `${printable(name)}${byToken ? ' (audited by token, without interlock)' : ''}: ${summaryOf(audits)}\nfrom ${readableLabel(utc(from))} to ${readableLabel(utc(to))} UTC\n`,
           withMeanings(
             audits,
-            isScreen(session.stdout, output) ? runTable(audits, isOneYear) : renderTable(columns, audits),
+            isScreen(session.stdout, output) ? foldedTable() : renderTable(columns, audits),
           ),
           ...(areDoubtsKnown ? [] : [`${DOUBTS_UNKNOWN}\n`]),
         ].join('\n'),
@@ -117,6 +124,8 @@ function auditQueryOf(
 interface DeviceHistory {
   /** The end of the period. */
   readonly to: TaiNs;
+  /** The cluster time of the log's last record. */
+  readonly newest: bigint;
   /** The device's id; the query has the name as the person typed it. */
   readonly device: string;
   readonly name: string;
@@ -132,10 +141,12 @@ const fromCluster = (flags: LogFlags, session: Session, query: HistoryQuery): Pr
     await warnOfStaleLeapTable(connected, session);
     const { device, identity, tokenAudit } = await lookUpDevice(connected, query.device);
     const { clusterTimeTaiNs } = (await connection.call('GetStatus', {})).value;
-    const [audits, to] = auditQueryOf(query, device, BigInt(clusterTimeTaiNs));
+    const newest = BigInt(clusterTimeTaiNs);
+    const [audits, to] = auditQueryOf(query, device, newest);
     const rows = await fetchAudits(connection, session, audits);
     return {
       to,
+      newest,
       device,
       name: nameOf({ identity }),
       byToken: tokenAudit != null,
@@ -167,12 +178,14 @@ async function fromDirectory(path: string, session: Session, query: HistoryQuery
   const { listedDoubts } = await import('#evidence/doubts/proposals.js');
   return withDirectoryLog(path, async (log) => {
     const { device, identity, byToken } = selectDevice(log.devices, query.device);
-    const [audits, to] = auditQueryOf(query, device, await timeAt(log, (await log.size()) - 1));
+    const newest = await timeAt(log, (await log.size()) - 1);
+    const [audits, to] = auditQueryOf(query, device, newest);
     const rows = await pastAudits(log, audits, () => warnOfLogScan(session));
     const known = log.stateMachine.doubts();
     const isKept = hasFeature(log.stateMachine.stateMachineVersion(), 'doubts');
     return {
       to,
+      newest,
       device,
       name: nameOf({ identity }),
       byToken,
@@ -239,9 +252,6 @@ const columns: readonly TableColumn<Audit>[] = [
 const signedOrNone = (ns: bigint | undefined): string => (ns === undefined ? '-' : signedMs(ns));
 const msText = (ns: bigint | undefined): string => (ns === undefined ? '-' : msOf(ns).toFixed(3));
 
-const doubtText = ({ id, since, until, reported, ...doubt }: Doubt): string =>
-  `doubt ${id}: ${concernTitle({ kind: 'doubt', cause: causeCodeOf(doubt) }, 'en')}; from ${since === null ? 'an unknown time' : utc(since)} ${isOpenEnded({ until }) ? 'on' : `to ${utc(until)}`}, reported at ${utc(reported)}\n`;
-
 const outcomeOf = (audit: Audit): string =>
   [shownResult(audit), shownReason(audit)].filter(Boolean).join(': ');
 
@@ -251,27 +261,48 @@ function worstOffset(run: AuditRun<Audit>): bigint | undefined {
   return offsets.length === 0 ? undefined : offsets.reduce((a, b) => (abs(b) > abs(a) ? b : a));
 }
 
+/** A row of the table on a terminal. Its times are UTC labels. */
+interface FoldedRow {
+  readonly from: string;
+  readonly to: string;
+  readonly audits: number;
+  readonly worst: bigint | undefined;
+  readonly result: string;
+}
+
+function foldedRowOf(row: AuditRun<Audit> | Pause): FoldedRow {
+  if ('from' in row) {
+    const result = `no audit for ${formatRoughly(row.to - row.from)}`;
+    return { from: utc(taiNs(row.from)), to: utc(taiNs(row.to)), audits: 0, worst: undefined, result };
+  }
+  const [first] = row;
+  return {
+    from: formatUtcOf(labelled(first)),
+    to: formatUtcOf(labelled(row.at(-1) ?? first)),
+    audits: row.length,
+    worst: worstOffset(row),
+    result: outcomeOf(first),
+  };
+}
+
 /** @param isOneYear whether the period above the table lies within one year, which a narrow table may then leave out */
-function runTable(audits: readonly Audit[], isOneYear: boolean): string {
-  const timeColumn = (
-    title: string,
-    auditOf: (run: AuditRun<Audit>) => Audit,
-  ): TableColumn<AuditRun<Audit>> => ({
-    title,
-    value: (run) => jstOf(auditOf(run)),
-    short: (run) => jstOf(auditOf(run)).slice(isOneYear ? 'YYYY-'.length : 0),
+function runTable(rows: readonly (AuditRun<Audit> | Pause)[], isOneYear: boolean): string {
+  const timeColumn = (end: 'from' | 'to'): TableColumn<FoldedRow> => ({
+    title: `${end} (UTC)`,
+    value: (row) => readableLabel(row[end]),
+    short: (row) => readableLabel(row[end]).slice(isOneYear ? 'YYYY-'.length : 0),
   });
-  const table = renderTable<AuditRun<Audit>>(
+  const table = renderTable<FoldedRow>(
     [
-      timeColumn('from (JST)', ([first]) => first),
-      timeColumn('to (JST)', (run) => run.at(-1) ?? run[0]),
-      { title: 'audits', value: ({ length }) => String(length), right: true },
-      { title: 'worst (ms)', value: (run) => signedOrNone(worstOffset(run)), right: true },
-      { title: 'result', value: ([first]) => outcomeOf(first) },
+      timeColumn('from'),
+      timeColumn('to'),
+      { title: 'audits', value: ({ audits }) => String(audits), right: true },
+      { title: 'worst (ms)', value: ({ worst }) => signedOrNone(worst), right: true },
+      { title: 'result', value: ({ result }) => result },
     ],
-    runsOf(audits, outcomeOf),
+    rows.map(foldedRowOf),
   );
-  return `${table}(WORST: TSA - UTC at its largest. A pause ends a row. -o wide: every audit)\n`;
+  return `${table}(WORST: TSA - UTC at its largest. -o wide: every audit, with its node and JST)\n`;
 }
 
 /** The table of audits, followed by the meaning of every reason and doubt in it. */
@@ -280,7 +311,7 @@ function withMeanings(audits: readonly Audit[], table: string): string {
   const reasons = [...new Set(audits.map(reasonOf))].filter(isErrorReason).sort();
   const meanings = [
     ...reasons.map((reason) => `${reason}: ${pastMeaningOf(reason)}\n`),
-    ...[...new Set(audits.flatMap(({ doubts }) => doubts))].map(doubtText),
+    ...[...new Set(audits.flatMap(({ doubts }) => doubts))].map((doubt) => `${doubtText(doubt)}\n`),
   ];
   return [table, ...(meanings.length === 0 ? [] : ['\n', ...meanings])].join('');
 }

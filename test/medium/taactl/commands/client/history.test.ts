@@ -2,7 +2,7 @@
 
 import test, { type ExecutionContext } from 'ava';
 import { taiFromDate } from '#base/time/leap-table.js';
-import { MINUTE, NS_PER_MS, taiNs } from '#base/time/types.js';
+import { DAY, MINUTE, NS_PER_MS, taiNs } from '#base/time/types.js';
 import { NodeDoubtsBackend } from '#node/runtime/backends/doubts.js';
 import { utc } from '#operations/operator/time-text.js';
 import { block } from '../../../../sites/support/guides.js';
@@ -15,6 +15,8 @@ import { linesNotShown } from '../../../../support/terminal.js';
 /** @returns the command line that lists every audit of the log's TSA */
 async function historyOf(t: ExecutionContext, log: LongLog): Promise<readonly string[]> {
   const { auditor, backend } = await log.listen(t, directoryFor(t));
+  const status = backend.admin.status();
+  backend.admin.status = () => ({ ...status, clusterTimeTaiNs: String(log.cluster.now) });
   const core = { stateMachine: log.cluster.stateMachine, nodeCommands: { doubtRoot: () => undefined } };
   backend.doubts.known = () => new NodeDoubtsBackend(core, backend.log).known();
   return ['client', 'history', log.device, '--since', '2000-01', '--until', '2099-12', ...auditor];
@@ -49,7 +51,7 @@ test.serial(
   },
 );
 
-test.serial('a folded row of audits ends at a pause, so that "passed" hides no outage', async (t) => {
+test.serial('a pause is a row of its own, so that "passed" hides no outage', async (t) => {
   const log = new LongLog();
   log.audits(2);
   // The lease of three minutes bridges one missed audit, but not two.
@@ -57,7 +59,42 @@ test.serial('a folded row of audits ends at a pause, so that "passed" hides no o
   log.audits(1);
   log.wait(2n * MINUTE);
   log.audits(2);
-  t.deepEqual(await foldedRows(await historyOf(t, log)), ['3 0.000 passed', '2 0.000 passed']);
+  t.deepEqual(await foldedRows(await historyOf(t, log)), [
+    '3 0.000 passed',
+    '0 - no audit for 3 min',
+    '2 0.000 passed',
+  ]);
+});
+
+test.serial(
+  'a last silence ends with the period or at the cluster’s time, and only a terminal shows it',
+  async (t) => {
+    const log = new LongLog();
+    log.audits(2);
+    const last = log.cluster.now;
+    log.wait(2n * DAY + 30n * MINUTE);
+    const history = await historyOf(t, log);
+    const during = (since: bigint, until: bigint) =>
+      history.map((word) => ({ '2000-01': utc(taiNs(since)), '2099-12': utc(taiNs(until)) })[word] ?? word);
+    t.deepEqual(await foldedRows(history), ['2 0.000 passed', '0 - no audit for 48 h']);
+    t.deepEqual(await foldedRows(during(last - DAY, last + DAY + 30n * MINUTE)), [
+      '2 0.000 passed',
+      '0 - no audit for 24 h',
+    ]);
+    t.notRegex((await taactlOnScreen(history, 100)).out, /\(JST\)/);
+    for (const more of [[], ['--csv'], ['--json']])
+      t.notRegex((await taactl([...history, ...more])).out, /no audit/);
+  },
+);
+
+test.serial('a pause that began before the period is a row from the beginning of the period', async (t) => {
+  const log = new LongLog();
+  log.audits(1);
+  log.wait(2n * DAY);
+  const since = utc(taiNs(log.cluster.now - DAY));
+  log.audits(1);
+  const history = (await historyOf(t, log)).map((word) => (word === '2000-01' ? since : word));
+  t.deepEqual(await foldedRows(history), ['0 - no audit for 24 h', '1 0.000 passed']);
 });
 
 test.serial('a folded row of audits ends at a doubt', async (t) => {
@@ -73,14 +110,17 @@ test.serial('a folded row of audits ends at a doubt', async (t) => {
   );
 });
 
-test.serial('--failed folds no failures across a passed audit that it leaves out', async (t) => {
-  const log = new LongLog();
-  log.audits(2, WRONG);
-  log.audits(1);
-  log.audits(1, WRONG);
-  const failed = [...(await historyOf(t, log)), '--failed'];
-  t.deepEqual(await foldedRows(failed), ['2 +700.000 failed', '1 +700.000 failed']);
-});
+test.serial(
+  '--failed folds no failures across the passed audits that it leaves out, and takes them for no pause',
+  async (t) => {
+    const log = new LongLog();
+    log.audits(2, WRONG);
+    log.audits(5);
+    log.audits(1, WRONG);
+    const failed = [...(await historyOf(t, log)), '--failed'];
+    t.deepEqual(await foldedRows(failed), ['2 +700.000 failed', '1 +700.000 failed']);
+  },
+);
 
 test.serial('the history of a released TSA speaks of its stop in the past tense', async (t) => {
   const log = new LongLog();
