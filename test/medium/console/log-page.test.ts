@@ -65,6 +65,33 @@ test('a record about a doubt names it, and the release of a hold its devices', (
   );
 });
 
+test('a record says which of its type’s cases it is, and shows no bare value', (t) => {
+  const { device } = tsa;
+  for (const [fields, en, ja] of [
+    [
+      { type: 'coverageChoice', device, choice: 'private' },
+      'Public evidence was switched off. TSA: tsa-1.',
+      /公開しない/,
+    ],
+    [
+      { type: 'credential', device, change: 'restored' },
+      'A key of a TSA was restored. TSA: tsa-1.',
+      /解除されました/,
+    ],
+    [{ type: 'orderVote', vote: 'rejected' }, 'A waiting order was rejected.', /却下されました/],
+    [
+      { type: 'leapCheck', node: 'tokyo', phase: 'dailyCheck', change: 0 },
+      'A node made its daily check for a leap second. The record states no leap second. Node: tokyo.',
+      /日次点検/,
+    ],
+  ] as const) {
+    const record = recordOf(9, encode(fields));
+    t.is(said(record, 'en'), en);
+    t.regex(said(record, 'ja'), ja);
+    t.notRegex(said(record, 'ja'), /詳細/);
+  }
+});
+
 test('a session is described with the names of its TSA and its node', (t) => {
   const opened = recordOf(9, encode({ type: 'sessionOpened', device: tsa.device, node: 'tokyo' }));
   t.is(said(opened, 'en'), 'tsa-1 opened a session with tokyo.');

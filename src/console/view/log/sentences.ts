@@ -8,6 +8,7 @@ import { untrustedText, type Child } from '../html.js';
 import { translate, type Language } from '../language.js';
 import { badge, code, link, type Tone } from '../components.js';
 import type { FilterOptions, LogRecord } from './api.js';
+import { caseOf, leapChangeOf } from './case-sentences.js';
 import { inJapanese } from './types.js';
 import { messages } from './messages.js';
 import { tsaSentences } from './tsa-sentences.js';
@@ -36,11 +37,12 @@ const spaced = (sentences: readonly Child[], language: Language): Child =>
 
 /** What happened, to whom, by whom and why. */
 export function describeRecord(
-  { type, says, fields }: LogRecord,
+  record: LogRecord,
   { devices }: Pick<FilterOptions, 'devices'>,
   language: Language,
 ): Child {
   const say = messages[language];
+  const { type, says, fields } = record;
   const { device: id, node = '', sequence = '', signer, identity } = fields;
   const named = (one: string): Child =>
     link(untrustedText(devices.find((each) => each.id === one)?.name ?? one), 'tsas', { device: one });
@@ -82,13 +84,22 @@ export function describeRecord(
     return spaced([say.moved(untrustedText(node), state(from), state(to)), why, detail], language);
   }
   const isOfNode = /^(node|clock|leapCheck|backup|diverged|storageDamage)/.test(type);
-  const particular = particulars.map((name) => fields[name] ?? '').filter((value) => value !== '');
+  const ofCase = caseOf(record);
+  const leapChange = leapChangeOf(record);
+  const particular = particulars
+    .filter((name) => name !== ofCase?.field && name !== leapChange?.field)
+    .map((name) => fields[name] ?? '')
+    .filter((value) => value !== '');
   const listed = Object.entries(fields)
     .filter(([path]) => /^devices\.\d+$/.test(path))
     .map(([, one = ''], at) => [at > 0 && ', ', named(one)]);
   const concerned = device ?? (listed.length > 0 ? listed : null);
-  const tsaSentence = language === 'en' && Object.hasOwn(tsaSentences, type) ? tsaSentences[type] : undefined;
+  const tsaSentence =
+    ofCase === null && language === 'en' && Object.hasOwn(tsaSentences, type)
+      ? tsaSentences[type]
+      : undefined;
   const general =
+    ofCase?.says[language] ??
     tsaSentence?.(concerned ?? 'no TSA', untrustedText(node)) ??
     (language === 'ja' ? inJapanese[type]?.[1] : undefined) ??
     (says || say.unknown);
@@ -97,6 +108,7 @@ export function describeRecord(
   return spaced(
     [
       general,
+      leapChange !== null && leapChange.says[language],
       isOfNode && signer === undefined && say.atNode(untrustedText(node)),
       concerned !== null && tsaSentence === undefined && say.about(concerned),
       device === null && identity !== undefined && say.ofIdentity(untrustedText(identity)),
