@@ -4,6 +4,7 @@ import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetCloc
 import type { LeapStatus__Output } from '#platform/wire/gen/taa/v1/LeapStatus.js';
 import type { ClusterAccess } from './connection.js';
 import type { NodeAnswer } from './answers.js';
+import { servesTime } from './survey.js';
 
 export type ClockAnswer = NodeAnswer<GetClockResponse__Output>;
 
@@ -30,6 +31,10 @@ export function boundOf({ now }: Pick<GetClockResponse__Output, 'now'>): bigint 
   const above = BigInt(now.latestTaiNs) - best;
   return below > above ? below : above;
 }
+
+/** Whether the clock serves no time, and will not return by itself. A node does not tell this to a subscriber. */
+export const waitsForPerson = (clock: GetClockResponse__Output): boolean =>
+  !servesTime(clock) && clock.toSynchronisationNs === '-1';
 
 /** The error bounds of the clocks that answer and know the time. */
 export async function fetchClockBounds(connected: ClusterAccess): Promise<readonly bigint[]> {

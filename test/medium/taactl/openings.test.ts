@@ -35,6 +35,7 @@ test.serial(
       peers: 'agree',
       clockPeers: model.clockPeers.slice(0, 1),
       leapStatus: null,
+      toSynchronisationNs: '0',
     };
     first.backend.admin.clock = () => sound;
     const references = model.sources.filter(({ role }) => role === 'reference');
@@ -45,6 +46,15 @@ test.serial(
       [{ now: null }, `${both}.`],
       [null, 'No answer: n2; synchronised: n1.'],
       [{ state: 'CLOCK_STATE_QUARANTINED' }, 'Quarantined: n2; synchronised: n1.'],
+      [
+        { state: 'CLOCK_STATE_ACQUIRING', toSynchronisationNs: '5000000000' },
+        'Acquiring: n2; synchronised: n1.',
+      ],
+      [
+        { state: 'CLOCK_STATE_ACQUIRING', toSynchronisationNs: '-1' },
+        'The clock of n2 serves no time, and waits for a person: taactl doctor says why. Acquiring: n2; synchronised: n1.',
+      ],
+      [{ referenceJumpNs: '200000000' }, `${both}, but the reference has jumped at n2.`],
       [{ state: 'CLOCK_STATE_UNSPECIFIED' }, 'Unknown: n2; synchronised: n1.'],
       [
         { state: 'CLOCK_STATE_HOLDOVER', carriedBy: 'oscillator' },
@@ -208,8 +218,13 @@ test.serial(
     t.is(firstLineOf('certificates.md', 'KEY SINCE'), (await openingOf(t, ['expiry', ...flags])).opening);
     const waiting = ['tokyo', 'osaka', 'fukuoka'].map((node) => ({
       node,
-      value: seen(node, {}, { state: 'CLOCK_STATE_ACQUIRING' }).clock,
+      value: seen(
+        node,
+        {},
+        { state: 'CLOCK_STATE_ACQUIRING', toSynchronisationNs: '-1', referenceJumpNs: '200000000' },
+      ).clock,
     }));
-    t.is(firstLineOf('troubleshooting.md', 'SERVES IN'), clockOpening(waiting));
+    const [sample = ''] = block('troubleshooting.md', 'SERVES IN', 'text').split('\n\n');
+    t.is(sample.replaceAll('\n', ' '), clockOpening(waiting));
   },
 );

@@ -22,7 +22,8 @@ import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { formatMs, formatAtMost, formatRoughly } from '#base/time/duration-text.js';
 import { describeStandard } from '#operations/operator/standard-text.js';
 import { fetchCurrentStatus, enumLabel } from '#operations/cluster-client/answers.js';
-import { boundOf, type ClockAnswer } from '#operations/cluster-client/clocks.js';
+import { boundOf, waitsForPerson, type ClockAnswer } from '#operations/cluster-client/clocks.js';
+import { servesTime } from '#operations/cluster-client/survey.js';
 import { requiredString } from '../../../shared/options.js';
 import { refusalReasons } from '#clock/core/sources/refusal-reasons.js';
 import { writeDrawing } from './drawing-file.js';
@@ -130,7 +131,7 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
       },
       { title: 'anomaly', value: answerCell(({ anomaly }) => anomalies[anomaly] ?? anomaly) },
       { title: 'peers', value: answerCell(({ peers }) => peers) },
-      ...(answers.some((answer) => 'value' in answer && !isServing(answer.value))
+      ...(answers.some((answer) => 'value' in answer && !servesTime(answer.value))
         ? [{ title: 'serves in', value: answerCell(servesIn) }]
         : []),
       {
@@ -209,13 +210,10 @@ const asksForKernelStamps = ({ timeStamps, timeStampsNote }: ClockSourceStatus):
 /** A node of release 0.8 or earlier names no kind, and takes its own stamps. */
 const stampsOf = ({ timeStamps }: ClockSourceStatus): string => timeStamps || 'program';
 
-const isServing = ({ state }: GetClockResponse__Output): boolean =>
-  ['synchronised', 'holdover'].includes(enumLabel(state) ?? '');
-
 /** The time until the clock serves, from polling interval and budget; 'not by itself' if it has no source to ask, or a latch is set. */
 function servesIn(clock: GetClockResponse__Output): string {
-  if (isServing(clock)) return '-';
-  if (clock.toSynchronisationNs === '-1') return 'not by itself';
+  if (servesTime(clock)) return '-';
+  if (waitsForPerson(clock)) return 'not by itself';
   const ns = BigInt(clock.toSynchronisationNs);
   return ns < NS_PER_S ? 'at the next answer' : `at most ${formatAtMost(ns)}, if the reference answers`;
 }

@@ -3,7 +3,7 @@
 import { max } from '#base/time/arithmetic.js';
 import { formatMs } from '#base/time/duration-text.js';
 import { enumLabel } from '#operations/cluster-client/answers.js';
-import { boundOf, type ClockAnswer } from '#operations/cluster-client/clocks.js';
+import { boundOf, waitsForPerson, type ClockAnswer } from '#operations/cluster-client/clocks.js';
 import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import { clockStateNames } from '#reporting/diagnosis/clock-states.js';
 
@@ -15,6 +15,7 @@ const SYNCHRONISED = 'synchronised';
 const faults: readonly (readonly [text: string, isTrueOf: (clock: Clock) => boolean])[] = [
   ['the reference is wrong', ({ anomaly }) => anomaly === 'confirmed'],
   ['the reference is suspected', ({ anomaly }) => anomaly === 'suspected'],
+  ['the reference has jumped', ({ referenceJumpNs }) => referenceJumpNs !== '0'],
   [
     'a peer disagrees',
     ({ peers, clockPeers }) =>
@@ -49,6 +50,17 @@ const namesOf = (answers: readonly ClockAnswer[]): string => answers.map(({ node
 
 /** It names the nodes instead of saying "all", because `--endpoints` may name only some members. */
 export function clockOpening(answers: readonly ClockAnswer[]): string {
+  const waiting = answers.filter((answer) => 'value' in answer && waitsForPerson(answer.value));
+  if (waiting.length === 0) return statesSentence(answers);
+  // A clock that only starts has the same state as one that waits, and needs nobody.
+  const head =
+    waiting.length === 1
+      ? `The clock of ${namesOf(waiting)} serves no time, and waits for a person`
+      : `The clocks of ${namesOf(waiting)} serve no time, and wait for a person`;
+  return `${head}: taactl doctor says why. ${statesSentence(answers)}`;
+}
+
+function statesSentence(answers: readonly ClockAnswer[]): string {
   const absent = answers.filter((answer) => 'error' in answer).map(({ node }) => node);
   // The sentence names a node that does not answer, so it need not add that the others miss this node too.
   const answered = answers
