@@ -29,12 +29,12 @@ export const absenceTexts = (
   },
   hidden: {
     title: {
-      en: `${node} does not answer from here, although a peer hears it`,
-      ja: `${node} はほかのノードと通信していますが、この端末には応答しません`,
+      en: `${node} does not answer from here, although a peer has just heard it`,
+      ja: `${node} は直前までほかのノードと通信していましたが、この端末には応答しません`,
     },
     remedy: {
-      en: 'If this lasts, check its load, the address of its `listen.administration`, the firewalls on the way, and its TLS certificate.',
-      ja: '続く場合は、ノードの負荷、`listen.administration` のアドレス、経路上のファイアウォール、ノードの TLS 証明書を確認してください。',
+      en: 'If the node has just stopped, its peers notice that within seconds. If this message lasts, check its load, the address of its `listen.administration`, the firewalls on the way, and its TLS certificate.',
+      ja: 'ノードが停止した直後であれば、数秒でほかのノードも検出します。この表示が続く場合は、ノードの負荷、`listen.administration` のアドレス、経路上のファイアウォール、ノードの TLS 証明書を確認してください。',
     },
   },
   cutOff: {

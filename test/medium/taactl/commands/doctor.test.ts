@@ -282,7 +282,7 @@ test('doctor calls no area ok while a member is not asked or does not answer', a
   second.backend.admin.status = unreachable;
   const silent = await ask('doctor');
   t.is(silent.code, 1);
-  t.regex(silent.out, /^\[cluster\] n2 does not answer from here, although a peer hears it/m);
+  t.regex(silent.out, /^\[cluster\] n2 does not answer from here, although a peer has just heard it/m);
   first.backend.admin.status = unreachable;
   const none = await ask('doctor');
   t.is(none.code, 3);
