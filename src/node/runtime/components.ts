@@ -323,8 +323,7 @@ export function renderMetrics(
   const reading = hostEnvironment.clock.reading();
   const { host } = records;
   const { taaAlarm: alarm, taaStop: stop } = core.stateMachine.policy();
-  // A clock without any time yet reads 0; cluster time then gives a lower bound.
-  const now = reading.best > core.clusterTimeNow ? reading.best : core.clusterTimeNow;
+  const { now } = service;
   return hostEnvironment.metrics.render({
     ...coreSnapshot(core),
     brokenLinks: hostEnvironment.links.broken,

@@ -8,6 +8,7 @@ import { calledOff } from '../../core/health/check-alarm.js';
 import { HeldLeases } from '../../core/health/held-leases.js';
 import { lastLeases, type DeviceLease } from './last-leases.js';
 import type { NodeCore } from '../../core/node.js';
+import { max } from '#base/time/arithmetic.js';
 import { clockReason, durNs, NS_PER_S, type MonoNs } from '#base/time/types.js';
 import { countsFor, isUnreachable, sumTallies, type ReachCounts } from '#platform/wire/peers/reach-tally.js';
 import { parseIdentity } from '#evidence/identity.js';
@@ -73,6 +74,11 @@ export class ServiceMonitor {
     const now = this.#now();
     const leases = this.#leases(now).filter(({ isRefused }) => !isRefused);
     return { expected: leases.length, leased: countLeased(leases, now), ...this.#reach() };
+  }
+
+  /** The time by which leases are judged, which runs on while no clock serves. A lower bound in TAI ns. */
+  get now(): bigint {
+    return max(this.#now(), this.#options.core.clusterTimeNow);
   }
 
   /** For `taactl doctor`, which reports a loss without this monitor's delay, and must excuse the same TSAs. */
