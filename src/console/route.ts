@@ -5,7 +5,14 @@ import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import type { Details } from '#operations/operator/submit-order.js';
 import type { Role } from '#evidence/identity.js';
 import { DRILL_REASON_REFUSAL, isDrillReason } from '#reporting/notices/drill-reason.js';
-import type { EncodedFile, FlatJson, OrderResult, PageEntry, Route } from './view/api.js';
+import {
+  MAX_REASON_BYTES,
+  type EncodedFile,
+  type FlatJson,
+  type OrderResult,
+  type PageEntry,
+  type Route,
+} from './view/api.js';
 
 /** A refused request. The message is one sentence and includes the remedy. */
 export class Refusal extends Error {
@@ -17,8 +24,6 @@ export class Refusal extends Error {
     this.code = code;
   }
 }
-
-const MAX_REASON_BYTES = 256;
 
 /** The fields of a request from the browser. Each method throws a Refusal if the field has the wrong type. */
 export class RequestFields<Asked extends FlatJson> {

@@ -44,8 +44,8 @@ export interface SubmitOptions {
     connected: ClusterAccess,
     leaf: number,
   ) => Promise<Readonly<Record<string, string>>>;
-  /** The sentence with which a terminal opens once the order has taken effect. The target is null if no node has told its name. */
-  readonly opening?: (target: Target | null) => string;
+  /** The sentence with which a terminal opens once the order is recorded. The target is null if no node has told its name. */
+  readonly opening?: (target: Target | null, isWaiting: boolean) => string;
 }
 
 /** `device` is what the person typed, if the command takes a device. */
@@ -89,12 +89,15 @@ export async function submitConnected(
   const { signAndSubmit } = await import('#operations/operator/submit-order.js');
   const committed = await signAndSubmit(connection, credentials.person, order, body).catch(explain);
   const isDone = committed.waiting === null;
+  // An interruption may take the place of the stop that a release lifts, so the TSA is read again.
+  const isRead = target === null || order.command === 'releaseClient';
+  const present = isRead ? await fetchTarget(connection, order) : null;
   printCommitted(flags, session, committed, {
     order,
-    target: target ?? (await fetchTarget(connection, order)),
+    target: present ?? target,
     said: isDone ? said : [],
     results: isDone && fetchResults ? await fetchResults(connected, committed.leaf) : {},
-    opening: isDone ? opening : undefined,
+    opening,
   });
   if (!isDone) await warnOfLiftingOrders(connection, session, order);
   const named = 'identity' in order ? order : target?.client;
@@ -192,7 +195,7 @@ function printCommitted(
       ...consequenceFields(consequences, waiting !== null),
     ]);
   if (opening === undefined) print(session, flags, document, rest);
-  else printAnswer(session, flags, document, { opening: () => opening(target), rest });
+  else printAnswer(session, flags, document, { opening: () => opening(target, waiting !== null), rest });
 }
 
 /** Runs instead of signing under --dry-run. */

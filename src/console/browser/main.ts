@@ -10,7 +10,7 @@ import { callApi, takeToken } from './api-client.js';
 import { pausing } from './live.js';
 import { elements } from './elements.js';
 import { render } from './render.js';
-import { createVisit } from './visit.js';
+import { createVisit, goTo } from './visit.js';
 
 const systemIsDark = matchMedia('(prefers-color-scheme: dark)');
 let session: Session | null = null;
@@ -108,5 +108,12 @@ addEventListener('hashchange', () => {
   elements.main.focus({ preventScroll: true });
   scrollTo(0, 0);
   void navigate();
+});
+document.addEventListener('click', (event) => {
+  const link = event.target instanceof Element ? event.target.closest('a') : null;
+  const opensElsewhere = event.ctrlKey || event.metaKey || event.shiftKey;
+  if (link?.href !== location.href || opensElsewhere) return;
+  event.preventDefault();
+  goTo(link.hash);
 });
 await navigate();

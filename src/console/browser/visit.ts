@@ -69,9 +69,15 @@ export function createVisit({ page, params, language, session, signal }: VisitOp
       await showOrder({ ...dialog, send }, language);
       closed.abort();
     },
-    go: (to, withParams) => location.assign(address(to, withParams)),
+    go: (to, withParams) => goTo(address(to, withParams)),
     replaceParams: (newParams) => history.replaceState(null, '', address(page, newParams)),
   };
+}
+
+/** A browser ignores the address that it shows already, but a person who asks again expects a new answer. */
+export function goTo(hash: string): void {
+  if (new URL(hash, location.href).href === location.href) dispatchEvent(new Event('hashchange'));
+  else location.assign(hash);
 }
 
 let toastTimer: number | undefined;

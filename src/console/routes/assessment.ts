@@ -92,14 +92,14 @@ export function assess(
       : [{ kind: 'orders', count: staff.waitingOrders } as const]),
     ...('matters' in known ? ownConcerns(known) : recordedConcerns(known)),
   ];
-  const { interlocked, byToken } = tallyOf(devices);
+  const { interlocked, byToken, isCountable } = tallyOf(devices);
   return {
     leader,
     members,
     links,
     concerns,
     notes: groups('note'),
-    now: now === 0n ? null : label(now),
+    now: survey.isTimeKnown ? label(now) : null,
     laboratory: best.laboratory,
     verdict: summary === null ? ownVerdictOf(concerns, own?.onlyDoubts) : verdictOf(summary, concerns),
     isIdle: summary?.isIdle ?? false,
@@ -107,6 +107,7 @@ export function assess(
     limits: staff?.limits ?? null,
     devices: interlocked,
     byToken,
+    areDevicesCountable: isCountable,
     records: Number(best.logSize),
   };
 }

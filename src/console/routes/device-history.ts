@@ -10,7 +10,7 @@ import type { TrendStep__Output } from '#platform/wire/gen/taa/v1/TrendStep.js';
 import type { PastAuditMessage } from '#platform/wire/past-audits.js';
 import type { RequestFields } from '../route.js';
 import { translate } from '../view/language.js';
-import type { Audit, DeviceHistory } from '../view/tsas/api.js';
+import type { Audit, DeviceHistory, LatestAudits } from '../view/tsas/api.js';
 import type { Window } from '../view/window.js';
 import { label, posixMs } from './instants.js';
 import { findLapses } from './lapses.js';
@@ -48,6 +48,7 @@ export async function readDeviceHistory(
   return {
     period,
     now,
+    latest: period.to < now ? null : latestOf(newest),
     lapses,
     doubts: shown.reverse(),
     areDoubtsKnown: listed?.complete === true,
@@ -64,6 +65,18 @@ export async function readDeviceHistory(
       ...auditOf(row, doubtsOfAudit(doubts, device, row)),
       afterLapseS: secondsBefore(row),
     })),
+  };
+}
+
+/** @param audits consecutive audits up to the present, newest first */
+function latestOf(audits: readonly PastAuditMessage[]): LatestAudits {
+  const certified = audits.find(({ end }) => end?.kind === 'certified');
+  const later = certified === undefined ? audits : audits.slice(0, audits.indexOf(certified));
+  const firstFailed = later.findLast(({ verdict }) => verdict === 'fail');
+  const mayBeEarlier = certified === undefined && audits.at(-1)?.sequence !== 1;
+  return {
+    certified: certified === undefined ? null : label(instantOf(certified)),
+    failing: firstFailed === undefined ? null : { since: label(instantOf(firstFailed)), mayBeEarlier },
   };
 }
 

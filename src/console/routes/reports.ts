@@ -60,11 +60,12 @@ async function noticesFor({ connection }: ClusterAccess, subscriber: string, lan
   // The calls are sequential, because a node limits concurrent requests.
   for (const { notice, subscribers, timeTaiNs } of sent.slice(0, NOTICES)) {
     const { value } = await connection.call('GetNotice', { notice, subscriber, language });
-    const { subject, text, values } = value;
+    const { topic, subject, text, values } = value;
     const id = values['device'];
     const device = id === undefined ? null : { id, name: names.get(id) ?? id };
     const time = timeTaiNs === '0' ? null : label(BigInt(timeTaiNs));
-    notices.push({ notice: Number(notice), time, device, subject, text, subscribers });
+    const isAboutReport = topic === 'reportMade';
+    notices.push({ notice: Number(notice), time, device, isAboutReport, subject, text, subscribers });
   }
   return { notices, hasMore: sent.length > NOTICES };
 }

@@ -22,6 +22,9 @@ export interface EncodedFile {
 
 export const fileRoute = <Asked extends FlatJson>(name: string): Route<Asked, EncodedFile> => ({ name });
 
+/** The longest reason of an order, in UTF-8. */
+export const MAX_REASON_BYTES = 256;
+
 export interface OrderResult {
   /** The leaf of the order's record. */
   readonly leaf: number;

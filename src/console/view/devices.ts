@@ -117,6 +117,10 @@ const advice = bilingual<Readonly<Record<ToldState, string>>>({
     outdated:
       'Too few nodes answer to tell whether the TSA got a newer certificate. Check the network between this computer and the nodes.',
     retiring: 'The keys of the TSA are suspended, and the order that ends its service needs more signatures.',
+    interrupted:
+      'An interruption of the service stops the TSA. The stop ends with the interruption, and no release lifts it.',
+    noTime:
+      'No node that answers serves time, so nobody can tell how old an audit is, or whether a lease still runs. The cluster certifies nothing without a clock. The TAA checks its clocks.',
   },
   ja: {
     compromised:
@@ -139,6 +143,10 @@ const advice = bilingual<Readonly<Record<ToldState, string>>>({
     outdated:
       '応答するノードが少なく、新しい証明書が発行されたかを確認できません。この端末とノードの間のネットワークを確認してください。',
     retiring: 'TSA の鍵は一時停止済みで、サービスを終了する指示は承認待ちです。',
+    interrupted:
+      'サービスの一時停止により、TSA は停止しています。この停止は個別には解除できず、一時停止が終わると自動的に解除されます。',
+    noTime:
+      '時刻を提供しているノードがないため、時刻監査からの経過時間も、リースが続いているかどうかも確認できません。時計が復帰するまで、証明書は発行されません。TAA が時計を点検します。',
   },
 });
 
@@ -203,7 +211,16 @@ const stateSteps: Readonly<Record<ToldState, Steps>> = {
     },
   ],
   retiring: [{ en: '', ja: '承認待ちの指示を見る：', command: 'taactl approval list' }],
+  interrupted: [
+    { en: '', ja: '一時停止の番号と期間を見る：', command: 'taactl service list' },
+    {
+      en: 'If the reason is gone:',
+      ja: '理由がなくなったら再開する：',
+      command: 'taactl service resume NUMBER --reason TEXT',
+    },
+  ],
   outdated: [],
+  noTime: [{ en: '', ja: '時計の状態を見る：', command: 'taactl clock status' }],
 };
 
 const afterFailure = bilingual({
@@ -234,8 +251,12 @@ function stepText(step: Step, language: Language, name: string): Child {
 }
 
 /** Subscribers are not shown the commands. */
-const stepsText = (steps: Steps, language: Language, { isOfSubscriber, name }: AdviceFor): Child =>
-  !isOfSubscriber && steps.map((step) => step !== undefined && stepText(step, language, name));
+function stepsText(steps: Steps, language: Language, reader: AdviceFor): Child {
+  if (reader.isOfSubscriber) return null;
+  const isDone = ({ command }: Step): boolean =>
+    reader.isBelowClientShow === true && command === SHOW.command;
+  return steps.map((step) => step !== undefined && !isDone(step) && stepText(step, language, reader.name));
+}
 
 /** @param kinds of the devices that are in this state */
 export function deviceAdvice(
@@ -245,8 +266,7 @@ export function deviceAdvice(
   reader: AdviceFor,
 ): Child {
   const [read, change] = stateSteps[state];
-  const hasRead = reader.isBelowClientShow === true && read?.command === SHOW.command;
-  const steps: Steps = [hasRead ? undefined : read, reader.isRemedyWaiting === true ? approve : change];
+  const steps: Steps = [read, reader.isRemedyWaiting === true ? approve : change];
   return [
     advice[language][state],
     state === 'failed' && kinds.map((kind) => afterFailure[language][kind]),

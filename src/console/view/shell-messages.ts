@@ -16,6 +16,8 @@ export const shellMessages = bilingual({
     cancel: 'Cancel',
     close: 'Close',
     unsigned: 'Nothing is signed until you confirm it in the terminal.',
+    longReason: (bytes: number, most: number) =>
+      `The reason is too long: it has ${bytes} bytes, and ${most} are allowed. A Japanese character takes 3.`,
     confirm: 'Confirm in the terminal',
     confirmHow:
       'The terminal in which the console runs shows what will be signed. Read it, and type its number there.',
@@ -67,6 +69,8 @@ export const shellMessages = bilingual({
     cancel: 'キャンセル',
     close: '閉じる',
     unsigned: '端末で確認するまで、署名は行われません。',
+    longReason: (bytes, most) =>
+      `理由が長すぎます（${bytes} バイト）。${most} バイト以内にしてください。日本語は 1 文字が 3 バイトです。`,
     confirm: '端末で確認してください',
     confirmHow:
       'コンソールを起動した端末に、署名する内容が表示されています。内容を確かめ、表示された番号を端末に入力してください。',

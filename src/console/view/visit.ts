@@ -18,6 +18,8 @@ export interface OrderDialog {
   readonly action: string;
   /** Label of the field for a reason, if the order has one. */
   readonly reason?: string;
+  /** What holds while the order waits for more signatures. */
+  readonly whileWaiting?: Child;
   readonly send: (reason: string) => Promise<OrderResult>;
 }
 
@@ -38,6 +40,7 @@ export interface Visit {
   save<Asked extends FlatJson>(route: Route<Asked, EncodedFile>, query: NoInfer<Asked>): void;
   /** Resolves when the dialog is closed, whatever became of the order. */
   order(dialog: OrderDialog): Promise<void>;
+  /** Opens a page. If that page is open already with these parameters, it is loaded anew. */
   go(page: string, params?: Params): void;
   /** Updates the URL without navigating, so that a reload restores the same view. */
   replaceParams(params: Params): void;

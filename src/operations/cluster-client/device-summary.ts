@@ -7,6 +7,10 @@ export interface Device {
   readonly name: string;
   readonly subscriber: string;
   readonly state: DeviceCondition;
+  /** False while no node that answers serves time. Every age is then null, and a state that rests on an age is `outdated`. */
+  readonly isTimeKnown: boolean;
+  /** Its stop comes from an interruption of the service, which no release lifts. */
+  readonly isInterrupted: boolean;
   /** Its service has ended, or it awaits that end with all keys suspended. Its state then needs no attention. */
   readonly retired: boolean;
   /** It will be retired once a waiting order is approved. Its keys are suspended already. */
@@ -19,9 +23,13 @@ export interface Device {
   readonly evidenceGap: EvidenceGap | null;
   /** It is audited by its time-stamp tokens, and so has no interlock and no lease. */
   readonly byToken: boolean;
-  /** Age of its last audit, whatever the verdict. Null if there was none, or the node is too old to tell. */
+  /** Age of its last audit, whatever the verdict. Null if there was none, or it cannot be told. */
   readonly auditAgeS: number | null;
-  readonly certificate: { readonly sequence: number; readonly at: string; readonly ageS: number } | null;
+  readonly certificate: {
+    readonly sequence: number;
+    readonly at: string;
+    readonly ageS: number | null;
+  } | null;
   /** Null unless it may issue. */
   readonly leaseLeftS: number | null;
   /** The hashes in its token lists. Null if it never had a recording unit. */

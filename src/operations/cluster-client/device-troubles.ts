@@ -23,7 +23,7 @@ export const alertStates = [
   'stopped',
   /** It has no usable key, but one that can be restored. */
   'suspended',
-  /** The last known lease has ended, but the nodes that answer may have missed a newer one. */
+  /** The nodes that answer may have missed a newer lease than the one that has ended, or none of them knows the time. */
   'outdated',
 ] as const;
 export type AlertState = (typeof alertStates)[number];
@@ -60,14 +60,20 @@ const statesCausedBy: Readonly<Partial<Record<EvidenceGap, readonly DeviceCondit
   inconclusive: ['expired', 'uncertified'],
 };
 
-export const toldStates = [...alertStates, 'retiring'] as const;
+/** Whether the device's state is not known, because no node that answers knows the time. */
+const isUntimed = ({ state, isTimeKnown }: Device): boolean => state === 'outdated' && !isTimeKnown;
+
+export const toldStates = [...alertStates, 'retiring', 'interrupted', 'noTime'] as const;
 export type ToldState = (typeof toldStates)[number];
 
 /** The state to give advice on. If the state only follows from a gap, the advice on the gap names the cause. */
-export function stateToTell({ evidenceGap, state, retired, retirementProposed }: Device): ToldState | null {
+export function stateToTell(device: Device): ToldState | null {
+  const { evidenceGap, state, retired, retirementProposed } = device;
   if (retired || !isAlertState(state)) return null;
   // Any advice on bringing the TSA back would undo what people are about to approve.
   if (retirementProposed) return 'retiring';
+  if (state === 'stopped' && device.isInterrupted) return 'interrupted';
+  if (isUntimed(device)) return 'noTime';
   return evidenceGap !== null && statesCausedBy[evidenceGap]?.includes(state) === true ? null : state;
 }
 
@@ -76,6 +82,7 @@ const remedies: Readonly<Partial<Record<ToldState, readonly string[]>>> = {
   compromised: ['addCredential'],
   held: ['releaseHeld', 'releaseClient'],
   stopped: ['releaseClient', 'resumeService'],
+  interrupted: ['resumeService'],
   suspended: ['restoreCredential', 'addCredential'],
 };
 
@@ -114,6 +121,8 @@ export interface DeviceTally {
   readonly auditedOnly: number;
   /** Those among the others whose lease the answering nodes do not know. */
   readonly unknown: number;
+  /** False if the numbers say nothing, because a state rests on the time, and no node that answers knows the time. */
+  readonly isCountable: boolean;
 }
 
 export function tallyOf(all: readonly Device[]): DeviceTally {
@@ -125,6 +134,7 @@ export function tallyOf(all: readonly Device[]): DeviceTally {
     byToken: { all: byToken, passing: inState('withoutInterlock') },
     auditedOnly: inState('audited'),
     unknown: inState('outdated'),
+    isCountable: !devices.some(isUntimed),
   };
 }
 

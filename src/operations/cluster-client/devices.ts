@@ -1,6 +1,6 @@
 /** Derives a device's current state from a node's ListClients answer. */
 
-import { asEvidenceGap } from '#state-machine/audits/conditions.js';
+import { asEvidenceGap, type DeviceCondition } from '#state-machine/audits/conditions.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { taiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
@@ -13,17 +13,34 @@ import { SURVEY_TIMEOUT_MS, type Survey } from './survey.js';
 import { conditionFactsIn } from './device-condition.js';
 import { nameOf } from './device-lookup.js';
 
-type Present = Pick<Survey, 'now' | 'isCurrent' | 'isImpaired'>;
+type Present = Pick<Survey, 'now' | 'isTimeKnown' | 'isCurrent' | 'isImpaired'>;
 
 const seconds = (ns: bigint): number => Math.max(0, Number(ns) / 1e9);
 
+/** The conditions that follow from how long ago an audit was. */
+const timedConditions: readonly DeviceCondition[] = [
+  'certified',
+  'audited',
+  'withoutInterlock',
+  'unknown',
+  'expired',
+  'silent',
+  'uncertified',
+];
+
+function stateOf(condition: DeviceCondition, present: Present, isConnected: boolean): DeviceCondition {
+  // A lease may run on for minutes after the clocks have stopped, so neither "may issue" nor "lease ended" can be said.
+  if (!present.isTimeKnown && timedConditions.includes(condition)) return 'outdated';
+  // Missing audits show that a TSA is away only if it has no session, and the cluster could have audited it.
+  return condition === 'silent' && (isConnected || present.isImpaired) ? 'expired' : condition;
+}
+
 /** @param isConnected whether it has a session with any node; `client` knows only of the node that listed it */
 export function deviceOf(client: Client__Output, present: Present, isConnected = client.connected): Device {
-  const { now } = present;
+  const { now, isTimeKnown } = present;
   const facts = conditionFactsIn(client);
-  const condition = conditionOf(facts, now, present.isCurrent);
-  // Missing audits show that a TSA is away only if it has no session, and the cluster could have audited it.
-  const state = condition === 'silent' && (isConnected || present.isImpaired) ? 'expired' : condition;
+  const state = stateOf(conditionOf(facts, now, present.isCurrent), present, isConnected);
+  const ageOf = (instant: bigint): number | null => (isTimeKnown ? seconds(now - instant) : null);
   const audited = facts.lastAuditAt;
   const sequence = Number(client.certifiedSequence);
   const at = taiNs(BigInt(client.certifiedTaiNs));
@@ -34,15 +51,16 @@ export function deviceOf(client: Client__Output, present: Present, isConnected =
     name: nameOf(client),
     subscriber: client.subscriber,
     state,
+    isTimeKnown,
+    isInterrupted: client.stoppedByInterruption,
     retired: client.retired,
     retirementProposed: client.retirementProposed,
     waitingCommands: client.waitingCommands,
     lastLeaseS: client.policy?.leaseNs !== '0' && lastLease > 0n ? seconds(lastLease) : null,
     evidenceGap: client.retired ? null : asEvidenceGap(client.evidenceGap),
     byToken: client.tokenAudit != null,
-    auditAgeS: audited === null ? null : seconds(now - audited),
-    certificate:
-      sequence === 0 ? null : { sequence, at: formatUtc(at, builtinLeapTable), ageS: seconds(now - at) },
+    auditAgeS: audited === null ? null : ageOf(audited),
+    certificate: sequence === 0 ? null : { sequence, at: formatUtc(at, builtinLeapTable), ageS: ageOf(at) },
     leaseLeftS: state === 'certified' ? seconds(BigInt(client.leaseEndTaiNs) - now) : null,
     recordedTokens: client.tokenRate > 0 ? Number(client.recordedTokens) : null,
     // A real measurement never has zero width, so [0, 0] means that there is none.

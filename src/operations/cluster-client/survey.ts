@@ -31,6 +31,8 @@ export interface Survey {
   readonly isImpaired: boolean;
   /** The cluster's time, never this computer's. Unit: TAI ns. */
   readonly now: bigint;
+  /** False while no node that answers serves time. `now` then stands still, and tells no age and no end of a lease. */
+  readonly isTimeKnown: boolean;
 }
 
 export const servesTime = ({ state }: Clock): boolean =>
@@ -74,7 +76,7 @@ export function surveyOf(seen: Survey['seen'], silent: Survey['silent']): Survey
   const now = times.reduce(max, BigInt(best.clusterTimeTaiNs));
   const auditing = auditingNodes({ seen, best });
   const isImpaired = auditing.length > 0 && auditing.every(({ status }) => status.impairments.length > 0);
-  return { seen, silent, best, bestNode, isCurrent, isImpaired, now };
+  return { seen, silent, best, bestNode, isCurrent, isImpaired, now, isTimeKnown: times.length > 0 };
 }
 
 /** Those of the answering nodes whose work it is to audit TSAs. */

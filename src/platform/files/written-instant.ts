@@ -35,7 +35,11 @@ const monthForms: readonly RegExp[] = [
 
 const WEEKDAY = /^(mon|tue|wed|thu|fri|sat|sun)[a-z]*,?\s+/i;
 
-const normalise = (text: string): string => text.normalize('NFKC').trim().replace(WEEKDAY, '');
+/** The console repeats an instant in JST: `2026-11-01 00:30:00 UTC (09:30:00 JST)`. */
+const REPEATED_IN_JST = /(?<=UTC)\s*\([\d :-]+ JST\)$/;
+
+const normalise = (text: string): string =>
+  text.normalize('NFKC').trim().replace(WEEKDAY, '').replace(REPEATED_IN_JST, '');
 
 const matchFields = (known: readonly RegExp[], plain: string): Fields | undefined =>
   known.map((form) => form.exec(plain)?.groups).find((groups) => groups !== undefined);

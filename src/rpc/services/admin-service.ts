@@ -258,6 +258,7 @@ export function clientToProto(view: ClientView): Client {
     identity: device.identity,
     policy: auditPolicyToProto(policy),
     stopped: device.stop !== null,
+    stoppedByInterruption: device.stop?.service !== undefined,
     stopReason: device.stop?.reason ?? '',
     stopOrder: device.stop?.leaf ?? 0,
     stopAcknowledged: device.stop?.acknowledgedLeaf !== null && device.stop !== null,

@@ -48,6 +48,41 @@ test.serial(
   },
 );
 
+test.serial(
+  'a TSA fails since the first failed audit after its last certificate, or at least since the period began',
+  async (t) => {
+    const story = ['fail', 60n, 'pass', 60n, 'fail', 600n, 'fail', 60n, 'fail', 1n] as const;
+    const whole = await historyAfter(t, story);
+    const [, , firstFailed, passed] = whole.audits;
+    t.deepEqual(whole.latest, {
+      certified: passed?.label,
+      failing: { since: firstFailed?.label, mayBeEarlier: false },
+    });
+    const recent = await historyAfter(t, story, 5 * MINUTE);
+    t.deepEqual(recent.latest, {
+      certified: null,
+      failing: { since: recent.audits[1]?.label, mayBeEarlier: true },
+    });
+    t.like((await historyAfter(t, ['fail', 1n])).latest, { failing: { mayBeEarlier: false } });
+    t.like((await historyAfter(t, ['fail', 60n, 'pass', 1n])).latest, { failing: null });
+  },
+);
+
+test.serial('the page of a TSA shows a certificate that only the history remembers', async (t) => {
+  const world = new TwoSubscribers();
+  world.audit();
+  for (let failures = 0; failures < 9; failures++) {
+    world.wait(2n * S);
+    world.audit(700n * MS);
+  }
+  const { ask } = await consoleOf(t, world, await nodeOf(t, world), 'subscriber');
+  const { device } = world;
+  const details = await ask(tsas.device, { device });
+  const { latest } = await ask(tsas.deviceHistory, { device, span: HOUR, end: 0, failed: false });
+  t.regex(textOf(deviceStatus(details, 'en', true)), /Last audit certificatenone in its last few audits/);
+  t.regex(textOf(deviceStatus(details, 'en', true, latest)), /failing since .*Last audit certificate\d{4}-/);
+});
+
 test.serial('the pages of the TSAs name UTC(NICT) only outside a laboratory', async (t) => {
   const world = new TwoSubscribers();
   const node = await nodeOf(t, world);

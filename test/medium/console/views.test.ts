@@ -69,7 +69,7 @@ for (const [story, survey, verdict, kinds] of [
   ['a laboratory has no backup', everyNode({ backups: NO_BACKUP, laboratory: true }), 'well', []],
   [
     'an upgrade is not finished',
-    surveyOf([seen('fukuoka', { version: '0.5.0' }), osaka, tokyo], []),
+    surveyOf([seen('fukuoka', { version: '99.0.0' }), osaka, tokyo], []),
     'attention',
     ['mixedVersions'],
   ],
@@ -170,7 +170,9 @@ function deviceWith(client: Client, isCurrent = true, isImpaired = false): Devic
   const { clients } = ListClients.responseDeserialize(
     ListClients.responseSerialize({ clients: [{ ...healthy, ...client }] }),
   );
-  return clients.map((each) => deviceOf(each, { now: NOW, isCurrent, isImpaired }))[0] as Device;
+  return clients.map((each) =>
+    deviceOf(each, { now: NOW, isTimeKnown: true, isCurrent, isImpaired }),
+  )[0] as Device;
 }
 
 const MINUTE = 60_000_000_000n;
@@ -197,7 +199,6 @@ test('a device may issue until its lease ends, it fails or it is stopped', (t) =
     [{ stopped: true, held: true }, 'held'],
     [{ ...quietFor(5n * DAY) }, 'silent'],
     [{ ...quietFor(5n * DAY), leaseEndTaiNs: '1' }, 'silent'],
-    [{ ...quietFor(5n * DAY), lastAuditTaiNs: '0' }, 'silent'],
     [{ ...quietFor(2n * MINUTE) }, 'expired'],
     [{ leaseEndTaiNs: '1' }, 'audited'],
     [{ certifiedSequence: 0, lastVerdict: 'VERDICT_PASS' }, 'unknown'],

@@ -1,11 +1,9 @@
 /** A real browser at the consoles of a running laboratory: every page, three people, every lever. */
 
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
 import test, { type ExecutionContext } from 'ava';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
@@ -18,6 +16,7 @@ import { LAB_POLICY, Laboratory } from '#lab/laboratory.js';
 import { heldClocks } from '#lab/watching/observation.js';
 import { readTimeStampToken } from '#evidence/time-stamp-token.js';
 import { barriersOf, startBrowser } from '../../support/browser.js';
+import { follow, open, sees, spawnConsole } from '../../support/console/tabs.js';
 import { taactl, type Ran } from '../../support/taactl/run.js';
 import { commandLine, connection } from '../../support/cluster/command-line.js';
 import { until } from '../../support/cluster/until.js';
@@ -69,24 +68,10 @@ async function visit(address: string, device: BrowserContextOptions = DESKTOP): 
   return page;
 }
 
-const sees = (page: Page, words: string | RegExp): Promise<void> =>
-  page.locator('main').getByText(words).first().waitFor();
-
-const follow = (page: Page, name: string): Promise<void> =>
-  page.locator('main').getByRole('link', { name, exact: true }).first().click();
-
-async function open(page: Page, id: string): Promise<void> {
-  await page.locator(`nav a[href="#/${id}"]`).click();
-  await page
-    .locator(`body:has([aria-current][href="#/${id}"]):has(#trouble:empty) main[aria-busy=false]`)
-    .waitFor();
-}
-
 /** The log loads its newest records only once, and those may all be of inconclusive audits. */
 const seesInLog = (page: Page, words: string | RegExp): Promise<void> =>
   until(`${String(words)} in the log`, async () => {
     if ((await page.locator('main').getByText(words).count()) > 0) return true;
-    await open(page, 'tsas');
     await open(page, 'log');
     return false;
   });
@@ -108,11 +93,7 @@ async function succeeds(t: ExecutionContext, ...args: string[]): Promise<void> {
 
 /** `taactl console` as a process of that person, and a tab with it. */
 async function consoleOf(t: ExecutionContext, holder: CertificateHolder) {
-  const program = join(import.meta.dirname, '../../../cmd/taactl.js');
-  const args = [program, 'console', '--no-open', ...connection(holder, lab.cluster.ports)];
-  const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'ignore'] });
-  t.teardown(() => child.kill());
-  const [address] = (await once(createInterface(child.stdout), 'line')) as [string];
+  const { child, address } = await spawnConsole(t, connection(holder, lab.cluster.ports));
   const page = await visit(address);
   t.teardown(() => page.close());
   return { child, address, page };

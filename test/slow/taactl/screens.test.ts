@@ -129,7 +129,7 @@ test('every screen says its answer, and fits a terminal of 80 columns', async (t
   await shows(
     'failing-tsa/client-show',
     'client show tsa-wrong',
-    new RegExp(`^tsa-wrong: Failed\\.\n\n.*${failing.source}`, 's'),
+    new RegExp(`^tsa-wrong: Failed[.;].*\n\n.*${failing.source}`, 's'),
   );
   await shows(
     'failing-tsa/client-history',

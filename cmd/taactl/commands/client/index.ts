@@ -9,7 +9,7 @@ import { readNamedFile } from '#platform/files/named-file.js';
 import type { Details } from '#operations/operator/submit-order.js';
 import { enrolCommand } from './enrol.js';
 import { keyCommands } from './keys.js';
-import { orderedClient, releaseOpening, stopOpening, type OrderedClient } from './openings.js';
+import { releaseOpening, stopOpening, type OrderedClient } from './openings.js';
 import { historyCommand } from './history.js';
 import { ntpKeysCommand } from './ntp-keys.js';
 import { listCommand, showCommand } from './list.js';
@@ -191,7 +191,10 @@ const order = (
         flags,
         session,
         { command: orderName, device: flags.device, reason: flags.reason },
-        sentence && { opening: (target) => sentence(orderedClient(flags.device, target?.client)) },
+        sentence && {
+          opening: (target, isWaiting) =>
+            sentence({ typed: flags.device, client: target?.client, isWaiting }),
+        },
       ),
   );
 

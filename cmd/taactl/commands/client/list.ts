@@ -35,6 +35,11 @@ import { statedBasis, type Basis } from '#evidence/moment/basis.js';
 import { interlockChecks } from '#evidence/interlock-report.js';
 import { basisNames } from '#evidence/answer/basis-messages.js';
 import { safeText } from '#base/safe-text.js';
+import { concernsDevice, isLasting, type Doubt } from '#evidence/doubts/doubt.js';
+import { listDoubts } from '#operations/cluster-client/doubts.js';
+import { someNames } from '#operations/operator/doctor/tsa-names.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { doubtText } from './doubt-text.js';
 import { showOpening } from './openings.js';
 
 /** A device with the nodes that have a session with it; each node only knows its own sessions. */
@@ -66,6 +71,8 @@ interface ClientWithState extends ListedClient {
   readonly now: bigint;
   /** What its tokens state, in ns, if its last audit disproves that. */
   readonly disprovedAccuracy: bigint | null;
+  /** The doubts without an end that concern the device. */
+  readonly lastingDoubts: readonly Doubt[];
 }
 
 async function fetchClientsWithState(
@@ -73,9 +80,10 @@ async function fetchClientsWithState(
   typed: string,
   session: Session,
 ): Promise<readonly ClientWithState[]> {
-  const [present, clients] = await Promise.all([
+  const [present, clients, doubts] = await Promise.all([
     survey(connected.connection),
     fetchClientsWithSessions(connected, typed),
+    fetchLastingDoubts(connected, session),
   ]);
   rememberNames(session.environment, {
     cluster: connected.connection.cluster,
@@ -97,7 +105,22 @@ async function fetchClientsWithState(
     laboratory: present.best.laboratory,
     now: present.now,
     disprovedAccuracy: accuracies[i] ?? null,
+    lastingDoubts: client.retired ? [] : doubts.filter((doubt) => concernsDevice(doubt, client.device)),
   }));
+}
+
+/** The states of the TSAs are still worth showing if a node cannot list the doubts. */
+async function fetchLastingDoubts(
+  { connection }: ClusterAccess,
+  session: Session,
+): Promise<readonly Doubt[]> {
+  try {
+    return (await listDoubts(connection))?.doubts.filter(isLasting) ?? [];
+  } catch (error) {
+    if (!(error instanceof RpcError)) throw error;
+    warnerOf(session)(`the doubts could not be read, so new tokens may be in doubt: ${error.reason}`);
+    return [];
+  }
 }
 
 const offsetTitle = (client: ClientWithState | undefined): string =>
@@ -166,12 +189,14 @@ const documentOf = ({
   laboratory: _laboratory,
   now: _now,
   disprovedAccuracy,
+  lastingDoubts,
   ...client
 }: ClientWithState) => ({
   ...(jsonOf(client) as Readonly<Record<string, Json>>),
   state: judged.state,
   basis: basisOf(client),
   disprovedAccuracyNs: disprovedAccuracy?.toString() ?? null,
+  doubtsWithoutEnd: lastingDoubts.map(({ id }) => String(id)),
   recordingKeys: client.recordingKeys.map((key) => hexOf(key)),
   lastAuditAgeSeconds: judged.auditAgeS === null ? null : Math.floor(judged.auditAgeS),
   keys: keys.map(({ spki, suspended, compromised }) => ({
@@ -202,8 +227,9 @@ function stateWithEnd(client: ClientWithState): string {
   return end === null ? stateOf(client) : `${stateOf(client)}, ends ${end}`;
 }
 
-function auditAge({ judged: { auditAgeS }, lastSequence }: ClientWithState): string {
-  if (auditAgeS === null) return lastSequence === '0' ? 'never' : '-';
+function auditAge({ judged: { auditAgeS, isTimeKnown }, lastSequence }: ClientWithState): string {
+  if (lastSequence === '0') return 'never';
+  if (auditAgeS === null) return isTimeKnown ? '-' : 'not known';
   return `${span(auditAgeS, 'en').replace('\u00a0', ' ')} ago`;
 }
 
@@ -217,6 +243,13 @@ const adviceFor = (
     .map(
       (trouble) => `\n${troubleLine(trouble, { isOfSubscriber, isBelowClientShow: command === 'show' })}\n`,
     )
+    // Every failed TSA has such a doubt, which would only lengthen the list.
+    .concat(
+      doubtNotes(
+        clients.filter(({ judged }) => command === 'show' || judged.state !== 'failed'),
+        isOfSubscriber,
+      ),
+    )
     .concat(clients.map(noTokenNote))
     .concat(clients.filter(({ announcedUnits }) => announcedUnits.length > 0).map(announcementNote))
     .concat(clients.map(accuracyNote))
@@ -224,6 +257,18 @@ const adviceFor = (
       clients.some(({ judged }) => needsNoInterlockMessage(judged)) ? `\n${noInterlockMessage.en}\n` : [],
     )
     .join('');
+
+/** One paragraph for each doubt, because a doubt about a node concerns every TSA. */
+function doubtNotes(clients: readonly ClientWithState[], isOfSubscriber: boolean): readonly string[] {
+  const remedy = isOfSubscriber
+    ? 'Otherwise the TAA states its end, or withdraws it.'
+    : 'Otherwise state its end with taactl doubt correct.';
+  return [...new Set(clients.flatMap(({ lastingDoubts }) => lastingDoubts))].map((doubt) => {
+    const names = clients.filter(({ lastingDoubts }) => lastingDoubts.includes(doubt)).map(nameOf);
+    const consequence = `New tokens of ${safeText(someNames(names))} may get the answer In doubt, because a doubt has no end.`;
+    return `\n${consequence}\n  ${doubtText(doubt)}\n  A doubt that an audit has raised ends when that clock passes an audit. ${remedy}\n`;
+  });
+}
 
 const noTokenNote = ({ judged: { name, state }, tokenAudit }: ClientWithState): string =>
   state === 'noToken' && tokenAudit != null
@@ -236,8 +281,8 @@ const accuracyNote = (client: ClientWithState): string =>
     : `\nThe stated accuracy of ${client.judged.name} is disproved: its tokens state ±${formatNs(client.disprovedAccuracy)}, but its last audit found ${lastOffset(client)}. Its owner must correct the clock or the stated accuracy.\n`;
 
 /** It omits the fingerprint, which the approver must get from the TSA's owner and not from the device. */
-const announcementNote = ({ judged: { name }, recordingKeys }: ClientWithState): string =>
-  `\n${name} has announced a time-stamping unit. The TAA approves it with the SHA-256 that its owner states: taactl client approve-unit ${name} SHA256${recordingKeys.length > 0 ? ' --record-tokens' : ''}\n`;
+const announcementNote = ({ judged: { name } }: ClientWithState): string =>
+  `\n${name} has announced a time-stamping unit. The TAA approves it with the SHA-256 that its owner states: taactl client approve-unit ${name} SHA256\n`;
 
 const connectedTo = (client: ListedClient): string =>
   client.tokenAudit == null ? client.connectedTo.join(', ') || '-' : 'by token';
@@ -270,6 +315,7 @@ export const showCommand = command(
               stopAcknowledged: client.stopAcknowledged,
               endsOn: comingEndOf(client),
               isAccuracyDisproved: client.disprovedAccuracy !== null,
+              isInDoubt: client.lastingDoubts.length > 0,
             }),
           rest: () => clientFields(client, units) + adviceFor([client], connected, 'show'),
         });

@@ -3,7 +3,7 @@
 import { deviceMessages, gapMessages, shownState } from '#console/view/devices.js';
 import { nameOf } from '#operations/cluster-client/device-lookup.js';
 import type { Device } from '#operations/cluster-client/device-summary.js';
-import { gapToTell } from '#operations/cluster-client/device-troubles.js';
+import { gapToTell, isRemedyWaiting, stateToTell } from '#operations/cluster-client/device-troubles.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 
 export interface ShownClient {
@@ -12,16 +12,24 @@ export interface ShownClient {
   /** The day on which its service is ordered to end; null if there is no such order, or the day has come. */
   readonly endsOn: string | null;
   readonly isAccuracyDisproved: boolean;
+  /** A doubt without an end concerns it. */
+  readonly isInDoubt: boolean;
 }
 
 /** The state in the console's words, and whatever the rows below hold against a good state. */
-export function showOpening({ judged, stopAcknowledged, endsOn, isAccuracyDisproved }: ShownClient): string {
+export function showOpening(shown: ShownClient): string {
+  const { judged, stopAcknowledged, endsOn, isAccuracyDisproved, isInDoubt } = shown;
+  const told = stateToTell(judged);
   const state = shownState(judged);
   const gap = gapToTell(judged);
   const clauses = [
     `${judged.name}: ${deviceMessages.en[state]}`,
+    told === 'noTime' && 'no node that answers serves time',
+    told === 'interrupted' && 'its service is interrupted',
+    told === 'stopped' && isRemedyWaiting(judged) && 'its release awaits approval',
     state === 'stopped' && !stopAcknowledged && 'the TSA has not acknowledged the stop order',
     gap !== null && gapMessages(gap, 'en').title.replace(/^./, (first) => first.toLowerCase()),
+    isInDoubt && 'a doubt without an end applies to its new tokens',
     isAccuracyDisproved && 'the accuracy that its tokens state is disproved',
     judged.retirementProposed && 'its retirement awaits approval',
     endsOn !== null && `its service ends on ${endsOn}`,
@@ -29,23 +37,38 @@ export function showOpening({ judged, stopAcknowledged, endsOn, isAccuracyDispro
   return `${clauses.filter((clause) => clause !== false).join('; ')}.`;
 }
 
+/** What holds after an order about a TSA. */
 export interface OrderedClient {
-  readonly name: string;
-  readonly lacksInterlock: boolean;
+  /** As the person typed it. */
+  readonly typed: string;
+  /** Undefined if no node has told whom the order is about. */
+  readonly client: Client__Output | undefined;
+  /** The order needs more signatures. */
+  readonly isWaiting: boolean;
 }
 
-/** @param client undefined if no node has told whom the order is about */
-export const orderedClient = (typed: string, client: Client__Output | undefined): OrderedClient => ({
-  name: client === undefined ? typed : nameOf(client),
-  lacksInterlock: client?.tokenAudit != null,
-});
+const nameIn = ({ typed, client }: OrderedClient): string => (client === undefined ? typed : nameOf(client));
 
 /** The order is on record, but the TSA may not have heard of it yet. */
-export const stopOpening = ({ name, lacksInterlock }: OrderedClient): string =>
-  lacksInterlock
-    ? `${name} is ordered to stop, but goes on issuing until its owner stops it.`
-    : `${name} is ordered to stop, and must not issue until it is released.`;
+export function stopOpening(ordered: OrderedClient): string {
+  const name = nameIn(ordered);
+  if (ordered.isWaiting) return `${name} is not stopped yet: the order waits for approval.`;
+  return ordered.client?.tokenAudit == null
+    ? `${name} is ordered to stop, and must not issue until it is released.`
+    : `${name} is ordered to stop, but goes on issuing until its owner stops it.`;
+}
 
-/** The sentence promises no more than the order does: a suspended key or an interruption may still keep the TSA from issuing. */
-export const releaseOpening = ({ name }: OrderedClient): string =>
-  `${name} is released, and must pass an audit before it issues again.`;
+/** The sentence promises no more than the order does: a suspended key may still keep the TSA from issuing. */
+export function releaseOpening(ordered: OrderedClient): string {
+  const { client, isWaiting } = ordered;
+  const name = nameIn(ordered);
+  if (isWaiting) return `${name} is still stopped: its release waits for approval.`;
+  if (client === undefined) return `${name} is released.`;
+  if (client.retired) return `${name} is released, but stays retired, and must not issue.`;
+  if (client.stoppedByInterruption)
+    return `${name} is released, but stays stopped while its service is interrupted.`;
+  if (client.tokenAudit != null)
+    return `${name} is released, and is audited again. It has no interlock, so its owner should wait for a passed audit.`;
+  if (client.policy?.leaseNs === '0') return `${name} is released, and is audited again.`;
+  return `${name} is released, and must pass an audit before it issues again.`;
+}

@@ -81,7 +81,7 @@ export type Verdict =
   | 'ownWell';
 
 export interface Overview {
-  /** Null while the cluster has never known the time. */
+  /** Null while no node that answers serves time. */
   readonly now: string | null;
   readonly laboratory: boolean;
   readonly verdict: Verdict;
@@ -95,6 +95,8 @@ export interface Overview {
   /** Those with an interlock. */
   readonly devices: { readonly all: number; readonly issuing: number };
   readonly byToken: { readonly all: number; readonly passing: number };
+  /** False if the time is needed to count those that issue or pass, and is not known. */
+  readonly areDevicesCountable: boolean;
   readonly records: number;
   /** The most serious first. */
   readonly concerns: readonly Concern[];

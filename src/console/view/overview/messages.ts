@@ -10,6 +10,7 @@ const tsas = (count: number): string => (count === 1 ? 'One TSA' : `${count} TSA
 export const messages = bilingual({
   en: {
     title: 'Overview',
+    noTime: 'The time is not known',
     laboratory: 'A laboratory: its reference is not UTC(NICT).',
     verdicts: {
       ...verdictTexts.en,
@@ -74,6 +75,8 @@ export const messages = bilingual({
       suspended: (count: number) => `${tsas(count)} with a suspended key and no other`,
       retiring: (count: number) => `${tsas(count)} whose retirement awaits approval`,
       outdated: (count: number) => `${tsas(count)} whose lease is not known`,
+      interrupted: (count: number) => `${tsas(count)} stopped by an interruption`,
+      noTime: (count: number) => `${tsas(count)} whose state is not known`,
     },
     incidents: (count: number): ConcernText => [
       count === 1 ? 'One incident is open' : `${count} incidents are open`,
@@ -138,6 +141,7 @@ export const messages = bilingual({
   },
   ja: {
     title: '概要',
+    noTime: '現在時刻は不明',
     laboratory: '実験環境です。基準時刻源は UTC(NICT) ではありません。',
     verdicts: {
       ...verdictTexts.ja,
@@ -203,6 +207,8 @@ export const messages = bilingual({
       suspended: (count) => `${count} 台の TSA は、鍵が一時停止されています`,
       retiring: (count) => `${count} 台の TSA の廃止が承認待ちです`,
       outdated: (count) => `${count} 台の TSA のリースを確認できません`,
+      interrupted: (count) => `${count} 台の TSA が、サービスの一時停止により停止しています`,
+      noTime: (count) => `${count} 台の TSA の状態を確認できません`,
     },
     incidents: (count) => [
       `${count} 件の障害が未完了です`,

@@ -3,7 +3,7 @@
 import type { AlertState, ToldState } from '../../../operations/cluster-client/device-troubles.js';
 import type { FindingGroup } from '../../../reporting/diagnosis/finding-group.js';
 import { holdoverText, stateBadge, type ClockLimits } from '../clock-state.js';
-import { deviceAdvice, gapAdvice, gapMessages, deviceTones } from '../devices.js';
+import { deviceAdvice, gapAdvice, gapMessages, deviceMessages, deviceTones } from '../devices.js';
 import { count, length, time } from '../format.js';
 import { h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
@@ -73,18 +73,24 @@ export function overviewView(shown: Overview, language: Language): Child {
   const idle = shown.isIdle ? idleTexts[language] : '';
   const answering = members.filter(({ clock }) => clock !== null);
   const bounds = answering.flatMap(({ clock }) => clock?.bound ?? []);
+  const tally = (some: number, all: number): string =>
+    shown.areDevicesCountable ? say.of(count(some), count(all)) : deviceMessages[language].outdated;
   const item = (concern: Concern): Tag =>
     concern.kind === 'finding'
       ? findingItem(concern, language)
       : concernItem(concern, language, links === null);
   return [
-    heading(say.title, [shown.now !== null && time(shown.now), shown.laboratory && [' · ', say.laboratory]]),
+    heading(
+      say.title,
+      listed(
+        [shown.now === null ? say.noTime : time(shown.now), ...(shown.laboratory ? [say.laboratory] : [])],
+        ' · ',
+      ),
+    ),
     h('div', { role: 'status' }, banner(verdictTones[verdict], idle + say.verdicts[verdict])),
     figures([
-      { name: say.issuing, value: say.of(count(devices.issuing), count(devices.all)) },
-      ...(byToken.all === 0
-        ? []
-        : [{ name: say.byToken, value: say.of(count(byToken.passing), count(byToken.all)) }]),
+      { name: say.issuing, value: tally(devices.issuing, devices.all) },
+      ...(byToken.all === 0 ? [] : [{ name: say.byToken, value: tally(byToken.passing, byToken.all) }]),
       { name: say.answering, value: say.of(count(answering.length), count(members.length)) },
       { name: say.worst, value: bounds.length === 0 ? '–' : `±${length(Math.max(...bounds))}` },
       { name: say.records, value: count(shown.records) },
@@ -145,7 +151,11 @@ function matterList(matters: readonly Matter[], language: Language): Child {
 type OtherConcern = Exclude<Concern, { readonly kind: 'finding' }>;
 
 /** The state under which the page of the TSAs lists these devices. */
-const listedAs = (state: ToldState): AlertState => (state === 'retiring' ? 'suspended' : state);
+function listedAs(state: ToldState): AlertState {
+  if (state === 'retiring') return 'suspended';
+  if (state === 'interrupted') return 'stopped';
+  return state === 'noTime' ? 'outdated' : state;
+}
 
 function concernItem(concern: OtherConcern, language: Language, isOfSubscriber: boolean): Tag {
   const [what, remedy] = concernText(concern, language, isOfSubscriber);

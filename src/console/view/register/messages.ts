@@ -5,7 +5,7 @@ export const messages = bilingual({
   en: {
     title: 'Register and compliance',
     show: 'Show',
-    views: { todo: 'To do', criteria: 'All criteria', entries: 'All entries' },
+    views: { todo: 'To do', criteria: 'All criteria', entries: 'Open entries' },
     figures: {
       waiting: 'Orders that wait',
       due: 'Entries due',
@@ -92,7 +92,7 @@ export const messages = bilingual({
   ja: {
     title: '台帳と適合状況',
     show: '表示',
-    views: { todo: '要対応', criteria: 'すべての基準', entries: 'すべての項目' },
+    views: { todo: '要対応', criteria: 'すべての基準', entries: '未完了の項目' },
     figures: { waiting: '承認待ちの指示', due: '要対応の項目', red: '赤の基準', amber: '黄の基準' },
     waiting: '承認待ちの指示',
     noneWaiting: '承認待ちの指示はありません。',

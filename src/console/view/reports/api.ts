@@ -17,6 +17,8 @@ export interface Notice {
   readonly time: string | null;
   /** The device that it is about, if any. */
   readonly device: { readonly id: string; readonly name: string } | null;
+  /** It announces a monthly report. */
+  readonly isAboutReport: boolean;
   readonly subject: string;
   readonly text: string;
   /** Empty if the notice is for all subscribers. */

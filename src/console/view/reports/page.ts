@@ -92,13 +92,28 @@ export function noticeTable({ language }: Visit, notices: readonly Notice[], isS
   );
 }
 
+/** The list of reports is expensive for a node, so it is loaded again only when a notice announces a new report. */
+export function pageLoader(visit: Pick<Visit, 'request' | 'language'>) {
+  let all: readonly Report[] | undefined;
+  let announced = 0;
+  return async (subscriber: string) => {
+    const sent = await visit.request(listNotices, { subscriber, language: visit.language });
+    const newest = Math.max(
+      announced,
+      ...sent.notices.filter((each) => each.isAboutReport).map(({ notice }) => notice),
+    );
+    if (all === undefined || newest > announced) all = await visit.request(listReports, {});
+    announced = newest;
+    return { all, ...sent };
+  };
+}
+
 export function open(visit: Visit): void {
   const say = messages[visit.language];
   const isSubscriber = visit.session.role === 'subscriber';
   let subscriber = isSubscriber ? '' : (visit.params['subscriber'] ?? '');
   let most = FIRST_REPORTS;
-  // The report list is loaded only once, because it is expensive for a node.
-  let loaded: readonly Report[] | undefined;
+  const load = pageLoader(visit);
   const choose = (chosen: string): void => {
     subscriber = chosen;
     visit.replaceParams({ subscriber });
@@ -109,10 +124,7 @@ export function open(visit: Visit): void {
     live.redraw();
   };
   const live = visit.live(
-    async () => ({
-      all: (loaded ??= await visit.request(listReports, {})),
-      ...(await visit.request(listNotices, { subscriber, language: visit.language })),
-    }),
+    () => load(subscriber),
     ({ all, notices, hasMore }) => {
       const reports = all.filter((each) => subscriber === '' || each.subscriber === subscriber);
       const named = [

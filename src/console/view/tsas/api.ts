@@ -68,12 +68,22 @@ export interface Lapses {
   readonly periods: readonly Period[];
 }
 
+/** What the newest audits of a period that lasts until now say about the present. */
+export interface LatestAudits {
+  /** The time of the newest certified audit among them. */
+  readonly certified: string | null;
+  /** The first failed audit after that one. `mayBeEarlier`: the failures reach back to where the examined audits begin. */
+  readonly failing: { readonly since: string; readonly mayBeEarlier: boolean } | null;
+}
+
 export interface DeviceHistory extends HistoryAnswer {
   readonly points: readonly AuditPoint[];
   /** The newest of the period, newest first. */
   readonly audits: readonly Audit[];
   /** The doubts in force that overlap the period or name this device, newest first. */
   readonly doubts: readonly (Matter & { readonly period: Period })[];
+  /** Null if the period has ended. */
+  readonly latest: LatestAudits | null;
   /** Null if there were none. */
   readonly lapses: Lapses | null;
   /** False: the cluster does not know all doubts, so a certificate without a mark may be in doubt, too. */

@@ -32,7 +32,6 @@ import {
   columns,
   empty,
   facts,
-  field,
   figures,
   heading,
   link,
@@ -43,10 +42,10 @@ import {
 } from '../components.js';
 import { HistoryPanel, withGaps } from '../history-panel.js';
 import type { Plot } from '../plot.js';
-import type { Visit } from '../visit.js';
+import type { OrderDialog, Visit } from '../visit.js';
 import * as api from './api.js';
 import { auditAgeText, certificateText, leaseText } from './list.js';
-import { printButtonOf, tokenField, type PrintButton } from './evidence.js';
+import { momentForm, printButtonOf, tokenField, type PrintButton } from './evidence.js';
 import { messages } from './messages.js';
 
 export function openDevice(visit: Visit, device: string): void {
@@ -84,7 +83,7 @@ export function openDevice(visit: Visit, device: string): void {
         null,
         orderButton(visit, details, () => live.refresh()),
       ),
-      deviceStatus(details, visit.language, visit.session.role === 'subscriber'),
+      deviceStatus(details, visit.language, visit.session.role === 'subscriber', past.answer?.latest),
       past.answer !== null && doubtBanners(past.answer.doubts, visit.language),
       lapseBanner(past.answer?.lapses ?? null, visit.language),
       historyCard(past, details, visit.language),
@@ -100,38 +99,48 @@ export function openDevice(visit: Visit, device: string): void {
   );
 }
 
-function orderButton(
-  visit: Visit,
-  { id, name, stop, isHeld, byToken, retired }: api.DeviceDetails,
-  onDone: () => void,
-): Child {
+function orderButton(visit: Visit, details: api.DeviceDetails, onDone: () => void): Child {
+  const { id, name, stop, isHeld, byToken, retired } = details;
   if (retired || (isHeld && stop !== null)) return null;
   const say = messages[visit.language];
-  const [command, route, { action, title, explanation }] =
-    stop === null
-      ? ([
-          'stopClient',
-          api.stop,
-          byToken ? { ...say.stop, explanation: say.stopByToken } : say.stop,
-        ] as const)
-      : (['releaseClient', api.release, say.release] as const);
-  const send = (reason: string) => visit.request(route, { device: id, reason });
-  const order = (): void =>
-    visit.attempt(
-      visit
-        .order({ title: title(untrustedText(name)), explanation, action, reason: say.reason, send })
-        .then(onDone),
-    );
-  return (
-    visit.session.mayOrder.includes(command) && button(action, order, stop === null ? 'danger' : 'primary')
+  // No release lifts the stop of an interruption, but a stop order can outlast the interruption.
+  const isRelease = stop !== null && !details.isInterrupted;
+  if (!visit.session.mayOrder.includes(isRelease ? 'releaseClient' : 'stopClient')) return null;
+  const { action, title, explanation } = isRelease ? say.release : say.stop;
+  const explanationByToken = isRelease ? say.releaseByToken : say.stopByToken;
+  const dialog: OrderDialog = {
+    title: title(untrustedText(name)),
+    explanation: byToken ? explanationByToken : explanation,
+    action,
+    reason: say.reason,
+    whileWaiting: isRelease && say.stillStopped,
+    send: (reason) => visit.request(isRelease ? api.release : api.stop, { device: id, reason }),
+  };
+  return button(
+    action,
+    () => visit.attempt(visit.order(dialog).then(onDone)),
+    isRelease ? 'primary' : 'danger',
   );
 }
 
-export function deviceStatus(details: api.DeviceDetails, language: Language, isOfSubscriber: boolean): Child {
+function failingText({ failing }: api.LatestAudits, language: Language): Child {
+  if (failing === null) return null;
+  const say = messages[language];
+  return h('p', {}, (failing.mayBeEarlier ? say.failingAtLeastSince : say.failingSince)(time(failing.since)));
+}
+
+/** @param latest what the loaded history knows beyond the few audits that the cluster's state remembers */
+export function deviceStatus(
+  details: api.DeviceDetails,
+  language: Language,
+  isOfSubscriber: boolean,
+  latest: api.LatestAudits | null = null,
+): Child {
   const { state, stop, isHeld, found, byToken, recordedTokens } = details;
   const alert = stateToTell(details);
   const evidenceGap = gapToTell(details);
   const say = messages[language];
+  const certified = details.certificate === null ? (latest?.certified ?? null) : null;
   const reader = { isOfSubscriber, name: details.name, isRemedyWaiting: isRemedyWaiting(details) };
   return [
     alert !== null &&
@@ -139,6 +148,7 @@ export function deviceStatus(details: api.DeviceDetails, language: Language, isO
       banner(
         deviceTones[state],
         deviceMessages[language][state],
+        state === 'failed' && latest !== null && failingText(latest, language),
         h('p', {}, deviceAdvice(alert, kindsOf([details]), language, reader)),
       ),
     stop !== null &&
@@ -148,6 +158,7 @@ export function deviceStatus(details: api.DeviceDetails, language: Language, isO
         'warn',
         say.stoppedFor(untrustedText(stop.reason)),
         !byToken && h('p', {}, stop.acknowledged ? say.acknowledged : say.unacknowledged),
+        alert === 'stopped' && reader.isRemedyWaiting && h('p', {}, say.releaseWaits),
       ),
     evidenceGap !== null &&
       banner(
@@ -162,7 +173,7 @@ export function deviceStatus(details: api.DeviceDetails, language: Language, isO
       { name: say.lastAudit, value: auditAgeText(details, language) },
       {
         name: say.certificate,
-        value: certificateText(details, language),
+        value: certified === null ? certificateText(details, language) : h('small', {}, time(certified)),
       },
       ...(byToken ? [] : [{ name: say.leaseLeft, value: leaseText(details, language) }]),
       ...(recordedTokens === null ? [] : [{ name: say.recordedTokens, value: count(recordedTokens) }]),
@@ -274,12 +285,7 @@ function momentCard(visit: Visit, { id, now, byToken }: api.DeviceDetails): Tag 
   return card(
     say.ofMoment,
     h('p', { class: 'muted' }, byToken ? say.momentHowByToken : say.momentHow),
-    h(
-      'form',
-      { class: 'toolbar', onSubmit: ({ at = '' }) => visit.go('tsas', { device: id, at }) },
-      field(say.moment, { name: 'at', required: true, placeholder: `${now.slice(0, 10)} 09:30:00` }),
-      h('button', { type: 'submit', class: 'primary' }, say.look),
-    ),
+    momentForm(visit, { device: id, at: '' }, `${now.slice(0, 10)} 09:30:00`),
     tokenField(visit, id),
   );
 }

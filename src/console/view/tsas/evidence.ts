@@ -1,5 +1,6 @@
 /** The evidence page: whether one TSA was certified and permitted to issue at a given moment, or when it made a given token. */
 
+import { failureOf, type Failure } from '../api.js';
 import { foundText } from '../devices.js';
 import { time } from '../format.js';
 import { h, untrustedText, type Child } from '../html.js';
@@ -18,6 +19,7 @@ import {
   table,
   type TableColumn,
 } from '../components.js';
+import { failureBanner } from '../shell.js';
 import type { Visit } from '../visit.js';
 import {
   anchorsFile,
@@ -106,6 +108,16 @@ export function tokenField(visit: Visit, device: string): Child {
   );
 }
 
+export function momentForm(visit: Visit, { device, at }: Moment, placeholder?: string): Child {
+  const say = messages[visit.language];
+  return h(
+    'form',
+    { class: 'toolbar', onSubmit: (typed) => visit.go('tsas', { device, at: typed['at'] ?? '' }) },
+    field(say.moment, { name: 'at', required: true, value: at, placeholder }),
+    h('button', { type: 'submit', class: 'primary' }, say.look),
+  );
+}
+
 /** Gives the button that downloads the printed certificate of an audit. */
 export type PrintButton = (device: string, sequence: number) => Child;
 
@@ -126,30 +138,52 @@ export function printButtonOf(visit: Visit): PrintButton {
 const backLink = (name: string, device: string): Child =>
   h('p', { class: 'back' }, link(['← ', untrustedText(name)], 'tsas', { device }));
 
+/** A refusal is an answer to what the person typed. Any other failure is thrown again, and so gets the usual banner and retries. */
+function refusalOf(error: unknown): Failure {
+  const failure = failureOf(error);
+  if (failure.kind !== 'failed') throw error;
+  return failure;
+}
+
+function refusedMomentView(visit: Visit, moment: Moment, failure: Failure): Child {
+  const say = messages[visit.language];
+  return [
+    h('p', { class: 'back' }, link(['← ', say.about], 'tsas', { device: moment.device })),
+    heading(say.ofMoment),
+    failure.code === 'VALUE_INVALID'
+      ? banner('bad', say.unreadable, h('p', { class: 'note', lang: 'en' }, untrustedText(failure.message)))
+      : failureBanner(failure, visit.language),
+    momentForm(visit, moment),
+  ];
+}
+
 export function openEvidence(visit: Visit, moment: Moment): void {
   const { language } = visit;
   const own = evidenceMessages[language];
   const save = (file: typeof evidenceFile) => (): void => visit.save(file, moment);
   visit.live(
-    () => visit.request(evidence, moment),
-    (shown) => [
-      backLink(shown.name, moment.device),
-      heading(
-        messages[language].ofMoment,
-        [untrustedText(shown.name), ' · ', time(shown.moment)],
-        button(own.download, save(evidenceFile), 'primary'),
-        shown.hasSupplement && button(own.downloadSupplement, save(supplementFile)),
-        shown.hasDoubtsFile && button(own.downloadDoubts, save(doubtsFile)),
-        shown.hasAnchorsFile && button(own.downloadAnchors, save(anchorsFile)),
-      ),
-      answerView(
-        shown,
-        [note(own.onlyTime), tokenField(visit, moment.device)],
-        `taactl cert verify FILE.bracket --at ${shown.moment} --genesis GENESIS${shown.hasAnchorsFile ? ' --tsa-roots ROOTS' : ''}`,
-        language,
-        printButtonOf(visit),
-      ),
-    ],
+    () => visit.request(evidence, moment).catch(refusalOf),
+    (shown) =>
+      'kind' in shown
+        ? refusedMomentView(visit, moment, shown)
+        : [
+            backLink(shown.name, moment.device),
+            heading(
+              messages[language].ofMoment,
+              [untrustedText(shown.name), ' · ', time(shown.moment)],
+              button(own.download, save(evidenceFile), 'primary'),
+              shown.hasSupplement && button(own.downloadSupplement, save(supplementFile)),
+              shown.hasDoubtsFile && button(own.downloadDoubts, save(doubtsFile)),
+              shown.hasAnchorsFile && button(own.downloadAnchors, save(anchorsFile)),
+            ),
+            answerView(
+              shown,
+              [note(own.onlyTime), momentForm(visit, moment), tokenField(visit, moment.device)],
+              `taactl cert verify FILE.bracket --at ${shown.moment} --genesis GENESIS${shown.hasAnchorsFile ? ' --tsa-roots ROOTS' : ''}`,
+              language,
+              printButtonOf(visit),
+            ),
+          ],
     null,
   );
 }

@@ -107,19 +107,21 @@ export function listView(
   ];
 }
 
+const ageText = (seconds: number | null, language: Language): string =>
+  seconds === null ? messages[language].notKnown : messages[language].ago(span(seconds, language));
+
 /** The cluster remembers only the last few audits; the history knows of older certificates. */
 export function certificateText({ certificate, state }: Device, language: Language): string {
-  const say = messages[language];
-  if (certificate !== null) return say.ago(span(certificate.ageS, language));
-  return state === 'new' || state === 'unknown' ? '–' : say.notRecent;
+  if (certificate !== null) return ageText(certificate.ageS, language);
+  return state === 'new' || state === 'unknown' ? '–' : messages[language].notRecent;
 }
 
-export const auditAgeText = ({ auditAgeS }: Device, language: Language): string =>
-  auditAgeS === null ? '–' : messages[language].ago(span(auditAgeS, language));
+export const auditAgeText = ({ auditAgeS, isTimeKnown, state }: Device, language: Language): string =>
+  state === 'new' || (auditAgeS === null && isTimeKnown) ? '–' : ageText(auditAgeS, language);
 
 /** Rounded down, a running lease would show as 0 s. */
-export function leaseText({ leaseLeftS }: Device, language: Language): string {
-  if (leaseLeftS === null) return '–';
+export function leaseText({ leaseLeftS, state, byToken }: Device, language: Language): string {
+  if (leaseLeftS === null) return state === 'outdated' && !byToken ? messages[language].notKnown : '–';
   return leaseLeftS < 1 ? messages[language].underASecond : span(leaseLeftS, language);
 }
 

@@ -14,7 +14,8 @@ export const messages = bilingual({
     lastAudit: 'Last audit',
     certificate: 'Last audit certificate',
     ago: (length: string) => `${length} ago`,
-    notRecent: 'none recently',
+    notKnown: 'not known',
+    notRecent: 'none in its last few audits',
     leaseLeft: 'Lease left',
     underASecond: 'under 1\u00a0s',
     recordedTokens: 'Tokens recorded',
@@ -50,8 +51,13 @@ export const messages = bilingual({
     release: {
       action: 'Release',
       title: (name: Child): Child => ['Release ', name],
-      explanation: 'The stop is lifted. The TSA may issue again after the next audit that it passes.',
+      explanation:
+        'Once the order has all its signatures, the stop is lifted. The TSA may issue again after the next audit that it passes.',
     },
+    releaseByToken:
+      'Once the order has all its signatures, the stop is lifted and the audits resume. This TSA has no interlock, so its subscriber should wait for a passed audit.',
+    stillStopped: 'The TSA is still stopped.',
+    releaseWaits: 'Its release has been ordered, and awaits approval.',
     history: 'History',
     results: {
       passed: 'Certified',
@@ -61,7 +67,17 @@ export const messages = bilingual({
       waiting: 'Waiting',
     },
     lapsed: (total: string, examined: string) => `This TSA had no lease for at least ${total} of ${examined}`,
-    lapsedSince: (since: Child): Child => ['Counted from ', since, '. Without a lease, a TSA may not issue.'],
+    lapsedSince: (since: Child): Child => [
+      'Without a lease, a TSA may not issue. Only the period of the plot was examined, from ',
+      since,
+      '.',
+    ],
+    failingSince: (since: Child): Child => ['It has been failing since ', since, '.'],
+    failingAtLeastSince: (since: Child): Child => [
+      'It has been failing at least since ',
+      since,
+      '. Earlier audits were not examined.',
+    ],
     lapse: 'No lease',
     afterLapse: (length: string) => `after ${length} without a lease`,
     inDoubt: 'In doubt',
@@ -89,6 +105,7 @@ export const messages = bilingual({
     momentHow: 'Was its clock vouched for, and was it permitted to issue? Give the time of a time-stamp.',
     moment: 'Time (UTC, unless you add a zone such as +09:00)',
     look: 'Show the evidence',
+    unreadable: 'This is not a valid time. Write it with the year first: 2026-11-24 12:00:00.',
   },
   ja: {
     title: 'TSA',
@@ -102,7 +119,8 @@ export const messages = bilingual({
     lastAudit: '最新の時刻監査',
     certificate: '最新の時刻差証明書',
     ago: (length) => `${length}前`,
-    notRecent: '直近はなし',
+    notKnown: '不明',
+    notRecent: '直近数回の時刻監査ではなし',
     leaseLeft: 'リースの残り',
     underASecond: '1秒未満',
     recordedTokens: '記録済みトークン',
@@ -137,8 +155,13 @@ export const messages = bilingual({
     release: {
       action: '停止を解除',
       title: (name) => [name, ' の停止を解除'],
-      explanation: '停止を解除します。次の時刻監査に合格すると、TSA は再び発行できます。',
+      explanation:
+        '必要な署名がそろうと、停止が解除されます。次の時刻監査に合格すると、TSA は再び発行できます。',
     },
+    releaseByToken:
+      '必要な署名がそろうと停止が解除され、時刻監査が再開します。この TSA にはインターロックがないため、加入者は合格を確認してから発行を再開してください。',
+    stillStopped: 'TSA はまだ停止中です。',
+    releaseWaits: '停止の解除が指示されており、承認待ちです。',
     history: '履歴',
     results: {
       passed: '証明書発行',
@@ -149,7 +172,17 @@ export const messages = bilingual({
     },
     lapsed: (total, examined) =>
       `この TSA には、${examined}のうち少なくとも ${total}、リースがありませんでした`,
-    lapsedSince: (since) => [since, ' 以降の集計です。リースのない間、TSA は発行できません。'],
+    lapsedSince: (since) => [
+      'リースのない間、TSA は発行できません。集計したのは、グラフの期間のうち ',
+      since,
+      ' 以降だけです。',
+    ],
+    failingSince: (since) => [since, ' から不合格が続いています。'],
+    failingAtLeastSince: (since) => [
+      '少なくとも ',
+      since,
+      ' から不合格が続いています。それより前の時刻監査は調べていません。',
+    ],
     lapse: 'リースなし',
     afterLapse: (length) => `直前の ${length}はリースなし`,
     inDoubt: '疑義あり',
@@ -178,5 +211,6 @@ export const messages = bilingual({
       'その時点で時計が保証され、発行が許可されていたかを調べます。タイムスタンプの時刻を入力してください。',
     moment: '時刻（UTC。日本時間は +09:00 を付けます）',
     look: '証拠を表示',
+    unreadable: '日時を解釈できません。実在する日時を、2026-11-24 12:00:00 のように年から書いてください。',
   },
 });

@@ -35,6 +35,7 @@ export const tsasUnlisted: DoctorFinding = {
 const tallyTexts = {
   en: {
     unlisted: 'not known',
+    noTime: 'not known while no clock serves time',
     issuing: (some: number, all: number) => `${some} of ${all} may issue`,
     passing: (some: number, all: number) => `${some} of ${all} passed by token`,
     auditedOnly: (count: number) => `${count} audited without a lease`,
@@ -44,6 +45,7 @@ const tallyTexts = {
   },
   ja: {
     unlisted: '不明',
+    noTime: '不明（時刻を提供している時計がありません）',
     issuing: (some: number, all: number) => `${all} 台中 ${some} 台が発行可`,
     passing: (some: number, all: number) => `トークンによる時刻監査は ${all} 台中 ${some} 台が合格`,
     auditedOnly: (count: number) => `${count} 台は時刻監査のみ（リースなし）`,
@@ -57,7 +59,8 @@ const tallyTexts = {
 export function tsaSummary(devices: readonly Device[] | null, language: Language): string {
   const say = tallyTexts[language];
   if (devices === null) return say.unlisted;
-  const { interlocked, byToken, auditedOnly, unknown } = tallyOf(devices);
+  const { interlocked, byToken, auditedOnly, unknown, isCountable } = tallyOf(devices);
+  if (!isCountable) return say.noTime;
   const parts = [
     interlocked.all > 0 && say.issuing(interlocked.issuing, interlocked.all),
     byToken.all > 0 && say.passing(byToken.passing, byToken.all),

@@ -235,6 +235,8 @@ const tsa = (name: string, state: Device['state']): Device => ({
   state,
   subscriber: '',
   retired: false,
+  isTimeKnown: true,
+  isInterrupted: false,
   byToken: false,
   evidenceGap: null,
   auditAgeS: null,

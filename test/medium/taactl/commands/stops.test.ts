@@ -87,7 +87,7 @@ test.serial(
     await ann('service suspend --device tsa1 --emergency --reason fire');
     const [interruption] = tsa.cluster.stateMachine.interruptions();
     t.like(await ann(`service resume ${interruption?.leaf} --reason over`), { code: WAITS });
-    t.deepEqual(await advised(), ['taactl client show tsa1', 'taactl approval list']);
+    t.deepEqual(await advised(), ['taactl approval list']);
   },
 );
 

@@ -68,6 +68,7 @@ const instants: Readonly<Record<string, string>> = {
   '２０２６－１１－０１　００：３０': halfPast,
   '20261101T003000Z': halfPast,
   'Sun 2026-11-01 00:30:00 UTC': halfPast,
+  '2026-11-01 00:30:00 UTC (09:30:00 JST)': halfPast,
   'Sun Nov  1 09:30:00 JST 2026': halfPast,
   'Sun, 01 Nov 2026 09:30:00 +0900': halfPast,
   'Nov  1 00:30:00 2026 GMT': halfPast,

@@ -170,6 +170,10 @@ export interface Client {
    * The commands of the orders about this device that await approval, such as releaseClient. Only ListClients of AdminService sets this.
    */
   'waitingCommands'?: (string)[];
+  /**
+   * Its stop comes from an interruption of the service. The stop ends with the interruption, and releaseClient is refused.
+   */
+  'stoppedByInterruption'?: (boolean);
 }
 
 export interface Client__Output {
@@ -335,4 +339,8 @@ export interface Client__Output {
    * The commands of the orders about this device that await approval, such as releaseClient. Only ListClients of AdminService sets this.
    */
   'waitingCommands': (string)[];
+  /**
+   * Its stop comes from an interruption of the service. The stop ends with the interruption, and releaseClient is refused.
+   */
+  'stoppedByInterruption': (boolean);
 }
