@@ -7,7 +7,7 @@ import type { ExecutionContext } from 'ava';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { directoryFor } from '../directory-for.js';
 import { LongLog } from '../evidence/long-log.js';
-import { taactl } from './run.js';
+import { taactlOnFirstDay as taactl } from '../today.js';
 
 /** The name of a command, and then flags, placeholders and ids of devices. Any other word belongs to the sentence. */
 const COMMAND =

@@ -17,6 +17,7 @@ import { readAnchorsFile, type ProvingAnchor } from '#evidence/moment/anchors.js
 import { isDoubtsFile, openMomentFile } from '#evidence/moment/files.js';
 import { isDeviceId } from '#operations/cluster-client/device-lookup.js';
 import { decodeReceipt } from '#evidence/log/receipt.js';
+import { carriesDoubts } from '#evidence/proof/carried-doubts.js';
 import { readFileOf } from '#operations/operator/trust.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 
@@ -81,20 +82,25 @@ function groupBeside(bracket: string): readonly string[] {
     .map((file) => join(dir, file));
 }
 
+/** Whether the file is a doubts file, or an evidence file or a proof file, which hold doubts files. */
+export const suppliesDoubts = (bytes: Uint8Array): boolean => isDoubtsFile(bytes) || carriesDoubts(bytes);
+
 /**
  * The doubts files among the arguments and in --doubts. For a device that has none, NAME.doubts and NAME.new.doubts beside its file are used, as
  * `cert get` writes them, so that scripts written before doubts existed take them into account too.
+ * @param isForDoubts which of the arguments count
  */
 export function doubtsFilesOf(
   named: readonly string[],
   option: string | undefined,
+  isForDoubts: (bytes: Uint8Array) => boolean = suppliesDoubts,
 ): readonly { readonly name: string; readonly bytes: Uint8Array }[] {
   const read = (name: string) => ({ name, bytes: readDoubtsFile(name) });
   const files = named
     .filter((name) => existsSync(name))
     .map((name) => ({ name, bytes: readEvidenceFile(name) }));
   const given = [
-    ...files.filter(({ bytes }) => isDoubtsFile(bytes)),
+    ...files.filter(({ bytes }) => isForDoubts(bytes)),
     ...(option === undefined ? [] : [read(option)]),
   ];
   const served = given.map(({ bytes }) => openMomentFile(bytes).device);
@@ -110,7 +116,7 @@ export function doubtsFilesOf(
 
 function readDoubtsFile(name: string): Uint8Array {
   const bytes = readEvidenceFile(name, '--doubts');
-  if (isDoubtsFile(bytes)) return bytes;
+  if (suppliesDoubts(bytes)) return bytes;
   throw usageError(
     `${name} is not a doubts file, or it is damaged or of a newer version; fetch one with taactl cert get DEVICE --doubts-only --out NAME`,
   );

@@ -208,6 +208,7 @@ async function getBracket(flags: GetFlags, session: Session, asked: Asked): Prom
       names: new Map(devices.map(({ source }) => [source.device, source.name])),
       inLog,
       isJustFetched: true,
+      isOfCopy: flags.dataDir !== undefined,
       ...(roots && { outside: { roots, anchors } }),
       fields: lineFields(lines, flags.language),
       document,

@@ -2,7 +2,6 @@
 
 import type { JudgedCertificate } from '#evidence/answer/certificate.js';
 import { bilingual, type Bilingual, type Line } from '#evidence/answer/text.js';
-import { isDoubtsFile } from '#evidence/moment/files.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { readFileOf } from '#operations/operator/trust.js';
 import type { PrintedEvidence } from '#verifier/documents/printed-certificate.js';
@@ -14,7 +13,7 @@ import {
 import { bytesSource } from '#verifier/documents/source.js';
 import type { Language } from '#base/language.js';
 import type { Json } from '../../../shared/output/output.js';
-import { isPdf, readEvidenceFile } from './files.js';
+import { isPdf, readEvidenceFile, suppliesDoubts } from './files.js';
 import type { TerminalAnswer } from './moment-text.js';
 
 export interface PrintedInput extends PrintedEvidence {
@@ -42,8 +41,8 @@ const notForToken = bilingual(
 
 const onlyDoubtsBeside = (file: string): Bilingual =>
   bilingual(
-    `${file} holds its certificate and its receipt; give only doubts files with it`,
-    `${file} には時刻差証明書と受領証が添付されています。あわせて指定できるのは、疑義ファイルだけです`,
+    `${file} holds its certificate and its receipt; give only doubts files, evidence files or proof files with it`,
+    `${file} には時刻差証明書と受領証が添付されています。あわせて指定できるのは、疑義ファイル、証拠ファイル、証明ファイルだけです`,
   );
 
 /**
@@ -66,7 +65,7 @@ export async function readPrintedInput(
   if ((at ?? token) !== undefined)
     throw usageError((token === undefined ? notForMoment : notForToken)[language]);
   const further = named.filter((name) => name !== file);
-  if (receipt !== undefined || !further.every((name) => isDoubtsFile(readEvidenceFile(name))))
+  if (receipt !== undefined || !further.every((name) => suppliesDoubts(readEvidenceFile(name))))
     throw usageError(onlyDoubtsBeside(file)[language]);
   return { ...evidence, file, isStamped };
 }

@@ -33,6 +33,7 @@ import {
   type MomentRefusal,
 } from '#evidence/moment/index.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
+import { withCarriedDoubts } from '#evidence/proof/carried-doubts.js';
 import { EvidencePool } from '#evidence/proof/pool.js';
 import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
 import { describeOutsideEvidence, type OutsideEvidence } from '#evidence/answer/anchor-messages.js';
@@ -49,6 +50,7 @@ import {
   isListFile,
   isSupplement,
   readEvidenceFile,
+  suppliesDoubts,
   withFilesBeside,
   type CertificateInput,
 } from './files.js';
@@ -81,7 +83,7 @@ import { CliError, exitCodes, usageError } from '#operations/cluster-client/erro
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
 export const finalFlag = flag(
-  'exit with 6 unless the answer is yes; without it a provisional answer exits with 0',
+  'exit with 6 unless the answer is yes; without it a provisional answer exits with 0 unless it is overdue',
 );
 
 export const verifyCommand = command(
@@ -111,7 +113,7 @@ export const verifyCommand = command(
         type: 'string',
         array: true,
         describe:
-          'further receipts, brackets, supplements, list files or doubts files; those that cert get wrote beside a bracket are found',
+          'further receipts, brackets, supplements, list files or doubts files, or an evidence file or a proof file for its doubts; those that cert get wrote beside a bracket are found',
       })
       .option('receipt', optionalString('the receipt of the certificate'))
       .option(
@@ -120,7 +122,12 @@ export const verifyCommand = command(
           "the TAA's published fingerprint; any other genesis is refused. With it, a printed certificate needs no --genesis",
         ),
       )
-      .option('doubts', optionalString('the doubts file of the TSA; by default NAME.doubts beside FILE'))
+      .option(
+        'doubts',
+        optionalString(
+          'the doubts file of the TSA, or its evidence file or a proof file; by default NAME.doubts beside FILE',
+        ),
+      )
       .option(
         'at',
         optionalString(
@@ -169,7 +176,12 @@ export const verifyCommand = command(
         `${misplaced} is an anchors file; give it with --anchors, beside a receipt or bracket`,
       );
     const all = withFilesBeside(named, flags.token !== undefined);
-    const [file, ...further] = all.filter((name) => !isDoubtsFile(readEvidenceFile(name)));
+    // Beside a certificate or a bracket, an evidence file or a proof file only supplies its doubts.
+    const hasAudits = all.some(
+      (name) => !suppliesDoubts(readEvidenceFile(name)) && !isListFile(readEvidenceFile(name)),
+    );
+    const isForDoubts = hasAudits ? suppliesDoubts : isDoubtsFile;
+    const [file, ...further] = all.filter((name) => !isForDoubts(readEvidenceFile(name)));
     const isOneCertificate = file !== undefined && further.length === 0 && isCertificateOrReceipt(file);
     if (pdf !== null && (asked !== null || !isOneCertificate))
       throw usageError(
@@ -183,7 +195,11 @@ export const verifyCommand = command(
       verifyDoubtsFile(run, readEvidenceFile(flags.file));
       return;
     }
-    const doubts = doubtsFilesOf(flags.receipt === undefined ? all : [...all, flags.receipt], flags.doubts);
+    const doubts = doubtsFilesOf(
+      flags.receipt === undefined ? all : [...all, flags.receipt],
+      flags.doubts,
+      isForDoubts,
+    );
     const doubtsNames = doubts.map(({ name }) => name);
     const used = lineFields(fileLines(all.slice(named.length), doubtsNames), flags.language);
     const lists = doubts.map(({ bytes }) => bytes);
@@ -191,8 +207,8 @@ export const verifyCommand = command(
       roots: flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots),
       anchors: asked && anchorsOf([file, ...further], flags.anchors),
     };
-    if (all.some((name) => kindOfEvidence(readEvidenceFile(name)) === 'proof')) {
-      const judged = judgeByProofs(run, [file, ...further, ...doubtsNames], asked);
+    if (!hasAudits && all.some((name) => kindOfEvidence(readEvidenceFile(name)) === 'proof')) {
+      const judged = judgeByProofs(run, [...new Set([file, ...further, ...doubtsNames])], asked);
       printMoment(run, judged, { fields: used, document: {}, outside });
       return;
     }
@@ -236,6 +252,8 @@ export interface AnswerDetails {
   readonly outside?: OutsideEvidence;
   /** This run has fetched the evidence for the moment in question. */
   readonly isJustFetched?: true;
+  /** It was fetched from an archive or a backup, and not from a running cluster. */
+  readonly isOfCopy?: boolean;
 }
 
 /** The moment that the flags name, or null. */
@@ -275,7 +293,9 @@ export function answerMoment(
   asked: Asked,
   details: AnswerDetails,
 ): void {
-  const judged = judgeMoment(files, asked, trustOfGenesis(run.genesis), nodeVerifier, details.inLog);
+  const isOfCluster = details.isJustFetched === true && details.isOfCopy !== true;
+  const now = isOfCluster ? undefined : taiFromDate(Date.now());
+  const judged = judgeMoment(files, asked, trustOfGenesis(run.genesis), nodeVerifier, details.inLog, now);
   printMoment(run, judged.ok && details.isJustFetched ? asJustFetched(judged) : judged, details);
 }
 
@@ -358,7 +378,9 @@ async function answerCertificate(
 ): Promise<void> {
   const trust = trustOfGenesis(run.genesis);
   const audit = verifyCertificateBundle(certificate, receipt, trust, nodeVerifier);
-  const judged = audit.ok ? judgeCertificate(audit, doubts, trust, nodeVerifier) : audit;
+  const judged = audit.ok
+    ? judgeCertificate(audit, doubts, trust, nodeVerifier, [], taiFromDate(Date.now()))
+    : audit;
   const origin = printed === undefined ? {} : { attachedTo: printedJson(printed) };
   if (!judged.ok) {
     const words =
@@ -368,7 +390,8 @@ async function answerCertificate(
       warnerOf(run.session)(`${pdf.file} is not written, because the evidence does not verify`);
     return;
   }
-  if (pdf !== null) await writePdf(pdf, receipt ?? NOTHING, doubts, run.session);
+  if (pdf !== null)
+    await writePdf(pdf, receipt ?? NOTHING, withCarriedDoubts(doubts, [judged.device]), run.session);
   const { document, fields } = detailsOf(run, judged.audit, used);
   const written: Fields = pdf === null ? [] : [['PDF', pdf.file]];
   printAnswer(
@@ -405,9 +428,9 @@ const verifiedJson = ({ genesis, hash, isTheirs }: Verification, judged?: Judged
 const trustFields = ({ genesis, hash, isTheirs, flags }: Verification): Fields =>
   lineFields([verifiedLine(genesis.lab, isTheirs), fingerprintLine(hash, isTheirs)], flags.language);
 
-function setExitCode({ flags, session }: Verification, { answer, covered }: Judged): void {
+function setExitCode({ flags, session }: Verification, { answer, covered, overdue }: Judged): void {
   if (answer === 'altered') session.exitCode = exitCodes.verificationFailed;
-  else if (!covered || (answer === 'provisional' && flags.final === true))
+  else if (!covered || overdue !== undefined || (answer === 'provisional' && flags.final === true))
     session.exitCode = exitCodes.notFullyChecked;
 }
 

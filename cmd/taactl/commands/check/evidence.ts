@@ -17,6 +17,7 @@ import type { Theft } from '#evidence/answer/several-taas.js';
 import { isTheftOf } from '#evidence/answer/stance.js';
 import { verdictAsJustFetched, type TokenJudge } from '#evidence/answer/token-verdict.js';
 import { trustedTaa, type Circumstances } from '#verifier/documents/record.js';
+import { isCovered } from '#verifier/documents/rows.js';
 import type { DocumentFile } from '#verifier/documents/source.js';
 import { isAboutKey, type Doubt } from '#evidence/doubts/doubt.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
@@ -220,9 +221,9 @@ function withLog(
       return fetched.length > 0 ? verdictAsJustFetched(verdict) : verdict;
     // The log may hold a doubt that no file proves yet, and it knows why it has no evidence.
     const ofLog = await log(token, bytes);
-    return verdict === null || (ofLog?.answer === 'inDoubt' && verdict.recordedAt === undefined)
-      ? ofLog
-      : verdict;
+    if (verdict === null || (ofLog?.answer === 'inDoubt' && verdict.recordedAt === undefined)) return ofLog;
+    // The files say nothing against the token, and the answer of a running cluster does not age.
+    return verdict.overdue !== undefined && ofLog !== null && isCovered(ofLog.answer) ? ofLog : verdict;
   };
   return {
     taa: files.taa,

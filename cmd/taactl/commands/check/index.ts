@@ -108,7 +108,7 @@ export const checkCommand = command(
       .option('csv', flag('print a row for each stamp, for a spreadsheet'))
       .option('csv-file', optionalString('also write a row for each stamp into this CSV file'))
       .option('language', languageOption('language of the table and of the files; ja shows Japan time'))
-      .option('final', flag('exit with 6 if an answer is provisional')),
+      .option('final', flag('exit with 6 for every provisional answer, and not only for an overdue one')),
   async (flags, session) => {
     const { paths, csv, csvFile, output, report, confirmed } = flags;
     const language = terminalLanguage(flags, session);
@@ -156,6 +156,7 @@ export const checkCommand = command(
         until,
         confirmed,
         withHashes,
+        now: checkedAt,
         onProgress: progressPrinter(session, language),
       });
       if (flags.saveProof && 'partsFor' in evidence)

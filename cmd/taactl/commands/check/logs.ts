@@ -5,6 +5,7 @@ import { clusterSource, directorySource } from '#operations/auditor/evidence/sou
 import { logJudge, type LogJudge } from '#operations/auditor/evidence/token-judge.js';
 import { unitsInCluster, unitsInCopy } from '#operations/auditor/evidence/unit-directory.js';
 import { nodeVerifier } from '#base/crypto.js';
+import { taiFromDate } from '#base/time/leap-table.js';
 import { fetchDoubtsFile, listDoubts, type FetchedDoubts } from '#operations/cluster-client/doubts.js';
 import type { OutsideDateDemand } from '#evidence/answer/outside-date.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
@@ -67,7 +68,13 @@ export async function withCopies(
       name: path,
       genesis,
       judgeWith: (demand) =>
-        logJudge(units, (device) => directorySource(log, device), trustOfGenesis(genesis.genesis), demand),
+        logJudge(
+          units,
+          (device) => directorySource(log, device),
+          trustOfGenesis(genesis.genesis),
+          demand,
+          taiFromDate(Date.now()),
+        ),
       doubts: () => Promise.resolve(log.stateMachine.doubts().doubts),
       doubtsFile: (device) => doubtsFileFromLog(log, device),
       possiblyOld: () => null,

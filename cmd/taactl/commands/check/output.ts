@@ -70,15 +70,16 @@ export function printReport(
   }
 }
 
-/** @param isFinalNeeded whether a provisional result fails */
+/** @param isFinalNeeded whether every provisional result fails, and not only an overdue one */
 export function exitCodeOfCheck(
   { documents, proofs }: CheckReport,
   isFinalNeeded: boolean,
 ): Session['exitCode'] {
   const ok = proofs.every(({ failure }) => failure === null) ? exitCodes.ok : exitCodes.notFullyChecked;
+  const isOverdue = documents.some(({ overdue }) => overdue !== null);
   return {
     yes: ok,
-    provisional: isFinalNeeded ? exitCodes.notFullyChecked : ok,
+    provisional: isFinalNeeded || isOverdue ? exitCodes.notFullyChecked : ok,
     incomplete: exitCodes.notFullyChecked,
     altered: exitCodes.verificationFailed,
   }[overallResult(totalsOf(documents))];

@@ -6,6 +6,7 @@
 import { orNull } from '#base/cbor-reader.js';
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
 import { contentKey, remembering } from '#base/remember.js';
+import type { TaiNs } from '#base/time/types.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { fetchDoubtsFile, listDoubts } from '../../cluster-client/doubts.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
@@ -255,10 +256,11 @@ export interface SharedJudging {
 /** The hosts of a pair have a doubts file each, and a folder may have tokens of several TSAs. */
 const MAX_DOUBTS_FILES = 16;
 
-export function sharedJudging(verifier: SignatureVerifier = nodeVerifier): SharedJudging {
+/** @param now the reader's present time, against which the evidence in a copy of the log ages; absent for a running cluster */
+export function sharedJudging(verifier: SignatureVerifier = nodeVerifier, now?: TaiNs): SharedJudging {
   const under = (genesisFile: Uint8Array) => {
     const { genesis } = verifyGenesis(genesisFile, verifier);
-    return { genesis, judge: momentJudge(trustOfGenesis(genesis), verifier) };
+    return { genesis, judge: momentJudge(trustOfGenesis(genesis), verifier, now) };
   };
   return {
     verifier,

@@ -4,7 +4,6 @@ import { strictFieldsOf } from '#state-machine/records/index.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import { CliError } from '../../cluster-client/errors.js';
 import { fromHistory } from '../../cluster-client/log-reader.js';
-import { taiNs } from '#base/time/types.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import { verifyEvidenceFile, type VerifiedEvidence } from '#evidence/coverage/file.js';
 import { judgeByCoverage } from '#evidence/coverage/judge.js';
@@ -71,7 +70,7 @@ export function statementJudge(
     const lists: VerifiedTokenLists[] = [];
     // The doubts were fetched in this run, so their age is not judged by this machine's clock.
     const judge = (): TokenVerdict | null =>
-      judgeByCoverage(evidence, token, { lists, now: taiNs(0n), verifier, cluster: trust.clusterId });
+      judgeByCoverage(evidence, token, { lists, verifier, cluster: trust.clusterId });
     const mayBeRecorded = [...evidence.statements.values()].some(hasRecordingUnit);
     let verdict = mayBeRecorded ? null : judge();
     for (const member of mayBeRecorded ? evidence.doubts : []) {

@@ -5,6 +5,7 @@
 
 import { nodeVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/signature-cache.js';
+import type { TaiNs } from '#base/time/types.js';
 import type { OutsideDateDemand } from '#evidence/answer/outside-date.js';
 import type { Bilingual } from '#evidence/answer/text.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
@@ -42,15 +43,17 @@ export interface LogJudge extends TokenJudge {
 /**
  * The judge throws JudgeNotReady if a token needs the index that the nodes are still building, or a scan that has failed. It throws an
  * RpcError if the cluster stays out of reach, and a CliError or ProofError if the log is damaged. `trust` must be of the log's own genesis.
+ * @param now the reader's present time, against which the evidence in a copy of the log ages; absent for a running cluster
  */
 export function logJudge<Device>(
   directory: UnitDirectory<Device>,
   sourceOf: (device: Device) => EvidenceSource,
   trust: BundleTrust,
   demand?: OutsideDateDemand,
+  now?: TaiNs,
 ): LogJudge {
   const verifier = cachingVerifier(nodeVerifier);
-  const shared = sharedJudging(verifier);
+  const shared = sharedJudging(verifier, now);
   const cached = sourceCache();
   const holders = new UnitHolders(directory, (device) => cached(sourceOf(device)), shared);
   let byStatement: ReturnType<typeof statementJudge> | undefined;

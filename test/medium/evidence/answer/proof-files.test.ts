@@ -21,7 +21,7 @@ import { decodeTokenListsFile, encodeTokenListsFile } from '#evidence/moment/lis
 import { decodeProofFile } from '#evidence/proof/file.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { directoryFor } from '../../../support/directory-for.js';
-import { taactl } from '../../../support/taactl/run.js';
+import { taactlOnFirstDay as taactl } from '../../../support/today.js';
 import { made, thefts, unitKey } from '../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice, DAY, LEASE } from '../../../support/evidence/audited-device.js';
 import { dueStatements, optIn, publishedEvidence, waitUntilDue } from '../../../support/evidence/coverage.js';

@@ -18,7 +18,7 @@ import { audited, bracketOf, thefts, token } from '../../../support/evidence/sto
 import { TokenStory } from '../../../support/evidence/stories/token-audit-stories.js';
 import { makeToken } from '../../../support/evidence/token-maker.js';
 import { S } from '../../../support/state-machine/cluster.js';
-import { taactl } from '../../../support/taactl/run.js';
+import { FIRST_DAY, onDate, taactlOnFirstDay as taactl } from '../../../support/today.js';
 
 /** The command lines for each kind of answer. */
 async function questions(t: ExecutionContext) {
@@ -64,14 +64,16 @@ async function questions(t: ExecutionContext) {
 async function onTerminal(args: readonly string[], environment: Record<string, string>): Promise<string> {
   let out = '';
   const stdout = { isTTY: true, columns: 80, write: (text: string) => (out += text) };
-  await runTaactl(
-    { arguments: args, version: '0.0.0-test' },
-    {
-      stdout,
-      stderr: stdout,
-      environment: { HOME: '/nonexistent', NO_COLOR: '1', ...environment },
-      interrupted: () => AbortSignal.abort(),
-    },
+  await onDate(FIRST_DAY, () =>
+    runTaactl(
+      { arguments: args, version: '0.0.0-test' },
+      {
+        stdout,
+        stderr: stdout,
+        environment: { HOME: '/nonexistent', NO_COLOR: '1', ...environment },
+        interrupted: () => AbortSignal.abort(),
+      },
+    ),
   );
   return out;
 }

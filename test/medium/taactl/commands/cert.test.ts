@@ -100,8 +100,8 @@ test('cert verify refuses a file that is not the certificate of the receipt besi
     ['audit.pem', pem],
     ['same.receipt', receipt],
   ] as const) {
-    const ran = await verify(file(name, content));
-    t.is(ran.code, 0, `${name}: ${ran.out}${ran.err}`);
+    const ran = await verify(file(name, content), '-o', 'json');
+    t.like(ran.json(), { verified: true, answer: 'provisional', overdue: 'noDoubts' }, name);
   }
   for (const [name, content] of [
     ['other.p7m', decodeReceipt(other).certificate],

@@ -213,17 +213,14 @@ test.serial('the details say why a node with an old state gives less than its ev
   );
 });
 
-test.serial('the details say why an old archive gives more than a proof file from it', async (t) => {
+test.serial('the details of an old archive say that its doubts are not current', async (t) => {
   const { log, contract } = await contractScene(t);
   await publishedEvidence(log);
   await log.doubtsFile();
   const archive = await new ArchivedLog(log).exported(t);
   setToday(t, log.cluster.now + 30n * DAY);
   const details = await detailsOf(t, contract, '--data-dir', archive, '--genesis', genesisBeside(archive));
-  t.regex(
-    details,
-    /Yes, by audits\n\nwhy it differs .*alone gives "Provisional"\. The check had further sources.*list of doubts/,
-  );
+  t.regex(details, /UTC: Provisional\n/);
   t.regex(details, /^doubts +This evidence has no current list of doubts/m);
   t.regex(details, /^genesis +[0-9a-f]{64}$/m);
   t.notRegex(details, /^missing /m);

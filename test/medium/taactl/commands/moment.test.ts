@@ -15,7 +15,8 @@ import { readTimeStampToken } from '#evidence/time-stamp-token.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { AuditedDevice, DAY, LEASE, instant } from '../../../support/evidence/audited-device.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
-import { isOneSentence, taactl, type Ran } from '../../../support/taactl/run.js';
+import { isOneSentence, type Ran } from '../../../support/taactl/run.js';
+import { taactlOnFirstDay as taactl } from '../../../support/today.js';
 import { opensslTest } from '../../../support/openssl.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-moment-'));
@@ -46,8 +47,9 @@ async function evidence(name: string, between: (tsa: AuditedDevice) => void) {
   const bracket = await bracketFromLog(tsa.log(), tsa.device, moment);
   const [first, next] = decodeBracket(bracket).receipts.map((one, i) => file(`.${i}.receipt`, one));
   const genesis = file('.genesis', tsa.genesisFile);
+  const doubts = file('.today', await tsa.doubtsFile());
   const verify = (...args: readonly string[]): Promise<Ran> =>
-    taactl(['cert', 'verify', ...args, '--genesis', genesis]);
+    taactl(['cert', 'verify', ...args, '--doubts', doubts, '--genesis', genesis]);
   return {
     tsa,
     measured,
@@ -65,7 +67,7 @@ test('a single receipt gives Provisional within its lease, and asks for the next
   t.is(within.code, 0, within.err);
   t.regex(
     within.out,
-    /^Provisional: the clock was vouched for, .* but the next audit, evidence from two days later and/,
+    /^Provisional: the clock was vouched for, .* but the next audit and evidence from two days later are/,
   );
   for (const part of ['clock', 'issuing']) t.regex(within.out, new RegExp(`^${part} +Provisional: `, 'm'));
   const later = label(measured + LEASE + 60n * S);
@@ -137,7 +139,7 @@ test('`cert verify` names a stop or a failed audit together with its time', asyn
   });
   const ran = await failed.verify(failed.bracket, '--token', tokenFile);
   t.is(ran.code, 6);
-  t.regex(ran.out, /^Not shown: audit 2 failed at 2026-12-23 00:07/);
+  t.regex(ran.out, /^clock +Not shown: audit 2 failed at 2026-12-23 00:07/m);
 });
 
 opensslTest(
@@ -181,6 +183,6 @@ test('`cert verify` explains that audits before version 6 cannot rule out a stop
   writeFileSync(join(directory, 'old.genesis'), tsa.genesisFile);
   const args = ['cert', 'verify', bracket, '--genesis', join(directory, 'old.genesis')];
   const ran = await taactl([...args, '--at', label(first + S)]);
-  t.is(ran.code, 0, ran.out + ran.err);
+  t.regex(ran.out, /^Provisional: /, ran.err);
   t.regex(ran.out, /^missing .*audits from before state machine version 6 do not show whether a stop was/m);
 });

@@ -33,7 +33,8 @@ import {
   testWithPoppler,
 } from '../../../support/reporting/printed-certificates.js';
 import { S } from '../../../support/state-machine/cluster.js';
-import { isOneSentence, taactl } from '../../../support/taactl/run.js';
+import { isOneSentence } from '../../../support/taactl/run.js';
+import { taactlOnFirstDay as taactl } from '../../../support/today.js';
 
 type Files = Readonly<Record<string, Uint8Array>>;
 
@@ -138,7 +139,8 @@ testWithPoppler(
     const unspaced = (text: string): string => text.replaceAll(' ', '');
     for (const [language, lines] of Object.entries(expected)) {
       const { code, pages, text } = await print([...companies, '--language', language]);
-      t.deepEqual([code, pages.length], [0, 1]);
+      // Without a doubts file the answer is overdue, and the sheet is printed all the same.
+      t.deepEqual([code, pages.length], [6, 1]);
       const absent = [...lines, ...intervals].filter((line) => !unspaced(text).includes(unspaced(line)));
       t.deepEqual(absent, [], text);
       t.notRegex(text, /laboratory|実験環境/i);
@@ -177,7 +179,7 @@ testWithPoppler(
     thefts.deviceKey(tsa);
     const stolen = await tsa.doubtsFile();
     const cases = [
-      [{}, 0, /^Provisional: .* no doubts file was checked\.$/m, /^暫定：.*疑義ファイルがなく/m],
+      [{}, 6, /^Provisional: .* no doubts file was checked\.$/m, /^暫定：.*疑義ファイルがなく/m],
       [{ 'audit.doubts': old }, 0, /^Provisional: .* may lack a doubt\.$/m, /^暫定：.*確定していません/m],
       [{ 'audit.doubts': stolen }, 6, /^In doubt: do not rely[^]*reported stolen/m, /^疑義あり：[^]*盗難/m],
     ] as const;

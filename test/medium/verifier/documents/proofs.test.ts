@@ -1,4 +1,4 @@
-/** Proof files and hourly lists as a user of `taactl check` and of verify.html meets them. The log has a fixed date, so a yes may be provisional. */
+/** Proof files and hourly lists as a user of `taactl check` and of verify.html meets them. */
 
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -14,7 +14,7 @@ import { TaaPools } from '#evidence/proof/taa-pools.js';
 import { FileEvidence } from '#verifier/documents/evidence.js';
 import { bytesSource, nodeVerifier, type DocumentFile } from '#verifier/index.js';
 import { directoryFor } from '../../../support/directory-for.js';
-import { taactl } from '../../../support/taactl/run.js';
+import { taactlOnFirstDay as taactl } from '../../../support/today.js';
 import { thefts } from '../../../support/evidence/stories/answer-stories.js';
 import { evidenceFileOf } from '../../../support/evidence/coverage.js';
 import { replaced, sample } from '../../../support/verifier/documents/documents.js';

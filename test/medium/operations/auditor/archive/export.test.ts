@@ -25,7 +25,8 @@ import {
 import { S, START } from '../../../../support/state-machine/cluster.js';
 import { TokenAuditedDevice } from '../../../../support/state-machine/token-device.js';
 import { directoryFor } from '../../../../support/directory-for.js';
-import { isOneSentence, taactl } from '../../../../support/taactl/run.js';
+import { isOneSentence } from '../../../../support/taactl/run.js';
+import { taactlOnFirstDay as taactl } from '../../../../support/today.js';
 import { DAY } from '../../../../support/evidence/audited-device.js';
 
 const contentsOf = (root: string) =>
