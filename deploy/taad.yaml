@@ -89,8 +89,8 @@ clock:
 store:
   # How often the ledger is synced to disk, in seconds. The log is trimmed no further than that.
   syncSeconds: 10
-  # rocksdb or leveldb; by default that of the data directory, else RocksDB where it loads, else LevelDB. RocksDB loads in the
-  # Debian package, in the image, under Node 20, and after "taad build-rocksdb". docs/reference/capacity.md compares the engines.
+  # rocksdb or leveldb; by default that of the data directory, else RocksDB where it loads, else LevelDB.
+  # docs/reference/capacity.md says where RocksDB loads, and compares the engines.
   #engine: leveldb
   # The consensus log keeps this many entries, but no more than 256 MiB of them. It is trimmed when this many MiB can be freed, or
   # after this many seconds.

@@ -1,9 +1,9 @@
-// `taad build-rocksdb`, or `npm run build-rocksdb` in the directory of the program: gives a checkout or an unpacked tarball a RocksDB for
-// Node ≥ 22, and for platforms without a prebuilt binary. The Debian package and the image have one already.
+// `taad build-rocksdb`, or `npm run build-rocksdb` in the directory of the program: gives a checkout or an unpacked tarball a RocksDB that
+// is compiled on this machine, and that takes precedence over a prebuilt one. The Debian package and the image have one already.
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { readCommandLine } from './command-line.js';
-import { addCompiledRocksdb, CannotCompile, rocksdbLoads } from './rocksdb-binary.js';
+import { addCompiledRocksdb, CannotCompile, hasCompiledRocksdb, rocksdbLoads } from './rocksdb-binary.js';
 import { rocksdbPackage } from './rocksdb-package.js';
 
 const { values } = readCommandLine(
@@ -12,7 +12,7 @@ const { values } = readCommandLine(
     force: { type: 'boolean' },
   },
 );
-const loads = () => rocksdbLoads(process.execPath, rocksdbPackage);
+const loads = () => hasCompiledRocksdb(rocksdbPackage) && rocksdbLoads(process.execPath, rocksdbPackage);
 
 function fail(message) {
   console.error(message);
@@ -21,7 +21,9 @@ function fail(message) {
 
 if (!existsSync(rocksdbPackage)) fail('The rocksdb package is missing. Install the program again.');
 if (!values.force && loads()) {
-  console.log(`rocksdb already loads under Node ${process.version}; nothing to do (--force builds anyway).`);
+  console.log(
+    `The compiled rocksdb already loads under Node ${process.version}; nothing to do (--force builds anyway).`,
+  );
   process.exit(0);
 }
 try {
@@ -41,4 +43,4 @@ try {
   fail(error.message);
 }
 if (!loads()) fail(`The compiled rocksdb does not load under Node ${process.version}. Try --force.`);
-console.log(`rocksdb loads under Node ${process.version}.`);
+console.log(`The compiled rocksdb loads under Node ${process.version}.`);

@@ -11,7 +11,7 @@ import { writeAgent } from './pack/agent.js';
 import { debTools, packDeb } from './pack/deb.js';
 import { imageTools, packImage } from './pack/image.js';
 import { findNode, layOutProgram, programTools } from './pack/program.js';
-import { copyRelease } from './pack/release.js';
+import { copyRelease, releaseComponents } from './pack/release.js';
 import { CannotPack, requireTools } from './pack/tools.js';
 import { CannotCompile } from './rocksdb-binary.js';
 
@@ -21,7 +21,7 @@ Writes taa-VERSION.tgz to DIR, by default the current directory. On Debian or Ub
   --image          a container image, as an archive for "podman load" or "docker load"
   --node FOLDER    the Node that both bring along: an unpacked archive from nodejs.org; by default the one that runs this
 Both contain RocksDB, whose first compilation takes 10 to 30 minutes of one processor, and needs g++, make and python3.
-  --prebuilt-rocksdb  takes the binary of the npm package instead, for a trial. That binary loads only under Node 20
+  --prebuilt-rocksdb  takes the binary of the npm package instead, for a trial on x86-64
 With --agent, each of the three is taa-agent, the program beside a TSA, and not the node.`;
 const { values, positionals } = readCommandLine(usage, {
   agent: { type: 'boolean' },
@@ -37,7 +37,10 @@ const destination = destinationOf(usage, positionals);
 
 async function packTarball(work) {
   build();
-  packFolder(work, destination, await (values.agent ? writeAgent : copyRelease)(work));
+  const manifest = values.agent
+    ? await writeAgent(work)
+    : { ...copyRelease(work), components: releaseComponents(work) };
+  packFolder(work, destination, manifest);
 }
 
 async function packWithNode(work) {

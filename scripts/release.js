@@ -8,7 +8,7 @@ import { destinationOf, readCommandLine, wrongUse } from './command-line.js';
 const usage = `usage: npm run release -- [--node FOLDER] [--prebuilt-rocksdb] DIR
 Writes all packages of taad, taa-agent and the SDK, a CycloneDX SBOM for each, and SHA256SUMS to DIR, which must be new or empty.
   --node FOLDER       the Node that the Debian packages and images bring along; by default the one that runs this
-  --prebuilt-rocksdb  saves the compilation of RocksDB, for a trial under Node 20`;
+  --prebuilt-rocksdb  saves the compilation of RocksDB, for a trial`;
 const { values, positionals } = readCommandLine(usage, {
   node: { type: 'string' },
   'prebuilt-rocksdb': { type: 'boolean' },

@@ -1,11 +1,11 @@
-// Compiles the binary of the rocksdb package from its source, because its prebuilt binary aborts the process under Node ≥ 22. The binary
-// uses only Node-API, so it serves every version of Node, and one compilation is kept in the user's cache for all later uses.
+// Compiles the binary of the rocksdb package from its source: for the Debian package and the image, and for systems without a prebuilt binary.
+// The binary uses only Node-API, so it serves every version of Node, and one compilation is kept in the user's cache for all later uses.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { rocksdbPackage } from './rocksdb-package.js';
+import { replaceBinary, rocksdbPackage } from './rocksdb-package.js';
 
 /** An expected failure, reported without a stack trace. */
 export class CannotCompile extends Error {}
@@ -73,12 +73,7 @@ function compileIn(folder, { nodeFolder, jobs }) {
   return join(sources, BINARY);
 }
 
-/** Neither an interrupted copy nor a program that has the old binary loaded ever sees half a file. */
-function copyWhole(from, to) {
-  mkdirSync(dirname(to), { recursive: true });
-  copyFileSync(from, `${to}.${process.pid}`);
-  renameSync(`${to}.${process.pid}`, to);
-}
+export const hasCompiledRocksdb = (packageFolder) => existsSync(join(packageFolder, BINARY));
 
 /**
  * Puts the compiled binary into a copy of the rocksdb package.
@@ -95,12 +90,12 @@ export function addCompiledRocksdb(packageFolder, options) {
     console.error(`Compiling RocksDB, which takes 10 to 30 minutes of one processor. ${cached} keeps it.`);
     const work = mkdtempSync(join(tmpdir(), 'taa-rocksdb-'));
     try {
-      copyWhole(compileIn(work, options), cached);
+      replaceBinary(cached, readFileSync(compileIn(work, options)));
     } finally {
       rmSync(work, { recursive: true, force: true });
     }
   }
-  copyWhole(cached, join(packageFolder, BINARY));
+  replaceBinary(join(packageFolder, BINARY), readFileSync(cached));
   return join(packageFolder, BINARY);
 }
 

@@ -5,7 +5,7 @@ import { availableParallelism } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { addCompiledRocksdb, rocksdbLoads } from '../rocksdb-binary.js';
 import { writeAgent } from './agent.js';
-import { copyRelease } from './release.js';
+import { copyRelease, releaseComponents } from './release.js';
 import { nodeComponent } from './sbom.js';
 import { CannotPack, link, run, write } from './tools.js';
 
@@ -93,12 +93,12 @@ function addRocksdb(folder, node, { prebuiltRocksdb }) {
   if (rocksdbLoads(node.binary, folder)) return binaries;
   throw new CannotPack(
     prebuiltRocksdb
-      ? `the prebuilt RocksDB does not load under Node ${node.version}: leave out --prebuilt-rocksdb`
+      ? `the prebuilt RocksDB does not load under Node ${node.version} on ${node.arch}: leave out --prebuilt-rocksdb`
       : `the compiled RocksDB does not load under Node ${node.version}: compile it again with npm run build-rocksdb -- --force`,
   );
 }
 
-/** Copies the release of the node and of taactl to `home`. @returns its package.json, with its native libraries as `binaries` */
+/** Copies the release of the node and of taactl to `home`. @returns its package.json, with its native libraries as `binaries`, and its `components` */
 function copyTaad(home, node, options) {
   const manifest = copyRelease(home);
   const modules = join(home, 'node_modules');
@@ -108,7 +108,7 @@ function copyTaad(home, node, options) {
     ...addRocksdb(join(modules, 'rocksdb'), node, options),
     keepOwnBinary(modules, node.arch),
   ];
-  return { ...manifest, binaries };
+  return { ...manifest, binaries, components: releaseComponents(home) };
 }
 
 /** What differs between the products. `command` is the image's default; `files` maps a path of the Debian package to a file in deploy/. */

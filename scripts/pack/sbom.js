@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { binaryChange, hasChangedBinary } from '../rocksdb-package.js';
 import { CannotPack, run } from './tools.js';
 
 const snappy = ['google/snappy', '1.1.7', 'BSD-3-Clause'];
@@ -41,6 +42,15 @@ function component(namespace, name, version, licence) {
   return { 'bom-ref': purl, type: 'library', name, version, purl, licenses: [{ expression: licence }] };
 }
 
+/** CycloneDX calls the descent of a changed component its pedigree. */
+function changedRocksdb(original) {
+  const { file, originalSha256, changedSha256, notice } = binaryChange;
+  const notes = `${file} had the SHA-256 ${originalSha256}, and now has ${changedSha256}. ${notice}`;
+  const { type, name, version, purl } = original;
+  const pedigree = { ancestors: [{ type, name, version, purl }], patches: [{ type: 'unofficial' }], notes };
+  return { ...original, pedigree };
+}
+
 /**
  * The npm package in a folder, and the libraries that are compiled into it.
  * @param licenceOfPart takes the place of the package's licence if only a part of the package is packed
@@ -52,8 +62,9 @@ export function npmComponents(folder, licenceOfPart) {
     throw new CannotPack(
       `${name} ${version} has prebuilt binaries; list their libraries in scripts/pack/sbom.js`,
     );
+  const own = component('npm', name, version, licenceOfPart ?? license);
   return [
-    component('npm', name, version, licenceOfPart ?? license),
+    hasChangedBinary(folder) ? changedRocksdb(own) : own,
     ...libraries.map((library) => component('github', ...library)),
   ];
 }

@@ -25,12 +25,20 @@ function checkout(t: ExecutionContext) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), text, { mode: 0o755 });
   };
-  for (const script of ['rocksdb-binary.js', 'rocksdb-package.js', 'pack/installed-manifest.js'])
+  for (const script of [
+    'build-rocksdb.js',
+    'command-line.js',
+    'rocksdb-binary.js',
+    'rocksdb-package.js',
+    'pack/installed-manifest.js',
+  ])
     cpSync(join(findPackageRoot(), 'scripts', script), join(root, 'scripts', script));
   write('package.json', '{ "type": "module" }');
   write('package-lock.json', lockOf('locked'));
   for (const name of ['rocksdb', 'napi-macros'])
     write(`node_modules/${name}/package.json`, '{ "version": "1.0.0" }');
+  // It loads, as the package does with a prebuilt binary.
+  write('node_modules/rocksdb/index.js', '');
   for (const tool of ['c++', 'make', 'python3', 'strip']) write(`bin/${tool}`, '#!/bin/sh\n');
   write('bin/npm', NPM);
   write(
@@ -50,6 +58,12 @@ function checkout(t: ExecutionContext) {
         encoding: 'utf8',
         env: { ...env, FETCHED: lockOf(fetched) },
       }),
+    buildRocksdb: () =>
+      spawnSync(process.execPath, ['scripts/build-rocksdb.js'], {
+        cwd: root,
+        encoding: 'utf8',
+        env: { ...env, FETCHED: lockOf('locked') },
+      }),
     hasBinary: (folder: string) => existsSync(join(root, folder, 'build', 'Release', 'leveldown.node')),
     npmCalls: () => readFileSync(join(root, 'npm-calls'), 'utf8').trim().split('\n'),
   };
@@ -66,4 +80,11 @@ test('the locked sources are compiled once for all packages', (t) => {
   for (const folder of ['first', 'second'])
     t.deepEqual([compile(folder, 'locked').status, hasBinary(folder)], [0, true]);
   t.deepEqual(npmCalls(), ['install', 'exec']);
+});
+
+test('build-rocksdb compiles although a prebuilt binary loads, and only once', (t) => {
+  const { buildRocksdb, hasBinary } = checkout(t);
+  t.is(buildRocksdb().status, 0);
+  t.true(hasBinary('node_modules/rocksdb'));
+  t.regex(buildRocksdb().stdout, /nothing to do/);
 });

@@ -7,7 +7,7 @@ import { RELEASES, type Release } from '../../support/cluster/builds/released-pr
 import { bash, run } from './shell.js';
 
 export const CACHE = process.env['TAA_SITES_CACHE'] ?? '/var/cache/taa-sites';
-/** With TAA_SITES_PREBUILT=1, the packages bring Node 20, whose RocksDB needs no compilation. */
+/** With TAA_SITES_PREBUILT=1, the packages take npm's RocksDB, which needs no compilation. */
 export const isPrebuilt = process.env['TAA_SITES_PREBUILT'] === '1';
 const VARIANT = isPrebuilt ? '-prebuilt' : '';
 const checkout = findPackageRoot();
@@ -30,18 +30,10 @@ export const rootFileSystem = (): Promise<string> =>
   );
 
 /** npm has the official binaries of Node as packages. */
-async function packagedNode(): Promise<string> {
+async function packagedNode(major: number): Promise<string> {
   const name = `node-linux-${process.arch}`;
-  const folder = await cached(`node${VARIANT}`, (prefix) =>
-    run([
-      'npm',
-      'install',
-      '--prefix',
-      prefix,
-      '--ignore-scripts',
-      '--no-audit',
-      `${name}@${isPrebuilt ? 20 : 24}`,
-    ]),
+  const folder = await cached(`node-${major}`, (prefix) =>
+    run(['npm', 'install', '--prefix', prefix, '--ignore-scripts', '--no-audit', `${name}@${major}`]),
   );
   return join(folder, 'node_modules', name);
 }
@@ -50,6 +42,8 @@ async function pack(source: string, folder: string, ...flags: readonly string[])
   const script = join(source, 'scripts/pack-release.js');
   // A release without this option never compiles RocksDB.
   const asksForPrebuilt = isPrebuilt && readFileSync(script, 'utf8').includes('--prebuilt-rocksdb');
+  // In earlier releases, npm's RocksDB loads only under Node 20.
+  const major = isPrebuilt && source !== checkout ? 20 : 24;
   // Compressing and unpacking would take most of the test's time.
   await run([
     'env',
@@ -58,7 +52,7 @@ async function pack(source: string, folder: string, ...flags: readonly string[])
     script,
     '--deb',
     '--node',
-    await packagedNode(),
+    await packagedNode(major),
     ...(asksForPrebuilt ? ['--prebuilt-rocksdb'] : []),
     ...flags,
     folder,

@@ -12,6 +12,7 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { findPackageRoot } from '#platform/files/package-root.js';
+import { nodeBinary } from '../../support/cluster/builds/node-binary.js';
 import { npmEnvironment } from '../../support/cluster/builds/npm-environment.js';
 
 const root = findPackageRoot();
@@ -57,6 +58,13 @@ async function commitAll(path: string): Promise<string> {
   return `git+${pathToFileURL(path).href}`;
 }
 
+/** The engine that a new node of an installed package gets under Node 24. */
+function engineOf(installed: string): Promise<string> {
+  const store = pathToFileURL(join(installed, 'dist', 'src', 'node', 'store', 'index.js')).href;
+  const program = `console.log((await (await import('${store}')).chooseEngine({})).engine)`;
+  return run(folder, nodeBinary(24), '--input-type=module', '--eval', program);
+}
+
 const usesLibraries = `
 import { connect } from 'taa/sdk';
 import { verifyReceipt } from 'taa/verify';
@@ -77,6 +85,7 @@ test.serial('a package from git has the programs and the libraries', async (t) =
     t.is(await run(project, join('node_modules', '.bin', program), '--version'), version);
   writeFileSync(join(project, 'program.mjs'), usesLibraries);
   t.is(await run(project, process.execPath, 'program.mjs'), 'function function');
+  t.is(await engineOf(join(project, 'node_modules', 'taa')), 'rocksdb');
 });
 
 test.serial('a global installation from git is refused with the reason', async (t) => {
@@ -108,6 +117,7 @@ test.serial('a tarball installs without compiling RocksDB, and brings the labora
   const pointless = files.filter((name) => name.endsWith('.map') && !isWhole(name));
   t.deepEqual(pointless, [], 'source maps that point nowhere');
 
+  t.is(await engineOf(join(dist, '..')), 'rocksdb');
   const koffi = join(dist, '..', 'node_modules', 'koffi');
   t.notRegex(readFileSync(join(koffi, 'package.json'), 'utf8'), /"scripts"/);
   await run(

@@ -5,10 +5,11 @@ import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { folderOfNode, nodeBinary } from '../../support/cluster/builds/node-binary.js';
+import { folderOfNode } from '../../support/cluster/builds/node-binary.js';
 import { missingLicences } from '../../support/cluster/builds/packed-licences.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { hasRocksdb, noRocksdb, rocksdbPackOptions } from '../../support/node/store/harness.js';
+import { PREBUILT, withBinaries } from '../../support/node/store/rocksdb-binaries.js';
 
 const env = { ...process.env, DPKG_DEB_COMPRESSOR_TYPE: 'none' };
 const run = async (cwd: string, program: string, ...args: string[]) =>
@@ -85,6 +86,11 @@ const canPack = ['/usr/bin/tini', '/usr/bin/dpkg-deb'].every(existsSync);
         );
       const { components, metadata } = readJson(`${file}.cdx.json`);
       t.deepEqual(components.map(nameAndVersion).sort(), [...new Set(found)].sort(), name);
+      t.is(
+        components.some((one: object) => 'pedigree' in one),
+        files.some((path) => path.endsWith(`/rocksdb/${PREBUILT}`)),
+        `the SBOM of ${name} discloses a changed binary`,
+      );
       t.deepEqual(missingLicences(folder, files, [metadata.component, ...components]), [], name);
       // The npm package keeps LevelDB's sources, for platforms without a prebuilt binary.
       const unwanted = name.endsWith('.tgz')
@@ -117,9 +123,15 @@ const canPack = ['/usr/bin/tini', '/usr/bin/dpkg-deb'].every(existsSync);
   async (t) => {
     t.timeout(900_000);
     const work = directoryFor(t);
-    const options = ['--deb', '--prebuilt-rocksdb', '--node', folderOfNode(work, nodeBinary(24))];
-    await t.throwsAsync(run(work, process.execPath, resolve('scripts/pack-release.js'), ...options, 'out'), {
-      message: /the prebuilt RocksDB does not load under Node 24/,
+    const options = ['--deb', '--prebuilt-rocksdb', '--node', folderOfNode(work, process.execPath)];
+    const { ROCKSDB_PREBUILD } = withBinaries(join(work, 'rocksdb'), { [PREBUILT]: 'no binary' });
+    const pack = [
+      `ROCKSDB_PREBUILD=${ROCKSDB_PREBUILD}`,
+      process.execPath,
+      resolve('scripts/pack-release.js'),
+    ];
+    await t.throwsAsync(run(work, 'env', ...pack, ...options, 'out'), {
+      message: /the prebuilt RocksDB does not load under Node/,
     });
     t.deepEqual(readdirSync(join(work, 'out')), []);
   },

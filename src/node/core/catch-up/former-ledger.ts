@@ -75,7 +75,7 @@ export function noteRecordsSought(condition: NodeCondition, node: string, remedy
   else
     condition.note(
       'CATCHING_UP',
-      `the ledger of ${node} is in a database that does not load here, and no other node has answered that it has all of its records; nothing was changed or lost. ${remedy}. Other nodes then fetch what they lack from this one. A node that still says this afterwards has newer records, so move its ledger too`,
+      `the ledger of ${node} is in a database that does not load here, and no other node has answered that it has all of its records; nothing was changed or lost. ${remedy}. Other nodes then fetch what they lack from this one. A node that still says this afterwards has newer records, so do the same there`,
     );
 }
 

@@ -7,7 +7,7 @@ const PROGRESS_INTERVAL_MS = 5_000;
 const MIB = 2 ** 20;
 
 /**
- * Moves the ledger to the configured engine, or else to LevelDB, which every Node version can read.
+ * Moves the ledger to the configured engine, or else to LevelDB, which every installation can read.
  * @param print receives each line of progress
  * @returns a summary for the user
  * @throws ConfigError, StoreError

@@ -1,6 +1,6 @@
 /**
- * The RocksDB engine (rocksdb 5.2.1, RocksDB 6.17.3). The package is loaded only in `open`: its prebuilt binary aborts
- * the process on Node ≥ 22, which ./engine.ts finds out beforehand in a child process.
+ * The RocksDB engine (rocksdb 5.2.1, RocksDB 6.17.3). The package is loaded only in `open`, because a binary that does not suit this Node
+ * aborts the process. ./rocksdb-binary.ts finds that out beforehand.
  */
 
 import { existsSync, readFileSync, statfsSync } from 'node:fs';

@@ -10,7 +10,7 @@ import type { FormerLedger, LedgerStore, WitnessState } from '#audit/storage.js'
 import type { StoredLog } from '#raft/storage.js';
 import { promisifyCall, deliver } from '../promisify.js';
 import type { DirectoryIdentity, DirectoryLayout } from '../directory-files.js';
-import { MOVE_LEDGER_REMEDY } from '../engines/engine.js';
+import { rocksdbRemedy } from '../engines/rocksdb-binary.js';
 import type { Guard } from '../raft-log/guard.js';
 import { openKeyValueStore } from '../engines/kv.js';
 import {
@@ -95,7 +95,7 @@ async function describeFormerLedger(
   const cosigned = await promisifyCall<WitnessState | null>((done) => witness.load(done));
   return {
     size: cosigned?.size ?? 0,
-    remedy: `Go on with Node 20, or move the ledger: ${MOVE_LEDGER_REMEDY}`,
+    remedy: `To go on with the ledger in RocksDB, ${rocksdbRemedy()}; then restart the node`,
     remove: (done) => deliver(discardLedger(layout, location), done),
   };
 }

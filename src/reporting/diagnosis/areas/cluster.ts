@@ -61,8 +61,8 @@ export const cluster = inArea('cluster', {
     ja: 'エントリ、コマンド、または時刻監査の処理が進みません。ほかのノードのディスクや回線に原因がないか調べてください。',
   }),
   CATCHING_UP: problem(status, {
-    en: 'A node is fetching what it missed. Wait, and stop no other node. If this lasts, look for lost packets, often the large ones (MTU). If the message says that no other node has all records, [the version of Node.js was changed at every site at once](upgrading.md#from-node-20-to-a-newer-node).',
-    ja: 'ノードが未取得の記録を取得しています。ほかのノードを止めずに待ってください。続く場合は、パケットの損失（多くは大きなパケット。MTU）を調べます。すべてのノードがこの状態なら、[全拠点で Node.js のバージョンを一度に変更した場合](upgrading.md#node-20-から新しい-node-への移行)の対処をします。',
+    en: 'A node is fetching what it missed. Wait, and stop no other node. If this lasts, look for lost packets, often the large ones (MTU). If the message says that no other node has all records, [RocksDB no longer loads at any site](upgrading.md#when-rocksdb-no-longer-loads).',
+    ja: 'ノードが未取得の記録を取得しています。ほかのノードを止めずに待ってください。続く場合は、パケットの損失（多くは大きなパケット。MTU）を調べます。すべてのノードがこの状態なら、[全拠点で RocksDB を読み込めなくなった場合](upgrading.md#rocksdb-を読み込めなくなった場合)の対処をします。',
   }),
   FETCHING_HISTORY: note(status, {
     en: 'A node lacks old records, and fetches them in the background. If no member gives them, [bring the history back](recovery.md#when-no-member-has-the-history).',

@@ -14,14 +14,12 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { execFileSync } from 'node:child_process';
 import { cp } from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import test from 'ava';
 import type { LedgerWrites } from '#audit/storage.js';
 import { openDataDirectory, openForInspection, recordedEngine } from '#node/store/data-directory.js';
-import { chooseEngine, engineLoads, MOVE_LEDGER_REMEDY } from '#node/store/engines/engine.js';
 import { openGuard } from '#node/store/raft-log/guard.js';
 import { openWitnessFile } from '#node/store/witness-file.js';
 import { needs } from '../../../support/needs.js';
@@ -31,7 +29,6 @@ import {
   entries,
   genesis,
   hardState,
-  hasRocksdb,
   loaded,
   noRocksdb,
   openNode,
@@ -344,52 +341,4 @@ test('a lost or damaged lock file does not keep a node from starting', async (t)
 
 test('a path that is no data directory cannot be inspected', async (t) => {
   await t.throwsAsync(openForInspection(temporaryDirectory()), { code: 'DIRECTORY_NOT_FOUND' });
-});
-
-// ------------------------------------------------------------------------------------------------- choice of engine
-
-const onUnix = process.platform === 'win32' ? test.skip : test;
-onUnix('the command for Node 20 has npm keep its files in a new private folder each time', (t) => {
-  const command = /sh -c '.*'$/.exec(MOVE_LEDGER_REMEDY)?.[0] ?? '';
-  const programs = temporaryDirectory();
-  writeFileSync(join(programs, 'npx'), '#!/bin/sh\nls -nd "$3"\nshift 6\necho "$*"\n', { mode: 0o755 });
-  const env = { PATH: `${programs}:${process.env['PATH']}`, TMPDIR: programs };
-  const run = (): string => execFileSync('sh', ['-c', command], { env, encoding: 'utf8' });
-  const first = run();
-  const second = run();
-  t.regex(first, /^drwx------.*\nnode .*taad\.js move-ledger --config FILE\n$/);
-  t.false(command.includes('"'), 'it can be copied from a journal in JSON');
-  t.not(first, second);
-});
-
-test('the remedy for another configured engine needs Node 20 only where RocksDB does not load', async (t) => {
-  const { message } = await t.throwsAsync(chooseEngine({ configured: 'rocksdb', recorded: 'leveldb' }));
-  t.regex(message, hasRocksdb ? /\(sudo -u\): taad move-ledger --config FILE$/ : /npx .*@20 .* move-ledger/);
-});
-
-test('the engine is the configured one, else the directory’s if it loads, else rocksdb if it loads', async (t) => {
-  const chosen = async (given: Parameters<typeof chooseEngine>[0]): Promise<string> =>
-    (await chooseEngine(given)).engine;
-  const loads = await engineLoads('rocksdb');
-  const standard = loads ? 'rocksdb' : 'leveldb';
-  t.is(await chosen({ configured: 'leveldb' }), 'leveldb');
-  t.is(await chosen({}), standard, 'in production, too');
-  t.is(await chosen({ recorded: 'leveldb' }), 'leveldb', 'also where rocksdb loads');
-  t.is(await chosen({ recorded: 'rocksdb' }), standard);
-  const mismatch = {
-    code: 'ENGINE_MISMATCH',
-    message: /Remove `store\.engine`.* move-ledger --config/,
-  };
-  await t.throwsAsync(chooseEngine({ configured: 'rocksdb', recorded: 'leveldb' }), mismatch);
-  if (loads) {
-    t.is((await chooseEngine({ recorded: 'rocksdb' })).notice, null);
-    await t.throwsAsync(chooseEngine({ configured: 'leveldb', recorded: 'rocksdb' }), mismatch);
-  } else {
-    t.regex((await chooseEngine({ recorded: 'rocksdb' })).notice ?? '', /built anew in LevelDB/);
-    t.is(await chosen({ configured: 'leveldb', recorded: 'rocksdb' }), 'leveldb');
-    await t.throwsAsync(chooseEngine({ configured: 'rocksdb' }), {
-      code: 'ENGINE_UNAVAILABLE',
-      message: /node-\w+-\w+@20 .*without `store\.engine: rocksdb`/,
-    });
-  }
 });

@@ -26,7 +26,7 @@ import { everyCommand } from '../../../../cmd/shared/help/description.js';
 /** What this machine lacks for the test; null if nothing. */
 function lacking(): string | null {
   if (process.getuid?.() !== 0) return 'run it as root: it mounts, and starts containers';
-  if (!hasRocksdb) return 'the binary of RocksDB does not load on this Node';
+  if (!hasRocksdb) return 'the binary of RocksDB does not load on this machine';
   const absent = ['adduser', 'mandoc', 'runc', 'systemctl', 'tini', 'umoci'].filter(
     (program) => !['/usr/bin', '/usr/sbin'].some((folder) => existsSync(join(folder, program))),
   );
@@ -289,7 +289,7 @@ test('installed as docs/guides/operator.md says, a site with the package and two
 test('new nodes of the package and of the image keep their ledgers in RocksDB', (t) => {
   t.regex(tokyo.run('cat /var/lib/taad/identity'), /^engine rocksdb$/m);
   t.regex(readFileSync(join(osaka.volume('data'), 'identity'), 'utf8'), /^engine rocksdb$/m);
-  t.regex(tokyo.run('taad build-rocksdb'), /already loads/);
+  if (rocksdbPackOptions.length === 0) t.regex(tokyo.run('taad build-rocksdb'), /already loads/);
   t.regex(tokyo.run('dpkg-query --showformat=\\${Depends} --show taad'), /libc6 \(>= .*libstdc\+\+6/);
 });
 

@@ -4,11 +4,12 @@ import test from 'ava';
 import { Ledger } from '#audit/ledger.js';
 import type { LedgerSnapshot } from '#audit/storage.js';
 import { encode } from '#base/cbor.js';
-import { openDataDirectory, type DataDirectory } from '#node/store/data-directory.js';
+import { openDataDirectory, recordedEngine, type DataDirectory } from '#node/store/data-directory.js';
+import { chooseEngine } from '#node/store/engines/engine.js';
 import { moveLedger } from '#node/store/ledger/move.js';
 import { asked, diskEngines, genesis, temporaryDirectory } from '../../../support/node/store/harness.js';
 import { directoryOpenerOf } from '../../../support/cluster/builds/other-builds.js';
-import { releasedProgram } from '../../../support/cluster/builds/released-program.js';
+import { LAST_RELEASE, releasedProgram } from '../../../support/cluster/builds/released-program.js';
 
 const leafAt = (index: number): Uint8Array => Buffer.from(`record ${index} of the audited device`);
 
@@ -87,3 +88,17 @@ for (const engine of diskEngines) {
     }
   });
 }
+
+for (const engine of diskEngines)
+  test(`${engine}: a directory of the last release keeps its engine and its records`, async (t) => {
+    const openReleased = await directoryOpenerOf((await releasedProgram(LAST_RELEASE)).directory);
+    const options = { path: temporaryDirectory(), clusterId: 'c1', nodeId: 'n1', genesisBytes: genesis };
+    const released = await openReleased({ ...options, engine });
+    await growTo(released, 1000, 6);
+    await released.close();
+    const choice = await chooseEngine({ recorded: await recordedEngine(options.path) });
+    t.deepEqual(choice, { engine, notice: null });
+    const node = await openDataDirectory({ ...options, engine: choice.engine });
+    t.deepEqual(texts(await leavesIn(node)), model(1000));
+    await node.close();
+  });

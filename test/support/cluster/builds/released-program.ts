@@ -83,7 +83,8 @@ function verifyEntryIn(directory: string): string {
 /** Builds the release once for each clone. @returns the built checkout */
 export function buildRelease(release: Release): string {
   const directory = join(cache, `taa-${release}`);
-  if (!existsSync(directory)) build(release, directory);
+  makeOnce(directory, (scratch) => build(release, scratch));
+  makeOnce(join(directory, 'node_modules'), lendRocksdb);
   return directory;
 }
 
@@ -101,39 +102,52 @@ export async function releasedProgram(release: Release = RELEASES[5]): Promise<R
   };
 }
 
-/** In a directory of its own that is renamed when complete: two tests may build at the same time. */
-function build(release: Release, directory: string): void {
+/** Fills a directory of its own that is renamed when complete: two tests may build at the same time. */
+function makeOnce(directory: string, fill: (scratch: string) => void): void {
+  if (existsSync(directory)) return;
   mkdirSync(cache, { recursive: true });
   const scratch = mkdtempSync(join(cache, 'building-'));
   try {
-    const parts = ['cmd', 'src', 'proto', 'deploy', 'scripts', 'package.json', 'tsconfig.json'];
-    const archive = spawnSync('git', ['archive', release, '--', ...parts], {
-      cwd: root,
-      maxBuffer: 1 << 28,
-    });
-    if (archive.status !== 0)
-      throw new Error(
-        `this clone lacks the released commit ${release} (${archive.stderr.toString().trim()}); fetch it with: git fetch --unshallow`,
-      );
-    execFileSync('tar', ['-x', '-C', scratch], { input: archive.stdout });
-    const tsconfig = join(scratch, 'tsconfig.json');
-    writeFileSync(
-      tsconfig,
-      readFileSync(tsconfig, 'utf8').replace(/"include": \[.*]/, '"include": ["cmd", "src"]'),
-    );
-    const compiler = join(root, 'node_modules', 'typescript-7', 'bin', 'tsc');
-    // Declarations would need the type checker, which is most of the compiler's work.
-    const without = ['declaration', 'sourceMap', 'inlineSources'].flatMap((name) => [`--${name}`, 'false']);
-    execFileSync(process.execPath, [compiler, '-p', scratch, '--noCheck', ...without], { stdio: 'inherit' });
-    // From the second release on, taad runs as a bundle, and its reports need a font.
-    const bundler = join(scratch, 'scripts', 'join-programs.js');
-    if (existsSync(bundler)) {
-      execFileSync(process.execPath, [bundler], { stdio: 'inherit' });
-      cpSync(builtPathIn(root, FONT), builtPathIn(scratch, FONT));
-    }
+    fill(scratch);
     renameSync(scratch, directory);
   } catch (error) {
     rmSync(scratch, { recursive: true, force: true });
     if (!existsSync(directory)) throw error;
+  }
+}
+
+/** Gives a release the RocksDB of this checkout. Up to 0.15.0, a release tries RocksDB under Node 24 only if the package has a folder `build`. */
+function lendRocksdb(modules: string): void {
+  const folder = join(modules, 'rocksdb');
+  mkdirSync(join(folder, 'build'), { recursive: true });
+  writeFileSync(join(folder, 'package.json'), '{ "main": "index.js" }');
+  writeFileSync(join(folder, 'index.js'), "module.exports = require('../../../../rocksdb');");
+}
+
+function build(release: Release, scratch: string): void {
+  const parts = ['cmd', 'src', 'proto', 'deploy', 'scripts', 'package.json', 'tsconfig.json'];
+  const archive = spawnSync('git', ['archive', release, '--', ...parts], {
+    cwd: root,
+    maxBuffer: 1 << 28,
+  });
+  if (archive.status !== 0)
+    throw new Error(
+      `this clone lacks the released commit ${release} (${archive.stderr.toString().trim()}); fetch it with: git fetch --unshallow`,
+    );
+  execFileSync('tar', ['-x', '-C', scratch], { input: archive.stdout });
+  const tsconfig = join(scratch, 'tsconfig.json');
+  writeFileSync(
+    tsconfig,
+    readFileSync(tsconfig, 'utf8').replace(/"include": \[.*]/, '"include": ["cmd", "src"]'),
+  );
+  const compiler = join(root, 'node_modules', 'typescript-7', 'bin', 'tsc');
+  // Declarations would need the type checker, which is most of the compiler's work.
+  const without = ['declaration', 'sourceMap', 'inlineSources'].flatMap((name) => [`--${name}`, 'false']);
+  execFileSync(process.execPath, [compiler, '-p', scratch, '--noCheck', ...without], { stdio: 'inherit' });
+  // From the second release on, taad runs as a bundle, and its reports need a font.
+  const bundler = join(scratch, 'scripts', 'join-programs.js');
+  if (existsSync(bundler)) {
+    execFileSync(process.execPath, [bundler], { stdio: 'inherit' });
+    cpSync(builtPathIn(root, FONT), builtPathIn(scratch, FONT));
   }
 }

@@ -1,7 +1,7 @@
 /** What the tests of this room share: temporary directories, the loadable engines, backend as promises, entries. */
 
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Prng } from '#raft/core/prng.js';
@@ -10,6 +10,7 @@ import { logIndex, term, type Entry, type EntryKind, type HardState } from '#raf
 import { openDataDirectory, type DataDirectory } from '#node/store/data-directory.js';
 import { sha256 } from '#base/crypto.js';
 import type { DiskEngine } from '#node/store/engines/engine.js';
+import { COMPILED, rocksdbPackage } from './rocksdb-binaries.js';
 
 const made: string[] = [];
 process.on('exit', () => {
@@ -35,10 +36,10 @@ export const diskEngines: readonly DiskEngine[] = rocksdbLoads() ? ['rocksdb', '
 
 export const hasRocksdb = diskEngines.includes('rocksdb');
 /** For the title of a test that is skipped without it. */
-export const noRocksdb = hasRocksdb ? '' : ' (the binary of RocksDB does not load on this Node)';
+export const noRocksdb = hasRocksdb ? '' : ' (the binary of RocksDB does not load on this machine)';
 
-/** For scripts that pack the node. Under Node 20 they spare the compilation; under a later Node, `hasRocksdb` says that it was made. */
-export const rocksdbPackOptions = process.versions.node.startsWith('20.') ? ['--prebuilt-rocksdb'] : [];
+/** For scripts that pack the node. They spare the compilation, unless this checkout has made it already. */
+export const rocksdbPackOptions = existsSync(join(rocksdbPackage, COMPILED)) ? [] : ['--prebuilt-rocksdb'];
 
 export const genesis = new TextEncoder().encode('a genesis that somebody has verified');
 

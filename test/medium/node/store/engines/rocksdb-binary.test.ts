@@ -4,8 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { probeModule } from '#node/store/engines/engine.js';
-import { directoryFor } from '../../../support/directory-for.js';
+import { probeModule } from '#node/store/engines/rocksdb-binary.js';
+import { directoryFor } from '../../../../support/directory-for.js';
 
 for (const [module, source, loads] of [
   ['loads', '', true],
@@ -28,7 +28,7 @@ test('the probe does not depend on the directory in which a command was typed', 
   const cwd = directoryFor(t);
   writeFileSync(entry, '');
   const program = join(directoryFor(t), 'probe.mjs');
-  const engine = new URL('../../../../src/node/store/engines/engine.js', import.meta.url).href;
+  const engine = new URL('../../../../../src/node/store/engines/rocksdb-binary.js', import.meta.url).href;
   writeFileSync(
     program,
     `import { probeModule } from '${engine}'; console.log(await probeModule(process.execPath, process.argv[2]));`,

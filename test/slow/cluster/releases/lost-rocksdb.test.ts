@@ -1,9 +1,8 @@
 /**
- * Real processes. A cluster runs under Node 20 with RocksDB, of which the package does not load under newer versions. It goes on under
- * Node 24: node by node while it is used, or, after all were switched at once, from the one whose ledger is moved by the command.
+ * Real processes. A cluster with RocksDB loses that binary, as when a tarball on arm64 is upgraded and RocksDB is not compiled again. It goes
+ * on with LevelDB: node by node while it is used, or, after all have lost RocksDB at once, from the one that gets it back.
  */
 
-import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,16 +14,12 @@ import { recordedEngine } from '#node/store/index.js';
 import { Appender, append } from '../../../support/cluster/appender.js';
 import { nodeBinary, runBy } from '../../../support/cluster/builds/node-binary.js';
 import { handLeadershipTo, leaderOf, statusOf, wholeLog } from '../../../support/cluster/one-node.js';
+import { originalBinary, PREBUILT, withBinaries } from '../../../support/node/store/rocksdb-binaries.js';
 import { EAGER_TRIMMING, trimPast } from '../../../support/cluster/trimming.js';
 import { until } from '../../../support/cluster/until.js';
 
-const older = nodeBinary(20);
-const newer = nodeBinary(24);
-const program = join(process.cwd(), 'dist', 'cmd', 'taad.js');
-/** How the processes are started before and after the switch. */
-const before = { wrapper: runBy(older), program };
-const after = { wrapper: runBy(newer), program };
-const directory = mkdtempSync(join(tmpdir(), 'taa-newer-node-'));
+const directory = mkdtempSync(join(tmpdir(), 'taa-lost-rocksdb-'));
+const withoutRocksdb = { environment: withBinaries(join(directory, 'no-binary'), {}) };
 const clusters: LabCluster[] = [];
 /** Their records fill three bundles of the ledger. */
 const ENTRIES = 100;
@@ -40,7 +35,6 @@ async function trimmedCluster(name: string): Promise<LabCluster> {
     directory: join(directory, name),
     policy: LAB_POLICY,
     store: EAGER_TRIMMING,
-    process: before,
   });
   clusters.push(cluster);
   await append(cluster, await leaderOf(cluster), ENTRIES, 600);
@@ -108,7 +102,7 @@ async function sameLogs(cluster: LabCluster): Promise<string> {
   return text;
 }
 
-test.serial('three nodes with RocksDB are switched to a newer Node one by one, under load', async (t) => {
+test.serial('three nodes that lose RocksDB one by one move to LevelDB, under load', async (t) => {
   t.timeout(600_000);
   const cluster = await trimmedCluster('rolling');
   const load = new Load(cluster);
@@ -116,12 +110,15 @@ test.serial('three nodes with RocksDB are switched to a newer Node one by one, u
   for (const [at, name] of cluster.names.entries()) {
     t.is((await statusOf(cluster, name)).storageEngine, 'rocksdb');
     await (at === 1 ? cluster.process(name).kill() : cluster.process(name).stop());
-    const switched = cluster.launch(name, after);
-    if (at === 1) {
-      // In the middle of the move, or right after it.
-      await until('the move to begin', () => existsSync(oldLedger(cluster, name)) || isMoved(cluster, name));
+    const switched = cluster.launch(name, withoutRocksdb);
+    if (at > 0) {
+      // In the middle of the move, or right after it. The move goes on, also on the last node, where RocksDB loads again.
+      await until(
+        'the move to begin',
+        async () => (await recordedEngine(cluster.dataDirectory(name))) === 'leveldb',
+      );
       await switched.kill();
-      cluster.launch(name, after);
+      cluster.launch(name, at === 1 ? withoutRocksdb : {});
     }
     await cluster.process(name).ready();
     await until(`${name} has moved`, () => isMoved(cluster, name));
@@ -140,40 +137,54 @@ test.serial('three nodes with RocksDB are switched to a newer Node one by one, u
 });
 
 test.serial(
-  'three nodes that are switched at once lose nothing, say what helps, and go on after it',
+  'three nodes that lose RocksDB at once lose no record, say what helps, and go on after it',
   async (t) => {
     t.timeout(600_000);
     const cluster = await trimmedCluster('at-once');
     const records = await sameLogs(cluster);
     const [first, second, third] = cluster.names as [string, string, string];
     // A peer can fetch only from a node whose ledger and snapshot are not behind its own, and stops at the same moment leave that to chance.
-    // So the node that is moved by the command goes on past the second one; those two then have a quorum for whatever the third has.
+    // So the node that gets RocksDB back goes on past the second one; those two then have a quorum for whatever the third has.
     await handLeadershipTo(cluster, first);
     await cluster.process(second).stop();
     await append(cluster, first, 1, 600);
     await trimPast(cluster, Number((await statusOf(cluster, first)).appliedIndex));
     await Promise.all([first, third].map((name) => cluster.process(name).stop()));
-    for (const name of cluster.names) cluster.launch(name, after);
+    for (const name of cluster.names) cluster.launch(name, withoutRocksdb);
     const remedy =
-      /"code":"CATCHING_UP".*no other node has answered that it has all of its records; nothing was changed or lost.*taad\.js move-ledger/;
+      /"code":"CATCHING_UP".*no other node has answered that it has all of its records; nothing was changed or lost.*npm run build-rocksdb/;
     for (const name of cluster.names) {
       await until(`${name} says what helps`, () => remedy.test(journalOf(cluster, name)));
       t.is(await recordedEngine(cluster.dataDirectory(name)), 'rocksdb');
       t.false(existsSync(oldLedger(cluster, name)));
     }
     await cluster.process(first).stop();
-    const configuration = cluster.files.configurations.get(first) as string;
-    const said = execFileSync(older, [program, 'move-ledger', '--config', configuration], {
-      encoding: 'utf8',
-    });
-    t.regex(
-      said,
-      /was moved from rocksdb to leveldb, read back and compared: \d+ values, .* in .* s\. Start the node/,
-    );
-    await cluster.startNode(first, after);
+    await cluster.startNode(first);
+    t.is((await statusOf(cluster, first)).storageEngine, 'rocksdb');
     for (const name of [second, third]) await until(`${name} has moved`, () => isMoved(cluster, name));
     await append(cluster, await leaderOf(cluster), 5, 600);
     t.true((await sameLogs(cluster)).startsWith(records));
     await cluster.close();
   },
 );
+
+test.serial('after npm ci by hand, a node under Node 24 keeps its ledger and names the build', async (t) => {
+  t.timeout(600_000);
+  const wrapper = runBy(nodeBinary(24));
+  const cluster = await LabCluster.start({
+    directory: join(directory, 'unbuilt'),
+    policy: LAB_POLICY,
+    process: { wrapper },
+  });
+  clusters.push(cluster);
+  const name = cluster.names[0] as string;
+  await cluster.process(name).stop();
+  const environment = withBinaries(join(directory, 'npm-ci'), { [PREBUILT]: originalBinary() });
+  cluster.launch(name, { wrapper, environment });
+  await until('the refusal', () => /ENGINE_UNAVAILABLE.*`npm run build`/.test(journalOf(cluster, name)));
+  await cluster.process(name).kill();
+  t.false(existsSync(oldLedger(cluster, name)));
+  await cluster.startNode(name, { wrapper });
+  t.is((await statusOf(cluster, name)).storageEngine, 'rocksdb');
+  await cluster.close();
+});
