@@ -109,6 +109,10 @@ export async function packDeb(program, destination) {
   if (program.name === 'taad') await addTaadHelp(program);
   else await addAgentHelp(program);
   addDocuments(program, fields);
+  write(
+    join(program.root, 'usr/share/lintian/overrides', program.name),
+    deployed(program, 'debian/lintian-overrides'),
+  );
   addControl(program, fields);
   const name = `${program.name}_${fields.Version}_${fields.Architecture}.deb`;
   // Ubuntu would choose zstd, which older Debian cannot read. The usual level takes minutes.
