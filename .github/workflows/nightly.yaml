@@ -15,7 +15,7 @@ jobs:
       fail-fast: false
       matrix:
         # The part "slow" runs for each change, in ci.yaml.
-        part: [proto, seeds, clocks, versions, rocksdb, years, sites, windows, benchmarks]
+        part: [proto, seeds, clocks, versions, rocksdb, leveldb, release, years, sites, windows, benchmarks]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     # Like .ci/run, .ci/nightly wants Debian 12, Node 20 and root.
@@ -30,12 +30,12 @@ jobs:
           persist-credentials: false
       - name: Let git read the checkout, which another account owns
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - if: matrix.part == 'windows'
+      - if: matrix.part == 'windows' || matrix.part == 'release'
         uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - name: Keep the compiled RocksDB
-        if: matrix.part == 'rocksdb' || matrix.part == 'sites'
+        if: matrix.part == 'rocksdb' || matrix.part == 'release' || matrix.part == 'sites'
         uses: actions/cache@v5
         with:
           path: ~/.cache/taa

@@ -1,6 +1,6 @@
 /**
  * What a cluster costs over the years. The other benchmarks write at full speed, which hides every cost that comes with time and not with
- * records. Run it under Node 20 to measure RocksDB beside LevelDB.
+ * records.
  */
 
 import { rmSync } from 'node:fs';

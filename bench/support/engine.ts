@@ -1,4 +1,4 @@
-/** The storage engine of a run. A checkout under Node 24 has only LevelDB, while the packages that people install contain RocksDB. */
+/** The storage engine of a run. A checkout has npm's RocksDB or none, while the packages that people install contain a compiled one. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ export async function engineOfRun(
   if (isPackagedEngine || acceptsAny) return { engine, isPackagedEngine };
   const present = engine === 'rocksdb' ? "npm's prebuilt RocksDB" : 'LevelDB';
   throw new BenchError(
-    `the nodes of this checkout would use ${present}, and not the RocksDB of the packages: run "npm run build-rocksdb" under Node 24, or add --engine any`,
+    `the nodes of this checkout would use ${present}, and not the RocksDB of the packages: run "npm run build-rocksdb", or add --engine any`,
     2,
   );
 }

@@ -79,12 +79,12 @@ function readResults(output, { name, files, showsLogs, report }) {
 }
 
 /** @param report called with 'passed', 'failed' or 'skipped', and the title of each test */
-export function runJob({ name, files, isConcurrent, isChain }, { node, profile, showsLogs, report }) {
+export function runJob({ name, files, isConcurrent, isChain }, { profile, showsLogs, report }) {
   const begun = performance.now();
   const entry = writeEntry(files, profile);
   const options = [...(isConcurrent ? [] : ['--serial']), ...(isChain ? ['--fail-fast'] : [])];
   // The timeout bounds the time without any result.
-  const child = spawn(node, [ava, '--tap', '--timeout=30m', ...options], {
+  const child = spawn(process.execPath, [ava, '--tap', '--timeout=30m', ...options], {
     cwd: root,
     env: { ...process.env, FORCE_COLOR: '0', TAA_TEST_ENTRY: entry },
     stdio: ['ignore', 'pipe', 'inherit'],

@@ -71,11 +71,6 @@ export const selections = {
   all: () => ['test/quick', 'test/medium', 'test/slow'].flatMap(filesOf),
 };
 
-/** Whether a file outside the quick tier tests or packs the storage engines. Unless it was compiled, RocksDB loads only under Node 20. */
-const testsEngines = (file) =>
-  /^test\/(medium|slow\/(node\/store|node\/runtime|cluster|deploy))\//.test(file) &&
-  /\b(diskEngines|hasRocksdb|rocksdbPackOptions)\b/.test(textOf(file));
-
 /**
  * Loading and compiling the code takes more processor time than most tests need, so folders that test the same code share a process.
  * The files of any other quick or medium folder share one among themselves, and any other slow file has its own. No process should take more
@@ -87,6 +82,7 @@ const sharedProcesses = {
     /^test\/(quick|medium)\/(operations\/auditor|reporting\/(compliance|reports)|verifier\/documents|evidence)\//,
   nodes: /^test\/(quick|medium)\/(node\/core|simulation)\//,
   algorithms: /^test\/(quick|medium)\/(audit|base|fuzz|histories|raft)\//,
+  storage: /^test\/(quick|medium)\/node\/store\//,
   runtime: /^test\/(quick|medium)\/(platform\/(files|pki|program)|deploy|node\/runtime|lab)\//,
   commands: /^test\/(quick|medium)\/(operations\/(cluster-client|operator)|console|verifier\/pages|taactl)\//,
   network: /^test\/(quick|medium)\/(agent|clock\/ntp-server|rpc|sdk|platform\/wire)\//,
@@ -112,7 +108,6 @@ function processOf(file) {
   if (/^test\/slow\/cluster\/(?!shared)/.test(file) && mentions(file, /[tT]est\.after/)) return file;
   // The first failure of a chain ends its process.
   if (isChain(file) && !file.startsWith('test/slow/cluster/shared/')) return file;
-  if (testsEngines(file)) return /^test\/slow\/(cluster|deploy)\//.test(file) ? file : 'storage engines';
   const shared = Object.keys(sharedProcesses).find((name) => sharedProcesses[name].test(file));
   return shared ?? /^test\/(quick|medium)\/(?!cluster\/)[^/]+/.exec(file)?.[0] ?? file;
 }
@@ -123,7 +118,6 @@ function processOf(file) {
  * - `isChain`: it stops at its first failure, because the later tests would fail for the same fault, each after its own timeout.
  * - `isConcurrent`: its tests run at the same time unless they say `test.serial`. Otherwise none may delay the timers of another.
  * - `hasCluster`: it starts real nodes, which use processor time for as long as it runs.
- * - `testsEngines`: it tests RocksDB as well as LevelDB, if its Node can load both.
  * - `runsAlone`: it needs every processor. Beside other jobs, the load alone would cause the elections that it counts.
  */
 export function jobsFor(files) {
@@ -140,7 +134,6 @@ export function jobsFor(files) {
       isChain: own.some(isChain),
       isConcurrent: /^test\/(\w+\/cluster|slow\/agent)\//.test(name),
       hasCluster: own.some(startsCluster),
-      testsEngines: testsEngines(own[0]),
       runsAlone: /\/(crowd|flood)\.test\.ts$/.test(name),
     }))
     .sort((a, b) => b.size - a.size);
