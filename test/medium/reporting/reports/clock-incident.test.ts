@@ -3,7 +3,7 @@
 import test from 'ava';
 import { closing, incident } from '../../../support/reporting/reports/concern-stories.js';
 import { LastHours, minute } from '../../../support/reporting/reports/last-hours.js';
-import { novemberPages } from '../../../support/reporting/reports/pages.js';
+import { namesIn, novemberPages, pagesOf } from '../../../support/reporting/reports/pages.js';
 
 const CLOCK_INCIDENT =
   'The TAA recorded an incident of its own clocks on 30 November (UTC), which may be why tsa-1 passed no audit for a time. Ask the TAA if in doubt.';
@@ -100,3 +100,51 @@ for (const [title, story] of Object.entries(unrelated))
   test(`the advice about a loss names no incident that ${title}`, async (t) => {
     t.deepEqual(await adviceOf(story), [CHECK_HOST]);
   });
+
+/** A clock fails in this minute, and nobody closes the incident. The TSA is without service from minute 103 to minute 200. */
+function lossAroundIncident(failsAt: number): LastHours {
+  const log = new LastHours();
+  for (let number = 1; number <= 240; number++) {
+    if (number === failsAt) clockFails(number)(log);
+    if (number <= 100 || number >= 200) log.audits(number, number);
+    else log.idle(number, number);
+  }
+  return log;
+}
+
+test('an open incident is offered as the cause only of a loss that began within an hour of it', async (t) => {
+  for (const [failsAt, expected] of [
+    [40, [CHECK_HOST]],
+    [46, [CLOCK_INCIDENT, CHECK_HOST]],
+    [160, [CLOCK_INCIDENT, CHECK_HOST]],
+    [166, [CHECK_HOST]],
+  ] as const) {
+    const { advice } = await novemberPages(lossAroundIncident(failsAt));
+    t.deepEqual(advice.filter(isNotAboutDoubt), [...expected], `minute ${failsAt}`);
+  }
+});
+
+/** A clock fails on 30 November at 20:10, and nobody closes the incident. The TSA passes its last audit in this minute. */
+async function decemberAdvice(lastAudit: number): Promise<readonly string[]> {
+  const log = new LastHours();
+  log.audits(1, 9);
+  clockFails(10)(log);
+  log.audits(11, lastAudit);
+  log.idle(lastAudit + 1, 300);
+  log.synchronised('n1', '2027-01-20');
+  const { report } = await log.report('2026-12');
+  return pagesOf(report, await namesIn(log, report)).advice;
+}
+
+test('a loss that is under way when the month begins names an incident of the month before, and a later loss does not', async (t) => {
+  t.true((await decemberAdvice(11)).includes(CLOCK_INCIDENT));
+  const later = await decemberAdvice(250);
+  t.deepEqual([later.includes(CLOCK_INCIDENT), later.includes(CHECK_HOST)], [false, true]);
+});
+
+test('the advice speaks of incidents if several clocks have failed', async (t) => {
+  const before: Step = (log) => {
+    for (const node of ['n1', 'n2']) log.quarantined(node, minute(222));
+  };
+  t.deepEqual(await adviceOf({ before }), [CLOCK_INCIDENT.replace('an incident', 'incidents'), CHECK_HOST]);
+});

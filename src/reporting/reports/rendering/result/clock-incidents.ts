@@ -1,30 +1,44 @@
 /**
  * Tells the subscriber that an incident of the TAA's clocks may have caused a loss. While those clocks fail, a sound TSA gets no audits, or
- * inconclusive ones. An incident lasts until the staff close it, and so proves no cause. The advice about the TSA therefore stays.
+ * inconclusive ones. An incident proves no cause, so the advice about the TSA stays.
  */
 
+import { abs } from '#base/time/arithmetic.js';
+import { HOUR } from '#base/time/types.js';
 import type { IncidentCause } from '#state-machine/register/kinds.js';
-import type { DeviceReport, ReportedConcern } from '../../core/format.js';
+import type { DeviceReport, ReportedConcern, Span } from '../../core/format.js';
 import { intersectSpans } from '../../core/spans.js';
 import type { RenderContext } from '../context.js';
 import type { Phrases } from './phrases.js';
 
 const CLOCK_INCIDENT: IncidentCause = 'clockOutOfTolerance';
+/** An incident lasts until the staff close it, perhaps weeks after the clock has recovered. So only its beginning can fit a loss. */
+const LARGEST_DISTANCE = HOUR;
+
+function mayHaveCaused({ since, reported, until }: ReportedConcern, loss: Span, month: Span): boolean {
+  const incident = { from: since ?? reported, to: until ?? month.to };
+  if (intersectSpans(loss, incident) === null) return false;
+  // The report does not say when a loss of the month before began.
+  const wasUnderWay = loss.from <= month.from;
+  return wasUnderWay || abs(loss.from - incident.from) <= LARGEST_DISTANCE;
+}
 
 /** One sentence for all such losses of the month, or none. */
 export function adviceAboutClockIncidents({ report }: RenderContext, phrases: Phrases): readonly string[] {
   const { concerns, devices, period: month } = report.content;
-  const overlapsLoss = ({ since, reported, until }: ReportedConcern, tsa: DeviceReport): boolean => {
-    const lasted = { from: since ?? reported, to: until ?? month.to };
-    return tsa.availability.periods
+  const fitsLoss = (incident: ReportedConcern, tsa: DeviceReport): boolean =>
+    tsa.availability.periods
       .filter(({ cause }) => cause === 'noAudit' || cause === 'inconclusive')
-      .some((loss) => intersectSpans(loss, lasted) !== null);
-  };
+      .some((loss) => mayHaveCaused(incident, loss, month));
   const incidents = concerns
     .filter(({ kind, cause, withdrawn }) => kind === 'incident' && cause === CLOCK_INCIDENT && !withdrawn)
-    .filter((incident) => devices.some((tsa) => overlapsLoss(incident, tsa)));
+    .filter((incident) => devices.some((tsa) => fitsLoss(incident, tsa)));
   if (incidents.length === 0) return [];
-  const affected = devices.filter((tsa) => incidents.some((incident) => overlapsLoss(incident, tsa)));
+  const affected = devices.filter((tsa) => incidents.some((incident) => fitsLoss(incident, tsa)));
   const when = phrases.days(incidents.map(({ reported }) => ({ from: reported, to: reported })));
-  return [phrases.say.advice.clockIncident(phrases.who(affected), when)];
+  const { advice } = phrases.say;
+  // One record that concerns several TSAs is one incident.
+  const areSeveral = new Set(incidents.map(({ leaf }) => leaf)).size > 1;
+  const tell = areSeveral ? advice.clockIncidents : advice.clockIncident;
+  return [tell(phrases.who(affected), when)];
 }

@@ -150,6 +150,8 @@ const english = {
     gap: 'If you issued tokens in that time, check them (taactl check), and stamp the documents again if they get no Yes.',
     clockIncident: (who: string, when: string): string =>
       `The TAA recorded an incident of its own clocks ${when}, which may be why ${who} passed no audit for a time. Ask the TAA if in doubt.`,
+    clockIncidents: (who: string, when: string): string =>
+      `The TAA recorded incidents of its own clocks ${when}, which may be why ${who} passed no audit for a time. Ask the TAA if in doubt.`,
     noAudit: (who: string): string =>
       `Unless you switched ${who} off on purpose, check the host and its connection to the TAA.`,
     inconclusive: (who: string): string =>
@@ -256,6 +258,8 @@ const japanese: ResultMessages = {
     gap: 'その間に発行したトークンがあれば検証し（taactl check）、判定が「はい」でなければタイムスタンプを付け直してください。',
     clockIncident: (who, when) =>
       `${who} が時刻監査に合格しなかった時間は、${when}に記録されたTAA側の時計の障害による可能性があります。ご不明な点はTAAにお問い合わせください。`,
+    clockIncidents: (who, when) =>
+      `${who} が時刻監査に合格しなかった時間は、${when}に記録されたTAA側の時計の複数の障害による可能性があります。ご不明な点はTAAにお問い合わせください。`,
     noAudit: (who) => `${who} を意図的に停止していない場合は、ホストの状態とTAAへの接続を確認してください。`,
     inconclusive: (who) => `${who} の時計と、TAAとの間の通信の遅延を確認してください。`,
     noToken: (who) => `${who} がTAAの要求に有効なトークンを返すことを確認してください。`,
