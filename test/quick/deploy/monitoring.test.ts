@@ -3,10 +3,8 @@
  * test/slow/deploy/monitoring.test.ts lets promtool play those stories.
  */
 
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { findPackageRoot } from '#platform/files/package-root.js';
+import { agentMetrics } from '#agent/outputs/metrics.js';
 import { Metrics } from '#node/runtime/metrics/index.js';
 import { publicationMetrics } from '#operations/procedures/coverage-publication.js';
 import {
@@ -18,21 +16,9 @@ import {
   readRules,
   readStories,
 } from '../../support/alert-rules.js';
+import { DASHBOARD, panels } from '../../support/dashboard/panels.js';
 import { snapshot } from '../../support/rpc/metrics-snapshot.js';
 
-interface Panel {
-  readonly id: number;
-  readonly title: string;
-  readonly type: string;
-  readonly datasource?: { readonly uid: string };
-  readonly gridPos: { readonly x: number; readonly y: number; readonly w: number; readonly h: number };
-  readonly targets?: readonly { readonly expr: string; readonly refId: string }[];
-}
-
-const DASHBOARD = 'deploy/grafana/taa.json';
-const { panels } = JSON.parse(readFileSync(join(findPackageRoot(), DASHBOARD), 'utf8')) as {
-  readonly panels: readonly Panel[];
-};
 const nodes = {
   rules: NODE_RULES,
   alerts: readAlerts(NODE_RULES),
@@ -60,13 +46,18 @@ async function checkNames(t: ExecutionContext, file: string, exprs: readonly str
   const text = (await metrics.render(snapshot)) + publicationMetrics([], 0);
   const served = new Set([...text.matchAll(/^# TYPE (\S+)/gm)].map(([, name]) => name));
   const labelsOf = new Map(metrics.list().map(({ name, labels }) => [name, labels]));
+  const ofAgents = file === DASHBOARD ? Object.entries(agentMetrics) : [];
+  for (const [name, [, , labels = []]] of ofAgents) {
+    served.add(name);
+    labelsOf.set(name, labels);
+  }
   const names = exprs.flatMap(named);
   t.true(names.length >= exprs.length / 2);
   for (const [name, labels] of names) {
     const family = name.replace(/_(bucket|sum|count)$/, '');
     t.true(
       served.has(name) || served.has(family),
-      `${file} asks for ${name}, which no node exports. Correct the name, or declare the metric in src/node/runtime/metrics`,
+      `${file} asks for ${name}, which no node or agent exports. Correct the name, or declare the metric in src/node/runtime/metrics`,
     );
     const known = ['job', 'instance', 'le', ...(labelsOf.get(name) ?? labelsOf.get(family) ?? [])];
     for (const label of labels)
@@ -81,7 +72,7 @@ test('every rule asks only for metrics and labels that nodes export', (t) =>
     readRules(NODE_RULES).map(({ expr }) => expr),
   ));
 
-test('every panel asks only for metrics and labels that nodes export', (t) =>
+test('every panel asks only for metrics and labels that nodes or agents export', (t) =>
   checkNames(
     t,
     DASHBOARD,
@@ -131,21 +122,4 @@ test('every alert of the nodes is seen to be silent while all is well', (t) => {
       healthy.some(({ alertname, exp_alerts }) => alertname === alert && exp_alerts.length === 0),
       `Add "- { alertname: ${alert}, eval_time: 2h, exp_alerts: [] }" to the first story of ${NODE_STORIES}, with a healthy series of its metric`,
     );
-});
-
-test('the dashboard can be imported: its own data source, no panel over another', (t) => {
-  const taken = new Map<string, string>();
-  t.is(new Set(panels.map(({ id }) => id)).size, panels.length);
-  for (const { title, type, datasource, gridPos, targets = [] } of panels) {
-    if (type !== 'row') t.is(datasource?.uid, '${datasource}', title);
-    t.is(new Set(targets.map(({ refId }) => refId)).size, targets.length, title);
-    const { x, y, w, h } = gridPos;
-    t.true(x + w <= 24, title);
-    for (let column = x; column < x + w; column++) {
-      for (let line = y; line < y + h; line++) {
-        t.is(taken.get(`${column},${line}`), undefined, `${title} lies over another panel`);
-        taken.set(`${column},${line}`, title);
-      }
-    }
-  }
 });
