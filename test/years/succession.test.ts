@@ -69,7 +69,7 @@ test('a TSA moves to a second TAA, the first TAA closes, and ten years later eve
   const recording = first.tsa.unit;
   const plain = createUnit('older', { notBefore: BIRTH - DAY_S, notAfter: BIRTH + 4_000 * DAY_S });
   writeFileSync(first.path('older.crt'), encodePem('CERTIFICATE', plain.certificate));
-  await operator.type('taactl client add-unit tsa-1 older.crt');
+  await operator.type('taactl client add-unit tsa-1 older.crt --no-record-tokens');
   await operator.type('taactl coverage enable tsa-1 --reason consent');
   await first.stamp('warm-up.tsr');
   await awaitAudits(first);

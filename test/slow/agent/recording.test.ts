@@ -22,7 +22,12 @@ import { readTstInfo } from '#evidence/token/tst-info.js';
 import { AgentProcess, post, writeAgentFiles } from '../../support/agent/setup.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { PowerCutDisks } from '../../support/cluster/power-cut.js';
-import { RELEASE_0_9, RELEASES, releasedProgram } from '../../support/cluster/builds/released-program.js';
+import {
+  LAST_RELEASE,
+  RELEASE_0_9,
+  RELEASES,
+  releasedProgram,
+} from '../../support/cluster/builds/released-program.js';
 import { until } from '../../support/cluster/until.js';
 import { needs } from '../../support/needs.js';
 
@@ -165,6 +170,30 @@ test.serial(
     await tsa.underLoad(() => released.kill());
     await tsa.start();
     await tsa.assertAllRecorded();
+  },
+);
+
+test.serial(
+  'the last release records the tokens whose comparisons a killed agent has left open',
+  async (t) => {
+    const { directory } = await releasedProgram(LAST_RELEASE);
+    const tsa = await recordingTsa(t, 'open');
+    const journal = join(base, 'open', 'store', 'tokens');
+    const agent = await tsa.start();
+    await tsa.underLoad(() => agent.kill());
+    t.true(readdirSync(journal).some((name) => name.endsWith('.open')));
+    const released = await tsa.start({
+      command: [process.execPath, join(directory, 'dist', 'cmd', 'taa-agent.js')],
+    });
+    await tsa.assertAllRecorded();
+    await tsa.underLoad(() => released.kill());
+    const upgraded = await tsa.start();
+    await tsa.assertAllRecorded();
+    t.deepEqual(
+      [...released.events, ...upgraded.events].filter(({ code }) => /^(TOKENS_EXPIRED|STORE_)/.test(code)),
+      [],
+    );
+    await until('an empty folder', () => readdirSync(journal).length === 0);
   },
 );
 
