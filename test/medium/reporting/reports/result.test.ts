@@ -2,11 +2,17 @@
 
 import test from 'ava';
 import { TokenStory } from '../../../support/evidence/stories/token-audit-stories.js';
-import { incident, unitStolen } from '../../../support/reporting/reports/concern-stories.js';
+import {
+  incident,
+  recover,
+  releasing,
+  unitStolen,
+} from '../../../support/reporting/reports/concern-stories.js';
 import { LastHours, minute, withOutage } from '../../../support/reporting/reports/last-hours.js';
-import { MonthLog } from '../../../support/reporting/reports/month-log.js';
+import { at, MonthLog } from '../../../support/reporting/reports/month-log.js';
 import { namesIn, novemberPages, pagesOf } from '../../../support/reporting/reports/pages.js';
 import { S } from '../../../support/state-machine/cluster.js';
+import { ListingDevice } from '../../../support/state-machine/recording.js';
 
 /** A TSA that is registered in the last minutes of the month, and passes each audit. */
 function faultless(): LastHours {
@@ -160,4 +166,28 @@ test('an older cluster’s month with an outage has no availability, even after 
   t.like(rows, [{ Availability: 'not recorded', 'Without service': 'not recorded' }]);
   t.notRegex(text, /%/);
   t.regex(text, /does not record availability or outages/);
+});
+
+test('tokens that the gate withheld for a wrong time are a fault, and the advice names their cause', async (t) => {
+  const log = new MonthLog('2026-10-01');
+  const tsa = ListingDevice.recording(log.cluster);
+  const now = (log.cluster.now = at('2026-11-05'));
+  const withheld = { at: now, from: now - 60n * S, until: now, offset: 2n * S, count: 53 };
+  t.true(tsa.propose(tsa.signed({ report: 'wrongTokens', ...withheld })).accepted);
+  const { tone, sentence, advice } = await novemberPages(log);
+  t.deepEqual([tone, sentence], ['bad', 'tsa-1 made 53 tokens with a wrong time, which the gate withheld.']);
+  t.true(advice.includes('Check where the TSA software of tsa-1 takes its time from.'));
+});
+
+test('after a loss of records, the advice says which documents to check, even if no doubt is left', async (t) => {
+  const log = new LastHours();
+  log.audits(1, 10);
+  recover(log, minute(200));
+  log.order(minute(201), releasing(log, log.device));
+  log.audits(202, 239);
+  const { report } = await log.november();
+  const concerns = report.content.concerns.filter(({ kind }) => kind !== 'doubt');
+  const withoutDoubts = { ...report, content: { ...report.content, concerns } };
+  const { advice } = pagesOf(withoutDoubts, await namesIn(log, report));
+  t.regex(advice.join('\n'), /^Check all documents/m);
 });

@@ -43,6 +43,7 @@ for (const version of everyVersion)
       'an exchange more': ({ samples }) => ({ samples: [...samples, ...samples] }),
       'a request far ahead': () => ({ request: Number.MAX_SAFE_INTEGER }),
       'another timescale': () => ({ timescale: 'utc' }),
+      'no seed': () => ({ seed: undefined }),
       'no statement': () => ({ clientStatement: new Uint8Array(0) }),
     };
     for (const [what, forge] of Object.entries(forgeries)) t.is(forged(forge), 'NOT_SIGNED_BY_DEVICE', what);

@@ -57,6 +57,25 @@ test('the tokens of two units behind one URL are not mixed', (t) => {
   t.true(facts.samples.length <= Math.ceil(requests / 2));
 });
 
+test('tokens that would pass outlast a later rejection, but not a later token with a wrong signer or a replay', (t) => {
+  const verdictAfter = (fault: (typeof tsaFaults)[number]): string => {
+    const auditor = auditorOf({ offsetMs: 150 });
+    const { tsa } = auditor;
+    const remember = tsa.issued.set.bind(tsa.issued);
+    // Four tokens would pass, and the node asks for a fifth to narrow the interval.
+    tsa.issued.set = (...token) => {
+      if (tsa.issued.size === 3) tsa.fault = fault;
+      return remember(...token);
+    };
+    const { judgement, requests } = auditor.audit();
+    t.is(requests, 5, fault);
+    return judgement.verdict;
+  };
+  t.is(verdictAfter('rejecting'), 'pass');
+  t.is(verdictAfter('otherKey'), 'inconclusive');
+  t.is(verdictAfter('replaying'), 'inconclusive');
+});
+
 test('tokens that contradict each other do not pass, and fail if one of them is certainly wrong', (t) => {
   for (const [step, expected] of [
     [300n * MS, 'READINGS_INCONSISTENT'],

@@ -307,6 +307,17 @@ test('a survivor that lacks old records says so in its outline, and is recovered
   t.regex(await recover(tokyo, path, true), /tokyo goes on alone/);
 });
 
+test('a survivor that began with a snapshot and has fetched all old records is recovered without express consent', async (t) => {
+  const { open, configuration, ordered } = await stage(t);
+  const tokyo = configuration('tokyo');
+  const store = await open('tokyo');
+  const origin = { appliedIndex: 1, appliedTerm: 3, time: 1n, size: 1300, present: 0, next: null };
+  await promisifyCall<undefined>((done) => store.ledger.write({ ...NO_WRITES, origin }, done));
+  await store.close();
+  t.notRegex(await recoveryOutline(tokyo), /lacksHistory/);
+  t.regex(await recover(tokyo, await ordered(['tokyo', 'osaka'])), /tokyo goes on alone/);
+});
+
 test('a member that lacks published records, or whose log is damaged, is not recovered', async (t) => {
   const { directory, open, configuration, ordered } = await stage(t);
   const tokyo = configuration('tokyo');
