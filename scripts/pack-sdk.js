@@ -1,6 +1,6 @@
 // `npm run pack-sdk [-- DIR]`: SDK and verifier as a package of their own, taa-sdk-VERSION.tgz, in DIR. It is for a TSA, which needs no
 // server: one program without dependencies and native code, and one file of types. Both come from the same sources as taa/sdk.
-import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { build } from './build.js';
@@ -122,6 +122,8 @@ const guides = {
   'ja/tsa/joining.md': 'joining.ja.md',
   'guides/tsa/plain-clock.md': 'plain-clock.md',
   'ja/tsa/plain-clock.md': 'plain-clock.ja.md',
+  'guides/audit/other-verifiers.md': 'verify.md',
+  'ja/audit/other-verifiers.md': 'verify.ja.md',
   'reference/sdk-rules.md': 'sdk-rules.md',
   'reference/error-reasons.md': 'error-reasons.md',
 };
@@ -129,7 +131,23 @@ const guides = {
 function copyDocuments() {
   copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
   copyFileSync(join(import.meta.dirname, 'pack-sdk.md'), join(folder, 'README.md'));
-  copyGuides(folder, guides);
+  copyGuides(folder, guides, ['examples']);
+}
+
+/** The examples name the libraries and the guides as the TAA's own package has them. */
+const inThisPackage = (text) =>
+  text
+    .replaceAll("'taa/sdk'", "'taa-sdk'")
+    .replaceAll("'taa/verify'", "'taa-sdk/verify'")
+    .replaceAll('node_modules/taa/', 'node_modules/taa-sdk/')
+    .replaceAll(/(?<=\.\.\/docs\/)[^)#]+/g, (path) => guides[path]);
+
+function copyExamples() {
+  cpSync(join(root, 'examples'), join(folder, 'examples'), { recursive: true });
+  for (const name of readdirSync(join(folder, 'examples'), { recursive: true })) {
+    const path = join('examples', name);
+    if (/\.(mjs|md)$/.test(name)) write(path, inThisPackage(readFileSync(join(folder, path), 'utf8')));
+  }
 }
 
 build();
@@ -141,4 +159,5 @@ await writeTypes();
 for (const part of parts) await writeEntries(part);
 write('THIRD-PARTY-NOTICES.txt', notices(sources));
 copyDocuments();
+copyExamples();
 packFolder(folder, destination, { ...manifest(), components: bundledComponents(sources) });

@@ -79,13 +79,15 @@ export function notices(sources) {
 /**
  * Copies pages into docs/ of a package. It rewrites the SDK's import name, and drops links to pages that are not included.
  * @param guides the path of each page in docs/ → its name in the package
+ * @param others folders beside docs/ that the package has too
  */
-export function copyGuides(folder, guides) {
+export function copyGuides(folder, guides, others = []) {
   for (const [path, packedName] of Object.entries(guides)) {
     const packed = readFileSync(join(root, 'docs', path), 'utf8').replaceAll(
       /\[([^\]]+)\]\((?!https:)([^)#]+)([^)]*)\)/g,
       (_, text, file, section) => {
-        const name = guides[posix.join(posix.dirname(path), file)];
+        const target = posix.join(posix.dirname(path), file);
+        const name = others.some((other) => target.startsWith(`../${other}/`)) ? target : guides[target];
         return name === undefined ? text : `[${text}](${name}${section})`;
       },
     );

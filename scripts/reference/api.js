@@ -69,13 +69,24 @@ const entry = ({ name, signature, comment, tags }) =>
     .filter(Boolean)
     .join('\n\n');
 
-/** @param titles the sections that the page lists */
-function page(name, titles, introduction) {
+/**
+ * @param titles the sections that the page lists
+ * @param first the exports with which the page begins, in this order
+ */
+function page(name, titles, introduction, first = []) {
   const all = exportsOf(name);
-  const parts = titles.flatMap((title) => {
-    const entries = all.filter(({ section }) => section === title).map(entry);
-    return entries.length === 0 ? [] : [`## ${title}`, ...entries];
-  });
+  const others = all.filter((one) => !first.includes(one.name));
+  const part = (title, listed) => (listed.length === 0 ? [] : [`## ${title}`, ...listed.map(entry)]);
+  const leading = first.map((wanted) => all.find((one) => one.name === wanted));
+  const parts = [
+    ...part('The entry', leading),
+    ...titles.flatMap((title) =>
+      part(
+        title,
+        others.filter(({ section }) => section === title),
+      ),
+    ),
+  ];
   return `${[`# The exports of ${code(`taa/${name}`)}`, `${introduction}\n${made(`src/${modules[name]}/index.ts`)}`, ...parts].join('\n\n')}\n`;
 }
 
@@ -90,5 +101,17 @@ export const verifyPage = () =>
   page(
     'verify',
     ['Functions', 'Classes', 'Constants'],
-    'This library verifies [evidence](formats.md) offline. Begin with `verifyGenesis`, and go on with `judgeCertificate`, `judgeMoment` or\n`checkDocuments`. The types that the signatures name, such as `CheckRow`, are described in the file `types.d.ts` of the package `taa-sdk`.',
+    'This library verifies [evidence](formats.md) offline. Begin with `Verifier`, and with [the guide](../guides/audit/other-verifiers.md#in-a-program).\nThe other exports are its parts. Their types, such as `CheckRow`, are described in the file `types.d.ts` of the package `taa-sdk`.',
+    [
+      'Verifier',
+      'VerifierOptions',
+      'SentDocument',
+      'DocumentAnswer',
+      'FileAnswer',
+      'NextStep',
+      'SentCertificate',
+      'CertificateAnswer',
+      'AddedFile',
+      'TrustError',
+    ],
   );

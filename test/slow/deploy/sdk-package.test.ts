@@ -1,15 +1,21 @@
 /** The SDK as a package of its own: installed in a folder where nothing else is, as a TSA has it. */
 
 import { execFile } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { build } from 'esbuild';
 import { findPackageRoot } from '#platform/files/package-root.js';
-import { block, inlineCommand } from '../../sites/support/guides.js';
-import { npmEnvironment } from '../../support/cluster/builds/npm-environment.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';
 
 const run = promisify(execFile);
@@ -52,7 +58,7 @@ test('the packed guides name only modules and pages that the package has', (t) =
     t.false(text.includes("from 'taa/"), name);
     const links = [...text.matchAll(/\]\((?!https:)([^)#]+)/g)].map(([, file = '']) => file);
     t.deepEqual(
-      links.filter((file) => !names.includes(file)),
+      links.filter((file) => !existsSync(join(docs, file))),
       [],
       name,
     );
@@ -120,24 +126,6 @@ test('a program gets its permission from an SDK that esbuild has bundled into an
   });
   const { stdout } = await run(process.execPath, [outfile], { cwd: folder, timeout: 90_000 });
   t.is(stdout, 'synchronised true\n');
-});
-
-test.serial("the guide's test stops a TSA and takes the cluster away, in a project of its own", async (t) => {
-  t.timeout(900_000);
-  const own = join(folder, 'tested');
-  cpSync(project, own, { recursive: true });
-  const type = (line: string) =>
-    run('sh', ['-c', line], { cwd: own, env: { ...npmEnvironment, npm_config_offline: 'true' } });
-  const [english = '', japanese] = ['tsa/sdk.md', '../ja/tsa/sdk.md'].map((guide) =>
-    block(guide, 'node:test', 'js').replaceAll(/ \/\/ .*/g, ''),
-  );
-  t.is(japanese, english);
-  await run(process.execPath, [join(root, 'scripts', 'pack-release.js'), own]);
-  await type(inlineCommand('tsa/sdk.md', 'npm install --save-dev').replace('VERSION', '*'));
-  writeFileSync(join(own, 'tsa.test.mjs'), english);
-  const before = readdirSync(own);
-  t.regex((await type(inlineCommand('tsa/sdk.md', 'npx'))).stdout, / pass 1$/m);
-  t.deepEqual(readdirSync(own), before);
 });
 
 const compiled: readonly (readonly [resolution: string, module: string, files: readonly string[]])[] = [

@@ -3,10 +3,8 @@
  * refuse what this program does. A difference is a mistake in one of them, or in the document.
  */
 
-import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import test from 'ava';
 import { needs } from '../../support/needs.js';
 import {
@@ -64,24 +62,6 @@ needsPython(`the second verifier says what this one says${withoutPython}`, async
   }
   const damaged = Uint8Array.from(honest.receipt, (byte, i) => (i === 1000 ? byte ^ 1 : byte));
   t.is((await reportOf(genesis, file('receipt', damaged))).verdict, 'refused');
-});
-
-test('the first program of other-verifiers.md verifies a certificate', async (t) => {
-  const [example = ''] =
-    /(?<=```js\n)[^`]*/.exec(readFileSync(fixture('../../docs/guides/audit/other-verifiers.md'), 'utf8')) ??
-    [];
-  // Inside the package, so that `taa/verify` is resolved as in the program of an auditor.
-  const directory = mkdtempSync(fixture('../../dist/example-'));
-  t.teardown(() => rmSync(directory, { recursive: true }));
-  const files = {
-    genesis: signGenesis(cluster.genesis, cluster.admin),
-    'audit.receipt': honest.receipt,
-    'audit.p7m': honest.certificate,
-    'example.mjs': example,
-  };
-  for (const [name, contents] of Object.entries(files)) writeFileSync(join(directory, name), contents);
-  const { stdout } = await promisify(execFile)(process.execPath, ['example.mjs'], { cwd: directory });
-  t.is(stdout, '2026-11-18T11:07:30.000000001Z\n');
 });
 
 needsPython(`it follows the members from the genesis as well${withoutPython}`, async (t) => {

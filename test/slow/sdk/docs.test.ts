@@ -1,13 +1,11 @@
-/** The example of docs/guides/tsa/sdk.md does what the text says, against real nodes. */
+/** The clock of docs/guides/tsa/sdk.md does what the text says, against real nodes, and the guide names every code. */
 
-import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import test from 'ava';
 import ts from 'typescript';
 import { findPackageRoot } from '#platform/files/package-root.js';
-import { CertificateStore, HostClock, connect } from '#sdk/index.js';
+import { HostClock, connect } from '#sdk/index.js';
 import type { ClosedCode, SdkErrorCode, ServedTime, TsaClock } from '#sdk/index.js';
 import { until } from '../../support/cluster/until.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';
@@ -16,45 +14,8 @@ const root = findPackageRoot();
 /** In the checkout, the SDK has the name `taa/sdk`. test/slow/deploy/sdk-package.test.ts uses the package. */
 const guide = (name: string): string =>
   readFileSync(join(root, 'docs', name), 'utf8').replaceAll("'taa-sdk'", "'taa/sdk'");
-const example = /```ts\n([\s\S]*?)```/.exec(guide('guides/tsa/sdk.md'))?.[1] ?? '';
 
-test('the example of the guide runs: closed at start, then granted, then closed', async (t) => {
-  const { cluster, servers, options } = await startCluster(t, ['n1', 'n2']);
-  // Inside the package, so that `taa/sdk` is resolved as an integrator's program resolves it.
-  const place = join(root, 'dist', `example-${process.pid}`);
-  mkdirSync(place, { recursive: true });
-  t.teardown(() => rmSync(place, { recursive: true, force: true }));
-  writeFileSync(join(place, 'genesis'), cluster.genesis);
-  writeFileSync(join(place, 'tsa-1.crt'), options.tls.cert);
-  writeFileSync(join(place, 'tsa-1.key'), options.tls.key, { mode: 0o600 });
-
-  const port = (node: string): string => `127.0.0.1:${servers.get(node)?.ports.clients ?? 0}`;
-  const source = example
-    .replace('taa.example.jp', options.cluster)
-    .replace("'tokyo', address: 'taa-tokyo.example.jp:7402", `'n1', address: '${port('n1')}`)
-    .replace("'osaka', address: 'taa-osaka.example.jp:7402", `'n2', address: '${port('n2')}`);
-  const program = join(place, 'example.mjs');
-  const { outputText } = ts.transpileModule(source, {
-    compilerOptions: { module: ts.ModuleKind.ESNext, target: ts.ScriptTarget.ES2023 },
-  });
-  writeFileSync(program, outputText);
-
-  const { stdout, stderr } = await promisify(execFile)(process.execPath, [program], {
-    cwd: place,
-    timeout: 60_000,
-  });
-  const lines = stdout.trim().split('\n');
-  t.true(lines.includes('certificate 1 is stored'));
-  // On a slow disk the next certificate is stored only while the client is closed.
-  t.deepEqual(
-    lines.filter((line) => !line.startsWith('certificate')),
-    ['timeNotAvailable', 'granted'],
-  );
-  t.regex(stderr, /NOT_CONFIRMED: /);
-  t.true([...new CertificateStore(join(place, 'taa-store')).list()].length >= 1);
-});
-
-test('the programs of the guides compile as they stand, and the clock tells TAI', async (t) => {
+test('the clock of the guides compiles as it stands, and tells TAI', async (t) => {
   const place = join(root, 'dist', `guide-${process.pid}`);
   mkdirSync(place, { recursive: true });
   t.teardown(() => rmSync(place, { recursive: true, force: true }));
@@ -64,8 +25,7 @@ test('the programs of the guides compile as they stand, and the clock tells TAI'
   t.is(japanese, english);
   const program = join(place, 'clock.mts');
   writeFileSync(program, english ?? '');
-  writeFileSync(join(place, 'example.mts'), example);
-  const compiled = ts.createProgram([program, join(place, 'example.mts')], {
+  const compiled = ts.createProgram([program], {
     strict: true,
     skipLibCheck: true,
     module: ts.ModuleKind.NodeNext,
