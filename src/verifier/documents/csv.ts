@@ -7,7 +7,6 @@ import { basisNames } from '#evidence/answer/basis-messages.js';
 import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
 import { hasSeveralTaas, laboratoryLine, type CheckRecord } from './record.js';
 import type { CheckRow, DocumentResult, StampKind } from './rows.js';
-import { readBetween, type ByteSource } from './source.js';
 import { headwords, integrityWords, notJudgedNote, resultWord, timeText, warningsText } from './table.js';
 
 const kindNames: Readonly<Record<StampKind, Bilingual>> = {
@@ -70,8 +69,7 @@ const columns: readonly Column[] = [
 const taaColumn: Column = ['TAA', 'TAA', ({ taa }) => taa?.name ?? null];
 
 /** Whether the file begins with the titles that `csvOfCheck` writes. */
-export async function isCsvOfCheck(source: ByteSource): Promise<boolean> {
-  const head = new TextDecoder().decode(await readBetween(source, 0, 256));
+export function isCsvOfCheck(head: string): boolean {
   const titles = columns.slice(0, 5).map(([en, ja]) => bilingual(en, ja));
   return languages.some((language) => head.startsWith(titles.map((title) => title[language]).join()));
 }

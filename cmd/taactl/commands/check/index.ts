@@ -14,16 +14,9 @@ import { command } from '../../cli/options.js';
 import { periodOf } from '../../cli/period.js';
 import { withEvidence } from './evidence.js';
 import { findNamedTaas } from './geneses.js';
-import {
-  exitCodeOfCheck,
-  printReport,
-  progressPrinter,
-  requireCsvPath,
-  requireReportPath,
-  writeCsv,
-  writeReport,
-} from './output.js';
+import { exitCodeOfCheck, printReport, progressPrinter } from './output.js';
 import { savingProofs, type SavedProof } from './proofs.js';
+import { requireCsvPath, requireReportPath, writeCsv, writeReport } from './result-files.js';
 
 export const checkCommand = command(
   'check <paths..>',
@@ -117,7 +110,7 @@ export const checkCommand = command(
     if (flags.details && (csv || isData))
       throw usageError(`give --details or ${csv ? '--csv' : `-o ${output}`}, not both`);
     if (paths.includes('')) throw usageError('a path is empty; name a file or a folder');
-    if (report !== undefined) requireReportPath(report);
+    if (report !== undefined) await requireReportPath(report);
     if (csvFile !== undefined) await requireCsvPath(csvFile);
     const checkedAt = taiFromDate(Date.now());
     const { from, to: until } = periodOf(

@@ -1,17 +1,14 @@
 /** Prints the result of `taactl check`, and its progress. */
 
-import { statSync } from 'node:fs';
 import { throttleProgress } from '#operations/auditor/progress.js';
-import { bytesOf } from '#base/bytes.js';
 import { posixLabel } from '#base/calendar.js';
 import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
-import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
-import { diskFile } from './document-files.js';
+import { exitCodes } from '#operations/cluster-client/errors.js';
 import { utc } from '#operations/operator/time-text.js';
 import type { TaiNs } from '#base/time/types.js';
 import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
-import { csvOfCheck, isCsvOfCheck } from '#verifier/documents/csv.js';
+import { csvOfCheck } from '#verifier/documents/csv.js';
 import {
   laboratoryLine,
   noteLines,
@@ -22,15 +19,8 @@ import {
   type CheckRecord,
 } from '#verifier/documents/record.js';
 import { overallResult } from '#verifier/documents/rows.js';
-import { withOpenFile } from '#verifier/documents/source.js';
 import { isExpired, notJudgedNote, timeText } from '#verifier/documents/table.js';
-import {
-  printDocument,
-  replaceFile,
-  requireWritable,
-  type Json,
-  type OutputFormat,
-} from '../../../shared/output/output.js';
+import { printDocument, type Json, type OutputFormat } from '../../../shared/output/output.js';
 import { isSized, columnsOf, renderFitted } from '../../../shared/output/layout.js';
 import { documentCard, documentTable } from './text.js';
 import type { Session } from '../../cli/settings.js';
@@ -85,31 +75,6 @@ export function exitCodeOfCheck(
   }[overallResult(totalsOf(documents))];
 }
 
-/** `--report a.pdf b.pdf`, with the name of the report forgotten, must not replace a document. @throws CliError usage */
-export function requireReportPath(path: string): void {
-  if (!/\.html?$/i.test(path))
-    throw usageError(`--report: ${path} is not the name of an HTML file; write e.g. --report report.html`);
-  requireWritable('--report', path);
-}
-
-export async function writeReport(path: string, record: CheckRecord, language: Language): Promise<void> {
-  const { reportPage } = await import('#verifier/pages/pages.js');
-  await replaceFile(path, bytesOf(reportPage(record, language)), 0o644);
-}
-
-/** Stamped documents are CSV files too, so only the result of an earlier check is replaced. @throws CliError usage */
-export async function requireCsvPath(path: string): Promise<void> {
-  if (!/\.csv$/i.test(path))
-    throw usageError(`--csv-file: ${path} is not the name of a CSV file; write e.g. --csv-file stamps.csv`);
-  requireWritable('--csv-file', path);
-  if ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) === 0) return;
-  if (!(await withOpenFile(diskFile(path), isCsvOfCheck).catch(() => false)))
-    throw usageError(`--csv-file: ${path} exists, and is not the result of a check; choose another name`);
-}
-
-export const writeCsv = (path: string, record: CheckRecord, language: Language): Promise<void> =>
-  replaceFile(path, bytesOf(csvOfCheck(record, language)), 0o644);
-
 function summaryOf(report: CheckReport): readonly Bilingual[] {
   const { documents, proofs } = report;
   // After a mistyped name there is no answer that a caveat could qualify.
@@ -140,6 +105,7 @@ function caveatsOf(report: CheckReport): readonly Bilingual[] {
 function proofLine({
   file,
   failure,
+  earlierFile,
   isSettled,
   saveAgainAt,
   needsFinalEvidence,
@@ -158,6 +124,12 @@ function proofLine({
       : bilingual(`after ${date.en}`, `${date.ja}以降に`);
   return joinSentences(
     bilingual(`Saved ${file}.`, `${file} を保存しました。`),
+    earlierFile === null
+      ? null
+      : bilingual(
+          `The earlier proof gave another answer or held more evidence, and is kept as ${earlierFile}.`,
+          `以前の証明ファイルは、判定が異なるか、より多くの証拠を含むため、${earlierFile} として残しました。`,
+        ),
     isSettled
       ? null
       : bilingual(

@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { equalBytes } from '#base/bytes.js';
 import { max } from '#base/time/arithmetic.js';
 import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
 import { messageOf } from '#base/thrown.js';
@@ -15,6 +16,7 @@ import { addTo, PROOF_EXTENSION } from '#verifier/documents/names.js';
 import type { DocumentFile } from '#verifier/documents/source.js';
 import type { FoundStamp } from '#verifier/documents/stamp.js';
 import { decodeProofFile, encodeProofFile } from '#evidence/proof/file.js';
+import { isLoss, keepEarlierProof, shownBy, type Shown } from './earlier-proof.js';
 import type { Evidence, ProofSource } from './evidence.js';
 import { possiblyOldReason } from '#operations/cluster-client/possibly-old.js';
 
@@ -26,6 +28,8 @@ export interface SavedProof {
   readonly file: string;
   /** Why it was not written; null if it was. */
   readonly failure: Bilingual | null;
+  /** Where the earlier proof was kept, because the new one shows less; null if nothing was lost. */
+  readonly earlierFile: string | null;
   /** Whether it alone gives a final yes or no for each of its stamps, or their TAA has closed and has left no better evidence. */
   readonly isSettled: boolean;
   readonly saveAgainAt: TaiNs | null;
@@ -68,6 +72,7 @@ async function saveProof(
   const failed = (failure: Bilingual): SavedProof => ({
     file,
     failure,
+    earlierFile: null,
     isSettled: false,
     saveAgainAt: null,
     needsFinalEvidence: false,
@@ -119,11 +124,22 @@ async function saveProof(
   // What is said about the file must hold for somebody who has nothing else.
   const pools = newPools();
   let proof: Uint8Array;
+  let earlierFile: string | null = null;
   try {
+    const earlier = existsSync(file) ? readFileSync(file) : undefined;
     // This run may have seen only some stamps of the earlier proof, such as those of one period in a ZIP file.
-    proof = encodeProofFile(proven, existsSync(file) ? readFileSync(file) : undefined);
+    proof = encodeProofFile(proven, earlier);
     const { refusal } = pools.add(proof);
     if (refusal !== null) return failed(untranslated(refusal.message));
+    if (earlier !== undefined && !equalBytes(earlier, proof)) {
+      const tokens = proven.map(({ token }) => token);
+      const earlierPools = newPools();
+      earlierPools.add(earlier);
+      const before = shownBy(earlier, earlierPools, tokens);
+      const after = shownBy(proof, pools, tokens);
+      if (before.some((shown, i) => isLoss(shown, after[i] as Shown)))
+        earlierFile = await keepEarlierProof(file, earlier, before, READABLE_FOR_ALL);
+    }
     await writeFileAtomically(file, proof, READABLE_FOR_ALL);
   } catch (error) {
     return failed(untranslated(messageOf(error)));
@@ -134,6 +150,7 @@ async function saveProof(
   return {
     file,
     failure: null,
+    earlierFile,
     needsFinalEvidence,
     isSettled:
       !needsFinalEvidence &&

@@ -1,0 +1,99 @@
+/** A flag that names a file to write replaces an earlier output, and nothing else. */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { document as svgDocument } from '#operations/auditor/clock-charts/svg.js';
+import { bodyKind } from '../../../../cmd/taactl/commands/audit/output-kinds.js';
+import { writeDrawing } from '../../../../cmd/taactl/commands/clock/drawing-file.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { fixture } from '../../../support/evidence/fixtures.js';
+import { copiedDirectory } from '../../../support/taactl/copied-directory.js';
+import { taactl } from '../../../support/taactl/run.js';
+import { tokenOver } from '../../../support/verifier/documents/documents.js';
+
+function folderFor(t: ExecutionContext) {
+  const folder = directoryFor(t);
+  return (name: string, contents?: string | Uint8Array): string => {
+    if (contents !== undefined) writeFileSync(join(folder, name), contents);
+    return join(folder, name);
+  };
+}
+
+/** The command must end with a usage error, and leave the file as it was. */
+async function refuses(t: ExecutionContext, words: readonly string[], file: string): Promise<void> {
+  const before = readFileSync(file);
+  const { code, err } = await taactl([...words, file]);
+  t.is(code, 2, err);
+  t.deepEqual(readFileSync(file), before);
+}
+
+for (const [flag, extension] of [
+  ['--report', 'html'],
+  ['--csv-file', 'csv'],
+] as const) {
+  test(`${flag} replaces an empty file and an earlier result in either language, but no document`, async (t) => {
+    const file = folderFor(t);
+    const check = ['check', file('other.txt', 'other')];
+    await refuses(t, [...check, flag], file(`invoice.${extension}`, '<title>Invoice</title> 10000 yen'));
+    const result = file(`result.${extension}`, '');
+    const written = new Set<string>();
+    for (const language of ['ja', 'en', 'ja']) {
+      t.is((await taactl([...check, flag, result, '--language', language])).code, 6);
+      written.add(readFileSync(result, 'utf8').includes('タイムスタンプ') ? 'ja' : 'en');
+    }
+    t.deepEqual([...written], ['ja', 'en']);
+  });
+
+  test(`${flag} keeps an earlier result that has been time-stamped`, async (t) => {
+    for (const tokenName of [`result.${extension}.tsr`, 'result.tsr']) {
+      const file = folderFor(t);
+      const check = ['check', file('other.txt', 'other'), flag];
+      const result = file(`result.${extension}`);
+      await taactl([...check, result]);
+      file(tokenName, tokenOver(readFileSync(result)));
+      await refuses(t, check, result);
+    }
+  });
+
+  test(`${flag} replaces a result that only shares its name with a stamped document`, async (t) => {
+    const file = folderFor(t);
+    const invoice = Buffer.from('10000 yen');
+    file('invoice.tsr', tokenOver(invoice));
+    const check = ['check', file('invoice.txt', invoice), flag, file(`invoice.${extension}`)];
+    for (const run of ['first', 'second']) t.is((await taactl(check)).code, 6, run);
+  });
+}
+
+test('--raw replaces an earlier record, but neither a document nor evidence', async (t) => {
+  const file = folderFor(t);
+  const { path } = await copiedDirectory({ hasSnapshot: true });
+  const evidence = readFileSync(fixture('formats/proof/token.proof'));
+  for (const command of ['get', 'prove']) {
+    const words = ['audit', command, '0', '--data-dir', path, '--raw'];
+    for (const run of ['first', 'second']) t.is((await taactl([...words, file('leaf')])).code, 0, run);
+    await refuses(t, words, file('a.txt', 'a letter'));
+    await refuses(t, words, file('a.proof', evidence));
+  }
+});
+
+test('--body takes only CBOR without the marks of evidence, or private text, for an earlier body', (t) => {
+  const isBody = (contents: string | Uint8Array, mode: number) =>
+    bodyKind.recognises(Buffer.from(contents), mode);
+  t.true(isBody(readFileSync(fixture('formats/tsa/stopped.cbor')), 0o644));
+  t.true(isBody('Contact: the front desk', 0o600));
+  t.false(isBody('a letter', 0o644));
+  t.false(isBody('-----BEGIN PRIVATE KEY-----', 0o600));
+  for (const name of ['receipt.cbor', 'bracket.cbor', 'coverage/genesis.cbor', 'proof/token.proof'])
+    t.false(isBody(readFileSync(fixture(`formats/${name}`)), 0o600), name);
+});
+
+test('--svg replaces an earlier drawing, but no other picture', async (t) => {
+  const file = folderFor(t);
+  for (const title of ['first', 'second'])
+    await writeDrawing(file('a.svg'), svgDocument(9, 9, title, [], []));
+  t.regex(readFileSync(file('a.svg'), 'utf8'), /second/);
+  const logo = '<?xml version="1.0"?>\n<svg xmlns="http://www.w3.org/2000/svg"><title>Logo</title></svg>';
+  await t.throwsAsync(writeDrawing(file('logo.svg', logo), 'drawing'), { code: 'USAGE' });
+  t.is(readFileSync(file('logo.svg'), 'utf8'), logo);
+});
