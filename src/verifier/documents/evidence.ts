@@ -62,8 +62,19 @@ export class FileEvidence {
     const sorted = this.#pools.add(bytes, how);
     const { taken, refusal } = sorted;
     if (refusal !== null)
-      this.refused.set(name, { reason: reworded(refusal.message, 'en'), isPartlyUsed: taken.length > 0 });
+      this.refused.set(name, {
+        reason: reworded(refusal.message, 'en'),
+        isPartlyUsed: taken.length > 0,
+        ...(refusal.code === 'EVIDENCE_UNREADABLE' && { isUnreadable: true }),
+      });
     return sorted;
+  }
+
+  /** The names of the proof files that are for none of these tokens. @param tokens their hashes, in hexadecimal */
+  proofsForNoneOf(tokens: ReadonlySet<string>): readonly string[] {
+    const stray = new Set([...this.#proofs.values()].flat().map(({ file }) => file));
+    for (const token of tokens) for (const { file } of this.#proofs.get(token) ?? []) stray.delete(file);
+    return [...stray].map(({ name }) => name);
   }
 
   of(taa: TaaPool): FilesOfTaa {
@@ -125,7 +136,7 @@ export class FileEvidence {
       return bytes;
     } catch (error) {
       if (!(error instanceof ReadError)) throw error;
-      this.refused.set(file.name, { reason: error.message, isPartlyUsed: false });
+      this.refused.set(file.name, { reason: error.message, isPartlyUsed: false, isUnreadable: true });
       return null;
     }
   }

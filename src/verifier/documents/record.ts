@@ -50,6 +50,8 @@ export interface RefusedEvidence {
   readonly reason: string;
   /** It is a proof file, and its parts of trusted TAAs were used. */
   readonly isPartlyUsed: boolean;
+  /** It is empty, cut off, too large or no evidence at all. Otherwise it was altered, or is of another TAA. */
+  readonly isUnreadable?: true;
 }
 
 export interface Circumstances {

@@ -45,8 +45,8 @@ export const checkWords = {
   ),
   published: bilingual('Fingerprint of the TAA', 'TAA の識別値'),
   publishedHint: bilingual(
-    'Take it from the TAA, not from whoever gave you the files. For several TAAs, type each one. You can leave this field empty if you add the TAA’s file “genesis”.',
-    'ファイルの提供者からではなく、運用規程など TAA の公表資料から転記してください。TAA が複数ある場合は、すべて入力してください。TAA のファイル「genesis」を追加する場合は、省略できます。',
+    'Take it from the TAA, not from whoever gave you the files. For several TAAs, type each one.',
+    'ファイルの提供者からではなく、運用規程など TAA の公表資料から転記してください。TAA が複数ある場合は、すべて入力してください。',
   ),
   confirmed: bilingual('Demand confirmed stamps', '確認済みのタイムスタンプを要求'),
   confirmedHint: bilingual(
@@ -176,8 +176,9 @@ export function taaSection(geneses: readonly VerifiedGenesis[]): Section {
 
 /** For a page without a genesis, which needs one more file than the others. */
 export const needsGenesis = bilingual(
-  'For the clock, it needs the proof file and the file “genesis” of the TAA.',
-  '時計の判定には、証明ファイルと、TAA のファイル「genesis」が必要です。',
+  'For the clock, it needs the proof file, and the TAA’s file “genesis” and fingerprint.',
+  '時計の判定には、証明ファイルと、TAA のファイル「genesis」および識別値が必要です。',
 );
 
-export const moreFiles = (count: number): Bilingual => bilingual(`and ${count} more`, `ほか ${count} 個`);
+export const moreFiles = (count: number): Bilingual =>
+  bilingual(`Show ${count} more`, `ほか ${count} 個を表示`);

@@ -5,6 +5,7 @@ import { taiFromDate } from '#base/time/leap-table.js';
 import { DAY_MS } from '#base/time/types.js';
 import { joinSentences } from '#evidence/answer/text.js';
 import { missingListsOf } from '../documents/record.js';
+import { bannerOfDocuments } from './banner/documents.js';
 import {
   checkWords,
   evidenceSection,
@@ -14,20 +15,20 @@ import {
   progressHeadline,
   taaSection,
 } from './check-messages.js';
-import { resultHeadline } from './check-report.js';
 import { checkOnPage, openPage } from './checking.js';
 import { documentOf, whenChosen } from './choosing.js';
 import { element, inLanguage, language, show } from './drawing.js';
 import { examine, isDocument, subjectOf } from './examination.js';
-import { findPrintedCertificate, isInFolder, readGivenFile, readRoots, withFiles } from './given-files.js';
+import { findPrintedCertificate, isInFolder, readGivenFile, readRoots } from './given-files.js';
 import { kindWords } from './input-messages.js';
-import { fetchLists, findFetchedList, wasAskedFor } from './list-fetching.js';
-import { awaitsList, listsRequest, oneMoreStep } from './missing-lists.js';
+import { fetchLists, findFetchedList, stateOfLists } from './list-fetching.js';
+import { listsRequest } from './missing-lists.js';
 import { answerOf, fileHashSections } from './outcome-messages.js';
 import { showReport } from './report-drawing.js';
+import { withFiles } from './same-names.js';
 
 const PROGRESS_EVERY_MS = 500;
-/** The report names all documents. This list is only for removing a file. */
+/** The report names all documents. This list is only for removing a file, and shows further ones after a click. */
 const MAX_FILES_LISTED = 50;
 
 const byId = (id) => document.getElementById(id);
@@ -42,6 +43,9 @@ const builtInFiles = (name) =>
     .map((text) => fromBase64(text) ?? new Uint8Array(0));
 const builtIn = { genesis: builtInFiles('genesis'), evidence: builtInFiles('evidence')?.[0] };
 let files = [];
+let isListComplete = false;
+/** Files are added one choice after the other, because each choice is compared with the earlier ones. */
+let adding = Promise.resolve();
 /** The state of the newest check. An older one ends when it sees that it was replaced. */
 let current = null;
 
@@ -99,11 +103,11 @@ async function answer(run) {
   };
   const outcome = examine({ ...request, ...run.demand }, run.now);
   return outcome.is === 'documents'
-    ? checkDocuments(run, page, outcome.trusted)
+    ? checkDocuments(run, page, outcome)
     : report(run, answerOf(outcome, run.now));
 }
 
-async function checkDocuments(run, { pools, evidence }, trusted) {
+async function checkDocuments(run, { pools, evidence }, { trusted, distrust }) {
   const period = chosenPeriod();
   if ((period.from ?? -Infinity) >= (period.until ?? Infinity)) return report(run, headlines.wrongPeriod);
   let nextReport = 0;
@@ -124,7 +128,6 @@ async function checkDocuments(run, { pools, evidence }, trusted) {
     ...run.demand,
     onProgress,
   });
-  if (checked === null) return report(run, answerOf({ is: 'lacking', lack: 'genesis' }, run.now));
   const { record, further } = checked;
   run.sections.push(
     ...further.map((summary) => evidenceSection(summary, run.now)),
@@ -135,20 +138,9 @@ async function checkDocuments(run, { pools, evidence }, trusted) {
     .flatMap(({ rows }) => rows)
     .filter(({ device }) => device === evidence?.device);
   run.missingLists = missingListsOf(ownRows);
-  const state = stateOfLists(run.missingLists);
-  const step = state === 'asked' ? null : oneMoreStep(record, state === 'new' ? 'fetch' : 'add');
-  // One click later there is an answer, and until then the report would only say that there is none.
-  const isPremature =
-    step !== null &&
-    state === 'new' &&
-    record.documents.every((one) => awaitsList(one) && one.warnings.length === 0);
-  return report(run, step ?? resultHeadline(record), isPremature ? null : record);
-}
-
-/** Null if this page has no list to offer. */
-function stateOfLists(names) {
-  if (lists === null || names.length === 0) return null;
-  return location.protocol === 'file:' ? 'onDisk' : names.every(wasAskedFor) ? 'asked' : 'new';
+  const state = lists === null ? null : stateOfLists(run.missingLists);
+  const { headline, showsReport } = bannerOfDocuments(checked, distrust, state);
+  return report(run, headline, showsReport ? record : null);
 }
 
 function report(run, headline, record = null) {
@@ -168,26 +160,37 @@ function draw() {
   lists.querySelector('button').hidden = state === 'onDisk';
 }
 
-function rowOf(file) {
+function rowOf(file, subject) {
   const word = checkWords.remove[language()];
   const remove = element('button', { type: 'button', 'aria-label': `${word}: ${file.name}` }, word);
   remove.addEventListener('click', () => {
     setFiles(files.filter((other) => other !== file));
     chosen.focus();
   });
-  const isStray = isDocument(file) && subjectOf({ files, builtIn }) === 'audits';
+  const isStray = isDocument(file) && subject === 'audits';
   const kind = isStray ? 'unknown' : isDocument(file) ? 'document' : file.kind;
   const label = element('span', { class: `kind ${kind}` }, kindWords[kind][language()]);
   return element('li', {}, label, element('bdi', {}, file.name), remove);
 }
 
+function moreRow(count) {
+  const more = element('button', { type: 'button' }, moreFiles(count)[language()]);
+  more.addEventListener('click', () => {
+    isListComplete = true;
+    drawFiles();
+    byId('files').querySelectorAll('button')[MAX_FILES_LISTED].focus();
+  });
+  return element('li', {}, more);
+}
+
 function drawFiles() {
   const listed = files.filter((file) => !isInFolder(file) || file.kind === 'genesis');
-  const rest = listed.length - MAX_FILES_LISTED;
-  byId('files').replaceChildren(
-    ...listed.slice(0, MAX_FILES_LISTED).map(rowOf),
-    ...(rest > 0 ? [element('li', {}, moreFiles(rest)[language()])] : []),
-  );
+  const shown = isListComplete ? listed : listed.slice(0, MAX_FILES_LISTED);
+  const subject = subjectOf({ files, builtIn });
+  const list = byId('files');
+  list.replaceChildren();
+  for (const file of shown) list.append(rowOf(file, subject));
+  if (shown.length < listed.length) list.append(moreRow(listed.length - shown.length));
   byId('given').hidden = listed.length === 0;
   clear.hidden = files.length === 0;
 }
@@ -203,7 +206,7 @@ async function add(documents) {
   interrupt(progressHeadline(0, documents.length));
   const added = [];
   for (const file of documents) added.push(await readGivenFile(file));
-  setFiles(withFiles(files, added));
+  setFiles(await withFiles(files, added));
   // Files can be dropped anywhere on the page, and the answer is at its top.
   scrollTo(0, 0);
 }
@@ -213,7 +216,13 @@ function interrupt(headline) {
   report(current, headline);
 }
 
-whenChosen([chosen, folder], add, () => interrupt(headlines.folderRefused));
+whenChosen(
+  [chosen, folder],
+  (documents) => {
+    adding = adding.then(() => add(documents));
+  },
+  () => interrupt(headlines.folderRefused),
+);
 form.addEventListener(
   'change',
   ({ target }) => (target.type !== 'file' || target === outside) && void check(),
@@ -224,7 +233,8 @@ form.addEventListener('submit', (event) => {
   byId('verdict').scrollIntoView({ block: 'nearest' });
 });
 clear.addEventListener('click', () => {
-  for (const field of [from, until, outside]) field.value = '';
+  for (const field of form.querySelectorAll('input:not([type=checkbox])')) field.value = '';
+  isListComplete = false;
   confirmed.checked = false;
   setFiles([]);
   chosen.focus();

@@ -112,17 +112,20 @@ function summaryOf(record: CheckRecord): Bilingual {
 /** For each result. The table has all documents. */
 const MAX_NAMES = 3;
 
+/** The first names, and how many more there are. */
+export function someNames(files: readonly string[]): Bilingual {
+  const names = files.toSorted().slice(0, MAX_NAMES).map(bidiIsolate);
+  const more = files.length - names.length;
+  return bilingual(
+    `${names.join(', ')}${more === 0 ? '' : ` and ${more} more`}`,
+    `${names.join('、')}${more === 0 ? '' : ` ほか ${more} 件`}`,
+  );
+}
+
 function namesLine(word: Bilingual, documents: readonly DocumentResult[]): Bilingual | null {
   if (documents.length === 0) return null;
-  const names = documents
-    .toSorted(byName)
-    .slice(0, MAX_NAMES)
-    .map(({ file }) => bidiIsolate(file));
-  const more = documents.length - names.length;
-  return bilingual(
-    `${word.en}: ${names.join(', ')}${more === 0 ? '' : ` and ${more} more`}`,
-    `${word.ja}：${names.join('、')}${more === 0 ? '' : ` ほか ${more} 件`}`,
-  );
+  const { en, ja } = someNames(documents.map(({ file }) => file));
+  return bilingual(`${word.en}: ${en}`, `${word.ja}：${ja}`);
 }
 
 /** Names the documents with the gravest results, and those with warnings. */
@@ -151,7 +154,8 @@ function titleOf(record: CheckRecord): keyof typeof results {
   return record.documents.every(({ isConfirmed }) => isConfirmed) ? 'yes' : 'vouched';
 }
 
-export function resultHeadline(record: CheckRecord): Headline {
+/** @param advice lines that say which file is wrong, and what to do */
+export function resultHeadline(record: CheckRecord, advice: readonly Bilingual[] = []): Headline {
   const condition = bilingual(
     'This holds if the fingerprint of the TAA, below, is the published one.',
     '下記の TAA の識別値が、公表されたものと一致することが前提です。',
@@ -161,7 +165,7 @@ export function resultHeadline(record: CheckRecord): Headline {
     record.geneses.some(({ pinned }) => !pinned) ? condition : null,
     laboratoryLine(record),
   );
-  const lines = [...attentionLines(record), summary].filter((line) => line !== null);
+  const lines = [...attentionLines(record), ...advice, summary].filter((line) => line !== null);
   return {
     ...results[titleOf(record)],
     lead: bilingual(lines.map(({ en }) => en).join('\n'), lines.map(({ ja }) => ja).join('\n')),

@@ -31,17 +31,24 @@ import {
   kindOfEvidence,
   looksLikeToken,
 } from '#evidence/file-kinds.js';
-import { hashGenesisFile, parseFingerprints } from '#evidence/fingerprint.js';
-import { decodeSignedGenesis, GenesisError, verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
-import { isDoubtsFile, judgeMoment, type Asked, type JudgedMoment } from '#evidence/moment/index.js';
+import { parseFingerprints } from '#evidence/fingerprint.js';
+import { decodeSignedGenesis, GenesisError } from '#evidence/genesis.js';
+import {
+  isDoubtsFile,
+  judgeMoment,
+  readMomentQuery,
+  type Asked,
+  type JudgedMoment,
+} from '#evidence/moment/index.js';
 import { decodeReceipt } from '#evidence/log/receipt.js';
 import type { OutsideEvidence } from '#evidence/answer/anchor-messages.js';
 import { readAnchorsFile } from '#evidence/moment/anchors.js';
 import { verdictOfMoment, type TokenVerdict } from '#evidence/answer/token-verdict.js';
 import type { PoolOptions } from '#evidence/proof/pool.js';
-import { distinctGeneses, TaaPools } from '#evidence/proof/taa-pools.js';
+import { TaaPools } from '#evidence/proof/taa-pools.js';
 import { readToken, readUnitCertificate } from '#evidence/time-stamp-token.js';
 import { isStatusFile, verifyStatus, type VerifiedStatus } from './status.js';
+import { trustBuiltIn, trustTyped, type TrustedGeneses, type TrustedGenesis } from './trust.js';
 
 export type FileKind =
   | 'genesis'
@@ -63,6 +70,8 @@ export type FileKind =
   | 'unreadable';
 
 export interface GivenFile {
+  /** Absent for a file that is built in or attached. */
+  readonly name?: string;
   readonly kind: FileKind;
   readonly bytes: Uint8Array;
 }
@@ -94,7 +103,10 @@ export type InputProblem =
   | 'knownFiles'
   | 'evidence'
   | 'genesis'
+  | 'readableGenesis'
   | 'ownGenesis'
+  | 'ownProof'
+  | 'fingerprint'
   | 'fingerprints'
   | 'fingerprintForPrinted'
   | 'moment'
@@ -109,15 +121,15 @@ export type InputProblem =
   | 'proofForOutsideDate'
   | 'tokenForConfirmed';
 
-export interface TrustedGenesis extends VerifiedGenesis {
-  /** Null if the genesis only came with the other files. `typedFileHash`: the visitor typed the SHA-256 of the whole file. */
-  readonly pinnedBy: 'typedHash' | 'typedFileHash' | 'page' | 'pageOfSeveral' | null;
-}
-
-export type VerifyOutcome =
+/** `files` are the names of the visitor's files that are the cause, where that is known. */
+export type NoAnswer = { readonly files?: readonly string[] } & (
   | { readonly is: 'lacking'; readonly lack: InputProblem }
   /** `attachedTo`: the evidence is that of a printed certificate. */
   | ({ readonly is: 'refused'; readonly attachedTo?: Envelope } & Refusal)
+);
+
+export type VerifyOutcome =
+  | NoAnswer
   | { readonly is: 'unopened'; readonly fault: PrintedFault }
   | {
       readonly is: 'attachedCertificate';
@@ -125,8 +137,8 @@ export type VerifyOutcome =
       readonly judged: JudgedCertificate;
       readonly attachedTo: Envelope;
     }
-  /** The caller checks the documents, which takes asynchronous reads. Without a genesis it finds only changes. */
-  | { readonly is: 'documents'; readonly trusted: readonly TrustedGenesis[] }
+  /** The caller checks the documents, which takes asynchronous reads. If no TAA is trusted, it finds only changes, and `distrust` says why. */
+  | { readonly is: 'documents'; readonly trusted: readonly TrustedGenesis[]; readonly distrust?: NoAnswer }
   /** A token that coverage statements or several TAAs decide, or that lacks a demanded confirmation, so that there are no audits to show. */
   | {
       readonly is: 'token';
@@ -140,6 +152,8 @@ export type VerifyOutcome =
       readonly is: 'moment';
       readonly trusted: TrustedGenesis;
       readonly judged: JudgedMoment;
+      /** False if the moment was typed. */
+      readonly isOfToken: boolean;
       readonly audit: VerifiedBundle | null;
       readonly outside: OutsideEvidence;
     };
@@ -179,6 +193,17 @@ function isGenesis(bytes: Uint8Array): boolean {
 
 const lacking = (lack: InputProblem): VerifyOutcome => ({ is: 'lacking', lack });
 
+const namesOf = ({ files }: VerifyRequest, ...kinds: readonly FileKind[]): readonly string[] =>
+  files.filter(({ kind }) => kinds.includes(kind)).flatMap(({ name }) => name ?? []);
+
+/** An unrecognised file may be the one that the visitor meant, and a yes for the other files would seem to apply to it. */
+function findUnknownFiles(request: VerifyRequest, ...alsoKinds: readonly FileKind[]): NoAnswer | null {
+  const kinds: readonly FileKind[] = ['unknown', 'tooLarge', 'unreadable', ...alsoKinds];
+  return hasKind(request.files, ...kinds)
+    ? { is: 'lacking', lack: 'knownFiles', files: namesOf(request, ...kinds) }
+    : null;
+}
+
 const refused = (refusal: Refusal): VerifyOutcome => ({ ...refusal, is: 'refused' });
 
 const filesOf = ({ files }: VerifyRequest, ...kinds: readonly FileKind[]): readonly Uint8Array[] =>
@@ -209,30 +234,54 @@ export function subjectOf({
 const hasGenesis = ({ builtIn, files }: VerifyRequest): boolean =>
   genesesIn(builtIn).length > 0 || hasKind(files, 'genesis');
 
+function trustOf({ builtIn, files, published }: VerifyRequest): TrustedGeneses | NoAnswer {
+  const own = genesesIn(builtIn);
+  const given = files.filter(({ kind }) => kind === 'genesis');
+  if (own.length > 0) return trustBuiltIn(own, given);
+  const damaged = files.flatMap(({ name }) =>
+    name !== undefined && /(^|[./])genesis$/i.test(name) ? name : [],
+  );
+  if (given.length === 0 && damaged.length > 0)
+    return { is: 'lacking', lack: 'readableGenesis', files: damaged };
+  return trustTyped(given, published);
+}
+
 function examineDocuments(request: VerifyRequest): VerifyOutcome {
-  if (!hasGenesis(request) && !hasKind(request.files, 'proof', 'evidence'))
-    return { is: 'documents', trusted: [] };
   const trusted = trustOf(request);
-  return 'is' in trusted ? trusted : { is: 'documents', trusted };
+  return 'is' in trusted ? { is: 'documents', trusted: [], distrust: trusted } : { is: 'documents', trusted };
+}
+
+/** A token that does not match its own signed hash is altered, whichever TAA the visitor means. */
+function findAlteredToken(request: VerifyRequest): VerifyOutcome | null {
+  for (const token of filesOf(request, 'token')) {
+    const query = readMomentQuery({ token });
+    if ('ok' in query && query.codes.includes('TOKEN_ALTERED')) return refused(query);
+  }
+  return null;
 }
 
 function examineToken(request: VerifyRequest, now: TaiNs): VerifyOutcome {
-  if (hasKind(request.files, 'unreadable', 'unknown', 'tooLarge')) return lacking('knownFiles');
+  const unknown = findUnknownFiles(request);
+  if (unknown !== null) return unknown;
   if (hasAudits(request.files) || hasKind(request.files, 'roots')) return lacking('oneKind');
   const trusted = trustOf(request);
-  if ('is' in trusted) return trusted;
+  if ('is' in trusted) return findAlteredToken(request) ?? trusted;
   const pools = new TaaPools(trusted, nodeVerifier, now, request);
-  for (const file of [
-    request.builtIn?.evidence,
-    ...filesOf(request, 'proof', 'evidence', 'lists', 'doubts'),
-  ]) {
-    const refusal = file && pools.add(file).refusal;
-    if (refusal) return refused({ codes: [refusal.code], message: refusal.message });
+  const own = request.builtIn?.evidence;
+  const given = request.files.filter(({ kind }) => ['proof', 'evidence', 'lists', 'doubts'].includes(kind));
+  const evidence: readonly GivenFile[] =
+    own === undefined ? given : [{ kind: 'evidence', bytes: own }, ...given];
+  for (const { name, bytes } of evidence) {
+    const { refusal } = pools.add(bytes);
+    if (refusal !== null)
+      return { is: 'refused', codes: [refusal.code], message: refusal.message, files: [name ?? []].flat() };
   }
   const [token, second] = filesOf(request, 'token');
-  return token === undefined || second !== undefined || request.at.trim() !== ''
-    ? lacking('document')
-    : examineProvenToken(token, pools, trusted);
+  if (token === undefined || second !== undefined || request.at.trim() !== '') return lacking('document');
+  const outcome = examineProvenToken(token, pools, trusted);
+  const proofs = namesOf(request, 'proof');
+  const isForeignProof = outcome.is === 'token' && outcome.verdict === null && proofs.length > 0;
+  return isForeignProof ? { is: 'lacking', lack: 'ownProof', files: proofs } : outcome;
 }
 
 function examineProvenToken(bytes: Uint8Array, pools: TaaPools, taas: TrustedGeneses): VerifyOutcome {
@@ -243,7 +292,7 @@ function examineProvenToken(bytes: Uint8Array, pools: TaaPools, taas: TrustedGen
   const judged = taas.length === 1 ? (pools.all[0]?.pool.judgeMoment(bytes) ?? null) : null;
   if (judged === null) return { is: 'token', trusted, genTime: token.time, verdict };
   return judged.ok
-    ? { is: 'moment', trusted, judged, audit: null, outside: { anchors: null, roots: null } }
+    ? { is: 'moment', trusted, judged, isOfToken: true, audit: null, outside: { anchors: null, roots: null } }
     : refused(judged);
 }
 
@@ -274,15 +323,15 @@ function examineSubject(request: VerifyRequest, now: TaiNs): VerifyOutcome {
   if (subject === 'token') return examineToken(request, now);
   const count = (...kinds: readonly FileKind[]): number => filesOf(request, ...kinds).length;
   const audits = count('receipt', 'bracket', 'supplement', 'certificate');
-  // An unrecognised file may be the one that the visitor meant, and a yes for the other files would seem to apply to it.
-  if (count('document', 'unknown', 'tooLarge', 'unreadable') > 0) return lacking('knownFiles');
+  const unknown = findUnknownFiles(request, 'document');
+  if (unknown !== null) return unknown;
   if (audits + count('status') === 0) return lacking('evidence');
   if (request.outsideDateRoots !== undefined) return lacking('proofForOutsideDate');
   const isCrowded = count('status') > 0 && audits + count('token', 'doubts', 'lists', 'anchors', 'roots') > 0;
   if (isCrowded || (['certificate', 'token', 'status'] as const).some((kind) => count(kind) > 1))
     return lacking('oneOfEach');
   const trusted = trustOf(request);
-  if ('is' in trusted) return trusted;
+  if ('is' in trusted) return findAlteredToken(request) ?? trusted;
   return outcomeOfOwnTaa(trusted.map((one) => examineUnder(request, one)));
 }
 
@@ -297,7 +346,8 @@ function outcomeOfOwnTaa(outcomes: readonly VerifyOutcome[]): VerifyOutcome {
 function examinePrinted(request: VerifyRequest, printed: PrintedEvidence | PrintedFault): VerifyOutcome {
   if (hasAudits(request.files)) return lacking('printedAlone');
   if (!printed.ok) return { is: 'unopened', fault: printed };
-  if (hasKind(request.files, 'unknown', 'tooLarge', 'unreadable')) return lacking('knownFiles');
+  const unknown = findUnknownFiles(request);
+  if (unknown !== null) return unknown;
   if (request.outsideDateRoots !== undefined) return lacking('proofForOutsideDate');
   const files = [...request.files];
   if (!hasGenesis(request) && printed.genesis !== null) {
@@ -329,48 +379,6 @@ function examineUnder(request: VerifyRequest, trusted: TrustedGenesis): VerifyOu
   if (statusFile === undefined) return examineAudits(request, trusted);
   const status = verifyStatus(statusFile, trusted);
   return status.ok ? { is: 'status', trusted, status } : refused({ ...status, codes: ['STATUS_NOT_SIGNED'] });
-}
-
-type TrustedGeneses = readonly [TrustedGenesis, ...TrustedGenesis[]];
-
-/**
- * A forger can put a genesis among the documents, and nothing shows which of two files the visitor got from a TAA. So of several geneses,
- * each needs its typed fingerprint. The SHA-256 of a genesis file identifies that genesis as surely, so it counts as its fingerprint.
- */
-function trustOf(request: VerifyRequest): TrustedGeneses | VerifyOutcome {
-  const values = parseFingerprints(request.published);
-  const verified = (files: readonly Uint8Array[]) =>
-    distinctGeneses(files.map((file) => verifyGenesis(file, nodeVerifier)));
-  try {
-    const own = verified(genesesIn(request.builtIn));
-    const all = distinctGeneses([...own, ...verified(filesOf(request, 'genesis'))]);
-    const [first, ...further] = all;
-    const hashes = all.map(({ hash }) => hexOf(hash));
-    if (first === undefined) return lacking('genesis');
-    if (values === null) return lacking('readableHash');
-    const files = [...genesesIn(request.builtIn), ...filesOf(request, 'genesis')].map(hashGenesisFile);
-    const typed = values.map(
-      (value) => files.find(({ fileHash }) => fileHash === value)?.fingerprint ?? value,
-    );
-    if (own.length > 0 && all.length > own.length) return lacking('ownGenesis');
-    if (own.length === 0 && all.length > 1 && !hashes.every((hash) => typed.includes(hash)))
-      return lacking('fingerprints');
-    if (typed.length > 0 && !typed.includes(hexOf(first.hash)))
-      return refused({ codes: ['OTHER_GENESIS'], message: `its fingerprint is ${hexOf(first.hash)}` });
-    // The visitor means a further TAA, which could object.
-    if (!typed.every((hash) => hashes.includes(hash))) return lacking('genesis');
-    const byPage = own.length === 0 ? null : own.length === 1 ? 'page' : 'pageOfSeveral';
-    const pin = (one: VerifiedGenesis): TrustedGenesis => {
-      if (typed.length === 0) return { ...one, pinnedBy: byPage };
-      const fingerprint = hexOf(one.hash);
-      const isByFile = typed.includes(fingerprint) && !values.includes(fingerprint);
-      return { ...one, pinnedBy: isByFile ? 'typedFileHash' : 'typedHash' };
-    };
-    return [pin(first), ...further.map(pin)];
-  } catch (error) {
-    if (error instanceof GenesisError) return refused({ codes: [error.code], message: error.message });
-    throw error;
-  }
 }
 
 function readAskedMoment(request: VerifyRequest): Asked | VerifyOutcome | null {
@@ -419,5 +427,7 @@ function examineAudits(request: VerifyRequest, trusted: TrustedGenesis): VerifyO
     anchors: anchors.length === 0 ? null : anchors.flatMap((file) => readAnchorsFile(file) ?? []),
     roots: roots.length === 0 ? null : roots.flatMap(certificatesIn),
   };
-  return judged.ok ? { is: 'moment', trusted, judged, audit, outside } : refused(judged);
+  return judged.ok
+    ? { is: 'moment', trusted, judged, isOfToken: 'token' in asked, audit, outside }
+    : refused(judged);
 }

@@ -1,6 +1,6 @@
 /** The files that a visitor gives to the page. They may be thousands of large documents, so only what may be evidence is read here. */
 
-import { equalBytes, latin1Of } from '#base/bytes.js';
+import { latin1Of } from '#base/bytes.js';
 import { baseName, isEvidenceName, isSkippedName } from '../documents/names.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
 import {
@@ -17,7 +17,10 @@ const MAX_FILE_BYTES = 10_000_000;
 /** Enough to recognise a PDF or a ZIP file, whatever its size. */
 const HEAD_BYTES = 1_024;
 
-export type PageFile = DocumentFile & GivenFile;
+export interface PageFile extends DocumentFile, Omit<GivenFile, 'name'> {
+  /** Differs from `name` if another file bore that name already. */
+  readonly givenName?: string;
+}
 
 const withoutBytes = (kind: FileKind): GivenFile => ({ kind, bytes: new Uint8Array(0) });
 
@@ -62,13 +65,4 @@ export async function findPrintedCertificate(
 export async function readRoots(files: readonly DocumentFile[]): Promise<readonly Uint8Array[]> {
   const read = await Promise.all(files.map(readGivenFile));
   return read.every(({ kind }) => kind === 'roots') ? read.flatMap(({ bytes }) => certificatesIn(bytes)) : [];
-}
-
-/** A file that is given again replaces itself, and a certificate or a status counts once under whatever name. */
-export function withFiles(files: readonly PageFile[], added: readonly PageFile[]): readonly PageFile[] {
-  const all = [...new Map([...files, ...added].map((file) => [file.name, file])).values()];
-  const single = all.filter(({ kind }) => ['certificate', 'receipt', 'status'].includes(kind));
-  const isRepeated = (file: PageFile): boolean =>
-    single.includes(file) && single.find(({ bytes }) => equalBytes(bytes, file.bytes)) !== file;
-  return all.filter((file) => !isRepeated(file)).sort((a, b) => (a.name < b.name ? -1 : 1));
 }

@@ -56,8 +56,8 @@ export const inputProblemMessages: Readonly<
   knownFiles: [
     bilingual('A file is not understood', '検証できないファイルがあります'),
     bilingual(
-      'The marked file is damaged, of a newer version, or no evidence of a TAA. Remove it to verify the others. If it is a document, add its proof file.',
-      '印の付いたファイルは、破損しているか、新しい版の形式であるか、TAA の証拠ではありません。一覧から外すと、残りのファイルを検証します。文書の場合は、その証明ファイルを追加してください。',
+      'This file is damaged, of a newer version, or no evidence of a TAA. Remove it to verify the others. If it is a document, add its proof file.',
+      '破損しているか、新しい版の形式であるか、TAA の証拠ではありません。一覧から外すと、残りのファイルを検証します。文書の場合は、その証明ファイルを追加してください。',
     ),
   ],
   evidence: [
@@ -70,8 +70,22 @@ export const inputProblemMessages: Readonly<
   genesis: [
     bilingual('The genesis is missing', 'ジェネシスがありません'),
     bilingual(
-      'Add the file “genesis”, which names the keys of the TAA. Take it from the TAA, not from whoever gave you the documents.',
-      'TAA の鍵が記載されたファイル「genesis」を追加してください。文書の提供者からではなく、TAA から入手してください。',
+      'Add the file “genesis”, which names the keys of the TAA, and type the fingerprint of the TAA. Take the fingerprint from the TAA, not from whoever gave you the documents.',
+      'TAA の鍵が記載されたファイル「genesis」を追加し、TAA の識別値を入力してください。識別値は、文書の提供者からではなく、TAA の公表資料から転記してください。',
+    ),
+  ],
+  readableGenesis: [
+    bilingual('The genesis cannot be read', 'ジェネシスを読み込めません'),
+    bilingual(
+      'This file is empty, cut off or no genesis. Remove it, and get the file “genesis” again from the TAA.',
+      '空であるか、途中で切れているか、ジェネシスではありません。一覧から外し、ファイル「genesis」を TAA から入手し直してください。',
+    ),
+  ],
+  ownProof: [
+    bilingual('The proof file is for another time-stamp', '別のタイムスタンプの証明ファイルです'),
+    bilingual(
+      'Remove this file. Ask the sender or the TSA for the proof file of your document, and add both here.',
+      'このファイルを外してください。お手元の文書の証明ファイルを提供者か TSA に請求し、文書とあわせて追加してください。',
     ),
   ],
   ownGenesis: [
@@ -79,6 +93,13 @@ export const inputProblemMessages: Readonly<
     bilingual(
       'The genesis file that you added is not that of the TAA of this page. Remove it, or use the page of its TAA.',
       '追加されたジェネシスは、このページの TAA のものではありません。一覧から外すか、その TAA のページをご利用ください。',
+    ),
+  ],
+  fingerprint: [
+    bilingual('Type the fingerprint of the TAA', 'TAA の識別値を入力してください'),
+    bilingual(
+      'Anybody can make a genesis, so this one counts only with the fingerprint that the TAA publishes. Take the fingerprint from the TAA, not from whoever gave you the files.',
+      'ジェネシスは誰でも作成できるため、TAA が公表している識別値との照合が必要です。識別値は、ファイルの提供者からではなく、TAA の公表資料から転記してください。',
     ),
   ],
   fingerprints: [
@@ -91,8 +112,8 @@ export const inputProblemMessages: Readonly<
   fingerprintForPrinted: [
     bilingual('Type the fingerprint of the TAA', 'TAA の識別値を入力してください'),
     bilingual(
-      'An audit certificate is attached to this PDF. To verify the certificate, type the fingerprint that the TAA publishes, or add the TAA’s file “genesis”. Take either from the TAA, and not from the PDF or its sender.',
-      'この PDF には時刻差証明書が添付されています。検証するには、TAA が公表している識別値を入力するか、TAA のファイル「genesis」を追加してください。いずれも、この PDF やその提供者からではなく、TAA から入手してください。',
+      'An audit certificate is attached to this PDF. To verify the certificate, type the fingerprint that the TAA publishes. Take it from the TAA, and not from the PDF or its sender.',
+      'この PDF には時刻差証明書が添付されています。検証するには、TAA が公表している識別値を入力してください。識別値は、この PDF やその提供者からではなく、TAA の公表資料から転記してください。',
     ),
   ],
   moment: [

@@ -5,11 +5,21 @@ import { MAX_TOKEN_LISTS_BYTES } from '#evidence/moment/list-file.js';
 
 const TIMEOUT_MS = 60_000;
 const PARALLEL_REQUESTS = 4;
+/** An object store answers 403 for a missing file, unless it lets everybody list its files. */
+const NOT_THERE = [403, 404, 410];
 
-/** By name. Null if the server did not give the file. */
+/** By name. Null if the server has no such file. */
 const fetched = new Map();
+/** The names whose last download failed, which says nothing about whether the list is published. */
+const failed = new Set();
 
-export const wasAskedFor = (name) => fetched.has(name);
+/** A `ListsState`, or null if no list is needed. */
+export function stateOfLists(names) {
+  if (names.length === 0) return null;
+  if (location.protocol === 'file:') return 'onDisk';
+  if (names.some((name) => failed.has(name))) return 'failed';
+  return names.every((name) => fetched.has(name)) ? 'unpublished' : 'new';
+}
 
 /** A `ListFinder`, which makes no request. */
 export function findFetchedList(name) {
@@ -22,7 +32,12 @@ export async function fetchLists(names, onProgress) {
   let done = 0;
   const work = async () => {
     for (const name of queue) {
-      fetched.set(name, await fetchList(name).catch(() => null));
+      try {
+        fetched.set(name, await fetchList(name));
+        failed.delete(name);
+      } catch {
+        failed.add(name);
+      }
       onProgress(++done, names.length);
     }
   };
@@ -37,7 +52,8 @@ async function fetchList(name) {
     referrerPolicy: 'no-referrer',
     signal: AbortSignal.timeout(TIMEOUT_MS),
   });
-  if (!response.ok) return null;
+  if (NOT_THERE.includes(response.status)) return null;
+  if (!response.ok) throw new Error(`HTTP ${response.status}`);
   let size = 0;
   const transform = (chunk, stream) =>
     (size += chunk.length) > MAX_TOKEN_LISTS_BYTES ? stream.error() : stream.enqueue(chunk);

@@ -18,19 +18,30 @@ export const awaitsList = ({ answer, integrity, rows }: DocumentResult): boolean
   integrity === 'matches' &&
   rows.every((row) => row.answer !== 'notShown' || (row.missingLists ?? []).length > 0);
 
+/** `unpublished`: the server has none of the lists. `failed`: a download failed. `onDisk`: the page was saved, and has no server to ask. */
+export type ListsState = 'new' | 'unpublished' | 'failed' | 'onDisk';
+
 const steps = {
-  fetch: bilingual(
+  failed: bilingual(
+    'The download of the TSA’s list failed. Check your connection, and fetch the list again.',
+    'TSA の一覧のダウンロードに失敗しました。通信環境を確認して、もう一度取得してください。',
+  ),
+  new: bilingual(
     'To check the date, fetch the TSA’s list for that hour.',
     '日付を検証するには、その時間帯の TSA の一覧を取得してください。',
   ),
-  add: bilingual(
+  onDisk: bilingual(
     'To check the date, add the document’s proof file, or the TSA’s list for that hour. The TSA can give you either.',
     '日付を検証するには、文書の証明ファイルか、その時間帯の TSA の一覧を追加してください。どちらも TSA から入手できます。',
   ),
 } as const;
 
-/** Null if no list is missing, or if the check has found a problem, which this headline would hide. */
-export function oneMoreStep(record: CheckRecord, step: keyof typeof steps): Headline | null {
+/**
+ * Null if no list is missing, or if the check has found a problem, which this headline would hide.
+ * @param state null if the page has no list to offer
+ */
+export function oneMoreStep(record: CheckRecord, state: ListsState | null): Headline | null {
+  if (state === 'unpublished') return null;
   const open = record.documents.filter(({ answer }) => !isCovered(answer));
   if (open.length === 0 || !open.every(awaitsList)) return null;
   if (contradictionLine(record) !== null || record.refusedEvidence.size > 0) return null;
@@ -41,12 +52,12 @@ export function oneMoreStep(record: CheckRecord, step: keyof typeof steps): Head
   return {
     tone: 'plain',
     title: bilingual('One more step', '追加の操作が必要です'),
-    lead: joinSentences(found, steps[step], warningsLine(record), laboratoryLine(record)),
+    lead: joinSentences(found, steps[state ?? 'onDisk'], warningsLine(record), laboratoryLine(record)),
   };
 }
 
-/** The text beside the button. @param state `onDisk` if the page was saved, and so has no server to ask */
-export function listsRequest(names: readonly string[], state: 'new' | 'asked' | 'onDisk'): Bilingual {
+/** The text beside the button. */
+export function listsRequest(names: readonly string[], state: ListsState): Bilingual {
   const listed = abridged(names);
   const need = bilingual(
     `Your stamps need ${names.length} of the TSA’s hourly lists.`,
@@ -57,9 +68,10 @@ export function listsRequest(names: readonly string[], state: 'new' | 'asked' | 
       'Fetching shows the server of this page the hours of your stamps. Your files and their names are not sent.',
       '取得すると、タイムスタンプの時間帯がこのページのサーバに伝わります。ファイルやその名前は送信されません。',
     ),
-    asked: bilingual(
-      `The server did not give them (${listed}). A list is published some days after its hour.`,
-      `サーバから取得できませんでした（${listed}）。一覧の公開には数日かかります。`,
+    failed: bilingual(`The download failed (${listed}).`, `ダウンロードに失敗しました（${listed}）。`),
+    unpublished: bilingual(
+      `The server does not have them (${listed}). A list is published some days after its hour.`,
+      `サーバにありません（${listed}）。一覧の公開には数日かかります。`,
     ),
     onDisk: bilingual(
       `Download ${listed} from the folder where this page is published, and add the files here.`,

@@ -40,23 +40,29 @@ import {
   withoutGreen,
   type Envelope,
 } from '../documents/printed-messages.js';
+import {
+  chooseNextStep,
+  nextStepOfCertificate,
+  type NextStep,
+  type StepFacts,
+} from '#evidence/answer/next-step.js';
+import { verdictOfMoment } from '#evidence/answer/token-verdict.js';
 import { shownAnswer } from '#evidence/answer/plain-yes.js';
 import { headwords, timeText, warned } from '../documents/table.js';
 import { isCovered } from '../documents/rows.js';
 import { stolenKey } from '../documents/warnings.js';
-import type { VerifyOutcome, TrustedGenesis } from './examination.js';
+import type { InputProblem, NoAnswer, VerifyOutcome } from './examination.js';
+import { aboutFiles, stepText } from './banner/advice.js';
 import { inputProblemMessages } from './input-messages.js';
 import { fingerprintLabel } from './page-messages.js';
 import { statusAnswer } from './status-messages.js';
+import type { TrustedGenesis } from './trust.js';
 
 export function answerOf(finding: VerifyOutcome, now: TaiNs): Presentation {
   switch (finding.is) {
-    case 'lacking': {
-      const [title, lead] = inputProblemMessages[finding.lack];
-      return { tone: 'plain', title, lead, sections: [] };
-    }
+    case 'lacking':
     case 'refused':
-      return refusalOf(finding);
+      return presentNoAnswer(finding);
     case 'unopened':
       return {
         tone: 'doubt',
@@ -65,7 +71,12 @@ export function answerOf(finding: VerifyOutcome, now: TaiNs): Presentation {
         sections: [],
       };
     case 'attachedCertificate':
-      return withoutTicks(withGenesisCaveat(attachedAnswer(finding), finding.trusted));
+      return withoutTicks(
+        withTaa(
+          withStep(attachedAnswer(finding), nextStepOfCertificate(finding.judged), null),
+          finding.trusted,
+        ),
+      );
     case 'documents':
       return {
         tone: 'plain',
@@ -74,14 +85,35 @@ export function answerOf(finding: VerifyOutcome, now: TaiNs): Presentation {
         sections: [],
       };
     case 'token':
-      return withGenesisCaveat(tokenAnswer(finding), finding.trusted);
+      return withoutDocument(
+        withTaa(withStepFor(tokenAnswer(finding), finding.verdict, now), finding.trusted),
+      );
     case 'status':
-      return withGenesisCaveat(statusAnswer(finding.status, now), finding.trusted, false);
+      return withTaa(statusAnswer(finding.status, now), finding.trusted);
     case 'certificate':
-      return withGenesisCaveat(certificateAnswer(finding.judged), finding.trusted);
-    case 'moment':
-      return withGenesisCaveat(momentAnswer(finding), finding.trusted);
+      return withTaa(
+        withStep(certificateAnswer(finding.judged), nextStepOfCertificate(finding.judged), null),
+        finding.trusted,
+      );
+    case 'moment': {
+      const answer = withTaa(
+        withStepFor(momentAnswer(finding), verdictOfMoment(finding.judged), now),
+        finding.trusted,
+      );
+      return finding.isOfToken ? withoutDocument(answer) : answer;
+    }
   }
+}
+
+/** The lead begins with the files that are the cause. */
+export function presentNoAnswer(outcome: NoAnswer): Presentation {
+  const shown = outcome.is === 'refused' ? refusalOf(outcome) : problemOf(outcome.lack);
+  return { ...shown, lead: aboutFiles(outcome.files ?? [], shown.lead) };
+}
+
+function problemOf(problem: InputProblem): Presentation {
+  const [title, lead] = inputProblemMessages[problem];
+  return { tone: 'plain', title, lead, sections: [] };
 }
 
 export function refusalOf(refusal: Refusal & { readonly attachedTo?: Envelope }): Presentation {
@@ -109,10 +141,6 @@ const fingerprintSources = {
   ),
   page: bilingual('This page trusts this TAA only.', 'このページは、この TAA 専用です。'),
   pageOfSeveral: bilingual('This page trusts this TAA.', 'このページに登録されている TAA です。'),
-  files: bilingual(
-    'Anybody can make a genesis file. Compare this fingerprint with the one that the TAA publishes:',
-    'ジェネシスは誰でも作成できます。次の識別値を、TAA の公表値と照合してください。',
-  ),
 } as const;
 
 function trustSection({ genesis, hash, pinnedBy }: TrustedGenesis): Section {
@@ -122,8 +150,8 @@ function trustSection({ genesis, hash, pinnedBy }: TrustedGenesis): Section {
       { label: untranslated('TAA'), text: untranslated(genesis.clusterId) },
       {
         label: fingerprintLabel,
-        tone: pinnedBy === null ? 'doubt' : 'good',
-        text: fingerprintSources[pinnedBy ?? 'files'],
+        tone: 'good',
+        text: fingerprintSources[pinnedBy],
         exact: hexOf(hash),
       },
     ],
@@ -134,22 +162,40 @@ function trustSection({ genesis, hash, pinnedBy }: TrustedGenesis): Section {
 export const fileHashSections = (trusted: readonly TrustedGenesis[]): readonly Section[] =>
   trusted.filter(({ pinnedBy }) => pinnedBy === 'typedFileHash').map(trustSection);
 
-/** Adds the caveat that anybody can create a genesis and evidence under it. Every answer gets it; one about evidence has it in its lead. */
-function withGenesisCaveat(answer: Presentation, trusted: TrustedGenesis, isEvidence = true): Presentation {
-  const { genesis, pinnedBy } = trusted;
-  const condition = bilingual(
-    'All this holds if the fingerprint of the TAA, below, is the published one.',
-    'いずれも、下記の TAA の識別値が、公表されたものと一致することが前提です。',
+/** Only a step that brings evidence is added. Without a document, there is no original to ask for. */
+function withStep(answer: Presentation, step: NextStep, askAgainAt: TaiNs | null): Presentation {
+  if (step === 'none' || step === 'askSender') return answer;
+  return { ...answer, lead: joinSentences(answer.lead, stepText(step, askAgainAt)) };
+}
+
+/** @param verdict null without evidence */
+const withStepFor = (answer: Presentation, verdict: StepFacts | null, now: TaiNs): Presentation =>
+  withStep(answer, chooseNextStep(verdict ?? outcomes.noEvidence, now), verdict?.askAgainAt ?? null);
+
+/** Says on which TAA the answer rests. */
+const withTaa = (answer: Presentation, trusted: TrustedGenesis): Presentation => ({
+  ...answer,
+  lead: joinSentences(answer.lead, trusted.genesis.lab ? laboratoryCaveat : null),
+  sections: [...answer.sections, trustSection(trusted)],
+});
+
+/** A good token says nothing about the document that the visitor holds, so its answer is never green. */
+function withoutDocument(answer: Presentation): Presentation {
+  const request = bilingual(
+    'To learn whether a document is unchanged, add that document, with its proof file if it has one.',
+    '文書が変更されていないことを確認するには、その文書を（証明ファイルがあれば、あわせて）追加してください。',
   );
-  return {
-    ...answer,
-    lead: joinSentences(
-      answer.lead,
-      isEvidence && pinnedBy === null ? condition : null,
-      genesis.lab ? laboratoryCaveat : null,
-    ),
-    sections: [...answer.sections, trustSection(trusted)],
-  };
+  const title = bilingual('No document was checked', '文書は検証していません');
+  if (answer.tone !== 'good') {
+    const unchecked = bilingual(`${title.en}.`, `${title.ja}。`);
+    return withoutTicks({ ...answer, lead: joinSentences(answer.lead, unchecked, request) });
+  }
+  const { en, ja } = joinSentences(answer.title, answer.lead);
+  const lead = bilingual(
+    `${request.en}\nFor the token alone: ${en}`,
+    `${request.ja}\nトークンのみの判定：${ja}`,
+  );
+  return withoutTicks({ ...answer, tone: 'doubt', title, lead });
 }
 
 const verdictMessages = {
@@ -230,10 +276,7 @@ function tokenAnswer({ genTime, verdict }: Extract<VerifyOutcome, { is: 'token' 
   return {
     tone,
     title: bilingual(`${word.en}: ${reason.en}`, `${word.ja}：${reason.ja}`),
-    lead: bilingual(
-      'This is about the token alone. Add its document to check that too.',
-      'トークンのみの判定です。文書も検証する場合は、文書を追加してください。',
-    ),
+    lead: untranslated(''),
     sections: [{ heading: bilingual('The answer', '判定'), lines }],
   };
 }

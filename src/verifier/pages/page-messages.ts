@@ -5,8 +5,8 @@ import { bilingual } from '#evidence/answer/text.js';
 export const statusWords = {
   title: bilingual('Service status', '稼働状況'),
   check: bilingual(
-    'Your browser has checked the signature, but with a script and a genesis from this same server. To be independent of it, give status.json and your own copy of the genesis to your own copy of verify.html.',
-    '署名はこのブラウザで確認しましたが、スクリプトとジェネシスは同じサーバから取得したものです。サーバに依存せずに検証するには、お手元の verify.html に、status.json とお手元のジェネシスを指定してください。',
+    'Your browser has checked the signature, but with a script and a genesis from this same server. To be independent of it, give status.json to your own copy of verify.html.',
+    '署名はこのブラウザで確認しましたが、スクリプトとジェネシスは同じサーバから取得したものです。サーバに依存せずに検証するには、お手元の verify.html に、status.json を指定してください。',
   ),
   unchecked: bilingual(
     'Without scripts the signature is not checked.',

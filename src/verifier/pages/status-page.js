@@ -9,11 +9,13 @@ import { statusWords } from './page-messages.js';
 
 const now = () => taiFromDate(Date.now());
 const { dataset } = document.querySelector('main');
-const files = ['genesis', 'status'].map((kind) => ({
-  kind,
-  bytes: fromBase64(dataset[kind]) ?? new Uint8Array(0),
-}));
-const finding = examine({ files, at: '', published: '' });
+const fileOf = (name) => fromBase64(dataset[name]) ?? new Uint8Array(0);
+const finding = examine({
+  builtIn: { genesis: fileOf('genesis') },
+  files: [{ kind: 'status', bytes: fileOf('status') }],
+  at: '',
+  published: '',
+});
 const draw = () => show(answerOf(finding, now()));
 
 document.querySelector('footer').hidden = finding.is !== 'status';

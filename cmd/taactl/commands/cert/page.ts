@@ -13,7 +13,7 @@ export const pageCommand = command(
   {
     summary: 'Write an HTML page that checks documents and certificates offline in a browser',
     details:
-      'The page is one file, in English and Japanese. With --genesis on the command line, the page trusts only the TAAs that you name. Otherwise its visitors add the genesis.',
+      'The page is one file, in English and Japanese. With --genesis on the command line, the page trusts only the TAAs that you name. Otherwise its visitors add the genesis, and type its fingerprint.',
     examples: ['taactl cert page --genesis genesis --out verify.html', 'taactl cert page'],
     offline: [],
   },

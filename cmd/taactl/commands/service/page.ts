@@ -4,7 +4,6 @@ import { createPrivateKey } from 'node:crypto';
 import { join } from 'node:path';
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { posixLabel } from '#base/calendar.js';
-import { fileKinds } from '#platform/files/named-file.js';
 import { NS_PER_S } from '#base/time/types.js';
 import { parseDuration } from '../../cli/durations.js';
 import { command } from '../../cli/options.js';
@@ -16,7 +15,7 @@ import {
   unencryptedKeyError,
   withConnection,
 } from '../../cli/settings.js';
-import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
+import { readGenesisFile } from '#operations/operator/trust.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
@@ -75,9 +74,9 @@ export const pageCommand = command(
           `no visitor would accept your signature: ${verdict.message}; --genesis and --cert must be of one cluster`,
         );
       await replaceFiles(flags.out, {
-        'verify.html': checkPage(),
+        'verify.html': checkPage({ genesis: trusted.bytes }),
         'status.json': signed,
-        'index.html': statusPage(status, signed, readFileOf('--genesis', file, fileKinds.genesis)),
+        'index.html': statusPage(status, signed, trusted.bytes),
       });
       printFields(session, flags, {
         page: join(flags.out, 'index.html'),

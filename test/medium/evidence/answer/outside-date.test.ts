@@ -6,7 +6,8 @@ import test from 'ava';
 import { directorySource } from '#operations/auditor/evidence/source.js';
 import { logJudge } from '#operations/auditor/evidence/token-judge.js';
 import { encodePem } from '#platform/pki/pem.js';
-import { examine, recognise } from '#verifier/pages/examination.js';
+import { recognise } from '#verifier/pages/examination.js';
+import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { HOUR, MINUTE, taiNs } from '#base/time/types.js';
 import { OutsideDateDemand } from '#evidence/answer/outside-date.js';
 import { anchorsInNote, withAnchorLine } from '#evidence/log/anchor-lines.js';
@@ -160,11 +161,10 @@ test('check --tsa-roots and the page name the outside date, from public files an
   t.is((await check('--tsa-roots', genesis)).code, 2);
 
   const page = (kept: Uint8Array, outsideDateRoots: readonly Uint8Array[]) =>
-    examine(
+    examineNamed(
       {
         files: [scene.tsa.genesisFile, scene.token, kept].map(recognise),
         at: '',
-        published: '',
         outsideDateRoots,
       },
       taiNs(scene.tsa.cluster.now),

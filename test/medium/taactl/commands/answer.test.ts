@@ -16,7 +16,8 @@ import * as api from '#console/view/tsas/evidence-api.js';
 import { answerView } from '#console/view/tsas/evidence.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { generateKey } from '#platform/pki/signer.js';
-import { examine, recognise } from '#verifier/pages/examination.js';
+import { recognise } from '#verifier/pages/examination.js';
+import { answerForToken, examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { answerOf } from '#verifier/pages/outcome-messages.js';
 import { taiNs } from '#base/time/types.js';
 import { decodeBracket } from '#evidence/moment/bracket.js';
@@ -101,10 +102,13 @@ test('each answer has its exit code, and the same first line and colour in the t
     t.true((await onTerminal(args)).startsWith(`\x1b[1;${colour}m${line}\x1b[0m\n`));
     t.true((await onTerminal(args, { NO_COLOR: '1' })).startsWith(`${line}\n`));
     const files = [tsa.genesisFile, bracket, given, ...(doubts === null ? [] : [doubts])].map(recognise);
-    const page = answerOf(examine({ files, at: '', published: '' }), taiNs(0n));
-    t.is(page.tone, tone);
-    t.true(safeText(`${page.title.en} ${page.lead.en}`).startsWith(line), page.title.en);
-    t.regex(page.title.ja, /^(はい（監査による）|暫定|疑義あり|いいえ|確認できません|改変あり)：[^]*。$/);
+    const page = answerOf(examineNamed({ files, at: '' }), taiNs(0n));
+    t.is(page.tone, tone === 'good' ? 'doubt' : tone, 'a token without its document is never green');
+    t.true(safeText(answerForToken(page).en).startsWith(line), page.title.en);
+    t.regex(
+      answerForToken(page).ja,
+      /^(はい（監査による）|暫定|疑義あり|いいえ|確認できません|改変あり)：[^]*。$/,
+    );
   }
 });
 
@@ -270,7 +274,7 @@ test('cert get writes the files of a group and names their free text; cert verif
   const onPage = (): string => {
     const names = readdirSync(file('.')).filter((name) => /^(contract|genesis)/.test(name));
     const files = names.map((name) => recognise(readFileSync(file(name))));
-    return answerOf(examine({ files, at: '', published: '' }), taiNs(0n)).title.en;
+    return answerForToken(answerOf(examineNamed({ files, at: '' }), taiNs(0n))).en;
   };
   t.regex(onPage(), /^Yes, by audits: /);
   for (const ending of ['bracket', 'supplement']) rmSync(file(`contract.${partner.device}.${ending}`));

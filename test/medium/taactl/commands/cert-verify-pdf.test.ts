@@ -11,7 +11,8 @@ import { verifyGenesis } from '#evidence/genesis.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { printCertificate } from '#operations/auditor/printed-certificate.js';
 import { bytesSource } from '#verifier/documents/source.js';
-import { examine, type VerifyOutcome, type VerifyRequest } from '#verifier/pages/examination.js';
+import { type VerifyOutcome, type VerifyRequest } from '#verifier/pages/examination.js';
+import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { findPrintedCertificate, readGivenFile } from '#verifier/pages/given-files.js';
 import { answerOf } from '#verifier/pages/outcome-messages.js';
 import { runTaactl } from '../../../../cmd/taactl/program.js';
@@ -79,7 +80,7 @@ async function onPage(given: Files, settings: Partial<VerifyRequest> = {}): Prom
     ),
   );
   const printed = await findPrintedCertificate(files);
-  return examine({ files, printed, at: '', published: '', ...settings }, taiNs(0n));
+  return examineNamed({ files, printed, at: '', ...settings }, taiNs(0n));
 }
 
 const NO_STAMP = /The PDF contains no time-stamp/;
@@ -138,7 +139,7 @@ test.serial('the attached genesis counts for nothing by itself', async (t) => {
   t.false(alone.err.includes(forged.fingerprint), 'people would paste it');
   for (const published of ['', ' - '])
     t.deepEqual(await onPage(pdf, { published }), { is: 'lacking', lack: 'fingerprintForPrinted' });
-  t.deepEqual(await onPage(pdf, { published: 'abc' }), { is: 'lacking', lack: 'readableHash' });
+  t.like(await onPage(pdf, { published: 'abc' }), { is: 'lacking', lack: 'readableHash' });
   t.is((await verify(t, pdf, 'sheet.pdf --genesis-hash abc')).code, 2);
 
   const byHash = await verify(t, pdf, `sheet.pdf --genesis-hash ${fingerprint} -o json`);
@@ -163,7 +164,7 @@ test.serial('--genesis-hash also checks a genesis file', async (t) => {
 test.serial('an attachment is only what its name says, so no genesis gets in as a doubts file', async (t) => {
   const { own, forged, genesis } = await stories();
   const pdf = contractWith({ 'cert-6.receipt': forged.receipt, 'cert-6.doubts': forged.genesis });
-  t.deepEqual(await onPage({ 'sheet.pdf': pdf }), { is: 'lacking', lack: 'genesis' });
+  t.like(await onPage({ 'sheet.pdf': pdf }), { is: 'lacking', lack: 'genesis' });
   const damaged = {
     'sheet.pdf': contractWith({ 'cert-6.receipt': own.receipt, 'cert-6.doubts': genesis }),
     genesis,
@@ -194,7 +195,7 @@ test.serial('given doubts files add to the attached one, and never replace it', 
     t.like(await onPage(files), { judged: { answer } });
   }
   const withDamaged = { 'sheet.pdf': sheet, 'today.doubts': own.stolen.subarray(0, -9), genesis };
-  t.deepEqual(await onPage(withDamaged), { is: 'lacking', lack: 'knownFiles' });
+  t.deepEqual(await onPage(withDamaged), { is: 'lacking', lack: 'knownFiles', files: ['today.doubts'] });
   t.is((await verify(t, withDamaged, 'sheet.pdf today.doubts --genesis genesis')).code, 2);
 });
 

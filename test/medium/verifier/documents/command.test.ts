@@ -135,10 +135,10 @@ test("the page skips and lists a medium's own folders below the folder that it w
     until: null,
   });
   t.deepEqual(
-    checked?.record.documents.map(({ file }) => file),
+    checked.record.documents.map(({ file }) => file),
     ['share/a.pdf', '#recycle/old/draft.pdf'],
   );
-  t.deepEqual(checked?.record.skippedFolders, ['share/@eaDir']);
+  t.deepEqual(checked.record.skippedFolders, ['share/@eaDir']);
 });
 
 test('check says plainly that a file does not exist, and has caveats only if it has read a file', async (t) => {

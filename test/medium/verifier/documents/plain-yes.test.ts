@@ -8,7 +8,8 @@ import { totalsLine } from '#verifier/documents/record.js';
 import { cellText, documentCells } from '#verifier/documents/table.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { resultHeadline } from '#verifier/pages/check-report.js';
-import { examine, recognise } from '#verifier/pages/examination.js';
+import { recognise } from '#verifier/pages/examination.js';
+import { answerForToken, examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { answerOf } from '#verifier/pages/outcome-messages.js';
 import { reportPage } from '#verifier/pages/pages.js';
 import { taiNs } from '#base/time/types.js';
@@ -170,8 +171,8 @@ for (const [kind, en, ja, jaAtClosing] of [
     const { files: parts } = await scene.fetch();
     const titleOf = (given: readonly Uint8Array[], confirmed: boolean, at = ''): string => {
       const files = [scene.tsa.genesisFile, ...given].map(recognise);
-      const outcome = examine({ files, at, published: '', confirmed }, now);
-      return outcome.is === 'documents' ? '' : answerOf(outcome, now).title.en;
+      const outcome = examineNamed({ files, at, confirmed }, now);
+      return outcome.is === 'documents' ? '' : answerForToken(answerOf(outcome, now)).en;
     };
     for (const evidence of [parts, [await proofOf(scene)], published]) {
       t.regex(titleOf([scene.token, ...evidence], false), new RegExp(`^${en}: `));
@@ -182,7 +183,7 @@ for (const [kind, en, ja, jaAtClosing] of [
           : /^Not shown: Have the document stamped again, .* The stamp is not confirmed.*otherwise be "Yes, by audits"/,
       );
     }
-    t.is(titleOf(parts, true, '2026-12-23 00:06:23'), 'Only a time-stamp can be confirmed');
+    t.regex(titleOf(parts, true, '2026-12-23 00:06:23'), /^Only a time-stamp can be confirmed/);
   });
 
   test(`check --confirmed tells a ${kind} stamp from published lists and from a saved proof`, async (t) => {

@@ -5,7 +5,8 @@ import { dirname, join } from 'node:path';
 import { mock } from 'node:test';
 import test, { type ExecutionContext } from 'ava';
 import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
-import { examine, recognise } from '#verifier/pages/examination.js';
+import { recognise } from '#verifier/pages/examination.js';
+import { answerForToken, examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { answerOf } from '#verifier/pages/outcome-messages.js';
 import { DAY, taiNs } from '#base/time/types.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
@@ -198,7 +199,7 @@ test('verify.html answers for a token from its proof file, and asks for what is 
   const { token, tsa } = scene.idle(1);
   const titleOf = (files: readonly Uint8Array[], daysLater = 0n): string => {
     const now = taiNs(tsa.cluster.now + daysLater * DAY);
-    return answerOf(examine({ files: files.map(recognise), at: '', published: '' }, now), now).title.en;
+    return answerForToken(answerOf(examineNamed({ files: files.map(recognise), at: '' }, now), now)).en;
   };
   for (const files of [await scene.files(), [evidence, list].map((path) => readFileSync(path))]) {
     const proof = encodeProofFile([{ token: scene.read, files }]);
@@ -206,8 +207,8 @@ test('verify.html answers for a token from its proof file, and asks for what is 
     t.regex(titleOf([proof, token, tsa.genesisFile], 8n), /^Provisional/);
     t.regex(titleOf([proof, sample('invoice.txt.tsr'), tsa.genesisFile]), /^No evidence/);
     t.regex(titleOf([proof, token, readFileSync(fixture('formats/coverage/genesis.cbor'))]), /^Not verified/);
-    t.is(titleOf([proof, token]), 'The genesis is missing');
-    t.is(titleOf([proof, tsa.genesisFile]), 'Which document?');
+    t.regex(titleOf([proof, token]), /^The genesis is missing/);
+    t.regex(titleOf([proof, tsa.genesisFile]), /^Which document/);
   }
   t.regex(titleOf([...(await scene.files()), token, tsa.genesisFile]), /^Yes, by audits: .*on record since/);
 });

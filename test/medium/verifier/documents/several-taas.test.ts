@@ -39,9 +39,10 @@ async function onPage(
   );
   const outcome = examine({ files, builtIn, at: '', published }, now);
   if (outcome.is !== 'documents') return answerOf(outcome, now).title.en;
+  if (outcome.distrust !== undefined) return answerOf(outcome.distrust, now).title.en;
   const pools = openPage(builtIn, now)?.pools ?? null;
   const period = { checkedAt: now, from: null, until: null };
-  return (await checkOnPage({ files, trusted: outcome.trusted, pools, ...period }))?.record ?? '';
+  return (await checkOnPage({ files, trusted: outcome.trusted, pools, ...period })).record;
 }
 
 /** For each document, "ANSWER by TAA: REASON". */
@@ -174,14 +175,20 @@ test('a page with two geneses answers for a token alone, and for the bracket of 
     const now = taiNs(tsa.now);
     const builtIn = { genesis: Object.values(tsa.geneses) };
     const request = { builtIn, files: [token, ...files].map(recognise), at: '', published: '' };
-    const { title, sections } = answerOf(examine(request, now), now);
+    const { title, lead, sections } = answerOf(examine(request, now), now);
     const fingerprint = sections.at(-1)?.lines.at(-1)?.exact;
-    return `${bothSides.find((side) => tsa.fingerprint(side) === fingerprint)} ${title.en}`;
+    return `${bothSides.find((side) => tsa.fingerprint(side) === fingerprint)} ${title.en} ${lead.en}`;
   };
   const proofOf = async (...sides: Side[]) => (await tsa.proofs(sides))[`${name}.txt.proof`] as Uint8Array;
-  t.regex(shown(await proofOf('old', 'new')), /^new Yes, by audits: /);
+  t.regex(
+    shown(await proofOf('old', 'new')),
+    /^new No document was checked .*\nFor the token alone: Yes, by audits: /,
+  );
   t.regex(shown(...decodeProofFile(await proofOf('old')).files), /^old Not shown: .*not on record/);
-  t.regex(shown(...decodeProofFile(await proofOf('new')).files), /^new Yes, by audits: /);
+  t.regex(
+    shown(...decodeProofFile(await proofOf('new')).files),
+    /^new No document was checked .*\nFor the token alone: Yes, by audits: /,
+  );
 });
 
 /** Files age, so by this machine's date their Yes may be provisional. */

@@ -7,7 +7,8 @@ import { taiFromDate } from '#base/time/leap-table.js';
 import type { CheckRecord } from '#verifier/documents/record.js';
 import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
 import { checkOnPage, openPage } from '#verifier/pages/checking.js';
-import { examine, recognise, type GivenFile } from '#verifier/pages/examination.js';
+import { recognise, type GivenFile } from '#verifier/pages/examination.js';
+import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { readGivenFile, readRoots } from '#verifier/pages/given-files.js';
 import { oneMoreStep } from '#verifier/pages/missing-lists.js';
 import { reportPage } from '#verifier/pages/pages.js';
@@ -53,12 +54,11 @@ async function recordOnPage({ genesis, evidence, now }: Scene, given: Files): Pr
   const files = await Promise.all(
     Object.entries(given).map(([name, bytes]) => readGivenFile(fileOf(name, bytes))),
   );
-  const outcome = examine({ files, builtIn, at: '', published: '' }, now);
+  const outcome = examineNamed({ files, builtIn, at: '' }, now);
   if (outcome.is !== 'documents') throw new Error(`the page answers: ${outcome.is}`);
   const pools = openPage(builtIn, now)?.pools ?? null;
   const period = { checkedAt: now, from: null, until: null };
   const checked = await checkOnPage({ files, trusted: outcome.trusted, pools, ...period });
-  if (checked === null) throw new Error('the page asks for a genesis');
   return checked.record;
 }
 
@@ -67,7 +67,7 @@ test('the page says "One more step" only if a missing list is all that stands ag
   const { invoice, list, evidence } = scene;
   const waiting = await recordOnPage(scene, { 'a.pdf': invoice });
   t.regex(
-    oneMoreStep(waiting, 'add')?.lead.en ?? '',
+    oneMoreStep(waiting, null)?.lead.en ?? '',
     /^1 document matches its stamp\. To check the date, add/,
   );
   const companions: Readonly<Record<string, Files>> = {
@@ -78,7 +78,7 @@ test('the page says "One more step" only if a missing list is all that stands ag
     'damaged evidence': { 'newer.evidence': evidence.subarray(0, -1) },
   };
   for (const [what, files] of Object.entries(companions))
-    t.is(oneMoreStep(await recordOnPage(scene, { 'a.pdf': invoice, ...files }), 'add'), null, what);
+    t.is(oneMoreStep(await recordOnPage(scene, { 'a.pdf': invoice, ...files }), null), null, what);
 });
 
 test('a page whose genesis or evidence is damaged, or of another TAA, does not open', async (t) => {
@@ -103,14 +103,14 @@ test('the page does not pass over evidence in a folder that comes without a gene
   };
   const document = fileOf('x/a.pdf', invoice);
   t.like(await check(document), { record: { documents: [{ answer: 'noEvidence' }] } });
-  t.is(await check(document, fileOf('x/tsa.evidence', evidence)), null);
+  t.like(await check(document, fileOf('x/tsa.evidence', evidence)), { isEvidenceUnread: true });
 });
 
 test('a token without its document gets no answer beside a file or a question that the page would pass over', async (t) => {
   const { genesis, evidence, list, token, now } = await sceneFor(t);
   const outcomeWith = (further: readonly GivenFile[], at = '') => {
     const files = [...[genesis, evidence, list, token].map(recognise), ...further];
-    return examine({ files, at, published: '' }, now);
+    return examineNamed({ files, at }, now);
   };
   t.like(outcomeWith([]), { is: 'token', verdict: { basis: 'recorded' } });
   // Each of these may be a doubts file that speaks against the token.

@@ -8,8 +8,10 @@ import { bytesOf, hexOf } from '#base/bytes.js';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
 import { encodePem } from '#platform/pki/pem.js';
 import type { Presentation } from '#evidence/answer/text.js';
-import { examine, recognise } from '#verifier/pages/examination.js';
-import { readGivenFile, withFiles } from '#verifier/pages/given-files.js';
+import { recognise } from '#verifier/pages/examination.js';
+import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
+import { readGivenFile } from '#verifier/pages/given-files.js';
+import { withFiles } from '#verifier/pages/same-names.js';
 import { answerOf, fileHashSections } from '#verifier/pages/outcome-messages.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { taiNs } from '#base/time/types.js';
@@ -33,7 +35,7 @@ const [first = bracket, next = bracket] = decodeBracket(bracket).receipts;
 const { certificate } = decodeReceipt(first);
 
 const findingOf = (files: readonly Uint8Array[], typed: { at?: string; published?: string } = {}) =>
-  examine({ files: files.map(recognise), at: '', published: '', ...typed });
+  examineNamed({ files: files.map(recognise), at: '', ...typed });
 
 const wordsOf = ({ title, lead, sections }: Presentation, language: Language): string =>
   [title, lead, ...sections.flatMap(({ lines }) => lines.map(({ text }) => text))]
@@ -68,7 +70,7 @@ test('missing or surplus files cause a prompt, never a verdict', (t) => {
     moment: findingOf([genesis, first, next]),
     knownFiles: findingOf([genesis, first, bytesOf('Dear court')]),
     oneOfEach: findingOf([genesis, bracket, token, token]),
-    fingerprints: findingOf([genesis, golden('formats/members-genesis.cbor'), first]),
+    fingerprints: findingOf([genesis, golden('formats/members-genesis.cbor'), first], { published: '' }),
     oneQuestion: findingOf([genesis, bracket, token], { at: '2026-12-23' }),
     readableMoment: findingOf([genesis, bracket], { at: '01/02/2026' }),
     readableHash: findingOf([genesis, first], { published: 'abc' }),
@@ -84,12 +86,19 @@ test('a certificate holds with its own receipt only, also beside other evidence'
   t.like(findingOf([genesis, bracket, golden('tokens/sha1.tsr')]), { judged: { answer: 'notShown' } });
 });
 
-test('an answer depends on the genesis, and says so until its published hash is typed', (t) => {
+test('a genesis that is not built in gives no answer until its fingerprint is typed', (t) => {
   const hash = hexOf(verifyGenesis(genesis, nodeVerifier).hash);
   const shown = (published: string) => answerOf(findingOf([genesis, first], { published }), taiNs(0n));
-  const lead = (published: string): string => shown(published).lead.en;
-  t.regex(lead(''), /if the fingerprint of the TAA, below, is the published one.*laboratory/);
-  t.notRegex(lead(hash.toUpperCase().replace(/../g, '$&:')), /the published one|not the one/);
+  for (const files of [[first], [bracket, token]])
+    t.like(findingOf([genesis, ...files], { published: '' }), { is: 'lacking', lack: 'fingerprint' });
+  t.like(findingOf([genesis, first], { published: hash.toUpperCase().replace(/../g, '$&:') }), {
+    is: 'certificate',
+  });
+  const yearAt = Buffer.from(token)
+    .toString('latin1')
+    .search(/20\d{12}[.Z]/);
+  const altered = token.with(yearAt + 3, (token[yearAt + 3] ?? 0) ^ 1);
+  t.like(findingOf([genesis, bracket, altered], { published: '' }), { codes: ['TOKEN_ALTERED'] });
   t.regex(shown('0'.repeat(64)).title.en, /^Not verified: the fingerprint of this genesis is not the one/);
 });
 
@@ -108,7 +117,7 @@ test('the SHA-256 of the genesis file is accepted and explained, and that of any
   for (const file of [other, first])
     t.like(findingOf([genesis, first], { published: hexOf(sha256(file)) }), { codes: ['OTHER_GENESIS'] });
   const withBoth = (published: string) => findingOf([bytesOf('%PDF-1.7'), genesis, other], { published });
-  t.like(withBoth(fileHash), { is: 'lacking', lack: 'fingerprints' });
+  t.like(withBoth(fileHash), { trusted: { length: 0 }, distrust: { lack: 'fingerprints' } });
   const both = withBoth(`${fingerprint} ${hexOf(sha256(other))}`);
   const trusted = both.is === 'documents' ? both.trusted : [];
   t.deepEqual(
@@ -121,12 +130,16 @@ test('the SHA-256 of the genesis file is accepted and explained, and that of any
 test('a page with a genesis needs no other, and trusts no other', (t) => {
   const other = golden('formats/members-genesis.cbor');
   const on = (own: Uint8Array, ...files: readonly Uint8Array[]) =>
-    examine({ builtIn: { genesis: own }, files: files.map(recognise), at: '', published: '' });
+    examineNamed({ builtIn: { genesis: own }, files: files.map(recognise), at: '' });
   for (const files of [[first], [first, genesis]])
     t.like(on(genesis, ...files), { is: 'certificate', trusted: { pinnedBy: 'page' } });
   t.like(on(other, first), { is: 'refused' });
+  t.like(on(genesis.subarray(9), first), { codes: ['GENESIS_MALFORMED'] });
   t.like(on(other, first, genesis), { is: 'lacking', lack: 'ownGenesis' });
-  t.like(on(other, bytesOf('%PDF-1.7'), genesis), { is: 'lacking', lack: 'ownGenesis' });
+  t.like(on(other, bytesOf('%PDF-1.7'), genesis), {
+    trusted: { length: 0 },
+    distrust: { lack: 'ownGenesis' },
+  });
 });
 
 test('the page tells documents from evidence about audits, and never passes over a damaged receipt', async (t) => {
@@ -136,13 +149,13 @@ test('the page tells documents from evidence about audits, and never passes over
         readGivenFile({ name, open: () => Promise.resolve(bytesSource(bytes)) }),
       ),
     );
-    return examine({ files: withFiles([], files), at: '', published: '' });
+    return examineNamed({ files: await withFiles([], files), at: '' });
   };
   const letter = bytesOf('Dear court');
   t.like(await outcomeOf({ 'a.txt': letter, 'a.tsr': token }), { is: 'documents', trusted: { length: 0 } });
   t.like(await outcomeOf({ 'x/a.txt': letter, 'x/a.bracket': bracket, 'x/genesis': genesis }), {
     is: 'documents',
-    trusted: [{ pinnedBy: null }],
+    trusted: [{ pinnedBy: 'typedHash' }],
   });
   t.like(await outcomeOf({ a: first, b: first, c: genesis, d: genesis }), { is: 'certificate' });
   t.like(await outcomeOf({ 'a.receipt': first.subarray(9), genesis }), { lack: 'knownFiles' });

@@ -5,7 +5,8 @@ import test from 'ava';
 import { bytesOf } from '#base/bytes.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { decodeBracket } from '#evidence/moment/bracket.js';
-import { examine, recognise, type VerifyOutcome, type VerifyRequest } from '#verifier/pages/examination.js';
+import { recognise, type VerifyOutcome, type VerifyRequest } from '#verifier/pages/examination.js';
+import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
 import { signingCluster } from '../../../support/verifier/pages/signed-status.js';
 
@@ -16,7 +17,7 @@ const token = golden('tokens/rsa.tsr');
 const [receipt = bracket] = decodeBracket(bracket).receipts;
 
 const outcomeOf = (files: readonly Uint8Array[], settings: Partial<VerifyRequest> = {}): VerifyOutcome =>
-  examine({ files: files.map(recognise), at: '', published: '', ...settings }, taiFromDate(1.8e12));
+  examineNamed({ files: files.map(recognise), at: '', ...settings }, taiFromDate(1.8e12));
 
 test('the page refuses a status that was changed after it was signed', (t) => {
   const { genesisFile, signed } = signingCluster();

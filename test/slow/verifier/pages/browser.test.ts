@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test from 'ava';
+import { hashGenesisFile } from '#evidence/fingerprint.js';
 import { statusPage } from '#verifier/pages/pages.js';
 import { barriersOf, startBrowser } from '../../../support/browser.js';
 import { directoryFor } from '../../../support/directory-for.js';
@@ -39,6 +40,13 @@ test('a browser verifies the golden evidence and a status from a disk, and sends
     mimeType: 'text/plain',
     buffer: readFileSync(fixture('formats/bracket-genesis.cbor')),
   });
+  const typeFingerprintOf = async (name: string): Promise<void> => {
+    const { fingerprint } = hashGenesisFile(readFileSync(fixture(name)));
+    await page.getByLabel('Fingerprint of the TAA', { exact: true }).fill(fingerprint);
+    await page.keyboard.press('Enter');
+  };
+  await says('Type the fingerprint of the TAA');
+  await typeFingerprintOf('formats/bracket-genesis.cbor');
   await says('Provisional: the clock was vouched for, and the TSA was permitted to issue');
   await says('C=JP, O=Example TSA, CN=Unit 1');
   t.deepEqual(await barriersOf(page), []);
@@ -47,6 +55,7 @@ test('a browser verifies the golden evidence and a status from a disk, and sends
   await page.evaluate(`const dataTransfer = new DataTransfer();
     dataTransfer.items.add(new File([new Uint8Array(${other})], 'genesis'));
     document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true }))`);
+  await typeFingerprintOf('formats/members-genesis.cbor');
   await says('Not verified');
   await page.getByRole('link', { name: '日本語' }).click();
   await says('検証できません');

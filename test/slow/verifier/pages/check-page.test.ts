@@ -9,6 +9,7 @@ import { pathToFileURL } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
+import { hashGenesisFile } from '#evidence/fingerprint.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
@@ -163,9 +164,11 @@ test.serial(
       ['/taa/pinned.html', checkPage({ genesis: builtIn.genesis })],
     ]);
     const requests: string[] = [];
+    let isDown = true;
     const server = createServer(({ url = '' }, response) => {
       if (!/\.(html|ico)$/.test(url)) requests.push(url);
-      response.writeHead(site.has(url) ? 200 : 404).end(site.get(url));
+      if (isDown && url.endsWith('.tokens')) response.writeHead(503).end();
+      else response.writeHead(site.has(url) ? 200 : 404).end(site.get(url));
     }).listen(0, '127.0.0.1');
     t.teardown(() => void server.close());
     await once(server, 'listening');
@@ -181,7 +184,11 @@ test.serial(
     await says('shows the server of this page the hours');
     t.deepEqual([requests, await barriersOf(page)], [[], []]);
     await button.click();
-    await says('The server did not give them');
+    await says('The download of the TSA’s list failed');
+    t.notRegex(await page.locator('main').innerText(), /published some days after/);
+    isDown = false;
+    await button.click();
+    await says('The server does not have them');
     await says("Add the TSA's list");
     site.set(listUrl, readFileSync(list));
     await button.click();
@@ -213,6 +220,8 @@ test.serial(
     await give(`${genuine}.proof`);
     await says('The genesis is missing');
     await give(genesis);
+    await page.getByLabel('Fingerprint of the TAA').fill(hashGenesisFile(builtIn.genesis).fingerprint);
+    await page.keyboard.press('Enter');
     await says('1 document: 1 Yes, by audits');
     await t.throwsAsync(page.evaluate(`fetch('${listUrl}')`));
 
@@ -222,7 +231,7 @@ test.serial(
     t.is(await page.locator('main > :visible').first().getAttribute('id'), 'verdict');
     await give(fixture('formats/members-genesis.cbor'));
     await says('This page trusts another TAA');
-    t.deepEqual([requests, await barriersOf(page)], [[listUrl, listUrl], []]);
+    t.deepEqual([requests, await barriersOf(page)], [[listUrl, listUrl, listUrl], []]);
   },
 );
 

@@ -1,0 +1,59 @@
+/** Chooses the banner after a check of documents. It is green only if that covers every file that the visitor gave. */
+
+import { bilingual, joinSentences } from '#evidence/answer/text.js';
+import { resultHeadline } from '../check-report.js';
+import type { CheckedOnPage } from '../checking.js';
+import type { NoAnswer } from '../examination.js';
+import type { Headline } from '../markup.js';
+import { awaitsList, oneMoreStep, type ListsState } from '../missing-lists.js';
+import { presentNoAnswer } from '../outcome-messages.js';
+import { fileLines, stepLines } from './advice.js';
+
+export interface Banner {
+  readonly headline: Headline;
+  /** False while the report would only say that there is no answer yet. */
+  readonly showsReport: boolean;
+}
+
+const missingDocument = bilingual(
+  'The document of a proof file is missing',
+  '対応する文書のない証明ファイルがあります',
+);
+
+/**
+ * @param distrust why no TAA is trusted
+ * @param lists null if the page has no list to offer
+ */
+export function bannerOfDocuments(
+  checked: CheckedOnPage,
+  distrust: NoAnswer | undefined,
+  lists: ListsState | null,
+): Banner {
+  const { record, strayProofs, isEvidenceUnread } = checked;
+  // A visitor who has no evidence yet needs that first, and the genesis only with it.
+  const lacksOnlyGenesis = distrust?.is === 'lacking' && distrust.lack === 'genesis';
+  if (distrust !== undefined && (isEvidenceUnread || !lacksOnlyGenesis))
+    return withoutTrust(checked, distrust);
+  const step = strayProofs.length > 0 ? null : oneMoreStep(record, lists);
+  if (step !== null) {
+    const isOneClickAway =
+      lists === 'new' && record.documents.every((one) => awaitsList(one) && one.warnings.length === 0);
+    return { headline: step, showsReport: !isOneClickAway };
+  }
+  const headline = resultHeadline(record, [...fileLines(checked), ...stepLines(record)]);
+  const isFalselyGreen = headline.tone === 'good' && strayProofs.length > 0;
+  return {
+    headline: isFalselyGreen ? { ...headline, tone: 'doubt', title: missingDocument } : headline,
+    showsReport: true,
+  };
+}
+
+/** A change shows without any TAA, so the request to name one must not hide it. */
+function withoutTrust({ record }: CheckedOnPage, distrust: NoAnswer): Banner {
+  const request = presentNoAnswer(distrust);
+  if (resultHeadline(record).tone !== 'bad') return { headline: request, showsReport: false };
+  const documents = record.documents.filter(({ next }) => next === 'askSender');
+  const { en, ja } = request.title;
+  const reason = joinSentences(bilingual(`${en}.`, `${ja}。`), request.lead);
+  return { headline: resultHeadline(record, [...stepLines({ documents }), reason]), showsReport: true };
+}

@@ -1,0 +1,248 @@
+/** A clerk gives the page what a sender has sent, with files missing or wrong, in a real browser. The banner says what is wrong, and what to do. */
+
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import test, { type ExecutionContext } from 'ava';
+import { bytesOf } from '#base/bytes.js';
+import { DAY, DAY_MS, NS_PER_MS, NS_PER_S } from '#base/time/types.js';
+import { hashGenesisFile } from '#evidence/fingerprint.js';
+import { checkPage } from '#verifier/pages/pages.js';
+import { ArchivedLog } from '../../../support/archive/archived-log.js';
+import { barriersOf, startBrowser } from '../../../support/browser.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { LongLog } from '../../../support/evidence/long-log.js';
+import { taactl } from '../../../support/taactl/run.js';
+
+const TIMEOUT_MS = 100_000;
+
+type Files = Readonly<Record<string, Uint8Array>>;
+
+/** An invoice and an order, each with its token and its final proof file. `early` is a proof of the invoice from the day of its stamp. */
+async function stampDocuments(t: ExecutionContext) {
+  const log = new LongLog();
+  const folder = directoryFor(t);
+  const read = (name: string): Uint8Array => readFileSync(join(folder, name));
+  const nowMs = (): number => Number(log.cluster.now / NS_PER_MS);
+  const saveProofs = async (): Promise<void> => {
+    await log.doubtsFile();
+    const archive = await new ArchivedLog(log).exported(t);
+    await taactl([
+      'check',
+      folder,
+      '--save-proof',
+      '--data-dir',
+      archive,
+      '--genesis',
+      join(archive, 'genesis'),
+    ]);
+  };
+  log.registerUnit();
+  log.audits(2);
+  for (const name of ['invoice', 'order']) {
+    log.wait(NS_PER_S);
+    log.stamp(folder, name);
+  }
+  log.audits(2);
+  await saveProofs();
+  const early = { proof: read('invoice.txt.proof'), nowMs: nowMs() };
+  log.wait(3n * DAY);
+  log.audits(2);
+  await saveProofs();
+  const sent = (name: string) => ({
+    document: read(`${name}.txt`),
+    token: read(`${name}.tsr`),
+    proof: read(`${name}.txt.proof`),
+  });
+  return { invoice: sent('invoice'), order: sent('order'), early, genesis: log.genesisFile, nowMs: nowMs() };
+}
+
+type Stamped = Awaited<ReturnType<typeof stampDocuments>>;
+
+const asInvoice = ({ document, token, proof }: Stamped['invoice']): Files => ({
+  'invoice.txt': document,
+  'invoice.tsr': token,
+  'invoice.txt.proof': proof,
+});
+
+const ALTERED = bytesOf('another amount');
+
+async function openPage(t: ExecutionContext, nowMs: number, genesis?: Uint8Array) {
+  t.timeout(4 * TIMEOUT_MS);
+  const browser = await startBrowser();
+  t.teardown(() => browser.close());
+  const page = await browser.newPage({ offline: true, locale: 'en-GB' });
+  page.setDefaultTimeout(TIMEOUT_MS);
+  page.on('pageerror', (error) => t.fail(error.message));
+  const file = join(directoryFor(t), 'verify.html');
+  writeFileSync(file, checkPage({ genesis }));
+  await page.clock.setFixedTime(nowMs);
+  await page.goto(pathToFileURL(file).href);
+  const banner = page.locator('#verdict');
+  return {
+    page,
+    give: (files: Files) =>
+      page.locator('#chosen').setInputFiles(
+        Object.entries(files).map(([name, bytes]) => ({
+          name,
+          mimeType: 'application/octet-stream',
+          buffer: Buffer.from(bytes),
+        })),
+      ),
+    giveFolder(name: string, files: Files): Promise<void> {
+      const folder = join(directoryFor(t), name);
+      for (const [path, bytes] of Object.entries(files)) {
+        mkdirSync(dirname(join(folder, path)), { recursive: true });
+        writeFileSync(join(folder, path), bytes);
+      }
+      return page.locator('#folder').setInputFiles(folder);
+    },
+    async type(fingerprint: string): Promise<void> {
+      await page.locator('#published').fill(fingerprint);
+      await page.keyboard.press('Enter');
+    },
+    startAgain: () => page.locator('#clear').click(),
+    /** Waits for the words in the banner, in each language that is given, and checks its colour. */
+    async shows(tone: string, english: RegExp, japanese?: RegExp): Promise<void> {
+      for (const [language, words] of [
+        ['ja', japanese],
+        ['en', english],
+      ] as const) {
+        if (words === undefined) continue;
+        await page.locator(`nav [lang=${language}]`).click();
+        await banner.filter({ hasText: words }).waitFor();
+        t.is(await banner.getAttribute('class'), tone, String(words));
+      }
+    },
+  };
+}
+
+test.serial(
+  'a genesis in the sender’s folder gives no answer until its fingerprint is typed, and hides no alteration',
+  async (t) => {
+    const { invoice, genesis, nowMs } = await stampDocuments(t);
+    const { page, give, giveFolder, type, startAgain, shows } = await openPage(t, nowMs);
+    await giveFolder('sent', { ...asInvoice(invoice), genesis });
+    await shows('plain', /Type the fingerprint.*sent\/genesis/, /識別値を入力.*sent\/genesis/);
+    t.notRegex(await page.locator('main').innerText(), /Yes|Unchanged/);
+    await type(hashGenesisFile(new LongLog().genesisFile).fingerprint);
+    await shows('bad', /Not verified.*sent\/genesis/, /検証できません.*sent\/genesis/);
+    await type(hashGenesisFile(genesis).fingerprint);
+    await shows('good', /Every document is unchanged/);
+
+    await startAgain();
+    t.is(await page.locator('#published').inputValue(), '');
+    await give(asInvoice({ ...invoice, document: ALTERED }));
+    await shows('bad', /Altered: .invoice\.txt[^]*The genesis is missing/, /改変[^]*ジェネシスがありません/);
+    await give({ genesis: genesis.subarray(0, -1) });
+    await shows('bad', /Altered: .invoice\.txt[^]*The genesis cannot be read/);
+    await give({ genesis });
+    await shows('bad', /Altered: .invoice\.txt[^]*Type the fingerprint/);
+  },
+);
+
+test.serial('a token or a proof file without its document is never green', async (t) => {
+  const { invoice, order, genesis, nowMs } = await stampDocuments(t);
+  const { page, give, shows } = await openPage(t, nowMs, genesis);
+  await give({ 'invoice.tsr': invoice.token, 'invoice.txt.proof': invoice.proof });
+  await shows(
+    'doubt',
+    /No document was checked[^]*For the token alone: Yes/,
+    /文書は検証していません[^]*トークンのみの判定：はい/,
+  );
+  t.is(await page.locator('.good').count(), 0);
+  await give({ 'invoice.txt': invoice.document });
+  await shows('good', /Every document is unchanged/);
+  await give({ 'order.txt.proof': order.proof });
+  await shows(
+    'doubt',
+    /order\.txt\.proof.: This proof file is for another document/,
+    /order\.txt\.proof.：別の文書/,
+  );
+});
+
+test.serial(
+  'another file of the same name is checked beside the first, and the same file counts once',
+  async (t) => {
+    const { invoice, order, early, genesis, nowMs } = await stampDocuments(t);
+    const { give, giveFolder, startAgain, shows } = await openPage(t, nowMs, genesis);
+    const altered = asInvoice({ ...order, document: ALTERED });
+    await give(altered);
+    await give(asInvoice(invoice));
+    await shows('bad', /2 documents: 1 Yes, by audits; 1 Altered/, /改変/);
+
+    await startAgain();
+    await giveFolder('2027-01', asInvoice(invoice));
+    await giveFolder('2027-01', altered);
+    await shows('bad', /Altered: .2027-01\/invoice \(2\)\.txt[^]*2 documents/);
+
+    await startAgain();
+    await give(asInvoice({ ...invoice, proof: early.proof }));
+    await shows('doubt', /1 document: 1 Provisional/);
+    await give(asInvoice(invoice));
+    await shows('good', /1 document: 1 Yes/);
+  },
+);
+
+test.serial('the banner names a wrong or missing proof file, and says whom to ask', async (t) => {
+  const { invoice, order, genesis, nowMs } = await stampDocuments(t);
+  const foreign = await stampDocuments(t);
+  const { page, give, startAgain, shows } = await openPage(t, nowMs, genesis);
+  await give({ 'invoice.txt': invoice.document, 'invoice.tsr': invoice.token });
+  await shows(
+    'doubt',
+    /invoice\.txt.: Ask the sender or the TSA for the proof file/,
+    /invoice\.txt.：証明ファイル.*請求/,
+  );
+  const cases = [
+    [order.proof, /\.proof.: This proof file is for another document/, /\.proof.：別の文書の証明ファイル/],
+    [new Uint8Array(0), /\.proof.: This file is empty, cut off/, /\.proof.：空であるか/],
+    [invoice.proof.subarray(0, 2_000), /\.proof.: This file is empty, cut off/, /\.proof.：空であるか/],
+    [
+      foreign.invoice.proof,
+      /\.proof.: This file was altered, or is of another TAA/,
+      /\.proof.：改変されているか、別の TAA/,
+    ],
+  ] as const;
+  for (const [proof, english, japanese] of cases) {
+    await startAgain();
+    await give(asInvoice({ ...invoice, proof }));
+    await shows('doubt', english, japanese);
+  }
+  t.deepEqual(await barriersOf(page), []);
+  await give({ 'other.genesis': foreign.genesis });
+  await shows('plain', /trusts another TAA.*other\.genesis/, /other\.genesis.：追加されたジェネシス/);
+
+  await startAgain();
+  await give({ 'invoice.tsr': invoice.token, 'order.txt.proof': order.proof });
+  await shows('plain', /for another time-stamp.*order\.txt\.proof/, /別のタイムスタンプ.*order\.txt\.proof/);
+});
+
+test.serial('a provisional answer says until when to wait, and after that date what to get', async (t) => {
+  const { invoice, early, genesis } = await stampDocuments(t);
+  const { page, give, startAgain, shows } = await openPage(t, early.nowMs, genesis);
+  const files = asInvoice({ ...invoice, proof: early.proof });
+  await give(files);
+  await shows(
+    'doubt',
+    /invoice\.txt.: Wait until \d{4}-.*new proof file/,
+    /までお待ちください.*新しい証明ファイル/,
+  );
+  for (const days of [4, 30]) {
+    await page.clock.setFixedTime(early.nowMs + days * DAY_MS);
+    await startAgain();
+    await give(files);
+    await shows('doubt', /invoice\.txt.: Newer evidence is needed\. Ask the sender/, /新しい証拠が必要です/);
+  }
+});
+
+test.serial('each of many files can be removed', async (t) => {
+  const { page, give, shows } = await openPage(t, Date.UTC(2027, 0));
+  await give(
+    Object.fromEntries(Array.from({ length: 52 }, (_, i) => [`${100 + i}.txt`, bytesOf(String(i))])),
+  );
+  await shows('doubt', /52 documents/);
+  await page.getByRole('button', { name: 'Show 2 more' }).click();
+  await page.getByRole('button', { name: 'Remove: 151.txt' }).click();
+  await shows('doubt', /51 documents/);
+});

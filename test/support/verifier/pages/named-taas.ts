@@ -1,0 +1,22 @@
+/** The page as it answers a visitor who has typed the fingerprint of each genesis among the files. */
+
+import type { TaiNs } from '#base/time/types.js';
+import { bilingual, type Bilingual, type Presentation } from '#evidence/answer/text.js';
+import { hashGenesisFile } from '#evidence/fingerprint.js';
+import { examine, type VerifyOutcome, type VerifyRequest } from '#verifier/pages/examination.js';
+
+/** What the banner says about a token that came without its document. A Yes stands in the lead, below the request for the document. */
+export const answerForToken = ({ title, lead }: Presentation): Bilingual =>
+  bilingual(
+    lead.en.split('For the token alone: ')[1] ?? `${title.en} ${lead.en}`,
+    lead.ja.split('トークンのみの判定：')[1] ?? `${title.ja}${lead.ja}`,
+  );
+
+export function examineNamed(
+  request: Omit<VerifyRequest, 'published'> & Partial<VerifyRequest>,
+  now?: TaiNs,
+): VerifyOutcome {
+  const geneses = request.files.filter(({ kind }) => kind === 'genesis');
+  const published = geneses.map(({ bytes }) => hashGenesisFile(bytes).fingerprint).join(' ');
+  return examine({ published, ...request }, now);
+}
