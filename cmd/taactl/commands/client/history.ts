@@ -48,7 +48,7 @@ export const historyCommand = command(
   {
     summary: 'List the past audits of a TSA, with offset, limit and outcome',
     details:
-      'By default it lists the last 24 hours. On a terminal, consecutive audits with the same outcome share a row, and -o wide shows every audit.',
+      'By default it lists the last 24 hours. On a terminal, consecutive audits with the same outcome share a row, a pause has a row of its own, and -o wide shows every audit.',
     examples: [
       'taactl client history tsa-1',
       'taactl client history tsa-1 --since 2026-11 --until 2026-11 --failed --csv',

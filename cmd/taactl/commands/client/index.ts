@@ -226,6 +226,8 @@ export const clientCommands = group('client', 'Enrol, inspect, stop and retire T
     'releaseClient',
     {
       summary: 'Lift the stop order of a TSA',
+      details:
+        'If the policy asks for two signatures, as the supplied policy does, the TSA stays stopped until a second administrator approves the order with "taactl approval approve".',
       examples: ['taactl client release tsa-1 --reason "its clock was repaired"'],
     },
     releaseOpening,

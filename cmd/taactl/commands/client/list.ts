@@ -243,7 +243,7 @@ const adviceFor = (
     .map(
       (trouble) => `\n${troubleLine(trouble, { isOfSubscriber, isBelowClientShow: command === 'show' })}\n`,
     )
-    // Every failed TSA has such a doubt, which would only lengthen the list.
+    // A failed audit raises such a doubt by itself, and the list has told of the failure.
     .concat(
       doubtNotes(
         clients.filter(({ judged }) => command === 'show' || judged.state !== 'failed'),
