@@ -541,9 +541,6 @@ export class TsaClient {
       case 'send':
         this.#connections.send(effect.link, this.#withNotices(effect.message));
         break;
-      case 'checkHistory':
-        void this.#connections.checkHistory(effect.link, effect.node, effect.order);
-        break;
       case 'survey':
         void this.#connections.survey();
         break;

@@ -123,12 +123,6 @@ export class Connections {
     this.#listener.handle({ kind: 'timeAnswered', round, node, exchange: answer?.exchange ?? null });
   }
 
-  async checkHistory(link: number, node: string, order: number): Promise<void> {
-    // If a recovery lost this order, the log reaches the order's leaf index again only after that recovery.
-    const wasRecovered = await this.#nodes.channelTo(node).wasRecovered(order + 1);
-    this.#listener.handle({ kind: 'historyChecked', link, order, wasRecovered });
-  }
-
   /** Null if that audit has no certificate. @throws SdkError if there is no session, or its node does not answer */
   async fetchReceipt(device: string, sequence: number): Promise<Uint8Array | null> {
     const node = this.#sessionNode;

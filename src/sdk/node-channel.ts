@@ -60,10 +60,6 @@ const QUERY_DEADLINE_MS = 2_000;
 /** Records are published within two seconds. */
 const CHECKPOINT_DEADLINE_MS = 5_000;
 
-/** Whether the membership changes that came with a checkpoint include a recovery; null if they cannot be decoded. */
-const hasRecovery = (members: Uint8Array): boolean | null =>
-  members.length > 0 &&
-  orNull(() => decodeMembershipSteps(members).some(({ allowed }) => allowed !== undefined));
 /** Long, because a node queues requests for reports and searches. */
 const QUEUED_DEADLINE_MS = 20_000;
 /** The audit has no certificate, or none yet. */
@@ -147,14 +143,6 @@ export class NodeChannel {
     }
   }
 
-  /** Whether a recovery lies before a published checkpoint of at least this size; null if the node gives none. */
-  wasRecovered(minSize: number): Promise<boolean | null> {
-    return this.#call(logMethods().GetCheckpoint, { minSize }, CHECKPOINT_DEADLINE_MS).then(
-      ({ members }) => hasRecovery(new Uint8Array(members)),
-      () => null,
-    );
-  }
-
   /** The proof that the node's log of `secondSize` records begins with that of `firstSize`; null if the node gives none. */
   consistencyProof(firstSize: number, secondSize: number): Promise<readonly Uint8Array[] | null> {
     return this.#call(
@@ -167,7 +155,7 @@ export class NodeChannel {
     );
   }
 
-  /** Null if the node gives no answer, as one that lacks old records or is of an earlier release. */
+  /** Null if the node gives no answer, as one that lacks old records. */
   tokenLists({ device, from, to, start, proofSize }: ListSearch): Promise<ListPage | null> {
     const request = { device, fromTaiNs: String(from), toTaiNs: String(to), start, proofSize };
     return this.#call(logMethods().FindOwnTokenLists, request, QUEUED_DEADLINE_MS).then(
@@ -179,7 +167,7 @@ export class NodeChannel {
     );
   }
 
-  /** The TSA's newest certificate on record; null if the node gives no answer, as one of an earlier release. */
+  /** The TSA's newest certificate on record; null if the node gives no answer. */
   ownCertificate(): Promise<Uint8Array | null> {
     return this.#call(logMethods().GetOwnCertificate, {}, QUERY_DEADLINE_MS).then(
       ({ certificate }) => new Uint8Array(certificate),

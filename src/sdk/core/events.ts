@@ -115,13 +115,6 @@ export type ClientEvent =
   | { readonly kind: 'linkLost'; readonly link: number; readonly failure: LinkFailure | null }
   | { readonly kind: 'stopStored'; readonly order: number }
   | { readonly kind: 'stopNotStored'; readonly order: number; readonly cause: unknown }
-  /** `wasRecovered`: whether the log that covers this stop order has been through a recovery; null if the node did not say. */
-  | {
-      readonly kind: 'historyChecked';
-      readonly link: number;
-      readonly order: number;
-      readonly wasRecovered: boolean | null;
-    }
   | { readonly kind: 'certificateStored'; readonly certificate: VerifiedCertificate }
   | {
       readonly kind: 'certificateNotStored';
@@ -212,8 +205,6 @@ export type ClientEffect =
   /** Answered by `stopStored` once it is durable, or by `stopNotStored`. */
   | { readonly kind: 'storeStop'; readonly stop: Stop }
   | { readonly kind: 'clearStop' }
-  /** Answered by `historyChecked`. */
-  | { readonly kind: 'checkHistory'; readonly link: number; readonly node: string; readonly order: number }
   /** Answered by `certificateStored` once it is durable, or by `certificateNotStored`. */
   | { readonly kind: 'storeCertificate'; readonly certificate: VerifiedCertificate }
   /** Survey the nodes now. Each result comes back as `surveyed` or `unanswered`. */

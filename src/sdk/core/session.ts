@@ -246,9 +246,6 @@ export class ClientSession {
       case 'linkLost':
         this.#linkLost(event.link, event.failure, now);
         break;
-      case 'historyChecked':
-        this.#historyChecked(event, now);
-        break;
       case 'stopStored':
         this.#stops.stored(event.order);
         break;
@@ -495,6 +492,13 @@ export class ClientSession {
   }
 
   #onWelcome(welcome: Received<'welcome'>, now: MonoNs): void {
+    const { stop: obeyed } = this.#interlock;
+    // Silence is no release, because the node may have lost the record of the stop.
+    if (obeyed !== null && welcome.stop === null && welcome.released?.order !== obeyed.order) {
+      const detail = `${welcome.node} names neither stop order ${obeyed.order} nor its release, so the stop stands; that node may run a program that is too old`;
+      this.#link.leave(now, 'STOP_NOT_ON_RECORD', detail);
+      return;
+    }
     const every = this.#schedule.interval(welcome.policy);
     const queries = new TimeQueries(this.#clock, every, this.#settings.hasOwnClock, now);
     const session = this.#link.onWelcome(welcome, queries, now);
@@ -502,33 +506,10 @@ export class ClientSession {
     this.#tokens.sessionOpened(now);
     this.#schedule.replan(welcome.policy, now);
     if (welcome.stop !== null) this.#stops.ordered(welcome.stop);
-    else this.#onWelcomeWithoutStop(session, welcome.released?.order ?? null, now);
+    else if (obeyed === null) this.#interlock.confirmNoStop();
+    else this.#released(obeyed.order, now);
     this.#audits.resume(session, now);
     this.#maintainSession(session, now);
-  }
-
-  /** @param released the stop order that Welcome names as released */
-  #onWelcomeWithoutStop({ id: link, node }: LiveSession, released: number | null, now: MonoNs): void {
-    const { stop } = this.#interlock;
-    if (stop === null) this.#interlock.confirmNoStop();
-    else if (released !== null) this.#released(released, now);
-    // Older nodes do not say in Welcome that a stop was released. If such a node names no stop, that counts
-    // as a release only if the cluster has never lost records, so check its history.
-    else this.#effects.add({ kind: 'checkHistory', link, node, order: stop.order });
-  }
-
-  #historyChecked(
-    { link, order, wasRecovered }: Extract<ClientEvent, { kind: 'historyChecked' }>,
-    now: MonoNs,
-  ): void {
-    if (!this.#link.isCurrent(link) || this.#interlock.stop?.order !== order) return;
-    if (wasRecovered === false) {
-      this.#released(order, now);
-      return;
-    }
-    const detail = `the node names neither stop order ${order} nor its release`;
-    if (wasRecovered === null) this.#link.leave(now, 'STOP_NOT_ON_RECORD', detail);
-    else this.#effects.error('STOP_NOT_ON_RECORD', `${detail}, and the TAA has lost records`, false);
   }
 
   #released(order: number, now: MonoNs): void {

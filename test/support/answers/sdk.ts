@@ -275,12 +275,6 @@ export class Sdk {
         return;
       case 'storeCertificate':
         return answer({ kind: 'certificateStored', certificate: effect.certificate });
-      case 'checkHistory':
-        return answer({
-          ...effect,
-          kind: 'historyChecked',
-          wasRecovered: this.#cluster.stateMachine.recoveries().length > 0,
-        });
       case 'survey':
         return this.#survey().forEach(answer);
       case 'connect':

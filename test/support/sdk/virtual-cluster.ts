@@ -89,10 +89,8 @@ export class VirtualCluster {
   readonly measuredBy: string[] = [];
   policy: AuditPolicyMessage = policy;
   stop: Stop | null = null;
-  /** False: its nodes are of a release that does not name released stops in Welcome. */
+  /** False: its nodes do not name released stops in Welcome. */
   namesReleases = true;
-  /** What its checkpoints show; null: it gives none. */
-  wasRecovered: boolean | null = false;
   sequence = 0;
   certifiedAt = 0n;
   /** Two days, and the outages in them. */
@@ -778,12 +776,6 @@ export class VirtualTsa {
             this.handle({ kind: 'certificateStored', certificate });
           }
         });
-        break;
-      }
-      case 'checkHistory': {
-        const { link, order } = effect;
-        const { scheduler, wasRecovered } = this.#cluster;
-        scheduler.after(MS, () => this.handle({ kind: 'historyChecked', link, order, wasRecovered }));
         break;
       }
       case 'survey':

@@ -57,28 +57,30 @@ test('a stop that has the number of a lost one replaces it on disk', (t) => {
 });
 
 /** A TSA whose session ends while it obeys a stop, which no node names afterwards. */
-function stopVanishes(namesReleases: boolean, wasRecovered: boolean | null) {
+function stopVanishes(namesReleases: boolean) {
   const { cluster, tsa } = scene();
   run(cluster, 2n * S);
   cluster.order({ order: 71, reason: 'contract suspended' });
   run(cluster, S);
-  Object.assign(cluster, { stop: null, namesReleases, wasRecovered });
+  Object.assign(cluster, { stop: null, namesReleases });
   cluster.node('n1').broadcast({ kind: 'goingAway', reason: 'SHUTTING_DOWN' });
   run(cluster, 5n * S);
   return { cluster, tsa };
 }
 
 test('a stop is reported in Hello, and ends when Welcome names it as released', (t) => {
-  t.is(stopVanishes(true, true).tsa.state, 'open');
+  t.is(stopVanishes(true).tsa.state, 'open');
 });
 
-test('at a node of an earlier release, a stop that Welcome omits ends only if no records were ever lost', (t) => {
-  t.is(stopVanishes(false, false).tsa.state, 'open');
-  t.is(stopVanishes(false, null).tsa.state, 'STOPPED');
-  const { cluster, tsa } = stopVanishes(false, true);
+test('a stop stands, and the node is left, if Welcome names neither the stop nor its release', (t) => {
+  const { cluster, tsa } = stopVanishes(false);
   t.is(tsa.state, 'STOPPED');
+  t.deepEqual(tsa.disk, { kind: 'stop', stop: { order: 71, reason: 'contract suspended' } });
+  t.true(tsa.errors().includes('STOP_NOT_ON_RECORD'));
+  for (const name of ['n2', 'n3'])
+    t.deepEqual(new Set(cluster.node(name).heard.map(({ kind }) => kind)), new Set(['hello']), name);
   cluster.order({ order: 40, reason: 'entered again' });
-  run(cluster, S);
+  run(cluster, 10n * S);
   cluster.release();
   run(cluster, 3n * S);
   t.is(tsa.state, 'open');
