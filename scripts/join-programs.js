@@ -7,7 +7,15 @@ import { build } from 'esbuild';
 import protobuf from 'protobufjs';
 
 const root = join(import.meta.dirname, '..');
-const packages = ['yargs', 'yaml', '@grpc/grpc-js', 'prom-client', 'protobufjs', '@noble/post-quantum'];
+const packages = [
+  'yargs',
+  'yaml',
+  '@grpc/grpc-js',
+  'prom-client',
+  'protobufjs',
+  '@noble/post-quantum',
+  'get-east-asian-width',
+];
 
 /** Plugin that keeps `import.meta` pointing at a module's original location, except in the URLs of bundled workers. */
 const ownPlaces = (folder, workers, workerFolder = folder) => ({

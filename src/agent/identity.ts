@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { nodeVerifier } from '#base/crypto.js';
 import { fileKinds, readNamedFile, readNamedText } from '#platform/files/named-file.js';
+import { decodePassphrase } from '#platform/pki/passphrase.js';
 import { SdkError, enrolledOptions, type ConnectOptions } from '#sdk/index.js';
 import { checkOptions } from '#sdk/options.js';
 import { verifyGenesis } from '#evidence/genesis.js';
@@ -12,9 +13,7 @@ import { readCertificates } from './network.js';
 
 /** Undefined if the key is not encrypted. @throws NamedFileError */
 export const passphraseOf = ({ passphraseFile }: AgentConfig): string | undefined =>
-  passphraseFile === null
-    ? undefined
-    : readNamedText(passphraseFile, fileKinds.passphrase).replace(/\r?\n$/, '');
+  passphraseFile === null ? undefined : decodePassphrase(readNamedFile(passphraseFile, fileKinds.passphrase));
 
 /** @throws NamedFileError, AgentError, SdkError */
 export function connectOptionsOf(config: AgentConfig): ConnectOptions {

@@ -5,7 +5,8 @@
 
 import type { PosixSeconds } from '#base/calendar.js';
 import { FileWatcher, openInBackground, type FileGroup } from '#platform/files/file-watcher.js';
-import { fileKinds, textOf, type ReadFile } from '#platform/files/named-file.js';
+import { textOf } from '#base/unicode.js';
+import { fileKinds, type ReadFile } from '#platform/files/named-file.js';
 import { checkKeyPair, type KeyPair, type KeyPairOptions } from '#platform/pki/key-pair.js';
 import { decideTakeOver, describeRefusal, type PairRefusal } from '#platform/pki/take-over.js';
 import type { AgentConfig, KeyPairFiles, SignServerConfig } from './config.js';

@@ -11,7 +11,8 @@ import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { makeDirectorySync } from '#platform/files/new-file.js';
 import { createRoot, openAuthority, type CertificateAuthority } from '#platform/pki/ca.js';
 import { openKeyDirectory } from '#platform/pki/key-store.js';
-import { encodePem, pemContents } from '#platform/pki/pem.js';
+import { pemContents } from '#base/pem.js';
+import { encodePem } from '#platform/pki/pem.js';
 import {
   generateKey,
   rawEd25519,

@@ -15,6 +15,7 @@ import { messageOf } from '#base/thrown.js';
 import { chainToPresent, ownChain } from '#platform/files/certificate-chain.js';
 import { nodeVerifier, type SignatureAlgorithm } from '#base/crypto.js';
 import { equalBytes } from '#base/bytes.js';
+import { pemContents } from '#base/pem.js';
 import { posixLabel } from '#base/calendar.js';
 import { renewalExportCommand, withRenewal } from '#platform/files/renewed-certificate.js';
 import { daysLeft } from '#evidence/certificate-expiry.js';
@@ -206,8 +207,7 @@ export const spkiOf = (key: KeyObject): Uint8Array =>
   new Uint8Array(createPublicKey(key).export({ type: 'spki', format: 'der' }));
 
 export function parseCertificates(pem: string): readonly Uint8Array[] {
-  const blocks = pem.matchAll(/-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----/g);
-  const found = Array.from(blocks, ([, base64 = '']) => new Uint8Array(Buffer.from(base64, 'base64')));
+  const found = pemContents(pem, 'CERTIFICATE');
   if (found.length === 0) throw invalid('`cert` holds no certificate in PEM');
   return found;
 }

@@ -1,9 +1,11 @@
 /** Extracts the time-stamp token from a file in any common encoding, or reports what the file is instead. */
 
-import { fromBase64 } from '#base/base64.js';
 import { berElementAt, berReader, intoBer } from '#base/ber.js';
+import { fromHex, latin1Of } from '#base/bytes.js';
 import { context, DerError, oid, Tag, type DerReader } from '#base/der.js';
 import { oids, taaOids } from '#base/oids.js';
+import { decodeCopiedBase64, decodePem } from '#base/pem.js';
+import { textOf } from '#base/unicode.js';
 import { damaged, rejection, tokenFaults, type TokenFault } from './faults.js';
 
 /** Tokens have a few kilobytes; with the revocation lists that signing tools add, some have megabytes. */
@@ -30,15 +32,13 @@ export function openEnvelope(file: Uint8Array): TokenEnvelope | TokenFault {
     return bytes[0] === Tag.sequence ? readOutermost(bytes) : (otherFormat(bytes) ?? tokenFaults.unknown);
   } catch (error) {
     if (!(error instanceof DerError)) throw error;
-    const isToken = latin1(bytes.subarray(0, HEAD_BYTES)).includes(latin1(oid(oids.timeStampToken)));
+    const isToken = latin1Of(bytes.subarray(0, HEAD_BYTES)).includes(latin1Of(oid(oids.timeStampToken)));
     return isToken ? damaged(error.message) : tokenFaults.unknown;
   }
 }
 
-const latin1 = (bytes: Uint8Array): string => String.fromCharCode(...bytes);
-
 function otherFormat(bytes: Uint8Array): TokenFault | null {
-  const head = latin1(bytes.subarray(0, HEAD_BYTES));
+  const head = latin1Of(bytes.subarray(0, HEAD_BYTES));
   if (head.startsWith('PK\x03\x04')) return tokenFaults.zip;
   if (head.includes('%PDF-')) return tokenFaults.pdf;
   return /^(\xef\xbb\xbf)?\s*<(\?xml|(\w+:)?Signature)/.test(head) ? tokenFaults.xml : null;
@@ -46,27 +46,22 @@ function otherFormat(bytes: Uint8Array): TokenFault | null {
 
 /**
  * The bytes of PEM, Base64 or hexadecimal; null for any other file. Hexadecimal may be copied from a PDF, with its angle brackets,
- * or from a dump, with colons. Base64 may lack its padding, or be that of URLs. Windows PowerShell redirects output as UTF-16.
+ * or from a dump, with colons.
  */
 export function decodedText(file: Uint8Array): Uint8Array | null {
   // The second byte of a binary token is a long or indefinite length. A PEM text within it must not be taken for the file.
   if (file[0] === Tag.sequence && (file[1] ?? 0) >= 0x80) return null;
   if (otherFormat(file) !== null) return null;
-  const text = new TextDecoder(file[0] === 0xff && file[1] === 0xfe ? 'utf-16le' : 'utf-8').decode(file);
-  const blocks = [...text.matchAll(/-----BEGIN ([A-Z0-9 #]{1,40})-----([^-]+)-----END/g)];
-  const block = blocks.find(([, label]) => label !== 'CERTIFICATE') ?? blocks[0];
-  const digits = (block?.[2] ?? text).replace(/\s+/g, '');
+  const text = textOf(file);
+  const blocks = decodePem(text);
+  const block = blocks.find(({ label }) => label !== 'CERTIFICATE') ?? blocks[0];
+  if (block !== undefined) return block.der.length === 0 ? null : block.der;
+  const digits = text.replace(/\s+/g, '');
   const hex = /^(?:(?:\/Contents)?<|0x)?(30[\da-f:-]*)>?$/i.exec(digits)?.[1]?.replace(/[:-]/g, '');
-  if (hex !== undefined) return bytesOfHex(hex);
-  const base64 = digits.replaceAll('-', '+').replaceAll('_', '/');
-  return fromBase64(base64.padEnd(Math.ceil(base64.length / 4) * 4, '='));
+  if (hex === undefined) return decodeCopiedBase64(digits);
+  // A missing last digit is 0, as in a string of a PDF.
+  return fromHex(hex.length % 2 === 0 ? hex : `${hex}0`);
 }
-
-/** A missing last digit is 0, as in a string of a PDF. */
-const bytesOfHex = (hex: string): Uint8Array =>
-  new Uint8Array(Math.ceil(hex.length / 2)).map((_, i) =>
-    parseInt(hex.slice(2 * i, 2 * i + 2).padEnd(2, '0'), 16),
-  );
 
 /** Zeros fill the space that a PDF reserves for a token; editors and shells add line ends. */
 export const isPadding = (byte: number): boolean => [0, 0x09, 0x0a, 0x0d, 0x20].includes(byte);

@@ -1,7 +1,7 @@
 /** Reads the checkpoints that an auditor saved earlier, and those in the evidence that TSAs and holders have kept. */
 
 import { statSync } from 'node:fs';
-import { withoutArmour } from '#base/base64.js';
+import { withoutArmour } from '#base/pem.js';
 import { latin1Of } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/signature-cache.js';

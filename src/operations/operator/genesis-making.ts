@@ -9,7 +9,7 @@ import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { fileKinds, readNamedText } from '#platform/files/named-file.js';
 import { readYaml, YamlError, type YamlText } from '#platform/files/yaml-text.js';
 import { requireIssuer } from '#platform/pki/ca.js';
-import { pemContents } from '#platform/pki/pem.js';
+import { pemContents } from '#base/pem.js';
 import { builtinLeapTable, taiMinusUtcAtPosix } from '#base/time/leap-table.js';
 import { NS_PER_MS, NS_PER_S, taiNs } from '#base/time/types.js';
 import { equalBytes } from '#base/bytes.js';

@@ -25,12 +25,12 @@ export const fileOf = (directory: string, language: Language): string =>
 const MAX_FAULTS_SHOWN = 60;
 
 /**
- * @param reportFault called with one line for each fault
+ * @param tell called with one line for each fault, and for each file that is not Unicode
  * @throws CliError unless the directory has a policy that can be published
  */
 export function readPracticeSources(
   directory: string,
-  reportFault: (fault: string) => void,
+  tell: (line: string) => void,
 ): readonly PracticeSource[] {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw usageError(`${directory} is not a directory; name the one of taactl practice draft`);
@@ -38,10 +38,14 @@ export function readPracticeSources(
     .filter((language) => existsSync(fileOf(directory, language)))
     .map((language) => ({
       language,
-      source: readWrittenText(fileOf(directory, language), {
-        name: 'a TAA policy',
-        most: MAX_SOURCE_BYTES,
-      }).replace(/[^\S\n]+$/gm, ''),
+      source: readWrittenText(
+        fileOf(directory, language),
+        {
+          name: 'a TAA policy',
+          most: MAX_SOURCE_BYTES,
+        },
+        tell,
+      ).replace(/[^\S\n]+$/gm, ''),
     }));
   if (written.length === 0)
     throw usageError(
@@ -55,7 +59,7 @@ export function readPracticeSources(
       ),
   );
   if (faults.length === 0) return written;
-  for (const fault of faults.slice(0, MAX_FAULTS_SHOWN)) reportFault(fault);
+  for (const fault of faults.slice(0, MAX_FAULTS_SHOWN)) tell(fault);
   const count = faults.length === 1 ? 'one fault' : `${faults.length} faults`;
   throw new CliError(
     exitCodes.usage,

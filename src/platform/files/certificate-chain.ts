@@ -5,7 +5,8 @@ import { nodeVerifier } from '#base/crypto.js';
 import { isIssuedUnder } from '#evidence/roots.js';
 import { parseCertificate, type Certificate } from '#base/x509.js';
 import { X509Certificate } from 'node:crypto';
-import { textOf } from './named-file.js';
+import { decodePem } from '#base/pem.js';
+import { textOf } from '#base/unicode.js';
 
 interface ChainEntry {
   readonly der: Uint8Array;
@@ -100,7 +101,6 @@ export const printedSubjectOf = (der: Uint8Array): string =>
 
 /** The DER of each PEM certificate in a file, or the whole file if it is not PEM. Nothing is parsed. */
 export function splitCertificates(file: Buffer): readonly Uint8Array[] {
-  const blocks = [...textOf(file).matchAll(/-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----([^-]+)-----END/g)];
-  const found = blocks.length === 0 ? [file] : blocks.map(([, base64 = '']) => Buffer.from(base64, 'base64'));
-  return found.map((der) => new Uint8Array(der));
+  const blocks = decodePem(textOf(file)).filter(({ label }) => /^(TRUSTED |X509 )?CERTIFICATE$/.test(label));
+  return blocks.length === 0 ? [new Uint8Array(file)] : blocks.map(({ der }) => der);
 }

@@ -14,6 +14,7 @@ import {
 } from 'node:fs';
 import { readlink, stat } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
+import { textOf } from '#base/unicode.js';
 
 /** The expected contents of a file, and their maximum size in bytes. */
 export interface FileKind {
@@ -152,17 +153,6 @@ export async function readNamedFileInBackground(
  * @throws NamedFileError
  */
 export const readNamedText = (path: string, kind: FileKind): string => textOf(readNamedFile(path, kind));
-
-/**
- * Decodes UTF-8 or UTF-16, with or without a byte order mark (Windows PowerShell redirects output as UTF-16). Text has no NUL characters,
- * so a zero in the first two bytes identifies UTF-16 without a mark.
- */
-export function textOf(bytes: Uint8Array): string {
-  const [first = 1, second = 1] = bytes;
-  const isLittle = (first === 0xff && second === 0xfe) || (first !== 0 && second === 0);
-  const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
-  return new TextDecoder(isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8').decode(bytes);
-}
 
 /** @param target where the path leads, if it is a symbolic link */
 function systemError(path: string, cause: unknown, target: string | null = null): NamedFileError {

@@ -1,6 +1,6 @@
 /**
- * Parses tables as spreadsheets save them: separated by commas, semicolons or tabs; in UTF-8, UTF-16 or Shift_JIS, with or without a byte
- * order mark; with a title and empty rows above the header, and any line ends. Every row carries its line number for error messages.
+ * Parses tables as spreadsheets save them: separated by commas, semicolons or tabs; in an encoding of ./written-text.ts;
+ * with a title and empty rows above the header, and any line ends. Every row carries its line number for error messages.
  */
 
 import { CsvError, parse, type Info } from 'csv-parse/sync';
@@ -35,13 +35,15 @@ type IsHeader = (cells: readonly string[]) => boolean;
 /**
  * All rows that are not empty.
  * @param isHeader recognises the row that names the columns, which decides the separator; by default the first with several cells
+ * @param tell as for `decodeWrittenText`
  * @throws TableError
  */
 export function readTable(
   bytes: Uint8Array,
   isHeader: IsHeader = (cells) => cells.length > 1,
+  tell: (reading: string) => void = () => undefined,
 ): readonly TableRow[] {
-  const text = decodeTableText(bytes);
+  const text = decodeTableText(bytes, tell);
   const delimiter = separatorOf(text, isHeader);
   try {
     const records = parse(text, {
@@ -86,11 +88,12 @@ function separatorOf(text: string, isHeader: IsHeader): string {
   return ',';
 }
 
-function decodeTableText(bytes: Uint8Array): string {
+function decodeTableText(bytes: Uint8Array, tell: (reading: string) => void): string {
   if (isOfficeFile(bytes))
     throw new TableError(1, 'this is a workbook; save the sheet as CSV (UTF-8) and name that file');
   return decodeWrittenText(
     bytes,
     (line, problem) => new TableError(line, `${problem}; save the file as CSV (UTF-8)`),
+    tell,
   );
 }

@@ -1,76 +1,58 @@
-/** Decodes text that people wrote and others will read: UTF-8, UTF-16 or Shift_JIS. Text that might come out as garbage is refused. */
+/** Decodes text that people wrote and others will read: UTF-8, UTF-16, Shift_JIS or ISO-2022-JP. Keys and passwords never come here. */
 
+import Encoding from 'encoding-japanese';
 import { hexOf } from '#base/bytes.js';
-import { NamedFileError, readNamedFile, textOf, type FileKind, type ReadFile } from './named-file.js';
+import { safeText } from '#base/safe-text.js';
+import { textOf } from '#base/unicode.js';
+import { NamedFileError, readNamedFile, type FileKind } from './named-file.js';
 
 /** By the signatures of ZIP (.docx, .xlsx, .odt, .ods) and of the older .doc and .xls. */
 export const isOfficeFile = (bytes: Uint8Array): boolean =>
   ['504b0304', 'd0cf11e0'].includes(hexOf(bytes.subarray(0, 4)));
 
-const lineAt = (text: string, offset: number): number => text.slice(0, offset).split(/\r\n?|\n/).length;
-
-/** @returns the text with LF as its line ends @throws NamedFileError */
-export function readWrittenText(path: string, kind: FileKind, read: ReadFile = readNamedFile): string {
-  const bytes = read(path, kind);
+/**
+ * @param warn is told how a file that is not Unicode was read
+ * @returns the text with LF as its line ends
+ * @throws NamedFileError
+ */
+export function readWrittenText(path: string, kind: FileKind, warn: (text: string) => void): string {
+  const bytes = readNamedFile(path, kind);
   const remedy = 'save the file as plain text in UTF-8';
   const refuse = (problem: string): Error => new NamedFileError('FILE_NOT_TEXT', path, problem, remedy);
   if (isOfficeFile(bytes) || /^(%PDF-|\{\\rtf)/.test(bytes.toString('latin1', 0, 5)))
     throw refuse('is a formatted document');
-  if (textOf(bytes).includes('\0')) throw refuse('is not text, or is UTF-16 without a byte order mark');
-  return decodeWrittenText(bytes, (line, problem) =>
-    refuse(`cannot be read at line ${line}: ${problem}`),
-  ).replace(/\r\n?/g, '\n');
-}
-
-/** @param refuse makes the error to throw */
-export function decodeWrittenText(
-  bytes: Uint8Array,
-  refuse: (line: number, problem: string) => Error,
-): string {
-  const text = textOf(bytes);
-  // Japanese mail programs save this encoding, whose bytes pass for ASCII.
-  if (text.includes('\x1b$B'))
-    throw refuse(lineAt(text, text.indexOf('\x1b$B')), `the text is in ISO-2022-JP`);
-  if (!text.includes('\ufffd')) return text;
-  const line = lineAt(text, text.indexOf('\ufffd'));
-  // Damaged UTF-8 is often valid Shift_JIS, and would be read as nonsense.
-  const isMostlyUnicode =
-    text.replace(/[\p{ASCII}\ufffd]/gu, '').length > 2 * text.replace(/[^\ufffd]/g, '').length;
-  if (isMostlyUnicode || Buffer.from(bytes).includes('\ufffd'))
-    throw refuse(line, `a character is damaged (\ufffd); type it again`);
-  const japanese = shiftJisOf(bytes);
-  if (japanese !== null && hasJapaneseWord(bytes)) return japanese;
-  const western = firstForeignWord(new TextDecoder('windows-1252').decode(bytes));
-  throw refuse(
-    line,
-    japanese === null
-      ? `the text is neither in UTF-8 nor in Shift_JIS (in Windows-1252 it would have ${western})`
-      : `the encoding is in doubt: Shift_JIS gives ${firstForeignWord(japanese)}, and Windows-1252 ${western}`,
+  const text = decodeWrittenText(
+    bytes,
+    (line, problem) => refuse(`cannot be read at line ${line}: ${problem}`),
+    (reading) => warn(`${safeText(path)} ${reading}`),
   );
-}
-
-/** Decodes Shift_JIS, in which Japanese Excel and older editors save; null if the bytes are not valid in it. */
-function shiftJisOf(bytes: Uint8Array): string | null {
-  try {
-    return new TextDecoder('shift_jis', { fatal: true }).decode(bytes);
-  } catch {
-    return null;
-  }
+  return text.replace(/\r\n?/g, '\n');
 }
 
 /**
- * An accented letter or a curly quote of Windows-1252 and the letter behind it are a valid kanji in Shift_JIS. But two characters in
- * a row with a first byte from 81 to 9F (kana and the common kanji) practically never arise that way.
+ * A short text in another encoding, such as Windows-1252, can be valid Shift_JIS. Only its author can tell, so the author is shown a line.
+ * @param refuse makes the error to throw
+ * @param tell gets a phrase that follows the file's name, if the text is not Unicode
  */
-function hasJapaneseWord(shiftJis: Uint8Array): boolean {
-  for (let at = 0, run = 0; at < shiftJis.length; at++) {
-    const byte = shiftJis[at] ?? 0;
-    run = byte >= 0x81 && byte <= 0x9f ? run + 1 : 0;
-    if (run === 2) return true;
-    if (run === 1 || byte >= 0xe0) at++;
-  }
-  return false;
+export function decodeWrittenText(
+  bytes: Uint8Array,
+  refuse: (line: number, problem: string) => Error,
+  tell: (reading: string) => void,
+): string {
+  const detected = Encoding.detect(bytes, ['UTF16', 'UTF8', 'JIS', 'SJIS']);
+  const japanese = detected === 'SJIS' ? 'Shift_JIS' : detected === 'JIS' ? 'ISO-2022-JP' : null;
+  const text = japanese === null ? textOf(bytes) : new TextDecoder(japanese).decode(bytes);
+  const lines = text.split(/\r\n?|\n/);
+
+  const damaged = lines.findIndex((line) => line.includes('\ufffd') || line.includes('\0'));
+  if (damaged >= 0) throw refuse(damaged + 1, UNREADABLE);
+  const first = lines.findIndex((line) => /\P{ASCII}/u.test(line));
+  if (japanese !== null && first >= 0)
+    tell(
+      `is read as ${japanese}. If line ${first + 1} is garbled here, save the file in UTF-8: ${safeText(lines[first] ?? '')}`,
+    );
+  return text;
 }
 
-const firstForeignWord = (text: string): string =>
-  JSON.stringify(/\w{0,20}\P{ASCII}[^\s,;"]{0,20}/u.exec(text)?.[0]);
+const UNREADABLE =
+  'a character is damaged, or the text is not in UTF-8, UTF-16 with a byte order mark, Shift_JIS or ISO-2022-JP';

@@ -4,9 +4,9 @@
  */
 
 import { shellQuote } from '#base/safe-text.js';
-import { textOf } from '../files/named-file.js';
+import { textOf } from '#base/unicode.js';
 import { DerReader, Tag } from '#base/der.js';
-import { decodePem } from './pem.js';
+import { decodePem } from '#base/pem.js';
 import { minIterations } from './passphrase.js';
 
 /** What the file should hold. `plainKey` is a key in the clear, for laboratories. */

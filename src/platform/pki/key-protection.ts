@@ -5,13 +5,14 @@
  */
 
 import { createPrivateKey, sign, verify, type KeyObject } from 'node:crypto';
-import { textOf } from '../files/named-file.js';
+import { textOf } from '#base/unicode.js';
 import { encryptPrivateKey } from '../files/encrypted-key.js';
 import { DerReader, Tag } from '#base/der.js';
 import { oids } from '#base/oids.js';
 import { encryptCommand, explainWrongFile } from './foreign-files.js';
 import { minIterations, passphraseSpellings, typedPassphrase } from './passphrase.js';
-import { decodePem, encodePem } from './pem.js';
+import { decodePem } from '#base/pem.js';
+import { encodePem } from './pem.js';
 import { codeOf } from '#base/thrown.js';
 import { CodedError } from '#base/errors.js';
 

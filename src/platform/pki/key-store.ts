@@ -25,9 +25,10 @@ import { shellQuote } from '#base/safe-text.js';
 import { codeOf, messageOf } from '#base/thrown.js';
 import { encodePem } from './pem.js';
 import { openKey, protectKey } from './key-protection.js';
-import { fileKinds, NamedFileError, readNamedFile, textOf, type FileKind } from '../files/named-file.js';
+import { textOf } from '#base/unicode.js';
+import { fileKinds, NamedFileError, readNamedFile, type FileKind } from '../files/named-file.js';
 import { makeDirectorySync, syncDirectorySync, writeNewFile } from '../files/new-file.js';
-import { typedPassphrase } from './passphrase.js';
+import { typedPassphrase, withoutLineEnd } from './passphrase.js';
 import { generateKey, softwareSigner, spkiOf, type KeyKind, type Signer } from './signer.js';
 import { isTokenUri } from './signers/pkcs11/uri.js';
 import { CodedError } from '#base/errors.js';
@@ -253,8 +254,7 @@ export const readPassphrase = (file: string): Uint8Array =>
 
 /** Like `readPassphrase`, for a file that the caller has read. */
 export function passphraseIn(file: string, raw: Uint8Array): Uint8Array {
-  const end = raw.at(-1) === 0x0a ? (raw.at(-2) === 0x0d ? -2 : -1) : raw.length;
-  const passphrase = raw.subarray(0, end);
+  const passphrase = withoutLineEnd(raw);
   if (typedPassphrase(passphrase).length === 0) {
     throw new KeyFileError('PASSPHRASE_EMPTY', `${file} holds no passphrase; write it there as one line`);
   }

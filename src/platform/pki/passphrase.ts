@@ -1,18 +1,22 @@
 /** Normalises passphrases and checks their strength. Editors, keyboards and programs encode the same text as different bytes. */
 
-import { textOf } from '../files/named-file.js';
+import { hasByteOrderMark, textOf } from '#base/unicode.js';
 
 export { minIterations } from '../files/encrypted-key.js';
 
-/** A byte order mark of UTF-8 or UTF-16, as editors on Windows put it before a text. */
-const hasByteOrderMark = ([first, second, third]: Uint8Array): boolean =>
-  (first === 0xff && second === 0xfe) ||
-  (first === 0xfe && second === 0xff) ||
-  (first === 0xef && second === 0xbb && third === 0xbf);
+/** Drops the one line end that an editor or a terminal adds to a passphrase or PIN. */
+export function withoutLineEnd(line: Uint8Array): Uint8Array {
+  if (line.at(-1) !== 0x0a) return line;
+  return line.subarray(0, line.at(-2) === 0x0d ? -2 : -1);
+}
+
+/** The text of a passphrase in UTF-8 or UTF-16, without its line end. */
+export const decodePassphrase = (bytes: Uint8Array): string =>
+  Buffer.from(withoutLineEnd(Buffer.from(textOf(bytes)))).toString();
 
 /** The passphrase as somebody would type it, in UTF-8, without the byte order mark and line end that an editor added. */
 export const typedPassphrase = (passphrase: Uint8Array): Uint8Array =>
-  hasByteOrderMark(passphrase) ? Buffer.from(textOf(passphrase).replace(/\r?\n$/, '')) : passphrase;
+  hasByteOrderMark(passphrase) ? Buffer.from(decodePassphrase(passphrase)) : passphrase;
 
 /** Without the spaces and empty lines at its ends, which nobody sees in a file or on paper. */
 export function trimmedPassphrase(passphrase: Uint8Array): Uint8Array {

@@ -12,7 +12,7 @@ import { builtinText } from '#reporting/notices/index.js';
 import { parseInstant } from '../../cli/durations.js';
 import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
-import { print, withConnection } from '../../cli/settings.js';
+import { print, warnerOf, withConnection } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { argumentBytes } from '../../order/argument-text.js';
 import { wholeNumber, exitCodes, usageError } from '#operations/cluster-client/errors.js';
@@ -208,7 +208,10 @@ const setText = command(
       ),
   async (flags, session) => {
     const { detailsOf } = await import('#operations/operator/submit-order.js');
-    const text = flags.file === undefined ? null : readWrittenText(flags.file, fileKinds.configuration);
+    const text =
+      flags.file === undefined
+        ? null
+        : readWrittenText(flags.file, fileKinds.configuration, warnerOf(session));
     if (text !== null) requireTemplate(flags.file ?? '', () => checkNewTemplate(flags.topic, text));
     const details = text === null ? null : detailsOf(Buffer.from(text));
     await submitOrder(

@@ -344,7 +344,7 @@ const importCommand = command(
       .option('check', flag('only check the list, its dates and its files; open nothing')),
   async (flags, session) => {
     const make = await documentMaker(flags, session);
-    const rows = readEntryList(flags.list, make);
+    const rows = readEntryList(flags.list, make, warnerOf(session));
     const entries = rows.map(({ listed, files }) => ({ kind: listed.kind, files }));
     warnOfFiles(warnerOf(session), entries);
     const sharings = sharingsOfList(rows);

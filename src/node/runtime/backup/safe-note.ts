@@ -11,7 +11,7 @@ import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import { checksumOf } from '#platform/files/checksums.js';
 import { fileKinds } from '#platform/files/named-file.js';
 import { StalledReadError, type ReadLane } from '#platform/files/read-lane.js';
-import { pemContents } from '#platform/pki/pem.js';
+import { pemContents } from '#base/pem.js';
 import { KEYS, type KeyCopies } from './keys.js';
 import { lastBackupsFile, writeLastBackupsFile } from './last-runs.js';
 import type { AccessHashes, UsedAccess } from './offsite-access.js';

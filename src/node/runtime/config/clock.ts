@@ -17,13 +17,8 @@ import {
   type ProfileName,
   type SourceRole,
 } from '#clock/index.js';
-import {
-  fileKinds,
-  NamedFileError,
-  readNamedFile,
-  readNamedText,
-  textOf,
-} from '#platform/files/named-file.js';
+import { textOf } from '#base/unicode.js';
+import { fileKinds, NamedFileError, readNamedFile, readNamedText } from '#platform/files/named-file.js';
 import { isPrivate } from '#platform/pki/key-store.js';
 import { NS_PER_S, NS_PER_US } from '#base/time/types.js';
 import { endsInNumber, parseHostPort, type HostPort } from '#platform/wire/host-port.js';

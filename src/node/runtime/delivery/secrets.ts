@@ -6,7 +6,7 @@
 import { createSecureContext, rootCertificates, type SecureContext } from 'node:tls';
 import type { FileGroup } from '#platform/files/file-watcher.js';
 import { fileKinds, readNamedFile, type FileKind, type ReadFile } from '#platform/files/named-file.js';
-import { readWrittenText } from '#platform/files/written-text.js';
+import { textOf } from '#base/unicode.js';
 import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { ConfigError } from '#platform/program/config-section.js';
@@ -97,9 +97,17 @@ export function contextTrusting(roots: string[] | undefined): SecureContext | un
   return context;
 }
 
+/** The encoding of a password is never guessed, because nobody could be shown the result. @throws NamedFileError, ConfigError */
+function readSecretText(file: string, read: ReadFile): string {
+  const text = textOf(read(file, fileKinds.passphrase));
+  if (text.includes('\ufffd') || text.includes('\0'))
+    throw new ConfigError(`${file} is neither in UTF-8 nor in UTF-16; save it as plain text in UTF-8`);
+  return text;
+}
+
 /** @throws NamedFileError, ConfigError */
 export function readAccount(file: string, read: ReadFile): NonNullable<MailSecrets['account']> {
-  const [user = '', pass = ''] = readWrittenText(file, fileKinds.passphrase, read).split('\n');
+  const [user = '', pass = ''] = readSecretText(file, read).split(/\r\n?|\n/);
   if (user.trim() === '' || pass === '')
     throw new ConfigError(`${file} must have two lines: the name of the account, and its password`);
   return { user: user.trim(), pass };
@@ -107,7 +115,7 @@ export function readAccount(file: string, read: ReadFile): NonNullable<MailSecre
 
 /** @throws NamedFileError, ConfigError */
 function readClientSecret(file: string, read: ReadFile): string {
-  const secret = readWrittenText(file, fileKinds.passphrase, read).trim();
+  const secret = readSecretText(file, read).trim();
   if (!/^.+$/.test(secret)) throw new ConfigError(`${file} must have one line: the client secret`);
   return secret;
 }

@@ -6,7 +6,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
-import { encodePem, pemContents } from '#platform/pki/pem.js';
+import { pemContents } from '#base/pem.js';
+import { encodePem } from '#platform/pki/pem.js';
 import type { KnownCertificates } from '#rpc/peers/member-certificates.js';
 import { peerOf } from '#evidence/peer.js';
 

@@ -4,9 +4,11 @@ import { createPrivateKey } from 'node:crypto';
 import type { SecureContext } from 'node:tls';
 import type { PosixSeconds } from '#base/calendar.js';
 import type { FileGroup } from '#platform/files/file-watcher.js';
-import { fileKinds, readNamedFile, textOf, type ReadFile } from '#platform/files/named-file.js';
+import { textOf } from '#base/unicode.js';
+import { fileKinds, readNamedFile, type ReadFile } from '#platform/files/named-file.js';
 import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js';
 import { checkKeyPair, type KeyPair, type KeyPairOptions } from '#platform/pki/key-pair.js';
+import { decodePassphrase } from '#platform/pki/passphrase.js';
 import { encodePem } from '#platform/pki/pem.js';
 import {
   describeRenewal,
@@ -119,7 +121,7 @@ function readKeyPairFiles(
   read: ReadFile,
 ): KeyPairOptions {
   const passphrase =
-    passphraseFile === null ? '' : textOf(read(passphraseFile, fileKinds.passphrase)).replace(/\r?\n$/, '');
+    passphraseFile === null ? '' : decodePassphrase(read(passphraseFile, fileKinds.passphrase));
   const bytes = read(file, fileKinds.pem);
   const chain = certificatesOf(bytes);
   if (chain.length === 0 && clientKey === null) return { pfx: Buffer.from(bytes), passphrase };

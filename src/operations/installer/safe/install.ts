@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { stringify } from 'yaml';
 import { bytesOf } from '#base/bytes.js';
 import { makeDirectory, writeFileAtomically } from '#platform/files/atomic-file.js';
-import { textOf } from '#platform/files/named-file.js';
+import { textOf } from '#base/unicode.js';
 import { KEYS } from '#node/runtime/backup/keys.js';
 import { ensurePassphrase } from '../../operator/enrolment/own-files.js';
 import { openKey, protectKey } from '#platform/pki/key-protection.js';

@@ -3,8 +3,8 @@
 import { isTokenSigned, type TokenHash } from '#base/crypto.js';
 import { DerError, DerReader, Tag, context, decodeUtf8, type DerElement } from '#base/der.js';
 import { oids, taaOids } from '#base/oids.js';
-import { textOf } from '#platform/files/named-file.js';
-import { decodePem } from '#platform/pki/pem.js';
+import { textOf } from '#base/unicode.js';
+import { decodePem } from '#base/pem.js';
 import { usageError } from '../../cluster-client/errors.js';
 
 export interface CertificateRequest {

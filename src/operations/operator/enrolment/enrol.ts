@@ -10,7 +10,7 @@ import { EnrolmentFileError, parseEnrolment, type EnrolmentFile } from '#platfor
 import { fileKinds, NamedFileError, readNamedText } from '#platform/files/named-file.js';
 import type { CertificateAuthority } from '#platform/pki/ca.js';
 import { certificatesOf } from '#platform/pki/foreign-files.js';
-import { pemContents } from '#platform/pki/pem.js';
+import { pemContents } from '#base/pem.js';
 import { DAY_S, durNs } from '#base/time/types.js';
 import { verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
 import { formatIdentity, isIdentityName, type Identity } from '#evidence/identity.js';

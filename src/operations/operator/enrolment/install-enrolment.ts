@@ -14,7 +14,8 @@ import {
 } from '#platform/files/enrolment-file.js';
 import { fileKinds, readNamedText } from '#platform/files/named-file.js';
 import { readPassphrase } from '#platform/pki/key-store.js';
-import { encodePem, pemContents } from '#platform/pki/pem.js';
+import { pemContents } from '#base/pem.js';
+import { encodePem } from '#platform/pki/pem.js';
 import { rawEd25519 } from '#platform/pki/signer.js';
 import { openSigner } from '#platform/pki/signers/index.js';
 import { findFingerprintMismatch, hashGenesisFile } from '#evidence/fingerprint.js';

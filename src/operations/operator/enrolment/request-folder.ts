@@ -3,7 +3,8 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { hexOf } from '#base/bytes.js';
-import { fileKinds, readNamedFile, textOf } from '#platform/files/named-file.js';
+import { textOf } from '#base/unicode.js';
+import { fileKinds, readNamedFile } from '#platform/files/named-file.js';
 import { usageError } from '../../cluster-client/errors.js';
 import { joinRequestIn, type JoinRequest } from './join-request.js';
 import { REQUEST_SUFFIX } from './make-request.js';

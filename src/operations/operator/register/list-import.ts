@@ -176,8 +176,12 @@ const partOf = (rows: readonly ResolvedRow[]): ImportPart => ({
 });
 
 /** Reads the list, and the files that it names. @throws CliError usage */
-export function readEntryList(file: string, make: DocumentMaker): readonly ParsedRow[] {
-  const rows = parseEntryList(file, readNamedFile(file, fileKinds.table));
+export function readEntryList(
+  file: string,
+  make: DocumentMaker,
+  warn: (text: string) => void,
+): readonly ParsedRow[] {
+  const rows = parseEntryList(file, readNamedFile(file, fileKinds.table), warn);
   if (rows.length === 0 || rows.length > MAX_LIST_ROWS)
     throw usageError(`${file} has ${rows.length} entries; 1 to ${MAX_LIST_ROWS} are opened at once`);
   return rows.map((row) => parseRow(file, row, make));

@@ -20,7 +20,7 @@ import {
   secureContextOptions,
   type TlsMaterial,
 } from '#platform/pki/tls.js';
-import { pemContents } from '#platform/pki/pem.js';
+import { pemContents } from '#base/pem.js';
 import { credentialsFor, openCredential, pemOf } from '#sdk/tls.js';
 import { peerOf, PeerRefusedError } from '#evidence/peer.js';
 import { clusterId, nowSeconds, testCluster } from '../../../support/platform/pki/material.js';

@@ -5,7 +5,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { readNamedFile, readNamedText, textOf, type FileKind } from '#platform/files/named-file.js';
+import { textOf } from '#base/unicode.js';
+import { readNamedFile, readNamedText, type FileKind } from '#platform/files/named-file.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-named-'));
 test.after.always(() => rmSync(directory, { recursive: true }));

@@ -14,20 +14,49 @@ function saved(t: ExecutionContext, text: string, encoding: BufferEncoding): str
   return file;
 }
 
-test('free text reads the same in UTF-8, UTF-16 and Shift_JIS', (t) => {
-  for (const [text, encoding] of [
-    ['\ufeffa\rお知らせ', 'utf8'],
-    ['\ufeffa\r\nお知らせ', 'utf16le'],
-    ['610d0a82a8926d82e782b9', 'hex'],
-  ] as const)
-    t.is(readWrittenText(saved(t, text, encoding), fileKinds.document), 'a\nお知らせ');
+test('free text reads the same in each encoding, and a reading that is not Unicode is shown', (t) => {
+  for (const [text, encoding, named] of [
+    ['\ufeffa\rお知らせ', 'utf8', null],
+    ['\ufeffa\r\nお知らせ', 'utf16le', null],
+    ['a\r\nお知らせ', 'utf16le', null],
+    ['610d0a82a8926d82e782b9', 'hex', 'Shift_JIS'],
+    ['a\n\x1b$B$*CN$i$;\x1b(B', 'latin1', 'ISO-2022-JP'],
+  ] as const) {
+    const file = saved(t, text, encoding);
+    const warnings: string[] = [];
+    t.is(
+      readWrittenText(file, fileKinds.document, (warning) => warnings.push(warning)),
+      'a\nお知らせ',
+    );
+    const shown = `${file} is read as ${named}. If line 2 is garbled here, save the file in UTF-8: お知らせ`;
+    t.deepEqual(warnings, named === null ? [] : [shown]);
+  }
+});
+
+test('each command that signs a written text names its encoding before it asks any node', async (t) => {
+  const directory = directoryFor(t);
+  const inShiftJis = (name: string, before: string): string => {
+    writeFileSync(join(directory, name), `${before}\xfb\xfc\x8b\xb4\n`, 'latin1');
+    return join(directory, name);
+  };
+  inShiftJis('policy.ja.md', '# ');
+  const key = saved(t, 'any key', 'utf8');
+  for (const command of [
+    ['notice', 'text', 'set', 'reportMade', 'ja', inShiftJis('notice.txt', 'a\n')],
+    ['register', 'import', inShiftJis('list.csv', 'kind,title\ntraining,')],
+    ['register', 'import', inShiftJis('list.yaml', '- kind: training\n  title: ')],
+    ['practice', 'publish', directory],
+  ])
+    t.regex(
+      (await taactl(command, { TAACTL_KEY: key })).err,
+      /is read as Shift_JIS\..*髙橋/,
+      command.join(' '),
+    );
 });
 
 test('a notice text that would reach subscribers as garbage is refused with the cause', async (t) => {
   for (const [text, encoding, cause] of [
-    ['610aa4aac3cea4e9a4bb', 'hex', /line 2: .*Shift_JIS/],
-    ['a\n\x1b$B$*CN$i$;\x1b(B', 'latin1', /line 2: .*ISO-2022-JP/],
-    ['a\nSociété', 'latin1', /line 2: .*Windows-1252/],
+    ['a\nSociété', 'latin1', /line 2: .*not in UTF-8/],
     ['お知らせ\na', 'utf16le', /byte order mark/],
     ['PK\x03\x04\na', 'latin1', /formatted document/],
     ['a\n｛month｝', 'utf8', /line 2: .*full-width/],

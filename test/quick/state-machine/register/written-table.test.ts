@@ -52,7 +52,7 @@ for (const [what, file, line, says] of [
   ['a workbook', Uint8Array.of(0x50, 0x4b, 3, 4), 1, /workbook; save the sheet as CSV/],
   ['an old workbook', Uint8Array.of(0xd0, 0xcf, 0x11, 0xe0), 1, /workbook; save the sheet as CSV/],
   ['an open quote', bytes('kind,title\ntraining,"a\n'), 2, /quotes .* do not match/],
-  ['another encoding', Uint8Array.of(...bytes('a,b\nc,'), 0xff, 0xfe), 2, /neither in UTF-8/],
+  ['another encoding', Uint8Array.of(...bytes('a,b\nc,'), 0xff, 0xfe), 2, /is not in UTF-8/],
 ] as const) {
   test(`${what} is refused with its line`, (t) => {
     const error = t.throws(() => readTable(file), { instanceOf: TableError, code: 'TABLE_INVALID' });
@@ -160,23 +160,13 @@ test('an ambiguous or invalid day is refused with the reason', (t) => {
     t.throws(() => readDay(text), { instanceOf: WrittenValueError, message }, text.slice(0, 50));
 });
 
-test('an ambiguous encoding is reported with both readings', (t) => {
+test('a table that fits no encoding is refused with its line, and a short one in Shift_JIS is read', (t) => {
   const table = (cell: string): Uint8Array => Buffer.from(`kind,title\r\ntraining,${cell}\r\n`, 'latin1');
   const inUtf8 = Buffer.from('研修の記録').toString('latin1');
-  for (const [cell, message] of [
-    [
-      'Soci\xe9t\xe9s',
-      /in doubt: Shift_JIS gives "Soci..", and Windows-1252 "Sociétés"; save the file as CSV \(UTF-8\)/,
-    ],
-    ['Soci\xe9t\xe9', /neither in UTF-8 nor in Shift_JIS \(in Windows-1252 it would have "Société"\)/],
-    ['\xe9l\xe9ment', /in doubt/],
-    ['Bob\x92s plan', /in doubt/],
-    // 研修 in EUC-JP
-    ['\xb8\xa6\xbd\xa4', /in doubt/],
-    [inUtf8.slice(0, -1), /a character is damaged/],
-    ['a\xef\xbf\xbdb', /a character is damaged/],
-  ] as const)
-    t.is(t.throws(() => readTable(table(cell)), { instanceOf: TableError, message }).line, 2);
+  const message = /damaged, or the text is not in UTF-8.*; save the file as CSV \(UTF-8\)/;
+  for (const cell of ['Soci\xe9t\xe9', inUtf8.slice(0, -1), 'a\xef\xbf\xbdb', 'a\0b', '\x85\x40'])
+    t.is(t.throws(() => readTable(table(cell)), { instanceOf: TableError, message }, cell).line, 2);
+  t.is(readTable(table('\xfb\xfc\x8b\xb4'))[1]?.cells[1], '髙橋');
   // With characters that only the Shift_JIS of Windows has, and a second byte that is a backslash.
   t.is(readTable(table('\xfb\xfc\x8b\xb4\x87\x40\x95\x5c\xb1'))[1]?.cells[1], '髙橋①表ｱ');
 });

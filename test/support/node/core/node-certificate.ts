@@ -5,7 +5,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ClusterFiles } from '#lab/cluster-files.js';
 import { openAuthority } from '#platform/pki/ca.js';
-import { encodePem, pemContents } from '#platform/pki/pem.js';
+import { pemContents } from '#base/pem.js';
+import { encodePem } from '#platform/pki/pem.js';
 import { softwareSigner, spkiOf } from '#platform/pki/signer.js';
 
 export interface NodeFiles {

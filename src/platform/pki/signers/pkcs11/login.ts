@@ -6,7 +6,8 @@
 import { pbkdf2Sync } from 'node:crypto';
 import { appendFileSync, existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileKinds, textOf } from '../../../files/named-file.js';
+import { textOf } from '#base/unicode.js';
+import { fileKinds } from '../../../files/named-file.js';
 import { readSecretFile } from '../../key-store.js';
 import { minIterations } from '../../passphrase.js';
 import { CKF, CryptokiError, type Slot } from './cryptoki.js';

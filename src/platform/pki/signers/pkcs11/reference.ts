@@ -5,9 +5,10 @@
  */
 
 import { dirname } from 'node:path';
-import { textOf } from '../../../files/named-file.js';
+import { textOf } from '#base/unicode.js';
 import { readSecretFile } from '../../key-store.js';
-import { encodePem, pemContents } from '../../pem.js';
+import { pemContents } from '#base/pem.js';
+import { encodePem } from '../../pem.js';
 import { TokenError } from './errors.js';
 import { formatTokenUri, isTokenUri, parseTokenUri, type TokenUri } from './uri.js';
 

@@ -2,6 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync, readSync, writeSync } from 'node:fs';
+import { decodePassphrase } from '../../passphrase.js';
 
 /** A terminal in bracketed paste mode puts these around pasted text. As a part of the PIN, they would cost one of the token's tries. */
 const PASTE_START = '\x1b[200~';
@@ -21,7 +22,7 @@ export function askForPin(prompt: string): Uint8Array | null {
     if (!stty('-echo')) return null;
     writeSync(terminal, prompt);
     const line = Buffer.alloc(1024);
-    const typed = line.toString('utf8', 0, readSync(terminal, line)).replace(/\r?\n$/, '');
+    const typed = decodePassphrase(line.subarray(0, readSync(terminal, line)));
     writeSync(terminal, '\n');
     return Buffer.from(typed.replaceAll(PASTE_START, '').replaceAll(PASTE_END, ''));
   } finally {

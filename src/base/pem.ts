@@ -1,0 +1,37 @@
+/** Reads PEM (RFC 7468) and bare Base64, the text forms of keys, certificates and evidence. */
+
+import { fromBase64 } from './base64.js';
+import { textOf } from './unicode.js';
+
+export interface PemBlock {
+  readonly label: string;
+  /** Empty if the block is damaged, so that the parser of the contents refuses it. */
+  readonly der: Uint8Array;
+}
+
+/** Every block of the text, in order. Text between the blocks is ignored, and so is what is not Base64 within a block (RFC 7468 §2). */
+export function decodePem(text: string): readonly PemBlock[] {
+  const blocks = text.matchAll(/-----BEGIN ([A-Z0-9 #]{1,40})-----([^-]+)-----END/g);
+  return Array.from(blocks, ([, label = '', body = '']) => ({
+    label,
+    der: decodeCopiedBase64(body.replace(/[^A-Za-z0-9+/=]/g, '')) ?? new Uint8Array(0),
+  }));
+}
+
+/** The DER of each block of one label, e.g. all certificates of a bundle. */
+export const pemContents = (text: string, label: string): readonly Uint8Array[] =>
+  decodePem(text)
+    .filter((block) => block.label === label)
+    .map((block) => block.der);
+
+/** Base64 as people copy it: in lines, without its padding, or in the alphabet of URLs. Null for any other text. */
+export function decodeCopiedBase64(text: string): Uint8Array | null {
+  const digits = text.replace(/\s+/g, '').replaceAll('-', '+').replaceAll('_', '/');
+  return fromBase64(digits.padEnd(Math.ceil(digits.length / 4) * 4, '='));
+}
+
+/** Extracts the bytes from PEM or Base64, in UTF-8 or UTF-16. Any other file is returned as it is. */
+export function withoutArmour(bytes: Uint8Array): Uint8Array {
+  const text = textOf(bytes);
+  return decodePem(text)[0]?.der ?? fromBase64(text.replace(/\s+/g, '')) ?? bytes;
+}

@@ -1,0 +1,28 @@
+/** PEM and Base64, as shells, editors and mail programs pass them on. */
+
+import test from 'ava';
+import { decodePem, pemContents, withoutArmour } from '#base/pem.js';
+
+const CONTENTS = Uint8Array.of(0x30, 0x02, 0xfb, 0xff);
+const BASE64 = 'MAL7/w==';
+const block = (label: string, body = BASE64): string =>
+  `-----BEGIN ${label}-----\r\n${body}\r\n-----END ${label}-----\r\n`;
+
+test('PEM and Base64 give the same bytes in UTF-8 and in UTF-16 of either order', (t) => {
+  for (const text of [`${BASE64}\r\n`, block('RECEIPT')])
+    for (const mark of ['', '\ufeff']) {
+      const utf16 = (): Buffer => Buffer.from(mark + text, 'utf16le');
+      for (const file of [Buffer.from(mark + text), utf16(), utf16().swap16()])
+        t.deepEqual(withoutArmour(file), CONTENTS);
+    }
+  t.is(withoutArmour(CONTENTS), CONTENTS);
+});
+
+test('blocks are found by their label, also when a mail has quoted them', (t) => {
+  const mail = `Hello\n${block('PUBLIC KEY', 'AA==')}${block('CERTIFICATE')}`.replace(/^/gm, '> ');
+  t.deepEqual(pemContents(mail, 'CERTIFICATE'), [CONTENTS]);
+});
+
+test('a damaged block is listed without contents, so that a chain is not silently shortened', (t) => {
+  t.deepEqual(decodePem(block('CERTIFICATE', 'MAL7/')), [{ label: 'CERTIFICATE', der: new Uint8Array(0) }]);
+});
