@@ -143,44 +143,42 @@ test.serial('taad up refuses the repository of another site, and storage that do
   await t.throwsAsync(fukuoka.run(up), { message: /restic init failed .*connection refused/ });
 });
 
-test.serial('release 0.8.0 is silent about a forgotten mount, a new password and a new key', async (t) => {
+test.serial('release 0.8.0 makes backups in spite of a forgotten mount and a new password', async (t) => {
   await osaka.write('offsite.env', 'RESTIC_REPOSITORY=/mnt/nas/osaka');
   await fukuoka.write('offsite.env', 'RESTIC_REPOSITORY=/mnt/offsite/fukuoka');
   const up = await upCommand();
   for (const output of await Promise.all(sites.map((site) => site.run(up))))
     t.regex(output, /^The site is up\.$/m);
   await changePassword(osaka);
-  await renewIssuingKey(osaka);
   // Tokyo needs its night too: 0.8.0 dates a first backup in 1970 if the cluster had no time yet.
   for (const site of [tokyo, osaka]) await night(site);
-  // doctor rightly fails here, because the nodes run two releases.
-  await untilOutput('taactl doctor', /^backups +ok/m);
-  t.notRegex(await outputOf('taactl doctor'), /SAFE_/);
 });
 
-test.serial('after the upgrade, doctor names all three at Osaka, until they are repaired', async (t) => {
-  for (const site of [tokyo, osaka]) {
-    await untilOutput('taactl node list', /^safe to restart +any one site/m);
-    await install(site, await currentPackage('taad'));
-    await site.run('sudo systemctl restart taad');
+test.serial(
+  'after the upgrade, doctor names both at Osaka, and a new key, until they are repaired',
+  async (t) => {
+    for (const site of sites) await site.run('sudo systemctl stop taad');
+    for (const site of [tokyo, osaka]) await install(site, await currentPackage('taad'));
+    await Promise.all(sites.map((site) => site.run('sudo systemctl start taad')));
     await untilReady();
-    await night(site);
-  }
-  await untilFinding(osaka, 'BACKUP_FAILED: the last off-site backup failed: OFFSITE_ON_OWN_DISK');
-  await untilFinding(osaka, 'SAFE_STALE: the safe lacks the present password');
-  await untilFinding(osaka, 'SAFE_STALE: the safe lacks the present issuing.key');
-  t.notRegex(await outputOf('taactl doctor'), /(tokyo|fukuoka): (SAFE_|BACKUP_FAILED|OFFSITE_)/);
-  t.regex(await metrics(osaka), /^taa_node_findings\{code="SAFE_STALE",level="problem"\} 2$/m);
+    await renewIssuingKey(osaka);
+    for (const site of [tokyo, osaka]) await night(site);
+    await untilFinding(osaka, 'BACKUP_FAILED: the last off-site backup failed: OFFSITE_ON_OWN_DISK');
+    await untilFinding(osaka, 'SAFE_STALE: the safe lacks the present password');
+    await untilFinding(osaka, 'SAFE_STALE: the safe lacks the present issuing.key');
+    t.notRegex(await outputOf('taactl doctor'), /(tokyo|fukuoka): (SAFE_|BACKUP_FAILED|OFFSITE_)/);
+    t.regex(await metrics(osaka), /^taa_node_findings\{code="SAFE_STALE",level="problem"\} 2$/m);
 
-  await osaka.run(
-    `mv /mnt/nas/osaka /var/tmp/ && mkdir /mnt/offsite/nas
+    await osaka.run(
+      `mv /mnt/nas/osaka /var/tmp/ && mkdir /mnt/offsite/nas
     echo '/mnt/offsite/nas /mnt/nas none bind 0 0' >>/etc/fstab && systemctl daemon-reload && mount /mnt/nas
     mv /var/tmp/osaka /mnt/nas/ && systemctl start taad-offsite`,
-    'root',
-  );
-  await fillSafe(osaka);
-  t.notRegex(await untilSound(), /SAFE_/);
-});
+      'root',
+    );
+    await fillSafe(osaka);
+    t.notRegex(await untilSound(), /SAFE_/);
+  },
+);
 
 test.serial('a TSA, another KEEP_DAYS and a reboot raise no warning', async (t) => {
   await joinTsa();

@@ -1,5 +1,5 @@
 /**
- * Off-site backups over SFTP, with an account and a key for each node. Release 0.9.0 sets up Tokyo and Osaka, and this checkout Fukuoka.
+ * Off-site backups over SFTP, with an account and a key for each node. Release 0.9.0 sets up the sites.
  * After the upgrade every site is lost, and the cluster is recovered from the safes that 0.9.0 has filled.
  */
 
@@ -82,7 +82,7 @@ test.serial('backup.md: three sites follow the recipe for SFTP', async (t) => {
     ...[authority, secondAuthority, keeper, ...Object.values(administrators)].map((machine) =>
       install(machine, current),
     ),
-    ...sites.map((site) => installSite(site, site === fukuoka ? current : released)),
+    ...sites.map((site) => installSite(site, released)),
   ]);
   await enrol(operator);
   for (const site of sites) {
@@ -92,16 +92,13 @@ test.serial('backup.md: three sites follow the recipe for SFTP', async (t) => {
   const up = await withHash(operator.read('taad up'));
   const outputs = await Promise.all(sites.map((site) => site.run(up)));
   for (const output of outputs) t.regex(output, /^The site is up\.$/m);
-  t.regex(outputs.at(-1) ?? '', OPENS);
 });
 
 test.serial('after the upgrade, no sound site warns of its safe or its off-site backup', async (t) => {
-  for (const site of [tokyo, osaka]) {
-    await untilOutput('taactl node list', /^safe to restart +any one site/m);
-    await install(site, await currentPackage('taad'));
-    await site.run('sudo systemctl restart taad');
-    await untilReady();
-  }
+  for (const site of sites) await site.run('sudo systemctl stop taad');
+  for (const site of sites) await install(site, await currentPackage('taad'));
+  await Promise.all(sites.map((site) => site.run('sudo systemctl start taad')));
+  await untilReady();
   await joinTsa();
   await Promise.all(sites.map((site) => site.run(NIGHTLY)));
   t.notRegex(await untilSound(), /SAFE_|OFFSITE_/);

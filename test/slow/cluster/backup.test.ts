@@ -13,7 +13,7 @@ import type { TsaClient, VerifiedCertificate } from '#sdk/index.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { newNode } from '../../support/cluster/new-node.js';
-import { releasedProgram, RELEASES } from '../../support/cluster/builds/released-program.js';
+import { LAST_RELEASE, releasedProgram } from '../../support/cluster/builds/released-program.js';
 import { until } from '../../support/cluster/until.js';
 import { hasRestic, resticRepository } from '../../support/node/runtime/restic.js';
 import '../../support/platform/pki/decryption-cache.js';
@@ -61,7 +61,7 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   const plain = await cluster.register('tsa');
   const current = await cluster.register('new-sdk');
   const earlier = await cluster.register('old-sdk');
-  const { sdk } = await releasedProgram(RELEASES[6]);
+  const { sdk } = await releasedProgram(LAST_RELEASE);
   const storeOf = (name: string): string => at('clients', name, 'store');
   mkdirSync(storeOf('old-sdk'), { recursive: true });
   const connectBoth = (endpoints = cluster.clientEndpoints()) => {
@@ -163,9 +163,8 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   const stopped = connectBoth();
   await until('their certificates', () => stopped.every(({ audits }) => audits.length > 0));
   const isStopped = (name: string): boolean => existsSync(join(storeOf(name), 'STOP'));
-  for (const name of ['new-sdk', 'old-sdk'])
-    await admin('client', 'stop', name, '--reason', 'contract ended');
-  await until('stops that no backup has', () => isStopped('new-sdk') && isStopped('old-sdk'));
+  await admin('client', 'stop', 'new-sdk', '--reason', 'contract ended');
+  await until('a stop that no backup has', () => isStopped('new-sdk'));
 
   await admin('key', 'compromise', at('unit.der'), '--reason', 'theft', '--out', directory);
   await admin(
@@ -228,10 +227,7 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   const [newSdk, oldSdk] = connectBoth(endpoints);
   const hasHeard = (tsa: typeof newSdk, text: RegExp): boolean =>
     tsa.errors.some((error) => text.test(error));
-  await until(
-    'the reason',
-    () => hasHeard(newSdk, /^SECOND_MEMBER_NEEDED/) && hasHeard(oldSdk, /^NO_QUORUM.*add a second member/),
-  );
+  await until('the reason', () => [newSdk, oldSdk].every((each) => hasHeard(each, /^SECOND_MEMBER_NEEDED/)));
   const ready = await fetch(`http://127.0.0.1:${cluster.ports.get('tokyo')?.metrics}/readyz`);
   t.is(ready.status, 503);
   t.regex(await ready.text(), /SECOND_MEMBER_NEEDED/);
@@ -248,12 +244,9 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   );
   ports.set('nagoya', nagoya.ports);
 
-  // Both are held before Welcome, so that neither drops its stop.
-  await until(
-    'the hold',
-    () => hasHeard(newSdk, /^CLIENT_HELD/) && hasHeard(oldSdk, /^CLIENT_STOPPED.*holds every device/),
-  );
-  t.true(isStopped('new-sdk') && isStopped('old-sdk'));
+  // Both are held before Welcome, and the stop stays.
+  await until('the hold', () => [newSdk, oldSdk].every((each) => hasHeard(each, /^CLIENT_HELD/)));
+  t.true(isStopped('new-sdk'));
 
   // The archive and the doubts file each bring the lost reports back, and nothing is released without them.
   t.regex((await run('status')).out, /may have lost doubts/);
@@ -281,7 +274,7 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   const review = await admin('recovery', 'review', '--receipts', at('clients'));
   t.regex(review, /held +3 of 3 devices\nincident +\d+, for all subscribers/);
   t.regex(review, /new-sdk +held .*OBEYS A LOST STOP \(order \d+: contract ended\)/);
-  t.regex(review, /old-sdk +held .*its SDK cannot report stops/);
+  t.regex(review, /old-sdk +held .*reports no lost stop/);
   t.regex(
     review,
     /\ntsa +held .*\d+ lost receipts, audits \d+ to \d+.*LOST STOPS, RELEASES OR REFUSED KEYS: 2/,

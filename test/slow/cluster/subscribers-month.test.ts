@@ -18,7 +18,6 @@ import { readMail, type Mail } from '../../support/node/runtime/read-mail.js';
 import { taactl, type Ran } from '../../support/taactl/run.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { leaderOf } from '../../support/cluster/one-node.js';
-import { releasedProgram } from '../../support/cluster/builds/released-program.js';
 import { until } from '../../support/cluster/until.js';
 import { withShortTimers } from '../../support/cluster/short-timers.js';
 
@@ -62,9 +61,8 @@ test.after.always(async () => {
   await (mailServer as MailServer | undefined)?.stop();
 });
 
-act('two subscribers bring three devices to a cluster of the first release', async (t) => {
-  const { taad: program } = await releasedProgram();
-  cluster = await LabCluster.start({ ...stage(), stateMachineVersion: 5, process: { program } });
+act('two subscribers bring three devices to a cluster at version 5', async (t) => {
+  cluster = await LabCluster.start({ ...stage(), stateMachineVersion: 5 });
   for (const id of both)
     for (const device of subscribers[id].devices) {
       const holder = cluster.files.enrol('client', device);

@@ -1,4 +1,4 @@
-/** Contradicting doubts files, anchored lists and gap proofs in the Python verifier, in released verifiers, and in simulated worlds. */
+/** Contradicting doubts files, anchored lists and gap proofs in the Python verifier, and in simulated worlds. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { posixLabel } from '#base/calendar.js';
 import { HOUR, NS_PER_S, taiNs } from '#base/time/types.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
 import { KeptEvidenceCheck } from '../../support/answers/kept-evidence/check.js';
-import { releasedProgram, RELEASES } from '../../support/cluster/builds/released-program.js';
+import { LAST_RELEASE, releasedProgram } from '../../support/cluster/builds/released-program.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { anchor, first, hourlyFileOf, proofOf, second } from '../../support/evidence/anchoring.js';
 import type { AuditedDevice } from '../../support/evidence/audited-device.js';
@@ -85,47 +85,43 @@ function removeMember(tsa: AuditedDevice): void {
   tsa.keyed.attest(['n1', 'n2', 'n4']);
 }
 
-for (const [name, release] of [
-  ['0.6.0', RELEASES[10]],
-  ['0.7.0', RELEASES[11]],
-] as const)
-  test.serial(
-    `the verifier of ${name} gives unchanged answers for anchored files and gap proofs, also after changes of the members`,
-    async (t) => {
-      t.timeout(TIMEOUT_MS);
-      const { verify } = await releasedProgram(release);
-      for (const [before, after] of [[], [null, addMember], [addMember, removeMember]])
-        for (const story of ['recorded', 'unrecorded'] as const) {
-          const scene = new RecordingScene(11)[story]();
-          const { tsa, read: token } = scene;
-          before?.(tsa);
-          await anchor(tsa, 2n * HOUR, [first, second]);
-          after?.(tsa);
-          const evidence = await publishedEvidence(tsa);
-          const verdictOf = (...files: readonly Uint8Array[]) => {
-            const trust = verify.trustOfGenesis(
-              verify.verifyGenesis(tsa.genesisFile, verify.nodeVerifier).genesis,
-            );
-            const pool = new verify.EvidencePool(trust, verify.nodeVerifier, taiNs(tsa.cluster.now));
-            for (const file of files) t.like(pool.add(file), { ok: true });
-            return pool.judge(token);
-          };
-          const plain = verdictOf(encodeProofFile([{ token, files: (await scene.fetch()).files }]));
-          const saved = encodeProofFile([
-            { token, files: poolOf(scene, [await proofOf(scene)]).partsFor(token) },
-          ]);
-          const hourly = await hourlyFileOf(scene);
-          t.is(plain?.answer, story === 'recorded' ? 'yes' : 'notShown');
-          t.deepEqual(verdictOf(saved), plain);
-          t.deepEqual(verdictOf(evidence, hourly), verdictOf(evidence, ...(await scene.lists())));
-          if (story === 'unrecorded') continue;
-          const { proofs } = await gapProofsOf(tsa, null);
-          t.deepEqual(verdictOf(...proofs), plain);
-          for (const files of [[saved], [evidence, hourly], proofs])
-            t.like(poolOf(scene, files, { outsideDateRoots: [second.root] }).judge(token), { answer: 'yes' });
-        }
-    },
-  );
+test.serial(
+  'the verifier of the last release gives unchanged answers for anchored files and gap proofs, also after changes of the members',
+  async (t) => {
+    t.timeout(TIMEOUT_MS);
+    const { verify } = await releasedProgram(LAST_RELEASE);
+    for (const [before, after] of [[], [null, addMember], [addMember, removeMember]])
+      for (const story of ['recorded', 'unrecorded'] as const) {
+        const scene = new RecordingScene(11)[story]();
+        const { tsa, read: token } = scene;
+        before?.(tsa);
+        await anchor(tsa, 2n * HOUR, [first, second]);
+        after?.(tsa);
+        const evidence = await publishedEvidence(tsa);
+        const verdictOf = (...files: readonly Uint8Array[]) => {
+          const trust = verify.trustOfGenesis(
+            verify.verifyGenesis(tsa.genesisFile, verify.nodeVerifier).genesis,
+          );
+          const pool = new verify.EvidencePool(trust, verify.nodeVerifier, taiNs(tsa.cluster.now));
+          for (const file of files) t.like(pool.add(file), { ok: true });
+          return pool.judge(token);
+        };
+        const plain = verdictOf(encodeProofFile([{ token, files: (await scene.fetch()).files }]));
+        const saved = encodeProofFile([
+          { token, files: poolOf(scene, [await proofOf(scene)]).partsFor(token) },
+        ]);
+        const hourly = await hourlyFileOf(scene);
+        t.is(plain?.answer, story === 'recorded' ? 'yes' : 'notShown');
+        t.deepEqual(verdictOf(saved), plain);
+        t.deepEqual(verdictOf(evidence, hourly), verdictOf(evidence, ...(await scene.lists())));
+        if (story === 'unrecorded') continue;
+        const { proofs } = await gapProofsOf(tsa, null);
+        t.deepEqual(verdictOf(...proofs), plain);
+        for (const files of [[saved], [evidence, hourly], proofs])
+          t.like(poolOf(scene, files, { outsideDateRoots: [second.root] }).judge(token), { answer: 'yes' });
+      }
+  },
+);
 
 test.serial(
   "in honest worlds no files contradict each other, and the final export gives the cluster's answers",

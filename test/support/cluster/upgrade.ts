@@ -1,29 +1,36 @@
 /**
- * A cluster of a release, as its users have it: its own laboratory, configuration files, SDK and taactl. Under load, its nodes are
- * replaced one by one by this program, and the state machine is raised to the newest version. Whatever was written against the
- * release goes on working.
+ * A cluster of a release, as its users have it: its own laboratory, configuration files, SDK and taactl. This program takes over the data
+ * of every release after a stop of all nodes. Only the last release runs beside this program, for an upgrade and a rollback under load.
  */
 
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import test from 'ava';
+import test, { type ExecutionContext } from 'ava';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import type { LabCluster } from '#lab/lab-cluster.js';
-import { connect, type VerifiedCertificate } from '#sdk/index.js';
+import { OLDEST_SUPPORTED_RELEASE } from '#operations/operator/doctor/versions.js';
+import { connect, type TsaClient, type VerifiedCertificate } from '#sdk/index.js';
 import { taactl, type Ran } from '../taactl/run.js';
 import { Appender } from './appender.js';
 import { commandLine, connection } from './command-line.js';
 import { wholeLog } from './one-node.js';
 import { missingPaths } from './json-paths.js';
 import { setTiming } from './builds/other-builds.js';
-import { releasedProgram, RELEASES, type Release, type ReleasedProgram } from './builds/released-program.js';
+import {
+  LAST_RELEASE,
+  releasedProgram,
+  RELEASES,
+  type Release,
+  type ReleasedProgram,
+} from './builds/released-program.js';
 import { TIMEOUT_MS, until } from './until.js';
 
 const onlyNew = { program: join(process.cwd(), 'dist', 'cmd', 'taad.js') };
 
 export interface Stage {
+  readonly directory: string;
   readonly released: ReleasedProgram;
   readonly cluster: LabCluster;
   readonly device: string;
@@ -33,6 +40,8 @@ export interface Stage {
   readonly oldAdmin: (...args: string[]) => Promise<Ran>;
   /** Waits for one more certificate. */
   readonly another: (when: string) => Promise<void>;
+  /** Starts the TSA with this SDK or that of the release, always on the same store. */
+  readonly startTsa: (sdk: { readonly connect: typeof connect }) => TsaClient;
   readonly closeTsa: () => Promise<void>;
 }
 
@@ -93,6 +102,161 @@ const questions = (device: string): readonly (readonly string[])[] => [
   ['audit', 'get', '0'],
 ];
 
+/** @param ends gets what must be closed afterwards */
+async function startRelease(
+  release: Release,
+  directory: string,
+  ends: (() => Promise<void>)[],
+): Promise<Stage> {
+  const released = await releasedProgram(release);
+  // The laboratory of the first release starts its nodes at once, so they keep `timing: lan`.
+  const isFirst = release === RELEASES[5];
+  const cluster = await released.lab.LabCluster[isFirst ? 'start' : 'prepare']({
+    directory,
+    policy: released.laboratory.LAB_POLICY,
+  });
+  ends.push(() => cluster.close());
+  if (!isFirst) {
+    setTiming(cluster, 'wan');
+    await Promise.all(cluster.names.map((name) => cluster.startNode(name)));
+  }
+  const { device, pem } = await cluster.register('tsa');
+  const certificates: VerifiedCertificate[] = [];
+  let tsa: TsaClient | undefined;
+  const closeTsa = async (): Promise<void> => tsa?.close();
+  ends.push(closeTsa);
+  const flags = [
+    ...connection(cluster.files.administrator, cluster.ports),
+    '--genesis',
+    cluster.files.genesisFile,
+  ];
+  return {
+    directory,
+    released,
+    cluster,
+    device,
+    certificates,
+    admin: commandLine(cluster),
+    oldAdmin: (...args) => taactl([...args, ...flags], {}, undefined, released.taactl.runTaactl),
+    another: async (when) => {
+      const before = certificates.length;
+      await until(`a certificate ${when}`, () => certificates.length > before);
+    },
+    startTsa: (sdk) => {
+      tsa = sdk.connect({
+        cluster: cluster.files.plan.clusterId,
+        trust: cluster.files.genesis,
+        endpoints: cluster.clientEndpoints(),
+        tls: pem,
+        store: join(directory, 'store'),
+      });
+      tsa.on('certificate', (certificate) => certificates.push(certificate));
+      tsa.on('error', () => undefined);
+      return tsa;
+    },
+    closeTsa,
+  };
+}
+
+/** Stops the TSA and all nodes, and starts this program and this SDK on their data. */
+async function upgradeAtOnce(t: ExecutionContext, stage: Stage): Promise<void> {
+  const { directory, cluster, admin, another, certificates } = stage;
+  t.regex((await admin('doctor', '-o', 'json')).out, /NODE_TOO_OLD/, 'the nodes of the release are flagged');
+
+  await stage.closeTsa();
+  const stored = certificates.at(-1)?.sequence ?? 0;
+  await Promise.all(cluster.names.map((name) => cluster.process(name).stop()));
+  cpSync(cluster.dataDirectory(cluster.names[0] as string), join(directory, 'copy'), { recursive: true });
+  await Promise.all(cluster.names.map((name) => cluster.startNode(name, onlyNew)));
+
+  const errors: string[] = [];
+  const tsa = stage.startTsa({ connect });
+  tsa.on('error', ({ code }) => errors.push(code));
+  await another('of this program');
+  await tsa.permitted(TIMEOUT_MS);
+  t.true((tsa.lastCertificate()?.sequence ?? 0) > stored);
+  t.deepEqual(
+    errors.filter((code) => /STORE|VERIFICATION|LOG_/.test(code)),
+    [],
+  );
+}
+
+/** Replaces one node after the other under load, takes each back, and replaces them again. The TSA keeps the SDK of the release. */
+async function upgradeNodeByNode(t: ExecutionContext, stage: Stage): Promise<void> {
+  const { directory, cluster, device, admin, oldAdmin, another } = stage;
+  const answersBefore = new Map<readonly string[], unknown>();
+  for (const question of questions(device)) {
+    const { code, err, out } = await oldAdmin(...question, '-o', 'json');
+    t.is(code, 0, `${question.join(' ')}: ${err}`);
+    answersBefore.set(question, JSON.parse(out));
+  }
+  const askBoth = async (when: string): Promise<void> => {
+    for (const [question, before] of answersBefore)
+      for (const [whose, ask] of Object.entries({ released: oldAdmin, new: admin })) {
+        const asked = `${whose} taactl ${question.join(' ')} ${when}`;
+        const { code, err, out } = await ask(...question, '-o', 'json');
+        t.is(code, 0, `${asked}: ${err}`);
+        // The keys of `rejections` are data: the reasons for which this process has rejected samples so far.
+        const missing = missingPaths(before, JSON.parse(out)).filter(
+          (path) => !path.includes('.rejections.'),
+        );
+        t.deepEqual(missing, [], `${asked} lacks keys`);
+      }
+  };
+  await askBoth('before the upgrade');
+  t.notRegex((await admin('doctor', '-o', 'json')).out, /NODE_TOO_OLD/);
+
+  const stop = new AbortController();
+  // Otherwise the load would keep the process alive after a failure.
+  t.teardown(() => stop.abort());
+  const loaded = load(cluster, stop.signal);
+  const replaceEach = async (step: string, program?: typeof onlyNew): Promise<void> => {
+    for (const name of cluster.names) {
+      await cluster.process(name).stop();
+      const copy = join(directory, 'copy');
+      if (!existsSync(copy)) cpSync(cluster.dataDirectory(name), copy, { recursive: true });
+      await cluster.startNode(name, program);
+      await another(`after the ${step} of ${name}`);
+    }
+  };
+  await replaceEach('upgrade', onlyNew);
+  await askBoth('after the upgrade');
+  await replaceEach('rollback');
+  await another('that was measured after the rollback');
+  await replaceEach('second upgrade', onlyNew);
+  stop.abort();
+  t.true((await loaded) > 0);
+}
+
+/** A TSA may upgrade before its TAA does. */
+async function checkNewSdk(t: ExecutionContext, { directory, cluster }: Stage): Promise<void> {
+  const { pem } = await cluster.register('tsa-with-new-sdk');
+  const client = connect({
+    cluster: cluster.files.plan.clusterId,
+    trust: cluster.files.genesis,
+    endpoints: cluster.clientEndpoints(),
+    tls: pem,
+    store: join(directory, 'new-sdk'),
+  });
+  t.teardown(() => client.close());
+  await client.permitted(TIMEOUT_MS);
+  // The interlock also opens while the TSA moves to another node.
+  let serving = '';
+  await until('a session', () => {
+    const { connection } = client.state();
+    if (connection.kind === 'connected') serving = connection.node;
+    return serving !== '';
+  });
+  await cluster.process(serving).kill();
+  await until('a certificate of another node', () => {
+    const node = client.lastCertificate()?.node;
+    return node !== undefined && node !== serving;
+  });
+  // On a busy machine the lease of before is over by now, and the new certificate covers tokens from the next full second on.
+  await t.notThrowsAsync(client.permitted(TIMEOUT_MS));
+  await cluster.startNode(serving);
+}
+
 /**
  * Declares the hooks and tests of one file.
  * @param version of the state machine that the release has
@@ -102,52 +266,19 @@ export function testUpgradeFrom(
   version: keyof typeof RELEASES,
   release: Release = RELEASES[version],
 ): () => Stage {
-  const isRaised = version < SUPPORTED_VERSION;
+  const isLast = release === LAST_RELEASE;
   let directory: string;
   let stage: Stage;
   /** A device whose key was reported to the release as stolen, and a moment at which it was certified. */
   let stolen: { readonly device: string; readonly at: string } | undefined;
-  const ends: (() => Promise<void> | void)[] = [];
+  const ends: (() => Promise<void>)[] = [];
+  const file = (name: string): string => join(directory, name);
+  const offline = (...args: string[]) => taactl([...args, '--genesis', stage.cluster.files.genesisFile]);
 
   test.before(async () => {
     directory = mkdtempSync(join(tmpdir(), 'taa-upgrade-'));
-    const released = await releasedProgram(release);
-    // The laboratory of the first release starts its nodes at once, so they keep `timing: lan`.
-    const isFirst = release === RELEASES[5];
-    const cluster = await released.lab.LabCluster[isFirst ? 'start' : 'prepare']({
-      directory,
-      policy: released.laboratory.LAB_POLICY,
-    });
-    ends.push(() => cluster.close());
-    if (!isFirst) {
-      setTiming(cluster, 'wan');
-      await Promise.all(cluster.names.map((name) => cluster.startNode(name)));
-    }
-    const registered = await cluster.register('tsa');
-    const certificates: VerifiedCertificate[] = [];
-    const tsa = cluster.connectTsa(registered);
-    ends.push(() => tsa.close());
-    tsa.on('certificate', (certificate) => certificates.push(certificate));
-    tsa.on('error', () => undefined);
-    const another = async (when: string): Promise<void> => {
-      const before = certificates.length;
-      await until(`a certificate ${when}`, () => certificates.length > before);
-    };
-    const flags = [
-      ...connection(cluster.files.administrator, cluster.ports),
-      '--genesis',
-      cluster.files.genesisFile,
-    ];
-    stage = {
-      released,
-      cluster,
-      device: registered.device,
-      certificates,
-      admin: commandLine(cluster),
-      oldAdmin: (...args) => taactl([...args, ...flags], {}, undefined, released.taactl.runTaactl),
-      another,
-      closeTsa: () => tsa.close(),
-    };
+    stage = await startRelease(release, directory, ends);
+    stage.startTsa(stage.released.sdk);
   });
 
   test.after.always(async () => {
@@ -155,194 +286,83 @@ export function testUpgradeFrom(
     rmSync(directory, { recursive: true, force: true });
   });
 
-  test.serial(
-    'a TSA with the new SDK is audited by nodes of the release, also after the loss of one',
-    async (t) => {
-      const { cluster } = stage;
-      const { pem } = await cluster.register('tsa-with-new-sdk');
-      const client = connect({
-        cluster: cluster.files.plan.clusterId,
-        trust: cluster.files.genesis,
-        endpoints: cluster.clientEndpoints(),
-        tls: pem,
-        store: join(directory, 'new-sdk'),
-      });
-      t.teardown(() => client.close());
-      await client.permitted(TIMEOUT_MS);
-      // The interlock also opens while the TSA moves to another node.
-      let serving = '';
-      await until('a session', () => {
-        const { connection } = client.state();
-        if (connection.kind === 'connected') serving = connection.node;
-        return serving !== '';
-      });
-      await cluster.process(serving).kill();
-      await until('a certificate of another node', () => {
-        const node = client.lastCertificate()?.node;
-        return node !== undefined && node !== serving;
-      });
-      // On a busy machine the lease of before is over by now, and the new certificate covers tokens from the next full second on.
-      await t.notThrowsAsync(client.permitted(TIMEOUT_MS));
-      await cluster.startNode(serving);
-    },
-  );
+  if (isLast) {
+    test.serial('the last release is the oldest one that doctor accepts', (t) => {
+      const manifest = readFileSync(join(stage.released.directory, 'package.json'), 'utf8');
+      t.like(JSON.parse(manifest), { version: OLDEST_SUPPORTED_RELEASE });
+    });
+    test.serial(
+      'a TSA with the new SDK is audited by nodes of the release, also after the loss of one',
+      (t) => checkNewSdk(t, stage),
+    );
+  }
+
+  const how = isLast ? 'node by node under load, and is rolled back' : 'after a stop of all nodes';
+  test.serial(`a cluster of the release is upgraded ${how}`, async (t) => {
+    const { cluster, device, admin, oldAdmin, another, certificates } = stage;
+    await another('of the release');
+    t.is(
+      (await oldAdmin('cert', 'get', device, String(certificates[0]?.sequence), '--out', file('old'))).code,
+      0,
+    );
+    if (version >= 6) stolen = await reportTheft(stage, file('then'));
+    await (isLast ? upgradeNodeByNode : upgradeAtOnce)(t, stage);
+
+    for (let to = version + 1; to <= SUPPORTED_VERSION; to++)
+      await until(`version ${to}`, async () => (await admin('node', 'raise-version', String(to))).code === 0);
+    t.regex((await admin('node', 'list')).out, new RegExp(`state machine +version ${SUPPORTED_VERSION}`));
+    await another('at the newest version');
+    await another('that was measured at the newest version');
+    await stage.closeTsa();
+
+    const logs = await Promise.all(cluster.names.map((name) => wholeLog(cluster, name)));
+    const common = Math.min(...logs.map(({ length }) => length));
+    const texts = logs.map((log) => Buffer.concat(log.slice(0, common)).toString('hex'));
+    t.is(new Set(texts).size, 1, 'all nodes hold the same records');
+  });
 
   test.serial(
-    `three nodes of the release are replaced one by one under load, then ${isRaised ? 'the version is raised' : 'one goes back'}`,
+    'the directory, the evidence and the log of the release verify, and its theft becomes a doubt',
     async (t) => {
-      const { cluster, released, device, admin, oldAdmin, another, certificates } = stage;
-      const [first, second, last] = cluster.names as readonly [string, string, string];
-      const order = [first, second, last];
-      await another('of the release');
-      const number = String(certificates[0]?.sequence);
-      t.is((await oldAdmin('cert', 'get', device, number, '--out', join(directory, 'old'))).code, 0);
-      if (version >= 6) stolen = await reportTheft(stage, join(directory, 'then'));
-      const answersBefore = new Map<string, unknown>();
-      for (const question of questions(device)) {
-        const { code, err, out } = await oldAdmin(...question, '-o', 'json');
-        t.is(code, 0, `${question.join(' ')}: ${err}`);
-        answersBefore.set(question.join(' '), JSON.parse(out));
-      }
-      const stop = new AbortController();
-      // Otherwise the load would keep the process alive after a failure.
-      t.teardown(() => stop.abort());
-      const loaded = load(cluster, stop.signal);
-      const raise = (to = version + 1) => admin('node', 'raise-version', String(to));
-      const expectRefusedRaise = async (i: number): Promise<void> => {
-        let refused = await raise();
-        const replaced = order.slice(0, i);
-        // A node records the versions that it supports right after its start.
-        await until('the record of the start', async () => {
-          refused = await raise();
-          // During an election the order may get no verdict at all.
-          const isJudged = refused.code === 0 || refused.err.includes('VERSION_NOT_ALLOWED');
-          return isJudged && !replaced.some((other) => refused.err.includes(`${other} (program`));
-        });
-        t.is(refused.code, 1, refused.out);
-        t.true(
-          refused.err.includes(`VERSION_NOT_ALLOWED: version ${version + 1} is not supported yet by`),
-          refused.err,
+      const { admin, device, certificates } = stage;
+      for (const { code, out, err } of [
+        await offline('audit', 'verify', '--data-dir', file('copy')),
+        await offline('cert', 'verify', file('old.receipt')),
+        await admin('cert', 'get', device, String(certificates[0]?.sequence), '--out', file('again')),
+        await admin('doubt', 'enter'),
+        await admin('audit', 'verify'),
+      ])
+        t.is(code, 0, out + err);
+      if (stolen === undefined) return;
+      const { at } = stolen;
+      await admin('cert', 'get', stolen.device, '--at', at, '--out', file('now'));
+      for (const bracket of ['then.bracket', 'now.bracket']) {
+        const { code, out, err } = await offline(
+          'cert',
+          'verify',
+          file(bracket),
+          '--at',
+          at,
+          '--doubts',
+          file('now.doubts'),
         );
-        for (const [n, other] of order.entries())
-          t.is(refused.err.includes(`${other} (program`), n >= i, `${other} in ${refused.err}`);
-      };
-      for (const [i, name] of order.entries()) {
-        if (isRaised) await expectRefusedRaise(i);
-        await cluster.process(name).stop();
-        if (i === 0) cpSync(cluster.dataDirectory(name), join(directory, 'copy'), { recursive: true });
-        await cluster.startNode(name, onlyNew);
-        await another(`with ${i + 1} new programs`);
-      }
-      const trusted = ['--genesis', cluster.files.genesisFile];
-      const copied = await taactl(['audit', 'verify', '--data-dir', join(directory, 'copy'), ...trusted]);
-      t.is(
-        copied.code,
-        0,
-        `a directory of the release, verified by this program: ${copied.err}${copied.out}`,
-      );
-
-      for (let to = version + 1; to <= SUPPORTED_VERSION; to++)
-        await until(`version ${to}`, async () => (await raise(to)).code === 0);
-      t.regex((await admin('node', 'list')).out, new RegExp(`state machine +version ${SUPPORTED_VERSION}`));
-      await another('after the raise');
-      await another('that was measured after the raise');
-
-      for (const [question, before] of answersBefore) {
-        for (const [whose, ask] of [
-          ['released', oldAdmin],
-          ['new', admin],
-        ] as const) {
-          const { code, err, out } = await ask(...question.split(' '), '-o', 'json');
-          t.is(code, 0, `${whose} taactl ${question}: ${err}`);
-          // The keys of `rejections` are data: the reasons for which this process has rejected samples so far.
-          const missing = missingPaths(before, JSON.parse(out)).filter(
-            (path) => !path.includes('.rejections.'),
-          );
-          t.deepEqual(missing, [], `${whose} taactl ${question} lacks keys`);
-        }
-      }
-
-      await cluster.process(last).kill();
-      if (isRaised) {
-        // Killed right after the version was raised, the node may have no image of the new version on its disk: then its log must
-        // tell. With the first compressed bundle after it, the directory itself does.
-        const back = cluster.launch(last);
-        t.not((await back.exited).code, 0);
-        t.regex(
-          readFileSync(cluster.logFile(last), 'utf8'),
-          new RegExp(
-            `STATE_NEWER: the (cluster has raised its state machine to|state image has (format|state machine)) version \\d+.*newer program|DIRECTORY_NEWER_VERSION".*Install the newer release`,
-          ),
-        );
-      } else {
-        await cluster.startNode(last);
-        // With another node down, no certificate is issued without the node that went back.
-        await cluster.process(first).stop();
-        await another('after the way back');
-        await another('that was measured after the way back');
-        await cluster.startNode(first, onlyNew);
-        await cluster.process(last).stop();
-      }
-      await cluster.startNode(last, onlyNew);
-      await another('with everybody back');
-      stop.abort();
-      t.true((await loaded) > 0);
-      await stage.closeTsa();
-
-      const logs = await Promise.all(cluster.names.map((name) => wholeLog(cluster, name)));
-      const common = Math.min(...logs.map(({ length }) => length));
-      const texts = logs.map((log) => Buffer.concat(log.slice(0, common)).toString('hex'));
-      t.is(new Set(texts).size, 1, 'released and new programs made the same records');
-      const { trustOfGenesis, verifyGenesis, verifyCertificateBundle, nodeVerifier } = released.verify;
-      const trust = trustOfGenesis(verifyGenesis(cluster.files.genesis, nodeVerifier).genesis);
-      for (const { receipt } of certificates) {
-        const verdict = verifyCertificateBundle(null, receipt, trust, nodeVerifier);
-        t.true(verdict.ok, verdict.ok ? '' : `the released verifier: ${verdict.message}`);
+        t.is(code, 6, out + err);
+        t.regex(out, /^In doubt.*reported stolen/is);
       }
     },
   );
 
-  test.serial(
-    'evidence is read across the upgrade in both directions, and an earlier theft becomes a doubt',
-    async (t) => {
-      const { cluster, admin, oldAdmin, device, certificates } = stage;
-      const trusted = ['--genesis', cluster.files.genesisFile];
-      const { sequence } = certificates.at(-1) as VerifiedCertificate;
-      const fetched = await admin('cert', 'get', device, String(sequence), '--out', join(directory, 'new'));
-      t.is(fetched.code, 0, fetched.err);
-      const byRelease = await oldAdmin('cert', 'verify', join(directory, 'new.receipt'));
-      t.is(byRelease.code, 0, byRelease.out + byRelease.err);
-      const old = await taactl(['cert', 'verify', join(directory, 'old.receipt'), ...trusted]);
-      t.is(old.code, 0, old.out + old.err);
-
-      const entered = await admin('doubt', 'enter');
-      t.is(entered.code, 0, entered.out + entered.err);
-      if (stolen !== undefined) {
-        const { device, at } = stolen;
-        await admin('cert', 'get', device, '--at', at, '--out', join(directory, 'now'));
-        const answer = (bracket: string) =>
-          taactl([
-            'cert',
-            'verify',
-            join(directory, bracket),
-            '--at',
-            at,
-            '--doubts',
-            join(directory, 'now.doubts'),
-            ...trusted,
-          ]);
-        for (const bracket of ['then.bracket', 'now.bracket']) {
-          const { code, out, err } = await answer(bracket);
-          t.is(code, 6, out + err);
-          t.regex(out, /^In doubt.*reported stolen/is);
-        }
-        const refused = await oldAdmin('cert', 'verify', join(directory, 'now.bracket'), '--at', at);
-        t.not(refused.code, 0, 'the release must not say yes to a bracket with a doubt');
-      }
-      const audited = await admin('audit', 'verify');
-      t.is(audited.code, 0, audited.out + audited.err);
-    },
-  );
+  if (isLast)
+    test.serial(
+      'the taactl of the release verifies the evidence of this program, and heeds its doubts',
+      async (t) => {
+        const { admin, oldAdmin, device, certificates } = stage;
+        await admin('cert', 'get', device, String(certificates.at(-1)?.sequence), '--out', file('new'));
+        const { code, out, err } = await oldAdmin('cert', 'verify', file('new.receipt'));
+        t.is(code, 0, out + err);
+        t.is((await oldAdmin('cert', 'verify', file('now.bracket'), '--at', stolen?.at ?? '')).code, 6);
+      },
+    );
 
   return () => stage;
 }

@@ -10,11 +10,10 @@ import { append } from '../../../support/cluster/appender.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { handLeadershipTo, statusOf } from '../../../support/cluster/one-node.js';
 import { PowerCutDisks } from '../../../support/cluster/power-cut.js';
-import { releasedProgram, RELEASES } from '../../../support/cluster/builds/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 
 const [TOKYO, OSAKA, FUKUOKA] = LAB_SITES;
-const title = 'frozen volumes are named and not counted on, also beside a node of release 0.4.0';
+const title = 'frozen volumes are named and not counted on';
 const opened = PowerCutDisks.open();
 
 if ('unavailable' in opened) test.skip(`${title} (${opened.unavailable})`, () => undefined);
@@ -27,11 +26,10 @@ else
       disks.close();
       rmSync(directory, { recursive: true, force: true });
     });
-    const { taad: program } = await releasedProgram(RELEASES[8]);
     for (const name of [OSAKA, FUKUOKA]) disks.mount(name, join(directory, 'nodes', name, 'data'), 512);
-    const cluster = await LabCluster.prepare({ directory, policy: LAB_POLICY, stateMachineVersion: 8 });
+    const cluster = await LabCluster.prepare({ directory, policy: LAB_POLICY });
     t.teardown(() => cluster.close());
-    await Promise.all(LAB_SITES.map((name) => cluster.startNode(name, name === FUKUOKA ? { program } : {})));
+    await Promise.all(LAB_SITES.map((name) => cluster.startNode(name)));
     const taactl = commandLine(cluster);
     const readiness = async (node: string): Promise<string> =>
       (await fetch(`http://127.0.0.1:${cluster.ports.get(node)?.metrics ?? 0}/readyz`)).text();
@@ -53,7 +51,6 @@ else
     });
     await criticalAre();
 
-    // The older program says nothing of its disk, so the leader goes by what it acknowledges.
     await disks.whileFrozen([FUKUOKA], async () => {
       await append(cluster, TOKYO, 1, 100);
       let waiting: Promise<unknown> | undefined;

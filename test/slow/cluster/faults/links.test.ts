@@ -12,7 +12,6 @@ import { LinkProxy } from '#lab/link-proxy.js';
 import { append } from '../../../support/cluster/appender.js';
 import { commandLine, connection } from '../../../support/cluster/command-line.js';
 import { handLeadershipTo, statusOf } from '../../../support/cluster/one-node.js';
-import { releasedProgram, RELEASES } from '../../../support/cluster/builds/released-program.js';
 import { silentPort } from '../../../support/cluster/silent-port.js';
 import { until } from '../../../support/cluster/until.js';
 
@@ -20,13 +19,8 @@ const [TOKYO, OSAKA, FUKUOKA] = LAB_SITES;
 /** Above a TLS handshake, so that a stalled connection is replaced by one that stalls again. */
 const LARGEST_WRITE = 3_000;
 
-// Built first, because building stops this process, and with it the proxies.
-test.before('the last release is built', async () => {
-  await releasedProgram(RELEASES[7]);
-});
-
 /** A cluster with a proxy for each direction of each link. Its nodes are not started yet. */
-async function proxiedCluster(t: ExecutionContext, stateMachineVersion?: number) {
+async function proxiedCluster(t: ExecutionContext) {
   t.timeout(10 * 60_000);
   const directory = mkdtempSync(join(tmpdir(), 'taa-links-'));
   const proxies = new Map<string, LinkProxy>();
@@ -36,7 +30,6 @@ async function proxiedCluster(t: ExecutionContext, stateMachineVersion?: number)
   const cluster: LabCluster = await LabCluster.prepare({
     directory,
     policy: LAB_POLICY,
-    ...(stateMachineVersion !== undefined && { stateMachineVersion }),
     peerAddress: (from, to) => `127.0.0.1:${proxies.get(`${from} ${to}`)?.port ?? 0}`,
   });
   t.teardown(async () => {
@@ -106,19 +99,6 @@ test('broken links are named, and no node is ready whose records cannot commit',
   for (const link of links()) link.heal();
   await commits(TOKYO);
   await until('all are ready', async () => (await readiness()).every((text) => text === 'ok\n'));
-});
-
-test('a leader whose entries do not reach followers of the last release steps down', async (t) => {
-  const { taad: program } = await releasedProgram(RELEASES[7]);
-  const { cluster, links, commits } = await proxiedCluster(t, 7);
-  await Promise.all(cluster.names.map((name) => cluster.startNode(name, name === TOKYO ? {} : { program })));
-  await handLeadershipTo(cluster, TOKYO);
-  for (const link of links(TOKYO)) link.stallAbove(LARGEST_WRITE);
-  await commits(OSAKA);
-  t.not((await statusOf(cluster, OSAKA)).leader, TOKYO);
-  for (const link of links()) link.heal();
-  await commits(TOKYO);
-  t.deepEqual((await statusOf(cluster, TOKYO)).brokenLinks, [], 'older programs send no probes');
 });
 
 test('neither taactl nor a node keeps its sockets towards a site that drops all packets', async (t) => {

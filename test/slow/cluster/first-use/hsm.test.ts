@@ -25,7 +25,7 @@ import { readKeyFile, readPassphrase } from '#platform/pki/key-store.js';
 import { spkiOf } from '#platform/pki/signer.js';
 import { tokenKeyAt } from '#platform/pki/signers/index.js';
 import { connect, type TsaClient, type VerifiedCertificate } from '#sdk/index.js';
-import { RELEASES, releasedProgram } from '../../../support/cluster/builds/released-program.js';
+import { LAST_RELEASE, releasedProgram } from '../../../support/cluster/builds/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 import { hasCompiler, quirkyLibrary } from '../../../support/hsm/libraries.js';
 import { hasNss, hasTpm, nssToken, SimulatedTpm } from '../../../support/hsm/other-tokens.js';
@@ -554,7 +554,7 @@ scene(
 );
 
 scene(
-  'nothing was lost: the log verifies, and OpenSSL and the released verifiers accept the certificates',
+  'nothing was lost: the log verifies, and OpenSSL and the verifier of the last release accept the certificates',
   async (t) => {
     t.timeout(400_000);
     await certified();
@@ -563,7 +563,7 @@ scene(
     await Promise.all([...nodes.values()].map((node) => node.kill()));
     t.true(new Set(certificates.map(({ node }) => node)).size > 1);
     const genesis = new Uint8Array(readFileSync(at('genesis')));
-    const { verify } = await releasedProgram(RELEASES[6]);
+    const { verify } = await releasedProgram(LAST_RELEASE);
     const trust = verify.trustOfGenesis(verify.verifyGenesis(genesis, nodeVerifier).genesis);
     t.deepEqual(
       certificates.filter(

@@ -1,4 +1,4 @@
-/** Two administrators move to cards, which SoftHSM2 stands for, and replace a node under the eyes of both released SDKs. */
+/** Two administrators move to cards, which SoftHSM2 stands for, and replace a node under the eyes of the SDK of the last release. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,7 @@ import { LAB_POLICY } from '#lab/laboratory.js';
 import { decodeReceipt } from '#evidence/log/receipt.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { newNode } from '../../../support/cluster/new-node.js';
-import { releasedProgram, RELEASES } from '../../../support/cluster/builds/released-program.js';
+import { LAST_RELEASE, releasedProgram } from '../../../support/cluster/builds/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 import { SoftHsm, hasSoftHsm } from '../../../support/hsm/softhsm.js';
 import { needs } from '../../../support/needs.js';
@@ -24,12 +24,12 @@ function succeeded(ran: Ran): Ran {
   return ran;
 }
 
-withCards('a node replacement that two cards sign is followed by the SDKs of both releases', async (t) => {
+withCards('a node replacement that two cards sign is followed by the SDK of the last release', async (t) => {
   t.timeout(15 * 60_000);
   const base = mkdtempSync(join(tmpdir(), 'taa-cards-'));
   t.teardown(() => rmSync(base, { recursive: true, force: true }));
-  // The releases may have to be built first, and no node need run meanwhile.
-  for (const release of Object.values(RELEASES)) await releasedProgram(release);
+  // The release may have to be built first, and no node need run meanwhile.
+  const { sdk } = await releasedProgram(LAST_RELEASE);
   const hsm = new SoftHsm(join(base, 'hsm'));
   const cluster = await LabCluster.start({ directory: join(base, 'cluster'), policy: LAB_POLICY });
   t.teardown(() => cluster.close());
@@ -94,32 +94,21 @@ withCards('a node replacement that two cards sign is followed by the SDKs of bot
   succeeded(await bob.withCard('ceremony', 'sign', minutes, bob.name));
   succeeded(await ada.withCard('ceremony', 'enter', minutes));
 
-  const tsas = [];
-  for (const release of Object.values(RELEASES)) {
-    const holder = cluster.files.enrol('client', `tsa-${release}`);
-    succeeded(
-      await ada.withCard(
-        'client',
-        'register',
-        '--client-cert',
-        holder.files.certificate,
-        '--subscriber',
-        's',
-      ),
-    );
-    const client = (await releasedProgram(release)).sdk.connect({
-      cluster: cluster.files.plan.clusterId,
-      trust: cluster.files.genesis,
-      endpoints: cluster.clientEndpoints(),
-      tls: holder.pem,
-      store: join(base, release),
-    });
-    t.teardown(() => client.close());
-    const errors: string[] = [];
-    client.on('error', ({ code }) => errors.push(code));
-    await client.permitted();
-    tsas.push({ client, errors });
-  }
+  const holder = cluster.files.enrol('client', 'tsa-1');
+  succeeded(
+    await ada.withCard('client', 'register', '--client-cert', holder.files.certificate, '--subscriber', 's'),
+  );
+  const client = sdk.connect({
+    cluster: cluster.files.plan.clusterId,
+    trust: cluster.files.genesis,
+    endpoints: cluster.clientEndpoints(),
+    tls: holder.pem,
+    store: join(base, 'store'),
+  });
+  t.teardown(() => client.close());
+  const errors: string[] = [];
+  client.on('error', ({ code }) => errors.push(code));
+  await client.permitted();
 
   const node = await newNode(cluster, 'osaka-2', 'osaka');
   const process = node.process();
@@ -136,13 +125,11 @@ withCards('a node replacement that two cards sign is followed by the SDKs of bot
   ];
   // On a busy machine the leader may take a member for silent, and taactl would then refuse.
   await approve(bob, await ada.withCard(...replace, '--force'));
-  for (const { client, errors } of tsas) {
-    const step = () => decodeReceipt(client.lastCertificate()?.receipt ?? new Uint8Array(0)).members?.[0];
-    await until('a verified certificate under the new members', () => step()?.note != null);
-    t.is(step()?.people?.length, 3, 'the receipt carries the appointment and both rotations');
-    t.false(errors.includes('VERIFICATION_FAILED'));
-  }
-  await Promise.all(tsas.map(({ client }) => client.close()));
+  const step = () => decodeReceipt(client.lastCertificate()?.receipt ?? new Uint8Array(0)).members?.[0];
+  await until('a verified certificate under the new members', () => step()?.note != null);
+  t.is(step()?.people?.length, 3, 'the receipt carries the appointment and both rotations');
+  t.false(errors.includes('VERIFICATION_FAILED'));
+  await client.close();
   // The replaced node stops by itself, but stays among the endpoints, as it does in people's contexts.
   await cluster.process('osaka').exited;
   succeeded(await commandLine(cluster)('audit', 'verify'));

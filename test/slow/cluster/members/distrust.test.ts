@@ -138,7 +138,7 @@ test('after the order nothing new rests on the stolen root, and earlier evidence
   );
   await tsa.saw(/ROOT_DISTRUSTED: the certificate of this TSA/);
   await until('the notice', () =>
-    tsa.notices.some(({ text }) => text.includes('SDKs of earlier releases cannot')),
+    tsa.notices.some(({ text }) => text.includes('must stop trusting this root')),
   );
   await tsa.client.close();
   // A follower answers until it has applied the order.

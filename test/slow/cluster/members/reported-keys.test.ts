@@ -6,16 +6,14 @@ import type { CertificateHolder } from '#lab/cluster-files.js';
 import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
-import { RELEASES, releasedProgram } from '../../../support/cluster/builds/released-program.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { endOf } from '../../../support/rpc/fake-node.js';
 
-async function start(t: ExecutionContext, program?: string) {
+async function start(t: ExecutionContext) {
   const cluster = await LabCluster.start({
     directory: directoryFor(t, 'reported-keys-'),
     sites: ['tokyo'],
     policy: LAB_POLICY,
-    process: program === undefined ? {} : { program },
   });
   t.teardown(() => cluster.close());
   const as = (holder: CertificateHolder) => commandLine(cluster, { holder });
@@ -47,21 +45,6 @@ test.serial('an auditor who was never registered reads until the key is reported
   t.regex((await report(admin, guest)).out, /none: every node refuses it/);
   t.deepEqual([await reads(guest), await reads(colleague)], [false, true]);
   t.is((await ends)[0]?.reason, 'CREDENTIAL_SUSPENDED');
-});
-
-test.serial('a node of release 0.7.0 is named as accepting the key, with a remedy that works', async (t) => {
-  const { cluster, admin, reads, report, appoint } = await start(
-    t,
-    (await releasedProgram(RELEASES[11])).taad,
-  );
-  const guest = cluster.files.enrol('auditor', 'guest');
-  t.regex(
-    (await report(admin, guest)).out,
-    /not applied yet +none\nSTILL ACCEPTED +tokyo runs an older program/,
-  );
-  t.true(await reads(guest));
-  await appoint('auditor', 'guest', 'another-key');
-  t.false(await reads(guest));
 });
 
 test.serial('people who report their own key are locked out, except the last administrator', async (t) => {

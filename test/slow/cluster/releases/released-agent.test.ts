@@ -1,4 +1,4 @@
-/** The released agent, which knows neither units nor probes, with nodes at the newest state machine version. */
+/** The agent of the last release, with the nodes of this program. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,13 +10,13 @@ import { startTimeStampServer } from '#lab/rfc3161/server.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { AgentProcess, post, writeAgentFiles } from '../../../support/agent/setup.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
-import { releasedProgram, RELEASES } from '../../../support/cluster/builds/released-program.js';
+import { LAST_RELEASE, releasedProgram } from '../../../support/cluster/builds/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
-test(`the agent of ${RELEASES[7]} passes tokens that are covered, and obeys a stop`, async (t) => {
+test('the agent of the last release passes tokens that are covered, and obeys a stop', async (t) => {
   t.timeout(600_000);
-  const program = join((await releasedProgram(RELEASES[7])).directory, 'dist', 'cmd', 'taa-agent.js');
+  const program = join((await releasedProgram(LAST_RELEASE)).directory, 'dist', 'cmd', 'taa-agent.js');
   const directory = directoryFor(t, 'taa-released-agent-');
   const file = (name: string): string => join(directory, name);
   const cluster = await LabCluster.start({
@@ -39,6 +39,8 @@ test(`the agent of ${RELEASES[7]} passes tokens that are covered, and obeys a st
     '--lease',
     '10m',
   );
+  writeFileSync(file('unit.der'), tsa.unit.certificate);
+  t.is((await admin('client', 'add-unit', 'tsa-1', file('unit.der'))).code, 0);
   const [port = 0] = await freePorts(1);
   const config = writeAgentFiles(
     file('agent'),
@@ -49,8 +51,6 @@ test(`the agent of ${RELEASES[7]} passes tokens that are covered, and obeys a st
   t.teardown(() => agent.kill());
   await agent.logged('OPEN');
 
-  writeFileSync(file('unit.der'), tsa.unit.certificate);
-  t.is((await admin('client', 'add-unit', 'tsa-1', file('unit.der'))).code, 0);
   const stamp = (): Promise<Buffer> =>
     post(`http://127.0.0.1:${port}/`, encodeTimeStampRequest({ digest: new Uint8Array(32), nonce: 1n }));
   await until('a token that is covered', async () => {

@@ -1,4 +1,4 @@
-/** A TAA policy across an upgrade: nodes of release 0.12 examine what this taactl publishes, and this taactl reads what that release published. */
+/** This program reads the TAA policy that release 0.12 published, and publishes its successor. */
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,41 +6,17 @@ import test from 'ava';
 import { hexOf } from '#base/bytes.js';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
 import { verifyGenesis } from '#evidence/genesis.js';
-import type * as SourceModule from '#reporting/practice/source.js';
-import type * as TermsModule from '#reporting/practice/terms.js';
-import type * as VersionModule from '#reporting/practice/version.js';
-import { encodeVersion, nextVersion } from '#reporting/practice/version.js';
-import { importFrom } from '../../../support/cluster/builds/other-builds.js';
 import { RELEASE_0_12, releasedProgram } from '../../../support/cluster/builds/released-program.js';
 import { commandLine, connection } from '../../../support/cluster/command-line.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
-import { filledIn, said, terms, written } from '../../../support/reporting/practice/samples.js';
+import { filledIn } from '../../../support/reporting/practice/samples.js';
 import { taactl } from '../../../support/taactl/run.js';
 
-test.serial(
-  'the parser of release 0.12 finds the new policy complete, and none of its values outdated',
-  async (t) => {
-    t.timeout(600_000);
-    const { directory } = await releasedProgram(RELEASE_0_12);
-    const load = <Module>(name: string) => importFrom<Module>(directory, `src/reporting/practice/${name}.js`);
-    const { faultsOf, readSource } = await load<typeof SourceModule>('source');
-    const { findOutdatedVariables } = await load<typeof TermsModule>('terms');
-    const { decodeVersion, isComplete } = await load<typeof VersionModule>('version');
-
-    for (const { source } of written) t.deepEqual(faultsOf(readSource(source)), []);
-    const version = nextVersion(null, said, written, terms);
-    const read = decodeVersion(encodeVersion({ ...version, page: new Uint8Array(32), before: null }));
-    if (read === null) throw new Error('the release cannot read the version');
-    t.true(isComplete(read));
-    // That release knows only the hash of the file.
-    const releasedTerms = { ...terms, genesis: terms.genesis.fileHash } as unknown as typeof terms;
-    t.deepEqual(findOutdatedVariables(read.stated, releasedTerms), []);
-  },
-);
+const THIS_PROGRAM = { program: join(process.cwd(), 'dist', 'cmd', 'taad.js') };
 
 test.serial(
-  'a policy of release 0.12 is mentioned for its hash, and the nodes of that release accept its successor',
+  'a policy of release 0.12 is mentioned for its hash, until its successor is published',
   async (t) => {
     t.timeout(600_000);
     const released = await releasedProgram(RELEASE_0_12);
@@ -70,6 +46,8 @@ test.serial(
         writeFileSync(file, filledIn(readFileSync(file, 'utf8')));
       const published = await run('practice', 'publish', draft, ...flags);
       t.is(published.code, 0, published.err);
+    };
+    const exportedPage = async (): Promise<string> => {
       await today('practice', 'export', '--out', join(directory, 'www'));
       return readFileSync(join(directory, 'www', 'index.html'), 'utf8');
     };
@@ -80,19 +58,7 @@ test.serial(
       return row();
     };
 
-    const first = await publish(
-      earlier,
-      'first',
-      '--url',
-      'http://127.0.0.1:9/',
-      '--responsible',
-      'administrator',
-    );
-    t.true(first.includes(fileHash));
-    const listed = await today('practice', 'list', '-o', 'json');
-    t.like(listed.json(), { outdated: [], statesFileHash: true, fingerprint });
-    t.regex((await today('practice', 'list')).out, /states the SHA-256 of the genesis file/);
-    t.regex((await rowOnceExamined(1)).out, /SHA-256 of the\s+genesis\s+file/);
+    await publish(earlier, 'first', '--url', 'http://127.0.0.1:9/', '--responsible', 'administrator');
     await cluster.process('tokyo').stop();
     const copied = await taactl([
       'compliance',
@@ -102,10 +68,17 @@ test.serial(
       cluster.dataDirectory('tokyo'),
     ]);
     t.regex(copied.out, /SHA-256 of the genesis file/, copied.err);
-    await cluster.startNode('tokyo');
-    await until('the node to answer again', async () => (await today('practice', 'list')).code === 0);
 
-    const second = await publish(today, 'second', '--summary', 'Numbered articles');
+    await cluster.startNode('tokyo', THIS_PROGRAM);
+    await until('the node to answer again', async () => (await today('practice', 'list')).code === 0);
+    t.true((await exportedPage()).includes(fileHash));
+    const listed = await today('practice', 'list', '-o', 'json');
+    t.like(listed.json(), { outdated: [], statesFileHash: true, fingerprint });
+    t.regex((await today('practice', 'list')).out, /states the SHA-256 of the genesis file/);
+    t.regex((await rowOnceExamined(1)).out, /SHA-256 of the\s+genesis\s+file/);
+
+    await publish(today, 'second', '--summary', 'Numbered articles');
+    const second = await exportedPage();
     t.deepEqual([second.includes(fingerprint), second.includes(fileHash)], [true, false]);
     t.like((await today('practice', 'list', '-o', 'json')).json(), { outdated: [], statesFileHash: false });
     t.notRegex((await rowOnceExamined(2)).out, /SHA-256/);

@@ -1,46 +1,40 @@
-/** The SDKs of the releases, which programs of TSAs contain for years, with what nodes have learned to say since. */
+/** The SDK of the last release with the servers of this program. */
 
 import test from 'ava';
 import { until } from '../../../support/rpc/fake-node.js';
 import { RealCluster, startCluster } from '../../../support/sdk/real-cluster.js';
-import { ALL_RELEASES, releasedProgram, RELEASES } from '../../../support/cluster/builds/released-program.js';
+import { LAST_RELEASE, releasedProgram } from '../../../support/cluster/builds/released-program.js';
 
-for (const release of ALL_RELEASES)
-  test.serial(
-    `the SDK of ${release} waits out busy nodes, reads past messages that it does not know, and goes on when a node is lost`,
-    async (t) => {
-      const { sdk } = await releasedProgram(release);
-      const { cluster, servers, options } = await startCluster(t, ['n1', 'n2', 'n3'], new CrowdedCluster(4));
-      const client = sdk.connect(options);
-      t.teardown(() => client.close());
-      const errors: string[] = [];
-      client.on('error', ({ code }) => errors.push(code));
-      await client.permitted(30_000);
-      t.is(cluster.sentAway, 4);
-      // From the second release on, being told to come back later is no error.
-      t.deepEqual(new Set(errors), new Set(release === RELEASES[5] ? ['OVERLOADED'] : []));
+test.serial(
+  'the SDK of the last release waits out busy nodes, and goes on when a node is lost',
+  async (t) => {
+    const { sdk } = await releasedProgram(LAST_RELEASE);
+    const { cluster, servers, options } = await startCluster(t, ['n1', 'n2', 'n3'], new CrowdedCluster(4));
+    const client = sdk.connect(options);
+    t.teardown(() => client.close());
+    const errors: string[] = [];
+    client.on('error', ({ code }) => errors.push(code));
+    await client.permitted(30_000);
+    t.is(cluster.sentAway, 4);
+    t.deepEqual(errors, []);
 
-      cluster.broadcast({ kind: 'otherProgram', node: 'n2' });
-      const before = client.lastCertificate()?.sequence ?? 0;
-      const another = (than: number) => () => (client.lastCertificate()?.sequence ?? 0) > than;
-      await until(another(before + 1), 'certificates after an unknown message');
-      // After a certificate the TSA may be moving to another node.
-      let serving = '';
-      await until(() => {
-        const { connection } = client.state();
-        if (connection.kind === 'connected') serving = connection.node;
-        return serving !== '';
-      }, 'a session');
-      await servers.get(serving)?.close(0);
-      await until(() => {
-        const node = client.lastCertificate()?.node;
-        return node !== undefined && node !== serving;
-      }, 'a certificate of another node');
-      // If the lease ran out meanwhile, the new certificate covers tokens only from the next full second on.
-      await client.permitted(30_000);
-      t.notThrows(() => client.assertMayIssue());
-    },
-  );
+    // After a certificate the TSA may be moving to another node.
+    let serving = '';
+    await until(() => {
+      const { connection } = client.state();
+      if (connection.kind === 'connected') serving = connection.node;
+      return serving !== '';
+    }, 'a session');
+    await servers.get(serving)?.close(0);
+    await until(() => {
+      const node = client.lastCertificate()?.node;
+      return node !== undefined && node !== serving;
+    }, 'a certificate of another node');
+    // If the lease ran out meanwhile, the new certificate covers tokens only from the next full second on.
+    await client.permitted(30_000);
+    t.notThrows(() => client.assertMayIssue());
+  },
+);
 
 /** Sends the first sessions away until later. */
 class CrowdedCluster extends RealCluster {

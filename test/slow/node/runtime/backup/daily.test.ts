@@ -121,14 +121,13 @@ test.serial('exports repair a missing file at once, and a damaged one within a m
   t.like(await verified(path, '--files-only'), { code: 0 });
 });
 
-test.serial('this release and the earlier ones extend the same backup in turn', async (t) => {
-  t.timeout(600_000);
-  // At version 5 no program waits for the node to record the backup.
-  const stage = await backupStage(t, { version: 5 });
-  stage.register('tsa');
-  stage.records(SMALL_LOG);
-  // The newest comes first, because it notes the real date, after which the next run reads everything.
-  for (const [day, release] of [RELEASES[8], RELEASES[6], RELEASES[7]].entries()) {
+for (const release of [RELEASES[6], RELEASES[7], RELEASES[8]])
+  test.serial(`a backup that the release ${release} has made is extended`, async (t) => {
+    t.timeout(600_000);
+    // At version 5 no program waits for the node to record the backup.
+    const stage = await backupStage(t, { version: 5 });
+    stage.register('tsa');
+    stage.records(SMALL_LOG);
     await stage.commit();
     const { taad } = await releasedProgram(release);
     execFileSync(process.execPath, [taad, 'backup', '--config', stage.configFile, '--to', stage.to], {
@@ -136,11 +135,6 @@ test.serial('this release and the earlier ones extend the same backup in turn', 
     });
     stage.records(300);
     await stage.commit();
-    t.regex(
-      (await stage.backUp(onDay(day))).said,
-      day === 0 ? /all of it was read/ : /within the last 30 days/,
-    );
+    t.regex((await stage.backUp(onDay(0))).said, /all of it was read/);
     t.is(await requireIntact(t, stage), stage.ledger.size);
-    stage.records(300);
-  }
-});
+  });

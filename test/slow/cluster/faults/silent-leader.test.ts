@@ -1,4 +1,4 @@
-/** A leader falls silent without closing a connection, as in a power cut. Real processes with `timing: wan`, alone and beside release 0.8.0. */
+/** A leader falls silent without closing a connection, as in a power cut. Real processes with `timing: wan`. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,16 +8,13 @@ import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { append } from '../../../support/cluster/appender.js';
 import { handLeadershipTo, leaderOf, statusOf } from '../../../support/cluster/one-node.js';
-import { RELEASE_0_8, releasedProgram } from '../../../support/cluster/builds/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 
 /** No random timer ends sooner: 1.5 s after a heartbeat that came up to 0.2 s before the silence. */
 const EARLIEST_WITHOUT_HINT_MS = 1300;
 const ATTEMPTS = 10;
 
-/** @param released how many of the three nodes run the release */
-async function startCluster(t: ExecutionContext, released: number): Promise<LabCluster> {
-  const older = released === 0 ? {} : { program: (await releasedProgram(RELEASE_0_8)).taad };
+async function startCluster(t: ExecutionContext): Promise<LabCluster> {
   const directory = mkdtempSync(join(tmpdir(), 'taa-silent-leader-'));
   const cluster = await LabCluster.prepare({ directory, policy: LAB_POLICY });
   t.teardown(async () => {
@@ -26,7 +23,7 @@ async function startCluster(t: ExecutionContext, released: number): Promise<LabC
     rmSync(directory, { recursive: true, force: true });
   });
   // Neither consensus nor the hint waits for the clocks to synchronise.
-  cluster.names.forEach((name, at) => cluster.launch(name, at < released ? older : {}));
+  for (const name of cluster.names) cluster.launch(name);
   return cluster;
 }
 
@@ -59,21 +56,10 @@ async function silence(cluster: LabCluster, leader: string): Promise<number> {
 }
 
 test.serial('the followers give up on a silent leader before any random timer could end', async (t) => {
-  const cluster = await startCluster(t, 0);
+  const cluster = await startCluster(t);
   const timesMs: number[] = [];
   // A busy host can make an attempt slower, and never faster.
   while (timesMs.length < ATTEMPTS && Math.min(...timesMs) >= EARLIEST_WITHOUT_HINT_MS)
     timesMs.push(await silence(cluster, await leaderOf(cluster)));
   t.true(Math.min(...timesMs) < EARLIEST_WITHOUT_HINT_MS, `after ${timesMs.map(Math.round).join(', ')} ms`);
 });
-
-for (const released of [1, 2])
-  test.serial(
-    `with ${released} of three nodes on release 0.8.0, a silent leader of either program is replaced`,
-    async (t) => {
-      const cluster = await startCluster(t, released);
-      for (const leader of cluster.names)
-        t.log(`${leader}: given up after ${Math.round(await silence(cluster, leader))} ms`);
-      t.true(cluster.names.every((name) => cluster.isRunning(name)));
-    },
-  );
