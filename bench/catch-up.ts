@@ -180,7 +180,7 @@ async function measure(cluster: LabCluster): Promise<Figures> {
   return figures;
 }
 
-/** A voter is ready before it has its old records. Releases up to 0.6 are ready only afterwards, and say nothing about their history. */
+/** A voter is ready before it has its old records. */
 export async function untilComplete(cluster: LabCluster, node: string): Promise<true> {
   const connection = cluster.connectTo(cluster.files.administrator, [node]);
   try {

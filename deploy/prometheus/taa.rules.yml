@@ -229,11 +229,11 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} saw a member break the rules ({{ $labels.code }}). Its journal says which one.'
           runbook: docs/reference/findings.md#the-cluster
-      # Not for a TSA that its owner shut down less than three days ago. A leader of release 0.12 or earlier does not count those.
+      # Not for a TSA that its owner shut down less than three days ago.
       - alert: TaaTsaWithoutCertificate
         expr: >-
           (job_state:taa_audit_devices:leader{state="expired"} - on (job) group_left () job:taa_audit_shut_down_devices:leader
-            or job_state:taa_audit_devices:leader{state=~"expired|failed"}) > 0
+            or job_state:taa_audit_devices:leader{state="failed"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:

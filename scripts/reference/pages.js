@@ -31,7 +31,7 @@ trailer \`grpc-status-details-bin\`: a \`google.rpc.ErrorInfo\` with the domain 
 - \`retryAfterMs\`: after how many milliseconds to come back, if the node says so;
 - \`refusal\`: with \`COMMAND_REFUSED\`, the code of the refusal, such as \`SIGNER_SUSPENDED\`;
 - \`history\`: with \`CATCHING_UP\`, why the node cannot answer about old records: \`fetching\`, \`noSource\` (waiting does not help), or
-  \`indexing\`, for which \`indexedRecords\` and \`records\` give the progress. Nodes up to 0.11.0 send neither \`refusal\` nor \`history\`.
+  \`indexing\`, for which \`indexedRecords\` and \`records\` give the progress.
 
 The message in the trailer has neither the reason nor the remedy. Python's \`rpc_status.from_call\` refuses that difference, so
 [decode the trailer yourself](../guides/tsa/without-sdk.md#refusals-and-limits).

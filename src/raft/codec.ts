@@ -227,7 +227,7 @@ export function decodeMessage(tag: ClusterTag, bytes: Uint8Array): Decoded {
 
 const malformed: Decoded = { ok: false, reason: 'malformed' };
 
-/** Three flags share a byte. Older programs refuse the third, so a host sets it only once every member knows it. */
+/** Three flags share a byte. The third belongs to state machine version 11, so a host sets it only from that version on. */
 const replyFlags = oneOf([0b000, 0b001, 0b010, 0b011, 0b100, 0b101, 0b110, 0b111]);
 
 function writeHeartbeatReply(writer: Writer, reply: HeartbeatReply): void {

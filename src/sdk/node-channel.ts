@@ -4,8 +4,6 @@
  */
 
 import { connectivityState, type ClientDuplexStream, type MethodDefinition } from '@grpc/grpc-js';
-import { orNull } from '#base/cbor-reader.js';
-import { decodeMembershipSteps } from '#evidence/members/membership-chain.js';
 import { openClient, type Clients } from '#platform/wire/clients.js';
 import { serviceDefinition } from '#platform/wire/descriptor.js';
 import type { GetReportRequest } from '#platform/wire/gen/taa/v1/GetReportRequest.js';

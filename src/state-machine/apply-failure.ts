@@ -35,7 +35,7 @@ export class ApplyFailure extends CodedError<'APPLY_FAILED'> {
       'APPLY_FAILED',
       safeText(
         `entry ${index} cannot be applied: ${part}${within} met a bug (${String(cause).slice(0, 200)}). This program fails there at every ` +
-          'site and at every start. Keep the data directory, and see docs/guides/troubleshooting.md#every-node-crashes',
+          'site and at every start. Keep the data directory, and see docs/guides/recovery.md#every-node-crashes',
       ),
       { cause },
     );

@@ -123,7 +123,7 @@ export const policyKeys = {
         type: length('duration'),
         default: seconds(60n),
         meaning:
-          'How often a TSA requests an audit. A TSA takes a new value at once; with the SDK of an earlier release, when its next session begins.',
+          'How often a TSA requests an audit. A TSA takes a new value at once; without the SDK, possibly only when its next session begins.',
       },
       maxDelay: {
         type: length('duration'),

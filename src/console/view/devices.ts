@@ -18,7 +18,7 @@ import { h, type Child, type Tag } from './html.js';
 import { bilingual, type Language } from './language.js';
 import { badge, code, type Tone } from './components.js';
 
-/** The worst first. `unknown`: the node is too old to tell of leases. */
+/** The worst first. `unknown`: the node cannot tell of its lease. */
 export const deviceStates = [
   ...alertStates,
   'new',

@@ -15,7 +15,7 @@ export interface Device {
   readonly retired: boolean;
   /** It will be retired once a waiting order is approved. Its keys are suspended already. */
   readonly retirementProposed: boolean;
-  /** The commands of the orders about it that await approval. Empty for a subscriber, and if the node is too old to tell. */
+  /** The commands of the orders about it that await approval. Empty for a subscriber. */
   readonly waitingCommands: readonly string[];
   /** The length of the lease that came with `certificate`. Null if its policy gives no lease, or the node knows of none that it got. */
   readonly lastLeaseS: number | null;

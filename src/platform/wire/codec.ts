@@ -59,7 +59,7 @@ export const optionalSpan: Codec<DurNs | undefined> = {
   },
 };
 
-/** A scalar that earlier releases do not send. It is absent from our message while it has the default value of protobuf. */
+/** An optional scalar. It is absent from our message while it has the default value of protobuf. */
 export const laterScalar = <Value>(codec: Codec<Value>, absent: Value): Codec<Value | undefined> => ({
   ...codec,
   isLater: true,
@@ -120,7 +120,7 @@ export const repeated = <Item>({ toProto, fromProto }: Codec<Item>): Codec<reado
   fromProto: (name, sent) => (sent as readonly unknown[]).map((item) => fromProto(name, item)),
 });
 
-/** A message that earlier releases do not send. */
+/** An optional message. */
 export const later = <Message>({ toProto, fromProto }: Codec<Message>): Codec<Message | undefined> => ({
   isLater: true,
   toProto: (ours) => (ours === undefined ? null : toProto(ours)),

@@ -276,7 +276,7 @@ Reason: {reason}
 Since: {at}
 
 If the TLS certificate of one of your devices or people comes from this root, please ask us for a new one: it cannot connect again.
-The current SDK and taa-agent verify this order and remember it. SDKs of earlier releases cannot: they go on trusting this root, so that its holder could pose as one of our nodes and send them false time. Please update them.
+The SDK and taa-agent verify this order and remember it. A program without the SDK must stop trusting this root too, or its holder could pose as one of our nodes and send it false time.
 Audit certificates that were issued before stay valid.`,
   ),
   certificateEnds: template(
@@ -285,7 +285,7 @@ Audit certificates that were issued before stay valid.`,
 Valid until: {until}
 
 After that time the device cannot be audited. We renew the certificate, and a running agent or SDK fetches it by itself.
-Please ask us for the file if the device is switched off, runs an earlier release, or that time has passed.`,
+Please ask us for the file if the device is switched off, or that time has passed.`,
   ),
   unitCertificateEnds: template(
     'The certificate of a time-stamping unit is due for renewal',

@@ -10,7 +10,7 @@ ${text}
 お問い合わせ: {contact}
 {service}（通知番号 {number}）`;
 
-/** A sentence of its own, so that the commands in a notice also work with an older taactl, whose `cert get` has no such option. */
+/** A sentence of its own, so that the commands are the same in both languages. */
 const IN_JAPANESE = 'コマンドに --language ja を付けると、結果が日本語で表示されます。';
 
 export const deviceTerminatedJa = template(
@@ -277,7 +277,7 @@ TAA のノード: {node}
 日時: {at}
 
 機器または担当者の TLS 証明書がこのルート認証局から発行されている場合は、再接続できなくなります。新しい証明書をご請求ください。
-現行の SDK と taa-agent は、この取り消しを検証して自動で反映します。旧リリースの SDK にはその機能がなく、このルート認証局を信頼し続けるため、鍵を持つ第三者がノードになりすまして誤った時刻を送るおそれがあります。SDK を更新してください。
+SDK と taa-agent は、この取り消しを検証して自動で反映します。SDK を使わないプログラムでは、このルート認証局を信頼しないように設定してください。信頼し続けると、鍵を持つ第三者がノードになりすまして誤った時刻を送るおそれがあります。
 発行済みの時刻差証明書は、引き続き有効です。`,
   ),
   certificateEnds: template(
@@ -286,7 +286,7 @@ TAA のノード: {node}
 有効期限: {until}
 
 期限を過ぎると、時刻監査を受けられません。証明書は当社で更新し、稼働中のエージェントや SDK が自動で取得します。
-機器が停止中の場合、旧リリースをお使いの場合、または期限を過ぎた場合は、ファイルをお送りしますのでご連絡ください。`,
+機器が停止中の場合、または期限を過ぎた場合は、ファイルをお送りしますのでご連絡ください。`,
   ),
   unitCertificateEnds: template(
     'タイムスタンプユニットの証明書の有効期限',

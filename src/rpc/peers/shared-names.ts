@@ -7,7 +7,7 @@ import { randomUUID } from 'node:crypto';
 import type { Metadata } from '@grpc/grpc-js';
 import { canBeAnnounced } from '#platform/wire/peers/announced-address.js';
 
-/** Metadata of a subscription's request: a random id of the dialling process. Programs before 0.6.0 send none. */
+/** Metadata of a subscription's request: a random id of the dialling process. */
 const PROCESS_KEY = 'taa-process';
 /** Metadata with which a subscription is accepted: the addresses of the processes that use the caller's name, if there are several. */
 const SHARED_KEY = 'taa-name-shared';

@@ -24,7 +24,7 @@ export interface ConditionFacts extends LastResults {
   readonly lastSequence: number;
   readonly lastVerdict: Judgement['verdict'] | null;
   readonly lastReason: string;
-  /** Null if there was no audit, or the node is too old to tell. */
+  /** Null if there was no audit. */
   readonly lastAuditAt: bigint | null;
 }
 

@@ -103,8 +103,8 @@ const remedies = {
   },
   fetch: {
     advice: {
-      en: 'it has been renewed; a holder that does not fetch it within an hour is switched off or of an earlier release, and needs its file from taactl ca renew',
-      ja: '更新済みです。1 時間以内に取得されない場合は、停止中か旧リリースです。taactl ca renew が出力したファイルを渡してください',
+      en: 'it has been renewed; a holder that does not fetch it within an hour is switched off or does not use the SDK, and needs its file from taactl ca renew',
+      ja: '更新済みです。1 時間以内に取得されない場合は、停止中か、SDK を使っていません。taactl ca renew が出力したファイルを渡してください',
     },
     commands: [],
   },

@@ -109,7 +109,10 @@ test.serial(
         `${safe}; broken link: n1 to n2.`,
       ],
       [{ membershipPending: true }, `${safe}; a change of members is under way.`],
-      [{ criticalSites: ['tokyo', 'osaka'] }, 'It is not safe to restart tokyo or osaka.'],
+      [
+        { restartObstacles: ['tokyo', 'osaka'].map((site) => ({ site, reason: 'critical' })) },
+        'It is not safe to restart tokyo or osaka.',
+      ],
       [
         { restartObstacles: ['requests', 'reference'].map((reason) => ({ site: 'osaka', reason })) },
         'It is not safe to restart osaka.',

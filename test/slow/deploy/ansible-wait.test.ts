@@ -40,6 +40,7 @@ const indexing = (...counts: readonly number[]): readonly State[] =>
 const withoutOsaka = (role: 'leader' | 'follower'): State => ({
   raft: { ...snapshot.raft, role },
   criticalSites: ['osaka'],
+  restartObstacles: [{ site: 'osaka', reason: 'critical' }],
 });
 
 scene(

@@ -11,7 +11,11 @@ export interface Mutant {
 const inDoctor = (name: string, find: string, replace: string): readonly Alteration[] => [
   { file: `src/operations/operator/doctor/${name}.js`, find, replace },
 ];
-const silenceIsExcused = inDoctor('tsas', 'isDismissed || hasUnnamed', 'true');
+const silenceIsExcused = inDoctor(
+  'tsas',
+  "isDismissed && (one.state === 'silent' || isTurnedDown(one))",
+  "one.state === 'silent' || (isDismissed && isTurnedDown(one))",
+);
 
 export const situationMutants: Readonly<Record<string, Mutant>> = {
   'a silent TSA is no loss of service': {

@@ -183,7 +183,7 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
       { title: 'rejected', value: ({ rejected }) => rejected, right: true },
       { title: 'node - source', value: offsetOf },
       { title: 'age', value: ageOf, right: true },
-      { title: 'stamps', detail: !all.some(asksForKernelStamps), value: stampsOf },
+      { title: 'stamps', detail: !all.some(asksForKernelStamps), value: ({ timeStamps }) => timeStamps },
     ],
     all,
   );
@@ -206,9 +206,6 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
 
 const asksForKernelStamps = ({ timeStamps, timeStampsNote }: ClockSourceStatus): boolean =>
   timeStamps === 'kernel' || timeStampsNote !== '';
-
-/** A node of release 0.8 or earlier names no kind, and takes its own stamps. */
-const stampsOf = ({ timeStamps }: ClockSourceStatus): string => timeStamps || 'program';
 
 /** The time until the clock serves, from polling interval and budget; 'not by itself' if it has no source to ask, or a latch is set. */
 function servesIn(clock: GetClockResponse__Output): string {
@@ -338,7 +335,7 @@ export function sourceFields(
     ['node - source', offsetOf(source)],
     ['round trip', source.lastAgeNs === '-1' ? '-' : formatMs(BigInt(source.lastDelayNs))],
     ['age', ageOf(source)],
-    ['time stamps', [stampsOf(source), source.timeStampsNote].filter(Boolean).join('; ')],
+    ['time stamps', [source.timeStamps, source.timeStampsNote].filter(Boolean).join('; ')],
     ['request budget', `${source.questionsLeft} more requests are allowed now`],
     ...(source.pollFactor > 1
       ? [['asked', `${source.pollFactor} times less often than usual: it demanded that (RATE)`] as const]

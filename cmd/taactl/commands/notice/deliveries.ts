@@ -14,14 +14,14 @@ export const waitingText = (notices: readonly string[]): string =>
 /** "Nothing waits" alone would read as "all is well", so it is not said while a notice has not arrived. */
 export function contactText(
   { address, waiting, last }: ContactState,
-  undelivered: readonly Undelivered[] | null,
+  undelivered: readonly Undelivered[],
 ): string {
   if (waiting.length > 0) {
     const cause = last?.outcome === 'deferred' ? `; the last attempt failed: ${last.reply}` : '';
     return `${address} (${waitingText(waiting)}${cause})`;
   }
   if (last?.outcome === 'refused') return `${address} (refused notice ${last.notice}: ${last.reply})`;
-  const isMissing = undelivered?.some(({ canResend }) => canResend) ?? false;
+  const isMissing = undelivered.some(({ canResend }) => canResend);
   return `${address} (${isMissing ? 'has not received the notices below' : waitingText(waiting)})`;
 }
 
@@ -59,11 +59,10 @@ export function undeliveredFields(
   }: {
     readonly subscriber: string;
     readonly contacts: readonly ContactState[];
-    readonly undelivered: readonly Undelivered[] | null;
+    readonly undelivered: readonly Undelivered[];
   },
   isOfSubscriber: boolean,
 ): readonly (readonly [string, string])[] {
-  if (undelivered === null) return [['not arrived', 'unknown: the program of this node is too old to say']];
   const earlier = undelivered.length - MAX_LISTED;
   const lines = [
     ...(earlier > 0 ? [`${earlier} earlier notices, which --output json lists`] : []),

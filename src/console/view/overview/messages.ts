@@ -92,12 +92,9 @@ export const messages = bilingual({
     untold: {
       own: [
         'Restrictions, doubts and incidents cannot be listed now',
-        'The node is still preparing its index, or runs an older program. Your notices tell what has happened.',
+        'The node is still preparing its index. Your notices tell what has happened.',
       ] as ConcernText,
-      incidents: [
-        'Open incidents cannot be listed now',
-        'The node is catching up, or runs an older program.',
-      ] as ConcernText,
+      incidents: ['Open incidents cannot be listed now', 'The node is catching up.'] as ConcernText,
       disruptions: [
         'Recent disruptions of the clocks cannot be listed now',
         'The node is still preparing its index of the log.',
@@ -228,12 +225,9 @@ export const messages = bilingual({
     untold: {
       own: [
         '制限、疑義、障害の一覧を現在取得できません',
-        'ノードが索引を準備中か、古いプログラムで動いています。起きたことは通知で確認できます。',
+        'ノードが索引を準備中です。起きたことは通知で確認できます。',
       ],
-      incidents: [
-        '未完了の障害を現在取得できません',
-        'ノードがログに追いついていないか、古いプログラムで動いています。',
-      ],
+      incidents: ['未完了の障害を現在取得できません', 'ノードがログに追いついていません。'],
       disruptions: ['最近の時計の乱れを現在取得できません', 'ノードがログの索引を準備しています。'],
       notKept: [
         '証明書に疑義があるかを確認できません',

@@ -13,7 +13,7 @@ export interface Report {
 
 export interface Notice {
   readonly notice: number;
-  /** Null if the node is too old to tell, or the cluster had no time yet. */
+  /** Null if the cluster had no time yet. */
   readonly time: string | null;
   /** The device that it is about, if any. */
   readonly device: { readonly id: string; readonly name: string } | null;

@@ -28,7 +28,7 @@ export interface AdmissionLimits {
   readonly firstInterval: DurNs;
 }
 
-/** Released SDKs leave a node that has not answered Hello within three seconds, handshakes included. */
+/** A client without `Hello.patience_ns` may leave a node that has not answered Hello within three seconds, handshakes included. */
 export const ADMISSION_LIMITS: AdmissionLimits = {
   places: 16,
   maxWait: durNs(2n * NS_PER_S),

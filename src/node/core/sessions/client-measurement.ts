@@ -22,7 +22,7 @@ import { faultOfReadings } from './statement-faults.js';
 const PROBES_PER_AUDIT = 4;
 /**
  * More probes follow, up to this limit, while no round trip was short enough: an inconclusive measurement costs all nodes a record, and the
- * client would ask again at once. The state machine and released SDKs accept 64.
+ * client would ask again at once. The state machine and the SDK accept 64.
  */
 const MAX_PROBES = 32;
 /** The pause before each additional probe: a slow client is busy, and more probes would keep it so. */

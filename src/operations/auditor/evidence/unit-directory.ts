@@ -59,7 +59,6 @@ export async function unitsInCluster(access: ClusterAccess): Promise<UnitDirecto
       read(connection.isOfSubscriber ? await ownUnitLists(access) : await unitListsInIndex(reader)),
     );
     if (all instanceof RpcError) return needsIndex(all);
-    // Nodes that are too old to have an index know only the present units.
     return all ?? read([]);
   };
   const withEarlierUnits = memoize(seekAll);

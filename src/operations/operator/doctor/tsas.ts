@@ -100,12 +100,11 @@ function leaseOf(device: Device): LastLease {
  * @param best the status of the node that has listed them
  */
 export function lapseFindings(devices: readonly Device[], best: Status): readonly DoctorFinding[] {
-  const { hasUnnamed, othersEndedBefore } = shutDownsIn(best);
+  const { othersEndedBefore } = shutDownsIn(best);
   if (tallyOf(devices).interlocked.issuing > 0 || othersEndedBefore) return [];
   const isDismissed = best.notes.some(({ subject }) => subject === 'SERVICE_LOSS_DISMISSED');
-  // Only the nodes know which TSAs a dismissal covers, or which ones an older node has left unnamed. Their own report decides then.
-  const mayBeExcused = (one: Device): boolean =>
-    one.state === 'silent' ? isDismissed || hasUnnamed : isDismissed && isTurnedDown(one);
+  // Only the nodes know which TSAs a dismissal covers. Their own report decides then.
+  const mayBeExcused = (one: Device): boolean => isDismissed && (one.state === 'silent' || isTurnedDown(one));
   const lapsed = devices.filter(lacksLease).filter((one) => !mayBeExcused(one));
   if (findServiceLoss(lapsed.map(leaseOf), NOW) === null) return [];
   const names = lapsed.map(({ name }) => name);
@@ -160,17 +159,7 @@ const withoutLease = (count: number): DoctorFinding =>
  */
 export function tsaFindings(best: Status): readonly DoctorFinding[] {
   const { service } = best;
-  if (!isLeader(best)) return [leasesUnknown];
-  if (service === null)
-    return [
-      {
-        ...found('tooOld', best.node, {
-          en: 'its program does not count the leases',
-          ja: 'リースの数を確認できません',
-        }),
-        area: 'tsas',
-      },
-    ];
+  if (!isLeader(best) || service === null) return [leasesUnknown];
   const { expected, leased, connected, reach } = service;
   return [
     ...untriedNodes(best).map((node) =>

@@ -18,7 +18,7 @@ export interface EntryWithTexts extends Entry {
   /** The names of the entry's documents, in order; empty for an unknown name. */
   readonly files: readonly string[];
   readonly erased: readonly boolean[];
-  /** The documents' sizes in bytes; 0 if the node lacks the document, or its program is too old to report sizes. */
+  /** The documents' sizes in bytes; 0 if the node lacks the document. */
   readonly sizes: readonly number[];
   readonly textsMissing: boolean;
 }

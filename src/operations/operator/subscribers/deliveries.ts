@@ -32,18 +32,17 @@ export const contactStates = (
     return { way, address, waiting: waitingAt(i), last };
   });
 
-/** Null if the node's program is too old to report deliveries. */
 export const undeliveredNotices = (
   { notices, deliveries }: ListNoticesResponse__Output,
   contacts: readonly ContactState[],
-): readonly Undelivered[] | null =>
+): readonly Undelivered[] =>
   deliveries?.undelivered.map(({ notice, outcome, reply }) => ({
     notice,
     outcome,
     reply,
     isWaiting: contacts.some(({ waiting }) => waiting.includes(notice)),
     canResend: outcome !== 'lapsed' && notices.some((owed) => owed.notice === notice),
-  })) ?? null;
+  })) ?? [];
 
 export type MailTestRow = Readonly<TestMailResponse__Output> & {
   readonly node: string;

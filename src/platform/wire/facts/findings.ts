@@ -80,7 +80,5 @@ export interface ShutDowns {
   readonly othersEndedBefore: boolean;
 }
 
-export const shutDownsIn = ({ service }: Status): ShutDowns & { readonly hasUnnamed: boolean } => ({
-  ...(service?.shutDowns ?? { tsas: [], othersEndedBefore: false }),
-  hasUnnamed: false,
-});
+export const shutDownsIn = ({ service }: Status): ShutDowns =>
+  service?.shutDowns ?? { tsas: [], othersEndedBefore: false };

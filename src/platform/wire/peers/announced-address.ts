@@ -3,12 +3,12 @@
 import { isLoopback } from '#base/loopback.js';
 import { addressText, parseHostPort } from '../host-port.js';
 
-/** Metadata with `listen.administration` of the sending node. Older programs send none. */
+/** Metadata with `listen.administration` of the sending node. */
 export const ADMINISTRATION_KEY = 'taa-administration';
-/** Metadata with `advertise.clients` of the sending node, or else its `listen.clients`. Older programs send none. */
+/** Metadata with `advertise.clients` of the sending node, or else its `listen.clients`. */
 export const CLIENTS_KEY = 'taa-clients';
 
-/** Metadata of a subscription's request: `advertise.peers` of the dialling node, and the address of its clock. Older programs send none. */
+/** Metadata of a subscription's request: `advertise.peers` of the dialling node, and the address of its clock. */
 export const PEERS_KEY = 'taa-peers';
 export const PEER_CLOCK_KEY = 'taa-peer-clock';
 

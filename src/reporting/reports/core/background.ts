@@ -32,7 +32,7 @@ export interface DeviceBackground {
   readonly firstAudit: TaiNs | null;
   /** The periods in which every key of the device was suspended or reported as stolen. */
   readonly keyless: readonly Period[];
-  /** When the device first passed an audit after each suspension of a key. A node of release 0.12.0 or earlier lists none. */
+  /** When the device first passed an audit after each suspension of a key. */
   readonly passesAfterSuspensions?: readonly TaiNs[];
 }
 
@@ -40,9 +40,9 @@ export interface ReportBackground {
   /** The format by whose rules the report was derived. Under the rules of format 4, a report of format 2 or 3 means a faultless month. */
   readonly rules: number;
   readonly retirements: readonly RetiredPeriod[];
-  /** Nothing is known about a device that is missing here. A node of release 0.11.0 or earlier lists no device. */
+  /** Nothing is known about a device that is missing here. */
   readonly devices?: readonly DeviceBackground[];
-  /** The leaves of the stops and incidents that belong to drills. A node of release 0.12.0 or earlier lists none. */
+  /** The leaves of the stops and incidents that belong to drills. */
   readonly drillRecords?: readonly number[];
 }
 

@@ -22,7 +22,7 @@ export interface RenderContext {
   readonly reference: string;
   readonly utc: ReturnType<typeof utcLabels>;
   readonly serviceEndOf: (device: string) => ServiceEnd;
-  /** Undefined if the report is rendered without the log, or with the answer of an older node. */
+  /** Undefined if the report is rendered without the log. */
   readonly backgroundOf: (device: string) => DeviceBackground | undefined;
   /** The part of the month before a TSA's first audit; null if none is known. */
   readonly unstartedOf: (device: string) => Span | null;

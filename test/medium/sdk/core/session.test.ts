@@ -323,7 +323,7 @@ test('a fault is sent only to a node that takes reports, and again until it is o
   n1.broadcast(state);
   t.is(reportsIn(8n), 2);
   n1.kill();
-  t.is(reportsIn(8n), 0, 'the next node may be of an earlier release');
+  t.is(reportsIn(8n), 0, 'the next node has not said that it takes reports');
   n2.broadcast(state);
   t.is(reportsIn(2n), 1);
   n2.broadcast({ ...state, lastFault: taiNs(9n) });

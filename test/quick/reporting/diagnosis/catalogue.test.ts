@@ -140,64 +140,6 @@ for (const [language, reference, folder] of [
     }
   });
 
-// Installed alert rules and running nodes go on naming these sections, so a section whose text moves stays as a pointer.
-const RELEASED_SECTIONS = {
-  'docs/guides/troubleshooting.md': [
-    'when-something-is-wrong',
-    'findings',
-    'the-tsas-are-not-served',
-    'the-clock',
-    'disk-and-process',
-    'damaged-data',
-    'the-majority-is-lost',
-    'every-node-crashes',
-    'the-log-was-rolled-back',
-    'alarms',
-    'the-cluster',
-    'links',
-    'signing-keys',
-    'backups',
-    'versions',
-    'expiry',
-    'service',
-    'other-codes-and-alerts',
-  ],
-  'docs/ja/troubleshooting.md': ['ノードの交換', '過半数の喪失', '全ノードが異常終了する'],
-  'docs/reference/findings.md': [
-    'tsas',
-    'the-cluster',
-    'links',
-    'clocks',
-    'signing-keys',
-    'disks',
-    'backups',
-    'versions',
-    'expiry',
-    'service',
-    'other-codes-and-alerts',
-  ],
-  'docs/guides/recovery.md': [
-    'when-no-member-has-the-history',
-    'every-node-crashes',
-    'the-majority-is-lost',
-    'the-log-was-rolled-back',
-  ],
-  'docs/ja/recovery.md': ['過半数の喪失', '全ノードが異常終了する'],
-  'docs/guides/operator.md': ['without-the-package'],
-  'docs/guides/time-sources.md': ['when-nict-is-silent'],
-};
-
-test('the guides keep every section that a released alert rule or message names', (t) => {
-  for (const [page, anchors] of Object.entries(RELEASED_SECTIONS)) {
-    const sections = sectionsOf(page);
-    t.deepEqual(
-      anchors.filter((anchor) => !sections.has(anchor)),
-      [],
-      `Put these headings back into ${page}, each with a link to the place of its text`,
-    );
-  }
-});
-
 test('a remedy names a page once, however many of its links lead there', (t) => {
   const { remedy } = wordingOf({
     en: 'A fault. Do [this](recovery.md#one), or [that](recovery.md#two).',

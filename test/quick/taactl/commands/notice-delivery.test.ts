@@ -59,7 +59,6 @@ test('subscriber show offers to resend only notices that can be resent, and keep
     "to send again: taactl subscriber set s-1 --email ADDRESS --webhook 'https://a.example/?a&b' --again 9",
   ]);
   t.regex(shown(deliveries, true), /to read it: taactl notice show 9$/);
-  t.regex(shown(null), /not arrived: unknown: the program of this node is too old/);
 });
 
 test('a wrong recipient of the mail test, and a name that a report cannot print, are named before any connection', async (t) => {

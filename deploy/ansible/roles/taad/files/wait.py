@@ -58,17 +58,17 @@ def read_node(address: str) -> Node:
         return sum(map(int, re.findall(rf"^{metric} (\d+)$", metrics, re.M)))
 
     unsafe = zip(labels("taa_node_restart_unsafe", "site"), labels("taa_node_restart_unsafe", "reason"))
-    # Releases up to 0.6 state only this reason.
-    critical = ((site, "critical") for site in labels("taa_raft_critical_site", "site"))
     sites = labels("taa_node_info", "site")
     if not sites:
         return Node(f"{address} serves no metrics of a node" if readiness == "ok" else readiness)
+    if "taa_node_restart_unsafe" not in metrics:
+        return Node("its program is too old to say whether a restart is safe; stop all nodes, and run the playbook again")
     return Node(
         readiness,
         site=sites[0],
         term=number("taa_raft_term"),
         is_leader="leader" in labels("taa_raft_role", "role"),
-        obstacles=(*critical, *unsafe),
+        obstacles=tuple(unsafe),
         unindexed_records=number("taa_storage_unindexed_records"),
     )
 

@@ -25,7 +25,7 @@
     - ansible.builtin.include_tasks: install.yaml
     - ansible.builtin.include_tasks: start.yaml
 
-    # Releases up to 0.6 hand over few requests to NICT, and only a leader of a later release says so.
+    # A restart uses up requests to NICT. The run ends only when each site could be restarted again.
     - ansible.builtin.include_tasks: wait.yaml
       vars: { taad_awaited: '{{ groups["taa_sites"] }}', taad_refilled: true }
       when: taad_asks_leader and inventory_hostname == ansible_play_hosts_all | last and not taad_reports[0].is_alone

@@ -12,7 +12,7 @@ const placement = {
   members: names.map((id) => ({ id, site: id, kind: 'full' })),
 };
 
-/** @param running the nodes that have a monitor; the others are connected, like an older program */
+/** @param running the nodes that have a monitor; the others are connected, but send no report */
 function network(t: ExecutionContext, running = names, firstChecks = 3) {
   /** `forgotten`: the connection of the append lane is dead, and a new one would pass. */
   const faults = new Map<string, 'small' | 'none' | 'forgotten'>();

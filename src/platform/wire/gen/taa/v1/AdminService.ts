@@ -177,14 +177,14 @@ export interface AdminServiceClient extends grpc.Client {
   getPolicy(argument: _taa_v1_GetPolicyRequest, callback: grpc.requestCallback<_taa_v1_GetPolicyResponse__Output>): grpc.ClientUnaryCall;
   
   /**
-   * What the review after a recovery needs from the replicated state, so that it reads no old record. Unknown up to release 0.7.0.
+   * What the review after a recovery needs from the replicated state, so that it reads no old record.
    */
   GetRecoveryState(argument: _taa_v1_GetRecoveryStateRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetRecoveryStateResponse__Output>): grpc.ClientUnaryCall;
   GetRecoveryState(argument: _taa_v1_GetRecoveryStateRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetRecoveryStateResponse__Output>): grpc.ClientUnaryCall;
   GetRecoveryState(argument: _taa_v1_GetRecoveryStateRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetRecoveryStateResponse__Output>): grpc.ClientUnaryCall;
   GetRecoveryState(argument: _taa_v1_GetRecoveryStateRequest, callback: grpc.requestCallback<_taa_v1_GetRecoveryStateResponse__Output>): grpc.ClientUnaryCall;
   /**
-   * What the review after a recovery needs from the replicated state, so that it reads no old record. Unknown up to release 0.7.0.
+   * What the review after a recovery needs from the replicated state, so that it reads no old record.
    */
   getRecoveryState(argument: _taa_v1_GetRecoveryStateRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetRecoveryStateResponse__Output>): grpc.ClientUnaryCall;
   getRecoveryState(argument: _taa_v1_GetRecoveryStateRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetRecoveryStateResponse__Output>): grpc.ClientUnaryCall;
@@ -490,7 +490,7 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
   GetPolicy: grpc.handleUnaryCall<_taa_v1_GetPolicyRequest__Output, _taa_v1_GetPolicyResponse>;
   
   /**
-   * What the review after a recovery needs from the replicated state, so that it reads no old record. Unknown up to release 0.7.0.
+   * What the review after a recovery needs from the replicated state, so that it reads no old record.
    */
   GetRecoveryState: grpc.handleUnaryCall<_taa_v1_GetRecoveryStateRequest__Output, _taa_v1_GetRecoveryStateResponse>;
   

@@ -48,7 +48,7 @@ export interface AuditOutcome {
    */
   'voided'?: (boolean);
   /**
-   * What exactly is wrong, in English, for the developer of a client. Empty if `reason` says all, and before release 0.6.0.
+   * What exactly is wrong, in English, for the developer of a client. Empty if `reason` says all.
    */
   'detail'?: (string);
 }
@@ -98,7 +98,7 @@ export interface AuditOutcome__Output {
    */
   'voided': (boolean);
   /**
-   * What exactly is wrong, in English, for the developer of a client. Empty if `reason` says all, and before release 0.6.0.
+   * What exactly is wrong, in English, for the developer of a client. Empty if `reason` says all.
    */
   'detail': (string);
 }

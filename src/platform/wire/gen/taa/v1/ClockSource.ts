@@ -78,7 +78,7 @@ export interface ClockSource {
    */
   'operator'?: (string);
   /**
-   * Who reads the clock when a packet leaves and arrives: `kernel` or `program`. Empty from a node of release 0.8 or earlier.
+   * Who reads the clock when a packet leaves and arrives: `kernel` or `program`.
    */
   'timeStamps'?: (string);
   /**
@@ -161,7 +161,7 @@ export interface ClockSource__Output {
    */
   'operator': (string);
   /**
-   * Who reads the clock when a packet leaves and arrives: `kernel` or `program`. Empty from a node of release 0.8 or earlier.
+   * Who reads the clock when a packet leaves and arrives: `kernel` or `program`.
    */
   'timeStamps': (string);
   /**

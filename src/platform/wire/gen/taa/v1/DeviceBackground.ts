@@ -20,7 +20,7 @@ export interface DeviceBackground {
    */
   'keyless'?: (_taa_v1_KeylessPeriod)[];
   /**
-   * When the device first passed an audit after each suspension of a key. A node of release 0.12.0 or earlier lists none. Unit: TAI ns.
+   * When the device first passed an audit after each suspension of a key. Unit: TAI ns.
    */
   'passesAfterSuspensionsTaiNs'?: (number | string | Long)[];
 }
@@ -42,7 +42,7 @@ export interface DeviceBackground__Output {
    */
   'keyless': (_taa_v1_KeylessPeriod__Output)[];
   /**
-   * When the device first passed an audit after each suspension of a key. A node of release 0.12.0 or earlier lists none. Unit: TAI ns.
+   * When the device first passed an audit after each suspension of a key. Unit: TAI ns.
    */
   'passesAfterSuspensionsTaiNs': (string)[];
 }

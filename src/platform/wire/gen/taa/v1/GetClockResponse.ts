@@ -92,21 +92,21 @@ export interface GetClockResponse {
    */
   'anomaly'?: (string);
   /**
-   * For how long the clock has been in holdover. Unit: ns; 0 in any other state, and from a node that does not say.
+   * For how long the clock has been in holdover. Unit: ns; 0 in any other state.
    */
   'holdoverAgeNs'?: (number | string | Long);
   /**
    * For how long the clock goes on serving time if no further sample of the reference comes, with its frequency standard if that
-   * keeps answering. Unit: ns; 0 while no time is served, and from a node that does not say.
+   * keeps answering. Unit: ns; 0 while no time is served.
    */
   'holdoverLeftNs'?: (number | string | Long);
   /**
-   * Time since the last accepted sample of a reference. Unit: ns; 0 if there was none, and from a node that does not say.
+   * Time since the last accepted sample of a reference. Unit: ns; 0 if there was none.
    */
   'referenceAgeNs'?: (number | string | Long);
   /**
    * What keeps the clock right: `reference`, or during an outage of the reference `standard` or `oscillator`. Empty while no time is
-   * served, and from a node that does not say.
+   * served.
    */
   'carriedBy'?: (string);
   /**
@@ -203,21 +203,21 @@ export interface GetClockResponse__Output {
    */
   'anomaly': (string);
   /**
-   * For how long the clock has been in holdover. Unit: ns; 0 in any other state, and from a node that does not say.
+   * For how long the clock has been in holdover. Unit: ns; 0 in any other state.
    */
   'holdoverAgeNs': (string);
   /**
    * For how long the clock goes on serving time if no further sample of the reference comes, with its frequency standard if that
-   * keeps answering. Unit: ns; 0 while no time is served, and from a node that does not say.
+   * keeps answering. Unit: ns; 0 while no time is served.
    */
   'holdoverLeftNs': (string);
   /**
-   * Time since the last accepted sample of a reference. Unit: ns; 0 if there was none, and from a node that does not say.
+   * Time since the last accepted sample of a reference. Unit: ns; 0 if there was none.
    */
   'referenceAgeNs': (string);
   /**
    * What keeps the clock right: `reference`, or during an outage of the reference `standard` or `oscillator`. Empty while no time is
-   * served, and from a node that does not say.
+   * served.
    */
   'carriedBy': (string);
   /**

@@ -13,7 +13,7 @@ export interface GetNoticeRequest {
   'subscriber'?: (string);
   /**
    * "en" or "ja": the language of a notice to nobody in particular; empty: English. A subscriber's notice is always in the subscriber's own
-   * language. Up to release 0.12.0, nodes ignore this field.
+   * language.
    */
   'language'?: (string);
 }
@@ -29,7 +29,7 @@ export interface GetNoticeRequest__Output {
   'subscriber': (string);
   /**
    * "en" or "ja": the language of a notice to nobody in particular; empty: English. A subscriber's notice is always in the subscriber's own
-   * language. Up to release 0.12.0, nodes ignore this field.
+   * language.
    */
   'language': (string);
 }

@@ -22,7 +22,7 @@ export interface GetReportResponse {
    */
   'receipt'?: (Buffer | Uint8Array | string);
   /**
-   * The format by whose rules the report was derived, which may be later than the file's own; 0 unless `at` is 0, and from older nodes.
+   * The format by whose rules the report was derived, which may be later than the file's own; 0 unless `at` is 0.
    * This field and the next three are for rendering pages, and the receipt does not sign them.
    */
   'rules'?: (number);
@@ -31,11 +31,11 @@ export interface GetReportResponse {
    */
   'retirements'?: (_taa_v1_RetiredPeriod)[];
   /**
-   * The subscriber's devices in the report's part of the log; empty unless `at` is 0, and from older nodes.
+   * The subscriber's devices in the report's part of the log; empty unless `at` is 0.
    */
   'devices'?: (_taa_v1_DeviceBackground)[];
   /**
-   * Leaf indexes of the stops and incidents that were drills with those devices; empty unless `at` is 0, and from older nodes.
+   * Leaf indexes of the stops and incidents that were drills with those devices; empty unless `at` is 0.
    */
   'drillRecords'?: (number | string | Long)[];
 }
@@ -58,7 +58,7 @@ export interface GetReportResponse__Output {
    */
   'receipt': (Buffer);
   /**
-   * The format by whose rules the report was derived, which may be later than the file's own; 0 unless `at` is 0, and from older nodes.
+   * The format by whose rules the report was derived, which may be later than the file's own; 0 unless `at` is 0.
    * This field and the next three are for rendering pages, and the receipt does not sign them.
    */
   'rules': (number);
@@ -67,11 +67,11 @@ export interface GetReportResponse__Output {
    */
   'retirements': (_taa_v1_RetiredPeriod__Output)[];
   /**
-   * The subscriber's devices in the report's part of the log; empty unless `at` is 0, and from older nodes.
+   * The subscriber's devices in the report's part of the log; empty unless `at` is 0.
    */
   'devices': (_taa_v1_DeviceBackground__Output)[];
   /**
-   * Leaf indexes of the stops and incidents that were drills with those devices; empty unless `at` is 0, and from older nodes.
+   * Leaf indexes of the stops and incidents that were drills with those devices; empty unless `at` is 0.
    */
   'drillRecords': (string)[];
 }

@@ -152,12 +152,12 @@ export interface GetStatusResponse {
    */
   'reportIssuer'?: (string);
   /**
-   * Its local and its off-site backup. Empty before release 0.4.0.
+   * Its local and its off-site backup.
    */
   'backups'?: (_taa_v1_BackupStatus)[];
   /**
    * For each of `warnings`, what it is about: its code in the journal, in capitals, or one of member, certificate, root, logKey, disk,
-   * link, clock, backup, notice, register, doubt, index and ntp. Empty before release 0.4.0.
+   * link, clock, backup, notice, register, doubt, index and ntp.
    */
   'warningSubjects'?: (string)[];
   /**
@@ -169,31 +169,31 @@ export interface GetStatusResponse {
    */
   'diskSizeBytes'?: (number | string | Long);
   /**
-   * The alarms in its journal since its start that it has not called off. Empty before release 0.4.0.
+   * The alarms in its journal since its start that it has not called off.
    */
   'alarms'?: (_taa_v1_AlarmStatus)[];
   /**
-   * Advice about states that are deliberate or pass by themselves. Empty before release 0.6.0.
+   * Advice about states that are deliberate or pass by themselves.
    */
   'notes'?: (_taa_v1_NodeNote)[];
   /**
-   * Sites whose loss would stop the service even if every member worked, as in a cluster with two sites. Empty before release 0.6.0.
+   * Sites whose loss would stop the service even if every member worked, as in a cluster with two sites.
    */
   'criticalSitesByDesign'?: (string)[];
   /**
-   * The service as TSAs see it. Only the leader surely knows the newest leases. Absent before release 0.6.0.
+   * The service as TSAs see it. Only the leader surely knows the newest leases.
    */
   'service'?: (_taa_v1_ServiceStatus | null);
   /**
-   * The sites that are not safe to restart, once for each reason. Only the leader knows all of them. Empty up to release 0.6.0.
+   * The sites that are not safe to restart, once for each reason. Only the leader knows all of them.
    */
   'restartObstacles'?: (_taa_v1_RestartObstacle)[];
   /**
-   * For each of `warnings`, what programs need to know of it. Empty up to release 0.11.0.
+   * For each of `warnings`, what programs need to know of it.
    */
   'warningFacts'?: (_taa_v1_FindingFacts)[];
   /**
-   * For each of `impairment_details`, the impairment that it explains. Empty up to release 0.11.0.
+   * For each of `impairment_details`, the impairment that it explains.
    */
   'impairmentDetailReasons'?: (string)[];
 }
@@ -337,12 +337,12 @@ export interface GetStatusResponse__Output {
    */
   'reportIssuer': (string);
   /**
-   * Its local and its off-site backup. Empty before release 0.4.0.
+   * Its local and its off-site backup.
    */
   'backups': (_taa_v1_BackupStatus__Output)[];
   /**
    * For each of `warnings`, what it is about: its code in the journal, in capitals, or one of member, certificate, root, logKey, disk,
-   * link, clock, backup, notice, register, doubt, index and ntp. Empty before release 0.4.0.
+   * link, clock, backup, notice, register, doubt, index and ntp.
    */
   'warningSubjects': (string)[];
   /**
@@ -354,31 +354,31 @@ export interface GetStatusResponse__Output {
    */
   'diskSizeBytes': (string);
   /**
-   * The alarms in its journal since its start that it has not called off. Empty before release 0.4.0.
+   * The alarms in its journal since its start that it has not called off.
    */
   'alarms': (_taa_v1_AlarmStatus__Output)[];
   /**
-   * Advice about states that are deliberate or pass by themselves. Empty before release 0.6.0.
+   * Advice about states that are deliberate or pass by themselves.
    */
   'notes': (_taa_v1_NodeNote__Output)[];
   /**
-   * Sites whose loss would stop the service even if every member worked, as in a cluster with two sites. Empty before release 0.6.0.
+   * Sites whose loss would stop the service even if every member worked, as in a cluster with two sites.
    */
   'criticalSitesByDesign': (string)[];
   /**
-   * The service as TSAs see it. Only the leader surely knows the newest leases. Absent before release 0.6.0.
+   * The service as TSAs see it. Only the leader surely knows the newest leases.
    */
   'service': (_taa_v1_ServiceStatus__Output | null);
   /**
-   * The sites that are not safe to restart, once for each reason. Only the leader knows all of them. Empty up to release 0.6.0.
+   * The sites that are not safe to restart, once for each reason. Only the leader knows all of them.
    */
   'restartObstacles': (_taa_v1_RestartObstacle__Output)[];
   /**
-   * For each of `warnings`, what programs need to know of it. Empty up to release 0.11.0.
+   * For each of `warnings`, what programs need to know of it.
    */
   'warningFacts': (_taa_v1_FindingFacts__Output)[];
   /**
-   * For each of `impairment_details`, the impairment that it explains. Empty up to release 0.11.0.
+   * For each of `impairment_details`, the impairment that it explains.
    */
   'impairmentDetailReasons': (string)[];
 }

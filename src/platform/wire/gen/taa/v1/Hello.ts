@@ -23,7 +23,7 @@ export interface Hello {
    */
   'patienceNs'?: (number | string | Long);
   /**
-   * Present if the client keeps a stop order until a node names it as released. Absent: it drops one when Welcome names none.
+   * Required, and empty if the client obeys no stop order. The client keeps a stop order until a node names it as released.
    */
   'stopReport'?: (_taa_v1_StopReport | null);
   /**
@@ -56,7 +56,7 @@ export interface Hello__Output {
    */
   'patienceNs': (string);
   /**
-   * Present if the client keeps a stop order until a node names it as released. Absent: it drops one when Welcome names none.
+   * Required, and empty if the client obeys no stop order. The client keeps a stop order until a node names it as released.
    */
   'stopReport': (_taa_v1_StopReport__Output | null);
   /**

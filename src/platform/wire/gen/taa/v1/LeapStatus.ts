@@ -60,7 +60,7 @@ export interface LeapStatus {
    */
   'announcements'?: (_taa_v1_LeapAnnouncement)[];
   /**
-   * Whether the node takes an approved list from the log. Older programs need it installed as a file.
+   * Always true: the node takes an approved list from the log.
    */
   'followsLog'?: (boolean);
 }
@@ -122,7 +122,7 @@ export interface LeapStatus__Output {
    */
   'announcements': (_taa_v1_LeapAnnouncement__Output)[];
   /**
-   * Whether the node takes an approved list from the log. Older programs need it installed as a file.
+   * Always true: the node takes an approved list from the log.
    */
   'followsLog': (boolean);
 }

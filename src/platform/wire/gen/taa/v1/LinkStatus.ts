@@ -27,8 +27,7 @@ export interface LinkStatus {
    */
   'problem'?: (string);
   /**
-   * The same for programs: `passesNothing`, `losesLargeMessages`, `unsteady`, `sharedName` or `silentClock`. Empty if nothing failed,
-   * and up to release 0.11.0.
+   * The same for programs: `passesNothing`, `losesLargeMessages`, `unsteady`, `sharedName` or `silentClock`. Empty if nothing failed.
    */
   'fault'?: (string);
 }
@@ -58,8 +57,7 @@ export interface LinkStatus__Output {
    */
   'problem': (string);
   /**
-   * The same for programs: `passesNothing`, `losesLargeMessages`, `unsteady`, `sharedName` or `silentClock`. Empty if nothing failed,
-   * and up to release 0.11.0.
+   * The same for programs: `passesNothing`, `losesLargeMessages`, `unsteady`, `sharedName` or `silentClock`. Empty if nothing failed.
    */
   'fault': (string);
 }

@@ -9,7 +9,7 @@ export interface ListNoticesResponse {
    */
   'notices'?: (_taa_v1_SentNotice)[];
   /**
-   * Absent unless it was asked for one subscriber, and from nodes of earlier releases.
+   * Absent unless it was asked for one subscriber.
    */
   'deliveries'?: (_taa_v1_NoticeDeliveries | null);
 }
@@ -20,7 +20,7 @@ export interface ListNoticesResponse__Output {
    */
   'notices': (_taa_v1_SentNotice__Output)[];
   /**
-   * Absent unless it was asked for one subscriber, and from nodes of earlier releases.
+   * Absent unless it was asked for one subscriber.
    */
   'deliveries': (_taa_v1_NoticeDeliveries__Output | null);
 }

@@ -8,7 +8,7 @@ export interface ListPeopleResponse {
    */
   'people'?: (_taa_v1_Person)[];
   /**
-   * This node refuses a key that was reported as compromised even if its holder is not registered. False up to release 0.7.0.
+   * Always true: this node refuses a key that was reported as compromised even if its holder is not registered.
    */
   'refusesReportedKeys'?: (boolean);
 }
@@ -19,7 +19,7 @@ export interface ListPeopleResponse__Output {
    */
   'people': (_taa_v1_Person__Output)[];
   /**
-   * This node refuses a key that was reported as compromised even if its holder is not registered. False up to release 0.7.0.
+   * Always true: this node refuses a key that was reported as compromised even if its holder is not registered.
    */
   'refusesReportedKeys': (boolean);
 }

@@ -12,7 +12,7 @@ export interface NodeNote {
    */
   'message'?: (string);
   /**
-   * Absent up to release 0.11.0.
+   * Always present.
    */
   'facts'?: (_taa_v1_FindingFacts | null);
 }
@@ -27,7 +27,7 @@ export interface NodeNote__Output {
    */
   'message': (string);
   /**
-   * Absent up to release 0.11.0.
+   * Always present.
    */
   'facts': (_taa_v1_FindingFacts__Output | null);
 }

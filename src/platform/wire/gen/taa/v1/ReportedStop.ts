@@ -4,7 +4,7 @@ import type { Long } from '@grpc/proto-loader';
 
 export interface ReportedStop {
   /**
-   * Its SDK reports stop orders. Otherwise nothing is known.
+   * Always true, because a node refuses a Hello without a stop report.
    */
   'supported'?: (boolean);
   /**
@@ -23,7 +23,7 @@ export interface ReportedStop {
 
 export interface ReportedStop__Output {
   /**
-   * Its SDK reports stop orders. Otherwise nothing is known.
+   * Always true, because a node refuses a Hello without a stop report.
    */
   'supported': (boolean);
   /**

@@ -21,7 +21,7 @@ export interface ServiceStatus {
    */
   'reach'?: (_taa_v1_NodeReach)[];
   /**
-   * Absent up to release 0.11.0.
+   * Always present.
    */
   'shutDowns'?: (_taa_v1_ShutDowns | null);
 }
@@ -44,7 +44,7 @@ export interface ServiceStatus__Output {
    */
   'reach': (_taa_v1_NodeReach__Output)[];
   /**
-   * Absent up to release 0.11.0.
+   * Always present.
    */
   'shutDowns': (_taa_v1_ShutDowns__Output | null);
 }

@@ -15,8 +15,7 @@ export interface TimeQuery {
    */
   'reach'?: (_taa_v1_ReachReport | null);
   /**
-   * The client's owner shuts it down, so the end of its lease is no fault of the TAA. Close the stream after this query. Ignored up to
-   * release 0.6.0.
+   * The client's owner shuts it down, so the end of its lease is no fault of the TAA. Close the stream after this query.
    */
   'shutsDown'?: (boolean);
 }
@@ -34,8 +33,7 @@ export interface TimeQuery__Output {
    */
   'reach': (_taa_v1_ReachReport__Output | null);
   /**
-   * The client's owner shuts it down, so the end of its lease is no fault of the TAA. Close the stream after this query. Ignored up to
-   * release 0.6.0.
+   * The client's owner shuts it down, so the end of its lease is no fault of the TAA. Close the stream after this query.
    */
   'shutsDown': (boolean);
 }
