@@ -1,7 +1,6 @@
 // Lays out the repository's Markdown as the pages of the site. The texts stay as GitHub shows them; only their links are rewritten.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
-import { guideGroups } from './contents.js';
 import { checkout, pageOf } from './paths.js';
 
 const isPicture = (path) => /\.(png|svg)$/.test(path);
@@ -16,15 +15,7 @@ function listingOf(path) {
   return `---\nsearch: false\n---\n\n# \`${path}\`\n\n~~~~text\n${text.trimEnd()}\n~~~~\n`;
 }
 
-/** The README has no Japanese twin, so the Japanese home page lists the guides. */
-function japaneseHome() {
-  const sections = guideGroups('ja').map(
-    ({ text, items }) => `## ${text}\n\n${items.map((item) => `- [${item.text}](${item.link})\n`).join('')}`,
-  );
-  return ['# タイムアセスメント機関（TAA）のマニュアル\n', ...sections].join('\n');
-}
-
-/** Writes the README, everything that it leads to by links, and the Japanese home page. The index leads to every page of the manual. */
+/** Writes the README, and everything that it leads to by links. The index leads to every page of the manual. */
 export function writePages(folder) {
   rmSync(folder, { recursive: true, force: true });
   const write = (name, contents) => {
@@ -46,5 +37,4 @@ export function writePages(folder) {
     if (isPicture(path)) write(path, readFileSync(join(checkout, path)));
     else write(pageOf(path), path.endsWith('.md') ? withSiteLinks(path) : listingOf(path));
   }
-  write('ja/index.md', japaneseHome());
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 
 export const checkout = join(import.meta.dirname, '..', '..');
 
-const homePages = { 'README.md': 'index.md', 'docs/README.md': 'contents.md' };
+const homePages = { 'README.md': 'index.md', 'README.ja.md': 'ja/index.md', 'docs/README.md': 'contents.md' };
 
 /** The name of the page that shows a path of the repository: docs/ja/backup.md is ja/backup.md. */
 export function pageOf(path) {
