@@ -3,16 +3,18 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { findPackageRoot } from '#platform/files/package-root.js';
+import { exitCodes } from '#operations/cluster-client/errors.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
 import { requestEnrolment } from '#sdk/index.js';
 import { block } from '../../../sites/support/guides.js';
 import { pullLever } from '../../../support/cluster/lab-console.js';
 import { until } from '../../../support/cluster/until.js';
 import { runInShell, runInTerminal, runnableBlocks } from '../../../support/taactl/documents.js';
-import { taactlOnScreen } from '../../../support/taactl/run.js';
+import { linesNotShown } from '../../../support/terminal.js';
 
 const root = findPackageRoot();
 const TUTORIAL = 'guides/tutorial.md';
@@ -20,13 +22,12 @@ const TUTORIAL = 'guides/tutorial.md';
 /** The first word of each line. Ids, times and counts differ between runs, and these labels do not. */
 const labelsOf = (output: string): readonly string[] => output.match(/^[^\s…]+/gm) ?? [];
 
-test('the tutorial leads to a verified Yes, with the output that it shows', async (t) => {
+test('the tutorial leads one invoice to a Yes that holds offline, with the output that it shows', async (t) => {
   t.timeout(300_000);
   const blocks = runnableBlocks(TUTORIAL);
   t.deepEqual(runnableBlocks('ja/tutorial.md'), blocks);
 
-  // The directory is inside the package, so that `taa/sdk` resolves as it does for the reader.
-  const directory = mkdtempSync(join(root, 'dist', 'tutorial-'));
+  const directory = mkdtempSync(join(tmpdir(), 'taa-tutorial-'));
   const data = join(directory, 'lab-data');
   const laboratory = spawn(process.execPath, [join(root, 'dist/cmd/taad.js'), 'lab', '--dir', data], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -45,8 +46,12 @@ test('the tutorial leads to a verified Yes, with the output that it shows', asyn
   await until('the sample invoice', () => printed.includes('sample-invoice.pdf'));
 
   const variables = /export TAACTL_.*/.exec(printed)?.[0] ?? '';
-  const online = runInTerminal([variables, ...blocks.slice(0, -2)].join('\n'), directory);
-  t.is(online.code, 0, online.out);
+  const [stamp = '', ask = '', save = '', verify = '', alter = ''] = blocks;
+  const type = (block: string) => runInTerminal(`${variables}\n${block}`, data);
+  const stamped = runInShell(`${variables}\n${stamp}`, directory);
+  t.is(stamped.code, 0, stamped.err);
+  let provisional = '';
+  await until('the next audit', () => (provisional = type(ask).out).startsWith('Provisional'));
 
   // joining.md continues in this laboratory.
   const units = [createUnit('Unit 1').certificate];
@@ -56,26 +61,18 @@ test('the tutorial leads to a verified Yes, with the output that it shows', asyn
   t.deepEqual(labelsOf(joined.out), labelsOf(block('tsa/joining.md', 'tsa-1.enrolment', 'text')));
 
   await pullLever(printed, 'skip-days');
-  const fetched = runInShell(`${variables}\n${blocks.at(-2) ?? ''}`, data);
-  t.regex(fetched.out, /^1 document: 1 Yes\.[^]*^Saved sample-invoice\.pdf\.proof\.$/m, fetched.err);
+  t.regex(type(save).out, /^1 document: 1 Yes\.[^]*^Saved mine\/invoice\.txt\.proof\.$/m);
   await stop();
-  const offline = runInShell(`${variables}\n${blocks.at(-1) ?? ''}`, data);
-  t.is(offline.code, 0, offline.err);
+  const offline = type(verify);
+  t.is(offline.code, 0, offline.out);
+  const altered = type(`unset TAACTL_ENDPOINTS\n${alter}`);
+  t.is(altered.code, exitCodes.verificationFailed, altered.out);
 
   const page = readFileSync(join(root, 'docs', TUTORIAL), 'utf8');
-  const shown = [...page.matchAll(/```text\n([^`]*)```/g)].map(([, output = '']) => output);
-  // A terminal shows one document as a card, and a pipe as a table.
-  const invoice = join(data, 'sample-invoice.pdf');
-  const screen = await taactlOnScreen(
-    ['check', invoice, '--genesis', join(data, 'genesis'), '--details'],
-    100,
-  );
-  const sample = labelsOf(shown.at(-1) ?? '');
+  const samples = [...page.matchAll(/```text\n([^`]*)```/g)].map(([, output = '']) => output);
+  const screens = [provisional, offline.out, altered.out];
   t.deepEqual(
-    [...new Set(labelsOf(screen.out))].filter((label) => sample.includes(label)),
-    [...new Set(sample)],
+    samples.map((sample, i) => linesNotShown(sample, screens[i] ?? '')),
+    screens.map(() => []),
   );
-  const seen = labelsOf(online.out);
-  const missing = labelsOf(shown.slice(0, -1).join('')).filter((label) => !seen.includes(label));
-  t.deepEqual(missing, []);
 });
