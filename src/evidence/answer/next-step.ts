@@ -4,10 +4,11 @@
  */
 
 import type { TaiNs } from '#base/time/types.js';
+import type { JudgedMoment } from '../moment/index.js';
 import type { Judged } from './answer.js';
 import { coveredReason } from './covered-reason.js';
 import { clausesOf, joinClauses, type Bilingual, type Remedy } from './text.js';
-import type { TokenVerdict } from './token-verdict.js';
+import { verdictOfMoment, type TokenVerdict } from './token-verdict.js';
 
 /** What the reader should do about an answer. Only a final Yes has `none`. */
 export type NextStep =
@@ -57,6 +58,9 @@ export function chooseNextStep(facts: StepFacts, now?: TaiNs): NextStep {
   const isTooEarly = askAgainAt !== undefined && (now === undefined || now < askAgainAt);
   return remedy === 'fetchEvidence' && isTooEarly ? 'wait' : remedy;
 }
+
+export const nextStepOfMoment = (judged: JudgedMoment, now: TaiNs): NextStep =>
+  chooseNextStep(verdictOfMoment(judged), now);
 
 /** A certificate needs no settlement, so only its doubts can be missing. */
 export function nextStepOfCertificate(judged: Judged): NextStep {

@@ -79,6 +79,10 @@ export interface CheckedDocument {
   readonly result: DocumentResult | null;
 }
 
+/** An altered document gets no proof file, and neither does one that was not compared with a stamp. */
+export const deservesProof = ({ result }: CheckedDocument): boolean =>
+  result !== null && result.integrity !== 'altered' && result.integrity !== 'unchecked';
+
 export async function* checkFolder(
   folder: Folder,
   judge: TokenJudge,

@@ -15,6 +15,8 @@ export const ZIP_LIMITS = {
 } as const;
 /** The attachments of a printed audit certificate. Each may be as large as the same evidence in a file, and each costs a verification. */
 export const PRINTED_LIMITS = { attachmentBytes: 10_000_000, doubtsFiles: 100 } as const;
+/** The proof file of a ZIP file holds the stamps of all its documents. */
+export const MAX_STAMPS_OF_PROOF = 1_000;
 /** How much of the files that nobody asked about is hashed, in search of a renamed document. */
 export const MAX_NEIGHBOUR_BYTES = 1_000_000_000;
 

@@ -2,6 +2,7 @@
 
 import { nodeVerifier } from '#base/crypto.js';
 import type { TaiNs } from '#base/time/types.js';
+import type { Overdue } from '#evidence/age/overdue.js';
 import { answerOfRefusal, type Answer } from '#evidence/answer/answer.js';
 import { judgeCertificate } from '#evidence/answer/certificate.js';
 import { describeCertificate, describeRefusal } from '#evidence/answer/messages.js';
@@ -29,6 +30,8 @@ export interface CertificateAnswer {
   readonly answer: Answer | 'notVerified';
   /** What to do now. You may rely on the certificate if this is `none`. */
   readonly next: NextStep;
+  /** Why a provisional answer is too old to accept even for the time being. Otherwise null. */
+  readonly overdue: Overdue | null;
   /** A sentence for people, in English and Japanese. */
   readonly reason: Bilingual;
   /** What the certificate says. Null unless it is genuine. */
@@ -56,7 +59,7 @@ export interface CertificateContext {
 
 export function answerCertificate(
   { receipt, certificate, doubts }: SentCertificate,
-  { trust, pools }: CertificateContext,
+  { trust, pools, now }: CertificateContext,
 ): CertificateAnswer {
   const refusal = doubts == null ? null : pools.add(new Uint8Array(doubts)).refusal;
   const refusedEvidence = refusal === null ? [] : [{ file: 'doubts', reason: refusal.message } as const];
@@ -64,11 +67,12 @@ export function answerCertificate(
   if (!audit.ok) return { ...answerOfRefused(audit), refusedEvidence };
   const { audited, sequence, measuredAt, verdict } = audit.statement;
   const doubtsFiles = pools.all.flatMap(({ pool }) => pool.doubtsFilesOf(audited.device));
-  const judged = judgeCertificate(audit, doubtsFiles, trust, nodeVerifier);
+  const judged = judgeCertificate(audit, doubtsFiles, trust, nodeVerifier, [], now);
   if (!judged.ok) return { ...answerOfRefused(judged), refusedEvidence };
   return {
     answer: judged.answer,
     next: nextStepOfCertificate(judged),
+    overdue: judged.overdue ?? null,
     reason: plainText(describeCertificate(judged).title),
     audit: {
       device: audited.device,
@@ -85,6 +89,7 @@ export function answerCertificate(
 const answerOfRefused = (refusal: Refusal): Omit<CertificateAnswer, 'refusedEvidence'> => ({
   answer: answerOfRefusal(refusal.codes) ?? 'notVerified',
   next: 'askSender',
+  overdue: null,
   reason: plainText(describeRefusal(refusal).title),
   audit: null,
   knownAt: null,

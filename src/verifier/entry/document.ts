@@ -1,15 +1,19 @@
 /** The entry's answer for one document. It lays the sender's files out as a folder, and checks that folder as `taactl check` does. */
 
+import { hexOf } from '#base/bytes.js';
+import { sha256 } from '#base/crypto.js';
 import { min } from '#base/time/arithmetic.js';
 import type { TaiNs } from '#base/time/types.js';
+import type { Overdue } from '#evidence/age/overdue.js';
 import type { Answer } from '#evidence/answer/answer.js';
 import { mostUrgentFirst, type NextStep } from '#evidence/answer/next-step.js';
-import type { Bilingual } from '#evidence/answer/text.js';
-import { encodeProofFile, MAX_STAMPS } from '#evidence/proof/file.js';
+import { bidiIsolate, bilingual, type Bilingual } from '#evidence/answer/text.js';
+import { encodeProofFile } from '#evidence/proof/file.js';
 import type { TaaPools } from '#evidence/proof/taa-pools.js';
-import { checkFolder, type CheckedDocument } from '../documents/check.js';
+import { checkFolder, deservesProof, type CheckedDocument } from '../documents/check.js';
 import { combineTaas, type TokenEvidence } from '../documents/combine-judges.js';
 import { FileEvidence } from '../documents/evidence.js';
+import { MAX_STAMPS_OF_PROOF } from '../documents/limits.js';
 import { isEvidenceName } from '../documents/names.js';
 import { missingListsOf } from '../documents/record.js';
 import type { DocumentResult, DocumentWarning, Integrity, RowAnswer } from '../documents/rows.js';
@@ -42,6 +46,8 @@ export interface FileAnswer {
   readonly askAgainAt: string | null;
   /** The names of the lists to fetch, if `next` is `fetchLists`. */
   readonly missingLists: readonly string[];
+  /** Why a provisional answer is too old to accept even for the time being, so that `taactl check` exits with 6. Otherwise null. */
+  readonly overdue: Overdue | null;
   /** Sentences for people, in English and Japanese. */
   readonly reason: Bilingual;
   readonly integrity: Integrity;
@@ -58,7 +64,7 @@ export interface FileAnswer {
   readonly warnings: readonly DocumentWarning[];
 }
 
-/** The result of `Verifier.checkDocument`. For a ZIP file it repeats the worst of `contents`, so that no bad file hides behind a good one. */
+/** The result of `Verifier.checkDocument`. A ZIP file gets the gravest answer and the most urgent step of its `contents`. */
 export interface DocumentAnswer extends FileAnswer {
   /** For a ZIP file, the answer for each document in it, and for the ZIP file itself if that is stamped. Otherwise empty. */
   readonly contents: readonly FileAnswer[];
@@ -104,17 +110,40 @@ export async function answerDocument(
   const { folder, givenName } = sent;
   const results = checked.flatMap(({ result }) => result ?? []);
   const answers = results.map((result) => answerOf(result, givenName));
-  const [worst] = answers.toSorted(
-    (a, b) => gravestFirst(a.answer, b.answer) || mostUrgentFirst(a.next, b.next),
-  );
+  const isZip = folder.zips.size > 0;
   const withResult = new Set(checked.map(({ file }) => file));
   return {
-    ...(worst ?? answerOf(await resultWithoutStamp(document), (name) => name)),
-    contents: folder.zips.size > 0 ? answers : [],
+    ...(answers[0] ?? answerOf(await resultWithoutStamp(document), (name) => name)),
+    ...(isZip && sumUpZip(document, answers)),
+    contents: isZip ? answers : [],
     skipped: [...folder.skipped]
       .filter((file) => folder.containers.has(file) && !withResult.has(file) && !isEvidenceName(file.name))
       .map(({ name }) => givenName(name)),
     refusedEvidence: [...refused].map(([file, { reason }]) => ({ file: givenName(file), reason })),
+  };
+}
+
+/** No bad file may hide behind a good one, so the gravest answer stands for the ZIP file, with the most urgent step. */
+function sumUpZip({ name, bytes }: SentDocument, answers: readonly FileAnswer[]): FileAnswer | undefined {
+  const [gravest] = answers.toSorted(
+    (a, b) =>
+      gravestFirst(a.answer, b.answer) ||
+      Number(a.overdue === null) - Number(b.overdue === null) ||
+      Number(a.isConfirmed) - Number(b.isConfirmed),
+  );
+  const [next] = answers.map((one) => one.next).sort(mostUrgentFirst);
+  if (gravest === undefined || next === undefined) return undefined;
+  const waits = answers.flatMap(({ askAgainAt }) => askAgainAt ?? []).sort();
+  const about = bidiIsolate(gravest.file);
+  return {
+    ...gravest,
+    file: name,
+    sha256: hexOf(sha256(bytes)),
+    next,
+    askAgainAt: next === 'wait' ? (waits.at(-1) ?? null) : null,
+    missingLists: [...new Set(answers.flatMap(({ missingLists }) => missingLists))].sort(),
+    reason: bilingual(`${about}: ${gravest.reason.en}`, `${about}：${gravest.reason.ja}`),
+    warnings: answers.flatMap(({ warnings }) => warnings),
   };
 }
 
@@ -127,6 +156,7 @@ function answerOf(result: DocumentResult, givenName: SentFolder['givenName']): F
     next: result.next,
     askAgainAt: utcOrNull(result.askAgainAt),
     missingLists: missingListsOf(result.rows),
+    overdue: result.overdue,
     reason: plainText(result.reason),
     integrity: result.integrity,
     time: utcOrNull(result.time),
@@ -144,7 +174,7 @@ export async function makeProof(
 ): Promise<Uint8Array | null> {
   const { checked, partsFor } = await checkSent(document, context);
   const stamps = checked.filter(deservesProof).flatMap((one) => one.stamps);
-  if (stamps.length > MAX_STAMPS) return null;
+  if (stamps.length > MAX_STAMPS_OF_PROOF) return null;
   const proven = [];
   for (const { token, bytes } of stamps) {
     const files = await partsFor(token, bytes);
@@ -152,6 +182,3 @@ export async function makeProof(
   }
   return proven.length === 0 ? null : encodeProofFile(proven);
 }
-
-const deservesProof = ({ result }: CheckedDocument): boolean =>
-  result !== null && result.integrity !== 'altered' && result.integrity !== 'unchecked';

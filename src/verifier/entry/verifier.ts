@@ -88,7 +88,8 @@ export class Verifier {
 
   /**
    * Makes the proof file to store with a document, from the sender's proof and the added evidence.
-   * @returns null if the document is altered or has no stamp, or if there is no evidence about its stamps
+   * @returns null if the document is altered or has no stamp, if there is no evidence about its stamps, or for a ZIP file with
+   *   more than 1,000 stamps
    */
   async makeProof(document: SentDocument, now: Date): Promise<Uint8Array | null> {
     return makeProof(document, this.#contextFor(document, now));

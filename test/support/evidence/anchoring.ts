@@ -44,11 +44,11 @@ export async function anchor(tsa: AuditedDevice, after: bigint, units = [first],
   }
 }
 
-export const proofOf = async (scene: RecordingScene): Promise<Uint8Array> =>
+export const proofOf = async (scene: Pick<RecordingScene, 'read' | 'fetch'>): Promise<Uint8Array> =>
   encodeProofFile([{ token: scene.read, files: await proofPartsOf(await scene.fetch()) }]);
 
 /** The log of a scene as a node serves it. All lists of a scene are of the token's hour. */
-export function pagedLog({ tsa }: RecordingScene): LogSource & Pick<LogReader, 'findPage'> {
+export function pagedLog({ tsa }: Pick<RecordingScene, 'tsa'>): LogSource & Pick<LogReader, 'findPage'> {
   const log = tsa.log();
   const findPage: LogReader['findPage'] = async (search) => {
     const found = await pastRecords(log, search, () => undefined);
@@ -62,7 +62,7 @@ export function pagedLog({ tsa }: RecordingScene): LogSource & Pick<LogReader, '
 }
 
 /** As `taactl coverage publish` writes it. */
-export async function hourlyFileOf(scene: RecordingScene): Promise<Uint8Array> {
+export async function hourlyFileOf(scene: Pick<RecordingScene, 'tsa' | 'read'>): Promise<Uint8Array> {
   const log = pagedLog(scene);
   const { tsa, read } = scene;
   const file = await listFileOfHour(

@@ -10,8 +10,9 @@ import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import type { TaiNs } from '#base/time/types.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import { bilingual, untranslated, type Bilingual } from '#evidence/answer/text.js';
-import type { CheckedDocument } from '#verifier/documents/check.js';
+import { deservesProof, type CheckedDocument } from '#verifier/documents/check.js';
 import type { Folder } from '#verifier/documents/folder.js';
+import { MAX_STAMPS_OF_PROOF } from '#verifier/documents/limits.js';
 import { addTo, PROOF_EXTENSION } from '#verifier/documents/names.js';
 import type { DocumentFile } from '#verifier/documents/source.js';
 import type { FoundStamp } from '#verifier/documents/stamp.js';
@@ -21,8 +22,6 @@ import type { Evidence, ProofSource } from './evidence.js';
 import { possiblyOldReason } from '#operations/cluster-client/possibly-old.js';
 
 const READABLE_FOR_ALL = 0o644;
-/** The proof of a ZIP file holds those of all its documents. */
-const MAX_STAMPS = 1_000;
 
 export interface SavedProof {
   readonly file: string;
@@ -53,12 +52,12 @@ export async function* savingProofs(
   const ofZips = new Map<string, FoundStamp[]>();
   for await (const document of checked) {
     yield document;
-    const { file, stamps, result } = document;
-    if (result === null || result.integrity === 'altered' || result.integrity === 'unchecked') continue;
+    const { file, stamps } = document;
+    if (!deservesProof(document)) continue;
     const path = proofPathOf(file, folder);
     if (!folder.zips.has(folder.containers.get(file) ?? file))
       onProof(await saveProof(path, stamps, evidence));
-    else if ((ofZips.get(path)?.length ?? 0) <= MAX_STAMPS)
+    else if ((ofZips.get(path)?.length ?? 0) <= MAX_STAMPS_OF_PROOF)
       for (const stamp of stamps) addTo(ofZips, path, stamp);
   }
   for (const [path, stamps] of ofZips) onProof(await saveProof(path, stamps, evidence));
@@ -100,11 +99,11 @@ async function saveProof(
         'フォルダ名が UTF-8 ではありません。名前を変更してください',
       ),
     );
-  if (stamps.length > MAX_STAMPS)
+  if (stamps.length > MAX_STAMPS_OF_PROOF)
     return failed(
       bilingual(
-        `it would hold more than ${MAX_STAMPS} stamps; unpack the ZIP file first`,
-        `タイムスタンプが ${MAX_STAMPS} 個を超えます。先に ZIP ファイルを展開してください`,
+        `it would hold more than ${MAX_STAMPS_OF_PROOF} stamps; unpack the ZIP file first`,
+        `タイムスタンプが ${MAX_STAMPS_OF_PROOF} 個を超えます。先に ZIP ファイルを展開してください`,
       ),
     );
   const entries = [];
