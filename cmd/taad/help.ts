@@ -170,16 +170,16 @@ const installation = [
     examples: ['taad move-ledger --config /etc/taad/taad.yaml'],
   }),
   simpleCommand('build-rocksdb', {
-    summary: 'Compile RocksDB for this version of Node.js',
+    summary: 'Compile RocksDB on this machine',
     details:
-      'The Debian package and the image contain RocksDB already. Other installations have a prebuilt RocksDB that works only under Node.js 20. ' +
+      'The Debian package and the image contain a compiled RocksDB already. Other installations have a prebuilt RocksDB on x86-64, and none on ARM64 Linux. ' +
       'Compiling takes 10 to 30 minutes, and needs npm, g++, make and python3. The result is kept in ~/.cache/taa for later releases. ' +
       'Run it as the user who installed taad.',
     options: [
       {
         name: 'force',
         value: null,
-        describe: 'compile again, even if RocksDB already loads or is in the cache',
+        describe: 'compile again, even if a compiled RocksDB already loads or is in the cache',
       },
     ],
     examples: ['taad build-rocksdb', 'taad build-rocksdb --force'],
