@@ -87,7 +87,7 @@ export const healthySeries: Series = {
   [agent('taa_agent_finding', 'code="UNIT_EXPIRES",level="note"')]: steady(1),
   [agent('taa_agent_clock_error_seconds')]: steady(0.003),
   [agent('taa_agent_clock_limit_seconds')]: steady(0.5),
-  [agent('taa_agent_gate_requests_total', 'outcome="passed"')]: growing(600),
+  [agent('taa_agent_gate_requests_total', 'outcome="granted"')]: growing(600),
   [agent('taa_agent_tokens_waiting')]: steady(40),
   [agent('taa_agent_tokens_expired_total')]: steady(0),
 };
@@ -273,9 +273,9 @@ export const panelStories: Readonly<Record<string, PanelStory>> = {
     faulty: { 'tsa-1': 0.4, limit: 0.5 },
   },
   'Requests to the gates a minute, by outcome': {
-    healthy: { passed: 600 },
+    healthy: { granted: 600 },
     fault: { [agent('taa_agent_gate_requests_total', 'outcome="wrongTime"')]: growing(30) },
-    faulty: { passed: 600, wrongTime: 30 },
+    faulty: { granted: 600, wrongTime: 30 },
   },
   'Tokens without a record': {
     healthy: { 'tsa-1: waiting': 40 },
