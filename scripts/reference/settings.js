@@ -289,7 +289,7 @@ ${sections.join('\n')}`;
 }
 
 const exitMeanings = {
-  ok: 'The command succeeded. A provisional answer also exits with 0, unless you give `--final`.',
+  ok: 'The command succeeded. A provisional answer also exits with 0, unless it is [overdue](answers.md#old-evidence) or you give `--final`.',
   failed:
     'The command was understood and failed, `compliance status` has a red row, or `doctor` found a problem. The message says why.',
   usage: 'The command line, a file that it names, or the configuration is wrong.',
@@ -297,7 +297,7 @@ const exitMeanings = {
   verificationFailed: 'The evidence does not verify: it is altered, damaged or from another cluster.',
   denied: 'Your certificate or role does not permit this.',
   notFullyChecked:
-    'Nothing is altered, but the result is not a full yes: data is missing, part of the work was left out, or [the answer](answers.md#the-answer) is no, in doubt or not shown.',
+    'Nothing is altered, but the result is not a full yes: data is missing, part of the work was left out, or [the answer](answers.md#the-answer) is no, in doubt, not shown, or provisional and overdue.',
   waiting:
     'The order is recorded, and takes effect when [enough people have approved it](../guides/people.md#approving-an-order).',
 };

@@ -40,10 +40,12 @@ import {
   type Asked,
   type JudgedMoment,
 } from '#evidence/moment/index.js';
+import { openMomentFile } from '#evidence/moment/files.js';
 import { decodeReceipt } from '#evidence/log/receipt.js';
 import type { OutsideEvidence } from '#evidence/answer/anchor-messages.js';
 import { readAnchorsFile } from '#evidence/moment/anchors.js';
 import { verdictOfMoment, type TokenVerdict } from '#evidence/answer/token-verdict.js';
+import { carriedDoubts } from '#evidence/proof/carried-doubts.js';
 import type { PoolOptions } from '#evidence/proof/pool.js';
 import { TaaPools } from '#evidence/proof/taa-pools.js';
 import { readToken, readUnitCertificate } from '#evidence/time-stamp-token.js';
@@ -220,7 +222,10 @@ const hasAudits = (files: readonly GivenFile[]): boolean =>
 export const isDocument = ({ kind, bytes }: GivenFile): boolean =>
   kind === 'document' || (kind === 'token' && 'fault' in readToken(bytes));
 
-/** What the visitor asks about. With evidence for documents, the audits among them are only what `taactl cert get` left there. */
+/**
+ * What the visitor asks about. With evidence for documents, the audits among them are only what `taactl cert get` left there. Without a
+ * document, an evidence file or a proof file beside audits supplies their doubts.
+ */
 export function subjectOf({
   files,
   builtIn,
@@ -228,7 +233,7 @@ export function subjectOf({
   const hasProof = hasKind(files, 'proof', 'evidence');
   const hasOwnEvidence = builtIn?.evidence !== undefined;
   if (files.some(isDocument) && (hasProof || hasOwnEvidence || !hasAudits(files))) return 'documents';
-  return hasProof || (hasOwnEvidence && !hasAudits(files)) ? 'token' : 'audits';
+  return (hasProof || hasOwnEvidence) && !hasAudits(files) ? 'token' : 'audits';
 }
 
 const hasGenesis = ({ builtIn, files }: VerifyRequest): boolean =>
@@ -263,7 +268,7 @@ function findAlteredToken(request: VerifyRequest): VerifyOutcome | null {
 function examineToken(request: VerifyRequest, now: TaiNs): VerifyOutcome {
   const unknown = findUnknownFiles(request);
   if (unknown !== null) return unknown;
-  if (hasAudits(request.files) || hasKind(request.files, 'roots')) return lacking('oneKind');
+  if (hasKind(request.files, 'roots')) return lacking('oneKind');
   const trusted = trustOf(request);
   if ('is' in trusted) return findAlteredToken(request) ?? trusted;
   const pools = new TaaPools(trusted, nodeVerifier, now, request);
@@ -317,7 +322,7 @@ function withConfirmation(outcome: VerifyOutcome, request: VerifyRequest): Verif
 
 function examineSubject(request: VerifyRequest, now: TaiNs): VerifyOutcome {
   if (request.outsideDateRoots?.length === 0) return lacking('readableRoots');
-  if (request.printed != null) return examinePrinted(request, request.printed);
+  if (request.printed != null) return examinePrinted(request, request.printed, now);
   const subject = subjectOf(request);
   if (subject === 'documents') return examineDocuments(request);
   if (subject === 'token') return examineToken(request, now);
@@ -327,12 +332,14 @@ function examineSubject(request: VerifyRequest, now: TaiNs): VerifyOutcome {
   if (unknown !== null) return unknown;
   if (audits + count('status') === 0) return lacking('evidence');
   if (request.outsideDateRoots !== undefined) return lacking('proofForOutsideDate');
-  const isCrowded = count('status') > 0 && audits + count('token', 'doubts', 'lists', 'anchors', 'roots') > 0;
+  const isCrowded =
+    count('status') > 0 &&
+    audits + count('token', 'doubts', 'proof', 'evidence', 'lists', 'anchors', 'roots') > 0;
   if (isCrowded || (['certificate', 'token', 'status'] as const).some((kind) => count(kind) > 1))
     return lacking('oneOfEach');
   const trusted = trustOf(request);
   if ('is' in trusted) return findAlteredToken(request) ?? trusted;
-  return outcomeOfOwnTaa(trusted.map((one) => examineUnder(request, one)));
+  return outcomeOfOwnTaa(trusted.map((one) => examineUnder(request, one, now)));
 }
 
 /** @param outcomes one for each trusted TAA. The files are all of one TAA, and every other TAA refuses them. */
@@ -343,7 +350,11 @@ function outcomeOfOwnTaa(outcomes: readonly VerifyOutcome[]): VerifyOutcome {
 }
 
 /** Whoever wrote the PDF chose its genesis. So that genesis is used only in place of a missing one, and only with its typed fingerprint. */
-function examinePrinted(request: VerifyRequest, printed: PrintedEvidence | PrintedFault): VerifyOutcome {
+function examinePrinted(
+  request: VerifyRequest,
+  printed: PrintedEvidence | PrintedFault,
+  now: TaiNs,
+): VerifyOutcome {
   if (hasAudits(request.files)) return lacking('printedAlone');
   if (!printed.ok) return { is: 'unopened', fault: printed };
   const unknown = findUnknownFiles(request);
@@ -356,17 +367,18 @@ function examinePrinted(request: VerifyRequest, printed: PrintedEvidence | Print
   }
   const trusted = trustOf({ ...request, files });
   if ('is' in trusted) return trusted;
-  const doubts = [...printed.doubts, ...filesOf(request, 'doubts')];
-  return outcomeOfOwnTaa(trusted.map((one) => examineAttached({ ...printed, doubts }, one)));
+  const doubts = [...printed.doubts, ...doubtsFor(request, [printed.receipt])];
+  return outcomeOfOwnTaa(trusted.map((one) => examineAttached({ ...printed, doubts }, one, now)));
 }
 
 function examineAttached(
   { certificate, receipt, doubts, pages }: PrintedEvidence,
   trusted: TrustedGenesis,
+  now: TaiNs,
 ): VerifyOutcome {
   const trust = trustOfGenesis(trusted.genesis);
   const audit = verifyCertificateBundle(certificate, receipt, trust, nodeVerifier);
-  const judged = audit.ok ? judgeCertificate(audit, doubts, trust, nodeVerifier) : audit;
+  const judged = audit.ok ? judgeCertificate(audit, doubts, trust, nodeVerifier, [], now) : audit;
   // `findPrintedCertificate` leaves a PDF with a time-stamp to the check of documents.
   const attachedTo = { isStamped: false, pages };
   return judged.ok
@@ -374,9 +386,19 @@ function examineAttached(
     : { ...judged, is: 'refused', attachedTo };
 }
 
-function examineUnder(request: VerifyRequest, trusted: TrustedGenesis): VerifyOutcome {
+/** The files that supply the doubts about these audits. The visitor has not chosen the page's own evidence, so it may be of another TSA. */
+function doubtsFor(request: VerifyRequest, audits: readonly Uint8Array[]): readonly Uint8Array[] {
+  const ofPage = request.builtIn?.evidence;
+  const devices = audits.flatMap((file) => openMomentFile(file).device ?? []);
+  return [
+    ...filesOf(request, 'doubts', 'evidence', 'proof'),
+    ...(ofPage === undefined ? [] : carriedDoubts(ofPage, devices)),
+  ];
+}
+
+function examineUnder(request: VerifyRequest, trusted: TrustedGenesis, now: TaiNs): VerifyOutcome {
   const [statusFile] = filesOf(request, 'status');
-  if (statusFile === undefined) return examineAudits(request, trusted);
+  if (statusFile === undefined) return examineAudits(request, trusted, now);
   const status = verifyStatus(statusFile, trusted);
   return status.ok ? { is: 'status', trusted, status } : refused({ ...status, codes: ['STATUS_NOT_SIGNED'] });
 }
@@ -393,13 +415,13 @@ function readAskedMoment(request: VerifyRequest): Asked | VerifyOutcome | null {
   }
 }
 
-function examineAudits(request: VerifyRequest, trusted: TrustedGenesis): VerifyOutcome {
+function examineAudits(request: VerifyRequest, trusted: TrustedGenesis, now: TaiNs): VerifyOutcome {
   const asked = readAskedMoment(request);
   if (asked !== null && 'is' in asked) return asked;
   const [certificate = null] = filesOf(request, 'certificate');
   const receipts = filesOf(request, 'receipt');
   const evidence = filesOf(request, 'receipt', 'bracket', 'supplement');
-  const doubts = filesOf(request, 'doubts');
+  const doubts = doubtsFor(request, evidence);
   const trust = trustOfGenesis(trusted.genesis);
   const isOne = evidence.length <= 1 && evidence.length === receipts.length;
   const isOwn = (receipt: Uint8Array): boolean =>
@@ -412,7 +434,7 @@ function examineAudits(request: VerifyRequest, trusted: TrustedGenesis): VerifyO
   if (audit?.ok === false) return refused(audit);
   if (asked === null) {
     if (!isOne || audit === null || filesOf(request, 'anchors', 'roots').length > 0) return lacking('moment');
-    const judged = judgeCertificate(audit, doubts, trust, nodeVerifier);
+    const judged = judgeCertificate(audit, doubts, trust, nodeVerifier, [], now);
     return judged.ok ? { is: 'certificate', trusted, judged } : refused(judged);
   }
   const judged = judgeMoment(
@@ -420,6 +442,8 @@ function examineAudits(request: VerifyRequest, trusted: TrustedGenesis): VerifyO
     asked,
     trust,
     nodeVerifier,
+    [],
+    now,
   );
   const anchors = filesOf(request, 'anchors');
   const roots = filesOf(request, 'roots');

@@ -11,6 +11,7 @@ import { decodeBracket } from '#evidence/moment/bracket.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { posixLabel } from '#base/calendar.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { isDoubtsFile } from '#evidence/moment/files.js';
 import { encodeProofFile, judgeAnchors, judgeMoment, readAnchorsFile } from '#verifier/index.js';
 import { anchor, outsideUnit } from '../../support/archive/eventful-log.js';
 import { S } from '../../support/state-machine/cluster.js';
@@ -175,10 +176,11 @@ async function answerToToken(
   t: ExecutionContext,
   { tsa, token }: Scene,
   given: readonly Uint8Array[],
+  present = NOTHING_AGES,
 ): Promise<unknown> {
   const file = writerFor(t);
   const [, ...files] = given.flatMap((bytes, i) => ['--with', file(`file${i}`, bytes)]);
-  const words = [file('genesis', tsa.genesisFile), ...files, '--token', file('token', token), ...NOTHING_AGES];
+  const words = [file('genesis', tsa.genesisFile), ...files, '--token', file('token', token), ...present];
   return JSON.parse((await python.run('verify_moment', ...words)).out);
 }
 
@@ -298,6 +300,30 @@ needsPython(
     t.like(await answerToProof(t, new RecordingScene().recorded().idle(3), 8n * DAY), {
       answer: 'provisional',
     });
+  },
+);
+
+needsPython(
+  'the second verifier ages a bracket, and says when a provisional answer is overdue',
+  async (t) => {
+    const scene = new Scene().pass(-30, 30);
+    const early = (await scene.fetch()).files;
+    const settled = (await scene.idle(3).fetch()).files;
+    const answerAfter = (days: bigint, files: readonly Uint8Array[]) =>
+      answerToToken(t, scene, files, ['--now', String((scene.tsa.cluster.now + days * DAY) / S)]);
+    const overdue = { answer: 'provisional', overdue: true };
+    t.like(await answerAfter(6n, settled), { answer: 'yes' });
+    t.like(await answerAfter(8n, settled), overdue);
+    t.like(
+      await answerAfter(
+        0n,
+        settled.filter((file) => !isDoubtsFile(file)),
+      ),
+      overdue,
+    );
+    const unsettled = [...early, await scene.tsa.doubtsFile()];
+    t.like(await answerAfter(5n, unsettled), { answer: 'provisional', overdue: undefined });
+    t.like(await answerAfter(7n, unsettled), overdue);
   },
 );
 

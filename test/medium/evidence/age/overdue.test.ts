@@ -1,6 +1,6 @@
 /** Evidence ages alike in every form, and a sender who withholds the doubts or the later records gets exit code 6. */
 
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { parseCertificate } from '#base/x509.js';
@@ -14,6 +14,7 @@ import {
   verdictOfMoment,
   type Present,
 } from '#verifier/index.js';
+import { recognise, type BuiltIn } from '#verifier/pages/examination.js';
 import { ArchivedLog } from '../../../support/archive/archived-log.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { close } from '../../../support/evidence/closing.js';
@@ -23,6 +24,7 @@ import { RecordingScene } from '../../../support/evidence/stories/recording-stor
 import { Scene } from '../../../support/evidence/stories/token-stories.js';
 import { taactl, type Ran } from '../../../support/taactl/run.js';
 import { onDate } from '../../../support/today.js';
+import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
 
 /** A TSA stamps invoice.txt between two audits. Each command runs on the date that the log has reached. */
 function invoiceStory(t: ExecutionContext) {
@@ -141,6 +143,26 @@ test('a current evidence file or proof file supplies the doubts for every older 
   await expectWithCurrentFiles([0, 'yes', null]);
   reportTheft(log);
   await expectWithCurrentFiles([6, 'inDoubt', null]);
+});
+
+test('the page ages a certificate and a bracket, and takes their doubts from a given or built-in evidence file', async (t) => {
+  const { log, at } = await settledStory(t);
+  log.wait(8n * DAY);
+  writeFileSync(at('new.evidence'), await evidenceFileOf(log));
+  const onPage = (names: readonly string[], builtIn: BuiltIn = {}) => {
+    const files = ['genesis', ...names].map((name) => recognise(readFileSync(at(name))));
+    return examineNamed({ files, at: '', builtIn }, taiNs(log.cluster.now));
+  };
+  const withEvidence = { genesis: readFileSync(at('genesis')), evidence: readFileSync(at('new.evidence')) };
+  const ofBracket = readdirSync(at('.')).filter((name) => name.startsWith('case.'));
+  for (const names of [
+    ['audit.receipt', 'audit.doubts'],
+    [...ofBracket, 'invoice.tsr'],
+  ]) {
+    t.like(onPage(names), { judged: { answer: 'provisional', overdue: 'oldDoubts' } });
+    t.like(onPage([...names, 'new.evidence']), { judged: { answer: 'yes' } });
+    t.like(onPage(names, withEvidence), { judged: { answer: 'yes' } });
+  }
 });
 
 test('the evidence file of another TSA gives a certificate no Yes, and is named as the wrong file', async (t) => {

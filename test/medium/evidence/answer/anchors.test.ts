@@ -15,7 +15,7 @@ import { formatUtc } from '#base/time/utc-label.js';
 import { judgeAnchors, judgeMoment, nodeVerifier, readAnchorsFile } from '#verifier/index.js';
 import { S } from '../../../support/state-machine/cluster.js';
 import { directoryFor } from '../../../support/directory-for.js';
-import { taactl } from '../../../support/taactl/run.js';
+import { taactlOnFirstDay as taactl } from '../../../support/today.js';
 import { anchor, first, second } from '../../../support/evidence/anchoring.js';
 import { DAY, instant } from '../../../support/evidence/audited-device.js';
 import { TokenStory } from '../../../support/evidence/stories/token-audit-stories.js';

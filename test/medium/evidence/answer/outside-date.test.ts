@@ -15,6 +15,7 @@ import { decodeTokenListsFile, encodeTokenListsFile } from '#evidence/moment/lis
 import { encodeProofFile } from '#evidence/proof/file.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactl } from '../../../support/taactl/run.js';
+import { onDate, taactlOnFirstDay } from '../../../support/today.js';
 import { anchor, first, hourlyFileOf, proofOf, second } from '../../../support/evidence/anchoring.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
 import { outsideDateStories, poolOf } from '../../../support/evidence/stories/one-history-stories.js';
@@ -115,7 +116,7 @@ test('a proof from before the anchor asks for the hourly file', async (t) => {
 
 test("check --tsa-roots with the roots of the documents' own TSA says which roots it needs", async (t) => {
   for (const isAnchored of [true, false]) {
-    const { genuine, genesis, evidence, root } = await recordedInvoice(
+    const { scene, genuine, genesis, evidence, root } = await recordedInvoice(
       directoryFor(t),
       undefined,
       11,
@@ -124,17 +125,8 @@ test("check --tsa-roots with the roots of the documents' own TSA says which root
     const roots = join(dirname(genesis), 'tsa-roots.crt');
     const check = (given: Uint8Array, ...more: string[]) => {
       writeFileSync(roots, encodePem('CERTIFICATE', given));
-      return taactl([
-        'check',
-        genuine,
-        '--genesis',
-        genesis,
-        '--evidence',
-        evidence,
-        '--tsa-roots',
-        roots,
-        ...more,
-      ]);
+      const flags = ['--genesis', genesis, '--evidence', evidence, '--tsa-roots', roots, ...more];
+      return onDate(scene.tsa.cluster.now, () => taactl(['check', genuine, ...flags]));
     };
     const { out } = await check(root);
     t.regex(out, /roots of the TAA's outside time-stamping services, not those of the TSA that stamped/);
@@ -149,7 +141,7 @@ test('check --tsa-roots and the page name the outside date, from public files an
   const { scene, genuine, genesis, evidence } = await recordedInvoice(directoryFor(t), undefined, 11, true);
   const roots = join(dirname(genuine), 'roots.pem');
   const pem = [second, first].map(({ root }) => encodePem('CERTIFICATE', root)).join('');
-  const check = (...more: string[]) => taactl(['check', dirname(genuine), '--genesis', genesis, ...more]);
+  const check = (...more: string[]) => taactlOnFirstDay(['check', dirname(genuine), '--genesis', genesis, ...more]);
   t.notRegex((await check('--evidence', evidence, '--save-proof')).out, /outside|on record by/);
   writeFileSync(roots, `\ufeff${pem.replaceAll('\n', '\r\n')}`);
   const { code, out } = await check('--tsa-roots', roots);

@@ -124,7 +124,9 @@ test('after the closing, a proof from before the settlement names the final evid
     /Provisional .*Add the TSA's final evidence file[^]*not final yet; save it again with the TSA's final files/,
   );
   t.notRegex(early, /newer evidence/);
-  t.regex(await checkWith(await evidenceFileOf(scene.tsa)), /1 Yes[^]*^Saved \S+$/m);
+  const final = await checkWith(await evidenceFileOf(scene.tsa));
+  t.regex(final, /1 Yes[^]*^Saved /m);
+  t.notRegex(final, /not final yet/);
 });
 
 test('the report of an issuing key to a closed cluster is called irreversible, and says what --since would save', (t) => {

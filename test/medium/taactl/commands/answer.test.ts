@@ -31,7 +31,8 @@ import { audited, bracketOf, made, thefts, token } from '../../../support/eviden
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { makeToken, unitCertificate } from '../../../support/evidence/token-maker.js';
 import { Scene, stop } from '../../../support/evidence/stories/token-stories.js';
-import { isOneSentence, taactl } from '../../../support/taactl/run.js';
+import { isOneSentence } from '../../../support/taactl/run.js';
+import { FIRST_DAY, onDate, taactlOnFirstDay as taactl } from '../../../support/today.js';
 
 const AT = '2026-12-23T00:06:26Z';
 
@@ -46,14 +47,16 @@ function folderOf(t: ExecutionContext) {
 async function onTerminal(args: readonly string[], environment = {}, columns = 0): Promise<string> {
   let out = '';
   const stdout = { isTTY: true, columns, write: (text: string) => (out += text) };
-  await runTaactl(
-    { arguments: args, version: '0.0.0-test' },
-    {
-      stdout,
-      stderr: stdout,
-      environment: { HOME: '/nonexistent', ...environment },
-      interrupted: () => AbortSignal.abort(),
-    },
+  await onDate(FIRST_DAY, () =>
+    runTaactl(
+      { arguments: args, version: '0.0.0-test' },
+      {
+        stdout,
+        stderr: stdout,
+        environment: { HOME: '/nonexistent', ...environment },
+        interrupted: () => AbortSignal.abort(),
+      },
+    ),
   );
   return out;
 }
@@ -69,7 +72,7 @@ test('each answer has its exit code, and the same first line and colour in the t
   const file = folderOf(t);
   for (const [answer, word, tone, colour, codes, given, doubts] of [
     ['yes', 'Yes, by audits: the clock was vouched for', 'good', 32, [0, 0], token, clean],
-    ['provisional', 'Provisional: .* doubts is missing', 'doubt', 33, [0, 6], token, null],
+    ['provisional', 'Provisional: .* No list of doubts is given', 'doubt', 33, [6, 6], token, null],
     ['inDoubt', 'In doubt: the key .* reported stolen', 'bad', 31, [6, 6], token, stolen],
     ['no', 'No: no registered time-stamping unit', 'bad', 31, [6, 6], makeToken(stranger), clean],
     [
@@ -94,10 +97,11 @@ test('each answer has its exit code, and the same first line and colour in the t
     const [line = ''] = ran.out.split('\n');
     t.deepEqual([ran.code, final.code], [...codes], line);
     t.regex(line, new RegExp(`^${word}`));
-    t.like(final.json(), { answer, covered: codes[0] === 0, summary: line });
+    const covered = answer === 'yes' || answer === 'provisional';
+    t.like(final.json(), { answer, covered, summary: line });
     if (final.json()['verified'] === true) {
       t.regex(line, /\. TSA .* \(d-[0-9a-f]{16}\), as known on 2026-12-25 00:08:06 UTC\.$/);
-      t.like(final.json(), { moment: { covered: codes[0] === 0 } });
+      t.like(final.json(), { moment: { covered } });
     }
     t.true((await onTerminal(args)).startsWith(`\x1b[1;${colour}m${line}\x1b[0m\n`));
     t.true((await onTerminal(args, { NO_COLOR: '1' })).startsWith(`${line}\n`));
@@ -120,7 +124,7 @@ test('a receipt is judged with the doubts file beside it, and cert show lists br
     taactl(['cert', 'verify', ...args, '--genesis', file('genesis', tsa.genesisFile)]);
   t.regex(
     (await verify(receipt)).out,
-    /^Provisional: the certificate is genuine, and audit 1 was passed, but/,
+    /^Provisional: the certificate is genuine, and audit 1 was passed\. .* No list of doubts is given/,
   );
   t.is((await verify(receipt, '--final')).code, 6);
   t.regex(

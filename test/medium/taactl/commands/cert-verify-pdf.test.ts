@@ -20,7 +20,8 @@ import { directoryFor } from '../../../support/directory-for.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { audited, thefts } from '../../../support/evidence/stories/answer-stories.js';
 import { pagesOf, testWithPoppler } from '../../../support/reporting/printed-certificates.js';
-import { isOneSentence, taactl, type Ran } from '../../../support/taactl/run.js';
+import { isOneSentence, type Ran } from '../../../support/taactl/run.js';
+import { taactlOnFirstDay as taactl } from '../../../support/today.js';
 import {
   contractWith,
   PRINTED_FINGERPRINT,
@@ -154,7 +155,7 @@ test.serial('the attached genesis counts for nothing by itself', async (t) => {
 
 test.serial('--genesis-hash also checks a genesis file', async (t) => {
   const { own, forged, genesis, fingerprint, sheet } = await stories();
-  const files = { 'sheet.pdf': sheet, 'a.receipt': own.receipt, genesis };
+  const files = { 'sheet.pdf': sheet, 'a.receipt': own.receipt, 'a.doubts': own.clean, genesis };
   for (const file of ['sheet.pdf', 'a.receipt']) {
     t.is((await verify(t, files, `${file} --genesis genesis --genesis-hash ${fingerprint}`)).code, 0);
     t.is((await verify(t, files, `${file} --genesis genesis --genesis-hash ${forged.fingerprint}`)).code, 4);
@@ -319,7 +320,7 @@ test.serial('a Japanese reader is told in Japanese what a printed certificate ne
     ['a.receipt', /--genesis が指定されていません。証拠の検証には/],
     ['sheet.pdf --genesis-hash abc', /16 進数 64 桁/],
     ['sheet.pdf --at 2026-12-23T00:06:26Z', /1 回の測定/],
-    ['sheet.pdf a.receipt', /疑義ファイルだけです/],
+    ['sheet.pdf a.receipt', /証明ファイルだけです/],
   ] as const;
   for (const [words, message] of mistakes) {
     const { code, err } = await verify(t, files, `${words} --language ja`);

@@ -18,7 +18,8 @@ import { bytesSource } from '#verifier/documents/source.js';
 import { checkOnPage } from '#verifier/pages/checking.js';
 import { readGivenFile } from '#verifier/pages/given-files.js';
 import { needs } from '../../../support/needs.js';
-import { isOneSentence, taactl } from '../../../support/taactl/run.js';
+import { isOneSentence } from '../../../support/taactl/run.js';
+import { taactlOnFirstDay as taactl } from '../../../support/today.js';
 import { coveredTsa } from '../../../support/evidence/covered-tsa.js';
 import {
   askOn,
@@ -176,7 +177,7 @@ test('check answers from an evidence file, but only under its own genesis', asyn
   writeFileSync(own, (await stampedPdf(ask)) ?? '');
   const evidence = flags.slice(0, 2);
   for (const [args, exitCode, text] of [
-    [[...flags, ...evidence, own], 0, /Unchanged since .* (Yes|Provisional) +Example TSA /],
+    [[...flags, ...evidence, own], 0, /Unchanged since .* Yes, by audits +Example TSA /],
     [
       [own, foreign, ...flags, '--until', '2020-01'],
       6,
@@ -212,7 +213,7 @@ test('check counts a document and its token as one, passes over litter and its o
   const { ask, flags } = await coveredTsa(folder);
   writeFileSync(join(folder, 'a.tsr'), ask(requestFor(invoice)));
   const words = ['check', folder, ...flags, '--report', join(folder, 'report.html')];
-  t.regex((await taactl(words)).out, /^1 document: 1 (Yes|Provisional)\..*^Skipped 1 file/ms);
+  t.regex((await taactl(words)).out, /^1 document: 1 Yes, by audits\..*^Skipped 1 file/ms);
   const again = await taactl([...words, '-o', 'json']);
   t.is(again.code, 0);
   t.like(again.json(), {

@@ -28,7 +28,7 @@ import { directoryFor } from '../../../support/directory-for.js';
 import { april, askOn, recordOf, tokenOver } from '../../../support/verifier/documents/documents.js';
 import { withAmountChanged, withStamp } from '../../../support/verifier/documents/pdf-updates.js';
 import { zipOf } from '../../../support/verifier/documents/zip.js';
-import { taactl } from '../../../support/taactl/run.js';
+import { taactlOnFirstDay as taactl } from '../../../support/today.js';
 import { proofOf } from '../../../support/evidence/anchoring.js';
 import { close } from '../../../support/evidence/closing.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';

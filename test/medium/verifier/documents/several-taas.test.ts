@@ -15,7 +15,7 @@ import { ArchivedLog } from '../../../support/archive/archived-log.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { replaced, type Files } from '../../../support/verifier/documents/documents.js';
 import { bothSides, MovedTsa, wholeMove, type Side } from '../../../support/verifier/documents/moved-tsa.js';
-import { taactl } from '../../../support/taactl/run.js';
+import { taactlOnFirstDay as taactl } from '../../../support/today.js';
 
 const GENUINE = ['after', 'before', 'during', 'switched', 'switching'];
 const FORGED = ['forged-after', 'forged-before', 'forged-during'];
@@ -191,8 +191,7 @@ test('a page with two geneses answers for a token alone, and for the bracket of 
   );
 });
 
-/** Files age, so by this machine's date their Yes may be provisional. */
-const GOOD = '(?:Yes|Provisional)';
+const GOOD = 'Yes, by audits';
 
 function onDisk(t: ExecutionContext, tsa: MovedTsa, names = GENUINE) {
   const root = directoryFor(t);

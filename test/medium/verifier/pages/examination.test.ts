@@ -195,28 +195,28 @@ test('the page and taactl give the same answer for each moment of a story', asyn
   const file = join(directory, 'bracket');
   writeFileSync(genesisFile, tsa.genesisFile);
   const moments = [
-    [again + 20n * S, 0, /^Provisional: the clock was vouched for/, /^暫定：時計は保証され/],
+    [again + 20n * S, 'doubt', /^Provisional: [^]*the clock was vouched for/, /^暫定：[^]*時計は ±/],
     [
       passed + 45n * S,
-      6,
+      'bad',
       /^No: a stop order stood since .*\u2068<b>room open\u2069/,
       /停止指示が出ていました/,
     ],
     [
       again + LEASE + 60n * S,
-      6,
+      'bad',
       /^No: the lease of audit 2 had ended/,
       /監査 2 のリースは .*（日本時間）に終了/,
     ],
-    [late + 60n * S, 6, /^No: audit 4 failed at/, /監査 4 が .*不合格になりました/],
+    [late + 60n * S, 'bad', /^No: audit 4 failed at/, /監査 4 が .*不合格になりました/],
   ] as const;
-  for (const [moment, code, en, ja] of moments) {
+  for (const [moment, tone, en, ja] of moments) {
     const evidence = await bracketFromLog(tsa.log(), device, instant(moment).at);
     const at = formatUtc(taiNs(moment), builtinLeapTable);
     writeFileSync(file, evidence);
-    t.is((await taactl(['cert', 'verify', file, '--genesis', genesisFile, '--at', at])).code, code);
+    t.is((await taactl(['cert', 'verify', file, '--genesis', genesisFile, '--at', at])).code, 6);
     const answer = answerOf(findingOf([evidence, tsa.genesisFile], { at }), taiNs(0n));
-    t.is(answer.tone, code === 0 ? 'doubt' : 'bad');
+    t.is(answer.tone, tone);
     t.regex(wordsOf(answer, 'en'), en);
     t.regex(wordsOf(answer, 'ja'), ja);
   }

@@ -35,12 +35,10 @@ test('the page refuses a genesis whose fingerprint is not the typed one', (t) =>
   });
 });
 
-test('the page asks for one kind of evidence if a proof comes with a receipt or with roots', (t) => {
+test('the page asks for one kind of evidence if a proof comes with roots', (t) => {
   const proof = { kind: 'proof', bytes: new Uint8Array(0) } as const;
-  for (const other of [receipt, golden('tokens/rsa.crt')]) {
-    const files = [proof, ...[genesis, token, other].map(recognise)];
-    t.like(outcomeOf([], { files }), { is: 'lacking', lack: 'oneKind' });
-  }
+  const files = [proof, ...[genesis, token, golden('tokens/rsa.crt')].map(recognise)];
+  t.like(outcomeOf([], { files }), { is: 'lacking', lack: 'oneKind' });
 });
 
 test('while a confirmed stamp is demanded, the page answers for no certificate, status or typed moment', (t) => {

@@ -47,7 +47,7 @@ test('a browser verifies the golden evidence and a status from a disk, and sends
   };
   await says('Type the fingerprint of the TAA');
   await typeFingerprintOf('formats/bracket-genesis.cbor');
-  await says('Provisional: the clock was vouched for, and the TSA was permitted to issue');
+  await says('Provisional: the evidence is genuine');
   await says('C=JP, O=Example TSA, CN=Unit 1');
   t.deepEqual(await barriersOf(page), []);
   await page.getByRole('button', { name: 'Remove: <img src=x>' }).click();

@@ -4,6 +4,7 @@ import type { TaiNs } from '#base/time/types.js';
 import { bilingual, type Bilingual, type Presentation } from '#evidence/answer/text.js';
 import { hashGenesisFile } from '#evidence/fingerprint.js';
 import { examine, type VerifyOutcome, type VerifyRequest } from '#verifier/pages/examination.js';
+import { FIRST_DAY } from '../../today.js';
 
 /** What the banner says about a token that came without its document. A Yes stands in the lead, below the request for the document. */
 export const answerForToken = ({ title, lead }: Presentation): Bilingual =>
@@ -14,7 +15,7 @@ export const answerForToken = ({ title, lead }: Presentation): Bilingual =>
 
 export function examineNamed(
   request: Omit<VerifyRequest, 'published'> & Partial<VerifyRequest>,
-  now?: TaiNs,
+  now: TaiNs = FIRST_DAY,
 ): VerifyOutcome {
   const geneses = request.files.filter(({ kind }) => kind === 'genesis');
   const published = geneses.map(({ bytes }) => hashGenesisFile(bytes).fingerprint).join(' ');
