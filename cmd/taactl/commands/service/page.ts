@@ -7,6 +7,7 @@ import { posixLabel } from '#base/calendar.js';
 import { NS_PER_S } from '#base/time/types.js';
 import { parseDuration } from '../../cli/durations.js';
 import { command } from '../../cli/options.js';
+import { requireOutputFile } from '../../cli/output-file.js';
 import { publicStatusOf, collectStatus } from '#operations/operator/public-status.js';
 import {
   printFields,
@@ -20,6 +21,7 @@ import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { fileKinds } from '#platform/files/named-file.js';
 
 const LEAST_FRESH_SECONDS = 60;
 
@@ -94,6 +96,17 @@ async function replaceFiles(directory: string, files: Readonly<Record<string, st
   await mkdir(directory).catch((error: unknown) => {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
   });
+  const { isPublicPage } = await import('#verifier/pages/pages.js');
+  const { isStatusFile } = await import('#verifier/pages/status.js');
+  // The folder may be the root of a company's web site, whose own index.html must stay.
+  for (const name of Object.keys(files)) {
+    await requireOutputFile('--out', join(directory, name), {
+      name: 'a file of the status page',
+      headBytes: fileKinds.evidence.most,
+      recognises: (head) =>
+        name.endsWith('.html') ? isPublicPage(new TextDecoder().decode(head)) : isStatusFile(head),
+    });
+  }
   for (const [name, text] of Object.entries(files))
     await writeFileAtomically(join(directory, name), bytesOf(text), 0o644);
 }

@@ -126,7 +126,7 @@ test('taactl writes the status that a node reports, or that none answers, and ne
     taactl([...flags, '--genesis', file('genesis', trust), ...more]);
   const writeQuietly = async (): Promise<void> => {
     const { code, err } = await write(ours);
-    t.is(code, 0);
+    t.is(code, 0, err);
     // The certificates of these tests last one day.
     t.regex(err, /^taactl: your certificate expires on .*\n$/);
   };
@@ -144,6 +144,11 @@ test('taactl writes the status that a node reports, or that none answers, and ne
   };
   await writeQuietly();
   t.like(written(), { service: 'unreachable' });
+
+  const homePage = '<!DOCTYPE html><title>Example Ltd</title>';
+  writeFileSync(join(out, 'index.html'), homePage);
+  t.is((await write(ours)).code, 2);
+  t.is(readFileSync(join(out, 'index.html'), 'utf8'), homePage);
 });
 
 test('an unencrypted key writes the page of a stopped laboratory, and never that of a real TAA', async (t) => {
