@@ -9,6 +9,7 @@ import { readTstInfo, unlessMalformed } from '#evidence/token/tst-info.js';
 import { LimitError, MAX_CADES_BYTES } from './limits.js';
 import { isCadesName, isPdfName, isTokenName } from './names.js';
 import { outcomeOfFault, outcomes } from './outcomes.js';
+import { latin1 } from './pdf/objects.js';
 import type { Outcome } from './rows.js';
 import { readSignedData, readSignerInfo, type SignedData } from './signatures/signed-data.js';
 import { readBetween, type ByteSource } from './source.js';
@@ -75,7 +76,7 @@ function showsOnlySignedPdf(file: Uint8Array, { bytes, content }: SignedData): b
   if (!file.subarray(bytes.length).every(isPadding)) return false;
   const start = content.byteOffset - file.byteOffset;
   const around = [file.subarray(0, start), file.subarray(start + content.length)];
-  return !around.some((part) => PDF_SYNTAX.test(latin1Of(part)));
+  return !around.some((part) => PDF_SYNTAX.test(latin1.decode(part)));
 }
 
 /** The digest of the document, as the file states it; null if it is damaged, or a signature without signed attributes. */

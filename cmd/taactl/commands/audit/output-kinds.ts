@@ -1,7 +1,6 @@
 /** Recognises the files that `--raw` and `--body` wrote in an earlier run. */
 
 import { isUtf8 } from 'node:buffer';
-import { latin1Of } from '#base/bytes.js';
 import { decode } from '#base/cbor.js';
 import { isMap, orNull } from '#base/cbor-reader.js';
 import { recordOf } from '#evidence/log/audit-records.js';
@@ -30,6 +29,8 @@ export const bodyKind: OutputKind = {
     if (Array.isArray(value)) return true;
     if (value !== null && isMap(value)) return !KEYS_OF_EVIDENCE.some((key) => value.has(key));
     // Details are free text. What tells them from a document is that `--body` writes a private file, and from a key that they have no armour.
-    return (mode & FOR_GROUP_AND_OTHERS) === 0 && isUtf8(bytes) && !latin1Of(bytes).includes('-----BEGIN ');
+    return (
+      (mode & FOR_GROUP_AND_OTHERS) === 0 && isUtf8(bytes) && !Buffer.from(bytes).includes('-----BEGIN ')
+    );
   },
 };

@@ -200,6 +200,11 @@ const signedPdf = (options: SignerOptions = { unsigned: withSignatureStamp }): U
 
 test('a CAdES file that has kept the name of its PDF gets the answer of a .p7m file', async (t) => {
   t.is(await answersOf({ 'a.pdf': signedPdf() }), 'yes');
+  const withRevocationLists: Unsigned = (value) => [
+    ...withSignatureStamp(value),
+    attribute('1.2.3.4', octetString(new Uint8Array(2_000_000))),
+  ];
+  t.is(await answersOf({ 'a.pdf': signedPdf({ unsigned: withRevocationLists }) }), 'yes');
   t.is(await answersOf({ 'a.pdf': edited(signedPdf()) }), 'altered');
   t.is(await answersOf({ 'a.pdf': signedPdf({}) }), await answersOf({ 'a.p7m': signedPdf({}) }));
 });
