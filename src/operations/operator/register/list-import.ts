@@ -23,6 +23,7 @@ import { parseDay } from './entries.js';
 import { fetchEarlierImports, type EarlierImport, type FindEarlierImport } from './imported-rows.js';
 import { faultAt, type EntryListRow, parseEntryList } from './list-file.js';
 import { sharingsOfNewEntries, type Sharing } from './sharing.js';
+import { someNames } from '../doctor/tsa-names.js';
 import { usageError } from '../../cluster-client/errors.js';
 import { readDocument, textsDocument, type DocumentFile, sendDocuments } from './entry-documents.js';
 import { readNamedFile, fileKinds } from '#platform/files/named-file.js';
@@ -148,6 +149,22 @@ function divideAmongOrders(rows: readonly ResolvedRow[]): readonly (readonly Res
 const placeText = (earlier: EarlierImport): string =>
   'entry' in earlier ? `is entry ${earlier.entry}` : `awaits approval in order ${earlier.waitingOrder}`;
 
+interface Duplicate {
+  readonly line: number;
+  readonly earlier: EarlierImport;
+}
+
+/** As `2 to 51, 60`. */
+function linesText(duplicates: readonly Duplicate[]): string {
+  const runs: { readonly first: number; last: number }[] = [];
+  for (const { line } of duplicates) {
+    const run = runs.at(-1);
+    if (run?.last === line - 1) run.last = line;
+    else runs.push({ first: line, last: line });
+  }
+  return runs.map(({ first, last }) => (first === last ? `${first}` : `${first} to ${last}`)).join(', ');
+}
+
 /**
  * Leaves out the orders whose entries are all open or await approval: somebody who missed a response may import the list again.
  * @throws CliError usage if nothing is left, or if an order would open an entry twice
@@ -157,16 +174,19 @@ function withoutImported(
   groups: readonly (readonly ResolvedRow[])[],
   findEarlier: FindEarlierImport,
 ): readonly (readonly ResolvedRow[])[] {
-  const duplicatesIn = (rows: readonly ResolvedRow[]): readonly string[] =>
+  const duplicatesIn = (rows: readonly ResolvedRow[]): readonly Duplicate[] =>
     rows.flatMap(({ line, entry }) => {
       const earlier = findEarlier(entry);
-      return earlier === undefined ? [] : [`line ${line} ${placeText(earlier)}`];
+      return earlier === undefined ? [] : [{ line, earlier }];
     });
   const remaining = groups.filter((rows) => duplicatesIn(rows).length < rows.length);
-  const duplicates = duplicatesIn(groups.flat()).join(', ');
-  if (remaining.length === 0) throw usageError(`${file} was imported already: ${duplicates}`);
+  const duplicates = duplicatesIn(groups.flat());
+  const examples = someNames(duplicates.map(({ line, earlier }) => `line ${line} ${placeText(earlier)}`));
+  if (remaining.length === 0) throw usageError(`${file} was imported already: ${examples}`);
   if (duplicatesIn(remaining.flat()).length > 0)
-    throw usageError(`${file} was partly imported already: ${duplicates}; take these lines out`);
+    throw usageError(
+      `${file} was partly imported already: ${examples}; take out these lines: ${linesText(duplicates)}`,
+    );
   return remaining;
 }
 

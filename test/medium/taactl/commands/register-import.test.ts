@@ -50,6 +50,9 @@ test.serial('the 107 papers of seven sites are imported by one command, and only
 
   const again = await importRows(rowsOf(107));
   t.deepEqual([again.code, opened()], [exitCodes.usage, 107]);
+  t.regex(again.err, /line 6 is entry 5 and 102 more$/m);
+  const longer = await importRows(rowsOf(108).toSpliced(50, 0, 'training,New,ann,,,,'));
+  t.regex(longer.err, /take out these lines: 2 to 51, 53 to 109$/m);
 });
 
 test.serial(
