@@ -8,6 +8,8 @@ import type { exitCodes } from '#operations/cluster-client/errors.js';
 
 const USAGE: typeof exitCodes.usage = 2;
 
+const asksForHelp = (arg: string): boolean => ['--help', '-h', 'help'].includes(arg);
+
 const interruption = new AbortController();
 requireWholeOutput('taactl');
 // Abort instead of exiting, so that the command can clean up: it may have a private copy of a ledger to remove.
@@ -20,10 +22,12 @@ async function run(args: readonly string[], version: string): Promise<number> {
     return 0;
   }
   const { cacheFile, loadWithCache } = await import('./taactl/code-cache.js');
+  const [first = ''] = args;
+  const isOverview = args.length === 1 && asksForHelp(first);
   // The same program in one file, made by scripts/join-programs.js.
   const joined = loadWithCache(
     `${import.meta.dirname}/taactl-joined.cjs`,
-    cacheFile(process.env, args[0] ?? ''),
+    cacheFile(process.env, isOverview ? 'help' : first),
   );
   const exitCode = await (joined.exports as typeof Program).runTaactl(
     { arguments: args, version },
@@ -37,8 +41,8 @@ async function run(args: readonly string[], version: string): Promise<number> {
       },
     },
   );
-  // After a usage error or --help, too little of the command has been compiled to be worth caching.
-  if (exitCode !== USAGE && !args.some((arg) => ['--help', '-h', 'help'].includes(arg))) joined.saveCache();
+  // After a usage error or a command's --help, too little of the command has been compiled to be worth caching.
+  if (exitCode !== USAGE && (isOverview || !args.some(asksForHelp))) joined.saveCache();
   return exitCode;
 }
 

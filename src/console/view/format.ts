@@ -75,6 +75,5 @@ export function timeLeft(seconds: number, language: Language): string {
     .join(language === 'en' ? ' ' : '');
 }
 
-const numbers = new Intl.NumberFormat('en');
-
-export const count = (value: number): string => numbers.format(value);
+/** No formatter is made at load, because that would start ICU for every command of `taactl` that imports this file. */
+export const count = (value: number): string => value.toLocaleString('en');
