@@ -6,6 +6,7 @@ import { existsSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync 
 import { join, resolve } from 'node:path';
 import { build } from './build.js';
 import { readCommandLine, wrongUse } from './command-line.js';
+import { libraryPages } from './reference/api.js';
 import { referencePages } from './reference/pages.js';
 
 const usage = 'usage: npm run generate [-- DIR]; DIR is a new or empty directory for the types alone';
@@ -51,7 +52,7 @@ for (const name of named(outDir, '.ts')) {
 if (directory === undefined) {
   // Only now, because the sources may need the types that were just written.
   build();
-  for (const [name, write] of Object.entries(referencePages))
+  for (const [name, write] of Object.entries({ ...referencePages, ...libraryPages }))
     writeFileSync(join(root, 'docs', name), await write());
 
   const { breakingChanges, outlineOf } = await import('../dist/test/support/platform/wire/proto-outline.js');

@@ -115,3 +115,6 @@ export const verifyPage = () =>
       'TrustError',
     ],
   );
+
+/** Like `referencePages` of ./pages.js. These pages need the types checked, so only the medium tests compare them. */
+export const libraryPages = { 'reference/sdk.md': sdkPage, 'reference/verify.md': verifyPage };

@@ -1,6 +1,5 @@
 // Generates the reference pages of docs/ from the program's compiled tables. `npm run generate` writes them;
-// test/medium/platform/wire/generated.test.ts fails when one is out of date.
-import { sdkPage, verifyPage } from './api.js';
+// test/quick/deploy/generated-pages.test.ts fails when one is out of date.
 import { commandsPage } from './commands.js';
 import { findingsPage } from './findings.js';
 import { recordsPage } from './records.js';
@@ -241,8 +240,6 @@ ${table(['Order', 'Roles', 'Signatures', '`body`', '`type` of its record'], awai
 /** Maps each file name in docs/ to the function that generates its text. */
 export const referencePages = {
   'reference/commands.md': commandsPage,
-  'reference/sdk.md': sdkPage,
-  'reference/verify.md': verifyPage,
   'reference/records.md': recordsPage,
   'reference/error-reasons.md': errorReasons,
   'reference/metrics.md': metrics,

@@ -20,6 +20,22 @@ export const filesOf = (path) =>
         .map((name) => posix.join(path, name.replaceAll(sep, '/')))
         .sort();
 
+/** The programs whose tests lie in the folder of another area. */
+const areasOfPrograms = { 'taa-agent': 'agent' };
+
+/**
+ * The quick and medium tests of the top-level area to which a source belongs: those of `raft` for src/raft/core/log.ts.
+ * @returns null for a path outside src and cmd
+ */
+export function testFoldersOf(path) {
+  const [top, entry = ''] = posix.normalize(path).split('/');
+  if (top !== 'src' && top !== 'cmd') return null;
+  const name = entry.replace(/\.ts$/, '');
+  const area = areasOfPrograms[name] ?? name;
+  if (area === '') return [];
+  return [`test/quick/${area}`, `test/medium/${area}`].filter((folder) => existsSync(join(root, folder)));
+}
+
 /** Whether the pattern occurs in the file, or in test code that it imports. */
 function mentions(file, pattern, seen = new Set()) {
   if (!file.startsWith('test/') || seen.has(file) || !existsSync(join(root, file))) return false;

@@ -105,7 +105,21 @@ test('a wrong shard, or options that contradict each other, are refused before a
   };
   t.is(refusalOf('--shard', '5/4'), '2 --shard takes I/N with I from 1 to N, such as 2/4, and not 5/4');
   t.is(refusalOf('--core', '--rest'), '2 give either --core or --rest');
+  t.is(
+    refusalOf('cmd/shared'),
+    '2 no area of test/quick or test/medium belongs to cmd/shared; name the tests',
+  );
   t.is(refusalOf('--watch'), '2 name the files or folders that --watch is to run');
+});
+
+test('a source leads to the quick and medium tests of its area', async (t) => {
+  const { testFoldersOf } = await load<{ testFoldersOf: (path: string) => string[] | null }>(
+    join(root, 'scripts', 'test', 'plan.js'),
+  );
+  t.deepEqual(testFoldersOf('./src/raft/core/log.ts'), ['test/quick/raft', 'test/medium/raft']);
+  t.deepEqual(testFoldersOf('cmd/taactl.ts'), ['test/quick/taactl', 'test/medium/taactl']);
+  t.deepEqual(testFoldersOf('cmd/taa-agent/'), ['test/quick/agent', 'test/medium/agent']);
+  t.is(testFoldersOf('test/quick/raft'), null);
 });
 
 test('an edited file counts as changed, also one that was moved into place with an old date', async (t) => {

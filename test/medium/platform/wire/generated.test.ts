@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { directoryFor } from '../../../support/directory-for.js';
+import { stalePages } from '../../../support/generated-pages.js';
 import { breakingChanges, outlineOf } from '../../../support/platform/wire/proto-outline.js';
 import type { Outline } from '../../../support/platform/wire/proto-outline.js';
 
@@ -47,15 +48,8 @@ test('npm run generate refuses a directory that holds files, and a file, and del
   }
 });
 
-test('the pages of docs/ that list what the program knows are current (npm run generate writes them)', async (t) => {
-  const { referencePages } = (await import(join(root, 'scripts/reference/pages.js'))) as {
-    readonly referencePages: Readonly<Record<string, () => Promise<string>>>;
-  };
-  t.true(Object.keys(referencePages).length >= 6);
-  const stale: string[] = [];
-  for (const [name, write] of Object.entries(referencePages))
-    if (readFileSync(join(root, 'docs', name), 'utf8') !== (await write())) stale.push(`docs/${name}`);
-  t.deepEqual(stale, [], 'Run npm run generate, and commit these pages');
+test('the pages of the libraries are current (npm run generate writes them)', async (t) => {
+  t.deepEqual(await stalePages('api.js', 'libraryPages'), [], 'Run npm run generate, and commit these pages');
 });
 
 test('proto/ is compatible with the published outline, which lists all of it', (t) => {
