@@ -14,7 +14,7 @@ import { missingNames } from './findings-messages.js';
 import { shownAnswer } from './plain-yes.js';
 import { checkAgain, prospectsOf, type Prospects } from './prospects.js';
 import { nextStep } from './reason.js';
-import { bilingual, joinClauses, wholeSecond, type Bilingual } from './text.js';
+import { bilingual, clausesOf, joinClauses, wholeSecond, type Bilingual, type Clause } from './text.js';
 
 export const reasonRules = [
   closedWithoutRecord,
@@ -57,13 +57,18 @@ export const stampAgainWithRecord = nextStep(
   'askSender',
 );
 
-export function checkAgainAfter(time: TaiNs): Bilingual {
+export function checkAgainAfter(time: TaiNs): Clause {
   const { en, ja } = wholeSecond(time, builtinLeapTable);
-  return nextStep(
+  const step = nextStep(
     `check again with newer evidence after ${en}`,
     `${ja}以降に、新しい証拠で検証し直してください`,
   );
+  return { ...step, namesAskAgainAt: true };
 }
+
+/** For a reader who comes after the `askAgainAt` of the verdict, and has nothing left to wait for. */
+export const withoutPassedDate = (reason: Bilingual): Bilingual =>
+  joinClauses(...clausesOf(reason).map((clause) => (clause.namesAskAgainAt === true ? checkAgain : clause)));
 
 /**
  * After the TAA has closed, nobody can report the theft of a unit's key. Only a token on record is then safe.

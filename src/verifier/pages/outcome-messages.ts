@@ -108,8 +108,22 @@ export function answerOf(finding: VerifyOutcome, now: TaiNs): Presentation {
 /** The lead begins with the files that are the cause. */
 export function presentNoAnswer(outcome: NoAnswer): Presentation {
   const shown = outcome.is === 'refused' ? refusalOf(outcome) : problemOf(outcome.lack);
-  return { ...shown, lead: aboutFiles(outcome.files ?? [], shown.lead) };
+  const { files = [] } = outcome;
+  if (files.length === 0) return shown;
+  const lead = outcome.is === 'refused' ? stepAfterRefusal(outcome) : shown.lead;
+  return { ...shown, lead: aboutFiles(files, lead) };
 }
+
+const stepAfterRefusal = ({ codes }: Refusal): Bilingual =>
+  codes.some((code) => code === 'OTHER_GENESIS')
+    ? bilingual(
+        'Compare the fingerprint that you typed with the published one. If the two agree, remove this file, and get the genesis from the TAA.',
+        '入力した識別値を、TAA の公表値と照合してください。入力に誤りがなければ、このファイルを外し、ジェネシスを TAA から入手してください。',
+      )
+    : bilingual(
+        'Remove this file, and get it again from its sender or from the TAA.',
+        'このファイルを外し、提供者か TAA から入手し直してください。',
+      );
 
 function problemOf(problem: InputProblem): Presentation {
   const [title, lead] = inputProblemMessages[problem];

@@ -52,7 +52,9 @@ export function bannerOfDocuments(
 function withoutTrust({ record }: CheckedOnPage, distrust: NoAnswer): Banner {
   const request = presentNoAnswer(distrust);
   if (resultHeadline(record).tone !== 'bad') return { headline: request, showsReport: false };
-  const documents = record.documents.filter(({ next }) => next === 'askSender');
+  const documents = record.documents.filter(
+    ({ next, file }) => next === 'askSender' && distrust.files?.includes(file) !== true,
+  );
   const { en, ja } = request.title;
   const reason = joinSentences(bilingual(`${en}.`, `${ja}。`), request.lead);
   return { headline: resultHeadline(record, [...stepLines({ documents }), reason]), showsReport: true };

@@ -126,7 +126,11 @@ test.serial(
     await shows('plain', /Type the fingerprint.*sent\/genesis/, /識別値を入力.*sent\/genesis/);
     t.notRegex(await page.locator('main').innerText(), /Yes|Unchanged/);
     await type(hashGenesisFile(new LongLog().genesisFile).fingerprint);
-    await shows('bad', /Not verified.*sent\/genesis/, /検証できません.*sent\/genesis/);
+    await shows(
+      'bad',
+      /Not verified.*sent\/genesis.: Compare/,
+      /検証できません.*sent\/genesis.：入力した識別値/,
+    );
     await type(hashGenesisFile(genesis).fingerprint);
     await shows('good', /Every document is unchanged/);
 
@@ -233,6 +237,7 @@ test.serial('a provisional answer says until when to wait, and after that date w
     await startAgain();
     await give(files);
     await shows('doubt', /invoice\.txt.: Newer evidence is needed\. Ask the sender/, /新しい証拠が必要です/);
+    t.notRegex(await page.locator('main').innerText(), /Wait until|evidence after/);
   }
 });
 
