@@ -9,6 +9,7 @@ import { bytesOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { protectKey } from '#platform/pki/key-protection.js';
 import { encodePem } from '#platform/pki/pem.js';
+import { checkPage } from '#verifier/pages/pages.js';
 import { statusAnswer } from '#verifier/pages/status-messages.js';
 import { verifyStatus } from '#verifier/pages/status.js';
 import { taiFromDate } from '#base/time/leap-table.js';
@@ -138,6 +139,7 @@ test('taactl writes the status that a node reports, or that none answers, and ne
   t.false(existsSync(out));
   await writeQuietly();
   t.deepEqual(readdirSync(out).sort(), ['index.html', 'status.json', 'verify.html']);
+  t.is(readFileSync(join(out, 'verify.html'), 'utf8'), checkPage({ genesis: ours }));
   t.like(written(), { service: 'operating', sites: [{ site: 'tokyo', state: 'measuring' }] });
   node.backend.admin.status = () => {
     throw new RpcError('SHUTTING_DOWN');
