@@ -8,7 +8,7 @@ import type { LinkFault, PeerFault } from '#platform/wire/facts/findings.js';
 import { absenceTexts, withoutMajority, type Absence } from '#reporting/diagnosis/absences.js';
 import type { FindingName } from '#reporting/diagnosis/catalogue.js';
 import { bestView, isLeader } from '../../cluster-client/answers.js';
-import type { Status } from '../../cluster-client/survey.js';
+import { servesTime, type Status } from '../../cluster-client/survey.js';
 import { absenceOf } from './absences.js';
 import { found, isOneOf, nodeWords, type DoctorFinding } from './finding.js';
 import { valuesOf, type Observations } from './findings.js';
@@ -124,6 +124,10 @@ const ofOutage: Rule = (effect, cause, { clocks }) =>
     .flatMap(({ sources }) => sources)
     .some(({ name, role }) => role === 'reference' && name === effect.source);
 
+/** Every lease ends while no clock serves time. The advice for a lost service, to check the TSAs' network, would mislead then. */
+const ofNoTime: Rule = (effect, cause, { clocks }) =>
+  isOneOf(effect, 'SERVICE_LOST') && isOneOf(cause, ...clockRefusals) && !valuesOf(clocks).some(servesTime);
+
 /** The first rule that finds a cause wins. */
 const rules = [
   ofSilence,
@@ -133,6 +137,7 @@ const rules = [
   ofLinkToLeader,
   ofSameNode,
   ofOutage,
+  ofNoTime,
   ofWeakVoter,
 ];
 

@@ -309,6 +309,19 @@ test('a silent TSA is a loss of service, unless the nodes excuse it by a shutdow
 const tooSlow = { evidenceGap: 'inconclusive' } as const;
 const lossReported = { warnings: ['it is lost'], warningSubjects: ['SERVICE_LOST'] };
 
+test('a loss of service is a consequence of the clocks only if none of them serves time', (t) => {
+  const withoutTime = (node: string): SurveyedNode =>
+    seen(
+      node,
+      { ...lossReported, impairments: ['CLOCK_NOT_SYNCHRONISED'] },
+      { state: 'CLOCK_STATE_ACQUIRING' },
+    );
+  const isLossTold = (answers: readonly Answer[]): boolean =>
+    summaryOf(answers).causes.some(({ code }) => code === 'SERVICE_LOST');
+  t.false(isLossTold(names.map(withoutTime)));
+  t.true(isLossTold([withoutTime('fukuoka'), osaka, seen('tokyo', lossReported)]));
+});
+
 for (const [when, status] of [
   ['before the nodes report it', {}],
   ['after the nodes have reported it', lossReported],
