@@ -7,7 +7,7 @@ export interface Device {
   readonly name: string;
   readonly subscriber: string;
   readonly state: DeviceCondition;
-  /** False while no node that answers serves time. Every age is then null, and a state that rests on an age is `outdated`. */
+  /** False while no node that answers serves time. Every age is then null, and a state that rests on a recent audit is `outdated`. */
   readonly isTimeKnown: boolean;
   /** Its stop comes from an interruption of the service, which no release lifts. */
   readonly isInterrupted: boolean;

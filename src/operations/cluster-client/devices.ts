@@ -17,16 +17,8 @@ type Present = Pick<Survey, 'now' | 'isTimeKnown' | 'isCurrent' | 'isImpaired'>;
 
 const seconds = (ns: bigint): number => Math.max(0, Number(ns) / 1e9);
 
-/** The conditions that follow from how long ago an audit was. */
-const timedConditions: readonly DeviceCondition[] = [
-  'certified',
-  'audited',
-  'withoutInterlock',
-  'unknown',
-  'expired',
-  'silent',
-  'uncertified',
-];
+/** The conditions that rest on a recent audit. Cluster time is a lower bound, so it still proves that an audit is overdue. */
+const timedConditions: readonly DeviceCondition[] = ['certified', 'audited', 'withoutInterlock', 'unknown'];
 
 function stateOf(condition: DeviceCondition, present: Present, isConnected: boolean): DeviceCondition {
   // A lease may run on for minutes after the clocks have stopped, so neither "may issue" nor "lease ended" can be said.

@@ -10,7 +10,15 @@ import { doctorExitCode, doctorJson } from '../../../cmd/taactl/commands/doctor/
 import { doctorText } from '../../../cmd/taactl/commands/doctor/text.js';
 import { unmarkedEnglish } from './english.js';
 import { diagnosisOf, withMarkers } from './markers.js';
-import { countOf, hasMajority, lapsedIn, observationsOf, truthOf, type Truth } from './situations.js';
+import {
+  countOf,
+  hasMajority,
+  isTimeServed,
+  lapsedIn,
+  observationsOf,
+  truthOf,
+  type Truth,
+} from './situations.js';
 
 interface Reading {
   readonly firstLine: string;
@@ -83,7 +91,7 @@ function untruths(truth: Truth, { firstLine, table, text, exitCode }: Reading): 
       'a running service is said to be out',
     lapsed === 0 && areAll('sound') && truth.areListed && exitCode !== 0 && 'a sound service is not ok',
     truth.areListed &&
-      Number(/(\d+) of \d+ may issue/.exec(text)?.[1] ?? 0) !== served &&
+      Number(/(\d+) of \d+ may issue/.exec(text)?.[1] ?? 0) !== (isTimeServed(truth) ? served : 0) &&
       'the count is wrong',
   ];
 }

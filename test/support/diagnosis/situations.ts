@@ -160,6 +160,13 @@ function answerOf(truth: Truth, node: string): SurveyedNode {
   );
 }
 
+/** Whether a node that answers has a clock that serves time. The witness has none. */
+export const isTimeServed = ({ nodes, hasWitness }: Truth): boolean =>
+  Object.entries(nodes).some(
+    ([node, state]) =>
+      ['sound', 'cutOff', 'stalled', 'backupFailed'].includes(state) && !(hasWitness && node === 'fukuoka'),
+  );
+
 const { ListClients } = serviceDefinition('taa.v1.AdminService');
 
 /** Null if no node answers, which ends every command with an error of its own. */

@@ -7,7 +7,7 @@ import { shutDownsIn } from '#platform/wire/facts/findings.js';
 import type { FindingName } from '#reporting/diagnosis/catalogue.js';
 import type { ServiceVerdict } from '#reporting/diagnosis/verdicts.js';
 import type { Device } from '../../cluster-client/device-summary.js';
-import { troublesOf, type DeviceTrouble } from '../../cluster-client/device-troubles.js';
+import { tallyOf, troublesOf, type DeviceTrouble } from '../../cluster-client/device-troubles.js';
 import { auditingNodes, servesTime, surveyOf, type Clock, type Survey } from '../../cluster-client/survey.js';
 import { byArea, found, isOneOf, stateOf, type DoctorFinding } from './finding.js';
 import { diagnose, valuesOf, type Observations } from './findings.js';
@@ -92,6 +92,7 @@ export function summarise(situation: Situation): Summary {
   const findings = byArea([
     ...(hasLeader && !has(diagnosed, 'SERVICE_LOST') ? lapseFindings(running, survey.best) : []),
     ...(hasLeader && situation.devices === null ? [tsasUnlisted] : []),
+    ...(outage === 'noTime' && !tallyOf(devices).isCountable ? [found('leasesUntimed', null)] : []),
     ...withOutage(diagnosed, outage),
   ]);
   const { expected = 0, leased = 0 } = survey?.best.service ?? {};

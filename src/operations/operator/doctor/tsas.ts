@@ -88,8 +88,12 @@ const NOW = 2n ** 62n;
 
 function leaseOf(device: Device): LastLease {
   const toNs = (seconds: number): bigint => BigInt(Math.round(seconds * 1000)) * NS_PER_MS;
-  const from = NOW - toNs(device.certificate?.ageS ?? 0);
-  const end = from + toNs(device.lastLeaseS ?? 0);
+  const { certificate } = device;
+  const leaseS = device.lastLeaseS ?? 0;
+  // While no clock serves time, an age is not known, but the lease that has ended gives its least value.
+  const ageS = certificate === null ? 0 : (certificate.ageS ?? leaseS);
+  const from = NOW - toNs(ageS);
+  const end = from + toNs(leaseS);
   // The state says that the lease has ended, whatever the rounding says.
   return { from, until: end < NOW ? end : NOW - 1n, isTurnedDown: isTurnedDown(device) };
 }
@@ -101,7 +105,8 @@ function leaseOf(device: Device): LastLease {
  */
 export function lapseFindings(devices: readonly Device[], best: Status): readonly DoctorFinding[] {
   const { othersEndedBefore } = shutDownsIn(best);
-  if (tallyOf(devices).interlocked.issuing > 0 || othersEndedBefore) return [];
+  const { interlocked, isCountable } = tallyOf(devices);
+  if (!isCountable || interlocked.issuing > 0 || othersEndedBefore) return [];
   const isDismissed = best.notes.some(({ subject }) => subject === 'SERVICE_LOSS_DISMISSED');
   // Only the nodes know which TSAs a dismissal covers. Their own report decides then.
   const mayBeExcused = (one: Device): boolean => isDismissed && (one.state === 'silent' || isTurnedDown(one));

@@ -30,6 +30,10 @@ export const tsas = inArea('tsas', {
     en: 'Some TSAs have no lease. `taactl client list` names them.',
     ja: 'リースのない TSA があります。対象は `taactl client list` で確認できます。',
   }),
+  leasesUntimed: notChecked(status, {
+    en: 'Without a clock that serves time, it is not known which leases still run. `taactl clock status` shows whether the clocks recover by themselves.',
+    ja: '時刻を提供している時計がないため、どのリースが続いているかを確認できません。時計が自動的に復帰するかどうかは、`taactl clock status` で確認できます。',
+  }),
   unreachable: note(status, {
     en: 'Most TSAs did not reach a node at their last try. If the node was down a moment ago, wait for their next try. If this lasts for ten minutes, check its `listen.clients` and the firewalls.',
     ja: '大半の TSA が、直近の試行で接続できなかったノードがあります。ノードが直前まで停止していた場合は、次の試行を待ってください。10 分たっても続く場合は、そのノードの `listen.clients` とファイアウォールを確認します。',

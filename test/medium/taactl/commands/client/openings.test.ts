@@ -175,6 +175,7 @@ test.serial(
     t.regex(out, /^tsa1 .*not known .*not known .*taactl clock status/ms);
     t.notRegex(out, / ago|network/);
     t.regex((await ask('status')).out, /^TSAs +not known while no clock serves time$/m);
+    t.regex((await ask('doctor')).out, /^tsas +not checked .*leasesUntimed/ms);
 
     tsa.audit(700n * NS_PER_MS);
     t.regex(await show(), /^tsa1: Failed/);
