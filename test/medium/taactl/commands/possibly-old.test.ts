@@ -8,7 +8,7 @@ import { directoryFor } from '../../../support/directory-for.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { optIn, publishedEvidence } from '../../../support/evidence/coverage.js';
 import { LongLog } from '../../../support/evidence/long-log.js';
-import { taactl } from '../../../support/taactl/run.js';
+import { taactlOnFirstDay as taactl } from '../../../support/today.js';
 
 async function stage(t: ExecutionContext) {
   const log = new LongLog();
