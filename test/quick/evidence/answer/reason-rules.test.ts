@@ -30,15 +30,15 @@ const examples: readonly (readonly [rule: string, story: string, Partial<ReasonF
     /too early for a final answer/,
   ],
   [
-    'staleDoubts',
+    'overdueEvidence',
     'an old proof file needs a newer list of doubts',
-    { doubts: { ...current, state: 'outdated', isStale: true }, missing: ['doubts'] },
+    { doubts: { ...current, state: 'outdated', isStale: true }, missing: ['doubts'], overdue: 'oldDoubts' },
     /more than seven days old/,
   ],
   [
     'awaitedDoubts',
-    'a settled bracket alone needs its doubts file',
-    { doubts: { ...current, state: 'missing' }, missing: ['doubts'] },
+    'a settled bracket with the doubts of an earlier day needs newer ones',
+    { doubts: { ...current, state: 'outdated' }, missing: ['doubts'] },
     /the answer awaits/,
   ],
   [
