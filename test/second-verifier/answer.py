@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from audits import (Around, Moment, audits_around, ends_in_lapse, failure_between, is_failed_throughout, is_unbroken,
                     lapse_during, lease_end, may_have_passed, may_lie_between, pairs_of_unit, span)
-from bracket import ALTERED, IN_DOUBT, NO, NOT_SHOWN, YES, Audit, Evidence, File
+from bracket import ALTERED, IN_DOUBT, NO, NOT_SHOWN, YES, Audit, Evidence
 from doubts import applies, is_wrong_clock_in_force
 from statement import SECOND
 
@@ -27,6 +27,7 @@ class Question(NamedTuple):
     doubts_since: int = 0  # seven days before the present; an older doubts file or settlement makes the answer overdue
     claimed: Moment | None = None  # the whole moment, if `moment` is the part since the gate opened
     is_token: bool = False
+    may_have_moved: bool = False  # the records do not prove which units the device had
     is_widened: bool = False  # the audits leave open whether a leap second preceded the moment
 
     @property
@@ -51,8 +52,7 @@ def judge(question: Question) -> Judged:
     around = next((pair for pair in pairs if _clock(evidence, pair, moment, key) == YES), None) or \
         next((pair for pair in pairs if not pair.roll_over), None) or audits_around(evidence.audits, moment)
     holder = around.before if evidence.by_token else around.in_force
-    allows_no = reaches_past(question)
-    is_whole = allows_no or audits_around(evidence.audits, moment).after is not None
+    is_whole = audits_around(evidence.audits, moment).after is not None
     has_releases, has_passes = is_whole or _shows_no_release(evidence, moment), is_whole or _shows_no_pass(evidence, moment)
     clock, issuing = _clock(evidence, around, moment, key), _issuing(question, around, holder, has_releases, has_passes)
     clock = YES if question.is_confirmed else NOT_SHOWN if clock == NO and not has_passes else clock
@@ -63,7 +63,7 @@ def judge(question: Question) -> Judged:
     doubts = doubts_about(question, _certificates(question, relied))
     is_stolen = question.key and any(doubt.get("key") == _hash(question.key) for doubt in doubts)
     parts = (clock, issuing, NOT_SHOWN if is_stolen else question.signer, NOT_SHOWN if question.lacks_record else YES)
-    if not allows_no and _may_hide_partner(question, evidence.standings):
+    if may_be_of_unknown_device(question):
         parts = tuple(NOT_SHOWN if part == NO else part for part in parts)
     current = has_current_doubts(question)
     if question.signer == ALTERED:
@@ -84,21 +84,12 @@ def judge(question: Question) -> Judged:
     return Judged(clock == YES, permitted, permitted and settled, answer, bool(doubts), around, basis)
 
 
-def reaches_past(question: Question) -> bool:
-    """Whether the evidence has an audit after the moment, or what may be the moment's own bracket and is new enough. Neither may hide a partner."""
-    evidence, moment = question.evidence, question.moment
-    if audits_around(evidence.audits, moment).after is not None and not _may_hide_partner(question, evidence.standings):
-        return True
-    for checkpoint in {file.checkpoint for file in evidence.files}:
-        files = _own_files(evidence, question.claimed or moment, checkpoint)
-        own = [one for one in evidence.standings if any(one.leaf in file.audits | file.records for file in files)]
-        if _is_new_enough(files, evidence, moment) and not _may_hide_partner(question, own):
-            return True
-    return False
+def may_be_of_unknown_device(question: Question) -> bool:
+    """Whether a device that the records do not name may have made the token."""
+    return question.may_have_moved or _may_hide_partner(question, question.evidence.standings)
 
 
 def _may_hide_partner(question: Question, standings: list) -> bool:
-    """Whether a device that these records do not name may have made the token."""
     if not question.is_token or question.recorded_at or not standings:
         return False
     records = [record for _, record in standings]
@@ -112,40 +103,6 @@ def _may_hide_partner(question: Question, standings: list) -> bool:
         if records[at + 1]["time"] >= question.moment.latest or (after and standings[at + 1].leaf == after.leaf):
             break
     return False
-
-
-def _own_files(evidence: Evidence, moment: Moment, checkpoint: bytes) -> list[File]:
-    """The files under this checkpoint that may have been fetched for the moment. Empty unless its bracket is among them."""
-    holder, before, _, _ = audits_around(evidence.audits, moment)
-    start = holder.leaf if holder else -1
-    first = min(start, before.leaf) if before else start
-    failed = [one for one in evidence.of_type("measurement") if one.fields["judgement"]["verdict"] == "fail"]
-    wrong_signers = [one for one in evidence.of_type("measurement") if one.fields.get("tokenAudit", {}).get("failure") == "TSA_WRONG_SIGNER"]
-    routine = {leaf for leaf, record in evidence.standings if record["time"] <= moment.earliest and not record.get("changed")} - \
-        {leaf for leaf, _ in failed + wrong_signers}
-    since = {leaf: _took_effect(record).earliest for leaf, record in evidence.of_type("stopOrder", "stopRelease", "credential")} | \
-        {leaf: record["samples"][0][0] - record["taaHigh"] if record.get("samples") else record["time"] for leaf, record in failed}
-    prohibitions = {leaf for leaf, time in since.items() if leaf > start and time <= moment.latest}
-    files = [file for file in evidence.files if file.checkpoint == checkpoint]
-    fitting = [file for file in files if min(file.audits | file.records, default=first) >= first
-               and len(file.records & routine) <= (0 if holder else 1)]
-    has_bracket = any(not file.is_supplement and (not holder or start in file.audits) and (not prohibitions or prohibitions & file.records)
-                      for file in fitting)
-    is_idle = any(not file.is_supplement and not file.audits | file.records for file in files) and any(
-        file.is_supplement and min(file.audits | file.records, default=first) >= first and len(file.records & routine) <= 1
-        and all(leaf <= min(file.audits | file.records, default=leaf) for leaf in prohibitions) for file in files)
-    has_more_brackets = 2 * sum(file.is_supplement for file in files) < len(files)
-    return fitting if is_idle or (has_bracket and (has_more_brackets or any(file.is_supplement for file in fitting))) else []
-
-
-def _is_new_enough(files: list[File], evidence: Evidence, moment: Moment) -> bool:
-    leaves = {leaf for file in files for leaf in file.audits | file.records}
-    times = [max(audit.end, audit.issued) for audit in evidence.audits if audit.leaf in leaves] + \
-        [record["time"] for leaf, record in evidence.of_type("measurement", "standing") if leaf in leaves] + \
-        [_took_effect(record).latest for leaf, record in evidence.of_type("stopOrder", "stopRelease", "credential") if leaf in leaves]
-    closed_at = evidence.doubts and evidence.doubts.is_final and evidence.doubts.closed_at
-    return any(time >= moment.latest for time in times) or \
-        any(file.date > moment.latest or (closed_at and file.date + SECOND > closed_at) for file in files)
 
 
 def _shows_no_release(evidence: Evidence, moment: Moment) -> bool:

@@ -5,12 +5,11 @@ from typing import NamedTuple
 
 import cbor
 import keys
-from certificate import TAI_MINUS_UTC, verify_certificate
+from certificate import verify_certificate
 from doubts import Doubts, newest_doubts, read_doubts
 from errors import Refused
 from genesis import Genesis
 from receipt import ENTRY, read_receipt, verify_records
-from statement import SECOND
 from tokens import readable_certificates
 from x509 import Certificate
 
@@ -58,22 +57,12 @@ class Record(NamedTuple):
     fields: dict
 
 
-class File(NamedTuple):
-    """What one bracket or supplement holds."""
-    is_supplement: bool
-    checkpoint: bytes
-    date: int
-    audits: set[int]  # the leaves of their measurements
-    records: set[int]  # the leaves of its further records
-
-
 class Evidence(NamedTuple):
     device: str | None  # None in a file without receipts and records
     audits: list[Audit]  # in their order
     records: list[Record]  # in their order, with those of the audits
     recoveries: list[int]  # before its checkpoint
     units: dict[bytes, list[Certificate]]  # by the hash of the list
-    files: list[File]
     doubts: Doubts | None = None
 
     def of_type(self, *types: str) -> list[Record]:
@@ -92,30 +81,18 @@ class Evidence(NamedTuple):
         return [record["lapse"] | {"until": record["time"]} for _, record in self.records if "lapse" in record]
 
 
-def read_files(genesis: Genesis, files: list[bytes]) -> list[Evidence]:
-    """The evidence of each device in these brackets, supplements and doubts files."""
+def read_files(genesis: Genesis, files: list[bytes]) -> tuple[list[Evidence], list[Doubts]]:
+    """The evidence of each device in these brackets, supplements and doubts files, and the doubts of every device."""
     contents = list(map(_read, files))
     parts = [_verify(genesis, fields) for fields in contents if "receipts" in fields]
     devices = sorted({part.device for part in parts} - {None})
     if not devices:
         raise Refused("EVIDENCE_MISSING", "the files hold no audit and no record")
     doubts = {fields["doubts"]: read_doubts(genesis, fields["doubts"]).device for fields in contents if "doubts" in fields}
-    members = {device for part in parts for _, record in part.records for device in record.get("group", [])}
-    if not members.union(devices).issuperset(doubts.values()):
-        raise Refused("DOUBTS_OF_ANOTHER_DEVICE", "a doubts file is of another device")
+    newest = {device: newest_doubts(genesis, [file for file in doubts if doubts[file] == device], device) for device in doubts.values()}
     units = {name: certificates for part in parts for name, certificates in part.units.items()}
-    return [_join(_parts_of(device, parts))._replace(
-        units=units, doubts=newest_doubts(genesis, [file for file in doubts if doubts[file] == device], device)) for device in devices]
-
-
-def _parts_of(device: str, parts: list[Evidence]) -> list[Evidence]:
-    """An empty bracket names no device. It goes with a supplement that has no other bracket."""
-    own = [part for part in parts if part.device == device]
-
-    def is_lacking(checkpoint: bytes) -> bool:
-        return sum(1 if file.is_supplement else -1 for part in own for file in part.files if file.checkpoint == checkpoint) > 0
-
-    return own + [part for part in parts if part.device is None and is_lacking(part.files[0].checkpoint)]
+    joined = [_join([part for part in parts if part.device == device]) for device in devices]
+    return [one._replace(units=units, doubts=newest.get(one.device)) for one in joined], list(newest.values())
 
 
 def _join(parts: list[Evidence]) -> Evidence:
@@ -125,12 +102,11 @@ def _join(parts: list[Evidence]) -> Evidence:
     for first, second in zip(audits, audits[1:]):
         if first.recoveries == second.recoveries and second.sequence - first.sequence > second.leaf - first.leaf:
             raise Refused("SEQUENCE_GAP", "the numbers of the audits jump without a recovery")
-    return parts[0]._replace(audits=audits, files=[file for part in parts for file in part.files],
-                             records=sorted({one.leaf: one for part in parts for one in part.records}.values()))
+    return parts[0]._replace(audits=audits, records=sorted({one.leaf: one for part in parts for one in part.records}.values()))
 
 
 def _verify(genesis: Genesis, fields: dict) -> Evidence:
-    lines, recoveries = verify_records(genesis, fields, fields["records"])
+    _, recoveries = verify_records(genesis, fields, fields["records"])
     audits = [_audit(genesis, receipt, fields["checkpoint"], recoveries) for receipt in fields["receipts"]]
     records = [Record(entry["index"], cbor.decode(entry["leaf"])) for entry in fields["records"]]
     if not all(record["type"] in RECORD_TYPES or record.get("change") in ("suspended", "compromised") for _, record in records):
@@ -142,10 +118,7 @@ def _verify(genesis: Genesis, fields: dict) -> Evidence:
         raise Refused("OTHER_DEVICE", "the file is not about one device")
     units = {hashlib.sha256(one["salt"] + one["body"]).digest(): readable_certificates(cbor.decode(one["body"])["certificates"])
              for one in fields["units"]}
-    date = (min(lines.stamps.values()) + TAI_MINUS_UTC) * SECOND
-    file = File(fields["type"] == "supplement", fields["checkpoint"], date, {audit.leaf for audit in audits},
-                {entry["index"] for entry in fields["records"]})
-    return Evidence(min(devices, default=None), audits, records, recoveries, units, [file])
+    return Evidence(min(devices, default=None), audits, records, recoveries, units)
 
 
 def _read(data: bytes) -> dict:

@@ -1,10 +1,12 @@
 """The answer about a token: from the device that recorded it, or else from all that share its unit (docs/reference/formats.md, "Groups")."""
 
-from answer import COVERED, PROVISIONAL, Question, covered_answer, doubts_about, finality, judge, reaches_past, weakest
+import hashlib
+
+from answer import COVERED, PROVISIONAL, Question, covered_answer, doubts_about, finality, judge, may_be_of_unknown_device, weakest
 from audits import Moment, audits_around, gate_opening, is_unbroken, lapse_during, last, span
 from bracket import ALTERED, IN_DOUBT, NO, NOT_SHOWN, YES, Evidence
-from errors import Refused
-from signer import Claim, changes_during, judge_signer, moment_of, signing_key
+from doubts import Doubts
+from signer import Claim, changes_during, judge_signer, lists_with_key, moment_of, signing_key
 from token_lists import counting_list, is_confirmed, is_recording
 
 CLOSED, VOUCHED, NOT_CLEARED = "closed", "vouched", "notCleared"
@@ -13,12 +15,55 @@ BEST_FIRST = (ALTERED, *COVERED, IN_DOUBT, NOT_SHOWN, NO)
 Verdict = tuple[str, str | None, bool]
 
 
-def judge_token(claim: Claim, devices: list[Evidence], lists: list[dict], doubts_since: int) -> Verdict:
-    moment = moment_of(claim, [audit for evidence in devices for audit in evidence.audits])
+def devices_that_count(claim: Claim, devices: list[Evidence], moment: Moment) -> list[Evidence]:
+    """The holder of the token's key with the newest record, and its group. Empty if no device is shown to have had the key."""
+    changes = {one.device: changes_during(one, moment) for one in devices}
+    holders = [one.device for one in devices if any(lists_with_key(signing_key(claim, one), one, changes[one.device]))]
+    if not holders:
+        return []
+    group = _linked(max(holders, key=lambda device: changes[device].during[-1]["time"]), changes)
+    return [one for one in devices if one.device in group]
+
+
+def judge_token(claim: Claim, given: list[Evidence], reports: list[Doubts], lists: list[dict],
+                doubts_since: int) -> tuple[Verdict, list[Evidence]]:
+    """`reports`: the doubts of every device. Also returns the evidence that has counted."""
+    moment = moment_of(claim, [audit for evidence in given for audit in evidence.audits])
+    key = next(filter(None, (signing_key(claim, evidence) for evidence in given)), None)
+    if devices := devices_that_count(claim, given, moment):
+        devices = [_with_thefts(evidence, key, reports) for evidence in devices]
+        return _judge_by_holders(claim, moment, devices, lists, doubts_since), devices
+    if any(judge_signer(claim, one, changes_during(one, moment), moment) == ALTERED for one in given):
+        return (ALTERED, None, False), []
+    return (IN_DOUBT if any(_thefts_of(key, doubts) for doubts in reports) else NOT_SHOWN, None, False), []
+
+
+def _thefts_of(key: bytes | None, doubts: Doubts) -> list[dict]:
+    return [doubt for doubt in doubts.entries if key and doubt["cause"] == "unitKey" and doubt.get("key") == hashlib.sha256(key).digest()
+            and doubt.get("amendment", {}).get("kind") != "withdrawn"]
+
+
+def _with_thefts(evidence: Evidence, key: bytes | None, reports: list[Doubts]) -> Evidence:
+    """Adds a theft of the key that only a newer doubts file of another device reports."""
+    own = evidence.doubts
+    newer = [one for one in reports if (own is None or one.as_of > own.as_of) and _thefts_of(key, one)]
+    if not newer:
+        return evidence
+    thefts = _thefts_of(key, newer[0])
+    return evidence._replace(doubts=own._replace(entries=own.entries + thefts) if own else newer[0]._replace(entries=thefts))
+
+
+def _may_have_moved(claim: Claim, evidence: Evidence, moment: Moment) -> bool:
+    changes = changes_during(evidence, moment)
+    return not changes.proven or len(set(lists_with_key(signing_key(claim, evidence), evidence, changes))) > 1
+
+
+def _judge_by_holders(claim: Claim, moment: Moment, devices: list[Evidence], lists: list[dict], doubts_since: int) -> Verdict:
     is_widened = moment.latest - moment.earliest > claim.made.latest - claim.made.earliest
     changes = {evidence.device: changes_during(evidence, moment) for evidence in devices}
     questions = [Question(evidence, moment, signing_key(claim, evidence), judge_signer(claim, evidence, own, moment), own.lacks_record,
-                          doubts_since=doubts_since, is_token=True, is_widened=is_widened)
+                          doubts_since=doubts_since, is_token=True, is_widened=is_widened,
+                          may_have_moved=_may_have_moved(claim, evidence, moment))
                  for evidence, own in zip(devices, changes.values())]
     if needs_record := any(is_recording(question.key, question.evidence) for question in questions):
         def with_record(question: Question, among: list[Evidence]) -> Question:
@@ -38,19 +83,9 @@ def judge_token(claim: Claim, devices: list[Evidence], lists: list[dict], doubts
         if holders := [(judge(question), question.is_confirmed) for question in own if not question.lacks_record]:
             return _best((one.answer, one.basis, confirmed) for one, confirmed in holders)
 
-    def judge_among(group: set[str]) -> Verdict:
-        members = [one for one in questions if one.evidence.device in group]
-        among = [one.evidence for one in members]
-        asked = [with_record(one, among) for one in members] if needs_record else members
-        return *_judge_group(group, asked), any(one.is_confirmed for one in asked)
-
-    groups = _groups({device: own.group for device, own in changes.items()})
-    if whole := [group for group in groups if group >= changes.keys()]:
-        return judge_among(whole[0])
-    ever = {evidence.device: {other for _, record in evidence.standings for other in record.get("group", [])} for evidence in devices}
-    if not any(group >= changes.keys() for group in _groups(ever)):
-        raise Refused("OTHER_DEVICE", "the files are of devices that are not one group")
-    return _best(map(judge_among, groups))
+    group = set().union(*(_linked(device, changes) for device in changes))
+    asked = [with_record(one, devices) for one in questions] if needs_record else questions
+    return *_judge_group(group, asked), any(one.is_confirmed for one in asked)
 
 
 def _since_gate_opened(claim: Claim, question: Question) -> list[Question]:
@@ -60,6 +95,7 @@ def _since_gate_opened(claim: Claim, question: Question) -> list[Question]:
     moment = Moment(opened, question.moment.latest)
     changes = changes_during(question.evidence, moment)
     return [question._replace(moment=moment, claimed=question.moment, lacks_change=changes.lacks_record,
+                              may_have_moved=_may_have_moved(claim, question.evidence, moment),
                               signer=judge_signer(claim, question.evidence, changes, moment))]
 
 
@@ -87,12 +123,12 @@ def _judge_group(group: set[str], questions: list[Question]) -> tuple[str, str |
     return IN_DOUBT if any(one.doubted for one in not_closed) else NOT_SHOWN, None
 
 
-def _groups(links: dict[str, set[str]]) -> list[set[str]]:
-    """For each device, those that its links lead to."""
-    groups = [{first} for first in links]
-    for _ in links:
-        groups = [group.union(*(links.get(device, ()) for device in group)) for group in groups]
-    return groups
+def _linked(device: str, changes: dict) -> set[str]:
+    """The device, and those that the `group` fields lead to."""
+    group = {device}
+    for _ in changes:
+        group = group.union(*(changes[member].group for member in group if member in changes))
+    return group
 
 
 def _periods(question: Question) -> list[Moment]:
@@ -103,8 +139,11 @@ def _periods(question: Question) -> list[Moment]:
 
 
 def _stays_closed(question: Question) -> bool:
-    """Whether a device that is closed as far as its evidence goes cannot have been certified again."""
-    return reaches_past(question) or all(_closed(question.evidence, part) == YES for part in _periods(question))
+    """Whether a device that is closed as far as its evidence goes cannot have been certified again, or have handed on its key."""
+    if may_be_of_unknown_device(question):
+        return False
+    has_later_audit = audits_around(question.evidence.audits, question.moment).after is not None
+    return has_later_audit or all(_closed(question.evidence, part) == YES for part in _periods(question))
 
 
 def _clearance(question: Question) -> tuple[str, str, str | None]:

@@ -101,6 +101,11 @@ def signing_key(claim: Claim, evidence: Evidence) -> bytes | None:
     return unit and unit.key
 
 
+def lists_with_key(key: bytes | None, evidence: Evidence, changes: Changes) -> list[bool]:
+    """For each record that counts during the moment, whether its units have the key."""
+    return [any(unit.key == key for unit in without_issuers(evidence.units.get(fields.get("units"), []))) for fields in changes.during]
+
+
 def judge_signer(claim: Claim, evidence: Evidence, changes: Changes, moment: Moment) -> str:
     hashes = list(dict.fromkeys(fields.get("units") for fields in changes.during))
     lists = [evidence.units.get(one, []) for one in hashes]

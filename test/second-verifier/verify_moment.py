@@ -59,9 +59,9 @@ def answer_token(genesis: Genesis, token: bytes, given: list[bytes], now: int, r
     proofs = [file for file in given if kind_of(file) == "proof"]
     files = [part for file in given for part in (files_in_proof(file, claim.hash) if file in proofs else [file])]
     list_files = {file: read_lists(genesis, file) for file in files if kind_of(file) == "tokenLists"}
-    devices = read_files(genesis, [file for file in files if file not in list_files])
-    answer, basis, is_confirmed = judge_token(claim, devices, [record for records in list_files.values() for record in records],
-                                              week_before(now))
+    given_devices, reports = read_files(genesis, [file for file in files if file not in list_files])
+    lists = [record for records in list_files.values() for record in records]
+    (answer, basis, is_confirmed), devices = judge_token(claim, given_devices, reports, lists, week_before(now))
     doubt = wrong_clock(basis, devices)
     if demands_confirmed and answer in COVERED and not is_confirmed:
         answer, basis = NOT_SHOWN, None
@@ -102,9 +102,11 @@ def main(arguments: list[str]) -> int:
             files = [given.bracket, *given.further]
             print_result(answer_token(genesis, given.token, files, given.now, demanded, given.confirmed))
             return 0
-        devices = read_files(genesis, [given.bracket, *given.further])
+        devices, reports = read_files(genesis, [given.bracket, *given.further])
         if len(devices) > 1:
             raise Refused("OTHER_DEVICE", "a moment is judged for one device")
+        if any(doubts.device != devices[0].device for doubts in reports):
+            raise Refused("DOUBTS_OF_ANOTHER_DEVICE", "a doubts file is of another device")
         anchors = None if given.anchors is None else read_anchors(given.anchors, genesis.cluster, roots)
     except FAULTS as refusal:
         print(json.dumps({"refused": str(refusal)}))

@@ -1,22 +1,30 @@
 /** The evidence of a moment or of a token, fetched and judged like `taactl cert get`. */
 
 import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
-import { clusterSource, evidenceOfMoment, type EvidenceSource } from '#operations/auditor/evidence/source.js';
+import {
+  clusterSource,
+  evidenceOfMoment,
+  type EvidenceSource,
+  type MomentEvidence,
+} from '#operations/auditor/evidence/source.js';
+import { unitsInCluster } from '#operations/auditor/evidence/unit-directory.js';
+import { UnitHolders } from '#operations/auditor/evidence/unit-holders.js';
+import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
+import { bidiIsolate, bilingual, joinSentences } from '#evidence/answer/text.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { readInstant } from '#platform/files/written-instant.js';
-import type { Connection } from '#operations/cluster-client/connection.js';
+import type { ClusterAccess, Connection } from '#operations/cluster-client/connection.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { labelOf, parseTypedMoment, utcMomentOf } from '#evidence/answer/leap-seconds.js';
 import { describeAnchors } from '#evidence/answer/anchor-messages.js';
-import { asJustFetched, describeMoment, describeRefusal } from '#evidence/answer/messages.js';
+import { describeMoment, describeRefusal } from '#evidence/answer/messages.js';
 import { trustOfGenesis, type VerifiedBundle } from '#evidence/certificate/bundle.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { judgeAnchors, readAnchorsFile } from '#evidence/moment/anchors.js';
 import {
-  judgeMoment,
+  momentJudge,
   queryOfToken,
   readMomentQuery,
-  type Asked,
   type MomentQuery,
   type MomentRefusal,
 } from '#evidence/moment/index.js';
@@ -36,25 +44,37 @@ type Roots = readonly Uint8Array[] | null;
  */
 export const evidenceRoutes = (genesis: Uint8Array | null, roots: Roots): readonly Handler[] => [
   jsonHandler(api.evidence, async (query, { connection }) => {
-    const inquiry = await readTimeQuery(query, connection);
-    const result = await evidenceOf(inquiry, genesis, roots);
+    const { source, question, when } = await readTimeQuery(query, connection);
+    const found = await evidenceOfMoment(source, question, when);
+    const result = await evidenceOf({ source, query: { when, token: null }, found }, genesis, roots);
     if ('ok' in result) throw new Refusal('MALFORMED_MESSAGE', result.message);
-    return { ...result, moment: labelOf(inquiry.when) };
+    return { ...result, moment: labelOf(when) };
   }),
-  jsonHandler(api.tokenEvidence, async (query, { connection }) => {
-    const { source, question } = await readTokenQuery(query, connection);
-    const read = readMomentQuery(question);
+  jsonHandler(api.tokenEvidence, async (fields, access) => {
+    const { source, question } = await readTokenQuery(fields, access.connection);
+    const query = readMomentQuery(question);
     const result =
-      'ok' in read ? read : await evidenceOf({ source, question, when: read.when }, genesis, roots);
+      'ok' in query
+        ? query
+        : await evidenceOf(
+            { source, query, found: await fetchOfMaker(source, query, access) },
+            genesis,
+            roots,
+          );
     return 'ok' in result ? { name: source.name, refusal: describeRefusal(result).title } : result;
   }),
-  fileHandler(api.proofFile, async (query, { connection }) => {
+  fileHandler(api.proofFile, async (query, access) => {
+    const { connection } = access;
     const { source, question } = await readTokenQuery(query, connection);
     const token = readToken(question.token);
     if ('fault' in token) throw new Refusal('MALFORMED_MESSAGE', token.en);
-    const files = await proofPartsOf(await evidenceOfMoment(source, question, queryOfToken(token).when));
+    const found = await fetchOfMaker(source, queryOfToken(token), access);
+    const files = await proofPartsOf(found);
     requireCurrent(connection.possiblyOld, 'no proof file is made');
-    return { name: `${source.name}-${token.genTime}.proof`, bytes: encodeProofFile([{ token, files }]) };
+    return {
+      name: `${found.source.name}-${token.genTime}.proof`,
+      bytes: encodeProofFile([{ token, files }]),
+    };
   }),
   fileHandler(api.anchorsFile, async (query, { connection }) => {
     const { source, when, fileName } = await readTimeQuery(query, connection);
@@ -99,34 +119,57 @@ async function readTokenQuery(query: RequestFields<api.Token>, connection: Conne
   return { source, question: { token: new Uint8Array(Buffer.from(query.text('token'), 'base64')) } };
 }
 
-interface Inquiry {
-  readonly source: EvidenceSource;
-  readonly question: Asked;
-  readonly when: MomentQuery['when'];
+/** The evidence of the page's device, or else of the device that `taactl check` would choose for the token. */
+async function fetchOfMaker(
+  source: EvidenceSource,
+  query: MomentQuery,
+  access: ClusterAccess,
+): Promise<MomentEvidence> {
+  const named = await evidenceOfMoment(source, query, query.when);
+  if (query.token === null || named.joint?.isOfOtherDevice !== true) return named;
+  const units = await unitsInCluster(access);
+  const holders = new UnitHolders(units, (client) => clusterSource(access.connection, client));
+  try {
+    return (await holders.evidenceFor(query.token)) ?? named;
+  } catch (error) {
+    // Without the index, the page's device is all that can be asked.
+    if (error instanceof JudgeNotReady) return named;
+    throw error;
+  }
 }
+
+interface Inquiry {
+  /** The device of the page. */
+  readonly source: EvidenceSource;
+  readonly query: MomentQuery;
+  readonly found: MomentEvidence;
+}
+
+const answeredByAnother = (page: string, maker: string) =>
+  bilingual(
+    `This is not a token of ${bidiIsolate(page)}, so the answer is from the records of ${bidiIsolate(maker)}.`,
+    `${bidiIsolate(page)} のトークンではないため、${bidiIsolate(maker)} の記録で判定しました。`,
+  );
 
 const tones = { good: 'good', doubt: 'warn', bad: 'bad', plain: 'quiet' } as const;
 
 /** @returns the answer, or what is wrong with the question @throws Refusal if what the node gave does not verify */
 async function evidenceOf(
-  { source, question, when }: Inquiry,
+  { source, query, found }: Inquiry,
   own: Uint8Array | null,
   roots: Roots,
 ): Promise<api.Evidence | MomentRefusal> {
   const { name } = source;
-  const { bracket, supplement, files, fetched, inLog, genesisFile } = await evidenceOfMoment(
-    source,
-    question,
-    when,
-  );
+  const { bracket, supplement, files, fetched, fromLog, inLog, genesisFile } = found;
   const { genesis } = verifyGenesis(own ?? genesisFile, nodeVerifier);
-  const judged = judgeMoment(files, question, trustOfGenesis(genesis), nodeVerifier, inLog);
+  const judged = momentJudge(trustOfGenesis(genesis), nodeVerifier)(files, { ...query, fromLog }, inLog);
   if (!judged.ok) {
     if ('messageJa' in judged) return judged;
     throw new Refusal('PROOF_INVALID', `the evidence does not verify: ${judged.message}`);
   }
-  const { tone, title, scope, lines } = describeMoment(asJustFetched(judged), name);
-  const anchors = roots && (await source.anchors(bracket, roots));
+  const { tone, title, scope, lines } = describeMoment(judged, found.source.name);
+  const isOfPage = found.source.device === source.device;
+  const anchors = roots && (await found.source.anchors(bracket, roots));
   const outside = roots
     ? describeAnchors(judgeAnchors(judged, (anchors && readAnchorsFile(anchors)) ?? [], roots))
     : [];
@@ -136,7 +179,7 @@ async function evidenceOf(
     isOwnGenesis: own !== null,
     answer: judged.answer,
     tone: tones[tone],
-    title,
+    title: isOfPage ? title : joinSentences(title, answeredByAnother(name, found.source.name)),
     scope,
     lines: [...lines, ...outside].map(({ label, text, exact = null, tone = 'plain' }) => ({
       label,

@@ -7,7 +7,7 @@ import { bidiIsolate, bilingual, joinSentences, type Bilingual, type Line } from
 
 /** The reason in the first line. @param own that of the device which decides the answer */
 export function groupReason(
-  { group, answer, device, record, leapTable, askAgainAt }: JudgedMoment,
+  { group, answer, device, record, leapTable, mayBeForbidden, isOfOtherDevice }: JudgedMoment,
   own: Bilingual,
 ): Bilingual {
   const count = group.length;
@@ -20,7 +20,8 @@ export function groupReason(
       `${count} devices share time-stamping units, and the evidence of ${absent.join(', ')} is not given`,
       `${count} 台の機器がタイムスタンプユニットを共有していますが、${absent.join('、')} の証拠が指定されていません`,
     );
-  if (answer === 'notShown' && askAgainAt === undefined && record?.recorded === false)
+  if (isOfOtherDevice) return own;
+  if (answer === 'notShown' && !mayBeForbidden && record?.recorded === false)
     return recordReason(record, leapTable);
   const id = bidiIsolate(device);
   return answer === 'no'
@@ -35,10 +36,10 @@ export function groupReason(
 }
 
 /** @param own why the device whose evidence is given was forbidden to make the token */
-export const besideUnknownPartner = (own: Bilingual): Bilingual =>
+export const besideUnknownDevice = (own: Bilingual): Bilingual =>
   bilingual(
-    `the evidence does not show whether another device shared the time-stamping unit at that time; for this device, ${own.en}`,
-    `その時点でほかの機器がタイムスタンプユニットを共有していたかどうかは、この証拠からはわかりません。この機器については、${own.ja}`,
+    `the evidence does not show whether another device had the time-stamping unit at that time; for this device, ${own.en}`,
+    `その時点でほかの機器がタイムスタンプユニットを使用していたかどうかは、この証拠からはわかりません。この機器については、${own.ja}`,
   );
 
 const states: Readonly<Record<GroupMember['state'], Bilingual>> = {

@@ -16,11 +16,12 @@ import type { JudgedCertificate } from './certificate.js';
 import { afterClosing, asKnownAtClosing, theftUnreportable } from './closing-messages.js';
 import { contradictionClause } from './contradiction-messages.js';
 import { doubtLines, doubtReason, missingLines, missingNames } from './findings-messages.js';
-import { besideUnknownPartner, groupLines, groupReason } from './group-messages.js';
+import { besideUnknownDevice, groupLines, groupReason } from './group-messages.js';
+import { askAgainClauses, ofOtherDevice, unprovenObjectionOf } from './unproven-messages.js';
 import { partsOf, type Part } from './part-messages.js';
 import { plainYes, shownAnswer, yesByAudits, yesBySpotChecks, type Shown } from './plain-yes.js';
 import { checkAgain, prospectsOf } from './prospects.js';
-import { asSentences, nextStep } from './reason.js';
+import { asSentences } from './reason.js';
 import { refusalReason, type Refusal } from './refusal-messages.js';
 import {
   instant,
@@ -86,7 +87,7 @@ export function describeMoment(judged: JudgedMoment, name: string | null = null)
     ...(formerly === undefined && prospects.length > 0 ? [checkAgain] : []),
     ...prospects,
     ...qualifiersOf(judged),
-    ...askAgainClauses(judged),
+    ...askAgainClauses(judged, own),
   ];
   const reason =
     formerly === undefined
@@ -134,6 +135,14 @@ function momentLines(judged: JudgedMoment): readonly Line[] {
 /** The doubts, the parts and the basis of the answer. */
 function groundLines(judged: JudgedMoment, parts: readonly Part[]): readonly Line[] {
   const own = decidingDevice(judged);
+  // A Yes, a No or a doubt about an unrelated device would be read as a statement about the token.
+  if (judged.isOfOtherDevice)
+    return [
+      ...(own.doubts.standing.length > 0 ? doubtLines(own) : []),
+      ...parts
+        .filter(({ field, answer }) => field === 'signer' || answer === 'notShown')
+        .map((part) => lineOf(part, own)),
+    ];
   return [
     ...doubtLines(own),
     ...caveatLines(own),
@@ -152,61 +161,18 @@ const decidingDevice = (judged: JudgedMoment): JudgedMoment =>
 
 /** The reason for the answer, as a clause. */
 export const momentReason = (judged: JudgedMoment): Bilingual =>
-  joinClauses(groupReason(judged, reasonOf(decidingDevice(judged))), ...askAgainClauses(judged));
-
-/** The advice beside a No that a bracket of another moment could have caused. */
-export const checkOwnBracket = nextStep(
-  'if this evidence was fetched for another token or time, check again with the bracket for this one, which may show a later release or audit',
-  'この証拠が別のトークンや時点について取得されたものであれば、この時点のブラケットで検証し直してください。その後の解除や時刻監査が含まれている場合があります',
-);
-
-/** Changes of units and partners are in the supplement, so even the token's own bracket may skip them. */
-const includeSupplement = nextStep(
-  'include the supplement of that bracket',
-  'その際は、ブラケットの補足ファイルも指定してください',
-);
-
-/** Empty unless the evidence may lack a release, a pass or a partner that would take back a no. */
-function askAgainClauses(judged: JudgedMoment): readonly Bilingual[] {
-  const { askAgainAt, isOfAnotherMoment, assumesOwnBracket, signer, leapTable } = judged;
-  if (assumesOwnBracket) return [checkOwnBracket];
-  if (askAgainAt === undefined) return [];
-  const suspicion = bilingual(
-    'the TSA may have been forbidden to issue',
-    '発行が禁止されていた可能性があります',
+  joinClauses(
+    groupReason(judged, reasonOf(decidingDevice(judged))),
+    ...askAgainClauses(judged, decidingDevice(judged)),
   );
-  if (isOfAnotherMoment) {
-    const subject = signer === null ? bilingual('moment', '時点') : bilingual('token', 'トークン');
-    const step = nextStep(
-      `check again with a new bracket for this ${subject.en}`,
-      `この${subject.ja}のブラケットを新しく取得して、検証し直してください`,
-    );
-    const maySkipChanges = unprovenObjectionOf(decidingDevice(judged)) !== undefined;
-    return maySkipChanges ? [suspicion, step, includeSupplement] : [suspicion, step];
-  }
-  const { en, ja } = wholeSecond(askAgainAt, leapTable);
-  return [
-    suspicion,
-    nextStep(`check again with evidence from ${en} or later`, `${ja}以降の証拠で検証し直してください`),
-  ];
-}
-
-/** The answer for a program that has just fetched the evidence for this very moment, and so needs no advice to fetch it. */
-export const asJustFetched = (judged: JudgedMoment): JudgedMoment => ({
-  ...judged,
-  assumesOwnBracket: undefined,
-});
-
-/** The part that says no although the device's answer awaits better evidence. Only a partner whom the evidence may hide causes that. */
-const unprovenObjectionOf = (judged: JudgedMoment): Part | undefined =>
-  judged.askAgainAt === undefined ? undefined : partsOf(judged).find(({ answer }) => answer === 'no');
 
 /** The reason for the answer of one device, as a clause. */
 function reasonOf(judged: JudgedMoment): Bilingual {
   const [doubt] = judged.answer === 'inDoubt' ? judged.doubts.standing : [];
   if (doubt !== undefined) return doubtReason(doubt, judged.leapTable);
+  if (judged.isOfOtherDevice) return ofOtherDevice(judged);
   const objection = unprovenObjectionOf(judged);
-  if (objection !== undefined) return besideUnknownPartner(objection.reason);
+  if (objection !== undefined) return besideUnknownDevice(objection.reason);
   const parts = judged.covered ? [] : partsOf(judged).filter(({ answer }) => answer === judged.answer);
   // The signer comes before the clock: this TSA's clock is irrelevant if another TSA signed the token.
   const decisive =

@@ -173,18 +173,27 @@ const notThroughout = ({ reason, remark }: PartMessage): PartMessage =>
   );
 
 /** For a reason that would be a no if the evidence showed that no release or pass followed. */
-function soFar({ reason }: PartMessage, { isOfAnotherMoment }: JudgedMoment): PartMessage {
-  const gap = isOfAnotherMoment
-    ? bilingual('was fetched for another moment, and does not show', '別の時点について取得されたもので')
-    : bilingual('is too old to show', '古く');
+function soFar({ reason }: PartMessage, judged: JudgedMoment): PartMessage {
+  const gap = gapInEvidence(judged);
   return {
     reason: bilingual(
       `${reason.en}, but this evidence ${gap.en} whether that still applied`,
-      `${reason.ja}。ただし、この証拠は${gap.ja}、その状態が続いていたかはわかりません`,
+      `${reason.ja}。ただし、この証拠${gap.ja}、その状態が続いていたかはわかりません`,
     ),
-    remark: isOfAnotherMoment && fetchBracket,
+    remark: judged.isOfAnotherMoment && fetchBracket,
     isPrematureNo: true,
   };
+}
+
+function gapInEvidence({ isOfAnotherMoment, askAgainAt }: JudgedMoment): Bilingual {
+  if (isOfAnotherMoment)
+    return bilingual(
+      'was fetched for another moment, and does not show',
+      'は別の時点について取得されたもので',
+    );
+  return askAgainAt === undefined
+    ? bilingual('does not show', 'からは')
+    : bilingual('is too old to show', 'は古く');
 }
 
 type ClockGap = Extract<JudgedMoment['clock'], { vouched: false }>['because'];

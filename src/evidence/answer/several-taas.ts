@@ -20,7 +20,13 @@ import { doubtReason } from './findings-messages.js';
 import { MAX_DOUBTS_AGE } from './findings.js';
 import { answers as words } from './messages.js';
 import { bilingual, joinClauses, wholeSecond, type Bilingual } from './text.js';
-import { byPrecedence, confirmedFirst, type TaaName, type TokenVerdict } from './token-verdict.js';
+import {
+  byPrecedence,
+  confirmedFirst,
+  isUnrelated,
+  type TaaName,
+  type TokenVerdict,
+} from './token-verdict.js';
 
 /** A report in force that a unit's key was stolen. */
 export interface Theft {
@@ -105,6 +111,7 @@ const isCovered = (verdict: TokenVerdict): boolean => isYes(verdict) || verdict.
 const ranks: readonly Answer[] = ['yes', 'yesWithoutInterlock', 'provisional', 'notShown', 'inDoubt', 'no'];
 
 const bestFirst = (a: TokenVerdict, b: TokenVerdict): number =>
+  Number(isUnrelated(a)) - Number(isUnrelated(b)) ||
   ranks.indexOf(a.answer) - ranks.indexOf(b.answer) ||
   overdueLast(a, b) ||
   confirmedFirst(a, b) ||

@@ -16,12 +16,12 @@ import type { Closing } from '../doubts/closing.js';
 import type { Contradiction } from '../doubts/histories.js';
 import type { AuditAnchor } from '../moment/anchors.js';
 import { settlementOf } from './findings-messages.js';
-import { checkOwnBracket, momentReason } from './messages.js';
+import { momentReason } from './messages.js';
 import { checkAgain, prospectClause } from './prospects.js';
 import { nextStep } from './reason.js';
 import { refusalReason } from './refusal-messages.js';
 import { objectionAmong, theftAmong, type Stance } from './stance.js';
-import { bilingual, clausesOf, joinClauses, type Bilingual } from './text.js';
+import { bilingual, joinClauses, type Bilingual } from './text.js';
 import { tsaNameIn } from './tsa-name.js';
 import type { Basis } from '../moment/basis.js';
 import { countsRestrictions } from '../moment/facts.js';
@@ -62,6 +62,10 @@ export interface TokenVerdict {
   readonly askAgainAt?: TaiNs;
   /** Why this provisional answer needs newer evidence, and cannot just wait. `taactl` then exits with 6. */
   readonly overdue?: Overdue;
+  /** The answer would be No if the evidence were shown to lack no release, pass or move of the key. */
+  readonly mayBeForbidden?: true;
+  /** The evidence is of a device that is not shown to have had the token's key. */
+  readonly isOfOtherDevice?: true;
   /** It is in doubt only by a proposal, about which people have yet to decide. */
   readonly awaitsDecision?: true;
   /** When the newest doubt in force about a wrong clock with this key was reported. Only with the basis `sampled`, `hostClock` or `unknown`. */
@@ -149,6 +153,11 @@ export const unitNotHeld = joinClauses(
   ),
 );
 
+/** Whether the evidence behind this verdict has nothing to do with the token. Any other evidence then knows more. */
+export const isUnrelated = (
+  verdict: Partial<Pick<TokenVerdict, 'isOfOtherDevice'>> & { readonly answer: string },
+): boolean => verdict.answer === 'notShown' && verdict.isOfOtherDevice === true;
+
 /** What speaks against a token counts, whichever evidence shows it. Otherwise the evidence that shows the most counts. */
 const precedence: readonly Answer[] = [
   'altered',
@@ -190,10 +199,13 @@ export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerd
   const verdict = {
     ...outcome,
     ...stanceOf(judged, reason),
-    tsa: tsaNameIn(judged),
+    // An unrelated TSA must not be named as the maker of the token.
+    tsa: judged.isOfOtherDevice ? null : tsaNameIn(judged),
     device,
     knownAt,
     ...(askAgainAt !== undefined && { askAgainAt }),
+    ...(judged.mayBeForbidden && { mayBeForbidden: true as const }),
+    ...(judged.isOfOtherDevice && { isOfOtherDevice: true as const }),
     ...(signer?.registered === true && { certificateEnds: signer.unit.notAfter }),
   };
   return withContradiction(
@@ -210,25 +222,15 @@ function nextEvidenceAt(judged: JudgedMoment): TaiNs | undefined {
   return isUnsettled ? settlementOf(judged) : askAgainAt;
 }
 
-/** The verdict for a program that has just fetched the token's own bracket, and so needs no advice to fetch it. */
-export const verdictAsJustFetched = (verdict: TokenVerdict): TokenVerdict =>
-  verdict.answer === 'no'
-    ? {
-        ...verdict,
-        reason: joinClauses(...clausesOf(verdict.reason).filter((clause) => clause !== checkOwnBracket)),
-      }
-    : verdict;
-
 /** Whether the answer is Not shown because a part of the evidence is missing, which a newer proof file may have. */
 function lacksEvidence(judged: JudgedMoment): boolean {
-  const { answer, askAgainAt, clock, doubts, failure, group, signer, unexplained } = judged;
-  if (answer !== 'notShown' || askAgainAt !== undefined || doubts.closed !== undefined) return false;
+  const { answer, mayBeForbidden, clock, doubts, failure, group, signer, unexplained } = judged;
+  if (answer !== 'notShown' || mayBeForbidden || doubts.closed !== undefined) return false;
+  if (signer?.registered === false && signer.because === 'UNITS_NOT_GIVEN') return true;
+  if (group.some(({ state }) => state === 'notGiven')) return true;
+  if (judged.isOfOtherDevice) return false;
   return (
-    unexplained !== null ||
-    failure?.time === null ||
-    (!clock.vouched && clock.because === 'NO_AUDIT_AFTER') ||
-    (signer?.registered === false && signer.because === 'UNITS_NOT_GIVEN') ||
-    group.some(({ state }) => state === 'notGiven')
+    unexplained !== null || failure?.time === null || (!clock.vouched && clock.because === 'NO_AUDIT_AFTER')
   );
 }
 
@@ -272,7 +274,7 @@ function stanceOf(judged: JudgedMoment, reason: Bilingual): Pick<TokenVerdict, '
   // Without its doubts file, a stolen key of the device or a recovery gives only "not shown".
   const isUnexplained = failing.some(({ unexplained }) => unexplained !== null);
   // Otherwise old evidence of this TAA would clear the way for the yes of another.
-  const isAgainst = answer === 'no' || judged.askAgainAt !== undefined || isUnexplained;
+  const isAgainst = answer === 'no' || judged.mayBeForbidden === true || isUnexplained;
   return {
     ...theftAmong([...judged.stolenUnits, ...judged.doubts.standing], key),
     stance: {

@@ -48,7 +48,7 @@ import {
   clockSoFar,
   COMPLETE,
   evidenceNeededForNo,
-  mayBeOfUnknownPartner,
+  mayBeOfUnknownDevice,
   objectionSoFar,
   provenCompleteness,
   type Completeness,
@@ -59,8 +59,8 @@ import { isServed } from './service.js';
 import { unitsIn } from './signer.js';
 
 export function judgeDevice(asked: DeviceCase): JudgedMoment {
-  const { evidence, moment, standings } = asked;
-  const { facts, parts, around, relied, unexplained } = examineDevice(asked);
+  const { evidence, standings } = asked;
+  const { facts, parts, around, relied, unexplained, isServed } = examineDevice(asked);
   const conclusion = concludeFrom(facts, evidence.signedAt);
   const basis = conclusion.covered ? basisOf(asked, relied) : null;
   return {
@@ -70,12 +70,13 @@ export function judgeDevice(asked: DeviceCase): JudgedMoment {
     ...wrongClockBeside(basis, doubtsOfDevice(asked)),
     ...probedOffsetsOf(parts.clock, around),
     unexplained,
+    ...(facts.isOfOtherDevice && { isOfOtherDevice: true }),
     ...parts,
     device: evidence.device,
     leapTable: leapTableOf(evidence.passes.map(({ bundle }) => bundle.statement)),
     units: unitsIn(standings.during[0], evidence.units) ?? [],
     group: [],
-    isServed: isServed(around, evidence, moment, parts.issuing),
+    isServed,
     partners: standings.group,
     stolenUnits: stolenUnitsOf(asked).filter((doubt) => !facts.doubts.standing.includes(doubt)),
   };
@@ -88,6 +89,7 @@ interface Examination {
   readonly around: AuditsAround;
   readonly relied: readonly PassedAudit[];
   readonly unexplained: JudgedMoment['unexplained'];
+  readonly isServed: boolean;
 }
 
 export function examineDevice(asked: DeviceCase): Examination {
@@ -97,7 +99,8 @@ export function examineDevice(asked: DeviceCase): Examination {
   const doubts = findingsAbout(asked, relied);
   // The records may show the cause of a doubt, such as a stolen key. Only a doubts file can say which period that cause affects.
   const isExplained = doubts.state === 'current' || doubts.isStale === true || doubts.standing.length > 0;
-  const unexplained = isExplained ? null : doubtCauseOf(asked.evidence, around);
+  const isOfOtherDevice = asked.isOfOtherDevice === true;
+  const unexplained = isExplained || isOfOtherDevice ? null : doubtCauseOf(asked.evidence, around);
   const completeness = provenCompleteness(asked);
   // The rules get only what the records prove. For example, a stop may have been released in records that the evidence lacks.
   const provenParts = partsOf(asked, audits, completeness);
@@ -106,16 +109,25 @@ export function examineDevice(asked: DeviceCase): Examination {
     parts: partAnswersOf(provenParts, doubts),
     doubts,
     isForbiddenSoFar: 'soFar' in provenParts.clock || 'soFar' in provenParts.issuing,
-    mayBeOfUnknownPartner: mayBeOfUnknownPartner(asked),
+    isOfOtherDevice,
+    mayBeOfUnknownDevice: mayBeOfUnknownDevice(asked),
     neededForNo,
     isUnexplained: unexplained !== null,
     missing: [...missingEvidenceOf(provenParts, around, relied, asked, doubts), ...missingByDoubts(doubts)],
     withoutInterlock: asked.evidence.passes.some(({ tokenAudit }) => tokenAudit !== null),
   };
-  // With the moment's own bracket, the reader is shown a prohibition as one that has lasted.
-  const assumesCompleteness = neededForNo === null && completeness !== COMPLETE;
-  const shownParts = assumesCompleteness ? partsOf(asked, audits, COMPLETE) : provenParts;
-  return { facts, parts: shownParts, around, relied, unexplained };
+  const looksComplete = neededForNo?.askAgainAt === undefined && completeness !== COMPLETE;
+  const apparentParts = looksComplete ? partsOf(asked, audits, COMPLETE) : provenParts;
+  return {
+    facts,
+    // If the program has searched the log, the reader is shown a prohibition as one that has lasted.
+    parts: neededForNo === null ? apparentParts : provenParts,
+    around,
+    relied,
+    unexplained,
+    // A TSA that leaves its TAA is stopped for good, and no later record proves that. Its tokens must keep the Yes of its next TAA.
+    isServed: isServed(around, asked.evidence, asked.moment, apparentParts.issuing),
+  };
 }
 
 const BY_CONFIRMATION: ClockAnswer = { vouched: true, by: 'confirmation' };

@@ -18,7 +18,7 @@ import type { DeviceCase } from './cases/device-case.js';
 import { doubtsOfDevice, findingsAbout, isOlderThan, judgeDevice } from './device.js';
 import type { JudgedMoment } from './index.js';
 import { settlesAt } from './issuing.js';
-import { evidenceNeededForNo } from './objections/premature-no.js';
+import { evidenceNeededForNo, mayBeOfUnknownDevice } from './objections/premature-no.js';
 import { isCoveredAnswer } from './rules/device.js';
 import type { GivenMember, GroupDecision, GroupFacts } from './rules/group.js';
 import { groupRules, interlockRules, memberRules } from './rules/index.js';
@@ -66,6 +66,7 @@ export function groupFactsOf(devices: readonly string[], given: readonly DeviceC
       judged,
       ...applyRules(memberRules, memberFactsOf(asked, judged, isSettled)),
       neededForNo: () => evidenceNeededForNo(asked),
+      mayBeOfUnknownDevice: mayBeOfUnknownDevice(asked),
       position,
     }))
     .sort((a, b) => devices.indexOf(a.device) - devices.indexOf(b.device));
@@ -141,7 +142,7 @@ function withOtherAnswer({ decider, ...decision }: GroupDecision, { members }: G
 const withoutAdvice = ({
   askAgainAt: _at,
   isOfAnotherMoment: _other,
-  assumesOwnBracket: _own,
+  mayBeForbidden: _forbidden,
   ...grounds
 }: JudgedMoment): JudgedMoment => grounds;
 

@@ -46,6 +46,7 @@ import { judgeGroup, type GroupMember } from './group.js';
 import type { IssuingAnswer } from './issuing.js';
 import { tokenFaults } from '../token/faults.js';
 import type { VerifiedTokenLists } from './list-file.js';
+import type { FromLog } from './cases/key-holder.js';
 import { readMakerFacts, readOneCase, type MomentContext } from './cases/read-cases.js';
 import { isConfirmed, type RecordAnswer } from './recording.js';
 import { makerRules } from './rules/index.js';
@@ -55,6 +56,7 @@ import { sharedChecks } from './shared-checks.js';
 import type { SignerAnswer } from './signer.js';
 
 export { isDoubtsFile } from './files.js';
+export type { FromLog } from './cases/key-holder.js';
 export type { GroupMember } from './group.js';
 export type { ClockAnswer } from './clock.js';
 export type { FailedAudit } from './evidence.js';
@@ -101,12 +103,14 @@ export interface JudgedMoment extends Judged, MomentParts {
    * affected. The answer is then `notShown`.
    */
   readonly unexplained: 'deviceKey' | 'recovery' | null;
-  /** Present if the answer would be no, but the evidence may lack a later release or pass. The moment's own bracket with this date or a later one can decide. */
+  /** The evidence is of a device that is not shown to have had the token's key, so its parts say nothing about the token. */
+  readonly isOfOtherDevice?: true;
+  /** Present if the answer would be no, but the evidence may lack a later release, pass or move of the key. */
+  readonly mayBeForbidden?: true | undefined;
+  /** Only with `mayBeForbidden`: the moment's own bracket with this date or a later one would show such a record. */
   readonly askAgainAt?: TaiNs | undefined;
   /** Only with `askAgainAt`: the evidence is new enough, but it was fetched for another moment. */
   readonly isOfAnotherMoment?: true | undefined;
-  /** Only with a no: the no is right if the bracket was fetched for this moment, which the bracket's contents neither prove nor rule out. */
-  readonly assumesOwnBracket?: true | undefined;
   /** The time-stamping units of the device at that time, if a bracket is given. Their subjects name the TSA. */
   readonly units: readonly UnitCertificate[];
   /**
@@ -213,16 +217,15 @@ export function judgeFiles(
   query: MomentQuery,
   context: MomentContext,
 ): JudgedMoment | MomentRefusal {
-  const { when, token } = query;
+  const { token } = query;
   // A question about a time is about one device, and about no key.
   if (token === null) {
     const asked = readOneCase(opened, query, context);
     return 'ok' in asked ? asked : judgeCandidate({ kind: 'device', asked }, context.now);
   }
-  const facts = readMakerFacts(opened, { when, token }, context);
+  const facts = readMakerFacts(opened, { ...query, token }, context);
   if ('ok' in facts) return facts;
   const candidates = applyRules(makerRules, facts);
-  if ('ok' in candidates) return candidates;
   return withProvenAccuracy(bestOf(candidates.map((one) => judgeCandidate(one, context.now))), token);
 }
 
@@ -265,6 +268,8 @@ const bestOf = (answers: readonly JudgedMoment[]): JudgedMoment =>
 export interface MomentQuery {
   readonly when: TaiInterval | UtcMoment;
   readonly token: TimeStampToken | null;
+  /** Present if the program itself has just searched the log for this moment. */
+  readonly fromLog?: FromLog | undefined;
 }
 
 export function readMomentQuery(asked: Asked): MomentQuery | MomentQueryRefusal {

@@ -1,5 +1,6 @@
 /** Decides whether a registered time-stamping unit of the audited device signed a time-stamp token. */
 
+import { equalBytes } from '#base/bytes.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
 import { NS_PER_S, taiNs } from '#base/time/types.js';
@@ -98,6 +99,21 @@ export function judgeSigner(
     return no(match.isNamed && isNeverValid(match.unit, token) ? 'UNIT_NOT_VALID' : 'VALIDITY_UNCLEAR');
   if (!matches.every((one) => one?.isValid === true)) return no('REGISTRATION_UNCLEAR');
   return { registered: true, unit: match.unit, ...(!match.isNamed && { renewed: true }) };
+}
+
+/** For how much of a moment the given records have a key among the units of their device. */
+export type KeyHeld = 'throughout' | 'partly' | 'notShown';
+
+/** Unlike `judgeSigner`, this needs no audit and no valid certificate. For example, a device that has been idle for weeks still has its key. */
+export function keyHeldDuring(
+  { during }: DeviceStatesDuring,
+  lists: readonly SaltedUnits[],
+  key: Uint8Array | null,
+): KeyHeld {
+  const hasKey = (state: DeviceStateRecord): boolean =>
+    key !== null && withoutIssuers(unitsIn(state, lists) ?? []).some(({ spki }) => equalBytes(spki, key));
+  if (!during.some(hasKey)) return 'notShown';
+  return during.every(hasKey) ? 'throughout' : 'partly';
 }
 
 function isNeverValid({ notBefore, notAfter }: UnitCertificate, { made }: TimeStampToken): boolean {

@@ -19,12 +19,10 @@ import { sha256, type SignatureVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/signature-cache.js';
 import type { TaiNs } from '#base/time/types.js';
 import { readPresent, type PresentSource } from '../age/present.js';
-import { accuracyDisproved } from '../answer/basis-messages.js';
 import { OutsideDateDemand } from '../answer/outside-date.js';
 import { refusalReason } from '../answer/refusal-messages.js';
 import type { Theft } from '../answer/several-taas.js';
 import { isTheftOf } from '../answer/stance.js';
-import { joinClauses } from '../answer/text.js';
 import type { BundleTrust } from '../certificate/bundle.js';
 import {
   excerptOfEvidence,
@@ -43,16 +41,25 @@ import {
 import { verifyDoubts } from '../doubts/file.js';
 import type { MergedDoubts } from '../doubts/histories.js';
 import { kindOfEvidence } from '../file-kinds.js';
+import { theftsReportedElsewhere } from '../moment/cases/key-holder.js';
 import { sharedChecks, type SharedChecks } from '../moment/shared-checks.js';
 import {
   judgeFiles,
   queryOfToken,
   readMomentQuery,
+  type FromLog,
   type JudgedMoment,
   type MomentRefusal,
 } from '../moment/index.js';
 import { filesHolding, hourOf, listFileName, type VerifiedTokenLists } from '../moment/list-file.js';
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
+import {
+  bestAlone,
+  bracketOrStatement,
+  type BracketCandidate,
+  type Candidate,
+  type StatementCandidate,
+} from './candidates.js';
 import { decodeProofFile } from './file.js';
 import { excerptsOfLists } from './list-excerpts.js';
 import { PooledDoubts } from './pooled-doubts.js';
@@ -81,17 +88,6 @@ interface Source {
   readonly brackets: Uint8Array[];
   readonly coverage: VerifiedEvidence[];
   readonly lists: VerifiedTokenLists[];
-}
-
-/** A verdict, and the files that give it, apart from doubts and lists. */
-interface Candidate {
-  readonly verdict: TokenVerdict;
-  readonly devices: readonly string[];
-  readonly files: () => readonly Uint8Array[];
-}
-
-interface BracketCandidate extends Candidate {
-  readonly judged: JudgedMoment | MomentRefusal;
 }
 
 const unreadable: EvidenceFileRefusal = {
@@ -188,15 +184,19 @@ export class EvidencePool {
     return 'ok' in stamps ? stamps : { ok: true, kind: 'proof' };
   }
 
-  /** A `TokenJudge` for `checkDocuments`. `further` are files of any kind for this token alone; only their doubts are kept. */
+  /**
+   * A `TokenJudge` for `checkDocuments`. `further` are files of any kind for this token alone; only their doubts are kept.
+   * @param fromLog for `taactl`, which has just made some of these files from the log
+   */
   readonly judge = (
     token: TimeStampToken,
     _bytes?: Uint8Array,
     further: readonly Uint8Array[] = [],
+    fromLog?: FromLog,
   ): TokenVerdict | null => {
     const sources = this.#sourcesOf(token, further);
     if ('ok' in sources) return unverifiedEvidence(refusalReason({ ...sources, codes: [sources.code] }));
-    const decided = this.#decide(token, sources);
+    const decided = this.#decide(token, sources, fromLog);
     return decided && this.#withOutsideDate(decided.verdict, token, sources);
   };
 
@@ -214,12 +214,17 @@ export class EvidencePool {
     token: TimeStampToken,
     _bytes?: Uint8Array,
     further: readonly Uint8Array[] = [],
+    fromLog?: FromLog,
   ): readonly Uint8Array[] {
     const sources = this.#sourcesOf(token, further);
     if ('ok' in sources) return [];
-    const { devices = [], files } = this.#decide(token, sources) ?? {};
+    const { devices = [], files, verdict } = this.#decide(token, sources, fromLog) ?? {};
+    // Only the file of another device may report the theft.
+    const theft =
+      verdict?.theftReportedAt !== undefined && verdict.stance ? this.theftOf(verdict.stance.key) : null;
+    const doubts = new Set([...this.#doubts.filesOf(devices), ...(theft?.files ?? [])]);
     const lists = sources.flatMap((source) => source.lists).filter(({ device }) => devices.includes(device));
-    return [...(files?.() ?? []), ...this.#doubts.filesOf(devices), ...excerptsOfLists(lists, token)];
+    return [...(files?.() ?? []), ...doubts, ...excerptsOfLists(lists, token)];
   }
 
   /** A report in any of the doubts files that this key of a unit was stolen. @param key SHA-256 of its SubjectPublicKeyInfo */
@@ -357,28 +362,22 @@ export class EvidencePool {
     return rest.ok ? [...sources, rest] : rest;
   }
 
-  #decide(token: TimeStampToken, sources: readonly Source[]): Candidate | BracketCandidate | null {
+  #decide(
+    token: TimeStampToken,
+    sources: readonly Source[],
+    fromLog?: FromLog,
+  ): Candidate | BracketCandidate | null {
     const all = joined(sources);
-    const exact = this.#byBrackets(token, sources, all);
+    const exact = this.#byBrackets(token, sources, all, fromLog);
     const published = this.#byCoverage(token, all, exact?.verdict.isAccuracyDisproved === true);
-    if (exact === null || published === null) return exact ?? published;
-    const { judged, verdict } = exact;
-    const isUnsettled =
-      judged.ok && judged.missing.some((missing) => missing !== 'doubts' && missing !== 'record');
-    const showsNothing = verdict.answer === 'notShown' || isOfAnotherTsa(judged);
-    const knowsLess = isUnsettled
-      ? published.hasStatement
-      : showsNothing && published.verdict.answer !== 'notShown';
-    if (knowsLess) return withAccuracyOf(exact, published);
-    const { missingLists } = published.verdict;
-    return { ...exact, verdict: { ...verdict, ...(missingLists && { missingLists }) } };
+    return exact === null || published === null ? (exact ?? published) : bracketOrStatement(exact, published);
   }
 
   #byCoverage(
     token: TimeStampToken,
     { coverage, lists }: Source,
     isAccuracyJudged: boolean,
-  ): (Candidate & { readonly hasStatement: boolean }) | null {
+  ): StatementCandidate | null {
     const context = {
       lists,
       now: readPresent(this.#now),
@@ -388,29 +387,50 @@ export class EvidencePool {
     };
     const candidates = coverage.flatMap((evidence) => {
       const doubts = evidence.doubts.map((own): MergedDoubts => this.#doubts.of(own.device) ?? own);
-      const covered = judgeByCoverage({ ...evidence, doubts }, token, { ...context, isAccuracyJudged });
+      const judge = (files: readonly MergedDoubts[]) =>
+        judgeByCoverage({ ...evidence, doubts: files }, token, { ...context, isAccuracyJudged });
+      const first = judge(doubts);
+      // The first answer tells which key has signed the token.
+      const completed = first?.stance && this.#withTheftsOf(first.stance.key, doubts);
+      const covered = completed ? judge(completed) : first;
       if (covered === null) return [];
       const verdict = withContradiction(covered, doubts.find((one) => one.contradiction)?.contradiction);
       const devices = doubts.map(({ device }) => device);
       const files = () => [excerptOfEvidence(evidence, token.made)];
       return { verdict, devices, files, hasStatement: hasStatementFor(evidence, token) };
     });
-    const detail = ({ verdict, hasStatement }: (typeof candidates)[number]): number =>
+    const detail = ({ verdict, hasStatement }: StatementCandidate): number =>
       Number(hasStatement) + Number(verdict.missingLists !== undefined);
     return candidates.sort((a, b) => byPrecedence(a.verdict, b.verdict) || detail(b) - detail(a))[0] ?? null;
   }
 
-  #byBrackets(token: TimeStampToken, sources: readonly Source[], all: Source): BracketCandidate | null {
+  /** Null unless only the files of other devices report the theft of this key. */
+  #withTheftsOf(key: Uint8Array, files: readonly MergedDoubts[]): readonly MergedDoubts[] | null {
+    const reports = this.#doubts.theftReports;
+    const thefts = files.map((file) => theftsReportedElsewhere(key, file.device, file, reports));
+    if (thefts.flat().length === 0) return null;
+    return files.map((file, i) => ({ ...file, doubts: [...file.doubts, ...(thefts[i] ?? [])] }));
+  }
+
+  #byBrackets(
+    token: TimeStampToken,
+    sources: readonly Source[],
+    all: Source,
+    fromLog?: FromLog,
+  ): BracketCandidate | null {
     const context = {
       lists: all.lists,
       now: readPresent(this.#now),
       closed: this.#doubts.closed,
       inLog: [],
       doubtsOf: (device: string) => this.#doubts.of(device),
+      theftReports: this.#doubts.theftReports,
     };
     const judge = ({ brackets }: Source): BracketCandidate => {
       const opened = brackets.map(this.#checks.open);
-      const judged = judgeFiles(opened, queryOfToken(token), {
+      const hasFetched = fromLog?.files.some((file) => brackets.includes(file)) === true;
+      const query = { ...queryOfToken(token), ...(hasFetched && { fromLog }) };
+      const judged = judgeFiles(opened, query, {
         ...context,
         checks: this.#checks,
         verifier: this.#verifier,
@@ -423,11 +443,7 @@ export class EvidencePool {
     const alone = sources.filter(({ brackets }) => brackets.length > 0).map(judge);
     if (alone.length <= 1) return alone[0] ?? null;
     const together = judge(all);
-    // Brackets from before and after a recovery cannot be read together.
-    if (!together.judged.ok)
-      return (
-        alone.sort((a, b) => rankAlone(a) - rankAlone(b) || byPrecedence(a.verdict, b.verdict))[0] ?? null
-      );
+    if (!together.judged.ok) return bestAlone(alone) ?? null;
     // One source is enough if it says the same, so that a proof does not grow each time that it is saved again.
     const { answer, reason } = together.verdict;
     return (
@@ -435,31 +451,6 @@ export class EvidencePool {
       together
     );
   }
-}
-
-/** Whoever makes a proof chooses the device, so this no must not outweigh the evidence of the device that has the unit. */
-const isOfAnotherTsa = (judged: JudgedMoment | MomentRefusal): boolean =>
-  judged.ok && judged.signer?.registered === false && judged.signer.because === 'ANOTHER_SIGNER';
-
-/** The lowest rank counts. Any other answer may rest on what a provisional one still awaits. */
-function rankAlone({ judged }: BracketCandidate): number {
-  if (!judged.ok) return 3;
-  return isOfAnotherTsa(judged) ? 2 : Number(judged.answer === 'provisional');
-}
-
-/** A statement holds no offsets, so a bracket that disproves the accuracy stays a part of the answer. */
-function withAccuracyOf(exact: Candidate, published: Candidate): Candidate {
-  const { verdict } = published;
-  if (exact.verdict.isAccuracyDisproved !== true || verdict.basis === undefined) return published;
-  return {
-    ...published,
-    verdict: {
-      ...verdict,
-      reason: joinClauses(verdict.reason, accuracyDisproved),
-      isAccuracyDisproved: true,
-    },
-    files: () => [...exact.files(), ...published.files()],
-  };
 }
 
 const joined = (sources: readonly Source[]): Source => ({

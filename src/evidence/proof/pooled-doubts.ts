@@ -24,6 +24,13 @@ export class PooledDoubts {
     return this.#closed;
   }
 
+  /** The files that report the theft of any unit's key. */
+  get theftReports(): readonly VerifiedDoubts[] {
+    return [...this.#files.values()]
+      .flat()
+      .filter(({ doubts }) => doubts.some(({ cause }) => cause === 'unitKey'));
+  }
+
   keep(doubts: VerifiedDoubts, bytes: Uint8Array): void {
     const known = this.#files.get(doubts.device) ?? [];
     this.#files.set(doubts.device, lastOfEachHistory([...known, { ...doubts, bytes }]));

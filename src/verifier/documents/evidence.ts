@@ -2,6 +2,7 @@
 
 import { hexOf } from '#base/bytes.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
+import type { FromLog } from '#evidence/moment/index.js';
 import { decodeProofFile, MAX_PROOF_BYTES } from '#evidence/proof/file.js';
 import type { AddedEvidence } from '#evidence/proof/pool.js';
 import { shareOf, type Sorted, type TaaPool, type TaaPools } from '#evidence/proof/taa-pools.js';
@@ -16,12 +17,8 @@ import { ReadError, withOpenFile, type DocumentFile } from './source.js';
 /** Returns the places where the hourly list file of this name may be. */
 export type ListFinder = (name: string) => readonly DocumentFile[];
 
-/** `fetched` are files for this token from a log of the same TAA. */
-type AboutToken<T> = (
-  token: TimeStampToken,
-  bytes: Uint8Array,
-  fetched?: readonly Uint8Array[],
-) => Promise<T>;
+/** `fromLog` has the files for this token from a log of the same TAA. */
+type AboutToken<T> = (token: TimeStampToken, bytes: Uint8Array, fromLog?: FromLog) => Promise<T>;
 
 export interface FilesOfTaa extends TaaEvidence {
   readonly judge: AboutToken<TokenVerdict | null>;
@@ -79,23 +76,24 @@ export class FileEvidence {
 
   of(taa: TaaPool): FilesOfTaa {
     const { pool } = taa;
-    const judge: FilesOfTaa['judge'] = async (token, bytes, fetched = []) => {
-      const further = [...(await this.#proofsOf(token, taa)), ...fetched];
-      const verdict = pool.judge(token, bytes, further);
+    const judge: FilesOfTaa['judge'] = async (token, bytes, fromLog) => {
+      const further = [...(await this.#proofsOf(token, taa)), ...(fromLog?.files ?? [])];
+      const verdict = pool.judge(token, bytes, further, fromLog);
       const lists = (verdict?.missingLists ?? [])
         .flatMap((name) => [...(this.#lists.get(name) ?? []), ...this.#findList(name)])
         .filter(({ name }) => !this.refused.has(name));
       for (const list of lists) await this.#load(list);
-      return lists.length === 0 ? verdict : pool.judge(token, bytes, further);
+      return lists.length === 0 ? verdict : pool.judge(token, bytes, further, fromLog);
     };
     return {
       taa: taa.taa,
       judge,
       theftOf: (key) => Promise.resolve(pool.theftOf(key)),
-      partsFor: async (token, bytes, fetched = []) => {
+      partsFor: async (token, bytes, fromLog) => {
         // This loads its lists again if they were dropped.
-        await judge(token, bytes, fetched);
-        return pool.partsFor(token, bytes, [...(await this.#proofsOf(token, taa)), ...fetched]);
+        await judge(token, bytes, fromLog);
+        const further = [...(await this.#proofsOf(token, taa)), ...(fromLog?.files ?? [])];
+        return pool.partsFor(token, bytes, further, fromLog);
       },
     };
   }

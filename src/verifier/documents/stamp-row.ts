@@ -16,7 +16,7 @@ import {
 } from '#evidence/time-stamp-token.js';
 import { demandConfirmed, type DemandedVerdict } from './confirmed.js';
 import { inHolderTerms } from './holder-terms.js';
-import { forgedToken, unitNotHeld, type TokenJudge } from '#evidence/answer/token-verdict.js';
+import { forgedToken, isUnrelated, unitNotHeld, type TokenJudge } from '#evidence/answer/token-verdict.js';
 import { algorithmNotJudged, outcomes } from './outcomes.js';
 import { isCovered, type CheckRow, type Integrity, type Outcome, type RowAnswer } from './rows.js';
 import { faultOf, isStamp, type StampFinding } from './stamp.js';
@@ -56,7 +56,9 @@ function isUnjudged(finding: StampFinding, clock: ClockVerdict | null): boolean 
   if (clock?.answer === 'noEvidence') return true;
   if (clock !== null && speaksAgainst(clock)) return false;
   if (faultOf(finding)?.isUnjudged === true) return true;
-  if (clock?.lacksConfirmation === true) return faultOf(finding) === null;
+  // Otherwise a sender could fail a good document by adding any TSA's bracket for its second stamp.
+  if (clock !== null && (clock.lacksConfirmation === true || isUnrelated(clock)))
+    return faultOf(finding) === null;
   return (
     isStamp(finding) && clock?.answer === 'notShown' && typeof checkSignature(finding.token, []) === 'object'
   );

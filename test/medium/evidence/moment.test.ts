@@ -16,6 +16,7 @@ import { AuditedDevice, DAY, LEASE, instant } from '../../support/evidence/audit
 
 const MINUTE = 60n * S;
 const FAILS = 700_000_000n;
+import { judgeFetched } from '../../support/evidence/judge-fetched.js';
 
 type Story = (tsa: AuditedDevice) => void;
 
@@ -411,7 +412,9 @@ test('the moment of a failed measurement gets No, although the audit is recorded
     if (hasPassed) tsa.audit();
     tsa.wait(MINUTE);
     const recorded = tsa.audit(FAILS);
-    t.like(await judged(tsa, recorded - 19_000_000n), { answer: 'no', clock: { because: 'AUDIT_FAILED' } });
+    const asked = instant(recorded - 19_000_000n);
+    const bracket = await bracketFromLog(tsa.log(), tsa.device, asked.at);
+    t.like(judgeFetched([bracket], asked, tsa.trust), { answer: 'no', clock: { because: 'AUDIT_FAILED' } });
     t.like(await judged(tsa, recorded - S), { answer: 'notShown' });
   }
 });

@@ -11,7 +11,7 @@ import {
   isPlainYes,
   isPrematureNo,
   judge,
-  mostReceiptsIn,
+  judgeFromLog,
   omissions,
   summarise,
   withDoubtsOf,
@@ -122,7 +122,7 @@ class WorldCheck {
       // A token does not say which host of a pair made it.
       const device = prng.pick(devices.filter((one) => !this.#oracle.isSeparate(one, token)));
       const files = await fetchFiles(log, device, token.bytes);
-      const judged = judge(this.#world.cluster, files, token.bytes);
+      const judged = judgeFromLog(this.#world.cluster, files, token.bytes);
       const answer = summarise(judged);
       const isPlain = isPlainYes(judged);
       this.#observer.print?.(`${describe(token)}: ${answer}${isPlain ? ', plain' : ''}`);
@@ -136,7 +136,10 @@ class WorldCheck {
       await this.#checkOtherMoments(prefixes, log, token, device, files, judged);
       if (judged.ok && judged.answer === 'no') await this.#checkStandingNo(prefixes, log, token, device);
       this.#earlier.push({ device, files });
-      const isNew = this.#sample(log, token, files, judged);
+      // The Python verifier reads only files, which may not prove a No that the log shows.
+      const offline =
+        judged.ok && judged.answer === 'no' ? judge(this.#world.cluster, files, token.bytes) : judged;
+      const isNew = this.#sample(log, token, files, offline);
       if (isFinalYes(judged)) this.#favourable = files;
       else if (isNew || prng.chance(0.02) || (this.#world.earlyLog !== null && token.fault !== null))
         await this.#checkChoices(log, token, device, files, answer);
@@ -213,18 +216,21 @@ class WorldCheck {
     for (const prefix of prefixes.chosenFor(token)) {
       const own = await fetchFiles(prefix.log, device, token.bytes);
       for (const files of own.length === 0 ? [] : [own, await withNewestDoubts(log, own)]) {
-        const judged = judge(this.#world.cluster, files, token.bytes);
-        const isNo = judged.ok && judged.answer === 'no';
-        const isWrong = isNo && whole.ok && whole.covered;
-        const isExcused = isWrong && prefixes.lacksPassByToken(prefix, token);
-        const answer = isPrematureNo(judged) ? 'premature no' : judged.ok ? judged.answer : 'refused';
-        count(this.#summary.ofPrefixes, isExcused ? 'no, excused by a late pass by token' : answer);
-        this.#checkNoIsKept(token, judged, prefix.date);
-        if (isNo || isPrematureNo(judged)) this.#sample(log, token, files, judged, 'prefix');
-        if (isWrong && !isExcused)
+        const saved = judge(this.#world.cluster, files, token.bytes);
+        const fetched = judgeFromLog(this.#world.cluster, own, token.bytes, files.slice(own.length));
+        count(
+          this.#summary.ofPrefixes,
+          isPrematureNo(saved) ? 'premature no' : saved.ok ? saved.answer : 'refused',
+        );
+        this.#checkNoIsKept(token, fetched, prefix.date);
+        if (isNo(saved) || isPrematureNo(saved)) this.#sample(log, token, files, saved, 'prefix');
+        // A file has no excuse. Only whoever searches the log itself says No without a record that proves it.
+        const isExcused = prefixes.lacksPassByToken(prefix, token);
+        const wrong = (isExcused ? [saved] : [saved, fetched]).find(isNo);
+        if (wrong !== undefined && whole.ok && whole.covered)
           this.#violate(
             'no old No',
-            `${describe(token)} gets "${summarise(whole)}", but "${summarise(judged)}" from the ${prefix.log.published} records of ${formatInstant(prefix.date)}`,
+            `${describe(token)} gets "${summarise(whole)}", but "${summarise(wrong)}" from the ${prefix.log.published} records of ${formatInstant(prefix.date)}`,
           );
       }
     }
@@ -247,22 +253,14 @@ class WorldCheck {
     const others = [await fetchFilesNear(log, device, token.bytes, instant - token.claimed.from)];
     if (ofTokens.length > 0) others.push(this.#prng.pick(ofTokens));
     for (const other of others.filter((files) => files.length > 0)) {
-      if (whole.answer === 'no') this.#checkNoStays(log, token, [...other, ...own], whole);
+      if (whole.answer === 'no') this.#checkNoStays(log, token, own, other, whole);
       if (!whole.covered) continue;
       for (const files of [other, [...old, ...other]]) {
         const judged = judge(this.#world.cluster, files, token.bytes);
         if (!judged.ok) continue;
-        // With one receipt, the bracket of another moment may look exactly like the token's own. The No must then admit that.
-        const isAdmitted = judged.assumesOwnBracket === true && mostReceiptsIn(other) <= 1;
-        const isExcused = isAdmitted || (files !== other && prefixes.lacksPassByToken(prefix, token));
-        const answer = judged.isOfAnotherMoment
-          ? 'no withheld'
-          : judged.answer === 'no' && isExcused
-            ? 'no, excused'
-            : judged.answer;
-        count(this.#summary.ofOtherMoments, answer);
+        count(this.#summary.ofOtherMoments, judged.mayBeForbidden ? 'no withheld' : judged.answer);
         if (judged.answer === 'no' || isPrematureNo(judged)) this.#sample(log, token, files, judged, 'other');
-        if (judged.answer === 'no' && !isExcused)
+        if (judged.answer === 'no')
           this.#violate(
             'no No of another moment',
             `${describe(token)} gets "${summarise(whole)}", but "${summarise(judged)}" with the bracket of another moment`,
@@ -271,25 +269,26 @@ class WorldCheck {
     }
   }
 
-  /** While a prohibition stands, no later audit proves the No. The token's own bracket must give that No, also beside an earlier one. */
+  /** While a prohibition stands, no later audit proves the No. The log must give that No, also beside the bracket of an earlier moment. */
   async #checkStandingNo(prefixes: Prefixes, log: LogCopy, token: Token, device: string): Promise<void> {
     const prefix = prefixes.stillProhibiting(token);
     if (prefix === undefined) return;
     const own = await fetchFiles(prefix.log, device, token.bytes);
-    const judged = judge(this.#world.cluster, own, token.bytes);
+    const judged = judgeFromLog(this.#world.cluster, own, token.bytes);
     this.#checkNoIsKept(token, judged, prefix.date);
     if (!judged.ok || judged.answer !== 'no') return;
     count(this.#summary.ofOtherMoments, 'no beside the own bracket');
     const offset = this.#prng.pick([-600, -60, -10, -2]) * S;
     const other = await fetchFilesNear(prefix.log, device, token.bytes, offset);
-    this.#checkNoStays(log, token, [...other, ...own], judged);
+    this.#checkNoStays(log, token, own, other, judged);
   }
 
-  /** @param files those of the token, which give it a No, and others */
-  #checkNoStays(log: LogCopy, token: Token, files: Files, whole: Judgement): void {
-    const judged = judge(this.#world.cluster, files, token.bytes);
+  /** @param own the files of the token from the log, which give it a No */
+  #checkNoStays(log: LogCopy, token: Token, own: Files, other: Files, whole: Judgement): void {
+    const judged = judgeFromLog(this.#world.cluster, own, token.bytes, other);
     if (!judged.ok) return;
-    this.#sample(log, token, files, judged, 'beside');
+    const files = [...other, ...own];
+    this.#sample(log, token, files, judge(this.#world.cluster, files, token.bytes), 'beside');
     if (isPrematureNo(judged))
       this.#violate(
         'no lost No',
@@ -388,6 +387,8 @@ class WorldCheck {
         attempt(`if ${device} is named`, await fetchFiles(log, device, token.bytes));
   }
 }
+
+const isNo = (judged: Judgement): boolean => judged.ok && judged.answer === 'no';
 
 const describe = ({ madeAt, claimed, unit, host, maker }: Token): string =>
   `the token made at ${formatInstant(madeAt)} (${maker}, ${host.device}, ${unit.name}) for ${formatInstant(claimed.from)}–${formatInstant(claimed.to)}`;

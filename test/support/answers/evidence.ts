@@ -18,6 +18,7 @@ import { decodeSupplement, encodeSupplement } from '#evidence/moment/supplement.
 import { isDoubtsFile, openMomentFile } from '#evidence/moment/files.js';
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
+import { judgeFetched } from '../evidence/judge-fetched.js';
 import type { Prng } from '../simulation/prng.js';
 import { verifier } from './signatures.js';
 import type { Cluster } from './cluster.js';
@@ -59,12 +60,16 @@ export async function fetchFilesNear(
   }
 }
 
-/** The largest number of receipts in one bracket among the files. */
-export const mostReceiptsIn = (files: Files): number =>
-  Math.max(0, ...files.map((file) => orNull(() => decodeBracket(file))?.receipts.length ?? 0));
-
 export const judge = ({ trust }: Cluster, files: Files, token: Uint8Array): Judgement =>
   judgeMoment(files, { token }, trust, verifier);
+
+/** As a program that has itself made `fetched` from the log, and may have been sent further files. */
+export const judgeFromLog = (
+  { trust }: Cluster,
+  fetched: Files,
+  token: Uint8Array,
+  further?: Files,
+): Judgement => judgeFetched(fetched, { token }, trust, verifier, further);
 
 export const isFinalYes = (judged: Judgement): boolean =>
   judged.ok && (judged.answer === 'yes' || judged.answer === 'yesWithoutInterlock');
@@ -76,7 +81,7 @@ export const isPlainYes = (judged: Judgement): boolean =>
 export const isConfirmed = (judged: Judgement): boolean =>
   judged.ok && judged.record?.recorded === true && judged.record.confirmed === true;
 
-export const isPrematureNo = (judged: Judgement): boolean => judged.ok && judged.askAgainAt !== undefined;
+export const isPrematureNo = (judged: Judgement): boolean => judged.ok && judged.mayBeForbidden === true;
 
 /** The evidence, and this log's doubts file of each of its devices. */
 export async function withNewestDoubts(log: LogCopy, files: Files): Promise<Files> {
@@ -158,7 +163,7 @@ export function* omissions(files: Files, prng: Prng): Generator<readonly [what: 
     ];
 }
 
-function excerptIn(
+export function excerptIn(
   file: Uint8Array,
 ): (LogExcerpt & { encode: (change: Partial<LogExcerpt>) => Uint8Array }) | null {
   const bracket = orNull(() => decodeBracket(file));

@@ -387,9 +387,9 @@ export const answerMutants: readonly AnswerMutant[] = [
     bug: 'a restart records the tokens that one node has contradicted',
     property: 'no false Yes',
     traits: { ...CONTRADICTED, records: true },
-    file: 'src/sdk/core/tokens/token-log.js',
-    find: 'marked.size > 0',
-    replace: 'false',
+    file: 'src/sdk/core/session.js',
+    find: 'restore(event,',
+    replace: 'restore({ ...event, marked: new Set(), open: new Map() },',
   },
   {
     id: 'forgotten-pause',
@@ -549,8 +549,8 @@ export const answerMutants: readonly AnswerMutant[] = [
     // Without an interlock, a TSA goes on issuing while its audits fail.
     traits: { ...PLAIN, method: 'byToken', faults: ['hostClock'], interval: 5 * S, clockStep: 2 * S },
     file: 'src/evidence/moment/objections/premature-no.js',
-    find: '|| hasNewOwnBracket(asked)',
-    replace: '',
+    find: 'if (isNewAndWhole(fetched))',
+    replace: 'if (false)',
   },
   {
     id: 'any-bracket-dates',
@@ -558,7 +558,7 @@ export const answerMutants: readonly AnswerMutant[] = [
     property: 'no No of another moment',
     traits: STOPPED,
     file: 'src/evidence/moment/objections/premature-no.js',
-    find: 'possiblyOwnFiles(evidence, claimed)',
-    replace: '[evidence.files]',
+    find: 'isNewAndWhole(fetched)',
+    replace: 'isNewAndWhole(evidence.files)',
   },
 ];

@@ -79,7 +79,7 @@ export class Prefixes {
     return this.#prohibiting.find(({ date }) => date > claimed.to + 2 * S);
   }
 
-  /** The one excuse for a No: an audit by token counts from its measurement, and its certificate may come after a checkpoint. */
+  /** The one excuse for a No from a log that has just been searched: an audit by token counts from its measurement, and its certificate may come after a checkpoint. */
   lacksPassByToken(prefix: Prefix, { claimed }: Token): boolean {
     const { description, devices, facts } = this.#world;
     if (description.method !== 'byToken' || prefix.date + S <= claimed.to) return false;

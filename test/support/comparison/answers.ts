@@ -49,8 +49,8 @@ export async function compareAnswers(
     const ofRelease = await choicesOfEvidence(programs.released, question);
     const ofTree = await choicesOfEvidence(programs.current, question);
     for (const evidence of evidenceChoices) {
-      const released = judge(programs.released, question, ofRelease[evidence]);
-      const current = judge(programs.current, question, ofTree[evidence]);
+      const released = judge(programs.released, question, ofRelease[evidence], evidence);
+      const current = judge(programs.current, question, ofTree[evidence], evidence);
       verdicts.push(current.answer);
       const fields = differingFields(released, current);
       if (fields.length > 0)
@@ -74,6 +74,7 @@ export async function choicesOfEvidence(
   const doubts = own.filter((file) => kindOfEvidence(file) === 'doubts');
   const stamp = { token: readToken(question), files: own };
   return {
+    'from the log': own,
     own,
     other,
     early,
@@ -87,11 +88,27 @@ export async function choicesOfEvidence(
   };
 }
 
-export function judge(program: Program, question: Question, files: Files): AnswerResult {
-  const judgement = judgeFiles(program, question, files);
+export function judge(
+  program: Program,
+  question: Question,
+  files: Files,
+  choice: string = 'own',
+): AnswerResult {
+  const judgement = (choice === 'from the log' ? judgeFromLog : judgeFiles)(program, question, files);
   if (judgement === null) return { answer: 'noEvidence', reason: '', judgement };
   const { answer, reason } = program.answers.verdict.verdictOfMoment(judgement);
   return { answer, reason: reason.en, judgement };
+}
+
+/** Early releases lack `momentJudge`. */
+function judgeFromLog(program: Program, question: Question, files: Files): AnswerResult['judgement'] {
+  const { moment } = program.answers;
+  if (files.length === 0 || !Object.hasOwn(moment, 'momentJudge'))
+    return judgeFiles(program, question, files);
+  const read = moment.readMomentQuery({ token: question.token });
+  return 'ok' in read
+    ? read
+    : moment.momentJudge(question.trust, program.crypto.nodeVerifier)(files, { ...read, fromLog: { files } });
 }
 
 function judgeFiles(

@@ -47,11 +47,13 @@ interface Compared<Result> {
 }
 
 /**
- * The files with which a token is judged. `own` is the token's fresh evidence, `other` is the bracket of another moment, and `early` is
+ * The files with which a token is judged. `own` is the token's fresh evidence, and `from the log` the same for the program that has
+ * just made it. `other` is the bracket of another moment, and `early` is
  * the token's evidence from an earlier state of the log. `partner’s` is the token's fresh evidence as the other host
  * gives it. `old proof file` holds `own`, and is checked a year after the token.
  */
 export const evidenceChoices = [
+  'from the log',
   'own',
   'other',
   'early',
@@ -69,6 +71,10 @@ export type EvidenceChoice = (typeof evidenceChoices)[number];
 export interface TokenFacts {
   /** The token claims a time after a leap second that was announced, and that verifiers know only from the audits. */
   readonly followsLeapSecond: boolean;
+  /** The TAA closes at the end of the history. */
+  readonly hasClosed?: boolean;
+  /** One sound host has the unit throughout, and every bracket is of the token's time. */
+  readonly isUneventful?: boolean;
 }
 
 /** What was generated and asked. No program has a part in these circumstances. */

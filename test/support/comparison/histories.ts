@@ -287,7 +287,8 @@ export async function generateHistory(seed: number, programs: readonly Program[]
   }
   history.goTo(end);
   // A doubt that awaits its decision would prevent the closing.
-  if (isOrderly && mishapAt === null && rare.chance(0.5)) {
+  const hasClosed = isOrderly && mishapAt === null && rare.chance(0.5);
+  if (hasClosed) {
     story.push(`${end} s: the TAA ends its service, and closes five weeks later`);
     await close(scene.tsa);
   }
@@ -295,7 +296,7 @@ export async function generateHistory(seed: number, programs: readonly Program[]
   story.push(`then the token’s own evidence is fetched, and the bracket of the moment ${other} s`);
   return {
     story: story.join('; '),
-    facts: { followsLeapSecond: false },
+    facts: { followsLeapSecond: false, hasClosed },
     token,
     device,
     partner: partner?.tsa.device ?? null,

@@ -54,8 +54,8 @@ export async function rulesMetBy(
   wanted: ReadonlySet<string>,
 ): Promise<ReadonlySet<string>> {
   const met = new Set<string>();
-  for (const files of Object.values(await choicesOfEvidence(program, question))) {
-    const action = () => judge(program, question, files);
+  for (const [choice, files] of Object.entries(await choicesOfEvidence(program, question))) {
+    const action = () => judge(program, question, files, choice);
     const { result, applied } = watchRules(action);
     for (const rule of applied)
       if (wanted.has(rule.name) && !met.has(rule.name) && isNeeded(rule, action, result)) met.add(rule.name);

@@ -3,7 +3,7 @@
 import { taiNs } from '#base/time/types.js';
 import { generateKey } from '#platform/pki/signer.js';
 import type { Answer } from '#verifier/index.js';
-import { thefts } from '../evidence/stories/answer-stories.js';
+import { made, thefts } from '../evidence/stories/answer-stories.js';
 import { leapSecondStories } from '../evidence/stories/leap-second-stories.js';
 import { Scene, sceneOf, stop } from '../evidence/stories/token-stories.js';
 import { unitCertificate } from '../evidence/token-maker.js';
@@ -15,6 +15,7 @@ interface Told {
   readonly scene: Scene;
   /** The other host that has the token's unit. */
   readonly partner?: string;
+  readonly isUneventful?: boolean;
 }
 
 /** With the answer that the token's own evidence gives. A story that gave another answer would have missed its circumstance. */
@@ -52,6 +53,10 @@ function stolenBeforeToken(): Told {
 }
 
 const otherStories: Readonly<Record<string, Story>> = {
+  'nothing happens around it': [
+    'yes',
+    () => ({ scene: new Scene().pass(-30, 30).idle(3), isUneventful: true }),
+  ],
   'its TSA is audited by token': [
     'yesWithoutInterlock',
     () => ({ scene: sceneOf('two units behind one URL were both audited') }),
@@ -79,17 +84,17 @@ export function questionOfStory(title: string): Question {
   const story = fixedStories.get(title);
   if (story === undefined) throw new Error(`there is no story "${title}"`);
   const [, tell] = story;
-  const { scene, partner = null } = tell();
+  const { scene, partner = null, isUneventful = false } = tell();
   const { tsa, token, device } = scene;
   return {
     story: title,
-    facts: { followsLeapSecond: tsa.leap === 'announced' },
+    facts: { followsLeapSecond: tsa.leap === 'announced', isUneventful },
     token,
     device,
     partner,
     trust: tsa.trust,
     log: logOf(tsa),
     earlyFiles: () => Promise.resolve([]),
-    otherMoment: taiNs(tsa.cluster.now),
+    otherMoment: isUneventful ? made.earliest : taiNs(tsa.cluster.now),
   };
 }

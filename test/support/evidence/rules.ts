@@ -2,7 +2,7 @@
 
 import { nodeVerifier } from '#base/crypto.js';
 import { readMakerFacts } from '#evidence/moment/cases/read-cases.js';
-import { queryOfToken } from '#evidence/moment/index.js';
+import { queryOfToken, type FromLog } from '#evidence/moment/index.js';
 import type { MakerFacts } from '#evidence/moment/rules/makers.js';
 import type { Rule } from '#evidence/moment/rules/rule.js';
 import { sharedChecks } from '#evidence/moment/shared-checks.js';
@@ -18,7 +18,11 @@ export const namesOf = (rules: readonly { readonly name: string }[]): readonly s
   rules.map(({ name }) => name);
 
 /** @throws if the files do not verify */
-export function makerFactsOf({ tsa, token: bytes }: Scene, files: readonly Uint8Array[]): MakerFacts {
+export function makerFactsOf(
+  { tsa, token: bytes }: Scene,
+  files: readonly Uint8Array[],
+  fromLog?: FromLog,
+): MakerFacts {
   const token = readTimeStampToken(bytes) as TimeStampToken;
   const checks = sharedChecks(tsa.trust, nodeVerifier);
   const opened = files.map(checks.open);
@@ -28,7 +32,7 @@ export function makerFactsOf({ tsa, token: bytes }: Scene, files: readonly Uint8
     .filter((verified) => verified.ok);
   const facts = readMakerFacts(
     opened.filter((file) => file.lists === undefined),
-    { ...queryOfToken(token), token },
+    { ...queryOfToken(token), token, fromLog },
     { checks, verifier: nodeVerifier, inLog: [], lists },
   );
   if ('ok' in facts) throw new Error(facts.message);

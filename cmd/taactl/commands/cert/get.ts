@@ -187,7 +187,7 @@ async function getBracket(flags: GetFlags, session: Session, asked: Asked): Prom
   const named =
     flags.dataDir === undefined ? findNamedGenesis(flags, session) : requireNamedGenesis(flags, session);
   const roots = flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots);
-  const { devices, inLog, files, genesisFile } = await withLog(flags, session, async (log) => {
+  const { devices, inLog, fromLog, files, genesisFile } = await withLog(flags, session, async (log) => {
     const evidence = await fetchMoment(log, flags, question);
     const devices: FetchedDevice[] = [];
     for (const one of [evidence, ...evidence.others]) {
@@ -207,7 +207,7 @@ async function getBracket(flags: GetFlags, session: Session, asked: Asked): Prom
     {
       names: new Map(devices.map(({ source }) => [source.device, source.name])),
       inLog,
-      isJustFetched: true,
+      fromLog,
       isOfCopy: flags.dataDir !== undefined,
       ...(roots && { outside: { roots, anchors } }),
       fields: lineFields(lines, flags.language),

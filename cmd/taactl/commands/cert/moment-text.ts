@@ -266,6 +266,7 @@ export const momentJson = (judged: JudgedMoment): Json => {
     failure: jsonOf(failure),
     ...(judged.askAgainAt !== undefined && { askAgainAt: formatUtc(judged.askAgainAt, judged.leapTable) }),
     ...(judged.isOfAnotherMoment && { isOfAnotherMoment: true }),
-    ...(judged.assumesOwnBracket && { assumesOwnBracket: true }),
+    ...(judged.mayBeForbidden && { mayBeForbidden: true }),
+    ...(judged.isOfOtherDevice && { isOfOtherDevice: true }),
   };
 };

@@ -9,10 +9,10 @@ import { fileKinds } from '#platform/files/named-file.js';
 import { answerOfRefusal, type Judged } from '#evidence/answer/answer.js';
 import { judgeCertificate } from '#evidence/answer/certificate.js';
 import { parseTypedMoment } from '#evidence/answer/leap-seconds.js';
+import { nextStepOfCertificate, nextStepOfMoment } from '#evidence/answer/next-step.js';
 import type { Refusal } from '#evidence/answer/refusal-messages.js';
 import {
   describeCertificate,
-  asJustFetched,
   describeMoment,
   describeRefusal,
   type AnswerWords,
@@ -28,7 +28,10 @@ import type { Genesis } from '#evidence/genesis.js';
 import {
   isDoubtsFile,
   judgeMoment,
+  momentJudge,
+  readMomentQuery,
   type Asked,
+  type FromLog,
   type JudgedMoment,
   type MomentRefusal,
 } from '#evidence/moment/index.js';
@@ -251,7 +254,7 @@ export interface AnswerDetails {
   readonly inLog?: readonly Doubt[];
   readonly outside?: OutsideEvidence;
   /** This run has fetched the evidence for the moment in question. */
-  readonly isJustFetched?: true;
+  readonly fromLog?: FromLog;
   /** It was fetched from an archive or a backup, and not from a running cluster. */
   readonly isOfCopy?: boolean;
 }
@@ -293,10 +296,16 @@ export function answerMoment(
   asked: Asked,
   details: AnswerDetails,
 ): void {
-  const isOfCluster = details.isJustFetched === true && details.isOfCopy !== true;
+  const { inLog, fromLog, isOfCopy } = details;
+  const isOfCluster = fromLog !== undefined && isOfCopy !== true;
   const now = isOfCluster ? undefined : taiFromDate(Date.now());
-  const judged = judgeMoment(files, asked, trustOfGenesis(run.genesis), nodeVerifier, details.inLog, now);
-  printMoment(run, judged.ok && details.isJustFetched ? asJustFetched(judged) : judged, details);
+  const trust = trustOfGenesis(run.genesis);
+  const query = readMomentQuery(asked);
+  const judged =
+    fromLog === undefined || 'ok' in query
+      ? judgeMoment(files, asked, trust, nodeVerifier, inLog, now)
+      : momentJudge(trust, nodeVerifier, now)(files, { ...query, fromLog }, inLog);
+  printMoment(run, judged, details);
 }
 
 function judgeByProofs(
@@ -334,6 +343,7 @@ function printMoment(run: Verification, judged: JudgedMoment | MomentRefusal, de
   const document = {
     ...details.document,
     ...verifiedJson(run, judged),
+    next: nextStepOfMoment(judged, taiFromDate(Date.now())),
     ...groundsJson(judged),
     moment: momentJson(judged),
     group: groupJson(judged),
@@ -398,7 +408,13 @@ async function answerCertificate(
     run.session,
     run.flags,
     printed === undefined ? describeCertificate(judged) : describePrinted(judged, printed),
-    { ...document, ...origin, ...verifiedJson(run, judged), ...(pdf && { pdf: pdf.file }) },
+    {
+      ...document,
+      ...origin,
+      ...verifiedJson(run, judged),
+      next: nextStepOfCertificate(judged),
+      ...(pdf && { pdf: pdf.file }),
+    },
     [...fields, ...trustFields(run), ...written],
   );
   setExitCode(run, judged);
@@ -443,7 +459,15 @@ function printRefusal(
   const { codes, message } = refusal;
   if (codes.some((code) => code === 'NO_SUCH_SECOND')) throw usageError(`--at: ${message}`);
   const answer = answerOfRefusal(codes);
-  const document = { verified: false, reasons: codes, message, answer, covered: false, trustedGenesis: hash };
+  const document = {
+    verified: false,
+    reasons: codes,
+    message,
+    answer,
+    next: 'askSender',
+    covered: false,
+    trustedGenesis: hash,
+  };
   printAnswer(session, flags, words, { ...details?.document, ...document }, [
     ...lineFields(refusalLines(refusal), flags.language),
     ...(details?.fields ?? []),

@@ -15,7 +15,7 @@ import { reworded } from '#verifier/documents/holder-terms.js';
 import { OutsideDateDemand } from '#evidence/answer/outside-date.js';
 import type { Theft } from '#evidence/answer/several-taas.js';
 import { isTheftOf } from '#evidence/answer/stance.js';
-import { verdictAsJustFetched, type TokenJudge } from '#evidence/answer/token-verdict.js';
+import { isUnrelated, type TokenJudge } from '#evidence/answer/token-verdict.js';
 import { trustedTaa, type Circumstances } from '#verifier/documents/record.js';
 import { isCovered } from '#verifier/documents/rows.js';
 import type { DocumentFile } from '#verifier/documents/source.js';
@@ -211,24 +211,24 @@ function withLog(
 ): TaaEvidence {
   const log = opened.judgeWith(demand);
   let lacksDoubts: boolean | undefined;
-  const fetch = log.partsFor;
   const withFiles: TokenJudge = async (token, bytes) => {
-    const isOnlyInLog = (await files.judge(token, bytes)) === null;
+    const ofFiles = await files.judge(token, bytes);
+    const isOnlyInLog = ofFiles === null || isUnrelated(ofFiles);
     if (isOnlyInLog && !(lacksDoubts ??= await knowsLess(opened, pool))) return log(token, bytes);
-    const fetched = await fetch(token, bytes);
-    const verdict = await files.judge(token, bytes, fetched);
-    if (verdict !== null && verdict.answer !== 'provisional')
-      return fetched.length > 0 ? verdictAsJustFetched(verdict) : verdict;
-    // The log may hold a doubt that no file proves yet, and it knows why it has no evidence.
+    const verdict = await files.judge(token, bytes, await log.fetch(token));
+    // The log knows why it has no evidence.
+    if (verdict === null || isUnrelated(verdict)) return log(token, bytes);
+    if (verdict.answer !== 'provisional') return verdict;
+    // The log may hold a doubt that no file proves yet.
     const ofLog = await log(token, bytes);
-    if (verdict === null || (ofLog?.answer === 'inDoubt' && verdict.recordedAt === undefined)) return ofLog;
+    if (ofLog?.answer === 'inDoubt' && verdict.recordedAt === undefined) return ofLog;
     // The files say nothing against the token, and the answer of a running cluster does not age.
     return verdict.overdue !== undefined && ofLog !== null && isCovered(ofLog.answer) ? ofLog : verdict;
   };
   return {
     taa: files.taa,
     judge: unlessPossiblyOld(hasFiles ? withFiles : log, log, opened.possiblyOld),
-    partsFor: async (token, bytes) => files.partsFor(token, bytes, await fetch(token, bytes)),
+    partsFor: async (token, bytes) => files.partsFor(token, bytes, await log.fetch(token)),
     theftOf: theftFinder(pool, opened),
   };
 }

@@ -10,7 +10,7 @@ import { deviceStatesDuring, type DeviceStatesDuring } from '../device-state.js'
 import type { Evidence } from '../evidence.js';
 import { gateOpeningDuring } from '../gate-opening.js';
 import { isConfirmed, type RecordAnswer } from '../recording.js';
-import { judgeSigner, signingKeyOf, type SignerAnswer } from '../signer.js';
+import { judgeSigner, keyHeldDuring, signingKeyOf, type KeyHeld, type SignerAnswer } from '../signer.js';
 
 /** A question, with everything that is known about one device. */
 export interface DeviceCase {
@@ -28,19 +28,29 @@ export interface DeviceCase {
   readonly tokenKey: Uint8Array | null;
   /** Null unless that key records its tokens. */
   readonly record: RecordAnswer | null;
+  /** Whether the given records have that key among the device's units. Absent without a token. */
+  readonly keyHeld?: KeyHeld;
+  /** Neither the device nor a partner is shown to have had that key, so `doubts` has only its thefts (./key-holder.ts). */
+  readonly isOfOtherDevice?: boolean;
+  /** The checkpoint of the files that the program itself has just made for this moment, if there are any. */
+  readonly fetchedUnder?: Uint8Array | undefined;
 }
 
 export function caseOf(
-  { evidence, doubts, moment }: Pick<DeviceCase, 'evidence' | 'doubts' | 'moment'>,
+  given: Pick<DeviceCase, 'evidence' | 'doubts' | 'moment' | 'fetchedUnder'>,
   token: TimeStampToken | null,
   verifier: SignatureVerifier,
 ): DeviceCase {
+  const { evidence, moment } = given;
   const around = auditsAround(evidence.passes, moment);
   const deviceStates = deviceStatesDuring(evidence.standings, around, moment);
   const signer = token && judgeSigner(token, around.before && deviceStates, evidence.units, verifier);
   const tokenKey =
     signer?.registered === true ? signer.unit.spki : token && signingKeyOf(token, evidence.units, verifier);
-  return { evidence, doubts, moment, standings: deviceStates, signer, tokenKey, record: null };
+  const asked = { ...given, standings: deviceStates, signer, tokenKey, record: null };
+  if (signer === null) return asked;
+  const keyHeld = signer.registered ? 'throughout' : keyHeldDuring(deviceStates, evidence.units, tokenKey);
+  return { ...asked, keyHeld };
 }
 
 /**
@@ -56,22 +66,16 @@ export function sinceGateOpened(
   token: TimeStampToken,
   verifier: SignatureVerifier,
 ): readonly DeviceCase[] {
-  const { evidence, doubts, moment: claimed, record } = whole;
+  const { evidence, doubts, fetchedUnder, moment: claimed, record } = whole;
   const earliest = mayBePermittedInPart(whole) ? gateOpeningDuring(evidence, claimed) : null;
   if (earliest === null) return [];
   const moment = { earliest, latest: claimed.latest };
-  return [{ ...caseOf({ evidence, doubts, moment }, token, verifier), claimed, record }];
+  return [{ ...caseOf({ evidence, doubts, moment, fetchedUnder }, token, verifier), claimed, record }];
 }
 
-/**
- * The devices whose evidence the answer needs if one begins with this device, sorted.
- * @param partnersOf by default those during the moment
- */
-export function devicesLinkedTo(
-  device: string,
-  cases: readonly DeviceCase[],
-  partnersOf = ({ standings }: DeviceCase): readonly string[] => standings.group,
-): readonly string[] {
+/** The devices whose evidence the answer needs if one begins with this device, sorted. */
+export function devicesLinkedTo(device: string, cases: readonly DeviceCase[]): readonly string[] {
+  const partnersOf = ({ standings }: DeviceCase): readonly string[] => standings.group;
   const linked = new Set([device]);
   for (const id of linked)
     for (const other of cases.filter(({ evidence }) => evidence.device === id).flatMap(partnersOf))

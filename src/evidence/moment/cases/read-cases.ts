@@ -5,9 +5,11 @@ import { sha256, type SignatureVerifier } from '#base/crypto.js';
 import type { TaiInterval } from '#base/time/types.js';
 import type { DoubtSources } from '../../answer/findings.js';
 import { isLeapSecondRefuted, taiOf } from '../../answer/leap-seconds.js';
+import type { VerifiedDoubts } from '../../doubts/file.js';
 import type { MergedDoubts } from '../../doubts/histories.js';
 import type { TimeStampToken } from '../../time-stamp-token.js';
 import { caseOf, doubtsByDevice, type DeviceCase } from './device-case.js';
+import { casesThatCount, withTheftsReportedElsewhere } from './key-holder.js';
 import { isRecordingKey } from '../device-state.js';
 import type { MomentFile } from '../files.js';
 import type { MomentQuery, MomentQueryRefusal, MomentRefusal } from '../index.js';
@@ -23,6 +25,8 @@ export interface MomentContext extends Omit<DoubtSources, 'file'> {
   readonly lists: readonly VerifiedTokenLists[];
   /** Replaces the doubts in the files, for a caller that has merged them with others. */
   readonly doubtsOf?: (device: string) => MergedDoubts | null;
+  /** With `doubtsOf`: the doubts files of all devices that report a theft. */
+  readonly theftReports?: readonly VerifiedDoubts[];
 }
 
 /** Reads all files as those of one device. Files of several devices are refused. */
@@ -35,23 +39,35 @@ export function readOneCase(
   return 'ok' in cases ? cases : (cases[0] as DeviceCase);
 }
 
-/** Reads the files of all devices that may have made a token. */
+/** Reads the files of all devices, and keeps the cases of those that may have made a token. */
 export function readMakerFacts(
   files: readonly MomentFile[],
   query: MomentQuery & { readonly token: TimeStampToken },
   context: MomentContext,
 ): MakerFacts | MomentRefusal {
   const named = [...new Set(files.flatMap(({ device }) => device ?? []))];
-  const cases = readCases(byDevice(files, named), query, context);
-  if ('ok' in cases) return cases;
-  return {
-    token: query.token,
-    cases,
-    named,
-    lists: context.lists,
-    verifier: context.verifier,
-    readAsOneDevice: () => (named.length > 1 ? readOneCase(files, query, context) : (cases[0] as DeviceCase)),
-  };
+  const all = readCases(byDevice(files, named), query, context);
+  if ('ok' in all) return all;
+  const reports = context.theftReports ?? doubtsOfEach(named, files, context);
+  if ('ok' in reports) return reports;
+  const cases = casesThatCount(all, query.fromLog).map((one) => withTheftsReportedElsewhere(one, reports));
+  const { lists, verifier } = context;
+  return { token: query.token, cases: withRecord(withContradiction(cases), query, lists), lists, verifier };
+}
+
+function doubtsOfEach(
+  devices: readonly string[],
+  files: readonly MomentFile[],
+  { checks }: MomentContext,
+): readonly VerifiedDoubts[] | MomentRefusal {
+  const verified: VerifiedDoubts[] = [];
+  for (const device of devices) {
+    const own = files.filter((file) => file.device === device).flatMap(({ doubts }) => doubts ?? []);
+    const file = checks.doubts(own, device);
+    if (file?.ok === false) return file;
+    if (file !== null) verified.push(file);
+  }
+  return verified;
 }
 
 /**
@@ -90,8 +106,8 @@ function belongsTo({ excerpt: empty }: MomentFile, own: readonly MomentFile[]): 
 /** Verifies the files of each device. */
 function readCases(
   parts: readonly (readonly MomentFile[])[],
-  { when, token }: MomentQuery,
-  { checks, verifier, lists, doubtsOf, ...sources }: MomentContext,
+  { when, token, fromLog }: MomentQuery,
+  { checks, verifier, lists: _lists, doubtsOf, theftReports: _reports, ...sources }: MomentContext,
 ): readonly DeviceCase[] | MomentRefusal {
   const devices: Pick<DeviceCase, 'evidence' | 'doubts'>[] = [];
   for (const files of parts) {
@@ -109,11 +125,27 @@ function readCases(
   const statements = devices.flatMap(({ evidence }) => evidence.passes.map(({ bundle }) => bundle.statement));
   if ('read' in when && when.isLeapSecond && isLeapSecondRefuted(when, statements)) return noSuchSecond;
   const moment = 'read' in when ? taiOf(when, statements) : when;
-  const [contradiction] = devices.flatMap(({ doubts }) => doubts.file?.contradiction ?? []);
-  const cases = devices.map(({ evidence, doubts }) =>
-    caseOf({ evidence, doubts: { ...doubts, contradiction }, moment }, token, verifier),
-  );
-  if (token === null || !cases.some(isOfRecordingUnit)) return cases;
+  const fetched = fromLog?.files.map(checks.open).filter(({ excerpt }) => excerpt !== null) ?? [];
+  return devices.map(({ evidence, doubts }) => {
+    const fetchedUnder = fetched.find(({ device }) => device === evidence.device)?.excerpt?.checkpoint;
+    return caseOf({ evidence, doubts, moment, fetchedUnder }, token, verifier);
+  });
+}
+
+/** Every answer names a contradiction among the doubts files of any device of the group. */
+function withContradiction(cases: readonly DeviceCase[]): readonly DeviceCase[] {
+  const [contradiction] = cases.flatMap(({ doubts }) => doubts.file?.contradiction ?? []);
+  return cases.map((one) => ({ ...one, doubts: { ...one.doubts, contradiction } }));
+}
+
+/** Looks for the token's record, if its unit records its tokens. */
+function withRecord(
+  cases: readonly DeviceCase[],
+  { when, token }: MomentQuery & { readonly token: TimeStampToken },
+  lists: readonly VerifiedTokenLists[],
+): readonly DeviceCase[] {
+  const moment = cases.find(isOfRecordingUnit)?.moment;
+  if (moment === undefined) return cases;
   const record = judgeRecord(token, moment, doubtsByDevice(cases), lists);
   const isWidened = 'read' in when && durationOf(moment) > durationOf(when.read);
   return cases.map((one) => ({ ...one, record, isWidened }));
@@ -121,8 +153,8 @@ function readCases(
 
 const durationOf = ({ earliest, latest }: TaiInterval): bigint => latest - earliest;
 
-const isOfRecordingUnit = ({ evidence, tokenKey }: DeviceCase): boolean =>
-  tokenKey !== null && isRecordingKey(evidence.standings, sha256(tokenKey));
+const isOfRecordingUnit = ({ evidence, tokenKey, isOfOtherDevice }: DeviceCase): boolean =>
+  isOfOtherDevice !== true && tokenKey !== null && isRecordingKey(evidence.standings, sha256(tokenKey));
 
 const noSuchSecond: MomentQueryRefusal = {
   ok: false,

@@ -7,14 +7,15 @@
  *   old checkpoint     ──────────]                                  not shown
  *   new checkpoint     ───────────────────────────────────────────────]   yes
  *
- * Records from after the moment can prove that nothing followed, because they count the restrictions and the audit certificates. Otherwise
- * the No needs the moment's own bracket (./own-bracket.ts), with a checkpoint from after the moment. The date of a doubts file does not
- * count, because that file says nothing of releases and passes.
+ * Records from after the moment can prove that nothing followed, because they count the restrictions and the audit certificates. The date
+ * of a checkpoint proves nothing, because whoever sends a file can remove a release from it. So without such records, only a program that
+ * has just searched the log itself says No.
  *
  * A No about a token also needs to know every device that may have made the token. For example, a failed host is replaced, and the new host
- * takes over its unit. A bracket of the old host from before the replacement proves that this host was forbidden, but names no partner.
+ * takes over its unit. A bracket of the old host from before the replacement proves that this host was forbidden, but not that it kept the key.
  */
 
+import { equalBytes } from '#base/bytes.js';
 import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
 import { auditsAround, endOf } from '../audits.js';
 import type { ClockAnswer } from '../clock.js';
@@ -64,9 +65,14 @@ function provesNoPass({ evidence: { passes, lapses }, moment }: DeviceCase): boo
   return lapses.some(({ until, certificates }) => until >= moment.latest && certificates === lastCertificate);
 }
 
-/** The evidence that can decide a premature No: the moment's own bracket, with a checkpoint of this date or a later one. */
+/** What is known about the evidence that can decide a premature No. */
 export interface NeededEvidence {
-  readonly askAgainAt: TaiNs;
+  readonly mayBeForbidden: true;
+  /**
+   * The moment's own bracket with this date or a later one shows a release or a pass, if there was one. Absent if the evidence already looks
+   * like that bracket: a stopped TSA may get no further record until its release, which may never come.
+   */
+  readonly askAgainAt?: TaiNs;
   /** The given evidence is new enough, but it was fetched for another moment. */
   readonly isOfAnotherMoment?: true;
 }
@@ -75,22 +81,31 @@ export interface NeededEvidence {
  * Whether the token may be of a partner whom the evidence does not name. That does not matter for a token on record, whose list names its
  * device, or for a question about a time.
  */
-export const mayBeOfUnknownPartner = ({ signer, record, standings }: DeviceCase): boolean =>
+const mayBeOfUnknownPartner = ({ signer, record, standings }: DeviceCase): boolean =>
   signer !== null && record?.recorded !== true && standings.mayHidePartner;
 
-/** Null if the evidence has an audit after the moment and hides no partner, or has an own bracket that is new enough. */
-export function evidenceNeededForNo(asked: DeviceCase): NeededEvidence | null {
-  const isProven = hasLaterAudit(asked) && !mayBeOfUnknownPartner(asked);
-  if (isProven || hasNewOwnBracket(asked)) return null;
-  const askAgainAt = neededDate(asked);
-  return reachesPast(asked.evidence.files, asked) ? { askAgainAt, isOfAnotherMoment: true } : { askAgainAt };
+/** Whether the token may be of such a partner, or the key may have moved or been renewed by records that the evidence lacks. */
+export function mayBeOfUnknownDevice(asked: DeviceCase): boolean {
+  const { signer, standings, keyHeld } = asked;
+  return signer !== null && (!standings.isProven || keyHeld === 'partly' || mayBeOfUnknownPartner(asked));
 }
 
-function hasNewOwnBracket(asked: DeviceCase): boolean {
-  const { evidence, moment, claimed = moment } = asked;
-  return possiblyOwnFiles(evidence, claimed).some(
-    (files) => reachesPast(files, asked) && namesEveryPartner(files, asked),
+/** Null if the evidence has an audit after the moment and hides no device, or if the program has searched the log up to after the moment. */
+export function evidenceNeededForNo(asked: DeviceCase): NeededEvidence | null {
+  if (hasLaterAudit(asked) && !mayBeOfUnknownDevice(asked)) return null;
+  const { evidence, moment, claimed = moment, fetchedUnder } = asked;
+  const isNewAndWhole = (files: readonly FileContents[]): boolean =>
+    reachesPast(files, asked) && namesEveryPartner(files, asked);
+  const fetched = evidence.files.filter(
+    ({ checkpoint }) => fetchedUnder !== undefined && equalBytes(checkpoint, fetchedUnder),
   );
+  if (isNewAndWhole(fetched)) return null;
+  if (possiblyOwnFiles(evidence, claimed).some(isNewAndWhole)) return { mayBeForbidden: true };
+  return {
+    mayBeForbidden: true,
+    askAgainAt: neededDate(asked),
+    ...(reachesPast(evidence.files, asked) && { isOfAnotherMoment: true }),
+  };
 }
 
 /** The own files hold the changes of the group around the moment, so files that skip such changes are not the own files. */

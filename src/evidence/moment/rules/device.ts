@@ -27,9 +27,11 @@ export interface DeviceFacts {
    * or a pass may have followed (../objections/premature-no.ts).
    */
   readonly isForbiddenSoFar: boolean;
-  /** The evidence skips changes of the device's group around the moment, so a partner whom it does not name may have made the token. */
-  readonly mayBeOfUnknownPartner: boolean;
-  /** Null if the evidence would show such a release, pass or partner, because it has the moment's own bracket from after the moment. */
+  /** Neither the device nor a partner is shown to have had the token's key. `doubts` then has only the thefts of that key. */
+  readonly isOfOtherDevice: boolean;
+  /** The evidence may lack a change of the device's units or partners, so a device whom it does not name may have made the token. */
+  readonly mayBeOfUnknownDevice: boolean;
+  /** Null if no such release, pass or change can be missing, for example because the program has just searched the log. */
   readonly neededForNo: NeededEvidence | null;
   /** The records show a stolen key of the device or a recovery, and no current doubts file says which period is affected. */
   readonly isUnexplained: boolean;
@@ -40,10 +42,7 @@ export interface DeviceFacts {
 }
 
 /** An answer, and which further evidence could change it. */
-export type Decision = Pick<
-  JudgedMoment,
-  'answer' | 'askAgainAt' | 'isOfAnotherMoment' | 'assumesOwnBracket'
->;
+export type Decision = Pick<JudgedMoment, 'answer' | 'mayBeForbidden' | 'askAgainAt' | 'isOfAnotherMoment'>;
 
 /**
  * A wrong signature outweighs everything else.
@@ -52,6 +51,16 @@ export type Decision = Pick<
  */
 export function alteredToken({ parts }: DeviceFacts): Decision | null {
   return parts.includes('altered') ? { answer: 'altered' } : null;
+}
+
+/**
+ * The evidence of a device says nothing about a token that the device is not shown to have been able to sign. Only a theft of the key counts.
+ *
+ * Example: the bracket is of another TSA, which was switched off at 09:00. The answer is Not shown.
+ */
+export function otherDevice({ isOfOtherDevice, doubts }: DeviceFacts): Decision | null {
+  if (!isOfOtherDevice) return null;
+  return { answer: doubts.standing.length > 0 ? 'inDoubt' : 'notShown' };
 }
 
 /**
@@ -64,28 +73,26 @@ export function lostRecords({ doubts }: DeviceFacts): Decision | null {
 }
 
 /**
- * One question that the records answer with no is enough, unless an unknown partner may have made the token. A stolen key or a faulty clock
+ * One question that the records answer with no is enough, unless an unknown device may have made the token. A stolen key or a faulty clock
  * cannot turn that no into a yes.
  *
  * Example: the TSA was stopped at 09:59:20, released at 10:00:10, and passed an audit at 10:00:20. The answer is No.
  */
-export function provenNo({ parts, mayBeOfUnknownPartner }: DeviceFacts): Decision | null {
-  return parts.includes('no') && !mayBeOfUnknownPartner ? { answer: 'no' } : null;
+export function provenNo({ parts, mayBeOfUnknownDevice }: DeviceFacts): Decision | null {
+  return parts.includes('no') && !mayBeOfUnknownDevice ? { answer: 'no' } : null;
 }
 
 /**
- * The moment's own bracket would show a release, a pass or a partner, so an unproven No stands if that bracket shows none. The answer
- * admits that it relies on the bracket being the moment's own.
+ * A program that has just searched the log up to after the moment has seen every release, pass and change. Its No needs no further record.
  *
- * Example: the TSA was stopped at 09:59:20, and the bracket of 10:10 shows nothing since. The answer is No.
+ * Example: the TSA was stopped at 09:59:20, and at 10:10 the cluster has no release. The answer is No.
  */
-export function assumedNo(facts: DeviceFacts): Decision | null {
-  const hasOwnBracket = facts.neededForNo === null;
-  return hasUnprovenNo(facts) && hasOwnBracket ? { answer: 'no', assumesOwnBracket: true } : null;
+export function noFromLog(facts: DeviceFacts): Decision | null {
+  return hasUnprovenNo(facts) && facts.neededForNo === null ? { answer: 'no' } : null;
 }
 
 /**
- * Any other doubt outweighs everything but a No. If better evidence could still show a No, the answer names that evidence.
+ * Any other doubt outweighs everything but a No. If better evidence could still show a No, the answer says so.
  *
  * Example: both audits around the token passed, but their node's clock was later reported as faulty. The answer is In doubt.
  */
@@ -95,10 +102,9 @@ export function standingDoubt(facts: DeviceFacts): Decision | null {
 }
 
 /**
- * Evidence that is too old, or of another moment, may lack the end of a prohibition, or a partner. The answer names the evidence that can
- * decide.
+ * Files may lack the end of a prohibition, or a move of the key, whatever their date. The answer names the prohibition.
  *
- * Example: the TSA was stopped at 09:59:20, and the bracket was fetched at 09:59:40. The answer is Not shown.
+ * Example: the TSA was stopped at 09:59:20, and a proof file of 10:10 has no record since. The answer is Not shown.
  */
 export function prematureNo(facts: DeviceFacts): Decision | null {
   return hasUnprovenNo(facts) ? { answer: 'notShown', ...facts.neededForNo } : null;
@@ -132,9 +138,9 @@ export function nothingAgainst({ missing, withoutInterlock }: DeviceFacts): Deci
   return { answer: coveredAnswer(missing, withoutInterlock) };
 }
 
-/** Whether the answer would be No if no release, pass or partner is missing from the evidence. */
-const hasUnprovenNo = ({ parts, isForbiddenSoFar, mayBeOfUnknownPartner }: DeviceFacts): boolean =>
-  isForbiddenSoFar || (parts.includes('no') && mayBeOfUnknownPartner);
+/** Whether the answer would be No if no release, pass or change is missing from the evidence. */
+const hasUnprovenNo = ({ parts, isForbiddenSoFar, mayBeOfUnknownDevice }: DeviceFacts): boolean =>
+  isForbiddenSoFar || (parts.includes('no') && mayBeOfUnknownDevice);
 
 /** A covered token is provisional while evidence is missing that could still speak against it. */
 export function coveredAnswer(missing: readonly Missing[], withoutInterlock: boolean): Answer {

@@ -16,6 +16,8 @@ export interface GivenMember extends GroupMember {
   readonly judged: JudgedMoment;
   /** Null if its evidence is good enough for a No: see `DeviceFacts`. It is a function, because most tokens never need it. */
   readonly neededForNo: () => NeededEvidence | null;
+  /** Its evidence may lack a change of its units or partners. */
+  readonly mayBeOfUnknownDevice: boolean;
   /** The position of its files among those of the members. */
   readonly position: number;
 }
@@ -61,21 +63,20 @@ export function alteredForOne({ members }: GroupFacts): GroupDecision | null {
 }
 
 /**
- * One member answers No, and every other member answers No or was closed. If a member is closed only so far, its evidence must be the
- * moment's own, new bracket, and the No admits that it relies on that bracket.
+ * One member answers No, and every other member answers No or was closed. A member that is closed only so far counts only if the program
+ * has just searched the log.
  *
- * Example: host A was stopped at 09:59:20, and its standby last passed at 09:56. With the evidence of 10:10, the answer is No.
+ * Example: host A was stopped at 09:59:20, and its standby last passed at 09:56. The cluster's answer at 10:10 is No.
  */
 export function noForAll(facts: GroupFacts): GroupDecision | null {
   const decider = openFirst(facts.members).find(saysNo);
   if (decider === undefined || !pointsToNo(facts) || awaitedMember(facts) !== undefined) return null;
-  const isAssumed = facts.members.some(reliesOnOwnBracket);
-  return isAssumed ? { answer: 'no', decider, assumesOwnBracket: true } : { answer: 'no', decider };
+  return { answer: 'no', decider };
 }
 
 /**
  * A doubt about a member that may have made the token is a doubt about the token. If better evidence could still show a No, the answer
- * names that evidence.
+ * says so.
  *
  * Example: host A is sound, but the key of its running partner was reported stolen. The answer is In doubt.
  */
@@ -88,14 +89,16 @@ export function doubtAboutOne(facts: GroupFacts): GroupDecision | null {
 }
 
 /**
- * The evidence points to a No, but that of one member is too old or of another moment. The answer names the evidence that can decide.
+ * The evidence points to a No, but that of one member may be incomplete. The answer names the prohibition.
  *
  * Example: host A was stopped at 09:59:20, and the bracket of its standby was fetched at 09:59:40. The standby may have started since, so
  * the answer is Not shown.
  */
 export function prematureNoForAll(facts: GroupFacts): GroupDecision | null {
-  const decider = awaitedMember(facts);
-  return decider === undefined ? null : { answer: 'notShown', decider, ...decider.neededForNo() };
+  const awaited = awaitedMember(facts);
+  const decider = openFirst(facts.members).find(isForbidden);
+  if (awaited === undefined || decider === undefined) return null;
+  return { answer: 'notShown', decider, ...awaited.neededForNo() };
 }
 
 /**
@@ -121,8 +124,7 @@ const isProvenClosed = ({ state, missing }: GivenMember): boolean =>
 const saysNo = ({ judged }: GivenMember): boolean => judged.answer === 'no';
 
 /** Whether the member answers No, or would if its evidence were complete. */
-const isForbidden = (member: GivenMember): boolean =>
-  saysNo(member) || member.judged.askAgainAt !== undefined;
+const isForbidden = (member: GivenMember): boolean => saysNo(member) || member.judged.mayBeForbidden === true;
 
 /** A member that may have made the token gives a better reason than one that was closed. */
 const openFirst = (members: readonly GivenMember[]): readonly GivenMember[] => [
@@ -134,22 +136,21 @@ const openFirst = (members: readonly GivenMember[]): readonly GivenMember[] => [
 const pointsToNo = ({ members, areAllGiven }: GroupFacts): boolean =>
   areAllGiven && members.some(isForbidden) && members.filter(isOpen).every(isForbidden);
 
-/** The member whose evidence is not good enough for the No to which the evidence points. The first in the files is named. */
+/**
+ * The member whose evidence is not good enough for the No to which the evidence points. One whose evidence is too old or of
+ * another moment comes first, because the reader can mend that.
+ */
 function awaitedMember(facts: GroupFacts): GivenMember | undefined {
   if (!pointsToNo(facts)) return undefined;
   const { members } = facts;
   // Until one member says No, the better evidence of any member may bring that No.
   const undecided = members.some(saysNo) ? members.filter(mayHaveIssued) : members;
-  return undecided
+  const awaited = undecided
     .toSorted((a, b) => a.position - b.position)
-    .find(({ neededForNo }) => neededForNo() !== null);
+    .filter(({ neededForNo }) => neededForNo() !== null);
+  return awaited.find(({ neededForNo }) => neededForNo()?.askAgainAt !== undefined) ?? awaited[0];
 }
 
-/** Whether a release or a pass that the evidence lacks would have let the member issue. */
-const mayHaveIssued = (member: GivenMember): boolean => !saysNo(member) && !isProvenClosed(member);
-
-/** Whether the member is ruled out only if its bracket is the moment's own. */
-function reliesOnOwnBracket(member: GivenMember): boolean {
-  const hasProvenNo = saysNo(member) && member.judged.assumesOwnBracket !== true;
-  return !hasProvenNo && !isProvenClosed(member);
-}
+/** Whether a record that the evidence lacks would have let the member issue, or would have given the key to another device. */
+const mayHaveIssued = (member: GivenMember): boolean =>
+  !saysNo(member) && (!isProvenClosed(member) || member.mayBeOfUnknownDevice);

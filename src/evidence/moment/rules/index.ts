@@ -12,19 +12,15 @@ import * as makers from './makers.js';
 import * as member from './member.js';
 
 /** Which devices may have made the token? They answer for it. */
-export const makerRules = [
-  makers.recordedToken,
-  makers.oneGroup,
-  makers.formerPartners,
-  makers.oneDevice,
-] as const;
+export const makerRules = [makers.recordedToken, makers.oneGroup, makers.oneDevice] as const;
 
 /** What does the evidence of one device say? For a device without partners, this is the answer about the token. */
 export const deviceRules = [
   device.alteredToken,
+  device.otherDevice,
   device.lostRecords,
   device.provenNo,
-  device.assumedNo,
+  device.noFromLog,
   device.standingDoubt,
   device.prematureNo,
   device.openQuestion,

@@ -1,25 +1,21 @@
 /**
  * The rules that find the devices which may have made a token. A token names its time-stamping unit, but not the host that used the unit.
- * The devices that share a unit at a moment are a *group*. ./index.ts has the order of the rules.
+ * The devices that share a unit at a moment are a *group*. ./index.ts has the order of the rules, and ../cases/key-holder.ts has already
+ * set aside the evidence of unrelated devices.
  */
 
 import type { SignatureVerifier } from '#base/crypto.js';
 import type { TimeStampToken } from '../../time-stamp-token.js';
 import { devicesLinkedTo, doubtsByDevice, sinceGateOpened, type DeviceCase } from '../cases/device-case.js';
-import type { MomentRefusal } from '../index.js';
 import type { VerifiedTokenLists } from '../list-file.js';
 import { judgeRecord } from '../recording.js';
 
 export interface MakerFacts {
   readonly token: TimeStampToken;
-  /** One case for each device whose audits or records are given. */
+  /** One case for each device of the group whose audits or records are given; at least one. */
   readonly cases: readonly DeviceCase[];
-  /** Every device that a file names, even if that file is only a doubts file. */
-  readonly named: readonly string[];
   readonly lists: readonly VerifiedTokenLists[];
   readonly verifier: SignatureVerifier;
-  /** Reads all files as those of one device, and refuses them if they are not. */
-  readonly readAsOneDevice: () => DeviceCase | MomentRefusal;
 }
 
 /** One device, or one group, that answers for the token. If a rule gives several candidates, the best of their answers counts. */
@@ -28,7 +24,7 @@ export type Candidate =
   /** `devices` includes the members whose evidence is not given. */
   | { readonly kind: 'group'; readonly devices: readonly string[]; readonly cases: readonly DeviceCase[] };
 
-type Candidates = readonly Candidate[] | MomentRefusal;
+type Candidates = readonly Candidate[];
 
 const alone = (asked: DeviceCase): Candidate => ({ kind: 'device', asked });
 
@@ -59,53 +55,21 @@ const isShownToLackUnit = ({ signer, standings }: DeviceCase): boolean =>
   signer.because !== 'NO_AUDIT_BEFORE';
 
 /**
- * If the named devices belong to one group at the moment, the whole group answers.
+ * If the device had partners at the moment, the whole group answers.
  *
  * Example: hosts A and B share the unit, and only the files of A are given. A and B answer together, and the evidence of B is missing.
  */
-export function oneGroup({ cases, named }: MakerFacts): Candidates | null {
-  const devices = cases
-    .map(({ evidence }) => devicesLinkedTo(evidence.device, cases))
-    .find((linked) => isGroupOfAll(linked, named));
-  return devices === undefined ? null : [{ kind: 'group', devices, cases }];
-}
-
-const isGroupOfAll = (linked: readonly string[], named: readonly string[]): boolean =>
-  linked.length > 1 && named.every((device) => linked.includes(device));
-
-/**
- * If the named devices were partners only at another time, each is a candidate with its own group of the moment. Honest evidence can be
- * like this: audits that do not know of a leap second may name a partner that had left just before the true moment.
- *
- * Example: B gave up the shared unit at 09:59:45, and the files of A and B are given. A answers Yes and B answers No, so the answer is Yes.
- */
-export function formerPartners(facts: MakerFacts): Candidates | null {
-  const { cases, named } = facts;
-  const partnersAtAnyTime = ({ evidence }: DeviceCase) => evidence.standings.flatMap(({ group }) => group);
-  const werePartners = cases.some(({ evidence }) =>
-    isGroupOfAll(devicesLinkedTo(evidence.device, cases, partnersAtAnyTime), named),
-  );
-  if (named.length === 1 || !werePartners) return null;
-  return cases.map(({ evidence }) => withOwnGroup(evidence.device, facts));
-}
-
-/** Only the lists of the members count. The list of a device outside the group says nothing about a token of the group. */
-function withOwnGroup(device: string, { token, cases, lists }: MakerFacts): Candidate {
-  const devices = devicesLinkedTo(device, cases);
-  const members = cases.filter(({ evidence }) => devices.includes(evidence.device));
-  const own = members.map((one) => ({
-    ...one,
-    record: one.record && judgeRecord(token, one.moment, doubtsByDevice(members), lists),
-  }));
-  return devices.length > 1 ? { kind: 'group', devices, cases: own } : alone(own[0] as DeviceCase);
+export function oneGroup({ cases }: MakerFacts): Candidates | null {
+  const linked = cases.flatMap(({ evidence }) => devicesLinkedTo(evidence.device, cases));
+  const devices = [...new Set(linked)].sort();
+  return devices.length > 1 ? [{ kind: 'group', devices, cases }] : null;
 }
 
 /**
- * Otherwise the files must be those of one device, and that device answers.
+ * Otherwise the device answers alone.
  *
- * Example: a TSA has one host, and that host answers. With the files of a second, unrelated TSA, the evidence is refused.
+ * Example: a TSA has one host, and that host answers. The files of a second, unrelated TSA change nothing.
  */
-export function oneDevice({ readAsOneDevice }: MakerFacts): Candidates {
-  const asked = readAsOneDevice();
-  return 'ok' in asked ? asked : [alone(asked)];
+export function oneDevice({ cases }: MakerFacts): Candidates {
+  return cases.map(alone);
 }

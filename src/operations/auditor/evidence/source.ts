@@ -26,6 +26,7 @@ import {
   queryOfToken,
   readMomentQuery,
   type Asked,
+  type FromLog,
   type JudgedMoment,
   type MomentJudge,
   type MomentQuery,
@@ -239,6 +240,8 @@ export interface MomentEvidence extends DeviceEvidence {
   readonly others: readonly DeviceEvidence[];
   /** The files of all devices, as `judgeMoment` takes them. */
   readonly files: readonly Uint8Array[];
+  /** Gives these files the weight of a search of the log, which they lose once they are saved. */
+  readonly fromLog: FromLog;
   /** The answer from all these files, without `inLog`; null if they do not verify. */
   readonly joint: JudgedMoment | null;
   /** The genesis as the source supplied it. */
@@ -283,7 +286,8 @@ export async function evidenceOfMoment(
   const genesisFile = await source.genesisFile();
   const { genesis, judge } = under(genesisFile);
   const query = 'when' in asked ? asked : readMomentQuery(asked);
-  const judgeAll = (files: readonly Uint8Array[]) => ('ok' in query ? query : judge(files, query));
+  const judgeAll = (files: readonly Uint8Array[]) =>
+    'ok' in query ? query : judge(files, { ...query, fromLog: { files } });
   const fetchOnce = async (from: EvidenceSource): Promise<DeviceEvidence> => {
     const files = await from.momentFiles(when, { token: 'ok' in query ? null : query.token, verifier });
     // Fetched after the bracket, so that the doubts file covers every compromise that the bracket shows.
@@ -317,10 +321,12 @@ export async function evidenceOfMoment(
   const [first = own, ...rest] = [own, ...others].map((one) =>
     joint?.ok === true && isOverruled(one, joint) ? withUnitsInSupplement(one) : one,
   );
+  const files = [first, ...rest].flatMap(filesOf);
   return {
     ...first,
     others: rest,
-    files: [first, ...rest].flatMap(filesOf),
+    files,
+    fromLog: { files },
     joint: joint?.ok === true ? joint : null,
     genesisFile,
   };

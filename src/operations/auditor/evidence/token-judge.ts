@@ -11,11 +11,11 @@ import type { Bilingual } from '#evidence/answer/text.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import {
   forgedToken,
-  verdictAsJustFetched,
   verdictOfMoment,
   type TokenJudge,
   type TokenVerdict,
 } from '#evidence/answer/token-verdict.js';
+import type { FromLog } from '#evidence/moment/index.js';
 import { decodeTokenListsFile, verifyTokenLists } from '#evidence/moment/list-file.js';
 import { checkSignature, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { indexProgressIn, isWorthRepeating } from '#platform/wire/missing-history.js';
@@ -37,7 +37,7 @@ const RETRY: RetryRule = {
 
 export interface LogJudge extends TokenJudge {
   /** The files that `taactl cert get --token` would write, and the lists under their anchors; none if the log has no evidence for the token. */
-  readonly partsFor: (token: TimeStampToken, bytes: Uint8Array) => Promise<readonly Uint8Array[]>;
+  readonly fetch: (token: TimeStampToken) => Promise<FromLog>;
 }
 
 /**
@@ -72,7 +72,7 @@ export function logJudge<Device>(
     }
     const evidence = await holders.evidenceFor(token);
     if (evidence === null) return checkSignature(token, holders.units) === 'wrong' ? forgedToken : null;
-    return verdictAsJustFetched(verdictOfMoment(judgeEvidence(evidence, token, shared)));
+    return verdictOfMoment(judgeEvidence(evidence, token, shared));
   };
   const judgeWithDemand: typeof judge = async (token) => {
     const verdict = await judge(token);
@@ -92,13 +92,15 @@ export function logJudge<Device>(
   return Object.assign((token: TimeStampToken) => withRetries(() => judgeWithDemand(token), notShown), {
     knowsSigner: (token: TimeStampToken) => Promise.resolve(holders.known(token).length > 0),
     expect: (tokens: readonly TimeStampToken[]) => holders.expect(tokens),
-    partsFor: (token: TimeStampToken) =>
-      withRetries(
+    fetch: (token: TimeStampToken) =>
+      withRetries<FromLog>(
         async () => {
           const evidence = await holders.evidenceFor(token);
-          return evidence === null ? [] : proofPartsOf(evidence);
+          return evidence === null
+            ? { files: [] }
+            : { ...evidence.fromLog, files: await proofPartsOf(evidence) };
         },
-        () => [],
+        () => ({ files: [] }),
       ),
   });
 }

@@ -43,6 +43,8 @@ export interface UnitDirectory<Device> {
   readonly withEarlierUnits?: () => Promise<UnitDirectory<Device> | JudgeNotReady>;
   /** Present for a subscriber, who sees only its own devices. Another subscriber may have had any of the units at another time. */
   readonly isOfSubscriber?: true;
+  /** A list of units is erased or cannot be found, so a device may have had any of the units unseen. */
+  readonly lacksLists?: boolean;
 }
 
 /** A subscriber gets the units of its own devices only. */
@@ -59,7 +61,7 @@ export async function unitsInCluster(access: ClusterAccess): Promise<UnitDirecto
       read(connection.isOfSubscriber ? await ownUnitLists(access) : await unitListsInIndex(reader)),
     );
     if (all instanceof RpcError) return needsIndex(all);
-    return all ?? read([]);
+    return all ?? { ...(await read([])), lacksLists: true };
   };
   const withEarlierUnits = memoize(seekAll);
   // The first such question of a subscriber can make a node search its whole history, so it waits until a token needs the answer.
@@ -157,30 +159,34 @@ async function readDirectory<Device extends { readonly device: string }>(
 ): Promise<UnitDirectory<Device>> {
   const certificates = new Map<string, UnitCertificate>();
   const holders = new Map<string, Set<string>>();
-  for (const { device, units } of lists)
-    for (const unit of units == null || units.length === 0 ? [] : await readUnits(reader, units)) {
+  let lacksLists = false;
+  for (const { device, units } of lists) {
+    const list = units == null || units.length === 0 ? [] : await readUnits(reader, units);
+    lacksLists ||= list === null;
+    for (const unit of list ?? []) {
       const key = hexOf(unit.spki);
       certificates.set(hexOf(unit.der), unit);
       holders.set(key, (holders.get(key) ?? new Set<string>()).add(device));
     }
+  }
   const units = [...certificates.values()];
   const devicesOf = ({ signer, seconds }: TimeStampToken, verifier = nodeVerifier): readonly Device[] => {
     const match = matchUnit(signer, seconds, units, verifier);
     const ids = match && holders.get(hexOf(match.unit.spki));
     return devices.filter(({ device }) => ids?.has(device));
   };
-  return { units, devicesOf };
+  return { units, devicesOf, lacksLists };
 }
 
+/** Null if the list is erased. */
 async function readUnits(
   reader: Pick<LogReader, 'body'>,
   hash: Uint8Array,
-): Promise<readonly UnitCertificate[]> {
+): Promise<readonly UnitCertificate[] | null> {
   try {
     return unitCertificatesIn((await reader.body(hash)).body);
   } catch (error) {
-    // Detached bodies can be erased.
-    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return [];
+    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return null;
     throw error;
   }
 }

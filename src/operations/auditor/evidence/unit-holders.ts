@@ -59,12 +59,24 @@ export class UnitHolders<Device> {
       if (evidence !== null) return evidence;
     }
     const found = await evidenceOfEach(await this.#ever(token), token, this.#shared);
-    const concerned =
-      onlyHolder(found) ?? found.find((one) => !lackedUnit(one) || this.#reportsTheft(one, token));
-    if (concerned !== undefined) return concerned;
+    return onlyHolder(found) ?? found.find(isOfKey) ?? this.#withoutHolder(found, token);
+  }
+
+  /** @param found the evidence of every holder that the caller can see. None is shown to have had the unit at the token's moment */
+  #withoutHolder(found: readonly MomentEvidence[], token: TimeStampToken): MomentEvidence | null {
+    const tokenKey = matchUnit(token.signer, token.seconds, this.units, this.#shared.verifier)?.unit.spki;
+    const knowing = (one: MomentEvidence, hasNoHolder: boolean): MomentEvidence => ({
+      ...one,
+      joint: null,
+      fromLog: { ...one.fromLog, tokenKey, hasNoHolder },
+    });
+    const { isOfSubscriber, lacksLists } = this.#complete ?? this.#first;
+    const reporting = found.find((one) => tokenKey && reportsTheft(one, tokenKey, this.#shared));
     // A subscriber cannot tell a unit that was removed from a unit that moved to another subscriber, whose token may be good.
-    if (this.#first.isOfSubscriber && found.some((one) => saysNo(one, token, this.#shared))) return null;
-    return found[0] ?? null;
+    if (isOfSubscriber && reporting === undefined)
+      if (found.some((one) => saysNo(knowing(one, true), token, this.#shared))) return null;
+    const chosen = reporting ?? found.find((one) => !lackedUnit(one)) ?? found[0];
+    return chosen === undefined ? null : knowing(chosen, !isOfSubscriber && lacksLists !== true);
   }
 
   /** All units that are known so far. */
@@ -89,14 +101,6 @@ export class UnitHolders<Device> {
     this.#expected = tokens;
     for (const source of new Set(tokens.flatMap((token) => this.known(token))))
       source.expect?.(tokens.filter((token) => this.known(token).includes(source)));
-  }
-
-  /** Asks by the registered key, because a token need not carry its certificate, and a bracket has only the units of its own time. */
-  #reportsTheft(evidence: MomentEvidence, { signer, seconds }: TimeStampToken): boolean {
-    const match = matchUnit(signer, seconds, this.units, this.#shared.verifier);
-    if (match === null) return false;
-    const key = sha256(match.unit.spki);
-    return doubtsIn(evidence, this.#shared).some((doubt) => isTheftOf(doubt, key));
   }
 
   /** All holders. @throws JudgeNotReady */
@@ -124,12 +128,12 @@ export class UnitHolders<Device> {
 
 /** The answer from the fetched files, and from the doubts that only the log shows. */
 export function judgeEvidence(
-  { joint, files, inLog, genesisFile }: MomentEvidence,
+  { joint, files, fromLog, inLog, genesisFile }: MomentEvidence,
   token: TimeStampToken,
   shared: SharedJudging,
 ): JudgedMoment | MomentRefusal {
   if (joint !== null && inLog.length === 0) return joint;
-  return shared.under(genesisFile).judge(files, queryOfToken(token), inLog);
+  return shared.under(genesisFile).judge(files, { ...queryOfToken(token), fromLog }, inLog);
 }
 
 /**
@@ -185,6 +189,9 @@ function onlyHolder(found: readonly MomentEvidence[]): MomentEvidence | null {
   );
 }
 
+/** Whether a device had the key, although its token does not count as that of a registered unit. For example, its certificate had expired. */
+const isOfKey = ({ joint }: MomentEvidence): boolean => joint !== null && joint.isOfOtherDevice !== true;
+
 /** Whether each device is shown to have had other units, or none. An expired certificate or a wrong signature does not show that. */
 function lackedUnit(evidence: MomentEvidence): boolean {
   return devicesIn(evidence).every(({ judged }) => {
@@ -192,6 +199,9 @@ function lackedUnit(evidence: MomentEvidence): boolean {
     return signer?.registered === false && ['ANOTHER_SIGNER', 'NO_UNITS'].includes(signer.because);
   });
 }
+
+const reportsTheft = (evidence: MomentEvidence, key: Uint8Array, shared: SharedJudging): boolean =>
+  doubtsIn(evidence, shared).some((doubt) => isTheftOf(doubt, sha256(key)));
 
 function doubtsIn(evidence: MomentEvidence, { under, verifier }: SharedJudging): readonly Doubt[] {
   const trust = trustOfGenesis(under(evidence.genesisFile).genesis);

@@ -40,6 +40,7 @@ import {
 } from '../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice, DAY, instant, LEASE } from '../../../support/evidence/audited-device.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
+import { judgeFetched } from '../../../support/evidence/judge-fetched.js';
 import { makeToken } from '../../../support/evidence/token-maker.js';
 
 const FAILS = 700_000_000n;
@@ -52,7 +53,8 @@ function judge(tsa: AuditedDevice, files: readonly Uint8Array[], asked: Asked = 
 
 /** By all that the cluster gives for that moment now. */
 async function answerAt(tsa: AuditedDevice, time: bigint): Promise<JudgedMoment> {
-  return judge(tsa, [await bracketOf(tsa, instant(time).at), await tsa.doubtsFile()], instant(time));
+  const files = [await bracketOf(tsa, instant(time).at), await tsa.doubtsFile()];
+  return judgeFetched(files, instant(time), tsa.trust) as JudgedMoment;
 }
 
 function certificateAnswer(tsa: AuditedDevice, receipt: Uint8Array, doubts: readonly Uint8Array[]) {
@@ -150,7 +152,11 @@ test('taking the doubt out of a bracket or out of its list never gives yes', asy
   const spki = new AuditedDevice().key.spki;
   tsa.order({ command: 'registerClient', subscriber: 's-2', identity, spki, policy: {}, details: null });
   const other = await tsa.doubtsFile(tsa.cluster.stateMachine.deviceByIdentity(identity)?.id);
-  t.like(refusal(await bracketOf(tsa), other), { codes: ['DOUBTS_OF_ANOTHER_DEVICE'] });
+  const withOthers = [await bracketOf(tsa), other];
+  t.like(judge(tsa, withOthers), { answer: 'provisional', doubts: { state: 'missing' } });
+  t.like(judgeMoment(withOthers, { at: made }, tsa.trust, nodeVerifier), {
+    codes: ['DOUBTS_OF_ANOTHER_DEVICE'],
+  });
   for (let at = 0; at < bracket.length; at += 307) {
     const judged = refusal(bracket.with(at, (bracket[at] ?? 0) ^ 1));
     t.false(judged.ok && judged.covered, `byte ${at}`);
@@ -281,7 +287,7 @@ test('only a wrong signature is "altered"; an algorithm that is not judged is "n
   const files = [await bracketOf(tsa), await tsa.doubtsFile()];
   const answer = (other: Uint8Array) => judge(tsa, files, { token: other }).answer;
   t.is(answer(token.with(token.length - 1, (token.at(-1) ?? 0) ^ 1)), 'altered');
-  t.is(answer(makeToken(generateKey('ecdsa-p256'))), 'no');
+  t.is(answer(makeToken(generateKey('ecdsa-p256'))), 'notShown');
   t.is(answer(makeToken(generateKey('ecdsa-p256'), { hash: 'sha1' })), 'notShown');
   t.deepEqual([['TOKEN_ALTERED'], ['NOT_IN_LOG'], ['TOKEN_UNREADABLE'], ['OTHER_LOG']].map(answerOfRefusal), [
     'altered',

@@ -10,6 +10,7 @@ import { choicesOfEvidence, judge } from '../../../support/comparison/answers.js
 import { generateHistory } from '../../../support/comparison/histories.js';
 import { loadProgram } from '../../../support/comparison/program.js';
 import type { AuditedDevice } from '../../../support/evidence/audited-device.js';
+import { judgeFetched } from '../../../support/evidence/judge-fetched.js';
 import { made } from '../../../support/evidence/stories/answer-stories.js';
 import { Scene, stop, UNIT } from '../../../support/evidence/stories/token-stories.js';
 import { unitCertificate } from '../../../support/evidence/token-maker.js';
@@ -22,23 +23,23 @@ const BESIDE_IDLE_STANDBY = [55, 201, 202];
 
 const seedsUpTo = (count: number): readonly number[] => Array.from({ length: count }, (_, at) => at + 1);
 
-test('fresh evidence decides every No, and no other evidence gives a good token a No that it calls proven', async (t) => {
+test('the log decides every No, and no files give a good token a No', async (t) => {
   t.timeout(1_800_000);
   const program = await loadProgram(findPackageRoot());
   for (const seed of new Set([...BESIDE_IDLE_STANDBY, ...seedsUpTo(runs(200))])) {
     const question = await generateHistory(seed, [program]);
     const choices = await choicesOfEvidence(program, question);
-    const own = judge(program, question, choices.own).judgement;
-    if (own === null || !own.ok) continue;
+    const own = judgeFetched(choices.own, { token: question.token }, question.trust);
+    if (!own.ok) continue;
     const story = `seed ${seed}: ${question.story}`;
-    // Fetching the evidence again would bring nothing new, so the answer must not ask for that.
-    t.is(own.askAgainAt, undefined, story);
+    t.is(own.mayBeForbidden, undefined, story);
+    // Fetching the evidence again would bring nothing new, so the answer from the saved files must not ask for that.
+    t.like(judge(program, question, choices.own).judgement, { askAgainAt: undefined }, story);
     if (BESIDE_IDLE_STANDBY.includes(seed)) t.like(own, { answer: 'no' }, story);
     for (const [choice, files] of Object.entries(choices)) {
       const { judgement } = judge(program, question, files);
       if (judgement === null || !judgement.ok) continue;
-      const isProvenNo = judgement.answer === 'no' && judgement.assumesOwnBracket !== true;
-      t.false(own.covered && isProvenNo, `${choice}, ${story}`);
+      t.false(own.covered && judgement.answer === 'no', `${choice}, ${story}`);
     }
   }
 });

@@ -1,4 +1,4 @@
-/** A No that assumes that no release or pass followed needs evidence from after the moment. */
+/** A No that assumes that no release or pass followed needs a record from after the moment, or a search of the log. */
 
 import test from 'ava';
 import { combineAnswers } from '#evidence/answer/several-taas.js';
@@ -10,6 +10,7 @@ import {
   verdictOfMoment,
   type JudgedMoment,
 } from '#verifier/index.js';
+import { judgeFetched } from '../../../support/evidence/judge-fetched.js';
 import { made } from '../../../support/evidence/stories/answer-stories.js';
 import { oldEvidenceStories } from '../../../support/evidence/stories/old-evidence-stories.js';
 import { Scene, stop } from '../../../support/evidence/stories/token-stories.js';
@@ -28,10 +29,16 @@ async function answerIf(title: string): Promise<JudgedMoment> {
   return judge(scene, await story[2](scene));
 }
 
-for (const [title, [answer, kind]] of Object.entries(oldEvidenceStories))
-  test(`a token gets a ${kind} ${answer} if ${title}`, async (t) => {
-    const judged = await answerIf(title);
-    t.is(judged.answer, answer);
+for (const [title, [answer, kind, tell]] of Object.entries(oldEvidenceStories))
+  test(`a token gets ${answer} (${kind}) if ${title}`, async (t) => {
+    const scene = new Scene();
+    const files = await tell(scene);
+    const judged = judge(scene, files);
+    t.like(judged, { answer, mayBeForbidden: true });
+    if (kind === 'unproven') {
+      t.like(judgeFetched(files, { token: scene.token }, scene.tsa.trust), { answer: 'no' });
+      t.regex(verdictOfMoment(judged).reason.en, /a stop order stood|audit \d+ failed/);
+    }
     const { reason } = verdictOfMoment(judged);
     for (const { en } of [reason, describeMoment(judged).title])
       t.is(/check again with evidence from/i.test(en), kind === 'premature', en);
@@ -52,8 +59,8 @@ test('after the closing, a premature No leads to the final evidence', async (t) 
   t.like(verdict, { needsFinalEvidence: true, askAgainAt: undefined });
 });
 
-for (const [title, [answer, kind]] of Object.entries(oldEvidenceStories))
-  if (kind === 'premature' && title.startsWith('its evidence ends'))
+for (const [title, [answer]] of Object.entries(oldEvidenceStories))
+  if (/^(its evidence ends|a failure stands)(?!.*expired)/.test(title))
     test(`the Yes of another TAA does not count for a token if ${title}`, async (t) => {
       const other = new Scene().pass(-30, 30).idle(3);
       const yes = { ...verdictOfMoment(judge(other, (await other.fetch()).files)), recordedAt: made.latest };

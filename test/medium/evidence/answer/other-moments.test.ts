@@ -1,4 +1,4 @@
-/** A bracket that was fetched for another moment gives no wrong No, and takes no true No away. */
+/** A bracket that was fetched for another moment gives no wrong No, and takes no proven No away. */
 
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';
@@ -18,7 +18,7 @@ import { otherMomentStories } from '../../../support/evidence/stories/other-mome
 import { release, Scene, stop, UNIT } from '../../../support/evidence/stories/token-stories.js';
 import { unitCertificate } from '../../../support/evidence/token-maker.js';
 
-const ADVICE = /if this evidence was fetched for another token or time, check again/i;
+const ADVICE = /the TAA's log decides this/i;
 
 for (const [title, [answer, kind, reason, tell]] of Object.entries(otherMomentStories))
   test(`the answer is ${answer} (${kind}) if ${title}`, async (t) => {
@@ -30,7 +30,7 @@ for (const [title, [answer, kind, reason, tell]] of Object.entries(otherMomentSt
       for (const { en } of [verdictOfMoment(judged).reason, describeMoment(judged).title]) {
         t.is(judged.answer, answer, en);
         t.regex(en, reason);
-        t.is(ADVICE.test(en), kind === 'assumed', en);
+        t.is(ADVICE.test(en), kind === 'unproven', en);
         t.is(/check again with a new bracket for this token/i.test(en), kind === 'ofAnotherMoment', en);
       }
     }
@@ -53,7 +53,7 @@ test('a bracket that skips a renewal of the unit asks for its supplement, which 
   t.is(judge(files).answer, 'no');
 });
 
-test('a proof file keeps the empty bracket of an idle standby, and gives the No', async (t) => {
+test('a proof file keeps the empty bracket of an idle standby, and so asks for no other bracket', async (t) => {
   const scene = new Scene();
   const [, , , tell] =
     otherMomentStories['one host is stopped, and its standby has been off for nine days'] ?? [];
@@ -61,15 +61,15 @@ test('a proof file keeps the empty bracket of an idle standby, and gives the No'
   const proof = encodeProofFile([{ token, files: (await tell?.(scene)) ?? [] }]);
   const pool = new EvidencePool(scene.tsa.trust, nodeVerifier, taiNs(scene.tsa.cluster.now));
   t.true(pool.add(proof).ok);
-  t.like(pool.judge(token), { answer: 'no' });
+  t.like(pool.judge(token), { answer: 'notShown', mayBeForbidden: true, askAgainAt: undefined });
 });
 
-test('a check that has just fetched the bracket does not advise fetching it', async (t) => {
+test('a check that has just fetched the bracket says No without a later record', async (t) => {
   const scene = new Scene();
   const { tsa } = scene;
   stop(scene.pass(-60).at(-40));
   scene.at(600);
-  t.like((await scene.fetch()).joint, { answer: 'no', assumesOwnBracket: true });
+  t.like((await scene.fetch()).joint, { answer: 'no' });
   const { stateMachine, leaves } = tsa.cluster;
   const log = { ...tsa.log(), stateMachine, published: leaves.length, genesisFile: tsa.genesisFile };
   const directory = { units: [], devicesOf: () => [{ device: tsa.device, identity: tsa.device }] };

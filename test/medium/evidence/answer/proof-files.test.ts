@@ -138,7 +138,7 @@ test('a proof with the bracket of another TSA does not turn a Yes into a No', as
   const wrong = encodeProofFile([
     { token: scene.read, files: (await scene.idle(3).fetch(stranger.device)).files },
   ]);
-  t.regex(answerOf(scene, wrong), /^no: .*of this device/);
+  t.regex(answerOf(scene, wrong), /^notShown: .*of this device/);
   for (const right of [await proofOf(scene), await publishedEvidence(scene.tsa)])
     t.regex(answerOf(scene, wrong, right), /^yes/);
 });

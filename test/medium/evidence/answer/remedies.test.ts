@@ -333,7 +333,7 @@ const stories: Readonly<Record<string, Story>> = {
         says: /if you know the device, name it/,
         after: 'taactl cert get --token ./foreign.tsr',
         typed: ([command = '']) => [command.replace('FILE', './foreign.tsr')],
-        reaches: /^No: no registered time-stamping unit of this device signed/,
+        reaches: /^Not shown: no registered time-stamping unit of this device signed/,
       },
       {
         says: /That says nothing about your files/,
@@ -412,7 +412,7 @@ const stories: Readonly<Record<string, Story>> = {
       {
         says: /[Ii]f the token is a file of its own/,
         after: 'taactl check ./a.txt',
-        reaches: /^No: no registered time-stamping unit of this device/,
+        reaches: /^signer +No: no registered time-stamping unit of this device/m,
       },
       {
         says: /[Oo]nly the TAA sees all TSAs/,

@@ -22,6 +22,7 @@ import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
 import { generateKey } from '#platform/pki/signer.js';
 import { judgeMoment, nodeVerifier, type JudgedMoment } from '#verifier/index.js';
 import type { AuditedDevice } from '../../../support/evidence/audited-device.js';
+import { judgeFetched } from '../../../support/evidence/judge-fetched.js';
 import { decidingRule, makerFactsOf, namesOf } from '../../../support/evidence/rules.js';
 import { made, reportClockFault, thefts } from '../../../support/evidence/stories/answer-stories.js';
 import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';
@@ -36,6 +37,8 @@ type Tell = (scene: RecordingScene) => Promise<Files>;
 type Example<Result> = readonly [rule: string, story: string, result: Result, tell: Tell];
 type Expected = Partial<Record<keyof JudgedMoment, unknown>>;
 
+const OTHER_UNIT = unitCertificate(generateKey('ecdsa-p256'));
+
 const filesNow = async (scene: RecordingScene, device?: string): Promise<Files> =>
   (await scene.fetch(device)).files;
 
@@ -46,8 +49,15 @@ function filesAt(second: number, scene: RecordingScene): Promise<Files> {
 
 const isOf = (file: Uint8Array, { device }: AuditedDevice): boolean => openMomentFile(file).device === device;
 
-const judge = ({ token, tsa }: RecordingScene, files: Files) =>
-  judgeMoment(files, { token }, tsa.trust, nodeVerifier);
+/** These examples are judged as by a program that has just searched the log. */
+const RULES_FROM_LOG = ['noFromLog', 'noForAll'];
+
+const fromLogFor = (rule: string, files: Files) => (RULES_FROM_LOG.includes(rule) ? { files } : undefined);
+
+const judge = ({ token, tsa }: RecordingScene, files: Files, rule: string) =>
+  RULES_FROM_LOG.includes(rule)
+    ? judgeFetched(files, { token }, tsa.trust)
+    : judgeMoment(files, { token }, tsa.trust, nodeVerifier);
 
 function partnerAuditedAt(second: number, scene: RecordingScene): AuditedDevice {
   const partner = scene.partner();
@@ -99,24 +109,15 @@ const makerExamples: readonly Example<Expected>[] = [
     async (scene) => (await unstartedStandby(scene)).filter((file) => isOf(file, scene.tsa)),
   ],
   [
-    'formerPartners',
-    'the better answer counts if one host had just left the pair',
+    'oneDevice',
+    'a host answers alone, although the files of a host that had just left the pair are given too',
     { answer: 'yes', group: [] },
     async (scene) => {
       const partner = partnerAuditedAt(-40, scene);
-      scene
-        .pass(-30)
-        .at(-15, partner)
-        .units([unitCertificate(generateKey('ecdsa-p256'))]);
+      scene.pass(-30).at(-15, partner).units([OTHER_UNIT]);
       scene.pass(30).idle(3);
       return [...(await filesNow(scene, partner.device)), ...(await filesNow(scene))];
     },
-  ],
-  [
-    'oneDevice',
-    'the only host of a TSA answers',
-    { answer: 'yes', group: [] },
-    (scene) => filesNow(scene.pass(-30, 30).idle(3)),
   ],
 ];
 
@@ -132,6 +133,15 @@ const deviceExamples: readonly Example<Expected>[] = [
     },
   ],
   [
+    'otherDevice',
+    'the lapse of a TSA with another unit gives no No',
+    { answer: 'notShown', isOfOtherDevice: true, mayBeForbidden: undefined },
+    (scene) => {
+      scene.tsa.units([OTHER_UNIT]);
+      return filesNow(scene.pass(-3_600).idle(3));
+    },
+  ],
+  [
     'lostRecords',
     'a stop gives no No if the records after the stop are lost',
     { answer: 'inDoubt', askAgainAt: undefined },
@@ -144,7 +154,7 @@ const deviceExamples: readonly Example<Expected>[] = [
   [
     'provenNo',
     'a stop between two audits gives No, although the unit was stolen too',
-    { answer: 'no', assumesOwnBracket: undefined },
+    { answer: 'no' },
     (scene) => {
       stop(scene.pass(-60).at(-40));
       release(scene.at(10));
@@ -153,9 +163,9 @@ const deviceExamples: readonly Example<Expected>[] = [
     },
   ],
   [
-    'assumedNo',
-    'a stop without a release in the own bracket gives a No that admits its assumption',
-    { answer: 'no', assumesOwnBracket: true },
+    'noFromLog',
+    'a stop without a release in the whole log gives No',
+    { answer: 'no' },
     (scene) => {
       stop(scene.pass(-60).at(-40));
       return filesAt(600, scene);
@@ -304,12 +314,7 @@ const groupExamples: readonly Example<Expected>[] = [
       return unstartedStandby(scene);
     },
   ],
-  [
-    'noForAll',
-    'a stopped host beside an idle standby gives No',
-    { answer: 'no', assumesOwnBracket: true },
-    stoppedBesideIdleStandby,
-  ],
+  ['noForAll', 'a stopped host beside an idle standby gives No', { answer: 'no' }, stoppedBesideIdleStandby],
   [
     'doubtAboutOne',
     'the stolen key of a running partner puts the token in doubt',
@@ -351,16 +356,16 @@ for (const [rule, story, expected, tell] of makerExamples)
     const scene = new RecordingScene();
     const files = await tell(scene);
     t.is(decidingRule(makerRules, makerFactsOf(scene, files)), rule);
-    t.like(judge(scene, files), expected);
+    t.like(judge(scene, files, rule), expected);
   });
 
 for (const [rule, story, expected, tell] of deviceExamples)
   test(`${rule}: ${story}`, async (t) => {
     const scene = new RecordingScene();
     const files = await tell(scene);
-    const [asked] = makerFactsOf(scene, files).cases;
+    const [asked] = makerFactsOf(scene, files, fromLogFor(rule, files)).cases;
     t.is(decidingRule(deviceRules, examineDevice(asked as DeviceCase).facts), rule);
-    t.like(judge(scene, files), expected);
+    t.like(judge(scene, files, rule), expected);
   });
 
 for (const [rule, story, expected, tell] of interlockExamples)
@@ -382,9 +387,9 @@ for (const [rule, story, expected, tell] of groupExamples)
   test(`${rule}: ${story}`, async (t) => {
     const scene = new RecordingScene();
     const files = await tell(scene);
-    const { cases } = makerFactsOf(scene, files);
+    const { cases } = makerFactsOf(scene, files, fromLogFor(rule, files));
     t.is(decidingRule(groupRules, groupFactsOf(devicesLinkedTo(scene.device, cases), cases)), rule);
-    t.like(judge(scene, files), expected);
+    t.like(judge(scene, files, rule), expected);
   });
 
 test('every rule about a token has its example, in the order of the rules', (t) => {

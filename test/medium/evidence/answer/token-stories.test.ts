@@ -112,13 +112,13 @@ test('a token of a group is provisional until the silent partner has its daily r
   t.regex(describeMoment(judge(scene, [bracket])).title.en, /^Not shown: 2 devices share .* is not given/);
 });
 
-test('brackets of devices that are not one group are refused together', async (t) => {
+test('the bracket of a device outside the group changes nothing', async (t) => {
   const scene = new Scene();
   const stranger = new AuditedDevice(SUPPORTED_VERSION, LEASE, scene.tsa.keyed, 'stranger');
   scene.at(-40, stranger).audit();
   const own = await scene.pass(-30, 30).fetch();
   const other = await scene.fetch(stranger.device);
-  t.like(tryJudge(scene, [...own.files, ...other.files]), { ok: false, codes: ['OTHER_DEVICE'] });
+  t.like(tryJudge(scene, [...own.files, ...other.files]), { answer: 'provisional', device: scene.device });
 });
 
 test('a TSA that left before version 8 gets a final yes for its last token after the upgrade', async (t) => {

@@ -22,6 +22,7 @@ import { decodeBracket, encodeBracket } from '#evidence/moment/bracket.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';
 import { DAY, instant } from '../../../support/evidence/audited-device.js';
+import { judgeFetched } from '../../../support/evidence/judge-fetched.js';
 import {
   betweenPasses,
   lateFailures,
@@ -41,7 +42,7 @@ function judge(
 }
 
 const answerAbout = async (story: TokenStory, asked: Asked = instant(story.moment)): Promise<JudgedMoment> =>
-  judge(story, await story.evidence(asked), asked);
+  judgeFetched(await story.evidence(asked), asked, story.source.trust) as JudgedMoment;
 
 const lineOf = (judged: JudgedMoment, field: string): string | undefined =>
   describeMoment(judged).lines.find((line) => line.field === field)?.text.en;
@@ -191,7 +192,7 @@ test('at version 7, a token gets a yes only if both audits measured its unit, an
   t.regex(lineOf(own, 'clock') ?? '', /The URL of the TSA was changed/);
   for (const asked of [tokenAt(time, spare), tokenAt(later, spare), tokenAt(later, tsa.unit)])
     t.like(await answerAbout(story, asked), { answer: 'notShown', clock: { because: 'UNIT_NOT_AUDITED' } });
-  t.is((await answerAbout(story, tokenAt(time, foreign))).answer, 'no');
+  t.is((await answerAbout(story, tokenAt(time, foreign))).answer, 'notShown');
 });
 
 test('a certificate by token says that there is no interlock, also in verify.html', async (t) => {

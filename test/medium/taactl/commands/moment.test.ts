@@ -103,7 +103,7 @@ test('`cert verify --token` checks the token’s signer, the clock and the permi
   t.notRegex(judged.out, /settlement|was right/);
   const another = await verify(bracket, '--token', fixture('tokens/ec.tsr'));
   t.is(another.code, 6);
-  t.regex(another.out, /^No: no registered time-stamping unit of this device signed the token/);
+  t.regex(another.out, /^Not shown: no registered time-stamping unit of this device signed the token/);
   t.regex(
     (await verify(first, next, '--token', tokenFile)).out,
     /^signer .*taactl cert get d-\w+ --token FILE/m,

@@ -9,8 +9,12 @@ import { unitCertificate } from '../token-maker.js';
 import { release, stop, type Scene } from './token-stories.js';
 
 type Files = readonly Uint8Array[];
-/** A `premature` answer would be No from newer evidence. The token's moment ends at second 2. */
-type Story = readonly [answer: Answer, kind: 'premature' | 'lasting', tell: (scene: Scene) => Promise<Files>];
+/** Newer evidence may decide a `premature` answer. An `unproven` one would be No from the log. The token's moment ends at second 2. */
+type Story = readonly [
+  answer: Answer,
+  kind: 'premature' | 'unproven',
+  tell: (scene: Scene) => Promise<Files>,
+];
 
 const NEXT_YEAR = { genTime: '20271223000626Z' };
 
@@ -48,13 +52,13 @@ export const oldEvidenceStories: Readonly<Record<string, Story>> = {
     'premature',
     (scene) => fetchedAt(2.9, stopped(scene)),
   ],
-  'a stop stands in the second after it': ['no', 'lasting', (scene) => fetchedAt(3, stopped(scene))],
+  'a stop stands in the second after it': ['notShown', 'unproven', (scene) => fetchedAt(3, stopped(scene))],
   'its evidence ends after a failed audit': [
     'inDoubt',
     'premature',
     (scene) => fetchedAt(-20, failed(scene)),
   ],
-  'a failure stands in the second after it': ['no', 'lasting', (scene) => fetchedAt(3, failed(scene))],
+  'a failure stands in the second after it': ['inDoubt', 'unproven', (scene) => fetchedAt(3, failed(scene))],
   'its evidence ends between a release and the next audit': [
     'notShown',
     'premature',
@@ -69,8 +73,8 @@ export const oldEvidenceStories: Readonly<Record<string, Story>> = {
     async (scene) => [...(await fetchedAt(-20, stopped(scene))), await scene.at(60).doubtsFile()],
   ],
   'a record is newer than it, although the checkpoint is dated in its last second': [
-    'no',
-    'lasting',
+    'inDoubt',
+    'unproven',
     (scene) => {
       failed(scene)
         .at(2.5)
@@ -87,16 +91,16 @@ export const oldEvidenceStories: Readonly<Record<string, Story>> = {
     },
   ],
   'its evidence ends during a stop, and its certificate had expired': [
-    'no',
-    'lasting',
+    'notShown',
+    'premature',
     (scene) => {
       scene.tsa.units([unitCertificate(unitKey, { notAfter: '20261201000000Z' })]);
       return fetchedAt(-20, stopped(scene));
     },
   ],
   'one host is stopped, and the other is known to be closed': [
-    'no',
-    'lasting',
+    'notShown',
+    'unproven',
     async (scene) => {
       await besideIdleHost(scene);
       return fetchedAt(3, scene);
@@ -113,8 +117,8 @@ export const oldEvidenceStories: Readonly<Record<string, Story>> = {
     },
   ],
   'its TAA had closed long before, and its bracket is from after that': [
-    'no',
-    'lasting',
+    'notShown',
+    'unproven',
     async (scene) => {
       await close(stopped(scene).idle(3).tsa);
       return (await scene.signWith(unitKey, NEXT_YEAR).fetch()).files;

@@ -11,8 +11,8 @@ import { made } from './answer-stories.js';
 import { release, stop, UNIT, type Scene } from './token-stories.js';
 
 type Files = readonly Uint8Array[];
-/** An `assumed` No advises fetching the token's own bracket. An answer that is `ofAnotherMoment` was a No by the dates alone. */
-type Kind = 'proven' | 'assumed' | 'ofAnotherMoment';
+/** An answer that is `unproven` would be a No from the log. One that is `ofAnotherMoment` would be a No by the dates alone. */
+type Kind = 'proven' | 'unproven' | 'ofAnotherMoment' | 'ofOtherDevice';
 type Story = readonly [answer: Answer, kind: Kind, reason: RegExp, tell: (scene: Scene) => Promise<Files>];
 
 const SPARE_UNIT = unitCertificate(generateKey('ecdsa-p256'));
@@ -87,6 +87,7 @@ function withAndWithoutOthers(
   kind: Kind,
   reason: RegExp,
   happen: (scene: Scene) => unknown,
+  answer: Answer = kind === 'proven' ? 'no' : 'notShown',
 ): Record<string, Story> {
   const tell = (seconds: readonly number[]) => async (scene: Scene) => {
     happen(scene);
@@ -95,9 +96,9 @@ function withAndWithoutOthers(
     return files;
   };
   return {
-    [title]: ['no', kind, reason, tell([])],
+    [title]: [answer, kind, reason, tell([])],
     [`${title}, and brackets of earlier moments are given too`]: [
-      'no',
+      answer,
       kind,
       reason,
       tell([-5 * DAY, -HOUR]),
@@ -147,7 +148,7 @@ export const otherMomentStories: Readonly<Record<string, Story>> = {
       return [...(await bracketAt(-8 * DAY + HOUR, scene)), ...(await bracketAt(0, scene, partner.device))];
     },
   ],
-  ...withAndWithoutOthers('the TSA is still stopped', 'assumed', /a stop order stood/, (scene) =>
+  ...withAndWithoutOthers('the TSA is still stopped', 'unproven', /a stop order stood/, (scene) =>
     stopped(scene).at(600),
   ),
   ...withAndWithoutOthers(
@@ -158,7 +159,7 @@ export const otherMomentStories: Readonly<Record<string, Story>> = {
   ),
   ...withAndWithoutOthers(
     'the TSA was released, and never passed',
-    'assumed',
+    'unproven',
     /a stop had been lifted/,
     (scene) => released(scene).at(600),
   ),
@@ -168,8 +169,12 @@ export const otherMomentStories: Readonly<Record<string, Story>> = {
     /a stop had been lifted/,
     (scene) => released(scene).idle(3),
   ),
-  ...withAndWithoutOthers('an audit failed, and none has followed', 'assumed', /audit 7 failed/, (scene) =>
-    failed(scene).at(600),
+  ...withAndWithoutOthers(
+    'an audit failed, and none has followed',
+    'unproven',
+    /audit 7 failed/i,
+    (scene) => failed(scene).at(600),
+    'inDoubt',
   ),
   'a stopped host was replaced, and its own evidence names the successor': [
     'yes',
@@ -182,8 +187,8 @@ export const otherMomentStories: Readonly<Record<string, Story>> = {
   ],
   'a stopped host was replaced, and its bracket is of a moment before the successor came': [
     'notShown',
-    'ofAnotherMoment',
-    /whether another device shared the time-stamping unit at that time; for this device, a stop order stood/,
+    'ofOtherDevice',
+    /do not hold the certificates/,
     (scene) => {
       replaced(scene);
       return bracketAt(-2 * HOUR + 30, scene);
@@ -191,8 +196,8 @@ export const otherMomentStories: Readonly<Record<string, Story>> = {
   ],
   'a host was off beside its running partner, and its bracket is of a moment after its return': [
     'notShown',
-    'ofAnotherMoment',
-    /whether another device shared the time-stamping unit/,
+    'ofOtherDevice',
+    /nothing shows that this device had the key/,
     (scene) => {
       const partner = scene.pass(-2 * HOUR).partner();
       for (const second of [-30, 30]) scene.at(second, partner).audit();
@@ -201,8 +206,8 @@ export const otherMomentStories: Readonly<Record<string, Story>> = {
     },
   ],
   'the TSA is stopped, and a newer bracket of a later moment skips two changes of its units': [
-    'no',
-    'assumed',
+    'notShown',
+    'unproven',
     /a stop order stood/,
     async (scene) => {
       const old = await own(stopped(scene).at(600, scene));
@@ -212,9 +217,9 @@ export const otherMomentStories: Readonly<Record<string, Story>> = {
     },
   ],
   'both hosts have acknowledged their stops': [
-    'no',
-    'assumed',
-    /none of the 2 devices/,
+    'notShown',
+    'unproven',
+    /which of 2 devices/,
     (scene) => {
       const hosts = [scene.tsa, scene.partner()];
       for (const host of hosts) scene.at(-60, host).audit();
@@ -226,27 +231,27 @@ export const otherMomentStories: Readonly<Record<string, Story>> = {
     },
   ],
   'one host is stopped, and its standby has never been started': [
-    'no',
-    'assumed',
-    /none of the 2 devices.*a stop order stood/,
+    'notShown',
+    'unproven',
+    /which of 2 devices.*a stop order stood/,
     (scene) => {
       stoppedBesideIdleStandby(scene, false);
       return own(scene);
     },
   ],
   'one host is stopped, and its standby has been off for nine days': [
-    'no',
-    'assumed',
-    /none of the 2 devices.*a stop order stood/,
+    'notShown',
+    'unproven',
+    /which of 2 devices.*a stop order stood/,
     (scene) => {
       stoppedBesideIdleStandby(scene, true);
       return own(scene);
     },
   ],
   'one host is stopped, and a bracket of the last audit of its idle standby is given too': [
-    'no',
-    'assumed',
-    /none of the 2 devices.*a stop order stood/,
+    'notShown',
+    'unproven',
+    /which of 2 devices.*a stop order stood/,
     async (scene) => {
       const { device } = stoppedBesideIdleStandby(scene, true);
       return [...(await own(scene)), ...(await bracketAt(-9 * DAY + 60, scene, device))];

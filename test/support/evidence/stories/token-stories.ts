@@ -212,10 +212,10 @@ const ofOneHost: Readonly<Record<string, Story>> = {
   ],
   'the unit had just been added': ['yes', YES, replaced([OTHER_UNIT], -10, [OTHER_UNIT, UNIT])],
   'the unit was added within the accuracy': ['notShown', /whole moment/, replaced([OTHER_UNIT], 0, [UNIT])],
-  'the unit was added later': ['no', /no registered/, replaced([OTHER_UNIT], 10, [UNIT])],
-  'the unit had just been removed': ['no', /no registered/, replaced([UNIT], -10, [OTHER_UNIT])],
+  'the unit was added later': ['notShown', /no registered/, replaced([OTHER_UNIT], 10, [UNIT])],
+  'the unit had just been removed': ['notShown', /no registered/, replaced([UNIT], -10, [OTHER_UNIT])],
   'its key is listed only as the authority of a chain': [
-    'no',
+    'notShown',
     /no registered/,
     replaced([UNIT], -10, [UNIT, ISSUED_BY_UNIT]),
   ],

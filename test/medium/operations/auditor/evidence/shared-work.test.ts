@@ -89,9 +89,9 @@ test('each of many tokens gets the answer and the proof that it gets alone', asy
     const alone = judge();
     const verdict = await together(read(bytes), bytes);
     t.deepEqual(verdict, await alone(read(bytes), bytes));
-    const parts = await Promise.all([together, judge()].map((one) => one.partsFor(read(bytes), bytes)));
+    const parts = await Promise.all([together, judge()].map((one) => one.fetch(read(bytes))));
     t.deepEqual(
-      ...(parts.map((files) => files.map((file) => Buffer.from(file).toString('base64'))) as [
+      ...(parts.map(({ files }) => files.map((file) => Buffer.from(file).toString('base64'))) as [
         string[],
         string[],
       ]),

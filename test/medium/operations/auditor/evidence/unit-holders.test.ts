@@ -1,6 +1,6 @@
 /** `check` and `cert get` choose the same devices for a token, and neither says No about a token that another device may have made. */
 
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { DAY, MINUTE, taiNs } from '#base/time/types.js';
@@ -89,7 +89,7 @@ class Story {
   }
 }
 
-test('the former owner of a unit gets No evidence for a token of the new owner, and a No only for a device that it names', async (t) => {
+test('the former owner of a unit gets No evidence for a token of the new owner, and no No for a device that it names', async (t) => {
   const story = new Story(t);
   const { own, second, unit } = story;
   story.useAndRemove(own);
@@ -112,7 +112,7 @@ test('the former owner of a unit gets No evidence for a token of the new owner, 
     'json',
     ...subscriber,
   ]);
-  t.like(named.json(), { answer: 'no', moment: { signer: { because: 'ANOTHER_SIGNER' } } });
+  t.like(named.json(), { answer: 'notShown', moment: { signer: { because: 'ANOTHER_SIGNER' } } });
 });
 
 test('the new owner of a unit gets No evidence for a token from before the move', async (t) => {
@@ -148,6 +148,20 @@ test('staff get a No for a token of a unit that no device had any more', async (
   story.audits();
   story.stamp();
   t.deepEqual(await story.answers(), { staff: 'no', subscriber: 'noEvidence' });
+});
+
+test("staff get no No if the list of the unit's new owner is erased", async (t) => {
+  const story = new Story(t);
+  const { own, second, unit } = story;
+  story.useAndRemove(own);
+  second.units([unit, otherUnit()]);
+  story.audits();
+  story.stamp();
+  const erased = Buffer.from(own.cluster.stateMachine.device(second.device)?.standing?.units ?? []);
+  const { backend, auditor } = await story.listen();
+  const body = backend.log.body.bind(backend.log);
+  backend.log.body = (hash) => (erased.equals(hash) ? Promise.reject(new RpcError('NOT_FOUND')) : body(hash));
+  t.is(await story.answer(auditor), 'notShown');
 });
 
 test('a subscriber is told that its TSAs lacked the unit, in words that do not show whether another subscriber had it', async (t) => {
@@ -193,7 +207,7 @@ test('a subscriber keeps the No for a token that its unit made after its certifi
   t.deepEqual(await story.answers(), { staff: 'no', subscriber: 'no' });
 });
 
-test('a subscriber keeps the No for a token of its stolen unit from the time of a stop', async (t) => {
+test('a subscriber gets In doubt for a token of its stolen and removed unit, even from the time of a stop', async (t) => {
   const story = new Story(t);
   const { own, unit } = story;
   own.units([unit]);
@@ -206,7 +220,33 @@ test('a subscriber keeps the No for a token of its stolen unit from the time of 
   own.order({ command: 'stopClient', device: own.device, reason: 'theft' });
   story.stamp();
   own.order({ command: 'releaseClient', device: own.device, reason: 'new unit' });
-  t.deepEqual(await story.answers(), { staff: 'no', subscriber: 'no' });
+  t.deepEqual(await story.answers(), { staff: 'no', subscriber: 'inDoubt' });
+});
+
+test('the former owner of a unit gets no No for a recorded token of the new owner after the unit is reported stolen', async (t) => {
+  const story = new Story(t);
+  const { own, second, unit } = story;
+  own.registerUnit(true);
+  story.audits();
+  own.units([otherUnit()]);
+  second.interlock = own.interlock;
+  second.units([unit]);
+  for (let minute = 0; minute < 6; minute++) {
+    own.wait(MINUTE);
+    second.audit();
+  }
+  story.stamp();
+  second.recordTokens([readFileSync(story.token)], 'confirmed');
+  story.audits();
+  const uses = { units: [own.device, second.device].sort(), node: null, retired: null };
+  own.order({
+    command: 'compromiseKey',
+    spki: parseCertificate(unit).spki,
+    since: null,
+    uses,
+    reason: 'stolen',
+  });
+  t.deepEqual(await story.answers(), { staff: 'yes', subscriber: 'inDoubt' });
 });
 
 test('a token from the moment of a move is judged by the device that got the unit, whichever device is listed first', async (t) => {

@@ -1,4 +1,4 @@
-/** What a partner whom the evidence does not name means for the answer about one device. */
+/** What a device that the evidence does not name means for the answer about one device. */
 
 import test from 'ava';
 import type { DeviceFacts } from '#evidence/moment/rules/device.js';
@@ -11,15 +11,16 @@ function decisionFor(parts: DeviceFacts['parts']) {
     parts,
     doubts: doubts as DeviceFacts['doubts'],
     isForbiddenSoFar: false,
-    mayBeOfUnknownPartner: true,
-    neededForNo: null,
+    isOfOtherDevice: false,
+    mayBeOfUnknownDevice: true,
+    neededForNo: { mayBeForbidden: true },
     isUnexplained: false,
     missing: [],
     withoutInterlock: false,
   });
 }
 
-test('an unknown partner makes a No an assumed one, and makes no No of an open question', (t) => {
-  t.deepEqual(decisionFor(['no', 'yes']), { answer: 'no', assumesOwnBracket: true });
+test('an unknown device takes a No back, and raises no suspicion beside an open question', (t) => {
+  t.deepEqual(decisionFor(['no', 'yes']), { answer: 'notShown', mayBeForbidden: true });
   t.deepEqual(decisionFor(['notShown', 'yes']), { answer: 'notShown' });
 });
