@@ -68,8 +68,11 @@ export function createUnit(
   return { name, serial, key, certificate, expiresAt, records };
 }
 
+/** What every client has stamped. */
+export const DOCUMENT = { bytes: bytesOf('invoice'), digest: sha256(bytesOf('invoice')) };
+
 export const CLIENT_REQUEST = encodeTimeStampRequest({
-  digest: new Uint8Array(32),
+  digest: DOCUMENT.digest,
   nonce: 1n,
   wantsCertificate: true,
 });
