@@ -149,7 +149,7 @@ for (const [title, { tell, isRecording = false, days = 0, expected }] of Object.
     const document = { name: 'a.txt', bytes: invoice, token, proof };
     t.like(await tsa.verifier().checkDocument(document, now), { clock: answer, next });
     t.like(await reader.taactl('check a.txt'), { documents: [{ clock: answer, next }], exitCode });
-    t.like(await reader.taactl('cert verify a.txt.proof --token a.txt.tsr'), { answer, exitCode });
+    t.like(await reader.taactl('cert verify a.txt.proof --token a.txt.tsr'), { answer, next, exitCode });
     t.is(await reader.page(), answer);
     t.is(await reader.page('a.txt'), answer);
     if (days === 0) t.is(await askConsole(t, world, tsa), answer);
@@ -173,6 +173,6 @@ for (const [title, { tell, days = 0, expected }] of Object.entries(certificateSt
     const reader = new Reader(t, tsa, { 'a.receipt': receipt, 'a.doubts': doubts }, now);
 
     t.like(tsa.verifier().checkCertificate({ receipt, doubts }, now), { answer, next });
-    t.like(await reader.taactl('cert verify a.receipt'), { answer, exitCode });
+    t.like(await reader.taactl('cert verify a.receipt'), { answer, next, exitCode });
     t.is(await reader.page(), answer);
   });
