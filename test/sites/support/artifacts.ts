@@ -3,7 +3,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { findPackageRoot } from '#platform/files/package-root.js';
-import { RELEASES, type Release } from '../../support/cluster/builds/released-program.js';
+import { LAST_RELEASE, type Release } from '../../support/cluster/builds/released-program.js';
 import { bash, run } from './shell.js';
 
 export const CACHE = process.env['TAA_SITES_CACHE'] ?? '/var/cache/taa-sites';
@@ -62,7 +62,7 @@ async function pack(source: string, folder: string, ...flags: readonly string[])
 const packageIn = (folder: string): string =>
   join(folder, readdirSync(folder).find((name) => name.endsWith('.deb')) ?? 'no package');
 
-export async function releasedPackage(release: Release = RELEASES[9]): Promise<string> {
+export async function releasedPackage(release: Release = LAST_RELEASE): Promise<string> {
   const folder = await cached(release + VARIANT, async (destination) => {
     const source = join(destination, 'source');
     const unpack = 'mkdir "$3" && git -C "$1" archive "$2" | tar -x -C "$3" && cp -a "$1/node_modules" "$3"';

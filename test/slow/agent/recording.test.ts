@@ -24,7 +24,6 @@ import { commandLine } from '../../support/cluster/command-line.js';
 import { PowerCutDisks } from '../../support/cluster/power-cut.js';
 import {
   LAST_RELEASE,
-  RELEASE_0_9,
   RELEASES,
   releasedProgram,
 } from '../../support/cluster/builds/released-program.js';
@@ -198,9 +197,9 @@ test.serial(
 );
 
 test.serial(
-  'confirmed tokens stay confirmed through kill -9, and 0.9.0 records them from the same store',
+  'confirmed tokens stay confirmed through kill -9, and the last release records them from the same store',
   async (t) => {
-    const { directory } = await releasedProgram(RELEASE_0_9);
+    const { directory } = await releasedProgram(LAST_RELEASE);
     const tsa = await recordingTsa(t, 'confirmed', 60n);
     const journal = join(base, 'confirmed', 'store', 'tokens');
     const bytesIn = (extension: string): number =>

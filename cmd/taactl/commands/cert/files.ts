@@ -5,7 +5,7 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { join, parse, resolve } from 'node:path';
-import { withoutArmour } from '#base/base64.js';
+import { withoutArmour } from '#base/pem.js';
 import { bytesOf, equalBytes } from '#base/bytes.js';
 import { CborError } from '#base/cbor.js';
 import { DerError } from '#base/der.js';
