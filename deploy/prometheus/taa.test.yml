@@ -557,6 +557,7 @@ tests:
       - { series: 'taa_raft_role{job="taa",instance="osaka",role="leader"}', values: '0x20' }
       - { series: 'taa_audit_devices{job="taa",instance="tokyo",state="expired"}', values: '2x20' }
       - { series: 'taa_audit_devices{job="taa",instance="osaka",state="expired"}', values: '7x20' }
+      - { series: 'taa_audit_shut_down_devices{job="taa",instance="tokyo"}', values: '0x20' }
     alert_rule_test:
       - alertname: TaaTsaWithoutCertificate
         eval_time: 10m

@@ -1,7 +1,6 @@
 /** Canonical base64 (RFC 4648 §4): one text for each byte string, anything else is refused. */
 
 const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
-const lenientUtf8 = new TextDecoder('utf-8');
 /** The value of each ASCII character; -1 if it is not in the alphabet. */
 const VALUES = Int8Array.from({ length: 128 }, (_, code) => ALPHABET.indexOf(String.fromCharCode(code)));
 
@@ -19,13 +18,6 @@ export function toBase64(bytes: Uint8Array): string {
 
 function digit(value: number): string {
   return ALPHABET.charAt(value & 63);
-}
-
-/** Extracts DER from raw bytes, PEM or Base64. Tolerates a byte order mark and any line endings. */
-export function withoutArmour(bytes: Uint8Array): Uint8Array {
-  const text = lenientUtf8.decode(bytes);
-  const inner = /-----BEGIN [A-Z0-9 ]+-----([^-]+)-----END/.exec(text)?.[1] ?? text;
-  return fromBase64(inner.replace(/\s+/g, '')) ?? bytes;
 }
 
 /** The bytes of canonical base64; null for anything else (missing padding, unused bits set, other characters). */

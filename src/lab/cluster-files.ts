@@ -50,7 +50,7 @@ export interface ClusterPlan {
   /** The leap-seconds.list of every node. */
   readonly leapSeconds?: string | undefined;
   readonly policy: CborMap;
-  /** The initial state machine version. Defaults to the newest; set it if an older program is to take part. */
+  /** The initial state machine version. Defaults to the newest. */
   readonly stateMachineVersion?: number | undefined;
   /** Assumed rate error of every node's oscillator, parts per billion; tests make it large to see a bound grow. */
   readonly rhoFloorPpb?: number | undefined;

@@ -1,5 +1,6 @@
 /** Decodes text that people wrote and others will read: UTF-8, UTF-16, Shift_JIS or ISO-2022-JP. Keys and passwords never come here. */
 
+import { isUtf8 } from 'node:buffer';
 import Encoding from 'encoding-japanese';
 import { hexOf } from '#base/bytes.js';
 import { safeText } from '#base/safe-text.js';
@@ -39,7 +40,8 @@ export function decodeWrittenText(
   refuse: (line: number, problem: string) => Error,
   tell: (reading: string) => void,
 ): string {
-  const detected = Encoding.detect(bytes, ['UTF16', 'UTF8', 'JIS', 'SJIS']);
+  // The library denies that UTF-8 with an escape character is UTF-8, and would then take it for Shift_JIS.
+  const detected = Encoding.detect(bytes, ['UTF16', 'JIS', isUtf8(bytes) ? 'UTF8' : 'SJIS']);
   const japanese = detected === 'SJIS' ? 'Shift_JIS' : detected === 'JIS' ? 'ISO-2022-JP' : null;
   const text = japanese === null ? textOf(bytes) : new TextDecoder(japanese).decode(bytes);
   const lines = text.split(/\r\n?|\n/);

@@ -3,8 +3,9 @@
  * `taactl cert verify`. No flags say which file is which, so each is recognised by its contents.
  */
 
-import { withoutArmour } from '#base/base64.js';
-import { bytesOf, equalBytes, hexOf } from '#base/bytes.js';
+import { pemContents, withoutArmour } from '#base/pem.js';
+import { textOf } from '#base/unicode.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
 import { orNull } from '#base/cbor-reader.js';
 import { nodeVerifier } from '#base/crypto.js';
 import type { CheckOptions } from '../documents/check.js';
@@ -178,8 +179,8 @@ export function recognise(file: Uint8Array): GivenFile {
 
 /** The X.509 certificates of a PEM file, or the one of a DER file. */
 export function certificatesIn(file: Uint8Array): readonly Uint8Array[] {
-  const blocks = new TextDecoder().decode(file).match(/-----BEGIN CERTIFICATE-----[^-]+-----END/g);
-  const all = blocks?.map((block) => withoutArmour(bytesOf(block))) ?? [file];
+  const blocks = pemContents(textOf(file), 'CERTIFICATE');
+  const all = blocks.length > 0 ? blocks : [file];
   return all.filter((der) => readUnitCertificate(der) !== null);
 }
 

@@ -33,6 +33,14 @@ test('free text reads the same in each encoding, and a reading that is not Unico
   }
 });
 
+test('UTF-8 with the colour codes of a terminal is not taken for Shift_JIS', (t) => {
+  const text = '\x1b[32mSociété\x1b[0m';
+  t.is(
+    readWrittenText(saved(t, text, 'utf8'), fileKinds.document, (warning) => t.fail(warning)),
+    text,
+  );
+});
+
 test('each command that signs a written text names its encoding before it asks any node', async (t) => {
   const directory = directoryFor(t);
   const inShiftJis = (name: string, before: string): string => {
