@@ -92,7 +92,7 @@ export const exportCommand = command(
         ['written', `${written.files} files, ${sizeText(written.bytes)}`],
         [
           'next',
-          'check it with taactl archive verify --genesis FILE, and time-stamp it with taactl archive renew',
+          'check it with taactl archive verify FOLDER --genesis FILE, and then run taactl archive renew',
         ],
       ]),
     );
