@@ -429,7 +429,11 @@ test.serial(
     const node = await nodeOf(t, world);
     const { admin } = node.node.backend;
     const status = admin.status();
-    admin.status = () => ({ ...status, warnings: [proposedDoubtsText(1), 'the disk is full'] });
+    admin.status = () => ({
+      ...status,
+      warnings: [proposedDoubtsText(1), 'the disk is full'],
+      warningFacts: [{ kind: 'proposed' }, {}],
+    });
     const said = (await overviewOf(t, world, 'admin', node)).said();
     t.regex(
       said,

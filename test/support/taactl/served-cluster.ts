@@ -11,7 +11,7 @@ import type { NodeCore } from '#node/core/node.js';
 import { NodeDoubtsBackend } from '#node/runtime/backends/doubts.js';
 import { NodeRegisterBackend } from '#node/runtime/backends/register.js';
 import { encodePem } from '#platform/pki/pem.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
+import { commandRefused } from '#platform/wire/rpc-error.js';
 import type { NodeBackend } from '#rpc/backend.js';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { retirementsIn } from '#state-machine/subscribers/retirement.js';
@@ -50,7 +50,7 @@ function serve({ admin, log, doubts }: NodeBackend, cluster: Cluster): void {
       }));
   admin.submit = (command) => {
     const { accepted, reason, leaf } = cluster.propose('n1', { kind: 'signed', ...command });
-    if (!accepted) throw new RpcError('COMMAND_REFUSED', reason);
+    if (!accepted) throw commandRefused(reason, 'so the state machine says');
     return Promise.resolve({
       leaf: leaf ?? 0,
       raftIndex: cluster.index,
