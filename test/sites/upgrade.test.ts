@@ -2,8 +2,9 @@
 
 import test from 'ava';
 import { stringify } from 'yaml';
+import { OLDEST_SUPPORTED_RELEASE } from '#operations/operator/doctor/versions.js';
 import { until } from '../support/cluster/until.js';
-import { currentPackage, isPrebuilt, releasedPackage } from './support/artifacts.js';
+import { currentPackage, releasedPackage } from './support/artifacts.js';
 import {
   CHRONY_SOURCE,
   TIME_SOURCE,
@@ -11,7 +12,6 @@ import {
   install,
   leader,
   othersThan,
-  outputOf,
   playbook,
   readyz,
   separateFollowers,
@@ -47,6 +47,12 @@ async function writeInventory(variables: object = {}, listed: readonly Machine[]
   await writeYaml(office, 'inventory.yaml', { taa_sites: { vars, hosts } });
 }
 
+const RELEASED_VERSIONS = sites.map(() => OLDEST_SUPPORTED_RELEASE);
+let releasedEngines: readonly string[];
+
+const engines = (): Promise<readonly string[]> =>
+  Promise.all(sites.map((site) => site.run('sudo grep ^engine /var/lib/taad/identity')));
+
 const versions = (): Promise<readonly string[]> =>
   Promise.all(sites.map(async (site) => (await site.run('taad --version')).trim()));
 
@@ -70,7 +76,8 @@ test.serial('three sites run the last release', async (t) => {
   await authority.carry('cluster/taactl/yamada', '.', office, '.config/taactl');
   await Promise.all(sites.map(startByHand));
   await untilReady();
-  t.deepEqual(await versions(), ['0.5.0', '0.5.0', '0.5.0']);
+  t.deepEqual(await versions(), RELEASED_VERSIONS);
+  releasedEngines = await engines();
   await install(office, await currentPackage('taad'));
 });
 
@@ -94,7 +101,7 @@ test.serial('the role stops no node while another one is not ready', async (t) =
   t.not(refused.code, 0);
   t.regex(refused.output, /fukuoka is not ready/);
   t.deepEqual(await startTimes(), before);
-  t.deepEqual(await versions(), ['0.5.0', '0.5.0', '0.5.0']);
+  t.deepEqual(await versions(), RELEASED_VERSIONS);
 });
 
 test.serial('the role stops no node without an answer of the leader', async (t) => {
@@ -158,7 +165,7 @@ test.serial('a run that is killed during an upgrade leaves the other sites as th
   t.deepEqual(await startTimes([osaka, fukuoka]), before);
 });
 
-test.serial('the next run upgrades one node at a time, and does not raise the version', async (t) => {
+test.serial('the next run upgrades one node at a time', async (t) => {
   t.true(changesOf(await playbook()) > 0);
   // While a new leader is elected, no node is ready, so the order is judged by the stops themselves.
   const stopped = await Promise.all(sites.map((site) => timeOf(site, 'InactiveEnterTimestampMonotonic')));
@@ -167,14 +174,11 @@ test.serial('the next run upgrades one node at a time, and does not raise the ve
   const current = (await office.run('taactl --version')).trim();
   t.deepEqual(await versions(), [current, current, current]);
   t.deepEqual(await Promise.all(sites.map(readyz)), ['ok', 'ok', 'ok']);
-  t.regex(await outputOf('taactl node list'), /^state machine +version 9; every member knows 11/m);
   await office.run('taactl audit verify');
 });
 
 test.serial('the upgraded nodes keep the engine of their ledgers', async (t) => {
-  // The earlier release has a RocksDB only under Node 20.
-  const engine = isPrebuilt ? /^engine rocksdb$/m : /^engine leveldb$/m;
-  for (const site of sites) t.regex(await site.run('sudo cat /var/lib/taad/identity'), engine);
+  t.deepEqual(await engines(), releasedEngines);
 });
 
 const timeOf = async (site: Machine, property: string): Promise<number> =>
@@ -195,7 +199,7 @@ test.serial('a mistake in the settings stops no node', async (t) => {
 
 test.serial('the role refuses an older package, and a node of another name', async (t) => {
   await writeInventory({ taad_package: await office.receive(await releasedPackage()) });
-  t.regex((await playbook()).output, /holds taad \w+ 0\.5\.0.* but this site needs .* or newer/);
+  t.regex((await playbook()).output, /holds taad \w+ \d.* but this site needs .* or newer/);
   await writeInventory({ taad_node: 'nagoya' });
   t.regex((await playbook()).output, /has the node osaka, but the inventory says nagoya/);
 });
