@@ -156,7 +156,7 @@ class Story {
       await cluster.stamp(file);
       await this.#await(
         `rm -f moment.*; taactl cert get --token ${file} --out moment`,
-        /^record +Yes[^]*^audit after/m,
+        /^record +Yes[^]*^(audit after|later audit)/m,
       );
     }
   }

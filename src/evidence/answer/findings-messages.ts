@@ -153,10 +153,11 @@ const stolenSigner: Line = {
   ),
 };
 
+/** Speaks only of the list: a failed audit or a stop beside the moment is no doubt, and has its own line. */
 const noDoubtOfMoment = (date: Bilingual): Bilingual =>
   bilingual(
-    `None: as known on ${date.en}, no stolen key, faulty clock or loss of records concerns it.`,
-    `ありません。${date.ja}時点で、関係する鍵の盗難、時計の異常、記録の喪失は報告されていません。`,
+    `None: as known on ${date.en}, the TAA lists no doubt that counts against this moment.`,
+    `ありません。${date.ja}現在、この時点に影響する疑義は、TAA の一覧に登録されていません。`,
   );
 
 /** Does not speak of clocks: the TSA's clock may have gone wrong after the audit, which leaves the certificate free of doubt. */
@@ -167,9 +168,10 @@ const noDoubtOfCertificate = (date: Bilingual): Bilingual =>
   );
 
 export function doubtLines(judged: Judged & Partial<JudgedMoment>): readonly Line[] {
-  const { doubts, knownAt, leapTable, record = null, stolenUnits = [] } = judged;
+  const { doubts, knownAt, leapTable, record = null, stolenUnits = [], explanation } = judged;
   const date = wholeSecond(doubts.asOf ?? knownAt, leapTable);
   const { state, standing: inForce, unproven, lifted } = doubts;
+  const count = inForce.length + stolenUnits.length + (explanation?.setAside.length ?? 0);
   const label = bilingual('Doubts', '疑義');
   const none: Line = {
     field: 'doubts',
@@ -179,7 +181,7 @@ export function doubtLines(judged: Judged & Partial<JudgedMoment>): readonly Lin
   };
   return [
     ...contradictionLines(doubts.contradiction),
-    ...(state === 'current' && inForce.length + stolenUnits.length === 0 ? [none] : []),
+    ...(state === 'current' && count === 0 ? [none] : []),
     ...inForce.map((doubt): Line => ({
       field: 'doubt',
       label,
@@ -282,7 +284,7 @@ function missingDoubts({ doubts: { state, asOf, awaitsReview, isStale }, leapTab
     );
   if (state === 'current')
     return bilingual(
-      `The doubts file of ${date.en} is from less than two days after the moment, so it may lack a wrong clock that was found later. Fetch it again: taactl cert get DEVICE --doubts-only --out NAME.`,
+      `The doubts file of ${date.en} is from less than two days after the moment, so it would not show a later report of a wrong clock. Fetch it again: taactl cert get DEVICE --doubts-only --out NAME.`,
       `疑義ファイル（${date.ja}）は、判定が確定する時期（その時点の 2 日後）より前のもので、後から判明した時計の誤りが載っていない可能性があります。取得し直してください（taactl cert get DEVICE --doubts-only --out NAME）。`,
     );
   return bilingual(

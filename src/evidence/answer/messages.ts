@@ -4,6 +4,8 @@
  */
 
 import { answerOnItsDate, genuineEvidence, overdueCauses, overdueSteps } from '../age/messages.js';
+import { auditLines } from '../explanation/audit-messages.js';
+import { decidingPartLines, momentLine, setAsideLines, tsaLine } from '../explanation/messages.js';
 import { claimedMoment } from '../moment/accuracy.js';
 import type { JudgedMoment } from '../moment/index.js';
 import { isConfirmed } from '../moment/recording.js';
@@ -24,7 +26,6 @@ import { checkAgain, prospectsOf } from './prospects.js';
 import { asSentences } from './reason.js';
 import { refusalReason, type Refusal } from './refusal-messages.js';
 import {
-  instant,
   bidiIsolate,
   joinClauses,
   joinSentences,
@@ -116,23 +117,15 @@ export function evidenceLines(judged: JudgedMoment): readonly Line[] {
   const parts = partsOf(decidingDevice(judged)).map((part) =>
     part.answer === 'notShown' ? { ...part, remark: undefined } : part,
   );
-  return [...momentLines(judged), ...groundLines(judged, parts)];
+  return [tsaLine(judged), ...momentLines(judged), ...groundLines(judged, parts)];
 }
 
 /** The moment, and the devices that answer for it. */
 function momentLines(judged: JudgedMoment): readonly Line[] {
-  const from = instant(judged.moment.earliest, judged.leapTable);
-  const to = instant(judged.moment.latest, judged.leapTable);
-  const when =
-    from.en === to.en ? to : bilingual(`Between ${from.en} and ${to.en}`, `${from.ja}から ${to.ja}の間`);
-  return [
-    { field: 'moment', label: bilingual('Moment', '時点'), text: when },
-    ...accuracyLines(judged),
-    ...groupLines(judged, reasonOf),
-  ];
+  return [momentLine(judged), ...accuracyLines(judged), ...groupLines(judged, reasonOf)];
 }
 
-/** The doubts, the parts and the basis of the answer. */
+/** The doubts, the parts, the basis and the audits of the answer. */
 function groundLines(judged: JudgedMoment, parts: readonly Part[]): readonly Line[] {
   const own = decidingDevice(judged);
   // A Yes, a No or a doubt about an unrelated device would be read as a statement about the token.
@@ -143,12 +136,16 @@ function groundLines(judged: JudgedMoment, parts: readonly Part[]): readonly Lin
         .filter(({ field, answer }) => field === 'signer' || answer === 'notShown')
         .map((part) => lineOf(part, own)),
     ];
+  const deciding = unprovenObjectionOf(own) ?? decisivePartOf(own);
   return [
-    ...doubtLines(own),
+    ...decidingPartLines(judged, deciding, answers[judged.answer][1], groupReason(judged, reasonOf(own))),
+    ...doubtLines({ ...own, ...(judged.explanation && { explanation: judged.explanation }) }),
+    ...setAsideLines(judged),
     ...caveatLines(own),
     ...parts.map((part) => lineOf(part, own)),
     ...basisLines(judged),
     ...(own.withoutInterlock ? tokenAuditLines(own) : []),
+    ...auditLines(judged),
   ];
 }
 
@@ -166,6 +163,17 @@ export const momentReason = (judged: JudgedMoment): Bilingual =>
     ...askAgainClauses(judged, decidingDevice(judged)),
   );
 
+/** The part that gives the answer of one device; undefined if the answer is covered, or no part gives it. */
+function decisivePartOf(judged: JudgedMoment): Part | undefined {
+  const parts = judged.covered ? [] : partsOf(judged).filter(({ answer }) => answer === judged.answer);
+  // The signer comes before the clock: this TSA's clock is irrelevant if another TSA signed the token.
+  return (
+    parts.find(({ isPrematureNo }) => isPrematureNo) ??
+    parts.find(({ field }) => field === 'signer') ??
+    parts[0]
+  );
+}
+
 /** The reason for the answer of one device, as a clause. */
 function reasonOf(judged: JudgedMoment): Bilingual {
   const [doubt] = judged.answer === 'inDoubt' ? judged.doubts.standing : [];
@@ -173,12 +181,7 @@ function reasonOf(judged: JudgedMoment): Bilingual {
   if (judged.isOfOtherDevice) return ofOtherDevice(judged);
   const objection = unprovenObjectionOf(judged);
   if (objection !== undefined) return besideUnknownDevice(objection.reason);
-  const parts = judged.covered ? [] : partsOf(judged).filter(({ answer }) => answer === judged.answer);
-  // The signer comes before the clock: this TSA's clock is irrelevant if another TSA signed the token.
-  const decisive =
-    parts.find(({ isPrematureNo }) => isPrematureNo) ??
-    parts.find(({ field }) => field === 'signer') ??
-    parts[0];
+  const decisive = decisivePartOf(judged);
   if (decisive !== undefined) return decisive.reason;
   if (isConfirmed(judged.record))
     return bilingual(

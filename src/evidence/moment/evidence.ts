@@ -27,7 +27,7 @@ import {
 } from './device-state.js';
 import { equalBytes } from '#base/bytes.js';
 import type { CborMap, CborValue } from '#base/cbor.js';
-import { orNull } from '#base/cbor-reader.js';
+import { isMap, orNull } from '#base/cbor-reader.js';
 import {
   toBundleRefusal,
   type BundleRefusal,
@@ -90,7 +90,13 @@ export interface FileContents {
   readonly recordLeaves: readonly number[];
 }
 
-type MeasurementInLog = MeasurementRecord & { readonly leaf: number };
+export interface MeasurementInLog extends MeasurementRecord {
+  readonly leaf: number;
+  /** The earliest time at which the first probe may have left. */
+  readonly began?: bigint | null;
+  /** The limit of the offset that was in force, in ns. */
+  readonly limit?: bigint | null;
+}
 
 export interface Evidence {
   readonly ok: true;
@@ -102,8 +108,9 @@ export interface Evidence {
   readonly files: readonly FileContents[];
   /** Sorted by audit number. */
   readonly passes: readonly PassedAudit[];
-  /** `began`: the earliest time at which the first probe may have left. */
-  readonly failures: readonly (MeasurementInLog & { readonly began: bigint | null })[];
+  /** Of every verdict, for the details of an answer. No rule reads them, so the evidence for a coverage statement has none. */
+  readonly measurements?: readonly MeasurementInLog[];
+  readonly failures: readonly MeasurementInLog[];
   readonly wrongSigners: readonly MeasurementInLog[];
   readonly restrictions: readonly Restriction[];
   /** The numbers of all restrictions whose records are given, including failures that were recorded late. */
@@ -231,7 +238,9 @@ function assembleEvidence(files: readonly VerifiedFile[]): Evidence | EvidenceRe
     .sort((a, b) => a.index - b.index);
   const measured = all.flatMap(({ index, record }) => {
     const measurement = record.get('type') === 'measurement' ? measurementIn(record) : null;
-    return measurement === null ? [] : { ...measurement, leaf: index, began: beginningOf(record) };
+    return measurement === null
+      ? []
+      : { ...measurement, leaf: index, began: beginningOf(record), limit: limitOf(record) };
   });
   // A device that never passed still has records.
   const subjects = records.map(deviceOfRecord);
@@ -252,6 +261,7 @@ function assembleEvidence(files: readonly VerifiedFile[]): Evidence | EvidenceRe
     recoveries: files[0]?.recoveries ?? [],
     files,
     passes,
+    measurements: measured,
     failures: measured.filter(({ judgement }) => judgement.verdict === 'fail'),
     wrongSigners: measured.filter(({ tokenAudit }) => tokenAudit?.isWrongSigner === true),
     restrictions,
@@ -269,6 +279,11 @@ function beginningOf(measurement: CborMap): bigint | null {
   const sent = integerOf(firstOf(firstOf(measurement.get('samples'))));
   const ahead = integerOf(measurement.get('taaHigh'));
   return sent === null || ahead === null ? null : sent - ahead;
+}
+
+function limitOf(measurement: CborMap): bigint | null {
+  const policy = measurement.get('policy') ?? null;
+  return isMap(policy) ? integerOf(policy.get('limit')) : null;
 }
 
 /** The device of a record that can be evidence about a moment. */

@@ -34,6 +34,7 @@ import { utcMomentOf, type UtcMoment } from '../answer/leap-seconds.js';
 import type { BundleRefusal, BundleTrust, VerifiedBundle } from '../certificate/bundle.js';
 import type { Doubt } from '../doubts/doubt.js';
 import type { DoubtsRefusal } from '../doubts/file.js';
+import { explain, type Explanation } from '../explanation/index.js';
 import { carriesDoubts, withCarriedDoubts } from '../proof/carried-doubts.js';
 import { readToken, type TimeStampToken, type UnitCertificate } from '../time-stamp-token.js';
 import { withProvenAccuracy, type AuditedOffset, type DisprovedAccuracy } from './accuracy.js';
@@ -142,6 +143,8 @@ export interface JudgedMoment extends Judged, MomentParts {
   readonly probedOffsets?: readonly AuditedOffset[];
   /** Present if an audit contradicts the accuracy of the token. `moment` is then widened by the limit of the audits. */
   readonly disprovedAccuracy?: DisprovedAccuracy;
+  /** What `describeMoment` adds for people. Absent in the answer of a member of a group. */
+  readonly explanation?: Explanation;
 }
 
 /** The question cannot be answered, whatever the evidence. */
@@ -240,7 +243,12 @@ function judgeCandidate(candidate: Candidate, now: TaiNs | undefined): JudgedMom
     signedAt: cases.map(({ evidence }) => evidence.signedAt).reduce(min),
     groupDoubts: judged.group.flatMap((member) => member.judged?.doubts ?? []),
   };
-  return { ...judged, ...ageOf(judged, now, dates) };
+  const deciding = cases.find(({ evidence }) => evidence.device === judged.device);
+  return {
+    ...judged,
+    ...ageOf(judged, now, dates),
+    ...(deciding && { explanation: explain(deciding, judged) }),
+  };
 }
 
 /**

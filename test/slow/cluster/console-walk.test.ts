@@ -265,7 +265,7 @@ test.serial(
       .fill(new Date(1_000 * (readTimeStampToken(tokenOf('forged'))?.seconds ?? 0)).toISOString());
     await admin.getByRole('button', { name: 'Show the evidence' }).click();
     await sees(admin, 'This answer is about a time');
-    t.notRegex(await admin.locator('main').innerText(), /no stolen key/);
+    t.notRegex(await admin.locator('main').innerText(), /lists no doubt/);
     await choose(tokenOf('forged'));
     await sees(admin, /In doubt: .* not on record/);
     await choose(Buffer.from('no token'));

@@ -97,7 +97,15 @@ export function judge(
   const judgement = (choice === 'from the log' ? judgeFromLog : judgeFiles)(program, question, files);
   if (judgement === null) return { answer: 'noEvidence', reason: '', judgement };
   const { answer, reason } = program.answers.verdict.verdictOfMoment(judgement);
-  return { answer, reason: reason.en, judgement };
+  return { answer, reason: reason.en, judgement: withoutExplanation(judgement) };
+}
+
+/** The explanation only feeds the details for people, which kept screens test. */
+function withoutExplanation(judgement: NonNullable<AnswerResult['judgement']>): AnswerResult['judgement'] {
+  if (!judgement.ok) return judgement;
+  const verdict = { ...judgement };
+  delete verdict.explanation;
+  return verdict;
 }
 
 /** Early releases lack `momentJudge`. */

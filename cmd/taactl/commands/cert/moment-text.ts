@@ -107,17 +107,6 @@ export function printAnswer(
   );
 }
 
-export function auditLines({ before, after, inForce, leapTable }: JudgedMoment): readonly Line[] {
-  const audits = [
-    [bilingual('permission', '発行の許可'), inForce === before ? null : inForce],
-    [bilingual('audit before', '直前の時刻監査'), before],
-    [bilingual('audit after', '直後の時刻監査'), after],
-  ] as const;
-  return audits.flatMap(([label, audit]) =>
-    audit === null ? [] : [detail(label, auditText(audit.statement, leapTable))],
-  );
-}
-
 /** Empty unless the audit was by token. */
 export const methodLines = ({ tokenAudit, legs }: TimeAuditStatement): readonly Line[] =>
   tokenAudit === undefined ? [] : [methodLine(tokenAudit, legs.tsaMinusTaa.samples)];

@@ -67,7 +67,6 @@ import { parseInstant } from '../../cli/durations.js';
 import {
   anchorsJson,
   answerJson,
-  auditLines,
   groundsJson,
   groupJson,
   lineFields,
@@ -349,8 +348,7 @@ function printMoment(run: Verification, judged: JudgedMoment | MomentRefusal, de
     group: groupJson(judged),
     ...(found && { anchors: anchorsJson(found) }),
   };
-  const audits = lineFields(auditLines(judged), run.flags.language);
-  const fields = [...audits, ...details.fields, ...trustFields(run)];
+  const fields = [...details.fields, ...trustFields(run)];
   printAnswer(run.session, run.flags, { ...words, lines: [...words.lines, ...lines] }, document, fields);
   setExitCode(run, judged);
 }

@@ -31,7 +31,7 @@ import { renderFitted } from '../../../shared/output/layout.js';
 import { renderFields } from '../../../shared/output/table.js';
 import type { Session } from '../../cli/settings.js';
 import { fingerprintLine } from '../cert/details.js';
-import { auditLines, detail, lineFields } from '../cert/moment-text.js';
+import { detail, lineFields } from '../cert/moment-text.js';
 import type { Evidence, EvidenceFlags, ProofSource } from './evidence.js';
 import { proofPathOf } from './proofs.js';
 
@@ -125,13 +125,12 @@ export class DetailsPrinter {
   }
 
   #blockOf(judged: JudgedStamp, details: TaaDetails, proofFile: string): Block {
-    const { taa, moment } = details;
+    const { taa } = details;
     const { geneses } = this.#evidence;
     const isPinned = geneses.every(({ pinned }) => pinned);
     return [
       ...(geneses.length > 1 ? [detail(untranslated('TAA'), taa.name)] : []),
       ...linesOfDetails(judged, details, proofFile),
-      ...(typeof moment === 'string' ? [] : auditLines(moment)),
       fingerprintLine(taa.hash, !isPinned),
     ];
   }

@@ -78,8 +78,8 @@ const evidenceMessages = bilingual({
     downloadAnchors: 'アンカーファイルをダウンロード',
     parts: '判定の詳細',
     restsOn: '根拠となる証明書',
-    before: '直前',
-    after: '直後',
+    before: '時点の前',
+    after: '時点の後',
     verified:
       '署名と証明は、クラスタから取得したジェネシスを基にコンソールが検証しました。お手元のジェネシスで検証するには、すべてのファイルを同じフォルダに保存して次を実行します。',
     verifiedByOwn:

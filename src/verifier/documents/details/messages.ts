@@ -41,7 +41,7 @@ const labels = {
   outsideDate: bilingual('outside date', '外部による日付の証明'),
 } as const;
 
-/** What the evidence of one TAA shows about a stamp, apart from the numbers of the audits. @param proofFile that of the document */
+/** What the evidence of one TAA shows about a stamp. @param proofFile that of the document */
 export function linesOfDetails(judged: JudgedStamp, details: TaaDetails, proofFile: string): readonly Line[] {
   const { taa, difference, reason, moment } = details;
   const { row } = judged;
@@ -68,8 +68,8 @@ function linesOfMoment(moment: JudgedMoment): readonly Line[] {
 }
 
 const doubtsUnknown = bilingual(
-  'This evidence has no current list of doubts, so it may lack a stolen key, a faulty clock or a loss of records.',
-  'この証拠には最新の疑義の一覧がないため、鍵の盗難、時計の異常、記録の喪失が反映されていない可能性があります。',
+  'This evidence has no current list of doubts, so it would not show a recent report of a stolen key, a faulty clock or lost records.',
+  'この証拠には最新の疑義の一覧がないため、鍵の盗難、時計の異常、記録の喪失が最近報告されていても、反映されません。',
 );
 
 /** Empty if the stamp covers the document as it is. */
@@ -101,8 +101,8 @@ const absences = {
 function noAudits(absence: keyof typeof absences, proofFile: string): Bilingual {
   const { en, ja } = absences[absence];
   return bilingual(
-    `${en} Ask the TSA or its TAA for the proof file ${proofFile}, saved from the TAA's log with taactl check --save-proof.`,
-    `${ja}TAA のログから taactl check --save-proof で保存した証明ファイル ${proofFile} を、TSA または TAA に請求してください。`,
+    `${en} Ask the TSA or its TAA for a new proof file ${proofFile}, saved from the TAA's log with taactl check --save-proof. A proof file that was saved before the answer became final is not enough.`,
+    `${ja}TAA のログから taactl check --save-proof で新しく保存した証明ファイル ${proofFile} を、TSA または TAA に請求してください。判定が確定する前に保存した証明ファイルでは足りません。`,
   );
 }
 

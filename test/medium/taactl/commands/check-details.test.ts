@@ -44,7 +44,9 @@ const outlineOf = (details: string): readonly string[] =>
     .slice(1)
     .map((stamp) => {
       const [, answer] = /UTC: (.*)/.exec(stamp) ?? [];
-      const audits = [...stamp.matchAll(/^audit (?:before|after) +(\d+)/gm)].map(([, number]) => number);
+      const audits = [...stamp.matchAll(/^audit (?:before|after) +Audit (\d+)/gm)].map(
+        ([, number]) => number,
+      );
       return [answer, ...audits].join(' ');
     });
 
@@ -96,7 +98,7 @@ test.serial(
     t.is(used.calls, 0);
     const japanese = await detailsOf(t, contract, ...genesis, '--language', 'ja');
     t.regex(japanese, /contract\.pdf の詳細、.*（日本時間）のタイムスタンプ：はい（監査による）\n/);
-    t.regex(japanese, /^直前の時刻監査 .*時刻監査 2。/m);
+    t.regex(japanese, /^直前の時刻監査 .*時刻監査 2：合格。/m);
     t.notRegex(japanese.replace(/^.*\.pdf/m, ''), /[a-z]+ [a-z]+/);
   },
 );
@@ -118,7 +120,10 @@ test.serial('evidence without single audits says so, and names the proof file', 
   const { genesis } = await weekLater();
   const byStatement = await detailsOf(t, contract, ...genesis, '--evidence', at('tsa.evidence'));
   t.deepEqual(outlineOf(byStatement), ['Yes, by audits']);
-  t.regex(byStatement, /^audits +.*names no single audits\. Ask .* proof file \S+contract\.pdf\.proof/m);
+  t.regex(
+    byStatement,
+    /^audits +.*names no single audits\. Ask .* a new proof file \S+contract\.pdf\.proof/m,
+  );
   const without = await detailsOf(t, contract, ...genesis);
   t.deepEqual(outlineOf(without), ['No evidence']);
   t.regex(without, /^audits +.*has no audits for this stamp\. Ask .* proof file \S+contract\.pdf\.proof/m);
@@ -241,7 +246,7 @@ test.serial(
     const dated = await under(first.root);
     t.regex(
       dated,
-      /UTC: Yes\n\nmoment [^]*^outside date +The token was on record by .*"First"[^]*^audit before/m,
+      /UTC: Yes\n\nTSA [^]*^audit before[^]*^outside date +The token was on record by .*"First"/m,
     );
     t.regex(
       await under(second.root),
@@ -264,7 +269,7 @@ test.serial('each TAA in the proof has its details, first the TAA that decided',
   const details = tsa.withSides(await detailsOf(t, join(folder, 'in'), ...geneses));
   const [, title = '', deciding = '', other = ''] = `\n${details}`.split('\n\n');
   t.regex(title, /: No$/);
-  t.regex(deciding, new RegExp(`^TAA +NEW\nmoment [^]*\nissuing +No: [^]*${tsa.fingerprint('new')}$`));
+  t.regex(deciding, new RegExp(`^TAA +NEW\nTSA [^]*\nissuing +No: [^]*${tsa.fingerprint('new')}$`));
   t.regex(
     other,
     /^TAA +OLD\nwhy it differs .*"Yes, by audits"\. The evidence of the TAA NEW decides.*stop order/,

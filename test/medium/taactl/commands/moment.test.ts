@@ -169,8 +169,8 @@ test('the answer names the wider of the audits’ limits, and the measured offse
   const ran = await wide.verify(wide.bracket, '--token', tokenFile);
   t.is(ran.code, 0, ran.out + ran.err);
   t.regex(ran.out, /^clock +Yes: the clock was vouched for within 3600 s, /m);
-  t.regex(ran.out, /^audit before .*TSA - UTC in \[-2 ms, \+2 ms\], limit 500 ms$/m);
-  t.regex(ran.out, /^audit after .*TSA - UTC in \[\+1199\.\d+ s, \+1200\.\d+ s\], limit 3600 s$/m);
+  t.regex(ran.out, /^audit before .*between -2 ms and \+2 ms, and the limit was ±500 ms\.$/m);
+  t.regex(ran.out, /^audit after .*between \+1199\.\d+ s and \+1200\.\d+ s, and the limit was ±3600 s\.$/m);
 });
 
 test('`cert verify` explains that audits before version 6 cannot rule out a stop that was recorded late', async (t) => {

@@ -1,0 +1,134 @@
+/** The lines of the details that keep a reader from a wrong conclusion: whose evidence this is, what is only claimed, and what decides. */
+
+import { doubtSentences } from '../answer/findings-messages.js';
+import type { Part } from '../answer/part-messages.js';
+import { bidiIsolate, bilingual, instant, joinSentences, type Bilingual, type Line } from '../answer/text.js';
+import { tsaNameIn } from '../answer/tsa-name.js';
+import type { LeapTable } from '#base/time/leap-table.js';
+import type { TaiInterval } from '#base/time/types.js';
+import { claimedMoment } from '../moment/accuracy.js';
+import type { JudgedMoment } from '../moment/index.js';
+import type { DoubtSetAside } from './set-aside.js';
+
+export function tsaLine(judged: JudgedMoment): Line {
+  const name = tsaNameIn(judged);
+  const id = bidiIsolate(judged.device);
+  const text =
+    name === null
+      ? bilingual(
+          `The device ${id}. This evidence has no name for it.`,
+          `機器 ${id}。名前はこの証拠に含まれていません。`,
+        )
+      : bilingual(
+          `${bidiIsolate(name)}, which the TAA knows as the device ${id}.`,
+          `${bidiIsolate(name)}（TAA での機器 ID は ${id}）`,
+        );
+  return { field: 'TSA', label: bilingual('TSA', 'TSA'), text };
+}
+
+function intervalText({ earliest, latest }: TaiInterval, leapTable: LeapTable): Bilingual {
+  const from = instant(earliest, leapTable);
+  const to = instant(latest, leapTable);
+  return from.en === to.en ? to : bilingual(`between ${from.en} and ${to.en}`, `${from.ja}から ${to.ja}の間`);
+}
+
+/** Whoever holds a TSA's key can write any time into a token, so that time is a claim until the other lines support it. */
+export function momentLine(judged: JudgedMoment): Line {
+  const { moment, signer, disprovedAccuracy, leapTable } = judged;
+  const line = { field: 'moment', label: bilingual('Moment', '時点') };
+  const whole = intervalText(moment, leapTable);
+  if (signer === null) return { ...line, text: bilingual(whole.en.replace(/^b/, 'B'), whole.ja) };
+  const claimed = intervalText(claimedMoment(judged), leapTable);
+  const claim = bilingual(
+    `The token claims a time ${claimed.en}. That is only a claim, which the other lines test.`,
+    `トークンが主張する時刻は、${claimed.ja}です。これは主張にすぎず、ほかの各項目でその当否を検証します。`,
+  );
+  const widened = bilingual(
+    `The claim is widened to a time ${whole.en}.`,
+    `判定では、この幅を ${whole.ja}に広げています。`,
+  );
+  return { ...line, text: joinSentences(claim, disprovedAccuracy === undefined ? null : widened) };
+}
+
+const whyNotCounted: Readonly<Record<DoubtSetAside['because'], Bilingual>> = {
+  confirmed: bilingual(
+    "This doubt does not count here, because the TAA's nodes confirmed the time of this token after it was issued.",
+    'このトークンの時刻は発行後に TAA のノードが確認しているため、この疑義は判定に影響しません。',
+  ),
+  otherKey: bilingual(
+    'This doubt does not count here, because another key signed the token.',
+    'トークンは別の鍵で署名されているため、この疑義は判定に影響しません。',
+  ),
+  otherAudits: bilingual(
+    'This doubt does not count here, because the answer rests on no audit that the doubt concerns.',
+    '判定はこの疑義の対象となる時刻監査に基づいていないため、この疑義は判定に影響しません。',
+  ),
+  otherTimes: bilingual(
+    'This doubt does not count here, because the moment lies outside that period.',
+    'この時点はその期間の外にあるため、この疑義は判定に影響しません。',
+  ),
+  onlyRecord: bilingual(
+    'This doubt concerns none of the audits, but a record that was made with that key in that period does not count.',
+    'この疑義は時刻監査には及びませんが、その期間にその鍵で作られたトークンの記録は採用しません。',
+  ),
+};
+
+export const setAsideLines = ({ explanation, leapTable }: JudgedMoment): readonly Line[] =>
+  (explanation?.setAside ?? []).map(({ doubt, because }) => ({
+    field: 'other doubt',
+    label: bilingual('Other doubt', 'その他の疑義'),
+    text: joinSentences(doubtSentences(doubt, leapTable), whyNotCounted[because]),
+  }));
+
+const decidingParts: Readonly<Partial<Record<string, Bilingual>>> = {
+  clock: bilingual('the audits of the clock', '時刻監査の結果'),
+  issuing: bilingual('the permission to issue', '発行の許可'),
+  signer: bilingual('the signer of the token', 'トークンの署名者'),
+  record: bilingual("the token's record", 'トークンの記録'),
+  doubts: bilingual('the list of doubts', '疑義の一覧'),
+};
+
+const clockIsNotEnough = bilingual(
+  'The clock was vouched for, but a Yes needs more than that.',
+  '時計は保証されていましたが、それだけでは「はい」になりません。',
+);
+
+const doubtDoesNotDecide = bilingual(
+  'The doubt below does not decide, because it cannot undo a No.',
+  '下記の疑義は「いいえ」を覆すものではないため、判定を左右しません。',
+);
+
+const group = bilingual('the other devices that share the key', '鍵を共有するほかの機器');
+
+/**
+ * Reconciles the answer with a line that suggests another one, since each party would quote one of the two. That is a Yes about the clock
+ * beside a No or Not shown, or a doubt beside a No.
+ * @param deciding absent if no part of this device decides, but its group
+ * @param answer the word for the answer
+ * @param reason of the answer, as a clause
+ */
+export function decidingPartLines(
+  judged: JudgedMoment,
+  deciding: Part | undefined,
+  answer: Bilingual,
+  reason: Bilingual,
+): readonly Line[] {
+  const hasDoubt = judged.doubts.standing.length > 0;
+  const seemsOtherwise = hasDoubt ? judged.answer === 'no' : judged.clock.vouched && !judged.covered;
+  if (!seemsOtherwise) return [];
+  const { en, ja } = decidingParts[deciding?.field ?? ''] ?? group;
+  const text = joinSentences(
+    hasDoubt ? doubtDoesNotDecide : clockIsNotEnough,
+    bilingual(
+      `This evidence gives "${answer.en}" because of ${en}: ${reason.en}.`,
+      `この証拠による判定が「${answer.ja}」となる決め手は、${ja}です。${reason.ja}。`,
+    ),
+  );
+  return [
+    {
+      field: hasDoubt ? 'what decides' : 'why it differs',
+      label: bilingual('What decides', '判定の決め手'),
+      text,
+    },
+  ];
+}
