@@ -25,6 +25,7 @@ const CHOSEN_HISTORIES = [
   30, // a closing, and a token without a record
   676, // a closing, and a token on record
   331, // a No about a pair
+  32, // a No that only the log shows
 ];
 
 export const SAMPLE = {
