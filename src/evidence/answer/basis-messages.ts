@@ -91,7 +91,7 @@ export function recordReason(record: RecordAnswer, leapTable: LeapTable): Biling
       'the token is not on record yet, but its time is so recent that its record may still be on its way',
       'トークンはまだ記録されていませんが、示す時刻がごく最近のため、記録がこれから届く可能性があります',
     ),
-    nextStep(`check again after ${en}`, `${ja}以降に検証し直してください`),
+    nextStep(`check again with evidence from ${en} or later`, `${ja}以降の証拠で検証し直してください`),
   );
 }
 

@@ -14,7 +14,7 @@ import { missingNames } from './findings-messages.js';
 import { shownAnswer } from './plain-yes.js';
 import { checkAgain, prospectsOf, type Prospects } from './prospects.js';
 import { nextStep } from './reason.js';
-import { bilingual, clausesOf, joinClauses, wholeSecond, type Bilingual, type Clause } from './text.js';
+import { bilingual, joinClauses, wholeSecond, type Bilingual, type Clause } from './text.js';
 
 export const reasonRules = [
   closedWithoutRecord,
@@ -63,12 +63,8 @@ export function checkAgainAfter(time: TaiNs): Clause {
     `check again with newer evidence after ${en}`,
     `${ja}以降に、新しい証拠で検証し直してください`,
   );
-  return { ...step, namesAskAgainAt: true };
+  return { ...step, afterAskAgainAt: checkAgain };
 }
-
-/** For a reader who comes after the `askAgainAt` of the verdict, and has nothing left to wait for. */
-export const withoutPassedDate = (reason: Bilingual): Bilingual =>
-  joinClauses(...clausesOf(reason).map((clause) => (clause.namesAskAgainAt === true ? checkAgain : clause)));
 
 /**
  * After the TAA has closed, nobody can report the theft of a unit's key. Only a token on record is then safe.

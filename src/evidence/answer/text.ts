@@ -32,8 +32,8 @@ export interface Clause extends Bilingual {
   readonly remedy?: Remedy;
   /** The clause says which answer a provisional one can become. It is true of no other answer, so ./reason.ts leaves it out there. */
   readonly isProspect?: true;
-  /** The clause tells the reader to wait for the `askAgainAt` of the verdict. */
-  readonly namesAskAgainAt?: true;
+  /** Present if the clause tells the reader to wait for the `askAgainAt` of the verdict: what to say once that time has passed. */
+  readonly afterAskAgainAt?: Clause;
 }
 
 /** The result of `joinClauses`. It keeps its clauses, so that no code has to search the text for them. */

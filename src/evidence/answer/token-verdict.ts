@@ -21,7 +21,7 @@ import { checkAgain, prospectClause } from './prospects.js';
 import { nextStep } from './reason.js';
 import { refusalReason } from './refusal-messages.js';
 import { objectionAmong, theftAmong, type Stance } from './stance.js';
-import { bilingual, joinClauses, type Bilingual } from './text.js';
+import { bilingual, clausesOf, joinClauses, type Bilingual } from './text.js';
 import { tsaNameIn } from './tsa-name.js';
 import type { Basis } from '../moment/basis.js';
 import { countsRestrictions } from '../moment/facts.js';
@@ -186,6 +186,13 @@ export const unverifiedEvidence = ({ en, ja }: Bilingual, answer: Answer = 'notS
     steps.fetchAgain,
   ),
 });
+
+/** The evidence was made before the time that it tells the reader to wait for, but the reader may come after that time. */
+export function withoutPassedDate(verdict: TokenVerdict, now: TaiNs | undefined): TokenVerdict {
+  if (now === undefined || verdict.askAgainAt === undefined || now < verdict.askAgainAt) return verdict;
+  const clauses = clausesOf(verdict.reason).map((clause) => clause.afterAskAgainAt ?? clause);
+  return { ...verdict, reason: joinClauses(...clauses) };
+}
 
 /** Shortens the result of `judgeMoment` for a token to what fits a row. */
 export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerdict {

@@ -15,7 +15,8 @@ import { findingsOf, type Findings } from '../answer/findings.js';
 import { doubtReason } from '../answer/findings-messages.js';
 import { objectionAmong, theftAmong, type Stance } from '../answer/stance.js';
 import { nextStep } from '../answer/reason.js';
-import { bilingual, joinClauses, type Bilingual } from '../answer/text.js';
+import { checkAgain } from '../answer/prospects.js';
+import { bilingual, joinClauses, type Bilingual, type Clause } from '../answer/text.js';
 import { unitName } from '../answer/tsa-name.js';
 import type { BundleTrust } from '../certificate/bundle.js';
 import {
@@ -414,7 +415,7 @@ function answerInGap(query: Query): Outcome {
   // A file from after that date would hold the statement, so waiting for the next file promises nothing.
   if (knownAtOf(evidence) >= askAgainAt)
     return { answer: 'notShown', reason: joinClauses(gaps.notPublished, askForProof) };
-  const later = checkAgainAfter(askAgainAt);
-  const advice = nextStep(`${later.en}, or ${ask.en}`, `${later.ja}。または、${ask.ja}`, 'fetchEvidence');
+  const orAsk = ({ en, ja }: Bilingual) => nextStep(`${en}, or ${ask.en}`, `${ja}。または、${ask.ja}`);
+  const advice: Clause = { ...orAsk(checkAgainAfter(askAgainAt)), afterAskAgainAt: orAsk(checkAgain) };
   return { answer: 'notShown', reason: joinClauses(gaps.notPublished, advice), askAgainAt };
 }

@@ -132,7 +132,7 @@ export async function judgeDocument(
   now?: TaiNs,
 ): Promise<DocumentResult> {
   const clocked = [];
-  for (const finding of findings) clocked.push(await withClock(finding, judge, demandsConfirmed));
+  for (const finding of findings) clocked.push(await withClock(finding, judge, demandsConfirmed, now));
   const hasGoodStamp = clocked.some(
     ({ finding, clock }) =>
       isStamp(finding) &&
@@ -212,9 +212,9 @@ function stepAfter(facts: StepFacts, now: TaiNs | undefined): Pick<DocumentResul
 }
 
 /** A stamp that the judge cannot answer yet fails its document, because its answer may turn out to be No. */
-async function withClock(finding: StampFinding, judge: TokenJudge, demandsConfirmed: boolean) {
+async function withClock(finding: StampFinding, judge: TokenJudge, demandsConfirmed: boolean, now?: TaiNs) {
   try {
-    return { finding, clock: await judgeClock(finding, judge, demandsConfirmed) };
+    return { finding, clock: await judgeClock(finding, judge, demandsConfirmed, now) };
   } catch (error) {
     if (!(error instanceof JudgeNotReady) || !isStamp(finding)) throw error;
     return {

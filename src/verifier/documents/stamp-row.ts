@@ -4,6 +4,7 @@
  */
 
 import { taiFromDate } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
 import { explainAnswer } from '#evidence/answer/reason.js';
 import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
 import { unitName } from '#evidence/answer/tsa-name.js';
@@ -16,7 +17,13 @@ import {
 } from '#evidence/time-stamp-token.js';
 import { demandConfirmed, type DemandedVerdict } from './confirmed.js';
 import { inHolderTerms } from './holder-terms.js';
-import { forgedToken, isUnrelated, unitNotHeld, type TokenJudge } from '#evidence/answer/token-verdict.js';
+import {
+  forgedToken,
+  isUnrelated,
+  unitNotHeld,
+  withoutPassedDate,
+  type TokenJudge,
+} from '#evidence/answer/token-verdict.js';
 import { algorithmNotJudged, outcomes } from './outcomes.js';
 import { isCovered, type CheckRow, type Integrity, type Outcome, type RowAnswer } from './rows.js';
 import { faultOf, isStamp, type StampFinding } from './stamp.js';
@@ -44,11 +51,13 @@ export async function judgeClock(
   finding: StampFinding,
   judge: TokenJudge,
   demandsConfirmed: boolean,
+  now?: TaiNs,
 ): Promise<ClockVerdict | null> {
   if (!isStamp(finding) || (finding.fault !== null && finding.fault.answer !== 'notShown')) return null;
   const judged = await judge(finding.token, finding.bytes);
   if (judged === null) return withoutEvidence(finding.token, judge);
-  const verdict = demandsConfirmed ? demandConfirmed(judged) : judged;
+  const current = withoutPassedDate(judged, now);
+  const verdict = demandsConfirmed ? demandConfirmed(current) : current;
   return isCovered(verdict.answer) ? verdict : { ...verdict, reason: inHolderTerms(verdict.reason) };
 }
 

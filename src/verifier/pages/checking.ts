@@ -3,8 +3,6 @@
 import { hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import type { TaiNs } from '#base/time/types.js';
-import { withoutPassedDate } from '#evidence/answer/covered-reason.js';
-import type { TokenJudge } from '#evidence/answer/token-verdict.js';
 import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import { checkFolder, type CheckedDocument, type CheckOptions } from '../documents/check.js';
 import { combineTaas } from '../documents/combine-judges.js';
@@ -90,7 +88,7 @@ export async function checkOnPage({
     if (added?.kind === 'evidence') further.push(added);
   }
   const { judge } = combineTaas(pools.all.map((pool) => evidence.of(pool)));
-  const checked = checkFolder(folder, atPresent(judge, options.checkedAt), {
+  const checked = checkFolder(folder, judge, {
     ...options,
     now: options.checkedAt,
     withHashes: true,
@@ -108,16 +106,6 @@ export async function checkOnPage({
   const record = await recordCheck(folder, notingTokens(checked, tokens), circumstances);
   const isEvidenceUnread = !isTrusted && given.length > 0;
   return { record, further, isEvidenceUnread, strayProofs: evidence.proofsForNoneOf(tokens) };
-}
-
-/** The evidence was made before the date that it tells the reader to wait for, but the visitor may come after that date. */
-function atPresent(judge: TokenJudge, now: TaiNs): TokenJudge {
-  const current: TokenJudge = async (token, bytes) => {
-    const verdict = await judge(token, bytes);
-    const hasPassed = verdict?.askAgainAt !== undefined && verdict.askAgainAt <= now;
-    return hasPassed ? { ...verdict, reason: withoutPassedDate(verdict.reason) } : verdict;
-  };
-  return Object.assign(current, judge);
 }
 
 /** @param tokens receives the hexadecimal hash of each token, also of one that lies outside the period */

@@ -46,7 +46,7 @@ import {
   type NextStep,
   type StepFacts,
 } from '#evidence/answer/next-step.js';
-import { verdictOfMoment } from '#evidence/answer/token-verdict.js';
+import { verdictOfMoment, withoutPassedDate } from '#evidence/answer/token-verdict.js';
 import { shownAnswer } from '#evidence/answer/plain-yes.js';
 import { headwords, timeText, warned } from '../documents/table.js';
 import { isCovered } from '../documents/rows.js';
@@ -86,7 +86,7 @@ export function answerOf(finding: VerifyOutcome, now: TaiNs): Presentation {
       };
     case 'token':
       return withoutDocument(
-        withTaa(withStepFor(tokenAnswer(finding), finding.verdict, now), finding.trusted),
+        withTaa(withStepFor(tokenAnswer(finding, now), finding.verdict, now), finding.trusted),
       );
     case 'status':
       return withTaa(statusAnswer(finding.status, now), finding.trusted);
@@ -273,8 +273,11 @@ const withoutTicks = (answer: Presentation): Presentation => ({
   })),
 });
 
-function tokenAnswer({ genTime, verdict }: Extract<VerifyOutcome, { is: 'token' }>): Presentation {
-  const found = verdict ?? outcomes.noEvidence;
+function tokenAnswer(
+  { genTime, verdict }: Extract<VerifyOutcome, { is: 'token' }>,
+  now: TaiNs,
+): Presentation {
+  const found = verdict === null ? outcomes.noEvidence : withoutPassedDate(verdict, now);
   const [tone, word] = headwords[shownAnswer(found.answer, verdict?.isConfirmed)];
   const reason = explainAnswer(found.answer, inHolderTerms(found.reason));
   const lines = [

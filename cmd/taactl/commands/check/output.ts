@@ -83,7 +83,7 @@ function summaryOf(report: CheckReport): readonly Bilingual[] {
     totalsLine(report),
     ...periodLines(report),
     ...noteLines(report),
-    ...proofs.map(proofLine),
+    ...proofs.map((proof) => proofLine(proof, report.checkedAt)),
     ...(isNothingRead ? [] : caveatsOf(report)),
   ];
 }
@@ -102,18 +102,13 @@ function caveatsOf(report: CheckReport): readonly Bilingual[] {
   ].filter((line) => line !== null);
 }
 
-function proofLine({
-  file,
-  failure,
-  earlierFile,
-  isSettled,
-  saveAgainAt,
-  needsFinalEvidence,
-  freeText,
-}: SavedProof): Bilingual {
+function proofLine(
+  { file, failure, earlierFile, isSettled, saveAgainAt, needsFinalEvidence, freeText }: SavedProof,
+  now: TaiNs,
+): Bilingual {
   if (failure !== null)
     return bilingual(`Not saved: ${file}: ${failure.en}.`, `${file} は保存していません：${failure.ja}。`);
-  const date = saveAgainAt === null ? null : timeText(saveAgainAt);
+  const date = saveAgainAt === null || saveAgainAt <= now ? null : timeText(saveAgainAt);
   const when = needsFinalEvidence
     ? bilingual(
         "with the TSA's final files or the TAA's archive, because the TAA has closed",

@@ -15,6 +15,7 @@ import {
   type Present,
 } from '#verifier/index.js';
 import { recognise, type BuiltIn } from '#verifier/pages/examination.js';
+import { answerOf } from '#verifier/pages/outcome-messages.js';
 import { ArchivedLog } from '../../../support/archive/archived-log.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { close } from '../../../support/evidence/closing.js';
@@ -201,6 +202,32 @@ test('a bracket from before a stop waits for nine days, and then exits with 6 ev
   log.wait(2n * MINUTE);
   const overdue = [6, 'provisional', 'unsettled'];
   t.deepEqual(await outcomes(), [overdue, overdue]);
+});
+
+test('a reader is told to wait for a date only until that date', async (t) => {
+  const { log, at, offline } = invoiceStory(t);
+  log.audits(1);
+  writeFileSync(at('early.evidence'), await publishedEvidence(log));
+  log.stamp(at('.'), 'later');
+  const advice = async (): Promise<readonly string[]> => {
+    const unpublished = await offline('check', at('later.txt'), '--evidence', at('early.evidence'));
+    const files = ['genesis', 'later.tsr', 'early.evidence'].map((name) => recognise(readFileSync(at(name))));
+    const now = taiNs(log.cluster.now);
+    return [unpublished.out, answerOf(examineNamed({ files, at: '' }, now), now).title.en];
+  };
+  for (const text of await advice())
+    t.regex(text, /Check again with newer evidence after 20\S+ \S+ UTC, or ask/);
+  log.wait(5n * DAY);
+  for (const text of await advice()) t.regex(text, /Check again with newer evidence, or ask/);
+});
+
+test('an early proof names its settlement only until that date', async (t) => {
+  const { log, at, offline, saveEvidence } = invoiceStory(t);
+  await saveEvidence();
+  const check = async () => (await offline('check', at('invoice.txt'), '--save-proof')).out;
+  t.regex(await check(), /Check again with newer evidence after 20[^]*save it again after 20/);
+  log.wait(3n * DAY);
+  t.regex(await check(), /Check again with newer evidence\.[^]*save it again when there is newer evidence/);
 });
 
 test('a token that is newer than its doubts file keeps exit code 0', async (t) => {

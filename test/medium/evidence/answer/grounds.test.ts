@@ -165,7 +165,10 @@ test('a new token is not shown until it is recorded, and its row says when to as
   const scene = new RecordingScene().unrecorded();
   const before = verdictOfMoment(judge(scene, await scene.files()));
   t.like(before, { answer: 'notShown', askAgainAt: made.earliest + 300n * S });
-  t.regex(before.reason.en, /may still be on its way; check again after 2026-12-23 00:11:26 UTC/);
+  t.regex(
+    before.reason.en,
+    /may still be on its way; check again with evidence from 2026-12-23 00:11:26 UTC or later/,
+  );
   t.notRegex(before.reason.en, /ask the TSA/);
   t.notRegex(
     JSON.stringify(describeMoment(judge(scene, await scene.files()))),
