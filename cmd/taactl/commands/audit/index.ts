@@ -373,13 +373,15 @@ const get = command(
       if (flags.body !== undefined) {
         const hashes = bodyFields.map((field) => textOf(record.view, field)).filter((hash) => hash !== '');
         if (hashes.length === 0) throw notFoundError(`leaf ${index} names no body`);
-        const files = [flags.body, `${flags.body}.statement`].slice(0, hashes.length);
-        for (const file of files) await requireOutputFile('--body', file, bodyKind);
+        const outputs = [];
         for (const [i, hash] of hashes.entries()) {
+          const file = i === 0 ? flags.body : `${flags.body}.statement`;
           const { body } = await reader.body(Buffer.from(hash, 'hex'));
-          // A body may hold personal data, so an existing file, which others might read, is replaced instead of written to.
-          await replaceFile(files[i] as string, body, 0o600);
+          await requireOutputFile('--body', file, bodyKind(body));
+          outputs.push({ file, body });
         }
+        // A body may hold personal data, so an existing file, which others might read, is replaced instead of written to.
+        for (const { file, body } of outputs) await replaceFile(file, body, 0o600);
       }
       print(session, flags, recordJson(record), () =>
         renderFields([

@@ -1,6 +1,7 @@
 /** Recognises the files that `--raw` and `--body` wrote in an earlier run. */
 
 import { isUtf8 } from 'node:buffer';
+import { equalBytes } from '#base/bytes.js';
 import { decode } from '#base/cbor.js';
 import { isMap, orNull } from '#base/cbor-reader.js';
 import { recordOf } from '#evidence/log/audit-records.js';
@@ -21,16 +22,17 @@ export const leafKind: OutputKind = {
 const KEYS_OF_EVIDENCE = ['type', 'checkpoint', 'signatures'];
 const FOR_GROUP_AND_OTHERS = 0o077;
 
-export const bodyKind: OutputKind = {
+/** Details may be any file, such as a PDF. An earlier copy of those can be told from a document only by being the body that is to be written. */
+export const bodyKind = (next: Uint8Array): OutputKind => ({
   name: 'the body of a record',
   headBytes: fileKinds.evidence.most,
-  recognises: (bytes, mode) => {
-    const value = orNull(() => decode(bytes));
-    if (Array.isArray(value)) return true;
-    if (value !== null && isMap(value)) return !KEYS_OF_EVIDENCE.some((key) => value.has(key));
-    // Details are free text. What tells them from a document is that `--body` writes a private file, and from a key that they have no armour.
-    return (
-      (mode & FOR_GROUP_AND_OTHERS) === 0 && isUtf8(bytes) && !Buffer.from(bytes).includes('-----BEGIN ')
-    );
-  },
-};
+  recognises: (bytes, mode) => equalBytes(bytes, next) || looksLikeBody(bytes, mode),
+});
+
+function looksLikeBody(bytes: Uint8Array, mode: number): boolean {
+  const value = orNull(() => decode(bytes));
+  if (Array.isArray(value)) return true;
+  if (value !== null && isMap(value)) return !KEYS_OF_EVIDENCE.some((key) => value.has(key));
+  // What tells free text from a document is that `--body` writes a private file, and from a key that it has no armour.
+  return (mode & FOR_GROUP_AND_OTHERS) === 0 && isUtf8(bytes) && !Buffer.from(bytes).includes('-----BEGIN ');
+}

@@ -3,13 +3,19 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
+import { concat, equalBytes } from '#base/bytes.js';
+import { encode } from '#base/cbor.js';
+import { sha256 } from '#base/crypto.js';
 import { document as svgDocument } from '#operations/auditor/clock-charts/svg.js';
+import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import { bodyKind } from '../../../../cmd/taactl/commands/audit/output-kinds.js';
 import { writeDrawing } from '../../../../cmd/taactl/commands/clock/drawing-file.js';
 import { directoryFor } from '../../../support/directory-for.js';
+import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
 import { copiedDirectory } from '../../../support/taactl/copied-directory.js';
 import { taactl } from '../../../support/taactl/run.js';
+import { commandLineOf, serveCluster } from '../../../support/taactl/served-cluster.js';
 import { tokenOver } from '../../../support/verifier/documents/documents.js';
 
 function folderFor(t: ExecutionContext) {
@@ -79,13 +85,38 @@ test('--raw replaces an earlier record, but neither a document nor evidence', as
 
 test('--body takes only CBOR without the marks of evidence, or private text, for an earlier body', (t) => {
   const isBody = (contents: string | Uint8Array, mode: number) =>
-    bodyKind.recognises(Buffer.from(contents), mode);
+    bodyKind(Buffer.from('the next body')).recognises(Buffer.from(contents), mode);
   t.true(isBody(readFileSync(fixture('formats/tsa/stopped.cbor')), 0o644));
   t.true(isBody('Contact: the front desk', 0o600));
   t.false(isBody('a letter', 0o644));
   t.false(isBody('-----BEGIN PRIVATE KEY-----', 0o600));
   for (const name of ['receipt.cbor', 'bracket.cbor', 'coverage/genesis.cbor', 'proof/token.proof'])
     t.false(isBody(readFileSync(fixture(`formats/${name}`)), 0o600), name);
+});
+
+test.serial('--body can be repeated for details that are a PDF, and still keeps another PDF', async (t) => {
+  const file = folderFor(t);
+  const tsa = new AuditedDevice();
+  const { clusterId } = tsa.genesis;
+  const body = Buffer.from('%PDF-1.7\n%\xe2\xe3\xcf\xd3 contract', 'latin1');
+  const bodySalt = new Uint8Array(16);
+  const details = sha256(concat([bodySalt, body]));
+  const client = {
+    subscriber: 's-2',
+    identity: `taa://${clusterId}/client/tsa2`,
+    spki: spkiOf(generateKey('ecdsa-p256')),
+  };
+  tsa.order({ command: 'registerClient', ...client, policy: {}, details }, { body, bodySalt });
+  const leaf = tsa.cluster.leaves.findIndex((one) => Buffer.from(one).includes(Buffer.from(details)));
+  const { node, appoint } = await serveCluster(t, tsa.keyed);
+  node.backend.log.body = (hash) =>
+    Promise.resolve({ hash, salt: bodySalt, bytes: equalBytes(hash, details) ? body : encode({ v: 1 }) });
+  const run = commandLineOf(appoint('ann', 'admin'));
+
+  for (const attempt of ['first', 'second'])
+    t.like(await run(`audit get ${leaf} --body ${file('details.pdf')}`), { code: 0 }, attempt);
+  t.deepEqual(readFileSync(file('details.pdf')), body);
+  t.like(await run(`audit get ${leaf} --body ${file('invoice.pdf', body.subarray(0, -1))}`), { code: 2 });
 });
 
 test('--svg replaces an earlier drawing, but no other picture', async (t) => {
