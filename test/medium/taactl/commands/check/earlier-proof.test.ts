@@ -55,6 +55,10 @@ test('the proof of a former Yes is kept once a doubt has been entered, and only 
     { length: 1, 0: { answer: 'inDoubt' } },
     'the kept file is no document, and hides no doubt',
   );
+
+  // A document without a proof may have been renamed, so the check now reads the kept file too.
+  writeFileSync(join(folder, 'later.txt'), 'not stamped yet');
+  t.like((await check(folder, '-o', 'json')).json(), { documents: { length: 2, 0: { answer: 'inDoubt' } } });
 });
 
 test('a proof with the audits is kept when published evidence replaces it', async (t) => {
