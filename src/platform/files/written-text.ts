@@ -44,10 +44,13 @@ export function decodeWrittenText(
   const detected = Encoding.detect(bytes, ['UTF16', 'JIS', isUtf8(bytes) ? 'UTF8' : 'SJIS']);
   const japanese = detected === 'SJIS' ? 'Shift_JIS' : detected === 'JIS' ? 'ISO-2022-JP' : null;
   const text = japanese === null ? textOf(bytes) : new TextDecoder(japanese).decode(bytes);
-  const lines = text.split(/\r\n?|\n/);
+  if (DAMAGED.test(text)) {
+    // One bad byte can mislead the detection, and the wrong encoding fails at the first Japanese word. The right one gets furthest.
+    const readings = [text, textOf(bytes), new TextDecoder('Shift_JIS').decode(bytes)];
+    throw refuse(Math.max(...readings.map(firstDamagedLine)), UNREADABLE);
+  }
 
-  const damaged = lines.findIndex((line) => line.includes('\ufffd') || line.includes('\0'));
-  if (damaged >= 0) throw refuse(damaged + 1, UNREADABLE);
+  const lines = text.split(LINE_END);
   const first = lines.findIndex((line) => /\P{ASCII}/u.test(line));
   if (japanese !== null && first >= 0)
     tell(
@@ -55,6 +58,13 @@ export function decodeWrittenText(
     );
   return text;
 }
+
+const LINE_END = /\r\n?|\n/;
+const DAMAGED = /[\ufffd\0]/;
+
+/** Counts from 1; 0 if no line is damaged. */
+const firstDamagedLine = (text: string): number =>
+  text.split(LINE_END).findIndex((line) => DAMAGED.test(line)) + 1;
 
 const UNREADABLE =
   'a character is damaged, or the text is not in UTF-8, UTF-16 with a byte order mark, Shift_JIS or ISO-2022-JP';

@@ -41,6 +41,18 @@ test('UTF-8 with the colour codes of a terminal is not taken for Shift_JIS', (t)
   );
 });
 
+test('a refusal names the line of the damaged byte, and not the first line in Japanese', (t) => {
+  const inUtf8 = (text: string): string => Buffer.from(text).toString('latin1');
+  for (const bytes of [
+    `${inUtf8('\ufefftitle\n時刻監査\n')}Caf\xe9s\n`,
+    `${inUtf8('title\nお知らせ\n')}Caf\xe9\n`,
+    'title\n\x82\xa8\x92\x6d\x82\xe7\x82\xb9\n\x82\n',
+  ])
+    t.throws(() => readWrittenText(saved(t, bytes, 'latin1'), fileKinds.document, () => undefined), {
+      message: /at line 3:/,
+    });
+});
+
 test('each command that signs a written text names its encoding before it asks any node', async (t) => {
   const directory = directoryFor(t);
   const inShiftJis = (name: string, before: string): string => {
