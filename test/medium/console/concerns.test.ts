@@ -432,7 +432,10 @@ test.serial(
     admin.status = () => ({
       ...status,
       warnings: [proposedDoubtsText(1), 'the disk is full'],
-      warningFacts: [{ kind: 'proposed' }, {}],
+      warningFacts: [
+        { code: '', peer: '', kind: 'proposed' },
+        { code: '', peer: '', kind: '' },
+      ],
     });
     const said = (await overviewOf(t, world, 'admin', node)).said();
     t.regex(
