@@ -21,7 +21,8 @@ const NOT_CODES: Readonly<Record<string, RegExp>> = {
   'names of algorithms': /^(ECDH|HMAC|SHAKE128|NFK?C)$/,
   'values of the enumerations in proto/': /^((CLOCK_STATE|LEAP_STATE|TIMESCALE|LANE)_\w+|UNSPECIFIED)$/,
   'words of HTTP, PDF, PKCS #11 and SignServer': /^(HEAD|CONNECT|SERVICE_UNKNOWN|EFF|CKR_\w+|NEGATIVE)$/,
-  'words for npm packages': /^(EMESSAGE|CONN|ENVELOPE|UNEXPECTED_TOKEN|MULTIPLE_DOCS|QUOTE_DOUBLE)$/,
+  'words for npm packages':
+    /^(EMESSAGE|CONN|ENVELOPE|UNEXPECTED_TOKEN|MULTIPLE_DOCS|QUOTE_DOUBLE|UTF8|UTF16|SJIS)$/,
 };
 
 const isCode = (word: string): boolean =>

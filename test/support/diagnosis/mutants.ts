@@ -27,7 +27,11 @@ export const situationMutants: Readonly<Record<string, Mutant>> = {
     shows: /an outage is no problem in its area/,
   },
   'a TSA that is too slow is no loss of service': {
-    alterations: inDoctor('tsas', 'isDismissed && isTurnedDown(one)', 'isTurnedDown(one)'),
+    alterations: inDoctor(
+      'tsas',
+      "isDismissed && (one.state === 'silent' || isTurnedDown(one))",
+      "(isDismissed && one.state === 'silent') || isTurnedDown(one)",
+    ),
     shows: /the service is said to run/,
   },
   'a TSA without a lease by policy is a loss of service': {

@@ -42,6 +42,21 @@ const wordsOf = ({ title, lead, sections }: Presentation, language: Language): s
     .map((one) => one[language])
     .join('\n');
 
+test('a damaged genesis, and the proof of another token, are each named as the wrong file', (t) => {
+  const named = (name: string, bytes: Uint8Array) => ({ ...recognise(bytes), name });
+  const lackOf = (...files: ReturnType<typeof named>[]) => examineNamed({ files, at: '' });
+  const proof = named('other.proof', golden('formats/proof/token.proof'));
+  const damaged = named('genesis', genesis.subarray(0, 99));
+  t.like(lackOf({ ...named('a.txt', bytesOf('text')), kind: 'document' }, damaged), {
+    distrust: { is: 'lacking', lack: 'readableGenesis', files: ['genesis'] },
+  });
+  t.like(lackOf(named('a.tsr', token), proof, named('genesis', golden('formats/proof/genesis.cbor'))), {
+    is: 'lacking',
+    lack: 'ownProof',
+    files: ['other.proof'],
+  });
+});
+
 test('files are recognised by what they hold, also as PEM', (t) => {
   const armoured = bytesOf(
     encodePem('CERTIFICATE', certificate).replaceAll('CERTIFICATE', 'CMS').replaceAll('\n', '\r\n'),
