@@ -35,7 +35,7 @@ import type { BundleRefusal, BundleTrust, VerifiedBundle } from '../certificate/
 import type { Doubt } from '../doubts/doubt.js';
 import type { DoubtsRefusal } from '../doubts/file.js';
 import { explain, type Explanation } from '../explanation/index.js';
-import { carriesDoubts, withCarriedDoubts } from '../proof/carried-doubts.js';
+import { carriedRecords, carriesDoubts, withCarriedDoubts } from '../proof/carried-doubts.js';
 import { readToken, type TimeStampToken, type UnitCertificate } from '../time-stamp-token.js';
 import { withProvenAccuracy, type AuditedOffset, type DisprovedAccuracy } from './accuracy.js';
 import type { Basis } from './basis.js';
@@ -169,7 +169,8 @@ export type MomentRefusal =
  * permitted to issue.
  * @param files in any order: the receipts of one device, or its bracket and supplement, and its doubts file.
  *   For a token, also pass these files for the other devices of its group, and the list files. Of several
- *   doubts files, the newest counts. An evidence file or a proof file supplies its doubts
+ *   doubts files, the newest counts. An evidence file or a proof file supplies its doubts, and a proof file of
+ *   the token also its records
  * @param trust leave out its `at`, because the evidence is judged for its own moment
  * @param inLog doubts that the caller has read from the log of a cluster that has no complete doubts file
  * @param now the present time. With it, evidence that is too old makes the answer provisional and `overdue`.
@@ -186,11 +187,17 @@ export function judgeMoment(
 ): JudgedMoment | MomentRefusal {
   const query = readMomentQuery(asked);
   if ('ok' in query) return query;
-  const devices = files
-    .filter((file) => !carriesDoubts(file))
-    .flatMap((file) => openMomentFile(file).device ?? []);
   const judge = momentJudge(trust, verifier, now === undefined ? undefined : readPresent(now));
-  return judge(withCarriedDoubts(files, devices), query, inLog);
+  const judgeWith = (records: readonly Uint8Array[]) => {
+    const devices = [...files.filter((file) => !carriesDoubts(file)), ...records].flatMap(
+      (file) => openMomentFile(file).device ?? [],
+    );
+    return judge([...withCarriedDoubts(files, devices), ...records], query, inLog);
+  };
+  const carried = query.token === null ? [] : carriedRecords(files, query.token);
+  const together = judgeWith(carried);
+  // Records from before and after a recovery cannot be read together, but the newer doubts still count.
+  return together.ok || carried.length === 0 ? together : judgeWith([]);
 }
 
 export type MomentJudge = (

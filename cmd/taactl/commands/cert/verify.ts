@@ -36,6 +36,7 @@ import {
   type MomentRefusal,
 } from '#evidence/moment/index.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
+import { readToken } from '#evidence/time-stamp-token.js';
 import { withCarriedDoubts } from '#evidence/proof/carried-doubts.js';
 import { EvidencePool } from '#evidence/proof/pool.js';
 import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
@@ -178,7 +179,7 @@ export const verifyCommand = command(
         `${misplaced} is an anchors file; give it with --anchors, beside a receipt or bracket`,
       );
     const all = withFilesBeside(named, flags.token !== undefined);
-    // Beside a certificate or a bracket, an evidence file or a proof file only supplies its doubts.
+    // Beside a certificate or a bracket, an evidence file or a proof file gives no answer of its own.
     const hasAudits = all.some(
       (name) => !suppliesDoubts(readEvidenceFile(name)) && !isListFile(readEvidenceFile(name)),
     );
@@ -327,8 +328,11 @@ function judgeByProofs(
   }
   const judged = pool.judgeMoment(asked.token);
   if (judged !== null) return judged;
+  const token = readToken(asked.token);
   throw usageError(
-    'the proof file is for another token, or rests on published statements; run taactl check DOCUMENT --details',
+    'fault' in token || pool.judge(token) === null
+      ? 'the proof file is for another token; run taactl check DOCUMENT --details'
+      : 'published statements decide this token, and they show no single audits; give these files to taactl check DOCUMENT with --evidence, or give a proof file from the cluster',
   );
 }
 

@@ -1,6 +1,6 @@
 /** Evidence ages alike in every form, and a sender who withholds the doubts or the later records gets exit code 6. */
 
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { parseCertificate } from '#base/x509.js';
@@ -202,6 +202,41 @@ test('a bracket from before a stop waits for nine days, and then exits with 6 ev
   log.wait(2n * MINUTE);
   const overdue = [6, 'provisional', 'unsettled'];
   t.deepEqual(await outcomes(), [overdue, overdue]);
+});
+
+test('a new proof file settles an early bracket, and an early proof beside published evidence is sent to check', async (t) => {
+  const { log, at, offline, token, saveEvidence } = invoiceStory(t);
+  await saveEvidence();
+  renameSync(at('invoice.txt.proof'), at('early.proof'));
+  log.audits(2);
+  await publishedEvidence(log);
+  log.wait(10n * DAY);
+  log.audits(1);
+  await log.doubtsFile();
+  const archive = await new ArchivedLog(log).exported(t);
+  await offline('check', at('invoice.txt'), '--save-proof', '--data-dir', archive);
+  const verify = (...names: readonly string[]) =>
+    offline('cert', 'verify', ...names.map(at), ...token, ...JSON_OUTPUT);
+  t.deepEqual(outcomeOf(await verify('case.bracket')), [6, 'provisional', 'unsettled']);
+  t.deepEqual(outcomeOf(await verify('case.bracket', 'invoice.txt.proof')), [0, 'yes', null]);
+  const files = ['genesis', 'case.bracket', 'invoice.tsr', 'invoice.txt.proof'].map((name) =>
+    recognise(readFileSync(at(name))),
+  );
+  t.like(examineNamed({ files, at: '' }, taiNs(log.cluster.now)), { judged: { answer: 'yes' } });
+
+  writeFileSync(at('new.evidence'), await evidenceFileOf(log));
+  const refused = await verify('early.proof', 'new.evidence');
+  t.regex(
+    refused.out + refused.err,
+    /published statements decide this token.* taactl check DOCUMENT with --evidence/,
+  );
+  rmSync(at('invoice.txt.proof'));
+  const named = ['--evidence', at('early.proof'), '--evidence', at('new.evidence')];
+  t.deepEqual(outcomeOf(await offline('check', at('invoice.txt'), ...named, ...JSON_OUTPUT)), [
+    0,
+    'yes',
+    null,
+  ]);
 });
 
 test('a reader is told to wait for a date only until that date', async (t) => {
