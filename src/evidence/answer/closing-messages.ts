@@ -35,8 +35,8 @@ export const afterClosing = {
 } as const;
 
 export const fetchFromArchive = bilingual(
-  'The TAA has closed, so the keeper of its archive must do that, with --data-dir ARCHIVE.',
-  'TAA は閉鎖しているため、アーカイブの保管者に、--data-dir ARCHIVE を付けた取得を依頼してください。',
+  'The TAA has closed, so the keeper of its archive must do that, with --data-dir ARCHIVE --genesis FILE.',
+  'TAA は閉鎖しているため、アーカイブの保管者に、--data-dir ARCHIVE --genesis FILE を付けた取得を依頼してください。',
 );
 
 export const missingRecord = bilingual(
