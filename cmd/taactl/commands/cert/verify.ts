@@ -332,7 +332,7 @@ function judgeByProofs(
   throw usageError(
     'fault' in token || pool.judge(token) === null
       ? 'the proof file is for another token; run taactl check DOCUMENT --details'
-      : 'published statements decide this token, and they show no single audits; give these files to taactl check DOCUMENT with --evidence, or give a proof file from the cluster',
+      : 'published statements decide this token, and they show no single audits; get a new proof file, or give each of these files to taactl check DOCUMENT --evidence FILE',
   );
 }
 

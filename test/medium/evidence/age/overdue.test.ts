@@ -228,7 +228,7 @@ test('a new proof file settles an early bracket, and an early proof beside publi
   const refused = await verify('early.proof', 'new.evidence');
   t.regex(
     refused.out + refused.err,
-    /published statements decide this token.* taactl check DOCUMENT with --evidence/,
+    /published statements decide this token.* taactl check DOCUMENT --evidence/,
   );
   rmSync(at('invoice.txt.proof'));
   const named = ['--evidence', at('early.proof'), '--evidence', at('new.evidence')];

@@ -19,6 +19,7 @@ import { headlines } from '#verifier/pages/check-messages.js';
 import { describeProgram } from '../../../../cmd/taactl/description.js';
 import { anchor, first } from '../../../support/evidence/anchoring.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
+import { optIn, publishedEvidence } from '../../../support/evidence/coverage.js';
 import { LongLog } from '../../../support/evidence/long-log.js';
 import { audited, thefts, unitKey } from '../../../support/evidence/stories/answer-stories.js';
 import { makeToken, unitCertificate } from '../../../support/evidence/token-maker.js';
@@ -301,7 +302,7 @@ const stories: Readonly<Record<string, Story>> = {
         reaches: /No evidence/,
       },
       {
-        says: /Ask the TSA or its TAA for the proof file/,
+        says: /Ask the TSA or its TAA for a new proof file/,
         after: 'taactl check ./b.txt --details --genesis ./genesis',
         typed: giving('./b.txt'),
         shownBy: 'taactl check ./b.txt --details --genesis ./genesis',
@@ -317,6 +318,12 @@ const stories: Readonly<Record<string, Story>> = {
         says: /--final is for the answer about a moment/,
         after: 'taactl cert get DEVICE 1 --out NAME --final',
         typed: giving('./audit.receipt --final'),
+        reaches: YES,
+      },
+      {
+        says: /--genesis-hash is for the answer about a moment/,
+        after: `taactl cert get DEVICE 1 --out NAME --genesis-hash ${'0'.repeat(64)}`,
+        typed: giving('./audit.receipt'),
         reaches: YES,
       },
       {
@@ -340,6 +347,29 @@ const stories: Readonly<Record<string, Story>> = {
         after: { shown: headlines.failed.lead.en },
         typed: ([check, verify]) => [`${check} ./a.txt`, `${verify} ./audit.receipt`],
         reaches: YES,
+      },
+    ],
+  },
+
+  'an early proof file beside published evidence': {
+    async stage(desk) {
+      const { log } = desk;
+      log.registerUnit();
+      optIn(log);
+      log.audits(2);
+      stamp(desk);
+      log.audits(2);
+      await desk.connect();
+      await desk.type('taactl check ./a.txt --save-proof');
+      desk.write('tsa.evidence', await publishedEvidence(log));
+      await desk.connect();
+    },
+    remedies: [
+      {
+        says: /published statements decide this token/,
+        after: 'taactl cert verify ./a.txt.proof ./tsa.evidence --token FILE',
+        typed: ([command = '']) => [command.replace('DOCUMENT', './a.txt').replace('FILE', './tsa.evidence')],
+        reaches: /Yes, by audits/,
       },
     ],
   },
