@@ -196,12 +196,7 @@ async function evidenceOf(
   };
 }
 
-const auditIn = ({
-  statement: { audited, sequence, measuredAt, auditor, result },
-}: VerifiedBundle): api.EvidenceAudit => ({
+const auditIn = ({ statement: { audited, sequence } }: VerifiedBundle): api.EvidenceAudit => ({
   device: audited.device,
   sequence,
-  label: measuredAt.utc,
-  node: auditor.node,
-  found: { low: Number(result.low), high: Number(result.high) },
 });

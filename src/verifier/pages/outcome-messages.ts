@@ -1,15 +1,11 @@
 /** Turns a verification outcome into text: the answer first, then the evidence for it. */
 
 import { hexOf } from '#base/bytes.js';
-import { taiNs, type TaiNs } from '#base/time/types.js';
-import type { VerifiedBundle } from '#evidence/certificate/bundle.js';
-import { recoveryLine } from '#evidence/certificate/messages.js';
-import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
+import type { TaiNs } from '#base/time/types.js';
 import {
   instant,
   bidiIsolate,
   joinSentences,
-  length,
   laboratoryCaveat,
   bilingual,
   untranslated,
@@ -18,9 +14,7 @@ import {
   type Section,
 } from '#evidence/answer/text.js';
 import { describeOutsideEvidence } from '#evidence/answer/anchor-messages.js';
-import { methodLine } from '#evidence/answer/token-audit-messages.js';
 import type { JudgedCertificate } from '#evidence/answer/certificate.js';
-import { leapTableOf } from '#evidence/answer/leap-seconds.js';
 import type { Refusal } from '#evidence/answer/refusal-messages.js';
 import {
   describeCertificate,
@@ -53,6 +47,7 @@ import { isCovered } from '../documents/rows.js';
 import { stolenKey } from '../documents/warnings.js';
 import type { InputProblem, NoAnswer, VerifyOutcome } from './examination.js';
 import { aboutFiles, stepText } from './banner/advice.js';
+import { auditSection, listedAuditSection } from './audit-sections.js';
 import { inputProblemMessages } from './input-messages.js';
 import { fingerprintLabel } from './page-messages.js';
 import { statusAnswer } from './status-messages.js';
@@ -212,24 +207,18 @@ function withoutDocument(answer: Presentation): Presentation {
   return withoutTicks({ ...answer, tone: 'doubt', title, lead });
 }
 
-const verdictMessages = {
-  pass: bilingual('the audit was passed', '判定は合格です'),
-  fail: bilingual('the audit FAILED', '判定は不合格です'),
-  inconclusive: bilingual('the audit decided nothing', '合否は判定できませんでした'),
-} as const;
-
 const toPresentation = (
   { tone, title, scope, lines }: AnswerWords,
-  audits: readonly VerifiedBundle[],
+  audits: readonly Section[],
 ): Presentation => ({
   tone,
   title,
   lead: scope ?? untranslated(''),
-  sections: [{ heading: bilingual('The answer', '判定'), lines }, ...audits.map(auditSection)],
+  sections: [{ heading: bilingual('The answer', '判定'), lines }, ...audits],
 });
 
 function certificateAnswer(judged: JudgedCertificate): Presentation {
-  const shown = toPresentation(describeCertificate(judged), [judged.audit]);
+  const shown = toPresentation(describeCertificate(judged), [auditSection(judged.audit)]);
   const hint = bilingual(
     'It proves one measurement. To ask about another moment, type it, or add a time-stamp token.',
     'この証明書が証明するのは、1 回の測定の結果です。別の時点について検証するには、時点を入力するか、タイムスタンプトークンを追加してください。',
@@ -308,103 +297,15 @@ function momentAnswer({
   const audits = new Map(
     [given, inForce, before, after].filter((one) => one !== null).map((one) => [one.statement.sequence, one]),
   );
+  const listed = (judged.isOfOtherDevice ? [] : (judged.explanation?.audits ?? []))
+    .filter(({ kind }) => kind === 'recorded')
+    .map(({ sequence }) => sequence);
   return toPresentation(
     { ...words, lines: [...words.lines, ...describeOutsideEvidence(judged, outside).lines] },
-    [...audits].sort(([a], [b]) => a - b).map(([, audit]) => audit),
+    [...audits]
+      .sort(([a], [b]) => a - b)
+      .map(([sequence, audit]) =>
+        listed.includes(sequence) ? listedAuditSection(audit) : auditSection(audit),
+      ),
   );
 }
-
-function auditSection({ statement, checkpoint, lines, recoveries }: VerifiedBundle): Section {
-  const { sequence, audited, auditor, measuredAt, result, limits, source, validity, verdict } = statement;
-  const leapTable = leapTableOf([statement]);
-  const at = instant(taiNs((measuredAt.earliest + measuredAt.latest) / 2n), leapTable);
-  const from = instant(validity.from.tai, leapTable);
-  const to = instant(validity.to.tai, leapTable);
-  const low = length(result.low, true);
-  const high = length(result.high, true);
-  const limit = length(limits.offset);
-  const scale = bidiIsolate(source.name);
-  const site = bidiIsolate(auditor.site);
-  const signers = lines.plain.join(', ');
-  const named = audited.distinguishedName === null ? '' : ` (${bidiIsolate(audited.distinguishedName)})`;
-  return {
-    heading: bilingual(`Audit ${sequence}`, `時刻監査 ${sequence}`),
-    lines: [
-      {
-        label: bilingual('Device', '対象機器'),
-        text: untranslated(`${bidiIsolate(audited.device)}${named}`),
-      },
-      {
-        label: bilingual('Measured', '測定'),
-        text: bilingual(
-          `${at.en}, by node ${auditor.node} at ${site}.`,
-          `${at.ja}、拠点 ${site} のノード ${auditor.node} が測定しました。`,
-        ),
-      },
-      {
-        label: bilingual('Result', '結果'),
-        tone: verdict === 'pass' ? 'good' : 'bad',
-        text: bilingual(
-          `The clock of the TSA differed from ${scale} by between ${low} and ${high}. The limit is ±${limit}: ${verdictMessages[verdict].en}.`,
-          `TSA の時計と ${scale} との時刻差は ${low} から ${high} の間でした。許容範囲は ±${limit} で、${verdictMessages[verdict].ja}。`,
-        ),
-      },
-      ...(statement.tokenAudit ? [methodLine(statement.tokenAudit, statement.legs.tsaMinusTaa.samples)] : []),
-      {
-        label: bilingual('The clock that measured', '測定に使用した TAA 時計'),
-        text: confirmationOf(statement),
-      },
-      {
-        label: bilingual('Evidence', '証拠の有効期間'),
-        text: bilingual(`From ${from.en} until ${to.en}.`, `${from.ja}から ${to.ja}まで。`),
-      },
-      {
-        label: bilingual('Log', 'ログ'),
-        text: bilingual(
-          `It is among the ${checkpoint.size} records that these nodes have signed: ${signers}.`,
-          `ノード ${signers} が署名した ${checkpoint.size} 件の記録に含まれています。`,
-        ),
-      },
-      ...recoveries.map(recoveryLine),
-    ],
-  };
-}
-
-const confirmations = {
-  reference: bilingual(
-    'A later sample of the reference confirmed it.',
-    'その後の基準時刻源のサンプルで確認されました。',
-  ),
-  peers: bilingual(
-    'Two later rounds among the nodes confirmed it.',
-    'その後 2 回のノード間の比較で確認されました。',
-  ),
-  agree: bilingual('A majority of the nodes agreed with it.', '過半数のノードと時刻が一致しました。'),
-  disagree: bilingual('The other nodes disagreed with it.', 'ほかのノードと時刻が一致しませんでした。'),
-  unknown: bilingual(
-    'Too few other nodes answered to compare it.',
-    '応答したノードが不足し、比較できませんでした。',
-  ),
-  unmonitored: bilingual('No monitor source was heard.', '監視用時刻源からの応答はありませんでした。'),
-  none: bilingual(
-    'No monitor source contradicted the reference.',
-    '基準時刻源と矛盾する監視用時刻源はありませんでした。',
-  ),
-  suspected: bilingual(
-    'A monitor source found the reference wrong.',
-    '監視用時刻源の 1 つが、基準時刻源の誤りを示しました。',
-  ),
-  confirmed: bilingual(
-    'The monitor sources found the reference wrong.',
-    '複数の監視用時刻源が、基準時刻源の誤りを示しました。',
-  ),
-} as const;
-
-const confirmationOf = ({ clock, confirmation }: TimeAuditStatement): Bilingual =>
-  confirmation === null
-    ? bilingual('What confirmed it is not stated.', '確認方法は記載されていません。')
-    : joinSentences(
-        confirmations[confirmation.by],
-        confirmations[confirmation.peers],
-        confirmations[clock.unmonitored ? 'unmonitored' : confirmation.anomaly],
-      );

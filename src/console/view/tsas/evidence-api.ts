@@ -1,6 +1,5 @@
 /** The API of the evidence page. The server supplies the wording of an answer, from src/evidence/answer. */
 
-import type { Device } from '../../../operations/cluster-client/device-summary.js';
 import { fileRoute, route } from '../api.js';
 import type { Bilingual } from '../language.js';
 import type { Tone } from '../components.js';
@@ -43,9 +42,6 @@ export interface EvidenceAudit {
   /** If several hosts share a unit, this may be another device than the one that was asked about. */
   readonly device: string;
   readonly sequence: number;
-  readonly label: string;
-  readonly node: string;
-  readonly found: Device['found'];
 }
 
 /** The answer for a file that is no token, or whose token was altered. */

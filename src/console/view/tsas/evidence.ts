@@ -1,7 +1,6 @@
 /** The evidence page: whether one TSA was certified and permitted to issue at a given moment, or when it made a given token. */
 
 import { failureOf, type Failure } from '../api.js';
-import { foundText } from '../devices.js';
 import { time } from '../format.js';
 import { h, untrustedText, type Child } from '../html.js';
 import { bilingual, type Language } from '../language.js';
@@ -235,11 +234,9 @@ export function answerView(
   const audits = (['before', 'after'] as const).flatMap((side) =>
     shown[side] ? [{ ...shown[side], side }] : [],
   );
+  // The lines have the time and the offset of each audit.
   const ofAudit: readonly TableColumn<EvidenceAudit & { readonly side: 'before' | 'after' }>[] = [
     { title: say.audit, cell: ({ side, sequence }) => [sequence, h('span', { class: 'aside' }, own[side])] },
-    { title: say.time, cell: ({ label }) => time(label) },
-    { title: say.node, cell: ({ node }) => untrustedText(node) },
-    { title: say.found(shown.laboratory), number: true, cell: ({ found }) => foundText(found) },
     { title: say.printed, number: true, cell: ({ device, sequence }) => printButton(device, sequence) },
   ];
   return [
