@@ -62,8 +62,8 @@ export function groupLines(
 ): readonly Line[] {
   if (group.length === 0) return [];
   const summary = bilingual(
-    `${group.length} devices share time-stamping units, so each must have been vouched for or closed. The details after this list are of ${bidiIsolate(device)}.`,
-    `${group.length} 台の機器がタイムスタンプユニットを共有しているため、どの機器も、保証されていたか、閉じていたことが必要です。この一覧に続く詳細は ${bidiIsolate(device)} のものです。`,
+    `${group.length} devices share time-stamping units, so each must have been vouched for, or kept from issuing by its interlock. The details after this list are of ${bidiIsolate(device)}.`,
+    `${group.length} 台の機器がタイムスタンプユニットを共有しているため、どの機器も、時計が保証されていたか、インターロックで発行が止められていたことが必要です。この一覧に続く詳細は ${bidiIsolate(device)} のものです。`,
   );
   return [
     { field: 'group', label: bilingual('Group', 'グループ'), text: summary },

@@ -5,7 +5,13 @@
 
 import { answerOnItsDate, genuineEvidence, overdueCauses, overdueSteps } from '../age/messages.js';
 import { auditLines } from '../explanation/audit-messages.js';
-import { decidingPartLines, momentLine, setAsideLines, tsaLine } from '../explanation/messages.js';
+import {
+  decidingPartLines,
+  momentLine,
+  otherDeviceLine,
+  setAsideLines,
+  tsaLine,
+} from '../explanation/messages.js';
 import { claimedMoment } from '../moment/accuracy.js';
 import type { JudgedMoment } from '../moment/index.js';
 import { isConfirmed } from '../moment/recording.js';
@@ -129,13 +135,14 @@ function momentLines(judged: JudgedMoment): readonly Line[] {
 function groundLines(judged: JudgedMoment, parts: readonly Part[]): readonly Line[] {
   const own = decidingDevice(judged);
   // A Yes, a No or a doubt about an unrelated device would be read as a statement about the token.
-  if (judged.isOfOtherDevice)
+  if (judged.isOfOtherDevice) {
+    const shown = parts.filter(({ field, answer }) => field === 'signer' || answer === 'notShown');
     return [
       ...(own.doubts.standing.length > 0 ? doubtLines(own) : []),
-      ...parts
-        .filter(({ field, answer }) => field === 'signer' || answer === 'notShown')
-        .map((part) => lineOf(part, own)),
+      ...(shown.some(({ answer }) => answer === 'no') ? [otherDeviceLine] : []),
+      ...shown.map((part) => lineOf(part, own)),
     ];
+  }
   const deciding = unprovenObjectionOf(own) ?? decisivePartOf(own);
   return [
     ...decidingPartLines(judged, deciding, answers[judged.answer][1], groupReason(judged, reasonOf(own))),

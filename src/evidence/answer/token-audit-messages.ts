@@ -70,22 +70,23 @@ function sitesLines(judged: JudgedMoment): readonly Line[] {
   const { before, after } = judged;
   if (before === null || after === null) return [];
   const [first, second] = [before, after].map(({ statement }) => bidiIsolate(statement.auditor.site));
+  const [earlier, later] = [before, after].map(({ statement }) => statement.sequence);
   const line = { field: 'sites', label: bilingual('Sites', '時刻監査を行った拠点') };
   return [
     isFromTwoSites(judged) === true
       ? {
           ...line,
           text: bilingual(
-            `Two: the audit before the moment came from ${first}, and the one after it from ${second}.`,
-            `2 拠点です。直前の時刻監査は ${first}、直後の時刻監査は ${second} が行いました。`,
+            `Two: audit ${earlier} came from ${first}, and audit ${later} from ${second}.`,
+            `2 拠点です。時刻監査 ${earlier} は ${first}、時刻監査 ${later} は ${second} が行いました。`,
           ),
         }
       : {
           ...line,
           tone: 'doubt',
           text: bilingual(
-            `One: both audits came from ${first}, so the measured offsets rest on that site alone.`,
-            `1 拠点です。前後の時刻監査はどちらも ${first} が行ったため、測定された時刻差の根拠はこの拠点だけです。`,
+            `One: both audits ${earlier} and ${later} came from ${first}, so the measured offsets rest on that site alone.`,
+            `1 拠点です。時刻監査 ${earlier} と ${later} はどちらも ${first} が行ったため、測定された時刻差の根拠はこの拠点だけです。`,
           ),
         },
   ];

@@ -60,7 +60,8 @@ function labelAt(position: number, audits: readonly ListedAudits[], sides: reado
 
 /** A passed audit gets no tick of its own, because only the line about the clock weighs it. */
 function toneOf(audit: ListedAudits): Tone {
-  if (audit.kind === 'absent') return audit.known === 'failed' ? 'bad' : 'plain';
+  if (audit.kind === 'absent')
+    return audit.known === 'failed' || audit.known === 'wrongSigner' ? 'bad' : 'plain';
   return audit.outcome === 'fail' || audit.outcome === 'wrongSigner' ? 'bad' : 'plain';
 }
 
@@ -121,6 +122,11 @@ function absentText({ sequence, last, known }: AbsentAudits): Bilingual {
       `Audit ${sequence} FAILED, as a later record says. Its own record, with its time and offset, is not in this evidence.`,
       `時刻監査 ${sequence}：不合格（後の記録による）。日時と時刻差を示す記録そのものは、この証拠にありません。`,
     );
+  if (known === 'wrongSigner')
+    return bilingual(
+      `Audit ${sequence} ${outcomes.wrongSigner.en}, as a later record says. Its own record is not in this evidence.`,
+      `時刻監査 ${sequence}：${outcomes.wrongSigner.ja}（後の記録による）。その記録そのものは、この証拠にありません。`,
+    );
   if (known === 'recovery')
     return bilingual(
       'This evidence has no records of the audits in between. The cluster was recovered, which makes the numbers of the audits jump.',
@@ -139,11 +145,11 @@ function absentText({ sequence, last, known }: AbsentAudits): Bilingual {
       );
   const uncertified = isOne
     ? bilingual(
-        'That audit got no certificate, as a passed audit would.',
+        'That audit got no certificate, so it does not count as passed.',
         'この時刻監査には、合格の証明書は発行されていません。',
       )
     : bilingual(
-        'None of them got a certificate, as a passed audit would.',
+        'None of them got a certificate, so none counts as passed.',
         'いずれにも、合格の証明書は発行されていません。',
       );
   return joinSentences(absence, known === null ? null : uncertified);

@@ -42,8 +42,8 @@ export interface AbsentAudits {
   readonly kind: 'absent';
   readonly sequence: number;
   readonly last: number;
-  /** What other records show: that this one audit has failed, that none of them was certified, or that a recovery may have skipped the numbers. */
-  readonly known: 'failed' | 'uncertified' | 'recovery' | null;
+  /** What other records show: that this one audit has failed or found a wrong signer, that none of them was certified, or that a recovery may have skipped the numbers. */
+  readonly known: 'failed' | 'wrongSigner' | 'uncertified' | 'recovery' | null;
 }
 
 /** The middle of a long run of audits with one outcome, whose first and last audits are listed. */
@@ -123,7 +123,13 @@ function outcomeOf({ judgement: { verdict }, tokenAudit }: MeasurementInLog): Au
   return verdict === 'pass' ? 'uncertified' : 'inconclusive';
 }
 
-/** Each record names the last failure before it, so a failure can be known by its number alone. */
+/** Each record names the last failure and the last wrong signer before it, so these can be known by their numbers alone. */
+const outcomesByNumber = ({ passes, standings }: Evidence): ReadonlyMap<number, AbsentAudits['known']> =>
+  new Map<number, AbsentAudits['known']>([
+    ...passes.map(({ tokenAudit }) => [tokenAudit?.lastWrongSigner ?? 0, 'wrongSigner'] as const),
+    ...standings.map(({ lastFailure }) => [lastFailure, 'failed'] as const),
+  ]);
+
 function absentAudits(
   start: number,
   end: number,
@@ -131,16 +137,12 @@ function absentAudits(
   evidence: Evidence,
 ): readonly AbsentAudits[] {
   const given = new Set(recorded.map(({ sequence }) => sequence));
-  const failed = [...new Set(evidence.standings.map(({ lastFailure }) => lastFailure))].filter(
-    (number) => number > 0 && start <= number && number <= end && !given.has(number),
-  );
-  const absent = failed.map((number): AbsentAudits => ({
-    kind: 'absent',
-    sequence: number,
-    last: number,
-    known: 'failed',
-  }));
-  const listed = [...given, ...failed].filter((number) => number <= end).sort((a, b) => a - b);
+  const absent = [...outcomesByNumber(evidence)]
+    .filter(([number]) => number > 0 && start <= number && number <= end && !given.has(number))
+    .map(([number, known]): AbsentAudits => ({ kind: 'absent', sequence: number, last: number, known }));
+  const listed = [...given, ...absent.map(({ sequence }) => sequence)]
+    .filter((number) => number <= end)
+    .sort((a, b) => a - b);
   for (const [i, next] of listed.entries()) {
     const previous = listed[i - 1] ?? next;
     if (next - previous <= 1) continue;

@@ -100,9 +100,30 @@ const doubtDoesNotDecide = bilingual(
 
 const group = bilingual('the other devices that share the key', '鍵を共有するほかの機器');
 
+const whatDecides = bilingual('What decides', '判定の決め手');
+
+/** Stands before the No about the signer, where the evidence is of a device that did not have the token's key. */
+export const otherDeviceLine: Line = {
+  field: 'what decides',
+  label: whatDecides,
+  text: bilingual(
+    'The No below is only about this device. This evidence says nothing about other devices, and the audits of this device say nothing for or against the token.',
+    '下記の「いいえ」は、この機器だけについての判定です。ほかの機器については、この証拠からは何もわかりません。この機器の時刻監査は、トークンを肯定する根拠にも否定する根拠にもなりません。',
+  ),
+};
+
+function noOfOneDeviceLine(device: string, answer: Bilingual): Line {
+  const id = bidiIsolate(device);
+  const text = bilingual(
+    `The No below holds only for ${id}. Another device of the group may have made the token, so this evidence gives "${answer.en}".`,
+    `下記の「いいえ」は、${id} だけについての判定です。グループのほかの機器がトークンを作成した可能性があるため、この証拠による判定は「${answer.ja}」となります。`,
+  );
+  return { field: 'what decides', label: whatDecides, text };
+}
+
 /**
  * Reconciles the answer with a line that suggests another one, since each party would quote one of the two. That is a Yes about the clock
- * beside a No or Not shown, or a doubt beside a No.
+ * beside a No or Not shown, a doubt beside a No, or a No for only one device of a group.
  * @param deciding absent if no part of this device decides, but its group
  * @param answer the word for the answer
  * @param reason of the answer, as a clause
@@ -113,6 +134,8 @@ export function decidingPartLines(
   answer: Bilingual,
   reason: Bilingual,
 ): readonly Line[] {
+  const alone = judged.group.find(({ device }) => device === judged.device)?.judged;
+  if (alone?.answer === 'no' && judged.answer !== 'no') return [noOfOneDeviceLine(judged.device, answer)];
   const hasDoubt = judged.doubts.standing.length > 0;
   const seemsOtherwise = hasDoubt ? judged.answer === 'no' : judged.clock.vouched && !judged.covered;
   if (!seemsOtherwise) return [];
@@ -127,7 +150,7 @@ export function decidingPartLines(
   return [
     {
       field: hasDoubt ? 'what decides' : 'why it differs',
-      label: bilingual('What decides', '判定の決め手'),
+      label: whatDecides,
       text,
     },
   ];

@@ -1,5 +1,6 @@
 /** One taactl command line, run in this process: what it printed and how it ended. */
 
+import { stripVTControlCharacters } from 'node:util';
 import { widthOf } from '../../../cmd/shared/output/text-width.js';
 import { runTaactl } from '../../../cmd/taactl/program.js';
 
@@ -49,7 +50,8 @@ export async function taactlOnScreen(args: readonly string[], columns = 80): Pro
   const ran = await taactl(args, { TAACTL_COLUMNS: '' }, undefined, (options, context) =>
     runTaactl(options, { ...context, stdout: { ...context.stdout, isTTY: true, columns } }),
   );
-  if (ran.out.split('\n').some((line) => widthOf(line) > columns)) throw new Error(`too wide:\n${ran.out}`);
+  const lines = stripVTControlCharacters(ran.out).split('\n');
+  if (lines.some((line) => widthOf(line) > columns)) throw new Error(`too wide:\n${ran.out}`);
   return ran;
 }
 
