@@ -117,19 +117,23 @@ class AlteredCluster extends RealCluster {
   }
 }
 
-test.serial('a stop that an early node no longer names ends if its log has lost no records', async (t) => {
-  // Nodes of an early release do not say in Welcome that a stop was released.
-  const early = new AlteredCluster((message) =>
+test.serial('a stored stop stands if a node names neither the stop nor its release', async (t) => {
+  const silent = new AlteredCluster((message) =>
     message.kind === 'welcome' ? { ...message, released: undefined } : message,
   );
-  const { cluster, options, client } = await permittedTsa(t, early);
+  const { cluster, options, client } = await permittedTsa(t, silent);
   cluster.stop = { order: 1, reason: 'a drill' };
   cluster.broadcast({ kind: 'stopOrder', ...cluster.stop });
   await until(() => cluster.acknowledged.length > 0, 'the acknowledgement');
   await client.close();
   t.true(existsSync(join(options.store, 'STOP')));
   cluster.stop = null;
-  await t.notThrowsAsync(connectTsa(t, options).client.permitted(60_000));
+  const restarted = connectTsa(t, options).client;
+  const codes: string[] = [];
+  restarted.on('error', ({ code }) => codes.push(code));
+  await until(() => codes.includes('STOP_NOT_ON_RECORD'), 'the refusal of the node');
+  t.throws(() => restarted.assertMayIssue());
+  t.true(existsSync(join(options.store, 'STOP')));
 });
 
 test.serial(

@@ -161,7 +161,8 @@ async function startRelease(
 /** Stops the TSA and all nodes, and starts this program and this SDK on their data. */
 async function upgradeAtOnce(t: ExecutionContext, stage: Stage): Promise<void> {
   const { directory, cluster, admin, another, certificates } = stage;
-  t.regex((await admin('doctor', '-o', 'json')).out, /NODE_TOO_OLD/, 'the nodes of the release are flagged');
+  const { out, err } = await admin('doctor', '-o', 'json');
+  t.regex(out + err, /NODE_TOO_OLD/, 'the nodes of the release are flagged');
 
   await stage.closeTsa();
   const stored = certificates.at(-1)?.sequence ?? 0;
@@ -327,12 +328,15 @@ export function testUpgradeFrom(
       const { admin, device, certificates } = stage;
       for (const { code, out, err } of [
         await offline('audit', 'verify', '--data-dir', file('copy')),
-        await offline('cert', 'verify', file('old.receipt')),
         await admin('cert', 'get', device, String(certificates[0]?.sequence), '--out', file('again')),
         await admin('doubt', 'enter'),
         await admin('audit', 'verify'),
       ])
         t.is(code, 0, out + err);
+      // The first release wrote no doubts file, without which the answer has exit code 6.
+      const old = await offline('cert', 'verify', file('old.receipt'), '-o', 'json');
+      t.like(old.json(), { verified: true });
+      t.is(old.code, version >= 6 ? 0 : 6, old.out + old.err);
       if (stolen === undefined) return;
       const { at } = stolen;
       await admin('cert', 'get', stolen.device, '--at', at, '--out', file('now'));

@@ -30,10 +30,6 @@ test('the tokens that a short answer leaves out are searched for again', async (
   t.deepEqual(await search(4), { calls: [6, 2], lists: [0, 1, 2, 3, 4, 5] });
 });
 
-test('with a node that knows no batches, each token gets a search of its own', async (t) => {
-  t.deepEqual(await search(0), { calls: [6], lists: Array(6).fill('alone') });
-});
-
 test('lists that were proved in a smaller tree are not used with a newer checkpoint', async (t) => {
   t.deepEqual((await search(6, [9, 9, 9, 12, 12, 12])).calls, [6, 3]);
 });

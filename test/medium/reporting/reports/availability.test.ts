@@ -233,7 +233,7 @@ test('an auditor derives the same report from a node that limits the rate of its
   let reads = 0;
   const call = (method: string, { start = 0, count = 0 }): Promise<unknown> => {
     if (method === 'GetStatus') return Promise.resolve({ value: { logSize: leaves.length } });
-    if (method !== 'GetEntries') return Promise.reject(new RpcError('METHOD_UNKNOWN'));
+    if (method !== 'GetEntries') return Promise.reject(new RpcError('CATCHING_UP'));
     if (++reads === 20) return Promise.reject(new RpcError('RATE_LIMITED'));
     return Promise.resolve({ value: { leaves: leaves.slice(start, start + count) } });
   };
