@@ -27,10 +27,17 @@ import { consoleOf, nodeOf } from '../../../support/console/world.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { cluster as pki } from '../../../support/rpc/fake-node.js';
 import { TwoSubscribers } from '../../../support/rpc/two-subscribers.js';
-import { audited, bracketOf, made, thefts, token } from '../../../support/evidence/stories/answer-stories.js';
-import { AuditedDevice } from '../../../support/evidence/audited-device.js';
+import {
+  audited,
+  bracketOf,
+  made,
+  thefts,
+  token,
+  unitKey,
+} from '../../../support/evidence/stories/answer-stories.js';
+import { AuditedDevice, DAY } from '../../../support/evidence/audited-device.js';
 import { makeToken, unitCertificate } from '../../../support/evidence/token-maker.js';
-import { Scene, stop } from '../../../support/evidence/stories/token-stories.js';
+import { release, Scene, stop } from '../../../support/evidence/stories/token-stories.js';
 import { isOneSentence } from '../../../support/taactl/run.js';
 import { FIRST_DAY, onDate, taactlOnFirstDay as taactl } from '../../../support/today.js';
 
@@ -61,20 +68,52 @@ async function onTerminal(args: readonly string[], environment = {}, columns = 0
   return out;
 }
 
+/** Audit 1 is passed 20 s before the token, and a stop stands from 10 s before it until 40 s after it. */
+function stoppedAroundToken(): AuditedDevice {
+  const tsa = new AuditedDevice();
+  tsa.units([unitCertificate(unitKey)]);
+  tsa.wait(made.earliest - tsa.cluster.now - 20n * S);
+  tsa.audit();
+  tsa.wait(10n * S);
+  stop(tsa);
+  tsa.wait(50n * S);
+  release(tsa);
+  for (const pause of [S, 2n * DAY - S]) {
+    tsa.wait(pause);
+    tsa.audit();
+  }
+  tsa.wait(60n * S);
+  return tsa;
+}
+
+const filesOf = async (tsa: AuditedDevice) => ({
+  genesis: tsa.genesisFile,
+  bracket: await bracketOf(tsa),
+  doubts: await tsa.doubtsFile(),
+});
+
 test('each answer has its exit code, and the same first line and colour in the terminal and in verify.html', async (t) => {
   const tsa = audited(new AuditedDevice());
-  const bracket = await bracketOf(tsa);
-  const clean = await tsa.doubtsFile();
+  const clean = await filesOf(tsa);
   thefts.unitKey(tsa);
-  const stolen = await tsa.doubtsFile();
+  const stolen = { ...clean, doubts: await tsa.doubtsFile() };
+  const stopped = await filesOf(stoppedAroundToken());
   const stranger = generateKey('ecdsa-p256');
   const forged = token.with(token.length - 1, (token.at(-1) ?? 0) ^ 1);
   const file = folderOf(t);
-  for (const [answer, word, tone, colour, codes, given, doubts] of [
+  for (const [answer, word, tone, colour, codes, given, { genesis, bracket, doubts }] of [
     ['yes', 'Yes, by audits: the clock was vouched for', 'good', 32, [0, 0], token, clean],
-    ['provisional', 'Provisional: .* No list of doubts is given', 'doubt', 33, [6, 6], token, null],
+    [
+      'provisional',
+      'Provisional: .* No list of doubts is given',
+      'doubt',
+      33,
+      [6, 6],
+      token,
+      { ...clean, doubts: null },
+    ],
     ['inDoubt', 'In doubt: the key .* reported stolen', 'bad', 31, [6, 6], token, stolen],
-    ['no', 'No: no registered time-stamping unit', 'bad', 31, [6, 6], makeToken(stranger), clean],
+    ['no', 'No: .*stop', 'bad', 31, [6, 6], token, stopped],
     [
       'notShown',
       'Not shown: .*not judged: this algorithm',
@@ -89,7 +128,7 @@ test('each answer has its exit code, and the same first line and colour in the t
   ] as const) {
     const args = [
       ...['cert', 'verify', file('case.bracket', bracket), '--token', file('token', given)],
-      ...['--genesis', file('genesis', tsa.genesisFile)],
+      ...['--genesis', file('genesis', genesis)],
       ...(doubts === null ? [] : ['--doubts', file('today', doubts)]),
     ];
     const ran = await taactl(args);
@@ -105,7 +144,7 @@ test('each answer has its exit code, and the same first line and colour in the t
     }
     t.true((await onTerminal(args)).startsWith(`\x1b[1;${colour}m${line}\x1b[0m\n`));
     t.true((await onTerminal(args, { NO_COLOR: '1' })).startsWith(`${line}\n`));
-    const files = [tsa.genesisFile, bracket, given, ...(doubts === null ? [] : [doubts])].map(recognise);
+    const files = [genesis, bracket, given, ...(doubts === null ? [] : [doubts])].map(recognise);
     const page = answerOf(examineNamed({ files, at: '' }), taiNs(0n));
     t.is(page.tone, tone === 'good' ? 'doubt' : tone, 'a token without its document is never green');
     t.true(safeText(answerForToken(page).en).startsWith(line), page.title.en);
