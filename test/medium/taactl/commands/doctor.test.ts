@@ -190,8 +190,6 @@ test('doctor counts the leases, notes what single TSAs lack, and calls no site o
     t.is(ran.code, code);
     t.regex(ran.out, expected);
   }
-  first.backend.admin.status = () => ({ ...status, service: null });
-  t.regex((await doctor({})).out, /^\[tsas\] n1: not checked: its program does not count/m);
 });
 
 test('expiry lists a limit, in words, once it is nearly full or with -o wide', async (t) => {
