@@ -52,6 +52,8 @@ export interface TokenOptions {
   /** The certificate that the token names. */
   readonly certificate?: CertificateOptions;
   readonly genTime?: string;
+  /** SHA-256 of the document. */
+  readonly digest?: Uint8Array;
   /** The encoded INTEGER. */
   readonly serial?: Uint8Array;
   readonly contentType?: string;
@@ -61,7 +63,7 @@ export interface TokenOptions {
 
 export function makeToken(key: KeyObject, options: TokenOptions = {}): Uint8Array {
   const { hash = 'sha256', genTime = '20261223000626Z', serial = integer(1), pssSaltBytes } = options;
-  const imprint = sequence(sequence(oid(oids.sha256)), octetString(new Uint8Array(32)));
+  const imprint = sequence(sequence(oid(oids.sha256)), octetString(options.digest ?? new Uint8Array(32)));
   const { accuracySeconds, accuracyMs } = options;
   const parts = [
     ...(accuracySeconds === undefined ? [] : [integer(accuracySeconds)]),

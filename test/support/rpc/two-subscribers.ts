@@ -42,6 +42,8 @@ export class TwoSubscribers extends AuditedDevice {
     const spki = spkiOf(generateKey('ecdsa-p256'));
     this.order({ command: 'registerClient', subscriber: 'rival', identity, spki, policy: {}, details: null });
     this.rivalDevice = this.cluster.stateMachine.deviceByIdentity(identity)?.id ?? '';
+    // Earlier versions know no persons of subscribers.
+    if (version < 6) return;
     this.order({
       command: 'registerSubscriberPerson',
       name: 's-1-a',

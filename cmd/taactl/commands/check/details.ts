@@ -112,7 +112,7 @@ export class DetailsPrinter {
         return [linesOfFailure(untranslated(error.message))];
       throw error;
     }
-    if (ofTaas.length === 0) return [linesWithoutEvidence(judged.row, proofFile)];
+    if (ofTaas.length === 0) return [linesWithoutEvidence(judged, proofFile)];
     return ofTaas.map((details) => this.#blockOf(judged, details, proofFile));
   }
 

@@ -5,6 +5,7 @@ import { dateClause } from '#evidence/answer/outside-date.js';
 import { asSentences } from '#evidence/answer/reason.js';
 import { asSentence, bidiIsolate, bilingual, type Bilingual, type Line } from '#evidence/answer/text.js';
 import type { JudgedMoment } from '#evidence/moment/index.js';
+import { checkSignature } from '#evidence/time-stamp-token.js';
 import { inHolderTerms } from '../holder-terms.js';
 import type { CheckRow } from '../rows.js';
 import { counted, headwords, timeText } from '../table.js';
@@ -106,10 +107,12 @@ function noAudits(absence: keyof typeof absences, proofFile: string): Bilingual 
   );
 }
 
-export const linesWithoutEvidence = (row: CheckRow, proofFile: string): readonly Line[] => [
-  line(labels.reason, row.reason),
-  line(labels.audits, noAudits('noEvidence', proofFile)),
-];
+export function linesWithoutEvidence({ row, stamp }: JudgedStamp, proofFile: string): readonly Line[] {
+  const reason = line(labels.reason, row.reason);
+  // No proof file helps a token whose algorithm is not judged.
+  if (typeof checkSignature(stamp.token, []) === 'object') return [reason];
+  return [reason, line(labels.audits, noAudits('noEvidence', proofFile))];
+}
 
 /** For a check that trusts no TAA, so that even a proof file beside the document shows nothing. */
 export const linesWithoutGenesis = (row: CheckRow, proofFile: string): readonly Line[] => [

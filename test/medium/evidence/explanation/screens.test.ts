@@ -1,9 +1,11 @@
 /** The details of one stamp for each cause of No, In doubt and Not shown. test/fixtures/screens/details keeps them in both languages, to be read. */
 
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
 import { DAY } from '#base/time/types.js';
+import { hasFeature } from '#evidence/features.js';
 import { ArchivedLog, genesisBeside } from '../../../support/archive/archived-log.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { LongLog } from '../../../support/evidence/long-log.js';
@@ -13,8 +15,8 @@ import { keptScreen } from '../../../support/terminal.js';
 import { onDate } from '../../../support/today.js';
 
 /** @returns the folder with contract.txt and its token, and an archive of the log three days later */
-async function stage(t: ExecutionContext, { records, isOfOwnTsa, source, tell }: Scene) {
-  const log = new LongLog();
+async function stage(t: ExecutionContext, { version, records, isOfOwnTsa, source, tell }: Scene) {
+  const log = new LongLog(version);
   const folder = directoryFor(t);
   if (isOfOwnTsa === undefined) {
     log.registerUnit(records);
@@ -26,7 +28,7 @@ async function stage(t: ExecutionContext, { records, isOfOwnTsa, source, tell }:
     log.wait(DAY);
     log.cluster.propose('n1', { kind: 'checkpoint' });
   }
-  await log.doubtsFile();
+  if (hasFeature(log.cluster.stateMachine.stateMachineVersion(), 'doubts')) await log.doubtsFile();
   return { log, folder, archive: await new ArchivedLog(log).exported(t) };
 }
 
@@ -42,6 +44,7 @@ async function commandOf(t: ExecutionContext, scene: Scene) {
   if (scene.source === 'bracket') {
     const saved = ['--token', inFolder('contract.tsr'), '--out', join(folder, 'other')];
     await run(['cert', 'get', log.device, ...saved, ...fromArchive]);
+    for (const file of readdirSync(folder)) if (scene.withheld?.test(file)) rmSync(join(folder, file));
   }
   const typed =
     scene.source === 'bracket' ? 'cert verify other.bracket --token contract.tsr' : 'check contract.txt';
@@ -69,12 +72,12 @@ for (const [name, scene] of Object.entries(detailsScenes))
       const flags = [...details, '--language', language];
       const { out } = await ask(flags, (args) => taactlOnScreen(args, 100));
       const shown = detailsIn(out, scene);
-      t.is(shown, keptScreen(`details/${name}.${language}`, `taactl ${typed} ${flags.join(' ')}`, shown));
+      t.is(shown, keptScreen(`details/${language}/${name}`, `taactl ${typed} ${flags.join(' ')}`, shown));
     }
     const json = (await ask(['-o', 'json'])).json();
     const [judged = json] = (json['documents'] ?? []) as readonly unknown[];
     t.like(judged, { answer: scene.answer });
     const unwrapped = detailsIn((await ask(details)).out, scene);
     t.regex(unwrapped, scene.says);
-    t.regex(unwrapped, /TSA +.*\bd-[0-9a-f]{16}/);
+    t.is(/TSA +.*\bd-[0-9a-f]{16}/.test(unwrapped), scene.namesNoTsa === undefined);
   });
