@@ -134,6 +134,11 @@ test.serial(
     for (const seed of [1855, 1862]) await check.addWorld(seed, {});
     t.deepEqual(check.violations, []);
     for (const [name, count] of Object.entries(check.counts)) t.true(count > 0, name);
-    for (const { count } of [check.differing.beforeReview, check.differing.unregistered]) t.true(count > 0);
+    t.true(check.differing.beforeReview.count > 0);
+    t.is(
+      check.differing.unregistered.count,
+      0,
+      'the theft of the unit counts in the export as in the cluster',
+    );
   },
 );
