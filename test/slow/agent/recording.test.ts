@@ -22,11 +22,7 @@ import { readTstInfo } from '#evidence/token/tst-info.js';
 import { AgentProcess, post, writeAgentFiles } from '../../support/agent/setup.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { PowerCutDisks } from '../../support/cluster/power-cut.js';
-import {
-  LAST_RELEASE,
-  RELEASES,
-  releasedProgram,
-} from '../../support/cluster/builds/released-program.js';
+import { LAST_RELEASE, RELEASES, releasedProgram } from '../../support/cluster/builds/released-program.js';
 import { until } from '../../support/cluster/until.js';
 import { needs } from '../../support/needs.js';
 

@@ -25,7 +25,13 @@ export async function compareWithPython(
     for (const { genesisFile, token, files, answer, isConfirmed, wrongClock } of samples) {
       const [bracket = '', ...further] = files.map(save);
       // The samples were judged without a present time, and at time 0 no evidence is old.
-      const options = ['--now', '0', '--token', save(token, 'token'), ...further.flatMap((file) => ['--with', file])];
+      const options = [
+        '--now',
+        '0',
+        '--token',
+        save(token, 'token'),
+        ...further.flatMap((file) => ['--with', file]),
+      ];
       const expect = async (expected: string, ...demand: readonly string[]): Promise<void> => {
         const words = [save(genesisFile, 'genesis'), bracket, ...options, ...demand];
         const { out, err } = await python.run('verify_moment', ...words);

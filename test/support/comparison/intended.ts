@@ -33,7 +33,8 @@ function isNoWithheld(difference: AnswerDifference): boolean {
 
 function isOtherDeviceIgnored({ released, current }: AnswerDifference): boolean {
   const refusal = released.judgement?.ok === false ? released.judgement.codes.join() : null;
-  if (refusal !== null) return ['OTHER_DEVICE', 'OTHER_RECORDS', 'DOUBTS_OF_ANOTHER_DEVICE'].includes(refusal);
+  if (refusal !== null)
+    return ['OTHER_DEVICE', 'OTHER_RECORDS', 'DOUBTS_OF_ANOTHER_DEVICE'].includes(refusal);
   return judgedIn(current)?.isOfOtherDevice === true && judgedIn(released)?.covered === false;
 }
 

@@ -141,7 +141,8 @@ test('check --tsa-roots and the page name the outside date, from public files an
   const { scene, genuine, genesis, evidence } = await recordedInvoice(directoryFor(t), undefined, 11, true);
   const roots = join(dirname(genuine), 'roots.pem');
   const pem = [second, first].map(({ root }) => encodePem('CERTIFICATE', root)).join('');
-  const check = (...more: string[]) => taactlOnFirstDay(['check', dirname(genuine), '--genesis', genesis, ...more]);
+  const check = (...more: string[]) =>
+    taactlOnFirstDay(['check', dirname(genuine), '--genesis', genesis, ...more]);
   t.notRegex((await check('--evidence', evidence, '--save-proof')).out, /outside|on record by/);
   writeFileSync(roots, `\ufeff${pem.replaceAll('\n', '\r\n')}`);
   const { code, out } = await check('--tsa-roots', roots);
