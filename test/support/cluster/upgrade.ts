@@ -333,10 +333,10 @@ export function testUpgradeFrom(
         await admin('audit', 'verify'),
       ])
         t.is(code, 0, out + err);
-      // The first release wrote no doubts file, without which the answer has exit code 6.
+      // The first two releases wrote no doubts file, without which the answer has exit code 6.
       const old = await offline('cert', 'verify', file('old.receipt'), '-o', 'json');
       t.like(old.json(), { verified: true });
-      t.is(old.code, version >= 6 ? 0 : 6, old.out + old.err);
+      t.is(old.code, version >= 7 ? 0 : 6, old.out + old.err);
       if (stolen === undefined) return;
       const { at } = stolen;
       await admin('cert', 'get', stolen.device, '--at', at, '--out', file('now'));
