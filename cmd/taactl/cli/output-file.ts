@@ -14,8 +14,7 @@ export interface OutputKind {
   readonly name: string;
   /** How many bytes `recognises` needs. */
   readonly headBytes: number;
-  /** @param mode the permission bits of the file */
-  readonly recognises: (head: Uint8Array, mode: number) => boolean;
+  readonly recognises: (head: Uint8Array) => boolean;
 }
 
 /** Whoever has redirected an output to a file has already decided about that file. */
@@ -30,7 +29,7 @@ export async function requireOutputFile(flag: string, path: string, kind: Output
   const head = await withOpenFile(diskFile(path), (source) => readBetween(source, 0, kind.headBytes)).catch(
     () => null,
   );
-  if (head === null || !kind.recognises(head, found.mode))
+  if (head === null || !kind.recognises(head))
     throw usageError(`${flag}: ${path} exists, and is not ${kind.name}; choose another name`);
   if (await hasStamp(path))
     throw usageError(`${flag}: ${path} has a time-stamp beside it, and is not replaced; choose another name`);

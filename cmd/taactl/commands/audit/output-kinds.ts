@@ -1,6 +1,5 @@
 /** Recognises the files that `--raw` and `--body` wrote in an earlier run. */
 
-import { isUtf8 } from 'node:buffer';
 import { equalBytes } from '#base/bytes.js';
 import { decode } from '#base/cbor.js';
 import { isMap, orNull } from '#base/cbor-reader.js';
@@ -20,19 +19,16 @@ export const leafKind: OutputKind = {
 
 /** Each file of evidence has one of these keys, and no body has. */
 const KEYS_OF_EVIDENCE = ['type', 'checkpoint', 'signatures'];
-const FOR_GROUP_AND_OTHERS = 0o077;
 
-/** Details may be any file, such as a PDF. An earlier copy of those can be told from a document only by being the body that is to be written. */
+/** Details may be any file, such as a PDF or a text. An earlier copy of those can be told from a document or a passphrase only by being the body that is to be written. */
 export const bodyKind = (next: Uint8Array): OutputKind => ({
   name: 'the body of a record',
   headBytes: fileKinds.evidence.most,
-  recognises: (bytes, mode) => equalBytes(bytes, next) || looksLikeBody(bytes, mode),
+  recognises: (bytes) => equalBytes(bytes, next) || isCborBody(bytes),
 });
 
-function looksLikeBody(bytes: Uint8Array, mode: number): boolean {
+function isCborBody(bytes: Uint8Array): boolean {
   const value = orNull(() => decode(bytes));
   if (Array.isArray(value)) return true;
-  if (value !== null && isMap(value)) return !KEYS_OF_EVIDENCE.some((key) => value.has(key));
-  // What tells free text from a document is that `--body` writes a private file, and from a key that it has no armour.
-  return (mode & FOR_GROUP_AND_OTHERS) === 0 && isUtf8(bytes) && !Buffer.from(bytes).includes('-----BEGIN ');
+  return value !== null && isMap(value) && !KEYS_OF_EVIDENCE.some((key) => value.has(key));
 }

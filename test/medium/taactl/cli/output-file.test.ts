@@ -83,15 +83,15 @@ test('--raw replaces an earlier record, but neither a document nor evidence', as
   }
 });
 
-test('--body takes only CBOR without the marks of evidence, or private text, for an earlier body', (t) => {
-  const isBody = (contents: string | Uint8Array, mode: number) =>
-    bodyKind(Buffer.from('the next body')).recognises(Buffer.from(contents), mode);
-  t.true(isBody(readFileSync(fixture('formats/tsa/stopped.cbor')), 0o644));
-  t.true(isBody('Contact: the front desk', 0o600));
-  t.false(isBody('a letter', 0o644));
-  t.false(isBody('-----BEGIN PRIVATE KEY-----', 0o600));
+test('--body takes only CBOR without the marks of evidence, or the same bytes, for an earlier body', (t) => {
+  const isBody = (contents: string | Uint8Array) =>
+    bodyKind(Buffer.from('the next body')).recognises(Buffer.from(contents));
+  t.true(isBody(readFileSync(fixture('formats/tsa/stopped.cbor'))));
+  t.true(isBody('the next body'));
+  t.false(isBody('a long passphrase'));
+  t.false(isBody('-----BEGIN PRIVATE KEY-----'));
   for (const name of ['receipt.cbor', 'bracket.cbor', 'coverage/genesis.cbor', 'proof/token.proof'])
-    t.false(isBody(readFileSync(fixture(`formats/${name}`)), 0o600), name);
+    t.false(isBody(readFileSync(fixture(`formats/${name}`))), name);
 });
 
 test.serial('--body can be repeated for details that are a PDF, and still keeps another PDF', async (t) => {
