@@ -7,7 +7,7 @@ import type { LedgerSnapshot } from '#audit/storage.js';
 import { logIndex } from '#raft/types.js';
 import { openDataDirectory, recordedEngine, type DataDirectory } from '#node/store/data-directory.js';
 import { encodeIdentity, layoutOf, readIdentity } from '#node/store/directory-files.js';
-import type { DiskEngine } from '#node/store/engines/engine.js';
+import { chooseEngine, type DiskEngine } from '#node/store/engines/engine.js';
 import { moveLedger } from '#node/store/ledger/move.js';
 import { asked, hasRocksdb, openNode, temporaryDirectory } from '../../../../support/node/store/harness.js';
 import { build, outcome } from '../../../../support/node/store/known-directory.js';
@@ -189,12 +189,8 @@ async function beginFetching({ ledger }: DataDirectory): Promise<void> {
 }
 
 withBoth('a ledger that was left is put in force again while the new one lacks records', async (t) => {
-  const path = await known('rocksdb');
+  const { path, snapshot } = await trimmedInRocksdb();
   const move = (to: DiskEngine) => moveLedger(path, to, () => undefined);
-  const before = await openNode(path, 'rocksdb');
-  await asked((done) => before.log.compact(logIndex(100), done));
-  const snapshot = await snapshotOf(before);
-  await before.close();
   const leaving = await openWithLevel(path);
   await asked((done) => leaving.ledger.former?.leave?.(done));
   await beginFetching(leaving);
@@ -229,6 +225,64 @@ withBoth('a ledger that was left is put in force again while the new one lacks r
     message: /neither .* nothing has changed/,
   });
   t.deepEqual(ledgers(path), ['ledger', 'ledger.leveldb']);
+});
+
+/** As a node starts on a machine where RocksDB loads. */
+async function start(path: string): Promise<DataDirectory> {
+  const { engine } = await chooseEngine({ recorded: await recordedEngine(path) });
+  return openNode(path, engine);
+}
+
+/** The log is trimmed, so that a program without RocksDB must fetch the records from its peers. */
+async function trimmedInRocksdb(): Promise<{ path: string; snapshot: LedgerSnapshot | null }> {
+  const path = await known('rocksdb');
+  const node = await openNode(path, 'rocksdb');
+  await asked((done) => node.log.compact(logIndex(100), done));
+  const snapshot = await snapshotOf(node);
+  await node.close();
+  return { path, snapshot };
+}
+
+withBoth('a node that gets RocksDB before it has left its ledger goes on with that ledger', async (t) => {
+  const { path, snapshot } = await trimmedInRocksdb();
+  await (await openWithLevel(path)).close();
+  const betweenRenames = `${path}.between-renames`;
+  cpSync(path, betweenRenames, { recursive: true });
+  renameSync(join(betweenRenames, 'ledger'), join(betweenRenames, 'ledger.rocksdb'));
+  for (const directory of [path, betweenRenames]) {
+    const node = await start(directory);
+    t.is(node.identity.engine, 'rocksdb', directory);
+    t.deepEqual(await snapshotOf(node), snapshot, directory);
+    t.deepEqual(ledgers(directory), ['ledger'], directory);
+    await node.close();
+  }
+});
+
+withBoth('a node that gets RocksDB after it has left its ledger completes the move to LevelDB', async (t) => {
+  const { path, snapshot } = await trimmedInRocksdb();
+  const leaving = await openWithLevel(path);
+  await asked((done) => leaving.ledger.former?.leave?.(done));
+  await beginFetching(leaving);
+  const fetched = await snapshotOf(leaving);
+  await leaving.close();
+  const withoutNew = `${path}.without-new`;
+  cpSync(path, withoutNew, { recursive: true });
+  rmSync(join(withoutNew, 'ledger'), { recursive: true });
+  for (const [directory, expected] of [
+    [path, fetched],
+    [withoutNew, null],
+  ] as const) {
+    const node = await start(directory);
+    t.is(node.identity.engine, 'leveldb', directory);
+    t.deepEqual(await snapshotOf(node), expected, directory);
+    t.is(node.ledger.former?.size, 513, 'the old ledger stays until the new one has what was cosigned');
+    await node.close();
+
+    await moveLedger(directory, 'rocksdb', () => undefined);
+    const back = await start(directory);
+    t.deepEqual(await snapshotOf(back), snapshot, 'the way back is open');
+    await back.close();
+  }
 });
 
 withBoth('a complete ledger moves, and superseded ledgers are removed', async (t) => {
