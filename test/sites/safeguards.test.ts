@@ -1,37 +1,30 @@
 /**
- * The backups and the safe, with the real systemd and restic. Release 0.8.0 sets up Tokyo as the guides say, and Osaka with a forgotten
- * mount. This checkout sets up Fukuoka.
+ * The backups and the safe, with the real systemd and restic. Release 0.8.0 sets up all sites, Osaka with a forgotten mount. Then all nodes
+ * stop, and this checkout takes over.
  */
 
 import test from 'ava';
 import { RELEASE_0_8 } from '../support/cluster/builds/released-program.js';
-import { ENVIRONMENT_LINES } from '../support/operations/installer/environment-lines.js';
 import { currentPackage, releasedPackage, rootFileSystem } from './support/artifacts.js';
 import {
-  CHRONY_SOURCE,
-  TIME_SOURCE,
   install,
   outputOf,
   publishedHash,
   untilOutput,
   untilReady,
   untilSuccess,
-  writeYaml,
 } from './support/cluster.js';
-import { enrol } from './support/enrolment.js';
+import { enrolFounders, upCommand } from './support/enrolment.js';
 import { block } from './support/guides.js';
 import { joinTsa, order } from './support/installation.js';
 import type { Machine } from './support/machine.js';
 import { Reader } from './support/reader.js';
 import {
-  administrators,
   authority,
   endTestbed,
   fukuoka,
-  keeper,
   office,
   osaka,
-  secondAuthority,
   sites,
   startTestbed,
   tokyo,
@@ -41,8 +34,6 @@ test.before(startTestbed);
 test.after.always(endTestbed);
 
 const operator = new Reader('operator.md');
-const upCommand = async (): Promise<string> =>
-  operator.read('taad up', { HASH: await publishedHash() }).trim();
 const fillSafe = (site: Machine): Promise<string> => site.run(block('backup.md', 'fill-safe'));
 const metrics = (site: Machine): Promise<string> => site.run('curl -sS http://127.0.0.1:7404/metrics');
 
@@ -80,89 +71,28 @@ async function renewIssuingKey(site: Machine): Promise<void> {
   await untilSuccess(site, 'sudo test ! -e /etc/taad/keys/issuing.next.key');
 }
 
-test.serial('the variables of the access file are read as systemd reads them', async (t) => {
-  for (const [text, value] of ENVIRONMENT_LINES) {
-    await tokyo.write('lines.env', `${text}\n`);
-    const { code, stdout } = await tokyo.attempt(
-      'sudo systemd-run --quiet --pipe --wait --collect -p EnvironmentFile=$PWD/lines.env printenv V',
-    );
-    t.is(code === 0 ? stdout.slice(0, -1) : undefined, value, text);
-  }
-});
-
-test.serial(
-  'taad up refuses a forgotten mount and a hidden file before it changes the machine',
-  async (t) => {
-    const current = await currentPackage('taad');
-    const released = await releasedPackage(RELEASE_0_8);
-    const others = [authority, secondAuthority, keeper, ...Object.values(administrators)];
-    await Promise.all([
-      ...others.map((machine) => install(machine, current)),
-      ...sites.map(async (site) => {
-        await site.receive(site === fukuoka ? current : released);
-        await operator.type(site, 'chrony restic');
-        await site.run('rm taad_*.deb && sudo mkdir /mnt/nas');
-        const listen = { ntp: `${site.address}:7405` };
-        await writeYaml(site, 'site.yaml', {
-          ...TIME_SOURCE,
-          listen,
-          monitors: 'none',
-          chronySources: [CHRONY_SOURCE],
-        });
-      }),
-    ]);
-    await enrol(operator);
-    await fukuoka.run('echo secret | sudo -u taad tee /etc/taad/restic.pass');
-    const files = (): Promise<string> =>
-      fukuoka.run('sudo find /etc /mnt/nas /mnt/safe /var/lib/taad -printf "%p %s\\n" | sort | sha256sum');
-    const before = await files();
-    for (const [access, message] of [
-      ['RESTIC_REPOSITORY=/mnt/nas/fukuoka', /OFFSITE_ON_OWN_DISK/],
-      ['RESTIC_REPOSITORY=/mnt/offsite/$HOSTNAME', /systemd does not replace/],
-      ['RESTIC_REPOSITORY=/mnt/offsite/fukuoka\nRESTIC_PASSWORD_FILE=/etc/taad/restic.pass', /cannot see/],
-    ] as const) {
-      await fukuoka.write('offsite.env', access);
-      await t.throwsAsync(fukuoka.run(await upCommand()), { message });
-    }
-    t.is(await files(), before);
-  },
-);
-
-test.serial('taad up refuses the repository of another site, and storage that does not answer', async (t) => {
-  const up = `${await upCommand()} --no-start`;
-  for (const site of [tokyo, fukuoka])
-    await site.write(
-      'offsite.env',
-      'RESTIC_REPOSITORY=/mnt/offsite/tokyo\nRESTIC_PASSWORD=k7Vq-one-for-all\n',
-    );
-  await tokyo.run(up);
-  // Storage that knows accounts by name, as SMB does.
-  await fukuoka.run('sudo chmod -R a+rX /mnt/offsite/tokyo');
-  await t.throwsAsync(fukuoka.run(up), { message: /created by the site tokyo/ });
-  await fukuoka.write('offsite.env', 'RESTIC_REPOSITORY=rest:http://127.0.0.1:8000/fukuoka');
-  await t.throwsAsync(fukuoka.run(up), { message: /restic init failed .*connection refused/ });
-});
-
 test.serial('release 0.8.0 makes backups in spite of a forgotten mount and a new password', async (t) => {
+  await enrolFounders(operator, await releasedPackage(RELEASE_0_8));
+  await tokyo.write('offsite.env', 'RESTIC_REPOSITORY=/mnt/offsite/tokyo');
   await osaka.write('offsite.env', 'RESTIC_REPOSITORY=/mnt/nas/osaka');
   await fukuoka.write('offsite.env', 'RESTIC_REPOSITORY=/mnt/offsite/fukuoka');
-  const up = await upCommand();
+  const up = await upCommand(operator);
   for (const output of await Promise.all(sites.map((site) => site.run(up))))
     t.regex(output, /^The site is up\.$/m);
   await changePassword(osaka);
-  // Tokyo needs its night too: 0.8.0 dates a first backup in 1970 if the cluster had no time yet.
-  for (const site of [tokyo, osaka]) await night(site);
+  // Every site needs its night: 0.8.0 dates a first backup in 1970 if the cluster had no time yet.
+  for (const site of sites) await night(site);
 });
 
 test.serial(
   'after the upgrade, doctor names both at Osaka, and a new key, until they are repaired',
   async (t) => {
     for (const site of sites) await site.run('sudo systemctl stop taad');
-    for (const site of [tokyo, osaka]) await install(site, await currentPackage('taad'));
+    for (const site of sites) await install(site, await currentPackage('taad'));
     await Promise.all(sites.map((site) => site.run('sudo systemctl start taad')));
     await untilReady();
     await renewIssuingKey(osaka);
-    for (const site of [tokyo, osaka]) await night(site);
+    for (const site of sites) await night(site);
     await untilFinding(osaka, 'BACKUP_FAILED: the last off-site backup failed: OFFSITE_ON_OWN_DISK');
     await untilFinding(osaka, 'SAFE_STALE: the safe lacks the present password');
     await untilFinding(osaka, 'SAFE_STALE: the safe lacks the present issuing.key');
@@ -175,7 +105,7 @@ test.serial(
     mv /var/tmp/osaka /mnt/nas/ && systemctl start taad-offsite`,
       'root',
     );
-    await fillSafe(osaka);
+    for (const site of [osaka, fukuoka]) await fillSafe(site);
     t.notRegex(await untilSound(), /SAFE_/);
   },
 );

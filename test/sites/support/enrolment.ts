@@ -1,6 +1,7 @@
 /** The enrolment of founders and of later members, typed from the guides without Ansible. */
 
-import { publishHash, publishedHash } from './cluster.js';
+import { currentPackage } from './artifacts.js';
+import { CHRONY_SOURCE, TIME_SOURCE, install, publishHash, publishedHash, writeYaml } from './cluster.js';
 import { block } from './guides.js';
 import { filled, order } from './installation.js';
 import type { Machine } from './machine.js';
@@ -32,6 +33,31 @@ export async function enrol(operator: Reader): Promise<void> {
   await office.carry('.config/taactl', 'genesis', authority, '.');
   for (const site of sites) await office.carry('.', 'answers', site, '.');
 }
+
+/** Installs `sitePackage` at the sites and this checkout on the people's machines, and prepares each site for `upCommand`. */
+export async function enrolFounders(operator: Reader, sitePackage: string): Promise<void> {
+  const current = await currentPackage('taad');
+  const others = [authority, secondAuthority, keeper, ...Object.values(administrators)];
+  await Promise.all([
+    ...others.map((machine) => install(machine, current)),
+    ...sites.map(async (site) => {
+      await site.receive(sitePackage);
+      await operator.type(site, 'chrony restic');
+      await site.run('rm taad_*.deb && sudo mkdir /mnt/nas');
+      await writeYaml(site, 'site.yaml', {
+        ...TIME_SOURCE,
+        listen: { ntp: `${site.address}:7405` },
+        monitors: 'none',
+        chronySources: [CHRONY_SOURCE],
+      });
+    }),
+  ]);
+  await enrol(operator);
+}
+
+/** The command `taad up` of operator.md. */
+export const upCommand = async (operator: Reader): Promise<string> =>
+  operator.read('taad up', { HASH: await publishedHash() }).trim();
 
 /** Follows members.md up to its order, with the settings from the safe of the site's former node. @returns the command `taad up` */
 export async function enrolMember(site: Machine, node: string, former: string): Promise<string> {
