@@ -21,14 +21,21 @@ type State = Partial<MetricsSnapshot>;
 const readinessOf = ({ impairments }: MetricsSnapshot): string =>
   impairments.length === 0 ? 'ok' : `${impairments.join('\n')}\n\nAn explanation.`;
 
+const wait = (states: readonly State[], ...flags: readonly string[]): Promise<Result> =>
+  waitFor((state) => metrics.render(state), states, flags);
+
 /** Each reading gets the next state, and the last one stays. */
-async function wait(states: readonly State[], ...flags: readonly string[]): Promise<Result> {
+async function waitFor(
+  render: (state: MetricsSnapshot) => Promise<string>,
+  states: readonly State[],
+  flags: readonly string[],
+): Promise<Result> {
   const remaining = states.map((state) => ({ ...snapshot, impairments: [], unindexedRecords: 0, ...state }));
   const server = createServer(({ url }, response) => {
     const [state = snapshot] = remaining;
     if (url === '/readyz') return void response.end(readinessOf(state));
     if (remaining.length > 1) remaining.shift();
-    void metrics.render(state).then((text) => response.end(text));
+    void render(state).then((text) => response.end(text));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
@@ -120,4 +127,19 @@ scene('a node that is being replaced need not be ready', async (t) => {
     output: 'tokyo is not ready: DISK_STALLED\n\nAn explanation.\n',
   });
   t.like(await wait(stalled, '--seconds=0', '--may-be-broken'), { code: 0 });
+});
+
+scene('the role refuses a running node that cannot say whether a restart is safe', async (t) => {
+  const withoutMetric = async (state: MetricsSnapshot): Promise<string> =>
+    (await metrics.render(state)).replace(/^.*taa_node_restart_unsafe.*\n/gm, '');
+  const leader: State = {
+    raft: { ...snapshot.raft, role: 'leader' },
+    criticalSites: [],
+    restartObstacles: [],
+  };
+  const flags = ['--seconds=0', '--stopping=osaka'];
+  t.like(await wait([leader], ...flags), { code: 0 });
+  const refused = await waitFor(withoutMetric, [leader], flags);
+  t.is(refused.code, 1);
+  t.regex(refused.output, /too old to say whether a restart is safe; stop all nodes/);
 });
