@@ -82,8 +82,8 @@ export interface LedgerOrigin {
 
 /**
  * Tiles are fetched from the highest level down, so that each can be checked, and then bundles. The position `body` means that only bodies
- * are missing, which are fetched in the order of their hashes. Bodies are fetched first, but older programs fetch them last, so that position
- * is never stored while a tile or a bundle is missing.
+ * are missing, which are fetched in the order of their hashes. Although bodies are fetched first, that position is never
+ * stored while a tile or a bundle is missing, because every stored `body` has this meaning.
  */
 export type FillPosition =
   | { readonly kind: 'tile'; readonly level: number; readonly index: number }

@@ -29,10 +29,7 @@ export function toPeerClockState(
   return { state, disputed, epoch, ratePpb: bound?.ratePpb ?? 0n, rhoPpb: bound?.rhoPpb ?? rhoPpb };
 }
 
-/**
- * A clock that waits after a jump adds this to the epoch that it states. Releases up to 0.6 drop a datagram with any other new bit, and
- * take this one for a new epoch.
- */
+/** A clock that waits after a jump adds this to the epoch that it states. The datagram has no field of its own for that. */
 const WAITS_AFTER_JUMP = 2 ** 31;
 
 /** A peer that waits states its earlier bound and no service, also while it serves a hull, so that nobody takes it for a witness of the new time. */

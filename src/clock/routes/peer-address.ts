@@ -61,7 +61,7 @@ export class PeerAddress implements HostPort {
   async #lookUp(): Promise<void> {
     this.#isLookingUp = true;
     try {
-      // IPv4 comes first, because nodes up to 0.10.0 open only the IPv4 address of their name.
+      // IPv4 comes first, so that the route to a peer does not depend on the order of the resolver's answer.
       const found = (await lookup(this.host, { all: true })).toSorted((a, b) => a.family - b.family);
       const addresses = [...new Set(found.map(({ address }) => address))];
       const used = addresses.indexOf(this.#used ?? '');

@@ -64,7 +64,7 @@ const retention: Variable = {
   format: (_terms, language) => retentionTable(language),
 };
 
-/** Prints the fingerprint. The canonical value stays the hash of the file, because nodes of release 0.12 and earlier compare that. */
+/** Prints the fingerprint. The canonical value stays the hash of the file, because the published versions have stored that. */
 const genesis: Variable = {
   value: ({ genesis: { fileHash } }) => fileHash,
   format: ({ genesis: { fingerprint } }) => fingerprint,

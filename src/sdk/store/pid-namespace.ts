@@ -9,7 +9,7 @@ export interface Task {
   readonly pid: number;
   /** When the process started; empty if that is not known. */
   readonly began: string;
-  /** Releases up to 0.10.0 name no thread, and ignore this field. */
+  /** Absent in a file of a release up to 0.10.0. */
   readonly thread?: { readonly id: number; readonly began: string } | undefined;
 }
 

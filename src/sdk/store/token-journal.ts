@@ -3,7 +3,7 @@
  * (4). Entries have one size, so a damaged one costs no other. ../core/tokens/journal-writer.ts decides what is written and deleted.
  * The file `CONTRADICTED` beside that folder has the same entries, for the tokens that the next run must not record.
  * `<segment>.confirmed` and `<segment>.tolerated` repeat the entries of the tokens with that note. They are files of their own, because
- * earlier releases take every entry of a segment for a token. ./open-comparisons.ts describes `<segment>.open`.
+ * in a stored segment every entry is a token. ./open-comparisons.ts describes `<segment>.open`.
  */
 
 import { appendFileSync, rmSync, statSync, truncateSync } from 'node:fs';

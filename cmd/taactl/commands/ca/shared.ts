@@ -27,7 +27,7 @@ async function readKeyPassphrase(
   return readPassphrase(file);
 }
 
-/** Reads the passphrase for a new key. A weak one only causes a warning, because scripts of earlier releases may use one. */
+/** Reads the passphrase for a new key. A weak one causes a warning and no refusal, because its weakness is only an estimate. */
 export async function readNewKeyPassphrase(
   { passphraseFile, lab }: { readonly passphraseFile?: string | undefined; readonly lab: boolean },
   session: Session,

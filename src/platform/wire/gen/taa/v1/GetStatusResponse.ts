@@ -140,7 +140,7 @@ export interface GetStatusResponse {
    */
   'membershipProblem'?: (string);
   /**
-   * What it receives from each other member. Empty from a program older than 0.4.0.
+   * What it receives from each other member.
    */
   'links'?: (_taa_v1_LinkStatus)[];
   /**
@@ -325,7 +325,7 @@ export interface GetStatusResponse__Output {
    */
   'membershipProblem': (string);
   /**
-   * What it receives from each other member. Empty from a program older than 0.4.0.
+   * What it receives from each other member.
    */
   'links': (_taa_v1_LinkStatus__Output)[];
   /**

@@ -2,7 +2,7 @@
 
 export const LinkCheck = {
   /**
-   * Not known: it could not be tried yet, or the peer's program is too old to take part.
+   * Not known: it could not be tried yet.
    */
   LINK_CHECK_UNSPECIFIED: 'LINK_CHECK_UNSPECIFIED',
   /**
@@ -17,7 +17,7 @@ export const LinkCheck = {
 
 export type LinkCheck =
   /**
-   * Not known: it could not be tried yet, or the peer's program is too old to take part.
+   * Not known: it could not be tried yet.
    */
   | 'LINK_CHECK_UNSPECIFIED'
   | 0
