@@ -23,6 +23,7 @@ import { print } from './support/print.js';
 import { LEAST_RUNS, repeat } from './support/runs.js';
 import { failover } from './failover.js';
 import { gate } from './gate.js';
+import { growth } from './growth/index.js';
 import { headRestore } from './aging/head-restore.js';
 import { idle } from './idle.js';
 import { month } from './month.js';
@@ -42,6 +43,7 @@ const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void
   disk,
   failover,
   gate,
+  growth,
   'head-restore': headRestore,
   idle,
   month,

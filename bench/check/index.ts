@@ -31,7 +31,7 @@ import { print, ratiosTo } from '../support/print.js';
 import { rounded } from '../support/statistics.js';
 import { measureFresh } from './fresh.js';
 import { measureScattered } from './scattered.js';
-import { TAACTL, timed, timedCheck, timedTaactl } from './timed.js';
+import { TAACTL, timed, timedCheck, timedScript } from './timed.js';
 
 const USAGE =
   '--files 10000, --large-mb 1000, --cluster-files 1000, --month-files 1000, --bracket-files 1720, --fresh-files 2000 (0 leaves a part out), --delay 0 (such as 0,10), --beside CHECKOUT, --dir /var/tmp';
@@ -101,7 +101,7 @@ async function measureBrackets(folder: string, files: number, builds: readonly B
     const results = await inTurns(builds, 3, async ({ name, root }) => {
       used.calls = 0;
       const taactl = join(root, 'dist', 'cmd', 'taactl.js');
-      const { output, ...figures } = await timedTaactl(taactl, [
+      const { output, ...figures } = await timedScript(taactl, [
         'check',
         documents,
         '--output',

@@ -10,29 +10,32 @@ import { rounded } from '../support/statistics.js';
 
 export const TAACTL = join(import.meta.dirname, '../../cmd/taactl.js');
 
+/** @throws BenchError unless the program ends with one of the exit codes */
 export async function timed(
   program: string,
   args: readonly string[],
+  exitCodes: readonly number[] = [0],
 ): Promise<{ readonly seconds: number; readonly output: string }> {
   const begun = performance.now();
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   const orderly = whenInterrupted(() => child.kill());
   const [output] = await Promise.all([text(child.stdout), once(child, 'exit')]);
   orderly();
-  if (child.exitCode !== 0)
+  if (!exitCodes.includes(child.exitCode ?? -1))
     throw new BenchError(`${program} exited with ${String(child.exitCode)}: ${output.slice(-1_000)}`);
   return { seconds: rounded((performance.now() - begun) / 1000), output };
 }
 
 type Usage = Readonly<Record<'seconds' | 'cpuSeconds' | 'peakMiB', number>>;
 
-/** Runs `taactl` with a probe that adds its processor time and its memory as a last line. */
-export async function timedTaactl(
-  taactl: string,
+/** Runs `taactl` or another script with a probe that adds its processor time and its memory as a last line. */
+export async function timedScript(
+  script: string,
   args: readonly string[],
+  exitCodes?: readonly number[],
 ): Promise<Usage & { readonly output: string }> {
   const probe = new URL('usage-probe.js', import.meta.url).href;
-  const { seconds, output } = await timed(process.execPath, ['--import', probe, taactl, ...args]);
+  const { seconds, output } = await timed(process.execPath, ['--import', probe, script, ...args], exitCodes);
   const lastLine = output.lastIndexOf('\n');
   const [cpuMicroseconds = 0, peakKiB = 0] = output.slice(lastLine).split(' ').map(Number);
   return {
@@ -50,7 +53,7 @@ export async function timedCheck(
   flags: readonly string[],
   taactl = TAACTL,
 ): Promise<Usage> {
-  const { output, ...usage } = await timedTaactl(taactl, ['check', path, ...flags]);
+  const { output, ...usage } = await timedScript(taactl, ['check', path, ...flags]);
   if (!new RegExp(`: ${files} (Yes|Yes, by audits|Provisional)\\.`).test(output))
     throw new BenchError(`not every file was checked: ${output.slice(-1_000)}`);
   return usage;

@@ -1,0 +1,107 @@
+/**
+ * What each feature costs for a usual input, and for ten times that input. The smallest input is measured too, because the fixed cost of
+ * a start can hide a term that grows with the square.
+ */
+
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { buildsOf, inTurns, type Build } from '../support/builds.js';
+import { BenchError } from '../support/errors.js';
+import { whenInterrupted } from '../support/interrupt.js';
+import { workDirectory } from '../support/machine.js';
+import { optionError, optionsOf, positive } from '../support/options.js';
+import { print } from '../support/print.js';
+import { median, rounded } from '../support/statistics.js';
+import { ROWS, type Row } from './rows.js';
+import { Trial, type Cost } from './trial.js';
+
+const USAGE = `--rows all (or beginnings of names, such as check,page, of ${ROWS.map(({ name }) => name).join(', ')}), --scale 1, --rounds 1, --beside CHECKOUT, --dir /var/tmp`;
+const GROWTH = 10;
+/** The most that ten times the input may cost, relative to the usual input. */
+const MAX_RATIO = 12;
+
+interface Plan {
+  readonly builds: readonly Build[];
+  readonly scale: number;
+  readonly rounds: number;
+  readonly directory: string;
+}
+
+export async function growth(args: readonly string[]): Promise<void> {
+  const values = optionsOf(
+    args,
+    { rows: 'all', scale: '1', rounds: '1', beside: '', dir: '/var/tmp' },
+    USAGE,
+  );
+  const rows = values.rows === 'all' ? ROWS : selectRows(values.rows.split(','));
+  const plan = {
+    builds: buildsOf(values.beside),
+    scale: positive('scale', values.scale, 0.001, USAGE),
+    rounds: Math.floor(positive('rounds', values.rounds, 1, USAGE)),
+    directory: workDirectory(values.dir),
+  };
+  whenInterrupted(() => rmSync(plan.directory, { recursive: true, force: true }));
+  const tooSteep: string[] = [];
+  for (const row of rows) if ((await measureRow(row, plan)) > MAX_RATIO) tooSteep.push(row.name);
+  if (tooSteep.length > 0)
+    throw new BenchError(
+      `ten times the input costs more than ${MAX_RATIO} times as much: ${tooSteep.join()}`,
+    );
+}
+
+function selectRows(beginnings: readonly string[]): readonly Row[] {
+  const unknown = beginnings.find((beginning) => !ROWS.some(({ name }) => name.startsWith(beginning)));
+  if (unknown !== undefined) throw optionError(`no row begins with ${unknown}`, USAGE);
+  return ROWS.filter(({ name }) => beginnings.some((beginning) => name.startsWith(beginning)));
+}
+
+/** Prints a result for each build. @returns the ratio of this build */
+async function measureRow(row: Row, plan: Plan): Promise<number> {
+  const builds = plan.builds.filter((build) => row.isOffered?.(build) ?? true);
+  const usual = Math.max(2, Math.round(row.usual * plan.scale));
+  const sizes = [1, usual, GROWTH * usual];
+  const rounds = await inTurns(builds, plan.rounds, (build) => measureSizes(row, sizes, build, plan));
+  const [own, other] = builds.map((_, side) => summarise(rounds.map((round) => round[side] ?? [])));
+  const heading = { bench: 'growth', of: row.name, counts: row.counts, sizes };
+  print({ ...heading, ...own });
+  if (own !== undefined && other !== undefined) {
+    const ratiosOf = (figure: 'cpuSeconds' | 'peakMiB'): readonly number[] =>
+      own[figure].map((value, at) => rounded(value / (other[figure][at] ?? NaN)));
+    const thisToBeside = { cpuSeconds: ratiosOf('cpuSeconds'), peakMiB: ratiosOf('peakMiB') };
+    print({ ...heading, build: 'beside', ...other, thisToBeside });
+  }
+  return own?.ratio ?? NaN;
+}
+
+/** @throws BenchError if a run has not done all its work */
+async function measureSizes(row: Row, sizes: readonly number[], build: Build, { directory }: Plan) {
+  const trial = new Trial(build, join(directory, 'inputs'), directory);
+  const costs: Cost[] = [];
+  try {
+    for (const size of sizes) {
+      const cost = await row.measure(trial, size);
+      if (cost.done !== size)
+        throw new BenchError(`${row.name} has done ${cost.done} of ${size} ${row.counts} in ${build.root}`);
+      costs.push(cost);
+    }
+  } finally {
+    await trial.close();
+  }
+  return costs;
+}
+
+/** @param rounds for each round, the costs of the three sizes */
+function summarise(rounds: readonly (readonly Cost[])[]) {
+  const medians = (figure: (cost: Cost) => number): number[] =>
+    [0, 1, 2].map((at) => rounded(median(rounds.map((costs) => figure(costs[at] as Cost)))));
+  const cpuSeconds = medians((cost) => cost.cpuSeconds + (cost.nodeCpuSeconds ?? 0));
+  const [least = NaN, usual = NaN, tenfold = NaN] = cpuSeconds;
+  return {
+    cpuSeconds,
+    ofWhichNodes: medians((cost) => cost.nodeCpuSeconds ?? 0),
+    ratio: rounded(tenfold / usual),
+    // A small difference between two runs is mostly noise.
+    ratioWithoutStart: usual > 1.25 * least ? rounded((tenfold - least) / (usual - least)) : null,
+    peakMiB: medians((cost) => cost.peakMiB),
+  };
+}

@@ -1,0 +1,90 @@
+/** What a row of the benchmark works with: one build's programs, a folder, and a cluster of that build if the row needs one. */
+
+import { existsSync, mkdirSync, mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';
+import type { LabCluster } from '#lab/lab-cluster.js';
+import { flagsOf } from '../check/scattered.js';
+import { timedScript } from '../check/timed.js';
+import type { Build } from '../support/builds.js';
+import { cpuSeconds } from '../support/machine.js';
+
+export interface Usage {
+  /** Of the user's side: the command, the program or the browser. */
+  readonly cpuSeconds: number;
+  readonly nodeCpuSeconds?: number;
+  /** Of the largest process on the user's side. */
+  readonly peakMiB: number;
+}
+
+export interface Cost extends Usage {
+  /** How much work the output proves, such as the number of answers. It must equal the size. */
+  readonly done: number;
+}
+
+export interface Run extends Usage {
+  readonly output: string;
+}
+
+/** An altered document and a provisional answer are answers too. */
+const EXIT_CODES_OF_ANSWERS = [0, 4, 6];
+/** Generous limits, so that a busy machine still passes its audits. */
+const AUDIT_POLICY = { interval: 60n * NS_PER_S, lease: 180n * NS_PER_S, maxDelay: 400n * NS_PER_MS };
+
+/** A row measures its sizes in ascending order with one trial, so a cluster can grow from one size to the next. */
+export class Trial {
+  readonly build: Build;
+  readonly folder: string;
+  readonly #inputs: string;
+  #cluster: LabCluster | null = null;
+
+  constructor(build: Build, inputs: string, parent: string) {
+    this.build = build;
+    this.#inputs = inputs;
+    this.folder = mkdtempSync(join(parent, 'trial-'));
+  }
+
+  /** A folder that is written once, for all rows, builds and rounds. */
+  async input(name: string, write: (folder: string) => void | Promise<void>): Promise<string> {
+    const folder = join(this.#inputs, name);
+    if (existsSync(folder)) return folder;
+    mkdirSync(folder, { recursive: true });
+    await write(folder);
+    return folder;
+  }
+
+  /** Three real nodes, which the first call starts. */
+  async cluster(): Promise<LabCluster> {
+    const policy = new Map([['audit', new Map(Object.entries(AUDIT_POLICY))]]);
+    this.#cluster ??= await this.build.startCluster({ directory: join(this.folder, 'taa'), policy });
+    return this.#cluster;
+  }
+
+  /** Adds what the nodes use while the work runs. */
+  async withNodes<Result extends Usage>(work: () => Promise<Result>): Promise<Result> {
+    const cluster = await this.cluster();
+    const pids = cluster.names.map((name) => cluster.process(name).pid);
+    const before = cpuSeconds(pids);
+    const result = await work();
+    return { ...result, nodeCpuSeconds: cpuSeconds(pids) - before };
+  }
+
+  get taactl(): string {
+    return join(this.build.root, 'dist', 'cmd', 'taactl.js');
+  }
+
+  /** Runs `taactl` without a cluster. */
+  offline(...args: readonly string[]): Promise<Run> {
+    return timedScript(this.taactl, args, EXIT_CODES_OF_ANSWERS);
+  }
+
+  /** Runs `taactl` as the administrator of the cluster. */
+  async online(...args: readonly string[]): Promise<Run> {
+    const flags = flagsOf(await this.cluster(), null);
+    return this.withNodes(() => this.offline(...args, ...flags));
+  }
+
+  async close(): Promise<void> {
+    await this.#cluster?.close();
+  }
+}
