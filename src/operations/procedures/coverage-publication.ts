@@ -14,7 +14,7 @@ import type { Connection } from '../cluster-client/connection.js';
 import { nameOf } from '../cluster-client/device-lookup.js';
 import { fetchDoubtsFile } from '../cluster-client/doubts.js';
 import { LogReader } from '../cluster-client/log-reader.js';
-import { checkPage } from '#verifier/pages/pages.js';
+import { checkPage, isPublicPage } from '#verifier/pages/pages.js';
 import { HOUR } from '#base/time/types.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { verifyEvidenceFile } from '#evidence/coverage/file.js';
@@ -22,7 +22,14 @@ import { dayOf, dueAt, formatDay } from '#evidence/coverage/statement.js';
 import type { Genesis } from '#evidence/genesis.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { listFilesOf, publishLists, READABLE_FOR_ALL, type PublishedLists } from './list-publication.js';
-import { EvidenceKept, filesOf, notContinued, readPublished } from './published-files.js';
+import {
+  EvidenceKept,
+  filesOf,
+  foreignFileKept,
+  isForeignFile,
+  notContinued,
+  readPublished,
+} from './published-files.js';
 import {
   removeWithdrawnFiles,
   type ConsentSource,
@@ -57,10 +64,12 @@ export interface PublishedCoverage extends PublishedLists {
   readonly isOverdue: boolean;
 }
 
+const METRICS_HEADING = '# TYPE taa_coverage_published_timestamp_seconds gauge';
+
 /** Prometheus fetches this text from the web server, so it sees the age of what the public gets. */
 export const publicationMetrics = (published: readonly PublishedCoverage[], nowMs: number): string =>
   [
-    '# TYPE taa_coverage_published_timestamp_seconds gauge',
+    METRICS_HEADING,
     `taa_coverage_published_timestamp_seconds ${Math.floor(nowMs / 1000)}`,
     '# TYPE taa_coverage_overdue_devices gauge',
     `taa_coverage_overdue_devices ${published.filter(({ isOverdue }) => isOverdue).length}`,
@@ -120,6 +129,7 @@ export async function publishDevice(
     throw notContinued(evidence, held.doubts, verified.doubts, old);
   await writeFileAtomically(evidence, file, READABLE_FOR_ALL);
   if (old === null) {
+    if (await isForeignFile(page, isPublicPage)) throw foreignFileKept(page);
     // Lists that are kept without a consent still give their holders a Yes.
     const hasLists = writesLists || (await listFilesOf(directory, device)).length > 0;
     const html = checkPage({ evidence: file, genesis: genesisFile, hasLists });
@@ -153,7 +163,7 @@ export interface Publication extends Pick<Withdrawals, 'removed'> {
   readonly isComplete: boolean;
 }
 
-/** @throws RpcError; ProofError */
+/** @throws RpcError; ProofError; EvidenceKept if only the metrics could not be written */
 export async function publishCoverage(connection: Connection, site: CoverageSite): Promise<Publication> {
   const { directory } = site;
   const source = await coverageSourceOf(connection, site);
@@ -180,7 +190,12 @@ export async function publishCoverage(connection: Connection, site: CoverageSite
   return { published, removed, refused, possiblyOld, isComplete };
 }
 
-const writeMetrics = (file: string, published: readonly PublishedCoverage[]): Promise<void> =>
-  published.length === 0
-    ? rm(file, { force: true })
-    : writeFileAtomically(file, bytesOf(publicationMetrics(published, Date.now())), READABLE_FOR_ALL);
+async function writeMetrics(file: string, published: readonly PublishedCoverage[]): Promise<void> {
+  const isForeign = await isForeignFile(file, (text) => text.startsWith(METRICS_HEADING));
+  if (published.length === 0) {
+    if (!isForeign) await rm(file, { force: true });
+    return;
+  }
+  if (isForeign) throw foreignFileKept(file);
+  await writeFileAtomically(file, bytesOf(publicationMetrics(published, Date.now())), READABLE_FOR_ALL);
+}

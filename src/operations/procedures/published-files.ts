@@ -32,6 +32,20 @@ export class EvidenceKept extends CliError {
   }
 }
 
+/**
+ * Whether the path holds somebody else's file. The folder may belong to a company's web site, whose own `news.html` must survive a TSA
+ * that is named "news".
+ */
+export async function isForeignFile(path: string, isOurs: (text: string) => boolean): Promise<boolean> {
+  const file = await readFileIfPresent(path);
+  return file !== null && file.length > 0 && !isOurs(new TextDecoder().decode(file));
+}
+
+export const foreignFileKept = (path: string): EvidenceKept =>
+  new EvidenceKept(
+    `${path} is kept, because taactl coverage publish did not write it. Move that file away, or publish into another folder`,
+  );
+
 const explanations: Readonly<Record<Divergence, string>> = {
   repeatedRecovery:
     'it shows a recovery that was later repeated from an older copy, so it may hold doubts that the cluster has lost. ' +

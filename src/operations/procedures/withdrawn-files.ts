@@ -14,8 +14,9 @@ import type { LogReader } from '../cluster-client/log-reader.js';
 import type { VerifiedEvidence } from '#evidence/coverage/file.js';
 import type { Genesis } from '#evidence/genesis.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import { isPublicPage } from '#verifier/pages/pages.js';
 import { listFilesByDevice } from './list-publication.js';
-import { EVIDENCE_ENDING, EvidenceKept, filesOf, readPublished } from './published-files.js';
+import { EVIDENCE_ENDING, EvidenceKept, filesOf, isForeignFile, readPublished } from './published-files.js';
 
 export interface ConsentSource {
   readonly connection: Pick<Connection, 'possiblyOld'>;
@@ -86,16 +87,18 @@ async function findUnconsented(source: ConsentSource, directory: string): Promis
   const names = await readdir(directory);
   const present = new Set(names.map((name) => join(directory, name)));
   const listsOf = listFilesByDevice(names);
-  return (await tsasIn(source, directory, names)).flatMap(({ name, device, publishesLists }) => {
+  const unconsented: Unconsented[] = [];
+  for (const { name, device, publishesLists } of await tsasIn(source, directory, names)) {
     const lists = (listsOf.get(device) ?? []).map((file) => join(directory, file));
     const { page, evidence } = filesOf(directory, name);
+    if (present.has(page) && (await isForeignFile(page, isPublicPage))) present.delete(page);
     const pages = [page, evidence].filter((path) => present.has(path));
     const lacksCoverage = lists.length + pages.length > 0 && source.choices.get(device)?.isPublic !== true;
     const lacksListConsent = lists.length > 0 && !publishesLists;
-    return lacksCoverage || lacksListConsent
-      ? { name, device, lacksCoverage, lacksListConsent, lists, pages }
-      : [];
-  });
+    if (lacksCoverage || lacksListConsent)
+      unconsented.push({ name, device, lacksCoverage, lacksListConsent, lists, pages });
+  }
+  return unconsented;
 }
 
 /** The registered TSAs, and those that have only an evidence file, because they were deregistered or a recovery has lost them. */

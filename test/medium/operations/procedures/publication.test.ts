@@ -1,6 +1,6 @@
 /** Sequences of publications from current and old states, and across recoveries. */
 
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { taiNs } from '#base/time/types.js';
@@ -71,4 +71,33 @@ test('the files of a TSA that is no longer registered follow its consent', async
     'metrics.txt',
     'of-another-taa.evidence',
   ]);
+});
+
+test('a publication neither replaces nor removes the files of the web site that shares its folder', async (t) => {
+  const world = await PublishingWorld.start(t);
+  const directory = directoryFor(t);
+  const page = join(directory, 'tsa1.html');
+  const metrics = join(directory, 'metrics.txt');
+  const own = '<h1>Our company</h1>';
+  for (const file of [page, metrics]) writeFileSync(file, own);
+  t.like(await world.publish(directory), { isComplete: true });
+
+  world.changeMind('evidence');
+  t.like(await world.publish(directory), {
+    isComplete: false,
+    refused: [{ error: { code: 'EVIDENCE_KEPT' } }],
+  });
+  t.true(readdirSync(directory).includes('tsa1.evidence'), 'a new doubt still gets out');
+
+  world.changeMind('evidence');
+  t.like(await world.publish(directory), { isComplete: true, removed: [{ name: 'tsa1' }] });
+  t.deepEqual(readdirSync(directory), ['metrics.txt', 'tsa1.html']);
+  t.is(readFileSync(page, 'utf8'), own);
+
+  world.changeMind('evidence');
+  rmSync(page);
+  await t.throwsAsync(world.publish(directory), { code: 'EVIDENCE_KEPT', message: /metrics\.txt is kept/ });
+  t.is(readFileSync(metrics, 'utf8'), own);
+  rmSync(metrics);
+  for (const run of ['first', 'repeated']) t.like(await world.publish(directory), { isComplete: true }, run);
 });

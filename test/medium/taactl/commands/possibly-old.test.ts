@@ -89,7 +89,8 @@ test.serial(
     const contents = () =>
       ['tsa1.evidence', 'tsa1.html'].map((name) => readFileSync(at('site', name), 'base64')).join();
     const published = contents();
-    writeFileSync(at('site', 'metrics.txt'), 'as it was');
+    const metrics = `${readFileSync(at('site', 'metrics.txt'), 'utf8')}# as it was\n`;
+    writeFileSync(at('site', 'metrics.txt'), metrics);
     optIn(new AuditedDevice(9, undefined, log.keyed, 'other'));
     log.cluster.propose('n1', { kind: 'doubtRoot' });
     for (const state of ['old', 'current'] as const) {
@@ -106,7 +107,7 @@ test.serial(
       t.is(/records\s+that\s+n1\s+lacks/.test(err), state === 'old');
       t.is(code, 6);
       t.true(contents() === published);
-      t.is(readFileSync(at('site', 'metrics.txt'), 'utf8'), 'as it was');
+      t.is(readFileSync(at('site', 'metrics.txt'), 'utf8'), metrics);
       t.is(existsSync(at('site', 'other.evidence')), state === 'current', 'an old state creates no file');
     }
   },
