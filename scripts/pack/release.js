@@ -27,7 +27,7 @@ export function copyRelease(folder) {
   delete manifest.devDependencies;
   const shipped = shippedPackages();
   const needed = shipped.filter((path) => /^node_modules\/(@[^/]+\/)?[^/]+$/.test(path));
-  for (const path of [...manifest.files, 'README.md', 'LICENSE', ...needed])
+  for (const path of [...manifest.files, 'README.md', 'README.ja.md', 'LICENSE', ...needed])
     cpSync(join(checkout, path), join(folder, path), { recursive: true, verbatimSymlinks: true });
   forgetAbsentBinaries(folder);
   addMissingLicences(folder, shipped);
