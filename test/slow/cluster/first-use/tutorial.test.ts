@@ -10,7 +10,7 @@ import { findPackageRoot } from '#platform/files/package-root.js';
 import { exitCodes } from '#operations/cluster-client/errors.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
 import { requestEnrolment } from '#sdk/index.js';
-import { block } from '../../../sites/support/guides.js';
+import { block, blocksOf } from '../../../sites/support/guides.js';
 import { pullLever } from '../../../support/cluster/lab-console.js';
 import { until } from '../../../support/cluster/until.js';
 import { runInShell, runInTerminal, runnableBlocks } from '../../../support/taactl/documents.js';
@@ -62,11 +62,21 @@ test('the tutorial leads one invoice to a Yes that holds offline, with the outpu
 
   await pullLever(printed, 'skip-days');
   t.regex(type(save).out, /^1 document: 1 Yes\.[^]*^Saved mine\/invoice\.txt\.proof\.$/m);
+  type('cp sample-invoice.pdf invoice.pdf && taactl check invoice.pdf --save-proof');
   await stop();
   const offline = type(verify);
   t.is(offline.code, 0, offline.out);
   const altered = type(`unset TAACTL_ENDPOINTS\n${alter}`);
   t.is(altered.code, exitCodes.verificationFailed, altered.out);
+
+  // Both READMEs begin with such an answer.
+  for (const name of ['README.md', 'README.ja.md']) {
+    const [sample = ''] = blocksOf(readFileSync(join(root, name), 'utf8'), 'text');
+    const [typed = '', ...shown] = sample.split('\n');
+    const { code, out } = runInTerminal(`${typed.replace('$ ', '')} --final`, data);
+    t.is(code, 0, out);
+    t.deepEqual(linesNotShown(shown.join('\n'), out), [], out);
+  }
 
   const page = readFileSync(join(root, 'docs', TUTORIAL), 'utf8');
   const samples = [...page.matchAll(/```text\n([^`]*)```/g)].map(([, output = '']) => output);
