@@ -27,3 +27,12 @@ export function remembering<Args extends readonly unknown[], T>(
     return result;
   };
 }
+
+/** Wraps a function of one object that never changes. Each result is kept as long as its object. */
+export function rememberingEach<Key extends object, T>(work: (key: Key) => T): (key: Key) => T {
+  const results = new WeakMap<Key, T>();
+  return (key) => {
+    if (!results.has(key)) results.set(key, work(key));
+    return results.get(key) as T;
+  };
+}

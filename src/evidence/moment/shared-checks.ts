@@ -20,7 +20,7 @@ const MAX_BRACKETS = 64;
 const MAX_FILES = 3 * MAX_BRACKETS;
 const MAX_DEVICES = 16;
 /** A usual bracket has 10 kB. One that carries a large doubts file is not kept, so that the memory stays small. */
-const MAX_KEPT_FILE_BYTES = 128 * 1024;
+export const MAX_KEPT_FILE_BYTES = 128 * 1024;
 
 export interface SharedChecks {
   readonly open: (bytes: Uint8Array) => MomentFile;

@@ -2,6 +2,7 @@
 
 import { equalBytes } from '#base/bytes.js';
 import type { SignatureVerifier } from '#base/crypto.js';
+import { rememberingEach } from '#base/remember.js';
 import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
 import { NS_PER_S, taiNs } from '#base/time/types.js';
 import {
@@ -50,6 +51,9 @@ type SignerGap = Exclude<Extract<SignerAnswer, { registered: false }>['because']
 
 const no = (because: SignerGap): SignerAnswer => ({ registered: false, because });
 
+/** Each token of a bracket asks for the same list. */
+const certificatesOf = rememberingEach(({ body }: SaltedUnits) => unitCertificatesIn(body));
+
 /** The units that a record names; null if their list is not given. */
 export function unitsIn(
   deviceState: DeviceStateRecord | undefined,
@@ -58,7 +62,7 @@ export function unitsIn(
   const hash = deviceState?.units ?? null;
   if (hash === null) return [];
   const list = lists.find((one) => unitsOf(hash, one) !== null);
-  return list === undefined ? null : unitCertificatesIn(list.body);
+  return list === undefined ? null : certificatesOf(list);
 }
 
 /** @param standings null without an audit before the moment */

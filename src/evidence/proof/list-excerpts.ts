@@ -1,11 +1,18 @@
 /** Chooses what a proof file keeps of the list files. */
 
-import { hexOf } from '#base/bytes.js';
-import { sha256 } from '#base/crypto.js';
+import { contentKey, remembering } from '#base/remember.js';
 import { anchorsInNote } from '../log/anchor-lines.js';
 import { encodeTokenListsFile, isSearchFor, type VerifiedTokenLists } from '../moment/list-file.js';
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
 import { includesHash } from '../token-lists.js';
+
+/** The lists of many tokens come under one checkpoint. */
+const MAX_CHECKPOINTS = 8;
+const hasAnchors = remembering(
+  (checkpoint: Uint8Array) => anchorsInNote(checkpoint).length > 0,
+  contentKey,
+  MAX_CHECKPOINTS,
+);
 
 /**
  * List files with only the lists that hold the token. Of files that say the same, the newest is kept, unless some have anchors. Then each
@@ -24,8 +31,8 @@ export function excerptsOfLists(
     const says = [file.device, ...records.map(({ index }) => index)].join();
     const excerpt = encodeTokenListsFile({ ...file, records, token: hash, hour: undefined });
     newest.set(says, excerpt);
-    if (records.length > 0 && anchorsInNote(file.checkpoint).length > 0)
-      anchored.set(says, new Map(anchored.get(says)).set(hexOf(sha256(file.checkpoint)), excerpt));
+    if (records.length > 0 && hasAnchors(file.checkpoint))
+      anchored.set(says, new Map(anchored.get(says)).set(contentKey(file.checkpoint), excerpt));
   }
   return [...newest].flatMap(([says, excerpt]) => [...(anchored.get(says)?.values() ?? [excerpt])]);
 }

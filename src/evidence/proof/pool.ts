@@ -14,9 +14,8 @@
  */
 
 import { hexOf } from '#base/bytes.js';
-import { orNull } from '#base/cbor-reader.js';
-import { sha256, type SignatureVerifier } from '#base/crypto.js';
-import { cachingVerifier } from '#base/signature-cache.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import { contentKey } from '#base/remember.js';
 import type { TaiNs } from '#base/time/types.js';
 import { readPresent, type PresentSource } from '../age/present.js';
 import { OutsideDateDemand } from '../answer/outside-date.js';
@@ -24,12 +23,7 @@ import { refusalReason } from '../answer/refusal-messages.js';
 import type { Theft } from '../answer/several-taas.js';
 import { isTheftOf } from '../answer/stance.js';
 import type { BundleTrust } from '../certificate/bundle.js';
-import {
-  excerptOfEvidence,
-  verifyEvidenceFile,
-  type EvidenceFileRefusal,
-  type VerifiedEvidence,
-} from '../coverage/file.js';
+import { excerptOfEvidence, type EvidenceFileRefusal } from '../coverage/file.js';
 import { hasStatementFor, judgeByCoverage, summaryOf, type EvidenceSummary } from '../coverage/judge.js';
 import {
   byPrecedence,
@@ -42,7 +36,6 @@ import { verifyDoubts } from '../doubts/file.js';
 import type { MergedDoubts } from '../doubts/histories.js';
 import { kindOfEvidence } from '../file-kinds.js';
 import { theftsReportedElsewhere } from '../moment/cases/key-holder.js';
-import { sharedChecks, type SharedChecks } from '../moment/shared-checks.js';
 import {
   judgeFiles,
   queryOfToken,
@@ -51,7 +44,7 @@ import {
   type JudgedMoment,
   type MomentRefusal,
 } from '../moment/index.js';
-import { filesHolding, hourOf, listFileName, type VerifiedTokenLists } from '../moment/list-file.js';
+import { filesHolding, hourOf, listFileName } from '../moment/list-file.js';
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
 import {
   bestAlone,
@@ -60,9 +53,17 @@ import {
   type Candidate,
   type StatementCandidate,
 } from './candidates.js';
-import { decodeProofFile } from './file.js';
 import { excerptsOfLists } from './list-excerpts.js';
 import { PooledDoubts } from './pooled-doubts.js';
+import {
+  isEmptySource,
+  joined,
+  refusalOfForeign,
+  SourceOpener,
+  type KeepDoubts,
+  type OpenedProof,
+  type Source,
+} from './sources.js';
 
 /** A year of hourly files can take gigabytes. Beyond this the oldest are dropped, and a verdict names them again when it needs them. */
 const MAX_HOURLY_BYTES = 1 << 27;
@@ -81,53 +82,40 @@ export interface PoolOptions {
   readonly outsideDateRoots?: readonly Uint8Array[] | undefined;
 }
 
-/** Files that were fetched together, without their doubts. */
-interface Source {
-  readonly ok: true;
-  /** Brackets and supplements, which can be verified only with a question. */
-  readonly brackets: Uint8Array[];
-  readonly coverage: VerifiedEvidence[];
-  readonly lists: VerifiedTokenLists[];
+/** The verdict about a token, and the files that give it. */
+export interface PoolAnswer {
+  readonly verdict: TokenVerdict | null;
+  /** For `encodeProofFile`. Empty if there is no evidence for the token. */
+  readonly parts: () => readonly Uint8Array[];
 }
 
-const unreadable: EvidenceFileRefusal = {
-  ok: false,
-  code: 'EVIDENCE_UNREADABLE',
-  message:
-    'this is not an evidence file, a proof file or a list file, or it is incomplete or of a newer version',
-};
+/** A file of any kind, or the result of the same pool's `openProof`. */
+export type FurtherEvidence = Uint8Array | OpenedProof;
 
-/** Names what a failed download leaves. */
-function refusalOfForeign(file: Uint8Array): EvidenceFileRefusal {
-  if (file.length === 0) return { ...unreadable, message: 'the file is empty; get it again' };
-  return /^\s*<(!doctype )?html/i.test(new TextDecoder().decode(file.subarray(0, 64)))
-    ? { ...unreadable, message: 'this is not an evidence file but a web page; download the file itself' }
-    : unreadable;
-}
-
-const notProven = ({ message }: { readonly message: string }): EvidenceFileRefusal => ({
-  ok: false,
-  code: 'EVIDENCE_NOT_PROVEN',
-  message,
-});
+const isOpened = (file: FurtherEvidence): file is OpenedProof => 'stamps' in file;
 
 /** Judges tokens offline by all the evidence that was added to it. No method throws, whatever the bytes. */
 export class EvidencePool {
   readonly #trust: BundleTrust;
-  #verifier: SignatureVerifier;
-  /** Without the cache, since a statement's judge verifies each token only once. */
+  /** Without a cache, since a statement's judge verifies each token only once. */
   readonly #tokenVerifier: SignatureVerifier;
-  #checks: SharedChecks;
+  #opener: SourceOpener;
   readonly #now: PresentSource;
   readonly #options: PoolOptions;
   readonly #demand: OutsideDateDemand | undefined;
+  /** By the digest of the file, so that a file which is added again costs nothing. Hourly lists are not here, because they may be dropped. */
+  readonly #added = new Map<string, AddedEvidence>();
   #general: Source[] = [];
-  /** By the hexadecimal hash of a token. */
-  #ofToken = new Map<string, readonly Source[]>();
+  /** By the hexadecimal hash of a token. `position` counts the files that were added before the proof. */
+  readonly #ofToken = new Map<string, readonly { readonly source: Source; readonly position: number }[]>();
+  /** The proofs of a token in the pool from which this one was forked. A copy of all proofs would slow each check of a large pool. */
+  #inherited: (token: string) => readonly Source[] = () => [];
   /** By hour, and then by the digest of the file. */
   #hourly = new Map<number, ReadonlyMap<string, Source & { readonly size: number }>>();
   #hourlyBytes = 0;
+  #additions = 0;
   #doubts = new PooledDoubts();
+  readonly #keepDoubts: KeepDoubts = (doubts, bytes) => this.#doubts.keep(doubts, bytes);
 
   /**
    * @param trust from `trustOfGenesis`
@@ -140,8 +128,7 @@ export class EvidencePool {
     options: PoolOptions = {},
   ) {
     this.#trust = trust;
-    this.#verifier = cachingVerifier(verifier);
-    this.#checks = sharedChecks(trust, this.#verifier);
+    this.#opener = new SourceOpener(trust, verifier);
     this.#tokenVerifier = verifier;
     this.#now = now;
     this.#options = options;
@@ -153,35 +140,62 @@ export class EvidencePool {
    * other, but its doubts count in both.
    */
   forkAt(now: TaiNs): EvidencePool {
-    const fork = new EvidencePool(this.#trust, this.#tokenVerifier, now, this.#options);
-    fork.#verifier = this.#verifier;
-    fork.#checks = this.#checks;
+    const fork = this.withoutEvidence(this.#options, now);
+    const added = this.#added.size;
     fork.#doubts = this.#doubts;
     fork.#general = [...this.#general];
-    fork.#ofToken = new Map(this.#ofToken);
+    fork.#inherited = (token) => this.#proofsOf(token, added);
     fork.#hourly = new Map(this.#hourly);
     fork.#hourlyBytes = this.#hourlyBytes;
     return fork;
   }
 
-  /** Adds a proof file, an evidence file, a list file or a doubts file. */
+  /** An empty pool with the same trust. It answers as a new pool does, but need not verify again what this pool has verified. */
+  withoutEvidence(options: PoolOptions = this.#options, now: PresentSource = this.#now): EvidencePool {
+    const empty = new EvidencePool(this.#trust, this.#tokenVerifier, now, options);
+    empty.#opener = this.#opener;
+    return empty;
+  }
+
+  /** Adds a proof file, an evidence file, a list file or a doubts file. The same file may be added again. */
   add(file: Uint8Array): AddedEvidence | EvidenceFileRefusal {
     const kind = kindOfEvidence(file);
     if (kind === null) return refusalOfForeign(file);
-    if (kind === 'proof') return this.#addProof(file);
-    const source = this.#open([file]);
-    if (!source.ok) return source;
-    const hour = source.lists[0]?.hour;
-    if (hour === undefined) this.#general.push(source);
-    else this.#addHour(hour, source, file);
-    if (kind !== 'evidence') return { ok: true, kind };
-    return { ok: true, kind, ...summaryOf(source.coverage[0] as VerifiedEvidence) };
+    const digest = contentKey(file);
+    const known = this.#added.get(digest);
+    if (known !== undefined) return known;
+    const opened = kind === 'proof' ? this.openProof(file) : this.#opener.open(file, this.#keepDoubts);
+    if (!opened.ok) return opened;
+    this.#additions += 1;
+    if ('stamps' in opened) return this.#addProof(opened, digest);
+    const hour = opened.lists[0]?.hour;
+    if (hour !== undefined) return this.#addHour(hour, { ...opened, size: file.length }, digest);
+    // The doubts are kept apart, and a newer file replaces an older one there.
+    if (isEmptySource(opened)) return { ok: true, kind: 'doubts' };
+    this.#general.push(opened);
+    const [evidence] = opened.coverage;
+    const added: AddedEvidence =
+      evidence === undefined
+        ? { ok: true, kind: 'lists' }
+        : { ok: true, kind: 'evidence', ...summaryOf(evidence) };
+    this.#added.set(digest, added);
+    return added;
   }
 
   /** Keeps only the doubts of a proof file, so that thousands of proofs need not stay in memory. Give it to `judge` with its token. */
   addDoubtsOf(proof: Uint8Array): AddedEvidence | EvidenceFileRefusal {
-    const stamps = this.#openProof(proof);
-    return 'ok' in stamps ? stamps : { ok: true, kind: 'proof' };
+    const opened = this.openProof(proof);
+    return opened.ok ? { ok: true, kind: 'proof' } : opened;
+  }
+
+  /** As `addDoubtsOf`. Give the result to `judge` in place of the file, so that a proof of many tokens is opened only once. */
+  openProof(proof: Uint8Array): OpenedProof | EvidenceFileRefusal {
+    return this.#opener.openProof(proof, this.#keepDoubts);
+  }
+
+  /** Grows whenever the evidence changes. Until then, the same question at the same present time gets the same answer. */
+  get revision(): number {
+    return this.#additions + this.#doubts.changes;
   }
 
   /**
@@ -191,14 +205,23 @@ export class EvidencePool {
   readonly judge = (
     token: TimeStampToken,
     _bytes?: Uint8Array,
-    further: readonly Uint8Array[] = [],
+    further: readonly FurtherEvidence[] = [],
     fromLog?: FromLog,
-  ): TokenVerdict | null => {
-    const sources = this.#sourcesOf(token, further);
-    if ('ok' in sources) return unverifiedEvidence(refusalReason({ ...sources, codes: [sources.code] }));
+  ): TokenVerdict | null => this.answerFor(token, further, fromLog).verdict;
+
+  /** `judge` and `partsFor` in one step. */
+  answerFor(token: TimeStampToken, further: readonly FurtherEvidence[], fromLog?: FromLog): PoolAnswer {
+    const sources = this.#sourcesOf(token, further, fromLog);
+    if ('ok' in sources) {
+      const verdict = unverifiedEvidence(refusalReason({ ...sources, codes: [sources.code] }));
+      return { verdict, parts: () => [] };
+    }
     const decided = this.#decide(token, sources, fromLog);
-    return decided && this.#withOutsideDate(decided.verdict, token, sources);
-  };
+    return {
+      verdict: decided && this.#withOutsideDate(decided.verdict, token, sources),
+      parts: () => (decided === null ? [] : this.#partsOf(decided, token, sources)),
+    };
+  }
 
   /** The answer with all its parts. Null if coverage statements decide it, or an outside date is demanded; `judge` then has the answer. */
   judgeMoment(token: Uint8Array): JudgedMoment | MomentRefusal | null {
@@ -213,18 +236,10 @@ export class EvidencePool {
   partsFor(
     token: TimeStampToken,
     _bytes?: Uint8Array,
-    further: readonly Uint8Array[] = [],
+    further: readonly FurtherEvidence[] = [],
     fromLog?: FromLog,
   ): readonly Uint8Array[] {
-    const sources = this.#sourcesOf(token, further);
-    if ('ok' in sources) return [];
-    const { devices = [], files, verdict } = this.#decide(token, sources, fromLog) ?? {};
-    // Only the file of another device may report the theft.
-    const theft =
-      verdict?.theftReportedAt !== undefined && verdict.stance ? this.theftOf(verdict.stance.key) : null;
-    const doubts = new Set([...this.#doubts.filesOf(devices), ...(theft?.files ?? [])]);
-    const lists = sources.flatMap((source) => source.lists).filter(({ device }) => devices.includes(device));
-    return [...(files?.() ?? []), ...doubts, ...excerptsOfLists(lists, token)];
+    return this.answerFor(token, further, fromLog).parts();
   }
 
   /** A report in any of the doubts files that this key of a unit was stolen. @param key SHA-256 of its SubjectPublicKeyInfo */
@@ -249,8 +264,21 @@ export class EvidencePool {
 
   /** Whether the added files are newer than this doubts file, have a doubt that it lacks, or contradict it. */
   knowsMoreThan(doubtsFile: Uint8Array): boolean {
-    const doubts = verifyDoubts(doubtsFile, this.#trust, this.#verifier);
+    const doubts = verifyDoubts(doubtsFile, this.#trust, this.#opener.verifier);
     return !doubts.ok || this.#doubts.knowMoreThan(doubts);
+  }
+
+  #partsOf(
+    { devices, files, verdict }: Candidate,
+    token: TimeStampToken,
+    sources: readonly Source[],
+  ): readonly Uint8Array[] {
+    // Only the file of another device may report the theft.
+    const theft =
+      verdict.theftReportedAt !== undefined && verdict.stance ? this.theftOf(verdict.stance.key) : null;
+    const doubts = new Set([...this.#doubts.filesOf(devices), ...(theft?.files ?? [])]);
+    const lists = sources.flatMap((source) => source.lists).filter(({ device }) => devices.includes(device));
+    return [...files(), ...doubts, ...excerptsOfLists(lists, token)];
   }
 
   #withOutsideDate(verdict: TokenVerdict, token: TimeStampToken, sources: readonly Source[]): TokenVerdict {
@@ -267,99 +295,69 @@ export class EvidencePool {
     };
   }
 
-  #addProof(file: Uint8Array): AddedEvidence | EvidenceFileRefusal {
-    const stamps = this.#openProof(file);
-    if ('ok' in stamps) return stamps;
+  #addProof({ stamps }: OpenedProof, digest: string): AddedEvidence {
+    const position = this.#added.size;
     for (const [token, source] of stamps)
-      this.#ofToken.set(token, [...(this.#ofToken.get(token) ?? []), source]);
-    return { ok: true, kind: 'proof' };
+      this.#ofToken.set(token, [...(this.#ofToken.get(token) ?? []), { source, position }]);
+    const added: AddedEvidence = { ok: true, kind: 'proof' };
+    this.#added.set(digest, added);
+    return added;
   }
 
-  /** The source of each token. Each part is verified once, however many tokens name it. */
-  #openProof(file: Uint8Array): ReadonlyMap<string, Source> | EvidenceFileRefusal {
-    const proof = orNull(() => decodeProofFile(file));
-    if (proof === null) return unreadable;
-    const opened = new Map<Uint8Array, Source>();
-    for (const part of proof.files) {
-      const source = this.#open([part]);
-      if (!source.ok) return source;
-      opened.set(part, source);
-    }
-    return new Map(
-      [...proof.stamps].map(([token, parts]) => [
-        token,
-        joined(parts.flatMap((part) => opened.get(part) ?? [])),
-      ]),
-    );
-  }
-
-  #addHour(hour: number, source: Source, file: Uint8Array): void {
+  #addHour(hour: number, source: Source & { readonly size: number }, digest: string): AddedEvidence {
     const files = new Map(this.#hourly.get(hour));
-    const digest = hexOf(sha256(file));
-    if (!files.has(digest)) this.#hourlyBytes += file.length;
-    this.#hourly.set(hour, files.set(digest, { ...source, size: file.length }));
+    if (!files.has(digest)) this.#hourlyBytes += source.size;
+    this.#hourly.set(hour, files.set(digest, source));
     for (const [oldest, dropped] of this.#hourly) {
-      if (this.#hourlyBytes <= MAX_HOURLY_BYTES) return;
+      if (this.#hourlyBytes <= MAX_HOURLY_BYTES) break;
       if (oldest === hour) continue;
       this.#hourly.delete(oldest);
       for (const { size } of dropped.values()) this.#hourlyBytes -= size;
     }
+    return { ok: true, kind: 'lists' };
   }
 
-  /** Sorts the files by kind, verifies what can be verified without a token, and keeps their doubts. */
-  #open(files: readonly Uint8Array[]): Source | EvidenceFileRefusal {
-    const source = joined([]);
-    for (const file of files) {
-      const refusal =
-        kindOfEvidence(file) === 'evidence'
-          ? this.#openCoverage(file, source)
-          : this.#openOther(file, source);
-      if (refusal !== null) return refusal;
+  /** @param added only the proofs among this many first files count */
+  #proofsOf(token: string, added = Infinity): readonly Source[] {
+    const own = (this.#ofToken.get(token) ?? []).filter(({ position }) => position < added);
+    return [...this.#inherited(token), ...own.map(({ source }) => source)];
+  }
+
+  #keptFor(token: TimeStampToken, hash = hexOf(tokenHash(token))): readonly Source[] {
+    const hourly = this.#hourly.get(hourOf(token))?.values() ?? [];
+    return [...this.#general, ...hourly, ...this.#proofsOf(hash)];
+  }
+
+  #sourcesOf(
+    token: TimeStampToken,
+    further: readonly FurtherEvidence[],
+    fromLog?: FromLog,
+  ): readonly Source[] | EvidenceFileRefusal {
+    const hash = hexOf(tokenHash(token));
+    const sources = [...this.#keptFor(token, hash)];
+    const loose: Uint8Array[] = [];
+    for (const file of further) {
+      if (!isOpened(file) && kindOfEvidence(file) !== 'proof') {
+        loose.push(file);
+        continue;
+      }
+      const proof = isOpened(file) ? file : this.openProof(file);
+      if (!proof.ok) return proof;
+      sources.push(proof.stamps.get(hash) ?? joined([]));
     }
-    return source;
-  }
-
-  #openCoverage(file: Uint8Array, into: Source): EvidenceFileRefusal | null {
-    const evidence = verifyEvidenceFile(file, this.#trust, this.#verifier);
-    if (!evidence.ok) return evidence;
-    for (const [i, doubts] of evidence.doubts.entries())
-      this.#doubts.keep(doubts, evidence.file.doubts[i] as Uint8Array);
-    into.coverage.push(evidence);
-    return null;
-  }
-
-  #openOther(file: Uint8Array, into: Source): EvidenceFileRefusal | null {
-    const { excerpt, doubts, lists } = this.#checks.open(file);
-    if (excerpt !== null) into.brackets.push(file);
-    if (doubts !== null) {
-      const verified = verifyDoubts(doubts, this.#trust, this.#verifier);
-      if (!verified.ok) return notProven(verified);
-      this.#doubts.keep(verified, doubts);
-    }
-    if (lists !== undefined) {
-      const verified = this.#checks.lists(lists);
-      if (!verified.ok) return notProven(verified);
-      into.lists.push(verified);
-    }
-    return (excerpt ?? doubts ?? lists) === undefined ? unreadable : null;
-  }
-
-  #keptFor(token: TimeStampToken): readonly Source[] {
-    const hourly = this.#hourly.get(hourOf(token));
-    const own = this.#ofToken.size === 0 ? [] : this.#ofToken.get(hexOf(tokenHash(token)));
-    return [...this.#general, ...(hourly?.values() ?? []), ...(own ?? [])];
-  }
-
-  #sourcesOf(token: TimeStampToken, further: readonly Uint8Array[]): readonly Source[] | EvidenceFileRefusal {
-    const proofs = further.filter((file) => kindOfEvidence(file) === 'proof');
-    const sources = [...this.#keptFor(token)];
-    for (const proof of proofs) {
-      const stamps = this.#openProof(proof);
-      if ('ok' in stamps) return stamps;
-      sources.push(stamps.get(hexOf(tokenHash(token))) ?? joined([]));
-    }
-    const rest = this.#open(further.filter((file) => !proofs.includes(file)));
+    const rest = this.#openTogether(loose, fromLog);
     return rest.ok ? [...sources, rest] : rest;
+  }
+
+  #openTogether(files: readonly Uint8Array[], fromLog?: FromLog): Source | EvidenceFileRefusal {
+    const sources: Source[] = [];
+    for (const file of files) {
+      const source = this.#opener.open(file, this.#keepDoubts);
+      if (!source.ok) return source;
+      const isFetched = source.brackets.length > 0 && fromLog?.files.includes(file) === true;
+      sources.push({ ...source, isFetched });
+    }
+    return joined(sources);
   }
 
   #decide(
@@ -426,19 +424,15 @@ export class EvidencePool {
       doubtsOf: (device: string) => this.#doubts.of(device),
       theftReports: this.#doubts.theftReports,
     };
-    const judge = ({ brackets }: Source): BracketCandidate => {
-      const opened = brackets.map(this.#checks.open);
-      const hasFetched = fromLog?.files.some((file) => brackets.includes(file)) === true;
-      const query = { ...queryOfToken(token), ...(hasFetched && { fromLog }) };
-      const judged = judgeFiles(opened, query, {
-        ...context,
-        checks: this.#checks,
-        verifier: this.#verifier,
-      });
+    const { checks, verifier } = this.#opener;
+    const judge = ({ brackets, isFetched }: Source): BracketCandidate => {
+      const opened = brackets.map((bracket) => bracket.opened);
+      const query = { ...queryOfToken(token), ...(isFetched === true && { fromLog }) };
+      const judged = judgeFiles(opened, query, { ...context, checks, verifier });
       const devices = [...new Set(opened.flatMap(({ device }) => device ?? []))];
       // Damaged evidence says nothing about the token, so it must not make a document look altered.
       const verdict: TokenVerdict = { ...verdictOfMoment(judged), ...(!judged.ok && { answer: 'notShown' }) };
-      return { judged, verdict, devices, files: () => brackets };
+      return { judged, verdict, devices, files: () => brackets.map(({ bytes }) => bytes) };
     };
     const alone = sources.filter(({ brackets }) => brackets.length > 0).map(judge);
     if (alone.length <= 1) return alone[0] ?? null;
@@ -452,10 +446,3 @@ export class EvidencePool {
     );
   }
 }
-
-const joined = (sources: readonly Source[]): Source => ({
-  ok: true,
-  brackets: sources.flatMap(({ brackets }) => brackets),
-  coverage: sources.flatMap(({ coverage }) => coverage),
-  lists: sources.flatMap(({ lists }) => lists),
-});

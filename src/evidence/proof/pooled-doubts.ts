@@ -1,5 +1,6 @@
 /** The verified doubts files in an evidence pool, by device. They count for every token, whichever file brought them. */
 
+import { equalBytes } from '#base/bytes.js';
 import type { Closing } from '../doubts/closing.js';
 import type { VerifiedDoubts } from '../doubts/file.js';
 import {
@@ -14,6 +15,12 @@ export class PooledDoubts {
   /** By device, the files that no later one continues. */
   readonly #files = new Map<string, readonly (VerifiedDoubts & { readonly bytes: Uint8Array })[]>();
   #closed: Closing | null = null;
+  #changes = 0;
+
+  /** How often a file has changed what is kept. */
+  get changes(): number {
+    return this.#changes;
+  }
 
   get devices(): readonly string[] {
     return [...this.#files.keys()];
@@ -33,7 +40,11 @@ export class PooledDoubts {
 
   keep(doubts: VerifiedDoubts, bytes: Uint8Array): void {
     const known = this.#files.get(doubts.device) ?? [];
-    this.#files.set(doubts.device, lastOfEachHistory([...known, { ...doubts, bytes }]));
+    if (known.some((one) => one.bytes === bytes || equalBytes(one.bytes, bytes))) return;
+    const kept = lastOfEachHistory([...known, { ...doubts, bytes }]);
+    if (kept.length === known.length && kept.every((one, i) => one === known[i])) return;
+    this.#files.set(doubts.device, kept);
+    this.#changes += 1;
     if ((doubts.closed ?? this.#closed) !== null)
       this.#closed = closingAmong([...this.#files.values()].flat());
   }

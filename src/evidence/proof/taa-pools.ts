@@ -7,7 +7,7 @@ import { hexOf } from '#base/bytes.js';
 import { orNull } from '#base/cbor-reader.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/signature-cache.js';
-import type { TaiNs } from '#base/time/types.js';
+import { taiNs, type TaiNs } from '#base/time/types.js';
 import type { PresentSource } from '../age/present.js';
 import { combineAnswers, keyAtStake } from '../answer/several-taas.js';
 import type { TaaName, TokenVerdict } from '../answer/token-verdict.js';
@@ -21,6 +21,7 @@ import type { TimeStampToken } from '../time-stamp-token.js';
 import { checkpointOf, isSignedCheckpoint } from './checkpoints.js';
 import { decodeProofFile, proofWithParts } from './file.js';
 import { EvidencePool, type AddedEvidence, type PoolOptions } from './pool.js';
+import type { OpenedProof } from './sources.js';
 
 export interface TaaPool {
   readonly taa: TaaName;
@@ -34,7 +35,7 @@ export interface Sorted {
   readonly taken: readonly {
     readonly by: TaaPool;
     readonly share: Uint8Array;
-    readonly added: AddedEvidence;
+    readonly added: AddedEvidence | OpenedProof;
   }[];
   /** Why the file, or a part of it, is not used. */
   readonly refusal: EvidenceFileRefusal | null;
@@ -86,14 +87,16 @@ export class TaaPools {
 
   /** `EvidencePool.forkAt` for each pool. */
   forkAt(now: TaiNs): TaaPools {
-    const fork = new TaaPools([], this.#verifier, now);
-    fork.#origins = this.#origins;
-    fork.#all = this.#all.map((one) => ({ ...one, pool: one.pool.forkAt(now) }));
-    return fork;
+    return this.#derive((pool) => pool.forkAt(now));
   }
 
-  /** @param how `addDoubtsOf` for a proof file that the caller gives to the pool again with its token */
-  add(file: Uint8Array, how: 'add' | 'addDoubtsOf' = 'add'): Sorted {
+  /** `EvidencePool.withoutEvidence` for each pool. */
+  withoutEvidence(options?: PoolOptions): TaaPools {
+    return this.#derive((pool) => pool.withoutEvidence(options));
+  }
+
+  /** @param how `openProof` for a proof file that the caller gives to the pool again with its token */
+  add(file: Uint8Array, how: 'add' | 'openProof' = 'add'): Sorted {
     const [first] = this.all as readonly [TaaPool];
     const addAll = (shares: readonly (readonly [TaaPool, Uint8Array])[]): Sorted => {
       const results = shares.map(([by, share]) => ({ by, share, added: by.pool[how](share) }));
@@ -128,6 +131,14 @@ export class TaaPools {
         theft: key && pool.theftOf(key),
       })),
     );
+  }
+
+  #derive(poolFrom: (pool: EvidencePool) => EvidencePool): TaaPools {
+    // Without a genesis, the constructor makes no pool that could ask for the time.
+    const derived = new TaaPools([], this.#verifier, taiNs(0n));
+    derived.#origins = this.#origins;
+    derived.#all = this.#all.map((one) => ({ ...one, pool: poolFrom(one.pool) }));
+    return derived;
   }
 
   #refusalOf(foreign: Uint8Array): EvidenceFileRefusal {

@@ -1,18 +1,27 @@
 /** Evidence in files. Proofs and hourly lists can be many, so they are read when a token needs them. */
 
 import { hexOf } from '#base/bytes.js';
+import { contentKey, remembering } from '#base/remember.js';
+import type { TokenVerdict } from '#evidence/answer/token-verdict.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
 import type { FromLog } from '#evidence/moment/index.js';
-import { decodeProofFile, MAX_PROOF_BYTES } from '#evidence/proof/file.js';
-import type { AddedEvidence } from '#evidence/proof/pool.js';
-import { shareOf, type Sorted, type TaaPool, type TaaPools } from '#evidence/proof/taa-pools.js';
-import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
-import { reworded } from './holder-terms.js';
-import type { TokenVerdict } from '#evidence/answer/token-verdict.js';
+import { MAX_PROOF_BYTES } from '#evidence/proof/file.js';
+import type { AddedEvidence, PoolAnswer } from '#evidence/proof/pool.js';
+import type { Sorted, TaaPool, TaaPools } from '#evidence/proof/taa-pools.js';
+import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { TaaEvidence } from './combine-judges.js';
+import { reworded } from './holder-terms.js';
 import { addTo, baseName } from './names.js';
+import { ProofShelf } from './proof-shelf.js';
 import type { RefusedEvidence } from './record.js';
 import { ReadError, withOpenFile, type DocumentFile } from './source.js';
+
+/** The details and the proof of a document ask again about its tokens, just after the check. */
+const MAX_RECENT_ANSWERS = 16;
+/** Each copy of a document may have a proof of its own day, and all of these count for each copy. So such a token is judged once. */
+const MAX_REPEATED_ANSWERS = 1_024;
+/** A document may have its proof, and an earlier one that was kept. */
+const PROOFS_OF_ONE_DOCUMENT = 2;
 
 /** Returns the places where the hourly list file of this name may be. */
 export type ListFinder = (name: string) => readonly DocumentFile[];
@@ -25,20 +34,12 @@ export interface FilesOfTaa extends TaaEvidence {
   readonly partsFor: AboutToken<readonly Uint8Array[]>;
 }
 
-interface KeptProof {
-  readonly file: DocumentFile;
-  readonly by: TaaPool;
-  /** It has no parts of other TAAs. */
-  readonly isWhole: boolean;
-}
-
 export class FileEvidence {
   /** The files that could not be used, by name. */
   readonly refused = new Map<string, RefusedEvidence>();
   readonly #pools: TaaPools;
   readonly #findList: ListFinder;
-  /** By the hexadecimal hash of a token. */
-  readonly #proofs = new Map<string, KeptProof[]>();
+  readonly #proofs = new ProofShelf((file) => this.#read(file));
   /** By name. A pool may drop them, and then asks for them again. */
   readonly #lists = new Map<string, DocumentFile[]>();
 
@@ -55,7 +56,7 @@ export class FileEvidence {
   }
 
   /** As `add`, for a file that stays in memory. */
-  addBytes(name: string, bytes: Uint8Array, how?: 'addDoubtsOf'): Sorted {
+  addBytes(name: string, bytes: Uint8Array, how?: 'openProof'): Sorted {
     const sorted = this.#pools.add(bytes, how);
     const { taken, refusal } = sorted;
     if (refusal !== null)
@@ -69,73 +70,80 @@ export class FileEvidence {
 
   /** The names of the proof files that are for none of these tokens. @param tokens their hashes, in hexadecimal */
   proofsForNoneOf(tokens: ReadonlySet<string>): readonly string[] {
-    const stray = new Set([...this.#proofs.values()].flat().map(({ file }) => file));
-    for (const token of tokens) for (const { file } of this.#proofs.get(token) ?? []) stray.delete(file);
-    return [...stray].map(({ name }) => name);
+    return this.#proofs.filesForNoneOf(tokens).map(({ name }) => name);
   }
 
   of(taa: TaaPool): FilesOfTaa {
     const { pool } = taa;
-    const judge: FilesOfTaa['judge'] = async (token, bytes, fromLog) => {
-      const further = [...(await this.#proofsOf(token, taa)), ...(fromLog?.files ?? [])];
-      const verdict = pool.judge(token, bytes, further, fromLog);
-      const lists = (verdict?.missingLists ?? [])
-        .flatMap((name) => [...(this.#lists.get(name) ?? []), ...this.#findList(name)])
-        .filter(({ name }) => !this.refused.has(name));
-      for (const list of lists) await this.#load(list);
-      return lists.length === 0 ? verdict : pool.judge(token, bytes, further, fromLog);
-    };
+    const keyOf = (_token: TimeStampToken, bytes: Uint8Array, fromLog?: FromLog): string =>
+      questionKey(bytes, pool.revision, fromLog);
+    const repeated = remembering(
+      async (token: TimeStampToken, _bytes: Uint8Array, fromLog?: FromLog) =>
+        withoutSources(await this.#answer(taa, token, fromLog)),
+      keyOf,
+      MAX_REPEATED_ANSWERS,
+    );
+    const answerFor: AboutToken<PoolAnswer> = remembering(
+      (token: TimeStampToken, bytes: Uint8Array, fromLog?: FromLog) =>
+        this.#proofs.countFor(token, taa) > PROOFS_OF_ONE_DOCUMENT
+          ? repeated(token, bytes, fromLog)
+          : this.#answer(taa, token, fromLog),
+      keyOf,
+      MAX_RECENT_ANSWERS,
+    );
     return {
       taa: taa.taa,
-      judge,
+      judge: async (token, bytes, fromLog) => (await answerFor(token, bytes, fromLog)).verdict,
       theftOf: (key) => Promise.resolve(pool.theftOf(key)),
-      partsFor: async (token, bytes, fromLog) => {
-        // This loads its lists again if they were dropped.
-        await judge(token, bytes, fromLog);
-        const further = [...(await this.#proofsOf(token, taa)), ...(fromLog?.files ?? [])];
-        return pool.partsFor(token, bytes, further, fromLog);
-      },
+      partsFor: async (token, bytes, fromLog) => (await answerFor(token, bytes, fromLog)).parts(),
     };
+  }
+
+  /** Loads the hourly lists that the token needs, also if the pool has dropped them. */
+  async #answer(taa: TaaPool, token: TimeStampToken, fromLog?: FromLog): Promise<PoolAnswer> {
+    const further = [...(await this.#proofs.openFor(token, taa)), ...(fromLog?.files ?? [])];
+    const answer = taa.pool.answerFor(token, further, fromLog);
+    const lists = (answer.verdict?.missingLists ?? [])
+      .flatMap((name) => [...(this.#lists.get(name) ?? []), ...this.#findList(name)])
+      .filter(({ name }) => !this.refused.has(name));
+    for (const list of lists) await this.#load(list);
+    return lists.length === 0 ? answer : taa.pool.answerFor(token, further, fromLog);
   }
 
   async #load(file: DocumentFile): Promise<AddedEvidence | null> {
     const bytes = await this.#read(file);
     if (bytes === null) return null;
     const isProof = kindOfEvidence(bytes) === 'proof';
-    const { taken } = this.addBytes(file.name, bytes, isProof ? 'addDoubtsOf' : undefined);
-    for (const { by, share } of isProof ? taken : [])
-      for (const token of decodeProofFile(share).stamps.keys())
-        addTo(this.#proofs, token, { file, by, isWhole: share === bytes });
+    const { taken } = this.addBytes(file.name, bytes, isProof ? 'openProof' : undefined);
+    for (const { by, share, added } of taken)
+      if ('stamps' in added) this.#proofs.put({ file, by, share, isWhole: share === bytes }, added);
     return taken[0]?.added ?? null;
   }
 
-  async #proofsOf(token: TimeStampToken, taa: TaaPool): Promise<readonly Uint8Array[]> {
-    const kept = this.#proofs.size === 0 ? [] : (this.#proofs.get(hexOf(tokenHash(token))) ?? []);
-    const proofs: Uint8Array[] = [];
-    for (const { file, isWhole } of kept.filter(({ by }) => by === taa)) {
-      const bytes = await this.#read(file);
-      if (bytes !== null) proofs.push(isWhole ? bytes : shareOf(taa, bytes));
-    }
-    return proofs;
-  }
-
-  /** The proof of a ZIP file serves many tokens in turn. */
-  #lastRead: { readonly file: DocumentFile; readonly bytes: Uint8Array } | null = null;
-
   async #read(file: DocumentFile): Promise<Uint8Array | null> {
-    if (this.#lastRead?.file === file) return this.#lastRead.bytes;
     try {
-      const bytes = await withOpenFile(file, (source) => {
+      return await withOpenFile(file, (source) => {
         if (source.size > MAX_PROOF_BYTES)
           throw new ReadError(`it is larger than ${MAX_PROOF_BYTES >> 20} MiB`);
         return source.read(0, source.size);
       });
-      this.#lastRead = { file, bytes };
-      return bytes;
     } catch (error) {
       if (!(error instanceof ReadError)) throw error;
       this.refused.set(file.name, { reason: error.message, isPartlyUsed: false, isUnreadable: true });
       return null;
     }
   }
+}
+
+/** Everything that the answer about a token depends on, apart from the proof files, which stay the same during a check. */
+function questionKey(token: Uint8Array, revision: number, fromLog?: FromLog): string {
+  const files = [token, ...(fromLog?.files ?? [])].map(contentKey).join('');
+  const search = fromLog && [fromLog.hasNoHolder === true, fromLog.tokenKey && hexOf(fromLog.tokenKey)];
+  return `${revision} ${search?.join() ?? ''} ${files}`;
+}
+
+/** An answer refers to all the proofs that it was chosen from, unless its parts are taken out. */
+function withoutSources({ verdict, parts }: PoolAnswer): PoolAnswer {
+  const files = parts();
+  return { verdict, parts: () => files };
 }

@@ -3,8 +3,7 @@
  * It has no rule of its own: `taactl` and the verification page reach their answers through the same functions.
  */
 
-import { hexOf } from '#base/bytes.js';
-import { nodeVerifier, sha256 } from '#base/crypto.js';
+import { nodeVerifier } from '#base/crypto.js';
 import { CodedError } from '#base/errors.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
@@ -49,8 +48,6 @@ export class Verifier {
   readonly #confirmed: boolean;
   /** Never asked itself. Each check asks a fork, which has the present time of that check. */
   readonly #pools: TaaPools;
-  /** By the digest of the file. */
-  readonly #added = new Map<string, AddedFile>();
 
   /** @throws TrustError */
   constructor({ genesis, fingerprint, confirmed = false, outsideDateRoots }: VerifierOptions) {
@@ -67,15 +64,8 @@ export class Verifier {
    */
   addEvidence(file: Uint8Array): AddedFile {
     requireBytes({ file });
-    const digest = hexOf(sha256(file));
-    const known = this.#added.get(digest);
-    if (known !== undefined) return known;
     const { taken, refusal } = this.#pools.add(new Uint8Array(file));
-    const kind = taken[0]?.added.kind ?? 'proof';
-    const added: AddedFile = refusal ?? { ok: true, kind };
-    // A pool drops its oldest lists to save memory, and then asks for them again.
-    if (added.ok && kind !== 'lists') this.#added.set(digest, added);
-    return added;
+    return refusal ?? { ok: true, kind: taken[0]?.added.kind ?? 'proof' };
   }
 
   /**

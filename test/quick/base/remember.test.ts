@@ -1,7 +1,7 @@
 /** A function that remembers its results keeps a bounded number of them. */
 
 import test from 'ava';
-import { remembering } from '#base/remember.js';
+import { remembering, rememberingEach } from '#base/remember.js';
 
 test('a remembering function keeps only the results that were used last, and no failure', (t) => {
   const asked: string[] = [];
@@ -18,4 +18,16 @@ test('a remembering function keeps only the results that were used last, and no 
   t.throws(() => upper('!'));
   t.throws(() => upper('!'));
   t.deepEqual(asked, ['a', 'b', 'c', 'b', '!', '!']);
+});
+
+test('a function of an object runs once for each object, also if its result is null', (t) => {
+  let runs = 0;
+  const nameOf = rememberingEach(({ name }: { readonly name: string | null }) => {
+    runs += 1;
+    return name;
+  });
+  const named = { name: 'a' };
+  const unnamed = { name: null };
+  t.deepEqual([named, unnamed, named, unnamed].map(nameOf), ['a', null, 'a', null]);
+  t.is(runs, 2);
 });

@@ -133,7 +133,7 @@ class Sources {
     this.#geneses = this.#isPinned ? pinned : stated;
     this.#logs = logs;
     this.#outsideDateRoots = outsideDateRoots;
-    this.#pools = this.#newPools();
+    this.#pools = new TaaPools(this.#geneses, nodeVerifier, this.#now, { outsideDateRoots });
     const folders = [...new Set(named.map((path) => dirname(path)))];
     this.#files = new FileEvidence(this.#pools, (name) =>
       folders
@@ -165,18 +165,14 @@ class Sources {
     });
     return {
       ...combineTaas(taas),
-      newPools: () => this.#newPools(),
-      newPlainPools: () => new TaaPools(this.#geneses, nodeVerifier, this.#now),
+      newPools: () => this.#pools.withoutEvidence(),
+      newPlainPools: () => this.#pools.withoutEvidence({}),
       possiblyOld: () => logs.flatMap((log) => log.possiblyOld() ?? [])[0] ?? null,
       refused: files.refused,
       geneses: this.#geneses.map((one) => trustedTaa(one, this.#isPinned)),
       hasGenesis: true,
       failure: this.#failure,
     };
-  }
-
-  #newPools(): TaaPools {
-    return new TaaPools(this.#geneses, nodeVerifier, this.#now, { outsideDateRoots: this.#outsideDateRoots });
   }
 
   #logOf(position: number, logs: readonly OpenLog[]): OpenLog | undefined {

@@ -130,7 +130,8 @@ async function saveProof(
     proof = encodeProofFile(proven, earlier);
     const { refusal } = pools.add(proof);
     if (refusal !== null) return failed(untranslated(refusal.message));
-    if (earlier !== undefined && !equalBytes(earlier, proof)) {
+    const isUnchanged = earlier !== undefined && equalBytes(earlier, proof);
+    if (earlier !== undefined && !isUnchanged) {
       const tokens = proven.map(({ token }) => token);
       const earlierPools = newPools();
       earlierPools.add(earlier);
@@ -139,7 +140,7 @@ async function saveProof(
       if (before.some((shown, i) => isLoss(shown, after[i] as Shown)))
         earlierFile = await keepEarlierProof(file, earlier, before, READABLE_FOR_ALL);
     }
-    await writeFileAtomically(file, proof, READABLE_FOR_ALL);
+    if (!isUnchanged) await writeFileAtomically(file, proof, READABLE_FOR_ALL);
   } catch (error) {
     return failed(untranslated(messageOf(error)));
   }

@@ -2,10 +2,12 @@
 
 import { decode } from '#base/cbor.js';
 import { isMap, orNull } from '#base/cbor-reader.js';
+import { contentKey, remembering } from '#base/remember.js';
 import { decodeEvidenceFile } from '#evidence/coverage/file.js';
 import { decodeDoubtsFile } from '#evidence/doubts/file.js';
+import { kindOfEvidence } from '#evidence/file-kinds.js';
 import type { MembershipStep } from '#evidence/members/membership-chain.js';
-import { openMomentFile } from '#evidence/moment/files.js';
+import { openMomentFile, type MomentFile } from '#evidence/moment/files.js';
 import { readRestriction } from '#evidence/moment/restriction.js';
 import type { SignedOrder } from '#evidence/orders.js';
 
@@ -15,9 +17,19 @@ export interface FreeText {
   readonly text: string;
 }
 
-export function freeTextIn(file: Uint8Array): readonly FreeText[] {
-  const records = openMomentFile(file).excerpt?.records ?? [];
-  const orders = membersIn(file).flatMap(({ order, people = [] }) => [...people, order]);
+/** The proofs of one check have most of their parts in common. */
+const MAX_KEPT_FILES = 64;
+
+export const freeTextIn: (file: Uint8Array) => readonly FreeText[] = remembering(
+  readFreeText,
+  contentKey,
+  MAX_KEPT_FILES,
+);
+
+function readFreeText(file: Uint8Array): readonly FreeText[] {
+  const opened = openMomentFile(file);
+  const records = opened.excerpt?.records ?? [];
+  const orders = membersIn(file, opened).flatMap(({ order, people = [] }) => [...people, order]);
   return [
     ...records.map(({ leaf, index }) => ({ leaf: index, text: readRestriction(leaf, index)?.reason ?? '' })),
     ...orders.map((order) => ({ leaf: null, text: reasonOf(order) })),
@@ -25,9 +37,8 @@ export function freeTextIn(file: Uint8Array): readonly FreeText[] {
 }
 
 /** A file and the doubts in it each carry the changes up to their own checkpoint, so the longest list holds the others. */
-function membersIn(file: Uint8Array): readonly MembershipStep[] {
-  const { excerpt, lists, doubts } = openMomentFile(file);
-  const evidence = orNull(() => decodeEvidenceFile(file));
+function membersIn(file: Uint8Array, { excerpt, lists, doubts }: MomentFile): readonly MembershipStep[] {
+  const evidence = kindOfEvidence(file) === 'evidence' ? orNull(() => decodeEvidenceFile(file)) : null;
   const doubtsFiles = (evidence?.doubts ?? [doubts]).map((one) => one && orNull(() => decodeDoubtsFile(one)));
   return [excerpt, lists, evidence, ...doubtsFiles]
     .map((part) => part?.members ?? [])

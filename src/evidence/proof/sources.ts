@@ -1,0 +1,160 @@
+/**
+ * Opens the files of an evidence pool (./pool.ts): sorts them by kind, and verifies what can be verified without a token. The result depends
+ * on nothing but the bytes and the genesis, so pools of one genesis may share an opener. The proofs of one day have most parts in common,
+ * and each such part is verified once.
+ */
+
+import { orNull } from '#base/cbor-reader.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import { contentKey, remembering } from '#base/remember.js';
+import { cachingVerifier } from '#base/signature-cache.js';
+import type { BundleTrust } from '../certificate/bundle.js';
+import { verifyEvidenceFile, type EvidenceFileRefusal, type VerifiedEvidence } from '../coverage/file.js';
+import { verifyDoubts, type VerifiedDoubts } from '../doubts/file.js';
+import { kindOfEvidence } from '../file-kinds.js';
+import type { MomentFile } from '../moment/files.js';
+import type { VerifiedTokenLists } from '../moment/list-file.js';
+import { MAX_KEPT_FILE_BYTES, sharedChecks, type SharedChecks } from '../moment/shared-checks.js';
+import { decodeProofFile } from './file.js';
+
+/** A proof has the statements of one day, and a folder is often sorted by date. */
+const MAX_KEPT_EVIDENCE_FILES = 64;
+
+/** A bracket or a supplement, which can be verified only with a question. */
+export interface Bracket {
+  readonly bytes: Uint8Array;
+  readonly opened: MomentFile;
+}
+
+/** Files that were fetched together, without their doubts. */
+export interface Source {
+  readonly ok: true;
+  readonly brackets: readonly Bracket[];
+  readonly coverage: readonly VerifiedEvidence[];
+  readonly lists: readonly VerifiedTokenLists[];
+  /** The program itself has just made some of these brackets from the log. */
+  readonly isFetched?: boolean;
+}
+
+/** A proof file whose parts have been verified. */
+export interface OpenedProof {
+  readonly ok: true;
+  readonly kind: 'proof';
+  /** The source of each token, by its hexadecimal hash. */
+  readonly stamps: ReadonlyMap<string, Source>;
+}
+
+export type KeepDoubts = (doubts: VerifiedDoubts, bytes: Uint8Array) => void;
+
+/** What one file holds. */
+interface Part extends Source {
+  readonly doubts: readonly Parameters<KeepDoubts>[];
+}
+
+export const joined = (sources: readonly Source[]): Source => ({
+  ok: true,
+  brackets: sources.flatMap(({ brackets }) => brackets),
+  coverage: sources.flatMap(({ coverage }) => coverage),
+  lists: sources.flatMap(({ lists }) => lists),
+  isFetched: sources.some(({ isFetched }) => isFetched === true),
+});
+
+export const isEmptySource = ({ brackets, coverage, lists }: Source): boolean =>
+  brackets.length + coverage.length + lists.length === 0;
+
+const emptyPart: Part = { ok: true, brackets: [], coverage: [], lists: [], doubts: [] };
+
+const unreadable: EvidenceFileRefusal = {
+  ok: false,
+  code: 'EVIDENCE_UNREADABLE',
+  message:
+    'this is not an evidence file, a proof file or a list file, or it is incomplete or of a newer version',
+};
+
+/** Names what a failed download leaves. */
+export function refusalOfForeign(file: Uint8Array): EvidenceFileRefusal {
+  if (file.length === 0) return { ...unreadable, message: 'the file is empty; get it again' };
+  return /^\s*<(!doctype )?html/i.test(new TextDecoder().decode(file.subarray(0, 64)))
+    ? { ...unreadable, message: 'this is not an evidence file but a web page; download the file itself' }
+    : unreadable;
+}
+
+const notProven = ({ message }: { readonly message: string }): EvidenceFileRefusal => ({
+  ok: false,
+  code: 'EVIDENCE_NOT_PROVEN',
+  message,
+});
+
+export class SourceOpener {
+  /** With a cache of signatures. */
+  readonly verifier: SignatureVerifier;
+  readonly checks: SharedChecks;
+  readonly #trust: BundleTrust;
+  /** An entry lasts as long as `checks` or a source keeps the opened file. */
+  readonly #parts = new WeakMap<MomentFile, Part | EvidenceFileRefusal>();
+  readonly #openAndKeepCoverage = remembering(
+    (file: Uint8Array) => this.#openCoverage(file),
+    contentKey,
+    MAX_KEPT_EVIDENCE_FILES,
+  );
+
+  constructor(trust: BundleTrust, verifier: SignatureVerifier) {
+    this.#trust = trust;
+    this.verifier = cachingVerifier(verifier);
+    this.checks = sharedChecks(trust, this.verifier);
+  }
+
+  /** Opens a file that is no proof file. */
+  open(file: Uint8Array, keepDoubts: KeepDoubts): Source | EvidenceFileRefusal {
+    const part = this.#partOf(file);
+    if (part.ok) for (const [doubts, bytes] of part.doubts) keepDoubts(doubts, bytes);
+    return part;
+  }
+
+  /** Each part is opened once, however many tokens name it. */
+  openProof(file: Uint8Array, keepDoubts: KeepDoubts): OpenedProof | EvidenceFileRefusal {
+    const proof = orNull(() => decodeProofFile(file));
+    if (proof === null) return unreadable;
+    const opened = new Map<Uint8Array, Source>();
+    for (const part of proof.files) {
+      const source = this.open(part, keepDoubts);
+      if (!source.ok) return source;
+      opened.set(part, source);
+    }
+    const stamps = new Map<string, Source>();
+    for (const [token, parts] of proof.stamps)
+      stamps.set(token, joined(parts.flatMap((part) => opened.get(part) ?? [])));
+    return { ok: true, kind: 'proof', stamps };
+  }
+
+  #partOf(file: Uint8Array): Part | EvidenceFileRefusal {
+    if (kindOfEvidence(file) === 'evidence')
+      return file.length > MAX_KEPT_FILE_BYTES ? this.#openCoverage(file) : this.#openAndKeepCoverage(file);
+    const opened = this.checks.open(file);
+    const part = this.#parts.get(opened) ?? this.#openOther(opened, file);
+    this.#parts.set(opened, part);
+    return part;
+  }
+
+  #openCoverage(file: Uint8Array): Part | EvidenceFileRefusal {
+    const evidence = verifyEvidenceFile(file, this.#trust, this.verifier);
+    if (!evidence.ok) return evidence;
+    const files = evidence.file.doubts;
+    const doubts = evidence.doubts.map((one, i): Parameters<KeepDoubts> => [one, files[i] as Uint8Array]);
+    return { ...emptyPart, coverage: [evidence], doubts };
+  }
+
+  /** What is kept of the bytes is copied, because the caller may use its buffer again, and a part would keep its whole proof file in memory. */
+  #openOther(opened: MomentFile, file: Uint8Array): Part | EvidenceFileRefusal {
+    const { excerpt, doubts, lists } = opened;
+    if (lists !== undefined) {
+      const verified = this.checks.lists(lists);
+      return verified.ok ? { ...emptyPart, lists: [verified] } : notProven(verified);
+    }
+    const brackets = excerpt === null ? [] : [{ bytes: new Uint8Array(file), opened }];
+    if (doubts === null) return excerpt === null ? unreadable : { ...emptyPart, brackets };
+    const verified = verifyDoubts(doubts, this.#trust, this.verifier);
+    if (!verified.ok) return notProven(verified);
+    return { ...emptyPart, brackets, doubts: [[verified, new Uint8Array(doubts)]] };
+  }
+}

@@ -1,0 +1,121 @@
+/**
+ * Finds the proof files of a token among those of a check. Files with the same contents count as one proof, and a proof is opened once for
+ * all its tokens. Only in a very large check are proofs dropped from memory, and read again when a token needs them.
+ */
+
+import { hexOf } from '#base/bytes.js';
+import { contentKey } from '#base/remember.js';
+import type { FurtherEvidence } from '#evidence/proof/pool.js';
+import type { OpenedProof } from '#evidence/proof/sources.js';
+import { shareOf, type TaaPool } from '#evidence/proof/taa-pools.js';
+import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
+import { addTo } from './names.js';
+import type { DocumentFile } from './source.js';
+
+/** The size of the files whose proofs stay open: those of about 1,400 stamps. The proofs of one token stay open beyond that. */
+const MAX_OPEN_BYTES = 24 << 20;
+
+/** The parts of one TAA in a proof file. */
+export interface ProofShare {
+  readonly file: DocumentFile;
+  readonly by: TaaPool;
+  readonly share: Uint8Array;
+  /** The file has no parts of other TAAs. */
+  readonly isWhole: boolean;
+}
+
+interface Proof {
+  /** The files that hold this proof. */
+  readonly copies: Pick<ProofShare, 'file' | 'isWhole'>[];
+  readonly by: TaaPool;
+  readonly size: number;
+}
+
+export class ProofShelf {
+  readonly #read: (file: DocumentFile) => Promise<Uint8Array | null>;
+  readonly #maxOpenBytes: number;
+  /** By the TAA and the digest of its parts. */
+  readonly #byContents = new Map<string, Proof>();
+  /** By the hexadecimal hash of a token. */
+  readonly #byToken = new Map<string, Proof[]>();
+  /** The proof that was used longest ago comes first. */
+  readonly #open = new Map<Proof, OpenedProof>();
+  #openBytes = 0;
+
+  /** @param read returns null if the file cannot be read any more */
+  constructor(read: (file: DocumentFile) => Promise<Uint8Array | null>, maxOpenBytes = MAX_OPEN_BYTES) {
+    this.#read = read;
+    this.#maxOpenBytes = maxOpenBytes;
+  }
+
+  put({ file, by, share, isWhole }: ProofShare, opened: OpenedProof): void {
+    const key = by.taa.hash + contentKey(share);
+    const known = this.#byContents.get(key);
+    if (known !== undefined) {
+      known.copies.push({ file, isWhole });
+      return;
+    }
+    const proof = { copies: [{ file, isWhole }], by, size: share.length };
+    this.#byContents.set(key, proof);
+    for (const token of opened.stamps.keys()) addTo(this.#byToken, token, proof);
+    // Documents are judged in about the order of their proofs, so the first proofs are the ones to keep.
+    if (this.#openBytes + proof.size <= this.#maxOpenBytes) this.#keepOpen(proof, opened);
+  }
+
+  /** @param tokens their hashes, in hexadecimal */
+  filesForNoneOf(tokens: ReadonlySet<string>): readonly DocumentFile[] {
+    const filesOf = (proofs: readonly Proof[]): readonly DocumentFile[] =>
+      [...new Set(proofs)].flatMap(({ copies }) => copies.map(({ file }) => file));
+    const used = new Set(filesOf([...tokens].flatMap((token) => this.#byToken.get(token) ?? [])));
+    return [...new Set(filesOf([...this.#byToken.values()].flat()))].filter((file) => !used.has(file));
+  }
+
+  /** The number of different proofs. */
+  countFor(token: TimeStampToken, taa: TaaPool): number {
+    return this.#proofsOf(token, taa).length;
+  }
+
+  /** The proofs of a token, for the pool of that TAA. */
+  async openFor(token: TimeStampToken, taa: TaaPool): Promise<readonly FurtherEvidence[]> {
+    const proofs = this.#proofsOf(token, taa);
+    const found: FurtherEvidence[] = [];
+    for (const proof of proofs) {
+      const opened = this.#open.get(proof) ?? (await this.#openAgain(proof));
+      if (opened === null) continue;
+      found.push(opened);
+      if ('stamps' in opened) this.#keepOpen(proof, opened);
+    }
+    for (const oldest of this.#open.keys()) {
+      if (this.#openBytes <= this.#maxOpenBytes || proofs.includes(oldest)) break;
+      this.#close(oldest);
+    }
+    return found;
+  }
+
+  #proofsOf(token: TimeStampToken, taa: TaaPool): readonly Proof[] {
+    if (this.#byToken.size === 0) return [];
+    return (this.#byToken.get(hexOf(tokenHash(token))) ?? []).filter(({ by }) => by === taa);
+  }
+
+  /** @returns the bytes if the file has been damaged meanwhile, so that the pool names the damage */
+  async #openAgain({ copies, by }: Proof): Promise<FurtherEvidence | null> {
+    for (const { file, isWhole } of copies) {
+      const bytes = await this.#read(file);
+      if (bytes === null) continue;
+      const share = isWhole ? bytes : shareOf(by, bytes);
+      const opened = by.pool.openProof(share);
+      return opened.ok ? opened : share;
+    }
+    return null;
+  }
+
+  #keepOpen(proof: Proof, opened: OpenedProof): void {
+    this.#close(proof);
+    this.#open.set(proof, opened);
+    this.#openBytes += proof.size;
+  }
+
+  #close(proof: Proof): void {
+    if (this.#open.delete(proof)) this.#openBytes -= proof.size;
+  }
+}

@@ -1,0 +1,85 @@
+/** A pool that a service keeps does not grow or slow down with the files that it has seen already. */
+
+import test from 'ava';
+import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
+import { taiNs } from '#base/time/types.js';
+import { kindOfEvidence } from '#evidence/file-kinds.js';
+import { encodeProofFile } from '#evidence/proof/file.js';
+import { EvidencePool } from '#evidence/proof/pool.js';
+import type { TimeStampToken } from '#evidence/time-stamp-token.js';
+import { publishedEvidence } from '../../../support/evidence/coverage.js';
+import { manyRecordedTokens } from '../../../support/evidence/stories/many-tokens.js';
+
+async function setUp(verifier: SignatureVerifier = nodeVerifier) {
+  const { scene, stamps, files } = await manyRecordedTokens(2);
+  const [first, second] = stamps.map(({ token }) => token) as [TimeStampToken, TimeStampToken];
+  const now = taiNs(scene.tsa.cluster.now);
+  const pool = new EvidencePool(scene.tsa.trust, verifier, now);
+  const proofOf = (token: TimeStampToken) => encodeProofFile([{ token, files }]);
+  return { scene, files, first, second, now, pool, proofOf };
+}
+
+/** Each source that the pool judges the token by has to look at its signer. */
+function looksAtSigner(pool: EvidencePool, token: TimeStampToken): number {
+  let looks = 0;
+  const watched = {
+    ...token,
+    get signer() {
+      looks += 1;
+      return token.signer;
+    },
+  };
+  if (pool.judge(watched)?.answer !== 'yes') throw new Error('the token gets no Yes');
+  return looks;
+}
+
+test('a file that is added again makes no later answer dearer', async (t) => {
+  const { scene, files, first, pool, proofOf } = await setUp();
+  const all = [proofOf(first), await publishedEvidence(scene.tsa), ...files.filter(kindOfEvidence)];
+  const addAll = () => all.map((file) => pool.add(new Uint8Array(file)));
+  const added = addAll();
+  const looks = looksAtSigner(pool, first);
+  for (let i = 0; i < 20; i++) t.deepEqual(addAll(), added);
+  t.is(looksAtSigner(pool, first), looks);
+});
+
+test('a proof that is added to a pool or to its fork stays out of the other', async (t) => {
+  const { first, second, now, pool, proofOf } = await setUp();
+  pool.add(proofOf(first));
+  const earlier = pool.forkAt(now);
+  const other = pool.forkAt(now);
+  other.add(proofOf(second));
+  t.is(pool.judge(second), null);
+  pool.add(proofOf(second));
+  t.is(earlier.judge(second), null);
+  t.is(earlier.forkAt(now).judge(first)?.answer, 'yes');
+  t.is(other.forkAt(now).judge(second)?.answer, 'yes');
+});
+
+test('a pool without the evidence of another knows none of its files, and verifies no signature again', async (t) => {
+  let signatures = 0;
+  const { first, pool, proofOf } = await setUp({
+    verify: (...args) => {
+      signatures += 1;
+      return nodeVerifier.verify(...args);
+    },
+  });
+  pool.add(proofOf(first));
+  const verdict = pool.judge(first);
+  const verified = signatures;
+  const empty = pool.withoutEvidence();
+  t.is(empty.judge(first), null);
+  t.deepEqual(empty.devices, []);
+  empty.add(proofOf(first));
+  t.deepEqual(empty.judge(first), verdict);
+  t.deepEqual(empty.devices, pool.devices);
+  t.is(signatures, verified);
+});
+
+test('a caller may use its buffer again after it has added a file', async (t) => {
+  const { files, first, pool } = await setUp();
+  const buffers = files.map((file) => new Uint8Array(file));
+  const parts = pool.partsFor(first, undefined, buffers).map((part) => new Uint8Array(part));
+  for (const buffer of buffers) buffer.fill(0);
+  t.deepEqual(pool.partsFor(first, undefined, files), parts);
+});

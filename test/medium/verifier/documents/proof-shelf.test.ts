@@ -1,0 +1,120 @@
+/** A check opens each proof once and judges each token once, however many documents share them. The tests count that work. */
+
+import { mock } from 'node:test';
+import test from 'ava';
+import { nodeVerifier } from '#base/crypto.js';
+import { taiNs } from '#base/time/types.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { encodeProofFile } from '#evidence/proof/file.js';
+import { TaaPools } from '#evidence/proof/taa-pools.js';
+import { FileEvidence } from '#verifier/documents/evidence.js';
+import { ProofShelf } from '#verifier/documents/proof-shelf.js';
+import { bytesSource } from '#verifier/documents/source.js';
+import { manyRecordedTokens } from '../../../support/evidence/stories/many-tokens.js';
+
+const TOKENS = 40;
+
+async function setUp() {
+  const { scene, stamps, files } = await manyRecordedTokens(TOKENS);
+  const genesis = verifyGenesis(scene.tsa.genesisFile, nodeVerifier);
+  const pools = new TaaPools([genesis], nodeVerifier, taiNs(scene.tsa.cluster.now));
+  const [taa] = pools.all;
+  const [first] = stamps;
+  if (taa === undefined || first === undefined) throw new Error('the scene has no pool or no stamp');
+  const openings = mock.method(taa.pool, 'openProof').mock;
+  const answers = mock.method(taa.pool, 'answerFor').mock;
+  const evidence = new FileEvidence(pools);
+  const { judge, partsFor } = evidence.of(taa);
+  return {
+    scene,
+    stamps,
+    first,
+    taa,
+    evidence,
+    judge,
+    partsFor,
+    openings,
+    proofsJudged: () => answers.calls.reduce((sum, call) => sum + call.arguments[1].length, 0),
+    proofOf: (own: typeof stamps) => encodeProofFile(own.map(({ token }) => ({ token, files }))),
+    add: (name: string, bytes: Uint8Array) => evidence.add(fileOf(name, bytes)),
+  };
+}
+
+const fileOf = (name: string, bytes: Uint8Array) => ({
+  name,
+  open: () => Promise.resolve(bytesSource(bytes)),
+});
+
+test('the proofs of a ZIP file are opened once for all its tokens', async (t) => {
+  const { stamps, judge, openings, proofOf, add } = await setUp();
+  await add('march.zip.proof', proofOf(stamps));
+  await add('march.zip.2026-12-23.proof', proofOf(stamps.toReversed()));
+  for (const { token, bytes } of stamps) t.like(await judge(token, bytes), { answer: 'yes' });
+  t.is(openings.callCount(), 2);
+});
+
+test('copies of one proof count as one proof, and none of them as a stray', async (t) => {
+  const { stamps, first, evidence, judge, proofsJudged, proofOf, add } = await setUp();
+  for (const i of stamps.keys()) await add(`customer-${i}/terms.pdf.proof`, proofOf([first]));
+  t.like(await judge(first.token, first.bytes), { answer: 'yes' });
+  t.is(proofsJudged(), 1);
+  t.deepEqual(evidence.proofsForNoneOf(new Set([first.hash])), []);
+  t.is(evidence.proofsForNoneOf(new Set()).length, TOKENS);
+});
+
+test('a token whose copies have different proofs is judged once, also with many documents between the copies', async (t) => {
+  const { stamps, judge, partsFor, proofsJudged, proofOf, add } = await setUp();
+  const customers = [1, 2, 3, 4, 5];
+  // The order of the stamps makes each customer's proof another file.
+  for (const i of customers)
+    await add(`${i}.zip.proof`, proofOf([...stamps.slice(i), ...stamps.slice(0, i)]));
+  for (const { token, bytes } of customers.flatMap(() => stamps)) {
+    t.like(await judge(token, bytes), { answer: 'yes' });
+    t.not((await partsFor(token, bytes)).length, 0);
+  }
+  t.is(proofsJudged(), TOKENS * customers.length);
+});
+
+test('a remembered answer ends when a doubt is added', async (t) => {
+  const { scene, first, taa, judge, proofOf, add } = await setUp();
+  await add('a.proof', proofOf([first]));
+  t.is((await judge(first.token, first.bytes))?.theftReportedAt, undefined);
+  scene.reportStolenUnit().idle(1);
+  await judge(first.token, first.bytes);
+  taa.pool.addDoubtsOf(encodeProofFile([{ token: first.token, files: await scene.withoutLists() }]));
+  t.not((await judge(first.token, first.bytes))?.theftReportedAt, undefined);
+});
+
+test('an altered signature does not get the answer that is remembered for the genuine token', async (t) => {
+  const { first, judge, proofOf, add } = await setUp();
+  await add('a.proof', proofOf([first]));
+  t.like(await judge(first.token, first.bytes), { answer: 'yes' });
+  const { token, bytes } = first.withWrongSignature();
+  t.like(await judge(token, bytes), { answer: 'altered' });
+});
+
+test('beyond its room, a shelf reads a proof again, and keeps only those of the last token open', async (t) => {
+  const { stamps, taa, proofOf } = await setUp();
+  const halves = [stamps.slice(0, TOKENS / 2), stamps.slice(TOKENS / 2)];
+  const contents = new Map(halves.map((half, i) => [`${i}.zip.proof`, proofOf(half)]));
+  const reads: string[] = [];
+  const read = ({ name }: { readonly name: string }) => {
+    reads.push(name);
+    return Promise.resolve(contents.get(name) ?? null);
+  };
+  const shelf = new ProofShelf(read, 1);
+  for (const [name, share] of contents) {
+    const opened = taa.pool.openProof(share);
+    if (opened.ok) shelf.put({ file: fileOf(name, share), by: taa, share, isWhole: true }, opened);
+  }
+  const answersOf = async (own: typeof stamps) => {
+    const answers = new Set();
+    for (const { token, bytes } of own)
+      answers.add(taa.pool.judge(token, bytes, await shelf.openFor(token, taa))?.answer);
+    return [...answers];
+  };
+  t.deepEqual(await answersOf([...stamps, ...stamps.slice(0, 2)]), ['yes']);
+  t.deepEqual(reads, ['0.zip.proof', '1.zip.proof', '0.zip.proof']);
+  contents.set('1.zip.proof', new Uint8Array(contents.get('1.zip.proof') ?? []).subarray(0, 2_000));
+  t.deepEqual(await answersOf(stamps.slice(-1)), ['notShown']);
+});
