@@ -9,7 +9,7 @@ const root = join(import.meta.dirname, '..');
 const browserCrypto = {
   name: 'browser-crypto',
   setup(build) {
-    build.onResolve({ filter: /^(#base|(\.\.\/)+base|\.)\/crypto\.js$/ }, () => ({
+    build.onResolve({ filter: /^(#base|(\.\.\/)+base|\.\.?)\/crypto\.js$/ }, () => ({
       path: join(root, 'src', 'verifier', 'pages', 'crypto.ts'),
     }));
   },

@@ -10,7 +10,7 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { nodeVerifier } from '#base/crypto.js';
-import { cachingVerifier } from '#base/signature-cache.js';
+import { cachingVerifier } from '#base/caches/signature-cache.js';
 import { expiryWarning } from '#evidence/certificate-expiry.js';
 import { isIssuedUnder } from '#evidence/roots.js';
 import { verifyTokenListProof } from '#evidence/token-lists.js';

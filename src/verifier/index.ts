@@ -91,7 +91,7 @@ export { decodeUnits, encodeUnits, type SaltedUnits, type Units } from '#evidenc
 export { answerOfRefusal, type Answer, type Judged, type Missing } from '#evidence/answer/answer.js';
 export type { Age, FormerAnswer, Overdue } from '#evidence/age/overdue.js';
 export type { Present, PresentSource } from '#evidence/age/present.js';
-export { basisNames } from '#evidence/answer/basis-messages.js';
+export { basisNames } from '#evidence/answer/messages/basis.js';
 export { judgeCertificate, type JudgedCertificate } from '#evidence/answer/certificate.js';
 export type { Findings } from '#evidence/answer/findings.js';
 export {
@@ -144,7 +144,7 @@ export {
   type JudgedAnchors,
   type ProvingAnchor,
 } from '#evidence/moment/anchors.js';
-export { describeAnchors } from '#evidence/answer/anchor-messages.js';
+export { describeAnchors } from '#evidence/answer/messages/anchor.js';
 
 // The log: checkpoints of a cluster, and proofs in its tree.
 export {

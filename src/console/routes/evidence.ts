@@ -16,7 +16,7 @@ import { readInstant } from '#platform/files/written-instant.js';
 import type { ClusterAccess, Connection } from '#operations/cluster-client/connection.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { labelOf, parseTypedMoment, utcMomentOf } from '#evidence/answer/leap-seconds.js';
-import { describeAnchors } from '#evidence/answer/anchor-messages.js';
+import { describeAnchors } from '#evidence/answer/messages/anchor.js';
 import { describeMoment, describeRefusal } from '#evidence/answer/messages.js';
 import { trustOfGenesis, type VerifiedBundle } from '#evidence/certificate/bundle.js';
 import { verifyGenesis } from '#evidence/genesis.js';

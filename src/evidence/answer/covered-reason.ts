@@ -9,8 +9,8 @@ import { genuineEvidence, overdueCauses, overdueSteps } from '../age/messages.js
 import { isConfirmed } from '../moment/recording.js';
 import { applyRules } from '../moment/rules/rule.js';
 import type { Judged } from './answer.js';
-import { afterClosing, asKnownAtClosing, theftUnreportable } from './closing-messages.js';
-import { missingNames } from './findings-messages.js';
+import { afterClosing, asKnownAtClosing, theftUnreportable } from './messages/closing.js';
+import { missingNames } from './messages/findings.js';
 import { shownAnswer } from './plain-yes.js';
 import { checkAgain, prospectsOf, type Prospects } from './prospects.js';
 import { nextStep } from './reason.js';

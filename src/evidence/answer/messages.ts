@@ -19,18 +19,18 @@ import type { LeapTable } from '#base/time/leap-table.js';
 import { taiNs } from '#base/time/types.js';
 import type { Findings } from './findings.js';
 import { answerOfRefusal, conclude, type Answer, type Judged } from './answer.js';
-import { accuracyLines, basisLines, caveatLines, qualifiersOf } from './basis-messages.js';
+import { accuracyLines, basisLines, caveatLines, qualifiersOf } from './messages/basis.js';
 import type { JudgedCertificate } from './certificate.js';
-import { afterClosing, asKnownAtClosing, theftUnreportable } from './closing-messages.js';
-import { contradictionClause } from './contradiction-messages.js';
-import { doubtLines, doubtReason, missingLines, missingNames } from './findings-messages.js';
-import { besideUnknownDevice, groupLines, groupReason } from './group-messages.js';
-import { askAgainClauses, ofOtherDevice, unprovenObjectionOf } from './unproven-messages.js';
-import { partsOf, type Part } from './part-messages.js';
+import { afterClosing, asKnownAtClosing, theftUnreportable } from './messages/closing.js';
+import { contradictionClause } from './messages/contradiction.js';
+import { doubtLines, doubtReason, missingLines, missingNames } from './messages/findings.js';
+import { besideUnknownDevice, groupLines, groupReason } from './messages/group.js';
+import { askAgainClauses, ofOtherDevice, unprovenObjectionOf } from './messages/unproven.js';
+import { partsOf, type Part } from './messages/part.js';
 import { plainYes, shownAnswer, yesByAudits, yesBySpotChecks, type Shown } from './plain-yes.js';
 import { checkAgain, prospectsOf } from './prospects.js';
 import { asSentences } from './reason.js';
-import { refusalReason, type Refusal } from './refusal-messages.js';
+import { refusalReason, type Refusal } from './messages/refusal.js';
 import {
   bidiIsolate,
   joinClauses,
@@ -43,7 +43,7 @@ import {
   type Bilingual,
   type Tone,
 } from './text.js';
-import { noInterlockLine, tokenAuditLines, vouchedByTokens } from './token-audit-messages.js';
+import { noInterlockLine, tokenAuditLines, vouchedByTokens } from './messages/token-audit.js';
 import { tsaNameIn } from './tsa-name.js';
 
 /** An answer as text for people, in English and Japanese. */

@@ -3,7 +3,7 @@
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import { isAboutKey, isWithdrawn, type Doubt } from '../doubts/doubt.js';
-import { doubtReason } from './findings-messages.js';
+import { doubtReason } from './messages/findings.js';
 import type { Bilingual } from './text.js';
 
 /** What decides how much the answer of one TAA weighs against that of another. */

@@ -9,10 +9,10 @@ import { DAY, NS_PER_MS, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '#
 import { ageOf, isOld } from '../age/overdue.js';
 import { readPresent, type PresentSource } from '../age/present.js';
 import { conclude, recordAnswer } from '../answer/answer.js';
-import { accuracyOfDay, recordReason } from '../answer/basis-messages.js';
+import { accuracyOfDay, recordReason } from '../answer/messages/basis.js';
 import { checkAgainAfter, coveredReason } from '../answer/covered-reason.js';
 import { findingsOf, type Findings } from '../answer/findings.js';
-import { doubtReason } from '../answer/findings-messages.js';
+import { doubtReason } from '../answer/messages/findings.js';
 import { objectionAmong, theftAmong, type Stance } from '../answer/stance.js';
 import { nextStep } from '../answer/reason.js';
 import { checkAgain } from '../answer/prospects.js';

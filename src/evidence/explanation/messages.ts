@@ -1,7 +1,7 @@
 /** The lines of the details that keep a reader from a wrong conclusion: whose evidence this is, what is only claimed, and what decides. */
 
-import { doubtSentences } from '../answer/findings-messages.js';
-import type { Part } from '../answer/part-messages.js';
+import { doubtSentences } from '../answer/messages/findings.js';
+import type { Part } from '../answer/messages/part.js';
 import { bidiIsolate, bilingual, instant, joinSentences, type Bilingual, type Line } from '../answer/text.js';
 import { tsaNameIn } from '../answer/tsa-name.js';
 import type { LeapTable } from '#base/time/leap-table.js';

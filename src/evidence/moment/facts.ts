@@ -1,6 +1,6 @@
 /** Facts that every description of an answer about a moment states beside the answer itself. */
 
-import { rememberingEach } from '#base/remember.js';
+import { rememberingEach } from '#base/caches/remember.js';
 import { max } from '#base/time/arithmetic.js';
 import { readMeasurementRecord } from '../log/audit-records.js';
 import type { VerifiedBundle } from '../certificate/bundle.js';

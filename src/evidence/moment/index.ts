@@ -29,7 +29,7 @@ import { ageOf } from '../age/overdue.js';
 import { readPresent, type Present } from '../age/present.js';
 import type { Answer, Judged } from '../answer/answer.js';
 import type { OtherDeviceRefusal } from '../answer/findings.js';
-import { settlementOf } from '../answer/findings-messages.js';
+import { settlementOf } from '../answer/messages/findings.js';
 import { utcMomentOf, type UtcMoment } from '../answer/leap-seconds.js';
 import type { BundleRefusal, BundleTrust, VerifiedBundle } from '../certificate/bundle.js';
 import type { Doubt } from '../doubts/doubt.js';

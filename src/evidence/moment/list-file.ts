@@ -8,7 +8,7 @@ import { posixLabel } from '#base/calendar.js';
 import { encode } from '#base/cbor.js';
 import { decodeMap } from '#base/cbor-reader.js';
 import type { SignatureVerifier } from '#base/crypto.js';
-import { contentKey, remembering } from '#base/remember.js';
+import { contentKey, remembering } from '#base/caches/remember.js';
 import { builtinLeapTable, posixNsFromTai, taiFromPosixNs } from '#base/time/leap-table.js';
 import { HOUR, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
 import { toBundleRefusal, type BundleRefusal, type BundleTrust } from '../certificate/bundle.js';

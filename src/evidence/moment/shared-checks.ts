@@ -8,7 +8,7 @@
 
 import { encode } from '#base/cbor.js';
 import type { SignatureVerifier } from '#base/crypto.js';
-import { contentKey, remembering } from '#base/remember.js';
+import { contentKey, remembering } from '#base/caches/remember.js';
 import { newestDoubts } from '../answer/findings.js';
 import { verifyCertificateBundle, type BundleTrust } from '../certificate/bundle.js';
 import { readEvidence } from './evidence.js';

@@ -2,7 +2,7 @@
 
 import { equalBytes } from '#base/bytes.js';
 import type { SignatureVerifier } from '#base/crypto.js';
-import { rememberingEach } from '#base/remember.js';
+import { rememberingEach } from '#base/caches/remember.js';
 import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
 import { NS_PER_S, taiNs } from '#base/time/types.js';
 import {

@@ -3,7 +3,7 @@
  * device, its date and its records. So a bracket that shows less must not displace a final Yes, which no choice of files can give.
  */
 
-import { accuracyDisproved } from '../answer/basis-messages.js';
+import { accuracyDisproved } from '../answer/messages/basis.js';
 import { joinClauses } from '../answer/text.js';
 import { byPrecedence, isUnrelated, type TokenVerdict } from '../answer/token-verdict.js';
 import type { JudgedMoment, MomentRefusal } from '../moment/index.js';

@@ -1,6 +1,6 @@
 /** Chooses what a proof file keeps of the list files. */
 
-import { contentKey, remembering } from '#base/remember.js';
+import { contentKey, remembering } from '#base/caches/remember.js';
 import { anchorsInNote } from '../log/anchor-lines.js';
 import { encodeTokenListsFile, isSearchFor, type VerifiedTokenLists } from '../moment/list-file.js';
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';

@@ -15,11 +15,11 @@
 
 import { hexOf } from '#base/bytes.js';
 import type { SignatureVerifier } from '#base/crypto.js';
-import { contentKey } from '#base/remember.js';
+import { contentKey } from '#base/caches/remember.js';
 import type { TaiNs } from '#base/time/types.js';
 import { readPresent, type PresentSource } from '../age/present.js';
 import { OutsideDateDemand } from '../answer/outside-date.js';
-import { refusalReason } from '../answer/refusal-messages.js';
+import { refusalReason } from '../answer/messages/refusal.js';
 import type { Theft } from '../answer/several-taas.js';
 import { isTheftOf } from '../answer/stance.js';
 import type { BundleTrust } from '../certificate/bundle.js';

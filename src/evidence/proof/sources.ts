@@ -6,8 +6,8 @@
 
 import { orNull } from '#base/cbor-reader.js';
 import type { SignatureVerifier } from '#base/crypto.js';
-import { contentKey, remembering } from '#base/remember.js';
-import { cachingVerifier } from '#base/signature-cache.js';
+import { contentKey, remembering } from '#base/caches/remember.js';
+import { cachingVerifier } from '#base/caches/signature-cache.js';
 import type { BundleTrust } from '../certificate/bundle.js';
 import { verifyEvidenceFile, type EvidenceFileRefusal, type VerifiedEvidence } from '../coverage/file.js';
 import { verifyDoubts, type VerifiedDoubts } from '../doubts/file.js';

@@ -6,7 +6,7 @@
 import { hexOf } from '#base/bytes.js';
 import { orNull } from '#base/cbor-reader.js';
 import type { SignatureVerifier } from '#base/crypto.js';
-import { cachingVerifier } from '#base/signature-cache.js';
+import { cachingVerifier } from '#base/caches/signature-cache.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import type { PresentSource } from '../age/present.js';
 import { combineAnswers, keyAtStake } from '../answer/several-taas.js';

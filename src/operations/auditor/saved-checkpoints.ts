@@ -4,7 +4,7 @@ import { statSync } from 'node:fs';
 import { withoutArmour } from '#base/pem.js';
 import { latin1Of } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
-import { cachingVerifier } from '#base/signature-cache.js';
+import { cachingVerifier } from '#base/caches/signature-cache.js';
 import { fileKinds } from '#platform/files/named-file.js';
 import { usageError } from '../cluster-client/errors.js';
 import { readFileOf } from '../operator/trust.js';

@@ -6,7 +6,7 @@ import { makeGapProofs, type GapProofCounts, type GapProofRequest } from '../aud
 import { freeTextIn } from '../auditor/evidence/free-text.js';
 import { ProofError } from '../auditor/evidence/leaf-proof.js';
 import { nodeVerifier } from '#base/crypto.js';
-import { cachingVerifier } from '#base/signature-cache.js';
+import { cachingVerifier } from '#base/caches/signature-cache.js';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import { checkpointOf, isSignedCheckpoint } from '#evidence/proof/checkpoints.js';

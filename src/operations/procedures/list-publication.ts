@@ -7,7 +7,7 @@ import { checkpointFields, ProofError } from '../auditor/evidence/leaf-proof.js'
 import { timeAt, type FetchedCheckpoint, type LogSource } from '../auditor/evidence/receipt.js';
 import { listFileOfHour, windowStartAfter } from '../auditor/evidence/lists/token-lists.js';
 import { nodeVerifier } from '#base/crypto.js';
-import { cachingVerifier } from '#base/signature-cache.js';
+import { cachingVerifier } from '#base/caches/signature-cache.js';
 import type { LogReader } from '../cluster-client/log-reader.js';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import { HOUR } from '#base/time/types.js';

@@ -1,7 +1,7 @@
 /** Evidence in files. Proofs and hourly lists can be many, so they are read when a token needs them. */
 
 import { hexOf } from '#base/bytes.js';
-import { contentKey, remembering } from '#base/remember.js';
+import { contentKey, remembering } from '#base/caches/remember.js';
 import type { TokenVerdict } from '#evidence/answer/token-verdict.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
 import type { FromLog } from '#evidence/moment/index.js';

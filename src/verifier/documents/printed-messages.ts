@@ -2,7 +2,7 @@
 
 import { describeGenuineCertificate, type AnswerWords } from '#evidence/answer/messages.js';
 import type { JudgedCertificate } from '#evidence/answer/certificate.js';
-import { contradictionClause } from '#evidence/answer/contradiction-messages.js';
+import { contradictionClause } from '#evidence/answer/messages/contradiction.js';
 import { asSentences } from '#evidence/answer/reason.js';
 import {
   bilingual,

@@ -4,7 +4,7 @@
  */
 
 import { hexOf } from '#base/bytes.js';
-import { contentKey } from '#base/remember.js';
+import { contentKey } from '#base/caches/remember.js';
 import type { FurtherEvidence } from '#evidence/proof/pool.js';
 import type { OpenedProof } from '#evidence/proof/sources.js';
 import { shareOf, type TaaPool } from '#evidence/proof/taa-pools.js';

@@ -25,8 +25,8 @@ import {
   type Totals,
 } from './rows.js';
 import { counted, isExpired, timeText, totalsAfter } from './table.js';
-import { closingSentences } from '#evidence/answer/closing-messages.js';
-import { contradictionWarning } from '#evidence/answer/contradiction-messages.js';
+import { closingSentences } from '#evidence/answer/messages/closing.js';
+import { contradictionWarning } from '#evidence/answer/messages/contradiction.js';
 
 /** A TAA whose evidence was trusted. */
 export interface TrustedTaa {

@@ -7,7 +7,7 @@ import { answerOfRefusal, type Answer } from '#evidence/answer/answer.js';
 import { judgeCertificate } from '#evidence/answer/certificate.js';
 import { describeCertificate, describeRefusal } from '#evidence/answer/messages.js';
 import { nextStepOfCertificate, type NextStep } from '#evidence/answer/next-step.js';
-import type { Refusal } from '#evidence/answer/refusal-messages.js';
+import type { Refusal } from '#evidence/answer/messages/refusal.js';
 import type { Bilingual } from '#evidence/answer/text.js';
 import { verifyCertificateBundle, type BundleTrust } from '#evidence/certificate/bundle.js';
 import type { TimeAuditStatement } from '#evidence/certificate/statement.js';

@@ -17,7 +17,7 @@ import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { reportTitle } from './check-report.js';
 import type { Headline } from './markup.js';
 import { fingerprintLabel } from './page-messages.js';
-import { closingLines } from '#evidence/answer/closing-messages.js';
+import { closingLines } from '#evidence/answer/messages/closing.js';
 
 export const checkWords = {
   title: bilingual('Check time-stamped documents', 'タイムスタンプ付き文書の検証'),

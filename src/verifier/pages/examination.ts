@@ -24,7 +24,7 @@ import {
 import { answerOfRefusal } from '#evidence/answer/answer.js';
 import { judgeCertificate, type JudgedCertificate } from '#evidence/answer/certificate.js';
 import { parseTypedMoment } from '#evidence/answer/leap-seconds.js';
-import type { Refusal } from '#evidence/answer/refusal-messages.js';
+import type { Refusal } from '#evidence/answer/messages/refusal.js';
 import {
   isBracket,
   isSignedData,
@@ -43,7 +43,7 @@ import {
 } from '#evidence/moment/index.js';
 import { openMomentFile } from '#evidence/moment/files.js';
 import { decodeReceipt } from '#evidence/log/receipt.js';
-import type { OutsideEvidence } from '#evidence/answer/anchor-messages.js';
+import type { OutsideEvidence } from '#evidence/answer/messages/anchor.js';
 import { readAnchorsFile } from '#evidence/moment/anchors.js';
 import { verdictOfMoment, type TokenVerdict } from '#evidence/answer/token-verdict.js';
 import { carriedDoubts } from '#evidence/proof/carried-doubts.js';

@@ -13,9 +13,9 @@ import {
   type Bilingual,
   type Section,
 } from '#evidence/answer/text.js';
-import { describeOutsideEvidence } from '#evidence/answer/anchor-messages.js';
+import { describeOutsideEvidence } from '#evidence/answer/messages/anchor.js';
 import type { JudgedCertificate } from '#evidence/answer/certificate.js';
-import type { Refusal } from '#evidence/answer/refusal-messages.js';
+import type { Refusal } from '#evidence/answer/messages/refusal.js';
 import {
   describeCertificate,
   describeMoment,

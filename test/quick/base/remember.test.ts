@@ -1,7 +1,7 @@
 /** A function that remembers its results keeps a bounded number of them. */
 
 import test from 'ava';
-import { remembering, rememberingEach } from '#base/remember.js';
+import { remembering, rememberingEach } from '#base/caches/remember.js';
 
 test('a remembering function keeps only the results that were used last, and no failure', (t) => {
   const asked: string[] = [];

@@ -1,7 +1,7 @@
 /** Signatures that verified are not verified again, and nothing else is taken for them. */
 
 import test from 'ava';
-import { cachingVerifier } from '#base/signature-cache.js';
+import { cachingVerifier } from '#base/caches/signature-cache.js';
 
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values);
 

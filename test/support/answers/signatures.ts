@@ -2,7 +2,7 @@
 
 import { equalBytes, latin1Of } from '#base/bytes.js';
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
-import { cachingVerifier } from '#base/signature-cache.js';
+import { cachingVerifier } from '#base/caches/signature-cache.js';
 import {
   generateKey,
   softwareSigner,

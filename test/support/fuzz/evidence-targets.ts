@@ -19,7 +19,7 @@ import {
   readUnitCertificate,
 } from '#evidence/time-stamp-token.js';
 import { decodeUnits } from '#evidence/moment/units.js';
-import { cachingVerifier } from '#base/signature-cache.js';
+import { cachingVerifier } from '#base/caches/signature-cache.js';
 import {
   EvidencePool,
   nodeVerifier,

@@ -9,7 +9,7 @@ import type { TaiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
 import type { Judged } from '#evidence/answer/answer.js';
 import type { Findings } from '#evidence/answer/findings.js';
-import { methodLine } from '#evidence/answer/token-audit-messages.js';
+import { methodLine } from '#evidence/answer/messages/token-audit.js';
 import {
   bilingual,
   instant,

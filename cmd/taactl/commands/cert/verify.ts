@@ -10,7 +10,7 @@ import { answerOfRefusal, type Judged } from '#evidence/answer/answer.js';
 import { judgeCertificate } from '#evidence/answer/certificate.js';
 import { parseTypedMoment } from '#evidence/answer/leap-seconds.js';
 import { nextStepOfCertificate, nextStepOfMoment } from '#evidence/answer/next-step.js';
-import type { Refusal } from '#evidence/answer/refusal-messages.js';
+import type { Refusal } from '#evidence/answer/messages/refusal.js';
 import {
   describeCertificate,
   describeMoment,
@@ -40,7 +40,7 @@ import { readToken } from '#evidence/time-stamp-token.js';
 import { withCarriedDoubts } from '#evidence/proof/carried-doubts.js';
 import { EvidencePool } from '#evidence/proof/pool.js';
 import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
-import { describeOutsideEvidence, type OutsideEvidence } from '#evidence/answer/anchor-messages.js';
+import { describeOutsideEvidence, type OutsideEvidence } from '#evidence/answer/messages/anchor.js';
 import { readAnchorsFile } from '#evidence/moment/anchors.js';
 import { readRoots } from '../archive/shared.js';
 import { tsaRootsOption } from '../audit/anchors.js';

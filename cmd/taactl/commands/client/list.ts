@@ -33,7 +33,7 @@ import { messageOf } from '#base/thrown.js';
 import { hexOf } from '#base/bytes.js';
 import { statedBasis, type Basis } from '#evidence/moment/basis.js';
 import { interlockChecks } from '#evidence/interlock-report.js';
-import { basisNames } from '#evidence/answer/basis-messages.js';
+import { basisNames } from '#evidence/answer/messages/basis.js';
 import { safeText } from '#base/safe-text.js';
 import { concernsDevice, isLasting, type Doubt } from '#evidence/doubts/doubt.js';
 import { listDoubts } from '#operations/cluster-client/doubts.js';

@@ -10,7 +10,7 @@
 import { hexOf } from '#base/bytes.js';
 import { encode } from '#base/cbor.js';
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
-import { contentKey, remembering } from '#base/remember.js';
+import { contentKey, remembering } from '#base/caches/remember.js';
 import type { LogReader } from '../../cluster-client/log-reader.js';
 import type { TaiInterval } from '#base/time/types.js';
 import { taiOf, type UtcMoment } from '#evidence/answer/leap-seconds.js';

@@ -2,7 +2,7 @@
 
 import { decode } from '#base/cbor.js';
 import { isMap, orNull } from '#base/cbor-reader.js';
-import { contentKey, remembering } from '#base/remember.js';
+import { contentKey, remembering } from '#base/caches/remember.js';
 import { decodeEvidenceFile } from '#evidence/coverage/file.js';
 import { decodeDoubtsFile } from '#evidence/doubts/file.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';

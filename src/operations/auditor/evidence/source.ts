@@ -5,7 +5,7 @@
 
 import { orNull } from '#base/cbor-reader.js';
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
-import { contentKey, remembering } from '#base/remember.js';
+import { contentKey, remembering } from '#base/caches/remember.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { fetchDoubtsFile, listDoubts } from '../../cluster-client/doubts.js';

@@ -4,7 +4,7 @@
  */
 
 import { nodeVerifier } from '#base/crypto.js';
-import { cachingVerifier } from '#base/signature-cache.js';
+import { cachingVerifier } from '#base/caches/signature-cache.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { OutsideDateDemand } from '#evidence/answer/outside-date.js';
 import type { Bilingual } from '#evidence/answer/text.js';

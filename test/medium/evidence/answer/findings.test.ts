@@ -4,7 +4,7 @@ import test from 'ava';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { DAY, taiNs } from '#base/time/types.js';
 import { conclude, type Judged, type PartAnswer } from '#evidence/answer/answer.js';
-import { doubtLines, doubtSentences, missingLines } from '#evidence/answer/findings-messages.js';
+import { doubtLines, doubtSentences, missingLines } from '#evidence/answer/messages/findings.js';
 import { findingsOf, type DoubtSources, type Findings } from '#evidence/answer/findings.js';
 import { OPEN_END, type Doubt } from '#evidence/doubts/doubt.js';
 import type { VerifiedDoubts } from '#evidence/doubts/file.js';

@@ -10,7 +10,7 @@ import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import { noEvidence, readLostRecords } from '#operations/procedures/recovery/kept-files.js';
 import { lostReports } from '#operations/procedures/recovery/lost-reports.js';
 import { DAY, HOUR, taiNs } from '#base/time/types.js';
-import { doubtLines, missingLines } from '#evidence/answer/findings-messages.js';
+import { doubtLines, missingLines } from '#evidence/answer/messages/findings.js';
 import { judgeMoment, type Asked } from '#evidence/moment/index.js';
 import {
   audited,

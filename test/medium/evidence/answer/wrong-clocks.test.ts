@@ -9,7 +9,7 @@ import { doubtSentence } from '#operations/operator/orders/doubt-changes.js';
 import { earlierWrongTimes } from '#operations/procedures/earlier-wrong-times.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { DAY, HOUR, taiNs } from '#base/time/types.js';
-import { doubtSentences } from '#evidence/answer/findings-messages.js';
+import { doubtSentences } from '#evidence/answer/messages/findings.js';
 import {
   MAX_CLOCK_DOUBTS_EACH,
   MAX_PROPOSED_EACH,

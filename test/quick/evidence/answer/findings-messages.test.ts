@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
-import { doubtReason } from '#evidence/answer/findings-messages.js';
+import { doubtReason } from '#evidence/answer/messages/findings.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 
 const march = (day: number) => taiFromDate(Date.UTC(2026, 2, day));

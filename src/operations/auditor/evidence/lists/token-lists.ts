@@ -12,7 +12,7 @@ import {
   type TokenSearch,
 } from '../../../cluster-client/log-reader.js';
 import { encode } from '#base/cbor.js';
-import { contentKey, remembering } from '#base/remember.js';
+import { contentKey, remembering } from '#base/caches/remember.js';
 import { NS_PER_S } from '#base/time/types.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import { hasFeature, introducesFeature } from '#evidence/features.js';

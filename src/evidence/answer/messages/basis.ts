@@ -1,12 +1,12 @@
 /** The messages that tell a reader what a Yes rests on, such as the token's record, and what the Yes does not say. */
 
 import type { LeapTable } from '#base/time/leap-table.js';
-import type { Doubt } from '../doubts/doubt.js';
-import type { Basis } from '../moment/basis.js';
-import type { JudgedMoment } from '../moment/index.js';
-import { isConfirmed, type RecordAnswer } from '../moment/recording.js';
-import { doubtSentences } from './findings-messages.js';
-import { nextStep } from './reason.js';
+import type { Doubt } from '../../doubts/doubt.js';
+import type { Basis } from '../../moment/basis.js';
+import type { JudgedMoment } from '../../moment/index.js';
+import { isConfirmed, type RecordAnswer } from '../../moment/recording.js';
+import { doubtSentences } from './findings.js';
+import { nextStep } from '../reason.js';
 import {
   bidiIsolate,
   bilingual,
@@ -16,7 +16,7 @@ import {
   wholeSecond,
   type Bilingual,
   type Line,
-} from './text.js';
+} from '../text.js';
 
 /** Each basis as a short clause, in English and Japanese. */
 export const basisNames: Readonly<Record<Basis, Bilingual>> = {

@@ -2,11 +2,11 @@
 
 import { hexOf } from '#base/bytes.js';
 import type { Language } from '#base/language.js';
-import type { TokenAudit } from '../certificate/token-audit.js';
-import { isFromTwoSites } from '../moment/facts.js';
-import type { JudgedMoment } from '../moment/index.js';
-import type { TsaFailure } from '../token/audit.js';
-import { bidiIsolate, bilingual, length, type Bilingual, type Line } from './text.js';
+import type { TokenAudit } from '../../certificate/token-audit.js';
+import { isFromTwoSites } from '../../moment/facts.js';
+import type { JudgedMoment } from '../../moment/index.js';
+import type { TsaFailure } from '../../token/audit.js';
+import { bidiIsolate, bilingual, length, type Bilingual, type Line } from '../text.js';
 
 /** Why a TSA gave no usable token, in the few words that notices, reports and the console show. */
 export const tsaFailureTitles: Readonly<Record<Language, Readonly<Record<TsaFailure, string>>>> = {

@@ -2,9 +2,9 @@
 
 import { hexOf } from '#base/bytes.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
-import type { Closing } from '../doubts/closing.js';
-import { nextStep } from './reason.js';
-import { bilingual, joinSentences, wholeSecond, type Bilingual, type Line } from './text.js';
+import type { Closing } from '../../doubts/closing.js';
+import { nextStep } from '../reason.js';
+import { bilingual, joinSentences, wholeSecond, type Bilingual, type Line } from '../text.js';
 
 /** The words that follow every Yes of a closed TAA. */
 export function asKnownAtClosing({ at }: Closing): Bilingual {

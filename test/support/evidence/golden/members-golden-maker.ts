@@ -1,5 +1,5 @@
 /**
- * Makes the golden files about members that hold signatures: `node dist/test/support/evidence/members-golden-maker.js DIR`. Run once
+ * Makes the golden files about members that hold signatures: `node dist/test/support/evidence/golden/members-golden-maker.js DIR`. Run once
  * for each version of a format; what was published is never made again.
  */
 
@@ -7,8 +7,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { encodeMembershipSteps } from '#evidence/members/membership-chain.js';
 import { policyOfMembership } from '#evidence/members/membership.js';
-import { signGenesis } from './genesis-fixture.js';
-import { MembersFixture } from './membership-fixture.js';
+import { signGenesis } from '../genesis-fixture.js';
+import { MembersFixture } from '../membership-fixture.js';
 
 const [, , directory] = process.argv;
 if (directory === undefined) throw new Error('give the directory to write to');

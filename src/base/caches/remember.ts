@@ -1,6 +1,6 @@
 /** Lets a program that asks many similar questions, such as `taactl check` on a folder, do the work for each distinct input once. */
 
-import { sha256 } from './crypto.js';
+import { sha256 } from '../crypto.js';
 
 /** A key for bytes that is the same only for the same contents. */
 export const contentKey = (bytes: Uint8Array): string => String.fromCharCode(...sha256(bytes));

@@ -1,11 +1,11 @@
-/** Makes the golden files with doubts, and a supplement: `node dist/test/support/evidence/answer-golden-maker.js DIR`. Published files are never made again. */
+/** Makes the golden files with doubts, and a supplement: `node dist/test/support/evidence/golden/answer-golden-maker.js DIR`. Published files are never made again. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withDoubt } from '#operations/auditor/evidence/source.js';
-import { audited, bracketOf, reportClockFault, thefts, token } from './stories/answer-stories.js';
-import { AuditedDevice, DAY } from './audited-device.js';
-import { sceneOf } from './stories/token-stories.js';
+import { audited, bracketOf, reportClockFault, thefts, token } from '../stories/answer-stories.js';
+import { AuditedDevice, DAY } from '../audited-device.js';
+import { sceneOf } from '../stories/token-stories.js';
 
 const [, , directory] = process.argv;
 if (directory === undefined) throw new Error('give the directory to write to');

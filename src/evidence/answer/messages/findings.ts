@@ -2,14 +2,20 @@
 
 import type { LeapTable } from '#base/time/leap-table.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
-import { amendmentKindOf, isOpenEnded, isWithdrawn, type Doubt, type DoubtPeriod } from '../doubts/doubt.js';
-import { claimedMoment } from '../moment/accuracy.js';
-import { countsRestrictions } from '../moment/facts.js';
-import type { JudgedMoment } from '../moment/index.js';
-import { settlesAt } from '../moment/issuing.js';
-import type { Judged, Missing } from './answer.js';
-import { closingLines, fetchFromArchive, missingRecord } from './closing-messages.js';
-import { contradictionLines } from './contradiction-messages.js';
+import {
+  amendmentKindOf,
+  isOpenEnded,
+  isWithdrawn,
+  type Doubt,
+  type DoubtPeriod,
+} from '../../doubts/doubt.js';
+import { claimedMoment } from '../../moment/accuracy.js';
+import { countsRestrictions } from '../../moment/facts.js';
+import type { JudgedMoment } from '../../moment/index.js';
+import { settlesAt } from '../../moment/issuing.js';
+import type { Judged, Missing } from '../answer.js';
+import { closingLines, fetchFromArchive, missingRecord } from './closing.js';
+import { contradictionLines } from './contradiction.js';
 import {
   adviceFor,
   joinClauses,
@@ -18,7 +24,7 @@ import {
   wholeSecond,
   type Line,
   type Bilingual,
-} from './text.js';
+} from '../text.js';
 
 /** Says what caused a doubt, and which period the doubt covers. The text has no final stop. */
 export function doubtReason(doubt: Doubt, leapTable: LeapTable): Bilingual {

@@ -1,9 +1,9 @@
 /** What an answer says in place of a No that the evidence does not prove, and which evidence could decide. */
 
-import type { JudgedMoment } from '../moment/index.js';
-import { partsOf, type Part } from './part-messages.js';
-import { nextStep } from './reason.js';
-import { bilingual, wholeSecond, type Bilingual } from './text.js';
+import type { JudgedMoment } from '../../moment/index.js';
+import { partsOf, type Part } from './part.js';
+import { nextStep } from '../reason.js';
+import { bilingual, wholeSecond, type Bilingual } from '../text.js';
 
 /** Changes of units and partners are in the supplement, so even the token's own bracket may skip them. */
 const includeSupplement = nextStep(

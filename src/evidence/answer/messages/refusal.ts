@@ -1,9 +1,9 @@
 /** Messages that explain to a lay reader why evidence does not verify. */
 
-import type { EvidenceFileRefusal } from '../coverage/file.js';
-import type { GenesisError } from '../genesis.js';
-import type { MomentRefusal, MomentQueryRefusal } from '../moment/index.js';
-import { joinSentences, bilingual, type Bilingual } from './text.js';
+import type { EvidenceFileRefusal } from '../../coverage/file.js';
+import type { GenesisError } from '../../genesis.js';
+import type { MomentRefusal, MomentQueryRefusal } from '../../moment/index.js';
+import { joinSentences, bilingual, type Bilingual } from '../text.js';
 
 export type RefusalCode =
   | Exclude<MomentRefusal, MomentQueryRefusal>['codes'][number]

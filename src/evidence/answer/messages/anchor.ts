@@ -1,8 +1,13 @@
 /** What an answer says about the outside time-stamps on its audits. */
 
 import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
-import { judgeAnchors, type AuditAnchor, type JudgedAnchors, type ProvingAnchor } from '../moment/anchors.js';
-import type { JudgedMoment } from '../moment/index.js';
+import {
+  judgeAnchors,
+  type AuditAnchor,
+  type JudgedAnchors,
+  type ProvingAnchor,
+} from '../../moment/anchors.js';
+import type { JudgedMoment } from '../../moment/index.js';
 import {
   adviceFor,
   bidiIsolate,
@@ -11,7 +16,7 @@ import {
   wholeSecond,
   type Bilingual,
   type Line,
-} from './text.js';
+} from '../text.js';
 
 const line = (tone: NonNullable<Line['tone']>, text: Bilingual): Line => ({
   field: 'anchor',

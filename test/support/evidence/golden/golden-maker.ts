@@ -1,5 +1,5 @@
 /**
- * Makes the golden files of the formats in docs/reference/formats.md that hold signatures: `node dist/test/support/evidence/golden-maker.js
+ * Makes the golden files of the formats in docs/reference/formats.md that hold signatures: `node dist/test/support/evidence/golden/golden-maker.js
  * DIR`. Run once for each version of a format; files that were published are never made again, because whoever stored
  * such a statement must be able to verify it for ever.
  */
@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { assembleStatement, statementToBeSigned } from '#evidence/certificate/signed-statement.js';
 import { encodeStatement } from '#evidence/certificate/statement.js';
 import { encodeGenesis, genesisHash } from '#evidence/genesis.js';
-import { genesisFixture, signGenesis } from './genesis-fixture.js';
-import { confirmedStatement, statement } from './statement-fixture.js';
+import { genesisFixture, signGenesis } from '../genesis-fixture.js';
+import { confirmedStatement, statement } from '../statement-fixture.js';
 
 const [, , directory] = process.argv;
 if (directory === undefined) throw new Error('give the directory to write to');

@@ -1,9 +1,9 @@
 /** What the answer says about a token whose time-stamping unit serves several devices. */
 
-import type { GroupMember, JudgedMoment } from '../moment/index.js';
-import { recordReason } from './basis-messages.js';
-import { missingNames } from './findings-messages.js';
-import { bidiIsolate, bilingual, joinSentences, type Bilingual, type Line } from './text.js';
+import type { GroupMember, JudgedMoment } from '../../moment/index.js';
+import { recordReason } from './basis.js';
+import { missingNames } from './findings.js';
+import { bidiIsolate, bilingual, joinSentences, type Bilingual, type Line } from '../text.js';
 
 /** The reason in the first line. @param own that of the device which decides the answer */
 export function groupReason(

@@ -6,15 +6,15 @@
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { taiNs } from '#base/time/types.js';
-import type { VerifiedBundle } from '../certificate/bundle.js';
-import { MAX_INTERVALS_APART } from '../moment/audits.js';
-import { intervalOf, widestLimit } from '../moment/facts.js';
-import type { JudgedMoment, SignerAnswer } from '../moment/index.js';
-import type { Restriction } from '../moment/restriction.js';
-import { clockAnswer, issuingAnswer, recordAnswer, signerAnswer, type PartAnswer } from './answer.js';
-import { recordReason } from './basis-messages.js';
-import { instant, bidiIsolate, length, bilingual, type Line, type Bilingual } from './text.js';
-import { distinguishedName } from './tsa-name.js';
+import type { VerifiedBundle } from '../../certificate/bundle.js';
+import { MAX_INTERVALS_APART } from '../../moment/audits.js';
+import { intervalOf, widestLimit } from '../../moment/facts.js';
+import type { JudgedMoment, SignerAnswer } from '../../moment/index.js';
+import type { Restriction } from '../../moment/restriction.js';
+import { clockAnswer, issuingAnswer, recordAnswer, signerAnswer, type PartAnswer } from '../answer.js';
+import { recordReason } from './basis.js';
+import { instant, bidiIsolate, length, bilingual, type Line, type Bilingual } from '../text.js';
+import { distinguishedName } from '../tsa-name.js';
 
 export interface Part extends Pick<Line, 'field' | 'label' | 'exact'> {
   readonly answer: PartAnswer;

@@ -1,7 +1,7 @@
-/** Messages about doubts files that contradict each other (../doubts/histories.ts). */
+/** Messages about doubts files that contradict each other (../../doubts/histories.ts). */
 
-import type { Contradiction } from '../doubts/histories.js';
-import { bilingual, joinSentences, type Bilingual, type Line } from './text.js';
+import type { Contradiction } from '../../doubts/histories.js';
+import { bilingual, joinSentences, type Bilingual, type Line } from '../text.js';
 
 /** The clause that every answer carries, also a yes. */
 export const contradictionClause = ({ doubt }: Contradiction): Bilingual =>

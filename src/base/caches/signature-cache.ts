@@ -4,8 +4,8 @@
  * node measured).
  */
 
-import { bytesOf, concat, hexOf } from './bytes.js';
-import { sha256, type SignatureVerifier } from './crypto.js';
+import { bytesOf, concat, hexOf } from '../bytes.js';
+import { sha256, type SignatureVerifier } from '../crypto.js';
 
 /** Cache capacity. One receipt needs about ten signatures. */
 const MAX_CACHED = 1_024;

@@ -2,9 +2,9 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { encodeProofFile } from '#verifier/index.js';
-import { publishedEvidence } from './coverage.js';
-import { fixture } from './fixtures.js';
-import { RecordingScene } from './stories/recording-stories.js';
+import { publishedEvidence } from '../coverage.js';
+import { fixture } from '../fixtures.js';
+import { RecordingScene } from '../stories/recording-stories.js';
 
 const scene = new RecordingScene().recorded();
 const files = {

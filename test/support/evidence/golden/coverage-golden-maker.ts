@@ -3,10 +3,10 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { generateKey } from '#platform/pki/signer.js';
 import { NS_PER_S } from '#base/time/types.js';
-import { AuditedDevice } from './audited-device.js';
-import { optIn, publishedEvidence } from './coverage.js';
-import { fixture } from './fixtures.js';
-import { makeToken, unitCertificate } from './token-maker.js';
+import { AuditedDevice } from '../audited-device.js';
+import { optIn, publishedEvidence } from '../coverage.js';
+import { fixture } from '../fixtures.js';
+import { makeToken, unitCertificate } from '../token-maker.js';
 
 const tsa = new AuditedDevice(8);
 const key = generateKey('ecdsa-p256');
