@@ -3,6 +3,7 @@
  * gives a Yes, because one statement serves a whole day. Any other token gets its bracket.
  */
 
+import { LruCache } from '#audit/lru-cache.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/caches/signature-cache.js';
 import type { TaiNs } from '#base/time/types.js';
@@ -23,7 +24,7 @@ import { RpcError } from '#platform/wire/rpc-error.js';
 import { retrying, THROUGH_ELECTION, type RetryRule } from '../../cluster-client/retry.js';
 import { needsIndex, reasonOfGap } from './gaps.js';
 import { anchoredLists, proofPartsOf, withPartners, type FoundLists } from './proof-parts.js';
-import { sharedJudging, type EvidenceSource, type FetchedDoubts } from './source.js';
+import { sharedJudging, type EvidenceSource, type FetchedDoubts, type MomentEvidence } from './source.js';
 import { statementJudge } from './statement-judge.js';
 import type { UnitDirectory } from './unit-directory.js';
 import { judgeEvidence, UnitHolders } from './unit-holders.js';
@@ -34,6 +35,9 @@ const RETRY: RetryRule = {
   isPassing: (error) =>
     isWorthRepeating(error) && reasonOfGap(error) === null && indexProgressIn(error) === null,
 };
+
+/** The details and the proof of a document need the evidence of its tokens again, just after the check. */
+const MAX_RECENT_TOKENS = 16;
 
 export interface LogJudge extends TokenJudge {
   /** The files that `taactl cert get --token` would write, and the lists under their anchors; none if the log has no evidence for the token. */
@@ -56,6 +60,12 @@ export function logJudge<Device>(
   const shared = sharedJudging(verifier, now);
   const cached = sourceCache();
   const holders = new UnitHolders(directory, (device) => cached(sourceOf(device)), shared);
+  const recent = new LruCache<TimeStampToken, MomentEvidence>(MAX_RECENT_TOKENS);
+  const evidenceFor = async (token: TimeStampToken): Promise<MomentEvidence | null> => {
+    const evidence = recent.get(token) ?? (await holders.evidenceFor(token));
+    if (evidence !== null) recent.set(token, evidence);
+    return evidence;
+  };
   let byStatement: ReturnType<typeof statementJudge> | undefined;
   const judge = async (token: TimeStampToken): Promise<TokenVerdict | null> => {
     for (const source of holders.atFirst(token)) {
@@ -70,7 +80,7 @@ export function logJudge<Device>(
       const verdict = await byStatement(source.device, token);
       if (verdict !== null) return verdict;
     }
-    const evidence = await holders.evidenceFor(token);
+    const evidence = await evidenceFor(token);
     if (evidence === null) return checkSignature(token, holders.units) === 'wrong' ? forgedToken : null;
     return verdictOfMoment(judgeEvidence(evidence, token, shared));
   };
@@ -80,7 +90,7 @@ export function logJudge<Device>(
     if (verdict.recordedAt === undefined) return demand.applyTo(verdict, token, []);
     let found: readonly FoundLists[] = await listsAmong(holders.known(token), token);
     // A host may record the tokens of a unit that is registered only for its partner.
-    const evidence = found.length === 0 ? await holders.evidenceFor(token) : null;
+    const evidence = found.length === 0 ? await evidenceFor(token) : null;
     if (evidence !== null) found = withPartners(evidence);
     const lists = (await anchoredLists(found)).map((file) => verifyTokenLists(file, trust, verifier));
     return demand.applyTo(
@@ -95,7 +105,7 @@ export function logJudge<Device>(
     fetch: (token: TimeStampToken) =>
       withRetries<FromLog>(
         async () => {
-          const evidence = await holders.evidenceFor(token);
+          const evidence = await evidenceFor(token);
           return evidence === null
             ? { files: [] }
             : { ...evidence.fromLog, files: await proofPartsOf(evidence) };

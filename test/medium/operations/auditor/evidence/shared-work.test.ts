@@ -1,5 +1,6 @@
 /** A check of many tokens does their shared work once. Each token still gets the files and the answer that it would get alone. */
 
+import { mock } from 'node:test';
 import test from 'ava';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
 import { MINUTE, NS_PER_S, taiNs } from '#base/time/types.js';
@@ -99,6 +100,21 @@ test('each of many tokens gets the answer and the proof that it gets alone', asy
     answers.add(verdict?.answer);
   }
   t.deepEqual([...answers].sort(), ['no', 'notShown', 'provisional']);
+});
+
+test('the proof of a token that was just judged takes no second search of the log', async (t) => {
+  const { log } = newJudge();
+  const { device, trust } = busy.tsa;
+  const source = directorySource(log, { device, identity: device });
+  const searches = mock.method(source, 'momentFiles').mock;
+  const judge = logJudge({ units: [], devicesOf: () => [device] }, () => source, trust);
+  const tokens = busy.tokens.slice(0, 3);
+  for (const bytes of tokens) {
+    const token = read(bytes);
+    await judge(token, bytes);
+    t.not((await judge.fetch(token)).files.length, 0);
+  }
+  t.is(searches.callCount(), tokens.length);
 });
 
 test('a builder that reads through an index gives each token the files that a scan gives', async (t) => {
