@@ -3,7 +3,7 @@
  * `invoice.txt`. So contents decide: the same file counts once, and another file of that name becomes `invoice (2).txt`.
  */
 
-import { equalBytes, hexOf } from '#base/bytes.js';
+import { hexOf } from '#base/bytes.js';
 import {
   addTo,
   isSkippedName,
@@ -21,11 +21,13 @@ export async function withFiles(
   added: readonly PageFile[],
 ): Promise<readonly PageFile[]> {
   const all = new Map(files.map((file) => [file.name, file]));
-  const byGivenName = new Map<string, PageFile[]>();
-  for (const file of files) addTo(byGivenName, file.givenName ?? file.name, file);
+  const known = new KnownFiles();
+  for (const file of files) known.add(file);
+  /** By the names of a family. No number becomes free again, so the search goes on where it ended. */
+  const lastNumbers = new Map<string, number>();
   for (const family of familiesOf(added)) {
     const fresh: PageFile[] = [];
-    for (const file of family) if (!(await isAmong(file, byGivenName.get(file.name) ?? []))) fresh.push(file);
+    for (const file of family) if (!(await known.has(file))) fresh.push(file);
     // An altered copy comes with the same stamp file as its original, and needs that file to be found Altered.
     const isOtherDocument = fresh.some(
       ({ name }) => all.has(name) && !mayBeStampName(name) && !isSkippedName(name),
@@ -33,12 +35,14 @@ export async function withFiles(
     const kept = family.filter(
       (file) => fresh.includes(file) || (isOtherDocument && mayBeStampName(file.name)),
     );
-    let number = 1;
+    const names = JSON.stringify(kept.map(({ name }) => name));
+    let number = lastNumbers.get(names) ?? 1;
     while (kept.some(({ name }) => all.has(numbered(name, number)))) number++;
+    lastNumbers.set(names, number);
     for (const file of kept) {
       const renamed = { ...file, name: numbered(file.name, number), givenName: file.name };
       all.set(renamed.name, renamed);
-      addTo(byGivenName, file.name, renamed);
+      known.add(renamed);
     }
   }
   return withoutRepeatedAudits([...all.values()]).toSorted((a, b) => (a.name < b.name ? -1 : 1));
@@ -68,13 +72,25 @@ function familiesOf(files: readonly PageFile[]): readonly (readonly PageFile[])[
   return [...families.values()];
 }
 
-/** A file that cannot be read equals no other. */
-async function isAmong(file: PageFile, others: readonly PageFile[]): Promise<boolean> {
-  if (others.length === 0) return false;
-  const digest = await digestOf(file);
-  if (digest === null) return false;
-  for (const other of others) if ((await digestOf(other)) === digest) return true;
-  return false;
+/** Files by their given name and their contents. A file is read only once another file of its name appears. */
+class KnownFiles {
+  readonly #unread = new Map<string, PageFile[]>();
+  readonly #digests = new Map<string, Set<string | null>>();
+
+  add(file: PageFile): void {
+    addTo(this.#unread, file.givenName ?? file.name, file);
+  }
+
+  /** A file that cannot be read equals no other. */
+  async has(file: PageFile): Promise<boolean> {
+    const unread = this.#unread.get(file.name);
+    if (unread === undefined) return false;
+    const digests = this.#digests.get(file.name) ?? new Set();
+    this.#digests.set(file.name, digests);
+    for (const other of unread.splice(0)) digests.add(await digestOf(other));
+    const digest = await digestOf(file);
+    return digest !== null && digests.has(digest);
+  }
 }
 
 const digestOf = async (file: PageFile): Promise<string | null> =>
@@ -83,8 +99,12 @@ const digestOf = async (file: PageFile): Promise<string | null> =>
   )) ?? null;
 
 function withoutRepeatedAudits(files: readonly PageFile[]): readonly PageFile[] {
-  const single = files.filter(({ kind }) => ['certificate', 'receipt', 'status'].includes(kind));
-  const isRepeated = (file: PageFile): boolean =>
-    single.includes(file) && single.find(({ bytes }) => equalBytes(bytes, file.bytes)) !== file;
-  return files.filter((file) => !isRepeated(file));
+  const seen = new Set<string>();
+  return files.filter(({ kind, bytes }) => {
+    if (!['certificate', 'receipt', 'status'].includes(kind)) return true;
+    const contents = hexOf(bytes);
+    const isFirst = !seen.has(contents);
+    seen.add(contents);
+    return isFirst;
+  });
 }

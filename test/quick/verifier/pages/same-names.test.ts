@@ -38,3 +38,31 @@ test('a folder that is given again adds only what differs', async (t) => {
     'f/a (2).txt.proof, f/a.tsr, f/a.txt, f/a.txt.proof',
   );
 });
+
+test('each of many files of one name is opened at most twice, and keeps its place in the numbering', async (t) => {
+  const count = 100;
+  let opened = 0;
+  const namesakes = Array.from({ length: count }, (_, n): PageFile => {
+    const open = () => {
+      opened++;
+      return Promise.resolve(bytesSource(bytesOf(`invoice ${n}`)));
+    };
+    return { name: 'a.txt', kind: 'document', bytes: new Uint8Array(0), open };
+  });
+  const files = await withFiles([], namesakes);
+  t.true(opened <= 2 * count, `${opened} times`);
+  t.is(files.length, count);
+  t.is(files.find(({ name }) => name === `a (${count}).txt`)?.open, namesakes.at(-1)?.open);
+});
+
+test('a receipt counts once under whatever name, and another receipt stays', async (t) => {
+  const receipt = (name: string, contents: string): PageFile => {
+    const bytes = bytesOf(contents);
+    return { name, kind: 'receipt', bytes, open: () => Promise.resolve(bytesSource(bytes)) };
+  };
+  const files = await withFiles([receipt('a', '1')], [receipt('b', '1'), receipt('c', '2')]);
+  t.deepEqual(
+    files.map(({ name }) => name),
+    ['a', 'c'],
+  );
+});
