@@ -87,7 +87,7 @@ export function keptLogs(parent: string, counts: readonly number[], replayed: nu
 }
 
 /** @throws BenchError unless the log is intact and every certificate was counted */
-async function timedVerify(
+export async function timedVerify(
   build: string,
   logs: string,
   audits: number,

@@ -2,32 +2,24 @@
 
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
-import { NS_PER_MS, type TaiNs } from '#base/time/types.js';
-import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
-import { TIMEOUT_MS, until } from '../../test/support/cluster/until.js';
 import { coveredTsa } from '../../test/support/evidence/covered-tsa.js';
 import { tokenOver } from '../../test/support/verifier/documents/documents.js';
 import { withStamp } from '../../test/support/verifier/documents/pdf-updates.js';
-import { registerUnit } from '../support/production.js';
-import { writeInvoice, type Documents } from './documents.js';
+import { stampAtCluster, type Documents } from './documents.js';
 import type { Cost, Trial } from './trial.js';
-
-/** More than a real TSA issues between two audits would make the evidence unusually cheap. */
-const TOKENS_AT_ONCE = 50;
 
 /** How many documents the totals count, if all have a good answer. */
 export const countGoodAnswers = (text: string): number =>
   Number(/\b(\d+) documents?: \1 (Yes|Yes, by audits|Provisional)\./.exec(text)?.[1] ?? 0);
 
 export async function checkOffline(trial: Trial, { path, genesis }: Documents): Promise<Cost> {
-  const run = await trial.offline('check', path, '--genesis', genesis);
+  const run = await trial.taactl('check', path, '--genesis', genesis);
   return { ...run, done: countGoodAnswers(run.output) };
 }
 
 export async function checkWithDetails(trial: Trial, { path, genesis }: Documents): Promise<Cost> {
-  const run = await trial.offline('check', path, '--genesis', genesis, '--details');
+  const run = await trial.taactl('check', path, '--genesis', genesis, '--details');
   const described = run.output.match(/^\s*audit before\b/gm)?.length ?? 0;
   return { ...run, done: Math.min(described, countGoodAnswers(run.output)) };
 }
@@ -35,42 +27,9 @@ export async function checkWithDetails(trial: Trial, { path, genesis }: Document
 export async function checkAndSaveProofs(trial: Trial, count: number): Promise<Cost> {
   const folder = join(trial.folder, `documents-${count}`);
   mkdirSync(folder);
-  await stampAtCluster(trial, folder, count);
-  const run = await trial.online('check', folder, '--save-proof');
+  await stampAtCluster(trial, folder, count, `tsa-${count}`);
+  const run = await trial.taactlAtCluster('check', folder, '--save-proof');
   return { ...run, done: readdirSync(folder).filter((name) => name.endsWith('.proof')).length };
-}
-
-/** A new TSA stamps and records the documents between its audits, and then leaves, so that the nodes are idle again. */
-async function stampAtCluster(trial: Trial, folder: string, count: number): Promise<void> {
-  const cluster = await trial.cluster();
-  const holder = await cluster.register(`tsa-${count}`);
-  const unit = await registerUnit(cluster, holder.device, { isRecording: true });
-  const clock = cluster.hostClock();
-  const tsa = cluster.connectTsa(holder, { clock, recordsTokens: true, auditEveryNs: 200n * NS_PER_MS });
-  const ask = (request: Uint8Array): Uint8Array =>
-    answerTimeStampRequest(request, unit, posixNsFromTai(clock.now() as TaiNs, builtinLeapTable));
-  let audits = 0;
-  tsa.on('error', () => undefined);
-  tsa.on('certificate', () => (audits += 1));
-  const awaitAudits = (more: number): Promise<void> => {
-    const wanted = audits + more;
-    return until('the TSA is audited', () => audits >= wanted);
-  };
-  try {
-    await awaitAudits(2);
-    for (let first = 0; first < count; first += TOKENS_AT_ONCE) {
-      await tsa.permitted(TIMEOUT_MS);
-      const length = Math.min(TOKENS_AT_ONCE, count - first);
-      await Promise.all(
-        Array.from({ length }, (_, n) => tsa.recordToken(writeInvoice(folder, first + n, ask))),
-      );
-      await awaitAudits(1);
-    }
-    await until('the tokens are on record', () => tsa.tokenLog().recorded >= count);
-    await awaitAudits(2);
-  } finally {
-    await tsa.close();
-  }
 }
 
 export async function checkPdfWithStamps(trial: Trial, stamps: number): Promise<Cost> {
@@ -81,7 +40,7 @@ export async function checkPdfWithStamps(trial: Trial, stamps: number): Promise<
     writeFileSync(join(into, 'contract.pdf'), pdf);
   });
   const evidence = ['--evidence', join(folder, 'tsa.evidence'), '--genesis', join(folder, 'genesis')];
-  const run = await trial.offline('check', join(folder, 'contract.pdf'), ...evidence, '--output', 'json');
+  const run = await trial.taactl('check', join(folder, 'contract.pdf'), ...evidence, '--output', 'json');
   const { rows } = JSON.parse(run.output) as { readonly rows: readonly { readonly answer: string }[] };
   return { ...run, done: rows.filter(({ answer }) => ['yes', 'provisional'].includes(answer)).length };
 }
@@ -94,6 +53,6 @@ export async function checkAlteredText(trial: Trial, megabytes: number): Promise
     journal.write('9', 0);
     writeFileSync(join(into, 'journal.csv'), journal);
   });
-  const run = await trial.offline('check', folder);
+  const run = await trial.taactl('check', folder);
   return { ...run, done: run.output.includes('1 Altered') ? megabytes : 0 };
 }

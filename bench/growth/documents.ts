@@ -1,15 +1,21 @@
-/** Stamped documents with their proof files, as a recipient gets them. No cluster runs: the TAA's log is in memory. */
+/** Makes stamped documents. Those that come with proof files are from a log in memory, because a real cluster would take minutes. */
 
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DAY, NS_PER_S } from '#base/time/types.js';
+import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
+import { DAY, NS_PER_MS, NS_PER_S, type TaiNs } from '#base/time/types.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { TIMEOUT_MS, until } from '../../test/support/cluster/until.js';
 import { LongLog } from '../../test/support/evidence/long-log.js';
 import { requestFor } from '../../test/support/verifier/documents/documents.js';
 import { zipOf } from '../../test/support/verifier/documents/zip.js';
 import { TAACTL, timed } from '../check/timed.js';
+import { registerUnit } from '../support/production.js';
 import type { Trial } from './trial.js';
 
-export const TOKENS_OF_AUDIT = 10;
+const TOKENS_OF_AUDIT = 10;
+/** A real audit takes time to wait for. */
+const TOKENS_OF_REAL_AUDIT = 50;
 
 export interface Documents {
   /** The folder or the file to check. */
@@ -46,14 +52,9 @@ function stampedOnce(trial: Trial, count: number): Promise<string> {
     const files = readdirSync(documents).map((name) => [name, readFileSync(join(documents, name))] as const);
     mkdirSync(zipped);
     writeFileSync(join(zipped, 'invoices.zip'), zipOf(files));
-    const ends: (() => unknown)[] = [];
-    try {
-      const { auditor } = await log.listen({ teardown: (end) => void ends.push(end) }, folder);
-      for (const path of [documents, zipped])
-        await timed(process.execPath, [TAACTL, 'check', path, '--save-proof', ...auditor], [0, 6]);
-    } finally {
-      for (const end of ends) await end();
-    }
+    const { auditor } = await log.listen(trial, folder);
+    for (const path of [documents, zipped])
+      await timed(process.execPath, [TAACTL, 'check', path, '--save-proof', ...auditor], [0, 6]);
   });
 }
 
@@ -78,12 +79,50 @@ function stampInto(folder: string, count: number): LongLog {
   return log;
 }
 
-/** Writes a document, and its token beside it. @returns the token */
-export function writeInvoice(
+/**
+ * A new TSA stamps and records the documents between its audits, and then leaves, so that the nodes are idle again.
+ * @returns the TSA's device
+ */
+export async function stampAtCluster(
+  trial: Trial,
   folder: string,
-  n: number,
-  ask: (request: Uint8Array) => Uint8Array,
-): Uint8Array {
+  count: number,
+  name: string,
+): Promise<string> {
+  const cluster = await trial.cluster();
+  const holder = await cluster.register(name);
+  const unit = await registerUnit(cluster, holder.device, { isRecording: true });
+  const clock = cluster.hostClock();
+  const tsa = cluster.connectTsa(holder, { clock, recordsTokens: true, auditEveryNs: 200n * NS_PER_MS });
+  const ask = (request: Uint8Array): Uint8Array =>
+    answerTimeStampRequest(request, unit, posixNsFromTai(clock.now() as TaiNs, builtinLeapTable));
+  let audits = 0;
+  tsa.on('error', () => undefined);
+  tsa.on('certificate', () => (audits += 1));
+  const awaitAudits = (more: number): Promise<void> => {
+    const wanted = audits + more;
+    return until('the TSA is audited', () => audits >= wanted);
+  };
+  try {
+    await awaitAudits(2);
+    for (let first = 0; first < count; first += TOKENS_OF_REAL_AUDIT) {
+      await tsa.permitted(TIMEOUT_MS);
+      const length = Math.min(TOKENS_OF_REAL_AUDIT, count - first);
+      await Promise.all(
+        Array.from({ length }, (_, n) => tsa.recordToken(writeInvoice(folder, first + n, ask))),
+      );
+      await awaitAudits(1);
+    }
+    await until('the tokens are on record', () => tsa.tokenLog().recorded >= count);
+    await awaitAudits(2);
+  } finally {
+    await tsa.close();
+  }
+  return holder.device;
+}
+
+/** Writes a document, and its token beside it. @returns the token */
+function writeInvoice(folder: string, n: number, ask: (request: Uint8Array) => Uint8Array): Uint8Array {
   const path = join(folder, `${n}.txt`);
   const token = ask(requestFor(Buffer.from(path)));
   writeFileSync(path, path);

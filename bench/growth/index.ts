@@ -1,9 +1,9 @@
 /**
- * What each feature costs for a usual input, and for ten times that input. The smallest input is measured too, because the fixed cost of
+ * What each feature costs for a usual input, and for ten times that input. A tiny input is measured too, because the fixed cost of
  * a start can hide a term that grows with the square.
  */
 
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildsOf, inTurns, type Build } from '../support/builds.js';
 import { BenchError } from '../support/errors.js';
@@ -16,6 +16,8 @@ import { ROWS, type Row } from './rows.js';
 import { Trial, type Cost } from './trial.js';
 
 const USAGE = `--rows all (or beginnings of names, such as check,page, of ${ROWS.map(({ name }) => name).join(', ')}), --scale 1, --rounds 1, --beside CHECKOUT, --dir /var/tmp`;
+/** Before it, a run of the size 1 lets `taactl` save its code cache, and the nodes load and compile what the feature needs. */
+const LEAST = 2;
 const GROWTH = 10;
 /** The most that ten times the input may cost, relative to the usual input. */
 const MAX_RATIO = 12;
@@ -57,9 +59,9 @@ function selectRows(beginnings: readonly string[]): readonly Row[] {
 
 /** Prints a result for each build. @returns the ratio of this build */
 async function measureRow(row: Row, plan: Plan): Promise<number> {
-  const builds = plan.builds.filter((build) => row.isOffered?.(build) ?? true);
-  const usual = Math.max(2, Math.round(row.usual * plan.scale));
-  const sizes = [1, usual, GROWTH * usual];
+  const builds = plan.builds.filter(({ root }) => existsSync(join(root, 'dist', row.needs ?? '')));
+  const usual = Math.max(LEAST + 1, Math.round(row.usual * plan.scale));
+  const sizes = [LEAST, usual, GROWTH * usual];
   const rounds = await inTurns(builds, plan.rounds, (build) => measureSizes(row, sizes, build, plan));
   const [own, other] = builds.map((_, side) => summarise(rounds.map((round) => round[side] ?? [])));
   const heading = { bench: 'growth', of: row.name, counts: row.counts, sizes };
@@ -78,6 +80,7 @@ async function measureSizes(row: Row, sizes: readonly number[], build: Build, { 
   const trial = new Trial(build, join(directory, 'inputs'), directory);
   const costs: Cost[] = [];
   try {
+    await row.measure(trial, 1);
     for (const size of sizes) {
       const cost = await row.measure(trial, size);
       if (cost.done !== size)

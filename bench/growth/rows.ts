@@ -1,6 +1,7 @@
 /** The features whose input can grow. Ten times the usual size is within each feature's stated limit. */
 
-import type { Build } from '../support/builds.js';
+import { addUnit, importRegister, listTsas, showStatus } from './administration.js';
+import { checkFolderOnPage, checkNamesakesOnPage, openConsole } from './browser.js';
 import {
   checkAlteredText,
   checkAndSaveProofs,
@@ -9,6 +10,8 @@ import {
   checkWithDetails,
 } from './check.js';
 import { copiesOfDocument, differentDocuments, zippedDocuments } from './documents.js';
+import { useLibrary, useSdk } from './libraries.js';
+import { getReport, verifyLog, verifyReport } from './logs.js';
 import type { Cost, Trial } from './trial.js';
 
 export interface Row {
@@ -18,9 +21,11 @@ export interface Row {
   readonly usual: number;
   /** Makes an input of that size, and measures only the feature. */
   readonly measure: (trial: Trial, size: number) => Promise<Cost>;
-  /** For a feature that the other build may lack. */
-  readonly isOffered?: (build: Build) => boolean;
+  /** A file below `dist`. A build without that file lacks the feature, and is not measured. */
+  readonly needs?: string;
 }
+
+const VERIFIER = 'src/verifier/entry/verifier.js';
 
 export const ROWS: readonly Row[] = [
   {
@@ -50,4 +55,44 @@ export const ROWS: readonly Row[] = [
   { name: 'check-save-proof', counts: 'documents', usual: 100, measure: checkAndSaveProofs },
   { name: 'check-pdf', counts: 'stamps', usual: 20, measure: checkPdfWithStamps },
   { name: 'check-altered', counts: 'megabytes', usual: 10, measure: checkAlteredText },
+  { name: 'register-import', counts: 'rows', usual: 100, measure: importRegister },
+  { name: 'client-list', counts: 'TSAs', usual: 100, measure: listTsas },
+  { name: 'client-add-unit', counts: 'earlier units', usual: 30, measure: addUnit },
+  { name: 'status', counts: 'TSAs', usual: 100, measure: showStatus },
+  { name: 'report-get', counts: 'TSAs', usual: 10, measure: getReport },
+  { name: 'report-verify', counts: 'audits', usual: 720, measure: verifyReport },
+  { name: 'audit-verify', counts: 'audits', usual: 500, measure: verifyLog },
+  {
+    name: 'library-documents',
+    counts: 'documents',
+    usual: 100,
+    measure: useLibrary('sentProofs'),
+    needs: VERIFIER,
+  },
+  {
+    name: 'library-evidence',
+    counts: 'added proofs',
+    usual: 100,
+    measure: useLibrary('addedProofs'),
+    needs: VERIFIER,
+  },
+  {
+    name: 'library-repeated',
+    counts: 'repetitions',
+    usual: 100,
+    measure: useLibrary('oneProof'),
+    needs: VERIFIER,
+  },
+  { name: 'page-folder', counts: 'documents', usual: 100, measure: checkFolderOnPage },
+  {
+    name: 'page-namesakes',
+    counts: 'documents',
+    usual: 20,
+    measure: checkNamesakesOnPage,
+    needs: 'src/verifier/pages/same-names.js',
+  },
+  { name: 'console', counts: 'TSAs', usual: 100, measure: openConsole },
+  { name: 'sdk-permissions', counts: 'calls', usual: 100_000, measure: useSdk('permissions') },
+  { name: 'sdk-tokens', counts: 'tokens', usual: 1_000, measure: useSdk('tokens') },
+  { name: 'sdk-audits', counts: 'audits', usual: 10, measure: useSdk('audits') },
 ];

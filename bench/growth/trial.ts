@@ -2,6 +2,7 @@
 
 import { existsSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import type { LabCluster } from '#lab/lab-cluster.js';
 import { flagsOf } from '../check/scattered.js';
@@ -30,12 +31,14 @@ export interface Run extends Usage {
 const EXIT_CODES_OF_ANSWERS = [0, 4, 6];
 /** Generous limits, so that a busy machine still passes its audits. */
 const AUDIT_POLICY = { interval: 60n * NS_PER_S, lease: 180n * NS_PER_S, maxDelay: 400n * NS_PER_MS };
+const WINDOW_MS = 1_000;
 
 /** A row measures its sizes in ascending order with one trial, so a cluster can grow from one size to the next. */
 export class Trial {
   readonly build: Build;
   readonly folder: string;
   readonly #inputs: string;
+  readonly #ends: (() => unknown)[] = [];
   #cluster: LabCluster | null = null;
 
   constructor(build: Build, inputs: string, parent: string) {
@@ -60,31 +63,53 @@ export class Trial {
     return this.#cluster;
   }
 
-  /** Adds what the nodes use while the work runs. */
+  /** Adds what the nodes use for the work. Their clocks and heartbeats cost in proportion to the wall time, and are left out. */
   async withNodes<Result extends Usage>(work: () => Promise<Result>): Promise<Result> {
     const cluster = await this.cluster();
     const pids = cluster.names.map((name) => cluster.process(name).pid);
+    const idlePerMs = await awaitIdle(pids);
     const before = cpuSeconds(pids);
+    const begunMs = performance.now();
     const result = await work();
-    return { ...result, nodeCpuSeconds: cpuSeconds(pids) - before };
+    // Followers apply, fetch and index after the answer.
+    await sleep(WINDOW_MS);
+    const idle = idlePerMs * (performance.now() - begunMs);
+    return { ...result, nodeCpuSeconds: Math.max(0, cpuSeconds(pids) - before - idle) };
   }
 
-  get taactl(): string {
+  get taactlFile(): string {
     return join(this.build.root, 'dist', 'cmd', 'taactl.js');
   }
 
-  /** Runs `taactl` without a cluster. */
-  offline(...args: readonly string[]): Promise<Run> {
-    return timedScript(this.taactl, args, EXIT_CODES_OF_ANSWERS);
+  taactl(...args: readonly string[]): Promise<Run> {
+    return timedScript(this.taactlFile, args, EXIT_CODES_OF_ANSWERS);
   }
 
   /** Runs `taactl` as the administrator of the cluster. */
-  async online(...args: readonly string[]): Promise<Run> {
+  async taactlAtCluster(...args: readonly string[]): Promise<Run> {
     const flags = flagsOf(await this.cluster(), null);
-    return this.withNodes(() => this.offline(...args, ...flags));
+    return this.withNodes(() => this.taactl(...args, ...flags));
+  }
+
+  /** For the helpers of the tests, which end what they have started in this way. */
+  teardown(end: () => unknown): void {
+    this.#ends.push(end);
   }
 
   async close(): Promise<void> {
+    for (const end of this.#ends) await end();
     await this.#cluster?.close();
+  }
+}
+
+/** Waits until the cost of the processes has stopped falling after their start, or after the last work. @returns seconds for each ms */
+async function awaitIdle(pids: readonly number[]): Promise<number> {
+  let previous = Infinity;
+  for (;;) {
+    const before = cpuSeconds(pids);
+    await sleep(WINDOW_MS);
+    const rate = (cpuSeconds(pids) - before) / WINDOW_MS;
+    if (rate >= previous) return previous;
+    previous = rate;
   }
 }

@@ -21,8 +21,11 @@ export async function open(page: Page, id: string): Promise<void> {
 }
 
 /** `taactl console` as a process. Its prompts appear on `child.stderr`. @param flags say who connects, and to which nodes */
-export async function spawnConsole(t: ExecutionContext, flags: readonly string[]) {
-  const program = join(import.meta.dirname, '../../../cmd/taactl.js');
+export async function spawnConsole(
+  t: Pick<ExecutionContext, 'teardown'>,
+  flags: readonly string[],
+  program = join(import.meta.dirname, '../../../cmd/taactl.js'),
+) {
   const child = spawn(process.execPath, [program, 'console', '--no-open', ...flags]);
   t.teardown(() => child.kill());
   child.stderr.resume();

@@ -67,8 +67,9 @@ export async function copiedDirectory(seen: Seen = {}) {
   const checkpoints = isPublished ? [{ size, note: published }] : [];
   const ledger = Ledger.restore(null, directory.ledger);
   for (const leaf of leaves) ledger.append(leaf);
+  const { bundles, tiles } = ledger.takeWrites();
   const snapshot = ledger.snapshot(0, genesis.createdAt, birth.authority.snapshot());
-  const writes = { bundles: [], tiles: [], bodies: [], checkpoints, ...(hasSnapshot ? { snapshot } : {}) };
+  const writes = { bundles, tiles, bodies: [], checkpoints, ...(hasSnapshot ? { snapshot } : {}) };
   await asked((done) => directory.ledger.write(writes, done));
   if (laterBy > 0) await persist(directory.log, unsigned(genesis, laterBy).log);
   await directory.close();
