@@ -38,7 +38,7 @@ test('the page and the results of a check use only the terms of a holder', (t) =
 
 test('every reason that a verifier can give has plain words', (t) => {
   const sources = ['part', 'group', 'findings', 'basis', 'refusal'].map((name) =>
-    readFileSync(join(findPackageRoot(), `src/evidence/answer/${name}-messages.ts`), 'utf8'),
+    readFileSync(join(findPackageRoot(), `src/evidence/answer/messages/${name}.ts`), 'utf8'),
   );
   // A reason is a clause: unlike the advice for auditors, it has no final stop.
   const clauses = [...sources.join('').matchAll(/^ +['`](.*[^.。:])['`],$/gm)]
