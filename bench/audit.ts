@@ -20,9 +20,11 @@ import { moveToToken } from '#platform/pki/signers/index.js';
 import { childrenOf, hasSoftHsm, SoftHsm } from '../test/support/hsm/softhsm.js';
 import { registerMany } from '../test/support/crowd/crowd.js';
 import type { FromTsas, Tally, ToTsas } from './logs/audited-messages.js';
+import { Build } from './support/builds.js';
 import { cpuSeconds, fdatasyncMs, QuietMoments, watchOthers, workDirectory } from './support/machine.js';
 import { numbersOf, optionsOf, positive } from './support/options.js';
 import { print } from './support/print.js';
+import { configureAsInProduction } from './support/production.js';
 import { stopAndWalk } from './stored-logs.js';
 import { whenInterrupted } from './support/interrupt.js';
 import { percentile, rounded } from './support/statistics.js';
@@ -147,6 +149,7 @@ async function start(
     for (const node of cluster.names) if (cluster.isRunning(node)) cluster.process(node).signal('SIGKILL');
   });
   try {
+    await configureAsInProduction(cluster, new Build(name === 'beside' ? name : 'this', resolve(source, '../..')));
     if (name === 'softhsm') moveKeysToSoftHsm(cluster, join(directory, 'hsm'));
     await Promise.all(cluster.names.map((node) => cluster.startNode(node)));
   } catch (error) {
