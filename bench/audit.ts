@@ -149,7 +149,10 @@ async function start(
     for (const node of cluster.names) if (cluster.isRunning(node)) cluster.process(node).signal('SIGKILL');
   });
   try {
-    await configureAsInProduction(cluster, new Build(name === 'beside' ? name : 'this', resolve(source, '../..')));
+    await configureAsInProduction(
+      cluster,
+      new Build(name === 'beside' ? name : 'this', resolve(source, '../..')),
+    );
     if (name === 'softhsm') moveKeysToSoftHsm(cluster, join(directory, 'hsm'));
     await Promise.all(cluster.names.map((node) => cluster.startNode(node)));
   } catch (error) {

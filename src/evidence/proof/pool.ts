@@ -113,7 +113,6 @@ export class EvidencePool {
   /** By hour, and then by the digest of the file. */
   #hourly = new Map<number, ReadonlyMap<string, Source & { readonly size: number }>>();
   #hourlyBytes = 0;
-  #additions = 0;
   #doubts = new PooledDoubts();
   readonly #keepDoubts: KeepDoubts = (doubts, bytes) => this.#doubts.keep(doubts, bytes);
 
@@ -166,7 +165,6 @@ export class EvidencePool {
     if (known !== undefined) return known;
     const opened = kind === 'proof' ? this.openProof(file) : this.#opener.open(file, this.#keepDoubts);
     if (!opened.ok) return opened;
-    this.#additions += 1;
     if ('stamps' in opened) return this.#addProof(opened, digest);
     const hour = opened.lists[0]?.hour;
     if (hour !== undefined) return this.#addHour(hour, { ...opened, size: file.length }, digest);
@@ -193,9 +191,10 @@ export class EvidencePool {
     return this.#opener.openProof(proof, this.#keepDoubts);
   }
 
-  /** Grows whenever the evidence changes. Until then, the same question at the same present time gets the same answer. */
-  get revision(): number {
-    return this.#additions + this.#doubts.changes;
+  /** Changes whenever the evidence about this token may have changed. Until then, the same question at the same time gets the same answer. */
+  revisionFor(token: TimeStampToken): string {
+    const hourly = this.#hourly.get(hourOf(token))?.keys() ?? [];
+    return [this.#added.size, this.#doubts.changes, ...hourly].join();
   }
 
   /**
@@ -434,15 +433,16 @@ export class EvidencePool {
       const verdict: TokenVerdict = { ...verdictOfMoment(judged), ...(!judged.ok && { answer: 'notShown' }) };
       return { judged, verdict, devices, files: () => brackets.map(({ bytes }) => bytes) };
     };
-    const alone = sources.filter(({ brackets }) => brackets.length > 0).map(judge);
-    if (alone.length <= 1) return alone[0] ?? null;
+    const alone = sources.filter(({ brackets }) => brackets.length > 0);
+    if (alone.length <= 1) return alone.map(judge)[0] ?? null;
     const together = judge(all);
-    if (!together.judged.ok) return bestAlone(alone) ?? null;
+    if (!together.judged.ok) return bestAlone(alone.map(judge)) ?? null;
     // One source is enough if it says the same, so that a proof does not grow each time that it is saved again.
     const { answer, reason } = together.verdict;
-    return (
-      alone.findLast(({ verdict }) => verdict.answer === answer && verdict.reason.en === reason.en) ??
-      together
-    );
+    for (const source of alone.toReversed()) {
+      const candidate = judge(source);
+      if (candidate.verdict.answer === answer && candidate.verdict.reason.en === reason.en) return candidate;
+    }
+    return together;
   }
 }

@@ -19,7 +19,7 @@ import { ReadError, withOpenFile, type DocumentFile } from './source.js';
 /** The details and the proof of a document ask again about its tokens, just after the check. */
 const MAX_RECENT_ANSWERS = 16;
 /** Each copy of a document may have a proof of its own day, and all of these count for each copy. So such a token is judged once. */
-const MAX_REPEATED_ANSWERS = 1_024;
+const MAX_REPEATED_ANSWERS = 8_192;
 /** A document may have its proof, and an earlier one that was kept. */
 const PROOFS_OF_ONE_DOCUMENT = 2;
 
@@ -75,8 +75,8 @@ export class FileEvidence {
 
   of(taa: TaaPool): FilesOfTaa {
     const { pool } = taa;
-    const keyOf = (_token: TimeStampToken, bytes: Uint8Array, fromLog?: FromLog): string =>
-      questionKey(bytes, pool.revision, fromLog);
+    const keyOf = (token: TimeStampToken, bytes: Uint8Array, fromLog?: FromLog): string =>
+      questionKey(bytes, pool.revisionFor(token), fromLog);
     const repeated = remembering(
       async (token: TimeStampToken, _bytes: Uint8Array, fromLog?: FromLog) =>
         withoutSources(await this.#answer(taa, token, fromLog)),
@@ -136,10 +136,10 @@ export class FileEvidence {
 }
 
 /** Everything that the answer about a token depends on, apart from the proof files, which stay the same during a check. */
-function questionKey(token: Uint8Array, revision: number, fromLog?: FromLog): string {
-  const files = [token, ...(fromLog?.files ?? [])].map(contentKey).join('');
+function questionKey(token: Uint8Array, revision: string, fromLog?: FromLog): string {
+  const files = [token, ...(fromLog?.files ?? [])].map(contentKey);
   const search = fromLog && [fromLog.hasNoHolder === true, fromLog.tokenKey && hexOf(fromLog.tokenKey)];
-  return `${revision} ${search?.join() ?? ''} ${files}`;
+  return JSON.stringify([revision, search, files]);
 }
 
 /** An answer refers to all the proofs that it was chosen from, unless its parts are taken out. */

@@ -13,7 +13,9 @@ import { addTo } from './names.js';
 import type { DocumentFile } from './source.js';
 
 /** The size of the files whose proofs stay open: those of about 1,400 stamps. The proofs of one token stay open beyond that. */
-const MAX_OPEN_BYTES = 24 << 20;
+const USUAL_ROOM = 24 << 20;
+/** The room grows up to this size if documents come in another order than their proofs, such as monthly ZIP files that were unpacked by customer. */
+const MAX_ROOM = 256 << 20;
 
 /** The parts of one TAA in a proof file. */
 export interface ProofShare {
@@ -29,11 +31,12 @@ interface Proof {
   readonly copies: Pick<ProofShare, 'file' | 'isWhole'>[];
   readonly by: TaaPool;
   readonly size: number;
+  wasReadAgain?: true;
 }
 
 export class ProofShelf {
   readonly #read: (file: DocumentFile) => Promise<Uint8Array | null>;
-  readonly #maxOpenBytes: number;
+  #room: number;
   /** By the TAA and the digest of its parts. */
   readonly #byContents = new Map<string, Proof>();
   /** By the hexadecimal hash of a token. */
@@ -43,9 +46,9 @@ export class ProofShelf {
   #openBytes = 0;
 
   /** @param read returns null if the file cannot be read any more */
-  constructor(read: (file: DocumentFile) => Promise<Uint8Array | null>, maxOpenBytes = MAX_OPEN_BYTES) {
+  constructor(read: (file: DocumentFile) => Promise<Uint8Array | null>, room = USUAL_ROOM) {
     this.#read = read;
-    this.#maxOpenBytes = maxOpenBytes;
+    this.#room = room;
   }
 
   put({ file, by, share, isWhole }: ProofShare, opened: OpenedProof): void {
@@ -59,7 +62,7 @@ export class ProofShelf {
     this.#byContents.set(key, proof);
     for (const token of opened.stamps.keys()) addTo(this.#byToken, token, proof);
     // Documents are judged in about the order of their proofs, so the first proofs are the ones to keep.
-    if (this.#openBytes + proof.size <= this.#maxOpenBytes) this.#keepOpen(proof, opened);
+    if (this.#openBytes + proof.size <= this.#room) this.#keepOpen(proof, opened);
   }
 
   /** @param tokens their hashes, in hexadecimal */
@@ -86,7 +89,7 @@ export class ProofShelf {
       if ('stamps' in opened) this.#keepOpen(proof, opened);
     }
     for (const oldest of this.#open.keys()) {
-      if (this.#openBytes <= this.#maxOpenBytes || proofs.includes(oldest)) break;
+      if (this.#openBytes <= this.#room || proofs.includes(oldest)) break;
       this.#close(oldest);
     }
     return found;
@@ -98,7 +101,10 @@ export class ProofShelf {
   }
 
   /** @returns the bytes if the file has been damaged meanwhile, so that the pool names the damage */
-  async #openAgain({ copies, by }: Proof): Promise<FurtherEvidence | null> {
+  async #openAgain(proof: Proof): Promise<FurtherEvidence | null> {
+    const { copies, by, size, wasReadAgain } = proof;
+    if (wasReadAgain) this.#room = Math.min(this.#room + size, MAX_ROOM);
+    proof.wasReadAgain = true;
     for (const { file, isWhole } of copies) {
       const bytes = await this.#read(file);
       if (bytes === null) continue;

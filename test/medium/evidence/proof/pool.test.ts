@@ -43,6 +43,18 @@ test('a file that is added again makes no later answer dearer', async (t) => {
   t.is(looksAtSigner(pool, first), looks);
 });
 
+test('of many proofs that say the same about a token, only one is judged alone', async (t) => {
+  const { files, first, second, pool } = await setUp();
+  const looksWith = (count: number) => {
+    for (let i = 0; i < count; i++) {
+      const other = { ...second, info: Uint8Array.of(i) };
+      pool.add(encodeProofFile([first, other].map((token) => ({ token, files }))));
+    }
+    return looksAtSigner(pool, first);
+  };
+  t.is(looksWith(2), looksWith(20));
+});
+
 test('a proof that is added to a pool or to its fork stays out of the other', async (t) => {
   const { first, second, now, pool, proofOf } = await setUp();
   pool.add(proofOf(first));

@@ -5,6 +5,7 @@ import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';
 import { taiNs } from '#base/time/types.js';
 import { verifyGenesis } from '#evidence/genesis.js';
+import { decodeTokenListsFile, encodeTokenListsFile } from '#evidence/moment/list-file.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
 import { TaaPools } from '#evidence/proof/taa-pools.js';
 import { FileEvidence } from '#verifier/documents/evidence.js';
@@ -85,6 +86,19 @@ test('a remembered answer ends when a doubt is added', async (t) => {
   t.not((await judge(first.token, first.bytes))?.theftReportedAt, undefined);
 });
 
+test('a remembered answer ends with a list of its own hour, and outlasts a list of another hour', async (t) => {
+  const { scene, first, taa, judge, proofsJudged, proofOf, add } = await setUp();
+  const [list = new Uint8Array()] = await scene.lists();
+  const { hour = 0, ...file } = decodeTokenListsFile(list);
+  await add('a.proof', proofOf([first]));
+  const judgedAfter = async (listOfHour: number) => {
+    t.true(taa.pool.add(encodeTokenListsFile({ ...file, hour: listOfHour })).ok);
+    await judge(first.token, first.bytes);
+    return proofsJudged();
+  };
+  t.deepEqual([await judgedAfter(hour + 1), await judgedAfter(hour + 2), await judgedAfter(hour)], [1, 1, 2]);
+});
+
 test('an altered signature does not get the answer that is remembered for the genuine token', async (t) => {
   const { first, judge, proofOf, add } = await setUp();
   await add('a.proof', proofOf([first]));
@@ -93,7 +107,7 @@ test('an altered signature does not get the answer that is remembered for the ge
   t.like(await judge(token, bytes), { answer: 'altered' });
 });
 
-test('beyond its room, a shelf reads a proof again, and keeps only those of the last token open', async (t) => {
+test('beyond its room, a shelf reads a proof again, and makes room for proofs that are needed in turns', async (t) => {
   const { stamps, taa, proofOf } = await setUp();
   const halves = [stamps.slice(0, TOKENS / 2), stamps.slice(TOKENS / 2)];
   const contents = new Map(halves.map((half, i) => [`${i}.zip.proof`, proofOf(half)]));
@@ -113,8 +127,16 @@ test('beyond its room, a shelf reads a proof again, and keeps only those of the 
       answers.add(taa.pool.judge(token, bytes, await shelf.openFor(token, taa))?.answer);
     return [...answers];
   };
-  t.deepEqual(await answersOf([...stamps, ...stamps.slice(0, 2)]), ['yes']);
-  t.deepEqual(reads, ['0.zip.proof', '1.zip.proof', '0.zip.proof']);
-  contents.set('1.zip.proof', new Uint8Array(contents.get('1.zip.proof') ?? []).subarray(0, 2_000));
-  t.deepEqual(await answersOf(stamps.slice(-1)), ['notShown']);
+  t.deepEqual(await answersOf(stamps), ['yes']);
+  t.deepEqual(reads, ['0.zip.proof', '1.zip.proof']);
+  const whole = contents.get('0.zip.proof') ?? new Uint8Array();
+  contents.set('0.zip.proof', whole.subarray(0, 2_000));
+  t.deepEqual(await answersOf(stamps.slice(0, 1)), ['notShown']);
+  contents.set('0.zip.proof', whole);
+  const inTurns = stamps
+    .slice(0, TOKENS / 2)
+    .flatMap((stamp, i) => [stamp, ...stamps.slice(-1 - i).slice(0, 1)]);
+  reads.length = 0;
+  t.deepEqual(await answersOf(inTurns), ['yes']);
+  t.true(reads.length <= 2, reads.join());
 });
