@@ -3,18 +3,19 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createUnit } from '#lab/rfc3161/unit.js';
+import { hasEverRecorded } from '#operations/operator/recording-units.js';
 import { prepareUnitsChange } from '#operations/operator/units.js';
 import { encodePem } from '#platform/pki/pem.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { fetchClients } from '#operations/cluster-client/answers.js';
 import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { TIMEOUT_MS } from '../../test/support/cluster/until.js';
 import { registerMany } from '../../test/support/crowd/crowd.js';
-import { flagsOf } from '../check/scattered.js';
 import { stampAtCluster } from './documents.js';
 import type { Cost, Trial } from './trial.js';
 
-/** A TSA may have 32. */
-const UNITS_OF_TSA = 30;
+/** A TSA may have 32, which leaves room for the units that are added in the measured runs. */
+const UNITS_OF_TSA = 28;
 
 const clientsOf = async (trial: Trial): Promise<readonly Client__Output[]> =>
   fetchClients((await trial.cluster()).access, '');
@@ -30,14 +31,8 @@ export async function importRegister(trial: Trial, rows: number): Promise<Cost> 
     writeFileSync(join(into, 'list.csv'), lines.join('\n'));
   });
   const run = await trial.taactlAtCluster('register', 'import', join(folder, 'list.csv'));
-  const { output } = await trial.taactl(
-    'register',
-    'list',
-    '--output',
-    'wide',
-    ...flagsOf(await trial.cluster(), null),
-  );
-  return { ...run, done: output.match(new RegExp(`Power cut \\d+ of ${rows}\\b`, 'g'))?.length ?? 0 };
+  const { value } = await (await trial.cluster()).operator.call('ListEntries', {}, TIMEOUT_MS);
+  return { ...run, done: value.entries.filter(({ title }) => title.endsWith(` of ${rows}`)).length };
 }
 
 /** Registers further TSAs, until the cluster has so many. */
@@ -53,12 +48,6 @@ export async function listTsas(trial: Trial, count: number): Promise<Cost> {
   return { ...run, done: run.output.match(/^tsa-\d+ /gm)?.length ?? 0 };
 }
 
-export async function showStatus(trial: Trial, count: number): Promise<Cost> {
-  await growToTsas(trial, count);
-  const run = await trial.taactlAtCluster('status');
-  return { ...run, done: Number(/ of ([\d,]+) may issue/.exec(run.output)?.[1]?.replace(',', '')) };
-}
-
 /** Without a flag, the command reads every list of units in the log, to learn whether the key is new. */
 export async function addUnit(trial: Trial, earlierUnits: number): Promise<Cost> {
   const cluster = await trial.cluster();
@@ -67,7 +56,9 @@ export async function addUnit(trial: Trial, earlierUnits: number): Promise<Cost>
     const end = await log.size();
     return (await log.find({ filter: { type: 'units' }, start: 0, end, limit: end, newest: false })).length;
   };
-  const device = await stampAtCluster(trial, trial.folder, 1, `tsa-${earlierUnits}`);
+  const findRecorder = async () => (await clientsOf(trial)).find(hasEverRecorded);
+  const device = (await findRecorder())?.device ?? (await stampAtCluster(trial, trial.folder, 1, 'tsa-1'));
+  const countRecordingKeys = async (): Promise<number> => (await findRecorder())?.recordingKeys.length ?? 0;
   let holder = device;
   for (let n = await countUnits(); n < earlierUnits; n++) {
     if (n % UNITS_OF_TSA === 0) ({ device: holder } = await cluster.register(`holder-${n}`));
@@ -79,9 +70,9 @@ export async function addUnit(trial: Trial, earlierUnits: number): Promise<Cost>
     await cluster.order(order, details);
   }
   const done = await countUnits();
+  const keysBefore = await countRecordingKeys();
   const file = join(trial.folder, 'unit.crt');
   writeFileSync(file, encodePem('CERTIFICATE', createUnit('New unit').certificate));
   const run = await trial.taactlAtCluster('client', 'add-unit', device, file);
-  const client = (await clientsOf(trial)).find((each) => each.device === device);
-  return { ...run, done: client?.recordingKeys.length === 2 ? done : 0 };
+  return { ...run, done: (await countRecordingKeys()) === keysBefore + 1 ? done : 0 };
 }

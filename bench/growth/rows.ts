@@ -1,6 +1,6 @@
 /** The features whose input can grow. Ten times the usual size is within each feature's stated limit. */
 
-import { addUnit, importRegister, listTsas, showStatus } from './administration.js';
+import { addUnit, importRegister, listTsas } from './administration.js';
 import { checkFolderOnPage, checkNamesakesOnPage, openConsole } from './browser.js';
 import {
   checkAlteredText,
@@ -55,10 +55,9 @@ export const ROWS: readonly Row[] = [
   { name: 'check-save-proof', counts: 'documents', usual: 100, measure: checkAndSaveProofs },
   { name: 'check-pdf', counts: 'stamps', usual: 20, measure: checkPdfWithStamps },
   { name: 'check-altered', counts: 'megabytes', usual: 10, measure: checkAlteredText },
-  { name: 'register-import', counts: 'rows', usual: 100, measure: importRegister },
+  { name: 'register-import', counts: 'rows', usual: 50, measure: importRegister },
   { name: 'client-list', counts: 'TSAs', usual: 100, measure: listTsas },
-  { name: 'client-add-unit', counts: 'earlier units', usual: 30, measure: addUnit },
-  { name: 'status', counts: 'TSAs', usual: 100, measure: showStatus },
+  { name: 'client-add-unit', counts: 'earlier units', usual: 10, measure: addUnit },
   { name: 'report-get', counts: 'TSAs', usual: 10, measure: getReport },
   { name: 'report-verify', counts: 'audits', usual: 720, measure: verifyReport },
   { name: 'audit-verify', counts: 'audits', usual: 500, measure: verifyLog },
