@@ -1,6 +1,7 @@
 /** The server side of the Overview page. */
 
 import { clockFactsOf } from '#operations/auditor/clock-charts/history.js';
+import { listEntries } from '#operations/operator/register/entries.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
 import { listDoubts, type DoubtsOfNode } from '#operations/cluster-client/doubts.js';
 import { LogReader } from '#operations/cluster-client/log-reader.js';
@@ -147,13 +148,8 @@ async function askingForDecision(
 
 /** Those that are open. */
 async function incidentsOf(connection: Connection): Promise<readonly RegisterEntry__Output[]> {
-  const open: RegisterEntry__Output[] = [];
-  for (let start = 1; start > 0;) {
-    const { entries, next } = (await connection.call('ListEntries', { withoutTexts: true, start })).value;
-    open.push(...entries.filter(({ kind, closedTaiNs }) => kind === 'incident' && closedTaiNs === '0'));
-    start = Number(next) > start ? Number(next) : 0;
-  }
-  return open;
+  const entries = await listEntries(connection, { withoutTexts: true });
+  return entries.filter(({ kind, closedTaiNs }) => kind === 'incident' && closedTaiNs === '0');
 }
 
 async function mattersOfIncidents(

@@ -2,7 +2,7 @@
 
 import { documentsNamedBy, decodeOrderStatement } from '#state-machine/orders/index.js';
 import type { RegisterState } from '#state-machine/entries/register-state.js';
-import { hexOf } from '#base/bytes.js';
+import { equalBytes, hexOf } from '#base/bytes.js';
 import { parse } from '#base/cbor-reader.js';
 import type { NodeCore } from '../../core/node.js';
 import { isReplicated, type DocumentReplicator } from '../../core/catch-up/documents.js';
@@ -138,11 +138,10 @@ export class NodeRegisterBackend implements RegisterBackend {
 
   /** Whether auditors may read the document. False if its entry is no longer in the state, because its readers are unknown then. */
   #isForAuditors(hash: Uint8Array): boolean {
-    const name = hexOf(hash);
     return [...this.#state.entries.values()].some(
       ({ texts, documents, readers }) =>
-        (texts !== null && hexOf(texts) === name) ||
-        (readers !== 'team' && documents.some((document) => hexOf(document) === name)),
+        (texts !== null && equalBytes(texts, hash)) ||
+        (readers !== 'team' && documents.some((document) => equalBytes(document, hash))),
     );
   }
 

@@ -71,18 +71,29 @@ function entryFromProto(entry: RegisterEntry__Output): EntryWithTexts {
   };
 }
 
-export async function fetchEntries(
+/** After its start, a node reads two or more files for each entry. A call for the whole of a large register would miss its deadline. */
+const ENTRIES_PER_CALL = 256;
+
+export async function listEntries(
   connection: ClusterAccess['connection'],
   options: { readonly withoutTexts?: boolean } = {},
-): Promise<readonly EntryWithTexts[]> {
-  const entries: EntryWithTexts[] = [];
+): Promise<readonly RegisterEntry__Output[]> {
+  const listed: RegisterEntry__Output[] = [];
   for (let start = 1; start > 0;) {
-    const { value } = await connection.call('ListEntries', { ...options, start });
-    entries.push(...value.entries.map(entryFromProto));
-    start = Number(value.next) > start ? Number(value.next) : 0;
+    const { entries, next } = (
+      await connection.call('ListEntries', { ...options, start, count: ENTRIES_PER_CALL })
+    ).value;
+    listed.push(...entries);
+    // `next` speaks only of the entries that were asked for.
+    const rest = entries.length === ENTRIES_PER_CALL ? Number(entries.at(-1)?.number) + 1 : Number(next);
+    start = rest > start ? rest : 0;
   }
-  return entries;
+  return listed;
 }
+
+export const fetchEntries = async (
+  ...args: Parameters<typeof listEntries>
+): Promise<readonly EntryWithTexts[]> => (await listEntries(...args)).map(entryFromProto);
 
 /**
  * Fetches texts that this node still lacks from another node. Call it before rewriting the texts, or they would be replaced by empty ones.
