@@ -9,7 +9,7 @@ import type { Browser, Page } from 'playwright-core';
 import type { LabControl } from '#console/view/lab/api.js';
 import type { CertificateHolder } from '#lab/cluster-files.js';
 import { LabControls } from '#lab/controls.js';
-import { LAB_POLICY, Laboratory } from '#lab/laboratory.js';
+import { DEFAULT_LAB_POLICY, Laboratory } from '#lab/laboratory.js';
 import { heldClocks } from '#lab/watching/observation.js';
 import { barriersOf, startBrowser } from '../../../support/browser.js';
 import { commandLine, connection } from '../../../support/cluster/command-line.js';
@@ -38,7 +38,8 @@ async function appoint(role: 'admin' | 'auditor' | 'subscriber', name: string, .
 }
 
 test.before(async () => {
-  lab = await Laboratory.prepare(directory, () => undefined, LAB_POLICY);
+  // A lease that ends before the clocks stop is known to have ended, so the short lease of other tests would not do.
+  lab = await Laboratory.prepare(directory, () => undefined, DEFAULT_LAB_POLICY);
   controls = new LabControls(lab, () => undefined);
   [browser] = await Promise.all([startBrowser(), lab.startNodes()]);
   await lab.startTsas();
@@ -155,6 +156,8 @@ test.serial(
   async (t) => {
     const staff = (await consoleOf(t, auditor)).page;
     const owner = (await consoleOf(t, subscriber)).page;
+    await openTsa(owner, 'tsa-honest');
+    await sees(owner, 'May issue');
     await pull('move-reference');
     await until('all clocks to wait', async () => heldClocks(await lab.observe()).length === 3);
     for (const page of [staff, owner]) {
