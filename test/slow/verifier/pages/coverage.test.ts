@@ -1,6 +1,6 @@
 /** A laboratory publishes the evidence of its TSA, and its sample document is checked with it. */
 
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
@@ -135,10 +135,11 @@ test.serial(
 test.serial('the laboratory serves its published page as a file, until that is outdated', async (t) => {
   t.timeout(TIMEOUT_MS);
   const served = async (): Promise<string> => (await fetch(lab.site.url)).text();
-  writeFileSync((await lab.site.publish())?.page ?? '', 'as published');
-  t.is(await served(), 'as published');
+  const mark = '<!-- as published -->';
+  appendFileSync((await lab.site.publish())?.page ?? '', mark);
+  t.true((await served()).endsWith(mark));
   lab.site.outdate();
-  await until('a new page', async () => (await served()).includes('data-evidence='));
+  await until('a new page', async () => (await served()).trimEnd().endsWith('</html>'));
 });
 
 test.serial('opting out removes the files, and opting in says what becomes public', async (t) => {
