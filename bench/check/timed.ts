@@ -9,6 +9,8 @@ import { whenInterrupted } from '../support/interrupt.js';
 import { rounded } from '../support/statistics.js';
 
 export const TAACTL = join(import.meta.dirname, '../../cmd/taactl.js');
+/** An altered document and a provisional answer are answers too. */
+export const EXIT_CODES_OF_ANSWERS = [0, 4, 6];
 
 /** @throws BenchError unless the program ends with one of the exit codes */
 export async function timed(
@@ -53,7 +55,7 @@ export async function timedCheck(
   flags: readonly string[],
   taactl = TAACTL,
 ): Promise<Usage> {
-  const { output, ...usage } = await timedScript(taactl, ['check', path, ...flags]);
+  const { output, ...usage } = await timedScript(taactl, ['check', path, ...flags], EXIT_CODES_OF_ANSWERS);
   if (!new RegExp(`: ${files} (Yes|Yes, by audits|Provisional)\\.`).test(output))
     throw new BenchError(`not every file was checked: ${output.slice(-1_000)}`);
   return usage;

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { NS_PER_MS, NS_PER_S } from '#base/time/types.js';
 import type { LabCluster } from '#lab/lab-cluster.js';
 import { flagsOf } from '../check/scattered.js';
-import { timedScript } from '../check/timed.js';
+import { EXIT_CODES_OF_ANSWERS, timedScript } from '../check/timed.js';
 import type { Build } from '../support/builds.js';
 import { cpuSeconds } from '../support/machine.js';
 
@@ -27,8 +27,6 @@ export interface Run extends Usage {
   readonly output: string;
 }
 
-/** An altered document and a provisional answer are answers too. */
-const EXIT_CODES_OF_ANSWERS = [0, 4, 6];
 /** Generous limits, so that a busy machine still passes its audits. */
 const AUDIT_POLICY = { interval: 60n * NS_PER_S, lease: 180n * NS_PER_S, maxDelay: 400n * NS_PER_MS };
 const WINDOW_MS = 1_000;
