@@ -12,7 +12,7 @@ import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { TaaEvidence } from './combine-judges.js';
 import { reworded } from './holder-terms.js';
 import { addTo, baseName } from './names.js';
-import { ProofShelf } from './proof-shelf.js';
+import { ProofIndex } from './pairing/proof-index.js';
 import type { RefusedEvidence } from './record.js';
 import { ReadError, withOpenFile, type DocumentFile } from './source.js';
 
@@ -39,7 +39,7 @@ export class FileEvidence {
   readonly refused = new Map<string, RefusedEvidence>();
   readonly #pools: TaaPools;
   readonly #findList: ListFinder;
-  readonly #proofs = new ProofShelf((file) => this.#read(file));
+  readonly #proofs = new ProofIndex((file) => this.#read(file));
   /** By name. A pool may drop them, and then asks for them again. */
   readonly #lists = new Map<string, DocumentFile[]>();
 

@@ -9,9 +9,9 @@ import { decodeTokenListsFile, encodeTokenListsFile } from '#evidence/moment/lis
 import { encodeProofFile } from '#evidence/proof/file.js';
 import { TaaPools } from '#evidence/proof/taa-pools.js';
 import { FileEvidence } from '#verifier/documents/evidence.js';
-import { ProofShelf } from '#verifier/documents/proof-shelf.js';
+import { ProofIndex } from '#verifier/documents/pairing/proof-index.js';
 import { bytesSource } from '#verifier/documents/source.js';
-import { manyRecordedTokens } from '../../../support/evidence/stories/many-tokens.js';
+import { manyRecordedTokens } from '../../../../support/evidence/stories/many-tokens.js';
 
 const TOKENS = 40;
 
@@ -107,7 +107,7 @@ test('an altered signature does not get the answer that is remembered for the ge
   t.like(await judge(token, bytes), { answer: 'altered' });
 });
 
-test('beyond its room, a shelf reads a proof again, and makes room for proofs that are needed in turns', async (t) => {
+test('beyond its room, the index reads a proof again, and makes room for proofs that are needed in turns', async (t) => {
   const { stamps, taa, proofOf } = await setUp();
   const halves = [stamps.slice(0, TOKENS / 2), stamps.slice(TOKENS / 2)];
   const contents = new Map(halves.map((half, i) => [`${i}.zip.proof`, proofOf(half)]));
@@ -116,15 +116,15 @@ test('beyond its room, a shelf reads a proof again, and makes room for proofs th
     reads.push(name);
     return Promise.resolve(contents.get(name) ?? null);
   };
-  const shelf = new ProofShelf(read, 1);
+  const index = new ProofIndex(read, 1);
   for (const [name, share] of contents) {
     const opened = taa.pool.openProof(share);
-    if (opened.ok) shelf.put({ file: fileOf(name, share), by: taa, share, isWhole: true }, opened);
+    if (opened.ok) index.put({ file: fileOf(name, share), by: taa, share, isWhole: true }, opened);
   }
   const answersOf = async (own: typeof stamps) => {
     const answers = new Set();
     for (const { token, bytes } of own)
-      answers.add(taa.pool.judge(token, bytes, await shelf.openFor(token, taa))?.answer);
+      answers.add(taa.pool.judge(token, bytes, await index.openFor(token, taa))?.answer);
     return [...answers];
   };
   t.deepEqual(await answersOf(stamps), ['yes']);

@@ -9,8 +9,8 @@ import type { FurtherEvidence } from '#evidence/proof/pool.js';
 import type { OpenedProof } from '#evidence/proof/sources.js';
 import { shareOf, type TaaPool } from '#evidence/proof/taa-pools.js';
 import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
-import { addTo } from './names.js';
-import type { DocumentFile } from './source.js';
+import { addTo } from '../names.js';
+import type { DocumentFile } from '../source.js';
 
 /** The size of the files whose proofs stay open: those of about 1,400 stamps. The proofs of one token stay open beyond that. */
 const USUAL_ROOM = 24 << 20;
@@ -34,7 +34,7 @@ interface Proof {
   wasReadAgain?: true;
 }
 
-export class ProofShelf {
+export class ProofIndex {
   readonly #read: (file: DocumentFile) => Promise<Uint8Array | null>;
   #room: number;
   /** By the TAA and the digest of its parts. */
