@@ -160,8 +160,8 @@ function begin(t: ExecutionContext): Dispute {
   return dispute;
 }
 
-test.serial('a stop without its release gives Not shown, and names the stop but no date', async (t) => {
-  const dispute = begin(t);
+/** A good token follows a stop and its release. @returns a bracket with only the stop, and the doubts */
+async function stopWithoutRelease(dispute: Dispute): Promise<Files> {
   const { tsa } = dispute;
   stop(tsa);
   dispute.stamp('during');
@@ -176,10 +176,15 @@ test.serial('a stop without its release gives Not shown, and names the stop but 
   const records = bracket.records.filter(
     ({ leaf, index }) => readRestriction(leaf, index)?.kind === 'stopped',
   );
-  const sent = [
+  return [
     encodeBracket({ ...bracket, receipts: bracket.receipts.slice(0, 1), records }),
     ...rest.slice(0, 1),
   ];
+}
+
+test.serial('a stop without its release gives Not shown, and names the stop but no date', async (t) => {
+  const dispute = begin(t);
+  const sent = await stopWithoutRelease(dispute);
 
   t.is(await dispute.offline(sent), 'notShown');
   const alone = await dispute.check(dispute.node.genesis);
@@ -187,6 +192,22 @@ test.serial('a stop without its release gives Not shown, and names the stop but 
   t.regex(alone.reason ?? '', /stop order stood/);
   t.deepEqual(await dispute.besideTaa(sent), ['yes', 'yes']);
 });
+
+test.serial(
+  "beside a damaged proof, a stop without its release does not pass for the log's own",
+  async (t) => {
+    const dispute = begin(t);
+    const sent = await stopWithoutRelease(dispute);
+    // The damage keeps the brackets from being read together, so each is judged alone.
+    const bracket = decodeBracket(sent[0] as Uint8Array);
+    const records = bracket.records.map((record) => ({ ...record, index: record.index + 1 }));
+    writeFileSync(dispute.at('damaged.proof'), dispute.send([encodeBracket({ ...bracket, records })]));
+    dispute.send(sent);
+
+    const checked = await dispute.check([dispute.at('damaged.proof'), ...dispute.node.auditor]);
+    t.is(checked.answer, 'yes');
+  },
+);
 
 /** What happens to the other device before the token. */
 const otherDevices: Readonly<Record<string, (other: AuditedDevice) => void>> = {
