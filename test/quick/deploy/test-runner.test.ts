@@ -105,10 +105,8 @@ test('a wrong shard, or options that contradict each other, are refused before a
   };
   t.is(refusalOf('--shard', '5/4'), '2 --shard takes I/N with I from 1 to N, such as 2/4, and not 5/4');
   t.is(refusalOf('--core', '--rest'), '2 give either --core or --rest');
-  t.is(
-    refusalOf('cmd/shared'),
-    '2 no area of test/quick or test/medium belongs to cmd/shared; name the tests',
-  );
+  for (const path of ['cmd/shared', 'README.md', 'test/support/runs.ts'])
+    t.is(refusalOf(path), `2 no area of test/quick or test/medium belongs to ${path}; name the tests`);
   t.is(refusalOf('--watch'), '2 name the files or folders that --watch is to run');
 });
 
