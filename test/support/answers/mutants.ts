@@ -539,8 +539,8 @@ export const answerMutants: readonly AnswerMutant[] = [
     property: 'no old No',
     traits: { ...PLAIN, method: 'byToken', faults: ['hostClock'], interval: 5 * S, clockStep: 2 * S },
     file: 'src/evidence/moment/objections/premature-no.js',
-    find: 'clock.throughout === true',
-    replace: 'false',
+    find: '=> signedAt >= needed',
+    replace: '=> true',
   },
   {
     id: 'never-new-enough',
