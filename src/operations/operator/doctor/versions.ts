@@ -5,7 +5,7 @@ import type { Status } from '../../cluster-client/survey.js';
 import { found, inAreas, restatingTitle, type DoctorFinding } from './finding.js';
 
 /** The release before this one. The test of the upgrade from the last release fails if this number falls behind. */
-export const OLDEST_SUPPORTED_RELEASE = '0.15.0';
+export const OLDEST_SUPPORTED_RELEASE = '0.16.0';
 
 /** Compares the numbers in turn, so 0.9.0 is older than 0.15.0. */
 function isOlder(release: string, other: string): boolean {

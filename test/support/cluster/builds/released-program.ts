@@ -40,7 +40,8 @@ export const RELEASE_0_11 = '7184d90d8';
 export const RELEASE_0_12 = 'a4db64ff4';
 export const RELEASE_0_13 = '3bc185b7b';
 export const RELEASE_0_14 = '15b83e358';
-export const LAST_RELEASE = '7401b28cf';
+export const RELEASE_0_15 = '7401b28cf';
+export const LAST_RELEASE = '260876f72';
 export const ALL_RELEASES = [
   ...Object.values(RELEASES),
   RELEASE_0_8,
@@ -50,6 +51,7 @@ export const ALL_RELEASES = [
   RELEASE_0_12,
   RELEASE_0_13,
   RELEASE_0_14,
+  RELEASE_0_15,
   LAST_RELEASE,
 ] as const;
 export type ReleasedVersion = keyof typeof RELEASES;
