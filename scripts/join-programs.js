@@ -144,7 +144,7 @@ const common = {
   absWorkingDir: root,
   bundle: true,
   platform: 'node',
-  target: 'node20.19',
+  target: 'node26',
   external: Object.keys(dependencies).filter((name) => !packages.includes(name)),
   logLevel: 'warning',
 };

@@ -62,7 +62,6 @@ async function writeTypes() {
   // No exported type depends on a package. Leaving package types out is ten times faster, and such a dependency would not compile.
   const options = {
     ...compilerOptions,
-    lib: [...compilerOptions.lib, 'esnext.disposable'],
     types: [],
     paths: { '@grpc/grpc-js': ['./outside.d.ts'] },
   };

@@ -47,7 +47,7 @@ export const useSdk =
       tls: pem,
       store: join(trial.folder, `store-${count}`),
     };
-    const unit = { certificate, root, key: key.export({ type: 'pkcs8', format: 'pem' }).toString() };
+    const unit = { certificate, root, key: key.export({ type: 'pkcs8', format: 'pem' }) };
     const task = { work, count, sdk: trial.build.sdk, options, unit };
     return trial.withNodes(() => runProgram(trial, 'tsa-program.js', task));
   };

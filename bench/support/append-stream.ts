@@ -21,7 +21,7 @@ export class AppendStream {
   constructor(client: Clients['taa.v1.LabService']) {
     this.#call = client.Append();
     this.#call.on('data', (acknowledgement: LabAcknowledgement) => this.#acknowledged(acknowledgement));
-    this.#call.on('error', (error) => this.#fail(error));
+    this.#call.on('error', (error: Error) => this.#fail(error));
     this.#call.on('end', () => this.#fail(new Error('the node ended the stream')));
   }
 

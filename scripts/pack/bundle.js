@@ -38,7 +38,7 @@ export async function bundle(options) {
     absWorkingDir: root,
     bundle: true,
     platform: 'node',
-    target: 'node20.19',
+    target: 'node26',
     plugins: [embeddedDefinitions],
     metafile: true,
     logLevel: 'warning',

@@ -8,7 +8,7 @@ import { setImmediate } from 'node:timers';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const root = join(import.meta.dirname, '..', '..');
-const ava = join(root, 'node_modules', 'ava', 'entrypoints', 'cli.mjs');
+const ava = join(root, 'node_modules', 'ava', 'entrypoints', 'cli.js');
 const runners = new Set();
 
 /** The log output (figures) of these files is printed for passing tests, too. */

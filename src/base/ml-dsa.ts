@@ -1,6 +1,6 @@
 /**
- * Verifies ML-DSA signatures (FIPS 204) of other parties. Node 20 and browsers lack the algorithm. The library serves under every version of
- * Node too, because all nodes of a cluster must judge a signature alike.
+ * Verifies ML-DSA signatures (FIPS 204) of other parties. Browsers lack the algorithm. The library serves under Node too, because nodes
+ * with different builds of OpenSSL must judge a signature alike.
  */
 
 import { ml_dsa44, ml_dsa65, ml_dsa87 } from '@noble/post-quantum/ml-dsa.js';

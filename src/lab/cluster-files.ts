@@ -147,7 +147,7 @@ function openRoot(plan: ClusterPlan, certificateFile: string, notBefore: number)
     );
   }
   const key = generateKey('ecdsa-p384');
-  writeFileSync(keyFile, key.export({ type: 'pkcs8', format: 'pem' }).toString(), { mode: 0o600 });
+  writeFileSync(keyFile, key.export({ type: 'pkcs8', format: 'pem' }), { mode: 0o600 });
   const signer = softwareSigner(key);
   const certificate = createRoot(
     {
@@ -186,7 +186,7 @@ function makeHolder(
       notBefore,
       notAfter: notBefore + YEAR_S,
     });
-    writeFileSync(files.key, made.export({ type: 'pkcs8', format: 'pem' }).toString(), { mode: 0o600 });
+    writeFileSync(files.key, made.export({ type: 'pkcs8', format: 'pem' }), { mode: 0o600 });
     writeFileSync(files.certificate, encodePem('CERTIFICATE', certificate));
   }
   const pem = { cert: readFileSync(files.certificate, 'utf8'), key: readFileSync(files.key, 'utf8') };

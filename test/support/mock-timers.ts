@@ -7,12 +7,12 @@
  */
 
 import { mock } from 'node:test';
-import type { ExecutionContext } from 'ava';
+import type { HasTeardown } from './teardown.js';
 
 type Options = NonNullable<Parameters<typeof mock.timers.enable>[0]>;
 
 /** Lasts until `mock.timers.reset()`, or the end of the test. `mock.timers.tick` lets the time pass. */
-export function mockTimers(t: Pick<ExecutionContext, 'teardown'>, options: Options): void {
+export function mockTimers(t: HasTeardown, options: Options): void {
   const realClear = clearTimeout;
   mock.timers.enable(options);
   t.teardown(() => mock.timers.reset());

@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import type { ExecutionContext } from 'ava';
+import type { HasTeardown } from './teardown.js';
 
 /** Imitates a file system that this machine lacks: while `work` runs, which must be synchronous, a function of node:fs is another one. */
 export function withReplacedFs<T>(name: keyof typeof fs, replacement: unknown, work: () => T): T {
@@ -23,7 +23,7 @@ export function withReplacedFs<T>(name: keyof typeof fs, replacement: unknown, w
  * @returns a function that puts the real one back before the test ends
  */
 export function replaceFs<Module extends object>(
-  t: Pick<ExecutionContext, 'teardown'>,
+  t: HasTeardown,
   module: Module,
   name: keyof Module,
   replacement: unknown,

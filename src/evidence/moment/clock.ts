@@ -49,28 +49,28 @@ export type ClockAnswer =
   | {
       readonly vouched: false;
       readonly because:
-        /** There is no audit before the moment. */
-        | 'NO_AUDIT_BEFORE'
-        /** The lease had ended, and there is no audit after the moment. */
-        | 'NO_AUDIT_AFTER'
-        /** An audit between the two failed. */
-        | 'AUDIT_FAILED'
-        /** The certificate of the audit before the moment was no longer valid. */
-        | 'CERTIFICATE_ENDED'
-        /** The cluster was recovered between the two, and records of that time may be lost. */
-        | 'RECOVERY_BETWEEN'
-        /** A stop, a release or a suspended key lies between the two. */
-        | 'RESTRICTED_BETWEEN'
-        /** Never given, because registering a unit changes no clock. Programs may still name it. */
-        | 'UNITS_CHANGED'
-        /** The two audits are from before state machine version 6, which do not vouch for the time between them. */
-        | 'AUDITS_TOO_OLD'
-        /** Between two audits by token, the TSA answered with a key that is not registered. */
-        | 'WRONG_SIGNER_BETWEEN'
-        /** Two audits by token are more than three intervals apart. */
-        | 'AUDITS_TOO_FAR_APART'
-        /** An audit by token measured another time-stamping unit than the one that signed the token. */
-        | 'UNIT_NOT_AUDITED';
+          /** There is no audit before the moment. */
+          | 'NO_AUDIT_BEFORE'
+          /** The lease had ended, and there is no audit after the moment. */
+          | 'NO_AUDIT_AFTER'
+          /** An audit between the two failed. */
+          | 'AUDIT_FAILED'
+          /** The certificate of the audit before the moment was no longer valid. */
+          | 'CERTIFICATE_ENDED'
+          /** The cluster was recovered between the two, and records of that time may be lost. */
+          | 'RECOVERY_BETWEEN'
+          /** A stop, a release or a suspended key lies between the two. */
+          | 'RESTRICTED_BETWEEN'
+          /** Never given, because registering a unit changes no clock. Programs may still name it. */
+          | 'UNITS_CHANGED'
+          /** The two audits are from before state machine version 6, which do not vouch for the time between them. */
+          | 'AUDITS_TOO_OLD'
+          /** Between two audits by token, the TSA answered with a key that is not registered. */
+          | 'WRONG_SIGNER_BETWEEN'
+          /** Two audits by token are more than three intervals apart. */
+          | 'AUDITS_TOO_FAR_APART'
+          /** An audit by token measured another time-stamping unit than the one that signed the token. */
+          | 'UNIT_NOT_AUDITED';
       /** Only with `AUDIT_FAILED`: the failure came before the moment, and no audit was passed until its end. */
       readonly throughout?: true;
       /** In place of `throughout` if the evidence ends before the moment does, so that an audit may have been passed since. */

@@ -69,14 +69,12 @@ function slowerVoters({ memberships }: CoreState, leading: LeaderState): readonl
   if (members.joint || members.participation !== 'voter') return [];
   const peers = members.voterPeers.flatMap((id) => leading.progress.get(id) ?? []);
   const quickest = peers.sort((a, b) => b.inTime - a.inTime);
-  return (
-    quickest
-      // This node itself is one of the majority.
-      .slice(majority(peers.length + 1) - 1)
-      .map(({ id }) => id)
-      // A voter of higher priority is about to take over: keep it up to date.
-      .filter((id) => (members.voter(id)?.priority ?? 0) <= members.priority)
-  );
+  return quickest
+    // This node itself is one of the majority.
+    .slice(majority(peers.length + 1) - 1)
+    .map(({ id }) => id)
+    // A voter of higher priority is about to take over: keep it up to date.
+    .filter((id) => (members.voter(id)?.priority ?? 0) <= members.priority);
 }
 
 /** Entries were appended: starts the wait if any peer is held back. */

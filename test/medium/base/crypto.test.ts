@@ -1,10 +1,4 @@
-import crypto, {
-  createHash,
-  generateKeyPairSync,
-  sign,
-  type KeyObject,
-  type KeyPairKeyObjectResult,
-} from 'node:crypto';
+import crypto, { createHash, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { mock } from 'node:test';
 import test from 'ava';
@@ -77,7 +71,7 @@ test('keys that are altered in place after use are other keys', (t) => {
 });
 
 test('more keys than are remembered still verify', (t) => {
-  const verifies = ({ publicKey, privateKey }: KeyPairKeyObjectResult): boolean =>
+  const verifies = ({ publicKey, privateKey }: Record<'publicKey' | 'privateKey', KeyObject>): boolean =>
     nodeVerifier.verify('ed25519', spkiOf(publicKey), message, sign(null, message, privateKey));
   const first = generateKeyPairSync('ed25519');
   t.true(verifies(first));

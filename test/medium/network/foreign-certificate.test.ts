@@ -5,7 +5,7 @@
 
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
-import { createSecureServer } from 'node:http2';
+import { createSecureServer, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { Client, type ChannelCredentials } from '@grpc/grpc-js';
 import test, { type ExecutionContext } from 'ava';
@@ -113,7 +113,7 @@ const grpc =
     const material = (isForeign ? testCluster() : cluster).material('node', 'tokyo');
     const server = createSecureServer(secureContextOptions(material));
     let hasCall = false;
-    server.on('stream', (stream) => {
+    server.on('stream', (stream: ServerHttp2Stream) => {
       hasCall = true;
       stream.respond({ 'content-type': 'application/grpc', 'grpc-status': 12 }, { endStream: true });
     });

@@ -21,8 +21,7 @@ const runSeed = (seed: number) => runWorld(keptWorld(seed));
 /** Seeds that once failed stay here, each with what it had found; these in worlds whose members never change. */
 const keptSeeds: readonly number[] = [
   // PromiseHolds: an operator’s release counted as the end of a fault that no sample had shown to the clock yet.
-  408,
-  438, 518,
+  408, 438, 518,
   // ServiceAfterHealing: an audit that was voided was measured anew only an interval later.
   104, 276, 872, 1619,
   // HonestInterval: one request was measured by two nodes, and the TSA’s clock was set in between.
@@ -34,8 +33,7 @@ const keptChanges: readonly number[] = [
   // SuspectIsSilent: a suspect node took part in checkpoints for a moment after its start.
   220, 224,
   // JointIsLeft, EqualAtTheEnd: the leader trimmed its log faster than whoever fetched a snapshot, asking a dead peer in between.
-  394,
-  1012,
+  394, 1012,
   // InstallOnlyForward: what came as entries after all was taken back by the snapshot that had been asked for before.
   2894,
   // OnlyOrdered: consensus ended what a withdrawn order had begun.

@@ -2,7 +2,6 @@
 
 import { cpSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import type { ExecutionContext } from 'ava';
 import { Ledger } from '#audit/ledger.js';
 import { exportArchive, type ExportSource } from '#operations/auditor/archive/export.js';
 import { ledgerLog } from '#operations/auditor/offline/ledger-log.js';
@@ -15,6 +14,7 @@ import { S } from '../state-machine/cluster.js';
 import { directoryFor } from '../directory-for.js';
 import { taactl } from '../taactl/run.js';
 import { AuditedDevice } from '../evidence/audited-device.js';
+import type { HasTeardown } from '../teardown.js';
 
 export class ArchivedLog {
   readonly tsa: AuditedDevice;
@@ -73,7 +73,7 @@ export class ArchivedLog {
   }
 
   /** Exports it into a new directory, beside which lies the file `genesis`. */
-  async exported(t: Pick<ExecutionContext, 'teardown'>): Promise<string> {
+  async exported(t: HasTeardown): Promise<string> {
     const path = join(directoryFor(t, 'taa-archive-'), 'archive');
     writeFileSync(genesisBeside(path), this.genesisFile);
     await exportArchive(path, await this.source());

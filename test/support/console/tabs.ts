@@ -4,8 +4,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { ExecutionContext } from 'ava';
 import type { Page } from 'playwright-core';
+import type { HasTeardown } from '../teardown.js';
 
 export const sees = (page: Page, words: string | RegExp): Promise<void> =>
   page.locator('main').getByText(words).first().waitFor();
@@ -22,7 +22,7 @@ export async function open(page: Page, id: string): Promise<void> {
 
 /** `taactl console` as a process. Its prompts appear on `child.stderr`. @param flags say who connects, and to which nodes */
 export async function spawnConsole(
-  t: Pick<ExecutionContext, 'teardown'>,
+  t: HasTeardown,
   flags: readonly string[],
   program = join(import.meta.dirname, '../../../cmd/taactl.js'),
 ) {

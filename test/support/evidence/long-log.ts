@@ -24,6 +24,7 @@ import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { NaiveTree } from '../audit/naive-tree.js';
 import { cluster as pki, startFake } from '../rpc/fake-node.js';
 import { TwoSubscribers } from '../rpc/two-subscribers.js';
+import type { HasTeardown } from '../teardown.js';
 
 /** 100 TSAs, each audited once a minute. */
 const SEGMENTS_A_DAY = 7;
@@ -107,7 +108,7 @@ export class LongLog extends TwoSubscribers {
    * Serves the log as it is now, with a node's usual rate limit.
    * @param otherType the type of the records in the gaps. The index must read a file with `standing` records to see whose they are.
    */
-  async listen(t: Pick<ExecutionContext, 'teardown'>, folder: string, otherType = 'other') {
+  async listen(t: HasTeardown, folder: string, otherType = 'other') {
     const doubts = new Map<string, Uint8Array>();
     for (const { id } of this.cluster.stateMachine.devices()) doubts.set(id, await this.doubtsFile(id));
     const { node, servers, metrics } = await startFake(t as ExecutionContext);

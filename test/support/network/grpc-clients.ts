@@ -2,7 +2,6 @@
 
 import { createPrivateKey } from 'node:crypto';
 import { PassThrough } from 'node:stream';
-import type { ExecutionContext } from 'ava';
 import { createConsoleTerminal } from '../../../cmd/shared/console-terminal.js';
 import { followLog } from '../../../cmd/taactl/cli/follow.js';
 import { concat } from '#base/bytes.js';
@@ -27,9 +26,10 @@ import { DAY } from '../evidence/audited-device.js';
 import { cluster, clusterId, fakeNode, unobserved, type FakeNode } from '../rpc/fake-node.js';
 import { MONTH, TwoSubscribers } from '../rpc/two-subscribers.js';
 import { clientOptions, pemOf, RealCluster } from '../sdk/real-cluster.js';
+import type { HasTeardown } from '../teardown.js';
 
 /** What a cell of the table offers to its client. */
-export interface Scene extends Pick<ExecutionContext, 'teardown'> {
+export interface Scene extends HasTeardown {
   /** Where the client finds the node. */
   readonly address: HostPort;
   /** The size of a transfer. */

@@ -57,6 +57,7 @@ import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '#base/time/leap
 import { formatUtc } from '#base/time/utc-label.js';
 import { nowSeconds } from '../platform/pki/material.js';
 import type { SessionPeer } from '#platform/wire/node-types.js';
+import type { HasTeardown } from '../teardown.js';
 
 const policy = {
   limit: durNs(500n * NS_PER_MS),
@@ -458,7 +459,7 @@ export async function startCluster(
 
 /** What a registered TSA gives to `connect`, with a store that is removed after the test. */
 export function clientOptions(
-  t: Pick<ExecutionContext, 'teardown'>,
+  t: HasTeardown,
   cluster: RealCluster,
   endpoints: ConnectOptions['endpoints'],
 ): ConnectOptions {

@@ -180,7 +180,7 @@ export class NodeHistory {
       this.#stall.update(null);
       this.#receive(message);
     });
-    worker.on('error', (error) => this.#reportFailure(error.message));
+    worker.on('error', (error: Error) => this.#reportFailure(error.message));
     worker.on('exit', () => this.#onExit());
     return worker;
   }

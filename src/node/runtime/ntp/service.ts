@@ -105,7 +105,7 @@ export class NtpService {
     await once(worker, 'message').catch((error: unknown) => {
       throw new ListenError('ntp', listen, error as Error);
     });
-    worker.on('error', (error) => {
+    worker.on('error', (error: Error) => {
       this.#worker = null;
       this.#outage.update(`the NTP thread failed: ${error.message}; restart the node`);
     });

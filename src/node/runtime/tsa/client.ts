@@ -9,6 +9,7 @@ import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
+import type { ReadableWritablePair } from 'node:stream/web';
 import { httpDetail } from '../../core/token-audits/back-off.js';
 import type {
   RequestProfile,
@@ -145,8 +146,7 @@ export class TsaClient implements TsaTransport {
         : await openTunnel(proxy, url, { ca, signal }),
     );
     if (url.protocol !== 'https:') return { url, socket: route, headers };
-    // Node 24 and 26 hang up on a socket with unread bytes, but do not look inside a plain stream.
-    const stream = proxy === null ? route : Duplex.from({ readable: route, writable: route });
+    const stream = proxy === null ? route : asPlainStream(route);
     const socket = connectTls({ ...tlsNamesOf(hostOf(url)), socket: stream, secureContext });
     await once(closedBy(signal, socket), 'secureConnect', { signal });
     return { url, socket, headers };
@@ -235,4 +235,10 @@ function tsaErrorOf(error: unknown): TsaError {
 function problemOf(error: unknown): TsaProblem {
   const { code, detail, message } = tsaErrorOf(error);
   return { failure: code, detail, cause: message };
+}
+
+/** Node hangs up on a socket with unread bytes, but does not look inside a plain stream. */
+function asPlainStream(socket: Duplex): Duplex {
+  // Node documents a pair of its own streams, but its types know only a pair of web streams.
+  return Duplex.from({ readable: socket, writable: socket } as unknown as ReadableWritablePair);
 }

@@ -1,7 +1,7 @@
 /** `taactl` in a JavaScript runtime that never calls `checkServerIdentity`, as Bun 1.3. */
 
 import { once } from 'node:events';
-import { createSecureServer } from 'node:http2';
+import { createSecureServer, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import tls, { type ConnectionOptions } from 'node:tls';
 import test from 'ava';
@@ -13,7 +13,7 @@ test.serial('taactl sends no call to a wrong node if its runtime skips the check
   const cluster = testCluster();
   const tokyo = createSecureServer(secureContextOptions(cluster.material('node', 'tokyo')));
   let calls = 0;
-  tokyo.on('stream', (stream) => {
+  tokyo.on('stream', (stream: ServerHttp2Stream) => {
     calls += 1;
     stream.respond({ 'content-type': 'application/grpc', 'grpc-status': 12 }, { endStream: true });
   });

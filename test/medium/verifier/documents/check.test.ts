@@ -308,7 +308,7 @@ test('a large PDF is read in chunks, and its range is found across their border'
     joined((await stampedPdf(askOn(1), 'x'.repeat(length))) ?? '');
   const offset = (await make(0)).indexOf('/ByteRange');
   for (const before of [0, 5, 15]) {
-    const source = blobSource(new Blob([await make(2 * CHUNK_BYTES - offset - before)]));
+    const source = blobSource(new Blob([new Uint8Array(await make(2 * CHUNK_BYTES - offset - before))]));
     const read: typeof source.read = (at, length) =>
       length > 1.1 * CHUNK_BYTES ? Promise.reject(new Error('too much')) : source.read(at, length);
     for await (const row of checkDocuments(

@@ -14,6 +14,7 @@ import { publishCoverage, type Publication } from '#operations/procedures/covera
 import { restoreStateMachine } from '#state-machine/state-machine.js';
 import { cluster as pki, clusterId, startFake, type TestServers } from '../../rpc/fake-node.js';
 import { TwoSubscribers } from '../../rpc/two-subscribers.js';
+import type { HasTeardown } from '../../teardown.js';
 
 export type Consent = 'evidence' | 'lists';
 
@@ -55,7 +56,7 @@ export class PublishingWorld {
     this.#note({ decisions: {}, doubts: [], recoveries: [] });
   }
 
-  static async start(t: Pick<ExecutionContext, 'teardown'>): Promise<PublishingWorld> {
+  static async start(t: HasTeardown): Promise<PublishingWorld> {
     return new PublishingWorld(await startFake(t as ExecutionContext, { limits: { callsPerSecond: 1e9 } }));
   }
 

@@ -24,7 +24,13 @@ crypto.createPrivateKey = (input): KeyObject => {
   if (typeof input !== 'object' || !('passphrase' in input) || input.passphrase === undefined)
     return createPrivateKey(input);
   const { key, passphrase } = input;
-  const file = join(cache, crypto.createHmac('sha256', passphrase).update(key).digest('hex'));
+  const file = join(
+    cache,
+    crypto
+      .createHmac('sha256', passphrase)
+      .update(key as string | Buffer)
+      .digest('hex'),
+  );
   if (existsSync(file)) return createPrivateKey({ key: readFileSync(file), passphrase });
   const opened = createPrivateKey(input);
   const temporary = `${file}.${crypto.randomUUID()}`;

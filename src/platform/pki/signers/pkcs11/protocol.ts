@@ -3,7 +3,7 @@
  * the standard input of the process. Answers come in the same order on descriptor 3, because vendors' libraries print to standard output.
  */
 
-import type { JsonWebKey } from 'node:crypto';
+import type { webcrypto } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import { bytesOf } from '#base/bytes.js';
 import type { SignatureAlgorithm } from '#base/crypto.js';
@@ -23,7 +23,7 @@ export type Operation =
   | { readonly kind: 'describe' }
   | { readonly kind: 'sign'; readonly message: string }
   | { readonly kind: 'generate'; readonly keyKind: KeyKind }
-  | { readonly kind: 'import'; readonly key: JsonWebKey }
+  | { readonly kind: 'import'; readonly key: webcrypto.JsonWebKey }
   | { readonly kind: 'destroy' };
 
 export interface TokenRequest {

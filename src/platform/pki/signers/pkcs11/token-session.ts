@@ -1,6 +1,6 @@
 /** Keys as objects on a token, in the signer process: finding, generating, importing and destroying them, and signing with them. */
 
-import { createHash, createPublicKey, randomBytes, X509Certificate, type JsonWebKey } from 'node:crypto';
+import { createHash, createPublicKey, randomBytes, X509Certificate, type webcrypto } from 'node:crypto';
 import { equalBytes } from '#base/bytes.js';
 import { MIN_RSA_BITS, nodeVerifier, type SignatureAlgorithm } from '#base/crypto.js';
 import { bitString, integer, octetString, oid, sequence } from '#base/der.js';
@@ -293,7 +293,7 @@ export class TokenSession {
   }
 
   /** If the token has a key of that name already, that key is returned, and the caller compares it. */
-  import(uri: TokenUri, key: JsonWebKey, request: TokenRequest): TokenObject {
+  import(uri: TokenUri, key: webcrypto.JsonWebKey, request: TokenRequest): TokenObject {
     const kind = (['ecdsa-p256', 'ecdsa-p384', 'ed25519'] as const).find(
       (each) => curves[each].jwk === key.crv,
     );
@@ -318,7 +318,13 @@ export class TokenSession {
   }
 
   /** Stores the public key beside a private key that has none, as after a crash or an import with the vendor's tool. */
-  #completePair(handle: Handle, uri: TokenUri, kind: KeyKind, key: JsonWebKey, request: TokenRequest): void {
+  #completePair(
+    handle: Handle,
+    uri: TokenUri,
+    kind: KeyKind,
+    key: webcrypto.JsonWebKey,
+    request: TokenRequest,
+  ): void {
     const pairing = this.#pairing(handle, uri);
     if ([CKO.PUBLIC_KEY, CKO.CERTIFICATE].some((each) => this.#find(each, pairing).length > 0)) return;
     const spki = spkiOf(createPublicKey({ key, format: 'jwk' }));
@@ -393,7 +399,7 @@ const unsupported = (name: string): TokenError =>
   );
 
 /** The value of CKA_EC_POINT. */
-function pointOf({ x = '', y }: JsonWebKey): Uint8Array {
+function pointOf({ x = '', y }: webcrypto.JsonWebKey): Uint8Array {
   const bytes = (text: string): Buffer => Buffer.from(text, 'base64url');
   return octetString(y === undefined ? bytes(x) : Buffer.concat([Uint8Array.of(4), bytes(x), bytes(y)]));
 }

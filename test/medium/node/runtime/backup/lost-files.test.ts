@@ -134,7 +134,7 @@ function failReads(t: ExecutionContext, files: readonly string[], code: string):
   return replaceFs(t, fs.promises, 'readFile', (file: string, encoding?: BufferEncoding) =>
     inodes.has(file) && inodes.get(file) === fs.statSync(file).ino
       ? Promise.reject(systemError(code))
-      : readFile(file, encoding),
+      : readFile(file, encoding ?? null),
   );
 }
 
