@@ -1,0 +1,38 @@
+/** The pages run in holders' browsers, so the build refuses what only our Node has. */
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import test, { type ExecutionContext } from 'ava';
+import { directoryFor } from '../../support/directory-for.js';
+
+const { checkForBrowsers } = (await import(pathToFileURL('scripts/pages.js').href)) as {
+  checkForBrowsers: (folder: string, files?: readonly string[]) => string[];
+};
+
+/** The errors of a page that imports a module with this code. */
+function errorsOf(t: ExecutionContext, code: string): string[] {
+  const folder = directoryFor(t, 'page-', join(process.cwd(), 'dist'));
+  writeFileSync(join(folder, 'imported.ts'), `${code}\nexport {};\n`);
+  writeFileSync(join(folder, 'page.ts'), "import './imported.js';\n");
+  return checkForBrowsers(folder, [join(folder, 'page.ts')]);
+}
+
+test('a page may use ES2023', (t) => {
+  t.deepEqual(errorsOf(t, 'document.title = [2, 1].toSorted().with(0, 3).join();'), []);
+});
+
+for (const code of [
+  'Map.groupBy([1], String);',
+  'new Map<number, number>().getOrInsertComputed(1, Number);',
+  'new Set().union(new Set());',
+  '[1].values().map(String);',
+  "RegExp.escape('a');",
+  'Promise.withResolvers();',
+  '/[a--b]/v.test("a");',
+  '{ using lock = { [Symbol.dispose]() {} }; }',
+  "Buffer.from('a');",
+])
+  test(`the build refuses a page that imports ${code}`, (t) => {
+    t.regex(errorsOf(t, code).join('\n'), /imported\.ts\(1,\d+\): error/);
+  });
