@@ -1,7 +1,12 @@
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { LAST_RELEASE } from '../../support/cluster/builds/released-program.js';
-import type { RowDifference, RowSituation } from '../../support/comparison/difference.js';
+import type {
+  AnswerDifference,
+  AnswerResult,
+  RowDifference,
+  RowSituation,
+} from '../../support/comparison/difference.js';
 import { flawsOf, intend } from '../../support/comparison/intended-difference.js';
 import { INTENDED_SINCE, intendedDifferences } from '../../support/comparison/intended.js';
 import type { StoryName } from '../../support/comparison/stories.js';
@@ -33,7 +38,8 @@ const aboutRows = (circumstances: (situation: RowSituation) => boolean, neighbou
     changelog: '',
     subject: 'row',
     circumstances,
-    change: ({ current }) => current.colour === 'green',
+    verdicts: [{ before: 'amber', after: 'green' }],
+    change: ({ row }) => row === 'japan-taa F6',
     example: after(20),
     neighbours: [neighbour],
   });
@@ -64,4 +70,31 @@ test('an intended difference covers only its change, and only in its circumstanc
   t.true(covers(difference));
   t.false(covers({ ...difference, story: after(40).title }));
   t.false(covers({ ...difference, current: { colour: 'red' } }));
+  t.false(covers({ ...difference, released: { colour: 'red' } }));
+  t.false(covers({ ...difference, row: 'japan-taa F7' }));
+});
+
+test('an intended difference covers no answer that it does not name, before or after', (t) => {
+  const { covers } = intend({
+    changelog: '',
+    subject: 'answer',
+    circumstances: () => true,
+    verdicts: [{ before: 'no', after: 'notShown' }],
+    change: () => true,
+    example: after(20),
+    neighbours: [after(40)],
+  });
+  const change = (released: AnswerResult['answer'], current: AnswerResult['answer']): AnswerDifference => ({
+    subject: 'answer',
+    replay: '',
+    story: '',
+    facts: { followsLeapSecond: false },
+    evidence: 'own',
+    fields: ['answer'],
+    released: { answer: released, reason: '', judgement: null },
+    current: { answer: current, reason: '', judgement: null },
+  });
+  t.true(covers(change('no', 'notShown')));
+  t.false(covers(change('altered', 'notShown')));
+  t.false(covers(change('no', 'yes')));
 });

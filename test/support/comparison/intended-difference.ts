@@ -3,11 +3,21 @@
  * sees no result, so a test can try it on other stories without building a release.
  */
 
-import type { Difference, Situation } from './difference.js';
+import type { AnswerResult, Difference, Situation } from './difference.js';
 import { situationsIn, type StoryName } from './stories.js';
 
 type Subject = Difference['subject'];
 type About<Union, S extends Subject> = Extract<Union, { readonly subject: S }>;
+
+type Verdict<S extends Subject> = S extends 'answer' ? AnswerResult['answer'] : string;
+
+interface VerdictChange<S extends Subject> {
+  readonly before: Verdict<S>;
+  readonly after: Verdict<S>;
+}
+
+const verdictIn = (result: Difference['current']): string =>
+  'answer' in result ? result.answer : result.colour;
 
 interface Declaration<S extends Subject> {
   /** Words of the line in CHANGELOG.md that tells users about the difference. */
@@ -15,7 +25,9 @@ interface Declaration<S extends Subject> {
   readonly subject: S;
   /** What must have happened in the story. */
   readonly circumstances: (situation: About<Situation, S>) => boolean;
-  /** Which fields may differ, and from which value to which. */
+  /** Each answer or colour of the release, with the one that it may become. A pair of equal values allows only other fields to differ. */
+  readonly verdicts: readonly [VerdictChange<S>, ...VerdictChange<S>[]];
+  /** Which further fields may differ, and from which value to which. */
   readonly change: (difference: About<Difference, S>) => boolean;
   /** A story that has the difference. The sample includes this story. */
   readonly example: StoryName;
@@ -32,11 +44,13 @@ export interface IntendedDifference extends Pick<
 }
 
 export function intend<S extends Subject>(declared: Declaration<S>): IntendedDifference {
-  const { changelog, subject, circumstances, change, example, neighbours } = declared;
+  const { changelog, subject, circumstances, verdicts, change, example, neighbours } = declared;
   const appliesIn = (situation: Situation): boolean =>
     situation.subject === subject && circumstances(situation as About<Situation, S>);
+  const isNamed = ({ released, current }: Difference): boolean =>
+    verdicts.some(({ before, after }) => before === verdictIn(released) && after === verdictIn(current));
   const covers = (difference: Difference): boolean =>
-    appliesIn(difference) && change(difference as About<Difference, S>);
+    appliesIn(difference) && isNamed(difference) && change(difference as About<Difference, S>);
   return { changelog, subject, example, neighbours, appliesIn, covers };
 }
 
