@@ -1,15 +1,20 @@
 /**
  * AEAD_AES_SIV_CMAC_256 (RFC 5297 §6, IANA AEAD 15), as NTS needs it: a nonce-based use with the nonce as the last
- * component of the associated data. OpenSSL offers no SIV to Node, so the mode comes from @noble/ciphers.
+ * component of the associated data.
  *
  * AES-SIV is on no CRYPTREC list. It is used only under the named exception `nts-monitor`: for the packets of monitors, which
  * never steer the clock.
  */
 
-import { aessiv } from '@noble/ciphers/aes.js';
+import { createCipheriv, createDecipheriv, type CipherGCM, type DecipherGCM } from 'node:crypto';
+import { concat } from '#base/bytes.js';
 
 /** Octets of a key: two AES-128 keys. */
 export const SIV_KEY_BYTES = 32;
+/** The synthetic IV, which precedes the encrypted octets. */
+const TAG_BYTES = 16;
+/** Node's types do not know this mode, whose methods are those of GCM. Each call of `setAAD` adds one component. */
+const AES_SIV = 'aes-128-siv';
 
 export function seal(
   key: Uint8Array,
@@ -17,7 +22,10 @@ export function seal(
   associated: Uint8Array,
   plaintext: Uint8Array,
 ): Uint8Array {
-  return aessiv(key, associated, nonce).encrypt(plaintext);
+  const cipher = createCipheriv(AES_SIV, key, null) as CipherGCM;
+  cipher.setAAD(associated).setAAD(nonce);
+  const encrypted = concat([cipher.update(plaintext), cipher.final()]);
+  return concat([cipher.getAuthTag(), encrypted]);
 }
 
 /** The plaintext, or null if the ciphertext is not authentic under this key. */
@@ -28,7 +36,10 @@ export function open(
   ciphertext: Uint8Array,
 ): Uint8Array | null {
   try {
-    return aessiv(key, associated, nonce).decrypt(ciphertext);
+    const decipher = createDecipheriv(AES_SIV, key, null) as DecipherGCM;
+    decipher.setAuthTag(ciphertext.subarray(0, TAG_BYTES));
+    decipher.setAAD(associated).setAAD(nonce);
+    return concat([decipher.update(ciphertext.subarray(TAG_BYTES)), decipher.final()]);
   } catch {
     return null;
   }

@@ -123,6 +123,22 @@ test('AES-SIV seals as the model does, and opens only unchanged data', (t) => {
   t.is(open(random.bytes(32), random.bytes(16), new Uint8Array(0), new Uint8Array(3)), null);
 });
 
+test('AES-SIV authenticates an empty plaintext, as each request of a client has, and refuses a shortened tag', (t) => {
+  const random = new Random(8915);
+  const key = random.bytes(32);
+  const nonce = random.bytes(16);
+  const empty = new Uint8Array(0);
+  for (const associated of [empty, random.bytes(48)]) {
+    const sealed = seal(key, nonce, associated, empty);
+    t.deepEqual(sealed, sivModel(key, [associated, nonce], empty));
+    t.deepEqual(open(key, nonce, associated, sealed), empty);
+    t.is(open(key, nonce, associated, random.bytes(16)), null);
+    t.is(open(key, random.bytes(16), associated, sealed), null);
+    for (let length = 0; length < 16; length++)
+      t.is(open(key, nonce, associated, sealed.subarray(0, length)), null);
+  }
+});
+
 // ---- key establishment ------------------------------------------------------------------------------------------------
 
 function record(type: number, body: string, critical = false): Uint8Array {
