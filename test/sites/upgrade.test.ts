@@ -92,6 +92,22 @@ test.serial('the role refuses to drop settings that were made by hand', async (t
   t.regex(await tokyo.run('sudo cat /etc/taad/taad.yaml'), /^timing: wan/m);
 });
 
+test.serial('the role stops no node for a package whose Node does not run at the site', async (t) => {
+  const before = await startTimes();
+  await office.write('broken/usr/lib/taad/bin/node', '#!/bin/sh\necho cannot load a library >&2\nexit 127\n');
+  await office.run(`
+    chmod +x broken/usr/lib/taad/bin/node
+    mkdir -m 0755 broken/DEBIAN
+    dpkg-query --status taad | grep -E '^(Package|Architecture|Maintainer|Depends|Description):' > broken/DEBIAN/control
+    echo 'Version: 99' >> broken/DEBIAN/control
+    dpkg-deb --root-owner-group --build broken broken.deb`);
+  await writeInventory({ taad_package: 'broken.deb' });
+  const refused = await playbook();
+  t.not(refused.code, 0);
+  t.regex(refused.output, /broken\.deb does not run at this site.*cannot load a library/);
+  t.deepEqual(await startTimes(), before);
+});
+
 test.serial('the role stops no node while another one is not ready', async (t) => {
   await writeInventory({ taad_ready_seconds: 5 });
   const before = await startTimes();

@@ -5,7 +5,7 @@ set -euo pipefail
 root=$1
 suite=bookworm
 installed=(ansible-core apt-utils ca-certificates curl dbus iproute2 openssh-client openssh-server openssl procps python3-apt sudo systemd-sysv tzdata)
-installable=(chrony ntpsec ntpsec-ntpdig polkitd restic softhsm2)
+installable=(chrony libatomic1 ntpsec ntpsec-ntpdig polkitd restic softhsm2)
 
 mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' "Codename: $suite" | head -n 1)
 [[ $mirror ]] || { echo "apt knows no mirror of Debian $suite on this machine; run apt-get update" >&2 && exit 1; }

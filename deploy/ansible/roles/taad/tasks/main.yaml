@@ -43,6 +43,9 @@
 
 - ansible.builtin.import_tasks: check.yaml
 
+- ansible.builtin.include_tasks: try-package.yaml
+  when: taad_state.is_running and taad_package_differs and not ansible_check_mode
+
 - name: Let TCP find the packet size of a tunnel that silently drops large packets
   ansible.builtin.copy:
     content: "net.ipv4.tcp_mtu_probing = 1\n"
