@@ -20,8 +20,8 @@ export class ConnectionTurns {
   }
 
   #enqueue(connection: string, start: () => void, signal: AbortSignal): void {
-    const queue = this.#queues.get(connection) ?? new Set();
-    this.#queues.set(connection, queue.add(start));
+    const queue = this.#queues.getOrInsert(connection, new Set());
+    queue.add(start);
     if (queue.size === 1) start();
     signal.addEventListener('abort', () => {
       start();

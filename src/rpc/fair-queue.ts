@@ -94,9 +94,7 @@ export class FairQueue {
   #nextTurn(subscriber: string): Promise<() => void> {
     return new Promise((begin) => {
       const isIdle = this.#queues.size === 0;
-      const queue = this.#queues.get(subscriber) ?? [];
-      queue.push(() => new Promise((end) => begin(end)));
-      this.#queues.set(subscriber, queue);
+      this.#queues.getOrInsert(subscriber, []).push(() => new Promise((end) => begin(end)));
       if (isIdle) void this.#serve();
     });
   }

@@ -118,19 +118,15 @@ export class DocumentFiles {
       const salt = this.#salts.get(hexOf(hash));
       if (salt === undefined) return null;
       if (at === 0 && length > 0 && (await this.#readIntact(hash, salt)) === null) return null;
-      const file = await open(this.#pathOf(hash, salt)).catch(ignoreAbsent);
+      await using file = await open(this.#pathOf(hash, salt)).catch(ignoreAbsent);
       if (file === undefined) {
         this.#salts.delete(hexOf(hash));
         this.#onDamage(hexOf(hash));
         return null;
       }
-      try {
-        const { size } = await file.stat();
-        const bytes = await readFrom(file, Math.min(at, size), Math.min(length, Math.max(0, size - at)));
-        return { salt: fromHex(salt), size, at, bytes };
-      } finally {
-        await file.close();
-      }
+      const { size } = await file.stat();
+      const bytes = await readFrom(file, Math.min(at, size), Math.min(length, Math.max(0, size - at)));
+      return { salt: fromHex(salt), size, at, bytes };
     }, done);
   }
 
@@ -297,20 +293,16 @@ async function readFrom(file: FileHandle, at: number, length: number): Promise<U
 
 /** The contents of the file; null if they are not what the hash says, or if there is no file. */
 async function readVerified(path: string, hash: Uint8Array, salt: Uint8Array): Promise<Uint8Array | null> {
-  const file = await open(path).catch(ignoreAbsent);
+  await using file = await open(path).catch(ignoreAbsent);
   if (file === undefined) return null;
-  try {
-    const { size } = await file.stat();
-    if (size > MAX_DOCUMENT) return null;
-    const digest = createHash('sha256').update(salt);
-    const bytes = new Uint8Array(size);
-    for (let at = 0; at < size; at += STEP) {
-      const part = await readFrom(file, at, Math.min(STEP, size - at));
-      digest.update(part);
-      bytes.set(part, at);
-    }
-    return digest.digest('hex') === hexOf(hash) ? bytes : null;
-  } finally {
-    await file.close();
+  const { size } = await file.stat();
+  if (size > MAX_DOCUMENT) return null;
+  const digest = createHash('sha256').update(salt);
+  const bytes = new Uint8Array(size);
+  for (let at = 0; at < size; at += STEP) {
+    const part = await readFrom(file, at, Math.min(STEP, size - at));
+    digest.update(part);
+    bytes.set(part, at);
   }
+  return digest.digest('hex') === hexOf(hash) ? bytes : null;
 }

@@ -41,7 +41,12 @@ function matcherFor(pattern: string): (name: string) => boolean {
   const [first, ...others] = pattern
     .normalize()
     .split('*')
-    .map((text) => text.replaceAll(/[\\^$.+()[\]{}|]/g, '\\$&').replaceAll('?', '.'));
+    .map((text) =>
+      text
+        .split('?')
+        .map((literal) => RegExp.escape(literal))
+        .join('.'),
+    );
   const last = others.length > 0 ? `.*${others.pop()}` : '';
   // A lookahead is never backtracked into, so many stars take no longer than one.
   const middle = others.map((text, i) => `(?=(?<p${i}>.*?${text}))\\k<p${i}>`).join('');

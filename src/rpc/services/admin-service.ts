@@ -245,7 +245,7 @@ const interruptionToProto = ({ leaf, scope, from, until, ...rest }: Interruption
 function waitingCommandsByDevice(orders: readonly WaitingView[]): ReadonlyMap<string, string[]> {
   const commands = new Map<string, string[]>();
   for (const { command, devices } of orders)
-    for (const device of devices) commands.set(device, [...(commands.get(device) ?? []), command]);
+    for (const device of devices) commands.getOrInsert(device, []).push(command);
   return commands;
 }
 

@@ -22,14 +22,11 @@ const seriesOf = ({ node, source }: ComparisonFact): string => `${node} ${source
 
 /** For each series that is long enough to be folded, the longest time between two comparisons that is no pause. */
 function pausesOf(facts: readonly ClockHistoryFact[]): ReadonlyMap<string, bigint> {
-  const series = new Map<string, TaiNs[]>();
-  for (const fact of facts.filter(isFoldable)) {
-    const times = series.get(seriesOf(fact)) ?? [];
-    times.push(fact.time);
-    series.set(seriesOf(fact), times);
-  }
-  const long = [...series].filter(([, times]) => times.length >= FEWEST_TO_FOLD);
-  return new Map(long.map(([name, times]) => [name, longestPause(times)]));
+  const series = Map.groupBy(facts.filter(isFoldable), seriesOf);
+  const long = [...series].filter(([, comparisons]) => comparisons.length >= FEWEST_TO_FOLD);
+  return new Map(
+    long.map(([name, comparisons]) => [name, longestPause(comparisons.map(({ time }) => time))]),
+  );
 }
 
 function continues({ facts }: ComparisonRun, next: DatedComparison, longest: bigint | undefined): boolean {

@@ -265,7 +265,7 @@ export class DocumentReplicator {
     const name = hexOf(hash);
     if (this.#deps.store.has(hash)) this.#send(from, { kind: 'haveDocuments', hashes: [hash] });
     else if (this.#missing.has(name) || this.#missing.size < MAX_OFFERED) {
-      this.#requesters.set(name, (this.#requesters.get(name) ?? new Set()).add(from));
+      this.#requesters.getOrInsert(name, new Set()).add(from);
       this.#fetch(hash, from);
     }
   }

@@ -35,8 +35,7 @@ export const createNoticeBackend = (
 function subscribersOf({ stateMachine }: NodeCore): readonly SubscriberView[] {
   const known = stateMachine.subscribers();
   const devices = new Map<string, string[]>();
-  for (const { id, subscriber } of stateMachine.devices())
-    devices.set(subscriber, [...(devices.get(subscriber) ?? []), id]);
+  for (const { id, subscriber } of stateMachine.devices()) devices.getOrInsert(subscriber, []).push(id);
   return [...new Set([...known.keys(), ...devices.keys()])]
     .sort()
     .map((id) => ({ ...subscriberStateOf(known, id), id, devices: devices.get(id) ?? [] }));

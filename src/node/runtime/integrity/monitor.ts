@@ -318,7 +318,7 @@ export class IntegrityMonitor {
     for (const [name, { hash, leaf }] of stateMachine.register().documents) {
       const bundle = Math.floor(leaf / TILE_WIDTH);
       if (bundle < this.#state.nextBundle || options.environment.documents?.has(hash) !== true) continue;
-      byBundle.set(bundle, [...(byBundle.get(bundle) ?? []), { kind: 'document', hash: name }]);
+      byBundle.getOrInsert(bundle, []).push({ kind: 'document', hash: name });
     }
     return byBundle;
   }

@@ -292,11 +292,9 @@ class RaftLog implements OpenRaftLog {
 
   /** Runs `work` after the reads in flight, while later reads wait. */
   async #exclusively(work: () => Promise<void>): Promise<void> {
-    let release = (): void => undefined;
+    const { promise, resolve: release }: PromiseWithResolvers<void> = Promise.withResolvers();
     this.#truncations += 1;
-    this.#truncation = new Promise((resolve) => {
-      release = resolve;
-    });
+    this.#truncation = promise;
     try {
       await Promise.allSettled(this.#reads);
       await work();

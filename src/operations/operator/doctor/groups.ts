@@ -5,15 +5,9 @@ import type { Cause } from './folding.js';
 
 const distinct = <T>(items: readonly T[]): readonly T[] => [...new Set(items)];
 
-function groupsOf<T>(items: readonly T[], keyOf: (item: T) => string): readonly (readonly [T, ...T[]])[] {
-  const groups = new Map<string, [T, ...T[]]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
-}
+/** No group is empty, which the type of `Map.groupBy` does not say. */
+const groupsOf = <T>(items: readonly T[], keyOf: (item: T) => string): readonly (readonly [T, ...T[]])[] =>
+  [...Map.groupBy(items, keyOf).values()] as [T, ...T[]][];
 
 /** @param causes of one severity */
 export const groupCauses = (causes: readonly Cause[]): readonly FindingGroup[] =>

@@ -51,12 +51,10 @@ const RECORDS = 8_192;
 
 /** @returns a function that says who signed the record of an order */
 export function signaturesIn(past: PastRecords): (record: PastRecord) => Signatures {
-  const votes = new Map<number, PastRecord[]>();
-  for (const vote of past.records({ type: 'orderVote' }, RECORDS).toReversed())
-    if (vote.fields('orderVote').vote === 'approved') {
-      const proposal = vote.reader.uint('proposal');
-      votes.set(proposal, [...(votes.get(proposal) ?? []), vote]);
-    }
+  const approving = past
+    .records({ type: 'orderVote' }, RECORDS)
+    .filter((vote) => vote.fields('orderVote').vote === 'approved');
+  const votes = Map.groupBy(approving.toReversed(), ({ reader }) => reader.uint('proposal'));
   return (record) => {
     const approvals = votes.get(record.fields('entryChanged').proposal ?? -1) ?? [];
     return {

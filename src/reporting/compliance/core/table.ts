@@ -161,10 +161,7 @@ export function tasksOf(rows: readonly JudgedRow[]): readonly Task[] {
     }
   const rank = ({ finding }: Task): number =>
     rankOf(finding.remedy) * colours.length - colours.indexOf(finding.colour);
-  const byRemedy = new Map<string, Task[]>();
-  for (const task of [...tasks.values()].sort((a, b) => rank(a) - rank(b))) {
-    const key = task.finding.remedy.join('\n');
-    byRemedy.set(key, [...(byRemedy.get(key) ?? []), task]);
-  }
+  const ranked = [...tasks.values()].sort((a, b) => rank(a) - rank(b));
+  const byRemedy = Map.groupBy(ranked, ({ finding }) => finding.remedy.join('\n'));
   return [...byRemedy.values()].flat();
 }

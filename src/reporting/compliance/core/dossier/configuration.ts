@@ -47,7 +47,7 @@ function sourceLines(reports: readonly MemberReport[], language: Language): read
         return `${textHtml(name)}: ${textHtml(address)} <small>${use}</small>`;
       })
       .join('<br>');
-    nodesBySources.set(sources, [...(nodesBySources.get(sources) ?? []), nameOf(reported)]);
+    nodesBySources.getOrInsert(sources, []).push(nameOf(reported));
   }
   return [...nodesBySources].map(([sources, nodes]) => [nodes.join(', '), sources]);
 }
