@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What .ci/run and .ci/nightly share. Both need Debian 12, Node 20 and root, and read this file in the root of the clone.
+# What .ci/run and .ci/nightly share. Both need Debian 12, Node 26 and root, and read this file in the root of the clone.
 
 # Skipped tests are judged by their titles, which `npm test` prints only on request.
 export TAA_TEST_LIST_SKIPS=1
@@ -7,20 +7,6 @@ export DEBIAN_FRONTEND=noninteractive
 
 work=$(mktemp -d) && chmod 0755 "$work" || exit 1
 trap 'rm -rf "$work"' EXIT
-
-# Another Node for one command: npm has the official binaries as packages, which need no installation and no install script.
-under() { # MAJOR COMMAND…
-  local major=$1 binary
-  shift
-  if [[ ! -x $work/$major/node ]]; then
-    binary=$(node -p process.execPath)
-    [[ $("$binary" --version) == v$major.* ]] ||
-      binary=$(npx --yes -p "$(node -p '["node", process.platform, process.arch].join("-")')@$major" -c 'node -p process.execPath')
-    # Where the accounts of services find it, too.
-    [[ $("$binary" --version) == v$major.* ]] && install -D -m 0755 "$binary" "$work/$major/node" || return 1
-  fi
-  PATH="$work/$major:$PATH" "$@"
-}
 
 # Hides whatever else this machine has: the path holds Node, npm and the programs of Debian's essential packages.
 bare() { # COMMAND…
@@ -82,11 +68,6 @@ step() { # NAME COMMAND…: a command whose last line counts tests
 
 as_test() { # COMMAND…: makes one test of a command
   if "$@"; then echo '1 passed, 0 failed, 0 skipped'; else echo "not ok - $*"$'\n''0 passed, 1 failed, 0 skipped'; fi
-}
-
-# The second command of the README.
-start_laboratory() { # MAJOR
-  step "laboratory-$1" as_test under "$1" bare timeout 300 npm start --silent -- --once
 }
 
 # Skips that no installation can prevent.

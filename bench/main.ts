@@ -6,7 +6,7 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
-import { messageGcFlags } from '#node/runtime/process/gc-flags.js';
+import { LARGE_HEAP_FLAGS } from '#node/runtime/process/gc-flags.js';
 import { aging } from './aging/index.js';
 import { audit } from './audit.js';
 import { backups } from './aging/backups.js';
@@ -63,7 +63,7 @@ const usage = `usage: npm run bench -- NAME [OPTION …]; each has the options $
  * default, a third of the generator's time went into full collections of a heap in which nothing had changed. The nodes use the
  * same setting; see src/node/runtime/process/gc-flags.ts.
  */
-for (const flag of messageGcFlags(process.versions.node)) setFlagsFromString(flag);
+for (const flag of LARGE_HEAP_FLAGS) setFlagsFromString(flag);
 
 async function main([name = '', ...args]: readonly string[]): Promise<void> {
   const bench = benches[name];

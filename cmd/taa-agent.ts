@@ -1,27 +1,7 @@
 #!/usr/bin/env node
-/** The program beside a TSA (docs/guides/tsa/agent.md). */
+/** The program beside a TSA. An older Node may be unable to parse ./taa-agent/main.ts, so that file is loaded only after the check. */
 
-import { exitProcess, isReading } from '#platform/program/exit.js';
-import { operatorMessage, stackOf } from '#platform/program/failure.js';
-import { runAction } from './shared/output/standard-output.js';
-import { actionOf, UsageError } from './taa-agent/commands.js';
+import { exitUnderOldNode } from './shared/old-node.js';
 
-const main = async (): Promise<number | null> => runAction('taa-agent', actionOf(process.argv.slice(2)));
-
-// By default SIGUSR1 opens Node's debugger to every user of this host, and this process holds a private key.
-process.on('SIGUSR1', () => undefined);
-
-main().then(
-  (code) => {
-    if (code === null) return;
-    process.exitCode = code;
-    // A read that hangs would keep the process for ever.
-    if (isReading()) void exitProcess(code);
-  },
-  (error: unknown) => {
-    const isUsage = error instanceof UsageError;
-    const text = isUsage ? `${error.message}\n` : `${operatorMessage(error)}\n${stackOf(error) ?? ''}`;
-    process.stderr.write(`taa-agent: ${text}`);
-    void exitProcess(isUsage ? 2 : 1);
-  },
-);
+exitUnderOldNode('taa-agent');
+await import('./taa-agent/main.js');

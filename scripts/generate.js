@@ -6,6 +6,7 @@ import { existsSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync 
 import { join, resolve } from 'node:path';
 import { build } from './build.js';
 import { readCommandLine, wrongUse } from './command-line.js';
+import { OLDEST_NODE } from './host.js';
 import { libraryPages } from './reference/api.js';
 import { referencePages } from './reference/pages.js';
 
@@ -49,7 +50,15 @@ for (const name of named(outDir, '.ts')) {
   writeFileSync(path, readFileSync(path, 'utf8').replaceAll(`${protoDir}/`, 'proto/'));
 }
 
+function writeOldestNode() {
+  const origin =
+    '`npm run generate` writes this file from `engines` in package.json, because the libraries read no files.';
+  const file = join(root, 'src', 'base', 'node-version', 'oldest.ts');
+  writeFileSync(file, `// ${origin}\nexport const OLDEST_NODE = '${OLDEST_NODE}';\n`);
+}
+
 if (directory === undefined) {
+  writeOldestNode();
   // Only now, because the sources may need the types that were just written.
   build();
   for (const [name, write] of Object.entries({ ...referencePages, ...libraryPages }))

@@ -7,12 +7,15 @@ function refuse(sentence) {
   process.exit(1);
 }
 
+const { engines } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
+export const OLDEST_NODE = engines.node.replace('>=', '');
+
+export const isNodeTooOld = (version) => version.localeCompare(OLDEST_NODE, 'en', { numeric: true }) < 0;
+
 function requireCurrentNode() {
-  const { engines } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
-  const oldest = engines.node.replace('>=', '');
   const running = process.versions.node;
-  if (running.localeCompare(oldest, 'en', { numeric: true }) < 0)
-    refuse(`This project needs Node.js ${oldest} or newer, and this is Node.js ${running}.`);
+  if (isNodeTooOld(running))
+    refuse(`This project needs Node.js ${OLDEST_NODE} or newer, and this is Node.js ${running}.`);
 }
 
 /** The nodes of the laboratory need the signals and the file permissions of Unix, and the tests start such nodes too. */

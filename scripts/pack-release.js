@@ -46,10 +46,6 @@ async function packTarball(work) {
 async function packWithNode(work) {
   requireTools({ ...programTools, ...(values.deb && debTools), ...(values.image && imageTools) });
   const node = findNode(values.node);
-  if (node.major < 22)
-    console.error(
-      `warning: Node ${node.version} gets no more security updates; give a newer one with --node`,
-    );
   build();
   mkdirSync(destination, { recursive: true });
   // The service account must be able to read the packed files, whatever the packer's umask.

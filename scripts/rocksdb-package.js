@@ -57,7 +57,7 @@ export function hasChangedBinary(packageFolder) {
 }
 
 /**
- * Node 22 and later export their own scanner of std::regex. The prebuilt binary for Linux then calls that scanner instead of its own, and
+ * Node exports its own scanner of std::regex. The prebuilt binary for Linux then calls that scanner instead of its own, and
  * aborts the process. DT_SYMBOLIC makes the binary prefer its own symbols, as if it had been linked with -Bsymbolic. The change is made on
  * every system, because a tarball that is packed on macOS may be installed on Linux.
  * @returns why the binary stays as it is, or null if it has the change

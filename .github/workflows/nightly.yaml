@@ -18,9 +18,9 @@ jobs:
         part: [proto, seeds, clocks, versions, rocksdb, leveldb, release, years, sites, windows, benchmarks]
     runs-on: ubuntu-24.04
     timeout-minutes: 180
-    # Like .ci/run, .ci/nightly wants Debian 12, Node 20 and root.
+    # Like .ci/run, .ci/nightly wants Debian 12, Node 26 and root.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v7
@@ -30,7 +30,7 @@ jobs:
           persist-credentials: false
       - name: Let git read the checkout, which another account owns
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - if: matrix.part == 'windows' || matrix.part == 'release'
+      - if: matrix.part == 'release'
         uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none

@@ -13,7 +13,7 @@ jobs:
     timeout-minutes: 90
     # The packages bring this Node along, and need the libraries of this Debian or later ones. The image has the compiler for RocksDB.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
     steps:
       - uses: actions/checkout@v7
         with:

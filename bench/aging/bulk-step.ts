@@ -11,7 +11,7 @@ import { verifyGenesis } from '#evidence/genesis.js';
 import type * as History from '#node/runtime/backends/node-history.js';
 import type * as Backup from '#node/runtime/backup/index.js';
 import type * as Restore from '#node/runtime/backup/restore.js';
-import type * as Flags from '#node/runtime/process/gc-flags.js';
+import { SINGLE_THREAD_FLAGS, SMALL_HEAP_FLAGS } from '#node/runtime/process/gc-flags.js';
 import type * as Store from '#node/store/index.js';
 import { importFrom } from '../../test/support/cluster/builds/other-builds.js';
 
@@ -60,9 +60,7 @@ const steps = {
   index: async () => {
     const { NodeHistory } = await load<typeof History>('node/runtime/backends/node-history');
     const { Ledger } = await load<typeof Tree>('audit/ledger');
-    const { threadGcFlags, usualGcFlags } = await load<typeof Flags>('node/runtime/process/gc-flags');
-    for (const flags of [threadGcFlags, usualGcFlags])
-      for (const flag of flags(process.versions.node)) setFlagsFromString(flag);
+    for (const flag of [...SINGLE_THREAD_FLAGS, ...SMALL_HEAP_FLAGS]) setFlagsFromString(flag);
     const directory = await store.openDataDirectory({ ...place, genesisBytes });
     const snapshot = await store.promisifyCall<LedgerSnapshot | null>((done) =>
       directory.ledger.loadSnapshot(done),

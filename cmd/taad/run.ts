@@ -3,7 +3,7 @@
 import { closeSync, openSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
-import { threadGcFlags, usualGcFlags } from '#node/runtime/process/gc-flags.js';
+import { SINGLE_THREAD_FLAGS, SMALL_HEAP_FLAGS } from '#node/runtime/process/gc-flags.js';
 import { readConfig } from '#node/runtime/config/index.js';
 import type { Daemon } from '#node/runtime/daemon.js';
 import { exitProcess } from '#platform/program/exit.js';
@@ -66,7 +66,7 @@ function hasTerminal(): boolean {
 async function run(file: string, version: string): Promise<void> {
   const config = readConfig(file);
   node = config.node;
-  for (const flag of threadGcFlags(process.versions.node)) setFlagsFromString(flag);
+  for (const flag of SINGLE_THREAD_FLAGS) setFlagsFromString(flag);
   raiseSessionPriority();
   // The bulk of the program is loaded only now, so that a mistake in the configuration is reported in half the time.
   const { startDaemon } = await import('#node/runtime/daemon.js');
@@ -133,7 +133,7 @@ async function run(file: string, version: string): Promise<void> {
     },
   };
   daemon = await startDaemon(options);
-  for (const flag of usualGcFlags(process.versions.node)) setFlagsFromString(flag);
+  for (const flag of SMALL_HEAP_FLAGS) setFlagsFromString(flag);
   log({ severity: 'info', code: 'STARTED', message: `${config.node} runs`, version, pid: process.pid });
 }
 

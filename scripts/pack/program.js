@@ -3,6 +3,7 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import { isNodeTooOld, OLDEST_NODE } from '../host.js';
 import { addCompiledRocksdb, rocksdbLoads } from '../rocksdb-binary.js';
 import { writeAgent } from './agent.js';
 import { copyRelease, releaseComponents } from './release.js';
@@ -23,8 +24,7 @@ export function findNode(given) {
   if (!existsSync(binary)) refuse(`there is no ${binary}`);
   const question = 'JSON.stringify([process.versions.node, process.arch, process.config.variables])';
   const [version, arch, configured] = JSON.parse(run(binary, ['--print', question]));
-  const [major, minor] = version.split('.').map(Number);
-  if (major < 20 || (major === 20 && minor < 19)) refuse(`${binary} is Node ${version}, older than 20.19`);
+  if (isNodeTooOld(version)) refuse(`${binary} is Node ${version}, older than ${OLDEST_NODE}`);
   if (configured.node_shared || configured.node_shared_openssl)
     refuse(`${binary} needs other files of its distribution`);
   if (!Object.hasOwn(architectures, arch)) throw new CannotPack(`there is no package for ${arch} processors`);
@@ -32,7 +32,7 @@ export function findNode(given) {
     .map((name) => join(folder, name))
     .find(existsSync);
   if (licence === undefined) refuse(`the licence of ${binary} is not in ${folder}`);
-  return { folder, binary, licence, version, major, arch };
+  return { folder, binary, licence, version, arch };
 }
 
 /** Removes the binaries of a storage engine that cannot be loaded here. @returns the others */

@@ -29,5 +29,6 @@ export const core = {
   'a safeguard stops working without a word': ['anchors', 'archive', 'clocks', 'notices'].map(
     (name) => `safeguards/${name}.test.ts`,
   ),
+  'an older Node fails without naming the cause': ['deploy/old-node.test.ts'],
   'the page for checking fails in a browser': ['verifier/pages/check-page.test.ts'],
 };

@@ -1,5 +1,5 @@
 // `npm test -- --watch PATH…`: runs the tests again after each edit. Each run is a process of its own, so that a broken build ends only
-// that run. The files are polled, because Node 20 stops watching a file that an editor has replaced.
+// that run. The loop that notices the end of npm also polls the files.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';

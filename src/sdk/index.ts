@@ -9,6 +9,7 @@
  * ```
  */
 
+import '#base/node-version/throw-if-old.js';
 import { TsaClient } from './client.js';
 import type { ConnectOptions } from './options.js';
 

@@ -11,6 +11,8 @@
  * The other exports are the parts of which it is made, for programs with other questions.
  */
 
+import '#base/node-version/throw-if-old.js';
+
 // The entry: may I rely on this document, or on this audit certificate?
 export { TrustError, Verifier, type AddedFile, type VerifierOptions } from './entry/verifier.js';
 export type { DocumentAnswer, FileAnswer, SentDocument } from './entry/document.js';

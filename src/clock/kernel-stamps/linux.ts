@@ -3,7 +3,7 @@
  * such stamps.
  *
  * Node must never learn of these descriptors. The stamp of a sent packet waits in the socket's error queue, and a `dgram` socket with
- * such an entry aborts Node 24, and makes the event loop of Node 20 spin.
+ * such an entry can abort Node.
  */
 
 import { createRequire } from 'node:module';

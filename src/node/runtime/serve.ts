@@ -20,7 +20,7 @@ import {
   type Components,
   type RunningNode,
 } from './components.js';
-import { GcPhaseWatch, heavyLoad, isNode24, ledgerTransfer } from './process/gc-flags.js';
+import { HeavyLoadWatch } from './process/gc-flags.js';
 import { Closers } from './process/closers.js';
 
 /** How long open calls may take to finish at a clean stop. */
@@ -123,17 +123,7 @@ function startJobs(
   });
   closers.add(hostEnvironment.issuingKeys);
   closers.add(new CertificateExpiryReporter(ends, logger));
-  const bulkBytes = (): number =>
-    hostEnvironment.network
-      .statistics()
-      .reduce(
-        (sum, { lane, sentBytes, receivedBytes }) =>
-          lane === 'bulk' ? sum + sentBytes + receivedBytes : sum,
-        0,
-      );
-  const gcPhases = [heavyLoad(() => core.ledger.size)];
-  if (isNode24(process.versions.node)) gcPhases.push(ledgerTransfer(bulkBytes));
-  for (const phase of gcPhases) closers.add(new GcPhaseWatch(phase, setFlagsFromString));
+  closers.add(new HeavyLoadWatch(() => core.ledger.size, setFlagsFromString));
   const practice = closers.add(
     new PracticeMonitor({
       stateMachine: () => core.stateMachine,

@@ -8,9 +8,9 @@ import type { AddressInfo } from 'node:net';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
+import { OLDEST_NODE } from '#base/node-version/oldest.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { directoryFor } from '../../support/directory-for.js';
-import { needs } from '../../support/needs.js';
 
 const root = findPackageRoot();
 
@@ -35,11 +35,11 @@ const asNode = (version: string): string =>
   `Object.defineProperty(process.versions, 'node', { value: '${version}' })`;
 
 for (const script of ['start.js', 'test.js']) {
-  for (const version of ['18.20.8', '20.9.0'])
+  for (const version of ['18.20.8', '24.24.1', '26.9.0'])
     test(`${script} tells a user of Node ${version} which Node is needed`, (t) => {
       t.like(runAfter(t, asNode(version), script), {
         status: 1,
-        stderr: `This project needs Node.js 20.19 or newer, and this is Node.js ${version}.\n`,
+        stderr: `This project needs Node.js ${OLDEST_NODE} or newer, and this is Node.js ${version}.\n`,
       });
     });
 
@@ -54,7 +54,7 @@ for (const script of ['start.js', 'test.js']) {
   });
 }
 
-for (const version of ['20.19.0', '100.0.0'])
+for (const version of [OLDEST_NODE, '100.0.0'])
   test(`Node ${version} gets as far as the installation, which names a missing npm`, (t) => {
     const { status, stderr } = runAfter(t, asNode(version), 'start.js');
     t.is(status, 1);
@@ -85,31 +85,24 @@ for (const setting of [
     t.regex(stdout, new RegExp(`^add @esbuild/${process.platform}-${process.arch} `, 'm'));
   });
 
-const withEnvProxy = process.allowedNodeEnvironmentFlags.has('--use-env-proxy')
-  ? test
-  : needs('Node 24', test.skip);
-
-withEnvProxy(
-  "the laboratory asks its own node directly, while Node sends other requests to a company's proxy",
-  async (t) => {
-    const portAnswering = async (status: number): Promise<number> => {
-      const server = createServer((_request, response) => void response.writeHead(status).end());
-      await once(server.listen(0, '127.0.0.1'), 'listening');
-      t.teardown(() => server.close().closeAllConnections());
-      return (server.address() as AddressInfo).port;
-    };
-    const node = await portAnswering(200);
-    const proxy = await portAnswering(502);
-    const program = `
+test("the laboratory asks its own node directly, while Node sends other requests to a company's proxy", async (t) => {
+  const portAnswering = async (status: number): Promise<number> => {
+    const server = createServer((_request, response) => void response.writeHead(status).end());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    t.teardown(() => server.close().closeAllConnections());
+    return (server.address() as AddressInfo).port;
+  };
+  const node = await portAnswering(200);
+  const proxy = await portAnswering(502);
+  const program = `
     import { get } from 'node:http';
     import { obstacleOf } from '#lab/readiness.js';
     const { statusCode } = await new Promise((resolve) => get('http://127.0.0.1:${node}/', resolve));
     console.log(JSON.stringify({ statusCode, obstacle: await obstacleOf(${node}) }));
     process.exit();`;
-    const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program], {
-      cwd: root,
-      env: { NODE_USE_ENV_PROXY: '1', HTTP_PROXY: `http://127.0.0.1:${proxy}` },
-    });
-    t.deepEqual(JSON.parse(stdout), { statusCode: 502, obstacle: null });
-  },
-);
+  const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program], {
+    cwd: root,
+    env: { NODE_USE_ENV_PROXY: '1', HTTP_PROXY: `http://127.0.0.1:${proxy}` },
+  });
+  t.deepEqual(JSON.parse(stdout), { statusCode: 502, obstacle: null });
+});

@@ -1,18 +1,18 @@
 /** The pages run in holders' browsers, so the build refuses what only our Node has. */
 
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { createRequire } from 'node:module';
+import { join, resolve } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { directoryFor } from '../../support/directory-for.js';
 
-const { checkForBrowsers } = (await import(pathToFileURL('scripts/pages.js').href)) as {
+const { checkForBrowsers } = createRequire(import.meta.url)(resolve('scripts/pages.js')) as {
   checkForBrowsers: (folder: string, files?: readonly string[]) => string[];
 };
 
 /** The errors of a page that imports a module with this code. */
 function errorsOf(t: ExecutionContext, code: string): string[] {
-  const folder = directoryFor(t, 'page-', join(process.cwd(), 'dist'));
+  const folder = directoryFor(t, 'page-', resolve('dist'));
   writeFileSync(join(folder, 'imported.ts'), `${code}\nexport {};\n`);
   writeFileSync(join(folder, 'page.ts'), "import './imported.js';\n");
   return checkForBrowsers(folder, [join(folder, 'page.ts')]);

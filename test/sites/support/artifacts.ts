@@ -3,7 +3,12 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { findPackageRoot } from '#platform/files/package-root.js';
-import { LAST_RELEASE, type Release } from '../../support/cluster/builds/released-program.js';
+import { OLDEST_NODE } from '#base/node-version/oldest.js';
+import {
+  LAST_RELEASE,
+  NODE_OF_LAST_RELEASE,
+  type Release,
+} from '../../support/cluster/builds/released-program.js';
 import { bash, run } from './shell.js';
 
 export const CACHE = process.env['TAA_SITES_CACHE'] ?? '/var/cache/taa-sites';
@@ -38,12 +43,21 @@ async function packagedNode(major: number): Promise<string> {
   return join(folder, 'node_modules', name);
 }
 
-async function pack(source: string, folder: string, ...flags: readonly string[]): Promise<void> {
+/** The major version of Node in the package of a release. */
+function nodeOf(release: Release): number {
+  // In earlier releases, npm's RocksDB loads only under Node 20.
+  return isPrebuilt && release !== LAST_RELEASE ? 20 : NODE_OF_LAST_RELEASE;
+}
+
+async function pack(
+  source: string,
+  major: number,
+  folder: string,
+  ...flags: readonly string[]
+): Promise<void> {
   const script = join(source, 'scripts/pack-release.js');
   // A release without this option never compiles RocksDB.
   const asksForPrebuilt = isPrebuilt && readFileSync(script, 'utf8').includes('--prebuilt-rocksdb');
-  // In earlier releases, npm's RocksDB loads only under Node 20.
-  const major = isPrebuilt && source !== checkout ? 20 : 24;
   // Compressing and unpacking would take most of the test's time.
   await run([
     'env',
@@ -67,7 +81,7 @@ export async function releasedPackage(release: Release = LAST_RELEASE): Promise<
     const source = join(destination, 'source');
     const unpack = 'mkdir "$3" && git -C "$1" archive "$2" | tar -x -C "$3" && cp -a "$1/node_modules" "$3"';
     await run(bash(unpack, checkout, release, source));
-    await pack(source, destination);
+    await pack(source, nodeOf(release), destination);
     rmSync(source, { recursive: true });
   });
   return packageIn(folder);
@@ -79,4 +93,8 @@ export function discardCurrentPackages(): void {
 }
 
 export const currentPackage = async (name: 'taad' | 'taa-agent'): Promise<string> =>
-  packageIn(await cached(name, (folder) => pack(checkout, folder, ...(name === 'taad' ? [] : ['--agent']))));
+  packageIn(
+    await cached(name, (folder) =>
+      pack(checkout, Number.parseInt(OLDEST_NODE, 10), folder, ...(name === 'taad' ? [] : ['--agent'])),
+    ),
+  );

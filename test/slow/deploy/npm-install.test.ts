@@ -12,7 +12,6 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { findPackageRoot } from '#platform/files/package-root.js';
-import { nodeBinary } from '../../support/cluster/builds/node-binary.js';
 import { npmEnvironment } from '../../support/cluster/builds/npm-environment.js';
 
 const root = findPackageRoot();
@@ -58,11 +57,11 @@ async function commitAll(path: string): Promise<string> {
   return `git+${pathToFileURL(path).href}`;
 }
 
-/** The engine that a new node of an installed package gets under Node 24. */
+/** The engine that a new node of an installed package gets. */
 function engineOf(installed: string): Promise<string> {
   const store = pathToFileURL(join(installed, 'dist', 'src', 'node', 'store', 'index.js')).href;
   const program = `console.log((await (await import('${store}')).chooseEngine({})).engine)`;
-  return run(folder, nodeBinary(24), '--input-type=module', '--eval', program);
+  return run(folder, process.execPath, '--input-type=module', '--eval', program);
 }
 
 const usesLibraries = `

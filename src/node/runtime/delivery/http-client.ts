@@ -1,7 +1,7 @@
 /**
  * Makes one HTTP request for a node: to a webhook, an OAuth token endpoint or a page that the node watches. The request goes through the
- * proxy that the environment names, and follows no redirection. `fetch` is not used, because it ignores HTTPS_PROXY on Node 20, and takes
- * no additional certificate authority on any version.
+ * proxy that the environment names, and follows no redirection. `fetch` is not used, because it takes no additional certificate authority,
+ * and Node's own support of proxies knows no CIDR ranges in NO_PROXY.
  */
 
 import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';

@@ -7,111 +7,59 @@
  *
  * Collection is single-threaded: for a heap of this size that beats several threads waking each other on busy processors. Each thread also
  * caches the memory that it frees, and it is the main thread that needs the next buffer.
- *
- * The V8 of Node 24 has a separate limit for such buffers that ignores heap growth, and causes constant full collections under load. Its
- * next release counts them with the heap again, and on Node 24 a flag does so, but only with concurrent marking and buffer sweeping.
  */
 
-const BUFFERS_COUNT_AS_HEAP = 'external-memory-accounted-in-global-limit';
-/** V8 reads the limits of a heap only when it creates one, but it reads these factors at every collection. */
-const SMALL_HEAPS = ['--heap-growing-percent=30', '--semi-space-growth-factor=1'];
-const LARGE_HEAPS = ['--heap-growing-percent=300', '--semi-space-growth-factor=2'];
-/** Less than this in a second is no transfer. */
-const TRANSFER_BYTES = 128 << 10;
+/**
+ * The usual flags of a node. V8 reads the limits of a heap only when it creates one, but it reads these factors at every collection.
+ * The flags make V8 reject the compiled code of Node's own modules, so a node sets them only after its start.
+ */
+export const SMALL_HEAP_FLAGS = ['--heap-growing-percent=30', '--semi-space-growth-factor=1'];
+/** The flags for any process that handles many messages. */
+export const LARGE_HEAP_FLAGS = ['--heap-growing-percent=300', '--semi-space-growth-factor=2'];
+/** The further flags of a node, which it sets before the collector has begun any work on another thread. */
+export const SINGLE_THREAD_FLAGS = [
+  '--no-parallel-scavenge',
+  '--no-concurrent-sweeping',
+  '--no-concurrent-marking',
+  '--no-concurrent-array-buffer-sweeping',
+];
+
 /** About 33 audits a second. Collecting small heaps takes a further 4 % of the processor time, which a node at this rate may lack. */
 const HEAVY_RECORDS_PER_SECOND = 100;
 /** Records beyond that rate which are still no heavy load, such as those of 100 TSAs that connect at once. */
 const BURST_RECORDS = 500;
 const QUIET_SECONDS = 30;
 
-export const isNode24 = (version: string): boolean => Number.parseInt(version, 10) === 24;
-
-const bufferFlags = (version: string): readonly string[] =>
-  isNode24(version) ? [`--${BUFFERS_COUNT_AS_HEAP}`] : [];
-
-/**
- * The flags for any process that handles many messages.
- * @param version as in `process.versions.node`
- */
-export const messageGcFlags = (version: string): readonly string[] => [
-  ...LARGE_HEAPS,
-  ...bufferFlags(version),
-];
-
-/** The usual flags of a node. They make V8 reject the compiled code of Node's own modules, so a node sets them only after its start. */
-export const usualGcFlags = (version: string): readonly string[] => [...SMALL_HEAPS, ...bufferFlags(version)];
-
-/** The further flags of a node, which it sets before the collector has begun any work on another thread. */
-export const threadGcFlags = (version: string): readonly string[] => [
-  '--no-parallel-scavenge',
-  '--no-concurrent-sweeping',
-  ...(isNode24(version) ? [] : ['--no-concurrent-marking', '--no-concurrent-array-buffer-sweeping']),
-];
-
-/** A kind of work that needs other flags than the usual ones. */
-export interface GcPhase {
-  /** Whether the last second had such work. Called once a second. */
-  readonly isActive: () => boolean;
-  readonly flags: readonly string[];
-  readonly usualFlags: readonly string[];
-}
-
-/** @param records the size of the ledger, which measures the load whatever the speed of the host */
-export function heavyLoad(records: () => number): GcPhase {
-  let last = records();
-  let excess = 0;
-  return {
-    isActive: () => {
-      const added = records() - last;
-      last += added;
-      excess = Math.max(0, Math.min(excess, BURST_RECORDS) + added - HEAVY_RECORDS_PER_SECOND);
-      return excess > BURST_RECORDS;
-    },
-    flags: LARGE_HEAPS,
-    usualFlags: SMALL_HEAPS,
-  };
-}
-
-/**
- * Restores Node 24's separate limit for buffers while a ledger is fetched or served. A transfer allocates many buffers and few objects, so
- * without that limit collections become ever rarer: after 600 MB, both nodes held half a gigabyte of garbage.
- * @param transferredBytes the total that was sent and received on the bulk lanes
- */
-export function ledgerTransfer(transferredBytes: () => number): GcPhase {
-  let last = 0;
-  return {
-    isActive: () => {
-      const added = transferredBytes() - last;
-      last += added;
-      return added >= TRANSFER_BYTES;
-    },
-    flags: [`--no-${BUFFERS_COUNT_AS_HEAP}`],
-    usualFlags: [`--${BUFFERS_COUNT_AS_HEAP}`],
-  };
-}
-
-/** Sets the flags of a phase from its first second until half a minute after its last. */
-export class GcPhaseWatch {
-  readonly #phase: GcPhase;
+/** Lets the heaps grow from the first second of a heavy load until half a minute after its last. */
+export class HeavyLoadWatch {
+  readonly #records: () => number;
   readonly #setFlag: (flag: string) => void;
   readonly #timer = setInterval(() => this.check(), 1_000).unref();
+  #lastRecords: number;
+  #excess = 0;
   #secondsLeft = 0;
 
-  constructor(phase: GcPhase, setFlag: (flag: string) => void) {
-    this.#phase = phase;
+  /** @param records the size of the ledger, which measures the load whatever the speed of the host */
+  constructor(records: () => number, setFlag: (flag: string) => void) {
+    this.#records = records;
     this.#setFlag = setFlag;
+    this.#lastRecords = records();
   }
 
+  /** Called once a second. */
   check(): void {
-    if (this.#phase.isActive()) {
-      if (this.#secondsLeft === 0) this.#set(this.#phase.flags);
+    const added = this.#records() - this.#lastRecords;
+    this.#lastRecords += added;
+    this.#excess = Math.max(0, Math.min(this.#excess, BURST_RECORDS) + added - HEAVY_RECORDS_PER_SECOND);
+    if (this.#excess > BURST_RECORDS) {
+      if (this.#secondsLeft === 0) this.#set(LARGE_HEAP_FLAGS);
       this.#secondsLeft = QUIET_SECONDS;
-    } else if (this.#secondsLeft > 0 && --this.#secondsLeft === 0) this.#set(this.#phase.usualFlags);
+    } else if (this.#secondsLeft > 0 && --this.#secondsLeft === 0) this.#set(SMALL_HEAP_FLAGS);
   }
 
   close(): void {
     clearInterval(this.#timer);
-    if (this.#secondsLeft > 0) this.#set(this.#phase.usualFlags);
+    if (this.#secondsLeft > 0) this.#set(SMALL_HEAP_FLAGS);
   }
 
   #set(flags: readonly string[]): void {

@@ -1,6 +1,6 @@
 /**
- * Finds out whether the binary of the rocksdb package loads on this machine, and what helps if it does not. From Node 22 on, a binary that
- * does not suit Node may abort the process instead of throwing, so the binary is first tried in a child process.
+ * Finds out whether the binary of the rocksdb package loads on this machine, and what helps if it does not. A binary that does not
+ * suit Node may abort the process instead of throwing, so the binary is first tried in a child process.
  */
 
 import { execFile } from 'node:child_process';
@@ -17,7 +17,7 @@ const PROBE_TIMEOUT_MS = 30_000;
 
 /**
  * - `absent`: the package is not installed, or has no binary for this system.
- * - `unchanged`, `musl`: npm's binaries for Linux under Node 22 and later. They would abort, and a probe would leave a core dump at every start.
+ * - `unchanged`, `musl`: npm's binaries for Linux. They would abort, and a probe would leave a core dump at every start.
  * - `present`: any other binary.
  */
 type Binary =
@@ -25,7 +25,6 @@ type Binary =
   | { readonly kind: 'present'; readonly path: string };
 
 const requirePackage = createRequire(import.meta.url);
-const mayAbort = (): boolean => Number.parseInt(process.versions.node, 10) >= 22;
 
 /** Asks the package's own loader, which prefers a binary that was compiled on this machine. */
 function pathOfBinary(): string | null {
@@ -41,7 +40,6 @@ function pathOfBinary(): string | null {
 function findBinary(): Binary {
   const path = pathOfBinary();
   if (path === null) return { kind: 'absent' };
-  if (!mayAbort()) return { kind: 'present', path };
   const name = basename(path);
   if (name === 'node.napi.musl.node') return { kind: 'musl' };
   if (name === 'node.napi.glibc.node' && hexOf(sha256(readFileSync(path))) === UNCHANGED_SHA256)
@@ -51,8 +49,7 @@ function findBinary(): Binary {
 
 export async function rocksdbLoads(): Promise<boolean> {
   const binary = findBinary();
-  if (binary.kind !== 'present') return false;
-  return mayAbort() ? probeModule(process.execPath, binary.path) : loadsHere(binary.path);
+  return binary.kind === 'present' && probeModule(process.execPath, binary.path);
 }
 
 /** Whether RocksDB lacks only the change that the build makes, as after `npm ci` by hand. */
@@ -62,9 +59,7 @@ export const rocksdbAwaitsBuild = (): boolean => findBinary().kind === 'unchange
 export function rocksdbRemedy(): string {
   const root = findPackageRoot();
   const compile = `run \`npm run build-rocksdb\` in ${root}, which needs a C++ compiler and 10 to 30 minutes`;
-  const { kind } = findBinary();
-  if (kind === 'musl') return `use Node 20, or ${compile}`;
-  if (kind !== 'unchanged') return compile;
+  if (!rocksdbAwaitsBuild()) return compile;
   const isCheckout = existsSync(join(root, 'tsconfig.json'));
   return isCheckout
     ? `run \`npm run build\` in ${root}`

@@ -1,18 +1,12 @@
 /** The findings about the programs that the nodes run. Nodes and `taactl` work with those of the release before, and with no older ones. */
 
+import { isOlder } from '#base/node-version/check.js';
 import { areas } from '#reporting/diagnosis/declaration.js';
 import type { Status } from '../../cluster-client/survey.js';
 import { found, inAreas, restatingTitle, type DoctorFinding } from './finding.js';
 
 /** The release before this one. The test of the upgrade from the last release fails if this number falls behind. */
 export const OLDEST_SUPPORTED_RELEASE = '0.16.0';
-
-/** Compares the numbers in turn, so 0.9.0 is older than 0.15.0. */
-function isOlder(release: string, other: string): boolean {
-  const others = other.split('.').map(Number);
-  const differences = release.split('.').map((part, i) => parseInt(part) - (others[i] ?? 0));
-  return (differences.find((difference) => difference !== 0) ?? 0) < 0;
-}
 
 /** Such a node lacks checks that this program expects, so its silence about an area proves nothing. */
 export function tooOldFindings({ node, version }: Status): readonly DoctorFinding[] {

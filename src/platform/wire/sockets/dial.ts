@@ -55,7 +55,7 @@ export async function dial({ host, port }: HostPort, signal?: AbortSignal): Prom
 /**
  * Prepares a connected socket for `tls.connect`, if an HTTP request is to take the TLS socket at once. The handshake then begins in the next
  * turn of the event loop, as on a socket that has only just connected. Otherwise a fast server could answer before the request has the
- * socket, and Node 24 hangs up on a socket with unread bytes.
+ * socket, and Node hangs up on a socket with unread bytes.
  */
 export function withLateHandshake(socket: Socket): Socket {
   setImmediate(() => {

@@ -12,7 +12,6 @@ import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { recordedEngine } from '#node/store/index.js';
 import { Appender, append } from '../../../support/cluster/appender.js';
-import { nodeBinary, runBy } from '../../../support/cluster/builds/node-binary.js';
 import { handLeadershipTo, leaderOf, statusOf, wholeLog } from '../../../support/cluster/one-node.js';
 import { originalBinary, PREBUILT, withBinaries } from '../../../support/node/store/rocksdb-binaries.js';
 import { EAGER_TRIMMING, trimPast } from '../../../support/cluster/trimming.js';
@@ -168,23 +167,21 @@ test.serial(
   },
 );
 
-test.serial('after npm ci by hand, a node under Node 24 keeps its ledger and names the build', async (t) => {
+test.serial('after npm ci by hand, a node keeps its ledger and names the build', async (t) => {
   t.timeout(600_000);
-  const wrapper = runBy(nodeBinary(24));
   const cluster = await LabCluster.start({
     directory: join(directory, 'unbuilt'),
     policy: LAB_POLICY,
-    process: { wrapper },
   });
   clusters.push(cluster);
   const name = cluster.names[0] as string;
   await cluster.process(name).stop();
   const environment = withBinaries(join(directory, 'npm-ci'), { [PREBUILT]: originalBinary() });
-  cluster.launch(name, { wrapper, environment });
+  cluster.launch(name, { environment });
   await until('the refusal', () => /ENGINE_UNAVAILABLE.*`npm run build`/.test(journalOf(cluster, name)));
   await cluster.process(name).kill();
   t.false(existsSync(oldLedger(cluster, name)));
-  await cluster.startNode(name, { wrapper });
+  await cluster.startNode(name);
   t.is((await statusOf(cluster, name)).storageEngine, 'rocksdb');
   await cluster.close();
 });

@@ -1,7 +1,9 @@
-/** The agent of the last release, with the nodes of this program. */
+/** The agent and the SDK of the last release, under their oldest Node, with the nodes of this program. */
 
+import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import test from 'ava';
 import { TIME_NOT_AVAILABLE } from '#agent/core/tokens.js';
 import { LabCluster } from '#lab/lab-cluster.js';
@@ -10,11 +12,16 @@ import { startTimeStampServer } from '#lab/rfc3161/server.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { AgentProcess, post, writeAgentFiles } from '../../../support/agent/setup.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
-import { LAST_RELEASE, releasedProgram } from '../../../support/cluster/builds/released-program.js';
+import { nodeBinary } from '../../../support/cluster/builds/node-binary.js';
+import {
+  LAST_RELEASE,
+  OLDEST_NODE_OF_LAST_RELEASE,
+  releasedProgram,
+} from '../../../support/cluster/builds/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
-test('the agent of the last release passes tokens that are covered, and obeys a stop', async (t) => {
+test.serial('the agent of the last release passes tokens that are covered, and obeys a stop', async (t) => {
   t.timeout(600_000);
   const program = join((await releasedProgram(LAST_RELEASE)).directory, 'dist', 'cmd', 'taa-agent.js');
   const directory = directoryFor(t, 'taa-released-agent-');
@@ -47,7 +54,7 @@ test('the agent of the last release passes tokens that are covered, and obeys a 
     { trust: cluster.files.genesis, tls, endpoints: cluster.clientEndpoints() },
     { gate: { listen: `127.0.0.1:${port}`, tsa: tsa.url } },
   );
-  const agent = new AgentProcess(config, { command: [process.execPath, program] });
+  const agent = new AgentProcess(config, { command: [nodeBinary(OLDEST_NODE_OF_LAST_RELEASE), program] });
   t.teardown(() => agent.kill());
   await agent.logged('OPEN');
 
@@ -61,4 +68,39 @@ test('the agent of the last release passes tokens that are covered, and obeys a 
   await admin('client', 'stop', 'tsa-1', '--reason', 'drill');
   await agent.logged('STOPPED');
   await until('the rejection', async () => (await stamp()).equals(TIME_NOT_AVAILABLE));
+});
+
+const TSA_PROGRAM = `
+import { readFileSync } from 'node:fs';
+import { connect } from 'taa/sdk';
+const { genesisFile, ...options } = JSON.parse(process.argv[1]);
+const client = connect({ ...options, trust: readFileSync(genesisFile) });
+const { sequence } = await client.permitted(120_000);
+await client.close();
+console.log(JSON.stringify({ node: parseInt(process.versions.node), isCertified: sequence > 0 }));`;
+
+test.serial('a program with the SDK of the last release gets a certificate', async (t) => {
+  t.timeout(600_000);
+  const released = await releasedProgram(LAST_RELEASE);
+  const directory = directoryFor(t, 'taa-released-sdk-');
+  const cluster = await LabCluster.start({
+    directory: join(directory, 'cluster'),
+    sites: ['tokyo', 'osaka'],
+    policy: new Map(),
+  });
+  t.teardown(() => cluster.close());
+  const { pem } = await cluster.register('tsa-1');
+  const options = {
+    cluster: cluster.files.plan.clusterId,
+    genesisFile: cluster.files.genesisFile,
+    endpoints: cluster.clientEndpoints(),
+    tls: pem,
+    store: join(directory, 'store'),
+  };
+  const { stdout } = await promisify(execFile)(
+    nodeBinary(OLDEST_NODE_OF_LAST_RELEASE),
+    ['--input-type=module', '--eval', TSA_PROGRAM, JSON.stringify(options)],
+    { cwd: released.directory },
+  );
+  t.deepEqual(JSON.parse(stdout), { node: OLDEST_NODE_OF_LAST_RELEASE, isCertified: true });
 });

@@ -1,4 +1,4 @@
-/** Other versions of Node, as npm has the official binaries: nothing is installed, and the suite runs alike under any of them. */
+/** Older versions of Node, for earlier releases and for the refusal of such a Node. npm has the official binaries, so nothing is installed. */
 
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,6 @@ const found = new Map<number, string>();
 
 /** The executable of this major version. @throws if the registry of packages cannot be reached */
 export function nodeBinary(major: number): string {
-  if (Number.parseInt(process.versions.node, 10) === major) return process.execPath;
   const known = found.get(major);
   if (known !== undefined) return known;
   const system = process.platform === 'win32' ? 'win' : process.platform;

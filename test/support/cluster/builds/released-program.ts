@@ -42,6 +42,9 @@ export const RELEASE_0_13 = '3bc185b7b';
 export const RELEASE_0_14 = '15b83e358';
 export const RELEASE_0_15 = '7401b28cf';
 export const LAST_RELEASE = '260876f72';
+/** The major version of Node in the packages of the last release, and the oldest one under which that release runs. */
+export const NODE_OF_LAST_RELEASE = 24;
+export const OLDEST_NODE_OF_LAST_RELEASE = 20;
 export const ALL_RELEASES = [
   ...Object.values(RELEASES),
   RELEASE_0_8,
@@ -118,7 +121,7 @@ function makeOnce(directory: string, fill: (scratch: string) => void): void {
   }
 }
 
-/** Gives a release the RocksDB of this checkout. Up to 0.15.0, a release tries RocksDB under Node 24 only if the package has a folder `build`. */
+/** Gives a release the RocksDB of this checkout. Up to 0.15.0, a release tries RocksDB under our Node only if the package has a folder `build`. */
 function lendRocksdb(modules: string): void {
   const folder = join(modules, 'rocksdb');
   mkdirSync(join(folder, 'build'), { recursive: true });

@@ -1,20 +1,17 @@
 /** The garbage collector's settings, which V8 takes or ignores without a word, and which mean something else in each of its versions. */
 
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
 import {
-  GcPhaseWatch,
-  heavyLoad,
-  ledgerTransfer,
-  messageGcFlags,
-  threadGcFlags,
-  usualGcFlags,
-  type GcPhase,
+  HeavyLoadWatch,
+  LARGE_HEAP_FLAGS,
+  SINGLE_THREAD_FLAGS,
+  SMALL_HEAP_FLAGS,
 } from '#node/runtime/process/gc-flags.js';
 
 test('this version of Node knows every setting of the collector', (t) => {
-  const flags = [threadGcFlags, messageGcFlags, usualGcFlags].flatMap((of) => of(process.versions.node));
-  t.true(flags.length > 3);
+  const flags = [...SINGLE_THREAD_FLAGS, ...LARGE_HEAP_FLAGS, ...SMALL_HEAP_FLAGS];
   const { status, stderr } = spawnSync(process.execPath, [...flags, '-e', ''], { encoding: 'utf8' });
   t.is(status, 0, stderr);
 });
@@ -34,7 +31,7 @@ test('with the usual flags the young generation does not grow, and with those fo
       return most;
     });
     console.log(JSON.stringify(sizes));`;
-  const phases = [usualGcFlags, messageGcFlags].map((of) => of(process.versions.node));
+  const phases = [SMALL_HEAP_FLAGS, LARGE_HEAP_FLAGS];
   const { stdout, stderr } = spawnSync(process.execPath, ['-e', script, JSON.stringify(phases)], {
     encoding: 'utf8',
   });
@@ -42,12 +39,12 @@ test('with the usual flags the young generation does not grow, and with those fo
   t.true(4 * usual <= heavy, stdout + stderr);
 });
 
-/** @returns a function that lets seconds pass in which the phase's counter grows at this rate, and tells which flags were set */
-function watch(t: ExecutionContext, phaseOf: (counter: () => number) => GcPhase, start = 0) {
+/** @returns a function that lets seconds pass in which the ledger grows at this rate, and tells which flags were set */
+function watch(t: ExecutionContext, start: number) {
   let counter = start;
   const flags: string[] = [];
-  const watching = new GcPhaseWatch(
-    phaseOf(() => counter),
+  const watching = new HeavyLoadWatch(
+    () => counter,
     (flag) => flags.push(flag),
   );
   t.teardown(() => watching.close());
@@ -61,21 +58,21 @@ function watch(t: ExecutionContext, phaseOf: (counter: () => number) => GcPhase,
 }
 
 test('heaps may grow from the first second of a heavy load until it has ended, but not for audits', (t) => {
-  const flagsAfter = watch(t, heavyLoad, 50_000_000);
+  const flagsAfter = watch(t, 50_000_000);
   t.deepEqual(flagsAfter(1, 500), [], '100 TSAs connect');
   t.deepEqual(flagsAfter(500, 60), [], 'and are audited every 5 s');
-  t.deepEqual(flagsAfter(1, 5_000), messageGcFlags('20.0.0'));
+  t.deepEqual(flagsAfter(1, 5_000), LARGE_HEAP_FLAGS);
   t.deepEqual(flagsAfter(100, 5_000), []);
   t.deepEqual(flagsAfter(10, 60), []);
-  t.deepEqual(flagsAfter(30, 60), usualGcFlags('20.0.0'));
-  t.deepEqual(flagsAfter(15, 150), messageGcFlags('20.0.0'), '50 audits a second are a heavy load');
+  t.deepEqual(flagsAfter(30, 60), SMALL_HEAP_FLAGS);
+  t.deepEqual(flagsAfter(15, 150), LARGE_HEAP_FLAGS, '50 audits a second are a heavy load');
 });
 
-test('garbage is collected early from the first second of a transfer until it has ended', (t) => {
-  const flagsAfter = watch(t, ledgerTransfer);
-  const flag = 'external-memory-accounted-in-global-limit';
-  t.deepEqual(
-    [flagsAfter(500, 1_000), flagsAfter(1, 1e6), flagsAfter(100, 1e6), flagsAfter(10, 0), flagsAfter(100, 0)],
-    [[], [`--no-${flag}`], [], [], [`--${flag}`]],
-  );
+test('a load of messages causes few full garbage collections', (t) => {
+  const load = fileURLToPath(new URL('../../../../support/node/runtime/message-load.js', import.meta.url));
+  const printed = execFileSync(process.execPath, [load, ...SINGLE_THREAD_FLAGS, ...LARGE_HEAP_FLAGS], {
+    encoding: 'utf8',
+  });
+  const { full, young } = JSON.parse(printed) as { readonly full: number; readonly young: number };
+  t.true(4 * full < young, printed);
 });

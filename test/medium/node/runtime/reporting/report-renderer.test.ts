@@ -18,6 +18,5 @@ test('a report that cannot be laid out does not hold up the next, and closing en
   t.true(Buffer.from(csv).toString().includes('二号機'));
   const late = render(derived.file);
   renderer.close();
-  // Under Node 20 a DOMException is no native error.
-  await t.throwsAsync(late, { any: true, name: 'AbortError' });
+  await t.throwsAsync(late, { name: 'AbortError' });
 });

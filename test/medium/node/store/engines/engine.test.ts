@@ -1,6 +1,8 @@
 /** Which engine a node gets with each binary of RocksDB, and what it is told to do. Each machine is a process of its own. */
 
 import { execFileSync } from 'node:child_process';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { needs } from '../../../../support/needs.js';
@@ -16,7 +18,6 @@ const engine = new URL('../../../../../src/node/store/engines/engine.js', import
 
 const PROGRAM = `
 const { chooseEngine } = await import('${engine}');
-Object.defineProperty(process.versions, 'node', { value: process.argv[1] });
 const questions = {
   newNode: {},
   inLeveldb: { recorded: 'leveldb' },
@@ -43,15 +44,9 @@ interface Answers {
   readonly messages: { inRocksdb: string; wantsRocksdb: string; leavesLeveldb: string };
 }
 
-/** @param version of Node, as the program believes it to be */
-function ask(
-  t: ExecutionContext,
-  version: string,
-  binaries: Parameters<typeof withBinaries>[1],
-  more = {},
-): Answers {
+function ask(t: ExecutionContext, binaries: Parameters<typeof withBinaries>[1], more = {}): Answers {
   const env = { ...withBinaries(directoryFor(t), binaries), ...more };
-  const args = ['--input-type=module', '--eval', PROGRAM, version];
+  const args = ['--input-type=module', '--eval', PROGRAM];
   return JSON.parse(execFileSync(process.execPath, args, { env, encoding: 'utf8' })) as Answers;
 }
 
@@ -74,49 +69,48 @@ const withoutRocksdb = {
 const onX64 =
   process.platform === 'linux' && process.arch === 'x64' ? test : needs('Linux on x86-64', test.skip);
 
-for (const version of ['20.19.0', '24.0.0']) {
-  onX64(
-    `under Node ${version}, a new node gets the changed RocksDB, and a directory keeps its engine`,
-    (t) => {
-      const { outcomes, messages } = ask(t, version, { [PREBUILT]: changedBinary() });
-      t.deepEqual(outcomes, withRocksdb);
-      t.regex(messages.leavesLeveldb, /move the ledger: stop the node, .* taad move-ledger --config FILE$/);
-    },
-  );
+onX64('a new node gets the changed RocksDB, and a directory keeps its engine', (t) => {
+  const { outcomes, messages } = ask(t, { [PREBUILT]: changedBinary() });
+  t.deepEqual(outcomes, withRocksdb);
+  t.regex(messages.leavesLeveldb, /move the ledger: stop the node, .* taad move-ledger --config FILE$/);
+});
 
-  test(`under Node ${version} without a binary, a ledger moves to LevelDB, and the remedy is to compile`, (t) => {
-    const { outcomes, messages } = ask(t, version, {});
-    t.deepEqual(outcomes, withoutRocksdb);
-    for (const message of [messages.wantsRocksdb, messages.leavesLeveldb]) {
-      t.regex(message, /`npm run build-rocksdb` in \//);
-      t.notRegex(message, /Node 20|@20/);
-    }
-  });
+test('without a binary, a ledger moves to LevelDB, and the remedy is to compile', (t) => {
+  const { outcomes, messages } = ask(t, {});
+  t.deepEqual(outcomes, withoutRocksdb);
+  for (const message of [messages.wantsRocksdb, messages.leavesLeveldb])
+    t.regex(message, /`npm run build-rocksdb` in \//);
+});
 
-  onX64(`under Node ${version}, a compiled binary takes precedence, also if it does not load`, (t) => {
-    const { outcomes } = ask(t, version, { [PREBUILT]: changedBinary(), [COMPILED]: 'of another machine' });
-    t.deepEqual(outcomes, withoutRocksdb);
-  });
-}
+onX64('a compiled binary takes precedence, also if it does not load', (t) => {
+  const { outcomes } = ask(t, { [PREBUILT]: changedBinary(), [COMPILED]: 'of another machine' });
+  t.deepEqual(outcomes, withoutRocksdb);
+});
 
-onX64('under Node 22, the unchanged binary moves no ledger, and the remedy is to build', (t) => {
+onX64('the unchanged binary moves no ledger, and the remedy is to build', (t) => {
   // A compilation that failed has left its folder behind.
-  const { outcomes, messages } = ask(t, '22.0.0', { [PREBUILT]: originalBinary(), 'build/Makefile': '' });
+  const { outcomes, messages } = ask(t, { [PREBUILT]: originalBinary(), 'build/Makefile': '' });
   t.deepEqual(outcomes, {
     ...withoutRocksdb,
     inRocksdb: 'ENGINE_UNAVAILABLE',
     leavesRocksdb: 'ENGINE_UNAVAILABLE',
   });
   t.regex(messages.inRocksdb, /`npm run build` in \//);
-  t.notRegex(messages.inRocksdb, /Node 20|moves/);
+  t.notRegex(messages.inRocksdb, /moves/);
 });
 
 onX64('the unchanged binary does not matter beside a compiled one', (t) => {
-  const { outcomes } = ask(t, '24.0.0', { [PREBUILT]: originalBinary(), [COMPILED]: changedBinary() });
+  const { outcomes } = ask(t, { [PREBUILT]: originalBinary(), [COMPILED]: changedBinary() });
   t.deepEqual(outcomes, withRocksdb);
 });
 
-onX64('the binary for musl is not tried under Node 24, and the remedy is Node 20', (t) => {
+onX64('the binary for musl is not tried, so a ledger moves to LevelDB, and the remedy is to compile', (t) => {
   const musl = { 'prebuilds/linux-x64/node.napi.musl.node': changedBinary() };
-  t.regex(ask(t, '24.0.0', musl, { LIBC: 'musl' }).messages.wantsRocksdb, /use Node 20, or /);
+  // LevelDB's loader also believes the variable, but only the binary for this machine would load.
+  const leveldb = directoryFor(t);
+  const prebuilds = 'prebuilds/linux-x64/classic-level';
+  cpSync(`node_modules/classic-level/${prebuilds}.node`, join(leveldb, `${prebuilds}.musl.node`));
+  const { outcomes, messages } = ask(t, musl, { LIBC: 'musl', CLASSIC_LEVEL_PREBUILD: leveldb });
+  t.deepEqual(outcomes, withoutRocksdb);
+  t.regex(messages.wantsRocksdb, /To get RocksDB, run `npm run build-rocksdb` in \//);
 });

@@ -42,7 +42,7 @@ function runScript(
 ) {
   const cwd = directoryFor(t);
   writeFileSync(join(cwd, 'restic'), `#!/bin/sh\n${script}\n`, { mode: 0o700 });
-  // Not mock.timers, which under Node 20 lets an interval of one test disturb that of a later one.
+  // Not mock.timers, which lets an interval of one test disturb that of a later one.
   const intervals = mock.method(globalThis, 'setInterval', () => undefined);
   t.teardown(() => intervals.mock.restore());
   const onErrorLine = (line: string): void => {
