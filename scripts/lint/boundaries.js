@@ -9,8 +9,9 @@ const modules = {
   base: ['base/time'],
   evidence: ['base/time', 'base'],
   'verifier/documents': foundation,
+  'verifier/examination': [...foundation, 'verifier/documents'],
   // The entry of `taa/verify`. No module imports it, so it opens no way to `documents`.
-  verifier: [...foundation, 'verifier/documents'],
+  verifier: [...foundation, 'verifier/documents', 'verifier/examination'],
   'platform/files': foundation,
   raft: ['base/time', 'base'],
   'reporting/diagnosis': foundation,
@@ -141,7 +142,13 @@ const modules = {
     'operations/operator',
     'operations/auditor',
   ],
-  'verifier/pages': [...foundation, 'verifier/documents', 'platform/files', 'platform/program'],
+  'verifier/pages': [
+    ...foundation,
+    'verifier/documents',
+    'verifier/examination',
+    'platform/files',
+    'platform/program',
+  ],
   lab: [
     ...foundation,
     'verifier/documents',

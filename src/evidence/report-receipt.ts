@@ -5,7 +5,8 @@
 
 import { equalBytes } from '#base/bytes.js';
 import { encode, type CborLimits, type CborMap } from '#base/cbor.js';
-import { decodeMap, orNull } from '#base/cbor-reader.js';
+import { decodeFile } from '#base/cbor/budget.js';
+import { orNull } from '#base/cbor-reader.js';
 import { sha256, type SignatureVerifier } from '#base/crypto.js';
 import { parseMonth, type Month } from '#base/time/month.js';
 import { recordOf } from './log/audit-records.js';
@@ -50,7 +51,7 @@ export const encodeReportReceipt = ({
  * @throws CborError
  */
 export const decodeReportReceipt = (bytes: Uint8Array): ReportReceipt =>
-  decodeMap(
+  decodeFile(
     bytes,
     'reportReceipt',
     (reader) => {

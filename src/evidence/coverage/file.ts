@@ -2,7 +2,8 @@
 
 import { hexOf } from '#base/bytes.js';
 import { encode } from '#base/cbor.js';
-import { asBytes, decodeMap, orNull, type CborReader } from '#base/cbor-reader.js';
+import { decodeFile } from '#base/cbor/budget.js';
+import { asBytes, orNull, type CborReader } from '#base/cbor-reader.js';
 import { sha256, type SignatureVerifier } from '#base/crypto.js';
 import type { TaiInterval } from '#base/time/types.js';
 import type { BundleTrust } from '../certificate/bundle.js';
@@ -68,7 +69,7 @@ export const encodeEvidenceFile = (file: EvidenceFile): Uint8Array =>
 
 /** Does not verify it. @throws CborError */
 export const decodeEvidenceFile = (bytes: Uint8Array): EvidenceFile =>
-  decodeMap(bytes, 'evidence', readFile, { maxBytes: MAX_EVIDENCE_BYTES, maxDepth: 6 });
+  decodeFile(bytes, 'evidence', readFile, { maxBytes: MAX_EVIDENCE_BYTES, maxDepth: 6 });
 
 function readFile(reader: CborReader): EvidenceFile {
   reader.oneOf('type', ['coverage']);

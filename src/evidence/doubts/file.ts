@@ -5,7 +5,8 @@
 
 import { min } from '#base/time/arithmetic.js';
 import { encode, type CborLimits } from '#base/cbor.js';
-import { asBytes, decodeMap, orNull, type CborReader } from '#base/cbor-reader.js';
+import { decodeFile } from '#base/cbor/budget.js';
+import { asBytes, orNull, type CborReader } from '#base/cbor-reader.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import { builtinLeapTable, taiFromPosixNs } from '#base/time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '#base/time/types.js';
@@ -72,7 +73,7 @@ export function doubtsFileOf(
 
 /** Decodes a doubts file of at most 4 MiB without verifying it. @throws CborError */
 export const decodeDoubtsFile = (bytes: Uint8Array): DoubtsFile =>
-  decodeMap(
+  decodeFile(
     bytes,
     'doubts',
     (reader) => {

@@ -7,7 +7,8 @@
  * ../certificate/bundle.ts checks what the leaves and the certificate say.
  */
 
-import { asBytes, decodeMap, orNull, readMap, type CborReader } from '#base/cbor-reader.js';
+import { decodeFile } from '#base/cbor/budget.js';
+import { asBytes, orNull, readMap, type CborReader } from '#base/cbor-reader.js';
 import { CborError, encode, type CborInput, type CborLimits, type CborValue } from '#base/cbor.js';
 import type { CheckpointPolicy } from './checkpoint-policy.js';
 import {
@@ -124,7 +125,7 @@ export function encodeReceipt(bundle: ReceiptBundle): Uint8Array {
 
 /** Decodes a receipt of at most 1 MiB without verifying it. @throws CborError */
 export function decodeReceipt(bytes: Uint8Array): ReceiptBundle {
-  return decodeMap(bytes, 'receipt', readReceipt, LIMITS);
+  return decodeFile(bytes, 'receipt', readReceipt, LIMITS);
 }
 
 /**

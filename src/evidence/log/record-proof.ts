@@ -1,7 +1,8 @@
 /** One record under a published checkpoint. It convinces a TSA, which cannot read the log (docs/reference/formats.md, "Distrusted roots"). */
 
 import { encode, type CborLimits, type CborMap } from '#base/cbor.js';
-import { decodeMap, orNull } from '#base/cbor-reader.js';
+import { decodeFile } from '#base/cbor/budget.js';
+import { orNull } from '#base/cbor-reader.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import type { BundleTrust } from '../certificate/bundle.js';
 import { readSteps, stepBody, type MembershipStep } from '../members/membership-chain.js';
@@ -37,7 +38,7 @@ export function verifyRecordProof(
 }
 
 const decodeProof = (bytes: Uint8Array): RecordProof =>
-  decodeMap(
+  decodeFile(
     bytes,
     'proof',
     (reader) => {

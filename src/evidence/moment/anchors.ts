@@ -9,7 +9,8 @@
 import { equalBytes } from '#base/bytes.js';
 import { posixSeconds, type PosixSeconds } from '#base/calendar.js';
 import { encode, type CborLimits } from '#base/cbor.js';
-import { asBytes, decodeMap, orNull, type CborReader } from '#base/cbor-reader.js';
+import { decodeFile } from '#base/cbor/budget.js';
+import { asBytes, orNull, type CborReader } from '#base/cbor-reader.js';
 import { tokenDigest } from '#base/crypto.js';
 import { DAY_S } from '#base/time/types.js';
 import type { VerifiedBundle } from '../certificate/bundle.js';
@@ -58,7 +59,7 @@ export const encodeAnchorsFile = (anchors: readonly ProvingAnchor[]): Uint8Array
 /** Decodes an anchors file without verifying it; null for any other bytes. */
 export const readAnchorsFile = (bytes: Uint8Array): readonly ProvingAnchor[] | null =>
   orNull(() =>
-    decodeMap(
+    decodeFile(
       bytes,
       'anchors',
       (reader) => {

@@ -7,7 +7,8 @@
  */
 
 import { encode, type CborLimits, type CborObject } from '#base/cbor.js';
-import { asBytes, decodeMap, type CborReader } from '#base/cbor-reader.js';
+import { decodeFile } from '#base/cbor/budget.js';
+import { asBytes, type CborReader } from '#base/cbor-reader.js';
 import { MAX_DOUBTS_FILE_BYTES } from '../doubts/file.js';
 import { readSteps, stepBody, type MembershipStep } from '../members/membership-chain.js';
 import { MAX_NOTE_BYTES } from '../log/note.js';
@@ -83,7 +84,7 @@ export const encodeBracket = ({ units, doubts, ...excerpt }: Bracket): Uint8Arra
 
 /** Decodes a bracket of at most 8 MiB without verifying it. @throws CborError */
 export const decodeBracket = (bytes: Uint8Array): Bracket =>
-  decodeMap(
+  decodeFile(
     bytes,
     'bracket',
     (reader) => {

@@ -3,6 +3,7 @@
  * order. Nothing is verified here.
  */
 
+import { exceedsBudget } from '#base/cbor/budget.js';
 import { orNull } from '#base/cbor-reader.js';
 import { decodeDoubtsFile } from '../doubts/file.js';
 import { decodeDoubtList } from '../doubts/lists.js';
@@ -35,7 +36,8 @@ export function openMomentFile(bytes: Uint8Array): MomentFile {
   const bracket = orNull(() => decodeBracket(bytes));
   const doubts = bracket === null ? orNull(() => decodeDoubtsFile(bytes)) : null;
   if (doubts !== null) {
-    const device = orNull(() => decodeDoubtList(doubts.own.leaf).device);
+    const { leaf } = doubts.own;
+    const device = exceedsBudget(leaf) ? null : orNull(() => decodeDoubtList(leaf).device);
     return { excerpt: null, receipts: [], doubts: bytes, device };
   }
   const excerpt = bracket

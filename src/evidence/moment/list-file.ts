@@ -6,7 +6,7 @@
 import { equalBytes } from '#base/bytes.js';
 import { posixLabel } from '#base/calendar.js';
 import { encode } from '#base/cbor.js';
-import { decodeMap } from '#base/cbor-reader.js';
+import { decodeFile } from '#base/cbor/budget.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import { contentKey, remembering } from '#base/caches/remember.js';
 import { builtinLeapTable, posixNsFromTai, taiFromPosixNs } from '#base/time/leap-table.js';
@@ -46,7 +46,7 @@ export const encodeTokenListsFile = (file: TokenListsFile): Uint8Array =>
 
 /** Does not verify it. @throws CborError */
 export const decodeTokenListsFile = (bytes: Uint8Array): TokenListsFile =>
-  decodeMap(
+  decodeFile(
     bytes,
     'tokenLists',
     (reader) => {

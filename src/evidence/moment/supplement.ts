@@ -4,7 +4,7 @@
  */
 
 import { encode, type CborLimits } from '#base/cbor.js';
-import { decodeMap } from '#base/cbor-reader.js';
+import { decodeFile } from '#base/cbor/budget.js';
 import { excerptBody, readExcerpt, readSaltedUnits, type LogExcerpt } from './bracket.js';
 import type { SaltedUnits } from './units.js';
 
@@ -30,7 +30,7 @@ export const encodeSupplement = (supplement: Supplement): Uint8Array =>
 
 /** Decodes a supplement of at most 8 MiB without verifying it. @throws CborError */
 export const decodeSupplement = (bytes: Uint8Array): Supplement =>
-  decodeMap(
+  decodeFile(
     bytes,
     'supplement',
     (reader) => {

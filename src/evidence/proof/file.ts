@@ -5,7 +5,8 @@
 
 import { fromHex, hexOf } from '#base/bytes.js';
 import { encode } from '#base/cbor.js';
-import { asBytes, asUint, decodeMap } from '#base/cbor-reader.js';
+import { decodeFile } from '#base/cbor/budget.js';
+import { asBytes, asUint } from '#base/cbor-reader.js';
 import { sha256 } from '#base/crypto.js';
 import { HASH_BYTES } from '../log/merkle.js';
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
@@ -66,7 +67,7 @@ export function encodeStamps(byToken: ProofFile['stamps']): Uint8Array {
 
 /** Does not verify it. @throws CborError */
 export const decodeProofFile = (bytes: Uint8Array): ProofFile =>
-  decodeMap(
+  decodeFile(
     bytes,
     'proof',
     (reader) => {
