@@ -9,10 +9,21 @@ export interface PemBlock {
   readonly der: Uint8Array;
 }
 
-/** Every block of the text, in order. Text between the blocks is ignored, and so is what is not Base64 within a block (RFC 7468 §2). */
-export function decodePem(text: string): readonly PemBlock[] {
-  const blocks = text.matchAll(/-----BEGIN ([A-Z0-9 #]{1,40})-----([^-]+)-----END/g);
-  return Array.from(blocks, ([, label = '', body = '']) => ({
+const BLOCK = /-----BEGIN ([A-Z0-9 #]{1,40})-----([^-]+)-----END/g;
+const BLOCK_AT_LINE_START = new RegExp(String.raw`^[^\S\r\n\u2028\u2029]*${BLOCK.source}`, 'gm');
+
+/**
+ * The blocks of a file of keys or certificates, in order. A block counts only if nothing but white space precedes its BEGIN on that line,
+ * because people switch a root off by writing `#` there, and OpenSSL honours that.
+ */
+export const decodePem = (text: string): readonly PemBlock[] => blocksOf(text, BLOCK_AT_LINE_START);
+
+/** Also finds the blocks that a mail has quoted. Use this only for contents that are verified afterwards, never for what is trusted. */
+export const decodePastedPem = (text: string): readonly PemBlock[] => blocksOf(text, BLOCK);
+
+/** Text between the blocks is ignored, and so is what is not Base64 within a block (RFC 7468 §2). */
+function blocksOf(text: string, block: RegExp): readonly PemBlock[] {
+  return Array.from(text.matchAll(block), ([, label = '', body = '']) => ({
     label,
     der: decodeCopiedBase64(body.replace(/[^A-Za-z0-9+/=]/g, '')) ?? new Uint8Array(0),
   }));
@@ -30,8 +41,8 @@ export function decodeCopiedBase64(text: string): Uint8Array | null {
   return fromBase64(digits.padEnd(Math.ceil(digits.length / 4) * 4, '='));
 }
 
-/** Extracts the bytes from PEM or Base64, in UTF-8 or UTF-16. Any other file is returned as it is. */
+/** Extracts the bytes of evidence from PEM or Base64, in UTF-8 or UTF-16. Any other file is returned as it is. */
 export function withoutArmour(bytes: Uint8Array): Uint8Array {
   const text = textOf(bytes);
-  return decodePem(text)[0]?.der ?? fromBase64(text.replace(/\s+/g, '')) ?? bytes;
+  return decodePastedPem(text)[0]?.der ?? fromBase64(text.replace(/\s+/g, '')) ?? bytes;
 }

@@ -17,7 +17,8 @@ from x509 import KNOWN_EXTENSIONS, Certificate, read_foreign_certificate
 SIGNED_DATA, TST_INFO, MESSAGE_DIGEST, TIME_STAMPING, POLICIES = map(der.write_oid, (
     "1.2.840.113549.1.7.2", "1.2.840.113549.1.9.16.1.4", "1.2.840.113549.1.9.4", "1.3.6.1.5.5.7.3.8", "2.5.29.32"))
 GEN_TIME = re.compile(rb"(\d{12})(\d\d)(?:\.(\d{1,9})\d*)?Z")
-PEM = re.compile(rb"-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]*)-----END CERTIFICATE-----")
+# Only white space or a byte order mark may precede BEGIN on its line, so that a root can be commented out.
+PEM = re.compile(rb"(?:^|[\r\n])(?:\xef\xbb\xbf)?[ \t]*-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]*)-----END CERTIFICATE-----")
 SHAKE_256 = der.write_oid("2.16.840.1.101.3.4.2.12")
 MAX_PATH, MAX_CERTIFICATES = 8, 32
 LATE_AFTER_S = 2 * 86_400

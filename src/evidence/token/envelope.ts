@@ -4,7 +4,7 @@ import { berElementAt, berReader, intoBer } from '#base/ber.js';
 import { fromHex, latin1Of } from '#base/bytes.js';
 import { context, DerError, oid, Tag, type DerReader } from '#base/der.js';
 import { oids, taaOids } from '#base/oids.js';
-import { decodeCopiedBase64, decodePem } from '#base/pem.js';
+import { decodeCopiedBase64, decodePastedPem } from '#base/pem.js';
 import { textOf } from '#base/unicode.js';
 import { damaged, rejection, tokenFaults, type TokenFault } from './faults.js';
 
@@ -53,7 +53,7 @@ export function decodedText(file: Uint8Array): Uint8Array | null {
   if (file[0] === Tag.sequence && (file[1] ?? 0) >= 0x80) return null;
   if (otherFormat(file) !== null) return null;
   const text = textOf(file);
-  const blocks = decodePem(text);
+  const blocks = decodePastedPem(text);
   const block = blocks.find(({ label }) => label !== 'CERTIFICATE') ?? blocks[0];
   if (block !== undefined) return block.der.length === 0 ? null : block.der;
   const digits = text.replace(/\s+/g, '');

@@ -15,6 +15,7 @@ import { fetchClients } from '../cluster-client/answers.js';
 import { lookUpDevice } from '../cluster-client/device-lookup.js';
 import { unitCertificatesIn } from '#platform/files/unit-certificates.js';
 import { certificateRequestIn, type CertificateRequest } from './enrolment/certificate-request.js';
+import { COMMENTED_OUT, isCommentedOut } from '#platform/pki/foreign-files.js';
 import { subjectOf } from '#platform/files/certificate-chain.js';
 
 /** The subject, hash and expiry of a time-stamping unit's certificate. */
@@ -52,6 +53,7 @@ export function readUnitFile(file: string): UnitFile {
   const request = certificates === null ? certificateRequestIn(file, bytes) : null;
   const units = request === null ? (certificates ?? []) : requestedUnits(file, request);
   if (units.length > 0) return { file, units, request };
+  if (isCommentedOut(bytes)) throw usageError(`${file} ${COMMENTED_OUT}`);
   throw usageError(
     `${file} is not a certificate in PEM or DER of at most 16 kB; give that of the time-stamping unit (openssl x509 -in ${file} -noout -subject)`,
   );

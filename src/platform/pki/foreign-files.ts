@@ -6,7 +6,7 @@
 import { shellQuote } from '#base/safe-text.js';
 import { textOf } from '#base/unicode.js';
 import { DerReader, Tag } from '#base/der.js';
-import { decodePem } from '#base/pem.js';
+import { decodePastedPem, decodePem } from '#base/pem.js';
 import { minIterations } from './passphrase.js';
 
 /** What the file should hold. `plainKey` is a key in the clear, for laboratories. */
@@ -112,12 +112,22 @@ function tagsIn(der: Uint8Array): string {
   return tags.join(' ');
 }
 
+/** Whether the file has blocks of PEM, of which none counts. */
+export function isCommentedOut(bytes: Uint8Array): boolean {
+  const text = textOf(bytes);
+  return decodePem(text).length === 0 && decodePastedPem(text).length > 0;
+}
+
+export const COMMENTED_OUT =
+  'holds only blocks that are commented out or quoted; to use a block, remove what stands before its -----BEGIN, such as # or >';
+
 /**
  * The rest of an error message that begins with the file's name: what the file holds, and what to do.
  * @param file the path to use in suggested commands
  */
 export function explainWrongFile(wanted: ExpectedContent, file: string, bytes: Uint8Array): string {
   if (bytes.length === 0) return 'is empty; restore it from a copy';
+  if (isCommentedOut(bytes)) return COMMENTED_OUT;
   const found = kindOf(bytes);
   if (found === null && wanted === 'pkcs12') return 'is not a PKCS#12 file; name another file';
   if (found === null) return `holds no ${contentNames[wanted]} in PEM; name another file`;

@@ -2,6 +2,7 @@
 
 import test from 'ava';
 import { decodePem, pemContents, withoutArmour } from '#base/pem.js';
+import { decodedText } from '#evidence/token/envelope.js';
 
 const CONTENTS = Uint8Array.of(0x30, 0x02, 0xfb, 0xff);
 const BASE64 = 'MAL7/w==';
@@ -18,9 +19,22 @@ test('PEM and Base64 give the same bytes in UTF-8 and in UTF-16 of either order'
   t.is(withoutArmour(CONTENTS), CONTENTS);
 });
 
-test('blocks are found by their label, also when a mail has quoted them', (t) => {
-  const mail = `Hello\n${block('PUBLIC KEY', 'AA==')}${block('CERTIFICATE')}`.replace(/^/gm, '> ');
-  t.deepEqual(pemContents(mail, 'CERTIFICATE'), [CONTENTS]);
+test('evidence is found also when a mail has quoted it', (t) => {
+  const mail = `Hello\n${block('RECEIPT')}`.replace(/^/gm, '> ');
+  t.deepEqual(withoutArmour(Buffer.from(mail)), CONTENTS);
+  t.deepEqual(decodedText(Buffer.from(mail)), CONTENTS);
+});
+
+test('a certificate counts only if nothing but white space precedes its BEGIN', (t) => {
+  const others = block('PUBLIC KEY', 'AA==');
+  for (const indent of ['', '    ', '\t', '\u00a0', '\ufeff'])
+    t.deepEqual(pemContents(others + block('CERTIFICATE').replace(/^/gm, indent), 'CERTIFICATE'), [CONTENTS]);
+  for (const mark of ['#', '# ', '  # ', '> ', '// ', 'old: ']) {
+    t.deepEqual(pemContents(others + block('CERTIFICATE').replace(/^/gm, mark), 'CERTIFICATE'), []);
+    t.deepEqual(pemContents(mark + block('CERTIFICATE', 'AA==') + block('CERTIFICATE'), 'CERTIFICATE'), [
+      CONTENTS,
+    ]);
+  }
 });
 
 test('a damaged block is listed without contents, so that a chain is not silently shortened', (t) => {

@@ -18,8 +18,10 @@ import {
   type SourceRole,
 } from '#clock/index.js';
 import { textOf } from '#base/unicode.js';
-import { fileKinds, NamedFileError, readNamedFile, readNamedText } from '#platform/files/named-file.js';
+import { fileKinds, NamedFileError, readNamedFile } from '#platform/files/named-file.js';
+import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js';
 import { isPrivate } from '#platform/pki/key-store.js';
+import { encodePem } from '#platform/pki/pem.js';
 import { NS_PER_S, NS_PER_US } from '#base/time/types.js';
 import { endsInNumber, parseHostPort, type HostPort } from '#platform/wire/host-port.js';
 import type { Section } from '#platform/program/config-section.js';
@@ -260,7 +262,7 @@ function readNts(source: Section): ClockSourceOptions {
     nts: {
       server: readServerName(nts),
       port: nts.integer('port', 1, 65_535, NTS_PORT),
-      ...(nts.has('ca') ? { ca: readText(nts, 'ca') } : {}),
+      ...(nts.has('ca') ? { ca: readRoots(nts, 'ca') } : {}),
     },
   };
 }
@@ -288,8 +290,18 @@ function readServerName(nts: Section): string {
   throw nts.error('server', `"${name}" is not a complete IP address`, 'write the name of the server');
 }
 
-function readText(section: Section, key: string): string {
-  return readOf(section, key, (path) => readNamedText(path, fileKinds.pem));
+/** The certificates as PEM. TLS would take an empty text for no setting, and trust the system's roots. */
+function readRoots(section: Section, key: string): string {
+  return readOf(section, key, (path) => {
+    const bytes = readNamedFile(path, fileKinds.pem);
+    const roots = certificatesOf(bytes);
+    if (roots.length > 0) return roots.map((der) => encodePem('CERTIFICATE', der)).join('');
+    throw section.error(
+      key,
+      `${path} ${explainWrongFile('certificate', path, bytes)}`,
+      "to trust the system's roots, remove this key",
+    );
+  });
 }
 
 function readOf(section: Section, key: string, read: (path: string) => string): string {

@@ -4,7 +4,7 @@ import { isTokenSigned, type TokenHash } from '#base/crypto.js';
 import { DerError, DerReader, Tag, context, decodeUtf8, type DerElement } from '#base/der.js';
 import { oids, taaOids } from '#base/oids.js';
 import { textOf } from '#base/unicode.js';
-import { decodePem } from '#base/pem.js';
+import { decodePastedPem } from '#base/pem.js';
 import { usageError } from '../../cluster-client/errors.js';
 
 export interface CertificateRequest {
@@ -33,7 +33,7 @@ const hashes: Readonly<Record<string, TokenHash>> = {
  */
 export function certificateRequestIn(file: string, bytes: Uint8Array): CertificateRequest | null {
   const text = textOf(bytes);
-  const [block, another] = decodePem(text).filter(({ label }) => label.endsWith('CERTIFICATE REQUEST'));
+  const [block, another] = decodePastedPem(text).filter(({ label }) => label.endsWith('CERTIFICATE REQUEST'));
   if (another !== undefined) throw usageError(`${file} holds several certificate requests; leave one in it`);
   let request: ReturnType<typeof decode>;
   try {

@@ -3,6 +3,8 @@
 import test from 'ava';
 import { bitString, integer, oid, sequence, explicit } from '#base/der.js';
 import { certificatesOf, explainWrongFile, type ExpectedContent } from '#platform/pki/foreign-files.js';
+import { encodePem } from '#platform/pki/pem.js';
+import { unitCertificatesIn } from '#platform/files/unit-certificates.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import { testCluster } from '../../../support/platform/pki/material.js';
 
@@ -40,4 +42,15 @@ test('a file of another program is answered with the command for its format', (t
 test('a file in DER counts as a certificate only if it is one', (t) => {
   t.deepEqual(certificatesOf(certificate), [certificate]);
   for (const other of [request, pkcs8, headed('CERTIFICATE')]) t.deepEqual(certificatesOf(other), []);
+});
+
+test('a certificate that is commented out is ignored, and a file with no other is explained', (t) => {
+  const pem = encodePem('CERTIFICATE', certificate);
+  const commented = pem.replace(/^/gm, '# ');
+  t.deepEqual(certificatesOf(Buffer.from(`\ufeff${commented}\n${pem.replace(/^/gm, '  ')}`, 'utf16le')), [
+    certificate,
+  ]);
+  t.deepEqual(certificatesOf(Buffer.from(commented)), []);
+  t.is(unitCertificatesIn(commented), null);
+  t.regex(explainWrongFile('certificate', 'a', Buffer.from(commented)), /commented out or quoted; .* remove/);
 });

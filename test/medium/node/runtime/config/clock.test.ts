@@ -4,9 +4,13 @@ import { join } from 'node:path';
 import test from 'ava';
 import { findChronyFile } from '#clock/chronyd/configuration.js';
 import { standardAdvice, type ClockConfig } from '#node/runtime/config/clock.js';
+import { encodePem } from '#platform/pki/pem.js';
 import { ConfigError } from '#platform/program/config-section.js';
 import { parseConfig } from '#node/runtime/config/index.js';
 import { directoryFor } from '../../../../support/directory-for.js';
+import { testCluster } from '../../../../support/platform/pki/material.js';
+
+const ROOT = encodePem('CERTIFICATE', testCluster().rootDer);
 
 function clockOf(folder: string, clock: string, lab = false): ClockConfig {
   const text = `
@@ -74,7 +78,7 @@ test('two references that together exceed NICT’s polling limit are refused, an
 test('the clock configuration accepts references with keys, NTS monitors, and the host’s chronyd', (t) => {
   const folder = directoryFor(t);
   writeFileSync(join(folder, 'nict.key'), `${'0f'.repeat(32)}\n`, { mode: 0o600 });
-  writeFileSync(join(folder, 'ca.pem'), 'PEM');
+  writeFileSync(join(folder, 'ca.pem'), ROOT);
   const clock = clockOf(
     folder,
     `
@@ -97,7 +101,7 @@ hostClock: { configuration: chrony.conf }
       key: { id: 5, secret: new Uint8Array(32).fill(15) },
     },
     { name: 'ptb', role: 'monitor', nts: { server: 'ptbtime1.ptb.de', port: 4460 } },
-    { name: 'own', role: 'monitor', nts: { server: 'time.example', port: 4461, ca: 'PEM' } },
+    { name: 'own', role: 'monitor', nts: { server: 'time.example', port: 4461, ca: ROOT } },
     { name: 'host', chronyd: { address: '127.0.0.1', port: 323, references: ['PPS0', '192.0.2.1'] } },
   ]);
   t.deepEqual(clock.hostClock, {
@@ -246,4 +250,20 @@ test("the kernel's stamps and a faster poll are for a site's own reference that 
     ],
   ] as const)
     t.throws(() => read(wrong[0], wrong[1], wrong[2]), { instanceOf: ConfigError, message }, wrong.join());
+});
+
+test('the roots of an NTS server may be indented, and a file without a root never means those of the system', (t) => {
+  const folder = directoryFor(t);
+  const sourceWith = (roots: string) => {
+    writeFileSync(join(folder, 'ca.pem'), roots);
+    const source = '{ name: a, role: monitor, nts: { server: time.example, ca: ca.pem } }';
+    const reference = '{ name: b, role: reference, address: "192.0.2.1:123" }';
+    return clockOf(folder, `profile: leased\nsources: [${source}, ${reference}]`).sources[0];
+  };
+  t.like(sourceWith(ROOT.replace(/^/gm, '  ')), { nts: { ca: ROOT } });
+  t.throws(() => sourceWith(''), { instanceOf: ConfigError, message: /nts\.ca: .* is empty/ });
+  t.throws(() => sourceWith(ROOT.replace(/^/gm, '# ')), {
+    instanceOf: ConfigError,
+    message: /commented out/,
+  });
 });
