@@ -13,6 +13,7 @@ import {
   visit,
   type Document,
   type Node,
+  type Scalar,
   type YAMLError,
 } from 'yaml';
 
@@ -70,8 +71,9 @@ export function readYaml(given: string, keys: 'exact' | 'normalised' = 'exact'):
     const problem = misindented === null ? describeParseError(fault) : MISINDENTED;
     throw new YamlError(line, describePasteError(text.split('\n')[line - 1] ?? '') ?? problem);
   }
-  requireSound(document, lineAt);
   if (keys === 'exact') requirePlainKeys(document, lineAt);
+  requireSound(document, lineAt);
+  requireNoAliasCycle(document, lineAt);
   return {
     value: expandAliases(document),
     warnings: findCommentsInValues(text, document, lineAt),
@@ -210,7 +212,10 @@ function requireSound(document: Document, lineAt: (offset: number) => number): v
       for (const { key } of items) {
         if (!isScalar(key)) continue;
         if (seen.has(key.value))
-          throw new YamlError(lineAt(key.range?.[0] ?? 0), `${String(key.value)} appears twice; remove one`);
+          throw new YamlError(
+            lineAt(key.range?.[0] ?? 0),
+            describePastedKey(key) ?? `${String(key.value)} appears twice; remove one`,
+          );
         seen.add(key.value);
       }
     },
@@ -221,13 +226,33 @@ function requireSound(document: Document, lineAt: (offset: number) => number): v
   });
 }
 
-/** In the indentation or after the colon, a special space becomes an invisible part of the key. */
 function requirePlainKeys(document: Document, lineAt: (offset: number) => number): void {
   visit(document, {
-    Scalar: (place, { type, source = '', range }) => {
-      const isSuspect = place === 'key' && type === 'PLAIN' && /(^|:)\s/.test(source);
-      const problem = isSuspect ? describePasteError(source) : null;
-      if (problem !== null) throw new YamlError(lineAt(range?.[0] ?? 0), problem);
+    Scalar: (place, scalar) => {
+      const problem = place === 'key' ? describePastedKey(scalar) : null;
+      if (problem !== null) throw new YamlError(lineAt(scalar.range?.[0] ?? 0), problem);
+    },
+  });
+}
+
+/** In the indentation or after the colon, a special space becomes an invisible part of the key. Null for any other key. */
+const describePastedKey = ({ type, source = '' }: Scalar): string | null =>
+  type === 'PLAIN' && /(^|:)\s/.test(source) ? describePasteError(source) : null;
+
+/** YAML allows a value that contains itself, but whoever walks through it would never finish. */
+function requireNoAliasCycle(document: Document, lineAt: (offset: number) => number): void {
+  // An alias means the latest anchor of its name.
+  const anchored = new Map<string, Node>();
+  visit(document, {
+    Value: (_, value) => {
+      if (value.anchor !== undefined) anchored.set(value.anchor, value);
+    },
+    Alias: (_, { source, range }, ancestors) => {
+      if (ancestors.some((ancestor) => ancestor === anchored.get(source)))
+        throw new YamlError(
+          lineAt(range?.[0] ?? 0),
+          `the alias *${source} stands inside the value that it names; write the value out`,
+        );
     },
   });
 }

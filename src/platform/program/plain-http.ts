@@ -1,6 +1,6 @@
-/** An `https` URL of a server that speaks plain HTTP. OpenSSL takes "HTTP/1.1 400" for a TLS record, and complains about its header. */
+/** An `https` URL of a server that speaks plain HTTP. */
 
-const NO_TLS_RECORD = /wrong version number|packet length too long/;
+import { NO_TLS_RECORD } from '../wire/rpc-error.js';
 
 export const isAnsweredWithoutTls = (error: unknown): boolean =>
   error instanceof Error && NO_TLS_RECORD.test(error.message);

@@ -130,6 +130,11 @@ const NODE_CERTIFICATE_EXPIRED =
 const NODE_CERTIFICATE_NOT_YET_VALID =
   "No connection established: the node's TLS certificate is not yet valid, so this machine's clock is probably behind. Check its date, time and time zone";
 
+/** OpenSSL takes "HTTP/1.1 400" for a TLS record, and complains about its header. */
+export const NO_TLS_RECORD = /wrong version number|packet length too long/;
+const PORT_WITHOUT_TLS =
+  "No connection established: this port answers without TLS, as a node's port of the metrics does. Staff use the port listen.administration, and TSAs and subscribers the port listen.clients";
+
 /**
  * How grpc-js (1.14.7) words the end of a call whose connection broke, or whose node stopped. Its status is then INTERNAL or CANCELLED, which
  * would blame the node's program, and keep the caller from trying another node.
@@ -158,6 +163,8 @@ function fromGrpc(caught: unknown, fields: Readonly<Record<string, unknown>>, co
     return new RpcError(reason, NODE_CERTIFICATE_EXPIRED, { cause: caught });
   if (reason === 'UNREACHABLE' && text.includes('certificate is not yet valid'))
     return new RpcError(reason, NODE_CERTIFICATE_NOT_YET_VALID, { cause: caught });
+  if (reason === 'UNREACHABLE' && NO_TLS_RECORD.test(text))
+    return new RpcError(reason, PORT_WITHOUT_TLS, { cause: caught });
   return new RpcError(reason, text === '' ? undefined : text, { cause: caught });
 }
 

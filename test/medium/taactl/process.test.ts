@@ -3,6 +3,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, openSync, readdirSync, writeFileSync } from 'node:fs';
+import { createServer as createHttpServer } from 'node:http';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -11,7 +12,7 @@ import { encodePem } from '#platform/pki/pem.js';
 import { needs } from '../../support/needs.js';
 import { testCluster } from '../../support/platform/pki/material.js';
 import { copiedDirectory } from '../../support/taactl/copied-directory.js';
-import { isOneSentence } from '../../support/taactl/run.js';
+import { isOneSentence, taactl } from '../../support/taactl/run.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const program = join(import.meta.dirname, '../../../cmd/taactl.js');
@@ -103,4 +104,24 @@ test('the first Ctrl-C ends a command that waits for a node', async (t) => {
   await once(silent, 'connection');
   child.kill('SIGINT');
   t.deepEqual(await once(child, 'close'), [null, 'SIGINT']);
+});
+
+test('the port of the metrics in --endpoints is called a port without TLS', async (t) => {
+  const directory = directoryFor(t, 'taactl-process-');
+  const { chain, key, trustAnchors } = testCluster().material('admin', 'alice');
+  const pemOf = (certificates: readonly Uint8Array[]): string =>
+    certificates.map((der) => encodePem('CERTIFICATE', der)).join('');
+  const flags = Object.entries({ ca: pemOf(trustAnchors), cert: pemOf(chain), key }).map(
+    ([name, contents]) => {
+      writeFileSync(join(directory, name), contents, { mode: 0o600 });
+      return `--${name}=${join(directory, name)}`;
+    },
+  );
+  const metrics = createHttpServer().listen(0, '127.0.0.1');
+  t.teardown(() => void metrics.close());
+  await once(metrics, 'listening');
+  const { port } = metrics.address() as AddressInfo;
+  const { code, err } = await taactl(['client', 'list', '--endpoints', `127.0.0.1:${port}`, ...flags]);
+  t.is(code, 3);
+  t.regex(err, /answers without TLS.*listen\.administration/);
 });

@@ -122,3 +122,18 @@ test('asking for the source of a number leaves the parsed value a number', (t) =
   t.is(yaml.sourceOf(['a', 1, 'b']), undefined);
   t.deepEqual(yaml.value, { a: [{ b: 10 }] });
 });
+
+test('a YAML list that is indented with no-break spaces is refused for those, and not as a duplicate', (t) => {
+  const peers = 'peers:\n__- node: tokyo\n____address: a\n__- node: osaka\n____address: b\n'.replaceAll(
+    '_',
+    '\u00a0',
+  );
+  t.regex(fault(peers), /^2: .*U\+00A0/);
+  t.throws(() => readYaml(peers, 'normalised'), { message: /U\+00A0/ });
+});
+
+test('a YAML alias inside the value that it names is refused with its line', (t) => {
+  t.regex(fault('- kind: training\n  note: &a\n    - *a\n'), /^3: the alias \*a stands inside/);
+  t.regex(fault('&all\nfirst: { second: *all }\n'), /^2: the alias \*all stands inside/);
+  t.deepEqual(readYaml('&a [&a x, *a]').value, ['x', 'x']);
+});
