@@ -7,7 +7,7 @@ import { accessSync, constants, lstatSync, realpathSync, statSync, writeFileSync
 import { dirname } from 'node:path';
 import { Document, visit } from 'yaml';
 import { needsEscape, safeJson, safeLines } from '#base/safe-text.js';
-import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { writeFileAtomically, writeKeepingMode } from '#platform/files/atomic-file.js';
 import { withPlainNumbers } from './plain-numbers.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 
@@ -79,11 +79,19 @@ function replacedFile(path: string): string | null {
 /**
  * Replaces a file atomically, so that a failure leaves the old one. Devices and symbolic links, even dangling ones, are written through and
  * never replaced.
+ * @param newMode for a file that does not exist yet; a replaced file keeps its mode
  */
-export async function replaceFile(path: string, bytes: Uint8Array, mode: number): Promise<void> {
+export async function replaceFile(path: string, bytes: Uint8Array, newMode: number): Promise<void> {
   const file = replacedFile(path);
-  if (file === null) writeFileSync(path, bytes, { mode });
-  else await writeFileAtomically(file, bytes, mode);
+  if (file === null) writeFileSync(path, bytes, { mode: newMode });
+  else await writeKeepingMode(file, bytes, newMode);
+}
+
+/** Like `replaceFile`, for a secret. The file becomes private, also if copying has made it readable for others. */
+export async function replaceSecretFile(path: string, bytes: Uint8Array): Promise<void> {
+  const file = replacedFile(path);
+  if (file === null) writeFileSync(path, bytes, { mode: 0o600 });
+  else await writeFileAtomically(file, bytes);
 }
 
 /** @throws CliError usage if it is already clear that `replaceFile` would fail */

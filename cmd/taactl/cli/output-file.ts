@@ -35,13 +35,21 @@ export async function requireOutputFile(flag: string, path: string, kind: Output
     throw usageError(`${flag}: ${path} has a time-stamp beside it, and is not replaced; choose another name`);
 }
 
-/** Pairs the files as `taactl check` does, so that `a.tsr` of `a.pdf` does not protect a report `a.html`. */
+/**
+ * Whether a token matches the file, or bears its full name. `taactl check` also guesses that `a.tsr` belongs to the report `a.html` once
+ * `a.pdf` has been altered. That guess must not keep the report of the alteration from being written.
+ */
 async function hasStamp(path: string): Promise<boolean> {
   const { documentFiles } = await import('../commands/check/document-files.js');
-  const { openFolder } = await import('#verifier/documents/folder.js');
-  const { checkFolder } = await import('#verifier/documents/check.js');
+  const { namesakeFinder } = await import('#verifier/documents/names.js');
+  const { Digests } = await import('#verifier/documents/pairing/digests.js');
+  const { pairFiles } = await import('#verifier/documents/pairing/pairs.js');
   const { files } = documentFiles([path]);
-  for await (const { file, stamps } of checkFolder(await openFolder(files), () => null, {}))
-    if (file.name === normalize(path) && stamps.length > 0) return true;
-  return false;
+  const { links } = await pairFiles(files, new Digests(), () => undefined);
+  const namesakesOf = namesakeFinder(files);
+  const output = files.find(({ name }) => name === normalize(path));
+  const stamps = (output && links.get(output)) ?? [];
+  return stamps.some(
+    ({ isMatched, stampFile, via = stampFile }) => isMatched ?? namesakesOf(via.name).isFullName,
+  );
 }

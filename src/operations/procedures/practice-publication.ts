@@ -31,8 +31,8 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { readInstant } from '#platform/files/written-instant.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
-import { writeFileAtomicallySync } from '#platform/files/new-file.js';
-import { refuseExisting, writeTogether } from '../operator/new-files.js';
+import { makePublicDirectory, writePublicFile } from '#platform/files/atomic-file.js';
+import { refuseExisting } from '../operator/new-files.js';
 
 export interface PublicationInput {
   readonly url?: string | undefined;
@@ -143,24 +143,23 @@ function requirePublishable(
 }
 
 /**
- * An existing file is kept or replaced if it is the page of some version, so that a directory that is being served can be updated. No other
- * file is overwritten.
+ * An existing file is replaced if it is the page of some version, so that a directory that is being served can be updated. No other file is
+ * overwritten.
  */
-function writePages(to: string, pages: readonly { name: string; contents: Uint8Array }[]): readonly string[] {
+async function writePages(
+  to: string,
+  pages: readonly { name: string; contents: Uint8Array }[],
+): Promise<readonly string[]> {
   const placed = pages.map(({ name, contents }) => ({ file: join(to, name), contents }));
+  const files = placed.map(({ file }) => file);
   const isOurs = (file: string): boolean => {
     const there = existsSync(file) && statSync(file).isFile() ? readFileSync(file) : null;
     return pages.some(({ contents }) => there?.equals(contents));
   };
-  const earlier = placed.filter(({ file }) => isOurs(file));
-  const fresh = placed.filter(({ file }) => !isOurs(file));
-  refuseExisting(fresh.map(({ file }) => file));
-  writeTogether(fresh, to);
-  for (const { file, contents } of earlier.filter((page) => !readFileSync(page.file).equals(page.contents))) {
-    // The web server must never see half a page.
-    writeFileAtomicallySync(file, contents, 0o644);
-  }
-  return placed.map(({ file }) => file).sort();
+  refuseExisting(files.filter((file) => !isOurs(file)));
+  await makePublicDirectory(to, { recursive: true });
+  for (const { file, contents } of placed) await writePublicFile(file, contents);
+  return files.sort();
 }
 
 /** Writes the page of every version, and the newest also as index.html. @returns the files, and the address at which they belong */
@@ -173,5 +172,5 @@ export async function exportPages(
   for (const { number, page } of versions)
     pages.push({ name: pageName(number), contents: await fetchDocument(connected.connection, page) });
   const index = pages.slice(0, 1).map(({ contents }) => ({ name: 'index.html', contents }));
-  return { files: writePages(to, [...pages, ...index]), url: versions[0].url };
+  return { files: await writePages(to, [...pages, ...index]), url: versions[0].url };
 }

@@ -9,6 +9,7 @@ import { LabCluster } from '#lab/lab-cluster.js';
 import { LAB_POLICY } from '#lab/laboratory.js';
 import { fetchSalted, sendDocument } from '#operations/cluster-client/documents.js';
 import { filledIn } from '../../support/reporting/practice/samples.js';
+import { modeOf } from '../../support/platform/file-modes.js';
 import { unhex } from '../../support/evidence/random.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { TIMEOUT_MS, until } from '../../support/cluster/until.js';
@@ -132,6 +133,7 @@ test.serial('the TAA policy is published once it is complete, and again when a l
   t.regex((await practice('diff')).out, /^D1\.4 第5章 配信ポリシー\n- .*±500 ms.*\n\+ .*±400 ms/);
   t.is((await practice('export', '--out', file('site'))).code, 0);
   t.deepEqual(readdirSync(file('site')).sort(), ['index.html', 'version-1.html', 'version-2.html']);
+  t.deepEqual([file('site'), file('site/index.html')].map(modeOf), [0o755, 0o644]);
   t.regex(readFileSync(file('site/index.html'), 'utf8'), /Version 2, .*less than ±400 ms/s);
   t.regex(readFileSync(file('site/version-1.html'), 'utf8'), /Version 1, .*less than ±500 ms/s);
 

@@ -11,7 +11,7 @@ import { hexOf } from '#base/bytes.js';
 import { CborError } from '#base/cbor.js';
 import { decodeRecovery, decodeRecoveryOrder, type Recovery } from '#evidence/members/recovery.js';
 import { reenterCommand, releaseCommand, reviewCommand } from './commands.js';
-import { replaceFile } from '../../../shared/output/output.js';
+import { replaceSecretFile } from '../../../shared/output/output.js';
 import {
   print,
   requireSetting,
@@ -96,7 +96,7 @@ const sign = command(
     const key = readLogKey(flags.keys, flags.keysPassphraseFile ?? null);
     const genesis = resolved.genesis === undefined ? null : readGenesisFile(resolved.genesis).genesis;
     const signed = await signRecovery(readRecoveryFile(flags.file), flags.member, key, genesis);
-    await replaceFile(flags.file, signed, PRIVATE_MODE);
+    await replaceSecretFile(flags.file, signed);
     printRecovery(session, flags, flags.file);
   },
 );
@@ -116,7 +116,7 @@ const withdraw = command(
   async (flags, session) => {
     const { removeRecoverySignature } = await import('#operations/operator/recovery-file.js');
     const left = removeRecoverySignature(readRecoveryFile(flags.file), flags.member);
-    await replaceFile(flags.file, left, PRIVATE_MODE);
+    await replaceSecretFile(flags.file, left);
     printRecovery(session, flags, flags.file);
   },
 );

@@ -20,7 +20,7 @@ import { readGenesisFile } from '#operations/operator/trust.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
-import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { makePublicDirectory, writePublicFile } from '#platform/files/atomic-file.js';
 import { fileKinds } from '#platform/files/named-file.js';
 
 const LEAST_FRESH_SECONDS = 60;
@@ -92,10 +92,7 @@ export const pageCommand = command(
 
 /** Replaces each file atomically, and makes it readable for a web server's account. */
 async function replaceFiles(directory: string, files: Readonly<Record<string, string>>): Promise<void> {
-  const { mkdir } = await import('node:fs/promises');
-  await mkdir(directory).catch((error: unknown) => {
-    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
-  });
+  await makePublicDirectory(directory);
   const { isPublicPage } = await import('#verifier/pages/pages.js');
   const { isStatusFile } = await import('#verifier/pages/status.js');
   // The folder may be the root of a company's web site, whose own index.html must stay.
@@ -108,5 +105,5 @@ async function replaceFiles(directory: string, files: Readonly<Record<string, st
     });
   }
   for (const [name, text] of Object.entries(files))
-    await writeFileAtomically(join(directory, name), bytesOf(text), 0o644);
+    await writePublicFile(join(directory, name), bytesOf(text));
 }

@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { writeKeepingMode } from '#platform/files/atomic-file.js';
 import { makeDirectorySync } from '#platform/files/new-file.js';
 import { readPassphrase, writeSecretFile } from '#platform/pki/key-store.js';
 import { usageError } from '../../cluster-client/errors.js';
@@ -31,6 +31,6 @@ export async function updatePublicFile(file: string, contents: string | Uint8Arr
   const bytes = Buffer.from(contents);
   if (existsSync(file) && readFileSync(file).equals(bytes)) return false;
   makeDirectorySync(dirname(file));
-  await writeFileAtomically(file, bytes, 0o644);
+  await writeKeepingMode(file, bytes, 0o644);
   return true;
 }

@@ -3,7 +3,7 @@
 import { bytesOf, equalBytes } from '#base/bytes.js';
 import { orNull } from '#base/cbor-reader.js';
 import { nodeVerifier } from '#base/crypto.js';
-import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { writeKeepingMode } from '#platform/files/atomic-file.js';
 import { usageError } from '../../cluster-client/errors.js';
 import { readFileOf } from '../../operator/trust.js';
 import type { SynchronousSigner } from '#platform/pki/signer.js';
@@ -19,8 +19,8 @@ import { minutesText } from './minutes-text.js';
 /** Writes the minutes, and their text beside them. */
 export async function saveMinutes(file: string, signed: Omit<SignedMinutes, 'minutes'>): Promise<void> {
   const bytes = encodeSignedMinutes(signed);
-  await writeFileAtomically(file, bytes, 0o644);
-  await writeFileAtomically(`${file}.txt`, bytesOf(minutesText(decodeSignedMinutes(bytes))), 0o644);
+  await writeKeepingMode(file, bytes, 0o644);
+  await writeKeepingMode(`${file}.txt`, bytesOf(minutesText(decodeSignedMinutes(bytes))), 0o644);
 }
 
 /** @throws CliError usage */

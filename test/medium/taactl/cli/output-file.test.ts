@@ -1,6 +1,6 @@
 /** A flag that names a file to write replaces an earlier output, and nothing else. */
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { concat, equalBytes } from '#base/bytes.js';
@@ -69,6 +69,28 @@ for (const [flag, extension] of [
     const check = ['check', file('invoice.txt', invoice), flag, file(`invoice.${extension}`)];
     for (const run of ['first', 'second']) t.is((await taactl(check)).code, 6, run);
   });
+
+  test(`${flag} reports that the document of its name was altered since the last run`, async (t) => {
+    const file = folderFor(t);
+    const invoice = Buffer.from('10000 yen');
+    file('invoice.tsr', tokenOver(invoice));
+    const result = file(`invoice.${extension}`);
+    const check = ['check', file('invoice.txt', invoice), flag, result];
+    await taactl(check);
+    const before = readFileSync(result);
+    file('invoice.txt', '90000 yen');
+    t.is((await taactl(check)).code, 4);
+    t.notDeepEqual(readFileSync(result), before);
+  });
+
+  test(`${flag} keeps a result whose full name a token bears, although the token does not match`, async (t) => {
+    const file = folderFor(t);
+    const check = ['check', file('other.txt', 'other'), flag];
+    const result = file(`result.${extension}`);
+    await taactl([...check, result]);
+    file(`result.${extension}.tsr`, tokenOver(Buffer.from('an earlier version')));
+    await refuses(t, check, result);
+  });
 }
 
 test('--raw replaces an earlier record, but neither a document nor evidence', async (t) => {
@@ -81,6 +103,22 @@ test('--raw replaces an earlier record, but neither a document nor evidence', as
     await refuses(t, words, file('a.txt', 'a letter'));
     await refuses(t, words, file('a.proof', evidence));
   }
+});
+
+test('--raw and --svg keep the mode of the file that they replace', async (t) => {
+  const file = folderFor(t);
+  const { path } = await copiedDirectory({ hasSnapshot: true });
+  const writers = {
+    leaf: () => taactl(['audit', 'get', '0', '--data-dir', path, '--raw', file('leaf')]),
+    'a.svg': () => writeDrawing(file('a.svg'), svgDocument(9, 9, 'title', [], [])),
+  };
+  for (const [name, write] of Object.entries(writers))
+    for (const mode of [0o600, 0o664]) {
+      chmodSync(file(name, ''), mode);
+      await write();
+      t.not(statSync(file(name)).size, 0);
+      t.is(statSync(file(name)).mode & 0o777, mode, name);
+    }
 });
 
 test('--body takes only CBOR without the marks of evidence, or the same bytes, for an earlier body', (t) => {

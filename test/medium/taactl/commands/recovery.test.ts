@@ -1,6 +1,15 @@
 /** `taactl recovery`: a file that gathers signatures at several sites, and what may go wrong with it on the way. */
 
-import { existsSync, linkSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  linkSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
@@ -52,6 +61,7 @@ test('signing or withdrawing a signature replaces the recovery file atomically, 
     const before = readFileSync(recovery);
     // The same bytes on the disk under another name: whoever writes into them is seen here.
     linkSync(recovery, file(`before-${change[0] ?? ''}`));
+    chmodSync(recovery, 0o644);
     const ran = await taactl(['recovery', ...change]);
     t.is(ran.code, 0, ran.err);
     t.is(statSync(recovery).mode & 0o777, 0o600);

@@ -16,6 +16,7 @@ import { taiFromDate } from '#base/time/leap-table.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { directoryFor } from '../../../support/directory-for.js';
+import { modeOf, useUmask } from '../../../support/platform/file-modes.js';
 import { cluster, startFake } from '../../../support/rpc/fake-node.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
@@ -105,53 +106,58 @@ test('the golden status holds under its genesis', (t) => {
   t.like(verdict, { ok: true, service: 'reduced', signer: { role: 'auditor' } });
 });
 
-test('taactl writes the status that a node reports, or that none answers, and never one that visitors would refuse', async (t) => {
-  const { node, servers } = await startFake(t);
-  const directory = directoryFor(t, 'taa-status-');
-  const file = (name: string, contents: string | Uint8Array): string => {
-    writeFileSync(join(directory, name), contents, { mode: 0o600 });
-    return join(directory, name);
-  };
-  const { genesis, admin } = genesisFixture();
-  const ours = signGenesis({ ...genesis, trustAnchors: [...genesis.trustAnchors, cluster.rootDer] }, admin);
-  const { chain, key } = cluster.material('auditor', 'status-page');
-  const out = join(directory, 'www');
-  const flags = [
-    ...['service', 'page', '--out', out, '--endpoints', `n1=127.0.0.1:${servers.ports.administration}`],
-    ...['--ca', file('ca.crt', encodePem('CERTIFICATE', cluster.rootDer))],
-    ...['--cert', file('own.crt', chain.map((der) => encodePem('CERTIFICATE', der)).join(''))],
-    ...['--key', file('own.key', protectKey(createPrivateKey(key), bytesOf('a long passphrase')))],
-    ...['--passphrase-file', file('passphrase', 'a long passphrase')],
-  ];
-  const write = (trust: Uint8Array, ...more: readonly string[]) =>
-    taactl([...flags, '--genesis', file('genesis', trust), ...more]);
-  const writeQuietly = async (): Promise<void> => {
-    const { code, err } = await write(ours);
-    t.is(code, 0, err);
-    // The certificates of these tests last one day.
-    t.regex(err, /^taactl: your certificate expires on .*\n$/);
-  };
-  const written = () =>
-    verifyStatus(readFileSync(join(out, 'status.json')), verifyGenesis(ours, nodeVerifier));
+test.serial(
+  'taactl writes the status that a node reports, or that none answers, and never one that visitors would refuse',
+  async (t) => {
+    useUmask(t, 0o027);
+    const { node, servers } = await startFake(t);
+    const directory = directoryFor(t, 'taa-status-');
+    const file = (name: string, contents: string | Uint8Array): string => {
+      writeFileSync(join(directory, name), contents, { mode: 0o600 });
+      return join(directory, name);
+    };
+    const { genesis, admin } = genesisFixture();
+    const ours = signGenesis({ ...genesis, trustAnchors: [...genesis.trustAnchors, cluster.rootDer] }, admin);
+    const { chain, key } = cluster.material('auditor', 'status-page');
+    const out = join(directory, 'www');
+    const flags = [
+      ...['service', 'page', '--out', out, '--endpoints', `n1=127.0.0.1:${servers.ports.administration}`],
+      ...['--ca', file('ca.crt', encodePem('CERTIFICATE', cluster.rootDer))],
+      ...['--cert', file('own.crt', chain.map((der) => encodePem('CERTIFICATE', der)).join(''))],
+      ...['--key', file('own.key', protectKey(createPrivateKey(key), bytesOf('a long passphrase')))],
+      ...['--passphrase-file', file('passphrase', 'a long passphrase')],
+    ];
+    const write = (trust: Uint8Array, ...more: readonly string[]) =>
+      taactl([...flags, '--genesis', file('genesis', trust), ...more]);
+    const writeQuietly = async (): Promise<void> => {
+      const { code, err } = await write(ours);
+      t.is(code, 0, err);
+      // The certificates of these tests last one day.
+      t.regex(err, /^taactl: your certificate expires on .*\n$/);
+    };
+    const written = () =>
+      verifyStatus(readFileSync(join(out, 'status.json')), verifyGenesis(ours, nodeVerifier));
 
-  t.regex((await write(genesisFile)).err, /^taactl: .*must be of one cluster\n$/);
-  t.regex((await write(ours, '--stale-after', '2d')).err, /between 1min and 1d/);
-  t.false(existsSync(out));
-  await writeQuietly();
-  t.deepEqual(readdirSync(out).sort(), ['index.html', 'status.json', 'verify.html']);
-  t.is(readFileSync(join(out, 'verify.html'), 'utf8'), checkPage({ genesis: ours }));
-  t.like(written(), { service: 'operating', sites: [{ site: 'tokyo', state: 'measuring' }] });
-  node.backend.admin.status = () => {
-    throw new RpcError('SHUTTING_DOWN');
-  };
-  await writeQuietly();
-  t.like(written(), { service: 'unreachable' });
+    t.regex((await write(genesisFile)).err, /^taactl: .*must be of one cluster\n$/);
+    t.regex((await write(ours, '--stale-after', '2d')).err, /between 1min and 1d/);
+    t.false(existsSync(out));
+    await writeQuietly();
+    t.deepEqual(readdirSync(out).sort(), ['index.html', 'status.json', 'verify.html']);
+    t.deepEqual([out, join(out, 'index.html')].map(modeOf), [0o755, 0o644], 'a web server can read them');
+    t.is(readFileSync(join(out, 'verify.html'), 'utf8'), checkPage({ genesis: ours }));
+    t.like(written(), { service: 'operating', sites: [{ site: 'tokyo', state: 'measuring' }] });
+    node.backend.admin.status = () => {
+      throw new RpcError('SHUTTING_DOWN');
+    };
+    await writeQuietly();
+    t.like(written(), { service: 'unreachable' });
 
-  const homePage = '<!DOCTYPE html><title>Example Ltd</title>';
-  writeFileSync(join(out, 'index.html'), homePage);
-  t.is((await write(ours)).code, 2);
-  t.is(readFileSync(join(out, 'index.html'), 'utf8'), homePage);
-});
+    const homePage = '<!DOCTYPE html><title>Example Ltd</title>';
+    writeFileSync(join(out, 'index.html'), homePage);
+    t.is((await write(ours)).code, 2);
+    t.is(readFileSync(join(out, 'index.html'), 'utf8'), homePage);
+  },
+);
 
 test('an unencrypted key writes the page of a stopped laboratory, and never that of a real TAA', async (t) => {
   const directory = directoryFor(t, 'taa-status-');
