@@ -16,3 +16,7 @@ export function textOf(bytes: Uint8Array): string {
   const isBig = (first === 0xfe && second === 0xff) || (first === 0 && second !== 0);
   return new TextDecoder(isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8').decode(bytes);
 }
+
+/** Shows in decoded text that its bytes were not Unicode. ISO-2022-JP is valid UTF-8 byte for byte, and only its escape characters tell it apart. */
+// oxlint-disable-next-line no-control-regex -- the escape character is what it looks for
+export const NOT_UNICODE = /[\ufffd\0\x1b]/;

@@ -8,18 +8,29 @@ import { safeText } from '#base/safe-text.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import type { GlobalFlags, Session } from '../cli/settings.js';
 
-/** @throws CliError if the person does not answer yes */
-export async function confirm(flags: GlobalFlags, session: Session, question: string): Promise<void> {
-  if (flags.dryRun === true || session.stdout.isTTY !== true || ['json', 'yaml'].includes(flags.output))
-    return;
-  const input = session.stdin ?? process.stdin;
-  if (!('isTTY' in input && input.isTTY)) return;
+/** Whether a person at a terminal reads the output, and can answer. */
+export function canAsk({ output }: GlobalFlags, { stdout, stdin = process.stdin }: Session): boolean {
+  const isInputTerminal = 'isTTY' in stdin && stdin.isTTY === true;
+  return isInputTerminal && stdout.isTTY === true && !['json', 'yaml'].includes(output);
+}
+
+/** Any answer but yes is a no, and so is the end of the input. */
+export async function askYesNo(
+  { stdout, stdin = process.stdin }: Session,
+  question: string,
+): Promise<boolean> {
   const { createInterface } = await import('node:readline');
-  session.stdout.write(`${question} [yes/no] `);
-  const lines = createInterface({ input, terminal: false });
+  stdout.write(`${question} [yes/no] `);
+  const lines = createInterface({ input: stdin, terminal: false });
   const answer = await lines[Symbol.asyncIterator]().next();
   lines.close();
-  if (answer.done === true || !/^(y|yes|はい)$/i.test(answer.value.normalize('NFKC').trim()))
+  return answer.done !== true && /^(y|yes|はい)$/i.test(answer.value.normalize('NFKC').trim());
+}
+
+/** @throws CliError if the person does not answer yes */
+export async function confirm(flags: GlobalFlags, session: Session, question: string): Promise<void> {
+  if (flags.dryRun === true || !canAsk(flags, session)) return;
+  if (!(await askYesNo(session, question)))
     throw new CliError(exitCodes.notFullyChecked, 'NOT_CONFIRMED', 'nothing was signed or changed');
 }
 

@@ -3,7 +3,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { hashGenesisFile } from '#evidence/fingerprint.js';
-import { readWrittenText } from '#platform/files/written-text.js';
+import type { FileKind } from '#platform/files/named-file.js';
 import { auditPolicyFromProto } from '#platform/wire/mapping/common.js';
 import { markupFaultsOf } from '#reporting/practice/markdown.js';
 import { fetchDocument } from '../cluster-client/documents.js';
@@ -24,29 +24,27 @@ export const fileOf = (directory: string, language: Language): string =>
 /** How many faults are listed at most; a file of the wrong kind has one in every line. */
 const MAX_FAULTS_SHOWN = 60;
 
+const sourceKind: FileKind = { name: 'a TAA policy', most: MAX_SOURCE_BYTES };
+
 /**
- * @param tell called with one line for each fault, and for each file that is not Unicode
+ * @param readText reads and decodes one file
+ * @param tell called with one line for each fault
  * @throws CliError unless the directory has a policy that can be published
  */
-export function readPracticeSources(
+export async function readPracticeSources(
   directory: string,
+  readText: (path: string, kind: FileKind) => Promise<string>,
   tell: (line: string) => void,
-): readonly PracticeSource[] {
+): Promise<readonly PracticeSource[]> {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw usageError(`${directory} is not a directory; name the one of taactl practice draft`);
-  const written = (['ja', 'en'] as const)
-    .filter((language) => existsSync(fileOf(directory, language)))
-    .map((language) => ({
-      language,
-      source: readWrittenText(
-        fileOf(directory, language),
-        {
-          name: 'a TAA policy',
-          most: MAX_SOURCE_BYTES,
-        },
-        tell,
-      ).replace(/[^\S\n]+$/gm, ''),
-    }));
+  const written: PracticeSource[] = [];
+  for (const language of ['ja', 'en'] as const) {
+    const file = fileOf(directory, language);
+    if (!existsSync(file)) continue;
+    const text = await readText(file, sourceKind);
+    written.push({ language, source: text.replace(/[^\S\n]+$/gm, '') });
+  }
   if (written.length === 0)
     throw usageError(
       `${directory} has neither policy.ja.md nor policy.en.md; taactl practice draft writes them`,

@@ -31,13 +31,10 @@ export const namesIn = (text: string): string[] =>
  * @returns each device once, in the order of the list
  * @throws TableError for anything in it that is no device, and for an empty list
  */
-export function readDeviceList<Device>(
-  bytes: Uint8Array,
-  find: (name: string) => Device | undefined,
-): Device[] {
+export function readDeviceList<Device>(list: string, find: (name: string) => Device | undefined): Device[] {
   const isTitle = (cell: string): boolean =>
     TITLES.test(normaliseName(cell)) && find(normaliseName(cell)) === undefined;
-  const rows = withoutComments(readTable(bytes, (cells) => cells.some(isTitle)));
+  const rows = withoutComments(readTable(list, (cells) => cells.some(isTitle)));
   const header = rows.findIndex(({ cells }) => cells.some(isTitle));
   const column = rows[header]?.cells.findIndex(isTitle);
   const above = rows.slice(0, Math.max(0, header)).find(({ cells }) => cells.flatMap(namesIn).some(find));

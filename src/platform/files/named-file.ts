@@ -62,6 +62,7 @@ const remedies: Readonly<Record<string, readonly [problem: string, remedy: strin
   ENOTDIR: ['has a file where a directory should be', 'correct the path'],
   EISDIR: ['is a directory', 'name a file'],
   ELOOP: ['is a symbolic link that leads back to itself', 'correct the link'],
+  ENAMETOOLONG: ['has a name that is too long for its file system', 'shorten the name'],
   EACCES: [
     'cannot be read by this account',
     'change its owner or mode, or run this as an account that can read it (sudo -u)',
@@ -149,7 +150,7 @@ export async function readNamedFileInBackground(
 }
 
 /**
- * The text of the file, as `textOf` reads it, for a parser that refuses damaged values but ignores comments. Free text needs `readWrittenText`.
+ * The text of the file, as `textOf` reads it, for a parser that refuses damaged values but ignores comments. Free text needs ./written-text.ts.
  * @throws NamedFileError
  */
 export const readNamedText = (path: string, kind: FileKind): string => textOf(readNamedFile(path, kind));

@@ -1,10 +1,9 @@
 /**
- * Parses tables as spreadsheets save them: separated by commas, semicolons or tabs; in an encoding of ./written-text.ts;
- * with a title and empty rows above the header, and any line ends. Every row carries its line number for error messages.
+ * Parses tables as spreadsheets save them: separated by commas, semicolons or tabs, with a title and empty rows above the header, and
+ * with any line ends. Every row carries its line number for error messages.
  */
 
 import { CsvError, parse, type Info } from 'csv-parse/sync';
-import { decodeWrittenText, isOfficeFile } from './written-text.js';
 
 export class TableError extends Error {
   override readonly name = 'TableError';
@@ -35,15 +34,12 @@ type IsHeader = (cells: readonly string[]) => boolean;
 /**
  * All rows that are not empty.
  * @param isHeader recognises the row that names the columns, which decides the separator; by default the first with several cells
- * @param tell as for `decodeWrittenText`
  * @throws TableError
  */
 export function readTable(
-  bytes: Uint8Array,
+  text: string,
   isHeader: IsHeader = (cells) => cells.length > 1,
-  tell: (reading: string) => void = () => undefined,
 ): readonly TableRow[] {
-  const text = decodeTableText(bytes, tell);
   const delimiter = separatorOf(text, isHeader);
   try {
     const records = parse(text, {
@@ -86,14 +82,4 @@ function separatorOf(text: string, isHeader: IsHeader): string {
     if (best !== undefined) return best.separator;
   }
   return ',';
-}
-
-function decodeTableText(bytes: Uint8Array, tell: (reading: string) => void): string {
-  if (isOfficeFile(bytes))
-    throw new TableError(1, 'this is a workbook; save the sheet as CSV (UTF-8) and name that file');
-  return decodeWrittenText(
-    bytes,
-    (line, problem) => new TableError(line, `${problem}; save the file as CSV (UTF-8)`),
-    tell,
-  );
 }

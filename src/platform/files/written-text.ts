@@ -1,70 +1,92 @@
-/** Decodes text that people wrote and others will read: UTF-8, UTF-16, Shift_JIS or ISO-2022-JP. Keys and passwords never come here. */
+/**
+ * Decodes text that people wrote and others will read, such as a notice or a list. No encoding is guessed, because most texts in one legacy
+ * encoding are valid in another: `TSA’s` in Windows-1252 is `TSA痴` in Shift_JIS. Keys and passwords never come here.
+ */
 
 import { isUtf8 } from 'node:buffer';
-import Encoding from 'encoding-japanese';
 import { hexOf } from '#base/bytes.js';
-import { safeText } from '#base/safe-text.js';
-import { textOf } from '#base/unicode.js';
-import { NamedFileError, readNamedFile, type FileKind } from './named-file.js';
+import { hasByteOrderMark, NOT_UNICODE, textOf } from '#base/unicode.js';
+import { NamedFileError } from './named-file.js';
 
-/** By the signatures of ZIP (.docx, .xlsx, .odt, .ods) and of the older .doc and .xls. */
-export const isOfficeFile = (bytes: Uint8Array): boolean =>
-  ['504b0304', 'd0cf11e0'].includes(hexOf(bytes.subarray(0, 4)));
-
-/**
- * @param warn is told how a file that is not Unicode was read
- * @returns the text with LF as its line ends
- * @throws NamedFileError
- */
-export function readWrittenText(path: string, kind: FileKind, warn: (text: string) => void): string {
-  const bytes = readNamedFile(path, kind);
-  const remedy = 'save the file as plain text in UTF-8';
-  const refuse = (problem: string): Error => new NamedFileError('FILE_NOT_TEXT', path, problem, remedy);
-  if (isOfficeFile(bytes) || /^(%PDF-|\{\\rtf)/.test(bytes.toString('latin1', 0, 5)))
-    throw refuse('is a formatted document');
-  const text = decodeWrittenText(
-    bytes,
-    (line, problem) => refuse(`cannot be read at line ${line}: ${problem}`),
-    (reading) => warn(`${safeText(path)} ${reading}`),
-  );
-  return text.replace(/\r\n?/g, '\n');
-}
-
-/**
- * A short text in another encoding, such as Windows-1252, can be valid Shift_JIS. Only its author can tell, so the author is shown a line.
- * @param refuse makes the error to throw
- * @param tell gets a phrase that follows the file's name, if the text is not Unicode
- */
-export function decodeWrittenText(
-  bytes: Uint8Array,
-  refuse: (line: number, problem: string) => Error,
-  tell: (reading: string) => void,
-): string {
-  // The library denies that UTF-8 with an escape character is UTF-8, and would then take it for Shift_JIS.
-  const detected = Encoding.detect(bytes, ['UTF16', 'JIS', isUtf8(bytes) ? 'UTF8' : 'SJIS']);
-  const japanese = detected === 'SJIS' ? 'Shift_JIS' : detected === 'JIS' ? 'ISO-2022-JP' : null;
-  const text = japanese === null ? textOf(bytes) : new TextDecoder(japanese).decode(bytes);
-  if (DAMAGED.test(text)) {
-    // One bad byte can mislead the detection, and the wrong encoding fails at the first Japanese word. The right one gets furthest.
-    const readings = [text, textOf(bytes), new TextDecoder('Shift_JIS').decode(bytes)];
-    throw refuse(Math.max(...readings.map(firstDamagedLine)), UNREADABLE);
-  }
-
-  const lines = text.split(LINE_END);
-  const first = lines.findIndex((line) => /\P{ASCII}/u.test(line));
-  if (japanese !== null && first >= 0)
-    tell(
-      `is read as ${japanese}. If line ${first + 1} is garbled here, save the file in UTF-8: ${safeText(lines[first] ?? '')}`,
-    );
-  return text;
-}
-
-const LINE_END = /\r\n?|\n/;
 const DAMAGED = /[\ufffd\0]/;
+/** No text in a legacy encoding has escape characters or C1 controls left, once the right encoding has decoded it. */
+// oxlint-disable-next-line no-control-regex -- the escape character is what it looks for
+const MISREAD = /[\ufffd\0\x1b\x80-\x9f]/;
+/** What takes three bytes in UTF-8, such as kana and ’. Two bytes can be valid by chance, as in the half-width name ﾅｶﾆｼ. */
+const THREE_BYTES = /[\u0800-\ufffc]/;
 
-/** Counts from 1; 0 if no line is damaged. */
-const firstDamagedLine = (text: string): number =>
-  text.split(LINE_END).findIndex((line) => DAMAGED.test(line)) + 1;
+const SAVE_AS_UTF8 = 'save the file in UTF-8';
 
-const UNREADABLE =
-  'a character is damaged, or the text is not in UTF-8, UTF-16 with a byte order mark, Shift_JIS or ISO-2022-JP';
+/** The file is not Unicode, and nobody has named its encoding. */
+export class EncodingUnknownError extends NamedFileError {
+  constructor(path: string, line: number) {
+    super(
+      'FILE_NOT_TEXT',
+      path,
+      `is not Unicode at line ${line}`,
+      `${SAVE_AS_UTF8}, or name its encoding with --encoding, such as shift_jis, euc-jp, iso-2022-jp or windows-1252`,
+    );
+  }
+}
+
+/**
+ * @param path for messages
+ * @param encoding a label of `TextDecoder`. It applies only to a file that is not Unicode
+ * @returns the text with LF as its line ends
+ * @throws NamedFileError; EncodingUnknownError if `encoding` is needed
+ */
+export function decodeWrittenText(path: string, bytes: Uint8Array, encoding?: string): string {
+  if (isFormatted(bytes))
+    throw notText(
+      path,
+      'is a formatted document or a workbook',
+      'save the text as plain text, or the sheet as CSV, in UTF-8',
+    );
+  const lines = linesOf(textOf(bytes));
+  const foreignLine = firstLineWith(NOT_UNICODE, lines);
+  if (foreignLine === null) return lines.join('\n');
+  requireUndamagedUnicode(path, bytes, lines);
+  if (encoding === undefined) throw new EncodingUnknownError(path, foreignLine);
+
+  const decoder = new TextDecoder(encoding);
+  const decoded = linesOf(decoder.decode(bytes));
+  const faultyLine = firstLineWith(decoder.encoding.startsWith('utf-') ? DAMAGED : MISREAD, decoded);
+  if (faultyLine === null) return decoded.join('\n');
+  throw notText(
+    path,
+    `is damaged at line ${faultyLine}, or is not in ${decoder.encoding}`,
+    `correct that line or --encoding, or ${SAVE_AS_UTF8}`,
+  );
+}
+
+/** Refuses a file that is Unicode in part: one that has lost a byte, or a list to which two programs have added rows. No encoding reads it. */
+function requireUndamagedUnicode(path: string, bytes: Uint8Array, lines: readonly string[]): void {
+  const damagedLine = firstLineWith(DAMAGED, lines);
+  if (damagedLine === null) return;
+  const remedy = `type that line again, and ${SAVE_AS_UTF8}`;
+  if (hasByteOrderMark(bytes) || (isUtf8(bytes) && !bytes.includes(0)))
+    throw notText(path, `has a damaged character at line ${damagedLine}`, remedy);
+  const unicodeLine = lines.findIndex((line) => THREE_BYTES.test(line) && !DAMAGED.test(line)) + 1;
+  if (unicodeLine > 0)
+    throw notText(
+      path,
+      `is damaged or changes its encoding at line ${damagedLine}, since line ${unicodeLine} is Unicode`,
+      remedy,
+    );
+}
+
+/** By the signatures of ZIP (.docx, .xlsx, .odt, .ods), of the older .doc and .xls, of PDF and of RTF. */
+const isFormatted = (bytes: Uint8Array): boolean =>
+  ['504b0304', 'd0cf11e0'].includes(hexOf(bytes.subarray(0, 4))) ||
+  /^(%PDF-|\{\\rtf)/.test(textOf(bytes.subarray(0, 5)));
+
+const linesOf = (text: string): readonly string[] => text.split(/\r\n?|\n/);
+
+/** Counts from 1. */
+function firstLineWith(character: RegExp, lines: readonly string[]): number | null {
+  const index = lines.findIndex((line) => character.test(line));
+  return index === -1 ? null : index + 1;
+}
+
+const notText = (path: string, problem: string, remedy: string): NamedFileError =>
+  new NamedFileError('FILE_NOT_TEXT', path, problem, remedy);

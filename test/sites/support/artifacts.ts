@@ -76,11 +76,25 @@ async function pack(
 const packageIn = (folder: string): string =>
   join(folder, readdirSync(folder).find((name) => name.endsWith('.deb')) ?? 'no package');
 
+/** Fetches the packages that a release needs, and that this checkout no longer has. */
+async function addDroppedPackages(source: string): Promise<void> {
+  const { dependencies } = JSON.parse(readFileSync(join(source, 'package.json'), 'utf8')) as {
+    dependencies: Record<string, string>;
+  };
+  for (const [name, version] of Object.entries(dependencies)) {
+    const folder = join(source, 'node_modules', name);
+    const fetch =
+      'mkdir -p "$1" && cd "$1" && tar -xzf "$(npm pack --silent "$2")" --strip-components=1 && rm ./*.tgz';
+    if (!existsSync(folder)) await run(bash(fetch, folder, `${name}@${version}`));
+  }
+}
+
 export async function releasedPackage(release: Release = LAST_RELEASE): Promise<string> {
   const folder = await cached(release + VARIANT, async (destination) => {
     const source = join(destination, 'source');
     const unpack = 'mkdir "$3" && git -C "$1" archive "$2" | tar -x -C "$3" && cp -a "$1/node_modules" "$3"';
     await run(bash(unpack, checkout, release, source));
+    await addDroppedPackages(source);
     await pack(source, nodeOf(release), destination);
     rmSync(source, { recursive: true });
   });

@@ -290,6 +290,10 @@ test('a backup brings the authority back when every site is lost', async (t) => 
     await admin(...release, '--list', at('devices.csv'), '--dry-run'),
     /releaseHeld[^]*nothing was signed/,
   );
+  writeFileSync(at('excel.csv'), '\x8b\x40\x8a\xed\r\nold-sdk\r\n', 'latin1');
+  const fromExcel = [...release, '--list', at('excel.csv'), '--dry-run'];
+  t.regex((await run(...fromExcel)).err, /not Unicode at line 1/);
+  t.regex(await admin(...fromExcel, '--encoding', 'shift_jis'), /releaseHeld/);
   const partly = await run(...release, '--list', at('devices.csv'));
   t.regex(
     partly.out,

@@ -5,14 +5,14 @@ import type { Order } from '#state-machine/orders/index.js';
 import { noticeKinds } from '#state-machine/subscribers/notice-kinds.js';
 import { contactFault, languages } from '#state-machine/subscribers/details.js';
 import { fileKinds } from '#platform/files/named-file.js';
-import { readWrittenText } from '#platform/files/written-text.js';
 import { checkNewTemplate, TemplateError } from '#reporting/notices/template.js';
 import { variablesOf } from '#reporting/notices/variables.js';
 import { builtinText } from '#reporting/notices/index.js';
 import { parseInstant } from '../../cli/durations.js';
 import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
-import { print, warnerOf, withConnection } from '../../cli/settings.js';
+import { print, withConnection } from '../../cli/settings.js';
+import { encodingOption, readWrittenFile } from '../../cli/written-file.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { argumentBytes } from '../../order/argument-text.js';
 import { wholeNumber, exitCodes, usageError } from '#operations/cluster-client/errors.js';
@@ -205,13 +205,14 @@ const setText = command(
         optionalString(
           'file with the text: the first line is the subject, and placeholders such as {device} stand for values',
         ),
-      ),
+      )
+      .option('encoding', encodingOption),
   async (flags, session) => {
     const { detailsOf } = await import('#operations/operator/submit-order.js');
     const text =
       flags.file === undefined
         ? null
-        : readWrittenText(flags.file, fileKinds.configuration, warnerOf(session));
+        : await readWrittenFile(flags, session, flags.file, fileKinds.configuration);
     if (text !== null) requireTemplate(flags.file ?? '', () => checkNewTemplate(flags.topic, text));
     const details = text === null ? null : detailsOf(Buffer.from(text));
     await submitOrder(

@@ -7,6 +7,7 @@ import { documentMaker } from '../register/entry-options.js';
 import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, printFields, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { encodingOption, readWrittenFile, type EncodingFlags } from '../../cli/written-file.js';
 import { printable, renderTable } from '../../../shared/output/table.js';
 import { wholeNumber, notFoundError } from '#operations/cluster-client/errors.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
@@ -25,11 +26,15 @@ const writeFiles = async (to: string, files: readonly { name: string; contents: 
 const printFiles = (session: Session, flags: GlobalFlags, files: readonly string[], next: string): void =>
   print(session, flags, { files: [...files] }, () => `${files.map(printable).join('\n')}\n${next}\n`);
 
-async function readSourcesForSession(session: Session, from: string) {
+async function readSourcesForSession(flags: EncodingFlags, session: Session, from: string) {
   const { fileOf, readPracticeSources } = await import('#operations/procedures/practice-versions.js');
   const { misnamesFingerprint } = await import('#reporting/practice/source.js');
   const tell = (line: string): void => void session.stderr.write(`${printable(line)}\n`);
-  const written = readPracticeSources(from, tell);
+  const written = await readPracticeSources(
+    from,
+    (path, kind) => readWrittenFile(flags, session, path, kind),
+    tell,
+  );
   for (const { language } of written.filter(({ source }) => misnamesFingerprint(source)))
     tell(
       `${fileOf(from, language)}: note: {genesis} prints the TAA's fingerprint (TAA の識別値); call it that, because it is not the SHA-256 of the file`,
@@ -102,9 +107,10 @@ const check = command(
   (sub) =>
     sub
       .positional('directory', directory)
-      .option('page', optionalString('new HTML file: the page as it would be')),
+      .option('page', optionalString('new HTML file: the page as it would be'))
+      .option('encoding', encodingOption),
   async (flags, session) => {
-    const written = await readSourcesForSession(session, flags.directory);
+    const written = await readSourcesForSession(flags, session, flags.directory);
     const { fetchPublishedPractice, fetchPracticeTerms } =
       await import('#operations/procedures/practice-versions.js');
     const { versionOf } = await import('#operations/procedures/practice-publication.js');
@@ -138,9 +144,10 @@ const publish = command(
       )
       .option('from', optionalString('day (in Japan) from which it is in force; default: at once'))
       .option('summary', optionalString('what changed, for its list of revisions'))
-      .option('responsible', optionalString('person who reviews it once a year. Default: as before')),
+      .option('responsible', optionalString('person who reviews it once a year. Default: as before'))
+      .option('encoding', encodingOption),
   async (flags, session) => {
-    const written = await readSourcesForSession(session, flags.directory);
+    const written = await readSourcesForSession(flags, session, flags.directory);
     const { preparePublication } = await import('#operations/procedures/practice-publication.js');
     const make = await documentMaker(flags, session);
     await submitOrder(flags, session, (connected) => preparePublication(connected, flags, written, make), {

@@ -12,6 +12,8 @@ import {
   type GlobalFlags,
   type Session,
 } from '../../cli/settings.js';
+import { encodingOption, readWrittenFile } from '../../cli/written-file.js';
+import { fileKinds } from '#platform/files/named-file.js';
 import { readGenesisFile } from '#operations/operator/trust.js';
 import type { RecoveryFindings } from '#operations/procedures/recovery/findings.js';
 import type { KeptFiles } from '#operations/procedures/recovery/kept-files.js';
@@ -19,7 +21,7 @@ import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import type { ReleasePlan } from '#operations/procedures/recovery/release.js';
 import { flag, optionalString, optionalStrings } from '../../../shared/options.js';
-import { confirmPrefix } from '../../order/confirm.js';
+import { canAsk, confirmPrefix } from '../../order/confirm.js';
 
 const receipts = optionalStrings(
   'files that survive from the lost period: receipts, doubts files, archives, backups, or directories with them',
@@ -65,11 +67,14 @@ export const reviewCommand = command(
     readsGenesis: true,
   },
   (sub) =>
-    sub.option('receipts', receipts).option('ask', {
-      type: 'boolean',
-      describe:
-        'ask the questions also without a terminal; --no-ask only shows the findings and the commands',
-    }),
+    sub
+      .option('receipts', receipts)
+      .option('ask', {
+        type: 'boolean',
+        describe:
+          'ask the questions also without a terminal; --no-ask only shows the findings and the commands',
+      })
+      .option('encoding', encodingOption),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const { collectFindings } = await import('#operations/procedures/recovery/findings.js');
@@ -79,16 +84,14 @@ export const reviewCommand = command(
       const isAdmin = connected.credentials.identity.role === 'admin';
       const isOpen =
         findings.awaitsReview || findings.devices.some(({ isHeld, lostStop }) => isHeld || lostStop !== null);
-      const isTerminal =
-        session.stdout.isTTY === true && process.stdin.isTTY && !['json', 'yaml'].includes(flags.output);
-      if (flags.ask ?? (isTerminal && isAdmin && isOpen)) {
+      if (flags.ask ?? (canAsk(flags, session) && isAdmin && isOpen)) {
         const { RecoveryGuide } = await import('./guide.js');
         await release(
           flags,
           session,
           connected,
           findings,
-          await new RecoveryGuide(connected, session, refreshFindings).run(findings),
+          await new RecoveryGuide(connected, flags, session, refreshFindings).run(findings),
         );
         return;
       }
@@ -143,6 +146,7 @@ export const releaseCommand = command(
         'list',
         optionalString('file with whole names or ids: one on each line, or CSV with a column "device"'),
       )
+      .option('encoding', encodingOption)
       .option('all', flag('all held TSAs, except those that are known to have been restricted'))
       .option(
         'confirm',
@@ -166,16 +170,17 @@ export const releaseCommand = command(
       );
     return withConnection(flags, session, async (connected) => {
       const { collectFindings } = await import('#operations/procedures/recovery/findings.js');
-      const { readListedDevices, planRelease, requireConfirmed } =
+      const { parseListedDevices, planRelease, requireConfirmed } =
         await import('#operations/procedures/recovery/release.js');
       const findings = await collectFindings(connected.connection, keptReceipts(flags, session));
       requireConfirmed(findings, confirm);
       for (const name of devices)
         await confirmPrefix(flags, session, name, selectDevice(findings.devices, name));
-      const named = [
-        ...devices.map((name) => selectDevice(findings.devices, name)),
-        ...(list === undefined ? [] : readListedDevices(list, findings)),
-      ];
+      const named = devices.map((name) => selectDevice(findings.devices, name));
+      if (list !== undefined) {
+        const text = await readWrittenFile(flags, session, list, fileKinds.configuration);
+        named.push(...parseListedDevices(list, text, findings));
+      }
       const plan = planRelease(findings, all ? null : named, flags.reason, flags.waiveUncompared);
       const says = plan.skipped.map(({ name, why }) => ['not released', `${name}: ${why}`] as const);
       if (flags.dryRun === true)

@@ -3,9 +3,11 @@
 import { createInterface } from 'node:readline';
 import type { Order } from '#state-machine/orders/index.js';
 import { namesIn } from '#platform/files/device-list.js';
+import { fileKinds, NamedFileError } from '#platform/files/named-file.js';
 import { signAndSubmit } from '#operations/operator/submit-order.js';
 import { selectDevice } from '#operations/cluster-client/device-lookup.js';
 import type { Session } from '../../cli/settings.js';
+import { readWrittenFile, type EncodingFlags } from '../../cli/written-file.js';
 import { printable } from '../../../shared/output/table.js';
 import { noteWaiting } from '../../order/waiting.js';
 import {
@@ -18,7 +20,11 @@ import {
 import { devicesText, PARTIAL_REENTRY, peopleText, summaryText, WHEN_TO_LIFT } from './text.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
-import { readListedDevices, planRelease, type ReleasePlan } from '#operations/procedures/recovery/release.js';
+import {
+  parseListedDevices,
+  planRelease,
+  type ReleasePlan,
+} from '#operations/procedures/recovery/release.js';
 import { REENTRY_REASON } from '#operations/procedures/recovery/lost-reports.js';
 import { isEnterable, reenter } from '#operations/procedures/recovery/reentry.js';
 
@@ -27,14 +33,21 @@ const notConfirmed = (what: string): CliError =>
 
 export class RecoveryGuide {
   readonly #connected: ClusterAccess;
+  readonly #flags: EncodingFlags;
   readonly #session: Session;
   readonly #refresh: () => Promise<RecoveryFindings>;
   readonly #lines;
   readonly #answers: AsyncIterator<string, undefined>;
 
   /** @param refresh fetches the findings from the cluster again */
-  constructor(connected: ClusterAccess, session: Session, refresh: () => Promise<RecoveryFindings>) {
+  constructor(
+    connected: ClusterAccess,
+    flags: EncodingFlags,
+    session: Session,
+    refresh: () => Promise<RecoveryFindings>,
+  ) {
     this.#connected = connected;
+    this.#flags = flags;
     this.#session = session;
     this.#refresh = refresh;
     this.#lines = createInterface({ input: session.stdin ?? process.stdin, terminal: false });
@@ -138,12 +151,17 @@ export class RecoveryGuide {
     this.#print('\nStep 4 of 4: release\nA device that is stopped stays stopped.\n');
     return this.#ask(
       'Which devices are released? Type the names, "all", "list FILE", or nothing:',
-      (answer) => {
+      async (answer) => {
         const [, file] = /^list\s+["']?(.+?)["']?$/i.exec(answer) ?? [];
-        if (file !== undefined) return readListedDevices(file, findings);
+        if (file !== undefined) return parseListedDevices(file, await this.#readList(file), findings);
         return namesIn(answer).join() === 'all' ? null : devicesIn(answer, findings);
       },
     );
+  }
+
+  #readList(file: string): Promise<string> {
+    const ask = (question: string): Promise<boolean> => this.#askYesNo(question);
+    return readWrittenFile(this.#flags, this.#session, file, fileKinds.configuration, ask);
   }
 
   #askYesNo(question: string): Promise<boolean> {
@@ -156,15 +174,15 @@ export class RecoveryGuide {
   }
 
   /** Repeats the question until `read` accepts the answer. */
-  async #ask<T>(question: string, read: (answer: string) => T): Promise<T> {
+  async #ask<T>(question: string, read: (answer: string) => T | Promise<T>): Promise<T> {
     for (;;) {
       this.#print(`${question} `);
       const { value: answer } = await this.#answers.next();
       if (answer === undefined) throw notConfirmed('the input ended before the last question');
       try {
-        return read(answer.trim());
+        return await read(answer.trim());
       } catch (error) {
-        if (!(error instanceof CliError)) throw error;
+        if (!(error instanceof CliError || error instanceof NamedFileError)) throw error;
         this.#print(`${printable(error.message)}\n`);
       }
     }

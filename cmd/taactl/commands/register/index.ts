@@ -5,6 +5,7 @@
 
 import type { Order } from '#state-machine/orders/index.js';
 import { hexOf } from '#base/bytes.js';
+import { fileKinds } from '#platform/files/named-file.js';
 import { dayText } from '#platform/files/written-day.js';
 import type { DrillDays } from '#state-machine/register/drills.js';
 import { UNREGISTERED_PERSON, outcomes } from '#state-machine/register/entry.js';
@@ -28,6 +29,7 @@ import {
 } from '#operations/operator/register/entries.js';
 import { fetchOpenedNumbers, stepsOf } from '#operations/operator/register/steps.js';
 import { print, withConnection, warnerOf } from '../../cli/settings.js';
+import { encodingOption, readWrittenFile } from '../../cli/written-file.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { usageError } from '#operations/cluster-client/errors.js';
@@ -341,10 +343,12 @@ const importCommand = command(
         ),
       )
       .option('new-site', flag('accept sites that have no node yet'))
-      .option('check', flag('only check the list, its dates and its files; open nothing')),
+      .option('check', flag('only check the list, its dates and its files; open nothing'))
+      .option('encoding', encodingOption),
   async (flags, session) => {
     const make = await documentMaker(flags, session);
-    const rows = readEntryList(flags.list, make, warnerOf(session));
+    const text = await readWrittenFile(flags, session, flags.list, fileKinds.table);
+    const rows = readEntryList(flags.list, text, make);
     const entries = rows.map(({ listed, files }) => ({ kind: listed.kind, files }));
     warnOfFiles(warnerOf(session), entries);
     const sharings = sharingsOfList(rows);

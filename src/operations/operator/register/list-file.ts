@@ -1,8 +1,6 @@
 /** Reads the rows of a list of entries from a table or from YAML. No content is silently ignored. */
 
-import { safeText } from '#base/safe-text.js';
 import { readTable, TableError, type TableRow } from '#platform/files/written-table.js';
-import { decodeWrittenText } from '#platform/files/written-text.js';
 import { readYaml, YamlError } from '#platform/files/yaml-text.js';
 import {
   columnNamed,
@@ -20,22 +18,10 @@ export interface EntryListRow {
 export const faultAt = (file: string, line: number, fault: string, cause?: unknown): CliError =>
   usageError(`${file}, line ${line}: ${fault}`, { cause });
 
-/**
- * @param warn is told how a file that is not Unicode was read
- * @throws CliError usage with the line
- */
-export function parseEntryList(
-  file: string,
-  bytes: Uint8Array,
-  warn: (text: string) => void = () => undefined,
-): readonly EntryListRow[] {
-  const tell = (reading: string): void => warn(`${safeText(file)} ${reading}`);
-  const refuse = (line: number, problem: string): Error =>
-    faultAt(file, line, `${problem}; save the file in UTF-8`);
+/** @throws CliError usage with the line */
+export function parseEntryList(file: string, text: string): readonly EntryListRow[] {
   try {
-    return /\.ya?ml$/i.test(file)
-      ? rowsOfYaml(file, decodeWrittenText(bytes, refuse, tell))
-      : rowsOfTable(file, readTable(bytes, isHeader, tell));
+    return /\.ya?ml$/i.test(file) ? rowsOfYaml(file, text) : rowsOfTable(file, readTable(text, isHeader));
   } catch (cause) {
     if (cause instanceof TableError || cause instanceof YamlError)
       throw faultAt(file, cause.line, cause.message, cause);

@@ -26,7 +26,6 @@ import { sharingsOfNewEntries, type Sharing } from './sharing.js';
 import { someNames } from '../doctor/tsa-names.js';
 import { usageError } from '../../cluster-client/errors.js';
 import { readDocument, textsDocument, type DocumentFile, sendDocuments } from './entry-documents.js';
-import { readNamedFile, fileKinds } from '#platform/files/named-file.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import type { Order } from '#state-machine/orders/index.js';
 
@@ -195,13 +194,9 @@ const partOf = (rows: readonly ResolvedRow[]): ImportPart => ({
   order: { command: 'openEntry', entries: rows.map(({ entry }) => entry) },
 });
 
-/** Reads the list, and the files that it names. @throws CliError usage */
-export function readEntryList(
-  file: string,
-  make: DocumentMaker,
-  warn: (text: string) => void,
-): readonly ParsedRow[] {
-  const rows = parseEntryList(file, readNamedFile(file, fileKinds.table), warn);
+/** Parses the text of the list, and reads the files that it names. @throws CliError usage */
+export function readEntryList(file: string, text: string, make: DocumentMaker): readonly ParsedRow[] {
+  const rows = parseEntryList(file, text);
   if (rows.length === 0 || rows.length > MAX_LIST_ROWS)
     throw usageError(`${file} has ${rows.length} entries; 1 to ${MAX_LIST_ROWS} are opened at once`);
   return rows.map((row) => parseRow(file, row, make));

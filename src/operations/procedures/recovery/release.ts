@@ -4,13 +4,11 @@ import type { Order } from '#state-machine/orders/index.js';
 import { activeStaff, MAX_RELEASED } from '#state-machine/orders/release-held.js';
 import { HOLD_REASON } from '#state-machine/recovery/hold.js';
 import { readDeviceList } from '#platform/files/device-list.js';
-import { fileKinds } from '#platform/files/named-file.js';
 import { TableError } from '#platform/files/written-table.js';
 import type { DocumentMaker } from '../../cluster-client/documents.js';
 import { deviceLabel } from '../../operator/orders/target.js';
 import { signAndSubmit } from '../../operator/submit-order.js';
 import { EVERYBODY } from '#state-machine/register/entry.js';
-import { readFileOf } from '../../operator/trust.js';
 import { hasFeature } from '#evidence/features.js';
 import { type DeviceFindings, type RecoveryFindings, lostPeriod, reasonToStopAgain } from './findings.js';
 import { isEnterable } from './reentry.js';
@@ -26,12 +24,16 @@ export interface ReleasePlan {
 }
 
 /** @throws CliError usage */
-export function readListedDevices(file: string, { devices }: RecoveryFindings): readonly DeviceFindings[] {
+export function parseListedDevices(
+  file: string,
+  text: string,
+  { devices }: RecoveryFindings,
+): readonly DeviceFindings[] {
   // Ids are added last, so that a device's name cannot shadow another's id.
   const byName = new Map(devices.flatMap((one) => [[one.name, one] as const, [one.identity, one] as const]));
   for (const one of devices) byName.set(one.device, one);
   try {
-    return readDeviceList(readFileOf('--list', file, fileKinds.configuration), (name) => byName.get(name));
+    return readDeviceList(text, (name) => byName.get(name));
   } catch (cause) {
     if (!(cause instanceof TableError)) throw cause;
     throw usageError(`${file}, line ${cause.line}: ${cause.message}. Nothing was released`, { cause });

@@ -4,20 +4,11 @@ import test from 'ava';
 import { readDeviceList } from '#platform/files/device-list.js';
 
 const devices = ['tsa-1', 'tsa-2', 'tsa-10', 'name', 'd-00ff'];
-const read = (list: string | Uint8Array): string[] =>
-  readDeviceList(typeof list === 'string' ? Buffer.from(list) : list, (name) =>
-    devices.find((one) => one === name),
-  );
+const read = (list: string): string[] => readDeviceList(list, (name) => devices.find((one) => one === name));
 
-const inShiftJis = Buffer.concat([
-  Buffer.from('8b408aed2c94f58d6c', 'hex'),
-  Buffer.from('\r\ntsa-1,\r\ntsa-2,\r\n'),
-]);
-
-const lists: Readonly<Record<string, string | Uint8Array>> = {
+const lists: Readonly<Record<string, string>> = {
   'one name on each line': 'tsa-1\ntsa-2\n',
   'Notepad, with a byte order mark and empty lines': '\ufefftsa-1\r\n\r\n  tsa-2  \r\n\r\n',
-  'PowerShell, in UTF-16': Buffer.from('\ufefftsa-1\r\ntsa-2\r\n', 'utf16le'),
   'one line with commas': 'tsa-1, tsa-2,',
   'one line with semicolons': 'tsa-1; tsa-2',
   'one line with blanks': 'tsa-1 tsa-2',
@@ -30,7 +21,7 @@ const lists: Readonly<Record<string, string | Uint8Array>> = {
     'Checked on Monday,,\n#,Device,Contact\n1,tsa-1,"Sales, Tokyo"\n2,tsa-2,tsa-10\n,,\n',
   'a sheet with semicolons': 'Note;Device name\na, b;tsa-1\n;tsa-2',
   'cells that were pasted': 'device\tnote\ntsa-1\tfine\ntsa-2\t',
-  'Japanese Excel': inShiftJis,
+  'Japanese Excel': '機器,備考\r\ntsa-1,\r\ntsa-2,\r\n',
 };
 
 for (const [how, list] of Object.entries(lists))
@@ -40,16 +31,14 @@ test('a device that is called like a column is a device, and ids count as names 
   t.deepEqual(read('name\nD-00FF'), ['name', 'd-00ff']);
 });
 
-const refused: readonly (readonly [how: string, list: string | Uint8Array, line: number, message: RegExp])[] =
-  [
-    ['the beginning of a name', 'tsa-1\ntsa-', 2, /no device "tsa-"/],
-    ['a remark beside a name', 'tsa-1\n\ntsa-2 not yet', 3, /no device "not"/],
-    ['a row that says no', 'device,release\ntsa-1,yes\ntsa-2,No', 3, /says "No", but every row/],
-    ['a row with a cross', '機器,解除\ntsa-1,○\ntsa-2,×', 3, /says "×"/],
-    ['a device above the titles', 'tsa-1\ndevice\ntsa-2', 1, /above the column titles/],
-    ['nothing but titles', 'device,note\n', 1, /names no device/],
-    ['a workbook', Buffer.from('504b03040000', 'hex'), 1, /workbook/],
-  ];
+const refused: readonly (readonly [how: string, list: string, line: number, message: RegExp])[] = [
+  ['the beginning of a name', 'tsa-1\ntsa-', 2, /no device "tsa-"/],
+  ['a remark beside a name', 'tsa-1\n\ntsa-2 not yet', 3, /no device "not"/],
+  ['a row that says no', 'device,release\ntsa-1,yes\ntsa-2,No', 3, /says "No", but every row/],
+  ['a row with a cross', '機器,解除\ntsa-1,○\ntsa-2,×', 3, /says "×"/],
+  ['a device above the titles', 'tsa-1\ndevice\ntsa-2', 1, /above the column titles/],
+  ['nothing but titles', 'device,note\n', 1, /names no device/],
+];
 
 for (const [how, list, line, message] of refused)
   test(`a list of devices is refused for ${how}`, (t) => {

@@ -11,26 +11,23 @@ import { parseEntryList } from '#operations/operator/register/list-file.js';
 import { documentOf } from '#operations/cluster-client/documents.js';
 import { entryOf } from '#state-machine/register/entry-list.js';
 import { decodeTexts, MAX_NOTE } from '#state-machine/register/texts.js';
-import { text } from '../../../support/evidence/random.js';
 import { textsDocument } from '#operations/operator/register/entry-documents.js';
 import { parseDay } from '#operations/operator/register/entries.js';
 
 test('two columns with one meaning are refused', (t) => {
-  t.throws(() => parseEntryList('a.csv', text('種類,件名,発行日,開始日\ntraining,研修,2026-04-01,\n')), {
+  t.throws(() => parseEntryList('a.csv', '種類,件名,発行日,開始日\ntraining,研修,2026-04-01,\n'), {
     message: 'a.csv, line 1: "発行日" and "開始日" both mean from; keep one of them',
   });
-  t.throws(() => parseEntryList('a.yaml', text('- kind: training\n  title: A\n- title: B\n  Name: C\n')), {
+  t.throws(() => parseEntryList('a.yaml', '- kind: training\n  title: A\n- title: B\n  Name: C\n'), {
     message: 'a.yaml, line 3: "title" and "Name" both mean title; keep one of them',
   });
   const wide = 'No,#,kind,title,file,file,file,note,remarks\n1,1,training,A,a.pdf,,b.pdf,one,two\n';
-  t.like(parseEntryList('a.csv', text(wide)), [
-    { line: 2, cells: { files: 'a.pdf\nb.pdf', note: 'one\ntwo' } },
-  ]);
+  t.like(parseEntryList('a.csv', wide), [{ line: 2, cells: { files: 'a.pdf\nb.pdf', note: 'one\ntwo' } }]);
 });
 
 test('a key beside the entries of a YAML list is refused with its line, unless an alias uses its anchor', (t) => {
   const entries = 'entries:\n  - { kind: contract, title: A, readers: team }\n';
-  const parse = (list: string) => parseEntryList('a.yaml', text(list));
+  const parse = (list: string) => parseEntryList('a.yaml', list);
   t.throws(() => parse(`defaults: { readers: team }\n${entries}`), { message: /line 1: .* key defaults / });
   t.throws(() => parse(`${entries}entries-2027:\n  - { kind: contract, title: B }\n`), {
     message: /line 3: .* key entries-2027 /,
@@ -41,7 +38,7 @@ test('a key beside the entries of a YAML list is refused with its line, unless a
 });
 
 test('a YAML list gives the cells that were typed, as a CSV list does', (t) => {
-  const cellOf = (name: string, list: string) => parseEntryList(name, text(list))[0]?.cells.title;
+  const cellOf = (name: string, list: string) => parseEntryList(name, list)[0]?.cells.title;
   const numbers = [
     '0012',
     '2026.10',
@@ -69,7 +66,7 @@ entries:
     note:
 `;
   t.deepEqual(
-    parseEntryList('a.yaml', text(list)).map(({ cells }) => cells),
+    parseEntryList('a.yaml', list).map(({ cells }) => cells),
     [
       { subscribers: '0012\n0013', note: '', due: '' },
       { subscribers: '0012\n0013', title: '0013', note: '' },
@@ -78,17 +75,17 @@ entries:
 });
 
 test('an unquoted comma in a title is refused with its line', (t) => {
-  t.throws(() => parseEntryList('a.csv', text('kind,title\ntraining,A\ntraining,Course, spring\n')), {
+  t.throws(() => parseEntryList('a.csv', 'kind,title\ntraining,A\ntraining,Course, spring\n'), {
     message: /^a\.csv, line 3: it has more cells than the 2 of the header; put quotes/,
   });
-  t.like(parseEntryList('a.csv', text('kind,title\ntraining,"Course, spring",,\n')), [
+  t.like(parseEntryList('a.csv', 'kind,title\ntraining,"Course, spring",,\n'), [
     { cells: { title: 'Course, spring' } },
   ]);
 });
 
 test('the header decides the separator, whatever the cells and a title hold', (t) => {
   const sites = 'tokyo;osaka;fukuoka;sapporo';
-  const rows = (list: string) => parseEntryList('a.csv', text(list)).map(({ cells }) => cells);
+  const rows = (list: string) => parseEntryList('a.csv', list).map(({ cells }) => cells);
   t.like(rows(`Papers; 2027; all; sites\nkind,title,site\n${`a,t,${sites}\n`.repeat(5)}`), [
     { title: 't', sites },
   ]);

@@ -5,7 +5,6 @@ import { dayText, readDay } from '#platform/files/written-day.js';
 import { readTable, TableError } from '#platform/files/written-table.js';
 import { WrittenValueError } from '#platform/files/written-value.js';
 
-const bytes = (text: string): Uint8Array => new Uint8Array(Buffer.from(text));
 const sheet = 'kind,title,site\nflood-protection,"Plan, 2nd ""floor""\nand cellar",tokyo\ntraining,訓練,\n';
 const rows = [
   { line: 1, cells: ['kind', 'title', 'site'] },
@@ -13,12 +12,11 @@ const rows = [
   { line: 4, cells: ['training', '訓練', ''] },
 ];
 
-const saved: readonly (readonly [string, Uint8Array])[] = [
-  ['as it is', bytes(sheet)],
-  ['with a byte order mark', bytes(`\ufeff${sheet}`)],
-  ['in UTF-16', new Uint8Array(Buffer.from(`\ufeff${sheet}`, 'utf16le'))],
-  ['with spaces around the cells', bytes(sheet.replace('kind,title,site', ' kind , title , site '))],
-  ['without the last line end', bytes(sheet.trimEnd())],
+const saved: readonly (readonly [string, string])[] = [
+  ['as it is', sheet],
+  ['with a byte order mark', `\ufeff${sheet}`],
+  ['with spaces around the cells', sheet.replace('kind,title,site', ' kind , title , site ')],
+  ['without the last line end', sheet.trimEnd()],
 ];
 for (const [how, file] of saved) {
   test(`a table saved ${how} gives the same rows`, (t) => {
@@ -34,7 +32,7 @@ test('semicolons, tabs, the line ends of Windows, and empty rows change nothing 
   ];
   for (const separator of [';', '\t']) {
     const text = `Register of 2027\r\n\r\n${cells.map((row) => row.join(separator)).join('\r\n')}\r\n${separator}\r\n`;
-    const found = readTable(bytes(text));
+    const found = readTable(text);
     t.deepEqual(found.map(({ cells: each }) => each).slice(1), cells, separator);
     t.deepEqual(
       found.map(({ line }) => line),
@@ -43,23 +41,14 @@ test('semicolons, tabs, the line ends of Windows, and empty rows change nothing 
   }
 });
 
-test('a Shift_JIS table from Japanese Excel is read', (t) => {
-  const file = Uint8Array.of(...bytes('kind,title\ntraining,'), 0x8c, 0x50, 0x97, 0xfb, 0x0a);
-  t.deepEqual(readTable(file)[1]?.cells, ['training', '訓練']);
-});
-
-for (const [what, file, line, says] of [
-  ['a workbook', Uint8Array.of(0x50, 0x4b, 3, 4), 1, /workbook; save the sheet as CSV/],
-  ['an old workbook', Uint8Array.of(0xd0, 0xcf, 0x11, 0xe0), 1, /workbook; save the sheet as CSV/],
-  ['an open quote', bytes('kind,title\ntraining,"a\n'), 2, /quotes .* do not match/],
-  ['another encoding', Uint8Array.of(...bytes('a,b\nc,'), 0xff, 0xfe), 2, /is not in UTF-8/],
-] as const) {
-  test(`${what} is refused with its line`, (t) => {
-    const error = t.throws(() => readTable(file), { instanceOf: TableError, code: 'TABLE_INVALID' });
-    t.regex(error.message, says);
-    t.is(error.line, line);
+test('a table with an open quote is refused with its line', (t) => {
+  const error = t.throws(() => readTable('kind,title\ntraining,"a\n'), {
+    instanceOf: TableError,
+    code: 'TABLE_INVALID',
   });
-}
+  t.regex(error.message, /quotes .* do not match/);
+  t.is(error.line, 2);
+});
 
 test('a day is the same however it is written', (t) => {
   const forms = [
@@ -158,15 +147,4 @@ test('an ambiguous or invalid day is refused with the reason', (t) => {
     ['1'.repeat(100_000), /too long/],
   ] as const)
     t.throws(() => readDay(text), { instanceOf: WrittenValueError, message }, text.slice(0, 50));
-});
-
-test('a table that fits no encoding is refused with its line, and a short one in Shift_JIS is read', (t) => {
-  const table = (cell: string): Uint8Array => Buffer.from(`kind,title\r\ntraining,${cell}\r\n`, 'latin1');
-  const inUtf8 = Buffer.from('研修の記録').toString('latin1');
-  const message = /damaged, or the text is not in UTF-8.*; save the file as CSV \(UTF-8\)/;
-  for (const cell of ['Soci\xe9t\xe9', inUtf8.slice(0, -1), 'a\xef\xbf\xbdb', 'a\0b', '\x85\x40'])
-    t.is(t.throws(() => readTable(table(cell)), { instanceOf: TableError, message }, cell).line, 2);
-  t.is(readTable(table('\xfb\xfc\x8b\xb4'))[1]?.cells[1], '髙橋');
-  // With characters that only the Shift_JIS of Windows has, and a second byte that is a backslash.
-  t.is(readTable(table('\xfb\xfc\x8b\xb4\x87\x40\x95\x5c\xb1'))[1]?.cells[1], '髙橋①表ｱ');
 });

@@ -129,6 +129,20 @@ function lendRocksdb(modules: string): void {
   writeFileSync(join(folder, 'index.js'), "module.exports = require('../../../../rocksdb');");
 }
 
+/** 0.16.0 asks a library for the encoding of a notice or a list. The tests give that release only UTF-8, so any other text is an error here. */
+function standInForEncodingDetector(modules: string): void {
+  const folder = join(modules, 'encoding-japanese');
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, 'package.json'), '{ "main": "index.js" }');
+  writeFileSync(
+    join(folder, 'index.js'),
+    `exports.detect = (bytes, candidates) => {
+      if (candidates.includes('UTF8') && !bytes.includes(0) && !bytes.includes(0x1b)) return 'UTF8';
+      throw new Error('this build of a release reads only UTF-8');
+    };`,
+  );
+}
+
 function build(release: Release, scratch: string): void {
   const parts = ['cmd', 'src', 'proto', 'deploy', 'scripts', 'package.json', 'tsconfig.json'];
   const archive = spawnSync('git', ['archive', release, '--', ...parts], {
@@ -149,6 +163,7 @@ function build(release: Release, scratch: string): void {
   // Declarations would need the type checker, which is most of the compiler's work.
   const without = ['declaration', 'sourceMap', 'inlineSources'].flatMap((name) => [`--${name}`, 'false']);
   execFileSync(process.execPath, [compiler, '-p', scratch, '--noCheck', ...without], { stdio: 'inherit' });
+  standInForEncodingDetector(join(scratch, 'dist', 'node_modules'));
   // From the second release on, taad runs as a bundle, and its reports need a font.
   const bundler = join(scratch, 'scripts', 'join-programs.js');
   if (existsSync(bundler)) {
