@@ -8,6 +8,7 @@ import { unpackSafe } from '#operations/installer/safe/unpack.js';
 import { onThisMachine } from '#operations/installer/this-machine.js';
 import { bringUp, type UpOutcome } from '#operations/installer/up.js';
 import { addressText, parseHostPort } from '#platform/wire/host-port.js';
+import { requireGenesisHash } from '../shared/genesis-hash.js';
 import { parseOptions, missingArgument, usageError, type Action } from './options.js';
 import { DEFAULT_WAIT_SECONDS } from './site-help.js';
 
@@ -30,14 +31,6 @@ function asRoot(work: (machine: Machine) => Promise<number>, isDryRun = false): 
       },
       work,
     );
-}
-
-function genesisHashOf(given: string | undefined): string {
-  const hash = given?.trim() ?? '';
-  if (hash !== '') return hash;
-  throw missingArgument(
-    "give --genesis-hash with the TAA's fingerprint, the 64 digits that taactl ca enrol printed; take the published value, not one from the files that it checks",
-  );
 }
 
 function safeOptionsOf(
@@ -114,7 +107,7 @@ export function upCommand(args: readonly string[]): Action {
   const { values, positionals } = parseOptions({ args: [...args], options, allowPositionals: true });
   const { settings, offsite = null, 'wait-seconds': wait = DEFAULT_WAIT_SECONDS } = values;
   const [answers, ...more] = positionals;
-  const genesisHash = genesisHashOf(values['genesis-hash']);
+  const genesisHash = requireGenesisHash(values['genesis-hash'], missingArgument);
   if (more.length > 0 || (answers === undefined && settings !== undefined))
     throw missingArgument('name one folder of answers: see taad up --help');
   if (!/^\d{1,7}$/.test(wait)) throw usageError('--wait-seconds must be a whole number');
@@ -164,7 +157,7 @@ export function unpackSafeCommand(args: readonly string[]): Action {
   const [folder, ...more] = positionals;
   if (!folder || more.length > 0 || !passphraseFile)
     throw missingArgument('give taad unpack-safe DIRECTORY --genesis-hash HASH --safe-passphrase-file FILE');
-  const genesisHash = genesisHashOf(values['genesis-hash']);
+  const genesisHash = requireGenesisHash(values['genesis-hash'], missingArgument);
   const host = values.address?.replace(/^\[(.*)\]$/, '$1') ?? null;
   if (host !== null && parseHostPort(addressText({ host, port: 1 })) === null)
     throw usageError('--address takes a host without a port, such as 198.51.100.50');

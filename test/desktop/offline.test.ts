@@ -62,8 +62,12 @@ test.serial('a root CA and an administrator make their keys, and use them to fou
     desktop.write(`requests/${site}.csr`, readFileSync(join(directory, `${site}.csr`)));
   }
   const authority = '--authority ca --authority-passphrase-file ca.pass';
-  await desktop.taactl(`ca enrol requests --cluster taa.example.jp ${authority} --out answers`);
-  await desktop.taactl('person enrol answers --directory yamada');
+  desktop.write('policy.yaml', asPowerShellWrites('approvals: { permits: 1 }'));
+  const made = await desktop.taactl(
+    `ca enrol requests --cluster taa.example.jp ${authority} --one-root --policy policy.yaml --out answers`,
+  );
+  const hash = /^genesisHash +(\w+)/m.exec(made)?.[1] ?? '';
+  await desktop.taactl(`person enrol answers --genesis-hash ${hash} --directory yamada`);
   await desktop.taactl(
     `ca renew ${typed('yamada', 'y*.crt')} ${authority} --genesis ${typed('yamada', 'genesis')} --out renewed`,
   );

@@ -6,6 +6,7 @@ import { encodePem } from '#platform/pki/pem.js';
 import { readPkcs12 } from '#platform/pki/pkcs12.js';
 import { equalBytes } from '#base/bytes.js';
 import { identityOf } from '../cluster-client/credentials.js';
+import { requireFitPassphrase } from './keys/new-passphrase.js';
 import { refuseExisting, writeTogether } from './new-files.js';
 
 export interface Pkcs12Import {
@@ -17,14 +18,23 @@ export interface Pkcs12Import {
   readonly out: string;
   /** Encrypts the new key file; null keeps the key in the clear: laboratories only. */
   readonly passphrase: Uint8Array | null;
+  /** For messages. */
+  readonly passphraseFile: string;
 }
 
 /**
  * Writes `<name>.crt` and `<name>.key`, after the name in the identity of the certificate. That of an authority becomes `ca.crt` and
  * `ca.key`, a directory for `taactl ca issue --authority`.
- * @throws Pkcs12Error, IssueRefusedError, CredentialError, CertificateError, FileExistsError
+ * @throws Pkcs12Error, IssueRefusedError, CredentialError, CertificateError, FileExistsError, CliError
  */
-export function importPkcs12({ file, bytes, filePassphrase, out, passphrase }: Pkcs12Import): {
+export function importPkcs12({
+  file,
+  bytes,
+  filePassphrase,
+  out,
+  passphrase,
+  passphraseFile,
+}: Pkcs12Import): {
   readonly certificate: string;
   readonly key: string;
 } {
@@ -32,7 +42,10 @@ export function importPkcs12({ file, bytes, filePassphrase, out, passphrase }: P
   const { key, certificate, authorities } = contents;
   // Check now: by the time the authority is first used, the exporting program may have deleted its copy.
   if (certificate.authority !== null) requireIssuer(certificate);
-  const name = certificate.authority === null ? identityOf(file, certificate).name : 'ca';
+  const holder = certificate.authority === null ? identityOf(file, certificate) : null;
+  // A node's key joins its other keys, and must take their passphrase.
+  if (passphrase !== null && holder?.role !== 'node') requireFitPassphrase(passphraseFile, passphrase);
+  const name = holder?.name ?? 'ca';
   const files = { certificate: join(out, `${name}.crt`), key: join(out, `${name}.key`) };
   refuseExisting(Object.values(files));
   // Leave out the root: whoever presents a certificate cannot also supply its trust anchor.

@@ -1,18 +1,20 @@
 /**
- * Decides whether the keys of added units record their tokens. The choice is for ever, so the default never ends a TSA's recording, and
- * never gives a recording key to a TSA that could then not issue.
+ * Decides whether the keys of added units record their tokens. The choice is for ever, so a TSA's first unit has no default. Later,
+ * the default never ends a TSA's recording, and never gives a recording key to a TSA that could then not issue.
  */
 
 import { hexOf } from '#base/bytes.js';
+import { hasFeature } from '#evidence/features.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import { decodeUnits } from '#evidence/moment/units.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { recordAs } from '#state-machine/records/index.js';
-import { fetchClients } from '../cluster-client/answers.js';
+import { fetchClients, fetchCurrentStatus } from '../cluster-client/answers.js';
 import type { ClusterAccess } from '../cluster-client/connection.js';
 import { usageError } from '../cluster-client/errors.js';
 import { LogReader } from '../cluster-client/log-reader.js';
+import { isPlainClock } from './plain-clock.js';
 import { canRecord, hasEverRecorded, isRecordingKey, unitKeysOf } from './recording-units.js';
 
 /** Half of the calls that a node lets one person have open. */
@@ -52,19 +54,29 @@ export async function chooseRecording(
   const hasRecordingPeer =
     client?.tokenAudit == null &&
     clients.some((other) => other.subscriber === subscriber && hasEverRecorded(other));
-  if (isWanted === false || undecided.length === 0 || !(hasRecorded || hasRecordingPeer))
-    return { recording: [], ordinary: undecided };
+  const notRecording = { recording: [], ordinary: undecided };
+  if (isWanted === false || undecided.length === 0) return notRecording;
+  if (!hasRecorded && !hasRecordingPeer && !(await isFirstChoice(connected, client))) return notRecording;
 
   const kinds = await fetchKindsOfKeys(new LogReader(connected.connection));
   const unseen = undecided.filter((key) => !kinds.has(hexOf(key)));
   const ordinary = undecided.filter((key) => kinds.get(hexOf(key)) === 'ordinary');
   if (unseen.length === 0 || (hasRecorded && canRecord(client))) return { recording: unseen, ordinary };
-  const why = hasRecorded
-    ? `${name} has recorded its tokens, but its last audit does not say that it still can`
-    : `another TSA of the subscriber ${subscriber} has recorded its tokens, but ${name} never has`;
+  let why = `${name} has no time-stamping unit`;
+  if (hasRecordingPeer)
+    why = `another TSA of the subscriber ${subscriber} has recorded its tokens, but ${name} never has`;
+  if (hasRecorded) why = `${name} has recorded its tokens, but its last audit does not say that it still can`;
   throw usageError(
     `${why}. Choose for the new key, for ever: --record-tokens if ${name} uses the gate of taa-agent or recordToken of the SDK, or --no-record-tokens, so that a theft of the key costs all its tokens their Yes`,
   );
+}
+
+/** Whether a TSA without units could have a recording key. A laboratory lasts for hours, and so keeps the default. */
+async function isFirstChoice({ connection }: ClusterAccess, client: UnitHolder['client']): Promise<boolean> {
+  if (client !== undefined && (client.units.length > 0 || client.tokenAudit != null || isPlainClock(client)))
+    return false;
+  const { laboratory, stateMachineVersion } = await fetchCurrentStatus(connection);
+  return !laboratory && hasFeature(stateMachineVersion, 'tokenLog');
 }
 
 /** Each key that a device has ever had, in hexadecimal. Only the log knows the keys of removed units. */

@@ -1,6 +1,7 @@
 /** Normalises passphrases and checks their strength. Editors, keyboards and programs encode the same text as different bytes. */
 
 import { hasByteOrderMark, textOf } from '#base/unicode.js';
+import { faultOfNewPassphrase, weaknessOfText } from '../files/encrypted-key.js';
 
 export { minIterations } from '../files/encrypted-key.js';
 
@@ -40,24 +41,15 @@ export function passphraseSpellings(passphrase: Uint8Array): readonly Uint8Array
   return all.filter((each, i) => all.findIndex((other) => Buffer.compare(each, other) === 0) === i);
 }
 
-/** NIST SP 800-63B requires this length for a single-factor password, which a passphrase is once the key file has been copied. */
-const MIN_CHARACTERS = 15;
-const MIN_DIFFERENT = 6;
-
-/**
- * Why a passphrase is too weak to protect a new key, or null. A test can find only what is plainly weak: passing it does not show that
- * a passphrase is hard to guess.
- */
+/** Why a passphrase is plainly weak, or null. */
 export function passphraseWeakness(passphrase: Uint8Array): string | null {
   const typed = typedPassphrase(passphrase);
-  const text = (decodeUtf8OrNull(typed)?.normalize('NFC') ?? Buffer.from(typed).toString('latin1')).trim();
-  const characters = Array.from(text);
-  if (characters.length < MIN_CHARACTERS) return `it has fewer than ${MIN_CHARACTERS} characters`;
-  if (new Set(characters).size < MIN_DIFFERENT)
-    return `it has fewer than ${MIN_DIFFERENT} different characters`;
-  // A text occurs inside its own doubling exactly if it is a shorter text repeated.
-  return (text + text).indexOf(text, 1) < text.length ? 'it repeats a shorter text' : null;
+  return weaknessOfText(decodeUtf8OrNull(typed) ?? Buffer.from(typed).toString('latin1'));
 }
+
+/** Why a passphrase must not protect its first key, as a phrase that follows "the passphrase"; null if it may. */
+export const newPassphraseFault = (passphrase: Uint8Array): string | null =>
+  faultOfNewPassphrase(Buffer.from(typedPassphrase(passphrase)).toString());
 
 /** Null if the bytes are not valid UTF-8. */
 export function decodeUtf8OrNull(bytes: Uint8Array): string | null {

@@ -8,6 +8,7 @@ import {
   changesOf,
   install,
   playbook,
+  publishedHash,
   publishHash,
   untilOutput,
   writeYaml,
@@ -133,7 +134,7 @@ export async function addNode(node: string, round: number): Promise<void> {
   await authority.run(block('ansible.md', 'ca enrol requests-2').replaceAll('-2', `-${round}`));
   await authority.carry('.', `answers-${round}`, office, '.');
   await order(`taactl node add answers-${round}/${node}.member.yaml`);
-  changesOf(await playbook(`-e taad_answers=answers-${round}`));
+  changesOf(await playbook(`-e taad_answers=answers-${round} -e taad_genesis_hash=${await publishedHash()}`));
 }
 
 /** Follows joining.md. The TSA is audited every two seconds, so that a pause shows at once. */

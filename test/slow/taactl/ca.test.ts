@@ -89,19 +89,6 @@ test.serial('each site gets a passphrase of its own', (t) => {
   t.is(new Set(passphrases).size, 3);
 });
 
-test.serial('a weak passphrase for a new key is warned of, and a random one is not', async (t) => {
-  const weak = { a: /fewer than 15/, aaaaaaaaaaaaaaab: /different characters/, passwordpassword: /repeats/ };
-  const init = (out: string, passphraseFile: string) =>
-    taactl(['ca', 'init', '--out', file(out), '--name', 'x', '--passphrase-file', file(passphraseFile)]);
-  for (const [passphrase, why] of Object.entries(weak)) {
-    writeFileSync(file('weak.pass'), `${passphrase}\n`, { mode: 0o600 });
-    const { code, err } = await init(`weak-${passphrase}`, 'weak.pass');
-    t.is(code, 0);
-    t.regex(err, why);
-  }
-  t.like(await init('strong', 'ca.pass'), { code: 0, err: '' });
-});
-
 test.serial('private keys are encrypted and readable by their owner only', (t) => {
   t.is(statSync(file('tokyo.tar')).mode & 0o777, 0o600, 'the archive of a site holds keys and passphrase');
   for (const key of [
@@ -153,7 +140,7 @@ test.serial(
     const passphrase = ['--passphrase-file', file('yamada.pass')];
     writeFileSync(file('absurd.yaml'), 'audit: { limit: 500 }\n');
     writeFileSync(file('unknown.yaml'), 'limit: 500ms\n');
-    writeFileSync(file('rare.yaml'), 'audit: { interval: 10m }\n');
+    writeFileSync(file('rare.yaml'), 'audit: { interval: 10m }\napprovals: { permits: 1 }\n');
     writeFileSync(file('open.pass'), 'secret\n', { mode: 0o644 });
     copyFileSync(file('ca.pass'), file('short.pass'));
     const shortRoot = ['--out', file('short'), '--passphrase-file', file('short.pass'), '--years', '10'];
@@ -325,6 +312,7 @@ test.serial(
         ],
         ...['--cert', file('people', 'yamada.crt'), '--key', file('people', 'yamada.key')],
         ...['--passphrase-file', file('yamada.pass'), '--out', file(out), '-o', 'json'],
+        ...['--one-root', '--admin', file('people', 'suzuki.crt')],
       ]);
     };
     const twice = await make('twice', root, root);
@@ -356,7 +344,14 @@ test.serial('five nodes at three sites get a genesis that survives the loss of a
   ];
   const made = await taactl([
     ...['ca', 'genesis', '--cluster', 'taa.example.jp', '--members', ...members],
-    ...['--ca', file('ca', 'ca.crt'), '--cert', file('people', 'yamada.crt')],
+    ...[
+      '--ca',
+      file('roots.crt'),
+      '--cert',
+      file('people', 'yamada.crt'),
+      '--admin',
+      file('people', 'suzuki.crt'),
+    ],
     ...['--key', file('people', 'yamada.key'), '--passphrase-file', file('yamada.pass')],
     ...['--out', file('five'), '-o', 'json'],
   ]);
@@ -486,6 +481,13 @@ test.serial('a file where a directory should be made is told as such', async (t)
       ]);
 
     const person = exported('yamada', file('people', 'yamada'), 'yamada.pass');
+    const weakly = ['--import-passphrase-file', file('p12.pass'), '--passphrase-file', file('p12.pass')];
+    t.regex((await taactl(['ca', 'import', person, ...weakly, '--out', file('weak')])).err, /is weak/);
+    copyFileSync(file('nodes', 'tokyo', 'tls.crt'), file('node.crt'));
+    copyFileSync(file('nodes', 'tokyo', 'keys', 'tls.key'), file('node.key'));
+    const node = exported('tokyo', file('node'), 'keys-tokyo.pass');
+    const nextKey = await taactl(['ca', 'import', node, ...weakly, '--out', file('weak')]);
+    t.is(nextKey.code, 0, "a node's key takes the passphrase of its other keys");
     t.is((await imported(person)).code, 0);
     t.is(
       readFileSync(file('imported', 'yamada.crt'), 'utf8'),

@@ -53,6 +53,11 @@ async function succeed(line: string): Promise<Record<string, unknown>> {
 }
 
 const authority = '--authority @ca --authority-passphrase-file @ca.pass';
+/** A cluster with one root, in which one administrator acts alone. */
+const smallCluster = '--cluster taa.example.jp --one-root --policy @alone.yaml';
+writeFileSync(at('alone.yaml'), 'approvals: { permits: 1 }\n');
+/** The flag that names the first genesis. */
+let ourTaa = '';
 const requestOfTokyo = 'node request --name tokyo --address 192.0.2.1 --directory @tokyo';
 let fingerprints: readonly unknown[];
 
@@ -158,10 +163,9 @@ for (const [what, contents, cause] of spoilers)
 
 test.serial('a node takes the genesis only after an administrator has signed it', async (t) => {
   await succeed('ca init --out @ca --name root --passphrase-file @ca.pass --new-passphrase');
-  const { genesisHash } = await succeed(
-    `ca enrol @requests --cluster taa.example.jp ${authority} --out @answers`,
-  );
-  const enrol = 'node enrol @answers/tokyo.enrolment --directory @tokyo';
+  const { genesisHash } = await succeed(`ca enrol @requests ${smallCluster} ${authority} --out @answers`);
+  ourTaa = `--genesis-hash ${String(genesisHash)}`;
+  const enrol = `node enrol @answers/tokyo.enrolment --directory @tokyo ${ourTaa}`;
   t.regex((await run(enrol)).err, /no administrator has signed/);
   t.regex(
     (await run(`person enrol @answers --genesis-hash ${'a'.repeat(64)}`)).err,
@@ -170,12 +174,21 @@ test.serial('a node takes the genesis only after an administrator has signed it'
   t.regex((await run(enrol)).err, /no administrator has signed/);
   t.false(existsSync(at('tokyo', 'genesis')));
 
-  t.like(await succeed(`person enrol @answers --genesis-hash ${String(genesisHash)}`), { signedFiles: 2 });
+  t.like(await succeed(`person enrol @answers ${ourTaa}`), { signedFiles: 2 });
   t.like(await succeed(enrol), { genesisHash, changed: true, join: false });
   t.regex(await checkConfiguration(at('tokyo', 'taad.yaml')), /node tokyo of cluster taa\.example\.jp/);
   const { genesis } = verifyGenesis(readFileSync(at('tokyo', 'genesis')), nodeVerifier);
   t.like(genesis.administrators, [{ name: 'yamada', role: 'admin' }]);
   for (const file of readdirSync(at('answers'))) t.notRegex(textAt('answers', file), /PRIVATE/);
+});
+
+test.serial('neither a node nor a person takes a genesis without its fingerprint', async (t) => {
+  for (const holder of ['node enrol @answers --directory @tokyo', 'person enrol @answers'])
+    for (const missing of ['', ' --genesis-hash=']) {
+      const { code, err } = await run(holder + missing);
+      t.is(code, 2);
+      t.regex(err, /--genesis-hash/);
+    }
 });
 
 test.serial('a node gets the addresses for peers and three years, a person those for people and one', (t) => {
@@ -191,7 +204,7 @@ test.serial('a node gets the addresses for peers and three years, a person those
 test.serial('a repeated enrolment keeps the configuration that the operator has edited', async (t) => {
   const edited = `${textAt('tokyo', 'taad.yaml')}# edited\n`;
   writeFileSync(at('tokyo', 'taad.yaml'), edited);
-  t.like(await succeed('node enrol @answers --directory @tokyo'), { changed: false });
+  t.like(await succeed(`node enrol @answers --directory @tokyo ${ourTaa}`), { changed: false });
   t.is(textAt('tokyo', 'taad.yaml'), edited);
 });
 
@@ -206,11 +219,11 @@ test.serial('a later node gets a file for its order, and only its own keys accep
     site: 'tokyo',
     address: '192.0.2.7:7501',
   });
-  t.like(await succeed('node enrol @later-answers --directory @tokyo-2'), { join: true });
+  t.like(await succeed(`node enrol @later-answers --directory @tokyo-2 ${ourTaa}`), { join: true });
   t.regex(await checkConfiguration(at('tokyo-2', 'taad.yaml')), /node tokyo-2 of cluster/);
 
   await succeed(`${request} @elsewhere`);
-  t.regex((await run('node enrol @later-answers --directory @elsewhere')).err, /is for other keys/);
+  t.regex((await run(`node enrol @later-answers --directory @elsewhere ${ourTaa}`)).err, /is for other keys/);
 });
 
 test.serial('a genesis needs a node and an administrator, and takes no subscriber', async (t) => {
@@ -229,7 +242,7 @@ test.serial('a genesis needs as many administrators as its policy asks signature
   mkdirSync(at('alone'));
   copyFileSync(at('tokyo', 'tokyo.csr'), at('alone', 'tokyo.csr'));
   copyFileSync(at('requests', 'yamada.csr'), at('alone', 'yamada.csr'));
-  const found = `ca enrol @alone --cluster taa.example.jp --policy deploy/policy.yaml ${authority} --out @pair`;
+  const found = `ca enrol @alone --cluster taa.example.jp --one-root ${authority} --out @pair`;
   const { code, err } = await run(found);
   t.is(code, 2);
   t.regex(err, /asks for 2 signatures.*too few people/);
@@ -242,14 +255,17 @@ test.serial(
   'maker and signer see whom a genesis empowers, and are warned if one person can act alone',
   async (t) => {
     for (const [policy, signatures] of [
-      ['', 1],
-      [' --policy deploy/policy.yaml', 2],
+      [' --policy @alone.yaml', 1],
+      ['', 2],
     ] as const) {
       cpSync(at('sato'), at(`signer-${signatures}`), { recursive: true });
       const made = await run(
-        `ca enrol @alone --cluster taa.example.jp ${authority} --out @shown-${signatures}${policy}`,
+        `ca enrol @alone --cluster taa.example.jp --one-root ${authority} --out @shown-${signatures}${policy}`,
       );
-      const signed = await run(`person enrol @shown-${signatures} --directory @signer-${signatures}`);
+      const hash = /^genesisHash +(\w+)/m.exec(made.out)?.[1] ?? '';
+      const signed = await run(
+        `person enrol @shown-${signatures} --genesis-hash ${hash} --directory @signer-${signatures}`,
+      );
       for (const { out, err } of [made, signed]) {
         t.regex(
           out,
@@ -278,24 +294,28 @@ test.serial('a running cluster admits no name of its genesis, and nobody through
 test.serial('an auditor cannot sign a genesis, and an enrolled node takes no second one', async (t) => {
   await succeed('person request --name sven --role auditor --directory @sven --out @requests');
   const other = authority.replace('@ca ', '@other-ca ');
-  await succeed(`ca enrol @requests --cluster taa.example.jp ${other} --out @second`);
-  t.regex((await run('person enrol @second --directory @sven')).err, /no administrator has signed/);
+  const { genesisHash } = await succeed(`ca enrol @requests ${smallCluster} ${other} --out @second`);
+  const secondTaa = `--genesis-hash ${String(genesisHash)}`;
+  t.regex(
+    (await run(`person enrol @second --directory @sven ${secondTaa}`)).err,
+    /no administrator has signed/,
+  );
   cpSync(at('home/.config/taactl'), at('laptop'), {
     recursive: true,
     filter: (path) => !/genesis|\.crt$/.test(path),
   });
   copyFileSync(at('later-answers', 'tokyo-2.enrolment'), at('second', 'stray.enrolment'));
-  await succeed('person enrol @second --directory @laptop');
+  await succeed(`person enrol @second --directory @laptop ${secondTaa}`);
   t.is(textAt('second', 'stray.enrolment'), textAt('later-answers', 'tokyo-2.enrolment'));
   const before = textAt('tokyo', 'genesis');
-  t.regex((await run('node enrol @second --directory @tokyo')).err, /is another genesis/);
+  t.regex((await run(`node enrol @second --directory @tokyo ${secondTaa}`)).err, /is another genesis/);
   t.is(textAt('tokyo', 'genesis'), before);
 });
 
 test.serial('a folder with two answers for one node is refused', async (t) => {
   cpSync(at('answers'), at('both'), { recursive: true });
   copyFileSync(at('second', 'tokyo.enrolment'), at('both', 'tokyo (2).enrolment'));
-  t.regex((await run('node enrol @both --directory @tokyo')).err, /may be meant; name one of them/);
+  t.regex((await run(`node enrol @both --directory @tokyo ${ourTaa}`)).err, /may be meant; name one of them/);
 });
 
 const asRoot = process.getuid?.() === 0 ? test.serial : needs('the root account', test.serial.skip);
@@ -312,7 +332,7 @@ test.serial('an answer is refused if its certificate is from another root', asyn
   const mixed = formatEnrolment({ ...parseEnrolment(textAt('answers', 'tokyo.enrolment')), certificate });
   writeFileSync(at('mixed.enrolment'), mixed);
   t.regex(
-    (await run('node enrol @mixed.enrolment --directory @tokyo')).err,
+    (await run(`node enrol @mixed.enrolment --directory @tokyo ${ourTaa}`)).err,
     /not from a root of its genesis/,
   );
 });
@@ -320,15 +340,17 @@ test.serial('an answer is refused if its certificate is from another root', asyn
 test.serial('an answer is refused if its holder has made a key anew since the request', async (t) => {
   cpSync(at('tokyo'), at('new-log-key'), { recursive: true, filter: (path) => !path.endsWith('log.key') });
   await succeed(requestOfTokyo.replace('@tokyo', '@new-log-key'));
-  t.regex((await run('node enrol @answers --directory @new-log-key')).err, /is for other keys/);
+  t.regex((await run(`node enrol @answers --directory @new-log-key ${ourTaa}`)).err, /is for other keys/);
   await succeed('person request --name yamada --directory @new-laptop --out @new-laptop');
-  t.regex((await run('person enrol @answers --directory @new-laptop')).err, /is for other keys/);
+  t.regex((await run(`person enrol @answers --directory @new-laptop ${ourTaa}`)).err, /is for other keys/);
 });
 
 test.serial('a later person must be told the address of a node', async (t) => {
   await succeed(`ca enrol @requests/sven.csr --genesis @tokyo/genesis ${authority} --out @for-sven`);
-  t.regex((await run('person enrol @for-sven --directory @sven')).err, /--endpoints is missing/);
-  const enrolled = await succeed('person enrol @for-sven --directory @sven --endpoints 192.0.2.1:7403');
+  t.regex((await run(`person enrol @for-sven --directory @sven ${ourTaa}`)).err, /--endpoints is missing/);
+  const enrolled = await succeed(
+    `person enrol @for-sven --directory @sven --endpoints 192.0.2.1:7403 ${ourTaa}`,
+  );
   t.false('people' in enrolled, 'the people of the genesis may have changed since');
   t.regex(textAt('sven', 'config.yaml'), /endpoints: 192\.0\.2\.1:7403/);
 });
@@ -338,7 +360,7 @@ test.serial('a repeated enrolment keeps a certificate that has been renewed sinc
     `ca renew @tokyo/tls.crt --genesis @tokyo/genesis ${authority} --days 2000 --out @renewed-tls`,
   );
   copyFileSync(at('renewed-tls', 'node-tokyo.crt'), at('tokyo', 'tls.crt'));
-  await succeed('node enrol @answers --directory @tokyo');
+  await succeed(`node enrol @answers --directory @tokyo ${ourTaa}`);
   t.is(textAt('tokyo', 'tls.crt'), textAt('renewed-tls', 'node-tokyo.crt'));
 });
 

@@ -256,7 +256,7 @@ export class ProductionCluster {
     await this.succeed(`
       taa-agent request --config agent.yaml --name tsa-1
       taactl client enrol agent/tsa.csr --subscriber s-0001 ${FIRST_ROOT} --out tsa-1.enrolment
-      taactl client add-unit tsa-1 ${unit}${records ? ' --record-tokens' : ''}
+      taactl client add-unit tsa-1 ${unit} ${records ? '--record-tokens' : '--no-record-tokens'}
       taa-agent enrol --config agent.yaml tsa-1.enrolment`);
     this.startAgent();
   }

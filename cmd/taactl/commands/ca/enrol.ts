@@ -14,8 +14,15 @@ import { flag, optionalString, requiredString } from '../../../shared/options.js
 import { renderFields } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
 import { print, warnerOf, type Session } from '../../cli/settings.js';
-import { readPolicyFile } from '../policy/file.js';
-import { checkFirstPolicy, readAuthorityPassphrase, reviewGenesis } from './shared.js';
+import {
+  checkFirstPolicy,
+  oneRootFlag,
+  policyOption,
+  readAuthorityPassphrase,
+  readFirstPolicy,
+  requireSpareRoot,
+  reviewGenesis,
+} from './shared.js';
 import { authorityKeyOption } from './token-keys.js';
 
 export const enrolCommand = command(
@@ -26,7 +33,7 @@ export const enrolCommand = command(
       'With --cluster, it also makes the genesis of a new cluster. With --genesis, the nodes and people join a running one.',
     examples: [
       'taactl ca enrol requests --list',
-      'taactl ca enrol requests --cluster taa.example.jp --authority ca --authority-passphrase-file ca.pass --spare-root ca2/ca.crt --policy policy.yaml --out answers',
+      'taactl ca enrol requests --cluster taa.example.jp --authority ca --authority-passphrase-file ca.pass --spare-root ca2/ca.crt --out answers',
       'taactl ca enrol requests --genesis genesis --authority ca --authority-passphrase-file ca.pass --out answers',
     ],
     offline: ['genesis'],
@@ -50,7 +57,8 @@ export const enrolCommand = command(
         array: true,
         describe: 'new cluster: ca.crt of each further root',
       })
-      .option('policy', optionalString('new cluster: YAML with what differs from the default policy'))
+      .option('one-root', oneRootFlag)
+      .option('policy', policyOption)
       .option('days', {
         type: 'number',
         describe:
@@ -124,30 +132,32 @@ interface ClusterFlags {
   readonly cluster?: string | undefined;
   readonly genesis?: string | undefined;
   readonly spareRoot?: readonly string[] | undefined;
+  readonly oneRoot: boolean;
   readonly policy?: string | undefined;
 }
 
 async function answer(
   requests: readonly JoinRequest[],
   signing: Signing,
-  { authority, cluster, genesis, spareRoot, policy }: ClusterFlags,
+  { authority, cluster, genesis, spareRoot, oneRoot, policy }: ClusterFlags,
   session: Session,
 ): Promise<Answers> {
   const { answerFounders, answerNewcomers } =
     await import('#operations/operator/enrolment/answer-requests.js');
   if (genesis !== undefined) {
-    if ((cluster ?? spareRoot ?? policy) !== undefined)
+    if ((cluster ?? spareRoot ?? policy) !== undefined || oneRoot)
       throw usageError(
-        '--cluster, --spare-root and --policy make a new genesis; leave them out with --genesis',
+        '--cluster, --spare-root, --one-root and --policy make a new genesis; leave them out with --genesis',
       );
     return answerNewcomers(requests, signing, readFileOf('--genesis', genesis));
   }
   if (cluster === undefined)
     throw usageError('give --cluster ID for a new cluster, or --genesis FILE for a running one');
+  const first = await readFirstPolicy(policy, false);
   const settings = {
     clusterId: checkedClusterId(cluster),
     lab: false,
-    policy: policy === undefined ? {} : await readPolicyFile(policy),
+    policy: first.policy,
     quorum: null,
     distinctSites: null,
   };
@@ -155,14 +165,8 @@ async function answer(
     join(authority, 'ca.crt'),
     ...(spareRoot ?? []),
   ]);
-  const shortage = await checkFirstPolicy(decodeGenesis(answers.document), session);
-  if (shortage !== null)
-    throw usageError(
-      `${shortage}; add the requests of the others, or lower that number in a copy of ${policy}`,
-    );
-  if (spareRoot === undefined)
-    warnerOf(session)(
-      'warning: the genesis has one root, and none can be added later; consider --spare-root',
-    );
+  const drafted = decodeGenesis(answers.document);
+  await checkFirstPolicy(drafted, first, 'add the requests of the others', session);
+  requireSpareRoot(drafted, oneRoot, 'name its ca.crt with --spare-root');
   return answers;
 }

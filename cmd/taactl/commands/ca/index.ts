@@ -13,8 +13,7 @@ import {
 } from '#operations/operator/keys/holder-names.js';
 import type { Json } from '../../../shared/output/output.js';
 import { RENEWAL_DAYS } from '#evidence/certificate-expiry.js';
-import { readPolicyFile } from '../policy/file.js';
-import { print, printFields, requireSetting, resolveFlags, warnerOf } from '../../cli/settings.js';
+import { print, printFields, requireSetting, resolveFlags } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
 import { command, group } from '../../cli/options.js';
@@ -22,7 +21,17 @@ import { wholeNumber, usageError } from '#operations/cluster-client/errors.js';
 import { expandWildcards } from '#platform/files/wildcards.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 import { enrolCommand } from './enrol.js';
-import { checkFirstPolicy, reviewGenesis, readAuthorityPassphrase, readNewKeyPassphrase } from './shared.js';
+import {
+  checkFirstPolicy,
+  oneRootFlag,
+  policyOption,
+  readAuthorityPassphrase,
+  readExistingPassphrase,
+  readFirstPolicy,
+  readNewPassphrase,
+  requireSpareRoot,
+  reviewGenesis,
+} from './shared.js';
 import { authorityKeyOption, existingKeysFlag, tokenChoice, tokenKeyOption } from './token-keys.js';
 
 const labFlag = flag('for a laboratory: the key files are not encrypted');
@@ -52,7 +61,7 @@ const init = command(
     const rootKey = tokenChoice('--root-key', flags.rootKey, flags.existingKeys);
     if (flags.newPassphrase && flags.passphraseFile !== undefined && rootKey === undefined)
       (await import('#operations/operator/enrolment/own-files.js')).ensurePassphrase(flags.passphraseFile);
-    const passphrase = rootKey === undefined ? await readNewKeyPassphrase(flags, session) : null;
+    const passphrase = rootKey === undefined ? await readNewPassphrase(flags) : null;
     const { initAuthority } = await import('#operations/operator/issuing.js');
     const made = initAuthority({
       directory: flags.out,
@@ -129,7 +138,7 @@ const issue = command(
         '--issuing-key and --log-key are for a new node: give --role node, and no --public-key',
       );
     const caPassphrase = await readAuthorityPassphrase(flags);
-    const passphrase = isMadeHere ? await readNewKeyPassphrase(flags, session) : null;
+    const passphrase = isMadeHere ? await readNewPassphrase(flags) : null;
     const issuing = await import('#operations/operator/issuing.js');
     const { formatIdentity } = await import('#evidence/identity.js');
     const identity = { clusterId: flags.cluster, role: flags.role, name: flags.name };
@@ -180,7 +189,7 @@ const importKey = command(
       .option('out', requiredString('directory for the two files'))
       .option('lab', labFlag),
   async (flags, session) => {
-    const passphrase = await readNewKeyPassphrase(flags, session);
+    const passphrase = await readExistingPassphrase(flags);
     const { readPassphrase } = await import('#operations/cluster-client/credentials.js');
     const { importPkcs12 } = await import('#operations/operator/pkcs12-import.js');
     const filePassphrase = readPassphrase(flags.importPassphraseFile);
@@ -191,6 +200,7 @@ const importKey = command(
         filePassphrase,
         out: flags.out,
         passphrase,
+        passphraseFile: flags.passphraseFile ?? '',
       }),
     });
   },
@@ -202,7 +212,7 @@ const genesis = command(
     summary: 'Create the genesis, the signed file with which a new cluster starts',
     details: 'An administrator signs it, with --cert and --key.',
     examples: [
-      'taactl ca genesis --cluster taa.example.jp --members nodes/*/member.yaml --ca ca/ca.crt --cert admin/tls.crt --key admin/tls.key --out genesis',
+      'taactl ca genesis --cluster taa.example.jp --members nodes/*/member.yaml --ca roots.crt --cert people/yamada.crt --key people/yamada.key --admin people/suzuki.crt people/tanaka.crt --out genesis',
     ],
     offline: ['ca', 'cert', 'key', 'passphrase-file', 'signing-key'],
   },
@@ -220,7 +230,8 @@ const genesis = command(
         array: true,
         describe: 'certificates of further people who may give orders',
       })
-      .option('policy', optionalString('YAML file with the values that differ from the default policy'))
+      .option('policy', policyOption)
+      .option('one-root', oneRootFlag)
       .option('quorum', {
         type: 'number',
         describe: 'number of nodes that must sign a checkpoint; default: a majority',
@@ -235,7 +246,7 @@ const genesis = command(
   async (flags, session) => {
     const resolved = resolveFlags(flags, session);
     const certificate = requireSetting(resolved, 'cert', 'an admin signs the genesis');
-    const authority = requireSetting(resolved, 'ca', 'its root becomes the trust anchor');
+    const authority = requireSetting(resolved, 'ca', 'its roots become the trust anchors');
     const { readCredentials } = await import('#operations/cluster-client/credentials.js');
     const { refuseExisting, writeTogether } = await import('#operations/operator/new-files.js');
     const { makeGenesis } = await import('#operations/operator/genesis-making.js');
@@ -251,21 +262,20 @@ const genesis = command(
         'the key of the admin is not encrypted; give --passphrase-file, or --lab for a laboratory',
       );
     }
+    const first = await readFirstPolicy(flags.policy, flags.lab);
     const { file, made } = makeGenesis({
       clusterId: checkedClusterId(flags.cluster),
       lab: flags.lab,
       members: flags.members,
       administrators: [certificate, ...(flags.admin ?? [])],
       authority,
-      policy: flags.policy === undefined ? {} : await readPolicyFile(flags.policy),
+      policy: first.policy,
       quorum: countOf('--quorum', flags.quorum),
       distinctSites: countOf('--distinct-sites', flags.distinctSites),
       signer: credentials.person,
     });
-    const shortage = await checkFirstPolicy(made.genesis, session);
-    // Scripts for trials make such a genesis, and register the other people later.
-    if (shortage !== null)
-      warnerOf(session)(`warning: ${shortage}; fewer signatures suffice until more people are registered`);
+    await checkFirstPolicy(made.genesis, first, 'add the certificates of the others with --admin', session);
+    requireSpareRoot(made.genesis, flags.oneRoot, 'put both ca.crt into the file of --ca');
     writeTogether([{ file: flags.out, contents: file }]);
     const { trust, members } = made.genesis;
     const review = await reviewGenesis(made.genesis, session);
@@ -407,7 +417,7 @@ const renewIssuing = command(
     if (token !== undefined && publicKey !== undefined)
       throw usageError('give --issuing-key or a public key, not both');
     const authorityPassphrase = await readAuthorityPassphrase(flags);
-    const passphrase = (publicKey ?? token) === undefined ? await readNewKeyPassphrase(flags, session) : null;
+    const passphrase = (publicKey ?? token) === undefined ? await readExistingPassphrase(flags) : null;
     const { issuingKeyIn } = await import('#operations/operator/enrolment/issuing-request.js');
     const { requestFingerprint } = await import('#operations/operator/enrolment/join-request.js');
     const spki = publicKey === undefined ? null : issuingKeyIn(publicKey, flags.name);

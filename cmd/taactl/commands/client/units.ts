@@ -38,7 +38,7 @@ import { expandWildcards } from '#platform/files/wildcards.js';
 export const recordTokens = {
   type: 'boolean',
   describe:
-    'tokens of this new key get a Yes only if the TSA has recorded them. This is the default for a TSA that records; --no-record-tokens is the opposite. The choice is for ever',
+    "tokens of this new key get a Yes only if the TSA has recorded them. --no-record-tokens is the opposite. The choice is for ever. A TSA's first unit needs one of the two, and a TSA that records goes on recording by default",
 } as const;
 
 export const unitCommands: readonly Command[] = [

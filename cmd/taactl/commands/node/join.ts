@@ -2,6 +2,7 @@
 
 import { usageError } from '#operations/cluster-client/errors.js';
 import { addressText, parseHostPort, type HostPort } from '#platform/wire/host-port.js';
+import { requireGenesisHash } from '../../../shared/genesis-hash.js';
 import { optionalString, requiredString } from '../../../shared/options.js';
 import { command } from '../../cli/options.js';
 import { printFields } from '../../cli/settings.js';
@@ -86,17 +87,21 @@ export const enrolCommand = command(
   {
     summary: "Install the answer to a node's request at its site",
     details: 'It writes the certificate and the genesis, and taad.yaml unless that exists.',
-    examples: ['taactl node enrol answers/tokyo.enrolment'],
+    examples: ['taactl node enrol answers/tokyo.enrolment --genesis-hash "$HASH"'],
     offline: ['passphrase-file'],
   },
   (sub) =>
     sub
       .positional('path', requiredString('the enrolment file, or the folder of taactl ca enrol'))
-      .option('genesis-hash', optionalString("the TAA's fingerprint; any other genesis is refused"))
+      .option(
+        'genesis-hash',
+        optionalString("the TAA's fingerprint, which is required; any other genesis is refused"),
+      )
       .option('directory', directoryOption),
   async (flags, session) => {
     const { enrolNode } = await import('#operations/operator/enrolment/install-enrolment.js');
-    printFields(session, flags, { ...(await enrolNode(flags)) });
+    const genesisHash = requireGenesisHash(flags.genesisHash, usageError);
+    printFields(session, flags, { ...(await enrolNode({ ...flags, genesisHash })) });
   },
 );
 

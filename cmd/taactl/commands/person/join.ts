@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { isIdentityName } from '#evidence/identity.js';
 import { personRoles } from '#evidence/members/person-orders.js';
+import { requireGenesisHash } from '../../../shared/genesis-hash.js';
 import { optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
@@ -62,16 +63,20 @@ export const enrolCommand = command(
   (sub) =>
     sub
       .positional('path', requiredString('your enrolment file, or the folder of taactl ca enrol'))
-      .option('genesis-hash', optionalString("the TAA's fingerprint; any other genesis is refused"))
+      .option(
+        'genesis-hash',
+        optionalString("the TAA's fingerprint, which is required; any other genesis is refused"),
+      )
       .option('directory', directoryOption),
   async (flags, session) => {
     const { enrolPerson } = await import('#operations/operator/enrolment/install-enrolment.js');
+    const genesisHash = requireGenesisHash(flags.genesisHash, usageError);
     const addresses =
       flags.endpoints === undefined
         ? undefined
         : parseEndpoints(flags.endpoints).map(({ address }) => address);
     const { signed, founded, ...enrolled } = await enrolPerson(
-      { ...flags, directory: flags.directory ?? defaultDirectory(session) },
+      { ...flags, genesisHash, directory: flags.directory ?? defaultDirectory(session) },
       addresses,
     );
     const review = founded && (await reviewGenesis(founded, session));

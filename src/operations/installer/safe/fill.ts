@@ -18,7 +18,7 @@ import { cannotOpen, lackedAccess, replacedKeys, type AccessTrial } from '#node/
 import { isOnOwnDisk } from '#node/runtime/backup/volumes.js';
 import { ensurePassphrase } from '../../operator/enrolment/own-files.js';
 import { openKey } from '#platform/pki/key-protection.js';
-import { passphraseWeakness } from '#platform/pki/passphrase.js';
+import { newPassphraseFault } from '#platform/pki/passphrase.js';
 import { isBackup } from '#node/store/index.js';
 import { staysInDirectory } from '../configuration.js';
 import { ignoredAssignments, variablesOf } from '../environment-file.js';
@@ -90,11 +90,9 @@ export function checkMedium(
     return;
   }
   if (!hasPassphrase) requirePlaceForPassphrase(passphraseFile);
-  const weakness = hasPassphrase ? passphraseWeakness(readSafePassphrase(passphraseFile, folder)) : null;
-  if (weakness !== null)
-    throw unfit(
-      `the passphrase in ${passphraseFile} is weak: ${weakness}; name a new file to get a random one`,
-    );
+  const fault = hasPassphrase ? newPassphraseFault(readSafePassphrase(passphraseFile, folder)) : null;
+  if (fault !== null)
+    throw unfit(`the passphrase in ${passphraseFile} ${fault}; name a new file to get a random one`);
 }
 
 function requireWritable(medium: string): void {

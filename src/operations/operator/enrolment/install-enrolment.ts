@@ -42,7 +42,7 @@ export interface EnrolOptions extends KeyPlace {
   /** An enrolment file, or a folder of them. */
   readonly path: string;
   /** The hash that the certificate authority printed, in hexadecimal. */
-  readonly genesisHash?: string | undefined;
+  readonly genesisHash: string;
 }
 
 export interface Enrolled {
@@ -230,10 +230,8 @@ function verifyAnswer(
   { directory, genesisHash }: EnrolOptions,
 ): VerifiedGenesis {
   const verified = verifyGenesis(enrolment.genesis, nodeVerifier);
-  if (genesisHash !== undefined) {
-    const mismatch = findFingerprintMismatch(hashGenesisFile(enrolment.genesis), genesisHash, file);
-    if (mismatch !== null) throw usageError(`--genesis-hash: ${mismatch}`);
-  }
+  const mismatch = findFingerprintMismatch(hashGenesisFile(enrolment.genesis), genesisHash, file);
+  if (mismatch !== null) throw usageError(`--genesis-hash: ${mismatch}`);
   const installed = join(directory, 'genesis');
   if (existsSync(installed) && !equalBytes(readGenesisFile(installed).hash, verified.hash))
     throw usageError(

@@ -9,6 +9,7 @@ import { keyName, parseTokenUri } from '#platform/pki/signers/pkcs11/uri.js';
 import { readCertificateFile } from '../../cluster-client/credentials.js';
 import { CliError, usageError } from '../../cluster-client/errors.js';
 import { withNewKeys, type TokenChoice } from '../keys/new-keys.js';
+import { requireFitPassphrase } from '../keys/new-passphrase.js';
 import { writeTogether } from '../new-files.js';
 import {
   encodeNodeRequest,
@@ -57,6 +58,10 @@ export function requestAsNode(
     );
   const keyFile = (name: string): string => join(directory, 'keys', `${name}.key`);
   const passphrase = passphraseOf(keyFile('tls'), nodePassphraseFile(place));
+  const isEncrypted = (name: string): boolean =>
+    existsSync(keyFile(name)) && tokenKeyAt(keyFile(name)) === null;
+  if (!['issuing', 'log', 'tls'].some(isEncrypted))
+    requireFitPassphrase(nodePassphraseFile(place), passphrase);
   const pem = encodeNodeRequest(details, {
     issuing: ensureKey(keyFile('issuing'), 'ecdsa-p256', passphrase, tokens.issuing),
     log: ensureKey(keyFile('log'), 'ed25519', passphrase, tokens.log),
@@ -69,11 +74,10 @@ export function requestAsNode(
 export function requestAsPerson(details: PersonDetails, place: KeyPlace, out: string): Promise<MadeRequest> {
   requireOwnDirectory(place.directory);
   const keyFile = join(place.directory, `${details.name}.key`);
-  const key = ensureKey(
-    keyFile,
-    'ecdsa-p256',
-    passphraseOf(keyFile, personPassphraseFile(place, details.name)),
-  );
+  const passphraseFile = personPassphraseFile(place, details.name);
+  const passphrase = passphraseOf(keyFile, passphraseFile);
+  if (!existsSync(keyFile)) requireFitPassphrase(passphraseFile, passphrase);
+  const key = ensureKey(keyFile, 'ecdsa-p256', passphrase);
   return saveRequest(join(out, details.name + REQUEST_SUFFIX), encodePersonRequest(details, key));
 }
 

@@ -95,7 +95,14 @@ test('text around PEM, line ends and encodings make no difference', (t) => {
       run(`openssl pkcs12 -export -inkey r.key -in r.crt -passout pass:x -out r.p12`);
       const filePassphrase = Buffer.from('x');
       const bytes = readFileSync(file('r.p12'));
-      importPkcs12({ file: 'r.p12', bytes, filePassphrase, out: file(out), passphrase: null });
+      importPkcs12({
+        file: 'r.p12',
+        bytes,
+        filePassphrase,
+        out: file(out),
+        passphrase: null,
+        passphraseFile: '',
+      });
       return openAuthorityDirectory(file(out), null);
     };
     const { message } = t.throws(() => imported('refused'), {

@@ -236,9 +236,11 @@ scene('the guide leads from empty tokens to a cluster that certifies', async (t)
   shell(`
     mkdir requests .config && cp nodes/*/*.csr requests && ln -s ../taactl/yamada .config/taactl
     for name in ${people.join(' ')}; do taactl person request --name $name --directory taactl/$name --out requests; done
-    taactl ca enrol requests --cluster taa.example.jp --authority ca --spare-root ca2/ca.crt --out answers
-    for name in ${people.join(' ')}; do taactl person enrol answers --directory taactl/$name; done
-    for node in nodes/*; do taactl node enrol answers --directory $node; done
+    echo 'approvals: { permits: 1 }' >policy.yaml
+    taactl ca enrol requests --cluster taa.example.jp --authority ca --spare-root ca2/ca.crt --policy policy.yaml --out answers >enrolled
+    HASH=$(sed -n 's/^genesisHash *//p' enrolled)
+    for name in ${people.join(' ')}; do taactl person enrol answers --genesis-hash $HASH --directory taactl/$name; done
+    for node in nodes/*; do taactl node enrol answers --genesis-hash $HASH --directory $node; done
     cp taactl/yamada/{genesis,roots.crt,yamada.pass} .`);
 
   const ports = await freePorts(sites.length);

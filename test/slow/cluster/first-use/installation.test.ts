@@ -248,7 +248,7 @@ function joinByRequest(): void {
   atOffice(`HASH=${hash}\n${nodeEnrol}cp ~/.config/taactl/genesis .`);
   adaptConfiguration('/etc/taad/taad.yaml', `${network}.1`);
   for (const { site, host } of pods) {
-    atOffice(`taactl node enrol answers --directory ${site}`);
+    atOffice(`taactl node enrol answers --genesis-hash ${hash} --directory ${site}`);
     adaptConfiguration(`${site}/taad.yaml`, host);
   }
 }

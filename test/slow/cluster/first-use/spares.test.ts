@@ -58,7 +58,7 @@ test('after two of three administrators have lost their keys, the spare signs, e
   carry('tanaka', '.config/taactl/genesis', 'authority', 'genesis');
   for (const machine of ['keeper', 'tokyo']) carry('tanaka', 'answers', machine);
   type('keeper', block('answers --directory spare'), { HASH });
-  type('tokyo', 'taactl node enrol answers --directory node');
+  type('tokyo', `taactl node enrol answers --genesis-hash ${HASH} --directory node`);
 
   const reference = await startReferenceServer();
   t.teardown(() => reference.stop());
@@ -108,6 +108,9 @@ test('after two of three administrators have lost their keys, the spare signs, e
   const SHA256 = /--sha256 (\w+)/.exec(type('keeper', show, { NUMBER }))?.[1] ?? '';
   type('keeper', approve, { NUMBER, SHA256 });
 
-  type('new', `taactl person enrol later/suzuki.enrolment --endpoints ${address}:7403`);
+  type(
+    'new',
+    `taactl person enrol later/suzuki.enrolment --genesis-hash ${HASH} --endpoints ${address}:7403`,
+  );
   t.regex(type('new', 'taactl person suspend yamada --reason lost'), /^record +leaf/m);
 });

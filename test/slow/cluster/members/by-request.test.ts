@@ -111,6 +111,8 @@ async function untilWhole(members: readonly string[], person = 'yamada'): Promis
   await Promise.all(members.map(hearsAll));
 }
 
+let genesisHash = '';
+
 test.serial('three sites and two administrators form a cluster from public files alone', async (t) => {
   t.timeout(300_000);
   reference = await startReferenceServer();
@@ -124,10 +126,11 @@ test.serial('three sites and two administrators form a cluster from public files
   await request('fukuoka', 'requests', `--address ${network}.3`);
   const people = ['yamada', 'suzuki'];
   for (const name of people) await run(name, `person request --name ${name} --out @post/requests`);
-  const { genesisHash } = await run(
+  const made = await run(
     'root',
-    `ca enrol @post/requests --cluster taa.example.jp --policy deploy/policy.yaml ${authority} --out @post/answers`,
+    `ca enrol @post/requests --cluster taa.example.jp --one-root ${authority} --out @post/answers`,
   );
+  genesisHash = made['genesisHash'] ?? '';
   for (const name of people) await run(name, `person enrol @post/answers --genesis-hash ${genesisHash}`);
   copyFileSync(at('yamada/.config/taactl/genesis'), at('post/genesis'));
   const sites = ['tokyo', 'osaka', 'fukuoka'];
@@ -157,7 +160,10 @@ test.serial('a replacement finds the members at their present addresses, and taa
   await run('root', `ca enrol @post/later --genesis @post/genesis ${authority} --out @post/later-answers`);
   // None of the addresses in the administrators' configurations is in use any more.
   await orderWithApproval('node replace fukuoka @post/later-answers/fukuoka-2.member.yaml --reason lost');
-  await run('fukuoka-2', 'node enrol @post/later-answers --directory @fukuoka-2');
+  await run(
+    'fukuoka-2',
+    `node enrol @post/later-answers --directory @fukuoka-2 --genesis-hash ${genesisHash}`,
+  );
   await start('fukuoka-2');
   await t.notThrowsAsync(untilWhole(['tokyo', 'osaka', 'fukuoka-2']));
 });
@@ -166,7 +172,10 @@ test.serial('a later person is registered under the fingerprint of their request
   const { fingerprint = '' } = await run('sven', 'person request --name sven --role auditor --out @post');
   await run('root', `ca enrol @post/sven.csr --genesis @post/genesis ${authority} --out @post/sven`);
   await orderWithApproval('person register @post/sven/sven.crt');
-  await run('sven', `person enrol @post/sven/sven.enrolment --endpoints ${network}.12:7403`);
+  await run(
+    'sven',
+    `person enrol @post/sven/sven.enrolment --genesis-hash ${genesisHash} --endpoints ${network}.12:7403`,
+  );
   await untilWhole(['tokyo', 'osaka', 'fukuoka-2'], 'sven');
   t.regex(JSON.stringify(await run('sven', 'person list')), new RegExp(fingerprint));
 });

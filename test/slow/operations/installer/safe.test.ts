@@ -56,14 +56,15 @@ async function newSite(t: ExecutionContext) {
   await run('node request --name tokyo --address 192.0.2.1 --directory ./etc/taad');
   cpSync(at('etc/taad/tokyo.csr'), at('requests/tokyo.csr'));
   await run('person request --name yamada --role admin --out ./requests');
+  put(at('policy.yaml'), 'approvals: { permits: 1 }');
   const genesisHash = String(
     (
       await run(
-        'ca enrol ./requests --cluster taa.test --authority ./ca --authority-passphrase-file ./ca.pass --out ./answers',
+        'ca enrol ./requests --cluster taa.test --authority ./ca --authority-passphrase-file ./ca.pass --one-root --policy ./policy.yaml --out ./answers',
       )
     )['genesisHash'],
   );
-  await run('person enrol ./answers');
+  await run(`person enrol ./answers --genesis-hash ${genesisHash}`);
   put(at('line.key'), LINE_KEY);
   const settings = put(
     at('site.yaml'),

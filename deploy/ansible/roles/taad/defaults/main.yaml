@@ -18,7 +18,7 @@ taad_address: '{{ ansible_host }}'
 # Where the role puts the request of each new node, and where it expects the answers. Both hold only public files.
 taad_requests: requests
 taad_answers: answers
-# The genesisHash that "taactl ca enrol" printed. A new node refuses an answer with another genesis. Without the hash, the role warns.
+# The genesisHash that "taactl ca enrol" printed. The role enrols no node without it, and refuses an answer with another genesis.
 taad_genesis_hash: ''
 
 # Keys of taad.yaml that are added to those of the role, or replace them. Maps are merged, and lists are replaced.

@@ -16,7 +16,8 @@
   ansible.builtin.debug:
     msg: >-
       {{ taad_request_file }} has the fingerprint {{ (taad_request.stdout | from_json).fingerprint }}.
-      Have it certified, and run this playbook again with {{ taad_node }}.enrolment in the folder that taad_answers names.
+      Have it certified, and run this playbook again with {{ taad_node }}.enrolment in the folder that taad_answers names,
+      and with the TAA's fingerprint in taad_genesis_hash.
       A new cluster also needs the requests of its administrators and of a spare administrator, and the certificate of a second root
       from another machine.
   when: taad_answer_file is not file
@@ -24,6 +25,14 @@
 - name: Enrol the node
   when: taad_answer_file is file
   block:
+    - name: Check that the inventory names the TAA's fingerprint
+      ansible.builtin.assert:
+        that: taad_genesis_hash | default('', true) | trim != ''
+        fail_msg: >-
+          Set taad_genesis_hash in the inventory to the TAA's fingerprint, the 64 digits that taactl ca enrol printed as genesisHash.
+          Take the published value, not one from the answers that it checks.
+        quiet: true
+
     - name: Copy the answer to the site
       ansible.builtin.copy:
         src: '{{ taad_answer_file }}'
@@ -35,16 +44,8 @@
     - name: Install the certificate and the genesis
       ansible.builtin.command:
         argv: >-
-          {{ taad_as_node + ['taactl', 'node', 'enrol', '/etc/taad/' ~ taad_node ~ '.enrolment']
-             + (['--genesis-hash', taad_genesis_hash | trim] if taad_genesis_hash is truthy else []) }}
+          {{ taad_as_node + ['taactl', 'node', 'enrol', '/etc/taad/' ~ taad_node ~ '.enrolment',
+             '--genesis-hash', taad_genesis_hash | trim] }}
         chdir: /
-      register: taad_enrolment
-
-    - name: Warn that nothing has checked the genesis
-      ansible.builtin.debug:
-        msg: >-
-          WARNING: taad_genesis_hash is not set, so {{ taad_node }} trusts whichever genesis its answer held. Compare
-          {{ taad_enrolment.stdout | regex_search('[0-9a-f]{64}') }} with the genesisHash that taactl ca enrol printed.
-      when: taad_genesis_hash is falsy
 
     - ansible.builtin.import_tasks: inspect.yaml

@@ -1,17 +1,19 @@
 /** Which kind the key of an added unit gets, as the real state machine then holds it. */
 
-import type { KeyObject } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { createPrivateKey, type KeyObject } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { equalBytes } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import type { InterlockReport } from '#evidence/interlock-report.js';
+import { protectKey } from '#platform/pki/key-protection.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { directoryFor } from '../../../../support/directory-for.js';
 import { AuditedDevice } from '../../../../support/evidence/audited-device.js';
 import { unitCertificate } from '../../../../support/evidence/token-maker.js';
+import '../../../../support/platform/pki/decryption-cache.js';
 import { fakeHistory } from '../../../../support/reporting/history/fake-history.js';
 import { commandLineOf, serveCluster } from '../../../../support/taactl/served-cluster.js';
 
@@ -32,13 +34,26 @@ function equip(tsa: AuditedDevice, kind: 'recording' | 'ordinary', interlock: In
   return key;
 }
 
-async function scene(t: ExecutionContext) {
+/** Outside a laboratory, taactl takes only an encrypted key. @returns the flags with the passphrase */
+function withEncryptedKey(flags: readonly string[]): readonly string[] {
+  const file = flags.find((flag) => flag.startsWith('--key='))?.slice('--key='.length) ?? '';
+  const passphrase = 'the passphrase of ann';
+  writeFileSync(file, protectKey(createPrivateKey(readFileSync(file)), Buffer.from(passphrase)));
+  writeFileSync(`${file}.pass`, passphrase, { mode: 0o600 });
+  return [...flags, `--passphrase-file=${file}.pass`];
+}
+
+/** @param status what differs from the status of a laboratory */
+async function scene(t: ExecutionContext, status?: { laboratory: false; stateMachineVersion?: number }) {
   const tsa = new AuditedDevice();
   const { cluster } = tsa;
   const { node, appoint } = await serveCluster(t, tsa.keyed);
-  const run = commandLineOf(appoint('ann', 'admin'));
+  const ann = appoint('ann', 'admin');
+  const run = commandLineOf(status === undefined ? ann : withEncryptedKey(ann));
   const { admin, log, history } = node.backend;
   const { clients } = admin;
+  const laboratoryStatus = admin.status;
+  admin.status = () => ({ ...laboratoryStatus(), ...status });
   const erased: Uint8Array[] = [];
   admin.clients = (id) =>
     clients(id).map((view) => ({
@@ -144,4 +159,32 @@ test.serial('a subscriber who has never recorded gets an ordinary key, whatever 
   equip(neighbour('s-2'), 'recording', RECORDS);
   equip(tsa, 'ordinary', IDLE_GATE);
   t.like(await add([newKey()]), { code: 0, kinds: ['ordinary'] });
+});
+
+for (const [flag, kind] of [
+  ['--record-tokens', 'recording'],
+  ['--no-record-tokens', 'ordinary'],
+] as const)
+  test.serial(`the first unit of a TSA needs a choice, such as ${flag}`, async (t) => {
+    const { add } = await scene(t, { laboratory: false });
+    const key = newKey();
+    const refused = await add([key]);
+    t.like(refused, { code: 2, kinds: ['unregistered'] });
+    t.regex(refused.err, /has no time-stamping unit.*--record-tokens.*--no-record-tokens/s);
+    t.like(await add([key], flag), { code: 0, kinds: [kind] });
+    t.like(await add([key]), { code: 0, kinds: [kind] }, 'a new certificate for that key');
+  });
+
+test.serial('a second unit, and a first one whose key has its kind already, need no choice', async (t) => {
+  const { neighbour, add } = await scene(t, { laboratory: false });
+  const shared = equip(neighbour('s-1'), 'ordinary', NO_GATE);
+  t.like(await add([shared]), { code: 0, kinds: ['ordinary'] });
+  t.like(await add([newKey()]), { code: 0, kinds: ['ordinary'] });
+});
+
+test.serial('a first unit needs no choice in a laboratory, or in a cluster that cannot record', async (t) => {
+  for (const status of [undefined, { laboratory: false, stateMachineVersion: 8 } as const]) {
+    const { add } = await scene(t, status);
+    t.like(await add([newKey()]), { code: 0, kinds: ['ordinary'] });
+  }
 });
