@@ -1,14 +1,14 @@
 /** Keeps a directory of public evidence up to date: a file and a page for each TSA that has opted in, and none for one that has opted out. */
 
 import { existsSync } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { evidenceAssembler } from '../auditor/coverage/evidence-files.js';
 import { coverageChoices } from '../auditor/coverage/records.js';
 import { ProofError } from '../auditor/evidence/leaf-proof.js';
 import { bytesOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
-import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { makePublicDirectory, writePublicFile } from '#platform/files/atomic-file.js';
 import { fetchClosing, type ClosedCluster } from '../cluster-client/closing.js';
 import type { Connection } from '../cluster-client/connection.js';
 import { nameOf } from '../cluster-client/device-lookup.js';
@@ -21,7 +21,7 @@ import { verifyEvidenceFile } from '#evidence/coverage/file.js';
 import { dayOf, dueAt, formatDay } from '#evidence/coverage/statement.js';
 import type { Genesis } from '#evidence/genesis.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
-import { listFilesOf, publishLists, READABLE_FOR_ALL, type PublishedLists } from './list-publication.js';
+import { listFilesOf, publishLists, type PublishedLists } from './list-publication.js';
 import {
   EvidenceKept,
   filesOf,
@@ -127,13 +127,13 @@ export async function publishDevice(
   const held = await readPublished(evidence, genesis);
   if (held !== null && !mayReplaceEvidence(held, verified))
     throw notContinued(evidence, held.doubts, verified.doubts, old);
-  await writeFileAtomically(evidence, file, READABLE_FOR_ALL);
+  await writePublicFile(evidence, file);
   if (old === null) {
     if (await isForeignFile(page, isPublicPage)) throw foreignFileKept(page);
     // Lists that are kept without a consent still give their holders a Yes.
     const hasLists = writesLists || (await listFilesOf(directory, device)).length > 0;
     const html = checkPage({ evidence: file, genesis: genesisFile, hasLists });
-    await writeFileAtomically(page, bytesOf(html), READABLE_FOR_ALL);
+    await writePublicFile(page, bytesOf(html));
   }
   const lists =
     writesLists && old === null
@@ -167,7 +167,7 @@ export interface Publication extends Pick<Withdrawals, 'removed'> {
 export async function publishCoverage(connection: Connection, site: CoverageSite): Promise<Publication> {
   const { directory } = site;
   const source = await coverageSourceOf(connection, site);
-  if (!existsSync(directory)) await mkdir(directory);
+  await makePublicDirectory(directory);
   const published: PublishedCoverage[] = [];
   const { removed, kept } = await removeWithdrawnFiles(source, directory);
   const refused = [...kept];
@@ -197,5 +197,5 @@ async function writeMetrics(file: string, published: readonly PublishedCoverage[
     return;
   }
   if (isForeign) throw foreignFileKept(file);
-  await writeFileAtomically(file, bytesOf(publicationMetrics(published, Date.now())), READABLE_FOR_ALL);
+  await writePublicFile(file, bytesOf(publicationMetrics(published, Date.now())));
 }

@@ -3,7 +3,6 @@
  * second folder beside that one, so that publishing the first reveals nothing of them.
  */
 
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ProofError } from '../auditor/evidence/leaf-proof.js';
 import { clusterSource } from '../auditor/evidence/source.js';
@@ -12,7 +11,7 @@ import type { Connection } from '../cluster-client/connection.js';
 import { nameOf } from '../cluster-client/device-lookup.js';
 import { fetchDoubtsFile } from '../cluster-client/doubts.js';
 import { CliError, exitCodes } from '../cluster-client/errors.js';
-import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { makePublicDirectory, writePublicFile } from '#platform/files/atomic-file.js';
 import { type BundleTrust, trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { verifyEvidenceFile } from '#evidence/coverage/file.js';
 import { verifyDoubts } from '#evidence/doubts/file.js';
@@ -20,7 +19,7 @@ import type { Genesis } from '#evidence/genesis.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { coverageSourceOf, publishDevice, type CoverageSite } from './coverage-publication.js';
 import { exportGapProofs, type ExportedGapProofs } from './gap-proof-export.js';
-import { HourlyLists, READABLE_FOR_ALL } from './list-publication.js';
+import { HourlyLists } from './list-publication.js';
 import { notContinued } from './published-files.js';
 import { exportServiceFolders, type ServiceFolder } from './service-folders.js';
 import { readFileIfPresent } from '#node/store/backup/files.js';
@@ -76,8 +75,8 @@ export async function exportFinalEvidence(
     const { subscriber, device } = client;
     const name = nameOf(client);
     const folder = join(site.directory, folderName(subscriber));
-    await mkdir(folder, { recursive: true });
-    await writeFileAtomically(join(folder, 'genesis'), site.genesisFile, READABLE_FOR_ALL);
+    await makePublicDirectory(folder, { recursive: true });
+    await writePublicFile(join(folder, 'genesis'), site.genesisFile);
     await replaceDoubts(join(folder, `${name}.doubts`), doubts, trust);
     // The subscriber gets its lists without a consent, because nobody can ask for a proof file any more.
     const { days = null, oversizedLists = [] } =
@@ -109,7 +108,7 @@ async function replaceDoubts(path: string, file: Uint8Array, trust: BundleTrust)
   );
   if (held?.ok === true && next?.ok === true && !mayReplaceDoubts(held, next))
     throw notContinued(path, [held], [next], null);
-  await writeFileAtomically(path, file, READABLE_FOR_ALL);
+  await writePublicFile(path, file);
 }
 
 async function finalDoubts(connection: Connection, device: string, genesis: Genesis): Promise<Uint8Array> {

@@ -9,7 +9,7 @@ import { listFileOfHour, windowStartAfter } from '../auditor/evidence/lists/toke
 import { nodeVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/caches/signature-cache.js';
 import type { LogReader } from '../cluster-client/log-reader.js';
-import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { writePublicFile } from '#platform/files/atomic-file.js';
 import { HOUR } from '#base/time/types.js';
 import { trustOfGenesis, type BundleTrust } from '#evidence/certificate/bundle.js';
 import type { Genesis } from '#evidence/genesis.js';
@@ -25,8 +25,6 @@ import {
 } from '#evidence/moment/list-file.js';
 import { recordingKeysIn } from '#evidence/token-lists.js';
 import { commonOf } from '#state-machine/records/index.js';
-
-export const READABLE_FOR_ALL = 0o644;
 
 export interface PublishedLists {
   /** The hourly files that this run wrote. */
@@ -84,7 +82,7 @@ export class HourlyLists {
       throw new ProofError(
         `${name} does not verify with this genesis, and is not published: ${verified.message}`,
       );
-    await writeFileAtomically(join(directory, name), file, READABLE_FOR_ALL);
+    await writePublicFile(join(directory, name), file);
     return { isOversized: whole === null };
   }
 

@@ -7,13 +7,13 @@
  *   s-0001/anchored-by/tsa.example-5f3a9c01/tsa-1.evidence, …/d-….tokens, …
  */
 
-import { link, mkdir, readdir, readFile } from 'node:fs/promises';
+import { link, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
-import { TEMPORARY_SUFFIX, writeFileAtomically } from '#platform/files/atomic-file.js';
+import { makePublicDirectory, TEMPORARY_SUFFIX, writePublicFile } from '#platform/files/atomic-file.js';
 import { decodeTokenListsFile } from '#evidence/moment/list-file.js';
-import { isListFileName, READABLE_FOR_ALL, type HourlyLists } from './list-publication.js';
+import { isListFileName, type HourlyLists } from './list-publication.js';
 
 export interface ServiceFolder {
   /** Its URL in the policy. */
@@ -48,7 +48,7 @@ export async function exportServiceFolders(
   const folders: ServiceFolder[] = [];
   for (const [service, hours] of lacking) {
     const target = join(folder, 'anchored-by', folderName(service));
-    await mkdir(target, { recursive: true });
+    await makePublicDirectory(target, { recursive: true });
     // An hour never changes, whereas a new doubt changes the other files.
     const done = new Set((await readdir(target)).filter(isListFileName));
     for (const name of names.filter((each) => !done.has(each))) {
@@ -81,8 +81,7 @@ async function hoursLacking(
   return lacking;
 }
 
-const copy = async (from: string, to: string): Promise<void> =>
-  writeFileAtomically(to, await readFile(from), READABLE_FOR_ALL);
+const copy = async (from: string, to: string): Promise<void> => writePublicFile(to, await readFile(from));
 
 /** Most hours are the same for all services. A medium with exFAT has no links. */
 const linkOrCopy = (from: string, to: string): Promise<void> => link(from, to).catch(() => copy(from, to));
