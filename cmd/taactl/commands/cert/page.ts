@@ -2,11 +2,13 @@
 
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
+import { writePublicFile } from '#platform/files/atomic-file.js';
 import { fileKinds } from '#platform/files/named-file.js';
 import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
 import { command } from '../../cli/options.js';
 import { printFields } from '../../cli/settings.js';
 import { optionalString, optionalStrings } from '../../../shared/options.js';
+import { requireWritable } from '../../../shared/output/output.js';
 
 export const pageCommand = command(
   'page',
@@ -24,7 +26,7 @@ export const pageCommand = command(
     }),
   async (flags, session) => {
     const { checkPage } = await import('#verifier/pages/pages.js');
-    const { refuseExisting, writeTogether } = await import('#operations/operator/new-files.js');
+    const { refuseExisting } = await import('#operations/operator/new-files.js');
     // The genesis of a context is not taken, or its owner could no longer write the page that serves every TAA.
     const paths = flags.genesis ?? [];
     const [first, ...further] = paths.map((path) => hexOf(readGenesisFile(path).hash));
@@ -35,7 +37,8 @@ export const pageCommand = command(
     const genesis = paths.map((path) => readFileOf('--genesis', path, fileKinds.genesis));
     const contents = bytesOf(checkPage({ genesis }));
     refuseExisting([flags.out]);
-    writeTogether([{ file: flags.out, contents }]);
+    requireWritable('--out', flags.out);
+    await writePublicFile(flags.out, contents);
     const written = { file: flags.out, sha256: hexOf(sha256(contents)), ...fingerprints };
     printFields(session, { output: flags.output }, written);
   },

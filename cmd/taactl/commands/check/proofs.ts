@@ -5,8 +5,8 @@ import { dirname } from 'node:path';
 import { equalBytes } from '#base/bytes.js';
 import { max } from '#base/time/arithmetic.js';
 import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
-import { messageOf } from '#base/thrown.js';
-import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { codeOf, messageOf } from '#base/thrown.js';
+import { writeKeepingMode } from '#platform/files/atomic-file.js';
 import type { TaiNs } from '#base/time/types.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import { bilingual, untranslated, type Bilingual } from '#evidence/answer/text.js';
@@ -140,8 +140,15 @@ async function saveProof(
       if (before.some((shown, i) => isLoss(shown, after[i] as Shown)))
         earlierFile = await keepEarlierProof(file, earlier, before, READABLE_FOR_ALL);
     }
-    if (!isUnchanged) await writeFileAtomically(file, proof, READABLE_FOR_ALL);
+    if (!isUnchanged) await writeKeepingMode(file, proof, READABLE_FOR_ALL);
   } catch (error) {
+    if (codeOf(error) === 'ENAMETOOLONG')
+      return failed(
+        bilingual(
+          'the name of the proof file would be too long for the file system; shorten the name of the document',
+          '証明ファイルの名前が、ファイルシステムの上限を超えます。文書の名前を短くしてください',
+        ),
+      );
     return failed(untranslated(messageOf(error)));
   }
   const verdicts = proven.map(({ token }) => pools.judge(token));

@@ -13,7 +13,7 @@ import { bytesOf, concat, equalBytes, hexOf } from '#base/bytes.js';
 import { asBytes, decodeMap, orNull } from '#base/cbor-reader.js';
 import { encode } from '#base/cbor.js';
 import { sha256 } from '#base/crypto.js';
-import { writeFileAtomically } from '#platform/files/atomic-file.js';
+import { writeKeepingMode } from '#platform/files/atomic-file.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { usageError } from '../../cluster-client/errors.js';
 import { readFileOf } from '../../operator/trust.js';
@@ -73,7 +73,7 @@ export async function writeStateFile({ path, genesis }: StateFile, state: Verifi
     encode({ ...state, genesis, edge: state.edge.map((level) => concat(level)) }),
   ]);
   const target = statSync(path, { throwIfNoEntry: false }) === undefined ? path : realpathSync(path);
-  await writeFileAtomically(target, concat([content, sha256(content)]));
+  await writeKeepingMode(target, concat([content, sha256(content)]), 0o600);
 }
 
 function decodeState(bytes: Uint8Array): (VerifiedState & { readonly genesis: Uint8Array }) | null {

@@ -1,6 +1,6 @@
 /** `--save-proof` keeps the earlier proof whenever the new one shows less. */
 
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { taiNs } from '#base/time/types.js';
@@ -10,6 +10,7 @@ import { directoryFor } from '../../../../support/directory-for.js';
 import { evidenceFileOf } from '../../../../support/evidence/coverage.js';
 import { recordedInvoice } from '../../../../support/evidence/recorded-invoice.js';
 import { thefts } from '../../../../support/evidence/stories/answer-stories.js';
+import { modeOf } from '../../../../support/platform/file-modes.js';
 import { taactl } from '../../../../support/taactl/run.js';
 import { onDate } from '../../../../support/today.js';
 
@@ -107,4 +108,26 @@ test('a kept proof is never overwritten by another of the same day', async (t) =
     names.map((name) => readFileSync(name, 'utf8')),
     ['first', 'second', 'first'],
   );
+});
+
+test('a proof file that is replaced keeps its mode', async (t) => {
+  const { scene, evidence, proof, save } = await setUp(t);
+  await save();
+  const before = readFileSync(proof);
+  chmodSync(proof, 0o600);
+  thefts.deviceKey(scene.tsa);
+  writeFileSync(evidence, await evidenceFileOf(scene.tsa));
+  await save();
+  t.notDeepEqual(readFileSync(proof), before);
+  t.is(modeOf(proof), 0o600);
+});
+
+test('a document with a long name gets its proof file, or is told to shorten the name', async (t) => {
+  const { folder, genuine, save } = await setUp(t);
+  const named = (kanji: number): string => join(folder, `${'監'.repeat(kanji)}.pdf`);
+  renameSync(genuine, named(81));
+  await save();
+  t.true(existsSync(`${named(81)}.proof`));
+  renameSync(named(81), named(82));
+  t.regex(JSON.stringify((await save('-o', 'json')).json()['proofs']), /shorten the name of the document/);
 });
