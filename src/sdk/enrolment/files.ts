@@ -1,5 +1,6 @@
 /** The directory in which a TSA keeps its identity: private key, certificate request and enrolment file. */
 
+import { chmodSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { messageOf } from '#base/thrown.js';
 import { NamedFileError, fileKinds, readNamedText } from '#platform/files/named-file.js';
@@ -29,9 +30,14 @@ export function readText(file: string, code: SdkErrorCode): string {
 export const createSecret = (file: string, text: string): void =>
   writing(file, () => writeNewFile(file, text, 0o600));
 
-/** After a crash, the file has either its old or its new content. @throws SdkError STORE_UNUSABLE */
+/** After a crash, the file has either its old or its new content. It keeps its mode. @throws SdkError STORE_UNUSABLE */
 export const replaceFile = (file: string, text: string): void =>
-  writing(file, () => writeFileAtomicallySync(file, text, 0o644));
+  writing(file, () => {
+    const mode = statSync(file, { throwIfNoEntry: false })?.mode;
+    writeFileAtomicallySync(file, text, mode ?? 0o644);
+    // The umask may have taken bits away.
+    if (mode !== undefined) chmodSync(file, mode);
+  });
 
 function writing(file: string, write: () => void): void {
   try {

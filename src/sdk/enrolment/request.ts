@@ -6,7 +6,7 @@ import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { encodeCertificateRequest } from '#base/certificate-request.js';
 import { oids } from '#base/oids.js';
-import { encryptPrivateKey } from '#platform/files/encrypted-key.js';
+import { encryptPrivateKey, faultOfNewPassphrase } from '#platform/files/encrypted-key.js';
 import { isIdentityName } from '#evidence/identity.js';
 import type { Units } from '#evidence/moment/units.js';
 import { SdkError } from '../errors.js';
@@ -23,7 +23,10 @@ export interface RequestOptions {
   readonly name: string;
   /** The certificates with which the TSA signs tokens. The operator registers them with the TSA; without one, no token gets a Yes. */
   readonly units?: UnitFiles;
-  /** Encrypts the new key, or opens the existing one. Default: the key is protected by its file mode alone. */
+  /**
+   * Encrypts the new key, or opens the existing one. A new key takes no weak passphrase, such as one of fewer than 15 characters. Default: the
+   * key is protected by its file mode alone.
+   */
   readonly passphrase?: string;
 }
 
@@ -53,9 +56,12 @@ export function requestEnrolment(options: RequestOptions): EnrolmentRequest {
   if (passphrase === '') throw new SdkError('OPTIONS_INVALID', '`passphrase` is empty');
   const files = filesIn(directory);
   const created = !existsSync(files.key);
-  // Read in the wrong encoding, most characters become the same one, and the key would be easy to open.
-  if (created && passphrase?.includes('\ufffd') === true)
-    throw new SdkError('OPTIONS_INVALID', '`passphrase` has a damaged character; save its file as UTF-8');
+  const fault = created && passphrase !== undefined ? faultOfNewPassphrase(passphrase) : null;
+  if (fault !== null)
+    throw new SdkError(
+      'OPTIONS_INVALID',
+      `\`passphrase\` ${fault}. A random one will do: head -c 32 /dev/urandom | base64`,
+    );
   const key = created ? createKey(files.key, passphrase) : existingKey(files.key, passphrase);
   replaceFile(files.request, pemOf(certificateRequest(name, key, certificates), 'CERTIFICATE REQUEST'));
   return { key: files.key, request: files.request, fingerprint: hexOf(sha256(spkiOf(key))), created };

@@ -1,7 +1,7 @@
 /** The TSA's two steps of joining, with the operator's step between them made by hand. */
 
 import { generateKeyPairSync } from 'node:crypto';
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { hexOf } from '#base/bytes.js';
@@ -130,4 +130,27 @@ test('the operator refuses a request that was changed on its way', (t) => {
   der.write('tsa-9', der.indexOf('tsa-1'));
   writeFileSync(request, der);
   t.throws(() => readApplicant(request, clusterId, undefined), { message: /signature of the request/ });
+});
+
+test('a weak passphrase protects no new key, and still opens an existing one', (t) => {
+  const directory = directoryFor(t);
+  const request = () => requestEnrolment({ directory, name: 'tsa-1', passphrase: 'secret' });
+  t.throws(request, { code: 'OPTIONS_INVALID', message: /is weak/ });
+  t.false(existsSync(join(directory, 'tsa.key')));
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  const encrypted = privateKey.export({
+    type: 'pkcs8',
+    format: 'pem',
+    cipher: 'aes-256-cbc',
+    passphrase: 'secret',
+  });
+  writeFileSync(join(directory, 'tsa.key'), encrypted);
+  t.false(request().created);
+});
+
+test('a repeated request keeps the mode of its file', (t) => {
+  const { directory, request } = requested(t);
+  chmodSync(request, 0o600);
+  requestEnrolment({ directory, name: 'tsa-1' });
+  t.is(statSync(request).mode & 0o777, 0o600);
 });
