@@ -19,12 +19,16 @@ const SAVE_AS_UTF8 = 'save the file in UTF-8';
 
 /** The file is not Unicode, and nobody has named its encoding. */
 export class EncodingUnknownError extends NamedFileError {
-  constructor(path: string, line: number) {
+  /** @param text of that line, as far as it is Unicode */
+  constructor(path: string, line: number, text: string) {
+    const hasEscape = text.includes('\x1b');
     super(
       'FILE_NOT_TEXT',
       path,
-      `is not Unicode at line ${line}`,
-      `${SAVE_AS_UTF8}, or name its encoding with --encoding, such as shift_jis, euc-jp, iso-2022-jp or windows-1252`,
+      `is not Unicode at line ${line}${hasEscape ? ', which has an escape character' : ''}`,
+      hasEscape
+        ? "remove that character if it belongs to a terminal's colour codes, or give --encoding iso-2022-jp for the text of a Japanese mail"
+        : `${SAVE_AS_UTF8}, or name its encoding with --encoding, such as shift_jis, euc-jp or windows-1252`,
     );
   }
 }
@@ -46,7 +50,7 @@ export function decodeWrittenText(path: string, bytes: Uint8Array, encoding?: st
   const foreignLine = firstLineWith(NOT_UNICODE, lines);
   if (foreignLine === null) return lines.join('\n');
   requireUndamagedUnicode(path, bytes, lines);
-  if (encoding === undefined) throw new EncodingUnknownError(path, foreignLine);
+  if (encoding === undefined) throw new EncodingUnknownError(path, foreignLine, lines[foreignLine - 1] ?? '');
 
   const decoder = new TextDecoder(encoding);
   const decoded = linesOf(decoder.decode(bytes));
@@ -64,8 +68,8 @@ function requireUndamagedUnicode(path: string, bytes: Uint8Array, lines: readonl
   const damagedLine = firstLineWith(DAMAGED, lines);
   if (damagedLine === null) return;
   const remedy = `type that line again, and ${SAVE_AS_UTF8}`;
-  if (hasByteOrderMark(bytes) || (isUtf8(bytes) && !bytes.includes(0)))
-    throw notText(path, `has a damaged character at line ${damagedLine}`, remedy);
+  if (hasByteOrderMark(bytes) || isUtf8(bytes))
+    throw notText(path, `has a damaged character or a NUL at line ${damagedLine}`, remedy);
   const unicodeLine = lines.findIndex((line) => THREE_BYTES.test(line) && !DAMAGED.test(line)) + 1;
   if (unicodeLine > 0)
     throw notText(

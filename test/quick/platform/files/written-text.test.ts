@@ -49,7 +49,7 @@ for (const [encoding, bytes, text] of others)
   test(`a text that is not Unicode is read only as its named encoding: ${encoding}`, (t) => {
     t.throws(() => decode(`a\r\n${bytes}`), {
       instanceOf: EncodingUnknownError,
-      message: /at line 2; .*--encoding/,
+      message: /not Unicode at line 2\b.*--encoding/,
     });
     t.is(decode(`a\r\n${bytes}`, encoding), `a\n${text}`);
   });
@@ -59,6 +59,7 @@ test('damaged Unicode is refused with its line, whichever encoding is named', (t
     `${inUtf8('\ufefftitle\nname\n')}Caf\xe9s\n`,
     `${inUtf8('title\nお知らせ\n')}${inUtf8('研修の記録').slice(0, -1)}\n`,
     inUtf8('title\nname\na\ufffdb\n'),
+    'title\nname\na\0b\n',
     // A row in UTF-8 among rows in Shift_JIS.
     `title\n${inUtf8('訓練')}\n\x82\xa8\x92\x6d\n`,
   ])
@@ -75,7 +76,7 @@ test('bytes that the named encoding lacks are refused with their line', (t) => {
   for (const [bytes, encoding] of [
     ['\x82\xa8\n\x82\n', 'shift_jis'],
     ['a\n\x85\x40', 'shift_jis'],
-    ['a\nb\0c', 'shift_jis'],
+    ['\x82\xa8\nb\0c', 'shift_jis'],
     ['a\n\x1b$B$*CN$i$;\x1b(B', 'shift_jis'],
     ['a\n\x82\xa8\x81\x42', 'windows-1252'],
     ['a\nCaf\xe9', 'utf-8'],
@@ -96,6 +97,7 @@ test('a notice text that would reach subscribers as garbage is refused with the 
   for (const [text, encoding, cause] of [
     ['a\nSociété', 'latin1', /not Unicode at line 2/],
     ['お知らせ\na', 'utf16le', /not Unicode at line 1/],
+    ['a\n\x1b[32mb', 'utf8', /line 2, which has an escape character; .*colour codes/],
     ['PK\x03\x04\na', 'latin1', /formatted document/],
     ['a\n｛month｝', 'utf8', /line 2: .*full-width/],
   ] as const) {
