@@ -30,10 +30,12 @@ const MONITOR = { name: 'own', role: 'monitor', address: '127.0.0.1:123' };
 async function adviceFor(
   t: ExecutionContext,
   hosts: Readonly<Record<string, object>>,
+  files = ['check', 'safeguards'],
+  flags: readonly string[] = [],
 ): Promise<Readonly<Record<string, string>>> {
   const directory = directoryFor(t, 'taa-ansible-');
   const name = join(findPackageRoot(), 'deploy/ansible/roles/taad');
-  const tasks = ['check', 'safeguards'].map((file) => ({ import_role: { name, tasks_from: file } }));
+  const tasks = files.map((file) => ({ import_role: { name, tasks_from: file } }));
   const vars = {
     ansible_connection: 'local',
     ansible_host: '127.0.0.1',
@@ -44,6 +46,7 @@ async function adviceFor(
     ...['env', `HOME=${directory}`, 'LC_ALL=C.UTF-8', 'ansible-playbook', '--inventory'],
     put(join(directory, 'inventory.yaml'), JSON.stringify({ all: { vars, hosts } })),
     put(join(directory, 'play.yaml'), JSON.stringify([{ hosts: 'all', gather_facts: false, tasks }])),
+    ...flags,
   ]);
   t.regex(output, /PLAY RECAP/);
   const advice: Record<string, string> = {};
@@ -68,3 +71,20 @@ withAnsible(
     t.deepEqual(sound, {});
   },
 );
+
+withAnsible("the playbook enrols no node without the TAA's fingerprint", async (t) => {
+  t.timeout(300_000);
+  const answers = directoryFor(t, 'taa-answers-');
+  const hosts = { unset: {}, blank: { taad_genesis_hash: ' ' }, empty: { taad_genesis_hash: null } };
+  for (const site of Object.keys(hosts)) put(join(answers, `${site}.enrolment`), '');
+  // The earlier tasks would make keys on this machine.
+  const flags = [
+    '--check',
+    '--start-at-task',
+    "Check that the inventory names the TAA's fingerprint",
+    '-e',
+    `taad_answers=${answers}`,
+  ];
+  const advice = await adviceFor(t, hosts, ['enrol'], flags);
+  for (const site of Object.keys(hosts)) t.regex(advice[site] ?? '', /^Set taad_genesis_hash/, site);
+});

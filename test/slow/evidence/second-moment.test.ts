@@ -6,6 +6,7 @@ import test, { type ExecutionContext } from 'ava';
 import { anchorsFileFromLog } from '#operations/auditor/evidence/anchors.js';
 import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { withDoubt } from '#operations/auditor/evidence/source.js';
+import { encodePem } from '#platform/pki/pem.js';
 import { taiNs } from '#base/time/types.js';
 import { decodeBracket } from '#evidence/moment/bracket.js';
 import { nodeVerifier } from '#base/crypto.js';
@@ -402,6 +403,12 @@ for (const [title, [after, error, timings]] of Object.entries(anchorStories)) {
     );
     t.like(await under(outsideUnit.root), { anchors: expected });
     t.like(await under(story.tsa.unit.root), { anchors: [{ time: null }, { time: null }] });
+    const behind = (mark: string): Uint8Array =>
+      Buffer.from(
+        mark + encodePem('CERTIFICATE', outsideUnit.root) + encodePem('CERTIFICATE', story.tsa.unit.root),
+      );
+    t.like(await under(behind('  ')), { anchors: expected });
+    t.like(await under(behind('# ')), { anchors: [{ time: null }, { time: null }] }, 'commented out');
   });
 }
 
