@@ -9,6 +9,7 @@ import {
   serviceCode,
 } from '#agent/check.js';
 import type { AgentConfig } from '#agent/config.js';
+import { checkNextStart } from '#agent/next-start.js';
 import { statusWords, type AgentFinding } from '#agent/core/status.js';
 import { safeText } from '#base/safe-text.js';
 import { columnsOf, isScreen } from '../shared/output/layout.js';
@@ -30,10 +31,18 @@ export async function check(config: AgentConfig): Promise<number> {
   return findings.some(({ level }) => level === 'problem') ? 1 : 0;
 }
 
+/** `taa-agent check --next-start`, which prints nothing if it finds nothing. @returns the exit code */
+export async function checkBeforeStart(config: AgentConfig): Promise<number> {
+  const findings = await checkNextStart(config);
+  for (const found of findings) process.stdout.write(`${lineOf(found)}\n`);
+  return findings.length > 0 ? 1 : 0;
+}
+
+const lineOf = ({ level, code, message }: AgentFinding): string =>
+  `${level.padEnd(LEVEL_WIDTH)}${code}: ${safeText(message)}`;
+
 export function checkText(findings: readonly AgentFinding[], isPlainClock: boolean, stdout: Sink): string {
-  const lines = findings.map(
-    ({ level, code, message }) => `${level.padEnd(LEVEL_WIDTH)}${code}: ${safeText(message)}`,
-  );
+  const lines = findings.map(lineOf);
   if (!isScreen(stdout, 'table')) return `${lines.join('\n')}\n`;
   const columns = columnsOf(stdout, {});
   const wrapped = lines.flatMap((line) => wrapAdvice(line, columns, ' '.repeat(LEVEL_WIDTH)));

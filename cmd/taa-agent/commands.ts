@@ -43,6 +43,7 @@ function commandLine(args: readonly string[]) {
         unit: { type: 'string', multiple: true },
         out: { type: 'string' },
         'genesis-hash': { type: 'string' },
+        'next-start': { type: 'boolean' },
         help: { type: 'boolean' },
         version: { type: 'boolean' },
       },
@@ -79,6 +80,7 @@ export function actionOf(args: readonly string[]): Action {
     unit: 'request',
     out: 'request',
     'genesis-hash': 'enrol',
+    'next-start': 'check',
   }))
     if (option in values && command !== owner) throw usageError(`--${option} belongs to ${owner}`);
   if (['request', 'run', 'check', 'close'].includes(command) && files.length > 0)
@@ -103,7 +105,10 @@ export function actionOf(args: readonly string[]): Action {
         return null;
       });
     case 'check':
-      return async () => (await import('./check.js')).check(config());
+      return async () => {
+        const { check, checkBeforeStart } = await import('./check.js');
+        return values['next-start'] === true ? checkBeforeStart(config()) : check(config());
+      };
     case 'close':
       return logging(async () => (await import('./close.js')).close(values.config ?? null, directory));
     case '':

@@ -86,6 +86,13 @@ export const agent: ProgramDescription = {
       heading: RUNNING,
       summary: "Check the agent's files, the host and today's tokens",
       details: 'The exit code is 1 if something is wrong.',
+      options: [
+        {
+          name: 'next-start',
+          value: null,
+          describe: "only say whether chrony's file or the TSA's signer would stop tokens after a restart",
+        },
+      ],
       examples: ['taa-agent check'],
     }),
     simpleCommand('run', {

@@ -18,7 +18,7 @@ function fatal(error: unknown): void {
 /** Resolves when the agent runs. */
 export async function run(config: AgentConfig): Promise<void> {
   for (const { code, message } of checkConfigFile(config)) log({ severity: 'warning', code, message });
-  for (const { level, code, message } of checkHostFiles(config))
+  for (const { level, code, message } of await checkHostFiles(config))
     if (level === 'problem') log({ severity: 'warning', code, message });
   const starting = startAgent(config, { log, fatal });
   // Some outputs open while others still start, so a signal must already close them. A failed start is reported by the caller.

@@ -23,6 +23,9 @@
 # On a host that runs no TSA and only proves its clock, in the place of gate, signServer and probe.
 #plainClock: true
 
+# The agent stays closed while chrony.conf lacks "maxslewrate 500". This says that the file is a leftover, and no chronyd runs.
+#chrony: { runs: false }
+
 # NTP for programs that monitor the host's clock. chronyd must not follow it.
 #ntp: 127.0.0.1:123
 

@@ -53,7 +53,8 @@ spec:
           volumeMounts: [{ name: state, mountPath: /var/lib/taa-agent }]
       volumes:
         - { name: configuration, configMap: { name: taa-agent } }
-        # The agent checks how fast the machine's chronyd may slew. Where pods may not mount it, remove it and check that yourself.
+        # The agent stays closed until the machine's chrony.conf has "maxslewrate 500" or less. Where pods may not mount this folder,
+        # remove the volume and check that yourself.
         - { name: chrony, hostPath: { path: /etc/chrony, type: Directory } }
   volumeClaimTemplates:
     - metadata: { name: state }

@@ -19,7 +19,7 @@ import { canStopTsa, type AgentConfig } from './config.js';
 import type { CertificateUser } from './core/certificates.js';
 import { closedBy, nextSnapshot, serviceStatus, statusAt, statusWords } from './core/status.js';
 import type { AgentStatus, SdkState, Snapshot, Statistics } from './core/status.js';
-import { connectOptionsOf, readIdentity } from './identity.js';
+import { chronyConfigurationOf, connectOptionsOf, readIdentity } from './identity.js';
 import { Inbox } from './inbox.js';
 import { KeyPairs } from './key-pairs.js';
 import { errorText, throttled, type AgentEvent, type Log } from './log.js';
@@ -94,6 +94,7 @@ export class Agent {
   constructor(config: AgentConfig, environment: AgentEnvironment) {
     const options = connectOptionsOf(config);
     const clock = environment.clock ?? (config.clock === 'host' ? new HostClock() : null);
+    const chronyConfiguration = chronyConfigurationOf(config);
     const log: Log = (event) => this.#record(event);
     this.#auditedClock = clock;
     this.#config = config;
@@ -106,6 +107,7 @@ export class Agent {
       interlockReport: () => this.#tokens.interlockReport,
       acknowledgesStops: canStopTsa(config),
       ...(clock && { clock }),
+      ...(chronyConfiguration !== undefined && { chronyConfiguration }),
     });
     this.#receipts = new CertificateStore(options.store).directory;
     this.#inbox = new Inbox(config.inbox, config.directory, this.client, log);

@@ -4,21 +4,17 @@
  */
 
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
-import { isIP } from 'node:net';
 import { endianness } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { isLoopback } from '#base/loopback.js';
-import { findChronyFile, readClockAdjustments } from '#clock/chronyd/configuration.js';
-import { queryChronyd } from '#clock/chronyd/query.js';
 import { shortAddress } from '#clock/core/packets/chronyd-packets.js';
-import { fileKinds, readNamedText } from '#platform/files/named-file.js';
 import { savedConflictsError } from '#sdk/log-watcher.js';
 import { LogWatchStore } from '#sdk/store/log-watch-store.js';
-import { listDirectory } from '#sdk/store/certificate-store.js';
 import { ALARM_DAYS, expiryWarning } from '#evidence/certificate-expiry.js';
 import { checkOptions } from '#sdk/options.js';
-import { addressText, type HostPort } from '#platform/wire/host-port.js';
+import { addressText } from '#platform/wire/host-port.js';
 import { hostOf, portOf } from './address.js';
+import { checkChronyFiles, checkRunningChronyd } from './chrony-checks.js';
 import { canStopTsa, type AgentConfig, type Command, type GateConfig } from './config.js';
 import { isCertificateNote, isRefusedRenewal, judgeCertificate } from './core/certificates.js';
 import { closureFinding, finding, IF_NO_TSA } from './core/findings.js';
@@ -31,14 +27,6 @@ import { fetchStatus, type ServedStatus } from './status-client.js';
 import { listAnnouncedFiles, readTokenState } from './tokens/files.js';
 import { probeTransport } from './tokens/probe-transport.js';
 import { REWRITE_MS } from './tokens/state-writer.js';
-
-/** The SDK allows for a rate error of 600 ppm, of which the crystal takes 100. */
-const MAX_SLEW_PPM = 500;
-/** chrony-wait holds the agent back until the error is this small, but for no longer than three minutes. */
-const MAX_STEP_THRESHOLD_S = 0.1;
-const NTP_PORT = 123;
-const FOLLOW_THE_NODES =
-  'It slews the monotonic clock from which the agent derives its time, so the two would correct each other. Let it follow the nodes, and add "noselect" to a line that only monitors the agent';
 
 /** Only notes, because the agent may have worked with these values for years. The agent logs them at every start. */
 export const checkConfigFile = ({ warnings }: AgentConfig): readonly AgentFinding[] =>
@@ -92,7 +80,7 @@ async function checkCertificateFiles(
 }
 
 /** The findings of the running agent, from the file that it keeps for this purpose; null if no agent seems to run. */
-function readFindings(directory: string): readonly AgentFinding[] | null {
+export function readAgentFindings(directory: string): readonly AgentFinding[] | null {
   const state = readTokenState(directory);
   if (state === null || Math.abs(Date.now() - state.writtenMs) > 1.5 * REWRITE_MS) return null;
   return state.findings;
@@ -101,7 +89,7 @@ function readFindings(directory: string): readonly AgentFinding[] | null {
 /** The findings of the running agent; null if no agent runs. The status port comes first, because the file may lie on a hung disk. */
 async function askAgent(config: AgentConfig): Promise<readonly AgentFinding[] | null> {
   const { status, directory, plainClock } = config;
-  if (status === null) return readFindings(directory);
+  if (status === null) return readAgentFindings(directory);
   const address = addressText(status);
   let served;
   try {
@@ -113,7 +101,7 @@ async function askAgent(config: AgentConfig): Promise<readonly AgentFinding[] | 
   if (served !== null)
     return keepIfOwnAgent(listFindings(served, plainClock), served.identity, address, config);
   // The agent may still run with an earlier configuration, or in another container. But it may also have been killed, so this is no "ok".
-  const noted = readFindings(directory);
+  const noted = readAgentFindings(directory);
   const message = `nothing listens at ${address}; start the agent, or restart it if you have changed "status"`;
   return noted === null ? null : [finding('note', 'STATUS_PORT', message), ...noted];
 }
@@ -199,10 +187,10 @@ export async function checkLog({ directory }: AgentConfig): Promise<readonly Age
 }
 
 /** What files alone show. The agent logs these problems at every start. */
-export function checkHostFiles(config: AgentConfig): readonly AgentFinding[] {
+export async function checkHostFiles(config: AgentConfig): Promise<readonly AgentFinding[]> {
   const { gate, statusFile, commands } = config;
   return [
-    ...checkChronyFiles(config),
+    ...(await checkChronyFiles(config)),
     ...(gate === null ? [] : [checkTsaPort(gate)]),
     ...[commands?.close, commands?.open].flatMap((command) => (command ? [checkCommand(command)] : [])),
     ...(statusFile === null || existsSync(dirname(statusFile))
@@ -220,127 +208,11 @@ export function checkHostFiles(config: AgentConfig): readonly AgentFinding[] {
   ];
 }
 
-/** Also asks the running chronyd, which may have sources that are in no file. */
+/** Also asks the running chronyd, unless its files have shown already that it follows the agent. */
 export async function checkHost(config: AgentConfig): Promise<readonly AgentFinding[]> {
-  const findings = checkHostFiles(config);
-  const { ntp, chrony } = config;
-  if (
-    ntp === null ||
-    chrony.commandPort === 0 ||
-    findings.some(({ code }) => code === 'CHRONY_FOLLOWS_AGENT')
-  )
-    return findings;
-  const view = await queryChronyd('127.0.0.1', chrony.commandPort, 1_000).view.catch(() => null);
-  if (view === null) {
-    const message = `no chronyd answers on port ${chrony.commandPort}; make sure that nothing sets this host's clock from ${addressText(ntp)}`;
-    return [...findings, finding('note', 'CHRONY_SOURCES', message)];
-  }
-  // chronyd does not say the port of a source. A file may show that another server has the agent's address.
-  const isOtherServer = configuredSources(config).some(
-    ({ host, port }) => isSameHost(host, ntp) && port !== ntp.port,
-  );
-  const isFollowed = [view.selected, ...view.combined].some((source) =>
-    isSameHost(source?.address ?? '', ntp),
-  );
-  return [
-    ...findings,
-    isFollowed && !isOtherServer
-      ? finding(
-          'problem',
-          'CHRONY_FOLLOWS_AGENT',
-          `the running chronyd follows ${ntp.host}. ${FOLLOW_THE_NODES}`,
-        )
-      : finding('ok', 'CHRONY_SOURCES', 'the running chronyd does not follow the agent'),
-  ];
-}
-
-const chronyFileOf = ({ chrony }: AgentConfig): string | undefined =>
-  chrony.configuration ?? findChronyFile();
-
-const isSameHost = (host: string, agent: HostPort): boolean =>
-  isIP(host) === 0 ? isLoopback(host) : shortAddress(host) === shortAddress(agent.host);
-
-function checkChronyFiles(config: AgentConfig): readonly AgentFinding[] {
-  const file = chronyFileOf(config);
-  if (file === undefined)
-    return [
-      finding(
-        'note',
-        'CHRONY_SLEW',
-        `no chrony.conf was found; whatever disciplines this host's clock must slew it by at most ${MAX_SLEW_PPM} ppm`,
-      ),
-    ];
-  let moves;
-  try {
-    moves = readClockAdjustments(file);
-  } catch (error) {
-    return [finding('problem', 'CHRONY_SLEW', `chronyd's maxslewrate is not known: ${errorText(error)}`)];
-  }
-  const { maxSlewPpm, stepThresholdS, atLeapSecond } = moves;
-  const { ntp } = config;
-  const slew = `${file} lets chronyd slew the clock by ${maxSlewPpm} ppm`;
-  const findings = [
-    maxSlewPpm <= MAX_SLEW_PPM
-      ? finding('ok', 'CHRONY_SLEW', slew)
-      : finding(
-          'problem',
-          'CHRONY_SLEW',
-          `${slew}, so leases and distributed time may be wrong; add "maxslewrate ${MAX_SLEW_PPM}", and restart chronyd`,
-        ),
-  ];
-  if (stepThresholdS > MAX_STEP_THRESHOLD_S)
-    findings.push(
-      finding(
-        'note',
-        'CHRONY_STEP',
-        `${file} lets chronyd slew ${stepThresholdS === Infinity ? 'any error' : `an error of up to ${stepThresholdS} s`} after a boot, so audits may fail for many minutes; add "makestep ${MAX_STEP_THRESHOLD_S} 3" at its end`,
-      ),
-    );
-  if (atLeapSecond === 'slew' || atLeapSecond === 'ignore')
-    findings.push(
-      finding(
-        'problem',
-        'CHRONY_LEAP_SECOND',
-        `${file} says "leapsecmode ${atLeapSecond}", so audits fail after a leap second; use "leapsecmode system"`,
-      ),
-    );
-  if (
-    ntp !== null &&
-    configuredSources(config).some(({ host, port }) => isSameHost(host, ntp) && port === ntp.port)
-  )
-    findings.push(
-      finding(
-        'problem',
-        'CHRONY_FOLLOWS_AGENT',
-        `${file} lets chronyd follow the agent at ${addressText(ntp)}. ${FOLLOW_THE_NODES}`,
-      ),
-    );
-  return findings;
-}
-
-/** The NTP servers that chronyd's files let it follow. */
-function configuredSources(config: AgentConfig): readonly HostPort[] {
-  const file = chronyFileOf(config);
-  const sources: HostPort[] = [];
-  const read = (text: string, isSourceFile = false): void => {
-    for (const line of text.split('\n')) {
-      const [directive = '', ...values] = line.trim().split(/\s+/);
-      const [host = '', ...options] = values.map((word) => word.toLowerCase());
-      const port = options.includes('port') ? Number(options[options.indexOf('port') + 1]) : NTP_PORT;
-      if (/^(server|pool|peer)$/i.test(directive) && !options.includes('noselect'))
-        sources.push({ host, port });
-      if (isSourceFile || !/^sourcedir$/i.test(directive)) continue;
-      for (const folder of values)
-        for (const name of listDirectory(folder).filter((one) => one.endsWith('.sources')))
-          read(readNamedText(join(folder, name), fileKinds.configuration), true);
-    }
-  };
-  try {
-    if (file !== undefined) readClockAdjustments(file, read);
-  } catch {
-    // An unreadable configuration is a finding already, and the running chronyd is asked for the rest.
-  }
-  return sources;
+  const findings = await checkHostFiles(config);
+  if (findings.some(({ code }) => code === 'CHRONY_FOLLOWS_AGENT')) return findings;
+  return [...findings, ...(await checkRunningChronyd(config))];
 }
 
 function checkTsaPort({ tsa }: GateConfig): AgentFinding {

@@ -72,6 +72,15 @@ export interface CommandsConfig {
   readonly timeoutMs: number;
 }
 
+/** The host's chronyd. */
+export interface ChronyConfig {
+  /** False states that no chronyd runs, whatever files the host has. */
+  readonly runs: boolean;
+  /** Null: the file is looked for in the usual places. */
+  readonly configuration: string | null;
+  readonly commandPort: number;
+}
+
 export interface AgentConfig {
   readonly directory: string;
   /** Null: those that `taa-agent enrol` stored in the directory. */
@@ -93,8 +102,7 @@ export interface AgentConfig {
   readonly inbox: string;
   /** Null: for ever. */
   readonly keepReceiptsS: number | null;
-  /** The host's chronyd. A configuration of null is looked for in the usual places. */
-  readonly chrony: { readonly configuration: string | null; readonly commandPort: number };
+  readonly chrony: ChronyConfig;
   /** What the file probably says by mistake, each with its line. */
   readonly warnings: readonly string[];
 }
@@ -121,7 +129,7 @@ export const configKeys = {
   'gate.probe': ['every', 'maxPerDay', 'path', 'hash', 'policy', 'headersFile'],
   probe: ['tsa', 'ca', 'timeout', 'every', 'maxPerDay', 'hash', 'policy', 'headersFile'],
   signServer: ['url', 'worker', 'certificate', 'key', 'ca'],
-  chrony: ['configuration', 'commandPort'],
+  chrony: ['runs', 'configuration', 'commandPort'],
 } as const;
 
 /**
@@ -154,7 +162,6 @@ export function parseAgentConfig(file: string, text: string, givenDirectory?: st
   const clock = root.oneOf('clock', ['host', 'distributed'], 'host');
   if (clock === 'distributed' && ntp === null)
     throw root.error('clock', 'the TSA can read distributed time only by NTP', 'add "ntp: 127.0.0.1:123"');
-  const chrony = root.has('chrony') ? root.section('chrony').allow(configKeys.chrony) : null;
   return {
     directory,
     ...credentialsOf(root),
@@ -172,10 +179,7 @@ export function parseAgentConfig(file: string, text: string, givenDirectory?: st
     keepReceiptsS: root.has('keepReceipts')
       ? root.seconds('keepReceipts', 31 * DAY_S, 36_525 * DAY_S, 0)
       : null,
-    chrony: {
-      configuration: chrony && optionalPath(chrony, 'configuration'),
-      commandPort: chrony?.integer('commandPort', 0, 65_535, 323) ?? 323,
-    },
+    chrony: chronyOf(root.has('chrony') ? root.section('chrony') : rootSection('', '{}')),
     warnings: root.warnings,
   };
 }
@@ -189,6 +193,18 @@ function plainClockOf(root: Section): boolean {
     `says that this host runs no TSA, but ${ofTsa} names one`,
     'remove one of the two',
   );
+}
+
+function chronyOf(chrony: Section): ChronyConfig {
+  const runs = chrony.allow(configKeys.chrony).boolean('runs', true);
+  const configuration = optionalPath(chrony, 'configuration');
+  if (!runs && configuration !== null)
+    throw chrony.error(
+      'runs',
+      'says that no chronyd runs, but configuration names its file',
+      'remove one of the two',
+    );
+  return { runs, configuration, commandPort: chrony.integer('commandPort', 0, 65_535, 323) };
 }
 
 const optionalPath = (section: Section, key: string): string | null =>

@@ -15,6 +15,16 @@ import { readCertificates } from './network.js';
 export const passphraseOf = ({ passphraseFile }: AgentConfig): string | undefined =>
   passphraseFile === null ? undefined : decodePassphrase(readNamedFile(passphraseFile, fileKinds.passphrase));
 
+/** The SDK's option of that name. A plain clock signs no tokens, so no slew closes its agent. */
+export const chronyConfigurationOf = ({ chrony, plainClock }: AgentConfig): string | false | undefined =>
+  plainClock || !chrony.runs ? false : (chrony.configuration ?? undefined);
+
+/** Needs no passphrase, which systemd may give to the service alone. @throws NamedFileError, SdkError */
+export const readGenesis = ({ credentials, directory }: AgentConfig): Uint8Array =>
+  credentials === null
+    ? enrolledOptions(directory).trust
+    : readNamedFile(credentials.genesis, fileKinds.genesis);
+
 /** @throws NamedFileError, AgentError, SdkError */
 export function connectOptionsOf(config: AgentConfig): ConnectOptions {
   const { directory, credentials, endpoints, discover } = config;
@@ -25,7 +35,7 @@ export function connectOptionsOf(config: AgentConfig): ConnectOptions {
     const others = enrolled.endpoints.filter(({ node }) => !endpoints.some((own) => own.node === node));
     return { ...enrolled, endpoints: [...endpoints, ...others], discover, store };
   }
-  const trust = readNamedFile(credentials.genesis, fileKinds.genesis);
+  const trust = readGenesis(config);
   const tls = {
     cert: readCertificates(credentials.certificate),
     key: readNamedText(credentials.key, fileKinds.pem),

@@ -46,6 +46,7 @@ import { NewestCertificate } from './store/newest-certificate.js';
 import { checkOptions, type CheckedOptions, type ConnectOptions } from './options.js';
 import { waitForPermission } from './permission-wait.js';
 import { fetchReport, type Report } from './reports.js';
+import { SlewWatch } from './slew-watch.js';
 import { TICK_MS, everyTick } from './ticks.js';
 import { parseHostPort } from '#platform/wire/host-port.js';
 import {
@@ -80,6 +81,7 @@ export class TsaClient {
   readonly #records: RecordCheck;
   readonly #newest: NewestCertificate;
   readonly #renewal: CertificateRenewal;
+  readonly #slew: SlewWatch | null;
   readonly #locked: Promise<void>;
   readonly #listeners = new Listeners();
   readonly #emitError = (error: SdkError): void => this.#listeners.emit('error', error);
@@ -137,6 +139,7 @@ export class TsaClient {
       error: this.#emitError,
     });
     this.#log = new LogWatcher(options, this.#directory, this.#connections, this.#records, this.#emitError);
+    this.#slew = options.slew && new SlewWatch(options.slew, { handle, error: this.#emitError });
     this.#clock = new DisciplinedClock(options.rateErrorPpb);
     this.#session = new ClientSession(
       {
@@ -444,6 +447,7 @@ export class TsaClient {
     this.#handle({ kind: 'close' });
     for (const timer of this.#timers) clearInterval(timer);
     this.#stopTicks();
+    this.#slew?.close();
     this.#connections.stop();
     await Promise.all([this.#renewal.close(), this.#log.close(), this.#records.close()]);
     await this.#store.close();
@@ -471,7 +475,8 @@ export class TsaClient {
 
   async #start(): Promise<void> {
     await this.#locked;
-    await Promise.all([this.#store.restore(), this.#log.restore()]);
+    // chrony's file is judged before the first connection, so that no audit can pass earlier.
+    await Promise.all([this.#store.restore(), this.#log.restore(), this.#slew?.poll()]);
     await this.#connections.start();
     if (this.#closed) return;
     this.#isStarted = true;

@@ -1,6 +1,6 @@
 /** The options of `connect`. Whatever can be checked without a network is checked before the first connection. */
 
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { messageOf } from '#base/thrown.js';
 import { RENEWED_CERTIFICATE } from '#platform/files/renewed-certificate.js';
 import { type DurNs, type TaiNs, NS_PER_MS, durNs } from '#base/time/types.js';
@@ -11,6 +11,7 @@ import { verifyGenesis, type Genesis } from '#evidence/genesis.js';
 import { isIdentityName } from '#evidence/identity.js';
 import { interlockChecks, type InterlockReport } from '#evidence/interlock-report.js';
 import { parseHostPort } from '#platform/wire/host-port.js';
+import { slewSettingsOf, type SlewSettings } from './chrony-slew.js';
 import type { Endpoint } from './core/directory.js';
 import { SdkError } from './errors.js';
 import { openCredential, type Credential, type TlsOptions } from './tls.js';
@@ -58,9 +59,15 @@ export interface ConnectOptions {
   readonly software?: string;
   /**
    * Largest rate error of this machine's monotonic clock, 1 to 10^8. Default: 600,000 (500 ppm of slewing, and the crystal's own
-   * error). Where chronyd runs, that takes `maxslewrate 500` or less in its configuration. Unit: parts per billion.
+   * error). chronyd's `maxslewrate` must not exceed this value less 100 ppm. Unit: parts per billion.
    */
   readonly rateErrorPpb?: number;
+  /**
+   * The file that this host's chronyd reads, or `false` to state that no chronyd runs. While the file allows a faster slew than
+   * `rateErrorPpb` covers, the interlock is closed with `CHRONY_SLEW`. Default: `/etc/chrony/chrony.conf`, or else `/etc/chrony.conf`,
+   * if one of them exists. With the genesis of a laboratory, only a file that is named here is read.
+   */
+  readonly chronyConfiguration?: string | false;
   /** Write the certificate (`.p7m`) and its chain (`.pem`) beside each receipt, for verification with OpenSSL. Default: false. */
   readonly opensslFiles?: boolean;
   /** States that the program calls `recordToken` for each token. A device with a recording unit gets no lease without it. Default: false. */
@@ -89,6 +96,8 @@ export interface CheckedOptions {
   readonly auditEvery: DurNs | null;
   readonly software: string;
   readonly rateErrorPpb: number | undefined;
+  /** Null if no chrony.conf can close the interlock. */
+  readonly slew: SlewSettings | null;
   readonly opensslFiles: boolean;
   readonly acknowledgesStops: boolean;
   readonly interlockReport: () => InterlockReport | undefined;
@@ -105,6 +114,7 @@ const optionNames: Names<ConnectOptions> = {
   auditEveryNs: true,
   software: true,
   rateErrorPpb: true,
+  chronyConfiguration: true,
   opensslFiles: true,
   recordsTokens: true,
   interlockReport: true,
@@ -161,10 +171,18 @@ export function checkOptions(options: ConnectOptions): CheckedOptions {
     auditEvery: auditEveryNs === undefined ? null : durNs(auditEveryNs),
     software,
     rateErrorPpb,
+    slew: slewSettingsOf(checkChronyConfiguration(options.chronyConfiguration), genesis.lab, rateErrorPpb),
     opensslFiles,
     acknowledgesStops,
     interlockReport: interlockReportOf(options),
   };
+}
+
+/** The path is made absolute, because the file is read again after the program may have changed its directory. */
+function checkChronyConfiguration(given: unknown): string | false | undefined {
+  if (given === undefined || given === false) return given;
+  if (typeof given === 'string' && given !== '') return resolve(given);
+  throw invalid('`chronyConfiguration` must be the path of chrony.conf, or false if no chronyd runs');
 }
 
 const areBounds = (bounds: InterlockReport['probedOffset']): boolean =>

@@ -5,7 +5,8 @@
  */
 
 import { messageOf, asError } from '#base/thrown.js';
-import { maxCoveredSlewPpm } from '../core/host-clock/chrony-conf.js';
+import { readClockAdjustments } from '#platform/files/chrony/configuration.js';
+import { maxCoveredSlewPpm } from '../core/host-clock/covered-slew.js';
 import {
   checkHostSync,
   hostSyncTests,
@@ -14,7 +15,6 @@ import {
   type HostSyncTest,
 } from '../core/host-clock/host-sync.js';
 import { readWall } from '../monotonic.js';
-import { readClockAdjustments } from './configuration.js';
 import { queryChronyd, type ChronydView } from './query.js';
 
 export interface HostClockOptions {
@@ -69,14 +69,14 @@ const failureMessages: Readonly<Record<HostSyncTest, (view: HostView) => string>
   hostUpdatedLately: (view) => freeRunningMessage(view, 'does not correct the clock any more'),
 };
 
-function configurationFindings({
+async function configurationFindings({
   configuration,
   rhoFloorPpb,
-}: HostClockOptions): readonly HostClockFinding[] {
+}: HostClockOptions): Promise<readonly HostClockFinding[]> {
   const fits = maxCoveredSlewPpm(rhoFloorPpb);
   const remedy = `set "maxslewrate ${fits}" there (deploy/chrony.conf) or raise clock.rhoFloorPpb`;
   try {
-    const adjustments = readClockAdjustments(configuration);
+    const adjustments = await readClockAdjustments(configuration);
     const findings: HostClockFinding[] = [];
     if (adjustments.maxSlewPpm > fits)
       findings.push({
@@ -147,5 +147,5 @@ async function queryWithRetries({ address, port }: HostClockOptions): Promise<Ch
 /** @returns all current problems; an empty list if there are none. Never rejects */
 export async function checkHostClock(options: HostClockOptions): Promise<readonly HostClockFinding[]> {
   const tracking = trackingFinding(options, await queryWithRetries(options));
-  return [...(tracking === null ? [] : [tracking]), ...configurationFindings(options)];
+  return [...(tracking === null ? [] : [tracking]), ...(await configurationFindings(options))];
 }

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, lchownSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { findChronyFile } from '#clock/chronyd/configuration.js';
+import { findChronyFile } from '#platform/files/chrony/configuration.js';
 import { withLock } from '#node/store/directory-lock.js';
 import { SiteError } from './errors.js';
 import { ACCOUNT, giveDirectory, SITE_PATHS, type Machine, type SiteOutput } from './machine.js';

@@ -11,7 +11,7 @@ import type {
   SessionRequest,
   SessionResponse,
 } from '#platform/wire/messages.js';
-import type { InterlockStatus, LocalClocks, Stop } from './interlock.js';
+import type { FastSlew, InterlockStatus, LocalClocks, Stop } from './interlock.js';
 import type { TimeExchange } from './time-bound.js';
 import type { OpenComparison, TokenEntry, TokenNote } from './tokens/token-entry.js';
 import type { AcceptedTokens } from './tokens/token-log.js';
@@ -135,6 +135,8 @@ export type ClientEvent =
     }
   /** `other` names another program that uses the store; null if there is none. */
   | { readonly kind: 'storeUser'; readonly other: string | null }
+  /** What the host's chrony.conf allows; null if it allows no more than the time bound covers, or there is no such file. */
+  | { readonly kind: 'slewJudged'; readonly slew: FastSlew | null }
   /** The nodes to connect to from now on, in their order of preference; never empty. */
   | { readonly kind: 'nodesChanged'; readonly nodes: readonly string[] }
   /** Replaces what the program has stated about its units. Certificates are in DER. */

@@ -7,6 +7,7 @@
  * - That audit was requested after the interlock last closed. The mere end of a lease does not count as
  *   closing here.
  * - A node has confirmed, since this program started, that no stop order is in force.
+ * - The host's chrony.conf is not known to allow a faster slew than the time bound covers (../chrony-slew.ts).
  *
  * Closing takes effect at once and needs no network. Opening needs a session, an audit and a verification.
  *
@@ -28,6 +29,7 @@ export type ClosedCode =
   | 'CLOCK_JUMPED'
   | 'CLOCK_DISAGREES'
   | 'CLOCK_UNREADABLE'
+  | 'CHRONY_SLEW'
   | 'CERTIFICATE_NOT_STORED'
   | 'STORE_IN_USE'
   | 'STOPPED'
@@ -49,6 +51,8 @@ const remedies: Readonly<Record<ClosedCode, string>> = {
     'correct the clock of this TSA if it is wrong; if nodes contradict each other, tell the operator of the TAA; the interlock opens once the clock agrees again and an audit is passed',
   CLOCK_UNREADABLE:
     'find out why `clock.now` gives no time; once it does, the next audit that is passed opens the interlock again',
+  CHRONY_SLEW:
+    'if chronyd reads another file or does not run on this host, say so with `chrony.configuration` or `chrony.runs` in agent.yaml, or with the option `chronyConfiguration` of the SDK',
   CERTIFICATE_NOT_STORED:
     'free space on the disk of `store`, or repair it; the certificate is written again every few seconds, and then opens the interlock',
   STORE_IN_USE:
@@ -157,6 +161,12 @@ export interface ClockJump {
   readonly isStall: boolean;
 }
 
+/** What the host's chrony.conf allows beyond the assumed rate error, and how to mend that file. */
+export interface FastSlew {
+  readonly reason: string;
+  readonly remedy: string;
+}
+
 interface Lease {
   readonly permission: Permission;
   readonly coversFrom: MonoNs;
@@ -228,6 +238,8 @@ export class Interlock {
    * happened.
    */
   #unstored: { readonly epoch: number; readonly reason: string } | null = null;
+  /** Takes the place of every permission. A plain clock gets no permission, and so is not affected. */
+  #fastSlew: FastSlew | null = null;
   /** A jump that `takeJump` has not returned yet. */
   #jump: ClockJump | null = null;
 
@@ -332,7 +344,21 @@ export class Interlock {
    */
   mayOpen(now: MonoNs): boolean {
     const [lease] = this.#leases;
-    return lease !== undefined && lease.coversFrom <= now;
+    return lease !== undefined && lease.coversFrom <= now && this.#fastSlew === null;
+  }
+
+  get fastSlew(): FastSlew | null {
+    return this.#fastSlew;
+  }
+
+  /** @returns whether a lease was dropped because a fast slew has ended, so that a new audit must open the interlock */
+  setFastSlew(slew: FastSlew | null): boolean {
+    const hasEnded = this.#fastSlew !== null && slew === null;
+    this.#fastSlew = slew;
+    // The lease was measured with a clock that may have run slow.
+    if (!hasEnded || this.#leases.length === 0) return false;
+    this.#close('NOT_YET_AUDITED', "no audit has been passed since chrony's file was mended");
+    return true;
   }
 
   /** @param other another program that uses the store; null if there is none */
@@ -459,7 +485,8 @@ export class Interlock {
       const why = 'an audit was passed; its certificate covers tokens from the next full second on';
       return closed('NOT_YET_AUDITED', why);
     }
-    if (clocks.after < permission.until) return { open: true, permission };
+    if (clocks.after < permission.until)
+      return this.#fastSlew === null ? { open: true, permission } : closedBySlew(this.#fastSlew);
     this.#closed = {
       code: 'LEASE_EXPIRED',
       reason: `the lease of audit ${permission.sequence} has expired, and no later audit was passed`,
@@ -565,6 +592,9 @@ const closed = (
   reason,
   remedy,
 });
+
+const closedBySlew = ({ reason, remedy }: FastSlew): InterlockStatus =>
+  closed('CHRONY_SLEW', reason, `${remedy}; ${remedies.CHRONY_SLEW}`);
 
 /**
  * The bounds of uptime − monotonic clock. The uptime was read at some instant between the two monotonic

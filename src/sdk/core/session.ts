@@ -288,6 +288,9 @@ export class ClientSession {
         else this.#schedule.scheduleNow(now);
         this.#link.setOwnsStore(event.other === null);
         break;
+      case 'slewJudged':
+        if (this.#interlock.setFastSlew(event.slew)) this.#schedule.scheduleNow(now);
+        break;
       case 'announce':
         this.#reports.announce(event.certificates, event.signerProblem);
         break;
@@ -657,7 +660,11 @@ export class ClientSession {
     const status = this.#interlock.status(clocks);
     const before = this.#lastStatus;
     this.#lastStatus = status;
-    if (!sameStatus(before, status)) this.#effects.notify({ kind: 'interlock', status });
+    if (sameStatus(before, status)) return;
+    // No audit ends this closure, so a program that only waits for its permission must hear of it too.
+    const slew = !status.open && status.code === 'CHRONY_SLEW' ? this.#interlock.fastSlew : null;
+    if (slew !== null) this.#effects.error('CHRONY_SLEW', `${slew.reason}; ${slew.remedy}`, false);
+    this.#effects.notify({ kind: 'interlock', status });
   }
 }
 

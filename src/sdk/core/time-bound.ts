@@ -28,7 +28,7 @@ export type ExchangeResult = 'first' | 'agrees' | 'contradicts' | 'impossible';
 
 /**
  * ntpd and systemd-timesyncd slew Linux's monotonic clock by up to 500 ppm, on top of the crystal's own error. chronyd does so
- * only with `maxslewrate 500` or less: its default is 83,333 ppm, and then the interval may miss the true time.
+ * only with `maxslewrate 500` or less: its default is 83,333 ppm, at which the interval may miss the true time. ../chrony-slew.ts checks that.
  */
 export const DEFAULT_RATE_ERROR_PPB = 600_000;
 const PPB = 1_000_000_000n;

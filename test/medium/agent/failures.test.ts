@@ -96,7 +96,9 @@ test('the check names a missing credential, and a missing folder of the status f
   const settings = 'directory: .\nstatusFile: missing/status.json\nchrony: { configuration: chrony.conf }';
   const config = parseAgentConfig(join(directoryFor(t), 'agent.yaml'), settings);
   t.like(await checkOwnFiles(config), { level: 'problem', code: 'CREDENTIAL' });
-  t.true(checkHostFiles(config).some(({ level, code }) => level === 'note' && code === 'STATUS_FILE'));
+  t.true(
+    (await checkHostFiles(config)).some(({ level, code }) => level === 'note' && code === 'STATUS_FILE'),
+  );
 });
 
 test('a monthly report that cannot be fetched is an alarm, and is stored at the next try', async (t) => {

@@ -86,7 +86,7 @@ const examples = [
       plainClock: true,
       inbox: '/etc/mail',
       keepReceiptsS: 40 * DAY_S,
-      chrony: { configuration: '/etc/chrony.conf', commandPort: 1323 },
+      chrony: { runs: true, configuration: '/etc/chrony.conf', commandPort: 1323 },
     },
   },
   {
@@ -114,8 +114,10 @@ const examples = [
     file: {
       probe: { ...TSA, ...PROBE },
       signServer: { ...SIGN_SERVER, certificate: 'client.crt', key: 'client.key', ca: 'server-ca.crt' },
+      chrony: { runs: false },
     },
     parsed: {
+      chrony: { runs: false },
       probe: { ...PARSED_TSA, ...PARSED_PROBE, path: '/' },
       signServer: {
         ...SIGN_SERVER,

@@ -8,8 +8,9 @@ import { dirname, join } from 'node:path';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
 import { checkHostClock, startClock, type ClockEvent, type ClockService } from '#clock/index.js';
-import { readClockAdjustments } from '#clock/chronyd/configuration.js';
-import { parseChronyConf, maxCoveredSlewPpm } from '#clock/core/host-clock/chrony-conf.js';
+import { readClockAdjustments } from '#platform/files/chrony/configuration.js';
+import { parseChronyConf } from '#platform/files/chrony/directives.js';
+import { maxCoveredSlewPpm } from '#clock/core/host-clock/covered-slew.js';
 import {
   chronyFloat,
   decodeChronydReply,
@@ -336,7 +337,7 @@ test('without chronyd, or without a bound, the host is reported with the remedy'
   );
 });
 
-test('the slew bound is the last one that chronyd reads, including files that the configuration includes', (t) => {
+test('the slew bound is the last one that chronyd reads, including files that the configuration includes', async (t) => {
   const where = directoryFor(t);
   const write = (name: string, text: string): void => {
     mkdirSync(dirname(join(where, name)), { recursive: true });
@@ -349,26 +350,26 @@ test('the slew bound is the last one that chronyd reads, including files that th
   write('b/20-fast.conf', 'maxslewrate 4\n');
   write('b/15.conf', 'maxslewrate 5\n');
   write('self.conf', `include ${where}/self.conf\n`);
-  const bound = (...lines: readonly string[]): number => {
+  const bound = async (...lines: readonly string[]): Promise<number> => {
     write('chrony.conf', lines.join('\n').replaceAll('@', where));
-    return readClockAdjustments(join(where, 'chrony.conf')).maxSlewPpm;
+    return (await readClockAdjustments(join(where, 'chrony.conf'))).maxSlewPpm;
   };
-  t.is(bound('server a'), 83_333.333, 'the default of chrony is no bound');
-  t.is(bound('maxslewrate 5', 'maxslewrate 7'), 7);
-  t.is(bound('maxslewrate 7', 'include @/a/*.conf'), 500);
-  t.is(bound('include @/a/*.conf', 'maxslewrate 7'), 7, 'what stands behind an include comes after it');
-  t.is(bound('include @/a/10-slow.conf'), 1);
-  t.is(bound('include @/a/?0-s*.conf'), 1);
-  t.is(bound('maxslewrate 7', 'include @/a/*.none', 'sourcedir @/a'), 7);
+  t.is(await bound('server a'), 83_333.333, 'the default of chrony is no bound');
+  t.is(await bound('maxslewrate 5', 'maxslewrate 7'), 7);
+  t.is(await bound('maxslewrate 7', 'include @/a/*.conf'), 500);
+  t.is(await bound('include @/a/*.conf', 'maxslewrate 7'), 7, 'what stands behind an include comes after it');
+  t.is(await bound('include @/a/10-slow.conf'), 1);
+  t.is(await bound('include @/a/?0-s*.conf'), 1);
+  t.is(await bound('maxslewrate 7', 'include @/a/*.none', 'sourcedir @/a'), 7);
   for (const line of ['confdir @/none', 'include @/none/*.conf'])
-    t.throws(() => bound('maxslewrate 7', line), {
+    await t.throwsAsync(bound('maxslewrate 7', line), {
       message: /none is included, but does not exist here.*mount/,
     });
-  t.is(bound('confdir @/a @/b'), 500, 'of two files with one name that in the first folder');
-  t.is(bound('confdir @/b @/a'), 4);
+  t.is(await bound('confdir @/a @/b'), 500, 'of two files with one name that in the first folder');
+  t.is(await bound('confdir @/b @/a'), 4);
   for (const line of ['include @/none', 'include @/*/15.conf', 'include @/a/[12]*', 'include @/self.conf'])
-    t.throws(() => bound('maxslewrate 7', line), undefined, line);
-  t.throws(() => bound('confdir conf.d'), { message: /which files are meant by conf\.d/ });
+    await t.throwsAsync(bound('maxslewrate 7', line), undefined, line);
+  await t.throwsAsync(bound('confdir conf.d'), { message: /which files are meant by conf\.d/ });
 });
 
 test('the file in deploy/ keeps the bound that it states', async (t) => {

@@ -30,6 +30,7 @@ test('a configuration that would defeat the agent is refused, with line and reme
   const refused = {
     [`plainClock: true\n${gate('http://127.0.0.1:8080')}`]: /runs no TSA, but gate names one/,
     'gaet: {}': /:1: gaet: unknown key/,
+    'chrony: { runs: false, configuration: chrony.conf }': /chrony\.runs: says that no chronyd runs, but/,
     'gate: { listen: 127.0.0.1:1, requireRegisteredUnits: true }': /requireRegisteredUnits: unknown key/,
     'probe: { evry: 5s }': /evry: unknown key/,
     'signServer: { certficate: c }': /certficate: unknown key/,
@@ -99,12 +100,12 @@ test("the agent's alerts ask only for metrics that it has", (t) => {
 });
 
 /** The codes of the problems on a host with this chrony.conf, in which DIR stands for its folder. */
-function problems(
+async function problems(
   t: ExecutionContext,
   chronyConf: string,
   settings: object = {},
   wanted = 'problem',
-): readonly string[] {
+): Promise<readonly string[]> {
   const directory = directoryWithoutSpaces(t);
   mkdirSync(join(directory, 'sources.d'));
   writeFileSync(join(directory, 'sources.d', 'agent.sources'), 'server localhost port 1123\n');
@@ -116,11 +117,13 @@ function problems(
     status: '127.0.0.1:1',
     ...settings,
   };
-  const findings = checkHostFiles(parseAgentConfig(join(directory, 'agent.yaml'), JSON.stringify(yaml)));
+  const findings = await checkHostFiles(
+    parseAgentConfig(join(directory, 'agent.yaml'), JSON.stringify(yaml)),
+  );
   return findings.filter(({ level }) => level === wanted).map(({ code }) => code);
 }
 
-test('check finds a chronyd that slews too fast, or that may follow the agent', (t) => {
+test('check finds a chronyd that slews too fast, or that may follow the agent', async (t) => {
   const cases = {
     'maxslewrate 500': [],
     'maxslewrate 501': ['CHRONY_SLEW'],
@@ -132,10 +135,10 @@ test('check finds a chronyd that slews too fast, or that may follow the agent', 
     'maxslewrate 7\nsourcedir DIR/sources.d': ['CHRONY_FOLLOWS_AGENT'],
     'maxslewrate 7\nserver 127.0.0.1 port 1123 noselect\nserver 127.0.0.1\nserver 192.0.2.1 port 1123': [],
   };
-  for (const [conf, expected] of Object.entries(cases)) t.deepEqual(problems(t, conf), expected, conf);
+  for (const [conf, expected] of Object.entries(cases)) t.deepEqual(await problems(t, conf), expected, conf);
 });
 
-test('check notes a chronyd that would take minutes to correct the error of a boot', (t) => {
+test('check notes a chronyd that would take minutes to correct the error of a boot', async (t) => {
   const cases = {
     '': ['CHRONY_STEP'],
     'makestep 0.1 0': ['CHRONY_STEP'],
@@ -144,24 +147,24 @@ test('check notes a chronyd that would take minutes to correct the error of a bo
     'makestep 0.01 -1': [],
   };
   for (const [conf, expected] of Object.entries(cases))
-    t.deepEqual(problems(t, conf, {}, 'note'), expected, conf);
+    t.deepEqual(await problems(t, conf, {}, 'note'), expected, conf);
 });
 
-test('check finds commands that cannot run, and an agent that stops nothing', (t) => {
+test('check finds commands that cannot run, and an agent that stops nothing', async (t) => {
   const slow = 'maxslewrate 7';
-  t.deepEqual(problems(t, slow, { onClose: [process.execPath] }), []);
-  t.deepEqual(problems(t, slow, { onClose: ['sudo', 'systemctl'], onOpen: ['/no/such/program'] }), [
+  t.deepEqual(await problems(t, slow, { onClose: [process.execPath] }), []);
+  t.deepEqual(await problems(t, slow, { onClose: ['sudo', 'systemctl'], onOpen: ['/no/such/program'] }), [
     'COMMAND',
     'COMMAND',
   ]);
-  t.deepEqual(problems(t, slow, { status: undefined }), ['NO_OUTPUT']);
-  t.deepEqual(problems(t, slow, { status: undefined, plainClock: true }), []);
+  t.deepEqual(await problems(t, slow, { status: undefined }), ['NO_OUTPUT']);
+  t.deepEqual(await problems(t, slow, { status: undefined, plainClock: true }), []);
 });
 
 (existsSync('/proc/net/tcp') ? test : needs('Linux', test.skip))(
   'check finds a TSA that can be reached past the gate',
   async (t) => {
-    const withTsa = (address: string): readonly string[] =>
+    const withTsa = (address: string) =>
       problems(t, 'maxslewrate 7', { gate: { listen: '127.0.0.1:1', tsa: `http://${address}` } });
     for (const [host, expected] of [
       ['127.0.0.1', []],
@@ -170,9 +173,9 @@ test('check finds commands that cannot run, and an agent that stops nothing', (t
     ] as const) {
       const server = createServer((socket) => socket.destroy());
       await once(server.listen({ port: 0, host }), 'listening');
-      t.deepEqual(withTsa(`127.0.0.1:${(server.address() as AddressInfo).port}`), [...expected], host);
+      t.deepEqual(await withTsa(`127.0.0.1:${(server.address() as AddressInfo).port}`), [...expected], host);
       server.close();
     }
-    t.deepEqual(withTsa('192.0.2.1:8080'), ['TSA_PORT']);
+    t.deepEqual(await withTsa('192.0.2.1:8080'), ['TSA_PORT']);
   },
 );

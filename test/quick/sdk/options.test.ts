@@ -138,6 +138,18 @@ const wrong: readonly {
     says: /rateErrorPpb/,
   },
   {
+    what: 'a chrony configuration of true',
+    change: () => ({ chronyConfiguration: true as never }),
+    code: 'OPTIONS_INVALID',
+    says: /chronyConfiguration/,
+  },
+  {
+    what: 'an empty path as the chrony configuration',
+    change: () => ({ chronyConfiguration: '' }),
+    code: 'OPTIONS_INVALID',
+    says: /chronyConfiguration/,
+  },
+  {
     what: 'files for OpenSSL by a word',
     change: () => ({ opensslFiles: 'no' as never }),
     code: 'OPTIONS_INVALID',

@@ -113,5 +113,13 @@ for (const product of products)
         compareWithSupplied(files.filter((path) => path.includes('needrestart')));
         purge();
       }
+      if (name !== 'taa-agent') return;
+
+      const warning = /^problem CHRONY_SLEW: the agent will stay closed after its next start/m;
+      machine.run('mkdir -p /etc/chrony; echo "makestep 1 3" >/etc/chrony/chrony.conf');
+      t.notRegex(install(current), warning, 'a first installation is followed by the guide');
+      t.regex(install(current), warning);
+      machine.run('echo "maxslewrate 500" >>/etc/chrony/chrony.conf');
+      t.notRegex(install(current), /problem|taa-agent: /);
     },
   );

@@ -79,6 +79,7 @@ const closing: Readonly<Record<ClosedCode, true>> = {
   CLOCK_JUMPED: true,
   CLOCK_DISAGREES: true,
   CLOCK_UNREADABLE: true,
+  CHRONY_SLEW: true,
   CERTIFICATE_NOT_STORED: true,
   STORE_IN_USE: true,
   CLIENT_CLOSED: true,

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseChronyConf } from '#clock/core/host-clock/chrony-conf.js';
+import { parseChronyConf } from '#platform/files/chrony/directives.js';
 import { decodeChronydReply, type ChronydRequest } from '#clock/core/packets/chronyd-packets.js';
 import { hostTests, judgeHostReport } from '#clock/core/host-clock/host-report.js';
 import { decodeMemory, encodeMemory, freshMemory } from '#clock/core/memory.js';

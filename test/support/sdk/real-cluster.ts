@@ -126,8 +126,8 @@ export class RealCluster {
   tree = new NaiveTree();
   readonly #live = new Set<(message: SessionResponse) => boolean>();
 
-  constructor() {
-    this.genesis = signGenesis(this.fixture.genesis, this.fixture.admin);
+  constructor({ lab = true } = {}) {
+    this.genesis = signGenesis({ ...this.fixture.genesis, lab }, this.fixture.admin);
     this.tree.push(encode({ v: 1, type: 'genesis' }));
   }
 

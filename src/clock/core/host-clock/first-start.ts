@@ -7,7 +7,7 @@
 import { MINUTE, type MonoNs } from '#base/time/types.js';
 import type { ClockMemory } from '../memory.js';
 import type { ClockProfile } from '../profile.js';
-import { maxCoveredSlewPpm } from './chrony-conf.js';
+import { maxCoveredSlewPpm } from './covered-slew.js';
 import { checkHostSync, type HostView } from './host-sync.js';
 
 /** chronyd has settled when it knows the frequency this well. */

@@ -4,7 +4,7 @@ import type { Stats } from 'node:fs';
 import { isIP } from 'node:net';
 import { MAX_LISTED } from '#state-machine/members/node-report.js';
 import type { ClusterPolicy } from '#state-machine/model.js';
-import { CHRONY_FILES, findChronyFile } from '#clock/chronyd/configuration.js';
+import { CHRONY_FILES, findChronyFile } from '#platform/files/chrony/configuration.js';
 import { isDeclared } from '#clock/core/standard/identity.js';
 import {
   canSteer,

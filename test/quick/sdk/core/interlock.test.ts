@@ -240,6 +240,34 @@ test('no pass opens the interlock while another program uses the store', (t) => 
   t.true(story.audit());
 });
 
+const FAST_SLEW = { reason: 'chronyd may slew fast', remedy: 'mend its file' };
+
+test('no pass opens the interlock during a fast slew, and afterwards only the pass of a new audit does', (t) => {
+  const story = new Story().opened();
+  story.interlock.setFastSlew(FAST_SLEW);
+  t.is(story.state(), 'CHRONY_SLEW');
+  story.runs(NS_PER_S);
+  story.audit();
+  t.is(story.state(), 'CHRONY_SLEW');
+  const { epoch } = story.interlock;
+  t.true(story.interlock.setFastSlew(null));
+  t.false(story.audit(0n, epoch));
+  t.is(story.state(), 'NOT_YET_AUDITED');
+  story.audit();
+  t.false(story.interlock.setFastSlew(null), 'an edit of a sound file closes nothing');
+  t.is(story.state(), 'open');
+});
+
+test('a plain clock stays certified while a fast slew begins and ends', (t) => {
+  const story = new Story();
+  story.interlock.confirmNoStop();
+  story.audit(0n, story.interlock.epoch, 0n);
+  for (const slew of [FAST_SLEW, null]) {
+    story.interlock.setFastSlew(slew);
+    t.like(story.interlock.status(story.machine.clocks()), { code: 'NO_LEASE', certified: { sequence: 1 } });
+  }
+});
+
 test('a damaged stop file keeps it closed whatever nodes and audits say', (t) => {
   const story = new Story({ kind: 'damaged', detail: 'STOP cannot be read' });
   story.opened();

@@ -2,7 +2,7 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { findChronyFile } from '#clock/chronyd/configuration.js';
+import { findChronyFile } from '#platform/files/chrony/configuration.js';
 import { standardAdvice, type ClockConfig } from '#node/runtime/config/clock.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { ConfigError } from '#platform/program/config-section.js';

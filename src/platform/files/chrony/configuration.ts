@@ -4,14 +4,12 @@
  */
 
 import { existsSync, readdirSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import { fileKinds, readNamedText } from '#platform/files/named-file.js';
-import {
-  DEFAULT_MAX_SLEW_PPM,
-  parseChronyConf,
-  type ChronyLine,
-  type LeapSecondMode,
-} from '../core/host-clock/chrony-conf.js';
+import { textOf } from '#base/unicode.js';
+import { fileKinds, readNamedText } from '../named-file.js';
+import { readLanes } from '../read-lane.js';
+import { DEFAULT_MAX_SLEW_PPM, parseChronyConf, type ChronyLine, type LeapSecondMode } from './directives.js';
 
 /** chrony's own limit for nested includes. */
 const MAX_DEPTH = 10;
@@ -32,50 +30,73 @@ export interface ClockAdjustments {
   readonly atLeapSecond: LeapSecondMode;
 }
 
-/**
- * @param visit called with the text of every file that is read
- * @throws Error if a part of the configuration cannot be read or followed
- */
-export function readClockAdjustments(
+/** How the files are reached. */
+export interface ChronyFileAccess {
+  readonly readText: (file: string) => string | Promise<string>;
+  readonly list: (folder: string) => readonly string[] | Promise<readonly string[]>;
+}
+
+const readAtOnce: ChronyFileAccess = {
+  readText: (file) => readNamedText(file, fileKinds.configuration),
+  list: (folder) => readdirSync(folder),
+};
+
+/** For a thread that must go on while a file hangs. See ../read-lane.ts. */
+export const readInBackground: ChronyFileAccess = {
+  readText: async (file) => textOf(await readLanes.otherFiles.read(file, fileKinds.configuration)),
+  list: (folder) => readLanes.otherFiles.run(folder, () => readdir(folder)),
+};
+
+/** @throws Error if a part of the configuration cannot be read or followed */
+export async function readClockAdjustments(
   configuration: string,
-  visit?: (text: string) => void,
-): ClockAdjustments {
+  access = readAtOnce,
+): Promise<ClockAdjustments> {
   let files = 0;
   let maxSlewPpm = DEFAULT_MAX_SLEW_PPM;
   let stepThresholdS = Infinity;
   let atLeapSecond: LeapSecondMode = 'system';
-  const read = (path: string, depth: number): void => {
+  const read = async (path: string, depth: number): Promise<void> => {
     files++;
     if (depth > MAX_DEPTH || files > MAX_FILES) throw new Error(`${configuration} includes too many files`);
-    const text = readNamedText(path, fileKinds.configuration);
-    visit?.(text);
-    for (const line of parseChronyConf(text)) {
+    for (const line of parseChronyConf(await access.readText(path))) {
       if (line.kind === 'maxslewrate') maxSlewPpm = line.ppm;
       else if (line.kind === 'makestep') stepThresholdS = line.thresholdS;
       else if (line.kind === 'leapsecmode') atLeapSecond = line.mode;
-      else for (const more of filesOf(line)) read(more, depth + 1);
+      else for (const more of await listIncludedFiles(line, access)) await read(more, depth + 1);
     }
   };
-  read(configuration, 0);
+  await read(configuration, 0);
   return { maxSlewPpm, stepThresholdS, atLeapSecond };
 }
 
-function filesOf(line: Extract<ChronyLine, { kind: 'include' | 'confdir' }>): readonly string[] {
-  if (line.kind === 'confdir') return listConfFiles(line.folders);
+async function listIncludedFiles(
+  line: Extract<ChronyLine, { kind: 'include' | 'confdir' }>,
+  access: ChronyFileAccess,
+): Promise<readonly string[]> {
+  if (line.kind === 'confdir') return listConfFiles(line.folders, access);
   const { pattern } = line;
   const name = basename(pattern);
-  return /[*?[\\]/.test(name) ? listMatchingFiles(dirname(pattern), name) : [pattern];
+  return /[*?[\\]/.test(name) ? listMatchingFiles(dirname(pattern), name, access) : [pattern];
 }
 
 /** Lists the `*.conf` files by name. If several folders have a file of the same name, only the first counts. */
-function listConfFiles(folders: readonly string[]): readonly string[] {
+async function listConfFiles(
+  folders: readonly string[],
+  access: ChronyFileAccess,
+): Promise<readonly string[]> {
   const found = new Map<string, string>();
-  for (const path of folders.flatMap((folder) => listMatchingFiles(folder, '*.conf')))
-    if (!found.has(basename(path))) found.set(basename(path), path);
+  for (const folder of folders)
+    for (const path of await listMatchingFiles(folder, '*.conf', access))
+      if (!found.has(basename(path))) found.set(basename(path), path);
   return [...found.keys()].sort().flatMap((name) => found.get(name) ?? []);
 }
 
-function listMatchingFiles(folder: string, pattern: string): readonly string[] {
+async function listMatchingFiles(
+  folder: string,
+  pattern: string,
+  access: ChronyFileAccess,
+): Promise<readonly string[]> {
   // Bracket patterns and wildcards in folder names are not supported, because nobody uses them. Relative paths are refused, because they
   // depend on where chronyd was started.
   if (!isAbsolute(folder) || /[*?[\\]/.test(folder) || /[[\\]/.test(pattern))
@@ -84,7 +105,7 @@ function listMatchingFiles(folder: string, pattern: string): readonly string[] {
   const hidden = pattern.startsWith('.') ? '' : '(?!\\.)';
   const expression = new RegExp(`^${hidden}${literal.replaceAll('*', '.*').replaceAll('?', '.')}$`, 's');
   try {
-    return readdirSync(folder)
+    return (await access.list(folder))
       .filter((name) => expression.test(name))
       .sort()
       .map((name) => join(folder, name));

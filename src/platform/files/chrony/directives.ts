@@ -3,8 +3,6 @@
  * clock that we measure with, its step at a start, and its leap-second mode. Never throws: other lines are skipped.
  */
 
-import { tuning } from '../profile.js';
-
 /** chrony's own default, 83,333.333 ppm: far beyond any rate error that a useful bound could allow for. */
 export const DEFAULT_MAX_SLEW_PPM = 83_333.333;
 
@@ -52,11 +50,3 @@ function parseLine(line: string): readonly ChronyLine[] {
 }
 
 export const parseChronyConf = (text: string): readonly ChronyLine[] => text.split('\n').flatMap(parseLine);
-
-/**
- * The fastest slew rate, in parts per million, that an assumed rate error covers. The rate may have been measured at one
- * extreme of the slew and may be at the other one now, hence the half. The oscillator's own wander is subtracted first.
- */
-export function maxCoveredSlewPpm(rhoFloorPpb: number): number {
-  return Math.max(0, (rhoFloorPpb - Number(tuning.rhoWanderPpb)) / 2) / 1000;
-}

@@ -1,0 +1,52 @@
+/**
+ * Says what would keep the TSA from issuing after the agent's next start. The Debian package prints this at an upgrade, while the old
+ * program still runs and its owner can still choose the time of the restart. Only files are read, and no key is opened.
+ */
+
+import { judgeSlew, slewSettingsOf } from '#sdk/chrony-slew.js';
+import { openGenesis } from '#sdk/options.js';
+import { readAgentFindings } from './check.js';
+import type { AgentConfig } from './config.js';
+import { finding } from './core/findings.js';
+import type { AgentFinding } from './core/status.js';
+import { chronyConfigurationOf, readGenesis } from './identity.js';
+
+/** The findings of the running agent about tokens that `gate.requireRegisteredUnit` withholds. */
+const SIGNER_CODES = new Set([
+  'UNITS_UNKNOWN',
+  'NO_VALID_UNIT',
+  'SIGNER_UNREGISTERED',
+  'SIGNER_EXPIRED',
+  'SIGNER_UNVERIFIABLE',
+]);
+
+export async function checkNextStart(config: AgentConfig): Promise<readonly AgentFinding[]> {
+  return [...(await checkSlew(config)), ...checkSigners(config)];
+}
+
+async function checkSlew(config: AgentConfig): Promise<readonly AgentFinding[]> {
+  const settings = slewSettingsOf(chronyConfigurationOf(config), isLaboratory(config));
+  const verdict = settings && (await judgeSlew(settings));
+  if (verdict?.kind !== 'tooFast') return [];
+  const { reason, remedy } = verdict.slew;
+  const message = `the agent will stay closed after its next start: ${reason}; ${remedy}. If no chronyd runs on this host, add "chrony: { runs: false }" to agent.yaml instead`;
+  return [finding('problem', 'CHRONY_SLEW', message)];
+}
+
+function isLaboratory(config: AgentConfig): boolean {
+  try {
+    return openGenesis(readGenesis(config)).genesis.lab;
+  } catch {
+    // An agent that has not enrolled yet will most likely join a real TAA. `checkOwnFiles` reports a genesis that cannot be used.
+    return false;
+  }
+}
+
+function checkSigners({ gate, directory }: AgentConfig): readonly AgentFinding[] {
+  if (gate?.requireRegisteredUnit !== true) return [];
+  return (readAgentFindings(directory) ?? [])
+    .filter(({ code }) => SIGNER_CODES.has(code))
+    .map(({ code, message }) =>
+      finding('problem', code, `the gate will withhold tokens after the agent's next start: ${message}`),
+    );
+}

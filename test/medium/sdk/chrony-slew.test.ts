@@ -1,0 +1,187 @@
+/** A client gives no permission while the host's chrony.conf allows a faster slew than its time bound covers. */
+
+import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { HOUR, durNs } from '#base/time/types.js';
+import { judgeSlew } from '#sdk/chrony-slew.js';
+import type { ConnectOptions, TsaClient } from '#sdk/index.js';
+import { SlewWatch } from '#sdk/slew-watch.js';
+import { until } from '../../support/cluster/until.js';
+import { PERMISSION_TIMEOUT_MS, connectTsa, laterAudit } from '../../support/sdk/connected-tsa.js';
+import { pretendUsualChronyFiles, writeDefaultChronyFile } from '../../support/sdk/host-chrony.js';
+import { RealCluster, startCluster } from '../../support/sdk/real-cluster.js';
+
+function stateOf(client: TsaClient): string {
+  const { interlock } = client.state();
+  return interlock.open ? 'open' : interlock.code;
+}
+
+/** A host with Debian's default file in the usual place, and a client on it. */
+async function startTsa(
+  t: ExecutionContext,
+  { lab = false, lease = HOUR } = {},
+  settingsFor: (usualFile: string) => Partial<ConnectOptions> = () => ({}),
+) {
+  const file = writeDefaultChronyFile(t);
+  pretendUsualChronyFiles(t, join(dirname(file), 'missing.conf'), file);
+  const { cluster, options } = await startCluster(t, ['n1'], new RealCluster({ lab }));
+  cluster.policy = { ...cluster.policy, lease: durNs(lease) };
+  return { cluster, file, ...connectTsa(t, { ...options, ...settingsFor(file) }) };
+}
+
+async function stateAfterFirstAudit(client: TsaClient): Promise<string> {
+  await until('a passed audit', () => !['NOT_CONFIRMED', 'NOT_YET_AUDITED'].includes(stateOf(client)));
+  return stateOf(client);
+}
+
+test.serial(
+  'with chrony’s default file, a TSA gets no permission until the named line is added',
+  async (t) => {
+    const { client, cluster, file, errors } = await startTsa(t);
+    const states = new Set<string>();
+    client.on('state', () => states.add(stateOf(client)));
+    t.is(await stateAfterFirstAudit(client), 'CHRONY_SLEW');
+    await laterAudit(cluster);
+    const remedy = new RegExp(
+      RegExp.escape(`add "maxslewrate 500" at the end of ${file}, and restart chronyd`),
+    );
+    t.throws(() => client.assertMayIssue(), { code: 'CHRONY_SLEW', message: remedy });
+    await t.throwsAsync(client.permitted(1), { code: 'NOT_PERMITTED_IN_TIME', message: remedy });
+    t.deepEqual(errors, ['CHRONY_SLEW']);
+    t.false(states.has('open'));
+
+    appendFileSync(file, 'maxslewrate 500\n');
+    await t.notThrowsAsync(client.permitted(PERMISSION_TIMEOUT_MS));
+  },
+);
+
+test.serial(
+  'a running TSA loses its permission when chrony’s file begins to allow a fast slew',
+  async (t) => {
+    const { client, file } = await startTsa(t, {}, (usual) => {
+      appendFileSync(usual, 'maxslewrate 500\n');
+      return {};
+    });
+    await client.permitted(PERMISSION_TIMEOUT_MS);
+    appendFileSync(file, 'maxslewrate 501\n');
+    await until('the closure', () => stateOf(client) !== 'open');
+    t.is(stateOf(client), 'CHRONY_SLEW');
+  },
+);
+
+const hosts: readonly {
+  host: string;
+  lab?: boolean;
+  lease?: bigint;
+  settings?: (usualFile: string) => Partial<ConnectOptions>;
+  state: string;
+  errors?: string[];
+}[] = [
+  { host: 'states that no chronyd runs', settings: () => ({ chronyConfiguration: false }), state: 'open' },
+  {
+    host: 'assumes a rate error that covers chrony’s default',
+    settings: () => ({ rateErrorPpb: 1e8 }),
+    state: 'open',
+  },
+  { host: 'belongs to a laboratory', lab: true, state: 'open' },
+  {
+    host: 'belongs to a laboratory and names the file',
+    lab: true,
+    settings: (file) => ({ chronyConfiguration: file }),
+    state: 'CHRONY_SLEW',
+    errors: ['CHRONY_SLEW'],
+  },
+  {
+    host: 'names another file with a slow slew',
+    settings: (file) => {
+      writeFileSync(`${file}.other`, 'maxslewrate 7\n');
+      return { chronyConfiguration: `${file}.other` };
+    },
+    state: 'open',
+  },
+  {
+    host: 'names a file that does not exist',
+    settings: (file) => ({ chronyConfiguration: `${file}.mistyped` }),
+    state: 'open',
+    errors: ['CHRONY_UNREADABLE'],
+  },
+  { host: 'is a plain clock', lease: 0n, state: 'NO_LEASE' },
+];
+
+for (const { host, settings, state, errors: expected = [], ...taa } of hosts)
+  test.serial(`beside chrony’s default file, a client that ${host} is ${state}`, async (t) => {
+    const { client, errors } = await startTsa(t, taa, settings);
+    t.is(await stateAfterFirstAudit(client), state);
+    await until('the errors', () => errors.length >= expected.length);
+    t.deepEqual(errors, expected);
+  });
+
+test.serial('the covered slew is the assumed rate error less 100 ppm for the crystal', async (t) => {
+  const file = writeDefaultChronyFile(t);
+  const rows = [
+    { slew: '500', rateErrorPpb: undefined, remedy: null },
+    { slew: '500.1', rateErrorPpb: undefined, remedy: 'add "maxslewrate 500"' },
+    { slew: '900', rateErrorPpb: 1_000_000, remedy: null },
+    { slew: '901', rateErrorPpb: 1_000_000, remedy: 'add "maxslewrate 900"' },
+    { slew: '8', rateErrorPpb: 107_500, remedy: 'add "maxslewrate 7.5"' },
+    { slew: '7', rateErrorPpb: 100_000, remedy: 'raise `rateErrorPpb` to 600000, add "maxslewrate 500"' },
+  ];
+  for (const { slew, rateErrorPpb, remedy } of rows) {
+    writeFileSync(join(dirname(file), 'conf.d', 'slew.conf'), `maxslewrate ${slew}\n`);
+    const verdict = await judgeSlew({ file, rateErrorPpb });
+    if (remedy === null) t.is(verdict.kind, 'covered', slew);
+    else t.like(verdict, { slew: { remedy: `${remedy} at the end of ${file}, and restart chronyd` } }, slew);
+  }
+});
+
+test.serial('a fast slew in a file whose include cannot be read is no verdict', async (t) => {
+  const file = writeDefaultChronyFile(t);
+  appendFileSync(file, `maxslewrate 1000\ninclude ${file}.missing\n`);
+  t.like(await judgeSlew({ file }), { kind: 'unreadable' });
+});
+
+/** @returns a function that polls once for each text, with null for a missing file, and gives what the watch has told meanwhile */
+function watchFile(t: ExecutionContext, file: string, settings: { file: string | undefined } = { file }) {
+  const told: string[] = [];
+  const watch = new SlewWatch(settings, {
+    handle: ({ slew }) => void told.push(slew === null ? 'slow' : 'fast'),
+    error: ({ code }) => void told.push(code),
+  });
+  t.teardown(() => watch.close());
+  return async (...texts: readonly (string | null)[]) => {
+    for (const text of texts) {
+      if (text === null) rmSync(file, { force: true });
+      else writeFileSync(file, text);
+      await watch.poll();
+    }
+    return told.splice(0);
+  };
+}
+
+const SLOW = 'maxslewrate 500\n';
+const FAST = 'makestep 1 3\n';
+
+test.serial(
+  'the first verdict about chrony’s file counts at once, and a change after two polls',
+  async (t) => {
+    const poll = watchFile(t, writeDefaultChronyFile(t));
+    t.deepEqual(await poll(SLOW), ['slow']);
+    t.deepEqual(await poll('', SLOW, null, SLOW, SLOW), [], 'an editor has saved the file twice');
+    t.deepEqual(await poll(FAST), []);
+    t.deepEqual(await poll(FAST, FAST), ['fast']);
+    t.deepEqual(await poll(SLOW, SLOW), ['slow']);
+  },
+);
+
+test.serial('a chrony file that can no longer be read does not end a fast slew', async (t) => {
+  const poll = watchFile(t, writeDefaultChronyFile(t));
+  t.deepEqual(await poll(FAST, null, null, null), ['fast', 'CHRONY_UNREADABLE']);
+});
+
+test.serial('a chrony that is installed or purged while the client runs is noticed', async (t) => {
+  const file = writeDefaultChronyFile(t);
+  pretendUsualChronyFiles(t, file);
+  const poll = watchFile(t, file, { file: undefined });
+  t.deepEqual(await poll(null, FAST, FAST, null, null), ['slow', 'fast', 'slow']);
+});
