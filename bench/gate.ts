@@ -293,7 +293,7 @@ async function startAgent(
     if (code !== 0) throw new BenchError(err);
   }
   const settings = {
-    gate: { listen: `127.0.0.1:${port}`, tsa: `http://127.0.0.1:${tsa}`, requireRegisteredUnit: true },
+    gate: { listen: `127.0.0.1:${port}`, tsa: `http://127.0.0.1:${tsa}` },
     status,
   };
   const agent = new AgentProcess(writeAgentFiles(join(directory, name), identity, settings));

@@ -2,7 +2,7 @@
 # issue, remove the # before at least one of these lines. Then run `taa-agent check`. docs/agent-reference.md has every key.
 
 # A reverse proxy for RFC 3161 in front of the TSA, which must listen on loopback only.
-#gate: { listen: 0.0.0.0:8318, tsa: 'http://127.0.0.1:8080/tsa', requireRegisteredUnit: true }
+#gate: { listen: 0.0.0.0:8318, tsa: 'http://127.0.0.1:8080/tsa' }
 
 # The time status of SignServer, set through a StatusPropertiesWorker.
 #signServer: { url: 'http://127.0.0.1:8080/signserver/process', worker: StatusPropertiesWorker }

@@ -9,7 +9,7 @@ kind: ConfigMap
 metadata: { name: taa-agent }
 data:
   agent.yaml: |
-    gate: { listen: 0.0.0.0:8318, tsa: 'http://127.0.0.1:8080/tsa', requireRegisteredUnit: true }
+    gate: { listen: 0.0.0.0:8318, tsa: 'http://127.0.0.1:8080/tsa' }
     status: 0.0.0.0:7410
 ---
 apiVersion: v1

@@ -264,7 +264,7 @@ function gateOf(gate: Section): GateConfig {
     trustedProxies: (gate.has('trustedProxies') ? gate.texts('trustedProxies') : []).map((text) =>
       checkedProxy(gate, text),
     ),
-    requireRegisteredUnit: gate.boolean('requireRegisteredUnit', false),
+    requireRegisteredUnit: gate.boolean('requireRegisteredUnit', true),
   };
 }
 

@@ -353,7 +353,7 @@ function reasonFor(withholding: Withholding): string {
     case 'cached':
       return 'it is an old copy of an earlier token. Switch off the cache between the gate and the TSA';
     case 'wrongSigner':
-      return `its signer is ${withholding.verdict}, and gate.requireRegisteredUnit is set`;
+      return `its signer is ${withholding.verdict}, so it would get no Yes. See taa-agent check`;
   }
 }
 

@@ -62,7 +62,7 @@ const closures = {
     'check that a node can be reached, and ask the operator of the TAA whether all nodes are upgraded',
   ],
   NO_REGISTERED_SIGNER: [
-    'the gate withholds every token, because gate.requireRegisteredUnit is set and the TSA is not known to sign with a valid registered unit',
+    'the gate withholds every token, because the TSA is not known to sign with a valid registered unit',
     "follow the finding about the unit or the signer. If the TSA has two units, set gate.probe.policy so that a registered unit signs the agent's probes. /healthz answers 200 again by itself",
   ],
   TSA_DOWN: [

@@ -12,7 +12,7 @@ import { freePorts } from '#lab/ports.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
 import { NS_PER_MS, taiNs } from '#base/time/types.js';
 import { post, writeAgentFiles } from '../../support/agent/setup.js';
-import { startScriptedTsa } from '../../support/agent/snapshots.js';
+import { ANY_SIGNER, startScriptedTsa } from '../../support/agent/snapshots.js';
 import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';
@@ -24,7 +24,7 @@ test('the agent opens with a pass, closes with a stop order, and leaves everythi
   const directory = directoryFor(t, 'taa-agent-');
   const config = readAgentConfig(
     writeAgentFiles(directory, options, {
-      gate: { listen: gate, tsa },
+      gate: { listen: gate, tsa, ...ANY_SIGNER },
       status,
       discover: false,
       statusFile: 'status.json',
@@ -120,7 +120,11 @@ test('a gate whose journal cannot be written lets no token out, and is unhealthy
   const { cluster, options } = await startCluster(t, ['n1']);
   const [listen, status] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
   const directory = directoryFor(t, 'taa-agent-');
-  const settings = { gate: { listen, tsa: await startScriptedTsa(t) }, status, discover: false };
+  const settings = {
+    gate: { listen, tsa: await startScriptedTsa(t), ...ANY_SIGNER },
+    status,
+    discover: false,
+  };
   const config = readAgentConfig(writeAgentFiles(directory, options, settings));
   const agent = await startAgent(config, { log: () => undefined, fatal: (error) => t.fail(String(error)) });
   t.teardown(() => agent.stop());

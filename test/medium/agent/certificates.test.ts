@@ -14,7 +14,7 @@ import { readAgentConfig } from '#agent/config.js';
 import type { AgentFinding } from '#agent/core/status.js';
 import { freePorts } from '#lab/ports.js';
 import { writeAgentFiles } from '../../support/agent/setup.js';
-import { startScriptedTsa } from '../../support/agent/snapshots.js';
+import { ANY_SIGNER, startScriptedTsa } from '../../support/agent/snapshots.js';
 import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { privateCa, type ServerIdentity } from '../../support/node/runtime/delivery/private-ca.js';
@@ -65,7 +65,7 @@ async function setUp(t: ExecutionContext) {
       const { findings } = (await (await get('/status')).json()) as { readonly findings: AgentFinding[] };
       return aboutCertificates(findings).join() === expected.join();
     });
-  const gate = { listen: `127.0.0.1:${gatePort}`, tsa: await startScriptedTsa(t), ...FILES };
+  const gate = { listen: `127.0.0.1:${gatePort}`, tsa: await startScriptedTsa(t), ...ANY_SIGNER, ...FILES };
   const served = async (): Promise<string> => {
     const socket = connect({ host: '127.0.0.1', port: gatePort, rejectUnauthorized: false });
     await once(socket, 'secureConnect');

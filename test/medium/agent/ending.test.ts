@@ -15,7 +15,7 @@ import { readResponse } from '#agent/core/tokens.js';
 import { freePorts } from '#lab/ports.js';
 import type { SessionHost } from '#rpc/backend.js';
 import { AgentProcess, post, writeAgentFiles } from '../../support/agent/setup.js';
-import { granted } from '../../support/agent/snapshots.js';
+import { ANY_SIGNER, granted } from '../../support/agent/snapshots.js';
 import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { RealCluster, pemOf, startCluster } from '../../support/sdk/real-cluster.js';
@@ -149,7 +149,7 @@ for (const host of ['127.0.0.1', '127.0.0.2'])
       t.teardown(() => tsa.close().closeAllConnections());
       const [port = 0, statusPort = 0] = await freePorts(2);
       const url = `http://127.0.0.1:${(tsa.address() as AddressInfo).port}/tsa`;
-      const gate = { listen: `agent.test:${port}`, tsa: url, timeout: '120s' };
+      const gate = { listen: `agent.test:${port}`, tsa: url, timeout: '120s', ...ANY_SIGNER };
       const { directory, file } = await setUp(t, { gate, status: `agent.test:${statusPort}` });
       const preload = join(directory, 'names.cjs');
       writeFileSync(preload, TWO_ADDRESSES);

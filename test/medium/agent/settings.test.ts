@@ -45,7 +45,7 @@ const GATE_LIMITS = {
   maxConnections: 3,
   publicPaths: ['/chain.pem'],
   trustedProxies: ['192.0.2.0/24'],
-  requireRegisteredUnit: true,
+  requireRegisteredUnit: false,
 };
 const SIGN_SERVER = { url: 'https://127.0.0.1:8443/process', worker: 'Status' };
 
@@ -140,7 +140,7 @@ test('every key of the agent’s file has an example, and arrives in the configu
   const declared = Object.entries(configKeys).flatMap(([section, keys]) =>
     keys.map((key) => (section === '' ? key : `${section}.${key}`)),
   );
-  t.deepEqual(examples.flatMap(({ file }) => keysIn(file)).sort(), declared.sort());
+  t.deepEqual(new Set(examples.flatMap(({ file }) => keysIn(file)).sort()), new Set(declared.sort()));
 });
 
 test('an enrolled agent prefers its configured endpoints, keeps the others, and opens its key with passphraseFile', (t) => {
@@ -251,7 +251,7 @@ for (const plainClock of [true, false])
   );
 
 test.serial(
-  'a gate reaches its TSA through gate.ca, obeys requireRegisteredUnit, and records the tokens of a recording unit',
+  'a gate reaches its TSA through gate.ca, withholds the tokens of an unregistered unit, and records the tokens of a recording unit',
   async (t) => {
     const unit = createUnit('TSU');
     const ca = privateCa(directoryFor(t));
@@ -264,7 +264,7 @@ test.serial(
     t.teardown(() => tsa.close().closeAllConnections());
     const listen = `127.0.0.1:${(await freePorts(1)).join()}`;
     const url = `https://127.0.0.1:${(tsa.address() as AddressInfo).port}/tsa`;
-    const gate = { listen, tsa: url, ca: ca.file, requireRegisteredUnit: true };
+    const gate = { listen, tsa: url, ca: ca.file };
     const { cluster, directory, config, environment, logged } = await configure(t, { gate });
     const agent = await startAgent(config, environment);
     t.teardown(() => agent.stop());

@@ -94,7 +94,7 @@ function watchThreads(t: ExecutionContext) {
 test.serial(
   'the gate learns of a recording unit only once the snapshot demands the record of its tokens',
   async (t) => {
-    const gate = { listen: await freeAddress(), tsa: await startTsa(t), requireRegisteredUnit: true };
+    const gate = { listen: await freeAddress(), tsa: await startTsa(t) };
     const { cluster, mainThread, logged } = await prepare(t, { gate });
     const messages = watchThreads(t);
     await mainThread().startThreads();
@@ -127,7 +127,7 @@ test.serial('both threads are told of a stop order at once, even if its reason i
 });
 
 test('a gate gets the units that a node has named before its thread has started', async (t) => {
-  const gate = { listen: await freeAddress(), tsa: await startTsa(t), requireRegisteredUnit: true };
+  const gate = { listen: await freeAddress(), tsa: await startTsa(t) };
   const { cluster, mainThread, logged } = await prepare(t, { gate });
   const agent = mainThread();
   await logged('OPEN');

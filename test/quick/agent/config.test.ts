@@ -123,6 +123,10 @@ async function problems(
   return findings.filter(({ level }) => level === wanted).map(({ code }) => code);
 }
 
+test('a gate requires a registered unit unless its file says otherwise', (t) => {
+  t.true(parse("gate: { listen: 127.0.0.1:1, tsa: 'http://127.0.0.1:2' }").gate?.requireRegisteredUnit);
+});
+
 test('check finds a chronyd that slews too fast, or that may follow the agent', async (t) => {
   const cases = {
     'maxslewrate 500': [],

@@ -25,7 +25,7 @@ import {
   writeAgentFiles,
 } from '../../support/agent/setup.js';
 import { SignServerStandIn } from '../../support/agent/sign-server.js';
-import { startScriptedTsa } from '../../support/agent/snapshots.js';
+import { ANY_SIGNER, startScriptedTsa } from '../../support/agent/snapshots.js';
 import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { RealCluster, startCluster } from '../../support/sdk/real-cluster.js';
@@ -80,7 +80,7 @@ async function setUp(t: ExecutionContext) {
   const hang = join(directory, 'hang');
   const socket = join(directory, 'notify');
   const config = writeAgentFiles(directory, options, {
-    gate: { listen: `127.0.0.1:${gate}`, tsa },
+    gate: { listen: `127.0.0.1:${gate}`, tsa, ...ANY_SIGNER },
     signServer: signServer.config,
     status: `127.0.0.1:${status}`,
     ntp: `127.0.0.1:${ntp}`,

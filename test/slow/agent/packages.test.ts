@@ -60,7 +60,7 @@ function testWith(
 async function setUp(t: ExecutionContext) {
   const { cluster, options } = await startCluster(t, ['n1']);
   const [port = 0] = await freePorts(1);
-  const gate = `{ listen: 127.0.0.1:${port}, tsa: '${await startScriptedTsa(t)}' }`;
+  const gate = `{ listen: 127.0.0.1:${port}, tsa: '${await startScriptedTsa(t)}', requireRegisteredUnit: false }`;
   writeFileSync(join(folder, 'chrony.conf'), 'maxslewrate 500\nmakestep 0.1 3\n');
   return {
     yaml: `gate: ${gate}\nchrony: { configuration: ${join(folder, 'chrony.conf')} }\n`,

@@ -26,6 +26,7 @@ import {
   post,
   writeAgentFiles,
 } from '../../support/agent/setup.js';
+import { ANY_SIGNER } from '../../support/agent/snapshots.js';
 import { Chronyd, chronydPath } from '../../support/clock/chronyd-launcher.js';
 import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
@@ -82,7 +83,7 @@ test.before(async () => {
   const [gate = 0, status = 0, ntp = 0] = await freePorts(3);
   Object.assign(ports, { gate, status, ntp, tsa: Number(new URL(tsa.url).port) });
   const settings = {
-    gate: { listen: `127.0.0.1:${gate}`, tsa: tsa.url },
+    gate: { listen: `127.0.0.1:${gate}`, tsa: tsa.url, ...ANY_SIGNER },
     status: `127.0.0.1:${status}`,
     ntp: `127.0.0.1:${ntp}`,
   };
@@ -267,7 +268,7 @@ testWith(
     const [port = 0] = await freePorts(1);
     const url = `https://127.0.0.1:${(tsa.address() as AddressInfo).port}`;
     const [agent] = await startAgent('tsa-2', {
-      gate: { listen: `127.0.0.1:${port}`, tsa: url, certificate, key, ca: certificate },
+      gate: { listen: `127.0.0.1:${port}`, tsa: url, certificate, key, ca: certificate, ...ANY_SIGNER },
     });
     const script = `openssl ts -query -data document.pdf | curl -sS --noproxy '*' --cacert https.crt -o https.tsr --data-binary @- \\
     -H 'Content-Type: application/timestamp-query' https://127.0.0.1:${port}/ && openssl ts -reply -in https.tsr -text`;

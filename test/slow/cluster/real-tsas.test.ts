@@ -17,6 +17,7 @@ import { readMeasurementRecord, readCertificateRecord } from '#evidence/log/audi
 import { readSignedData } from '#evidence/certificate/cms.js';
 import { decodeStatement, type TimeAuditStatement } from '#verifier/index.js';
 import { AgentProcess, writeAgentFiles } from '../../support/agent/setup.js';
+import { ANY_SIGNER } from '../../support/agent/snapshots.js';
 import { block } from '../../sites/support/guides.js';
 import { commandLine, connection } from '../../support/cluster/command-line.js';
 import { until } from '../../support/cluster/until.js';
@@ -220,7 +221,7 @@ needsJava(
     const listen = `127.0.0.1:${(await freePorts(1))[0]}`;
     const clientPath = 'gated?milliseconds';
     // The probes ask a clock that stays right. One that found the planted offset first would close the gate, which then judges no token.
-    const gate = { listen, tsa: bouncyCastle.url, probe: { path: '/probed?milliseconds' } };
+    const gate = { listen, tsa: bouncyCastle.url, ...ANY_SIGNER, probe: { path: '/probed?milliseconds' } };
     const identity = { trust: cluster.files.genesis, tls: pem, endpoints: cluster.clientEndpoints() };
     const agent = new AgentProcess(writeAgentFiles(join(directory, 'agent'), identity, { gate }));
     t.teardown(() => agent.kill());

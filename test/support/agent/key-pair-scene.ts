@@ -17,7 +17,7 @@ import { directoryFor } from '../directory-for.js';
 import { privateCa, type ServerIdentity } from '../node/runtime/delivery/private-ca.js';
 import { startCluster } from '../sdk/real-cluster.js';
 import { AgentProcess, QUERY_HEADERS, writeAgentFiles } from './setup.js';
-import { startScriptedTsa } from './snapshots.js';
+import { ANY_SIGNER, startScriptedTsa } from './snapshots.js';
 
 export function writePair(folder: string, { cert, key }: ServerIdentity): void {
   mkdirSync(folder, { recursive: true });
@@ -58,7 +58,12 @@ export async function keyPairScene(t: ExecutionContext, access?: Parameters<type
   const file = writeAgentFiles(directory, options, {
     discover: false,
     status: `127.0.0.1:${statusPort}`,
-    gate: { listen: `127.0.0.1:${gatePort}`, tsa: await startScriptedTsa(t), ...filesIn(folders.gate) },
+    gate: {
+      listen: `127.0.0.1:${gatePort}`,
+      tsa: await startScriptedTsa(t),
+      ...ANY_SIGNER,
+      ...filesIn(folders.gate),
+    },
     signServer: { url, worker: 'w', ca: ca.file, ...filesIn(folders.signServer) },
   });
 

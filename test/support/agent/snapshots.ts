@@ -68,6 +68,9 @@ const key = generateKey('ecdsa-p256');
 export const granted = (genTime: string): Buffer =>
   Buffer.from(sequence(sequence(integer(0)), makeToken(key, { genTime })));
 
+/** For a gate in front of a TSA whose unit no node names, such as that of `startScriptedTsa`. */
+export const ANY_SIGNER = { requireRegisteredUnit: false };
+
 /** A TSA that grants every request a token with the host's time in whole seconds. @returns its URL */
 export async function startScriptedTsa(t: ExecutionContext): Promise<string> {
   const tsa = createServer((_, response) =>
