@@ -2,6 +2,7 @@
 
 import test from 'ava';
 import { clockStates } from '#base/time/types.js';
+import { MAX_DEVICES } from '#state-machine/state.js';
 import { panels, type Mapping, type MappingResult } from '../../support/dashboard/panels.js';
 import { panelStories } from '../../support/dashboard/stories.js';
 
@@ -59,6 +60,14 @@ test('the dashboard shows only a synchronised clock and an open agent in green',
     ofAgents.map((text) => mapped('May each TSA issue?', text)?.color),
     ['green', 'red', 'red'],
   );
+});
+
+test('a tile that lists rows has room for every TSA, where Grafana would show only the first 25', (t) => {
+  const lists = panels.filter(
+    ({ title, options }) => options?.reduceOptions?.values && title !== 'Who leads?',
+  );
+  t.true(lists.length > 0);
+  for (const { title, options } of lists) t.true((options?.reduceOptions?.limit ?? 25) >= MAX_DEVICES, title);
 });
 
 test('the dashboard can be imported: its own data source, no panel over another', (t) => {

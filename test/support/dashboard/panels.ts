@@ -35,7 +35,9 @@ export interface Panel {
   readonly gridPos: { readonly x: number; readonly y: number; readonly w: number; readonly h: number };
   readonly targets?: readonly Target[];
   readonly fieldConfig?: { readonly defaults: { readonly mappings?: readonly Mapping[] } };
-  readonly options?: { readonly reduceOptions?: { readonly fields: string } };
+  readonly options?: {
+    readonly reduceOptions?: { readonly fields: string; readonly values: boolean; readonly limit?: number };
+  };
 }
 
 export const { panels } = JSON.parse(readFileSync(join(findPackageRoot(), DASHBOARD), 'utf8')) as {
