@@ -86,6 +86,10 @@ function addControl(program, fields) {
       write(join(root, 'DEBIAN', script), deployed(program, `debian/${script}`), 0o755);
 }
 
+/** A pre-release keeps npm's - here. GitHub would rename a file with dpkg's ~, and SHA256SUMS would then name a file that is missing. */
+export const debFileName = ({ name, version, nodeVersion, architecture }) =>
+  `${name}_${version}+node${nodeVersion}_${architecture}.deb`;
+
 /** @returns the name of the package in `destination` */
 export async function packDeb(program, destination) {
   const { DEBFULLNAME = 'TAA maintainers', DEBEMAIL = 'taa@example.jp' } = process.env;
@@ -114,7 +118,7 @@ export async function packDeb(program, destination) {
     deployed(program, 'debian/lintian-overrides'),
   );
   addControl(program, fields);
-  const name = `${program.name}_${fields.Version}_${fields.Architecture}.deb`;
+  const name = debFileName(program);
   // Ubuntu would choose zstd, which older Debian cannot read. The usual level takes minutes.
   const env = {
     DPKG_DEB_COMPRESSOR_TYPE: 'xz',
