@@ -188,6 +188,7 @@ async function submit(
         ['record', `leaf ${committed.leaf}`],
         ['committed by', committed.node],
         ...(waiting?.fields ?? [['next', nextStepText(act)] as const]),
+        ...('member' in act ? [['NTP', ntpStepText(act)] as const] : []),
       ]),
     );
   });
@@ -199,6 +200,12 @@ function nextStepText(act: MembershipOrder): string {
   return act.command === 'promoteNode'
     ? `${next}; if ${act.node} is lost before, taactl node remove ${act.node} --reason TEXT takes it out`
     : next;
+}
+
+/** TSAs find a new member by themselves, but their chronyd does not: each node has an NTP key of its own for each TSA. */
+function ntpStepText(act: Extract<MembershipOrder, { readonly member: Member }>): string {
+  const step = `once ${act.member.id} runs, give each TSA that takes its time by NTP the new lines of taactl client ntp-keys DEVICE`;
+  return act.command === 'replaceNode' ? `${step}, and have it delete the lines of ${act.node}` : step;
 }
 
 // ---- rolling upgrade -----------------------------------------------------------------------------------------------

@@ -29,8 +29,9 @@ function machinesFor(command: string): number {
   return command.startsWith('taactl person') && !command.includes(' spare') ? ADMINISTRATORS : 1;
 }
 
+/** Without the one command for each TSA that takes its time by NTP. */
 const newMember = (): number =>
-  PACKAGE + commandsBetween('members.md', 'Add a site', 'Remove a site').length + APPROVAL;
+  PACKAGE + commandsBetween('members.md', 'Add a site', '5. Send out the NTP keys').length + APPROVAL;
 
 test('three sites are installed with 29 commands', (t) => {
   const commands = commandsBetween('operator.md', 'Install', 'Without the package');
