@@ -110,7 +110,7 @@ async function openNew(path: string, mode: number): Promise<FileHandle> {
  * power failure could undo the creation.
  *
  * The function creates one level at a time, because `mkdir` with `recursive` loops for ever where no
- * directory can be created, as below /proc (seen with Node 20).
+ * directory can be created, as below /proc (seen with Node 26.10).
  */
 export async function makeDirectory(path: string): Promise<void> {
   // Sync in parallel: the disk can combine the syncs, whereas sequential ones would each wait for it.
