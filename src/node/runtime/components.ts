@@ -19,7 +19,7 @@ import { ClockEventCounts } from './timekeeping/counts.js';
 import { isLeapListApproved } from './timekeeping/status.js';
 import { certificateExpiries, type CertificateExpiry } from './keys/certificate-expiry.js';
 import { ClockRecorder } from './timekeeping/records.js';
-import { ComplianceMonitor, createComplianceReader } from './monitors/compliance.js';
+import { ComplianceMonitor, createComplianceReader, recordFinder } from './monitors/compliance.js';
 import { CredentialsRenewal } from './keys/credentials-renewal.js';
 import { NodeExpiryBackend } from './backends/expiry.js';
 import { startExpiryLog } from './monitors/expiry.js';
@@ -32,6 +32,7 @@ import { LeapList, readApprovedList } from './timekeeping/leap-list.js';
 import { coreSnapshot } from './metrics/index.js';
 import { DailyCoverage } from './reporting/daily-coverage.js';
 import { MonthlyReports } from './reporting/monthly-reports.js';
+import { MissingNtpKeys } from './ntp/missing-keys.js';
 import { NtpService } from './ntp/service.js';
 import { indexRefusal } from './monitors/history-copies.js';
 import { NodeHistory } from './backends/node-history.js';
@@ -208,6 +209,15 @@ export function openComponents(
         clientsOnRecord: () => core.stateMachine.expiry().ntpClientsOf(config.node),
         node: core,
         clock: hostEnvironment.clock,
+        logger,
+      }),
+    );
+  if (ntp !== null)
+    closers.add(
+      new MissingNtpKeys({
+        name: config.node,
+        node: core,
+        find: (query) => recordFinder(core.ledger, history)(query),
         logger,
       }),
     );

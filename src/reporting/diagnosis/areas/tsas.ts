@@ -21,6 +21,10 @@ export const tsas = inArea('tsas', {
     en: 'A TSA keeps causing over ten times the records that its policy implies. Read `taactl audit tail --device DEVICE`, and ask the subscriber why. If the pace is intended, accept it with `taactl client set-policy`. If the TSA must be shut out, use `taactl client suspend-key`.',
     ja: 'ポリシーから見込まれる量の 10 倍を超える記録を、TSA が発生させ続けています。`taactl audit tail --device DEVICE` で記録を確認し、加入者に理由を尋ねてください。意図した頻度であれば、`taactl client set-policy` で認めます。TSA を遮断する必要がある場合は、`taactl client suspend-key` を使います。',
   }),
+  NTP_KEY_MISSING: note(check, {
+    en: 'A TSA that takes its time by NTP has no key of a node, as after a change of the members. `taactl client show DEVICE` names its subscriber. If the TSA should get time from that node too, run `taactl client ntp-keys DEVICE`, and [send out the new lines](members.md#5-send-out-the-ntp-keys).',
+    ja: 'NTP で時刻を受け取っている TSA に、鍵を交付していないノードがあります。ノードの追加や交換の後に起こります。加入者は `taactl client show DEVICE` で確認できます。そのノードからも時刻を配信する場合は、`taactl client ntp-keys DEVICE` を実行して、[新しい行を加入者に送って](members.md#5-ntp-鍵を配る)ください。',
+  }),
   CLUSTER_CLOSED: note(status, {
     en: 'The cluster is closed, and serves no TSA. Finish [the remaining steps](ending.md#4-give-each-tsa-its-final-evidence), and then stop the nodes.',
     ja: 'クラスタは閉鎖されており、TSA にサービスを提供しません。[残りの手順](ending.md)を終えてから、ノードを停止してください。',
