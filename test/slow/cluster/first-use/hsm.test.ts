@@ -153,6 +153,8 @@ async function connectTsa(names: readonly string[]): Promise<void> {
       key: key.export({ type: 'pkcs8', format: 'pem' }).toString(),
     },
     store: at('store'),
+    // This genesis is no laboratory's, and the machine of the test may have chrony's default file.
+    chronyConfiguration: false,
     auditEveryNs: 1_000_000_000n,
   });
   tsa.on('certificate', (certificate) => certificates.push(certificate));
