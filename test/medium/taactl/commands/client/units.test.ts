@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { equalBytes } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
+import { durNs } from '#base/time/types.js';
 import type { InterlockReport } from '#evidence/interlock-report.js';
 import { protectKey } from '#platform/pki/key-protection.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';
@@ -76,6 +77,8 @@ async function scene(t: ExecutionContext, status?: { laboratory: false; stateMac
   };
   return {
     tsa,
+    run,
+    directory,
     neighbour: (subscriber: string) => new AuditedDevice(undefined, undefined, tsa.keyed, 'tsa2', subscriber),
     eraseUnits: () => erased.push(deviceNow()?.standing?.units ?? new Uint8Array(0)),
     /** Adds a new certificate for each key. */
@@ -186,5 +189,31 @@ test.serial('a first unit needs no choice in a laboratory, or in a cluster that 
   for (const status of [undefined, { laboratory: false, stateMachineVersion: 8 } as const]) {
     const { add } = await scene(t, status);
     t.like(await add([newKey()]), { code: 0, kinds: ['ordinary'] });
+  }
+});
+
+test.serial('a TSA that is audited by token, and a plain clock, have no choice to make', async (t) => {
+  const { tsa, run, directory } = await scene(t, { laboratory: false });
+  const identityOf = (name: string): string => `taa://${tsa.genesis.clusterId}/client/${name}`;
+  const url = 'https://tsa.example/';
+  tsa.order({
+    command: 'registerTokenClient',
+    subscriber: 's-2',
+    identity: identityOf('appliance'),
+    url,
+    policy: {},
+  });
+  const spki = spkiOf(newKey());
+  tsa.order({
+    command: 'registerClient',
+    subscriber: 's-3',
+    identity: identityOf('clock'),
+    spki,
+    policy: { lease: durNs(0n) },
+    details: null,
+  });
+  for (const name of ['appliance', 'clock']) {
+    writeFileSync(join(directory, name), unitCertificate(newKey()));
+    t.like(await run(`client add-unit ${name} ${join(directory, name)}`), { code: 0 }, name);
   }
 });
