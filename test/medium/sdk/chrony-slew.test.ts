@@ -8,6 +8,7 @@ import { judgeSlew } from '#sdk/chrony-slew.js';
 import type { ConnectOptions, TsaClient } from '#sdk/index.js';
 import { SlewWatch } from '#sdk/slew-watch.js';
 import { until } from '../../support/cluster/until.js';
+import { hangFile, slowFile } from '../../support/platform/hung-file.js';
 import { PERMISSION_TIMEOUT_MS, connectTsa, laterAudit } from '../../support/sdk/connected-tsa.js';
 import { pretendUsualChronyFiles, writeDefaultChronyFile } from '../../support/sdk/host-chrony.js';
 import { RealCluster, startCluster } from '../../support/sdk/real-cluster.js';
@@ -69,6 +70,32 @@ test.serial(
     t.is(stateOf(client), 'CHRONY_SLEW');
   },
 );
+
+test.serial(
+  'no permission comes before chrony’s file has been read, however slowly it arrives',
+  async (t) => {
+    const file = writeDefaultChronyFile(t);
+    const { options } = await startCluster(t, ['n1']);
+    const arrived = slowFile(file, 'makestep 1 3\nrtcsync\nmaxupdateskew 100.0\n');
+    const { client } = connectTsa(t, { ...options, chronyConfiguration: file });
+    const firstSession = Promise.withResolvers<string>();
+    client.on(
+      'state',
+      ({ connection }) => connection.kind === 'connected' && firstSession.resolve('session'),
+    );
+    t.is(await Promise.race([firstSession.promise, arrived.then(() => 'file')]), 'file');
+    t.is(await stateAfterFirstAudit(client), 'CHRONY_SLEW');
+  },
+);
+
+test.serial('a chrony file that hangs is reported, and keeps no TSA from issuing', async (t) => {
+  const { client, errors } = await startTsa(t, {}, (usual) => {
+    t.teardown(hangFile(usual));
+    return {};
+  });
+  await client.permitted(PERMISSION_TIMEOUT_MS);
+  t.deepEqual(errors, ['CHRONY_UNREADABLE']);
+});
 
 const hosts: readonly {
   host: string;
