@@ -236,6 +236,11 @@ export interface StateMachine {
   unenforcedRecovery(): LeafIndex | null;
   /** Whether this statement approves an order that was proposed before such a recovery. */
   approvesEndedOrder(statement: Uint8Array): boolean;
+  /**
+   * The command that this statement would carry out or propose: for an approval that of the waiting order, or `approveOrder` if no such order
+   * waits. Null if the statement cannot be read.
+   */
+  commandAtStake(statement: Uint8Array): string | null;
   stateMachineVersion(): number;
   /** The program version that a node reported at its last start. */
   programOf(node: string): { readonly version: string; readonly supports: number } | undefined;

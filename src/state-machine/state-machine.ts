@@ -86,7 +86,12 @@ import { newestNotices, textKey } from './subscribers/outbox.js';
 import { checkOrder } from './orders/dry-run.js';
 import { mailboxOf } from './subscribers/subscribers.js';
 import { RecordTooLong, ApplyContext, type StateMachineDeps } from './apply-context.js';
-import { approvesEndedOrder, waitingAfter, listWaitingOrders } from './approval/waiting-view.js';
+import {
+  approvesEndedOrder,
+  commandAtStake,
+  waitingAfter,
+  listWaitingOrders,
+} from './approval/waiting-view.js';
 import type { AuditSummary } from './audits/summary.js';
 import { ApplyFailure, type ApplyProgress } from './apply-failure.js';
 import { StateMachineError } from './errors.js';
@@ -394,6 +399,10 @@ class ReplicatedStateMachine implements StateMachine {
 
   approvesEndedOrder(statement: Uint8Array): boolean {
     return approvesEndedOrder(this.#state, statement);
+  }
+
+  commandAtStake(statement: Uint8Array): string | null {
+    return commandAtStake(this.#state, statement);
   }
 
   stateMachineVersion(): number {

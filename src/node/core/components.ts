@@ -180,6 +180,19 @@ export class Components {
     this.#anchoring?.advance();
   }
 
+  /**
+   * Whether the leader stamps its entries, so that a record which is proposed now gets the present time. Null if no leader is known, or it
+   * has not been heard yet. Certificates, token lists and changes of units are proposed only if this is true: a Yes rests on their times.
+   */
+  leaderHasTime(): boolean | null {
+    const { env, options, clusterTime } = this.#node;
+    const { leader } = this.raft.status();
+    if (leader === null) return null;
+    return leader === options.node
+      ? clusterTime.stamps(this.replica.appliedTime)
+      : clusterTime.peerStamps(leader, env.mono());
+  }
+
   /** Waits until the node has caught up: otherwise audits that later entries have confirmed would look pending, and be voided. */
   issue(): void {
     if (this.caughtUp.isReached) this.issuance.advance();
@@ -294,7 +307,10 @@ export class Components {
     return new Issuance(env, this.stateMachine, options.node, run, this.nodeCommands, {
       step: (kind, audit) => options.hooks.step?.(kind, audit),
       mayIssue: (reading) =>
-        signer.refusal() === null && reading.leap !== 'doubtful' && !leapMonitor.differs(this.stateMachine),
+        this.leaderHasTime() === true &&
+        signer.refusal() === null &&
+        reading.leap !== 'doubtful' &&
+        !leapMonitor.differs(this.stateMachine),
       isOwn: (facts) => measured.has(facts),
     });
   }

@@ -40,6 +40,7 @@ import { SupervisedSigner } from './signing/supervised-signer.js';
 import { trackStorage, type TrackedStorage } from './tracked-storage.js';
 import { Spool } from './proposing/spool.js';
 import type { NodeCommands } from './proposing/node-commands.js';
+import { proposeUnlessUndated } from './proposing/unit-changes.js';
 import { PeriodicTasks } from './tick.js';
 import { impairmentDetailsOf, impairmentsOf, isFullMember } from './health/impairments.js';
 import { workOf } from './health/work.js';
@@ -348,11 +349,13 @@ export class NodeCore {
     }
     const order = { kind: 'signed', ...command } as const;
     if (!this.certified()) this.#sessions.stopAhead(order);
-    this.nodeCommands.signed(command, (result) => {
-      // The quorum may have been lost at that very moment.
-      if (result.status === 'unknown') this.#sessions.stopAhead(order);
-      done(result);
-    });
+    const propose = (): void =>
+      this.nodeCommands.signed(command, (result) => {
+        // The quorum may have been lost at that very moment.
+        if (result.status === 'unknown') this.#sessions.stopAhead(order);
+        done(result);
+      });
+    proposeUnlessUndated(this.#node, command.statement, propose, done);
   }
 
   /** Called when the clock has a new sample or peer round, so that audits waiting for confirmation continue at once. */

@@ -1,6 +1,6 @@
 /**
  * The periodic tasks of a node, which run at every tick even when no message arrives: recording changes of the clock, clock gossip, handing
- * over when the leader's clock is not trusted, publishing checkpoints, and committing spooled records.
+ * over when the leader has no time, publishing checkpoints, and committing spooled records.
  */
 
 import { isServing } from '#clock/core/peer-relation.js';
@@ -64,7 +64,7 @@ export class PeriodicTasks {
   }
 
   run(): void {
-    const { env, condition, clockGossip, leapMonitor, lastKnown, spool } = this.#node;
+    const { env, condition, clusterTime, clockGossip, leapMonitor, lastKnown, spool } = this.#node;
     const { replica, publication, catchUp, caughtUp, raft, stateMachine, nodeCommands, members, erasures } =
       this.#node.components();
     const isLeader = raft.status().role === 'leader';
@@ -75,8 +75,9 @@ export class PeriodicTasks {
     if (raft.status().leader !== null) caughtUp.check();
     // The approval of the list may be among what is still to be applied.
     if (caughtUp.isReached) leapMonitor.check(stateMachine, nodeCommands);
-    clockGossip.send(reading, members.peers());
-    this.#handOver(isLeader, reading);
+    const stamps = clusterTime.stamps(replica.appliedTime);
+    clockGossip.send(reading, stamps, members.peers());
+    this.#handOver(isLeader && !stamps, reading);
     this.#superviseSigner(isLeader);
     this.#checkPublication();
     publication.tick(this.#node.signer.logKeyLatency);
@@ -113,10 +114,10 @@ export class PeriodicTasks {
     env.logger.notify({ severity: 'info', code: 'READY', message: `${options.node} takes part` });
   }
 
-  #handOver(leads: boolean, reading: ClockReading): void {
+  #handOver(leadsWithoutTime: boolean, reading: ClockReading): void {
     const { clusterTime, components } = this.#node;
     const { stateMachine, raft } = components();
-    const successor = this.#clockHandover.successor(leads, reading, () => {
+    const successor = this.#clockHandover.successor(leadsWithoutTime, reading.mono, () => {
       const { current } = stateMachine.membership();
       return clusterTime.serving(reading.mono).filter((id) => memberOf(current, id)?.kind === 'full');
     });

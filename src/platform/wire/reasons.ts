@@ -164,6 +164,12 @@ export const reasons = {
     remedy:
       'Connect to another node; compare the references of the sites (taactl clock status); if the dispute lasts although they agree, release the clocks (taactl clock release).',
   }),
+  NO_CLUSTER_TIME: call('UNAVAILABLE', 'retry', {
+    meaning:
+      "Cluster time stands still, because the leader's clock has no confirmed time. A change of units or a list of tokens would get too early a date, so it was not recorded.",
+    remedy:
+      'Run taactl clock status, and repeat the command once the clocks are synchronised; a TSA sends its list again by itself.',
+  }),
   // Who may do what
   IDENTITY_NOT_ACCEPTED: call('UNAUTHENTICATED', 'final', {
     meaning: 'The certificate contains no identity of the form taa://<cluster>/<role>/<name>.',

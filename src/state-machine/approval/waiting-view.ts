@@ -28,6 +28,14 @@ export function approvesEndedOrder(state: State, statement: Uint8Array): boolean
   return waiting !== undefined && hasEnded(state, waiting);
 }
 
+/** See `StateMachine.commandAtStake`. */
+export function commandAtStake(state: State, statement: Uint8Array): string | null {
+  const order = orNull(() => decodeOrderStatement(statement, state.version))?.order;
+  if (order?.command !== 'approveOrder') return order?.command ?? null;
+  const waiting = state.people.waiting.get(hexOf(order.waiting));
+  return waiting === undefined ? order.command : commandAtStake(state, waiting.signed.statement);
+}
+
 /** See `StateMachine.waitingAfter`. */
 export function waitingAfter(state: State, statement: Uint8Array): WaitingView | null {
   const { order } = decodeOrderStatement(statement, state.version);

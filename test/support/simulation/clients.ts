@@ -70,6 +70,11 @@ export class Clients {
     this.#submit(further, 500 * MS);
   }
 
+  /** Registers a TSA that never connects. */
+  registerIdle(name: string): void {
+    this.#submit([registrationOf(name).command], 500 * MS);
+  }
+
   /** Submits each order until it is answered, and then the next one. */
   #submit([order, ...later]: readonly SignedCommandSubmission[], delay: number): void {
     if (order === undefined) return;
@@ -90,7 +95,7 @@ export class Clients {
         answered = true;
         // A node that is no member any more has nothing to say.
         const inVain = result.status === 'refused' && result.reason === 'NODE_UNKNOWN';
-        if (result.status === 'unknown' || inVain) again();
+        if (result.status === 'unknown' || result.status === 'noClusterTime' || inVain) again();
         else if (later.length > 0) this.#submit(later, 0);
       });
       // The node may die with the answer.

@@ -8,6 +8,7 @@ import type { MemberRole } from '#evidence/members/membership.js';
 import type { DiskFile } from './environment/disk.js';
 import { diskFiles } from './environment/disk.js';
 import { drawHsm, type HsmDescription } from './environment/hsm.js';
+import type { ClockOutageDescription } from './clock-outage.js';
 import { Prng } from './prng.js';
 import { CUT_OFF_MS, drawTokenTsa, type TokenTsaDescription } from './token-audits/description.js';
 
@@ -178,6 +179,8 @@ export interface WorldDescription {
   readonly tokenTsa?: TokenTsaDescription;
   /** By node: the HSM that holds its signing keys. Null or absent: they are files. */
   readonly hsms?: readonly (HsmDescription | null)[];
+  /** It takes the place of all other faults, which could delay the gossip by seconds. */
+  readonly clockOutage?: ClockOutageDescription;
   /** How often every site is lost and a backup restored. Such a world tells another story, see ./recovery/world.ts. */
   readonly restores?: number;
 }
@@ -264,11 +267,12 @@ export function describe(seed: number): WorldDescription {
 }
 
 /**
- * The world that a campaign runs for a seed. One in twelve restores a backup, most new clusters also audit a TSA by token, and an old cluster
+ * The world that a campaign runs for a seed. One in twelve restores a backup, one in 25 has an outage of the clocks, most new clusters also audit a TSA by token, and an old cluster
  * may be raised up to the newest version.
  */
 export function describeSeed(seed: number): WorldDescription {
   if (new Prng(seed ^ 0x4e57).chance(1 / 12)) return describeRecovery(seed);
+  if (new Prng(seed ^ 0x57a2d).chance(1 / 25)) return describeClockOutage(seed);
   const world = new Prng(seed ^ 0x70ce).chance(1 / 8) ? describeWithHsms(seed) : describe(seed);
   const prng = new Prng(seed ^ 0x3161);
   // Such a world costs a fifth more.
@@ -284,6 +288,21 @@ export function describeSeed(seed: number): WorldDescription {
     at: first.at * (1.6 + 0.2 * i),
   }));
   return { ...world, orders: [first, ...further, ...later] };
+}
+
+export function describeClockOutage(seed: number): WorldDescription {
+  const prng = new Prng(seed ^ 0x0c10c);
+  const of = prng.chance(0.5) ? 'allClocks' : 'leader';
+  const clockOutage = { of, at: prng.between(2000, 2500), ms: prng.between(2000, 3500) } as const;
+  return {
+    ...describePlain(seed),
+    born: SUPPORTED_VERSION,
+    faults: [],
+    faultMs: clockOutage.at + clockOutage.ms + 100,
+    loss: 0,
+    tsas: 3,
+    clockOutage,
+  };
 }
 
 /** Half of them are born at a version whose apply knows no hold. */

@@ -340,6 +340,11 @@ export const mutants: readonly Mutant[] = [
     find: 'this.#tracker = new Tracker(this.#profile, this.#driftPpb);',
     replace: '',
   }),
+  nodes('O5', 'a node takes a leader without time for one that has time', {
+    file: 'src/node/core/cluster-time/cluster-time.js',
+    find: 'return gossip.stamps ?? gossip.certain;',
+    replace: 'return true;',
+  }),
 ];
 
 /** A bug that the simulator meets too rarely, so that a scripted story has to catch it. */

@@ -13,6 +13,7 @@ import type { Genesis } from '#evidence/genesis.js';
 import { type Host, SimulatedClock } from './environment/clock.js';
 import type { CrashPoint } from './description.js';
 import { DiskFault, SimulatedDisk } from './environment/disk.js';
+import type { ClockOutage } from './clock-outage.js';
 import type { Invariants } from './checks/invariants.js';
 import { readCosigned } from './checks/cosigned.js';
 import type { SimulatedNetwork } from './environment/network.js';
@@ -60,6 +61,7 @@ export interface NodeContext {
   readonly wrap?: (environment: Environment) => Environment;
   /** The TSA that is audited by token, if the world has one. */
   readonly byToken?: { readonly tsa: SimulatedTokenTsa; readonly invariants: TokenInvariants } | null;
+  readonly clockOutage?: ClockOutage | undefined;
 }
 
 /** Logs of a few entries, ledgers synced all the time: what takes an hour elsewhere takes a second here. */
@@ -94,6 +96,8 @@ export class SimulatedNode {
   isRepairable = false;
   /** False: it waits to be ordered in. */
   isCalled = true;
+  /** Its clock serves no time, whatever its reference says. */
+  isClockOut = false;
   /** It was told to end in good order, and is about to. */
   isStopping = false;
   /** It was taken out of the cluster and has stopped. */
@@ -332,9 +336,10 @@ export class SimulatedNode {
           invariants.boundary(this.id, head);
           this.#at('boundary');
         }),
-      event: (event) =>
+      event: (event, entry) =>
         living(() => {
           invariants.event(this.id, event);
+          this.#context.clockOutage?.applied(event, entry);
           this.#context.byToken?.invariants.event(event, (index) => this.#recentLeaf(index));
           if (event.kind === 'measured') this.#at('measured');
         }),
@@ -437,7 +442,8 @@ export class SimulatedNode {
       signer: this.#signer(life),
       tsa: this.#context.byToken?.tsa.transportFor(this.id, life, () => clock.allowance()),
       verifier: simulatedVerifier,
-      clockReading: () => clock.reading(),
+      clockReading: () =>
+        this.isClockOut ? { ...clock.reading(), state: 'outOfTolerance' } : clock.reading(),
       requestPeerRounds: (rounds) => clock.requestPeerRounds(rounds),
       releaseClock: () => undefined,
       releasesOnRecord: () => undefined,

@@ -32,6 +32,7 @@ import { Operator } from './operator.js';
 import { Quorums } from './checks/quorums.js';
 import { MS, S } from './units.js';
 import { demand } from './violation.js';
+import { BYSTANDER, ClockOutage } from './clock-outage.js';
 import { Clients } from './clients.js';
 import { Convergence } from './checks/convergence.js';
 import { CUT_OFF_MS } from './token-audits/description.js';
@@ -118,6 +119,7 @@ export class World {
   readonly #quorums: Quorums;
   readonly #operator: Operator;
   readonly #clerk: Clerk;
+  readonly #clockOutage: ClockOutage | undefined;
   readonly #byToken: { readonly tsa: SimulatedTokenTsa; readonly invariants: TokenInvariants } | null = null;
 
   constructor(description: WorldDescription, setup: WorldSetup = {}) {
@@ -152,6 +154,15 @@ export class World {
       );
       this.#byToken = { tsa, invariants: new TokenInvariants(this.#scheduler, tsa) };
     }
+    if (description.clockOutage !== undefined)
+      this.#clockOutage = new ClockOutage({
+        scheduler: this.#scheduler,
+        prng: new Prng(description.seed ^ 0x07a6e),
+        nodes: this.#nodes,
+        reference: this.#reference,
+        invariants: this.#invariants,
+        leader: () => this.#leader(),
+      });
     this.#makeNodes();
     this.#faults = new Faults({
       scheduler: this.#scheduler,
@@ -236,6 +247,7 @@ export class World {
     const counts: Record<string, number> = {
       ...this.#operator.accepted,
       ...this.#clerk.accepted,
+      ...this.#clockOutage?.counts,
       ...this.#byToken?.invariants.counts,
     };
     const installs = this.#nodes.reduce((sum, node) => sum + node.installs, 0);
@@ -266,9 +278,13 @@ export class World {
   }
 
   #live(): void {
-    const { faultMs, faults, readEveryMs } = this.description;
+    const { faultMs, faults, readEveryMs, clockOutage } = this.description;
     for (const node of this.#nodes) node.boot();
     this.#clients.register(this.#byToken?.tsa.registration() ?? []);
+    if (clockOutage !== undefined) {
+      this.#clients.registerIdle(BYSTANDER);
+      this.#clockOutage?.plan(clockOutage);
+    }
     for (const tsa of this.#clients.tsas) tsa.start();
     for (const writer of this.#clients.writers) writer.start();
     if (this.description.clerk === true) this.#clerk.start();
@@ -395,6 +411,7 @@ export class World {
         trailingEntries: !trims ? null : spares > 0 ? 150 : 40,
         datagrams: confirmBy === 'peers' ? this.#datagrams : null,
         byToken: this.#byToken,
+        clockOutage: this.#clockOutage,
       });
       node.isCalled = at < nodes;
       this.#nodes.push(node);

@@ -1,21 +1,21 @@
 /**
  * Clock gossip: sends this node's clock reading to its peers and receives theirs. A leader's jump of cluster time is checked against these
- * readings (./cluster-time.ts).
+ * readings (./cluster-time.ts), and the followers learn from them whether their leader stamps its entries.
  */
 
 import type { ClockReading, DurNs } from '#base/time/types.js';
 import type { Environment } from '../environment.js';
 import { type ClusterTime, decodeClockGossip, encodeClockGossip } from './cluster-time.js';
 
-/** The reading is sent once in so many heartbeats; peers keep it for five seconds. A change of state is sent at once. */
+/** The reading is sent once in so many heartbeats; peers keep it for five seconds. A change is sent at once. */
 const HEARTBEATS = 5n;
 
 export class ClockGossip {
   readonly #env: Pick<Environment, 'mono' | 'transport'>;
   readonly #clusterTime: ClusterTime;
   readonly #interval: bigint;
-  /** The state and time of the last reading that was sent. */
-  #lastSent: Pick<ClockReading, 'state' | 'mono'> | null = null;
+  /** What was sent last, and when. */
+  #lastSent: (Pick<ClockReading, 'state' | 'mono'> & { readonly stamps: boolean }) | null = null;
 
   constructor(env: Pick<Environment, 'mono' | 'transport'>, clusterTime: ClusterTime, heartbeat: DurNs) {
     this.#interval = HEARTBEATS * heartbeat;
@@ -23,12 +23,16 @@ export class ClockGossip {
     this.#clusterTime = clusterTime;
   }
 
-  /** @param peers names, without this node */
-  send(reading: ClockReading, peers: readonly string[]): void {
-    const { state, mono } = reading;
-    if (state === this.#lastSent?.state && mono - this.#lastSent.mono < this.#interval) return;
-    this.#lastSent = { state, mono };
-    const gossip = encodeClockGossip(reading);
+  /**
+   * @param stamps whether this node would stamp an entry now
+   * @param peers names, without this node
+   */
+  send(reading: ClockReading, stamps: boolean, peers: readonly string[]): void {
+    const { state, mono, earliest, latest } = reading;
+    const last = this.#lastSent;
+    if (state === last?.state && stamps === last.stamps && mono - last.mono < this.#interval) return;
+    this.#lastSent = { state, mono, stamps };
+    const gossip = encodeClockGossip({ earliest, latest, state, stamps });
     for (const peer of peers) this.#env.transport.send(peer, 'control', 'clock', gossip);
   }
 

@@ -1,17 +1,16 @@
 /**
- * Moves leadership away from a node whose clock is not trusted. Such a leader stamps no time on entries, so cluster time stands still;
- * after a while it hands over to a node whose clock serves time. If there is none it goes on leading, so that an operator's release can
- * still be committed.
+ * Moves leadership away from a node that stamps no time on entries, because its clock serves none or no peer confirms it. Cluster time then
+ * stands still, and no node certifies. After a while the leader hands over to a node whose clock serves time. If there is none it goes on
+ * leading, so that an operator's release can still be committed.
  */
 
-import { NS_PER_S, type ClockReading, type MonoNs } from '#base/time/types.js';
-import { isServing } from '#clock/core/peer-relation.js';
+import { NS_PER_S, type MonoNs } from '#base/time/types.js';
 
 /** Most disruptions are over within this time. It is also the pause between two attempts. */
 const HANDOVER_DELAY = 10n * NS_PER_S;
 
 export class ClockHandover {
-  /** When this node began to lead without a trusted clock, or last tried to hand over. */
+  /** When this node began to lead without time, or last tried to hand over. */
   #since: MonoNs | null = null;
   #attempts = 0;
 
@@ -20,12 +19,8 @@ export class ClockHandover {
    * @param candidates full members whose clocks serve time; called only when a successor is needed
    * @returns the node that should lead, or null. Each attempt picks the next candidate, because one may be unable to lead.
    */
-  successor(
-    leads: boolean,
-    { state, mono }: ClockReading,
-    candidates: () => readonly string[],
-  ): string | null {
-    if (!leads || isServing(state)) {
+  successor(leadsWithoutTime: boolean, mono: MonoNs, candidates: () => readonly string[]): string | null {
+    if (!leadsWithoutTime) {
       this.#since = null;
       return null;
     }

@@ -4,6 +4,8 @@
  * agrees. The exception is a cluster with one voter, such as the survivor of a recovery.
  *
  * The stamp is the *earliest* instant that the clock admits, so a deadline at that stamp has certainly been reached.
+ *
+ * While the leader gives no stamp, cluster time *stands still*: new entries repeat the time of the last one, which is then only a lower bound.
  */
 
 import { scaleUp } from '#clock/core/bound.js';
@@ -32,26 +34,38 @@ export interface ClockGossipMessage {
   readonly earliest: TaiNs;
   readonly latest: TaiNs;
   readonly state: ClockState;
+  /** See `ClusterTime.stamps`. Every node says it, so that it is known as soon as that node is elected. */
+  readonly stamps?: boolean;
 }
 
-export function encodeClockGossip(gossip: ClockGossipMessage): Uint8Array {
-  return encode({ v: 1, earliest: gossip.earliest, latest: gossip.latest, certain: isServing(gossip.state) });
+export interface ReceivedGossip {
+  readonly earliest: TaiNs;
+  readonly latest: TaiNs;
+  /** Whether the sender's clock serves time. */
+  readonly certain: boolean;
+  /** If it is absent, `certain` counts. */
+  readonly stamps?: boolean;
+}
+
+export function encodeClockGossip({ earliest, latest, state, stamps }: ClockGossipMessage): Uint8Array {
+  return encode({ v: 1, earliest, latest, certain: isServing(state), stamps });
 }
 
 /** Returns null for a malformed message. */
-export function decodeClockGossip(
-  bytes: Uint8Array,
-): { earliest: TaiNs; latest: TaiNs; certain: boolean } | null {
+export function decodeClockGossip(bytes: Uint8Array): ReceivedGossip | null {
   try {
     const value = decode(bytes);
     if (!isMap(value)) return null;
     const earliest = value.get('earliest');
     const latest = value.get('latest');
     const certain = value.get('certain');
+    const stamps = value.get('stamps');
     if (value.get('v') !== 1) return null;
     if (typeof certain !== 'boolean') return null;
+    if (stamps !== undefined && typeof stamps !== 'boolean') return null;
     if (!isInteger(earliest) || !isInteger(latest)) return null;
-    return { earliest: taiNs(BigInt(earliest)), latest: taiNs(BigInt(latest)), certain };
+    const reading = { earliest: taiNs(BigInt(earliest)), latest: taiNs(BigInt(latest)), certain };
+    return stamps === undefined ? reading : { ...reading, stamps };
   } catch {
     return null;
   }
@@ -60,9 +74,7 @@ export function decodeClockGossip(
 const isInteger = (value: unknown): value is number | bigint =>
   typeof value === 'number' || typeof value === 'bigint';
 
-interface PeerReading {
-  readonly earliest: TaiNs;
-  readonly latest: TaiNs;
+interface PeerReading extends ReceivedGossip {
   readonly heard: MonoNs;
 }
 
@@ -84,16 +96,21 @@ export class ClusterTime {
     this.#isAlone = isAlone;
   }
 
-  heard(peer: string, gossip: { earliest: TaiNs; latest: TaiNs; certain: boolean }, mono: MonoNs): void {
-    if (gossip.certain)
-      this.#peers.set(peer, { earliest: gossip.earliest, latest: gossip.latest, heard: mono });
-    else this.#peers.delete(peer);
+  heard(peer: string, gossip: ReceivedGossip, mono: MonoNs): void {
+    this.#peers.set(peer, { ...gossip, heard: mono });
+  }
+
+  /** Whether that peer says that it would stamp an entry; null if it has not been heard recently. */
+  peerStamps(peer: string, mono: MonoNs): boolean | null {
+    const gossip = this.#peers.get(peer);
+    if (gossip === undefined || mono - gossip.heard > PEER_READING_LIFETIME) return null;
+    return gossip.stamps ?? gossip.certain;
   }
 
   /** The peers that recently reported that their clocks serve time. */
   serving(mono: MonoNs): readonly string[] {
-    return [...this.#peers].flatMap(([peer, { heard }]) =>
-      mono - heard > PEER_READING_LIFETIME ? [] : [peer],
+    return [...this.#peers].flatMap(([peer, { heard, certain }]) =>
+      certain && mono - heard <= PEER_READING_LIFETIME ? [peer] : [],
     );
   }
 
@@ -106,14 +123,28 @@ export class ClusterTime {
   /** The stamp for an entry appended now, or null if this node may not advance cluster time. */
   stamp(previous: bigint): bigint | null {
     const reading = this.#reading();
-    if (!isServing(reading.state)) return null;
-    const candidate: bigint = reading.earliest;
-    if (candidate <= previous) return previous;
-    const { mono } = reading;
-    if (this.#confirmedByPeer(candidate, mono) || this.#isAlone()) this.#anchor = { stamp: candidate, mono };
-    else if (!this.#accountedFor(candidate, mono)) return null;
-    this.#lastStamp = candidate;
-    return candidate;
+    const ground = this.#groundOfStamp(reading, previous);
+    if (ground === null) return null;
+    if (ground === 'ahead') return previous;
+    if (ground === 'confirmed') this.#anchor = { stamp: reading.earliest, mono: reading.mono };
+    this.#lastStamp = reading.earliest;
+    return reading.earliest;
+  }
+
+  /** Whether `stamp` would give a stamp now. It changes nothing. */
+  stamps(previous: bigint): boolean {
+    return this.#groundOfStamp(this.#reading(), previous) !== null;
+  }
+
+  /** `ahead`: cluster time is not behind this clock, so it is no lower bound that a reader could mistake. */
+  #groundOfStamp(
+    { state, earliest, mono }: ClockReading,
+    previous: bigint,
+  ): 'ahead' | 'confirmed' | 'oscillator' | null {
+    if (!isServing(state)) return null;
+    if (earliest <= previous) return 'ahead';
+    if (this.#confirmedByPeer(earliest, mono) || this.#isAlone()) return 'confirmed';
+    return this.#accountedFor(earliest, mono) ? 'oscillator' : null;
   }
 
   #accountedFor(candidate: bigint, mono: MonoNs): boolean {
@@ -125,7 +156,7 @@ export class ClusterTime {
   #confirmedByPeer(candidate: bigint, mono: MonoNs): boolean {
     for (const gossip of this.#peers.values()) {
       const age = mono - gossip.heard;
-      if (age > PEER_READING_LIFETIME) continue;
+      if (!gossip.certain || age > PEER_READING_LIFETIME) continue;
       const low = gossip.earliest + age - JUMP_ALLOWANCE;
       const high = gossip.latest + age + JUMP_ALLOWANCE;
       if (candidate >= low && candidate <= high) return true;

@@ -31,7 +31,8 @@ export class EarlierUnits {
     if (
       !hasFeature(stateMachine.stateMachineVersion(), 'standingRecords') ||
       !caughtUp.isReached ||
-      raft.status().leader !== options.node
+      raft.status().leader !== options.node ||
+      components().leaderHasTime() !== true
     )
       return;
     const due = stateMachine.devices().flatMap((device) => {

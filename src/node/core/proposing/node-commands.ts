@@ -39,7 +39,7 @@ import type { NoticeSent } from '#state-machine/subscribers/delivery-results.js'
 import type { SignedCommandSubmission } from '#platform/wire/node-types.js';
 
 /** The timeout of a command that a caller waits for. */
-const COMMAND_TIMEOUT: DurNs = durNs(5n * NS_PER_S);
+export const COMMAND_TIMEOUT: DurNs = durNs(5n * NS_PER_S);
 /** The timeout of a record that nobody waits for, and that must survive a change of leader. */
 const RECORD_TIMEOUT: DurNs = durNs(60n * NS_PER_S);
 

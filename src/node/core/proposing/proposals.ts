@@ -27,6 +27,8 @@ export type CommandResult =
   | { readonly status: 'refused'; readonly reason: string; readonly detail: string }
   /** Too much waits to be committed, here or at the leader. The command is in no log. */
   | { readonly status: 'overloaded' }
+  /** It would change a device's units while cluster time stands still (./unit-changes.ts). The command is in no log. */
+  | { readonly status: 'noClusterTime' }
   /** The deadline passed. The command may still take effect. */
   | { readonly status: 'unknown'; readonly leader: string | null };
 

@@ -33,6 +33,7 @@ export interface ReportsNode {
   readonly nodeCommands: Pick<NodeCommands, 'deviceReport'>;
   readonly outcomes: Pick<Outcomes, 'whenPublished'>;
   readonly receipts: Pick<Receipts, 'ofRecord'>;
+  readonly leaderHasTime: () => boolean;
 }
 
 const EMPTY: Uint8Array = new Uint8Array(0);
@@ -159,6 +160,8 @@ export class SessionReports {
 
   /** Judges a list as the state machine will, after the lists that are still on their way to it. */
   #refusalOfList(device: Device, signed: SignedDeviceReport, conditions: ReportConditions): string | null {
+    // Its record could be dated before a theft that has already happened. The device keeps a refused list, and sends it again.
+    if (!this.#node.leaderHasTime()) return 'NO_CLUSTER_TIME';
     if (this.#lists.size >= MAX_LISTS_IN_FLIGHT) return 'RATE_LIMITED';
     let { tokenLog } = device;
     for (const { list } of this.#lists)

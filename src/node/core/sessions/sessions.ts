@@ -246,7 +246,15 @@ export class Sessions {
         ),
       reports: (...client) =>
         new SessionReports(
-          { env, cluster: options.genesis.clusterId, stateMachine, nodeCommands, outcomes, receipts },
+          {
+            env,
+            cluster: options.genesis.clusterId,
+            stateMachine,
+            nodeCommands,
+            outcomes,
+            receipts,
+            leaderHasTime: () => components().leaderHasTime() === true,
+          },
           ...client,
         ),
       recovery: new RecoveryGate({ stateMachine, holds, ledger, caughtUp, reported: this.#reported }),

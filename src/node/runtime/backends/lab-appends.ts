@@ -71,6 +71,8 @@ function partOf(result: CommandResult, before: number): Answer {
       return { refused: isErrorReason(result.reason) ? result.reason : 'COMMAND_REFUSED' };
     case 'overloaded':
       return { refused: 'OVERLOADED' };
+    case 'noClusterTime':
+      return { refused: 'NO_CLUSTER_TIME' };
     case 'unknown':
       return { refused: 'OUTCOME_UNKNOWN' };
   }

@@ -431,5 +431,6 @@ export class NodeBackendAdapter {
 function errorOf(result: Exclude<CommandResult, { status: 'accepted' }>): RpcError {
   if (result.status === 'refused') return commandRefused(result.reason, result.detail);
   if (result.status === 'overloaded') return new RpcError('OVERLOADED');
+  if (result.status === 'noClusterTime') return new RpcError('NO_CLUSTER_TIME');
   return new RpcError('OUTCOME_UNKNOWN', undefined, { leader: result.leader });
 }

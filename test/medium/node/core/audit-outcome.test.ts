@@ -34,6 +34,8 @@ for (const role of ['follower', 'leader'] as const) {
       others.map(({ core }) => core?.stateMachine.nextDeadline()),
       [null, null],
     );
+    // A digest of the state may follow the entry that voided the audit.
+    cluster.run(S);
     const applied = (): unknown[] => others.map(({ core }) => core?.raft.status().appliedIndex);
     const settled = applied();
     cluster.run(5n * S);

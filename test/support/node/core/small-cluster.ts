@@ -38,6 +38,8 @@ export class SmallNode {
   life = { ...newLife(), alive: false };
   readonly boundaries = new Map<number, string>();
   published = 0;
+  /** Its clock serves no time, whatever its reference says. */
+  isClockOut = false;
   /** What the clock of this node was told of operators' releases, over all its lives. */
   readonly releases: { what: string; number: number; how: 'new' | 'onRecord' }[] = [];
   /** What its store found at the next start. */
@@ -181,7 +183,8 @@ export class SmallCluster {
         releaseClock: (what, number) => node.releases.push({ what, number, how: 'new' }),
         releasesOnRecord: (releases) =>
           node.releases.push(...releases.map((release) => ({ ...release, how: 'onRecord' as const }))),
-        clockReading: () => clock.reading(),
+        clockReading: () =>
+          node.isClockOut ? { ...clock.reading(), state: 'outOfTolerance' } : clock.reading(),
         logger: {
           notify: ({ code, message, stack }) => {
             this.notices.push(`${node.id} ${code} ${message}`);

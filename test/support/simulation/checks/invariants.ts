@@ -89,6 +89,10 @@ export class Invariants {
     return this.#committed.at(-1)?.entry.time ?? 0n;
   }
 
+  committedTime(index: number): bigint {
+    return this.#committed[index - 1]?.entry.time ?? 0n;
+  }
+
   committedPayload(index: number): Uint8Array | undefined {
     return this.#committed[index - 1]?.entry.payload;
   }

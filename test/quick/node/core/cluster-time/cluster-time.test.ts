@@ -1,7 +1,7 @@
 /** What a leader may stamp entries with: deadlines are judged by it, so that one wrong clock must not bring them about. */
 
 import test from 'ava';
-import { ClusterTime } from '#node/core/cluster-time/cluster-time.js';
+import { ClusterTime, decodeClockGossip, encodeClockGossip } from '#node/core/cluster-time/cluster-time.js';
 import { monoNs, NS_PER_S, taiNs, type ClockReading, type ClockState } from '#base/time/types.js';
 
 const NOON = 1_795_478_437n;
@@ -32,6 +32,10 @@ class Leader {
   hears(tai: bigint, certain = true): void {
     const now = taiNs((NOON + tai) * NS_PER_S);
     this.#time.heard('n2', { earliest: now, latest: now, certain }, monoNs(this.mono * NS_PER_S));
+  }
+
+  hasTime(): boolean {
+    return this.#time.stamps(this.#previous);
   }
 
   /** The stamp of an entry appended now, which the cluster applies at once; null if there is none. */
@@ -115,4 +119,37 @@ test('cluster time never goes back, and stands still while the leader’s clock 
   leader.state = 'disrupted';
   leader.pass(1n);
   t.is(leader.stamp(), null);
+});
+
+test('a leader has time exactly when it would stamp, also while cluster time is ahead', (t) => {
+  const leader = new Leader();
+  t.false(leader.hasTime(), 'its clock serves, but no peer confirms it');
+  leader.hears(0n);
+  t.true(leader.hasTime());
+  t.is(leader.stamp(), 0n);
+  leader.tai -= 60n;
+  leader.pass(10n);
+  t.true(leader.hasTime(), 'cluster time is ahead');
+  leader.state = 'outOfTolerance';
+  t.false(leader.hasTime());
+});
+
+test('a follower believes what its leader says about stamping for five seconds, or else whether its clock serves', (t) => {
+  const time = new ClusterTime(
+    () => ({}) as ClockReading,
+    () => false,
+  );
+  const second = (count: bigint) => monoNs(count * NS_PER_S);
+  const says = (state: ClockState, stamps?: boolean): boolean | null => {
+    const now = taiNs(NOON * NS_PER_S);
+    const message = { earliest: now, latest: now, state, ...(stamps !== undefined && { stamps }) };
+    const heard = decodeClockGossip(encodeClockGossip(message));
+    if (heard === null) throw new Error('the gossip cannot be decoded');
+    time.heard('n2', heard, second(0n));
+    return time.peerStamps('n2', second(5n));
+  };
+  t.is(time.peerStamps('n2', second(0n)), null);
+  t.deepEqual([says('synchronised', false), says('synchronised', true)], [false, true]);
+  t.deepEqual([says('disrupted'), says('holdover')], [false, true]);
+  t.is(time.peerStamps('n2', second(6n)), null);
 });

@@ -28,7 +28,9 @@ test('a linearizable read waits through a failover, and fails only without a quo
 
   cluster.kill(leader);
   read('before it is noticed');
-  cluster.until(() => others[0]?.core?.raft.status().leader === null, 5n * S, 'no leader');
+  // An election takes a few milliseconds, so a look every ten could miss it.
+  while (others[0]?.core?.raft.status().leader === leader.id) cluster.scheduler.step(Infinity);
+  t.is(others[0]?.core?.raft.status().leader, null);
   read('without a leader');
   await settled();
   t.deepEqual(told, [], 'both wait');

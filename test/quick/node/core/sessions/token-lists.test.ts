@@ -7,7 +7,7 @@ import type { TokenListOutcome } from '#platform/wire/messages.js';
 import { clusterId, deps } from '../../../../support/state-machine/cluster.js';
 import { FULL_LIST, ListingDevice } from '../../../../support/state-machine/recording.js';
 
-function listing() {
+function listing(leader = { hasTime: true }) {
   const device = ListingDevice.recording();
   const { cluster } = device;
   const proposals: (() => void)[] = [];
@@ -27,6 +27,7 @@ function listing() {
         proposals.push(() => done({ status: 'accepted', leaf: device.propose(signed).leaf, raftIndex: 1 })),
     },
     outcomes,
+    leaderHasTime: () => leader.hasTime,
     receipts: { ofRecord: (leaf, done) => done(null, cluster.leaves[leaf]) },
   };
   const reports = new SessionReports(node, device.id, (message) => answers.push(message as TokenListOutcome));
@@ -78,4 +79,16 @@ test('lists under way count once against the quota, so that a flood causes no re
   send(7);
   t.deepEqual([reasons(), commit()], [['TOKEN_QUOTA_EXCEEDED'], 6]);
   t.true(device.cluster.steps.every(({ accepted }) => accepted));
+});
+
+test('a list is sent back while the leader has no time, and is recorded when the device sends it again', (t) => {
+  const leader = { hasTime: false };
+  const { reasons, send, commit, publish } = listing(leader);
+  send(1);
+  t.deepEqual([reasons(), commit()], [['NO_CLUSTER_TIME'], 0]);
+  leader.hasTime = true;
+  send(1);
+  t.is(commit(), 1);
+  publish();
+  t.deepEqual(reasons(), ['']);
 });
