@@ -1,6 +1,7 @@
 /** A record of the log as the sentences of the Log page need it, and those sentences as plain text for `taactl audit tail`. */
 
 import { viewRecord, type RecordJson } from '#operations/auditor/record-view.js';
+import { NO_STANDING_TIMES } from '#operations/operator/standing-times.js';
 import { recordCatalogue } from '#state-machine/records.js';
 import { label } from './routes/instants.js';
 import { textOf } from './view/html.js';
@@ -28,14 +29,16 @@ function flatten(value: RecordJson, path: readonly string[]): readonly (readonly
   return [[path.join('.'), isHex ? `${text.slice(0, 32)}… (${text.length / 2} B)` : text]];
 }
 
-export function recordOf(leaf: number, bytes: Uint8Array): LogRecord {
+export function recordOf(leaf: number, bytes: Uint8Array, standing = NO_STANDING_TIMES): LogRecord {
   const fields = Object.fromEntries(flatten(viewRecord(bytes) ?? {}, []));
   const { type = '', time = '0' } = fields;
+  const recorded = /^[1-9]\d*$/.test(time) ? BigInt(time) : null;
   return {
     leaf,
     type,
     says: catalogue.get(type)?.says.replace(CONTENTS_SUFFIX, '.') ?? '',
-    time: /^[1-9]\d*$/.test(time) ? label(BigInt(time)) : null,
+    time: recorded === null ? null : label(recorded),
+    ...(recorded !== null && standing.has(recorded) && { isStanding: true }),
     fields,
   };
 }

@@ -104,6 +104,7 @@ export const administrationRules: Readonly<Record<AdministrationMethod, Administ
   '/taa.v1.LogService/GetReceipt': { roles: people, recorded: 'always' },
   '/taa.v1.LogService/GetDoubts': { roles: people, recorded: 'always' },
   '/taa.v1.LogService/ListDoubts': { roles: people, recorded: 'always' },
+  '/taa.v1.LogService/ListStandingTimes': { roles: people, recorded: 'never' },
   '/taa.v1.LogService/Tail': { roles: people, recorded: 'always' },
   '/taa.v1.LabService/Append': { roles: ['admin', 'operator'], recorded: 'never' },
 };
@@ -151,6 +152,7 @@ export const access: Readonly<Record<ListenerName, Readonly<Record<string, reado
     '/taa.v1.SubscriberService/GetBody': subscribers,
     '/taa.v1.SubscriberService/GetDoubts': subscribers,
     '/taa.v1.SubscriberService/ListDoubts': subscribers,
+    '/taa.v1.SubscriberService/ListStandingTimes': subscribers,
   },
   administration: {
     ...common,

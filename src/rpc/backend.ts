@@ -10,6 +10,7 @@ import type { StateMachine } from '#state-machine/api.js';
 import type { AuditPolicy, ClusterPolicy, Device } from '#state-machine/model.js';
 import type { SubscriberState } from '#state-machine/subscribers/subscribers.js';
 import type { ReportBackground } from '#reporting/reports/core/background.js';
+import type { ClockOutage } from '#reporting/history/clock-outages.js';
 import type { Concern } from '#reporting/history/concerns/concern.js';
 import type { AuditQuery } from '#reporting/history/past-audits.js';
 import type { RecordAnswer, RecordQuery } from '#reporting/history/past-records.js';
@@ -165,6 +166,8 @@ export interface SubscriberIndexBackend {
    * recorded.
    */
   concerns(subscriber: string): Promise<readonly Concern[]>;
+  /** Oldest first. They concern every subscriber. */
+  clockOutages(): Promise<readonly ClockOutage[]>;
   /**
    * The hashes of the subscriber's detached bodies: the special notes for its reports, and the time-stamping
    * units that these devices ever had.

@@ -54,6 +54,8 @@ export interface Disruption {
   readonly node: string;
   /** Unit: TAI ns. */
   readonly time: bigint;
+  /** Whether `time` is only a lower bound. */
+  readonly isStanding?: boolean;
   readonly jumpNs: number | null;
 }
 
@@ -191,6 +193,7 @@ function disruptionConcerns(disruptions: readonly Disruption[]): readonly Concer
       kind: 'disrupted',
       nodes,
       last: label(last.time),
+      ...(last.isStanding === true && { isStanding: true }),
       jumpNs: jumps.length === 0 ? null : Math.max(...jumps),
     },
   ];

@@ -1,5 +1,6 @@
 /** Reads the clocks' history for a period: aggregates from the node, or individual comparisons if there are few. */
 
+import { fetchStandingTimes, type StandingTimes } from '#operations/operator/standing-times.js';
 import { clockFactsOf, type ClockHistoryFact } from '#operations/auditor/clock-charts/history.js';
 import { firstAt } from '#operations/auditor/evidence/receipt.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
@@ -58,7 +59,11 @@ export async function readClockHistory(
 
   const types = ['clockTransition', 'clockAnomaly', 'nodeStarted'];
   const facts = await Promise.all(types.map((type) => newest(type, chosen, MOST_EVENTS + 1)));
-  const events = facts.flat().flatMap(eventOf).filter(isShown);
+  const standing = await fetchStandingTimes(connection);
+  const events = facts
+    .flat()
+    .flatMap((fact) => eventOf(fact, standing))
+    .filter(isShown);
   return {
     period,
     now,
@@ -98,10 +103,16 @@ const recoveries = [
   'released',
 ];
 
-function eventOf(fact: ClockHistoryFact): readonly ClockEvent[] {
+function eventOf(fact: ClockHistoryFact, standing: StandingTimes): readonly ClockEvent[] {
   const time = fact.time ?? fact.committed;
   if (time === null) return [];
-  const when = { leaf: fact.leaf, node: fact.node, at: posixMs(time), label: label(time) };
+  const when = {
+    leaf: fact.leaf,
+    node: fact.node,
+    at: posixMs(time),
+    label: label(time),
+    ...(standing.has(time) && { isStanding: true as const }),
+  };
   switch (fact.kind) {
     case 'transition':
       return [{ ...when, kind: 'transition', to: fact.to, code: fact.reason, detail: fact.detail }];

@@ -2,6 +2,7 @@
 
 import { fetchCurrentStatus } from '#operations/cluster-client/answers.js';
 import { proveLeaf } from '#operations/auditor/evidence/leaf-proof.js';
+import { fetchStandingTimes } from '#operations/operator/standing-times.js';
 import { toBase64 } from '#base/base64.js';
 import { bytesOf } from '#base/bytes.js';
 import { readSpan } from '#platform/files/written-instant.js';
@@ -74,6 +75,7 @@ async function find(connection: Connection, query: RequestFields<Filter & { end:
   const end = Math.min(size, query.number('end') || (await last()));
   // A node would read 0 as the end of the log.
   if (end === 0) return { records: [], older: 0, size };
+  const standing = await fetchStandingTimes(connection);
   const filter = {
     type: query.text('type'),
     device: query.text('device'),
@@ -85,7 +87,7 @@ async function find(connection: Connection, query: RequestFields<Filter & { end:
       await connection.call('FindEntries', { ...filter, end, count: PAGE, newest: true })
     ).value;
     return {
-      records: entries.map(({ index, leaf }) => recordOf(Number(index), leaf)).reverse(),
+      records: entries.map(({ index, leaf }) => recordOf(Number(index), leaf, standing)).reverse(),
       older: Number(next),
       size,
     };
@@ -93,7 +95,8 @@ async function find(connection: Connection, query: RequestFields<Filter & { end:
   // An unfiltered listing does not need the history index, which a node may still be building.
   const records: LogRecord[] = [];
   const start = Math.max(0, end - PAGE);
-  for await (const { index, leaf } of log.leaves(start, end)) records.unshift(recordOf(index, leaf));
+  for await (const { index, leaf } of log.leaves(start, end))
+    records.unshift(recordOf(index, leaf, standing));
   return { records, older: start, size };
 }
 
@@ -108,7 +111,7 @@ export const logPage = (genesis: Uint8Array | null): ConsolePage => ({
     jsonHandler(findRecords, (query, { connection }) => find(connection, query)),
     jsonHandler(oneRecord, async (query, { connection }) => {
       const bytes = await leafAt(connection, query.number('leaf'));
-      const record = recordOf(query.number('leaf'), bytes);
+      const record = recordOf(query.number('leaf'), bytes, await fetchStandingTimes(connection));
       return { ...record, bytes: toBase64(bytes), years: catalogue.get(record.type)?.minimumYears ?? null };
     }),
     jsonHandler(proofOf, async (query, { connection }) => {

@@ -1,6 +1,7 @@
 /** Reads what concerns a subscriber, and the doubts and open incidents of the cluster, for the pages. */
 
 import { viewRecord, type RecordView } from '#operations/auditor/record-view.js';
+import { NO_STANDING_TIMES, type StandingTimes } from '#operations/operator/standing-times.js';
 import { causeCodeOf, concernTitle } from '#state-machine/concerns/titles.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
 import { LogReader } from '#operations/cluster-client/log-reader.js';
@@ -30,15 +31,27 @@ const named = (ids: readonly string[], names: DeviceNames): Matter['devices'] =>
 
 const labelOrNull = (tai: bigint | null): string | null => (tai === null || tai === 0n ? null : label(tai));
 
+/** Both times are those of records, or 0 for none. */
+function periodOf(
+  since: bigint,
+  until: bigint,
+  times: StandingTimes,
+): Pick<Matter, 'since' | 'until' | 'standing'> {
+  const standing = { since: since > 0n && times.has(since), until: until > 0n && times.has(until) };
+  const period = { since: labelOrNull(since), until: labelOrNull(until) };
+  return standing.since || standing.until ? { ...period, standing } : period;
+}
+
 /** The node lists a concern once for each device. A hold of a hundred devices is shown as one matter. @param now TAI ns */
 export function mattersOfConcerns(
   concerns: readonly Concern__Output[],
   names: DeviceNames,
   now: bigint,
+  standing: StandingTimes,
 ): readonly Matter[] {
   const matters = new Map<string, Matter>();
   for (const concern of concerns) {
-    const { devices, ...rest } = matterOfConcern(concern, names, now);
+    const { devices, ...rest } = matterOfConcern(concern, names, now, standing);
     const key = JSON.stringify(rest);
     matters.set(key, { ...rest, devices: [...(matters.get(key)?.devices ?? []), ...devices] });
   }
@@ -51,7 +64,12 @@ const deviceStateByKind: Readonly<Partial<Record<string, AlertState>>> = {
   keySuspended: 'suspended',
 };
 
-function matterOfConcern(concern: Concern__Output, names: DeviceNames, now: bigint): Matter {
+function matterOfConcern(
+  concern: Concern__Output,
+  names: DeviceNames,
+  now: bigint,
+  standing: StandingTimes,
+): Matter {
   const { kind, cause, number, device, node, site, reason, open, withdrawn } = concern;
   const since = BigInt(concern.sinceTaiNs);
   return {
@@ -60,8 +78,7 @@ function matterOfConcern(concern: Concern__Output, names: DeviceNames, now: bigi
     devices: named([device], names),
     about: [...new Set([node, site])].filter((name) => name !== ''),
     reason,
-    since: labelOrNull(since),
-    until: labelOrNull(BigInt(concern.untilTaiNs)),
+    ...periodOf(since, BigInt(concern.untilTaiNs), standing),
     status: open ? 'open' : withdrawn ? 'withdrawn' : since > now ? 'planned' : 'ended',
     deviceState: deviceStateByKind[kind],
   };
@@ -98,6 +115,7 @@ export async function matterOfIncident(
   connection: Connection,
   incident: OpenIncident,
   names: DeviceNames,
+  standing = NO_STANDING_TIMES,
 ): Promise<Matter> {
   const { number, opened, title, since, sites, subscribers } = incident;
   const { cause, device, reason } = await originOf(connection, opened);
@@ -108,8 +126,7 @@ export async function matterOfIncident(
     devices: named([device], names),
     about: [...sites, ...subscribers.filter((subscriber) => subscriber !== EVERYBODY)],
     reason,
-    since: labelOrNull(since),
-    until: null,
+    ...periodOf(since ?? 0n, 0n, standing),
     status: 'open',
   };
 }

@@ -1,5 +1,6 @@
 /** The server side of the Overview page. */
 
+import { fetchStandingTimes, NO_STANDING_TIMES } from '#operations/operator/standing-times.js';
 import { clockFactsOf } from '#operations/auditor/clock-charts/history.js';
 import { listEntries } from '#operations/operator/register/entries.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
@@ -71,8 +72,9 @@ async function readSubscriberFacts(
         ? { ...concern, open: false }
         : concern,
     );
+  const standing = listed === null ? NO_STANDING_TIMES : await fetchStandingTimes(connection);
   return {
-    matters: concerns === undefined ? null : mattersOfConcerns(concerns, deviceNames(clients), now),
+    matters: concerns === undefined ? null : mattersOfConcerns(concerns, deviceNames(clients), now, standing),
     onlyDoubts: concerns?.every(({ kind, open }) => !open || kind === 'doubt') ?? false,
   };
 }
@@ -158,6 +160,7 @@ async function mattersOfIncidents(
   names: DeviceNames,
 ): Promise<Matters> {
   const newest: Matter[] = [];
+  const standing = open.length === 0 ? NO_STANDING_TIMES : await fetchStandingTimes(connection);
   for (const entry of open.slice(-MOST_NAMED).reverse()) {
     const { number, openedLeaf, sinceTaiNs, sites, subscribers, texts } = entry;
     // Texts are files at the node, so only those that are shown are read.
@@ -172,7 +175,7 @@ async function mattersOfIncidents(
       sites,
       subscribers,
     };
-    newest.push(await matterOfIncident(connection, incident, names));
+    newest.push(await matterOfIncident(connection, incident, names, standing));
   }
   return { count: open.length, newest };
 }
@@ -191,7 +194,7 @@ async function disruptionsOf(
     limit: MOST_TRANSITIONS,
     newest: true,
   });
-  return records
+  const disruptions = records
     .flatMap(({ index, leaf }) => clockFactsOf(index, leaf))
     .flatMap((fact) => {
       const time = fact.time ?? fact.committed;
@@ -199,6 +202,8 @@ async function disruptionsOf(
       const isDisruption = (fact.to === 'disrupted' || fact.to === 'quarantined') && fact.from !== fact.to;
       return isDisruption ? [{ node: fact.node, time, jumpNs: jumpIn(fact.detail) }] : [];
     });
+  const standing = disruptions.length === 0 ? NO_STANDING_TIMES : await fetchStandingTimes(connection);
+  return disruptions.map((one) => ({ ...one, isStanding: standing.has(one.time) }));
 }
 
 /** Returns null if the node is still building its index; rethrows other errors. */

@@ -1,5 +1,6 @@
 /** The console's page for the register and compliance. It shows and signs the same as `taactl approval`, `register` and `compliance`. */
 
+import { fetchStandingTimes, NO_STANDING_TIMES } from '#operations/operator/standing-times.js';
 import { hexOf } from '#base/bytes.js';
 import { posixLabel } from '#base/calendar.js';
 import type { CriterionFinding } from '#reporting/compliance/core/finding.js';
@@ -104,10 +105,11 @@ async function fetchOpenIncidents(
   const names = deviceNames(
     open.length === 0 ? [] : (await connection.call('ListClients', {})).value.clients,
   );
+  const standing = open.length === 0 ? NO_STANDING_TIMES : await fetchStandingTimes(connection);
   const incidents = new Map<number, api.Entry['incident']>();
   for (const entry of open)
     incidents.set(entry.number, {
-      ...(await matterOfIncident(connection, entry, names)),
+      ...(await matterOfIncident(connection, entry, names, standing)),
       stage: entry.stage,
     });
   return incidents;

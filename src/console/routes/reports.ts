@@ -1,5 +1,6 @@
 /** The console's page of monthly reports and notices. Its files are those of `taactl report get`. */
 
+import { fetchStandingTimes } from '#operations/operator/standing-times.js';
 import { checkpointIn, fetchProvenLeaf } from '#operations/auditor/evidence/leaf-proof.js';
 import { languages } from '#state-machine/subscribers/details.js';
 import { bytesOf } from '#base/bytes.js';
@@ -56,6 +57,7 @@ async function reportsFor(connected: ClusterAccess): Promise<readonly Report[]> 
 async function noticesFor({ connection }: ClusterAccess, subscriber: string, language: string) {
   const sent = (await connection.call('ListNotices', { subscriber, count: NOTICES + 1 })).value.notices;
   const names = deviceNames((await connection.call('ListClients', {})).value.clients);
+  const standing = await fetchStandingTimes(connection);
   const notices: Notice[] = [];
   // The calls are sequential, because a node limits concurrent requests.
   for (const { notice, subscribers, timeTaiNs } of sent.slice(0, NOTICES)) {
@@ -65,7 +67,16 @@ async function noticesFor({ connection }: ClusterAccess, subscriber: string, lan
     const device = id === undefined ? null : { id, name: names.get(id) ?? id };
     const time = timeTaiNs === '0' ? null : label(BigInt(timeTaiNs));
     const isAboutReport = topic === 'reportMade';
-    notices.push({ notice: Number(notice), time, device, isAboutReport, subject, text, subscribers });
+    notices.push({
+      notice: Number(notice),
+      time,
+      ...(standing.has(BigInt(timeTaiNs)) && { isStanding: true }),
+      device,
+      isAboutReport,
+      subject,
+      text,
+      subscribers,
+    });
   }
   return { notices, hasMore: sent.length > NOTICES };
 }

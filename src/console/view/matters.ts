@@ -1,7 +1,7 @@
 /** Restrictions, compromises, doubts and incidents, as the overview, a TSA's page and the register list them. */
 
 import type { AlertState } from '../../operations/cluster-client/device-troubles.js';
-import { time } from './format.js';
+import { recordedTime } from './format.js';
 import { h, untrustedText, type Child, type Tag } from './html.js';
 import { bilingual, type Bilingual, type Language } from './language.js';
 import { badge, link, type Tone } from './components.js';
@@ -20,6 +20,8 @@ export interface Matter {
   readonly since: string | null;
   /** Null: it has no end yet. */
   readonly until: string | null;
+  /** Present if cluster time may have stood still at one of these times, which is then only a lower bound. */
+  readonly standing?: { readonly since: boolean; readonly until: boolean };
   readonly status: 'open' | 'planned' | 'ended' | 'withdrawn';
   /** The state in which it keeps its devices while it is open, such as `stopped` for a stop order. */
   readonly deviceState?: AlertState | undefined;
@@ -30,6 +32,9 @@ const messages = bilingual({
     number: (number: number) => ` (no. ${number})`,
     period: (since: Child, until: Child): Child => ['From ', since, ' to ', until],
     since: (since: Child): Child => ['From ', since],
+    began: (when: Child): Child => ['Began ', when],
+    ended: (when: Child): Child => [', ended ', when],
+    standing: ' (the TAA may have had no time)',
     unknown: 'an unknown time',
     reason: 'Reason: ',
     comma: ', ',
@@ -40,6 +45,9 @@ const messages = bilingual({
     number: (number) => ` No. ${number}`,
     period: (since, until) => [since, '～', until],
     since: (since) => [since, '～'],
+    began: (when) => ['開始：', when],
+    ended: (when) => ['、終了：', when],
+    standing: '（TAA に時刻がなかった可能性があります）',
     unknown: '開始時期不明',
     reason: '理由：',
     comma: '、',
@@ -54,21 +62,29 @@ export function matterTitle({ title, number }: Matter, language: Language): Chil
   return [untrustedText(title[language]), number !== null && messages[language].number(number)];
 }
 
+function matterPeriod({ since, until, standing }: Matter, language: Language): Child {
+  const say = messages[language];
+  const from = since === null ? say.unknown : recordedTime(since, standing?.since, language);
+  const to = until === null ? null : recordedTime(until, standing?.until, language);
+  if (standing !== undefined) return [say.began(from), to !== null && say.ended(to), say.standing];
+  return to === null ? say.since(from) : say.period(from, to);
+}
+
 /** Whom it concerns, when, and why. */
-export function matterFacts({ devices, about, reason, since, until }: Matter, language: Language): Child {
+export function matterFacts(matter: Matter, language: Language): Child {
+  const { devices, about, reason } = matter;
   const say = messages[language];
   const names = [
     ...devices.map(({ id, name }) => link(untrustedText(name), 'tsas', { device: id })),
     ...about.map(untrustedText),
   ];
-  const from = since === null ? say.unknown : time(since);
   return [
     names.length > 0 && [
       names.slice(0, MOST_NAMED).map((name, i) => [i > 0 && say.comma, name]),
       names.length > MOST_NAMED && say.more(names.length - MOST_NAMED),
       ' · ',
     ],
-    until === null ? say.since(from) : say.period(from, time(until)),
+    matterPeriod(matter, language),
     reason !== '' && [' · ', say.reason, untrustedText(reason)],
   ];
 }

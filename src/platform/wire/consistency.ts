@@ -76,6 +76,8 @@ const rules: Readonly<Record<MethodName, Rule | ((field: Field) => Rule)>> = {
   GetBody: 'local',
   GetTile: 'local',
   Tail: 'local',
+  // It is asked about records that the caller has just read, and must not delay them while there is no quorum.
+  ListStandingTimes: 'local',
 
   // These describe the node that answers.
   Check: 'local',

@@ -19,6 +19,8 @@ import { isOld } from '#platform/wire/consistency.js';
 
 /** Leaves that may be asked for in one call. */
 const MAX_ENTRIES = 1_024;
+/** Keeps the answer below 1 MiB. */
+const MAX_STANDING_TIMES = 100_000;
 /** Leaves in one answer: by default, most gRPC libraries accept messages of up to 4 MiB. Unit: bytes. */
 const MAX_ENTRIES_BYTES = 3 * 1024 * 1024;
 /** Leaves that Tail reads at a time. */
@@ -27,7 +29,7 @@ const TAIL_BATCH = 256;
 const MAX_LEVEL = 6;
 
 export function logHandlers(
-  backend: Pick<NodeBackend, 'log' | 'admin' | 'doubts' | 'expiry'>,
+  backend: Pick<NodeBackend, 'log' | 'admin' | 'doubts' | 'expiry' | 'subscriberIndex'>,
   auth: AuthInterceptor,
 ) {
   const { log } = backend;
@@ -85,6 +87,8 @@ export function logHandlers(
     },
 
     ListDoubts: () => listDoubts(backend.doubts),
+
+    ListStandingTimes: () => handleListStandingTimes(backend),
   });
   return {
     ...answers,
@@ -197,4 +201,11 @@ async function waitForDrain(
   } catch (error) {
     if (!signal.aborted) throw error;
   }
+}
+
+export async function handleListStandingTimes({
+  subscriberIndex,
+}: Pick<NodeBackend, 'subscriberIndex'>): Promise<{ timesTaiNs: string[] }> {
+  const outages = await subscriberIndex.clockOutages();
+  return { timesTaiNs: outages.slice(-MAX_STANDING_TIMES).map(({ standingTime }) => String(standingTime)) };
 }

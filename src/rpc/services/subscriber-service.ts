@@ -20,7 +20,7 @@ import type { Caller, ClockMessage, HistoryBackend, NodeBackend } from '../backe
 import { listDoubts } from '../doubts.js';
 import type { AuthInterceptor } from '../authorize.js';
 import { unary } from '../handlers.js';
-import { handleGetCheckpoint } from './log-service.js';
+import { handleListStandingTimes, handleGetCheckpoint } from './log-service.js';
 import { ownAudits, ownEvidence, ownProof, ownTrend } from './own-evidence.js';
 import { withScanFallback } from './own-evidence-scan.js';
 import { historyInQueue } from './history.js';
@@ -148,6 +148,10 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
       new CallerScope(admin, caller).requireDevice(device);
       return { file: await backend.doubts.file(device, false, signal, isOld(freshness)) };
     },
+
+    ListStandingTimes: queued((_request, _scope, { stepAside }) =>
+      stepAside(() => handleListStandingTimes(backend)),
+    ),
 
     ListDoubts: queued((_request, scope) => {
       const own = new Set(scope.devices().map(({ device }) => device.id));

@@ -134,6 +134,7 @@ const decisions: Readonly<Record<string, Readonly<Record<string, Answered | 'ref
     GetOwnCertificate: { own: [[{}, '']] },
     GetDoubts: { own: [[{ device }, device]], others: ['d-0', rivalDevice].map((id) => ({ device: id })) },
     ListDoubts: { own: [[{}, '']] },
+    ListStandingTimes: { own: [[{}, '']] },
     GetBody: {
       own: [
         [{ hash: sha256(bytesOf('contacts of s-1')) }, 'a body'],
@@ -157,7 +158,7 @@ const decisions: Readonly<Record<string, Readonly<Record<string, Answered | 'ref
   ),
   'taa.v1.LogService': refused(
     'GetCheckpoint GetEntries ListAudits GetTrend FindEntries GetInclusionProof GetConsistencyProof GetTile GetBody GetReceipt Tail',
-    'GetDoubts ListDoubts GetOwnCertificate FindOwnTokenLists',
+    'GetDoubts ListDoubts ListStandingTimes GetOwnCertificate FindOwnTokenLists',
   ),
   'taa.v1.TimeService': refused('GetTime Session'),
   'taa.v1.LabService': refused('Append'),

@@ -5,6 +5,7 @@ import { request, type IncomingHttpHeaders } from 'node:http';
 import { PassThrough } from 'node:stream';
 import { EventEmitter, once } from 'node:events';
 import type { ExecutionContext } from 'ava';
+import { logPage } from '#console/routes/log.js';
 import { registerPage } from '#console/routes/register.js';
 import { reportsPage } from '#console/routes/reports.js';
 import { createConsoleTerminal } from '../../../cmd/shared/console-terminal.js';
@@ -108,7 +109,14 @@ export async function consoleOf(
   const terminal = createConsoleTerminal(keyboard, {
     write: (text) => written.emit('text', screen.push(text)),
   });
-  const pages = [overviewPage, clocksPage, tsasPage(genesis, tsaRoots), registerPage, reportsPage(genesis)];
+  const pages = [
+    overviewPage,
+    clocksPage,
+    tsasPage(genesis, tsaRoots),
+    registerPage,
+    reportsPage(genesis),
+    logPage(genesis),
+  ];
   const running = await startConsole({ connected: { connection, credentials }, terminal, pages, port: 0 });
   t.teardown(async () => {
     await running.close();

@@ -131,6 +131,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
         reports: () => Promise.resolve([]),
         reportBackground: () => Promise.resolve({ rules: 4, retirements: [] }),
         concerns: () => Promise.resolve([]),
+        clockOutages: () => Promise.resolve([]),
         bodies: () => Promise.resolve([]),
         unitLists: () => Promise.resolve([]),
         deliveries: () => Promise.resolve({ latest: [], undelivered: [] }),

@@ -22,6 +22,7 @@ import { fakeHistory } from '../reporting/history/fake-history.js';
 import { born } from '../evidence/genesis-fixture.js';
 import { nowSeconds } from '../platform/pki/material.js';
 import { AuditedDevice } from '../evidence/audited-device.js';
+import { keyedCluster } from '../state-machine/keyed-cluster.js';
 import { cluster as pki, clusterId, startFake, type FakeNode, type TestServers } from './fake-node.js';
 
 export const MONTH = '2026-11';
@@ -36,8 +37,8 @@ export class TwoSubscribers extends AuditedDevice {
   readonly files = new Map<string, Uint8Array>();
   readonly entries: Awaited<ReturnType<RegisterBackend['entries']>>[number][] = [];
 
-  constructor(version = SUPPORTED_VERSION) {
-    super(version);
+  constructor(version = SUPPORTED_VERSION, keyed = keyedCluster(version)) {
+    super(version, undefined, keyed);
     const identity = `taa://${clusterId}/client/rival-tsa`;
     const spki = spkiOf(generateKey('ecdsa-p256'));
     this.order({ command: 'registerClient', subscriber: 'rival', identity, spki, policy: {}, details: null });
@@ -112,6 +113,7 @@ export class TwoSubscribers extends AuditedDevice {
     const subscriberIndex = new SubscriberIndex(backend.log, backend.history);
     backend.subscriberIndex.reports = (subscriber) => subscriberIndex.reports(subscriber);
     backend.subscriberIndex.concerns = (subscriber) => subscriberIndex.concerns(subscriber);
+    backend.subscriberIndex.clockOutages = () => subscriberIndex.clockOutages();
     backend.subscriberIndex.bodies = (subscriber, devices) => subscriberIndex.bodies(subscriber, devices);
     backend.subscriberIndex.unitLists = (devices) => subscriberIndex.unitLists(devices);
     Object.assign(backend.register, this.#registerDoor());

@@ -1,10 +1,15 @@
 /** `taactl audit …`: reading the audit log of a running node or of a copied data directory; ./verify.ts verifies it. */
 
 import { builtinLeapTable } from '#base/time/leap-table.js';
-import { taiNs } from '#base/time/types.js';
 import { formatJst } from '#base/time/utc-label.js';
 import type { DirectoryLog } from '#operations/auditor/offline/log.js';
 import { bodyFields, summaryOf, viewRecord, type RecordView } from '#operations/auditor/record-view.js';
+import {
+  fetchStandingTimes,
+  NO_STANDING_TIMES,
+  recordedTimeText,
+  type StandingTimes,
+} from '#operations/operator/standing-times.js';
 import { recordText } from '#console/record-text.js';
 import { recordTypes } from '#state-machine/records.js';
 import { refusalReasons } from '#state-machine/refusals.js';
@@ -55,6 +60,8 @@ interface DecodedRecord {
   readonly index: number;
   readonly leaf: Uint8Array;
   readonly view: RecordView | null;
+  /** The cluster times that are only lower bounds. */
+  readonly standing?: StandingTimes;
 }
 
 export const decodeLeaf = ({
@@ -80,9 +87,9 @@ const textOf = (view: RecordView | null, key: string): string => {
   return typeof value === 'string' ? value : '';
 };
 
-function timeOf(view: RecordView | null, key = 'time', label = utc): string {
+function timeOf(view: RecordView | null, key = 'time', label = utc, standing = NO_STANDING_TIMES): string {
   const tai = textOf(view, key);
-  return /^[1-9]\d*$/.test(tai) ? label(taiNs(BigInt(tai))) : '-';
+  return /^[1-9]\d*$/.test(tai) ? recordedTimeText(BigInt(tai), standing, label) : '-';
 }
 
 /** The time of the event, for a record that could only be committed later. */
@@ -139,6 +146,7 @@ export async function withLog<T>(
     log: DirectoryLog,
     resolveDevice: (typed: string) => Promise<string>,
     names: () => Promise<DeviceNames>,
+    standingTimes: () => Promise<StandingTimes>,
   ) => Promise<T>,
 ): Promise<T> {
   if (flags.dataDir !== undefined) {
@@ -148,6 +156,7 @@ export async function withLog<T>(
         log,
         (typed) => Promise.resolve(selectDevice(log.devices, typed).device),
         () => Promise.resolve(namesOf(log.devices)),
+        () => Promise.resolve(NO_STANDING_TIMES),
       ),
     );
   }
@@ -158,6 +167,7 @@ export async function withLog<T>(
       new LogReader(connected.connection),
       async (typed) => (await lookUpDevice(connected, typed)).device,
       () => fetchNames(connected.connection),
+      () => fetchStandingTimes(connected.connection),
     );
   });
 }
@@ -200,7 +210,7 @@ const tail = command(
       await follow(flags, session, beginning);
       return;
     }
-    await withLog(flags, session, async (log, resolveDevice, readNames) => {
+    await withLog(flags, session, async (log, resolveDevice, readNames, readStandingTimes) => {
       const size = await log.size();
       const start = beginning(size);
       const records: DecodedRecord[] = [];
@@ -215,8 +225,10 @@ const tail = command(
       }
       const document = { logSize: String(size), records: records.map(recordJson) };
       const names = await readNames();
+      const standing = await readStandingTimes();
+      const shown = records.map((record) => ({ ...record, standing }));
       print(session, flags, document, () =>
-        (hasFilter(flags) ? searchResultTable : recordTable)(records, names),
+        (hasFilter(flags) ? searchResultTable : recordTable)(shown, names),
       );
     });
   },
@@ -290,8 +302,8 @@ const toTheSecond = (label: string): string => label.slice(0, 19);
 
 const timeColumn = (zone: string, label = utc): Column => ({
   title: `cluster time (${zone})`,
-  value: ({ view }) => timeOf(view, 'time', label),
-  short: ({ view }) => toTheSecond(timeOf(view, 'time', label)),
+  value: ({ view, standing }) => timeOf(view, 'time', label, standing),
+  short: ({ view, standing }) => timeOf(view, 'time', (time) => toTheSecond(label(time)), standing),
 });
 
 const leafColumn: Column = { title: 'leaf', value: ({ index }) => String(index), right: true };
@@ -360,7 +372,7 @@ const get = command(
   async (flags, session) => {
     const index = wholeNumber('LEAF', flags.leaf, 0);
     if (flags.raw !== undefined) await requireOutputFile('--raw', flags.raw, leafKind);
-    await withLog(flags, session, async (reader) => {
+    await withLog(flags, session, async (reader, _resolveDevice, _readNames, readStandingTimes) => {
       const [leaf] = await reader.page(index, 1);
       if (leaf === undefined)
         throw new CliError(
@@ -383,10 +395,11 @@ const get = command(
         // A body may hold personal data, so an existing file, which others might read, is replaced instead of written to.
         for (const { file, body } of outputs) await replaceFile(file, body, 0o600);
       }
+      const standing = await readStandingTimes();
       print(session, flags, recordJson(record), () =>
         renderFields([
           ['leaf', String(index)],
-          ['cluster time', timeOf(record.view)],
+          ['cluster time', timeOf(record.view, 'time', utc, standing)],
           ...happenedOf(record.view),
           ...flattenFields(record.view ?? {}, ''),
           ...meaningOf(record.view),

@@ -13,6 +13,12 @@ import { periodOf, startOf } from '../../cli/period.js';
 import { readDuration } from '#platform/files/written-duration.js';
 import { isScreen } from '../../../shared/output/layout.js';
 import type { Json } from '../../../shared/output/output.js';
+import {
+  fetchStandingTimes,
+  NO_STANDING_TIMES,
+  recordedTimeText,
+  type StandingTimes,
+} from '#operations/operator/standing-times.js';
 import { print, printFields, withConnection, type Session } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
@@ -72,8 +78,9 @@ export const historyCommand = command(
         toTaiNs: period.to.toString(),
         facts: facts.map(factJson),
       };
+      const standing = await fetchStandingTimes(connected.connection);
       print(session, flags, document, () =>
-        isScreen(session.stdout, flags.output) ? foldedFactTable(facts) : factTable(facts),
+        (isScreen(session.stdout, flags.output) ? foldedFactTable : factTable)(facts, standing),
       );
     }),
 );
@@ -191,14 +198,19 @@ type HistoryRow = ClockHistoryFact | ComparisonRun;
 
 const firstOf = (row: HistoryRow): ClockHistoryFact => (row.kind === 'comparisons' ? row.facts[0] : row);
 
-export const factTable = (rows: readonly HistoryRow[]): string =>
+function timeText(row: HistoryRow, standing: StandingTimes, length: number): string {
+  const { time } = firstOf(row);
+  return time === null ? 'not known' : recordedTimeText(time, standing, (tai) => utc(tai).slice(0, length));
+}
+
+export const factTable = (rows: readonly HistoryRow[], standing = NO_STANDING_TIMES): string =>
   renderTable<HistoryRow>(
     [
       { title: 'leaf', detail: true, value: (row) => String(firstOf(row).leaf), right: true },
       {
         title: 'time (UTC)',
-        value: (row) => utcOrNull(firstOf(row).time)?.slice(0, 23) ?? 'not known',
-        short: (row) => utcOrNull(firstOf(row).time)?.slice(0, 19) ?? 'not known',
+        value: (row) => timeText(row, standing, 23),
+        short: (row) => timeText(row, standing, 19),
       },
       { title: 'node', value: (row) => firstOf(row).node },
       { title: 'what', value: (row) => factLabel(firstOf(row)) },
@@ -207,11 +219,11 @@ export const factTable = (rows: readonly HistoryRow[]): string =>
     rows,
   );
 
-export function foldedFactTable(facts: readonly ClockHistoryFact[]): string {
+export function foldedFactTable(facts: readonly ClockHistoryFact[], standing = NO_STANDING_TIMES): string {
   const rows = foldComparisons(facts);
   const hint =
     rows.length < facts.length ? '(A pause or an event ends a row. -o wide: every comparison)\n' : '';
-  return factTable(rows) + hint;
+  return factTable(rows, standing) + hint;
 }
 
 const factText = (fact: ClockHistoryFact): string =>

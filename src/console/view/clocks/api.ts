@@ -49,6 +49,8 @@ export type ClockEvent = {
   readonly node: string;
   readonly at: number;
   readonly label: string;
+  /** Present if `label` is a cluster time that may have stood still. */
+  readonly isStanding?: true;
 } & (
   | { readonly kind: 'transition'; readonly to: string; readonly code: string; readonly detail: string }
   | {

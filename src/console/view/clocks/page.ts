@@ -1,7 +1,7 @@
 /** The Clocks page: current state, history, sources and events of all nodes or of one. */
 
 import { holdoverText, stateBadge, type ClockLimits } from '../clock-state.js';
-import { length, momentText, signed, span, time } from '../format.js';
+import { length, momentText, recordedTime, signed, span } from '../format.js';
 import { h, untrustedText, type Child, type Tag } from '../html.js';
 import { translate, type Language } from '../language.js';
 import { badge, card, choices, empty, heading, link, note, table, type TableColumn } from '../components.js';
@@ -235,7 +235,7 @@ export function eventTable({ events, hasMoreEvents }: ClockHistory, language: La
       event.detail !== '' && nodeDetail(event.detail, language),
     ];
   const shown: readonly TableColumn<ClockEvent>[] = [
-    { title: say.time, cell: ({ label }) => time(label) },
+    { title: say.time, cell: ({ label, isStanding }) => recordedTime(label, isStanding, language) },
     { title: say.node, cell: ({ node }) => h('span', { class: 'time' }, untrustedText(node)) },
     { title: say.event, cell: what },
     { title: say.detail, cell: why },

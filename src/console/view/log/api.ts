@@ -21,6 +21,8 @@ export interface LogRecord {
   readonly says: string;
   /** Null before the cluster had a time. */
   readonly time: string | null;
+  /** Present if cluster time may have stood still at `time`. */
+  readonly isStanding?: true;
   /** By path, such as `judgement.low`; long bytes are cut. */
   readonly fields: Readonly<Record<string, string | undefined>>;
 }

@@ -1,6 +1,6 @@
 /** The Log page: the newest matching records, or a single record if the `leaf` parameter is given. */
 
-import { count, time } from '../format.js';
+import { count, recordedTime } from '../format.js';
 import { h, type Child } from '../html.js';
 import { button, card, empty, field, heading, link, table, toolbar } from '../components.js';
 import type { Visit } from '../visit.js';
@@ -79,7 +79,10 @@ function recordTable({ language }: Visit, names: FilterOptions, records: readonl
     label,
     [
       { title: columns.leaf, cell: ({ leaf }) => link(leaf, 'log', { leaf }) },
-      { title: columns.time, cell: (record) => record.time !== null && time(record.time) },
+      {
+        title: columns.time,
+        cell: ({ time, isStanding }) => time !== null && recordedTime(time, isStanding, language),
+      },
       { title: columns.type, cell: ({ type }) => h('span', { class: 'kind' }, typeName(type, language)) },
       { title: columns.says, cell: (record) => describeRecord(record, names, language) },
     ],

@@ -126,16 +126,17 @@ export function describeRecord(
 
 /** Describes who recorded the record and when, what it refers to, and how long it is kept. */
 export function describeProvenance(
-  { fields, time: at }: LogRecord,
+  { fields, time: at, isStanding }: LogRecord,
   years: number | null,
   language: Language,
 ): Child {
   const say = messages[language];
   const { node = '' } = fields;
+  const recorded = isStanding === true ? say.recordedNotBefore : say.recorded;
   const others = references.map((name) => fields[name] ?? '').filter((leaf) => /^\d+$/.test(leaf));
   return spaced(
     [
-      at !== null && node !== '' && say.recorded(untrustedText(node), time(at)),
+      at !== null && node !== '' && recorded(untrustedText(node), time(at)),
       ...others.map((leaf) => say.refers(link(say.record(Number(leaf)), 'log', { leaf }))),
       years !== null && years > 0 && say.kept(years),
     ],

@@ -29,6 +29,8 @@ export type Concern =
       readonly kind: 'disrupted';
       readonly nodes: readonly string[];
       readonly last: string;
+      /** Present if `last` is a cluster time that may have stood still. */
+      readonly isStanding?: true;
       readonly jumpNs: number | null;
     }
   | { readonly kind: 'matter'; readonly matter: Matter }

@@ -4,7 +4,7 @@ import type { AlertState, ToldState } from '../../../operations/cluster-client/d
 import type { FindingGroup } from '../../../reporting/diagnosis/finding-group.js';
 import { holdoverText, stateBadge, type ClockLimits } from '../clock-state.js';
 import { deviceAdvice, gapAdvice, gapMessages, deviceMessages, deviceTones } from '../devices.js';
-import { count, length, time } from '../format.js';
+import { count, length, recordedTime, time } from '../format.js';
 import { h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
 import { matterFacts, matterItem, matterTitle, type Matter } from '../matters.js';
@@ -261,7 +261,7 @@ function concernText(
       return say.disrupted(
         clockLinks(concern.nodes, language),
         concern.jumpNs === null ? null : length(concern.jumpNs),
-        time(concern.last),
+        recordedTime(concern.last, concern.isStanding, language),
       );
     case 'devices': {
       const { state, count, kinds, isRemedyWaiting } = concern;

@@ -1,6 +1,6 @@
 /** The Reports and notices page, which lists what subscribers have been sent. */
 
-import { time } from '../format.js';
+import { recordedTime } from '../format.js';
 import { h, untrustedText, type Child } from '../html.js';
 import {
   badge,
@@ -74,7 +74,11 @@ export function noticeTable({ language }: Visit, notices: readonly Notice[], isS
   return table<Notice>(
     say.notices,
     [
-      { title: say.columns.time, cell: (notice) => (notice.time === null ? '–' : time(notice.time)) },
+      {
+        title: say.columns.time,
+        cell: (notice) =>
+          notice.time === null ? '–' : recordedTime(notice.time, notice.isStanding, language),
+      },
       { title: say.columns.notice, cell: noticeBody },
       {
         title: say.columns.device,

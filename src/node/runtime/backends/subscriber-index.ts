@@ -7,6 +7,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { CborMap } from '#base/cbor.js';
 import { CborReader } from '#base/cbor-reader.js';
+import type { ClockOutage } from '#reporting/history/clock-outages.js';
 import type { Concern } from '#reporting/history/concerns/concern.js';
 import { ConcernLog, concernRecordTypes } from '#reporting/history/concerns/concern-log.js';
 import { Deliveries, readDeliveryResult, type SubscriberDeliveries } from '#reporting/history/deliveries.js';
@@ -95,6 +96,11 @@ export class SubscriberIndex implements SubscriberIndexBackend {
     const { log: doubts } = this.#concerns.doubts;
     for (const hash of doubts.unreadUnits()) doubts.keys.learnUnits(hash, await this.#bodyOrEmpty(hash));
     return this.#concerns.of(subscriber);
+  }
+
+  async clockOutages(): Promise<readonly ClockOutage[]> {
+    await this.#catchUp();
+    return this.#background.clockOutages.upTo();
   }
 
   async #bodyOrEmpty(hash: Uint8Array): Promise<Uint8Array> {

@@ -6,6 +6,7 @@ import { hexOf } from '#base/bytes.js';
 import { approvedLeapTable } from '../../cluster-client/approved-leap-table.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import type { LeapTable } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
 import {
   amendmentKindOf,
@@ -24,12 +25,16 @@ export const periodText = ({ since, until }: DoubtPeriod, leap: LeapTable): stri
   `${since === null ? 'any time' : `since ${formatUtc(since, leap)}`} until ${isOpenEnded({ until }) ? 'the clock is shown right' : formatUtc(until, leap)}`;
 
 /** For example "the key of the device was reported as stolen: since S until U, reported at R". */
-export function doubtSentence(doubt: Doubt, leap: LeapTable): string {
+export function doubtSentence(
+  doubt: Doubt,
+  leap: LeapTable,
+  standing: ReadonlySet<bigint> = new Set(),
+): string {
+  const when = (time: TaiNs): string =>
+    `${standing.has(time) ? 'not before' : 'at'} ${formatUtc(time, leap)}`;
   const { node, reported, amendment } = doubt;
-  const said = `${causeTitle('doubt', causeCodeOf(doubt), 'en')}${node === null ? '' : ` (${node})`}: ${periodText(doubt, leap)}, reported at ${formatUtc(reported, leap)}`;
-  return amendment === null
-    ? said
-    : `${said}; ${amendmentKindOf(doubt)} at ${formatUtc(amendment.time, leap)}`;
+  const said = `${causeTitle('doubt', causeCodeOf(doubt), 'en')}${node === null ? '' : ` (${node})`}: ${periodText(doubt, leap)}, reported ${when(reported)}`;
+  return amendment === null ? said : `${said}; ${amendmentKindOf(doubt)} ${when(amendment.time)}`;
 }
 
 /** For example "between +58.5 s and +61.5 s". */

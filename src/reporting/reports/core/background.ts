@@ -8,6 +8,7 @@
 import type { CborMap } from '#base/cbor.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import { commonOf, strictFieldsOf } from '#state-machine/records/index.js';
+import { ClockOutages, outageRecordTypes, type ClockOutage } from '../../history/clock-outages.js';
 import { DevicesOnRecord } from './devices-on-record.js';
 import { reportVersionFor } from './format.js';
 import { drillRecordTypes, StopDrills } from './stop-drills.js';
@@ -44,6 +45,7 @@ export interface ReportBackground {
   readonly devices?: readonly DeviceBackground[];
   /** The leaves of the stops and incidents that belong to drills. */
   readonly drillRecords?: readonly number[];
+  readonly clockOutages?: readonly ClockOutage[];
 }
 
 const deviceRecordTypes = [
@@ -55,7 +57,11 @@ const deviceRecordTypes = [
   'serviceResumed',
 ] as const;
 
-export const backgroundRecordTypes = [...deviceRecordTypes, ...drillRecordTypes] as const;
+export const backgroundRecordTypes = [
+  ...deviceRecordTypes,
+  ...drillRecordTypes,
+  ...outageRecordTypes,
+] as const;
 
 type Moment = Readonly<{ leaf: number; time: TaiNs }>;
 
@@ -86,6 +92,7 @@ class DevicePeriods {
 }
 
 export class BackgroundLog {
+  readonly clockOutages = new ClockOutages();
   readonly #versions: { readonly leaf: number; readonly version: number }[] = [];
   readonly #devices = new DevicesOnRecord();
   /** By device: the leaf of its registration. */
@@ -105,6 +112,7 @@ export class BackgroundLog {
   /** Takes the records in the order of the log, and ignores those of other types. @throws CborError for one that cannot be read */
   add(leaf: number, record: CborMap): void {
     this.#drills.add(leaf, record);
+    this.clockOutages.add(leaf, record);
     const stated = commonOf(record).type;
     const type = deviceRecordTypes.find((known) => known === stated);
     if (type === undefined) return;
@@ -172,6 +180,7 @@ export class BackgroundLog {
       retirements,
       devices,
       drillRecords: this.#drills.of(ids, size),
+      clockOutages: this.clockOutages.upTo(size),
     };
   }
 

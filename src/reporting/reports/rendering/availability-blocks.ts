@@ -2,7 +2,7 @@
 
 import type { DeviceReport } from '../core/format.js';
 import { addSpan, longestSpans, subtractSpans } from '../core/spans.js';
-import { availabilityWithDrills, type ShownAvailability } from './drills.js';
+import { shownAvailability, type ShownAvailability } from './drills.js';
 import { lengthText } from './figures.js';
 import { fromTo, listed, MAX_ROWS } from './lists.js';
 import type { Block } from './page.js';
@@ -12,7 +12,8 @@ import { cutOut, laboratoryOffSpans, lengthOfSpans, owedToNone, registeredWithou
 type Totals = DeviceReport['availability']['totals'];
 
 const lengthOf = (totals: Totals): bigint => totals.reduce((sum, { length }) => sum + length, 0n);
-const countOf = (totals: Totals): number => totals.reduce((sum, { count }) => sum + count, 0);
+const countOf = (totals: ShownAvailability['totals']): number =>
+  totals.reduce((sum, { count }) => sum + count, 0);
 
 /** Rounded down, so that only a month without any interruption shows 100 %. The time before the first audit does not count. */
 export function availabilityText(devices: readonly DeviceReport[], shown: RenderContext): string {
@@ -65,7 +66,7 @@ export function availabilityRow(
 /** One line for each cause. */
 export function unservedRow(device: DeviceReport, shown: RenderContext): readonly [string, string] {
   const { words } = shown;
-  const lines = availabilityWithDrills(device, shown).totals.map(({ cause, length, count }) =>
+  const lines = shownAvailability(device, shown).totals.map(({ cause, length, count }) =>
     words.unservedFor(words.causes[cause], lengthText(length, words), count),
   );
   return [words.unserved, lines.join('\n') || unservedText(device, shown)];
@@ -83,8 +84,8 @@ export function outageBlocks(shown: RenderContext): readonly Block[] {
 }
 
 export function unservedBlocks(device: DeviceReport, shown: RenderContext): readonly Block[] {
-  const { periods } = availabilityWithDrills(device, shown);
-  return periodList(shown.words.unservedPeriods, periods, countOf(device.availability.totals), shown);
+  const { periods, totals } = shownAvailability(device, shown);
+  return periodList(shown.words.unservedPeriods, periods, countOf(totals), shown);
 }
 
 /** Lists the longest periods. @param count how many there were */
@@ -94,11 +95,11 @@ function periodList(
   count: number,
   shown: RenderContext,
 ): readonly Block[] {
-  const { words, utc } = shown;
+  const { words, recorded } = shown;
   const columns = [...fromTo(shown), { title: words.length, width: 16 }, { title: words.cause, width: 40 }];
   const rows = longestSpans(periods, MAX_ROWS).map(({ from, to, cause }) => [
-    utc(from),
-    utc(to),
+    recorded(from),
+    recorded(to),
     lengthText(to - from, words),
     words.causes[cause],
   ]);

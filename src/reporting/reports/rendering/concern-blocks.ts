@@ -123,7 +123,7 @@ function cellsOf(
   row: readonly [ReportedConcern, ...ReportedConcern[]],
   shown: RenderContext,
 ): readonly string[] {
-  const { words, utc, language } = shown;
+  const { words, recorded, language } = shown;
   const [concern] = row;
   const { number, since, until, withdrawn, reason } = concern;
   const title = concernTitle(concern, language);
@@ -133,9 +133,9 @@ function cellsOf(
   return [
     withdrawn ? words.withdrawn(named) : named,
     whomOf(row, shown),
-    since === null ? words.unknown : utc(since),
+    since === null ? words.unknown : recorded(since),
     until !== null
-      ? utc(until)
+      ? recorded(until)
       : concern.kind === 'doubt'
         ? words.openEnd
         : concern.kind === 'termination'

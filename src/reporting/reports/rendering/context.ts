@@ -11,6 +11,7 @@ import { timeBeforeFirstAudit, withLateStart } from './first-audit.js';
 import { reportMessagesIn, type ReportMessages } from './messages.js';
 import { safeNames, type ReportNames } from './names.js';
 import { cutOut, serviceEndsOf, type ServiceEnd } from './service-end.js';
+import { recordedLabels } from './standing-time.js';
 
 export interface RenderContext {
   /** Without the time in which a TSA was not owed the service. The time before a TSA's first audit has the cause `notStarted`. */
@@ -21,6 +22,8 @@ export interface RenderContext {
   /** The short name of the time source, for formulas such as TSA - UTC(NICT). */
   readonly reference: string;
   readonly utc: ReturnType<typeof utcLabels>;
+  /** Like `utc`, for the time of a record, which may be only a lower bound. */
+  readonly recorded: ReturnType<typeof recordedLabels>;
   readonly serviceEndOf: (device: string) => ServiceEnd;
   /** Undefined if the report is rendered without the log. */
   readonly backgroundOf: (device: string) => DeviceBackground | undefined;
@@ -45,13 +48,15 @@ export function renderContext(report: MonthlyReport, names: ReportNames, languag
   const devices = report.content.devices
     .map((one) => withLateStart(one, unstartedOf(one.device)))
     .map((one) => cutOut(one, serviceEndOf(one.device).notOwed));
+  const utc = utcLabels(report);
   return {
     report: { ...report, content: { ...report.content, devices } },
     names: safeNames(names),
     language,
     words,
     reference: /^UTC\(\w+\)$/.test(source.name) ? source.name : words.reference,
-    utc: utcLabels(report),
+    utc,
+    recorded: recordedLabels(names.background?.clockOutages ?? [], utc, words),
     serviceEndOf,
     backgroundOf: (device) => backgrounds.get(device),
     unstartedOf,

@@ -36,17 +36,17 @@ export function deviceBlocks(device: DeviceReport, shown: RenderContext): readon
 }
 
 function factsOf(device: DeviceReport, shown: RenderContext): readonly (readonly [string, string])[] {
-  const { names, words, utc } = shown;
+  const { names, words, recorded } = shown;
   const units = names.devices.get(device.device)?.units ?? [];
   const { ended, retiredSince } = shown.serviceEndOf(device.device);
   return [
     [words.deviceId, device.device],
     ...(device.withoutInterlock ? [[words.method, words.byToken] as const] : []),
     ...units.map((unit, i): readonly [string, string] => [i === 0 ? words.units : '', unit]),
-    [words.registered, `${utc(device.registered)} UTC`],
-    ...(device.removed === null ? [] : [[words.removed, `${utc(device.removed)} UTC`] as const]),
-    ...(retiredSince === null ? [] : [[words.retiredSince, `${utc(retiredSince)} UTC`] as const]),
-    ...(ended === null ? [] : [[words.serviceEnded, `${utc(ended)} UTC`] as const]),
+    [words.registered, recorded(device.registered, ' UTC')],
+    ...(device.removed === null ? [] : [[words.removed, recorded(device.removed, ' UTC')] as const]),
+    ...(retiredSince === null ? [] : [[words.retiredSince, recorded(retiredSince, ' UTC')] as const]),
+    ...(ended === null ? [] : [[words.serviceEnded, recorded(ended, ' UTC')] as const]),
     ...standardRows(device.standards, words.ownStandard, shown),
     [words.deviceAudits, words.counted(device.audits)],
     ...device.ntp.map(({ node, days, responses, bound }, i): readonly [string, string] => [
@@ -90,7 +90,7 @@ function plotOf(device: DeviceReport, { report, words, reference }: RenderContex
 }
 
 function failures(device: DeviceReport, shown: RenderContext): readonly Block[] {
-  const { words, utc } = shown;
+  const { words, recorded } = shown;
   const columns: readonly ReportColumn[] = [
     ...fromTo(shown),
     { title: words.count, width: 8, right: true },
@@ -98,8 +98,8 @@ function failures(device: DeviceReport, shown: RenderContext): readonly Block[] 
     { title: words.range(shown.reference), width: 25, right: true },
   ];
   const rows = device.failures.map(({ from, to, count, result, reason, offset }) => [
-    utc(from),
-    utc(to),
+    recorded(from),
+    recorded(to),
     countText(count),
     words.reasons[result === 'failed' ? result : reason] ?? reason,
     rangeText(offset, words),
@@ -108,22 +108,26 @@ function failures(device: DeviceReport, shown: RenderContext): readonly Block[] 
 }
 
 function gaps(device: DeviceReport, shown: RenderContext): readonly Block[] {
-  const { words, utc } = shown;
+  const { words, recorded } = shown;
   const columns = [...fromTo(shown), { title: words.length, width: 56 }];
-  const rows = device.gaps.map(({ from, to }) => [utc(from), utc(to), lengthText(to - from, words)]);
+  const rows = device.gaps.map(({ from, to }) => [
+    recorded(from),
+    recorded(to),
+    lengthText(to - from, words),
+  ]);
   return listed(words.gaps, columns, rows, device.moreGaps, shown);
 }
 
 function stops(device: DeviceReport, shown: RenderContext): readonly Block[] {
-  const { words, utc } = shown;
+  const { words, recorded } = shown;
   const columns = [
     ...fromTo(shown),
     { title: words.order, width: 14, right: true },
     { title: words.why, width: 42 },
   ];
   const rows = device.stops.map(({ from, to, order, reason }) => [
-    utc(from),
-    utc(to),
+    recorded(from),
+    recorded(to),
     order.toString(),
     reason === HOLD_REASON ? kindTitle('hold', shown.language) : safeText(reason),
   ]);

@@ -6,9 +6,10 @@
 import type { DeviceReport, ReportedConcern, Span, UnservedCause } from '../core/format.js';
 import type { RenderContext } from './context.js';
 import { cutOut, lengthOfSpans } from './service-end.js';
+import { blamedOnOrders } from './standing-time.js';
 
 /** The causes of time without service that the pages name. */
-export type ShownCause = UnservedCause | 'drill';
+export type ShownCause = UnservedCause | 'drill' | 'noClock';
 
 export interface ShownAvailability {
   readonly totals: readonly Readonly<{ cause: ShownCause; count: number; length: bigint }>[];
@@ -18,8 +19,21 @@ export interface ShownAvailability {
 export const isOfDrill = ({ leaf }: ReportedConcern, { names }: RenderContext): boolean =>
   names.background?.drillRecords?.includes(leaf) === true;
 
-/** The TSA's time without service, in which the periods of drills have a cause of their own. */
-export function availabilityWithDrills(tsa: DeviceReport, shown: RenderContext): ShownAvailability {
+/** The TSA's time without service, in which drills, and outages of the clocks that the report blames on an order, have causes of their own. */
+export function shownAvailability(tsa: DeviceReport, shown: RenderContext): ShownAvailability {
+  const outages = blamedOnOrders(tsa, shown);
+  const { totals, periods } = availabilityWithDrills(cutOut(tsa, outages), shown);
+  if (outages.length === 0) return { totals, periods };
+  const cause = 'noClock' as const;
+  return {
+    totals: [...totals, { cause, count: outages.length, length: lengthOfSpans(outages) }],
+    periods: [...periods, ...outages.map((span) => ({ ...span, cause }))].sort((a, b) =>
+      Number(a.from - b.from),
+    ),
+  };
+}
+
+function availabilityWithDrills(tsa: DeviceReport, shown: RenderContext): ShownAvailability {
   const drills = tsa.availability.periods
     .filter(({ cause }) => cause === 'stop' || cause === 'interruption')
     .filter((period) => isDrillPeriod(tsa.device, period, shown));

@@ -50,7 +50,7 @@ export function reportPage(
     issuer: names.issuer,
     head: [
       [words.documentNumber, number],
-      [words.asOf, `${shown.utc(report.log.time)} UTC`],
+      [words.asOf, shown.recorded(report.log.time, ' UTC')],
     ],
     blocks: [
       resultBox(shown),

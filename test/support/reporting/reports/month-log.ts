@@ -56,6 +56,11 @@ export class MonthLog {
     this.#transition(node, label, { from: 'acquiring', to: 'synchronised' }, taiMinusUtc);
   }
 
+  /** The clock of a node has been without its reference for too long. */
+  outOfTolerance(node: string, label: string): void {
+    this.#transition(node, label, { from: 'holdover', to: 'outOfTolerance' }, 37);
+  }
+
   /** The clock of a node finds that it was wrong. */
   quarantined(node: string, label: string): void {
     this.#transition(node, label, { from: 'synchronised', to: 'quarantined' }, 37);

@@ -106,7 +106,7 @@ function idleTsas(
   const waiting = devices.filter(
     ({ device }) => unstartedOf(device)?.to === period.to && !retired.some((one) => one.device === device),
   );
-  const day = since === null ? null : phrases.day(since);
+  const day = since === null || since === 0n ? null : phrases.day(since);
   const sentences = [
     ...(retired.length === 0 ? [] : [phrases.say.retired(phrases.who(retired), day)]),
     ...(waiting.length === 0 ? [] : [phrases.say.notStarted(phrases.who(waiting))]),

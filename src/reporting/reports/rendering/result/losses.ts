@@ -5,7 +5,7 @@ import { MINUTE } from '#base/time/types.js';
 import { unservedCauses, type DeviceReport, type Span } from '../../core/format.js';
 import { intersectSpans, subtractSpans, type Spans } from '../../core/spans.js';
 import type { RenderContext } from '../context.js';
-import { availabilityWithDrills, isDrillPeriod, type ShownCause } from '../drills.js';
+import { shownAvailability, isDrillPeriod, type ShownCause } from '../drills.js';
 import { lengthText } from '../figures.js';
 import { lengthOfSpans, owedToNone } from '../service-end.js';
 import { announcedTime, stopsService } from './announcements.js';
@@ -24,7 +24,7 @@ const SMALLEST_FAULT = 5n * MINUTE;
 /** The box divides the time that the report puts down to interruptions. */
 type Cause = ShownCause | 'announced' | 'resuming';
 
-const causes: readonly Cause[] = ['announced', 'resuming', ...unservedCauses, 'drill'];
+const causes: readonly Cause[] = ['announced', 'resuming', ...unservedCauses, 'drill', 'noClock'];
 
 /** The longest loss comes first. */
 export const lossesOf = (shown: RenderContext, phrases: Phrases): readonly Loss[] =>
@@ -61,7 +61,7 @@ function outages({ report, words, serviceEndOf }: RenderContext, phrases: Phrase
 /** How long a TSA was without service for each cause, except for the causes that other sentences tell. */
 function lengthsByCause(device: DeviceReport, shown: RenderContext): ReadonlyMap<Cause, bigint> {
   const { report } = shown;
-  const { totals, periods } = availabilityWithDrills(device, shown);
+  const { totals, periods } = shownAvailability(device, shown);
   const lengths = new Map<Cause, bigint>(totals.map(({ cause, length }) => [cause, length]));
   // Outages and failed audits have sentences of their own, and nothing is owed before the first audit.
   for (const told of ['notStarted', 'outage', 'recordsLost'] as const) lengths.delete(told);

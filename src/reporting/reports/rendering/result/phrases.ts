@@ -43,8 +43,10 @@ export class Phrases {
    * @param periods not empty; `from` is null if unknown; `to` is null if the period goes on, and exclusive unless it equals `from`
    */
   days(periods: readonly Readonly<{ from: TaiNs | null; to: TaiNs | null }>[]): string {
+    // Cluster time is zero until a clock has served, and zero is no date.
+    if (periods.every(({ to }) => to === 0n)) return this.#shown.words.beforeFirstTime;
     const first = periods
-      .map(({ from }) => from)
+      .map(({ from }) => (from === 0n ? null : from))
       .reduce((a, b) => (a === null || b === null ? null : a < b ? a : b));
     if (first !== null && periods.some(({ to }) => to === null)) return this.say.fromDay(this.day(first));
     const last = periods

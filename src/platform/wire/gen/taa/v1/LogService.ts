@@ -30,6 +30,8 @@ import type { ListAuditsRequest as _taa_v1_ListAuditsRequest, ListAuditsRequest_
 import type { ListAuditsResponse as _taa_v1_ListAuditsResponse, ListAuditsResponse__Output as _taa_v1_ListAuditsResponse__Output } from '../../taa/v1/ListAuditsResponse.js';
 import type { ListDoubtsRequest as _taa_v1_ListDoubtsRequest, ListDoubtsRequest__Output as _taa_v1_ListDoubtsRequest__Output } from '../../taa/v1/ListDoubtsRequest.js';
 import type { ListDoubtsResponse as _taa_v1_ListDoubtsResponse, ListDoubtsResponse__Output as _taa_v1_ListDoubtsResponse__Output } from '../../taa/v1/ListDoubtsResponse.js';
+import type { ListStandingTimesRequest as _taa_v1_ListStandingTimesRequest, ListStandingTimesRequest__Output as _taa_v1_ListStandingTimesRequest__Output } from '../../taa/v1/ListStandingTimesRequest.js';
+import type { ListStandingTimesResponse as _taa_v1_ListStandingTimesResponse, ListStandingTimesResponse__Output as _taa_v1_ListStandingTimesResponse__Output } from '../../taa/v1/ListStandingTimesResponse.js';
 import type { TailRequest as _taa_v1_TailRequest, TailRequest__Output as _taa_v1_TailRequest__Output } from '../../taa/v1/TailRequest.js';
 import type { TailResponse as _taa_v1_TailResponse, TailResponse__Output as _taa_v1_TailResponse__Output } from '../../taa/v1/TailResponse.js';
 
@@ -253,6 +255,21 @@ export interface LogServiceClient extends grpc.Client {
   listDoubts(argument: _taa_v1_ListDoubtsRequest, callback: grpc.requestCallback<_taa_v1_ListDoubtsResponse__Output>): grpc.ClientUnaryCall;
   
   /**
+   * The cluster times that may have stood still during an outage of the clocks. A node that is still preparing its index answers CATCHING_UP.
+   */
+  ListStandingTimes(argument: _taa_v1_ListStandingTimesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListStandingTimesResponse__Output>): grpc.ClientUnaryCall;
+  ListStandingTimes(argument: _taa_v1_ListStandingTimesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_ListStandingTimesResponse__Output>): grpc.ClientUnaryCall;
+  ListStandingTimes(argument: _taa_v1_ListStandingTimesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListStandingTimesResponse__Output>): grpc.ClientUnaryCall;
+  ListStandingTimes(argument: _taa_v1_ListStandingTimesRequest, callback: grpc.requestCallback<_taa_v1_ListStandingTimesResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * The cluster times that may have stood still during an outage of the clocks. A node that is still preparing its index answers CATCHING_UP.
+   */
+  listStandingTimes(argument: _taa_v1_ListStandingTimesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListStandingTimesResponse__Output>): grpc.ClientUnaryCall;
+  listStandingTimes(argument: _taa_v1_ListStandingTimesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_ListStandingTimesResponse__Output>): grpc.ClientUnaryCall;
+  listStandingTimes(argument: _taa_v1_ListStandingTimesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListStandingTimesResponse__Output>): grpc.ClientUnaryCall;
+  listStandingTimes(argument: _taa_v1_ListStandingTimesRequest, callback: grpc.requestCallback<_taa_v1_ListStandingTimesResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * All leaves from an index on, then new ones as they are appended on this node.
    */
   Tail(argument: _taa_v1_TailRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_taa_v1_TailResponse__Output>;
@@ -341,6 +358,11 @@ export interface LogServiceHandlers extends grpc.UntypedServiceImplementation {
   ListDoubts: grpc.handleUnaryCall<_taa_v1_ListDoubtsRequest__Output, _taa_v1_ListDoubtsResponse>;
   
   /**
+   * The cluster times that may have stood still during an outage of the clocks. A node that is still preparing its index answers CATCHING_UP.
+   */
+  ListStandingTimes: grpc.handleUnaryCall<_taa_v1_ListStandingTimesRequest__Output, _taa_v1_ListStandingTimesResponse>;
+  
+  /**
    * All leaves from an index on, then new ones as they are appended on this node.
    */
   Tail: grpc.handleServerStreamingCall<_taa_v1_TailRequest__Output, _taa_v1_TailResponse>;
@@ -362,5 +384,6 @@ export interface LogServiceDefinition extends grpc.ServiceDefinition {
   GetTrend: MethodDefinition<_taa_v1_GetTrendRequest, _taa_v1_GetTrendResponse, _taa_v1_GetTrendRequest__Output, _taa_v1_GetTrendResponse__Output>
   ListAudits: MethodDefinition<_taa_v1_ListAuditsRequest, _taa_v1_ListAuditsResponse, _taa_v1_ListAuditsRequest__Output, _taa_v1_ListAuditsResponse__Output>
   ListDoubts: MethodDefinition<_taa_v1_ListDoubtsRequest, _taa_v1_ListDoubtsResponse, _taa_v1_ListDoubtsRequest__Output, _taa_v1_ListDoubtsResponse__Output>
+  ListStandingTimes: MethodDefinition<_taa_v1_ListStandingTimesRequest, _taa_v1_ListStandingTimesResponse, _taa_v1_ListStandingTimesRequest__Output, _taa_v1_ListStandingTimesResponse__Output>
   Tail: MethodDefinition<_taa_v1_TailRequest, _taa_v1_TailResponse, _taa_v1_TailRequest__Output, _taa_v1_TailResponse__Output>
 }

@@ -40,6 +40,8 @@ import type { ListDoubtsRequest as _taa_v1_ListDoubtsRequest, ListDoubtsRequest_
 import type { ListDoubtsResponse as _taa_v1_ListDoubtsResponse, ListDoubtsResponse__Output as _taa_v1_ListDoubtsResponse__Output } from '../../taa/v1/ListDoubtsResponse.js';
 import type { ListNoticesRequest as _taa_v1_ListNoticesRequest, ListNoticesRequest__Output as _taa_v1_ListNoticesRequest__Output } from '../../taa/v1/ListNoticesRequest.js';
 import type { ListNoticesResponse as _taa_v1_ListNoticesResponse, ListNoticesResponse__Output as _taa_v1_ListNoticesResponse__Output } from '../../taa/v1/ListNoticesResponse.js';
+import type { ListStandingTimesRequest as _taa_v1_ListStandingTimesRequest, ListStandingTimesRequest__Output as _taa_v1_ListStandingTimesRequest__Output } from '../../taa/v1/ListStandingTimesRequest.js';
+import type { ListStandingTimesResponse as _taa_v1_ListStandingTimesResponse, ListStandingTimesResponse__Output as _taa_v1_ListStandingTimesResponse__Output } from '../../taa/v1/ListStandingTimesResponse.js';
 import type { ListSubscribersRequest as _taa_v1_ListSubscribersRequest, ListSubscribersRequest__Output as _taa_v1_ListSubscribersRequest__Output } from '../../taa/v1/ListSubscribersRequest.js';
 import type { ListSubscribersResponse as _taa_v1_ListSubscribersResponse, ListSubscribersResponse__Output as _taa_v1_ListSubscribersResponse__Output } from '../../taa/v1/ListSubscribersResponse.js';
 
@@ -334,6 +336,21 @@ export interface SubscriberServiceClient extends grpc.Client {
   listNotices(argument: _taa_v1_ListNoticesRequest, callback: grpc.requestCallback<_taa_v1_ListNoticesResponse__Output>): grpc.ClientUnaryCall;
   
   /**
+   * The cluster times that are only lower bounds.
+   */
+  ListStandingTimes(argument: _taa_v1_ListStandingTimesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListStandingTimesResponse__Output>): grpc.ClientUnaryCall;
+  ListStandingTimes(argument: _taa_v1_ListStandingTimesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_ListStandingTimesResponse__Output>): grpc.ClientUnaryCall;
+  ListStandingTimes(argument: _taa_v1_ListStandingTimesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListStandingTimesResponse__Output>): grpc.ClientUnaryCall;
+  ListStandingTimes(argument: _taa_v1_ListStandingTimesRequest, callback: grpc.requestCallback<_taa_v1_ListStandingTimesResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * The cluster times that are only lower bounds.
+   */
+  listStandingTimes(argument: _taa_v1_ListStandingTimesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListStandingTimesResponse__Output>): grpc.ClientUnaryCall;
+  listStandingTimes(argument: _taa_v1_ListStandingTimesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_ListStandingTimesResponse__Output>): grpc.ClientUnaryCall;
+  listStandingTimes(argument: _taa_v1_ListStandingTimesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListStandingTimesResponse__Output>): grpc.ClientUnaryCall;
+  listStandingTimes(argument: _taa_v1_ListStandingTimesRequest, callback: grpc.requestCallback<_taa_v1_ListStandingTimesResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * The subscriber itself.
    */
   ListSubscribers(argument: _taa_v1_ListSubscribersRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListSubscribersResponse__Output>): grpc.ClientUnaryCall;
@@ -449,6 +466,11 @@ export interface SubscriberServiceHandlers extends grpc.UntypedServiceImplementa
   ListNotices: grpc.handleUnaryCall<_taa_v1_ListNoticesRequest__Output, _taa_v1_ListNoticesResponse>;
   
   /**
+   * The cluster times that are only lower bounds.
+   */
+  ListStandingTimes: grpc.handleUnaryCall<_taa_v1_ListStandingTimesRequest__Output, _taa_v1_ListStandingTimesResponse>;
+  
+  /**
    * The subscriber itself.
    */
   ListSubscribers: grpc.handleUnaryCall<_taa_v1_ListSubscribersRequest__Output, _taa_v1_ListSubscribersResponse>;
@@ -475,5 +497,6 @@ export interface SubscriberServiceDefinition extends grpc.ServiceDefinition {
   ListDocuments: MethodDefinition<_taa_v1_ListDocumentsRequest, _taa_v1_ListDocumentsResponse, _taa_v1_ListDocumentsRequest__Output, _taa_v1_ListDocumentsResponse__Output>
   ListDoubts: MethodDefinition<_taa_v1_ListDoubtsRequest, _taa_v1_ListDoubtsResponse, _taa_v1_ListDoubtsRequest__Output, _taa_v1_ListDoubtsResponse__Output>
   ListNotices: MethodDefinition<_taa_v1_ListNoticesRequest, _taa_v1_ListNoticesResponse, _taa_v1_ListNoticesRequest__Output, _taa_v1_ListNoticesResponse__Output>
+  ListStandingTimes: MethodDefinition<_taa_v1_ListStandingTimesRequest, _taa_v1_ListStandingTimesResponse, _taa_v1_ListStandingTimesRequest__Output, _taa_v1_ListStandingTimesResponse__Output>
   ListSubscribers: MethodDefinition<_taa_v1_ListSubscribersRequest, _taa_v1_ListSubscribersResponse, _taa_v1_ListSubscribersRequest__Output, _taa_v1_ListSubscribersResponse__Output>
 }

@@ -1,0 +1,29 @@
+/** Tells screens which cluster times are only lower bounds, because the clocks had an outage (src/reporting/history/clock-outages.ts). */
+
+import { taiNs, type TaiNs } from '#base/time/types.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import type { Connection } from '../cluster-client/connection.js';
+
+export type StandingTimes = ReadonlySet<bigint>;
+
+export const NO_STANDING_TIMES: StandingTimes = new Set();
+
+/** Empty if no node can tell, because the records themselves must be shown all the same. */
+export async function fetchStandingTimes(connection: Connection): Promise<StandingTimes> {
+  try {
+    return new Set((await connection.call('ListStandingTimes', {})).value.timesTaiNs.map(BigInt));
+  } catch (error) {
+    if (error instanceof RpcError) return NO_STANDING_TIMES;
+    throw error;
+  }
+}
+
+/** The time of a record as a terminal shows it. @param label writes an exact time */
+export function recordedTimeText(
+  time: bigint,
+  standing: StandingTimes,
+  label: (time: TaiNs) => string,
+): string {
+  if (time === 0n) return 'before the first cluster time';
+  return `${standing.has(time) ? 'not before ' : ''}${label(taiNs(time))}`;
+}

@@ -1,0 +1,80 @@
+/** Screens show the time of a stop and its release as "not before" if cluster time stood still. */
+
+import test from 'ava';
+import { taiNs, type ClockState } from '#base/time/types.js';
+import { textOf } from '#console/view/html.js';
+import { findRecords, oneRecord } from '#console/view/log/api.js';
+import { describeProvenance } from '#console/view/log/sentences.js';
+import { overview } from '#console/view/overview/api.js';
+import { overviewView } from '#console/view/overview/page.js';
+import { consoleOf, nodeOf } from '../../support/console/world.js';
+import { release, stop } from '../../support/evidence/stories/token-stories.js';
+import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
+import { S } from '../../support/state-machine/cluster.js';
+
+function changeClocks({ cluster }: TwoSubscribers, from: ClockState, to: ClockState): void {
+  const now = taiNs(cluster.now);
+  const reading = { earliest: now, best: now, latest: now, epoch: 1, samples: 1, rhoPpb: 1, taiMinusUtc: 37 };
+  const clock = { ...reading, leap: 'none', unmonitored: false, peers: 'unknown' } as const;
+  for (const node of ['n1', 'n2', 'n3']) cluster.propose(node, { kind: 'clockTransition', from, to, clock });
+}
+
+/** One stop and its release bear a standing time, and a later pair does not. */
+function stoppedTwice(): TwoSubscribers {
+  const world = new TwoSubscribers();
+  changeClocks(world, 'acquiring', 'synchronised');
+  world.wait(60n * S);
+  world.audit();
+  changeClocks(world, 'synchronised', 'outOfTolerance');
+  stop(world, 'in the outage');
+  release(world);
+  world.wait(300n * S);
+  changeClocks(world, 'outOfTolerance', 'synchronised');
+  world.wait(60n * S);
+  stop(world, 'afterwards');
+  world.wait(60n * S);
+  release(world);
+  return world;
+}
+
+const TIME = String.raw`[-\d]+ [:\d]+ UTC \([^)]+\)`;
+
+test.serial(
+  'a subscriber reads "not before" for a stop in an outage, and exact times for a later one',
+  async (t) => {
+    const world = stoppedTwice();
+    const { ask } = await consoleOf(t, world, await nodeOf(t, world), 'subscriber');
+    const shown = await ask(overview, {});
+    const english = textOf(overviewView(shown, 'en'));
+    t.regex(
+      english,
+      new RegExp(`Began not before ${TIME}, ended not before ${TIME} [^·]*· Reason: in the outage`),
+    );
+    t.regex(english, new RegExp(`From ${TIME} to ${TIME} · Reason: afterwards`));
+    t.regex(textOf(overviewView(shown, 'ja')), new RegExp(`開始：${TIME} 以降、終了：${TIME} 以降`));
+  },
+);
+
+test.serial('staff read "not before" for the incident of that stop', async (t) => {
+  const world = stoppedTwice();
+  const { ask } = await consoleOf(t, world, await nodeOf(t, world), 'admin');
+  const said = textOf(overviewView(await ask(overview, {}), 'en'));
+  t.regex(said, new RegExp(`Began not before ${TIME} [^·]*· Reason: in the outage`));
+});
+
+for (const role of ['auditor', 'subscriber'] as const)
+  test.serial(`the Log marks the records with a standing time for the role ${role}`, async (t) => {
+    const world = stoppedTwice();
+    const { ask } = await consoleOf(t, world, await nodeOf(t, world), role);
+    const filter = { type: '', device: world.device, node: '', person: '', until: '', end: 0 };
+    const stops = (await ask(findRecords, filter)).records.filter(({ type }) => type === 'stopOrder');
+    t.deepEqual(
+      stops.map(({ fields, isStanding }) => [fields['reason'], isStanding]),
+      [
+        ['afterwards', undefined],
+        ['in the outage', true],
+      ],
+    );
+    const record = await ask(oneRecord, { leaf: stops[1]?.leaf ?? 0 });
+    t.regex(textOf(describeProvenance(record, null, 'en')), /brought it into the log not before/);
+  });
