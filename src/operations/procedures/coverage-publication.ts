@@ -140,7 +140,9 @@ export async function publishDevice(
       ? await publishLists(log, directory, device, genesis, closed?.endedAt)
       : { newLists: 0, oversizedLists: [] };
   const last = statements.at(-1);
-  const nextDay = Math.max(dayOf(choices.get(device)?.time ?? 0n), last === undefined ? 0 : last.day + 1);
+  // As in the state machine, a consent from before the cluster had a time counts from the genesis.
+  const chosenAt = choices.get(device)?.time || genesis.createdAt;
+  const nextDay = Math.max(dayOf(chosenAt), last === undefined ? 0 : last.day + 1);
   return {
     device,
     name,

@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ListAnchors } from '../auditor/evidence/lists/anchored-lists.js';
 import { checkpointFields, ProofError } from '../auditor/evidence/leaf-proof.js';
-import { timeAt, type FetchedCheckpoint, type LogSource } from '../auditor/evidence/receipt.js';
+import { firstAt, timeAt, type FetchedCheckpoint, type LogSource } from '../auditor/evidence/receipt.js';
 import { listFileOfHour, windowStartAfter } from '../auditor/evidence/lists/token-lists.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/caches/signature-cache.js';
@@ -113,7 +113,10 @@ export async function publishLists(
   const existing = new Set(await listFilesOf(directory, device));
   const lists = new HourlyLists(log, genesis, published);
   const result = { newLists: 0, oversizedLists: [] as string[] };
-  const since = (await recordingSince(log, device, published.size)) ?? now;
+  // Cluster time is zero until a clock has served, and no token can be listed before that.
+  if (now === 0n) return result;
+  const recorded = (await recordingSince(log, device, published.size)) ?? now;
+  const since = recorded > 0n ? recorded : await firstClusterTime(log, published.size);
   // The hour before covers the difference between TAI and UTC.
   for (let hour = Number(since / HOUR) - 1; isHourSettled(hour, now, windowStart); hour++) {
     const name = listFileName(device, hour);
@@ -123,6 +126,11 @@ export async function publishLists(
     if (isOversized) result.oversizedLists.push(name);
   }
   return result;
+}
+
+/** The genesis, at leaf 0, bears the time at which it was written. */
+async function firstClusterTime(log: LogReader, size: number): Promise<bigint> {
+  return timeAt(log, Math.max(1, await firstAt(log, 1n, size)));
 }
 
 /** When the device got its first recording unit. Each change of its units is followed by a `standing` record. */

@@ -101,3 +101,19 @@ test('a publication neither replaces nor removes the files of the web site that 
   rmSync(metrics);
   for (const run of ['first', 'repeated']) t.like(await world.publish(directory), { isComplete: true }, run);
 });
+
+test('a TSA that was enrolled before the cluster had a time is published like any other', async (t) => {
+  const publish = async (isEnrolledAtZero: boolean) => {
+    const world = await PublishingWorld.start(t, { isEnrolledAtZero });
+    if (!isEnrolledAtZero) world.changeMind('evidence');
+    world.changeMind('lists');
+    const { published, isComplete } = await world.publish(directoryFor(t));
+    return {
+      isComplete,
+      tsas: published.map(({ name, newLists, isOverdue }) => ({ name, newLists, isOverdue })),
+    };
+  };
+  const usual = await publish(false);
+  t.true(usual.isComplete && usual.tsas.some(({ newLists }) => newLists > 0));
+  t.deepEqual(await publish(true), usual);
+});

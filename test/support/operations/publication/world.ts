@@ -14,6 +14,8 @@ import { publishCoverage, type Publication } from '#operations/procedures/covera
 import { restoreStateMachine } from '#state-machine/state-machine.js';
 import { cluster as pki, clusterId, startFake, type TestServers } from '../../rpc/fake-node.js';
 import { TwoSubscribers } from '../../rpc/two-subscribers.js';
+import { optIn } from '../../evidence/coverage.js';
+import { keyedCluster } from '../../state-machine/keyed-cluster.js';
 import type { HasTeardown } from '../../teardown.js';
 
 export type Consent = 'evidence' | 'lists';
@@ -37,17 +39,24 @@ export interface LogState {
 const MAX_RECOVERIES = 2;
 
 export class PublishingWorld {
-  readonly tsa = new TwoSubscribers();
+  readonly tsa: TwoSubscribers;
   /** Every state so far, also those that a recovery has lost. The last one is current. */
   readonly states: LogState[] = [];
   readonly #served: TestServers;
 
-  private constructor(served: TestServers) {
+  private constructor(served: TestServers, isEnrolledAtZero: boolean) {
     this.#served = served;
-    const { tsa } = this;
+    const keyed = keyedCluster();
+    const firstTime = keyed.cluster.now;
+    if (isEnrolledAtZero) keyed.cluster.now = 0n;
+    const tsa = (this.tsa = new TwoSubscribers(undefined, keyed));
     const { certificate } = createUnit('Example TSA', { notBefore: 1e9, notAfter: 4e9 });
     tsa.interlock = { checks: 'token', probed: true, records: true };
     tsa.units([certificate], [sha256(parseCertificate(certificate).spki)]);
+    if (isEnrolledAtZero) {
+      optIn(tsa);
+      keyed.cluster.now = firstTime;
+    }
     // After two days of audits, the first hourly lists are due.
     for (let hours = 0; hours < 49; hours++) {
       tsa.wait(HOUR);
@@ -56,8 +65,10 @@ export class PublishingWorld {
     this.#note({ decisions: {}, doubts: [], recoveries: [] });
   }
 
-  static async start(t: HasTeardown): Promise<PublishingWorld> {
-    return new PublishingWorld(await startFake(t as ExecutionContext, { limits: { callsPerSecond: 1e9 } }));
+  /** @param isEnrolledAtZero the TSA gets its unit and its consent to the evidence before a clock has served */
+  static async start(t: HasTeardown, { isEnrolledAtZero = false } = {}): Promise<PublishingWorld> {
+    const served = await startFake(t as ExecutionContext, { limits: { callsPerSecond: 1e9 } });
+    return new PublishingWorld(served, isEnrolledAtZero);
   }
 
   get current(): LogState {
