@@ -26,6 +26,7 @@ import { MAX_ENTERED } from '#state-machine/orders/enter-doubts.js';
 import { encode } from '#base/cbor.js';
 import { MAX_STATEMENT } from '#evidence/orders.js';
 import { fromHistory, LogReader } from '../cluster-client/log-reader.js';
+import { findTheftStart, startFields, type TheftStart } from './theft-start.js';
 
 /**
  * The doubts in the log of the most up-to-date node, and the size of that log.
@@ -121,9 +122,16 @@ async function doubtInState(
   );
 }
 
+export interface PreparedCorrection {
+  readonly order: Order<'correctDoubt'>;
+  /** The period that the order would put in force. */
+  readonly period: DoubtPeriod;
+  /** Null unless the order gives a stolen key a new beginning. */
+  readonly start: TheftStart | null;
+}
+
 /**
  * @param change the new ends of the period; an undefined one stays, and `since: null` removes the beginning
- * @returns the order, and the period that it would put in force
  * @throws CliError if there is no such doubt, or the period is impossible or unchanged
  */
 export async function prepareCorrection(
@@ -136,9 +144,15 @@ export async function prepareCorrection(
   },
   reason: string,
   leap: LeapTable,
-): Promise<{ readonly order: Order<'correctDoubt'>; readonly period: DoubtPeriod }> {
+): Promise<PreparedCorrection> {
   const doubt = await doubtInState(connected, id);
-  const { since = doubt.since, until = doubt.until, clearsMeasured } = change;
+  const { until = doubt.until, clearsMeasured } = change;
+  // Only the period of a stolen key is compared with the times of records.
+  const start =
+    doubt.key === null || change.since === undefined
+      ? null
+      : await findTheftStart(new LogReader(connected.connection), change.since);
+  const { since = doubt.since } = start ?? change;
   // One end is then a true time, and the other a time that the wrong clock wrote.
   const isMixed =
     doubt.measured !== undefined &&
@@ -152,7 +166,7 @@ export async function prepareCorrection(
     !doubt.isProposed &&
     doubt.amendment?.kind !== 'withdrawn'
   )
-    throw usageError(`doubt ${id} has this period already; give another --since or --until`);
+    throw usageError(unchangedPeriodText(id, start, leap));
   const order = {
     command: 'correctDoubt',
     doubt: id,
@@ -161,7 +175,14 @@ export async function prepareCorrection(
     reason,
     ...(clearsMeasured && { clearsMeasured }),
   } as const;
-  return { order, period: correctedPeriod(order, doubt.present) };
+  return { order, period: correctedPeriod(order, doubt.present), start };
+}
+
+function unchangedPeriodText(id: number, start: TheftStart | null, leap: LeapTable): string {
+  if (start?.isChecked === false)
+    return `doubt ${id} has this period already, and the log cannot be searched for an outage of the clocks; try again later`;
+  const moved = start === null ? [] : startFields(start, leap, id).map(([, text]) => `. ${text}`);
+  return `doubt ${id} has this period already; give another --since or --until${moved.join('')}`;
 }
 
 /** One person can confirm a proposal. Otherwise confirming is a correction that keeps the period. @throws CliError if there is no such doubt, or it needs no confirmation */

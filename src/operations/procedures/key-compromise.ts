@@ -14,6 +14,7 @@ import { hasFeature } from '#evidence/features.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { keepsReportedKey } from '#evidence/members/people.js';
 import { outstandingSuspensionText } from '#platform/wire/reported-keys.js';
+import type { Fields } from '../operator/orders/text.js';
 import { fetchPeople } from '../operator/orders/approvers.js';
 import { fetchClosing } from '../cluster-client/closing.js';
 import type { ClusterAccess } from '../cluster-client/connection.js';
@@ -26,6 +27,7 @@ import {
 } from '../cluster-client/answers.js';
 import { fetchUnits } from '../operator/units.js';
 import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS } from '../operator/orders/doubt-changes.js';
+import { findTheftStart, type TheftStart } from './theft-start.js';
 
 /** A public key, with its certificate if one was given. */
 export interface GivenKey {
@@ -49,6 +51,8 @@ interface Step {
   readonly details: Details | null;
   /** Whom the order restricts. */
   readonly whom: string;
+  /** For the removal of a unit: the commands that do the same later. */
+  readonly byHand?: readonly string[];
 }
 
 export interface ReportPlan {
@@ -60,9 +64,23 @@ export interface ReportPlan {
   readonly isRegistered: boolean;
 }
 
+/** The beginning of a new report, which covers every record that may have been made after the theft. @throws CliError, RpcError */
+export async function prepareTheftStart(
+  { connection }: ClusterAccess,
+  given: TaiNs | null,
+): Promise<TheftStart> {
+  const { LogReader } = await import('../cluster-client/log-reader.js');
+  const { clusterTimeTaiNs } = await fetchCurrentStatus(connection);
+  // Cluster time stands still between two entries, and this computer's clock may be behind.
+  if (given !== null && given > BigInt(clusterTimeTaiNs) && given > taiFromDate(Date.now()))
+    throw usageError('--since is in the future');
+  return findTheftStart(new LogReader(connection), given);
+}
+
 /**
  * Finds the key and its holders, and plans the orders that end its use. Nothing is signed yet.
  * @param given the key, a file, or the beginning of the key's SHA-256
+ * @param since as the orders shall state it
  * @throws CliError, RpcError
  */
 export async function planReport(
@@ -71,10 +89,7 @@ export async function planReport(
   since: TaiNs | null,
   reason: string,
 ): Promise<ReportPlan> {
-  const { version, now } = await requireSupportedVersion(connected);
-  // Cluster time stands still between two entries, and this computer's clock may be behind.
-  if (since !== null && since > now && since > taiFromDate(Date.now()))
-    throw usageError('--since is in the future');
+  const version = await requireSupportedVersion(connected);
   const key = typeof given === 'string' ? await resolveKey(connected, given) : given;
   // The large key of an ML-DSA unit needs a later version.
   await requireVersion(connected.connection, { command: 'compromiseKey', spki: key.spki, since, reason });
@@ -88,17 +103,14 @@ export async function planReport(
 
 /**
  * Checks the version before any order is submitted, because an older cluster knows only some of the orders.
- * @returns the state machine version and the cluster time
+ * @returns the state machine version
  */
-async function requireSupportedVersion({
-  connection,
-}: ClusterAccess): Promise<{ readonly version: number; readonly now: bigint }> {
+async function requireSupportedVersion({ connection }: ClusterAccess): Promise<number> {
   const { versionFor } = await import('#state-machine/orders/index.js');
   const order = { command: 'compromiseKey', spki: new Uint8Array(0), since: null, reason: '' } as const;
   const version = versionFor(order);
   const value = await fetchCurrentStatus(connection);
-  if (value.stateMachineVersion >= version)
-    return { version: value.stateMachineVersion, now: BigInt(value.clusterTimeTaiNs) };
+  if (value.stateMachineVersion >= version) return value.stateMachineVersion;
   throw new CliError(
     exitCodes.failed,
     'STATE_MACHINE_OLDER',
@@ -237,19 +249,38 @@ async function planSteps(
   return steps;
 }
 
+export interface SubmittedSteps {
+  readonly done: readonly StepResult[];
+  /** The commands that remove the units whose removal was refused because cluster time stands still. The report itself is in force. */
+  readonly unitsToRemove: readonly string[];
+}
+
+export const removalFields = (unitsToRemove: readonly string[]): Fields =>
+  unitsToRemove.map((command) => [
+    'LEFT TO DO',
+    `The stolen key is refused, but its unit cannot be removed while cluster time stands still. Once the clocks are synchronised, run ${command}`,
+  ]);
+
 export async function submitSteps(
   { connection, credentials }: ClusterAccess,
   steps: readonly Step[],
-): Promise<readonly StepResult[]> {
+): Promise<SubmittedSteps> {
   const { signAndSubmit } = await import('../operator/submit-order.js');
   const done: StepResult[] = [];
-  for (const { order, details, whom } of steps) {
-    const committed = await signAndSubmit(connection, credentials.person, order, details).catch(
-      order.command === 'suspendPerson' ? failSuspension : nullIfAlreadyReported,
-    );
-    done.push({ command: order.command, whom, committed });
+  const unitsToRemove: string[] = [];
+  for (const { order, details, whom, byHand } of steps) {
+    try {
+      const committed = await signAndSubmit(connection, credentials.person, order, details).catch(
+        order.command === 'suspendPerson' ? failSuspension : nullIfAlreadyReported,
+      );
+      done.push({ command: order.command, whom, committed });
+    } catch (error) {
+      const lacksTime = error instanceof RpcError && error.reason === 'NO_CLUSTER_TIME';
+      if (byHand === undefined || !lacksTime) throw error;
+      unitsToRemove.push(...byHand);
+    }
   }
-  return done;
+  return { done, unitsToRemove };
 }
 
 const step = (order: Order, whom: string, details: Details | null = null): Step => ({ order, whom, details });
@@ -277,12 +308,15 @@ async function removeUnitStep(connected: ClusterAccess, device: string, spki: Ui
   const { readUnitCertificate } = await import('#evidence/time-stamp-token.js');
   const { value } = await connected.connection.call('ListClients', { device });
   const hash = new Uint8Array(value.clients[0]?.units ?? []);
-  const rest = (await fetchUnits(connected, hash)).filter(
-    (der) => !equalBytes(readUnitCertificate(der)?.spki ?? new Uint8Array(0), spki),
-  );
+  const units = await fetchUnits(connected, hash);
+  const stolen = units.filter((der) => equalBytes(readUnitCertificate(der)?.spki ?? new Uint8Array(0), spki));
+  const rest = units.filter((der) => !stolen.includes(der));
   const details = rest.length === 0 ? null : detailsOf(encodeUnits(rest));
   const order: Order = { command: 'registerUnits', device, replaces: hash, details: details?.hash ?? null };
-  return step(order, `time-stamping unit of ${device}`, details);
+  const byHand = stolen.map(
+    (der) => `taactl client remove-unit ${device} ${fingerprintOf(der).slice(0, 16)}`,
+  );
+  return { ...step(order, `time-stamping unit of ${device}`, details), byHand };
 }
 
 // ---- the request to revoke it --------------------------------------------------------------------------------------

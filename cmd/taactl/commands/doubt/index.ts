@@ -17,7 +17,7 @@ import {
 import { command, group, reason, withDryRun, type Command } from '../../cli/options.js';
 import type { CommandHelp } from '../../../shared/help/description.js';
 import { submitOrder } from '../../order/submit.js';
-import { print, withConnection } from '../../cli/settings.js';
+import { print, warnerOf, withConnection } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
@@ -44,6 +44,8 @@ import {
   fetchEarlierWrongTimes,
   type EarlierWrongTimes,
 } from '#operations/procedures/earlier-wrong-times.js';
+import { fetchStandingTimes } from '#operations/operator/standing-times.js';
+import { startFields } from '#operations/procedures/theft-start.js';
 import { warnOfLogScan } from '../audit/index.js';
 
 const WHILE_PROPOSED =
@@ -140,6 +142,7 @@ const show = command(
       const subjectOf = await fetchSubjectNamer(connected);
       const leap = await approvedLeapTable(connected.connection);
       const isRecording = await isStolenUnitRecording(connection, inForce);
+      const standing = await fetchStandingTimes(connection);
       const { amendment } = doubt;
       const document = {
         ...doubtJson(doubt, leap),
@@ -151,7 +154,10 @@ const show = command(
           renderFields([
             ...doubts.map(
               (each) =>
-                [inForce.includes(each) ? `doubt ${id}` : 'proposed', doubtSentence(each, leap)] as const,
+                [
+                  inForce.includes(each) ? `doubt ${id}` : 'proposed',
+                  doubtSentence(each, leap, standing),
+                ] as const,
             ),
             ['concerns', [...new Set(doubts.map(subjectOf))].join(', ')],
             ['state', document.state],
@@ -287,7 +293,10 @@ const correct = command(
       const until = flags.until === undefined ? undefined : parseEnd(flags.until, leap);
       const change = { since, until, clearsMeasured: flags.clearMeasured };
       const prepared = await prepareCorrection(connected, id, change, flags.reason, leap);
+      const { start } = prepared;
       period = periodText(prepared.period, leap);
+      // An order that waits for approval prints no fields, and its signer must still learn what they have signed.
+      for (const [, text] of start === null ? [] : startFields(start, leap, id)) warnerOf(session)(text);
       return prepared.order;
     };
     return submitOrder(flags, session, correction, {

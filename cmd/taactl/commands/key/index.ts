@@ -5,7 +5,6 @@
 
 import { approvedLeapTable } from '#operations/cluster-client/approved-leap-table.js';
 import type { LeapTable } from '#base/time/leap-table.js';
-import type { TaiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
 import {
   certificatesJson,
@@ -31,12 +30,17 @@ import {
   type GivenKey,
   type StepResult,
   planReport,
+  prepareTheftStart,
+  removalFields,
   submitSteps,
   prepareRevocationRequest,
   type KeyFindings,
   findingsOf,
   remainingAccess,
 } from '#operations/procedures/key-compromise.js';
+import { fetchStandingTimes, type StandingTimes } from '#operations/operator/standing-times.js';
+import { exitCodes } from '#operations/cluster-client/errors.js';
+import { startFields, type TheftStart } from '#operations/procedures/theft-start.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 import { importCommand, showCommand, tryCommand } from './token.js';
 import { consequenceFields, orderConsequences } from '#operations/operator/orders/consequences.js';
@@ -75,9 +79,11 @@ const compromise = command(
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const leap = await approvedLeapTable(connected.connection);
-      const since = flags.since === undefined ? null : parsePeriodBound('--since', flags.since, leap);
-      const sinceText = since === null ? null : formatUtc(since, leap);
-      const plan = await planReport(connected, flags.lostKey, since, flags.reason);
+      const given = flags.since === undefined ? null : parsePeriodBound('--since', flags.since, leap);
+      // The certificate's authority is told the true time of the theft.
+      const sinceText = given === null ? null : formatUtc(given, leap);
+      const start = await prepareTheftStart(connected, given);
+      const plan = await planReport(connected, flags.lostKey, start.since, flags.reason);
       const { key, steps, untold } = plan;
       const orders = steps.map(({ order }) => order);
       await confirmFinalDoubt(flags, session, connected.connection, orders);
@@ -86,10 +92,15 @@ const compromise = command(
           flags,
           session,
           connected,
-          steps.map((each) => ({ ...each, isRepeatable: true })),
+          steps.map((each) => ({
+            ...each,
+            isRepeatable: true,
+            says: each.order.command === 'compromiseKey' ? startFields(start, leap, undefined) : [],
+          })),
         );
       const request = await prepareRevocationRequest(connected, key, flags, sinceText);
-      const done = await submitSteps(connected, steps);
+      const { done, unitsToRemove } = await submitSteps(connected, steps);
+      if (unitsToRemove.length > 0 || !start.isChecked) session.exitCode = exitCodes.notFullyChecked;
       request?.write();
       const last = Math.max(...done.map(({ committed }) => committed?.raftIndex ?? 0));
       const stillAccepted = await remainingAccess(connected, plan);
@@ -105,12 +116,14 @@ const compromise = command(
         ],
         holders: [...new Set(targets.flatMap((target) => (target?.client ? nameOf(target.client) : [])))],
         key,
-        since,
+        start,
         leap,
         done,
+        unitsToRemove,
         late,
         stillAccepted,
         found,
+        standing: await fetchStandingTimes(connected.connection),
         isRecording: await isStolenUnitRecording(connected.connection, found?.doubts ?? []),
         untold,
         files: request?.files ?? [],
@@ -133,13 +146,15 @@ interface CompromiseResult {
   /** The names of the TSAs that lose the key by this report. */
   readonly holders: readonly string[];
   readonly key: GivenKey;
-  readonly since: TaiNs | null;
+  readonly start: TheftStart;
   readonly leap: LeapTable;
   readonly done: readonly StepResult[];
+  readonly unitsToRemove: readonly string[];
   readonly late: readonly string[];
   /** Null if the caller has reported their own key, and can ask nothing more. */
   readonly stillAccepted: readonly string[] | null;
   readonly found: KeyFindings | null;
+  readonly standing: StandingTimes;
   readonly isRecording: boolean | null;
   /** Devices whose unit had the key, and whose subscribers are not notified by a cluster before version 7. */
   readonly untold: readonly string[];
@@ -153,17 +168,20 @@ function printResult(
     about,
     holders,
     key,
-    since,
+    start,
     leap,
     done,
+    unitsToRemove,
     late,
     stillAccepted,
     found,
+    standing,
     isRecording,
     untold,
     files,
   }: CompromiseResult,
 ): void {
+  const { since, given } = start;
   const listed = found?.certificates ?? null;
   const doubtful = listed?.devices ?? null;
   // Reporting a key again, with one signature, does not change the period of the existing doubt.
@@ -173,12 +191,15 @@ function printResult(
   const document = {
     keySha256: fingerprintOf(key.spki),
     since: since === null ? null : formatUtc(since, leap),
+    sinceAsGiven: given === null ? null : formatUtc(given, leap),
+    sinceChecked: start.isChecked,
     orders: done.map(({ command: name, whom, committed }) => ({
       command: name,
       whom,
       leaf: committed === null ? null : String(committed.leaf),
       waits: committed !== null && committed.waiting !== null,
     })),
+    unitsToRemove,
     notAppliedYet: late,
     stillAccepted: stillAccepted ?? [],
     ...certificatesJson(listed, leap),
@@ -208,6 +229,7 @@ function printResult(
         ['key', document.keySha256],
         ...about,
         ...done.map((each) => [each.command, `${each.whom}: ${stateOf(each)}`] as const),
+        ...removalFields(unitsToRemove),
         ['not applied yet', late.length === 0 ? allApplied : late.join(', ')],
         ...document.stillAccepted.map((text) => ['STILL ACCEPTED', text] as const),
         ...files.map((file) => ['for the authority', file] as const),
@@ -220,9 +242,11 @@ function printResult(
               )
             : 'give whoever used it another key: taactl client add-key, person rotate, node request-issuing; for a root, key distrust-root',
         ],
-        ...(found?.doubts ?? []).map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),
+        ...(found?.doubts ?? []).map(
+          (doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap, standing)] as const,
+        ),
         ...(other === undefined
-          ? []
+          ? startFields(start, leap, found?.doubts[0]?.id)
           : [
               [
                 'period',

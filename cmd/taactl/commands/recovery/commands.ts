@@ -118,7 +118,7 @@ export const reenterCommand = command(
       const { lostReports, unusedFiles, uncomparedFiles } = findings;
       const done = await reenter(connected, lostReports);
       if (done.waiting.length > 0) session.exitCode = exitCodes.waiting;
-      else if (!lostReports.every(isEnterable) || uncomparedFiles.length > 0)
+      else if (!lostReports.every(isEnterable) || uncomparedFiles.length + done.unitsToRemove.length > 0)
         session.exitCode = exitCodes.notFullyChecked;
       print(
         session,

@@ -8,7 +8,7 @@ import { signAndSubmit } from '#operations/operator/submit-order.js';
 import { selectDevice } from '#operations/cluster-client/device-lookup.js';
 import type { Session } from '../../cli/settings.js';
 import { readWrittenFile, type EncodingFlags } from '../../cli/written-file.js';
-import { printable } from '../../../shared/output/table.js';
+import { printable, renderFields } from '../../../shared/output/table.js';
 import { noteWaiting } from '../../order/waiting.js';
 import {
   type DeviceFindings,
@@ -25,6 +25,7 @@ import {
   planRelease,
   type ReleasePlan,
 } from '#operations/procedures/recovery/release.js';
+import { removalFields } from '#operations/procedures/key-compromise.js';
 import { REENTRY_REASON } from '#operations/procedures/recovery/lost-reports.js';
 import { isEnterable, reenter } from '#operations/procedures/recovery/reentry.js';
 
@@ -83,8 +84,9 @@ export class RecoveryGuide {
     if (!lostReports.some(isEnterable)) return;
     if (!(await this.#askYesNo('\nEnter the lost reports above again?')))
       throw notConfirmed('the lost reports were not entered');
-    const { waiting, partial } = await reenter(this.#connected, lostReports);
+    const { waiting, partial, unitsToRemove } = await reenter(this.#connected, lostReports);
     if (partial) this.#print(`Note: ${PARTIAL_REENTRY}.\n`);
+    if (unitsToRemove.length > 0) this.#print(renderFields(removalFields(unitsToRemove)));
     if (waiting.length > 0)
       throw new CliError(
         exitCodes.waiting,

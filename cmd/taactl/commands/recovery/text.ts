@@ -13,6 +13,7 @@ import {
   reasonToStopAgain,
 } from '#operations/procedures/recovery/findings.js';
 import { isEnterable, type Reentered, type Reentry } from '#operations/procedures/recovery/reentry.js';
+import { removalFields } from '#operations/procedures/key-compromise.js';
 import type { StoredStop } from '#operations/procedures/recovery/stored-stops.js';
 import { utc } from '#operations/operator/time-text.js';
 import { fingerprintOf } from '#operations/cluster-client/answers.js';
@@ -45,7 +46,10 @@ const unusedFields = ({ unusedFiles, uncomparedFiles }: RecoveryFindings) => [
 export const PARTIAL_REENTRY =
   'the former users of a stolen key are not known yet, so no Yes is final; run taactl doubt enter once a node has the history and its index';
 
-export const reenteredText = (findings: RecoveryFindings, { waiting, partial }: Reentered): string =>
+export const reenteredText = (
+  findings: RecoveryFindings,
+  { waiting, partial, unitsToRemove }: Reentered,
+): string =>
   renderFields([
     ...(findings.lostReports.length + findings.uncomparedFiles.length === 0
       ? [['lost reports', 'none in these files'] as const]
@@ -55,6 +59,7 @@ export const reenteredText = (findings: RecoveryFindings, { waiting, partial }: 
     ),
     ...waiting.map((leaf) => ['waits for approval', `taactl approval show ${leaf}`] as const),
     ...(partial ? [['PARTIAL', PARTIAL_REENTRY] as const] : []),
+    ...removalFields(unitsToRemove),
     ...unusedFields(findings),
   ]);
 

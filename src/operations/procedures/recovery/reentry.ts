@@ -124,6 +124,8 @@ export interface Reentered {
   readonly waiting: readonly string[];
   /** Whether a stolen key was reported without its former users, which `taactl doubt enter` must add. */
   readonly partial: boolean;
+  /** The commands that remove stolen units, once cluster time runs again. */
+  readonly unitsToRemove: readonly string[];
 }
 
 /** Can be repeated after an interruption. */
@@ -131,6 +133,7 @@ export async function reenter(connected: ClusterAccess, reentries: readonly Reen
   const { connection, credentials } = connected;
   const orders: (CommittedOrder | null)[] = [];
   let partial = false;
+  const unitsToRemove: string[] = [];
   for (const action of reentries.flatMap((reentry) => reentry.action ?? [])) {
     if ('command' in action) orders.push(await signAndSubmit(connection, credentials.person, action));
     else {
@@ -143,11 +146,14 @@ export async function reenter(connected: ClusterAccess, reentries: readonly Reen
       partial ||= steps.some(
         ({ order }) => order.command === 'compromiseKey' && order.uses?.partial === true,
       );
-      orders.push(...(await submitSteps(connected, steps)).map(({ committed }) => committed));
+      const submitted = await submitSteps(connected, steps);
+      orders.push(...submitted.done.map(({ committed }) => committed));
+      unitsToRemove.push(...submitted.unitsToRemove);
     }
   }
   return {
     waiting: orders.flatMap((order) => (order?.waiting == null ? [] : [String(order.leaf)])),
     partial,
+    unitsToRemove,
   };
 }
