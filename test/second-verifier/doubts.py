@@ -16,6 +16,7 @@ DOUBT_OPTIONAL = {"devices": list, "node": str, "key": bytes, "since": int, "ame
 AMENDMENT = {"kind": str, "time": int, "leaf": int, "original": dict}
 CAUSES = {"deviceKey", "unitKey", "nodeKey", "clockFault", "recovery"}
 YEAR_2000 = 946_684_832 * SECOND
+OPEN_END = 2**62
 
 
 class Doubts(NamedTuple):
@@ -51,8 +52,27 @@ def newest_doubts(genesis: Genesis, files: list[bytes], device: str) -> Doubts |
 def _lost(other: Doubts, newest: Doubts) -> list[dict]:
     is_fork = _history(other) == _history(newest)
     dropped = _dropped(other, newest) if is_fork else []
-    return [doubt for doubt in other.entries if doubt in dropped or not any(
+    entries = other.entries if is_fork else _with_later_ends(other, newest)
+    return [doubt for doubt in entries if doubt in dropped or not any(
         _replaces(known, doubt) and (not is_fork or known["reported"] == doubt["reported"]) for known in newest.entries)]
+
+
+def _with_later_ends(earlier: Doubts, newest: Doubts) -> list[dict]:
+    """If the record of `earlier` survived every later recovery, its open doubts about a wrong clock take their later ends."""
+    def recoveries(doubts: Doubts) -> set[tuple]:
+        return {(doubt["id"], doubt["reported"]) for doubt in doubts.entries if doubt["cause"] == "recovery"}
+
+    def is_wrong_clock(doubt: dict) -> bool:
+        return doubt["cause"] == "unitKey" and "key" not in doubt and not _is_marker(doubt)
+
+    def with_later_end(doubt: dict) -> dict:
+        ends = [known["until"] for known in newest.entries
+                if is_wrong_clock(known) and (known["id"], known["reported"]) == (doubt["id"], doubt["reported"])]
+        return doubt | {"until": max(ends)} if ends and is_wrong_clock(doubt) and doubt["until"] >= OPEN_END else doubt
+
+    further = recoveries(newest) - recoveries(earlier)
+    has_survived = recoveries(earlier) < recoveries(newest) and all(earlier.leaf < leaf for leaf, _ in further)
+    return [with_later_end(doubt) for doubt in earlier.entries] if has_survived else earlier.entries
 
 
 def _dropped(earlier: Doubts, later: Doubts) -> list[dict]:

@@ -10,8 +10,9 @@
  */
 
 import { equalBytes, hexOf } from '#base/bytes.js';
+import { max } from '#base/time/arithmetic.js';
 import type { Closing } from './closing.js';
-import { covers, isWithdrawn, type Doubt } from './doubt.js';
+import { covers, isOpenEnded, isWithdrawn, type Doubt } from './doubt.js';
 import type { VerifiedDoubts } from './file.js';
 
 /** Two doubts files that the TAA has signed, and that cannot both be of one true log. */
@@ -91,13 +92,43 @@ export function mergeDoubts(files: readonly VerifiedDoubts[]): MergedDoubts | nu
 
 function lostDoubts(other: VerifiedDoubts, newest: VerifiedDoubts): readonly Doubt[] {
   if (!isOfSameHistory(other, newest))
-    return other.doubts.filter((doubt) => !newest.doubts.some((known) => replaces(known, doubt)));
+    return withLaterEnds(other, newest).filter(
+      (doubt) => !newest.doubts.some((known) => replaces(known, doubt)),
+    );
   const dropped = new Set(droppedDoubts(other, newest));
   return other.doubts.filter(
     (doubt) =>
       dropped.has(doubt) ||
       !newest.doubts.some((known) => known.reported === doubt.reported && replaces(known, doubt)),
   );
+}
+
+/**
+ * The doubts of a file from before a recovery. If the file's record survived, the later history has seen all that the file knows. An open
+ * doubt about a wrong clock is then only outdated, and takes the end that a passed audit has given it since.
+ *
+ *   survived   ── doubt 7, open ── file ── pass ── recovery ── newest      doubt 7 ends at the pass
+ *   lost       ── doubt 7, open ──┬── recovery ── pass ── newest           doubt 7 stays open
+ *                                 └── file
+ */
+function withLaterEnds(earlier: VerifiedDoubts, newest: VerifiedDoubts): readonly Doubt[] {
+  if (!hasSurvived(earlier, newest)) return earlier.doubts;
+  return earlier.doubts.map((doubt) => {
+    if (doubt.cause !== 'wrongTime' || !isOpenEnded(doubt)) return doubt;
+    const ends = newest.doubts
+      .filter((known) => identityOf(known) === identityOf(doubt))
+      .map(({ until }) => until);
+    return ends.length === 0 ? doubt : { ...doubt, until: ends.reduce(max) };
+  });
+}
+
+/** Whether the record of `earlier` lies before every recovery that only `later` knows. */
+function hasSurvived(earlier: VerifiedDoubts, later: VerifiedDoubts): boolean {
+  const recoveriesIn = ({ doubts }: VerifiedDoubts) => doubts.filter(({ cause }) => cause === 'recovery');
+  const shared = new Set(recoveriesIn(earlier).map(identityOf));
+  const further = recoveriesIn(later).filter((doubt) => !shared.has(identityOf(doubt)));
+  const isContinued = recoveriesIn(later).length - further.length === shared.size;
+  return isContinued && further.length > 0 && further.every(({ id }) => earlier.leaf < id);
 }
 
 /** Whether the files that somebody holds are newer than `fetched`, have a doubt that it lacks, or contradict it. */
