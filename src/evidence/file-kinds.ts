@@ -2,9 +2,12 @@
 
 import { equalBytes } from '#base/bytes.js';
 import { CborKeyPicker } from '#base/cbor/pick.js';
+import { exceedsBudget } from '#base/cbor/budget.js';
+import { MAJOR_MAP } from '#base/cbor/value.js';
 import { orNull } from '#base/cbor-reader.js';
 import { oid, Tag } from '#base/der.js';
 import { oids } from '#base/oids.js';
+import { decodeReceipt } from './log/receipt.js';
 import { decodeBracket } from './moment/bracket.js';
 import { decodeSupplement } from './moment/supplement.js';
 import { openEnvelope } from './token/envelope.js';
@@ -28,14 +31,40 @@ export const isBracket = (bytes: Uint8Array): boolean => orNull(() => decodeBrac
 
 export const isSupplement = (bytes: Uint8Array): boolean => orNull(() => decodeSupplement(bytes)) !== null;
 
+/** Every file of evidence is a map whose first key is `v`. Three bytes tell that, so a large document need not be read. */
+export const looksLikeCborMap = ([first = 0, second, third]: Uint8Array): boolean =>
+  first >>> 5 === MAJOR_MAP && second === 0x61 && third === 0x76;
+
 const kindsByType = { coverage: 'evidence', proof: 'proof', tokenLists: 'lists', doubts: 'doubts' } as const;
 
 const typePicker = new CborKeyPicker(['type']);
 
-/** The kind of a file that an `EvidencePool` takes; null for any other. */
+/** The kind of a file that states its type, and holds no single audits at its top; null for any other. */
 export function kindOfEvidence(bytes: Uint8Array): 'evidence' | 'proof' | 'lists' | 'doubts' | null {
+  // The picker decodes whatever stands in the place of the type.
+  if (exceedsBudget(bytes)) return null;
   const type = orNull(() => typePicker.pick(bytes).get('type'));
   return Object.entries(kindsByType).find(([name]) => name === type)?.[1] ?? null;
+}
+
+/** The kinds of files that an `EvidencePool` takes. */
+export const evidenceKinds = [
+  'proof',
+  'evidence',
+  'lists',
+  'doubts',
+  'bracket',
+  'supplement',
+  'receipt',
+] as const;
+export type EvidenceKind = (typeof evidenceKinds)[number];
+
+export function recogniseEvidence(bytes: Uint8Array): EvidenceKind | null {
+  const kind = kindOfEvidence(bytes);
+  if (kind !== null) return kind;
+  if (isBracket(bytes)) return 'bracket';
+  if (isSupplement(bytes)) return 'supplement';
+  return orNull(() => decodeReceipt(bytes)) === null ? null : 'receipt';
 }
 
 const notMeantAsToken: readonly TokenFault[] = [

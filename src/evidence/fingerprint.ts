@@ -4,6 +4,7 @@
  * another value, which TAA policies of release 0.12 and earlier state.
  */
 
+import { exceedsBudget } from '#base/cbor/budget.js';
 import { hexOf } from '#base/bytes.js';
 import { sha256, type SignatureVerifier } from '#base/crypto.js';
 import {
@@ -65,6 +66,9 @@ export function verifyNamedGenesis(
   verifier: SignatureVerifier,
 ): NamedGenesis | RefusedGenesis {
   try {
+    // The decoder of a genesis is sealed, and so has no budget of its own.
+    if (exceedsBudget(bytes))
+      return { ok: false, code: 'GENESIS_MALFORMED', message: 'the file holds too many items' };
     const hashes = hashGenesisFile(bytes);
     if (!named.includes(hashes.fingerprint) && !named.includes(hashes.fileHash))
       return { ok: false, code: 'OTHER_GENESIS', message: `its fingerprint is ${hashes.fingerprint}` };

@@ -63,17 +63,17 @@ export { verifyReport, type ReportRefusal, type VerifiedReport } from '#evidence
 export { opensslFiles, type OpensslFiles } from '#evidence/openssl-files.js';
 
 // A moment in time: whether audits vouch for a TSA's clock then, and whether the TSA was allowed to issue.
-export {
-  judgeMoment,
-  type Asked,
-  type ClockAnswer,
-  type FailedAudit,
-  type IssuingAnswer,
-  type JudgedMoment,
-  type MomentRefusal,
-  type SignerAnswer,
-  type GroupMember,
+export type {
+  Asked,
+  ClockAnswer,
+  FailedAudit,
+  IssuingAnswer,
+  JudgedMoment,
+  MomentRefusal,
+  SignerAnswer,
+  GroupMember,
 } from '#evidence/moment/index.js';
+export { judgeMoment } from '#evidence/proof/judges.js';
 export type { DisprovedAccuracy } from '#evidence/moment/accuracy.js';
 export type { Basis } from '#evidence/moment/basis.js';
 export type { RecordAnswer } from '#evidence/moment/recording.js';
@@ -94,7 +94,8 @@ export { answerOfRefusal, type Answer, type Judged, type Missing } from '#eviden
 export type { Age, FormerAnswer, Overdue } from '#evidence/age/overdue.js';
 export type { Present, PresentSource } from '#evidence/age/present.js';
 export { basisNames } from '#evidence/answer/messages/basis.js';
-export { judgeCertificate, type JudgedCertificate } from '#evidence/answer/certificate.js';
+export type { JudgedCertificate } from '#evidence/answer/certificate.js';
+export { judgeCertificate } from '#evidence/proof/judges.js';
 export type { Findings } from '#evidence/answer/findings.js';
 export {
   describeCertificate,

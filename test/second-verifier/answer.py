@@ -10,7 +10,7 @@ from doubts import applies, is_wrong_clock_in_force
 from statement import SECOND
 
 SETTLED_AFTER = 2 * 86_400 * SECOND
-PROVISIONAL, OVERDUE = "provisional", "overdue"  # an overdue answer is a provisional one that needs newer evidence
+PROVISIONAL, OVERDUE = "provisional", "overdue"  # an overdue answer is a provisional one that cannot just wait
 COVERED = (YES, "yesWithoutInterlock", PROVISIONAL, OVERDUE)
 BASES = ("unknown", "hostClock", "sampled", "sdk", "gate", "recorded")  # weakest first
 
@@ -145,6 +145,8 @@ def finality(question: Question, since: int, has_records: bool) -> str:
         return OVERDUE
     if doubts.as_of < question.doubts_since and not (doubts.is_final and has_current_doubts(question)):
         return OVERDUE
+    if doubts.is_final and question.key and not question.recorded_at:  # after the closing, nobody can report the theft of a token's key
+        return OVERDUE
     return YES if has_records and _has_settled_doubts(question, since) else PROVISIONAL
 
 
@@ -170,11 +172,9 @@ def has_current_doubts(question: Question) -> bool:
 
 
 def _has_settled_doubts(question: Question, since: int) -> bool:
-    """`since`: from when the two days until the settlement count. After the closing, nobody can report the theft of a token's key."""
+    """`since`: from when the two days until the settlement count."""
     doubts = question.evidence.doubts
-    if not has_current_doubts(question) or doubts.as_of < since + SETTLED_AFTER:
-        return False
-    return not doubts.is_final or not question.key or bool(question.recorded_at)
+    return has_current_doubts(question) and doubts.as_of >= since + SETTLED_AFTER
 
 
 def _certificates(question: Question, relied: list[Audit]) -> list[tuple]:

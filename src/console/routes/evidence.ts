@@ -22,14 +22,15 @@ import { trustOfGenesis, type VerifiedBundle } from '#evidence/certificate/bundl
 import { verifyGenesis } from '#evidence/genesis.js';
 import { judgeAnchors, readAnchorsFile } from '#evidence/moment/anchors.js';
 import {
-  momentJudge,
   queryOfToken,
   readMomentQuery,
   type MomentQuery,
   type MomentRefusal,
 } from '#evidence/moment/index.js';
 import { proofPartsOf } from '#operations/auditor/evidence/proof-parts.js';
+import { JUST_FETCHED } from '#evidence/age/present.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
+import { judgeFetchedMoment } from '#evidence/proof/judges.js';
 import { readToken } from '#evidence/time-stamp-token.js';
 import { jsonHandler, Refusal, fileHandler, type RequestFields, type Handler } from '../route.js';
 import * as api from '../view/tsas/evidence-api.js';
@@ -162,7 +163,11 @@ async function evidenceOf(
   const { name } = source;
   const { bracket, supplement, files, fetched, fromLog, inLog, genesisFile } = found;
   const { genesis } = verifyGenesis(own ?? genesisFile, nodeVerifier);
-  const judged = momentJudge(trustOfGenesis(genesis), nodeVerifier)(files, { ...query, fromLog }, inLog);
+  const judged = judgeFetchedMoment(
+    files,
+    { ...query, fromLog },
+    { trust: trustOfGenesis(genesis), verifier: nodeVerifier, inLog, present: JUST_FETCHED },
+  );
   if (!judged.ok) {
     if ('messageJa' in judged) return judged;
     throw new Refusal('PROOF_INVALID', `the evidence does not verify: ${judged.message}`);

@@ -8,7 +8,7 @@ import { plainYes, yesByAudits, yesBySpotChecks, type Shown } from '../answer/pl
 import type { Answer } from '../answer/answer.js';
 import { nextStep } from '../answer/reason.js';
 import { bilingual, wholeSecond, type Bilingual, type Clause } from '../answer/text.js';
-import type { FormerAnswer, Overdue } from './overdue.js';
+import type { FormerAnswer, Outdated } from './overdue.js';
 
 const provisional = bilingual('Provisional', '暫定');
 
@@ -30,7 +30,7 @@ export function genuineEvidence(formerly: FormerAnswer, shown: Shown<Answer>): C
   return { en: `the evidence is genuine, and ${en}`, ja: `証拠は真正で、${ja}`, isOpening: true };
 }
 
-export const overdueCauses: Readonly<Record<Overdue, Bilingual>> = {
+export const overdueCauses: Readonly<Record<Outdated, Bilingual>> = {
   unsettled: bilingual(
     'the evidence lacks later records, which have been due for more than seven days',
     'この証拠には、判定の確定に必要なその後の記録がなく、確定できる時期から 7 日を過ぎています',
@@ -47,7 +47,7 @@ const addDoubts = nextStep(
   'TAA が運用中であれば、この TSA の最新の証拠ファイルまたは証明ファイルを追加してください',
 );
 
-export const overdueSteps: Readonly<Record<Overdue, Clause>> = {
+export const overdueSteps: Readonly<Record<Outdated, Clause>> = {
   unsettled: nextStep(
     'if the TAA still runs, check again with newer evidence, such as a new proof file',
     'TAA が運用中であれば、新しい証明ファイルなど、最新の証拠で検証し直してください',

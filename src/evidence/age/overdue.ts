@@ -5,7 +5,8 @@
  *   token ── two days ── settlement ───── seven days ─────┬──────────▶ the reader's present
  *   unsettled evidence:  [────────── waits ──────────────][─ overdue ─▶
  *
- * Nothing ages without a present time. That is how the answer of a running cluster is judged, which no sender has chosen.
+ * Nothing ages without a present time. That is how the answer of a running cluster is judged, which no sender has chosen. Only an answer
+ * that can never become final is overdue there too.
  */
 
 import { min } from '#base/time/arithmetic.js';
@@ -14,8 +15,10 @@ import type { Answer, Judged, Missing } from '../answer/answer.js';
 import { MAX_DOUBTS_AGE, type Findings } from '../answer/findings.js';
 import { coveredAnswer } from '../moment/rules/device.js';
 
-/** Why a provisional answer needs newer evidence, and cannot just wait. If several causes apply, the first is named. */
+/** Why a provisional answer cannot just wait. If several causes apply, the first is named. */
 export type Overdue =
+  /** The TAA has closed, and the token is not on record. No evidence can rule out a stolen key any more, so ask the sender. */
+  | 'neverFinal'
   /** The evidence lacks records that the TAA has been able to give for more than seven days. */
   | 'unsettled'
   /** No doubts file is given. */
@@ -23,16 +26,23 @@ export type Overdue =
   /** The doubts file is more than seven days old. */
   | 'oldDoubts';
 
+/** The causes that newer evidence removes. */
+export type Outdated = Exclude<Overdue, 'neverFinal'>;
+
+export const isOutdated = (overdue: Overdue | undefined): overdue is Outdated =>
+  overdue !== undefined && overdue !== 'neverFinal';
+
 /** What the same evidence answered on its own date. */
 export interface FormerAnswer {
   readonly answer: Answer;
   readonly at: TaiNs;
 }
 
-/** Both fields are present if the answer is provisional and overdue, and absent otherwise. */
+/** Both fields are absent unless the answer is provisional and overdue. */
 export interface Age {
-  /** Why this provisional answer needs newer evidence. `taactl` then exits with 6. */
+  /** Why this provisional answer cannot just wait. `taactl` then exits with 6. */
   readonly overdue?: Overdue;
+  /** Absent for `neverFinal`, whose cause is not the age of the evidence. */
   readonly formerly?: FormerAnswer;
 }
 
@@ -54,7 +64,9 @@ type Concluded = Pick<Judged, 'answer' | 'missing' | 'doubts' | 'knownAt' | 'wit
  */
 export function ageOf(judged: Concluded, now: TaiNs | undefined, dates?: MomentDates): Age {
   const { answer, missing, knownAt, withoutInterlock } = judged;
-  if (answer !== 'provisional' || now === undefined) return {};
+  if (answer !== 'provisional') return {};
+  if (missing.includes('record')) return { overdue: 'neverFinal' };
+  if (now === undefined) return {};
   if (dates !== undefined && missing.some(isLaterRecord) && now - dates.settlement > MAX_DOUBTS_AGE)
     return { overdue: 'unsettled', formerly: { answer, at: min(knownAt, dates.signedAt) } };
   const doubts = [judged.doubts, ...(dates?.groupDoubts ?? [])];

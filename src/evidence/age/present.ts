@@ -16,3 +16,12 @@ export function readPresent(source: PresentSource): TaiNs {
   if (Number.isNaN(present.getTime())) throw new RangeError('the present time is an invalid Date');
   return taiFromDate(present.getTime());
 }
+
+/** Stands in place of a present time if the program itself has just fetched all evidence from the running cluster. Nothing ages then. */
+export const JUST_FETCHED = 'justFetched';
+
+export type PresentOrFetched = PresentSource | typeof JUST_FETCHED;
+
+/** Undefined if nothing ages. @throws RangeError */
+export const timeOfAgeing = (present: PresentOrFetched): TaiNs | undefined =>
+  present === JUST_FETCHED ? undefined : readPresent(present);

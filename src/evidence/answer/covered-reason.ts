@@ -6,6 +6,7 @@
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import { genuineEvidence, overdueCauses, overdueSteps } from '../age/messages.js';
+import { isOutdated } from '../age/overdue.js';
 import { isConfirmed } from '../moment/recording.js';
 import { applyRules } from '../moment/rules/rule.js';
 import type { Judged } from './answer.js';
@@ -109,7 +110,7 @@ function closedBeforeFinal({ doubts }: ReasonFacts): Bilingual | null {
  * Example: a proof file gave Yes a month ago. The holder needs a list of doubts from the last seven days.
  */
 function overdueEvidence({ overdue }: ReasonFacts): Bilingual | null {
-  return overdue === undefined ? null : joinClauses(overdueSteps[overdue], overdueCauses[overdue]);
+  return isOutdated(overdue) ? joinClauses(overdueSteps[overdue], overdueCauses[overdue]) : null;
 }
 
 /**

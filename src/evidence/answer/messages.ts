@@ -4,6 +4,7 @@
  */
 
 import { answerOnItsDate, genuineEvidence, overdueCauses, overdueSteps } from '../age/messages.js';
+import { isOutdated } from '../age/overdue.js';
 import { auditLines } from '../explanation/audit-messages.js';
 import {
   decidingPartLines,
@@ -108,7 +109,7 @@ export function describeMoment(judged: JudgedMoment, name: string | null = null)
 
 /** Why the answer is overdue, and what the reader can add. */
 function overdueClauses({ overdue, doubts }: Judged): readonly Bilingual[] {
-  if (overdue === undefined) return [];
+  if (!isOutdated(overdue)) return [];
   return [
     overdueCauses[overdue],
     doubts.closed === undefined ? overdueSteps[overdue] : afterClosing.finalEvidence,
@@ -278,7 +279,7 @@ function describe(
   const [doubt] = answer === 'inDoubt' ? doubts.standing : [];
   const title = doubt
     ? doubtReason(doubt, leapTable)
-    : missing.length > 0 && judged.overdue === undefined
+    : missing.length > 0 && !isOutdated(judged.overdue)
       ? appendMissing(reason, judged)
       : reason;
   const tsa = name === null ? bidiIsolate(device) : `${bidiIsolate(name)} (${bidiIsolate(device)})`;

@@ -60,11 +60,11 @@ export interface TokenVerdict {
   readonly isConfirmed?: true;
   /** From when on new evidence can show the record of a new token, settle a provisional answer, or show a no. */
   readonly askAgainAt?: TaiNs;
-  /** Why this provisional answer needs newer evidence, and cannot just wait. `taactl` then exits with 6. */
+  /** Why this provisional answer cannot just wait. `taactl` then exits with 6. */
   readonly overdue?: Overdue;
   /** The answer would be No if the evidence were shown to lack no release, pass or move of the key. */
   readonly mayBeForbidden?: true;
-  /** The evidence is of a device that is not shown to have had the token's key. */
+  /** The evidence is of a device that is not shown to have had the token's key, or its audits do not verify. */
   readonly isOfOtherDevice?: true;
   /** It is in doubt only by a proposal, about which people have yet to decide. */
   readonly awaitsDecision?: true;

@@ -6,13 +6,14 @@ import { decodeFile } from '#base/cbor/budget.js';
 import { asBytes, orNull, type CborReader } from '#base/cbor-reader.js';
 import { sha256, type SignatureVerifier } from '#base/crypto.js';
 import type { TaiInterval } from '#base/time/types.js';
-import type { BundleTrust } from '../certificate/bundle.js';
+import { toBundleRefusal, type BundleTrust } from '../certificate/bundle.js';
 import { verifyDoubts, type VerifiedDoubts } from '../doubts/file.js';
 import { recordOf } from '../log/audit-records.js';
 import { leafHash, verifyInclusion } from '../log/merkle.js';
 import { MAX_NOTE_BYTES } from '../log/note.js';
 import { provenLeafBody, readProvenLeaf, verifyLeaves, type ProvenLeaf } from '../log/receipt.js';
 import { readSteps, stepBody, type MembershipStep } from '../members/membership-chain.js';
+import type { MomentRefusal } from '../moment/index.js';
 import { MAX_CERTIFICATE_BYTES } from '../moment/units.js';
 import { readUnitCertificate, type UnitCertificate } from '../time-stamp-token.js';
 import {
@@ -109,13 +110,19 @@ export interface EvidenceFileRefusal {
   readonly ok: false;
   readonly code: 'EVIDENCE_UNREADABLE' | 'EVIDENCE_NOT_PROVEN';
   readonly message: string;
+  /** What exactly does not verify, with the codes that `judgeMoment` gives for it. */
+  readonly cause?: MomentRefusal;
 }
 
-const notProven = (message: string): EvidenceFileRefusal => ({
+export const notProven = (cause: MomentRefusal): EvidenceFileRefusal => ({
   ok: false,
   code: 'EVIDENCE_NOT_PROVEN',
-  message,
+  message: cause.message,
+  cause,
 });
+
+const notRecorded = (message: string): EvidenceFileRefusal =>
+  notProven({ ok: false, codes: ['NOT_IN_LOG'], message });
 
 /** Never throws, whatever the bytes. */
 export function verifyEvidenceFile(
@@ -133,15 +140,15 @@ export function verifyEvidenceFile(
   const { checkpoint, members, days } = file;
   const records = days.map(({ record }) => record);
   const proven = verifyLeaves({ checkpoint, ...(members && { members }) }, records, { ...trust, verifier });
-  if (!proven.ok) return notProven(proven.detail);
+  if (!proven.ok) return notProven(toBundleRefusal(proven.reasons, proven.detail));
   const doubts: VerifiedDoubts[] = [];
   for (const one of file.doubts) {
     const verified = verifyDoubts(one, trust, verifier);
-    if (!verified.ok) return notProven(verified.message);
+    if (!verified.ok) return notProven(verified);
     doubts.push(verified);
   }
   const statements = days.flatMap((day) => provenStatementOf(day) ?? []);
-  if (statements.length < days.length) return notProven('a statement is not one that the cluster recorded');
+  if (statements.length < days.length) return notRecorded('a statement is not one that the cluster recorded');
   const certificates = new Map(
     file.certificates
       .flatMap((der) => readUnitCertificate(der) ?? [])
@@ -153,7 +160,7 @@ export function verifyEvidenceFile(
     groupIn(statement).every((id) => doubts.some((one) => one.device === id)) &&
     certificatesIn(statement).every((hash) => certificates.has(hash));
   if (device === undefined || !statements.every(isComplete))
-    return notProven('the file lacks doubts or certificates that its statements need');
+    return notRecorded('the file lacks doubts or certificates that its statements need');
   const byDay = new Map(
     statements.map((statement, i) => [statement.day, { ...statement, proof: days[i] as ProvenStatement }]),
   );

@@ -376,9 +376,8 @@ function stanceInGap({ evidence, token: { made }, match }: Query): Stance {
   };
 }
 
-/** Three days after the end of the token's day. That leaves the publisher some hours after `dueAt`. */
-const publishedBy = ({ made }: TimeStampToken): TaiNs =>
-  taiNs(windowOf(dayOf(made.latest)).latest + 3n * DAY);
+/** Three days after the end of the day of a token's time. That leaves the publisher some hours after `dueAt`. */
+export const publishedBy = (time: TaiNs): TaiNs => taiNs(windowOf(dayOf(time)).latest + 3n * DAY);
 
 function isAfterLastStatement({ token: { made }, evidence }: Query): boolean {
   const span = spanOf(evidence);
@@ -411,7 +410,7 @@ function answerInGap(query: Query): Outcome {
   );
   const askForProof = nextStep(ask.en, ask.ja, 'askForProof');
   if (!isAfterLastStatement(query)) return { answer: 'notShown', reason: joinClauses(gap, askForProof) };
-  const askAgainAt = publishedBy(token);
+  const askAgainAt = publishedBy(token.made.latest);
   // A file from after that date would hold the statement, so waiting for the next file promises nothing.
   if (knownAtOf(evidence) >= askAgainAt)
     return { answer: 'notShown', reason: joinClauses(gaps.notPublished, askForProof) };

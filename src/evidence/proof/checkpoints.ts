@@ -16,18 +16,18 @@ export function isSignedCheckpoint(carried: CarriedCheckpoint | null, trust: Rec
   return checkpoint !== undefined && verifyLeaves({ checkpoint, ...(members && { members }) }, [], trust).ok;
 }
 
-/** The checkpoint under which a part of a proof file proves its own records. */
+/** The checkpoint under which a file that is no proof file proves its own records. */
 export function checkpointOf(file: Uint8Array): CarriedCheckpoint | null {
   if (kindOfEvidence(file) === 'evidence') return orNull(() => decodeEvidenceFile(file));
   const { excerpt, lists } = openMomentFile(file);
-  return excerpt ?? lists ?? orNull(() => decodeDoubtsFile(file));
+  return excerpt ?? lists ?? orNull(() => decodeDoubtsFile(file)) ?? orNull(() => decodeReceipt(file));
 }
 
 /** The checkpoints of a file and of all files within it, some of them repeatedly. Null if any of these files cannot be read. */
 export function checkpointsIn(file: Uint8Array): readonly CarriedCheckpoint[] | null {
   const found = (orNull(() => decodeProofFile(file).files) ?? [file])
     .flatMap((part) => [...new Set([part, ...filesWithin(part)])])
-    .map((part) => orNull(() => decodeReceipt(part)) ?? checkpointOf(part));
+    .map(checkpointOf);
   return found.every((one) => one !== null) ? found : null;
 }
 

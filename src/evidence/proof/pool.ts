@@ -1,6 +1,6 @@
 /**
- * Answers for tokens from any number of proof files, evidence files and list files. The sources add up before a token is judged, not
- * afterwards: a doubt in one file counts against the audits in another, and a list in one lifts a theft that another reports.
+ * The one place where files of evidence are merged, whatever their kind and whoever has sent them. The sources add up before a question is
+ * judged, not afterwards: a doubt in one file counts against the audits in another, and a list in one lifts a theft that another reports.
  *
  * Two kinds of evidence can answer for a token. A *bracket* holds the audits around it. It is *settled* if it was fetched so late that no
  * stop or failure can be recorded any more. A coverage *statement* is made when its whole day is settled. It lists the periods that get a
@@ -17,45 +17,36 @@ import { hexOf } from '#base/bytes.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import { contentKey } from '#base/caches/remember.js';
 import type { TaiNs } from '#base/time/types.js';
-import { readPresent, type PresentSource } from '../age/present.js';
+import { JUST_FETCHED, timeOfAgeing, type PresentOrFetched } from '../age/present.js';
+import { certificateWithDoubts, type JudgedCertificate } from '../answer/certificate.js';
 import { OutsideDateDemand } from '../answer/outside-date.js';
 import { refusalReason } from '../answer/messages/refusal.js';
 import type { Theft } from '../answer/several-taas.js';
 import { isTheftOf } from '../answer/stance.js';
-import type { BundleTrust } from '../certificate/bundle.js';
-import { excerptOfEvidence, type EvidenceFileRefusal } from '../coverage/file.js';
-import { hasStatementFor, judgeByCoverage, summaryOf, type EvidenceSummary } from '../coverage/judge.js';
-import {
-  byPrecedence,
-  unverifiedEvidence,
-  verdictOfMoment,
-  withContradiction,
-  type TokenVerdict,
-} from '../answer/token-verdict.js';
+import type { BundleTrust, VerifiedBundle } from '../certificate/bundle.js';
+import type { EvidenceFileRefusal } from '../coverage/file.js';
+import { summaryOf, type EvidenceSummary } from '../coverage/judge.js';
+import { unverifiedEvidence, type TokenVerdict } from '../answer/token-verdict.js';
+import type { Doubt } from '../doubts/doubt.js';
 import { verifyDoubts } from '../doubts/file.js';
-import type { MergedDoubts } from '../doubts/histories.js';
-import { kindOfEvidence } from '../file-kinds.js';
-import { theftsReportedElsewhere } from '../moment/cases/key-holder.js';
+import { kindOfEvidence, recogniseEvidence } from '../file-kinds.js';
 import {
-  judgeFiles,
   queryOfToken,
   readMomentQuery,
   type FromLog,
   type JudgedMoment,
+  type MomentQuery,
   type MomentRefusal,
 } from '../moment/index.js';
 import { filesHolding, hourOf, listFileName } from '../moment/list-file.js';
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
-import {
-  bestAlone,
-  bracketOrStatement,
-  type BracketCandidate,
-  type Candidate,
-  type StatementCandidate,
-} from './candidates.js';
+import type { Candidate } from './candidates.js';
+import { decide } from './decision.js';
 import { excerptsOfLists } from './list-excerpts.js';
+import { looseSourcesFor, type LooseAudits } from './loose-audits.js';
 import { PooledDoubts } from './pooled-doubts.js';
 import {
+  causeOfRefusal,
   isEmptySource,
   joined,
   refusalOfForeign,
@@ -71,7 +62,7 @@ const MAX_HOURLY_BYTES = 1 << 27;
 /** What `EvidencePool.add` found in a file. */
 export type AddedEvidence =
   | ({ readonly ok: true; readonly kind: 'evidence' } & EvidenceSummary)
-  | { readonly ok: true; readonly kind: 'proof' | 'lists' | 'doubts' };
+  | { readonly ok: true; readonly kind: 'proof' | 'lists' | 'doubts' | 'bracket' | 'supplement' | 'receipt' };
 
 /** What the user of an `EvidencePool` demands beyond the word of the TAA. */
 export interface PoolOptions {
@@ -89,6 +80,18 @@ export interface PoolAnswer {
   readonly parts: () => readonly Uint8Array[];
 }
 
+/** The answer to a question about a token or a time, with what lies behind it. */
+export interface DetailedAnswer extends PoolAnswer {
+  /** What the single audits say; null if no source has any. */
+  readonly byAudits: JudgedMoment | MomentRefusal | null;
+  /** False if a coverage statement or the demand for an outside date decides, and not `byAudits`. */
+  readonly isByAudits: boolean;
+  /** The names of the hourly lists that could change the answer. Nothing proves a list complete, so the pool may hold a list of that name. */
+  readonly usefulLists: readonly string[];
+  /** The proofs among the further evidence whose brackets do not verify, and that other evidence has replaced. */
+  readonly replacedProofs: ReadonlyMap<OpenedProof, MomentRefusal>;
+}
+
 /** A file of any kind, or the result of the same pool's `openProof`. */
 export type FurtherEvidence = Uint8Array | OpenedProof;
 
@@ -100,12 +103,13 @@ export class EvidencePool {
   /** Without a cache, since a statement's judge verifies each token only once. */
   readonly #tokenVerifier: SignatureVerifier;
   #opener: SourceOpener;
-  readonly #now: PresentSource;
+  readonly #now: PresentOrFetched;
   readonly #options: PoolOptions;
   readonly #demand: OutsideDateDemand | undefined;
   /** By the digest of the file, so that a file which is added again costs nothing. Hourly lists are not here, because they may be dropped. */
   readonly #added = new Map<string, AddedEvidence>();
   #general: Source[] = [];
+  #loose: LooseAudits[] = [];
   /** By the hexadecimal hash of a token. `position` counts the files that were added before the proof. */
   readonly #ofToken = new Map<string, readonly { readonly source: Source; readonly position: number }[]>();
   /** The proofs of a token in the pool from which this one was forked. A copy of all proofs would slow each check of a large pool. */
@@ -119,11 +123,12 @@ export class EvidencePool {
   /**
    * @param trust from `trustOfGenesis`
    * @param now the present time, against which the evidence ages. For a pool that is kept, give a function such as `() => new Date()`
+   * @throws TypeError if an outside date is demanded without a present time
    */
   constructor(
     trust: BundleTrust,
     verifier: SignatureVerifier,
-    now: PresentSource,
+    now: PresentOrFetched,
     options: PoolOptions = {},
   ) {
     this.#trust = trust;
@@ -131,7 +136,9 @@ export class EvidencePool {
     this.#tokenVerifier = verifier;
     this.#now = now;
     this.#options = options;
-    this.#demand = options.outsideDateRoots && new OutsideDateDemand(options.outsideDateRoots, now);
+    if (options.outsideDateRoots === undefined) return;
+    if (now === JUST_FETCHED) throw new TypeError('the demand for an outside date needs the present time');
+    this.#demand = new OutsideDateDemand(options.outsideDateRoots, now);
   }
 
   /**
@@ -143,6 +150,7 @@ export class EvidencePool {
     const added = this.#added.size;
     fork.#doubts = this.#doubts;
     fork.#general = [...this.#general];
+    fork.#loose = [...this.#loose];
     fork.#inherited = (token) => this.#proofsOf(token, added);
     fork.#hourly = new Map(this.#hourly);
     fork.#hourlyBytes = this.#hourlyBytes;
@@ -150,19 +158,21 @@ export class EvidencePool {
   }
 
   /** An empty pool with the same trust. It answers as a new pool does, but need not verify again what this pool has verified. */
-  withoutEvidence(options: PoolOptions = this.#options, now: PresentSource = this.#now): EvidencePool {
+  withoutEvidence(options: PoolOptions = this.#options, now: PresentOrFetched = this.#now): EvidencePool {
     const empty = new EvidencePool(this.#trust, this.#tokenVerifier, now, options);
     empty.#opener = this.#opener;
     return empty;
   }
 
-  /** Adds a proof file, an evidence file, a list file or a doubts file. The same file may be added again. */
+  /** Adds a proof file, an evidence file, a list file, a doubts file, a bracket, a supplement or a receipt. The same file may be added again. */
   add(file: Uint8Array): AddedEvidence | EvidenceFileRefusal {
-    const kind = kindOfEvidence(file);
+    const kind = recogniseEvidence(file);
     if (kind === null) return refusalOfForeign(file);
     const digest = contentKey(file);
     const known = this.#added.get(digest);
     if (known !== undefined) return known;
+    if (kind === 'bracket' || kind === 'supplement' || kind === 'receipt')
+      return this.#addLoose(file, kind, digest);
     const opened = kind === 'proof' ? this.openProof(file) : this.#opener.open(file, this.#keepDoubts);
     if (!opened.ok) return opened;
     if ('stamps' in opened) return this.#addProof(opened, digest);
@@ -209,16 +219,41 @@ export class EvidencePool {
   ): TokenVerdict | null => this.answerFor(token, further, fromLog).verdict;
 
   /** `judge` and `partsFor` in one step. */
-  answerFor(token: TimeStampToken, further: readonly FurtherEvidence[], fromLog?: FromLog): PoolAnswer {
-    const sources = this.#sourcesOf(token, further, fromLog);
-    if ('ok' in sources) {
-      const verdict = unverifiedEvidence(refusalReason({ ...sources, codes: [sources.code] }));
-      return { verdict, parts: () => [] };
-    }
-    const decided = this.#decide(token, sources, fromLog);
+  answerFor(token: TimeStampToken, further: readonly FurtherEvidence[], fromLog?: FromLog): DetailedAnswer {
+    return this.answer({ ...queryOfToken(token), fromLog }, further);
+  }
+
+  /**
+   * Answers for a token or for a time. A proof file holds the audits of its tokens, so for a time only its doubts count.
+   * @param inLog doubts that the caller has read from the log, and that no file proves
+   */
+  answer(
+    query: MomentQuery,
+    further: readonly FurtherEvidence[],
+    inLog: readonly Doubt[] = [],
+  ): DetailedAnswer {
+    const { token } = query;
+    const sources = this.#sourcesOf(query, further);
+    if ('ok' in sources) return refusedAnswer(sources);
+    const { decided, byAudits, replaced } = decide(query, sources, {
+      opener: this.#opener,
+      doubts: this.#doubts,
+      inLog,
+      now: timeOfAgeing(this.#now),
+      cluster: this.#trust.clusterId,
+      tokenVerifier: this.#tokenVerifier,
+    });
+    const verdict =
+      decided && (token ? this.#withOutsideDate(decided.verdict, token, sources) : decided.verdict);
+    const searched = verdict?.stance?.needsRecord === true ? (decided?.devices ?? []) : [];
+    const lists = token === null ? [] : searched.map((device) => listFileName(device, hourOf(token)));
     return {
-      verdict: decided && this.#withOutsideDate(decided.verdict, token, sources),
-      parts: () => (decided === null ? [] : this.#partsOf(decided, token, sources)),
+      verdict,
+      parts: () => (decided === null || token === null ? [] : this.#partsOf(decided, token, sources)),
+      byAudits: byAudits?.judged ?? null,
+      isByAudits: decided !== null && 'judged' in decided && this.#demand === undefined,
+      usefulLists: [...new Set([...(verdict?.missingLists ?? []), ...lists])],
+      replacedProofs: proofsAmong(replaced, further),
     };
   }
 
@@ -226,9 +261,19 @@ export class EvidencePool {
   judgeMoment(token: Uint8Array): JudgedMoment | MomentRefusal | null {
     const query = readMomentQuery({ token });
     if ('ok' in query) return query;
-    if (this.#demand !== undefined) return null;
-    const decided = query.token && this.#decide(query.token, this.#keptFor(query.token));
-    return decided !== null && 'judged' in decided ? decided.judged : null;
+    const { byAudits, isByAudits } = this.answer(query, []);
+    return isByAudits ? byAudits : null;
+  }
+
+  /** Says whether a verified certificate can be relied on, given the doubts in all the added files. */
+  judgeCertificate(audit: VerifiedBundle, inLog: readonly Doubt[] = []): JudgedCertificate {
+    const file = this.#doubts.of(audit.statement.audited.device);
+    return certificateWithDoubts(audit, { file, inLog, now: timeOfAgeing(this.#now) });
+  }
+
+  /** Whether this hourly list of the token's hour was added, and has not been dropped since. @param digest its `contentKey` */
+  holdsList(token: TimeStampToken, digest: string): boolean {
+    return this.#hourly.get(hourOf(token))?.has(digest) === true;
   }
 
   /** The files that give the same answer for this token, for `encodeProofFile`. Empty if there is no evidence for it. */
@@ -303,6 +348,19 @@ export class EvidencePool {
     return added;
   }
 
+  #addLoose(
+    file: Uint8Array,
+    kind: 'bracket' | 'supplement' | 'receipt',
+    digest: string,
+  ): AddedEvidence | EvidenceFileRefusal {
+    const loose = this.#opener.openLoose(file, this.#keepDoubts);
+    if (!loose.ok) return loose;
+    this.#loose.push(loose);
+    const added: AddedEvidence = { ok: true, kind };
+    this.#added.set(digest, added);
+    return added;
+  }
+
   #addHour(hour: number, source: Source & { readonly size: number }, digest: string): AddedEvidence {
     const files = new Map(this.#hourly.get(hour));
     if (!files.has(digest)) this.#hourlyBytes += source.size;
@@ -322,29 +380,31 @@ export class EvidencePool {
     return [...this.#inherited(token), ...own.map(({ source }) => source)];
   }
 
-  #keptFor(token: TimeStampToken, hash = hexOf(tokenHash(token))): readonly Source[] {
+  #keptFor(token: TimeStampToken, hash: string): readonly Source[] {
     const hourly = this.#hourly.get(hourOf(token))?.values() ?? [];
     return [...this.#general, ...hourly, ...this.#proofsOf(hash)];
   }
 
   #sourcesOf(
-    token: TimeStampToken,
+    { when, token, fromLog }: MomentQuery,
     further: readonly FurtherEvidence[],
-    fromLog?: FromLog,
   ): readonly Source[] | EvidenceFileRefusal {
-    const hash = hexOf(tokenHash(token));
-    const sources = [...this.#keptFor(token, hash)];
-    const loose: Uint8Array[] = [];
+    const hash = token === null ? '' : hexOf(tokenHash(token));
+    const sources = [
+      ...looseSourcesFor(this.#loose, 'read' in when ? when.read : when),
+      ...(token === null ? [] : this.#keptFor(token, hash)),
+    ];
+    const together: Uint8Array[] = [];
     for (const file of further) {
       if (!isOpened(file) && kindOfEvidence(file) !== 'proof') {
-        loose.push(file);
+        together.push(file);
         continue;
       }
       const proof = isOpened(file) ? file : this.openProof(file);
       if (!proof.ok) return proof;
       sources.push(proof.stamps.get(hash) ?? joined([]));
     }
-    const rest = this.#openTogether(loose, fromLog);
+    const rest = this.#openTogether(together, fromLog);
     return rest.ok ? [...sources, rest] : rest;
   }
 
@@ -358,91 +418,24 @@ export class EvidencePool {
     }
     return joined(sources);
   }
+}
 
-  #decide(
-    token: TimeStampToken,
-    sources: readonly Source[],
-    fromLog?: FromLog,
-  ): Candidate | BracketCandidate | null {
-    const all = joined(sources);
-    const exact = this.#byBrackets(token, sources, all, fromLog);
-    const published = this.#byCoverage(token, all, exact?.verdict.isAccuracyDisproved === true);
-    return exact === null || published === null ? (exact ?? published) : bracketOrStatement(exact, published);
-  }
+const refusedAnswer = (refusal: EvidenceFileRefusal): DetailedAnswer => ({
+  verdict: unverifiedEvidence(refusalReason({ ...refusal, codes: [refusal.code] })),
+  parts: () => [],
+  byAudits: causeOfRefusal(refusal),
+  isByAudits: true,
+  usefulLists: [],
+  replacedProofs: new Map(),
+});
 
-  #byCoverage(
-    token: TimeStampToken,
-    { coverage, lists }: Source,
-    isAccuracyJudged: boolean,
-  ): StatementCandidate | null {
-    const context = {
-      lists,
-      now: readPresent(this.#now),
-      closed: this.#doubts.closed,
-      verifier: this.#tokenVerifier,
-      cluster: this.#trust.clusterId,
-    };
-    const candidates = coverage.flatMap((evidence) => {
-      const doubts = evidence.doubts.map((own): MergedDoubts => this.#doubts.of(own.device) ?? own);
-      const judge = (files: readonly MergedDoubts[]) =>
-        judgeByCoverage({ ...evidence, doubts: files }, token, { ...context, isAccuracyJudged });
-      const first = judge(doubts);
-      // The first answer tells which key has signed the token.
-      const completed = first?.stance && this.#withTheftsOf(first.stance.key, doubts);
-      const covered = completed ? judge(completed) : first;
-      if (covered === null) return [];
-      const verdict = withContradiction(covered, doubts.find((one) => one.contradiction)?.contradiction);
-      const devices = doubts.map(({ device }) => device);
-      const files = () => [excerptOfEvidence(evidence, token.made)];
-      return { verdict, devices, files, hasStatement: hasStatementFor(evidence, token) };
-    });
-    const detail = ({ verdict, hasStatement }: StatementCandidate): number =>
-      Number(hasStatement) + Number(verdict.missingLists !== undefined);
-    return candidates.sort((a, b) => byPrecedence(a.verdict, b.verdict) || detail(b) - detail(a))[0] ?? null;
-  }
-
-  /** Null unless only the files of other devices report the theft of this key. */
-  #withTheftsOf(key: Uint8Array, files: readonly MergedDoubts[]): readonly MergedDoubts[] | null {
-    const reports = this.#doubts.theftReports;
-    const thefts = files.map((file) => theftsReportedElsewhere(key, file.device, file, reports));
-    if (thefts.flat().length === 0) return null;
-    return files.map((file, i) => ({ ...file, doubts: [...file.doubts, ...(thefts[i] ?? [])] }));
-  }
-
-  #byBrackets(
-    token: TimeStampToken,
-    sources: readonly Source[],
-    all: Source,
-    fromLog?: FromLog,
-  ): BracketCandidate | null {
-    const context = {
-      lists: all.lists,
-      now: readPresent(this.#now),
-      closed: this.#doubts.closed,
-      inLog: [],
-      doubtsOf: (device: string) => this.#doubts.of(device),
-      theftReports: this.#doubts.theftReports,
-    };
-    const { checks, verifier } = this.#opener;
-    const judge = ({ brackets, isFetched }: Source): BracketCandidate => {
-      const opened = brackets.map((bracket) => bracket.opened);
-      const query = { ...queryOfToken(token), ...(isFetched === true && { fromLog }) };
-      const judged = judgeFiles(opened, query, { ...context, checks, verifier });
-      const devices = [...new Set(opened.flatMap(({ device }) => device ?? []))];
-      // Damaged evidence says nothing about the token, so it must not make a document look altered.
-      const verdict: TokenVerdict = { ...verdictOfMoment(judged), ...(!judged.ok && { answer: 'notShown' }) };
-      return { judged, verdict, devices, files: () => brackets.map(({ bytes }) => bytes) };
-    };
-    const alone = sources.filter(({ brackets }) => brackets.length > 0);
-    if (alone.length <= 1) return alone.map(judge)[0] ?? null;
-    const together = judge(all);
-    if (!together.judged.ok) return bestAlone(alone.map(judge)) ?? null;
-    // One source is enough if it says the same, so that a proof does not grow each time that it is saved again.
-    const { answer, reason } = together.verdict;
-    for (const source of alone.toReversed()) {
-      const candidate = judge(source);
-      if (candidate.verdict.answer === answer && candidate.verdict.reason.en === reason.en) return candidate;
-    }
-    return together;
-  }
+function proofsAmong(
+  refused: ReadonlyMap<Source, MomentRefusal>,
+  further: readonly FurtherEvidence[],
+): DetailedAnswer['replacedProofs'] {
+  const proofs = new Map<OpenedProof, MomentRefusal>();
+  for (const [source, refusal] of refused)
+    for (const proof of further.filter(isOpened))
+      if ([...proof.stamps.values()].includes(source)) proofs.set(proof, refusal);
+  return proofs;
 }

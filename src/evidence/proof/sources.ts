@@ -4,23 +4,31 @@
  * and each such part is verified once.
  */
 
+import { exceedsBudget } from '#base/cbor/budget.js';
 import { orNull } from '#base/cbor-reader.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import { contentKey, remembering } from '#base/caches/remember.js';
 import { cachingVerifier } from '#base/caches/signature-cache.js';
 import type { BundleTrust } from '../certificate/bundle.js';
-import { verifyEvidenceFile, type EvidenceFileRefusal, type VerifiedEvidence } from '../coverage/file.js';
+import {
+  notProven,
+  verifyEvidenceFile,
+  type EvidenceFileRefusal,
+  type VerifiedEvidence,
+} from '../coverage/file.js';
 import { verifyDoubts, type VerifiedDoubts } from '../doubts/file.js';
-import { kindOfEvidence } from '../file-kinds.js';
+import { kindOfEvidence, looksLikeCborMap } from '../file-kinds.js';
 import type { MomentFile } from '../moment/files.js';
+import type { MomentRefusal } from '../moment/index.js';
 import type { VerifiedTokenLists } from '../moment/list-file.js';
 import { MAX_KEPT_FILE_BYTES, sharedChecks, type SharedChecks } from '../moment/shared-checks.js';
 import { decodeProofFile } from './file.js';
+import { bracketOfReceipt, looseAudits, type LooseAudits } from './loose-audits.js';
 
 /** A proof has the statements of one day, and a folder is often sorted by date. */
 const MAX_KEPT_EVIDENCE_FILES = 64;
 
-/** A bracket or a supplement, which can be verified only with a question. */
+/** A bracket, a supplement or a receipt. Within a proof file, it is verified only with a question. */
 export interface Bracket {
   readonly bytes: Uint8Array;
   readonly opened: MomentFile;
@@ -71,19 +79,23 @@ const unreadable: EvidenceFileRefusal = {
     'this is not an evidence file, a proof file or a list file, or it is incomplete or of a newer version',
 };
 
+export const tooManyItems: EvidenceFileRefusal = {
+  ...unreadable,
+  message: 'the file holds more items than any genuine evidence',
+};
+
 /** Names what a failed download leaves. */
 export function refusalOfForeign(file: Uint8Array): EvidenceFileRefusal {
   if (file.length === 0) return { ...unreadable, message: 'the file is empty; get it again' };
+  if (looksLikeCborMap(file) && exceedsBudget(file)) return tooManyItems;
   return /^\s*<(!doctype )?html/i.test(new TextDecoder().decode(file.subarray(0, 64)))
     ? { ...unreadable, message: 'this is not an evidence file but a web page; download the file itself' }
     : unreadable;
 }
 
-const notProven = ({ message }: { readonly message: string }): EvidenceFileRefusal => ({
-  ok: false,
-  code: 'EVIDENCE_NOT_PROVEN',
-  message,
-});
+/** A refusal in the terms of `judgeMoment`, which takes a file of no known kind for a damaged receipt. */
+export const causeOfRefusal = ({ cause, message }: EvidenceFileRefusal): MomentRefusal =>
+  cause ?? { ok: false, codes: ['RECEIPT_UNREADABLE'], message };
 
 export class SourceOpener {
   /** With a cache of signatures. */
@@ -104,17 +116,31 @@ export class SourceOpener {
     this.checks = sharedChecks(trust, this.verifier);
   }
 
-  /** Opens a file that is no proof file. */
+  /** Opens a part of a proof file, or a file of any kind that may be such a part. */
   open(file: Uint8Array, keepDoubts: KeepDoubts): Source | EvidenceFileRefusal {
     const part = this.#partOf(file);
     if (part.ok) for (const [doubts, bytes] of part.doubts) keepDoubts(doubts, bytes);
     return part;
   }
 
+  /** Opens and verifies a bracket, a supplement or a receipt that lies in no proof file. It may serve any token, so it must be sound first. */
+  openLoose(file: Uint8Array, keepDoubts: KeepDoubts): LooseAudits | EvidenceFileRefusal {
+    const opened = this.checks.open(file);
+    const evidence = this.checks.evidence([opened]);
+    // The bracket of a device that has long been idle has all its records in the supplement.
+    const isEmpty = !evidence.ok && evidence.codes.join() === 'EVIDENCE_MISSING';
+    if (!evidence.ok && !isEmpty) return notProven(evidence);
+    const part = opened.doubts === null ? emptyPart : this.open(file, keepDoubts);
+    if (!part.ok) return part;
+    const bytes = opened.excerpt === null ? bracketOfReceipt(file) : new Uint8Array(file);
+    return looseAudits({ bytes, opened }, evidence.ok ? evidence : null);
+  }
+
   /** Each part is opened once, however many tokens name it. */
   openProof(file: Uint8Array, keepDoubts: KeepDoubts): OpenedProof | EvidenceFileRefusal {
     const proof = orNull(() => decodeProofFile(file));
     if (proof === null) return unreadable;
+    if (exceedsBudget(...proof.files)) return tooManyItems;
     const opened = new Map<Uint8Array, Source>();
     for (const part of proof.files) {
       const source = this.open(part, keepDoubts);
@@ -154,7 +180,10 @@ export class SourceOpener {
     const brackets = excerpt === null ? [] : [{ bytes: new Uint8Array(file), opened }];
     if (doubts === null) return excerpt === null ? unreadable : { ...emptyPart, brackets };
     const verified = verifyDoubts(doubts, this.#trust, this.verifier);
-    if (!verified.ok) return notProven(verified);
+    if (!verified.ok) {
+      const cause = { ...verified, message: `the doubts file does not verify: ${verified.message}` };
+      return { ...notProven(verified), cause };
+    }
     return { ...emptyPart, brackets, doubts: [[verified, new Uint8Array(doubts)]] };
   }
 }

@@ -4,16 +4,17 @@
  */
 
 import { hexOf } from '#base/bytes.js';
+import { exceedsBudget } from '#base/cbor/budget.js';
 import { orNull } from '#base/cbor-reader.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/caches/signature-cache.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
-import type { PresentSource } from '../age/present.js';
+import type { PresentOrFetched } from '../age/present.js';
 import { combineAnswers, keyAtStake } from '../answer/several-taas.js';
 import type { TaaName, TokenVerdict } from '../answer/token-verdict.js';
-import { trustOfGenesis } from '../certificate/bundle.js';
+import { trustOfGenesis, type BundleTrust } from '../certificate/bundle.js';
 import type { EvidenceFileRefusal } from '../coverage/file.js';
-import { kindOfEvidence } from '../file-kinds.js';
+import { recogniseEvidence } from '../file-kinds.js';
 import type { VerifiedGenesis } from '../genesis.js';
 import { readCheckpoint } from '../log/checkpoint.js';
 import { logOrigin } from '../log/checkpoint-policy.js';
@@ -25,6 +26,7 @@ import type { OpenedProof } from './sources.js';
 
 export interface TaaPool {
   readonly taa: TaaName;
+  readonly trust: BundleTrust;
   readonly pool: EvidencePool;
   /** Whether the nodes of this TAA signed the checkpoint of a file that is no proof file. */
   readonly hasSigned: (file: Uint8Array) => boolean;
@@ -50,6 +52,22 @@ export const distinctGeneses = <T extends VerifiedGenesis>(geneses: readonly T[]
   ...new Map(geneses.map((one) => [hexOf(one.hash), one])).values(),
 ];
 
+function poolOfTaa(
+  taa: TaaName,
+  trust: BundleTrust,
+  verifier: SignatureVerifier,
+  now: PresentOrFetched,
+  options?: PoolOptions,
+): TaaPool {
+  const signers = { ...trust, verifier: cachingVerifier(verifier) };
+  return {
+    taa,
+    trust,
+    pool: new EvidencePool(trust, verifier, now, options),
+    hasSigned: (file) => isSignedCheckpoint(checkpointOf(file), signers),
+  };
+}
+
 /** No method throws, whatever the bytes. */
 export class TaaPools {
   #all: readonly TaaPool[];
@@ -60,24 +78,27 @@ export class TaaPools {
   constructor(
     geneses: readonly VerifiedGenesis[],
     verifier: SignatureVerifier,
-    now: PresentSource,
+    now: PresentOrFetched,
     options?: PoolOptions,
   ) {
     const names = geneses.map(({ genesis }) => genesis.clusterId);
     this.#verifier = verifier;
     this.#origins = names.map(logOrigin);
     this.#all = geneses.map(({ genesis, hash: bytes }) => {
-      const trust = trustOfGenesis(genesis);
       const hash = hexOf(bytes);
       const id = genesis.clusterId;
       const isUnique = names.indexOf(id) === names.lastIndexOf(id);
-      const signers = { ...trust, verifier: cachingVerifier(verifier) };
-      return {
-        taa: { name: isUnique ? id : `${id} ${hash.slice(0, SHORT_HASH)}`, hash },
-        pool: new EvidencePool(trust, verifier, now, options),
-        hasSigned: (file) => isSignedCheckpoint(checkpointOf(file), signers),
-      };
+      const taa = { name: isUnique ? id : `${id} ${hash.slice(0, SHORT_HASH)}`, hash };
+      return poolOfTaa(taa, trustOfGenesis(genesis), verifier, now, options);
     });
+  }
+
+  /** For a caller that has one TAA's trust but not its genesis, so that the verdicts have no fingerprint. */
+  static ofTrust(trust: BundleTrust, verifier: SignatureVerifier, now: PresentOrFetched): TaaPools {
+    const pools = new TaaPools([], verifier, now);
+    pools.#origins = [logOrigin(trust.clusterId)];
+    pools.#all = [poolOfTaa({ name: trust.clusterId, hash: '' }, trust, verifier, now)];
+    return pools;
   }
 
   /** In the order of the geneses. */
@@ -108,9 +129,9 @@ export class TaaPools {
     // The usual check has one TAA, and is spared the sorting.
     const whole = this.all.length === 1 ? addAll([[first, file]]) : null;
     if (whole?.refusal === null) return whole;
-    const kind = kindOfEvidence(file);
+    const kind = recogniseEvidence(file);
     const parts = kind === 'proof' ? orNull(() => decodeProofFile(file).files) : kind && [file];
-    if (parts === null || parts.some((part) => checkpointOf(part) === null))
+    if (parts === null || exceedsBudget(...parts) || parts.some((part) => checkpointOf(part) === null))
       return whole ?? addAll([[first, file]]);
     const sorted = addAll(
       this.all
@@ -118,11 +139,17 @@ export class TaaPools {
         .map((by) => [by, parts.every(by.hasSigned) ? file : shareOf(by, file)] as const),
     );
     const foreign = parts.find((part) => !this.all.some(({ hasSigned }) => hasSigned(part)));
-    return foreign === undefined ? sorted : { ...sorted, refusal: this.#refusalOf(foreign) };
+    if (foreign === undefined) return sorted;
+    const cause = first.pool.withoutEvidence().add(foreign);
+    return { ...sorted, refusal: { ...(!cause.ok && cause), ...this.#refusalOf(foreign) } };
   }
 
   judge(token: TimeStampToken): TokenVerdict | null {
-    const verdicts = this.all.map(({ pool }) => pool.judge(token));
+    return this.combine(this.all.map(({ pool }) => pool.judge(token)));
+  }
+
+  /** @param verdicts of each pool about one token */
+  combine(verdicts: readonly (TokenVerdict | null)[]): TokenVerdict | null {
     const key = keyAtStake(verdicts);
     return combineAnswers(
       this.all.map(({ taa, pool }, i) => ({

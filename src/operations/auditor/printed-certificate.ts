@@ -1,13 +1,16 @@
 /**
  * Prints an audit certificate as a PDF that carries its evidence as attachments, for `taactl cert verify`, the console and the export for an
- * examiner. The same evidence and names always give the same file. Import this module on demand, because it loads the PDF library.
+ * examiner. The same evidence and names give the same file for as long as they give the same answer.
+ * Import this module on demand, because it loads the PDF library.
  */
 
 import { hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import type { Language } from '#base/language.js';
-import { posixNsFromTai } from '#base/time/leap-table.js';
-import { judgeCertificate } from '#evidence/answer/certificate.js';
+import { posixNsFromTai, taiFromDate } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
+import { JUST_FETCHED, timeOfAgeing } from '#evidence/age/present.js';
+import { judgeCertificate } from '#evidence/proof/judges.js';
 import {
   trustOfGenesis,
   verifyCertificateBundle,
@@ -34,6 +37,8 @@ export interface CertificateEvidence {
   readonly doubts: readonly Uint8Array[];
   /** Doubts that the log shows and no file proves. */
   readonly inLog?: readonly Doubt[];
+  /** The doubts age against this time, as in the terminal. */
+  readonly present: TaiNs | typeof JUST_FETCHED;
 }
 
 export interface CertificatePdf {
@@ -54,8 +59,9 @@ export async function printCertificate(
   const { genesis, hash } = verifyGenesis(evidence.genesis, nodeVerifier);
   const trust = trustOfGenesis(genesis);
   const audit = verifyCertificateBundle(null, evidence.receipt, trust, nodeVerifier);
+  const now = timeOfAgeing(evidence.present);
   const judged = audit.ok
-    ? judgeCertificate(audit, evidence.doubts, trust, nodeVerifier, evidence.inLog)
+    ? judgeCertificate(audit, evidence.doubts, trust, nodeVerifier, evidence.inLog, now)
     : audit;
   if (!judged.ok) throw new ProofError(`the certificate is not printed: ${judged.message}`);
 
@@ -130,7 +136,14 @@ export async function fetchPrintedCertificate(
   const receipt = await source.receipt(sequence);
   // Fetched after the receipt, so that the doubts file is not older than the certificate.
   const { fetched, inLog } = await currentDoubts(source, verifyGenesis(genesis, nodeVerifier).genesis);
-  const evidence = { genesis, receipt, doubts: fetched.ok ? [fetched.file] : [], inLog };
+  const present = source.isCopy ? taiFromDate(Date.now()) : JUST_FETCHED;
+  const evidence: CertificateEvidence = {
+    genesis,
+    receipt,
+    doubts: fetched.ok ? [fetched.file] : [],
+    inLog,
+    present,
+  };
   const names: CertificateNames = { ...companies, tsa: source.name, origin: 'register' };
   const printed = await printCertificate(evidence, names, language);
   return { ...printed, fileName: `certificate-${source.name.replace(/[^\w.-]/g, '_')}-${sequence}.pdf` };

@@ -90,7 +90,7 @@ export async function* checkFolder(
 ): AsyncGenerator<CheckedDocument, void> {
   const isOutside = (time: TaiNs): boolean =>
     time < (options.from ?? -Infinity) || time >= (options.until ?? Infinity);
-  const documents = lookAhead(examineFolder(folder, options), judge, ({ time }) => !isOutside(time));
+  const documents = lookAhead(examineFolder(folder, judge, options), judge, ({ time }) => !isOutside(time));
   for await (const examined of documents) {
     const { file, findings } = examined;
     const stamps = findings.filter(isStamp);

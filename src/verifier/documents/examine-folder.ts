@@ -1,14 +1,17 @@
-/** Examines each document of a folder together with the stamp files that belong to it. No evidence is needed for that. */
+/** Examines each document of a folder together with the stamp files that belong to it. */
 
 import { hexOf } from '#base/bytes.js';
 import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
-import { examineDocument, lacksOnlyStamp, type Examined } from './examine.js';
+import type { TokenJudge } from '#evidence/answer/token-verdict.js';
+import { examineDocument, lacksOnlyStamp, type Examination, type Examined } from './examine.js';
 import { isAsked, type Folder } from './folder.js';
+import { MAX_SIGNATURES } from './limits.js';
 import { addTo, baseName } from './names.js';
 import { namedAfterOther, outcomes, unlessUnreadable } from './outcomes.js';
 import { copyFinder } from './pairing/copies.js';
-import { Digests } from './pairing/digests.js';
-import { pairFiles } from './pairing/pairs.js';
+import type { Link } from './pairing/detached.js';
+import { findIgnoredOutsiders } from './pairing/outsiders.js';
+import { isFromOutside, pairFolder } from './pairing/pairs.js';
 import type { DocumentWarning, PackedFile } from './rows.js';
 import { withOpenFile, type DocumentFile } from './source.js';
 import { isStamp, type StampFinding } from './stamp.js';
@@ -31,21 +34,29 @@ interface Options {
 /**
  * Yields one result for each document that is not skipped. Stamp files and the contents of a stamped ZIP file appear within that result.
  * A file in the ZIP file gets a result too if it has a stamp of its own.
+ * @param judge is asked only whether a token from outside is damaged (./pairing/outsiders.ts)
  */
 export async function* examineFolder(
-  { files, skipped, zips, containers }: Folder,
+  folder: Folder,
+  judge: TokenJudge,
   { withHashes = false, onProgress }: Options,
 ): AsyncGenerator<ExaminedFile, void> {
-  const digests = new Digests();
+  const { files, skipped, zips, containers } = folder;
   const asked = files.filter(isAsked);
-  const pairs = await pairFiles(files, digests, (done) => onProgress?.(done, asked.length));
+  const pairs = folder.pairs ?? (await pairFolder(folder, onProgress));
+  const { digests } = pairs;
   const links = new Map(pairs.links);
   const paired = new Set([...links.values()].flat().flatMap(({ stampFile, via }) => [stampFile, via]));
   /** These are compared with their documents, which get the warnings. */
   const bareSignatures = new Set([...pairs.bareLinks.values()].flat().map(({ stampFile }) => stampFile));
   const isAlone = (file: DocumentFile): boolean =>
     !links.has(file) && !paired.has(file) && !skipped.has(file);
-  const linksOfCopy = asked.some(isAlone) ? copyFinder(links, digests) : () => Promise.resolve([]);
+  const isOutsider = (link: Link, file: DocumentFile): boolean =>
+    link.isOfTwin === true || isFromOutside(link, file, folder);
+  const hasOnlyOutsiders = (file: DocumentFile): boolean =>
+    links.get(file)?.every((link) => isOutsider(link, file)) === true;
+  const mayBeCopy = (file: DocumentFile): boolean => isAlone(file) || hasOnlyOutsiders(file);
+  const linksOfCopy = asked.some(mayBeCopy) ? copyFinder(links, digests) : () => Promise.resolve([]);
   // A ZIP file is a document only if it is stamped, which must be known before the files in it are examined.
   for (const zip of [...zips.keys()].filter(isAlone)) {
     const found = (await unlessUnreadable(withOpenFile(zip, (source) => linksOfCopy(zip, source)))) ?? [];
@@ -57,19 +68,36 @@ export async function* examineFolder(
   ]);
   let filesDone = asked.length - documents.size;
 
+  /** The stamp files that have counted for a document, and those that a document has ignored. */
+  const counting = new Set<DocumentFile>();
+  const ignored = new Set<DocumentFile>();
+
+  const examineWithLinks = async (file: DocumentFile): Promise<Examined> => {
+    const isSearched = (!paired.has(file) || ignored.has(file)) && !zips.has(file);
+    const examination = { file, bareLinks: pairs.bareLinks.get(file), isSearched, withHash: withHashes };
+    let used: readonly Link[] = [];
+    const examineWith = (chosen: Examination['chooseLinks']): Promise<Examined> =>
+      examineDocument({ ...examination, links: links.get(file) ?? [], chooseLinks: chosen }, digests);
+    let examined = await examineWith(async (own, source) => {
+      const ofCopy = own.length === 0 || hasOnlyOutsiders(file) ? await linksOfCopy(file, source) : [];
+      const all = [...new Map([...own, ...ofCopy].map((link) => [link.stampFile, link])).values()];
+      used = withFewOutsiders(ofCopy.length === 0 ? own : all, (link) => isOutsider(link, file));
+      return used;
+    });
+    const outsiders = used.filter((link) => isOutsider(link, file));
+    const unsound = outsiders.length === 0 ? [] : await findIgnoredOutsiders(examined, outsiders, judge);
+    if (unsound.length > 0) {
+      used = used.filter((link) => !unsound.includes(link));
+      examined = await examineWith(() => Promise.resolve(used));
+    }
+    for (const link of links.get(file) ?? [])
+      if (examined.isUnread !== true && !used.includes(link)) ignored.add(link.stampFile);
+    for (const { stampFile } of used) counting.add(stampFile);
+    return examined;
+  };
+
   const examine = async (file: DocumentFile): Promise<ExaminedFile> => {
-    const isSearched = !paired.has(file) && !zips.has(file);
-    const examined = await examineDocument(
-      {
-        file,
-        links: links.get(file) ?? [],
-        bareLinks: pairs.bareLinks.get(file),
-        linksOfCopy,
-        isSearched,
-        withHash: withHashes,
-      },
-      digests,
-    );
+    const examined = await examineWithLinks(file);
     digests.forget(file);
     onProgress?.(++filesDone, asked.length);
     const namesake = pairs.namedAfter.get(file);
@@ -141,6 +169,16 @@ export async function* examineFolder(
           };
     }
   }
+  // A token that no document has accepted must not leave the check.
+  for (const file of ignored)
+    if (!counting.has(file) && !documents.has(file)) yield { file, ...(await examineWithLinks(file)) };
+}
+
+/** A flood of outsiders must not push a document over the limit of its stamps. */
+function withFewOutsiders(links: readonly Link[], isOutsider: (link: Link) => boolean): readonly Link[] {
+  if (links.length <= MAX_SIGNATURES) return links;
+  const own = links.filter((link) => !isOutsider(link));
+  return [...own, ...links.filter(isOutsider).slice(0, Math.max(0, MAX_SIGNATURES - own.length))];
 }
 
 const notUnpacked = notSearched(bilingual('a file that could not be unpacked', '展開できないファイル'));

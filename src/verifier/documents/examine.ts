@@ -4,7 +4,6 @@ import { hexOf, latin1Of } from '#base/bytes.js';
 import type { Bilingual } from '#evidence/answer/text.js';
 import { revisionComparer } from './pdf/revisions.js';
 import { examineLink, examineStampFile, type Link } from './pairing/detached.js';
-import type { CopyFinder } from './pairing/copies.js';
 import type { Digests } from './pairing/digests.js';
 import { requireFewSignatures } from './limits.js';
 import { isPdfName, withoutExtension } from './names.js';
@@ -40,8 +39,10 @@ export interface Examination {
   readonly links: readonly Link[];
   /** Detached signatures without a stamp. They can only cause warnings. */
   readonly bareLinks?: readonly Link[] | undefined;
-  /** Asked if there are no `links`. */
-  readonly linksOfCopy?: CopyFinder;
+  /** Adds to `links`, or leaves some out, once the file is open. */
+  readonly chooseLinks?:
+    | ((links: readonly Link[], source: ByteSource) => Promise<readonly Link[]>)
+    | undefined;
   /** False if the stamps in the file itself belong to another line. */
   readonly isSearched: boolean;
   readonly withHash: boolean;
@@ -59,7 +60,7 @@ export interface Examined {
 
 /** Never throws, whatever the files hold. */
 export async function examineDocument(
-  { file, links, bareLinks = [], linksOfCopy, isSearched, withHash }: Examination,
+  { file, links, bareLinks = [], chooseLinks, isSearched, withHash }: Examination,
   digests: Digests,
 ): Promise<Examined> {
   const examineLinks = async (
@@ -71,9 +72,9 @@ export async function examineDocument(
     return findings;
   };
   try {
-    requireFewSignatures(links.length);
     return await withSource(file, async (source) => {
-      const found = links.length > 0 ? links : ((await linksOfCopy?.(file, source)) ?? []);
+      const found = (await chooseLinks?.(links, source)) ?? links;
+      requireFewSignatures(found.length);
       const beside = await examineLinks(found, { file, source, digests });
       const inside: readonly Found[] = isSearched
         ? await examineSource(file.name, source).catch((error: unknown) => [outcomeOfError(error)])

@@ -1,7 +1,8 @@
-/** Sorts the files that a person gave: ZIP files are opened, and what is no document is set aside. */
+/** Opens the ZIP files among the files that a person gave, and reads their names. ../examination/roles.ts decides what each file is. */
 
 import { isEvidenceName, isSkippedName, mayBeStampName, PROOF_EXTENSION } from './names.js';
 import { outcomeOfError, outcomes, unlessUnreadable } from './outcomes.js';
+import type { Pairs } from './pairing/pairs.js';
 import { hasPdfHeader } from './pdf/stamps.js';
 import type { Outcome } from './rows.js';
 import { withOpenFile, type DocumentFile } from './source.js';
@@ -18,6 +19,8 @@ export interface Folder {
   readonly zips: ReadonlyMap<DocumentFile, Outcome | null>;
   /** The ZIP file that holds a file. */
   readonly containers: ReadonlyMap<DocumentFile, DocumentFile>;
+  /** Present once the stamp files have been paired with their documents. */
+  readonly pairs?: Pairs;
 }
 
 export const isAsked = ({ isNeighbour }: DocumentFile): boolean => isNeighbour !== true;

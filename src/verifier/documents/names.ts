@@ -1,6 +1,7 @@
 /** What the names of files suggest. A name only says where to look first; hashes decide. */
 
 import { isSystemFolder } from '#base/system-folders.js';
+import type { EvidenceKind } from '#evidence/file-kinds.js';
 
 export const isTokenName = (name: string): boolean => /\.ts[rt]$/i.test(name);
 export const isCadesName = (name: string): boolean => /\.(p7[ms]|pkcs7|csig)$/i.test(name);
@@ -9,8 +10,27 @@ export const mayBeStampName = (name: string): boolean =>
   isTokenName(name) || isCadesName(name) || /\.(ts|der)$/i.test(name);
 
 export const PROOF_EXTENSION = '.proof';
-export const isEvidenceName = (name: string): boolean =>
-  /\.(proof|evidence|tokens)$/i.test(name) && !LITTER.test(baseName(name));
+
+const kindsByExtension = new Map<string, EvidenceKind>([
+  ['proof', 'proof'],
+  ['evidence', 'evidence'],
+  ['tokens', 'lists'],
+  ['doubts', 'doubts'],
+  ['bracket', 'bracket'],
+  ['supplement', 'supplement'],
+  ['receipt', 'receipt'],
+]);
+
+/** The kind of evidence that a name promises; null for any other name. */
+export const kindByName = (name: string): EvidenceKind | null =>
+  LITTER.test(baseName(name))
+    ? null
+    : (kindsByExtension.get(name.slice(withoutExtension(name).length + 1).toLowerCase()) ?? null);
+
+/** The receipt of a monthly report has the ending of a certificate's, so a `.receipt` counts as evidence only by its contents. */
+export const isEvidenceName = (name: string): boolean => ![null, 'receipt'].includes(kindByName(name));
+
+export const isGenesisName = (name: string): boolean => /(^|\.)genesis$/i.test(baseName(name));
 
 const certificateParts = ['p7m', 'receipt', 'doubts', 'genesis'] as const;
 export type CertificatePart = (typeof certificateParts)[number];
@@ -26,8 +46,8 @@ export const isReceiptName = (name: string): boolean => certificatePartOf(name) 
 
 const LITTER =
   /^((eh)?thumbs\.db|desktop\.ini|\.ds_store|\.localized|\.directory|icon\r|\._.*|~\$.*|\.~lock\..*#|.*:zone\.identifier)$/i;
-/** The request for a token, the evidence about it, and what an interrupted save leaves. */
-const BY_PRODUCT = /\.(tsq|bracket|doubts|supplement|anchors|receipt|proof\.new)$/i;
+/** The request for a token, further files about it, and what an interrupted save leaves. */
+const BY_PRODUCT = /\.(tsq|anchors|receipt|proof\.new)$/i;
 
 export const isSkippedName = (name: string): boolean =>
   LITTER.test(baseName(name)) || BY_PRODUCT.test(name) || isEvidenceName(name);

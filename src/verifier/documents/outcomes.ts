@@ -220,6 +220,17 @@ export function outcomeOfError(error: unknown): Fault {
       'the file does not exist; check its name and folder',
       'ファイルが見つかりません。ファイル名とフォルダを確認してください',
     );
+  // A browser refuses to read a file that has changed since it was chosen.
+  if (
+    error instanceof ReadError &&
+    error.cause instanceof Error &&
+    /^Not(Readable|Found)Error$/.test(error.cause.name)
+  )
+    return outcome(
+      'unreadable',
+      'the file was changed or moved after it was added; add it again',
+      '追加した後に、ファイルが変更または移動されました。もう一度追加してください',
+    );
   if (error instanceof ReadError)
     return outcome(
       'unreadable',

@@ -69,7 +69,18 @@ export interface Circumstances {
   readonly skippedFolders?: readonly string[];
 }
 
-export interface CheckRecord extends Circumstances {
+/** The names of the files that are neither documents nor stamp files, and that were not refused. */
+export interface EvidenceRoles {
+  readonly usedEvidence: readonly string[];
+  /** Those of `usedEvidence` that count by their contents, although their names say nothing of evidence. */
+  readonly renamedEvidence: readonly string[];
+  /** Proof files that are for none of the stamps. Only their doubts count. */
+  readonly strayProofs: readonly string[];
+  /** No TAA is trusted, so these were not read. */
+  readonly unreadEvidence: readonly string[];
+}
+
+export interface CheckRecord extends Circumstances, Partial<EvidenceRoles> {
   readonly documents: readonly DocumentResult[];
   /** What lies outside the period. */
   readonly hidden: { readonly documents: number; readonly stamps: number };
@@ -222,6 +233,7 @@ function outsideDateLines({ demandsOutsideDate, documents }: CheckRecord): reado
 
 export function noteLines(record: CheckRecord): readonly Bilingual[] {
   const { documents, skipped, skippedFolders = [], checkedAt, refusedEvidence } = record;
+  const { renamedEvidence = [], strayProofs = [] } = record;
   const expired = documents.filter((result) => isExpired(result, checkedAt)).length;
   const lists = abridged(missingListsOf(documents.flatMap(({ rows }) => rows)));
   return [
@@ -251,6 +263,16 @@ export function noteLines(record: CheckRecord): readonly Bilingual[] {
         `注意：${name} ${isPartlyUsed ? 'の一部' : ''}は、破損しているか別の TAA のものであるため、証拠として使っていません（${cause}）。`,
       );
     }),
+    renamedEvidence.length > 0 &&
+      bilingual(
+        `Used as evidence, and not checked as documents: ${abridged(renamedEvidence)}`,
+        `次のファイルは、文書ではなく証拠として使いました：${abridged(renamedEvidence)}`,
+      ),
+    strayProofs.length > 0 &&
+      bilingual(
+        `Proof files for none of these stamps: ${abridged(strayProofs)}`,
+        `どのタイムスタンプにも対応しない証明ファイル：${abridged(strayProofs)}`,
+      ),
     skipped.length > 0 &&
       bilingual(
         `Skipped ${counted(skipped.length, 'file')}, since system files, requests and the like are not documents: ${abridged(skipped)}`,

@@ -129,7 +129,7 @@ export interface CheckRow extends Outcome {
   readonly recordedAt?: TaiNs | null;
   /** When evidence that is still to come can be had. */
   readonly askAgainAt?: TaiNs | null;
-  /** Why a provisional `clock` needs newer evidence, and cannot just wait; otherwise null. */
+  /** Why a provisional `clock` cannot just wait; otherwise null. */
   readonly overdue?: Overdue | null;
   readonly awaitsDecision?: boolean;
   /** When a wrong clock with this key was last reported, if the answer rests on sampling. */
@@ -170,7 +170,7 @@ export interface DocumentResult extends Outcome {
   readonly clock: Answer | 'noEvidence' | null;
   /** Two sites confirmed the time of that token. It is no answer by itself. */
   readonly isConfirmed: boolean;
-  /** Why a provisional `answer` needs newer evidence, and cannot just wait; otherwise null. Do not accept such a document. */
+  /** Why a provisional `answer` cannot just wait; otherwise null. Do not accept such a document. */
   readonly overdue: Overdue | null;
   readonly tsa: string | null;
   /** The TAA whose evidence decided `clock`. */

@@ -17,6 +17,8 @@ export interface DocumentFile {
   readonly name: string;
   /** Nobody asked about this file. It is read only to find the token of a document, or the document of a token. */
   readonly isNeighbour?: boolean;
+  /** The name under which it was given, if `name` was changed because another file bore that name already. */
+  readonly givenName?: string;
   open(): Promise<ByteSource>;
 }
 

@@ -1,17 +1,15 @@
-/** The entry's answer for one audit certificate, by the same functions as `taactl cert verify`. */
+/** The entry's answer for one audit certificate, by the same examination as `taactl cert verify`. */
 
-import { nodeVerifier } from '#base/crypto.js';
-import type { TaiNs } from '#base/time/types.js';
 import type { Overdue } from '#evidence/age/overdue.js';
 import { answerOfRefusal, type Answer } from '#evidence/answer/answer.js';
-import { judgeCertificate } from '#evidence/answer/certificate.js';
 import { describeCertificate, describeRefusal } from '#evidence/answer/messages.js';
 import { nextStepOfCertificate, type NextStep } from '#evidence/answer/next-step.js';
 import type { Refusal } from '#evidence/answer/messages/refusal.js';
 import type { Bilingual } from '#evidence/answer/text.js';
-import { verifyCertificateBundle, type BundleTrust } from '#evidence/certificate/bundle.js';
 import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
 import type { TaaPools } from '#evidence/proof/taa-pools.js';
+import { examineAudits, type AuditFile } from '../examination/audits.js';
+import { unarmoured } from '../examination/kinds.js';
 import { plainText, utcOrNull } from './json.js';
 
 /** An audit certificate, with the files that came with it. */
@@ -50,25 +48,21 @@ export interface CertificateAnswer {
   readonly refusedEvidence: readonly { readonly file: 'doubts'; readonly reason: string }[];
 }
 
-export interface CertificateContext {
-  readonly trust: BundleTrust;
-  /** They get the sender's doubts, so they must serve no other check. */
-  readonly pools: TaaPools;
-  readonly now: TaiNs;
-}
-
-export function answerCertificate(
-  { receipt, certificate, doubts }: SentCertificate,
-  { trust, pools, now }: CertificateContext,
-): CertificateAnswer {
-  const refusal = doubts == null ? null : pools.add(new Uint8Array(doubts)).refusal;
-  const refusedEvidence = refusal === null ? [] : [{ file: 'doubts', reason: refusal.message } as const];
-  const audit = verifyCertificateBundle(certificate ?? null, receipt, trust, nodeVerifier);
-  if (!audit.ok) return { ...answerOfRefused(audit), refusedEvidence };
-  const { audited, sequence, measuredAt, verdict } = audit.statement;
-  const doubtsFiles = pools.all.flatMap(({ pool }) => pool.doubtsFilesOf(audited.device));
-  const judged = judgeCertificate(audit, doubtsFiles, trust, nodeVerifier, [], now);
-  if (!judged.ok) return { ...answerOfRefused(judged), refusedEvidence };
+/** @param pools get the sender's doubts, so they must serve no other check */
+export function answerCertificate(sent: SentCertificate, pools: TaaPools): CertificateAnswer {
+  const files = (['receipt', 'certificate', 'doubts'] as const).flatMap((kind): readonly AuditFile[] => {
+    const bytes = sent[kind];
+    // A copy, because the doubts outlive the check, and the caller may use its buffer again.
+    return bytes == null ? [] : [{ kind, bytes: unarmoured(new Uint8Array(bytes), true) }];
+  });
+  const { finding, setAside } = examineAudits(pools, files, null);
+  const refusedEvidence = setAside.map(
+    ({ refusal }) => ({ file: 'doubts', reason: refusal.message }) as const,
+  );
+  if (finding.is === 'refused') return { ...answerOfRefused(finding.refusal), refusedEvidence };
+  if (finding.is !== 'certificate') throw new Error('one receipt always asks about its certificate');
+  const { judged } = finding;
+  const { audited, sequence, measuredAt, verdict } = judged.audit.statement;
   return {
     answer: judged.answer,
     next: nextStepOfCertificate(judged),

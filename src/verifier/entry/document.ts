@@ -1,4 +1,4 @@
-/** The entry's answer for one document. It lays the sender's files out as a folder, and checks that folder as `taactl check` does. */
+/** The entry's answer for one document. It lays the sender's files out as a folder, and examines that folder as `taactl check` does. */
 
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
@@ -10,14 +10,13 @@ import { mostUrgentFirst, type NextStep } from '#evidence/answer/next-step.js';
 import { bidiIsolate, bilingual, type Bilingual } from '#evidence/answer/text.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
 import type { TaaPools } from '#evidence/proof/taa-pools.js';
-import { checkFolder, deservesProof, type CheckedDocument } from '../documents/check.js';
-import { combineTaas, type TokenEvidence } from '../documents/combine-judges.js';
-import { FileEvidence } from '../documents/evidence.js';
+import { deservesProof, type CheckedDocument } from '../documents/check.js';
 import { MAX_STAMPS_OF_PROOF } from '../documents/limits.js';
-import { isEvidenceName } from '../documents/names.js';
 import { missingListsOf } from '../documents/record.js';
 import type { DocumentResult, DocumentWarning, Integrity, RowAnswer } from '../documents/rows.js';
 import { gravestFirst } from '../documents/table.js';
+import { examineDocuments, type DocumentsExamination } from '../examination/documents.js';
+import { FileEvidence } from '../examination/file-evidence.js';
 import { plainText, utcOrNull } from './json.js';
 import { layOut, resultWithoutStamp, type SentFolder } from './sent-folder.js';
 
@@ -46,7 +45,7 @@ export interface FileAnswer {
   readonly askAgainAt: string | null;
   /** The names of the lists to fetch, if `next` is `fetchLists`. */
   readonly missingLists: readonly string[];
-  /** Why a provisional answer is too old to accept even for the time being, so that `taactl check` exits with 6. Otherwise null. */
+  /** Why a provisional answer must not be accepted even for the time being, so that `taactl check` exits with 6. Otherwise null. */
   readonly overdue: Overdue | null;
   /** Sentences for people, in English and Japanese. */
   readonly reason: Bilingual;
@@ -70,6 +69,10 @@ export interface DocumentAnswer extends FileAnswer {
   readonly contents: readonly FileAnswer[];
   /** The files in a ZIP file that are neither documents nor evidence, such as `Thumbs.db`. */
   readonly skipped: readonly string[];
+  /** The sender's files that were used as evidence. */
+  readonly usedEvidence: readonly string[];
+  /** The sender's proof files that are for none of the stamps. */
+  readonly strayProofs: readonly string[];
   /** The sender's evidence that was not used, and why. */
   readonly refusedEvidence: readonly { readonly file: string; readonly reason: string }[];
 }
@@ -81,10 +84,9 @@ export interface DocumentContext {
   readonly confirmed: boolean;
 }
 
-interface CheckedFolder extends Pick<TokenEvidence, 'partsFor'> {
+interface CheckedFolder extends DocumentsExamination {
   readonly sent: SentFolder;
   readonly checked: readonly CheckedDocument[];
-  readonly refused: FileEvidence['refused'];
 }
 
 async function checkSent(
@@ -93,33 +95,35 @@ async function checkSent(
 ): Promise<CheckedFolder> {
   const sent = await layOut(document);
   const evidence = new FileEvidence(pools);
-  for (const file of sent.evidence) await evidence.add(file);
-  const { judge, partsFor } = combineTaas(pools.all.map((pool) => evidence.of(pool)));
+  const examination = await examineDocuments({ ...sent, evidence, now, confirmed, withHashes: true });
   const checked: CheckedDocument[] = [];
-  for await (const one of checkFolder(sent.folder, judge, { now, confirmed, withHashes: true }))
+  for await (const one of examination.documents)
     // A token that is for another file gets a result of its own, about which nobody has asked.
     if (one.file !== sent.token) checked.push(one);
-  return { sent, checked, refused: evidence.refused, partsFor };
+  return { ...examination, sent, checked };
 }
 
 export async function answerDocument(
   document: SentDocument,
   context: DocumentContext,
 ): Promise<DocumentAnswer> {
-  const { sent, checked, refused } = await checkSent(document, context);
-  const { folder, givenName } = sent;
+  const { sent, checked, folder, roles } = await checkSent(document, context);
+  const { givenName } = sent;
+  const { usedEvidence, strayProofs, refusedEvidence } = roles();
   const results = checked.flatMap(({ result }) => result ?? []);
   const answers = results.map((result) => answerOf(result, givenName));
   const isZip = folder.zips.size > 0;
-  const withResult = new Set(checked.map(({ file }) => file));
+  const withRole = new Set([...checked.map(({ file }) => file), ...folder.evidence]);
   return {
     ...(answers[0] ?? answerOf(await resultWithoutStamp(document), (name) => name)),
     ...(isZip && sumUpZip(document, answers)),
     contents: isZip ? answers : [],
     skipped: [...folder.skipped]
-      .filter((file) => folder.containers.has(file) && !withResult.has(file) && !isEvidenceName(file.name))
+      .filter((file) => folder.containers.has(file) && !withRole.has(file))
       .map(({ name }) => givenName(name)),
-    refusedEvidence: [...refused].map(([file, { reason }]) => ({ file: givenName(file), reason })),
+    usedEvidence: usedEvidence.map(givenName),
+    strayProofs: strayProofs.map(givenName),
+    refusedEvidence: [...refusedEvidence].map(([file, { reason }]) => ({ file: givenName(file), reason })),
   };
 }
 

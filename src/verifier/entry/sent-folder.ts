@@ -18,8 +18,7 @@ import type { SentDocument } from './document.js';
 export interface SentFolder {
   readonly folder: Folder;
   readonly token: DocumentFile | null;
-  /** The proof file, and the evidence in a ZIP file. */
-  readonly evidence: readonly DocumentFile[];
+  readonly document: DocumentFile;
   /** Turns a name in the folder back into the caller's name for that file. */
   readonly givenName: (name: string) => string;
 }
@@ -27,13 +26,15 @@ export interface SentFolder {
 export async function layOut({ name, bytes, token, proof }: SentDocument): Promise<SentFolder> {
   const own = documentName(name);
   const tokenFile = token == null ? null : inMemory(own + endingOfToken(token), token);
-  const folder = await openFolder([inMemory(own, bytes), ...(tokenFile === null ? [] : [tokenFile])]);
   // A copy, because the doubts in it outlive the check, and the caller may use its buffer again.
-  const proofs = proof == null ? [] : [inMemory(own + PROOF_EXTENSION, new Uint8Array(proof))];
+  const proofFile = proof == null ? null : inMemory(own + PROOF_EXTENSION, new Uint8Array(proof));
+  const document = inMemory(own, bytes);
+  const folder = await openFolder([document, tokenFile].filter((file) => file !== null));
   return {
-    folder,
+    // The caller has said that this is evidence, so even a PDF in its place is no second document.
+    folder: proofFile === null ? folder : { ...folder, evidence: [proofFile, ...folder.evidence] },
+    document,
     token: tokenFile,
-    evidence: [...proofs, ...folder.evidence],
     givenName: (inFolder) => name + inFolder.slice(own.length),
   };
 }

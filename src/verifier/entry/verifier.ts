@@ -1,17 +1,19 @@
 /**
  * The entry of `taa/verify`. It holds the trust in one TAA and the caller's evidence, and answers for a document or an audit certificate.
- * It has no rule of its own: `taactl` and the verification page reach their answers through the same functions.
+ * It has no rule of its own: `taactl` and the verification page reach their answers through the same examination.
  */
 
 import { nodeVerifier } from '#base/crypto.js';
 import { CodedError } from '#base/errors.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
-import { trustOfGenesis, type BundleTrust } from '#evidence/certificate/bundle.js';
 import type { EvidenceFileRefusal } from '#evidence/coverage/file.js';
+import type { EvidenceKind } from '#evidence/file-kinds.js';
 import { parseFingerprint, verifyNamedGenesis } from '#evidence/fingerprint.js';
 import type { GenesisErrorCode, VerifiedGenesis } from '#evidence/genesis.js';
 import { TaaPools } from '#evidence/proof/taa-pools.js';
+import { unarmoured } from '../examination/kinds.js';
+import { requireBytes, requireDocument, requireObject, requireOptions } from './arguments.js';
 import { answerCertificate, type CertificateAnswer, type SentCertificate } from './certificate.js';
 import { answerDocument, makeProof, type DocumentAnswer, type SentDocument } from './document.js';
 
@@ -29,8 +31,8 @@ export interface VerifierOptions {
 
 /** What `Verifier.addEvidence` found in a file, or why it does not use the file. */
 export type AddedFile =
-  | { readonly ok: true; readonly kind: 'evidence' | 'proof' | 'lists' | 'doubts' }
-  | EvidenceFileRefusal;
+  | { readonly ok: true; readonly kind: EvidenceKind }
+  | Omit<EvidenceFileRefusal, 'cause'>;
 
 /** Thrown by `new Verifier` if the genesis is not the one that the fingerprint names, or if either is malformed. */
 export class TrustError extends CodedError<'FINGERPRINT_INVALID' | 'OTHER_GENESIS' | GenesisErrorCode> {
@@ -39,33 +41,35 @@ export class TrustError extends CodedError<'FINGERPRINT_INVALID' | 'OTHER_GENESI
 
 /**
  * Answers whether you may rely on a time-stamped document or on an audit certificate. No file of a sender makes a method throw.
+ * An argument of a wrong type does: the method throws a `TypeError` before it judges.
  * A verifier may serve many checks, also at the same time. Of a sender's files it keeps only the verified doubts.
  */
 export class Verifier {
   /** True if the TAA is a laboratory, whose answers prove no traceability to UTC(NICT). */
   readonly isLaboratory: boolean;
-  readonly #trust: BundleTrust;
   readonly #confirmed: boolean;
   /** Never asked itself. Each check asks a fork, which has the present time of that check. */
   readonly #pools: TaaPools;
 
   /** @throws TrustError */
-  constructor({ genesis, fingerprint, confirmed = false, outsideDateRoots }: VerifierOptions) {
+  constructor(options: VerifierOptions) {
+    requireOptions(options);
+    const { genesis, fingerprint, confirmed = false, outsideDateRoots } = options;
     const named = requireNamedGenesis(genesis, fingerprint);
     this.isLaboratory = named.genesis.lab;
-    this.#trust = trustOfGenesis(named.genesis);
     this.#confirmed = confirmed;
     this.#pools = new TaaPools([named], nodeVerifier, taiNs(0n), { outsideDateRoots });
   }
 
   /**
-   * Adds an evidence file, an hourly list, a proof file or a doubts file for all later checks. The same file may be added again.
+   * Adds an evidence file, an hourly list, a proof file, a doubts file or a bracket for all later checks. A file may be added again.
    * A newer evidence file adds to the older one, so make a new verifier for each day's download.
    */
   addEvidence(file: Uint8Array): AddedFile {
     requireBytes({ file });
-    const { taken, refusal } = this.#pools.add(new Uint8Array(file));
-    return refusal ?? { ok: true, kind: taken[0]?.added.kind ?? 'proof' };
+    const { taken, refusal } = this.#pools.add(unarmoured(new Uint8Array(file), true));
+    if (refusal !== null) return { ok: false, code: refusal.code, message: refusal.message };
+    return { ok: true, kind: taken[0]?.added.kind ?? 'proof' };
   }
 
   /**
@@ -90,14 +94,14 @@ export class Verifier {
    * @param now the present time, against which the doubts age
    */
   checkCertificate(sent: SentCertificate, now: Date): CertificateAnswer {
+    requireObject({ sent });
     const { receipt, certificate, doubts } = sent;
     requireBytes({ receipt }, { certificate, doubts });
-    const present = parsePresent(now);
-    return answerCertificate(sent, { trust: this.#trust, pools: this.#pools.forkAt(present), now: present });
+    return answerCertificate(sent, this.#pools.forkAt(parsePresent(now)));
   }
 
-  #contextFor({ bytes, token, proof }: SentDocument, now: Date) {
-    requireBytes({ bytes }, { token, proof });
+  #contextFor(document: SentDocument, now: Date) {
+    requireDocument(document);
     const present = parsePresent(now);
     return { pools: this.#pools.forkAt(present), now: present, confirmed: this.#confirmed };
   }
@@ -105,7 +109,6 @@ export class Verifier {
 
 /** @param typed callers in JavaScript may give anything, such as an environment variable that is not set */
 function requireNamedGenesis(genesis: Uint8Array, typed: unknown): VerifiedGenesis {
-  requireBytes({ genesis });
   const fingerprint = typeof typed === 'string' ? parseFingerprint(typed) : null;
   if (fingerprint === null)
     throw new TrustError(
@@ -118,14 +121,6 @@ function requireNamedGenesis(genesis: Uint8Array, typed: unknown): VerifiedGenes
     named.code,
     `this is not the genesis of the TAA ${fingerprint}: ${named.message}; get the genesis from that TAA`,
   );
-}
-
-/** A file name in place of the contents must not be reported as the sender's fault. @throws TypeError */
-function requireBytes(required: Record<string, unknown>, optional: Record<string, unknown> = {}): void {
-  const given = Object.entries(optional).filter(([, value]) => value != null);
-  for (const [name, value] of [...Object.entries(required), ...given])
-    if (!ArrayBuffer.isView(value))
-      throw new TypeError(`${name} must be the contents of a file, as a Uint8Array or a Buffer`);
 }
 
 /** @throws TypeError */

@@ -45,8 +45,8 @@ export const checkWords = {
   ),
   published: bilingual('Fingerprint of the TAA', 'TAA の識別値'),
   publishedHint: bilingual(
-    'Take it from the TAA, not from whoever gave you the files. For several TAAs, type each one.',
-    'ファイルの提供者からではなく、運用規程など TAA の公表資料から転記してください。TAA が複数ある場合は、すべて入力してください。',
+    'Take it from the Time Assessment Authority (TAA), not from whoever gave you the files. For several TAAs, type each one.',
+    'ファイルの提供者からではなく、運用規程などタイムアセスメント機関（TAA）の公表資料から転記してください。TAA が複数ある場合は、すべて入力してください。',
   ),
   confirmed: bilingual('Demand confirmed stamps', '確認済みのタイムスタンプを要求'),
   confirmedHint: bilingual(
@@ -73,8 +73,8 @@ export const headlines = {
     tone: 'plain',
     title: bilingual('No files yet', 'ファイルが選択されていません'),
     lead: bilingual(
-      'For each document, this page says whether it is unchanged and since when, and whether the clock of its time-stamping service (TSA) was right.',
-      '文書ごとに、いつから変更されていないかと、タイムスタンプの発行元（TSA）の時計が正確だったかを判定します。',
+      'For each document, this page says whether it is unchanged and since when, and whether the clock of its time-stamping service (TSA) was right. The evidence comes from a Time Assessment Authority (TAA), which audits such clocks.',
+      '文書ごとに、いつから変更されていないかと、タイムスタンプの発行元（TSA）の時計が正確だったかを判定します。判定には、TSA の時刻監査を行うタイムアセスメント機関（TAA）の証拠を使います。',
     ),
   },
   wrongPeriod: {
@@ -156,7 +156,10 @@ export function taaSection(geneses: readonly VerifiedGenesis[]): Section {
   const names = [...new Set(geneses.map(({ genesis }) => genesis.clusterId))];
   const isOne = geneses.length === 1;
   return {
-    heading: bilingual(`The ${isOne ? 'TAA' : 'TAAs'} of this page`, 'このページの TAA'),
+    heading: bilingual(
+      `The Time Assessment ${isOne ? 'Authority (TAA)' : 'Authorities (TAAs)'} of this page`,
+      'このページのタイムアセスメント機関（TAA）',
+    ),
     lines: [
       {
         label: untranslated('TAA'),

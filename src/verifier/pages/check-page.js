@@ -4,7 +4,6 @@ import { fromBase64 } from '#base/base64.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { DAY_MS } from '#base/time/types.js';
 import { joinSentences } from '#evidence/answer/text.js';
-import { missingListsOf } from '../documents/record.js';
 import { bannerOfDocuments } from './banner/documents.js';
 import {
   checkWords,
@@ -18,8 +17,14 @@ import {
 import { checkOnPage, openPage } from './checking.js';
 import { documentOf, whenChosen } from './choosing.js';
 import { element, inLanguage, language, show } from './drawing.js';
-import { examine, isDocument, subjectOf } from './examination.js';
-import { findPrintedCertificate, isInFolder, readGivenFile, readRoots } from './given-files.js';
+import { examine, mayBeDocument, subjectOf } from './outcome.js';
+import {
+  findPrintedCertificate,
+  isInFolder,
+  readGivenFile,
+  readRoots,
+  withClaimedDocuments,
+} from './given-files.js';
 import { kindWords } from './input-messages.js';
 import { fetchLists, findFetchedList, stateOfLists } from './list-fetching.js';
 import { listsRequest } from './missing-lists.js';
@@ -78,7 +83,8 @@ async function answer(run) {
       outsideDateRoots: await readRoots([...outside.files].map(documentOf)),
     }),
   };
-  const printed = await findPrintedCertificate(files);
+  const sorted = await withClaimedDocuments(files);
+  const printed = await findPrintedCertificate(sorted);
   if (run !== current) return;
   const page = openPage(builtIn, run.now, run.demand);
   form.hidden = page === null;
@@ -87,7 +93,8 @@ async function answer(run) {
     page.evidence && evidenceSection(page.evidence, run.now, true),
     page.pools && taaSection(page.trusted),
   ].filter((section) => section !== null);
-  const asksMoment = files.length > 0 && printed === null && subjectOf({ files, builtIn }) === 'audits';
+  const asksMoment =
+    files.length > 0 && printed === null && subjectOf({ files: sorted, builtIn }) === 'audits';
   byId('moment').hidden = !asksMoment;
   for (const field of [from, until]) field.parentElement.hidden = asksMoment || printed !== null;
   if (files.length === 0) {
@@ -95,7 +102,7 @@ async function answer(run) {
     return report(run, { ...headlines.waiting, lead });
   }
   const request = {
-    files,
+    files: sorted,
     printed,
     builtIn,
     at: asksMoment ? at.value : '',
@@ -128,16 +135,13 @@ async function checkDocuments(run, { pools, evidence }, { trusted, distrust }) {
     ...run.demand,
     onProgress,
   });
-  const { record, further } = checked;
+  const { record, further, unfoundLists } = checked;
   run.sections.push(
     ...further.map((summary) => evidenceSection(summary, run.now)),
     ...fileHashSections(trusted),
   );
   // The server of this TSA's page is not told about the stamps of other TSAs.
-  const ownRows = record.documents
-    .flatMap(({ rows }) => rows)
-    .filter(({ device }) => device === evidence?.device);
-  run.missingLists = missingListsOf(ownRows);
+  run.missingLists = unfoundLists.filter((name) => name.startsWith(`${evidence?.device}.`));
   const state = lists === null ? null : stateOfLists(run.missingLists);
   const { headline, showsReport } = bannerOfDocuments(checked, distrust, state);
   return report(run, headline, showsReport ? record : null);
@@ -167,8 +171,7 @@ function rowOf(file, subject) {
     setFiles(files.filter((other) => other !== file));
     chosen.focus();
   });
-  const isStray = isDocument(file) && subject === 'audits';
-  const kind = isStray ? 'unknown' : isDocument(file) ? 'document' : file.kind;
+  const kind = subject === 'documents' && mayBeDocument(file) ? 'document' : file.kind;
   const label = element('span', { class: `kind ${kind}` }, kindWords[kind][language()]);
   return element('li', {}, label, element('bdi', {}, file.name), remove);
 }
@@ -227,6 +230,8 @@ form.addEventListener(
   'change',
   ({ target }) => (target.type !== 'file' || target === outside) && void check(),
 );
+// An answer must not stay on the page beside a fingerprint for which it was not given.
+published?.addEventListener('input', () => void check());
 form.addEventListener('submit', (event) => {
   event.preventDefault();
   void check();

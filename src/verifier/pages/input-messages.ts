@@ -1,7 +1,7 @@
 /** Messages that explain to a lay reader why the page cannot answer yet. */
 
 import { bilingual, type Bilingual } from '#evidence/answer/text.js';
-import type { FileKind, InputProblem } from './examination.js';
+import type { FileKind, InputProblem } from './outcome.js';
 
 export const kindWords: Readonly<Record<FileKind, Bilingual>> = {
   genesis: bilingual('Genesis', 'ジェネシス'),
@@ -128,13 +128,6 @@ export const inputProblemMessages: Readonly<
     bilingual(
       'Add the time-stamped document, or one time-stamp token.',
       'タイムスタンプ付きの文書か、タイムスタンプトークンを 1 つ追加してください。',
-    ),
-  ],
-  oneKind: [
-    bilingual('These files do not go together', 'この組み合わせは検証できません'),
-    bilingual(
-      'A proof file holds all that is needed. Verify the other evidence without it.',
-      '証明ファイルには、必要な証拠がすべて含まれています。ほかの証拠は、証明ファイルを外して検証してください。',
     ),
   ],
   printedAlone: [

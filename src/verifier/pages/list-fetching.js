@@ -24,7 +24,8 @@ export function stateOfLists(names) {
 /** A `ListFinder`, which makes no request. */
 export function findFetchedList(name) {
   const blob = fetched.get(name);
-  return blob ? [{ name, open: () => Promise.resolve(blobSource(blob)) }] : [];
+  // The visitor may have given another file of this name.
+  return blob ? [{ name: `./${name}`, open: () => Promise.resolve(blobSource(blob)) }] : [];
 }
 
 export async function fetchLists(names, onProgress) {

@@ -3,7 +3,6 @@
 import { hexOf } from '#base/bytes.js';
 import type { TaiNs } from '#base/time/types.js';
 import {
-  instant,
   bidiIsolate,
   joinSentences,
   laboratoryCaveat,
@@ -22,8 +21,7 @@ import {
   describeRefusal,
   type AnswerWords,
 } from '#evidence/answer/messages.js';
-import { asSentences, explainAnswer } from '#evidence/answer/reason.js';
-import { inHolderTerms } from '../documents/holder-terms.js';
+import { asSentences } from '#evidence/answer/reason.js';
 import { outcomes } from '../documents/outcomes.js';
 import {
   aboutAttachments,
@@ -34,26 +32,28 @@ import {
   withoutGreen,
   type Envelope,
 } from '../documents/printed-messages.js';
-import {
-  chooseNextStep,
-  nextStepOfCertificate,
-  type NextStep,
-  type StepFacts,
-} from '#evidence/answer/next-step.js';
-import { verdictOfMoment, withoutPassedDate } from '#evidence/answer/token-verdict.js';
-import { shownAnswer } from '#evidence/answer/plain-yes.js';
-import { headwords, timeText, warned } from '../documents/table.js';
-import { isCovered } from '../documents/rows.js';
-import { stolenKey } from '../documents/warnings.js';
-import type { InputProblem, NoAnswer, VerifyOutcome } from './examination.js';
-import { aboutFiles, stepText } from './banner/advice.js';
+import { chooseNextStep, nextStepOfCertificate, type NextStep } from '#evidence/answer/next-step.js';
+import { pendingPublication, type StepAdvice } from '../examination/advice.js';
+import { describeVerdict } from '../examination/verdict-words.js';
+import { mayBeDocument, type InputProblem, type NoAnswer, type VerifyOutcome } from './outcome.js';
+import { aboutFiles, problemWords, stepText } from './banner/advice.js';
 import { auditSection, listedAuditSection } from './audit-sections.js';
 import { inputProblemMessages } from './input-messages.js';
 import { fingerprintLabel } from './page-messages.js';
 import { statusAnswer } from './status-messages.js';
 import type { TrustedGenesis } from './trust.js';
 
-export function answerOf(finding: VerifyOutcome, now: TaiNs): Presentation {
+export function answerOf(outcome: VerifyOutcome, now: TaiNs): Presentation {
+  const answer = presentOutcome(outcome, now);
+  const setAside = 'setAside' in outcome ? outcome.setAside : [];
+  if (setAside.length === 0) return answer;
+  const names = setAside.flatMap(({ name }) => name ?? []);
+  const lead = joinSentences(answer.lead, aboutFiles(names, problemWords.evidenceNotNeeded));
+  // A file of no known kind may be the visitor's document, and a green answer would seem to apply to it.
+  return setAside.some(mayBeDocument) ? withoutTicks({ ...answer, lead }) : { ...answer, lead };
+}
+
+function presentOutcome(finding: VerifyOutcome, now: TaiNs): Presentation {
   switch (finding.is) {
     case 'lacking':
     case 'refused':
@@ -67,10 +67,7 @@ export function answerOf(finding: VerifyOutcome, now: TaiNs): Presentation {
       };
     case 'attachedCertificate':
       return withoutTicks(
-        withTaa(
-          withStep(attachedAnswer(finding), nextStepOfCertificate(finding.judged), null),
-          finding.trusted,
-        ),
+        withTaa(withStep(attachedAnswer(finding), nextStepOfCertificate(finding.judged)), finding.trusted),
       );
     case 'documents':
       return {
@@ -81,21 +78,25 @@ export function answerOf(finding: VerifyOutcome, now: TaiNs): Presentation {
       };
     case 'token':
       return withoutDocument(
-        withTaa(withStepFor(tokenAnswer(finding, now), finding.verdict, now), finding.trusted),
+        withTaa(
+          withStepFor(
+            toPresentation(describeVerdict(finding.verdict, finding.genTime, now), []),
+            finding,
+            now,
+          ),
+          finding.trusted,
+        ),
       );
     case 'status':
       return withTaa(statusAnswer(finding.status, now), finding.trusted);
     case 'certificate':
       return withTaa(
-        withStep(certificateAnswer(finding.judged), nextStepOfCertificate(finding.judged), null),
+        withStep(certificateAnswer(finding.judged), nextStepOfCertificate(finding.judged)),
         finding.trusted,
       );
     case 'moment': {
-      const answer = withTaa(
-        withStepFor(momentAnswer(finding), verdictOfMoment(finding.judged), now),
-        finding.trusted,
-      );
-      return finding.isOfToken ? withoutDocument(answer) : answer;
+      const answer = withTaa(withStepFor(momentAnswer(finding), finding, now), finding.trusted);
+      return finding.genTime === null ? answer : withoutDocument(answer);
     }
   }
 }
@@ -172,14 +173,22 @@ export const fileHashSections = (trusted: readonly TrustedGenesis[]): readonly S
   trusted.filter(({ pinnedBy }) => pinnedBy === 'typedFileHash').map(trustSection);
 
 /** Only a step that brings evidence is added. Without a document, there is no original to ask for. */
-function withStep(answer: Presentation, step: NextStep, askAgainAt: TaiNs | null): Presentation {
+function withStep(answer: Presentation, step: NextStep, facts: Partial<StepAdvice> = {}): Presentation {
   if (step === 'none' || step === 'askSender') return answer;
-  return { ...answer, lead: joinSentences(answer.lead, stepText(step, askAgainAt)) };
+  const advice = { askAgainAt: null, publishedAt: null, missingLists: [], ...facts, step };
+  return { ...answer, lead: joinSentences(answer.lead, stepText(advice)) };
 }
 
-/** @param verdict null without evidence */
-const withStepFor = (answer: Presentation, verdict: StepFacts | null, now: TaiNs): Presentation =>
-  withStep(answer, chooseNextStep(verdict ?? outcomes.noEvidence, now), verdict?.askAgainAt ?? null);
+const withStepFor = (
+  answer: Presentation,
+  { verdict, genTime }: Extract<VerifyOutcome, { is: 'token' | 'moment' }>,
+  now: TaiNs,
+): Presentation =>
+  withStep(answer, chooseNextStep(verdict ?? outcomes.noEvidence, now), {
+    askAgainAt: verdict?.askAgainAt ?? null,
+    publishedAt: genTime === null ? null : pendingPublication(genTime, now),
+    missingLists: verdict?.missingLists ?? [],
+  });
 
 /** Says on which TAA the answer rests. */
 const withTaa = (answer: Presentation, trusted: TrustedGenesis): Presentation => ({
@@ -261,31 +270,6 @@ const withoutTicks = (answer: Presentation): Presentation => ({
     lines: lines.map((line) => ({ ...line, tone: withoutGreen(line.tone ?? 'plain') })),
   })),
 });
-
-function tokenAnswer(
-  { genTime, verdict }: Extract<VerifyOutcome, { is: 'token' }>,
-  now: TaiNs,
-): Presentation {
-  const found = verdict === null ? outcomes.noEvidence : withoutPassedDate(verdict, now);
-  const [tone, word] = headwords[shownAnswer(found.answer, verdict?.isConfirmed)];
-  const reason = explainAnswer(found.answer, inHolderTerms(found.reason));
-  const lines = [
-    { label: bilingual('Time in the token', 'トークンに記載の時刻'), text: instant(genTime) },
-    { label: untranslated('TSA'), text: untranslated(bidiIsolate(verdict?.tsa ?? '-')) },
-    ...(verdict?.theftReportedAt !== undefined && isCovered(verdict.answer)
-      ? [{ label: warned[1], tone: warned[0], text: asSentences(stolenKey(verdict.theftReportedAt).text) }]
-      : []),
-    ...(verdict?.knownAt == null
-      ? []
-      : [{ label: bilingual('As known on', '情報の基準時点'), text: timeText(verdict.knownAt) }]),
-  ];
-  return {
-    tone,
-    title: bilingual(`${word.en}: ${reason.en}`, `${word.ja}：${reason.ja}`),
-    lead: untranslated(''),
-    sections: [{ heading: bilingual('The answer', '判定'), lines }],
-  };
-}
 
 function momentAnswer({
   judged,

@@ -10,7 +10,7 @@ import { joinSentences } from '#evidence/answer/text.js';
 import type { CheckRecord } from '../documents/record.js';
 import { checkWords } from './check-messages.js';
 import { reportMarkup, reportTitle, resultHeadline } from './check-report.js';
-import { genesesIn, type BuiltIn } from './examination.js';
+import { genesesIn, type BuiltIn } from './outcome.js';
 import { headlineMarkup, htmlOf, tag } from './markup.js';
 import { statusWords } from './page-messages.js';
 import { statusSentences } from './status-messages.js';
@@ -110,7 +110,7 @@ ${hasLists ? '<section id="lists" hidden><button data-words="fetchLists"></butto
 <button id="clear" type="button" data-words="clear" hidden></button></div>
 <div class="fields">
 <div id="moment" hidden>${textField('at')}<button data-words="verify"></button></div>
-${genesesIn({ genesis }).length === 0 ? `<div>${textField('published')}</div>` : ''}</div>
+${genesesIn({ genesis }).length === 0 ? `<div id="trust">${textField('published')}<button data-words="verify"></button></div>` : ''}</div>
 <details><summary data-words="options"></summary><div class="fields">${dayField('from')}${dayField('until')}
 <div><label><input id="confirmed" type="checkbox" aria-describedby="confirmed-hint"><span data-words="confirmed"></span></label><small id="confirmed-hint" data-words="confirmedHint"></small></div>
 <div><label for="outside" data-words="outside"></label><input id="outside" type="file" multiple aria-describedby="outside-hint"><small id="outside-hint" data-words="outsideHint"></small></div></div></details>

@@ -4,18 +4,12 @@
  */
 
 import { hexOf } from '#base/bytes.js';
-import {
-  addTo,
-  isSkippedName,
-  mayBeStampName,
-  PROOF_EXTENSION,
-  withoutExtension,
-} from '../documents/names.js';
+import { addTo, mayBeStampName, PROOF_EXTENSION, withoutExtension } from '../documents/names.js';
 import { unlessUnreadable } from '../documents/outcomes.js';
 import { Content, withOpenFile } from '../documents/source.js';
 import type { PageFile } from './given-files.js';
 
-/** Never throws. No file is replaced, and a certificate or a status counts once under whatever name. */
+/** Never throws. Only a file that cannot be read any more is replaced. A certificate or a status counts once under whatever name. */
 export async function withFiles(
   files: readonly PageFile[],
   added: readonly PageFile[],
@@ -28,18 +22,12 @@ export async function withFiles(
   for (const family of familiesOf(added)) {
     const fresh: PageFile[] = [];
     for (const file of family) if (!(await known.has(file))) fresh.push(file);
-    // An altered copy comes with the same stamp file as its original, and needs that file to be found Altered.
-    const isOtherDocument = fresh.some(
-      ({ name }) => all.has(name) && !mayBeStampName(name) && !isSkippedName(name),
-    );
-    const kept = family.filter(
-      (file) => fresh.includes(file) || (isOtherDocument && mayBeStampName(file.name)),
-    );
-    const names = JSON.stringify(kept.map(({ name }) => name));
+    for (const { name } of known.takeUnreadable()) all.delete(name);
+    const names = JSON.stringify(fresh.map(({ name }) => name));
     let number = lastNumbers.get(names) ?? 1;
-    while (kept.some(({ name }) => all.has(numbered(name, number)))) number++;
+    while (fresh.some(({ name }) => all.has(numbered(name, number)))) number++;
     lastNumbers.set(names, number);
-    for (const file of kept) {
+    for (const file of fresh) {
       const renamed = { ...file, name: numbered(file.name, number), givenName: file.name };
       all.set(renamed.name, renamed);
       known.add(renamed);
@@ -75,10 +63,16 @@ function familiesOf(files: readonly PageFile[]): readonly (readonly PageFile[])[
 /** Files by their given name and their contents. A file is read only once another file of its name appears. */
 class KnownFiles {
   readonly #unread = new Map<string, PageFile[]>();
-  readonly #digests = new Map<string, Set<string | null>>();
+  readonly #digests = new Map<string, Set<string>>();
+  readonly #unreadable: PageFile[] = [];
 
   add(file: PageFile): void {
     addTo(this.#unread, file.givenName ?? file.name, file);
+  }
+
+  /** The files that were changed or moved after they were given, and that have now been given again. */
+  takeUnreadable(): readonly PageFile[] {
+    return this.#unreadable.splice(0);
   }
 
   /** A file that cannot be read equals no other. */
@@ -87,7 +81,11 @@ class KnownFiles {
     if (unread === undefined) return false;
     const digests = this.#digests.get(file.name) ?? new Set();
     this.#digests.set(file.name, digests);
-    for (const other of unread.splice(0)) digests.add(await digestOf(other));
+    for (const other of unread.splice(0)) {
+      const known = await digestOf(other);
+      if (known === null) this.#unreadable.push(other);
+      else digests.add(known);
+    }
     const digest = await digestOf(file);
     return digest !== null && digests.has(digest);
   }

@@ -3,7 +3,7 @@
 import { fromBase64 } from '#base/base64.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { inLanguage, show } from './drawing.js';
-import { examine } from './examination.js';
+import { examine } from './outcome.js';
 import { answerOf } from './outcome-messages.js';
 import { statusWords } from './page-messages.js';
 

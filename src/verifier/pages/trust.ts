@@ -9,7 +9,7 @@ import {
 } from '#evidence/fingerprint.js';
 import { GenesisError, type VerifiedGenesis } from '#evidence/genesis.js';
 import { distinctGeneses } from '#evidence/proof/taa-pools.js';
-import type { GivenFile, InputProblem, NoAnswer } from './examination.js';
+import type { GivenFile, InputProblem, NoAnswer } from './outcome.js';
 
 export interface TrustedGenesis extends VerifiedGenesis {
   /** `typedFileHash`: the visitor typed the SHA-256 of the whole file. */

@@ -55,12 +55,12 @@ test('the comparison notices another answer, and another reason', async (t) => {
 
 test('the comparison notices a change of the judgement that leaves the answer alone', async (t) => {
   const fields = await answerFieldsAfter((program) => {
-    const { moment } = program.answers;
-    const judgeMoment: typeof moment.judgeMoment = (...given) => ({
-      ...moment.judgeMoment(...given),
+    const { library } = program.answers;
+    const judgeMoment: typeof library.judgeMoment = (...given) => ({
+      ...library.judgeMoment(...given),
       partners: ['d-other'],
     });
-    return { ...program, answers: { ...program.answers, moment: { ...moment, judgeMoment } } };
+    return { ...program, answers: { ...program.answers, library: { ...library, judgeMoment } } };
   });
   t.true(fields.includes('judgement'));
   t.false(fields.includes('answer'));

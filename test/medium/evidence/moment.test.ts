@@ -9,7 +9,8 @@ import { decodeBracket, encodeBracket, type Bracket } from '#evidence/moment/bra
 import { bytesOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { isOfOneLog } from '#evidence/moment/evidence.js';
-import { judgeMoment, type JudgedMoment } from '#evidence/moment/index.js';
+import type { JudgedMoment } from '#evidence/moment/index.js';
+import { judgeMoment } from '#evidence/proof/judges.js';
 import { decodeReceipt, encodeReceipt } from '#evidence/log/receipt.js';
 import { S } from '../../support/state-machine/cluster.js';
 import { AuditedDevice, DAY, LEASE, instant } from '../../support/evidence/audited-device.js';

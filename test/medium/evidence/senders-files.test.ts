@@ -16,7 +16,8 @@ import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-to
 import { createUnit } from '#lab/rfc3161/unit.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { encodeProofFile, judgeMoment, Verifier, verifyGenesis } from '#verifier/index.js';
-import { examine, recognise } from '#verifier/pages/examination.js';
+import { examine } from '#verifier/pages/outcome.js';
+import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { AuditedDevice } from '../../support/evidence/audited-device.js';
 import { optIn, publishedEvidence } from '../../support/evidence/coverage.js';
@@ -123,7 +124,7 @@ class Dispute {
     this.#t.like(judgeMoment(files, { token }, trust, nodeVerifier, [], now), { answer }, 'judgeMoment');
     const onPage = examine({
       builtIn: { genesis },
-      files: [proof, token].map(recognise),
+      files: [proof, token].map(recogniseOnPage),
       at: '',
       published: '',
     });

@@ -13,7 +13,7 @@ import { decodeBracket, encodeBracket } from '#evidence/moment/bracket.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { nodeVerifier } from '#base/crypto.js';
-import { judgeMoment } from '#evidence/moment/index.js';
+import { judgeMoment } from '#evidence/proof/judges.js';
 import {
   isTokenOf,
   readTimeStampToken,

@@ -10,7 +10,7 @@ import { tokenEvidence } from '#console/view/tsas/evidence-api.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { bytesSource, type Answer, type NextStep } from '#verifier/index.js';
 import { checkOnPage } from '#verifier/pages/checking.js';
-import { examine } from '#verifier/pages/examination.js';
+import { examine } from '#verifier/pages/outcome.js';
 import { readGivenFile } from '#verifier/pages/given-files.js';
 import { consoleOf, nodeOf } from '../../support/console/world.js';
 import { directoryFor } from '../../support/directory-for.js';

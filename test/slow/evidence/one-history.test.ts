@@ -11,6 +11,9 @@ import { LAST_RELEASE, releasedProgram } from '../../support/cluster/builds/rele
 import { directoryFor } from '../../support/directory-for.js';
 import { anchor, first, hourlyFileOf, proofOf, second } from '../../support/evidence/anchoring.js';
 import type { AuditedDevice } from '../../support/evidence/audited-device.js';
+import { close } from '../../support/evidence/closing.js';
+import { openDoubtBeforeRecovery } from '../../support/evidence/stories/outdated-doubts.js';
+import { StampingTsa } from '../../support/verifier/entry/stamping-tsa.js';
 import { gapProofsOf, publishedEvidence } from '../../support/evidence/coverage.js';
 import {
   forked,
@@ -31,7 +34,7 @@ function pythonFor(t: ExecutionContext) {
   t.teardown(() => python.close());
   /** Bytes among the arguments become files. */
   return async (
-    { tsa, token }: RecordingScene,
+    { tsa, token }: Pick<RecordingScene, 'tsa' | 'token'>,
     ...more: readonly (string | Uint8Array)[]
   ): Promise<unknown> => {
     const now = String(tsa.cluster.now / NS_PER_S - 37n);
@@ -53,6 +56,27 @@ withPython(
       const contradiction = poolOf(scene, [proof, later]).judge(scene.read)?.contradiction?.doubt;
       t.like(await ask(scene, proof, '--with', later), { answer, contradiction }, title);
     }
+  },
+);
+
+withPython(
+  `the Python verifier ends an open doubt only if its file survived the recovery${withoutPython}`,
+  async (t) => {
+    const ask = pythonFor(t);
+    for (const isLost of [false, true]) {
+      const { scene, proof, ofFailure } = await openDoubtBeforeRecovery(Uint8Array.of(1), isLost);
+      t.like(await ask(scene, proof, '--with', ofFailure), { answer: isLost ? 'inDoubt' : 'yes' });
+    }
+  },
+);
+
+withPython(
+  `after a closing, the Python verifier calls a token without a record overdue${withoutPython}`,
+  async (t) => {
+    const scene = new StampingTsa();
+    scene.stamp(Uint8Array.of(1));
+    await close(scene.settle().tsa);
+    t.like(await pythonFor(t)(scene, await scene.proof()), { answer: 'provisional', overdue: true });
   },
 );
 

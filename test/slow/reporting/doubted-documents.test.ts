@@ -3,7 +3,7 @@
 import test from 'ava';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
-import { judgeMoment } from '#evidence/moment/index.js';
+import { judgeMoment } from '#evidence/proof/judges.js';
 import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import { SUPPORTED_VERSION } from '#state-machine/state.js';
 import { reportClockFault, thefts, unitKey } from '../../support/evidence/stories/answer-stories.js';

@@ -128,7 +128,7 @@ function judgeFiles(
   const [first] = files;
   if (first === undefined) return null;
   if (kindOfEvidence(first) !== 'proof')
-    return answers.moment.judgeMoment(files, { token }, trust, crypto.nodeVerifier);
+    return answers.library.judgeMoment(files, { token }, trust, crypto.nodeVerifier);
   const now = taiNs(readToken(question).made.latest + AGE_OF_PROOF);
   const pool = new answers.pool.EvidencePool(trust, crypto.nodeVerifier, now);
   const added = pool.add(first);

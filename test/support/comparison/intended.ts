@@ -3,9 +3,21 @@
  * the parts of an entry. The commit that moves `LAST_RELEASE` empties this list.
  */
 
-import type { IntendedDifference } from './intended-difference.js';
+import { changesBetween } from './difference.js';
+import { intend, type IntendedDifference } from './intended-difference.js';
 
 /** The release that the list is about. */
 export const INTENDED_SINCE = '260876f72';
 
-export const intendedDifferences: readonly IntendedDifference[] = [];
+export const intendedDifferences: readonly IntendedDifference[] = [
+  intend({
+    changelog: 'A Provisional that can never become final exits with 6',
+    subject: 'answer',
+    circumstances: ({ facts }) => facts.hasClosed === true,
+    verdicts: [{ before: 'provisional', after: 'provisional' }],
+    change: ({ released, current }) =>
+      changesBetween(released, current).join() === 'judgement.overdue: absent -> "neverFinal"',
+    example: { kind: 'histories', seed: 30 },
+    neighbours: [{ kind: 'stories', title: 'nothing happens around it' }],
+  }),
+];

@@ -22,6 +22,7 @@ import type * as VerdictModule from '#evidence/answer/token-verdict.js';
 import type * as MomentModule from '#evidence/moment/index.js';
 import type * as ProofModule from '#evidence/proof/file.js';
 import type * as PoolModule from '#evidence/proof/pool.js';
+import type * as LibraryModule from '#verifier/index.js';
 import { builtPathIn, importFrom } from '../cluster/builds/other-builds.js';
 
 /** Release 0.11.0 lacks this module, because its reports had no remarks. */
@@ -37,6 +38,7 @@ export async function loadProgram(checkout: string) {
       bracket: await load<typeof BracketModule>('operations/auditor/evidence/bracket'),
       source: await load<typeof SourceModule>('operations/auditor/evidence/source'),
       moment: await load<typeof MomentModule>('evidence/moment/index'),
+      library: await load<typeof LibraryModule>('verifier/index'),
       pool: await load<typeof PoolModule>('evidence/proof/pool'),
       proof: await load<typeof ProofModule>('evidence/proof/file'),
       verdict: await load<typeof VerdictModule>('evidence/answer/token-verdict'),

@@ -5,7 +5,7 @@ import { monthAt } from '#base/time/month.js';
 import { durNs, taiNs } from '#base/time/types.js';
 import { S } from '../state-machine/cluster.js';
 import { DAY, type AuditedDevice } from './audited-device.js';
-import { recordDueDays } from './coverage.js';
+import { recordDueDays, twoNodesOf } from './coverage.js';
 
 export const SUCCESSOR = new Uint8Array(32).fill(0xab);
 
@@ -48,7 +48,7 @@ export async function prepareClosing(tsa: AuditedDevice): Promise<void> {
   pass(tsa, 4n * DAY);
   await recordDueDays(tsa);
   pass(tsa, 30n * DAY);
-  report(tsa, endedAt);
+  report(tsa, endedAt, [...twoNodesOf(tsa)]);
 }
 
 export async function close(tsa: AuditedDevice): Promise<void> {

@@ -41,9 +41,13 @@ export async function publishedEvidence(tsa: AuditedDevice): Promise<Uint8Array>
   return evidenceFileOf(tsa);
 }
 
+/** A recovery leaves n1 and n4. */
+export const twoNodesOf = ({ cluster }: AuditedDevice): readonly string[] =>
+  cluster.stateMachine.recoveries().length === 0 ? ['n1', 'n2'] : ['n1', 'n4'];
+
 export async function recordDueDays(tsa: AuditedDevice): Promise<void> {
   for (let statements = await dueStatements(tsa); statements !== null; statements = await dueStatements(tsa))
-    for (const node of ['n1', 'n2']) {
+    for (const node of twoNodesOf(tsa)) {
       const step = tsa.cluster.propose(node, { kind: 'coverage', statements });
       if (!step.accepted) throw new Error(step.reason);
     }

@@ -68,6 +68,12 @@ export const fileLines = (further: readonly string[], doubts: readonly string[])
   ...doubts.map((name) => detail(bilingual('doubts file', '疑義ファイル'), name)),
 ];
 
+export const setAsideLine = (name: string, message: string): Line =>
+  detail(
+    bilingual('set aside', '使わなかったファイル'),
+    bilingual(`${name}: ${message}`, `${name}（${message}）`),
+  );
+
 const verifiedLabel = bilingual('verified', '検証');
 
 /** @param isTheirs the genesis came with the evidence, from the party that is being verified */

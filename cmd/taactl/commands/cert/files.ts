@@ -3,25 +3,22 @@
  * one.
  */
 
-import { existsSync, readdirSync } from 'node:fs';
-import { join, parse, resolve } from 'node:path';
-import { withoutArmour } from '#base/pem.js';
+import { existsSync } from 'node:fs';
+import { join, parse } from 'node:path';
 import { bytesOf, equalBytes } from '#base/bytes.js';
 import { CborError } from '#base/cbor.js';
 import { DerError } from '#base/der.js';
 import { CertificateError, type Certificate } from '#base/x509.js';
 import { CmsError, readSignedData } from '#evidence/certificate/cms.js';
 import { decodeStatement, StatementError, type TimeAuditStatement } from '#evidence/certificate/statement.js';
-import { isSignedData, isSupplement } from '#evidence/file-kinds.js';
+import { isSignedData } from '#evidence/file-kinds.js';
 import { readAnchorsFile, type ProvingAnchor } from '#evidence/moment/anchors.js';
-import { isDoubtsFile, openMomentFile } from '#evidence/moment/files.js';
-import { isDeviceId } from '#operations/cluster-client/device-lookup.js';
 import { decodeReceipt } from '#evidence/log/receipt.js';
-import { carriesDoubts } from '#evidence/proof/carried-doubts.js';
 import { readFileOf } from '#operations/operator/trust.js';
 import { usageError } from '#operations/cluster-client/errors.js';
+import { unarmoured } from '#verifier/examination/kinds.js';
 
-export { isBracket, isSignedData, isSupplement } from '#evidence/file-kinds.js';
+export { isBracket } from '#evidence/file-kinds.js';
 
 /** A file holds a certificate (DER), or a receipt bundle, which holds one. */
 export interface CertificateInput {
@@ -39,88 +36,7 @@ export const isPdf = (bytes: Uint8Array): boolean =>
   equalBytes(bytes.subarray(0, PDF_HEADER.length), PDF_HEADER);
 
 export const readEvidenceFile = (file: string, flag = 'FILE'): Uint8Array =>
-  withoutArmour(readFileOf(flag, file));
-
-/**
- * The named files, and those that `cert get` wrote with each NAME.bracket: NAME.supplement, and for a token NAME.tokens and the files NAME.DEVICE.bracket of
- * the devices that share its unit.
- */
-export function withFilesBeside(named: readonly string[], isAboutToken: boolean): readonly string[] {
-  const brackets = named
-    .filter((file) => file.endsWith('.bracket'))
-    .flatMap((file) => [file, ...(isAboutToken ? groupBeside(file) : [])]);
-  const beside = (
-    ending: string,
-    kind: string,
-    isOfKind: (bytes: Uint8Array) => boolean,
-  ): readonly string[] => {
-    const files = brackets.map((file) => file.replace(/bracket$/, ending)).filter((file) => existsSync(file));
-    const damaged = files.find((file) => !isOfKind(readEvidenceFile(file)));
-    if (damaged === undefined) return files;
-    throw usageError(
-      `${damaged} is not ${kind}, or it is damaged or of a newer version; fetch the evidence again with taactl cert get`,
-    );
-  };
-  const further = new Set([
-    ...brackets,
-    ...beside('supplement', 'a supplement', isSupplement),
-    ...(isAboutToken ? beside('tokens', 'a list file', isListFile) : []),
-  ]);
-  return [...named, ...[...further].filter((file) => !named.some((one) => resolve(one) === resolve(file)))];
-}
-
-export const isListFile = (bytes: Uint8Array): boolean => openMomentFile(bytes).lists !== undefined;
-
-function groupBeside(bracket: string): readonly string[] {
-  const stemOf = (file: string): string => {
-    const { name } = parse(file);
-    return isDeviceId(parse(name).ext.slice(1)) ? parse(name).name : name;
-  };
-  const { dir, base } = parse(bracket);
-  return readdirSync(dir || '.')
-    .filter((file) => file !== base && file.endsWith('.bracket') && stemOf(file) === stemOf(base))
-    .map((file) => join(dir, file));
-}
-
-/** Whether the file is a doubts file, or an evidence file or a proof file, which hold doubts files. */
-export const suppliesDoubts = (bytes: Uint8Array): boolean => isDoubtsFile(bytes) || carriesDoubts(bytes);
-
-/**
- * The doubts files among the arguments and in --doubts. For a device that has none, NAME.doubts and NAME.new.doubts beside its file are used, as
- * `cert get` writes them, so that scripts written before doubts existed take them into account too.
- * @param isForDoubts which of the arguments count
- */
-export function doubtsFilesOf(
-  named: readonly string[],
-  option: string | undefined,
-  isForDoubts: (bytes: Uint8Array) => boolean = suppliesDoubts,
-): readonly { readonly name: string; readonly bytes: Uint8Array }[] {
-  const read = (name: string) => ({ name, bytes: readDoubtsFile(name) });
-  const files = named
-    .filter((name) => existsSync(name))
-    .map((name) => ({ name, bytes: readEvidenceFile(name) }));
-  const given = [
-    ...files.filter(({ bytes }) => isForDoubts(bytes)),
-    ...(option === undefined ? [] : [read(option)]),
-  ];
-  const served = given.map(({ bytes }) => openMomentFile(bytes).device);
-  const lacksDoubts = (device: string | null): boolean =>
-    given.length === 0 || (device !== null && !served.includes(device));
-  const beside = files
-    .filter(({ bytes }) => lacksDoubts(openMomentFile(bytes).device))
-    .map((file) => parse(file.name))
-    .flatMap(({ dir, name }) => ['doubts', 'new.doubts'].map((ending) => join(dir, `${name}.${ending}`)))
-    .filter((name) => existsSync(name));
-  return [...given, ...[...new Set(beside)].map(read)];
-}
-
-function readDoubtsFile(name: string): Uint8Array {
-  const bytes = readEvidenceFile(name, '--doubts');
-  if (suppliesDoubts(bytes)) return bytes;
-  throw usageError(
-    `${name} is not a doubts file, or it is damaged or of a newer version; fetch one with taactl cert get DEVICE --doubts-only --out NAME`,
-  );
-}
+  unarmoured(readFileOf(flag, file), true);
 
 /** The contents of --anchors, or else of NAME.anchors beside the evidence; null if there is no such file. */
 export function anchorsOf(
@@ -168,7 +84,7 @@ export function readInputToVerify(file: string, receipt: string | undefined): Ce
     );
   if (receipt === undefined) return given;
   const beside = readFileOf('--receipt', receipt);
-  if (isSignedData(withoutArmour(beside)))
+  if (isSignedData(unarmoured(beside, true)))
     throw usageError(`--receipt: ${receipt} is a certificate; were the two files swapped?`);
   withFormatErrors(`--receipt: ${receipt} is not a receipt`, () => decodeReceipt(beside));
   return { certificate, receipt: beside };

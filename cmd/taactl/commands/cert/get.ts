@@ -15,7 +15,8 @@ import { isDoubtsFile, readMomentQuery, type Asked } from '#evidence/moment/inde
 import { readAnchorsFile } from '#evidence/moment/anchors.js';
 import { decodeReceipt } from '#evidence/log/receipt.js';
 import { readEvidenceFile } from './files.js';
-import { answerMoment, momentFromFlags, finalFlag } from './verify.js';
+import { answerFetchedMoment } from './answers.js';
+import { momentFromFlags, finalFlag } from './verify.js';
 import { fetchMoment, withLog, withSource, type LogFlags } from './logs.js';
 import { bracketNotWritten, doubtsBesideKept, doubtsNotWritten, fileLine, freeTextLine } from './get-text.js';
 import { lineFields, printAnswer } from './moment-text.js';
@@ -200,7 +201,7 @@ async function getBracket(flags: GetFlags, session: Session, asked: Asked): Prom
   const anchors = devices.flatMap((one) => (one.anchors && readAnchorsFile(one.anchors)) ?? []);
   // Without --genesis, the answer depends on trusting the node. The file can be verified again elsewhere.
   const { genesis, hash } = named ?? verifyGenesis(genesisFile, nodeVerifier);
-  answerMoment(
+  answerFetchedMoment(
     { flags, session, genesis, hash: hexOf(hash), isTheirs: named === null },
     [...files, ...kept],
     asked,

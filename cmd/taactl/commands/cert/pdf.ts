@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { usageError } from '#operations/cluster-client/errors.js';
+import type { CertificateEvidence } from '#operations/auditor/printed-certificate.js';
 import type { Language } from '#base/language.js';
 import { requireWritable } from '../../../shared/output/output.js';
 import { warnerOf, type Session } from '../../cli/settings.js';
@@ -54,14 +55,13 @@ function parseName(flag: string, given: string | undefined): string | null {
 
 export async function writePdf(
   { file, genesis, taa, subscriber, language }: PdfRequest,
-  receipt: Uint8Array,
-  doubts: readonly Uint8Array[],
+  evidence: Omit<CertificateEvidence, 'genesis'>,
   session: Session,
 ): Promise<void> {
   const { printCertificate } = await import('#operations/auditor/printed-certificate.js');
   const { writeTogether } = await import('#operations/operator/new-files.js');
   const names = { taa, subscriber, tsa: null, origin: 'typed' } as const;
-  const { pdf, warning } = await printCertificate({ genesis, receipt, doubts }, names, language);
+  const { pdf, warning } = await printCertificate({ ...evidence, genesis }, names, language);
   writeTogether([{ file, contents: pdf }]);
   if (warning !== null) warnerOf(session)(warning);
 }

@@ -11,9 +11,11 @@ import {
   withoutGreen,
 } from '#verifier/documents/printed-messages.js';
 import { bytesSource } from '#verifier/documents/source.js';
+import { isAudit } from '#verifier/examination/audits.js';
+import { recognise } from '#verifier/examination/kinds.js';
 import type { Language } from '#base/language.js';
 import type { Json } from '../../../shared/output/output.js';
-import { isPdf, readEvidenceFile, suppliesDoubts } from './files.js';
+import { isPdf } from './files.js';
 import type { TerminalAnswer } from './moment-text.js';
 
 export interface PrintedInput extends PrintedEvidence {
@@ -64,10 +66,15 @@ export async function readPrintedInput(
   if (!evidence.ok) throw usageError(`${file}: ${evidence.reason[language]}`);
   if ((at ?? token) !== undefined)
     throw usageError((token === undefined ? notForMoment : notForToken)[language]);
-  const further = named.filter((name) => name !== file);
-  if (receipt !== undefined || !further.every((name) => suppliesDoubts(readEvidenceFile(name))))
+  if (receipt !== undefined || named.some((name) => name !== file && asksOwnQuestion(name)))
     throw usageError(onlyDoubtsBeside(file)[language]);
   return { ...evidence, file, isStamped };
+}
+
+function asksOwnQuestion(name: string): boolean {
+  const bytes = readFileOf('FILE', name);
+  const found = recognise(bytes, true);
+  return isPdf(bytes) || found.kind === 'certificate' || isAudit(found);
 }
 
 const stampLine: Line = {

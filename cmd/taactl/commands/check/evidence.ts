@@ -7,10 +7,15 @@ import { nodeVerifier } from '#base/crypto.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { diskFile } from './document-files.js';
 import { readFileOf } from '#operations/operator/trust.js';
-import { taiFromDate } from '#base/time/leap-table.js';
 import { MAX_EVIDENCE_BYTES } from '#evidence/coverage/file.js';
-import { combineTaas, type TaaEvidence, type TokenEvidence } from '#verifier/documents/combine-judges.js';
-import { FileEvidence, type FilesOfTaa } from '#verifier/documents/evidence.js';
+import type { TaaEvidence, TokenEvidence } from '#verifier/documents/combine-judges.js';
+import {
+  examineDocuments,
+  type DocumentsExamination,
+  type DocumentsRequest,
+} from '#verifier/examination/documents.js';
+import { FileEvidence, type FilesOfTaa } from '#verifier/examination/file-evidence.js';
+import { unarmoured } from '#verifier/examination/kinds.js';
 import { reworded } from '#verifier/documents/holder-terms.js';
 import { OutsideDateDemand } from '#evidence/answer/outside-date.js';
 import type { Theft } from '#evidence/answer/several-taas.js';
@@ -18,7 +23,6 @@ import { isTheftOf } from '#evidence/answer/stance.js';
 import { isUnrelated, type TokenJudge } from '#evidence/answer/token-verdict.js';
 import { trustedTaa, type Circumstances } from '#verifier/documents/record.js';
 import { isCovered } from '#verifier/documents/rows.js';
-import type { DocumentFile } from '#verifier/documents/source.js';
 import { isAboutKey, type Doubt } from '#evidence/doubts/doubt.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { distinctGeneses, TaaPools, type TaaPool } from '#evidence/proof/taa-pools.js';
@@ -35,7 +39,7 @@ export interface EvidenceFlags extends GenesisFlags {
 }
 
 export interface Evidence extends Pick<Circumstances, 'geneses'> {
-  readonly judge: TokenJudge;
+  readonly examination: DocumentsExamination;
   /** Without evidence, `geneses` is empty even if the reader has named a TAA. */
   readonly hasGenesis: boolean;
   readonly refused: Circumstances['refusedEvidence'];
@@ -49,15 +53,15 @@ export interface ProofSource extends Pick<TokenEvidence, 'partsFor'>, Pick<OpenL
   readonly newPlainPools: () => TaaPools;
 }
 
-/**
- * @param pinned the geneses that the reader has named
- * @param found the evidence that lies among the documents; it adds to any other source
- */
+/** The files to check, with whatever evidence lies among them, and how to check them. */
+type Request = Omit<DocumentsRequest, 'evidence' | 'withLog'>;
+
+/** @param pinned the geneses that the reader has named */
 export async function withEvidence(
   flags: EvidenceFlags,
   session: Session,
   pinned: readonly VerifiedGenesis[],
-  found: readonly DocumentFile[],
+  request: Request,
   work: (evidence: Evidence | (Evidence & ProofSource)) => Promise<void>,
 ): Promise<void> {
   const { evidence: named = [], dataDir: directories = [] } = flags;
@@ -70,35 +74,42 @@ export async function withEvidence(
       : (await import('../archive/shared.js')).readRoots(flags.tsaRoots);
   if (named.length > 0 && pinned.length === 0)
     requireSetting(resolved, 'genesis', 'it says whose evidence to trust');
-  const withoutEvidence = (warning: string, remedy: string): Promise<void> => {
+  const withoutEvidence = ({ examination }: Evidence, warning: string, remedy: string): Promise<void> => {
     if (flags.saveProof) throw usageError(`--save-proof needs evidence; ${remedy}`);
     warnerOf(session)(warning);
     return work({
-      judge: () => null,
+      examination,
       geneses: [],
       hasGenesis: pinned.length > 0,
       refused: new Map(),
       failure: null,
     });
   };
+  const withoutSources = () => new Sources(request, pinned, [], [], roots).open();
   if (directories.length > 0 && pinned.length === 0)
     return withoutEvidence(
+      await withoutSources(),
       `anybody can make a genesis, so only alterations are found until you name the TAA of ${directories.join(' and ')}; ${NAME_THE_TAA}`,
       NAME_THE_TAA,
     );
-  if (!isNamed && !hasCluster && (found.length === 0 || pinned.length === 0))
+  if (!isNamed && !hasCluster) {
+    const found = await withoutSources();
+    const { refusedEvidence, unreadEvidence } = found.examination.roles();
+    if (found.hasFiles || refusedEvidence.size > 0) return work(found);
     return withoutEvidence(
-      found.length > 0
+      found,
+      unreadEvidence.length > 0
         ? "the evidence beside the documents counts only with the TAA's --genesis, so only alterations are found"
         : 'without --evidence, --endpoints or --data-dir there is no evidence about clocks, so only alterations are found',
       'give --endpoints, --data-dir or --evidence',
     );
+  }
   const withCluster = async (then: (log: OpenLog) => Promise<void>): Promise<void> =>
     (await import('./logs.js')).withCluster(globalFlagsOf(flags), session, then);
   const workWith = async (logs: readonly OpenLog[]): Promise<void> => {
-    const sources = new Sources(pinned, named, logs, roots);
-    if (!hasCluster || !isNamed || sources.isNamedForEachTaa) return work(await sources.open(found));
-    return withCluster(async (cluster) => work(await sources.open(found, cluster)));
+    const sources = new Sources(request, pinned, named, logs, roots);
+    if (!hasCluster || !isNamed || sources.isNamedForEachTaa) return work(await sources.open());
+    return withCluster(async (cluster) => work(await sources.open(cluster)));
   };
   if (directories.length > 0) return (await import('./logs.js')).withCopies(directories, session, workWith);
   return hasCluster && !isNamed ? withCluster((cluster) => workWith([cluster])) : workWith([]);
@@ -112,7 +123,7 @@ class Sources {
   readonly #isPinned: boolean;
   readonly #logs: readonly OpenLog[];
   readonly #outsideDateRoots: readonly Uint8Array[] | undefined;
-  readonly #now = taiFromDate(Date.now());
+  readonly #request: Request;
   readonly #pools: TaaPools;
   readonly #files: FileEvidence;
   readonly #withNamedFile = new Set<TaaPool>();
@@ -120,6 +131,7 @@ class Sources {
 
   /** @throws CliError usage if a named file is no evidence, or the logs do not go together */
   constructor(
+    request: Request,
     pinned: readonly VerifiedGenesis[],
     named: readonly string[],
     logs: readonly OpenLog[],
@@ -131,9 +143,10 @@ class Sources {
     // Without a named genesis, the only log is that of the authenticated connection.
     this.#isPinned = pinned.length > 0;
     this.#geneses = this.#isPinned ? pinned : stated;
+    this.#request = request;
     this.#logs = logs;
     this.#outsideDateRoots = outsideDateRoots;
-    this.#pools = new TaaPools(this.#geneses, nodeVerifier, this.#now, { outsideDateRoots });
+    this.#pools = new TaaPools(this.#geneses, nodeVerifier, request.now, { outsideDateRoots });
     const folders = [...new Set(named.map((path) => dirname(path)))];
     this.#files = new FileEvidence(this.#pools, (name) =>
       folders
@@ -151,20 +164,23 @@ class Sources {
     return this.#geneses.length === 1 || this.#pools.all.every(isNamed);
   }
 
-  async open(found: readonly DocumentFile[], cluster?: OpenLog): Promise<Evidence & ProofSource> {
+  async open(cluster?: OpenLog): Promise<Evidence & ProofSource & { readonly hasFiles: boolean }> {
     const files = this.#files;
     const logs = [...this.#logs, ...(cluster ? [cluster] : [])];
-    for (const file of found) await files.add(file);
     for (const log of logs) if (!this.#geneses.some((one) => isOf(log, one))) this.#refuseLog(log);
-    const demand = this.#outsideDateRoots && new OutsideDateDemand(this.#outsideDateRoots, this.#now);
-    const taas = this.#pools.all.map((pool, i) => {
-      const own = files.of(pool);
-      const log = this.#logOf(i, logs);
-      if (log === undefined) return own;
-      return withLog(own, pool, log, found.length > 0 || this.#withNamedFile.has(pool), demand);
+    const demand = this.#outsideDateRoots && new OutsideDateDemand(this.#outsideDateRoots, this.#request.now);
+    const examination = await examineDocuments({
+      ...this.#request,
+      evidence: files,
+      withLog: (pool, own) => {
+        const log = this.#logOf(this.#pools.all.indexOf(pool), logs);
+        return log === undefined ? own : withLog(own, pool, log, files.added.size > 0, demand);
+      },
     });
     return {
-      ...combineTaas(taas),
+      examination,
+      hasFiles: files.added.size > 0,
+      partsFor: examination.partsFor,
       newPools: () => this.#pools.withoutEvidence(),
       newPlainPools: () => this.#pools.withoutEvidence({}),
       possiblyOld: () => logs.flatMap((log) => log.possiblyOld() ?? [])[0] ?? null,
@@ -181,7 +197,7 @@ class Sources {
 
   #addNamed(path: string): void {
     const bytes = readFileOf('--evidence', path, { name: 'an evidence file', most: MAX_EVIDENCE_BYTES });
-    const { taken, refusal } = this.#files.addBytes(path, bytes);
+    const { taken, refusal } = this.#files.addBytes(path, unarmoured(bytes, true));
     for (const { by } of taken) this.#withNamedFile.add(by);
     if (refusal === null) return;
     const message = `${taken.length > 0 ? 'a part of ' : ''}${path}: ${reworded(refusal.message, 'en')}`;

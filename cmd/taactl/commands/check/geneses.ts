@@ -1,6 +1,5 @@
 /** Finds the geneses of the TAAs that the reader of `taactl check` has named, by files or by fingerprints. */
 
-import { basename } from 'node:path';
 import { nodeVerifier } from '#base/crypto.js';
 import { verifyNamedGenesis } from '#evidence/fingerprint.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
@@ -8,6 +7,7 @@ import { distinctGeneses } from '#evidence/proof/taa-pools.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { readFileOf, readGenesisFile, readNamedGenesis } from '#operations/operator/trust.js';
 import { fileKinds } from '#platform/files/named-file.js';
+import { isGenesisName } from '#verifier/documents/names.js';
 import { genesisIn, parseGenesisHash } from '../../cli/named-taa.js';
 import { resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
 
@@ -46,7 +46,7 @@ export function findNamedTaas(
   // Each genesis that a flag brings must be named. Of the others, only the named ones are taken.
   const brought = [...(flags.genesis ?? []), ...(flags.dataDir ?? []).map(genesisIn)];
   for (const path of brought) readNamedGenesis(path, fingerprints);
-  const enclosed = documents.filter((path) => /(^|\.)genesis$/i.test(basename(path)));
+  const enclosed = documents.filter(isGenesisName);
   const candidates = [...brought, ...own, ...enclosed].map((path) => ({
     path,
     bytes: readFileOf('--genesis-hash', path, fileKinds.genesis),

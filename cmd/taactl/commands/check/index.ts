@@ -5,9 +5,8 @@ import { setFlagsFromString } from 'node:v8';
 import { documentFiles } from './document-files.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { taiFromDate } from '#base/time/leap-table.js';
-import { checkFolder } from '#verifier/documents/check.js';
 import { isAsked, openFolder } from '#verifier/documents/folder.js';
-import { recordCheck } from '#verifier/documents/record.js';
+import { recordExamination } from '#verifier/examination/documents.js';
 import { flag, optionalString, optionalStrings } from '../../../shared/options.js';
 import { fileLanguage, languageOption, terminalLanguage } from '../../cli/language.js';
 import { command } from '../../cli/options.js';
@@ -75,7 +74,7 @@ export const checkCommand = command(
       })
       .option('evidence', {
         ...optionalStrings(
-          'take the evidence from this evidence file, proof file or doubts file, with --genesis; may be given again',
+          'take the evidence from this evidence file, proof file, doubts file or bracket, with --genesis; may be given again',
         ),
         nargs: 1,
       })
@@ -140,34 +139,35 @@ export const checkCommand = command(
           : file,
       ),
     );
-    await withEvidence(flags, session, named.geneses, folder.evidence, async (evidence) => {
-      const { judge, geneses, refused: refusedEvidence } = evidence;
-      const withHashes = csv || isData || report !== undefined || csvFile !== undefined;
+    const request = {
+      folder,
+      from,
+      until,
+      confirmed,
+      withHashes: csv || isData || report !== undefined || csvFile !== undefined,
+      now: checkedAt,
+      onProgress: progressPrinter(session, language),
+    };
+    await withEvidence(flags, session, named.geneses, request, async (evidence) => {
+      const { examination, geneses } = evidence;
       const proofs: SavedProof[] = [];
-      let checked = checkFolder(folder, judge, {
-        from,
-        until,
-        confirmed,
-        withHashes,
-        now: checkedAt,
-        onProgress: progressPrinter(session, language),
-      });
+      let checked = examination.documents;
       if (flags.saveProof && 'partsFor' in evidence)
         checked = savingProofs(checked, folder, evidence, (proof) => proofs.push(proof));
       const details = flags.details
         ? new (await import('./details.js')).DetailsPrinter(flags, session, language, evidence)
         : null;
       if (details !== null) checked = details.collect(checked, folder);
-      const record = await recordCheck(folder, checked, {
+      const circumstances = {
         checkedAt,
         from,
         until,
         geneses,
-        refusedEvidence,
         skippedFolders,
         demandsOutsideDate: flags.tsaRoots !== undefined,
         demandsConfirmed: confirmed,
-      });
+      };
+      const record = await recordExamination(examination, circumstances, checked);
       const result = { ...record, fileCount: files.filter(isAsked).length, proofs };
       printReport(session, csv ? 'csv' : output, language, result);
       details?.print();

@@ -192,6 +192,9 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
     hidden: report.hidden,
     skipped: report.skipped,
     skippedFolders: report.skippedFolders ?? [],
+    usedEvidence: report.usedEvidence ?? [],
+    strayProofs: report.strayProofs ?? [],
+    unreadEvidence: report.unreadEvidence ?? [],
     refusedEvidence: [...report.refusedEvidence].map(([file, refusal]) => ({ file, ...refusal })),
     proofs: report.proofs.map((proof) => ({
       ...proof,

@@ -21,7 +21,6 @@ import { readDoubtRootRecord } from '#evidence/doubts/lists.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { verifyGenesis, type Genesis } from '#evidence/genesis.js';
 import {
-  judgeMoment,
   momentJudge,
   queryOfToken,
   readMomentQuery,
@@ -31,6 +30,7 @@ import {
   type MomentJudge,
   type MomentQuery,
 } from '#evidence/moment/index.js';
+import { judgeMoment } from '#evidence/proof/judges.js';
 import { decodeSupplement, encodeSupplement, MAX_SUPPLEMENT_LISTS } from '#evidence/moment/supplement.js';
 import { ListAnchors } from './lists/anchored-lists.js';
 import { anchorsFileFromLog } from './anchors.js';
@@ -93,6 +93,8 @@ export interface EvidenceSource {
   /** Null for a subscriber, who cannot read the records that cause doubts. */
   readonly wholeLog: (Parameters<typeof doubtsFromLog>[0] & LogSource) | null;
   readonly genesisFile: () => Promise<Uint8Array>;
+  /** Present for a copy of the log, whose evidence grows old. */
+  readonly isCopy?: true;
 }
 
 interface Device {
@@ -175,6 +177,7 @@ export function directorySource(
     listAnchors: new ListAnchors(log),
     indexedLog: null,
     wholeLog: log,
+    isCopy: true,
     genesisFile: () => Promise.resolve(log.genesisFile),
   };
 }

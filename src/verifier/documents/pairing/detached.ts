@@ -26,6 +26,8 @@ export interface Link {
   readonly via?: DocumentFile;
   /** Absent if only the names speak for the pair. */
   readonly isMatched?: true;
+  /** It matches another file that was given under the same name. */
+  readonly isOfTwin?: true;
   readonly remark?: Bilingual | undefined;
 }
 

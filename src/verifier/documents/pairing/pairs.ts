@@ -6,6 +6,7 @@
  * 3. Any file that matches it.
  * 4. A file after which it is named, beside it or one folder up, and which no other stamp file matches.
  *
+ * A file that was given under the name of a stamped file, and that has no stamp file of its own, is compared with that file's stamps.
  * A token file that holds no token, such as a TSA's refusal, belongs to the file after which it is named.
  *
  * Pairing proves nothing. Every pair is compared when its document is examined.
@@ -14,13 +15,14 @@
 import { bilingual, type Bilingual } from '#evidence/answer/text.js';
 import { hasStamps } from '../signatures/cades.js';
 import { signedContent, type Link } from './detached.js';
-import type { Digests, FileSearch } from './digests.js';
-import { isAsked } from '../folder.js';
+import { Digests, type FileSearch } from './digests.js';
+import { isAsked, type Folder } from '../folder.js';
 import {
   addTo,
   baseName,
   folderOf,
   isCadesName,
+  isGenesisName,
   isPdfName,
   isSkippedName,
   isTokenName,
@@ -42,6 +44,20 @@ export interface Pairs {
   readonly remarks: ReadonlyMap<DocumentFile, Bilingual>;
   /** For a stamp file that matches no file: the document after which it is named, and which another stamp file matches. */
   readonly namedAfter: ReadonlyMap<DocumentFile, DocumentFile>;
+  /** The token files and detached signatures. */
+  readonly stampFiles: ReadonlySet<DocumentFile>;
+  /** Those that the pairing has computed, so that no file is hashed twice. */
+  readonly digests: Digests;
+}
+
+/** Whether the stamp file lies in a ZIP file, and the document outside that ZIP file. The two may then come from different people. */
+export function isFromOutside(
+  { stampFile }: Link,
+  document: DocumentFile,
+  { containers }: Pick<Folder, 'containers'>,
+): boolean {
+  const zip = containers.get(stampFile);
+  return zip !== undefined && zip !== containers.get(document);
 }
 
 interface Detached {
@@ -51,13 +67,22 @@ interface Detached {
   readonly hasStamps: boolean;
 }
 
+export function pairFolder(
+  { files, containers }: Folder,
+  onProgress?: (filesDone: number, fileCount: number) => void,
+): Promise<Pairs> {
+  const { length } = files.filter(isAsked);
+  return pairFiles(files, new Digests(), (done) => onProgress?.(done, length), containers);
+}
+
 /** Never throws, whatever the files hold. @param onStep is called now and then, since this may read all files */
 export async function pairFiles(
   files: readonly DocumentFile[],
   digests: Digests,
   onStep: (stampFiles: number) => void,
+  containers: Folder['containers'] = new Map(),
 ): Promise<Pairs> {
-  const pairing = new Pairing(files, digests);
+  const pairing = new Pairing({ files, containers }, digests);
   const stamps: Detached[] = [];
   const unmatched: Detached[] = [];
   for await (const stamp of detachedAmong(files.filter(isAsked))) {
@@ -71,11 +96,14 @@ export async function pairFiles(
   pairing.byGuess(left, stampFiles);
   await pairing.withNeighbours(stampFiles);
   pairing.withBrokenTokens(stampFiles);
+  pairing.withStampsOfTwins(stampFiles);
   return {
     links: followChains(pairing.links, stamps),
     bareLinks: pairing.bareLinks(stamps),
     remarks: pairing.remarks,
     namedAfter: pairing.namedAfter,
+    stampFiles,
+    digests,
   };
 }
 
@@ -96,11 +124,16 @@ async function* detachedAmong(files: readonly DocumentFile[]): AsyncGenerator<De
   }
 }
 
+const givenNameOf = ({ name, givenName = name }: DocumentFile): string => givenName;
+
 class Pairing {
   readonly links = new Map<DocumentFile, Link[]>();
   readonly remarks = new Map<DocumentFile, Bilingual>();
   readonly namedAfter = new Map<DocumentFile, DocumentFile>();
+  readonly #folder: Pick<Folder, 'containers'>;
   readonly #files: readonly DocumentFile[];
+  /** By the name under which several files were given, those of them that bear another name now. */
+  readonly #renamed = new Map<string, DocumentFile[]>();
   readonly #digests: Digests;
   readonly #namesakesOf: (stampName: string) => Namesakes<DocumentFile>;
   readonly #searchWhole: FileSearch;
@@ -108,8 +141,12 @@ class Pairing {
   /** The documents that a stamp matches. */
   readonly #matched = new Set<DocumentFile>();
 
-  constructor(files: readonly DocumentFile[], digests: Digests) {
+  constructor(folder: Pick<Folder, 'files' | 'containers'>, digests: Digests) {
+    const { files } = folder;
+    this.#folder = folder;
     this.#files = files;
+    for (const file of files)
+      if (givenNameOf(file) !== file.name) addTo(this.#renamed, givenNameOf(file), file);
     this.#digests = digests;
     this.#namesakesOf = namesakeFinder(files);
     this.#searchWhole = digests.searchAmong(files, 'whole');
@@ -121,6 +158,7 @@ class Pairing {
     const matches: DocumentFile[] = [];
     for (const file of this.#namesakesOf(stamp.file.name).files)
       if (await this.#isMatch(stamp, file)) matches.push(file);
+    if (matches.length === 0) matches.push(...(await this.#matchingTwins(stamp)));
     const asked = matches.filter(isAsked);
     for (const file of asked.length > 0 ? asked : matches.slice(0, 1)) this.#link(stamp, file);
     return matches.length > 0;
@@ -156,7 +194,10 @@ class Pairing {
   /** Rule 4. */
   byGuess(stamps: readonly Detached[], stampFiles: ReadonlySet<DocumentFile>): void {
     const isDocument = (file: DocumentFile): boolean =>
-      !stampFiles.has(file) && !isTokenName(file.name) && !isCadesName(file.name);
+      !stampFiles.has(file) &&
+      !isTokenName(file.name) &&
+      !isCadesName(file.name) &&
+      !isGenesisName(file.name);
     for (const { file: stampFile } of stamps) {
       const above = this.#namesakesOf(
         folderOf(folderOf(stampFile.name).slice(0, -1)) + baseName(stampFile.name),
@@ -175,7 +216,7 @@ class Pairing {
   /** A document that was renamed finds its token among the files that nobody asked about. */
   async withNeighbours(stampFiles: ReadonlySet<DocumentFile>): Promise<void> {
     const alone = this.#files.filter(
-      (file) => isAsked(file) && !this.links.has(file) && !stampFiles.has(file),
+      (file) => isAsked(file) && !this.#hasOwnLink(file) && !stampFiles.has(file),
     );
     if (alone.length === 0) return;
     const search = this.#digests.searchAmong(alone, 'whole');
@@ -207,12 +248,25 @@ class Pairing {
     }
   }
 
+  /** Otherwise an altered copy that is added after its original would get No stamp. */
+  withStampsOfTwins(stampFiles: ReadonlySet<DocumentFile>): void {
+    for (const first of this.#files.filter(({ name }) => this.#renamed.has(name))) {
+      const twins = [first, ...(this.#renamed.get(first.name) ?? [])];
+      const matched = twins.flatMap((file) => this.links.get(file) ?? []).find((link) => link.isMatched);
+      if (matched === undefined) continue;
+      for (const file of twins)
+        if (!this.links.has(file) && !stampFiles.has(file))
+          addTo(this.links, file, { stampFile: matched.stampFile, isOfTwin: true });
+    }
+  }
+
   /** Unlike rule 4, this includes a document that a stamp matches: it may have been stamped after an edit. */
   bareLinks(stamps: readonly Detached[]): Pairs['bareLinks'] {
     const isStamped = new Map(stamps.map((stamp) => [stamp.file, stamp.hasStamps]));
     const bare = new Map<DocumentFile, Link[]>();
     const add = (document: DocumentFile, stampFile: DocumentFile): void => {
-      if (isStamped.get(stampFile) === false) addTo(bare, document, { stampFile });
+      if (isStamped.get(stampFile) === false && !isFromOutside({ stampFile }, document, this.#folder))
+        addTo(bare, document, { stampFile });
     };
     for (const [document, links] of this.links) for (const { stampFile } of links) add(document, stampFile);
     for (const [stampFile, document] of this.namedAfter) add(document, stampFile);
@@ -222,6 +276,17 @@ class Pairing {
       for (const document of isFullName ? files : []) addTo(bare, document, { stampFile });
     }
     return bare;
+  }
+
+  #hasOwnLink(file: DocumentFile): boolean {
+    return this.links.get(file)?.some((link) => !isFromOutside(link, file, this.#folder)) === true;
+  }
+
+  /** Two suppliers' `invoice.txt` and `invoice.txt.tsr` are numbered as they arrive, so a token may bear the other's number. */
+  async #matchingTwins({ file: stampFile, imprint }: Detached): Promise<readonly DocumentFile[]> {
+    if (this.#renamed.size === 0 || imprint === null) return [];
+    const names = this.#namesakesOf(givenNameOf(stampFile)).files.map(({ name }) => name);
+    return (await this.#searchWhole(imprint)).filter((file) => names.includes(givenNameOf(file)));
   }
 
   async #isMatch({ file: stampFile, imprint, isSignature }: Detached, file: DocumentFile): Promise<boolean> {

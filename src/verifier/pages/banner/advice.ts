@@ -1,14 +1,10 @@
-/** What the banner of the page tells the visitor to do: which file is wrong or missing, and whom to ask for what. */
+/** The words for the advice of an examination: which file is wrong or missing, and whom to ask for what. */
 
-import type { TaiNs } from '#base/time/types.js';
-import { max } from '#base/time/arithmetic.js';
-import { mostUrgentFirst, type NextStep } from '#evidence/answer/next-step.js';
 import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
-import { abridged, missingListsOf, type CheckRecord } from '../../documents/record.js';
-import type { DocumentResult } from '../../documents/rows.js';
+import { abridged } from '../../documents/record.js';
 import { timeText } from '../../documents/table.js';
+import type { Advice, FileProblem, StepAdvice } from '../../examination/advice.js';
 import { someNames } from '../check-report.js';
-import type { CheckedOnPage } from '../checking.js';
 
 export function aboutFiles(files: readonly string[], text: Bilingual): Bilingual {
   if (files.length === 0) return text;
@@ -16,46 +12,50 @@ export function aboutFiles(files: readonly string[], text: Bilingual): Bilingual
   return bilingual(`${en}: ${text.en}`, `${ja}：${text.ja}`);
 }
 
-const fileFaults = {
-  unreadable: bilingual(
-    'This file is empty, cut off or not readable as evidence. Get it again from its sender.',
-    '空であるか、途中で切れているなどの理由で、証拠として読み込めません。提供者から入手し直してください。',
+export const problemWords: Readonly<Record<FileProblem, Bilingual>> = {
+  stampFileMissing: bilingual(
+    'Add the stamp file of this document (.tsr, .tst or .p7s). A proof file does not hold the stamp itself.',
+    'この文書のタイムスタンプのファイル（.tsr、.tst、.p7s）を追加してください。証明ファイルには、タイムスタンプ自体は含まれていません。',
   ),
-  foreign: bilingual(
-    'This file was altered, or is of another TAA. Ask its sender which TAA it is from, or get it again.',
-    '改変されているか、別の TAA のものです。どの TAA のものかを提供者に確認するか、入手し直してください。',
+  stampFileUnreadable: bilingual(
+    'This stamp file is empty, cut off or holds no stamp. Replace it with the complete file, which the sender has.',
+    'このタイムスタンプのファイルは、空であるか、途中で切れているか、タイムスタンプを含んでいません。完全なファイルを提供者から入手し、差し替えてください。',
   ),
-  partlyForeign: bilingual(
-    'A part of this file was altered, or is of another TAA, and was not used.',
-    '一部が改変されているか別の TAA のものであるため、その部分は使っていません。',
+  otherStampFile: bilingual(
+    'This stamp file fits neither the document nor its proof file. Replace it with the stamp file that came with the document.',
+    'このタイムスタンプのファイルは、文書にも証明ファイルにも対応していません。文書と一緒に受け取ったファイルに差し替えてください。',
   ),
-  stray: bilingual(
+  documentMissing: bilingual(
+    'This stamp is for none of these documents. Add its document, or remove this file.',
+    'このタイムスタンプに対応する文書がありません。その文書を追加するか、このファイルを外してください。',
+  ),
+  documentUnreadable: bilingual(
+    'Add this file again. If it still cannot be read, get it again from its sender.',
+    'このファイルをもう一度追加してください。それでも読み取れない場合は、提供者から入手し直してください。',
+  ),
+  strayProof: bilingual(
     'This proof file is for another document. Add that document, or remove this file.',
     '別の文書の証明ファイルです。その文書を追加するか、このファイルを外してください。',
   ),
-} as const;
+  evidenceUnreadable: bilingual(
+    'This file is empty, cut off or not readable as evidence. Get it again from its sender.',
+    '空であるか、途中で切れているなどの理由で、証拠として読み込めません。提供者から入手し直してください。',
+  ),
+  evidenceForeign: bilingual(
+    'This file was altered, or is of another TAA. Ask its sender which TAA it is from, or get it again.',
+    '改変されているか、別の TAA のものです。どの TAA のものかを提供者に確認するか、入手し直してください。',
+  ),
+  evidencePartlyForeign: bilingual(
+    'A part of this file was altered, or is of another TAA, and was not used.',
+    '一部が改変されているか別の TAA のものであるため、その部分は使っていません。',
+  ),
+  evidenceNotNeeded: bilingual(
+    'This file could not be used, and was set aside. The answer rests on your other files.',
+    'このファイルは利用できないため、除外しました。判定は、ほかのファイルに基づいています。',
+  ),
+};
 
-/** A line for each kind of wrong file. */
-export function fileLines({ record, strayProofs }: CheckedOnPage): readonly Bilingual[] {
-  const names: Record<keyof typeof fileFaults, string[]> = {
-    unreadable: [],
-    foreign: [],
-    partlyForeign: [],
-    stray: [...strayProofs],
-  };
-  for (const [name, { isPartlyUsed, isUnreadable }] of record.refusedEvidence) {
-    if (isPartlyUsed) names.partlyForeign.push(name);
-    else if (isUnreadable === true) names.unreadable.push(name);
-    else names.foreign.push(name);
-  }
-  return (Object.keys(fileFaults) as (keyof typeof fileFaults)[])
-    .filter((fault) => names[fault].length > 0)
-    .map((fault) => aboutFiles(names[fault], fileFaults[fault]));
-}
-
-type Step = Exclude<NextStep, 'none'>;
-
-const steps: Readonly<Record<Step, Bilingual>> = {
+const steps: Readonly<Record<StepAdvice['step'], Bilingual>> = {
   askSender: bilingual(
     'Ask the sender for the original with its stamp, or for a new stamp.',
     '原本とそのタイムスタンプ、または新しいタイムスタンプを、提供者に請求してください。',
@@ -78,32 +78,23 @@ const steps: Readonly<Record<Step, Bilingual>> = {
   ),
 };
 
-export function stepText(step: Step, askAgainAt: TaiNs | null): Bilingual {
-  if (step !== 'wait') return steps[step];
+export function stepText({ step, askAgainAt, publishedAt, missingLists }: StepAdvice): Bilingual {
   const until = askAgainAt === null ? bilingual('tomorrow', '明日') : timeText(askAgainAt);
-  return joinSentences(bilingual(`Wait until ${until.en}.`, `${until.ja}までお待ちください。`), steps.wait);
-}
-
-/** A line for each next step, with the documents that need it. */
-export function stepLines({ documents }: Pick<CheckRecord, 'documents'>): readonly Bilingual[] {
-  const needed = [...new Set(documents.map(({ next }) => next))].filter((next) => next !== 'none');
-  return needed.sort(mostUrgentFirst).map((step) =>
-    stepLine(
-      step,
-      documents.filter(({ next }) => next === step),
-    ),
+  const isPublishedLater = publishedAt !== null && (askAgainAt === null || askAgainAt < publishedAt);
+  const published =
+    isPublishedLater && (step === 'wait' || step === 'fetchEvidence') ? timeText(publishedAt) : null;
+  const lists = step === 'fetchLists' ? abridged(missingLists) : '';
+  return joinSentences(
+    step === 'wait' ? bilingual(`Wait until ${until.en}.`, `${until.ja}までお待ちください。`) : null,
+    steps[step],
+    published &&
+      bilingual(
+        `An evidence file covers this date only from ${published.en}.`,
+        `証拠ファイルにこの日付が含まれるのは、${published.ja}以降です。`,
+      ),
+    lists === '' ? null : bilingual(`Missing: ${lists}`, `不足している一覧：${lists}`),
   );
 }
 
-function stepLine(step: Step, documents: readonly DocumentResult[]): Bilingual {
-  const dates = documents.flatMap(({ askAgainAt }) => askAgainAt ?? []);
-  const lists = abridged(missingListsOf(documents.flatMap(({ rows }) => rows)));
-  const text = joinSentences(
-    stepText(step, dates.length === 0 ? null : dates.reduce(max)),
-    step === 'fetchLists' ? bilingual(`Missing: ${lists}`, `不足している一覧：${lists}`) : null,
-  );
-  return aboutFiles(
-    documents.map(({ file }) => file),
-    text,
-  );
-}
+export const adviceLine = (advice: Advice): Bilingual =>
+  aboutFiles(advice.files, 'problem' in advice ? problemWords[advice.problem] : stepText(advice));

@@ -1,13 +1,14 @@
 /** Chooses the banner after a check of documents. It is green only if that covers every file that the visitor gave. */
 
 import { bilingual, joinSentences } from '#evidence/answer/text.js';
+import { adviceFor, stepsFor } from '../../examination/advice.js';
 import { resultHeadline } from '../check-report.js';
 import type { CheckedOnPage } from '../checking.js';
-import type { NoAnswer } from '../examination.js';
+import type { NoAnswer } from '../outcome.js';
 import type { Headline } from '../markup.js';
 import { awaitsList, oneMoreStep, type ListsState } from '../missing-lists.js';
 import { presentNoAnswer } from '../outcome-messages.js';
-import { fileLines, stepLines } from './advice.js';
+import { adviceLine } from './advice.js';
 
 export interface Banner {
   readonly headline: Headline;
@@ -29,10 +30,11 @@ export function bannerOfDocuments(
   distrust: NoAnswer | undefined,
   lists: ListsState | null,
 ): Banner {
-  const { record, strayProofs, isEvidenceUnread } = checked;
+  const { record } = checked;
+  const { strayProofs = [], unreadEvidence = [] } = record;
   // A visitor who has no evidence yet needs that first, and the genesis only with it.
   const lacksOnlyGenesis = distrust?.is === 'lacking' && distrust.lack === 'genesis';
-  if (distrust !== undefined && (isEvidenceUnread || !lacksOnlyGenesis))
+  if (distrust !== undefined && (unreadEvidence.length > 0 || !lacksOnlyGenesis))
     return withoutTrust(checked, distrust);
   const step = strayProofs.length > 0 ? null : oneMoreStep(record, lists);
   if (step !== null) {
@@ -40,7 +42,7 @@ export function bannerOfDocuments(
       lists === 'new' && record.documents.every((one) => awaitsList(one) && one.warnings.length === 0);
     return { headline: step, showsReport: !isOneClickAway };
   }
-  const headline = resultHeadline(record, [...fileLines(checked), ...stepLines(record)]);
+  const headline = resultHeadline(record, adviceFor(record).map(adviceLine));
   const isFalselyGreen = headline.tone === 'good' && strayProofs.length > 0;
   return {
     headline: isFalselyGreen ? { ...headline, tone: 'doubt', title: missingDocument } : headline,
@@ -57,5 +59,8 @@ function withoutTrust({ record }: CheckedOnPage, distrust: NoAnswer): Banner {
   );
   const { en, ja } = request.title;
   const reason = joinSentences(bilingual(`${en}.`, `${ja}。`), request.lead);
-  return { headline: resultHeadline(record, [...stepLines({ documents }), reason]), showsReport: true };
+  return {
+    headline: resultHeadline(record, [...stepsFor(documents, record.checkedAt).map(adviceLine), reason]),
+    showsReport: true,
+  };
 }

@@ -14,7 +14,8 @@ import {
   verdictOfMoment,
   type Present,
 } from '#verifier/index.js';
-import { recognise, type BuiltIn } from '#verifier/pages/examination.js';
+import type { BuiltIn } from '#verifier/pages/outcome.js';
+import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { answerOf } from '#verifier/pages/outcome-messages.js';
 import { ArchivedLog } from '../../../support/archive/archived-log.js';
 import { directoryFor } from '../../../support/directory-for.js';
@@ -151,7 +152,7 @@ test('the page ages a certificate and a bracket, and takes their doubts from a g
   log.wait(8n * DAY);
   writeFileSync(at('new.evidence'), await evidenceFileOf(log));
   const onPage = (names: readonly string[], builtIn: BuiltIn = {}) => {
-    const files = ['genesis', ...names].map((name) => recognise(readFileSync(at(name))));
+    const files = ['genesis', ...names].map((name) => recogniseOnPage(readFileSync(at(name))));
     return examineNamed({ files, at: '', builtIn }, taiNs(log.cluster.now));
   };
   const withEvidence = { genesis: readFileSync(at('genesis')), evidence: readFileSync(at('new.evidence')) };
@@ -166,11 +167,14 @@ test('the page ages a certificate and a bracket, and takes their doubts from a g
   }
 });
 
-test('the evidence file of another TSA gives a certificate no Yes, and is named as the wrong file', async (t) => {
+test('the evidence file of another TSA gives a certificate no Yes, and is set aside beside the right doubts', async (t) => {
   const { log, at, forms } = await settledStory(t);
   const [other] = log.cluster.stateMachine.devices().filter(({ id }) => id !== log.device);
   const files = [await log.doubtsFile(other?.id)];
   writeFileSync(at('other.proof'), encodeProofFile([{ token: new RecordingScene().read, files }]));
+  const beside = await forms['certificate']?.(at('other.proof'), ...JSON_OUTPUT);
+  t.like(beside?.json(), { verified: true, refusedEvidence: [{ file: at('other.proof') }] });
+  rmSync(at('audit.doubts'));
   const ran = await forms['certificate']?.(at('other.proof'), ...JSON_OUTPUT);
   t.like(ran?.json(), { verified: false, reasons: ['DOUBTS_OF_ANOTHER_DEVICE'] });
 });
@@ -204,7 +208,7 @@ test('a bracket from before a stop waits for nine days, and then exits with 6 ev
   t.deepEqual(await outcomes(), [overdue, overdue]);
 });
 
-test('a new proof file settles an early bracket, and an early proof beside published evidence is sent to check', async (t) => {
+test('a new proof file settles an early bracket, and so does published evidence beside an early proof', async (t) => {
   const { log, at, offline, token, saveEvidence } = invoiceStory(t);
   await saveEvidence();
   renameSync(at('invoice.txt.proof'), at('early.proof'));
@@ -220,23 +224,12 @@ test('a new proof file settles an early bracket, and an early proof beside publi
   t.deepEqual(outcomeOf(await verify('case.bracket')), [6, 'provisional', 'unsettled']);
   t.deepEqual(outcomeOf(await verify('case.bracket', 'invoice.txt.proof')), [0, 'yes', null]);
   const files = ['genesis', 'case.bracket', 'invoice.tsr', 'invoice.txt.proof'].map((name) =>
-    recognise(readFileSync(at(name))),
+    recogniseOnPage(readFileSync(at(name))),
   );
   t.like(examineNamed({ files, at: '' }, taiNs(log.cluster.now)), { judged: { answer: 'yes' } });
 
   writeFileSync(at('new.evidence'), await evidenceFileOf(log));
-  const refused = await verify('early.proof', 'new.evidence');
-  t.regex(
-    refused.out + refused.err,
-    /published statements decide this token.* taactl check DOCUMENT --evidence/,
-  );
-  rmSync(at('invoice.txt.proof'));
-  const named = ['--evidence', at('early.proof'), '--evidence', at('new.evidence')];
-  t.deepEqual(outcomeOf(await offline('check', at('invoice.txt'), ...named, ...JSON_OUTPUT)), [
-    0,
-    'yes',
-    null,
-  ]);
+  t.deepEqual(outcomeOf(await verify('early.proof', 'new.evidence')), [0, 'yes', null]);
 });
 
 test('a reader is told to wait for a date only until that date', async (t) => {
@@ -246,7 +239,9 @@ test('a reader is told to wait for a date only until that date', async (t) => {
   log.stamp(at('.'), 'later');
   const advice = async (): Promise<readonly string[]> => {
     const unpublished = await offline('check', at('later.txt'), '--evidence', at('early.evidence'));
-    const files = ['genesis', 'later.tsr', 'early.evidence'].map((name) => recognise(readFileSync(at(name))));
+    const files = ['genesis', 'later.tsr', 'early.evidence'].map((name) =>
+      recogniseOnPage(readFileSync(at(name))),
+    );
     const now = taiNs(log.cluster.now);
     return [unpublished.out, answerOf(examineNamed({ files, at: '' }, now), now).title.en];
   };

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { anchorsFileFromLog } from '#operations/auditor/evidence/anchors.js';
 import { bytesOf } from '#base/bytes.js';
-import { recognise } from '#verifier/pages/examination.js';
+import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { answerOf } from '#verifier/pages/outcome-messages.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
@@ -100,7 +100,7 @@ test('cert verify and verify.html name the same outside time-stamp, and ask for 
   const verify = (...more: string[]) => taactl(['cert', 'verify', ...evidence, ...more]);
   const page = (...more: Uint8Array[]): string =>
     JSON.stringify(
-      answerOf(examineNamed({ files: [genesisFile, ...files, ...more].map(recognise), at }), taiNs(0n)),
+      answerOf(examineNamed({ files: [genesisFile, ...files, ...more].map(recogniseOnPage), at }), taiNs(0n)),
     );
   const trusting = ['--tsa-roots', write('roots.pem', roots)];
 

@@ -6,7 +6,7 @@ import test from 'ava';
 import { directorySource } from '#operations/auditor/evidence/source.js';
 import { logJudge } from '#operations/auditor/evidence/token-judge.js';
 import { encodePem } from '#platform/pki/pem.js';
-import { recognise } from '#verifier/pages/examination.js';
+import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { HOUR, MINUTE, taiNs } from '#base/time/types.js';
 import { OutsideDateDemand } from '#evidence/answer/outside-date.js';
@@ -156,7 +156,7 @@ test('check --tsa-roots and the page name the outside date, from public files an
   const page = (kept: Uint8Array, outsideDateRoots: readonly Uint8Array[]) =>
     examineNamed(
       {
-        files: [scene.tsa.genesisFile, scene.token, kept].map(recognise),
+        files: [scene.tsa.genesisFile, scene.token, kept].map(recogniseOnPage),
         at: '',
         outsideDateRoots,
       },
@@ -168,5 +168,5 @@ test('check --tsa-roots and the page name the outside date, from public files an
     t.like(page(kept, [second.root]), { verdict: { answer: 'notShown' } });
   }
   t.like(page(proof, []), { lack: 'readableRoots' });
-  t.like(page((await scene.fetch()).bracket, [first.root]), { lack: 'proofForOutsideDate' });
+  t.like(page((await scene.fetch()).bracket, [first.root]), { verdict: { answer: 'notShown' } });
 });

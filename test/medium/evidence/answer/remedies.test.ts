@@ -19,7 +19,6 @@ import { headlines } from '#verifier/pages/check-messages.js';
 import { describeProgram } from '../../../../cmd/taactl/description.js';
 import { anchor, first } from '../../../support/evidence/anchoring.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
-import { optIn, publishedEvidence } from '../../../support/evidence/coverage.js';
 import { LongLog } from '../../../support/evidence/long-log.js';
 import { audited, thefts, unitKey } from '../../../support/evidence/stories/answer-stories.js';
 import { makeToken, unitCertificate } from '../../../support/evidence/token-maker.js';
@@ -351,29 +350,6 @@ const stories: Readonly<Record<string, Story>> = {
     ],
   },
 
-  'an early proof file beside published evidence': {
-    async stage(desk) {
-      const { log } = desk;
-      log.registerUnit();
-      optIn(log);
-      log.audits(2);
-      stamp(desk);
-      log.audits(2);
-      await desk.connect();
-      await desk.type('taactl check ./a.txt --save-proof');
-      desk.write('tsa.evidence', await publishedEvidence(log));
-      await desk.connect();
-    },
-    remedies: [
-      {
-        says: /published statements decide this token/,
-        after: 'taactl cert verify ./a.txt.proof ./tsa.evidence --token FILE',
-        typed: ([command = '']) => [command.replace('DOCUMENT', './a.txt').replace('FILE', './tsa.evidence')],
-        reaches: /Yes, by audits/,
-      },
-    ],
-  },
-
   'a token whose units changed before the next audit': {
     async stage(desk) {
       const { log } = desk;
@@ -512,11 +488,11 @@ const stories: Readonly<Record<string, Story>> = {
       log.audits(2);
       stamp(desk);
       settle(log);
-      await writeReceipt(desk, 2, 'before');
+      await writeReceipt(desk, 5, 'before');
       log.recover(MINUTE);
       log.audits(2);
       await desk.connect();
-      await writeReceipt(desk, 3, 'after');
+      await writeReceipt(desk, 6, 'after');
     },
     remedies: [
       {

@@ -11,7 +11,8 @@ import { noEvidence, readLostRecords } from '#operations/procedures/recovery/kep
 import { lostReports } from '#operations/procedures/recovery/lost-reports.js';
 import { DAY, HOUR, taiNs } from '#base/time/types.js';
 import { doubtLines, missingLines } from '#evidence/answer/messages/findings.js';
-import { judgeMoment, type Asked } from '#evidence/moment/index.js';
+import type { Asked } from '#evidence/moment/index.js';
+import { judgeMoment } from '#evidence/proof/judges.js';
 import {
   audited,
   bracketOf,

@@ -19,7 +19,7 @@ import { doubtsAfter } from '#evidence/doubts/causes.js';
 import { NO_DOUBTS } from '#evidence/doubts/known-doubts.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 import { recordOf } from '#evidence/log/audit-records.js';
-import { judgeMoment } from '#evidence/moment/index.js';
+import { judgeMoment } from '#evidence/proof/judges.js';
 import { runOf, S, START } from '../../../support/state-machine/cluster.js';
 import { audited, bracketOf, made, token } from '../../../support/evidence/stories/answer-stories.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';

@@ -10,7 +10,7 @@ import { countOf, doubtCapUsage } from '#evidence/doubts/caps.js';
 import { lacksClockHistory } from '#evidence/doubts/known-doubts.js';
 import { verifyDoubts } from '#evidence/doubts/file.js';
 import { recordOf } from '#evidence/log/audit-records.js';
-import { judgeMoment } from '#evidence/moment/index.js';
+import { judgeMoment } from '#evidence/proof/judges.js';
 import { isFinalYes, omissions } from '../../../support/answers/evidence.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { MS, S } from '../../../support/state-machine/cluster.js';

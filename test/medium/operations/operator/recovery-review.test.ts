@@ -27,7 +27,7 @@ import { planRelease, type ReleasePlan } from '#operations/procedures/recovery/r
 import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { StopStore } from '#sdk/store/stop-store.js';
 import { HOUR, MINUTE } from '#base/time/types.js';
-import { judgeMoment } from '#evidence/moment/index.js';
+import { judgeMoment } from '#evidence/proof/judges.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { cluster as pki, clusterId, startFake } from '../../../support/rpc/fake-node.js';

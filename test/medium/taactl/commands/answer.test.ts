@@ -16,7 +16,7 @@ import * as api from '#console/view/tsas/evidence-api.js';
 import { answerView } from '#console/view/tsas/evidence.js';
 import { encodePem } from '#platform/pki/pem.js';
 import { generateKey } from '#platform/pki/signer.js';
-import { recognise } from '#verifier/pages/examination.js';
+import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { answerForToken, examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { answerOf } from '#verifier/pages/outcome-messages.js';
 import { taiNs } from '#base/time/types.js';
@@ -144,7 +144,9 @@ test('each answer has its exit code, and the same first line and colour in the t
     }
     t.true((await onTerminal(args)).startsWith(`\x1b[1;${colour}m${line}\x1b[0m\n`));
     t.true((await onTerminal(args, { NO_COLOR: '1' })).startsWith(`${line}\n`));
-    const files = [genesis, bracket, given, ...(doubts === null ? [] : [doubts])].map(recognise);
+    const files = [genesis, bracket, given, ...(doubts === null ? [] : [doubts])].map(recogniseOnPage);
+    // On the page, a PDF is a document to check.
+    if (files.some(({ kind }) => kind === 'document')) continue;
     const page = answerOf(examineNamed({ files, at: '' }), taiNs(0n));
     t.is(page.tone, tone === 'good' ? 'doubt' : tone, 'a token without its document is never green');
     t.true(safeText(answerForToken(page).en).startsWith(line), page.title.en);
@@ -316,7 +318,7 @@ test('cert get writes the files of a group and names their free text; cert verif
   );
   const onPage = (): string => {
     const names = readdirSync(file('.')).filter((name) => /^(contract|genesis)/.test(name));
-    const files = names.map((name) => recognise(readFileSync(file(name))));
+    const files = names.map((name) => recogniseOnPage(readFileSync(file(name))));
     return answerForToken(answerOf(examineNamed({ files, at: '' }), taiNs(0n))).en;
   };
   t.regex(onPage(), /^Yes, by audits: /);

@@ -11,7 +11,7 @@ import { verifyGenesis } from '#evidence/genesis.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { printCertificate } from '#operations/auditor/printed-certificate.js';
 import { bytesSource } from '#verifier/documents/source.js';
-import { type VerifyOutcome, type VerifyRequest } from '#verifier/pages/examination.js';
+import { type VerifyOutcome, type VerifyRequest } from '#verifier/pages/outcome.js';
 import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { findPrintedCertificate, readGivenFile } from '#verifier/pages/given-files.js';
 import { answerOf } from '#verifier/pages/outcome-messages.js';
@@ -40,7 +40,8 @@ async function printedStory() {
   const stolen = await tsa.doubtsFile();
   const print = async (doubts: readonly Uint8Array[], language: 'en' | 'ja' = 'en'): Promise<Uint8Array> => {
     const names = { taa: null, subscriber: null, tsa: null, origin: 'typed' } as const;
-    return (await printCertificate({ genesis, receipt, doubts }, names, language)).pdf;
+    return (await printCertificate({ genesis, receipt, doubts, present: 'justFetched' }, names, language))
+      .pdf;
   };
   const fingerprint = hexOf(verifyGenesis(genesis, nodeVerifier).hash);
   return { genesis, fingerprint, receipt, clean, stolen, print, sheet: await print([clean]) };
@@ -115,7 +116,11 @@ test.serial(
     for (const { code, json } of runs) {
       t.is(code, 0);
       t.not(json()['summary'], summary, 'only the sentence differs');
-      t.like(json(), { ...ofFiles, attachedTo: { isStamped: false, isTextChecked: false } });
+      t.like(json(), {
+        ...ofFiles,
+        usedEvidence: { length: 1 },
+        attachedTo: { isStamped: false, isTextChecked: false },
+      });
     }
     t.like(await onPage({ 'sheet.pdf': sheet, genesis }), yesOnPage);
     t.like(
@@ -196,8 +201,12 @@ test.serial('given doubts files add to the attached one, and never replace it', 
     t.like(await onPage(files), { judged: { answer } });
   }
   const withDamaged = { 'sheet.pdf': sheet, 'today.doubts': own.stolen.subarray(0, -9), genesis };
-  t.deepEqual(await onPage(withDamaged), { is: 'lacking', lack: 'knownFiles', files: ['today.doubts'] });
-  t.is((await verify(t, withDamaged, 'sheet.pdf today.doubts --genesis genesis')).code, 2);
+  t.like(await onPage(withDamaged), { judged: { answer: 'yes' }, setAside: [{ name: 'today.doubts' }] });
+  t.like((await verify(t, withDamaged, 'sheet.pdf today.doubts --genesis genesis -o json')).json(), {
+    answer: 'yes',
+    refusedEvidence: { length: 1 },
+  });
+  t.is((await verify(t, withDamaged, 'sheet.pdf --doubts today.doubts --genesis genesis')).code, 2);
 });
 
 test.serial(

@@ -8,7 +8,7 @@ import test, { type ExecutionContext } from 'ava';
 import { hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { durNs, taiNs } from '#base/time/types.js';
-import { judgeCertificate } from '#evidence/answer/certificate.js';
+import { judgeCertificate } from '#evidence/proof/judges.js';
 import { verifyCertificateBundle } from '#evidence/certificate/bundle.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
@@ -35,6 +35,7 @@ import {
 import { S } from '../../../support/state-machine/cluster.js';
 import { isOneSentence } from '../../../support/taactl/run.js';
 import { taactlOnFirstDay as taactl } from '../../../support/today.js';
+import { Reader } from '../../../support/verifier/interfaces.js';
 
 type Files = Readonly<Record<string, Uint8Array>>;
 
@@ -244,21 +245,51 @@ testWith('qpdf', 'pdfdetach')('each attachment states the MD5 of its bytes as it
   t.deepEqual(stated.toSorted(), actual.toSorted());
 });
 
-testWithPoppler('many doubts continue on a second page, and every doubts file is attached', async (t) => {
-  const tsa = audited(new AuditedDevice());
-  const files = await filesOf(tsa);
-  for (let i = 0n; i < 12n; i++) addDoubt(tsa, 3_600n + i);
-  const { print } = deskWith(t, { ...files, 'audit.new.doubts': await tsa.doubtsFile() });
-  const sheet = await print();
-  t.is(sheet.text.match(/^Doubts Record \d+:/gm)?.length, 12);
-  t.deepEqual(
-    sheet.pages.map((page) => /LABORATORY Page (\d) of 2/.exec(page)?.[1]),
-    ['1', '2'],
-  );
-  const { names } = saveAttachments(sheet.file);
-  t.is(names.filter((name) => name.endsWith('.doubts')).length, 2);
-  t.like(await followSheet(sheet, files.genesis), { answer: 'inDoubt' });
-});
+testWithPoppler(
+  'many doubts continue on a second page, and the newer doubts file replaces the older as an attachment',
+  async (t) => {
+    const tsa = audited(new AuditedDevice());
+    const files = await filesOf(tsa);
+    for (let i = 0n; i < 12n; i++) addDoubt(tsa, 3_600n + i);
+    const { print } = deskWith(t, { ...files, 'audit.new.doubts': await tsa.doubtsFile() });
+    const sheet = await print();
+    t.is(sheet.text.match(/^Doubts Record \d+:/gm)?.length, 12);
+    t.deepEqual(
+      sheet.pages.map((page) => /LABORATORY Page (\d) of 2/.exec(page)?.[1]),
+      ['1', '2'],
+    );
+    const { names } = saveAttachments(sheet.file);
+    t.is(names.filter((name) => name.endsWith('.doubts')).length, 1);
+    t.like(await followSheet(sheet, files.genesis), { answer: 'inDoubt' });
+  },
+);
+
+testWithPoppler(
+  'a certificate with doubts of last month is provisional on the sheet, as in the terminal',
+  async (t) => {
+    const tsa = audited(new AuditedDevice());
+    const reader = new Reader(
+      tsa.genesisFile,
+      new Date(Number(tsa.cluster.now / 1_000_000n) + 30 * 86_400_000),
+    );
+    const files = {
+      'a.receipt': await receiptFromLog(tsa.log(), tsa.device, 1),
+      'a.doubts': await tsa.doubtsFile(),
+    };
+    const pdf = join(directoryFor(t), 'a.pdf');
+    const { out } = await reader.taactl(files, [
+      'cert',
+      'verify',
+      'a.receipt',
+      '--pdf',
+      pdf,
+      '--language',
+      'en',
+    ]);
+    t.regex(out, /^Provisional/);
+    t.regex(execFileSync('pdftotext', [pdf, '-'], { encoding: 'utf8' }), /Provisional: the clock passed/);
+  },
+);
 
 testWithPoppler('a printed certificate warns of doubts files that contradict each other', async (t) => {
   const tsa = audited(new AuditedDevice());
@@ -344,7 +375,9 @@ test.serial('evidence that does not verify is never printed', async (t) => {
   }
   const evidence = { genesis: files.genesis, receipt: stranger['audit.receipt'], doubts: [] };
   const names = { taa: null, subscriber: null, tsa: null, origin: 'typed' } as const;
-  await t.throwsAsync(printCertificate(evidence, names, 'en'), { code: 'PROOF_INVALID' });
+  await t.throwsAsync(printCertificate({ ...evidence, present: 'justFetched' }, names, 'en'), {
+    code: 'PROOF_INVALID',
+  });
 });
 
 test.serial('a mistake around --pdf is a usage error, and no file is written or replaced', async (t) => {

@@ -8,7 +8,7 @@ import { totalsLine } from '#verifier/documents/record.js';
 import { cellText, documentCells } from '#verifier/documents/table.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { resultHeadline } from '#verifier/pages/check-report.js';
-import { recognise } from '#verifier/pages/examination.js';
+import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { answerForToken, examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { answerOf } from '#verifier/pages/outcome-messages.js';
 import { reportPage } from '#verifier/pages/pages.js';
@@ -170,7 +170,7 @@ for (const [kind, en, ja, jaAtClosing] of [
     const now = taiNs(scene.tsa.cluster.now);
     const { files: parts } = await scene.fetch();
     const titleOf = (given: readonly Uint8Array[], confirmed: boolean, at = ''): string => {
-      const files = [scene.tsa.genesisFile, ...given].map(recognise);
+      const files = [scene.tsa.genesisFile, ...given].map(recogniseOnPage);
       const outcome = examineNamed({ files, at, confirmed }, now);
       return outcome.is === 'documents' ? '' : answerForToken(answerOf(outcome, now)).en;
     };

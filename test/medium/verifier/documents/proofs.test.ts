@@ -5,14 +5,14 @@ import { dirname, join } from 'node:path';
 import { mock } from 'node:test';
 import test, { type ExecutionContext } from 'ava';
 import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
-import { recognise } from '#verifier/pages/examination.js';
+import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { answerForToken, examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { answerOf } from '#verifier/pages/outcome-messages.js';
 import { DAY, taiNs } from '#base/time/types.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { TaaPools } from '#evidence/proof/taa-pools.js';
-import { FileEvidence } from '#verifier/documents/evidence.js';
+import { FileEvidence } from '#verifier/examination/file-evidence.js';
 import { bytesSource, nodeVerifier, type DocumentFile } from '#verifier/index.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactlOnFirstDay as taactl } from '../../../support/today.js';
@@ -199,13 +199,13 @@ test('verify.html answers for a token from its proof file, and asks for what is 
   const { token, tsa } = scene.idle(1);
   const titleOf = (files: readonly Uint8Array[], daysLater = 0n): string => {
     const now = taiNs(tsa.cluster.now + daysLater * DAY);
-    return answerForToken(answerOf(examineNamed({ files: files.map(recognise), at: '' }, now), now)).en;
+    return answerForToken(answerOf(examineNamed({ files: files.map(recogniseOnPage), at: '' }, now), now)).en;
   };
   for (const files of [await scene.files(), [evidence, list].map((path) => readFileSync(path))]) {
     const proof = encodeProofFile([{ token: scene.read, files }]);
     t.regex(titleOf([proof, token, tsa.genesisFile]), /^Yes, by audits: .*on record since/);
     t.regex(titleOf([proof, token, tsa.genesisFile], 8n), /^Provisional/);
-    t.regex(titleOf([proof, sample('invoice.txt.tsr'), tsa.genesisFile]), /^No evidence/);
+    t.regex(titleOf([proof, sample('invoice.txt.tsr'), tsa.genesisFile]), /^The proof file is for another/);
     t.regex(titleOf([proof, token, readFileSync(fixture('formats/coverage/genesis.cbor'))]), /^Not verified/);
     t.regex(titleOf([proof, token]), /^The genesis is missing/);
     t.regex(titleOf([proof, tsa.genesisFile]), /^Which document/);

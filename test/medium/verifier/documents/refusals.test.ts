@@ -10,7 +10,7 @@ import { MAX_PROOF_BYTES } from '#evidence/proof/file.js';
 import { TaaPools } from '#evidence/proof/taa-pools.js';
 import { MAX_TOKEN_BYTES } from '#evidence/token/envelope.js';
 import { generateKey } from '#platform/pki/signer.js';
-import { FileEvidence } from '#verifier/documents/evidence.js';
+import { FileEvidence } from '#verifier/examination/file-evidence.js';
 import { MAX_CADES_BYTES, ZIP_LIMITS } from '#verifier/documents/limits.js';
 import { bytesSource, checkDocuments, type ByteSource, type DocumentFile } from '#verifier/index.js';
 import { makeToken } from '../../../support/evidence/token-maker.js';

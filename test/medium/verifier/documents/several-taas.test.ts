@@ -6,8 +6,8 @@ import test, { type ExecutionContext } from 'ava';
 import { noteLines, type CheckRecord } from '#verifier/documents/record.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import { checkOnPage, openPage } from '#verifier/pages/checking.js';
-import { examine, recognise, type BuiltIn } from '#verifier/pages/examination.js';
-import { readGivenFile } from '#verifier/pages/given-files.js';
+import { examine, type BuiltIn } from '#verifier/pages/outcome.js';
+import { readGivenFile, recogniseOnPage } from '#verifier/pages/given-files.js';
 import { answerOf } from '#verifier/pages/outcome-messages.js';
 import { HOUR, NS_PER_MS, NS_PER_S, taiNs } from '#base/time/types.js';
 import { decodeProofFile } from '#evidence/proof/file.js';
@@ -174,7 +174,7 @@ test('a page with two geneses answers for a token alone, and for the bracket of 
   const shown = (...files: readonly Uint8Array[]): string => {
     const now = taiNs(tsa.now);
     const builtIn = { genesis: Object.values(tsa.geneses) };
-    const request = { builtIn, files: [token, ...files].map(recognise), at: '', published: '' };
+    const request = { builtIn, files: [token, ...files].map(recogniseOnPage), at: '', published: '' };
     const { title, lead, sections } = answerOf(examine(request, now), now);
     const fingerprint = sections.at(-1)?.lines.at(-1)?.exact;
     return `${bothSides.find((side) => tsa.fingerprint(side) === fingerprint)} ${title.en} ${lead.en}`;

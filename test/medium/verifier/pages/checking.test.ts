@@ -7,9 +7,9 @@ import { taiFromDate } from '#base/time/leap-table.js';
 import type { CheckRecord } from '#verifier/documents/record.js';
 import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
 import { checkOnPage, openPage } from '#verifier/pages/checking.js';
-import { recognise, type GivenFile } from '#verifier/pages/examination.js';
+import type { GivenFile } from '#verifier/pages/outcome.js';
+import { readGivenFile, readRoots, recogniseOnPage } from '#verifier/pages/given-files.js';
 import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
-import { readGivenFile, readRoots } from '#verifier/pages/given-files.js';
 import { oneMoreStep } from '#verifier/pages/missing-lists.js';
 import { reportPage } from '#verifier/pages/pages.js';
 import { directoryFor } from '../../../support/directory-for.js';
@@ -103,21 +103,28 @@ test('the page does not pass over evidence in a folder that comes without a gene
   };
   const document = fileOf('x/a.pdf', invoice);
   t.like(await check(document), { record: { documents: [{ answer: 'noEvidence' }] } });
-  t.like(await check(document, fileOf('x/tsa.evidence', evidence)), { isEvidenceUnread: true });
+  t.like(await check(document, fileOf('x/tsa.evidence', evidence)), {
+    record: { unreadEvidence: ['x/tsa.evidence'] },
+  });
 });
 
-test('a token without its document gets no answer beside a file or a question that the page would pass over', async (t) => {
+test('a token without its document keeps its answer beside a file that is set aside, and gets none beside a second question', async (t) => {
   const { genesis, evidence, list, token, now } = await sceneFor(t);
   const outcomeWith = (further: readonly GivenFile[], at = '') => {
-    const files = [...[genesis, evidence, list, token].map(recognise), ...further];
+    const files = [...[genesis, evidence, list, token].map(recogniseOnPage), ...further];
     return examineNamed({ files, at }, now);
   };
   t.like(outcomeWith([]), { is: 'token', verdict: { basis: 'recorded' } });
-  // Each of these may be a doubts file that speaks against the token.
-  for (const kind of ['unknown', 'unreadable', 'tooLarge'] as const)
-    t.like(outcomeWith([{ kind, bytes: new Uint8Array(0) }]), { lack: 'knownFiles' }, kind);
-  t.like(outcomeWith([recognise(read(fixture('formats/doubts.cbor')))]), { is: 'refused' });
-  t.like(outcomeWith([recognise(read(fixture('tokens/rsa.tsr')))]), { lack: 'document' });
+  const damaged = (['unknown', 'unreadable', 'tooLarge'] as const).map((kind) => ({
+    kind,
+    bytes: new Uint8Array(0),
+  }));
+  for (const file of [...damaged, recogniseOnPage(read(fixture('formats/doubts.cbor')))])
+    t.like(outcomeWith([{ ...file, name: 'a.doubts' }]), {
+      verdict: { basis: 'recorded' },
+      setAside: [{ name: 'a.doubts' }],
+    });
+  t.like(outcomeWith([recogniseOnPage(read(fixture('tokens/rsa.tsr')))]), { lack: 'document' });
   t.like(outcomeWith([], '2026-12-23 00:06:23'), { lack: 'document' });
 });
 

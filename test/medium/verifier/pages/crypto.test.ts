@@ -15,7 +15,7 @@ import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import * as ofBrowser from '#verifier/pages/crypto.js';
 import { trustOfGenesis, verifyCertificateBundle } from '#evidence/certificate/bundle.js';
 import { verifyGenesis } from '#evidence/genesis.js';
-import { judgeMoment } from '#evidence/moment/index.js';
+import { judgeMoment } from '#evidence/proof/judges.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
 
 type Case = readonly [spki: Uint8Array, message: Uint8Array, signature: Uint8Array];

@@ -5,7 +5,8 @@ import test from 'ava';
 import { bytesOf } from '#base/bytes.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { decodeBracket } from '#evidence/moment/bracket.js';
-import { recognise, type VerifyOutcome, type VerifyRequest } from '#verifier/pages/examination.js';
+import type { VerifyOutcome, VerifyRequest } from '#verifier/pages/outcome.js';
+import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { fixture } from '../../../support/evidence/fixtures.js';
 import { signingCluster } from '../../../support/verifier/pages/signed-status.js';
@@ -13,11 +14,10 @@ import { signingCluster } from '../../../support/verifier/pages/signed-status.js
 const golden = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture(name)));
 const genesis = golden('formats/bracket-genesis.cbor');
 const bracket = golden('formats/bracket.cbor');
-const token = golden('tokens/rsa.tsr');
 const [receipt = bracket] = decodeBracket(bracket).receipts;
 
 const outcomeOf = (files: readonly Uint8Array[], settings: Partial<VerifyRequest> = {}): VerifyOutcome =>
-  examineNamed({ files: files.map(recognise), at: '', ...settings }, taiFromDate(1.8e12));
+  examineNamed({ files: files.map(recogniseOnPage), at: '', ...settings }, taiFromDate(1.8e12));
 
 test('the page refuses a status that was changed after it was signed', (t) => {
   const { genesisFile, signed } = signingCluster();
@@ -33,12 +33,6 @@ test('the page refuses a genesis whose fingerprint is not the typed one', (t) =>
     is: 'refused',
     codes: ['OTHER_GENESIS'],
   });
-});
-
-test('the page asks for one kind of evidence if a proof comes with roots', (t) => {
-  const proof = { kind: 'proof', bytes: new Uint8Array(0) } as const;
-  const files = [proof, ...[genesis, token, golden('tokens/rsa.crt')].map(recognise)];
-  t.like(outcomeOf([], { files }), { is: 'lacking', lack: 'oneKind' });
 });
 
 test('while a confirmed stamp is demanded, the page answers for no certificate, status or typed moment', (t) => {

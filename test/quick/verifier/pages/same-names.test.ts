@@ -29,7 +29,7 @@ test('each further file of a name gets the next number, also within one choice',
 
 test('the stamp of a numbered document gets its number, so that it is compared with no other document', async (t) => {
   t.is(await namesAfter('a.txt=1', 'a.txt=2 a.txt.tsr=x'), 'a (2).txt, a (2).txt.tsr, a.txt');
-  t.is(await namesAfter('a.txt=1 a.tsr=x', 'a.txt=2 a.tsr=x'), 'a (2).tsr, a (2).txt, a.tsr, a.txt');
+  t.is(await namesAfter('a.txt=1 a.tsr=x', 'a.txt=2 a.tsr=x'), 'a (2).txt, a.tsr, a.txt');
 });
 
 test('a folder that is given again adds only what differs', async (t) => {

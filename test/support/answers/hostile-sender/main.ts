@@ -1,15 +1,22 @@
-/** `npm run answers:sender`: plays the hostile sender in many worlds. Exit status 1 means a violation. */
+/** `npm run answers:sender`: plays the hostile sender in many histories and worlds, or with `--histories` only in the former. Exit status 1 means a violation. */
 
 import { CommandLine } from '../../command-line.js';
 import { HostileSender } from './check.js';
 
-const line = new CommandLine('usage: npm run answers:sender -- [--seeds 100] [--from SEED]');
+const line = new CommandLine('usage: npm run answers:sender -- [--seeds 100] [--from SEED] [--histories]');
 const { values } = line.read({
-  options: { seeds: { type: 'string', default: '100' }, from: { type: 'string', default: '1' } },
+  options: {
+    seeds: { type: 'string', default: '100' },
+    from: { type: 'string', default: '1' },
+    histories: { type: 'boolean', default: false },
+  },
 });
 const from = line.wholeNumber('from', values.from);
 const seeds = line.wholeNumber('seeds', values.seeds, 1);
 const sender = new HostileSender();
-for (let seed = from; seed < from + seeds; seed++) await sender.playWorld(seed);
+for (let seed = from; seed < from + seeds; seed++) {
+  await sender.playHistory(seed);
+  if (!values.histories) await sender.playWorld(seed);
+}
 console.log(sender.report());
 process.exitCode = sender.violations.length === 0 ? 0 : 1;

@@ -2,6 +2,7 @@
 
 import { kindOfEvidence } from '#evidence/file-kinds.js';
 import { openMomentFile } from '#evidence/moment/files.js';
+import { encodeTokenListsFile } from '#evidence/moment/list-file.js';
 import type { Prng } from '../../simulation/prng.js';
 import { S } from '../../simulation/units.js';
 import { excerptIn, fetchFiles, fetchFilesNear, type Files } from '../evidence.js';
@@ -38,6 +39,8 @@ function withoutSome(files: Files, prng: Prng): Files {
   return files
     .filter(() => prng.chance(0.85))
     .map((file) => {
+      const { lists } = openMomentFile(file);
+      if (lists !== undefined) return encodeTokenListsFile({ ...lists, records: some(lists.records) });
       const excerpt = excerptIn(file);
       return excerpt?.encode({ receipts: some(excerpt.receipts), records: some(excerpt.records) }) ?? file;
     });

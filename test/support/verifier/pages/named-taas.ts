@@ -3,7 +3,7 @@
 import type { TaiNs } from '#base/time/types.js';
 import { bilingual, type Bilingual, type Presentation } from '#evidence/answer/text.js';
 import { hashGenesisFile } from '#evidence/fingerprint.js';
-import { examine, type VerifyOutcome, type VerifyRequest } from '#verifier/pages/examination.js';
+import { examine, type VerifyOutcome, type VerifyRequest } from '#verifier/pages/outcome.js';
 import { FIRST_DAY } from '../../today.js';
 
 /** What the banner says about a token that came without its document. A Yes stands in the lead, below the request for the document. */

@@ -9,8 +9,8 @@ import type { FurtherEvidence } from '#evidence/proof/pool.js';
 import type { OpenedProof } from '#evidence/proof/sources.js';
 import { shareOf, type TaaPool } from '#evidence/proof/taa-pools.js';
 import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
-import { addTo } from '../names.js';
-import type { DocumentFile } from '../source.js';
+import { addTo } from '../documents/names.js';
+import type { DocumentFile } from '../documents/source.js';
 
 /** The size of the files whose proofs stay open: those of about 1,400 stamps. The proofs of one token stay open beyond that. */
 const USUAL_ROOM = 24 << 20;
@@ -71,6 +71,12 @@ export class ProofIndex {
       [...new Set(proofs)].flatMap(({ copies }) => copies.map(({ file }) => file));
     const used = new Set(filesOf([...tokens].flatMap((token) => this.#byToken.get(token) ?? [])));
     return [...new Set(filesOf([...this.#byToken.values()].flat()))].filter((file) => !used.has(file));
+  }
+
+  /** The files that hold a proof which `openFor` has just returned. */
+  filesOf(opened: OpenedProof): readonly DocumentFile[] {
+    const [proof] = [...this.#open].find(([, one]) => one === opened) ?? [];
+    return proof?.copies.map(({ file }) => file) ?? [];
   }
 
   /** The number of different proofs. */

@@ -8,10 +8,10 @@ import { verifyGenesis } from '#evidence/genesis.js';
 import { decodeTokenListsFile, encodeTokenListsFile } from '#evidence/moment/list-file.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
 import { TaaPools } from '#evidence/proof/taa-pools.js';
-import { FileEvidence } from '#verifier/documents/evidence.js';
-import { ProofIndex } from '#verifier/documents/pairing/proof-index.js';
+import { FileEvidence } from '#verifier/examination/file-evidence.js';
+import { ProofIndex } from '#verifier/examination/proof-index.js';
 import { bytesSource } from '#verifier/documents/source.js';
-import { manyRecordedTokens } from '../../../../support/evidence/stories/many-tokens.js';
+import { manyRecordedTokens } from '../../../support/evidence/stories/many-tokens.js';
 
 const TOKENS = 40;
 

@@ -1,0 +1,89 @@
+/**
+ * Examines documents, for `taactl check`, the page and `Verifier`. They supply the files and the trusted TAAs, and show what this returns:
+ * a result for each document, and a role for each other file.
+ */
+
+import { hexOf } from '#base/bytes.js';
+import type { TaiNs } from '#base/time/types.js';
+import type { EvidenceSummary } from '#evidence/coverage/judge.js';
+import type { TaaPool } from '#evidence/proof/taa-pools.js';
+import { tokenHash } from '#evidence/time-stamp-token.js';
+import { checkFolder, type CheckedDocument, type CheckOptions } from '../documents/check.js';
+import { combineTaas, type TaaEvidence, type TokenEvidence } from '../documents/combine-judges.js';
+import { isAsked, type Folder } from '../documents/folder.js';
+import {
+  recordCheck,
+  type CheckRecord,
+  type Circumstances,
+  type EvidenceRoles,
+} from '../documents/record.js';
+import type { DocumentFile } from '../documents/source.js';
+import type { FileEvidence, FilesOfTaa } from './file-evidence.js';
+import { sortFiles, type SortOptions } from './roles.js';
+
+export interface DocumentsRequest extends CheckOptions, SortOptions {
+  readonly folder: Folder;
+  /** The pools of the trusted TAAs, with whatever the reader has added to them. */
+  readonly evidence: FileEvidence;
+  /** The present time of those pools. */
+  readonly now: TaiNs;
+  /** Joins a TAA's files with its log, for a reader who has a cluster or a copy of the log. */
+  readonly withLog?: (taa: TaaPool, files: FilesOfTaa) => TaaEvidence;
+}
+
+export interface FileRoles extends EvidenceRoles, Pick<Circumstances, 'refusedEvidence'> {}
+
+export interface DocumentsExamination extends Pick<TokenEvidence, 'partsFor'> {
+  /** With the role of each file. */
+  readonly folder: Folder;
+  /** What the evidence files among the files cover. */
+  readonly summaries: readonly EvidenceSummary[];
+  /** Judges each document when it is asked for. */
+  readonly documents: AsyncIterable<CheckedDocument>;
+  /** Complete once all documents have been judged. */
+  readonly roles: () => FileRoles;
+}
+
+/** @throws only what `onProgress` throws */
+export async function examineDocuments(request: DocumentsRequest): Promise<DocumentsExamination> {
+  const { evidence, withLog = (_taa: TaaPool, files: FilesOfTaa): TaaEvidence => files } = request;
+  const { folder, renamed, unread, summaries } = await sortFiles(request.folder, evidence, request);
+  const { judge, partsFor } = combineTaas(evidence.pools.all.map((taa) => withLog(taa, evidence.of(taa))));
+  /** The hexadecimal hash of each token, also of one that lies outside the period. */
+  const tokens = new Set<string>();
+  async function* documents(): AsyncGenerator<CheckedDocument, void> {
+    for await (const document of checkFolder(folder, judge, request)) {
+      for (const { token } of document.stamps) tokens.add(hexOf(tokenHash(token)));
+      yield document;
+    }
+  }
+  const roles = (): FileRoles => {
+    const refusedEvidence = new Map([...evidence.replaced, ...evidence.refused]);
+    const stray = new Set(evidence.proofsForNoneOf(tokens));
+    const used = new Set([...evidence.added, ...namesOf(renamed)]);
+    return {
+      refusedEvidence,
+      usedEvidence: [...used].filter((name) => !stray.has(name) && !refusedEvidence.has(name)),
+      renamedEvidence: namesOf(renamed).filter((name) => !stray.has(name) && !refusedEvidence.has(name)),
+      // The proofs beside a named document were read only in search of its own.
+      strayProofs: namesOf(folder.evidence.filter(isAsked)).filter((name) => stray.has(name)),
+      unreadEvidence: namesOf(unread),
+    };
+  };
+  return { folder, summaries, partsFor, documents: documents(), roles };
+}
+
+const namesOf = (files: readonly DocumentFile[]): readonly string[] => files.map(({ name }) => name);
+
+/** Judges all documents. @param documents those of the examination, if the caller passes them through steps of its own */
+export async function recordExamination(
+  examination: DocumentsExamination,
+  circumstances: Omit<Circumstances, 'refusedEvidence'>,
+  documents = examination.documents,
+): Promise<CheckRecord> {
+  const record = await recordCheck(examination.folder, documents, {
+    ...circumstances,
+    refusedEvidence: new Map(),
+  });
+  return { ...record, ...examination.roles() };
+}

@@ -1,0 +1,82 @@
+/** Recognises what a file holds, without verifying it. A file is evidence only if the whole file is. */
+
+import { latin1Of } from '#base/bytes.js';
+import { exceedsBudget } from '#base/cbor/budget.js';
+import { pemContents, withoutArmour } from '#base/pem.js';
+import { textOf } from '#base/unicode.js';
+import {
+  isSignedData,
+  looksLikeCborMap,
+  looksLikeToken,
+  recogniseEvidence,
+  type EvidenceKind,
+} from '#evidence/file-kinds.js';
+import { decodeSignedGenesis, GenesisError } from '#evidence/genesis.js';
+import { readAnchorsFile } from '#evidence/moment/anchors.js';
+import { readUnitCertificate } from '#evidence/time-stamp-token.js';
+
+export type FileKind = EvidenceKind | 'genesis' | 'anchors' | 'roots' | 'certificate' | 'token' | 'unknown';
+
+export interface Recognised {
+  readonly kind: FileKind;
+  /** Of evidence in PEM or Base64, the decoded bytes. */
+  readonly bytes: Uint8Array;
+}
+
+/** Nobody copies more as text, and a text takes twice its length in memory. */
+const MAX_TEXT_BYTES = 10_000_000;
+const ONE_PEM_BLOCK = /^-----BEGIN [A-Z\d #]+-----[\w+/=\s]+-----END [A-Z\d #]+-----$/;
+
+/**
+ * The bytes of a file that is PEM or Base64, and any other file as it is.
+ * @param isMeantAsEvidence by its name, or by the reader's word. Only then may text surround the block, because a forger can put a block
+ *   into a comment of any document
+ */
+export function unarmoured(file: Uint8Array, isMeantAsEvidence: boolean): Uint8Array {
+  if (looksLikeCborMap(file) || file.length > MAX_TEXT_BYTES) return file;
+  const text = textOf(file).trim();
+  const isWhole = !text.includes('-----BEGIN') || ONE_PEM_BLOCK.test(text);
+  return isWhole || isMeantAsEvidence ? withoutArmour(file) : file;
+}
+
+/** Whether a file that begins like this may be evidence or a genesis, in any form. */
+export function mayBeEvidence(head: Uint8Array): boolean {
+  if (looksLikeCborMap(head)) return true;
+  const text = textOf(head).trimStart();
+  return (
+    text.startsWith('-----BEGIN') ||
+    looksLikeCborMap(withoutArmour(new TextEncoder().encode(text.slice(0, 4))))
+  );
+}
+
+export function recognise(file: Uint8Array, isMeantAsEvidence = false): Recognised {
+  if (isGenesis(file)) return { kind: 'genesis', bytes: file };
+  const isPdf = latin1Of(file.subarray(0, 5)) === '%PDF-';
+  const bytes = isPdf ? file : unarmoured(file, isMeantAsEvidence);
+  const kind = recogniseEvidence(bytes);
+  if (kind !== null) return { kind, bytes };
+  if (readAnchorsFile(bytes) !== null) return { kind: 'anchors', bytes };
+  if (looksLikeCborMap(bytes) || bytes.length > MAX_TEXT_BYTES) return { kind: 'unknown', bytes };
+  if (!isPdf && certificatesIn(file).length > 0) return { kind: 'roots', bytes: file };
+  if (looksLikeToken(file)) return { kind: 'token', bytes: file };
+  return { kind: isSignedData(bytes) ? 'certificate' : 'unknown', bytes };
+}
+
+/** The X.509 certificates of a PEM file, or the one of a DER file. */
+export function certificatesIn(file: Uint8Array): readonly Uint8Array[] {
+  const blocks = pemContents(textOf(file), 'CERTIFICATE');
+  const all = blocks.length > 0 ? blocks : [file];
+  return all.filter((der) => readUnitCertificate(der) !== null);
+}
+
+function isGenesis(bytes: Uint8Array): boolean {
+  try {
+    // The decoder of a genesis is sealed, and so has no budget of its own.
+    return (
+      looksLikeCborMap(bytes) && !exceedsBudget(bytes) && !exceedsBudget(decodeSignedGenesis(bytes).document)
+    );
+  } catch (error) {
+    if (error instanceof GenesisError) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,132 @@
+/**
+ * The one place that decides which of the given files are documents, and which are evidence. The first rule that applies counts:
+ *
+ * 1. A PDF, a file that a token matches or is named after, and the file that the caller calls the document, are documents.
+ * 2. A file that is named like evidence is evidence. If it does not verify, it is set aside.
+ * 3. Any other file is evidence only if the whole file is, and a trusted TAA has signed it.
+ *
+ * Invariant: no choice of a name or of contents takes a stamped document out of the check. A document whose contents verify as evidence
+ * keeps its result, and that evidence counts too.
+ */
+
+import { hashGenesisFile } from '#evidence/fingerprint.js';
+import type { EvidenceSummary } from '#evidence/coverage/judge.js';
+import { MAX_PROOF_BYTES } from '#evidence/proof/file.js';
+import { evidenceKinds } from '#evidence/file-kinds.js';
+import { GenesisError } from '#evidence/genesis.js';
+import type { CheckOptions } from '../documents/check.js';
+import { isAsked, type Folder } from '../documents/folder.js';
+import { isGenesisName, isPdfName, isTokenName, namesakeFinder } from '../documents/names.js';
+import { unlessUnreadable } from '../documents/outcomes.js';
+import { pairFolder, type Pairs } from '../documents/pairing/pairs.js';
+import { readBetween, withOpenFile, type DocumentFile } from '../documents/source.js';
+import type { FileEvidence } from './file-evidence.js';
+import { mayBeEvidence, recognise, type Recognised } from './kinds.js';
+
+/** Enough for the beginning of a PEM block in UTF-16, after some empty lines. */
+const HEAD_BYTES = 128;
+
+export interface SortedFiles {
+  /** Whatever is only evidence is among its skipped files. */
+  readonly folder: Folder;
+  /** The files that are evidence only by their contents. */
+  readonly renamed: readonly DocumentFile[];
+  /** What would have been read as evidence if any TAA were trusted. */
+  readonly unread: readonly DocumentFile[];
+  /** What the evidence files among them cover. */
+  readonly summaries: readonly EvidenceSummary[];
+}
+
+export interface SortOptions extends Pick<CheckOptions, 'onProgress'> {
+  /** The caller has said that this file is the document. */
+  readonly document?: DocumentFile | undefined;
+}
+
+/** Gives each file its role, and adds all evidence to `evidence`. Never throws, whatever the files hold. */
+export async function sortFiles(
+  folder: Folder,
+  evidence: FileEvidence,
+  { document, onProgress }: SortOptions,
+): Promise<SortedFiles> {
+  const pairs = await pairFolder(folder, onProgress);
+  const isTrusted = evidence.pools.all.length > 0;
+  const summaries: EvidenceSummary[] = [];
+  const add = async (file: DocumentFile): Promise<boolean> => {
+    const added = await evidence.add(file, folder.containers.get(file));
+    if (added?.kind === 'evidence') summaries.push(added);
+    return added !== null;
+  };
+  const unread = isTrusted ? [] : [...folder.evidence];
+  for (const file of isTrusted ? folder.evidence : []) await add(file);
+
+  const claimed = claimedDocuments(folder, pairs);
+  const renamed: DocumentFile[] = [];
+  for (const file of filesOfUnknownRole(folder, pairs).filter((one) => one !== document)) {
+    const found = await recogniseEvidenceIn(file);
+    if (found === null) continue;
+    if (!isTrusted) unread.push(file);
+    const isVerified =
+      found.kind === 'genesis'
+        ? isTrustedGenesis(found.bytes, evidence)
+        : evidence.isSigned(found.bytes) && (await add(file));
+    if (isVerified && !claimed.has(file)) renamed.push(file);
+  }
+  const skipped = new Set([...folder.skipped, ...renamed]);
+  return {
+    folder: { ...folder, pairs, skipped, evidence: [...folder.evidence, ...renamed] },
+    renamed,
+    unread,
+    summaries,
+  };
+}
+
+/** Rule 1. */
+export function claimedDocuments({ files }: Folder, { links, stampFiles }: Pairs): ReadonlySet<DocumentFile> {
+  const namesakesOf = namesakeFinder(files);
+  const namesakes = files
+    .filter((file) => stampFiles.has(file) || isTokenName(file.name))
+    .flatMap(({ name }) => namesakesOf(name).files);
+  return new Set(
+    [...files.filter(({ name }) => isPdfName(name)), ...links.keys(), ...namesakes].filter(
+      // `taactl cert get` writes NAME.genesis, and people call the token NAME.tsr.
+      ({ name }) => !isGenesisName(name),
+    ),
+  );
+}
+
+/** Most documents are PDFs or match their token, and are not opened again here. */
+function filesOfUnknownRole({ files, evidence, zips }: Folder, pairs: Pairs): readonly DocumentFile[] {
+  const named = new Set(evidence);
+  const isMatched = (file: DocumentFile): boolean =>
+    pairs.links.get(file)?.some((link) => link.isMatched) === true;
+  return files.filter(
+    (file) =>
+      isAsked(file) &&
+      !named.has(file) &&
+      !zips.has(file) &&
+      !pairs.stampFiles.has(file) &&
+      !isPdfName(file.name) &&
+      !isMatched(file),
+  );
+}
+
+/** Null unless the whole file is evidence or a genesis. */
+async function recogniseEvidenceIn(file: DocumentFile): Promise<Recognised | null> {
+  const found = await unlessUnreadable(
+    withOpenFile(file, async (source) => {
+      const mayBe = source.size <= MAX_PROOF_BYTES && mayBeEvidence(await readBetween(source, 0, HEAD_BYTES));
+      return mayBe ? recognise(await source.read(0, source.size)) : null;
+    }),
+  );
+  return found && [...evidenceKinds, 'genesis'].includes(found.kind) ? found : null;
+}
+
+function isTrustedGenesis(bytes: Uint8Array, { pools }: FileEvidence): boolean {
+  try {
+    const { fingerprint } = hashGenesisFile(bytes);
+    return pools.all.some(({ taa }) => taa.hash === fingerprint);
+  } catch (error) {
+    if (error instanceof GenesisError) return false;
+    throw error;
+  }
+}

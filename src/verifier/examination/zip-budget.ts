@@ -1,0 +1,40 @@
+/**
+ * Limits the memory that the evidence of one ZIP file may take together. Each file has a budget of its own, but a few kilobytes can unpack
+ * to thousands of such files. Only what must be in memory at the same time adds up, so a year of proofs or hourly lists stays allowed.
+ */
+
+import { contentKey } from '#base/caches/remember.js';
+import { decodedSize, MAX_DECODED_BYTES } from '#base/cbor/budget.js';
+import { orNull } from '#base/cbor-reader.js';
+import { kindOfEvidence } from '#evidence/file-kinds.js';
+import { decodeProofFile } from '#evidence/proof/file.js';
+
+export class ZipBudget {
+  readonly #seen = new Set<string>();
+  /** Of the files that stay in the pool. */
+  #kept = 0;
+  /** Of the files that are read when a token needs them, by the hash of that token or by the name of the hourly list. */
+  readonly #onDemand = new Map<string, number>();
+  #mostOnDemand = 0;
+
+  /** @param hourlyList its usual name, if the file is one @returns false if the file does not fit any more */
+  admit(file: Uint8Array, hourlyList: string | null): boolean {
+    const kind = kindOfEvidence(file);
+    // A pool keeps only the last doubts files of each device.
+    if (kind === 'doubts') return true;
+    const digest = contentKey(file);
+    if (this.#seen.has(digest)) return true;
+    const proof = kind === 'proof' ? orNull(() => decodeProofFile(file)) : null;
+    const size = (proof?.files ?? [file]).reduce((sum, part) => sum + decodedSize(part), 0);
+    const keys = proof === null ? [hourlyList ?? []].flat() : [...proof.stamps.keys()];
+    const sums = keys.map((key) => [key, (this.#onDemand.get(key) ?? 0) + size] as const);
+    const kept = this.#kept + (keys.length === 0 ? size : 0);
+    const mostOnDemand = Math.max(this.#mostOnDemand, ...sums.map(([, sum]) => sum));
+    if (kept + mostOnDemand > MAX_DECODED_BYTES) return false;
+    this.#seen.add(digest);
+    this.#kept = kept;
+    this.#mostOnDemand = mostOnDemand;
+    for (const [key, sum] of sums) this.#onDemand.set(key, sum);
+    return true;
+  }
+}

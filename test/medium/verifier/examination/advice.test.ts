@@ -1,0 +1,170 @@
+/** The page tells a clerk the one thing to add, remove or wait for. */
+
+import test from 'ava';
+import { bytesOf } from '#base/bytes.js';
+import { isDoubtsFile } from '#evidence/moment/files.js';
+import { decodeProofFile } from '#evidence/proof/file.js';
+import { bytesSource } from '#verifier/documents/source.js';
+import type { FileProblem } from '#verifier/examination/advice.js';
+import { problemWords } from '#verifier/pages/banner/advice.js';
+import { readGivenFile } from '#verifier/pages/given-files.js';
+import { withFiles } from '#verifier/pages/same-names.js';
+import { proofFor } from '../../../support/answers/hostile-sender/dispute.js';
+import { tokenOver } from '../../../support/verifier/documents/documents.js';
+import { StampingTsa } from '../../../support/verifier/entry/stamping-tsa.js';
+import { Reader, type NamedFiles } from '../../../support/verifier/interfaces.js';
+import { documentResults } from '#verifier/index.js';
+
+const invoice = bytesOf('an invoice');
+const second = bytesOf('the invoice of another supplier');
+
+async function tell() {
+  const scene = new StampingTsa();
+  const token = scene.stamp(invoice);
+  const fresh = { proof: await scene.proof(), date: scene.now };
+  const secondToken = scene.stamp(second);
+  const secondProof = await scene.settle().proof();
+  scene.token = token;
+  return {
+    scene,
+    token,
+    secondToken,
+    secondProof,
+    fresh,
+    proof: await scene.proof(),
+    reader: new Reader(scene.genesis, scene.now),
+  };
+}
+
+let told: ReturnType<typeof tell> | undefined;
+const story = () => (told ??= tell());
+
+const leadOf = async (reader: Reader, files: NamedFiles): Promise<string> =>
+  ((await reader.checkOnPage(files)).banner?.lead.en ?? '').replaceAll(/[\u2068\u2069]/g, '');
+
+test('with the token forgotten, cut off or wrong, the page names the token, and never the proof file', async (t) => {
+  const { reader, token, proof } = await story();
+  const cases = [
+    [{}, /^a\.txt: Add the stamp file/m],
+    [{ 'a.tsr': token.subarray(0, 300) }, /^a\.tsr: This stamp file is empty, cut off/m],
+    [{ 'a.tsr': tokenOver(second) }, /^a\.tsr: This stamp file fits neither/m],
+    [{ 'b.tsr': tokenOver(second) }, /^a\.txt: Add the stamp file[^]*^b\.tsr: This stamp is for none/m],
+  ] as const;
+  for (const [files, advice] of cases) {
+    const lead = await leadOf(reader, { 'a.txt': invoice, 'a.txt.proof': proof, ...files });
+    t.regex(lead, advice);
+    t.notRegex(lead, /a\.txt\.proof|Ask the sender for the original/);
+  }
+});
+
+test('each fault of the files gets its own advice, and no other', async (t) => {
+  const { reader, token, proof, fresh, secondProof } = await story();
+  const stamped = { 'a.txt': invoice, 'a.tsr': token };
+  const good = { ...stamped, 'a.txt.proof': proof };
+  const damaged = Uint8Array.from(proof).with(-200, (proof.at(-200) ?? 0) ^ 1);
+  const cutOff = proof.subarray(0, 300);
+  const { files: parts } = decodeProofFile(fresh.proof);
+  const doubts = parts.find(isDoubtsFile) as Uint8Array;
+  const foreign = doubts.with(Buffer.from(doubts).indexOf('/log\n') - 1, 0x7a);
+  const cases: readonly (readonly [FileProblem, NamedFiles])[] = [
+    ['stampFileMissing', { 'a.txt': invoice, 'a.txt.proof': proof }],
+    ['stampFileUnreadable', { ...good, 'a.tsr': token.subarray(0, 300) }],
+    ['otherStampFile', { ...good, 'a.tsr': tokenOver(second) }],
+    ['documentUnreadable', { ...good, 'b.zip': bytesOf('PK\x03\x04 and no more') }],
+    ['strayProof', { ...good, 'b.proof': secondProof }],
+    ['evidenceUnreadable', { ...stamped, 'a.txt.proof': cutOff }],
+    ['evidencePartlyForeign', { ...stamped, 'a.txt.proof': proofFor(token, [...parts, foreign]) }],
+    ['evidenceForeign', { ...stamped, 'a.doubts': foreign }],
+    ['evidenceNotNeeded', { ...good, 'b.proof': damaged }],
+  ];
+  for (const [problem, files] of cases) {
+    const lead = await leadOf(reader, files);
+    const given = Object.entries(problemWords).filter(([, { en }]) => lead.includes(en));
+    t.deepEqual(
+      given.map(([name]) => name),
+      [problem],
+      lead,
+    );
+  }
+});
+
+test('an altered document with its own token and proof is sent back to the sender', async (t) => {
+  const { reader, token, proof } = await story();
+  t.regex(
+    await leadOf(reader, { 'a.txt': second, 'a.tsr': token, 'a.txt.proof': proof }),
+    /Ask the sender for the original/,
+  );
+});
+
+test('an altered file with the name of an earlier one is altered, in whatever order the files come', async (t) => {
+  const { reader, token, proof } = await story();
+  for (const name of ['a.tsr', 'a.txt.tsr']) {
+    const original = { 'a.txt': invoice };
+    const altered = { 'a.txt': second };
+    const rest = { [name]: token, 'a.txt.proof': proof };
+    for (const choices of [
+      [original, rest, altered],
+      [altered, rest, original],
+      [rest, original, altered],
+    ]) {
+      const { results } = await reader.checkOnPage(...choices);
+      t.deepEqual(
+        Object.values(results)
+          .map(({ answer }) => answer)
+          .sort(),
+        ['altered', 'yes'],
+        name,
+      );
+    }
+  }
+});
+
+test('the files of two suppliers that bear the same names get their Yes, in whatever order they come', async (t) => {
+  const { reader, token, proof, secondToken, secondProof } = await story();
+  const { results } = await reader.checkOnPage(
+    { 'a.txt': invoice },
+    { 'a.txt': second },
+    { 'a.txt.tsr': secondToken, 'a.txt.proof': secondProof },
+    { 'a.txt.tsr': token, 'a.txt.proof': proof },
+  );
+  t.deepEqual(
+    Object.values(results).map(({ answer }) => answer),
+    ['yes', 'yes'],
+  );
+});
+
+test('the page says from when an evidence file covers a new stamp, also after the wait has ended', async (t) => {
+  const { scene, token, fresh } = await story();
+  const files = { 'a.txt': invoice, 'a.tsr': token, 'a.txt.proof': fresh.proof };
+  const after = (days: number) =>
+    leadOf(new Reader(scene.genesis, new Date(fresh.date.getTime() + days * 86_400_000)), files);
+  const published = /An evidence file covers this date only from 2026-12-26 23:59/;
+  t.regex(await after(0), /Wait until 2026-12-25 /);
+  t.regex(await after(0), published);
+  t.regex(await after(2.1), published);
+  t.notRegex(await after(5), /Wait until|only from/);
+});
+
+test('a green banner says that a damaged file was set aside, and does not call it altered', async (t) => {
+  const { reader, token, proof } = await story();
+  const damaged = Uint8Array.from(proof).with(-200, (proof.at(-200) ?? 0) ^ 1);
+  const files = { 'a.txt': invoice, 'a.tsr': token, 'a.txt.proof': proof, 'b.proof': damaged };
+  t.is((await reader.checkOnPage(files)).banner?.tone, 'good');
+  const lead = await leadOf(reader, files);
+  t.regex(lead, /^b\.proof: This file could not be used/m);
+  t.notRegex(lead, /altered/);
+});
+
+test('a file that was edited after it was added says so, and is replaced when it is added again', async (t) => {
+  const stale = {
+    name: 'a.txt',
+    open: () => Promise.reject(new DOMException('permission problems', 'NotReadableError')),
+  };
+  const [result] = await Array.fromAsync(documentResults([stale], () => null));
+  t.regex(result?.reason.en ?? '', /changed or moved after it was added/);
+  const again = await readGivenFile({ name: 'a.txt', open: () => Promise.resolve(bytesSource(invoice)) });
+  t.like(await withFiles([await readGivenFile(stale)], [again]), {
+    length: 1,
+    0: { name: 'a.txt', open: again.open },
+  });
+});
