@@ -26,7 +26,6 @@ import type { SignatureVerifier } from '#base/crypto.js';
 import { min } from '#base/time/arithmetic.js';
 import type { TaiInterval, TaiNs } from '#base/time/types.js';
 import { ageOf } from '../age/overdue.js';
-import { readPresent, type Present } from '../age/present.js';
 import type { Answer, Judged } from '../answer/answer.js';
 import type { OtherDeviceRefusal } from '../answer/findings.js';
 import { settlementOf } from '../answer/messages/findings.js';
@@ -35,14 +34,13 @@ import type { BundleRefusal, BundleTrust, VerifiedBundle } from '../certificate/
 import type { Doubt } from '../doubts/doubt.js';
 import type { DoubtsRefusal } from '../doubts/file.js';
 import { explain, type Explanation } from '../explanation/index.js';
-import { carriedRecords, carriesDoubts, withCarriedDoubts } from '../proof/carried-doubts.js';
 import { readToken, type TimeStampToken, type UnitCertificate } from '../time-stamp-token.js';
 import { withProvenAccuracy, type AuditedOffset, type DisprovedAccuracy } from './accuracy.js';
 import type { Basis } from './basis.js';
 import type { ClockAnswer } from './clock.js';
 import { judgeDevice } from './device.js';
 import type { EvidenceRefusal, FailedAudit } from './evidence.js';
-import { openMomentFile, type MomentFile } from './files.js';
+import type { MomentFile } from './files.js';
 import { judgeGroup, type GroupMember } from './group.js';
 import type { IssuingAnswer } from './issuing.js';
 import { tokenFaults } from '../token/faults.js';
@@ -164,49 +162,16 @@ export type MomentRefusal =
   | OtherDeviceRefusal
   | MomentQueryRefusal;
 
-/**
- * Verifies evidence, and says whether a TSA's clock was vouched for at a moment and whether the TSA was
- * permitted to issue.
- * @param files in any order: the receipts of one device, or its bracket and supplement, and its doubts file.
- *   For a token, also pass these files for the other devices of its group, and the list files. Of several
- *   doubts files, the newest counts. An evidence file or a proof file supplies its doubts, and a proof file of
- *   the token also its records
- * @param trust leave out its `at`, because the evidence is judged for its own moment
- * @param inLog doubts that the caller has read from the log of a cluster that has no complete doubts file
- * @param now the present time. With it, evidence that is too old makes the answer provisional and `overdue`.
- *   Without it, nothing ages, which is safe only if the caller has just fetched the evidence
- * @returns the answer, or why the evidence does not hold; never throws, whatever the bytes
- */
-export function judgeMoment(
-  files: readonly Uint8Array[],
-  asked: Asked,
-  trust: BundleTrust,
-  verifier: SignatureVerifier,
-  inLog: readonly Doubt[] = [],
-  now?: Present,
-): JudgedMoment | MomentRefusal {
-  const query = readMomentQuery(asked);
-  if ('ok' in query) return query;
-  const judge = momentJudge(trust, verifier, now === undefined ? undefined : readPresent(now));
-  const judgeWith = (records: readonly Uint8Array[]) => {
-    const devices = [...files.filter((file) => !carriesDoubts(file)), ...records].flatMap(
-      (file) => openMomentFile(file).device ?? [],
-    );
-    return judge([...withCarriedDoubts(files, devices), ...records], query, inLog);
-  };
-  const carried = query.token === null ? [] : carriedRecords(files, query.token);
-  const together = judgeWith(carried);
-  // Records from before and after a recovery cannot be read together, but the newer doubts still count.
-  return together.ok || carried.length === 0 ? together : judgeWith([]);
-}
-
 export type MomentJudge = (
   files: readonly Uint8Array[],
   query: MomentQuery,
   inLog?: readonly Doubt[],
 ) => JudgedMoment | MomentRefusal;
 
-/** Makes a `judgeMoment` for many questions. It verifies the files that they share once, and judges each question in full. */
+/**
+ * Makes a judge for the files that a program fetches from a log, for many questions. It verifies the files that they share once, and judges
+ * each question in full. Files that anybody has sent go through a pool (../proof/pool.ts).
+ */
 export function momentJudge(trust: BundleTrust, verifier: SignatureVerifier, now?: TaiNs): MomentJudge {
   const checks = sharedChecks(trust, verifier);
   return (files, query, inLog = []) => {

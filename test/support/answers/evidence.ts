@@ -8,12 +8,8 @@ import { taiNs } from '#base/time/types.js';
 import { clockAnswer, issuingAnswer, signerAnswer } from '#evidence/answer/answer.js';
 import { describeMoment } from '#evidence/answer/messages.js';
 import { decodeBracket, encodeBracket, type LogExcerpt } from '#evidence/moment/bracket.js';
-import {
-  judgeMoment,
-  readMomentQuery,
-  type JudgedMoment,
-  type MomentRefusal,
-} from '#evidence/moment/index.js';
+import { readMomentQuery, type JudgedMoment, type MomentRefusal } from '#evidence/moment/index.js';
+import { judgeMoment } from '#evidence/proof/judges.js';
 import { decodeSupplement, encodeSupplement } from '#evidence/moment/supplement.js';
 import { isDoubtsFile, openMomentFile } from '#evidence/moment/files.js';
 import { readTimeStampToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
