@@ -111,6 +111,20 @@ function commandLine(t: ExecutionContext, { servers, node }: TestServers) {
   return (...command: readonly string[]) => taactl([...command, ...flags]);
 }
 
+test.serial('taactl shows a time as "not before" if a clock failed at that time', async (t) => {
+  const { world } = audited();
+  const failure = { kind: 'clockTransition', from: 'synchronised', to: 'outOfTolerance' } as const;
+  world.cluster.propose('n1', { ...failure, clock: clockOf(world) });
+  world.order({ command: 'stopClient', device: world.device, reason: 'precaution' });
+  const ask = commandLine(t, await nodeOf(t, world));
+  const lines = (await ask('audit', 'tail', '--lines', '9')).out.split('\n');
+  t.regex(lines.find((line) => line.includes('stopOrder')) ?? '', /not before \d{4}-/);
+  t.notRegex(lines.find((line) => line.includes('certificate')) ?? 'not before', /not before/);
+  const [incident = 0] = world.cluster.stateMachine.register().entries.keys();
+  t.regex((await ask('register', 'incident', String(incident))).out, /not before \d{4}-.*stopOrder/);
+  t.regex((await ask('register', 'show', String(incident))).out, /^since +not before \d{4}-/m);
+});
+
 test.serial('client list tells of a device whose only key was stolen five days ago', async (t) => {
   const { world } = audited();
   const ask = async (...command: readonly string[]) => commandLine(t, await nodeOf(t, world))(...command);

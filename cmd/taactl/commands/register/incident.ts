@@ -8,6 +8,7 @@ import { certificatesJson, scopeFields, certificatesTables, doubtJson } from '..
 import { command } from '../../cli/options.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
+import { fetchStandingTimes, recordedTimeText } from '#operations/operator/standing-times.js';
 import { exitCodes } from '#operations/cluster-client/errors.js';
 import { doubtSentence } from '#operations/operator/orders/doubt-changes.js';
 import { isStolenUnitRecording } from '#operations/operator/recording-units.js';
@@ -32,7 +33,8 @@ export const incidentCommand = command(
         period,
         timeline,
       } = await investigateIncident(connected, flags.number, () => warnOfLogScan(session));
-      const records = timeline.records.map(decodeLeaf);
+      const standing = await fetchStandingTimes(connected.connection);
+      const records = timeline.records.map((record) => ({ ...decodeLeaf(record), standing }));
       const cut = timeline.cut;
       const doubtful = listed?.devices ?? null;
       const leap = await approvedLeapTable(connected.connection);
@@ -68,8 +70,13 @@ export const incidentCommand = command(
                 ? 'reported by a person'
                 : `${incidentCauses[cause.name].en}, leaf ${cause.leaf}`,
             ],
-            ['stage', entry.closed === null ? entry.stage : `closed ${timeText(entry.closed) ?? ''}`],
-            ...doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),
+            [
+              'stage',
+              entry.closed === null
+                ? entry.stage
+                : `closed ${recordedTimeText(entry.closed, standing, (time) => formatUtc(time, leap))}`,
+            ],
+            ...doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap, standing)] as const),
             ['in doubt', inDoubt],
             ...scopeFields(doubts, listed, leap, isRecording),
             ...(cut.length === 0

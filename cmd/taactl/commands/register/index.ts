@@ -33,6 +33,12 @@ import { encodingOption, readWrittenFile } from '../../cli/written-file.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import type { ClusterAccess } from '#operations/cluster-client/connection.js';
 import { usageError } from '#operations/cluster-client/errors.js';
+import {
+  fetchStandingTimes,
+  NO_STANDING_TIMES,
+  recordedTimeText,
+  type StandingTimes,
+} from '#operations/operator/standing-times.js';
 import { utc } from '#operations/operator/time-text.js';
 import { warnOfFiles, readDocument } from '#operations/operator/register/entry-documents.js';
 import { flag, requiredString, optionalString, requiredNumber } from '../../../shared/options.js';
@@ -174,6 +180,8 @@ const list = command(
         title: 'title',
         value: (entry: EntryWithTexts) => incidents.get(entry.number) ?? titleOf(entry),
       };
+      const standing =
+        kind === 'incident' ? await fetchStandingTimes(connected.connection) : NO_STANDING_TIMES;
       print(session, flags, { entries: sorted.map((entry) => documentOf(entry, drillDays)) }, () =>
         renderTable<EntryWithTexts>(
           [
@@ -185,7 +193,10 @@ const list = command(
             kind === 'incident'
               ? {
                   title: 'since (UTC)',
-                  value: ({ since }) => (since === null ? '-' : utc(taiNs(since)).slice(0, 16)),
+                  value: ({ since }) =>
+                    since === null
+                      ? '-'
+                      : recordedTimeText(since, standing, (time) => utc(time).slice(0, 16)),
                 }
               : { title: 'valid until', value: (entry) => day(lastDay(entry, drillDays)) },
             { title: 'due', detail: sorted.every(({ due }) => due === null), value: ({ due }) => day(due) },
@@ -204,6 +215,11 @@ function statusText(entry: EntryWithTexts, drillDays: DrillDays): string {
   return lacks.length === 0 || status === 'closed' ? status : `${status}: no ${lacks.join(', no ')}`;
 }
 
+const recordedFields = ({ since, closed }: EntryWithTexts, standing: StandingTimes) => ({
+  since: since === null ? null : recordedTimeText(since, standing, utc),
+  closed: closed === null ? null : recordedTimeText(closed, standing, utc),
+});
+
 const show = command(
   'show <number>',
   {
@@ -218,32 +234,39 @@ const show = command(
       const [entry = listed] = await withFiling(connected.connection, [listed]);
       const steps = await stepsOf(connected.connection, entry);
       const drillDays = await fetchDrillDays(connected);
+      const standing = await fetchStandingTimes(connected.connection);
       const document = documentOf(entry, drillDays);
       const { documents, ...fields } = document;
-      print(session, flags, { ...document, steps: steps.map((step) => ({ ...step })) }, () =>
-        [
-          renderFields([
-            ...Object.entries({ ...fields, standing: statusText(entry, drillDays) }).flatMap(
-              ([name, value]) => {
+      print(
+        session,
+        flags,
+        { ...document, steps: steps.map(({ recorded: _recorded, ...step }) => step) },
+        () =>
+          [
+            renderFields([
+              ...Object.entries({
+                ...fields,
+                ...recordedFields(entry, standing),
+                standing: statusText(entry, drillDays),
+              }).flatMap(([name, value]) => {
                 const text = Array.isArray(value) ? value.join(', ') : String(value ?? '');
                 return text === '' || ['texts', 'lacks'].includes(name) ? [] : [[name, text] as const];
-              },
+              }),
+              ...documents.map(
+                ({ hash, name, erased }) =>
+                  ['document', `${name || '-'}  ${erased ? 'erased' : hash}`] as const,
+              ),
+            ]),
+            renderTable(
+              [
+                { title: 'time (UTC)', value: (step) => recordedTimeText(step.recorded, standing, utc) },
+                { title: 'by', value: (step) => step.by },
+                { title: 'step', value: (step) => step.what },
+                { title: 'record', value: (step) => `leaf ${step.leaf}` },
+              ],
+              steps,
             ),
-            ...documents.map(
-              ({ hash, name, erased }) =>
-                ['document', `${name || '-'}  ${erased ? 'erased' : hash}`] as const,
-            ),
-          ]),
-          renderTable(
-            [
-              { title: 'time (UTC)', value: (step) => step.time },
-              { title: 'by', value: (step) => step.by },
-              { title: 'step', value: (step) => step.what },
-              { title: 'record', value: (step) => `leaf ${step.leaf}` },
-            ],
-            steps,
-          ),
-        ].join('\n'),
+          ].join('\n'),
       );
     }),
 );

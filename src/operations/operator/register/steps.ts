@@ -11,6 +11,8 @@ import { commonOf, fieldsOf, recordAs } from '#state-machine/records/index.js';
 export interface EntryStep {
   readonly leaf: number;
   readonly time: string;
+  /** The same in TAI ns. */
+  readonly recorded: bigint;
   readonly by: string;
   readonly what: string;
 }
@@ -34,6 +36,7 @@ export async function stepsOf(
     steps.unshift({
       leaf,
       time: utc(taiNs(time)),
+      recorded: time,
       by: signer || node,
       what: [verbs[type] ?? type, ...details].join(' · '),
     });
