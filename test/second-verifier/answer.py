@@ -3,6 +3,7 @@
 import hashlib
 from typing import NamedTuple
 
+import cbor
 from audits import (Around, Moment, audits_around, ends_in_lapse, failure_between, is_failed_throughout, is_unbroken,
                     lapse_during, lease_end, may_have_passed, may_lie_between, pairs_of_unit, span)
 from bracket import ALTERED, IN_DOUBT, NO, NOT_SHOWN, YES, Audit, Evidence
@@ -10,6 +11,7 @@ from doubts import applies, is_wrong_clock_in_force
 from statement import SECOND
 
 SETTLED_AFTER = 2 * 86_400 * SECOND
+ORDER_VALID_FOR = 600 * SECOND
 PROVISIONAL, OVERDUE = "provisional", "overdue"  # an overdue answer is a provisional one that cannot just wait
 COVERED = (YES, "yesWithoutInterlock", PROVISIONAL, OVERDUE)
 BASES = ("unknown", "hostClock", "sampled", "sdk", "gate", "recorded")  # weakest first
@@ -249,7 +251,7 @@ def _issuing(question: Question, around: Around, holder: Audit | None, has_relea
         later = [audit for audit in evidence.audits if audit.leaf > (leaf if record["type"] == "stopRelease" else holder.leaf)]
         lasts = is_told and has_releases if record["type"] == "stopOrder" else \
             has_passes and not may_have_passed(later, evidence, around, moment)
-        objections.append(lasts and _took_effect(record).latest <= moment.earliest)
+        objections.append(lasts and _has_begun(evidence, leaf, moment.earliest))
     failure = failure_between(evidence, holder, after)
     if failure and (failure.record is None or failure.record["time"] <= _permitted_until(question)):
         objections.append(has_passes and is_failed_throughout(failure, evidence, around, moment))
@@ -277,6 +279,26 @@ def _took_effect(record: dict) -> Moment:
     happened = record.get("happened", {"earliest": time, "latest": time})
     earliest = happened["earliest"] if happened["earliest"] > 0 else time - SETTLED_AFTER
     return Moment(earliest, max(earliest, min(happened["latest"], time)))
+
+
+def _has_begun(evidence: Evidence, leaf: int, time: int) -> bool:
+    """Whether the restriction certainly forbade issuing by then. For a release it is enough that its stop had begun."""
+    records = dict(evidence.records)
+    record = records[leaf]
+    leaves = [leaf, record["order"]] if record["type"] == "stopRelease" else [leaf]
+    return _took_effect(record).latest <= time and \
+        any(one in records and _latest_beginning(evidence, one, records[one]) <= time for one in leaves)
+
+
+def _latest_beginning(evidence: Evidence, leaf: int, record: dict) -> int:
+    """Cluster time may have stood still, so the time of a record is only a lower bound."""
+    recorded, happened = _took_effect(record).latest, record.get("happened")
+    if happened and happened["earliest"] > 0:
+        return max(recorded, happened["latest"])
+    if not happened and "statement" in record and cbor.decode(record["statement"])["expires"] - ORDER_VALID_FOR < record["time"]:
+        return recorded
+    later = [fields["time"] for index, fields in evidence.records if index > leaf and fields["time"] > record["time"]]
+    return max(recorded, min(later + [date + SECOND for date, last_leaf in evidence.checkpoints if last_leaf >= leaf]))
 
 
 def _has_restrictions(evidence: Evidence, first: Audit, record: dict) -> bool:

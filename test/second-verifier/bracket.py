@@ -5,11 +5,12 @@ from typing import NamedTuple
 
 import cbor
 import keys
-from certificate import verify_certificate
+from certificate import TAI_MINUS_UTC, verify_certificate
 from doubts import Doubts, newest_doubts, read_doubts
 from errors import Refused
 from genesis import Genesis
 from receipt import ENTRY, read_receipt, verify_records
+from statement import SECOND
 from tokens import readable_certificates
 from x509 import Certificate
 
@@ -63,6 +64,7 @@ class Evidence(NamedTuple):
     records: list[Record]  # in their order, with those of the audits
     recoveries: list[int]  # before its checkpoint
     units: dict[bytes, list[Certificate]]  # by the hash of the list
+    checkpoints: list[tuple[int, int]]  # for each file, its date and its last leaf
     doubts: Doubts | None = None
 
     def of_type(self, *types: str) -> list[Record]:
@@ -102,15 +104,18 @@ def _join(parts: list[Evidence]) -> Evidence:
     for first, second in zip(audits, audits[1:]):
         if first.recoveries == second.recoveries and second.sequence - first.sequence > second.leaf - first.leaf:
             raise Refused("SEQUENCE_GAP", "the numbers of the audits jump without a recovery")
-    return parts[0]._replace(audits=audits, records=sorted({one.leaf: one for part in parts for one in part.records}.values()))
+    records = sorted({one.leaf: one for part in parts for one in part.records}.values())
+    return parts[0]._replace(audits=audits, records=records, checkpoints=[one for part in parts for one in part.checkpoints])
 
 
 def _verify(genesis: Genesis, fields: dict) -> Evidence:
-    _, recoveries = verify_records(genesis, fields, fields["records"])
+    lines, recoveries = verify_records(genesis, fields, fields["records"])
     audits = [_audit(genesis, receipt, fields["checkpoint"], recoveries) for receipt in fields["receipts"]]
     records = [Record(entry["index"], cbor.decode(entry["leaf"])) for entry in fields["records"]]
     if not all(record["type"] in RECORD_TYPES or record.get("change") in ("suspended", "compromised") for _, record in records):
         raise Refused("OTHER_RECORDS", "a record is no evidence about a moment")
+    last_leaf = max((one.leaf for one in audits + records), default=-1)
+    date = (min(lines.stamps.values()) + TAI_MINUS_UTC) * SECOND
     for audit in audits:
         records += [Record(audit.leaf, audit.record), Record(audit.issuance["index"], cbor.decode(audit.issuance["leaf"]))]
     devices = {record["device"] for _, record in records}
@@ -118,7 +123,7 @@ def _verify(genesis: Genesis, fields: dict) -> Evidence:
         raise Refused("OTHER_DEVICE", "the file is not about one device")
     units = {hashlib.sha256(one["salt"] + one["body"]).digest(): readable_certificates(cbor.decode(one["body"])["certificates"])
              for one in fields["units"]}
-    return Evidence(min(devices, default=None), audits, records, recoveries, units)
+    return Evidence(min(devices, default=None), audits, records, recoveries, units, [(date, last_leaf)])
 
 
 def _read(data: bytes) -> dict:

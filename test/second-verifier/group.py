@@ -2,6 +2,7 @@
 
 import hashlib
 
+import cbor
 from answer import COVERED, PROVISIONAL, Question, covered_answer, doubts_about, finality, judge, may_be_of_unknown_device, weakest
 from audits import Moment, audits_around, gate_opening, is_unbroken, lapse_during, last, span
 from bracket import ALTERED, IN_DOUBT, NO, NOT_SHOWN, YES, Evidence
@@ -164,6 +165,12 @@ def _clearance(question: Question) -> tuple[str, str, str | None]:
     return state, max(finalities, key=COVERED.index), basis
 
 
+def _closed_since(acknowledgement: dict) -> int:
+    """Its record may bear a standing time."""
+    signed = cbor.decode(acknowledgement["statement"]).get("stoppedAt")
+    return max(acknowledgement["time"], signed if type(signed) is int else 0)
+
+
 def _closed(evidence: Evidence, moment: Moment) -> str:
     if lapse_during(evidence, moment):
         return YES
@@ -171,7 +178,7 @@ def _closed(evidence: Evidence, moment: Moment) -> str:
     newest, after = last(earlier), audits_around(evidence.audits, moment).after
     if evidence.by_token or not (newest or evidence.lapses):
         return NOT_SHOWN
-    if newest and any(record["order"] > newest.leaf and record["time"] <= moment.earliest
+    if newest and any(record["order"] > newest.leaf and _closed_since(record) <= moment.earliest
                       for _, record in evidence.of_type("stopAcknowledgement")):
         if any(lapse["until"] >= moment.latest and lapse["certificates"] == newest.number for lapse in evidence.lapses):
             return YES

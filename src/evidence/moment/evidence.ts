@@ -40,6 +40,7 @@ import type { InterlockReport } from '../interlock-report.js';
 import type { RecoveredBoundary } from '../members/membership-chain.js';
 import { decodeReceipt, verifyLeaves, type ProvenLeaf } from '../log/receipt.js';
 import { readRestriction, readRestrictionNumber, type Restriction } from './restriction.js';
+import { signedInstantIn, withLatestBeginnings } from './standing-time.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import type { TaiInterval, TaiNs } from '#base/time/types.js';
 import type { CheckpointLines } from '../log/checkpoint.js';
@@ -264,13 +265,19 @@ function assembleEvidence(files: readonly VerifiedFile[]): Evidence | EvidenceRe
     measurements: measured,
     failures: measured.filter(({ judgement }) => judgement.verdict === 'fail'),
     wrongSigners: measured.filter(({ tokenAudit }) => tokenAudit?.isWrongSigner === true),
-    restrictions,
+    restrictions: withLatestBeginnings(restrictions, all, files),
     restrictionNumbers: records.flatMap(({ leaf }) => readRestrictionNumber(leaf)?.number ?? []),
     standings: all.flatMap(({ index, record }) => readDeviceState(record, index) ?? []),
     lapses: all.flatMap(({ record }) => readLapse(record) ?? []),
-    acknowledgements: all.flatMap(({ record }) => readStopAcknowledgement(record) ?? []),
+    acknowledgements: all.flatMap(({ record }) => acknowledgementIn(record) ?? []),
     units: files.flatMap(({ units }) => units),
   };
+}
+
+/** Its record may bear a standing time, so the device counts as closed only from the time that it has signed, if that is later. */
+function acknowledgementIn(record: CborMap): StopAcknowledgement | null {
+  const read = readStopAcknowledgement(record);
+  return read && { ...read, time: max(read.time, signedInstantIn(record, 'stoppedAt') ?? read.time) };
 }
 
 function beginningOf(measurement: CborMap): bigint | null {

@@ -1,7 +1,8 @@
 /**
  * Decides whether the TSA was allowed to issue at a moment, which is one part of the answer about a token. The permission begins when an
  * audit is certified. It ends with the audit's lease, or earlier with a failed audit, a stop or a refused key. The permission is provisional
- * for two days, because a node that was cut off may record a stop that late.
+ * for two days, because a node that was cut off may record a stop that late. A restriction ends the permission at its recorded time, but
+ * proves a prohibition only from the latest time at which it can have begun (./standing-time.ts).
  *
  * A confirmed token passed a gate that knew the time and held a lease. So the end of the lease or a failed audit counts against that token
  * only if it came before the whole moment. A stop counts in any part of the moment.
@@ -138,7 +139,7 @@ function objectionsTo(
 ): readonly NotPermitted[] {
   const { after } = around;
   const objections = restrictionsAt(evidence, audit, moment.latest).map((restriction) => {
-    const { kind, leaf, from, by: inEffectBy = from } = restriction;
+    const { kind, leaf } = restriction;
     // Only a release ends a stop. The other restrictions end with the next audit that is passed.
     const mayHaveEnded =
       kind === 'stopped'
@@ -150,7 +151,7 @@ function objectionsTo(
             moment,
           );
     // The restriction holds throughout if it was certainly in effect at the beginning, and nothing can have ended it.
-    return no('RESTRICTED', inEffectBy <= moment.earliest && !mayHaveEnded, restriction);
+    return no('RESTRICTED', hasBegunBy(restriction, moment.earliest) && !mayHaveEnded, restriction);
   });
   // A failed audit ends the lease at once.
   if (failure !== null && (failure.time === null || failure.time <= moment.latest))
@@ -165,6 +166,13 @@ function objectionsTo(
     objections.push(no('LEASE_ENDED', isShownByNumbers || lapseDuring(evidence.lapses, moment) !== null));
   }
   return objections;
+}
+
+/** A release forbids only what its stop forbade. So it does not matter how late the release came, if that stop had begun. */
+function hasBegunBy({ from, by = from, undated }: Restriction, time: bigint): boolean {
+  if (by > time) return false;
+  if (undated === undefined) return true;
+  return undated.latest <= time || (undated.stoppedBy !== null && undated.stoppedBy <= time);
 }
 
 /** The restrictions that were recorded after the audit, and were in effect at `latest`. */

@@ -22,8 +22,15 @@ export interface Restriction {
   readonly number: number | null;
   /** When it took effect at the earliest, TAI ns: a node that cannot record a stop carries it out at once. */
   readonly from: bigint;
-  /** When it took effect at the latest; present only if that is after `from`. */
+  /** When it took effect at the latest, unless it is `undated`; present only if that is after `from`. */
   readonly by?: bigint;
+  /** Present if cluster time may have stood still, so that it may have taken effect later than its record says. */
+  readonly undated?: {
+    /** When it took effect at the latest, by a later record or a checkpoint. */
+    readonly latest: bigint;
+    /** For a release: the same for the stop that it lifts, if the evidence has that stop. Otherwise null. */
+    readonly stoppedBy: bigint | null;
+  };
   /** The key, where one was refused. */
   readonly spki: Uint8Array | null;
   readonly reason: string;

@@ -7,13 +7,14 @@ import { saltedHash } from '#base/salted-hash.js';
 import type { Person } from '../cluster-client/credentials.js';
 import { NS_PER_S, taiNs, type TaiNs } from '#base/time/types.js';
 import { taiFromDate } from '#base/time/leap-table.js';
+import { ORDER_VALID_FOR } from '#evidence/moment/standing-time.js';
 import { orderToBeSigned } from '#evidence/orders.js';
 import type { WaitingOrder__Output } from '#platform/wire/gen/taa/v1/WaitingOrder.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { mayHaveActed, type Connection } from '../cluster-client/connection.js';
 
-/** An order that is not committed within this time has no effect. */
-const VALID_FOR = 600n * NS_PER_S;
+/** An order that is not committed within this time has no effect. Verifiers rely on the figure to tell whether cluster time was running. */
+const VALID_FOR = ORDER_VALID_FOR;
 /** The cluster refuses orders that are valid for more than a day of its time. */
 const MAX_VALIDITY = 86_400n * NS_PER_S - VALID_FOR;
 /** Committing may take an election or two. */

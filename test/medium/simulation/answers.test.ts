@@ -2,7 +2,7 @@
 import test from 'ava';
 import { checkWorld } from '../../support/answers/check.js';
 import { describeSeed, type Traits } from '../../support/answers/description.js';
-import { CONTRADICTED, PLAIN } from '../../support/answers/mutants.js';
+import { CONTRADICTED, PLAIN, STANDING } from '../../support/answers/mutants.js';
 import { emptyFiguresOf, emptySummary, failuresOf, report } from '../../support/answers/summary.js';
 import { S } from '../../support/simulation/units.js';
 
@@ -26,6 +26,15 @@ const worlds: Readonly<Record<string, Traits>> = {
     interval: 5 * S,
     records: true,
     changes: ['restart'],
+  },
+  'a TSA is stopped while no clock of the TAA serves': { ...STANDING, interval: 3 * S, outageAct: 'stop' },
+  'a thief lists tokens while the leader has no time': {
+    ...STANDING,
+    interval: 3 * S,
+    records: true,
+    sites: 3,
+    outageOf: 'leader',
+    outageAct: 'theft',
   },
   'the TAA is down for three days': { method: 'agent', interval: S, records: true, hasLongOutage: true },
   'a TSA that is audited by token goes wrong, and is stopped': {

@@ -68,6 +68,11 @@ export async function checkWorld(
     'hasLongOutage',
   ] as const)
     if (description[name]) count(summary.variations, name);
+  if ([...faults, ...reactions].includes('clockOutage'))
+    count(
+      summary.variations,
+      `${description.outageAct} without ${description.outageOf === 'leader' ? "the leader's clock" : 'clocks'}`,
+    );
   if (hosts > 1) count(summary.variations, 'pair');
   if (sites > 2) count(summary.variations, 'thirdSite');
   clearCaches();

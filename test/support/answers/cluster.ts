@@ -16,6 +16,8 @@ import { recoveryEntries } from '#node/core/membership/recovery-entries.js';
 import { NodeCore } from '#node/core/node.js';
 import type { CommandResult } from '#node/core/proposing/proposals.js';
 import type { TsaTransport } from '#node/core/token-audits/transport.js';
+import { expiryOf } from '#operations/operator/submit-order.js';
+import { max } from '#base/time/arithmetic.js';
 import type { SynchronousSigner } from '#platform/pki/signer.js';
 import { toApplicableEntry } from '#raft/configuration.js';
 import { incarnationOf } from '#raft/membership.js';
@@ -35,7 +37,7 @@ import { SimulatedDisk } from '../simulation/environment/disk.js';
 import { SimulatedNetwork } from '../simulation/environment/network.js';
 import type { Prng } from '../simulation/prng.js';
 import { newLife, type Life } from '../simulation/scheduler.js';
-import { MS, S } from '../simulation/units.js';
+import { MS } from '../simulation/units.js';
 import { clusterId, signGenesis } from '../evidence/genesis-fixture.js';
 import { MembersFixture } from '../evidence/membership-fixture.js';
 import { copyOfLog, type LogCopy } from './log-copy.js';
@@ -59,6 +61,8 @@ const TIMING = {
   electionMin: durNs(1800n * NS_PER_MS),
   electionMax: durNs(3000n * NS_PER_MS),
 };
+/** `taactl` reads its clock, and then asks a node for the cluster time. */
+const PREPARING = 5 * MS;
 /** Of every order. */
 export const reason = 'simulated';
 const NO_BODY = { body: new Uint8Array(0), bodySalt: new Uint8Array(0) };
@@ -72,6 +76,8 @@ export interface Node {
   isReady: boolean;
   /** What a thief adds to its clock. */
   clockError: number;
+  /** False while its clock serves no time. */
+  hasTime: boolean;
   withholdsLists?: boolean;
   /** As a node does that still fetches old records. */
   refusesProofs?: boolean;
@@ -87,6 +93,8 @@ export interface ClusterSurroundings {
 
 export interface OrderOptions {
   readonly detached?: Pick<SignedCommandSubmission, 'body' | 'bodySalt'>;
+  /** The order as it was signed earlier. */
+  readonly prepared?: SignedCommandSubmission | undefined;
   /** @param takenAt when the leader put it into its log. It counts from then, although a lost majority can delay its commit by seconds */
   readonly accepted?: (takenAt: number) => void;
 }
@@ -98,6 +106,8 @@ export class Cluster {
   readonly trust: ReturnType<typeof trustOfGenesis>;
   /** The checkpoints that any node has published so far, by their size. A recovery may have lost the records of some. */
   readonly checkpoints = new Map<number, Uint8Array>();
+  /** How far the clock of the people who sign orders is ahead. */
+  signerError = 0;
   readonly #genesis: Genesis;
   readonly #genesisFile: Uint8Array;
   /** The newest entry with events, and the process that applied it first. */
@@ -138,15 +148,28 @@ export class Cluster {
     return this.nodes.every(({ isReady, core }) => isReady && core.certified());
   }
 
+  get leader(): Node {
+    return this.nodes.find(({ core }) => core.raft.status().role === 'leader') ?? this.nodes[0];
+  }
+
+  /** The newest cluster time that any node has applied. */
+  get clusterTime(): bigint {
+    return this.nodes.reduce(
+      (time, { isReady, core }) => (isReady ? max(time, core.clusterTimeNow) : time),
+      0n,
+    );
+  }
+
+  /** As `taactl` signs. */
   sign(order: Order, detached: OrderOptions['detached'] = NO_BODY): SignedCommandSubmission {
-    const expires = this.#time.tai(this.#time.now + 3600 * S);
+    const expires = expiryOf(this.#time.tai(this.#time.now - PREPARING + this.signerError), this.clusterTime);
     const statement = statementOf({ cluster: clusterId, nonce: this.#prng.bytes(16), expires, order });
     return { ...keys.sign(statement), ...detached };
   }
 
   /** Gives an order of the administrator, and repeats it until it is decided. @returns whether it was accepted */
-  *tryOrder(order: Order, { detached, accepted }: OrderOptions = {}): Story<boolean> {
-    const command = this.sign(order, detached);
+  *tryOrder(order: Order, { detached, accepted, prepared }: OrderOptions = {}): Story<boolean> {
+    const command = prepared ?? this.sign(order, detached);
     const givenAt = this.#time.now;
     let carriedOutAt = Infinity;
     const result = yield* this.#commit((core, done) =>
@@ -348,7 +371,7 @@ export class Cluster {
         requestPeerRounds: ignore,
         releaseClock: ignore,
         releasesOnRecord: ignore,
-        clockReading: () => readClock(time, node.clockError),
+        clockReading: () => readClock(time, node),
         logger: { notify: ({ code }) => time.trace(`${id} logs ${code}`) },
       },
       genesis: this.#genesis,
@@ -368,7 +391,7 @@ export class Cluster {
         },
       },
     });
-    const node: Node = { id, core, life, disk, isReady: false, clockError: 0 };
+    const node: Node = { id, core, life, disk, isReady: false, clockError: 0, hasTime: true };
     core.start(() => {
       node.isReady = true;
       const propose = core.nodeCommands.measure.bind(core.nodeCommands);
@@ -382,15 +405,15 @@ const logKeyOf = (node: string): SynchronousSigner => keys.log.get(node) as Sync
 export const issuingKeyOf = (node: string): SynchronousSigner => keys.issuing.get(node) as SynchronousSigner;
 
 /** It is called so often that spreading objects into the result would cost a twentieth of a world's time. */
-export function readClock(time: Timeline, error: number): ClockReading {
-  const best = time.tai(time.now + error);
+export function readClock(time: Timeline, { clockError, hasTime }: Node): ClockReading {
+  const best = time.tai(time.now + clockError);
   const announced = time.now < time.leapAt && nextLeap(time.leapTable, best) !== null ? 'announced' : 'none';
   return {
     earliest: taiNs(best - NS_PER_MS),
     best,
     latest: taiNs(best + NS_PER_MS),
     mono: time.mono(),
-    state: 'synchronised',
+    state: hasTime ? 'synchronised' : 'outOfTolerance',
     epoch: 1,
     samples: 1,
     rhoPpb: 15_000,

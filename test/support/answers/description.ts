@@ -104,18 +104,34 @@ const faultsBesideMoves: readonly Fault[] = [
 /** What else happens around the first fault of a world, so that a second event comes before the first has healed. */
 const allOverlaps = ['oneSite', 'noSite', 'operatorRestart', 'kill', 'laggingNode'] as const;
 
+/** What happens while the clocks of the TAA serve no time. */
+const outageActMethods = {
+  nothing: methods,
+  stop: methods,
+  preparedStop: methods,
+  release: methods,
+  suspendService: methods,
+  suspendKey: withInterlock,
+  addUnit: methods,
+  replaceUnit: methods,
+  theft: withCheckedTokens,
+  theftInRace: withCheckedTokens,
+} as const;
+
 const HOUR = 3600 * S;
 export const USUAL_PAUSE = 71 * HOUR;
 
 export type Move = (typeof allMoves)[number];
 export type Overlap = (typeof allOverlaps)[number];
+export type OutageAct = keyof typeof outageActMethods;
 export type Change = keyof typeof changeMethods;
 export type Fault =
   | keyof typeof faultMethods
   | keyof typeof rareFaultMethods
   | keyof typeof accidentMethods
   | keyof typeof unseenPauseMethods
-  | (typeof recordingFaults)[number];
+  | (typeof recordingFaults)[number]
+  | 'clockOutage';
 
 export interface Description extends TokenProfile {
   readonly seed: number;
@@ -149,6 +165,10 @@ export interface Description extends TokenProfile {
   readonly stepsAgain: boolean;
   /** Whether the TAA is down for days, from a moment at which the TSA still issues. */
   readonly hasLongOutage: boolean;
+  /** With the fault `clockOutage`: whose clocks stop serving, what happens meanwhile, and whether people sign with a clock that is ahead. */
+  readonly outageOf: 'allClocks' | 'leader';
+  readonly outageAct: OutageAct;
+  readonly isSignerFast: boolean;
   readonly changes: readonly Change[];
   readonly moves: readonly Move[];
   readonly faults: readonly Fault[];
@@ -163,8 +183,32 @@ export type Traits = Partial<Description>;
 /** Free draws give a sound recording gate, or a stolen recording unit, too rarely for every run to measure them. So some seeds are set aside. */
 function reservedTraits(seed: number): Traits {
   if (seed % 25 === 12) return { method: 'agent', records: true, faults: ['stolenUnitKey'] };
+  if (seed % 10 === 3) return drawClockOutage(seed);
   if (seed % 50 !== 0) return {};
   return { method: 'agent', records: true, faults: [], ...(seed % 100 === 0 && { changes: ['restart'] }) };
+}
+
+/** A lease must last long enough for the TSA to stamp before and after an act. */
+function drawClockOutage(seed: number): Traits {
+  const prng = new Prng(seed ^ OUTAGE_SALT);
+  const outageAct = prng.pick(Object.keys(outageActMethods) as OutageAct[]);
+  const method = prng.pick<Method>(outageActMethods[outageAct]);
+  const outageOf = prng.chance(0.5) ? 'allClocks' : 'leader';
+  const hasWrongClock = outageAct === 'nothing' && method !== 'sdk';
+  return {
+    method,
+    outageAct,
+    outageOf,
+    // An audit that fails in the outage bears the standing time too.
+    faults: hasWrongClock ? ['hostClock'] : ['clockOutage'],
+    reactions: hasWrongClock ? ['clockOutage'] : [],
+    changes: [],
+    isSignerFast: prng.chance(0.15),
+    interval: prng.pick(method === 'byToken' ? [5, 8] : [3, 5]) * S,
+    hasLeapSecond: false,
+    ...(outageOf === 'leader' && { sites: 3 }),
+    ...(outageAct.startsWith('theft') && { records: true }),
+  };
 }
 
 export function describeSeed(seed: number, given: Traits = reservedTraits(seed)): Description {
@@ -203,6 +247,7 @@ function drawOverlaps({ seed, method, faults }: Pick<Description, 'seed' | 'meth
 }
 
 const OVERLAPS_SALT = 0x6f766572;
+const OUTAGE_SALT = 0x7374616e;
 const MOVES_SALT = 0x6b6579;
 const ACCIDENTS_SALT = 0x686f73ed;
 
@@ -277,6 +322,9 @@ function describeTsa(
     isSlow: isAgent && prng.chance(0.15),
     // So far behind, it writes times for which audits have vouched until long after its first failure.
     clockStep: hasWrongClock && prng.chance(0.15) ? -prng.between(5, 7) * interval : null,
+    outageOf: 'allClocks',
+    outageAct: 'nothing',
+    isSignerFast: false,
     reachesOneSite: faults.join() === 'heldAfterWelcome' && prng.chance(0.5),
     ...traits,
   };

@@ -117,6 +117,7 @@ const assertions: Readonly<Record<string, Prohibition>> = {
   UNIT_NOT_VALID: 'expired',
   stopped: 'stopped',
   released: 'awaitsAudit',
+  keySuspended: 'awaitsAudit',
   keyCompromised: 'keyRevoked',
 };
 

@@ -66,6 +66,16 @@ export const UNSEEN_PAUSE: Traits = {
 /** A TSA is stopped, and later released. */
 const STOPPED: Traits = { ...PLAIN, method: 'sdk', faults: ['stop'], interval: 5 * S };
 
+/** The clocks of the TAA stop serving, while a TSA has a lease of fifteen seconds. */
+export const STANDING: Traits = {
+  ...PLAIN,
+  method: 'sdk',
+  faults: ['clockOutage'],
+  interval: 5 * S,
+  accuracyMs: 0,
+  decimals: 3,
+};
+
 export const answerMutants: readonly AnswerMutant[] = [
   {
     id: 'backdated',
@@ -560,5 +570,50 @@ export const answerMutants: readonly AnswerMutant[] = [
     file: 'src/evidence/moment/objections/premature-no.js',
     find: 'isNewAndWhole(fetched)',
     replace: 'isNewAndWhole(evidence.files)',
+  },
+  {
+    id: 'undated-certificate',
+    bug: 'a node certifies while its leader has no time',
+    property: 'no false Yes',
+    traits: { ...STANDING, outageOf: 'leader', sites: 3, outageAct: 'release' },
+    file: 'src/node/core/components.js',
+    find: 'this.leaderHasTime() === true &&',
+    replace: '',
+  },
+  {
+    id: 'undated-list',
+    bug: 'a node proposes a list of tokens while its leader has no time',
+    property: 'no false Yes',
+    traits: { ...STANDING, records: true, outageAct: 'theft' },
+    file: 'src/node/core/sessions/session-reports.js',
+    find: '!this.#node.leaderHasTime()',
+    replace: 'false',
+  },
+  {
+    id: 'undated-unit',
+    bug: 'a node proposes a change of units while its leader has no time',
+    property: 'no false Yes',
+    traits: { ...STANDING, outageAct: 'addUnit' },
+    file: 'src/node/core/proposing/unit-changes.js',
+    find: "command !== 'registerUnits' && !isUnknown",
+    replace: 'true',
+  },
+  {
+    id: 'undated-stop',
+    bug: 'a restriction gives No from a time that stood still',
+    property: 'no false No',
+    traits: { ...STANDING, outageAct: 'stop' },
+    file: 'src/evidence/moment/issuing.js',
+    find: 'undated === undefined',
+    replace: 'true',
+  },
+  {
+    id: 'undated-theft',
+    bug: 'a report of theft begins after the standing time of the thief’s list',
+    property: 'no false Yes',
+    traits: { ...STANDING, records: true, outageAct: 'theftInRace' },
+    file: 'src/operations/procedures/theft-start.js',
+    find: 'first.entry === last.entry',
+    replace: 'true',
   },
 ];

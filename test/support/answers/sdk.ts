@@ -22,7 +22,7 @@ import {
 } from '#sdk/core/tokens/token-entry.js';
 import { TICK_MS } from '#sdk/ticks.js';
 import { durNs } from '#base/time/types.js';
-import { encodeDeviceReport, type TokenFault } from '#evidence/device-reports.js';
+import { encodeDeviceReport, type SignedDeviceReport, type TokenFault } from '#evidence/device-reports.js';
 import type { InterlockReport } from '#evidence/interlock-report.js';
 import { CONFIRMED_MARK, verifyTokenListProof } from '#evidence/token-lists.js';
 import type { DeviceStateMessage, SessionRequest } from '#platform/wire/messages.js';
@@ -175,7 +175,7 @@ export class Sdk {
   }
 
   /** Signs a list without the SDK's checks, as a thief would. */
-  sendList(device: string, tokens: readonly Token[], claimsConfirmation: boolean): void {
+  signList(device: string, tokens: readonly Token[], claimsConfirmation: boolean): SignedDeviceReport {
     const times = tokens.map(({ written }) => written.from);
     const statement = encodeDeviceReport(clusterId, device, {
       report: 'tokenList',
@@ -184,14 +184,12 @@ export class Sdk {
       latest: this.#time.tai(Math.max(...times)),
       hashes: concat([...(claimsConfirmation ? [CONFIRMED_MARK] : []), ...tokens.map(({ hash }) => hash)]),
     });
-    for (const link of this.#links.keys())
-      this.#send(link, {
-        kind: 'deviceReport',
-        statement,
-        signature: this.#installation.key.signNow(statement),
-        salt: EMPTY,
-        body: EMPTY,
-      });
+    return { statement, signature: this.#installation.key.signNow(statement), salt: EMPTY, body: EMPTY };
+  }
+
+  sendList(device: string, tokens: readonly Token[], claimsConfirmation: boolean): void {
+    const list = this.signList(device, tokens, claimsConfirmation);
+    for (const link of this.#links.keys()) this.#send(link, { kind: 'deviceReport', ...list });
   }
 
   /** Breaks its connections, as a firewall that resets them does. */
@@ -339,7 +337,7 @@ export class Sdk {
     // The node answers also while this machine is paused.
     this.#time.scheduler.after(latency, () => {
       const asked = this.#reachable(node);
-      const reading = asked && readClock(this.#time, asked.clockError);
+      const reading = asked && readClock(this.#time, asked);
       this.#later(latency, () => {
         const exchange = reading && {
           sent,

@@ -75,6 +75,8 @@ export interface TokenFacts {
   readonly hasClosed?: boolean;
   /** One sound host has the unit throughout, and every bracket is of the token's time. */
   readonly isUneventful?: boolean;
+  /** Cluster time stands still at some point: in an outage of the clocks, or at a recovery. */
+  readonly hasStandingTime?: boolean;
 }
 
 /** What was generated and asked. No program has a part in these circumstances. */

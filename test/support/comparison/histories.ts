@@ -133,12 +133,14 @@ const faultOfAuditor: Step = ({ tsa }) => {
   return 'has an auditor whose clock is reported as faulty';
 };
 
+const RECOVERED = 'is released after a recovery of the TAA';
+
 const recover: Step = ({ tsa }, { hosts }) => {
   const recoveredAt = tsa.recoverAndHold(S);
   const devices = hosts.map((host) => host.tsa.device).sort();
   const staff = activeStaff(tsa.cluster.stateMachine.people());
   tsa.order({ command: 'releaseHeld', recoveredAt, devices, staff, reason: 'checked' });
-  return 'is released after a recovery of the TAA';
+  return RECOVERED;
 };
 
 const obeyStop: Step = (host) => {
@@ -296,7 +298,11 @@ export async function generateHistory(seed: number, programs: readonly Program[]
   story.push(`then the token’s own evidence is fetched, and the bracket of the moment ${other} s`);
   return {
     story: story.join('; '),
-    facts: { followsLeapSecond: false, hasClosed },
+    facts: {
+      followsLeapSecond: false,
+      hasClosed,
+      hasStandingTime: story.some((line) => line.endsWith(RECOVERED)),
+    },
     token,
     device,
     partner: partner?.tsa.device ?? null,

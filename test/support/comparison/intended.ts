@@ -9,15 +9,38 @@ import { intend, type IntendedDifference } from './intended-difference.js';
 /** The release that the list is about. */
 export const INTENDED_SINCE = '260876f72';
 
-export const intendedDifferences: readonly IntendedDifference[] = [
-  intend({
-    changelog: 'A Provisional that can never become final exits with 6',
-    subject: 'answer',
-    circumstances: ({ facts }) => facts.hasClosed === true,
-    verdicts: [{ before: 'provisional', after: 'provisional' }],
-    change: ({ released, current }) =>
-      changesBetween(released, current).join() === 'judgement.overdue: absent -> "neverFinal"',
-    example: { kind: 'histories', seed: 30 },
-    neighbours: [{ kind: 'stories', title: 'nothing happens around it' }],
-  }),
-];
+const neverFinal = intend({
+  changelog: 'A Provisional that can never become final exits with 6',
+  subject: 'answer',
+  circumstances: ({ facts }) => facts.hasClosed === true,
+  verdicts: [{ before: 'provisional', after: 'provisional' }],
+  change: ({ released, current }) =>
+    changesBetween(released, current).join() === 'judgement.overdue: absent -> "neverFinal"',
+  example: { kind: 'histories', seed: 30 },
+  neighbours: [{ kind: 'stories', title: 'nothing happens around it' }],
+});
+
+const latestBeginning = intend({
+  changelog: 'gives No only from the latest time at which it can have begun',
+  subject: 'answer',
+  circumstances: ({ facts }) => facts.hasStandingTime === true,
+  verdicts: [
+    { before: 'no', after: 'notShown' },
+    { before: 'no', after: 'inDoubt' },
+    { before: 'no', after: 'no' },
+    { before: 'notShown', after: 'notShown' },
+    { before: 'inDoubt', after: 'inDoubt' },
+  ],
+  change: ({ current: { judgement } }) =>
+    judgement?.ok === true &&
+    !judgement.issuing.permitted &&
+    judgement.issuing.restriction?.undated !== undefined,
+  example: { kind: 'histories', seed: 1018 },
+  // Both have a stop while time runs.
+  neighbours: [
+    { kind: 'histories', seed: 977 },
+    { kind: 'histories', seed: 32 },
+  ],
+});
+
+export const intendedDifferences: readonly IntendedDifference[] = [neverFinal, latestBeginning];

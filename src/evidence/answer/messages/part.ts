@@ -398,17 +398,26 @@ const restrictionKinds: Readonly<Record<Restriction['kind'], Bilingual>> = {
 };
 
 function describeRestriction(
-  { kind, from, by = from, reason, leaf }: Restriction,
-  { leapTable }: JudgedMoment,
+  { kind, from, by = from, undated, reason, leaf }: Restriction,
+  { leapTable, moment }: JudgedMoment,
 ): PartMessage {
-  const what = restrictionKinds[kind];
-  const since = instant(taiNs(by), leapTable);
+  const begun = undated?.latest ?? by;
+  // An undated release may have come after the moment. The prohibition then rests on the stop that it lifts.
+  const hasBegun = begun <= moment.earliest;
+  const what = hasBegun ? restrictionKinds[kind] : stoppedOrReleased;
+  const since = instant(taiNs(hasBegun ? begun : (undated?.stoppedBy ?? by)), leapTable);
+  const atLatest = undated === undefined ? bilingual('', '') : bilingual(' at the latest', '遅くとも ');
   const why = reason === '' ? '' : `: ${bidiIsolate(reason)}`;
   return because(
-    `${what.en} since ${since.en} (record ${leaf}${why})`,
-    `${since.ja}以降、${what.ja}（記録 ${leaf}${why}）`,
+    `${what.en} since ${since.en}${atLatest.en} (record ${leaf}${why})`,
+    `${atLatest.ja}${since.ja}以降、${what.ja}（記録 ${leaf}${why}）`,
   );
 }
+
+const stoppedOrReleased = bilingual(
+  'the TSA had been stopped, and no audit was passed',
+  'TSA は停止された後、時刻監査に合格していませんでした',
+);
 
 const restrictionEvents: Readonly<Record<Restriction['kind'], Bilingual>> = {
   stopped: bilingual('the TSA was stopped', 'TSA が停止されました'),
@@ -421,19 +430,27 @@ const restrictionEvents: Readonly<Record<Restriction['kind'], Bilingual>> = {
 };
 
 function describeNearbyRestriction(
-  { kind, from, by, leaf }: Restriction,
-  { leapTable }: JudgedMoment,
+  { kind, from, by, undated, leaf }: Restriction,
+  { leapTable, moment }: JudgedMoment,
 ): PartMessage {
   const what = restrictionEvents[kind];
+  const latest = undated?.latest ?? by;
   const first = instant(taiNs(from), leapTable);
-  const last = instant(taiNs(by ?? from), leapTable);
+  const last = instant(taiNs(latest ?? from), leapTable);
   const when =
-    by === undefined
+    latest === undefined
       ? bilingual(`at ${first.en}`, first.ja)
       : bilingual(`between ${first.en} and ${last.en}`, `${first.ja}から ${last.ja}の間`);
+  const lacksDate = undated !== undefined && from <= moment.earliest && moment.earliest < undated.latest;
+  const cause = lacksDate
+    ? bilingual(
+        ', when the TAA may have had no time with which to date its records',
+        'そのとき TAA には、記録に付ける時刻がなかった可能性があります。',
+      )
+    : bilingual('', '');
   return because(
-    `${what.en} ${when.en} (record ${leaf}), and the moment may lie inside or outside the time in which it was permitted to issue`,
-    `${when.ja}に、${what.ja}（記録 ${leaf}）。この時点が、発行を許可されていた期間に入るかどうかはわかりません`,
+    `${what.en} ${when.en} (record ${leaf})${cause.en}, and the moment may lie inside or outside the time in which it was permitted to issue`,
+    `${when.ja}に、${what.ja}（記録 ${leaf}）。${cause.ja}この時点が、発行を許可されていた期間に入るかどうかはわかりません`,
   );
 }
 

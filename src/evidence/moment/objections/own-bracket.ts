@@ -91,8 +91,12 @@ function fits(file: FileContents, evidence: Evidence, moment: TaiInterval): bool
   const firstLeaf = firstOwnLeaf(evidence, moment);
   if (file.leaves.some((leaf) => leaf < firstLeaf)) return false;
   // Without an audit in force, one routine record shows how the device stood before the moment.
-  const allowed = auditsAround(evidence.passes, moment).inForce === null ? 1 : 0;
-  return countRoutineRecords(file, evidence, moment) <= allowed;
+  const forState = auditsAround(evidence.passes, moment).inForce === null ? 1 : 0;
+  // One more shows by when an undated restriction had begun.
+  const toDate = evidence.restrictions.filter(
+    ({ leaf, from, undated }) => undated !== undefined && leaf > firstLeaf && from <= moment.earliest,
+  );
+  return countRoutineRecords(file, evidence, moment) <= forState + toDate.length;
 }
 
 /** The own files hold nothing from before the audit in force. */

@@ -47,7 +47,7 @@ export function noKnownInterlock(facts: InterlockFacts): Interlock | null {
 
 /**
  * A device that has signed that it obeys a stop stays closed until its next audit certificate. So the evidence must show that no
- * certificate is left out.
+ * certificate is left out. The acknowledgement counts from its record, or from the `stoppedAt` that the device signed if that is later.
  *
  * Example: the partner passed at 09:59:20, acknowledged a stop at 09:59:40, and got its next certificate at 10:00:20. It was closed.
  */

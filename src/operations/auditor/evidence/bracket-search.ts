@@ -18,6 +18,7 @@ import {
   type DatedAudit,
 } from '#evidence/moment/audits.js';
 import { restrictionKindOf, STOPS_SETTLE_AFTER } from '#evidence/moment/restriction.js';
+import { needsLaterRecord } from '#evidence/moment/standing-time.js';
 import {
   readLapse,
   readDeviceState,
@@ -60,6 +61,12 @@ export async function findSettlement(
 export const statementIn = (certificate: Uint8Array): TimeAuditStatement =>
   decodeStatement(readSignedData(certificate).content);
 
+export interface DatedLeaf {
+  readonly leaf: number;
+  /** Cluster time of its record. */
+  readonly time: bigint;
+}
+
 export class BracketSearch {
   readonly device: string;
   readonly moment: TaiInterval;
@@ -70,7 +77,9 @@ export class BracketSearch {
   /** Leaves of failed audits, of stops, releases and changes of keys, and of acknowledged stops. */
   readonly failures: number[] = [];
   readonly restrictions: number[] = [];
-  readonly acknowledgements: number[] = [];
+  readonly acknowledgements: DatedLeaf[] = [];
+  /** Those restrictions whose records do not show that cluster time was running. */
+  readonly undated: DatedLeaf[] = [];
   hasRecordingUnit = false;
   readonly #isSigner: ((key: Uint8Array) => boolean) | null;
   readonly #readStatement: typeof statementIn;
@@ -164,12 +173,15 @@ export class BracketSearch {
 
   /** @returns whether this leaf completes the two records of a certified audit */
   #take({ index, record }: DecodedLeaf): boolean {
-    const { type = '' } = commonOf(record);
+    const { type = '', time = 0n } = commonOf(record);
     const deviceState = readDeviceState(record, index);
     if (deviceState !== null) this.standings.push({ ...deviceState, lapse: readLapse(record) });
     this.hasRecordingUnit ||= deviceState !== null && recordingKeysIn(record).length > 0;
-    if (type === 'stopAcknowledgement') this.acknowledgements.push(index);
-    if (restrictionKindOf(record) !== undefined) this.restrictions.push(index);
+    if (type === 'stopAcknowledgement') this.acknowledgements.push({ leaf: index, time });
+    if (restrictionKindOf(record) !== undefined) {
+      this.restrictions.push(index);
+      if (needsLaterRecord(record)) this.undated.push({ leaf: index, time });
+    }
     const measured = type === 'measurement' ? measurementIn(record) : null;
     const issued = type === 'certificate' ? certificateIn(record) : null;
     if (measured !== null) {

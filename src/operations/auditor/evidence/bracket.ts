@@ -34,6 +34,7 @@ import {
   BracketSearch,
   findSettlement,
   statementIn,
+  type DatedLeaf,
   type FoundAudit,
   type FoundDeviceState,
 } from './bracket-search.js';
@@ -279,10 +280,26 @@ function recordsAround(found: BracketSearch): readonly number[] {
   const leaves = [
     ...failures,
     ...found.restrictions,
-    ...acknowledgements,
-    ...needed.map((deviceState) => deviceState?.leaf),
+    ...[...acknowledgements, ...needed, ...datingRecords(found)].map((record) => record?.leaf),
   ];
   return inSpan(leaves.filter((leaf) => leaf !== undefined));
+}
+
+/** For each undated restriction, the device's first record with a later time. A No needs one from before the moment. */
+function datingRecords({
+  undated,
+  acknowledgements,
+  standings,
+  moment,
+}: BracketSearch): readonly DatedLeaf[] {
+  if (undated.length === 0) return [];
+  const candidates = [...acknowledgements, ...standings]
+    .filter(({ time }) => time <= moment.earliest)
+    .sort((a, b) => a.leaf - b.leaf);
+  return undated.flatMap(
+    (restriction) =>
+      candidates.find(({ leaf, time }) => leaf > restriction.leaf && time > restriction.time) ?? [],
+  );
 }
 
 /** The leaves of the record that settles the answer, and of the restrictions that it counts. */

@@ -14,6 +14,8 @@ export interface Period {
 /** What the TAA has granted to a device or taken from it. The log should hold it. */
 export type Fact = { readonly at: number; readonly device: string; lostAt?: number } & (
   | { readonly kind: 'stopped' | 'released' | 'held' | 'holdReleased' | 'keyRevoked' }
+  /** The only key of the device was suspended. It needs a new audit after the key is restored. */
+  | { readonly kind: 'keySuspended' }
   /** A failure counts when it is measured, and again at its record: a lost quorum can put an earlier audit's certificate between. */
   | { readonly kind: 'failed'; readonly isRecord?: true }
   | { readonly kind: 'certified'; readonly node: string; readonly leaseEnd: number }
@@ -65,6 +67,7 @@ export interface Obstacle extends Period {
     | 'slowLink'
     | 'withheldLists'
     | 'noQuorum'
+    | 'noClock'
     | 'nodeDown'
     | 'leapSecond';
   /** Null for all hosts. */
@@ -86,6 +89,14 @@ export interface Theft {
   unit?: Unit;
   /** The order that reported it. */
   order?: Order<'compromiseKey' | 'revokeCredential'>;
+}
+
+/** A period in which the leader's clock served no time. */
+export interface ClockOutage extends Period {
+  /** The instant that cluster time shows meanwhile. */
+  readonly standingAt: number;
+  /** The stops whose orders were signed before it began. */
+  readonly preparedBefore: Fact[];
 }
 
 export interface Token {
@@ -117,6 +128,7 @@ export class Facts {
   readonly exchanges: Exchange[] = [];
   readonly obstacles: Obstacle[] = [];
   readonly losses: Loss[] = [];
+  readonly clockOutages: ClockOutage[] = [];
   /** The periods in which a node misstated its time. */
   readonly lies: Period[] = [];
   /** The periods in which a fault other than a wrong clock may cost an honest token its Yes. */

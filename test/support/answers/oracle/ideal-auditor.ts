@@ -57,6 +57,8 @@ const effects: Readonly<Record<Obstacle['kind'], readonly [prevents: readonly Ta
   withheldLists: [['lists'], 15 * S],
   noQuorum: [[...OF_SESSION, 'tokenAudit', 'audits'], 7 * S],
   nodeDown: [[...OF_SESSION, 'tokenAudit', 'audits'], 7 * S],
+  // A TSA whose lists wait tries the other nodes, each for twice as long.
+  noClock: [[...OF_SESSION, 'tokenAudit', 'audits', 'comparison'], 7 * S],
   leapSecond: [ASKING, 0],
 };
 

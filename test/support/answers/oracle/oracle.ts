@@ -18,6 +18,7 @@ import {
 } from './facts.js';
 import { IdealAuditor, SLOW_AUDIT } from './ideal-auditor.js';
 import { Prohibitions, type Prohibition } from './prohibitions.js';
+import { earliestEvents } from './standing-time.js';
 
 /** The cases in which a final Yes may be wrong, in the order of docs/guides/audit/trust.md. */
 export const exceptions = [
@@ -64,6 +65,8 @@ export class Oracle {
   readonly #description: Description;
   readonly #hosts: readonly Machine[];
   readonly #prohibitions: Prohibitions;
+  /** The same with the times that the log may show for a few events in an outage of the clocks. */
+  readonly #earlyProhibitions: Prohibitions;
   readonly #auditor: IdealAuditor;
   readonly #disturbances: readonly Period[];
 
@@ -73,6 +76,7 @@ export class Oracle {
     this.#description = description;
     this.#hosts = hosts;
     this.#prohibitions = new Prohibitions(facts.events, description.method !== 'byToken');
+    this.#earlyProhibitions = new Prohibitions(earliestEvents(facts), description.method !== 'byToken');
     this.#auditor = new IdealAuditor(facts, description, this.#prohibitions);
     this.#disturbances = [
       ...facts.disturbances.map((period) => widened(period, marginOf(description))),
@@ -155,7 +159,9 @@ export class Oracle {
   prohibitions(token: Token, device: string): readonly Prohibition[] {
     const { from, to } = token.claimed;
     return [-TOLERANCE, 0, TOLERANCE].flatMap((shift) =>
-      this.#prohibitions.throughout({ from: from + shift, to: to + shift }, device, token),
+      [this.#prohibitions, this.#earlyProhibitions].flatMap((prohibitions) =>
+        prohibitions.throughout({ from: from + shift, to: to + shift }, device, token),
+      ),
     );
   }
 
@@ -337,9 +343,9 @@ export class Oracle {
         ? ['unregistered', 'failed', 'awaitsAudit']
         : ['unregistered', ...ofClaimedTime];
     const find = (withLost: boolean): Prohibition | undefined =>
-      this.#prohibitions
-        .throughout(widened(instantly(madeAt), TOLERANCE), host.device, token, withLost)
-        .find((one) => !ofNamedTime.includes(one) || this.#atNamedTime(token, host.device).includes(one));
+      this.#certainly(widened(instantly(madeAt), TOLERANCE), host.device, token, withLost).find(
+        (one) => !ofNamedTime.includes(one) || this.#atNamedTime(token, host.device).includes(one),
+      );
     const recorded = find(false);
     const ordered = recorded ?? find(true);
     if (ordered === undefined) return null;
@@ -352,6 +358,14 @@ export class Oracle {
       fault: `issuing was forbidden (${ordered})`,
       exception: recorded === undefined ? 'unrecordedFailure' : excuse,
     };
+  }
+
+  /** What forbade issuing throughout, also if a permission that raced with an outage of the clocks counts from the standing time. */
+  #certainly(period: Period, device: string, token: Token, withLost = false): readonly Prohibition[] {
+    const early = this.#earlyProhibitions.throughout(period, device, token, withLost);
+    return this.#prohibitions
+      .throughout(period, device, token, withLost)
+      .filter((one) => early.includes(one));
   }
 
   #hasGivenUpKey({ host, unit, madeAt }: Token): boolean {
@@ -376,11 +390,9 @@ export class Oracle {
 
   #atNamedTime(token: Token, device: string): readonly Prohibition[] {
     const named = widened(token.claimed, TOLERANCE);
-    return this.#prohibitions
-      .throughout(named, device, token)
-      .filter(
-        (one) => one !== 'unregistered' || !this.#prohibitions.isUnitOfPartner(device, token, named.to),
-      );
+    return this.#certainly(named, device, token).filter(
+      (one) => one !== 'unregistered' || !this.#prohibitions.isUnitOfPartner(device, token, named.to),
+    );
   }
 
   /** Whether it claims a time in a long gap between the tokens that auditors received. Without an interlock, nothing else vouches. */

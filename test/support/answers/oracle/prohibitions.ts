@@ -86,7 +86,8 @@ export class Prohibitions {
     const holds: Record<Prohibition, boolean> = {
       stopped: last('stopped') > last('released') || last('held') > last('holdReleased'),
       awaitsAudit:
-        Math.max(last('stopped'), last('released'), last('held'), last('holdReleased')) > last('certified'),
+        Math.max(...(['stopped', 'released', 'held', 'holdReleased', 'keySuspended'] as const).map(last)) >
+        last('certified'),
       keyRevoked: last('keyRevoked') >= 0,
       failed: last('failed') > last('certified'),
       noLease:

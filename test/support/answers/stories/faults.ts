@@ -7,6 +7,7 @@ import { droppedFailures, falseReference, lyingNode, unprobedForDays, wrongClock
 import * as hosts from './hosts.js';
 import * as outages from './outages.js';
 import { recovery } from './recovery.js';
+import { clockOutage } from './standing-time.js';
 import * as thefts from './thefts.js';
 import { expiredUnit, foreignDevice, removedUnit, unregisteredUnit } from './units.js';
 import { voidingByNode, voidingByTsa } from './voiding.js';
@@ -75,4 +76,5 @@ export const faults: Readonly<Record<Fault, Plot>> = {
   voidingByNode: inTurn('nodes', voidingByNode),
   voidingByTsa: inTurn('clocks', voidingByTsa),
   recovery: inTurn('nodes', recovery),
+  clockOutage: inTurn('nodes', clockOutage),
 };

@@ -13,7 +13,7 @@ import { setClock } from './clocks.js';
 
 const MINUTE = 60 * S;
 
-function newTheft({ facts }: World, unit?: Unit): Theft {
+export function newTheft({ facts }: World, unit?: Unit): Theft {
   const theft: Theft = { report: 'none', reportedAt: Infinity, ...(unit && { unit }) };
   facts.thefts.push(theft);
   return theft;
@@ -33,9 +33,16 @@ export function* report(
   yield* cluster.tryOrder(order, { accepted });
 }
 
-function forge({ time, prng, description }: World, host: Host, unit: Unit, theft: Theft): readonly Token[] {
+/** @param until the latest time that a token claims */
+export function forge(
+  { time, prng, description }: World,
+  host: Host,
+  unit: Unit,
+  theft: Theft,
+  until = 1.3 * description.duration,
+): readonly Token[] {
   return Array.from({ length: 6 }, () => ({
-    ...respond(time, CLIENT_REQUEST, unit, prng.float() * 1.3 * description.duration, description),
+    ...respond(time, CLIENT_REQUEST, unit, prng.float() * until, description),
     host,
     maker: 'thief',
     theft,

@@ -1,0 +1,40 @@
+/** A restriction gives No only from the latest time at which it can have begun. */
+
+import test from 'ava';
+import { describeMoment, judgeMoment, nodeVerifier } from '#verifier/index.js';
+import { compareWithPython } from '../../../support/answers/python.js';
+import { emptySummary } from '../../../support/answers/summary.js';
+import { judgeFetched } from '../../../support/evidence/judge-fetched.js';
+import { hasPython } from '../../../support/evidence/second-verifier.js';
+import { standingTimeStories } from '../../../support/evidence/stories/standing-time-stories.js';
+import { Scene } from '../../../support/evidence/stories/token-stories.js';
+import { S } from '../../../support/state-machine/cluster.js';
+
+for (const [title, [answer, reason, tell]] of Object.entries(standingTimeStories))
+  test(`around a standing time, a token gets ${answer} if ${title}`, async (t) => {
+    const scene = new Scene();
+    tell(scene);
+    const { files } = await scene.idle(4).fetch();
+    const { token, tsa } = scene;
+    const judged = judgeMoment(files, { token }, tsa.trust, nodeVerifier);
+    t.like(judged, { answer });
+    t.like(judgeFetched(files, { token }, tsa.trust), { answer });
+    if (judged.ok) t.regex(JSON.stringify(describeMoment(judged)), reason);
+    if (!hasPython) return;
+    const summary = emptySummary();
+    const sample = { genesisFile: tsa.genesisFile, token, files, answer, isConfirmed: false };
+    await compareWithPython(0, [sample], summary);
+    t.deepEqual(summary.violations, []);
+  });
+
+test('an older checkpoint shows by when a stop in an outage had begun', async (t) => {
+  const scene = new Scene();
+  const { tsa, token } = scene;
+  const scope = { of: 'all', name: '' } as const;
+  scene.pass(-60).at(-50).order({ command: 'suspendService', scope, from: null, until: null, reason: 'x' });
+  tsa.wait(10n * S);
+  const early = (await scene.fetch()).files;
+  const { files } = await scene.idle(4).fetch();
+  t.like(judgeMoment(files, { token }, tsa.trust, nodeVerifier), { answer: 'notShown' });
+  t.like(judgeMoment([...early, ...files], { token }, tsa.trust, nodeVerifier), { answer: 'no' });
+});

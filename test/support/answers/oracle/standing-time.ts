@@ -1,0 +1,23 @@
+/** What may count from the standing time of an outage of the clocks, although it happened later (docs/guides/audit/trust.md). */
+
+import { S } from '../../simulation/units.js';
+import { contains, type ClockOutage, type Fact, type Facts } from './facts.js';
+
+/** A node that has not heard yet that its leader's clock has failed still proposes certificates and changes of units. */
+const RACE = S / 2;
+
+function mayCountEarly(fact: Fact, { from, preparedBefore }: ClockOutage): boolean {
+  if (fact.kind === 'certified' || fact.kind === 'units') return fact.at <= from + RACE;
+  return fact.kind === 'failed' || preparedBefore.includes(fact);
+}
+
+/** The events in the same order, each at the earliest time from which it may count. */
+export function earliestEvents({ events, clockOutages }: Facts): readonly Fact[] {
+  const dated: Fact[] = [];
+  for (const fact of events) {
+    const outage = clockOutages.find((one) => contains(one, fact.at) && mayCountEarly(fact, one));
+    const previous = dated.findLast(({ device, at }) => device === fact.device && at <= (outage?.from ?? 0));
+    dated.push(outage === undefined ? fact : { ...fact, at: Math.max(outage.standingAt, previous?.at ?? 0) });
+  }
+  return dated;
+}
