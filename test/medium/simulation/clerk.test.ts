@@ -4,7 +4,7 @@ import { describeWithClerk } from '../../support/simulation/description.js';
 import { runWorld } from '../../support/simulation/world.js';
 import { runs } from '../../support/runs.js';
 
-const SEEDS = runs(24, 12);
+const SEEDS = runs(24, 17);
 
 test('contacts, erasures, interruptions and entries leave all nodes alike, and the service goes on', (t) => {
   const seen = new Set<string>();
