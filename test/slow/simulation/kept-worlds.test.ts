@@ -6,6 +6,7 @@ import {
   describe,
   describePlain,
   describeSeed,
+  describeUsual,
   PATIENT_CRASH,
 } from '../../support/simulation/description.js';
 import { runWorld } from '../../support/simulation/world.js';
@@ -164,7 +165,7 @@ test('a disk that is emptied while its log is being repaired is refused like any
 
 test('what is due at the very instant of waking comes after it (seed 5042340)', (t) => {
   // PromiseHolds: the clock was read before it could know that the host had slept.
-  t.is(runSeed(5_042_340).violation, null);
+  t.is(runWorld(describeUsual(5_042_340)).violation, null);
 });
 
 test('a log is repaired with what its peers have applied, not with what is on its way to their disks (seed 7025491)', (t) => {

@@ -83,8 +83,8 @@ export function runNodes(seed: number): Summary {
   return {
     ...emptySummary(),
     ...eventsOf(result.commits, result.leaderChanges, result.faults),
-    // A restore is event enough.
-    ...(result.description.restores === undefined ? {} : { eventful: 1 }),
+    // A restore or an outage of the clocks is event enough.
+    ...((result.description.restores ?? result.description.clockOutage) === undefined ? {} : { eventful: 1 }),
     violations: violation === null ? [] : [{ seed, message: violation.message }],
     certificates: result.certificates,
     checks: result.checks,

@@ -267,12 +267,17 @@ export function describe(seed: number): WorldDescription {
 }
 
 /**
- * The world that a campaign runs for a seed. One in twelve restores a backup, one in 25 has an outage of the clocks, most new clusters also audit a TSA by token, and an old cluster
- * may be raised up to the newest version.
+ * The world that a campaign runs for a seed. One in twelve restores a backup, one in 25 has an outage of the clocks, most new clusters also
+ * audit a TSA by token, and an old cluster may be raised up to the newest version.
  */
 export function describeSeed(seed: number): WorldDescription {
   if (new Prng(seed ^ 0x4e57).chance(1 / 12)) return describeRecovery(seed);
   if (new Prng(seed ^ 0x57a2d).chance(1 / 25)) return describeClockOutage(seed);
+  return describeUsual(seed);
+}
+
+/** The world of a seed that neither restores a backup nor has an outage of the clocks. */
+export function describeUsual(seed: number): WorldDescription {
   const world = new Prng(seed ^ 0x70ce).chance(1 / 8) ? describeWithHsms(seed) : describe(seed);
   const prng = new Prng(seed ^ 0x3161);
   // Such a world costs a fifth more.
