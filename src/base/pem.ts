@@ -9,21 +9,28 @@ export interface PemBlock {
   readonly der: Uint8Array;
 }
 
-const BLOCK = /-----BEGIN ([A-Z0-9 #]{1,40})-----([^-]+)-----END/g;
-const BLOCK_AT_LINE_START = new RegExp(String.raw`^[^\S\r\n\u2028\u2029]*${BLOCK.source}`, 'gm');
+const LABEL = '[A-Z0-9 #]{1,40}';
+const SPACES = String.raw`[^\S\r\n\u2028\u2029]*`;
+const BLOCK = new RegExp(`-----BEGIN (${LABEL})-----([^-]+)-----END`, 'g');
+
+/** The rest of an END line, and a block that begins on that line. Its BEGIN has no line to take a `#`, so a `#` on its other lines counts. */
+const JOINED_BLOCK = ` ${LABEL}-----${SPACES}-----BEGIN ${LABEL}-----[^-#]+-----END`;
+const ACTIVE_BLOCKS = new RegExp(`^${SPACES}(?:${BLOCK.source}|-----END)(?:${JOINED_BLOCK})*`, 'gm');
 
 /**
  * The blocks of a file of keys or certificates, in order. A block counts only if nothing but white space precedes its BEGIN on that line,
- * because people switch a root off by writing `#` there, and OpenSSL honours that.
+ * because people switch a root off by writing `#` there, and OpenSSL honours that. An END that is not commented out may precede it too,
+ * because `cat` puts it there when a file lacks its last line break.
  */
-export const decodePem = (text: string): readonly PemBlock[] => blocksOf(text, BLOCK_AT_LINE_START);
+export const decodePem = (text: string): readonly PemBlock[] =>
+  (text.match(ACTIVE_BLOCKS) ?? []).flatMap(decodePastedPem);
 
-/** Also finds the blocks that a mail has quoted. Use this only for contents that are verified afterwards, never for what is trusted. */
-export const decodePastedPem = (text: string): readonly PemBlock[] => blocksOf(text, BLOCK);
-
-/** Text between the blocks is ignored, and so is what is not Base64 within a block (RFC 7468 §2). */
-function blocksOf(text: string, block: RegExp): readonly PemBlock[] {
-  return Array.from(text.matchAll(block), ([, label = '', body = '']) => ({
+/**
+ * Also finds the blocks that a mail has quoted. Use this only for contents that are verified afterwards, never for what is trusted.
+ * Text between the blocks is ignored, and so is what is not Base64 within a block (RFC 7468 §2).
+ */
+export function decodePastedPem(text: string): readonly PemBlock[] {
+  return Array.from(text.matchAll(BLOCK), ([, label = '', body = '']) => ({
     label,
     der: decodeCopiedBase64(body.replace(/[^A-Za-z0-9+/=]/g, '')) ?? new Uint8Array(0),
   }));

@@ -17,8 +17,11 @@ from x509 import KNOWN_EXTENSIONS, Certificate, read_foreign_certificate
 SIGNED_DATA, TST_INFO, MESSAGE_DIGEST, TIME_STAMPING, POLICIES = map(der.write_oid, (
     "1.2.840.113549.1.7.2", "1.2.840.113549.1.9.16.1.4", "1.2.840.113549.1.9.4", "1.3.6.1.5.5.7.3.8", "2.5.29.32"))
 GEN_TIME = re.compile(rb"(\d{12})(\d\d)(?:\.(\d{1,9})\d*)?Z")
-# Only white space or a byte order mark may precede BEGIN on its line, so that a root can be commented out.
-PEM = re.compile(rb"(?:^|[\r\n])(?:\xef\xbb\xbf)?[ \t]*-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]*)-----END CERTIFICATE-----")
+# Only white space or a byte order mark may precede BEGIN on its line, so that a root can be commented out. Where files were joined without
+# a line break, an END precedes it.
+SPACES = rb"(?:\xef\xbb\xbf|[ \t])*"
+JOINED_END = re.compile(rb"(?m)^(" + SPACES + rb"-----END [A-Z0-9 ]+-----)")
+PEM = re.compile(rb"(?:^|[\r\n])" + SPACES + rb"-----BEGIN CERTIFICATE-----([A-Za-z0-9+/=\s]*)-----END CERTIFICATE-----")
 SHAKE_256 = der.write_oid("2.16.840.1.101.3.4.2.12")
 MAX_PATH, MAX_CERTIFICATES = 8, 32
 LATE_AFTER_S = 2 * 86_400
@@ -80,7 +83,8 @@ def utc_label(seconds: int) -> str:
 def read_roots(data: bytes) -> list[Certificate]:
     """The certificates in a PEM or DER file; none if it is something else."""
     try:
-        return readable_certificates(list(map(base64.b64decode, PEM.findall(data))) or [data])
+        blocks = PEM.findall(JOINED_END.sub(rb"\1\n", data))
+        return readable_certificates(list(map(base64.b64decode, blocks)) or [data])
     except ValueError:
         return []
 

@@ -37,6 +37,30 @@ test('a certificate counts only if nothing but white space precedes its BEGIN', 
   }
 });
 
+test('files that lack their last line break are all read when they are joined', (t) => {
+  const unended = block('CERTIFICATE').trimEnd();
+  for (const glue of ['', ' ', '\ufeff'])
+    t.deepEqual(pemContents([block('PRIVATE KEY').trimEnd(), unended, unended].join(glue), 'CERTIFICATE'), [
+      CONTENTS,
+      CONTENTS,
+    ]);
+  const onOneLine = block('CERTIFICATE').repeat(3).replaceAll('\r\n', ' ');
+  t.deepEqual(pemContents(onOneLine, 'CERTIFICATE'), [CONTENTS, CONTENTS, CONTENTS]);
+});
+
+test('joining files brings back no certificate that is commented out', (t) => {
+  const kept = block('CERTIFICATE').trimEnd();
+  const off = block('CERTIFICATE', 'AA==').trimEnd();
+  for (const joined of [
+    kept + off.replace(/^/gm, '# '),
+    kept + off.replaceAll('\n', '\n# '),
+    `#${off}${kept}`,
+    `${(off + off).replace(/^/gm, '# ')}\n${kept}`,
+    `# ${(off + off).replaceAll('\r\n', ' ')}\n${kept}`,
+  ])
+    t.deepEqual(pemContents(joined, 'CERTIFICATE'), [CONTENTS], joined);
+});
+
 test('a damaged block is listed without contents, so that a chain is not silently shortened', (t) => {
   t.deepEqual(decodePem(block('CERTIFICATE', 'MAL7/')), [{ label: 'CERTIFICATE', der: new Uint8Array(0) }]);
 });

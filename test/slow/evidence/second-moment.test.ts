@@ -409,6 +409,8 @@ for (const [title, [after, error, timings]] of Object.entries(anchorStories)) {
       );
     t.like(await under(behind('  ')), { anchors: expected });
     t.like(await under(behind('# ')), { anchors: [{ time: null }, { time: null }] }, 'commented out');
+    const unended = encodePem('CERTIFICATE', story.tsa.unit.root).trimEnd();
+    t.like(await under(behind(unended)), { anchors: expected }, 'joined without a line break');
   });
 }
 
