@@ -3,6 +3,7 @@
  * second folder beside that one, so that publishing the first reveals nothing of them.
  */
 
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ProofError } from '../auditor/evidence/leaf-proof.js';
 import { clusterSource } from '../auditor/evidence/source.js';
@@ -70,12 +71,14 @@ export async function exportFinalEvidence(
   for (const client of source.clients)
     finals.set(client, await finalDoubts(connection, client.device, site.genesis));
   requireCurrent(connection.possiblyOld, NOT_EXPORTED);
+  // Nobody publishes the folder of all subscribers, so the umask decides who may enter it.
+  await mkdir(site.directory, { recursive: true });
   for (const [client, doubts] of finals) {
     progress(exported.length, finals.size);
     const { subscriber, device } = client;
     const name = nameOf(client);
     const folder = join(site.directory, folderName(subscriber));
-    await makePublicDirectory(folder, { recursive: true });
+    await makePublicDirectory(folder);
     await writePublicFile(join(folder, 'genesis'), site.genesisFile);
     await replaceDoubts(join(folder, `${name}.doubts`), doubts, trust);
     // The subscriber gets its lists without a consent, because nobody can ask for a proof file any more.

@@ -25,9 +25,14 @@ export function terminate(tsa: AuditedDevice): bigint {
 }
 
 /** @param nodes the first makes the report on the month of `time`, and the second confirms it */
-export function report({ cluster }: AuditedDevice, time: bigint, nodes = ['n1', 'n2']): void {
+export function report(
+  { cluster }: AuditedDevice,
+  time: bigint,
+  nodes = ['n1', 'n2'],
+  subscriber = 's-1',
+): void {
   const hash = sha256(Uint8Array.of(1));
-  const name = { subscriber: 's-1', month: monthAt(time / S), number: 1, hash };
+  const name = { subscriber, month: monthAt(time / S), number: 1, hash };
   const [maker = '', confirmer] = nodes;
   cluster.propose(maker, {
     kind: 'report',

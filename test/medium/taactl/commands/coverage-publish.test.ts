@@ -1,9 +1,11 @@
-/** What `taactl coverage publish` leaves in the folder of a web server. */
+/** What `taactl coverage publish` and `service export-final` leave in the folders for a web server. */
 
 import { chmodSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
+import { DAY } from '#base/time/types.js';
 import { directoryFor } from '../../../support/directory-for.js';
+import { CLOSE, prepareClosing, report } from '../../../support/evidence/closing.js';
 import { optIn } from '../../../support/evidence/coverage.js';
 import { LongLog } from '../../../support/evidence/long-log.js';
 import { modeOf, useUmask } from '../../../support/platform/file-modes.js';
@@ -25,3 +27,23 @@ test.serial('published evidence is readable for all under any umask, also when i
     for (const file of files) chmodSync(file, 0o600);
   }
 });
+
+test.serial(
+  'a final export opens each subscriber’s folder to all, but not the folder that holds them',
+  async (t) => {
+    useUmask(t, 0o077);
+    const folder = directoryFor(t);
+    const out = join(folder, 'final');
+    const log = new LongLog();
+    await prepareClosing(log);
+    report(log, log.cluster.now - 32n * DAY, ['n1', 'n2'], 'rival');
+    log.order(CLOSE);
+    const { auditor, backend } = await log.listen(t, folder);
+    const { stateMachine } = log.cluster;
+    backend.admin.interruptions = () => stateMachine.interruptions();
+    backend.admin.closing = () => stateMachine.closing();
+    const { code, err } = await taactl(['service', 'export-final', '--out', out, ...auditor]);
+    t.is(code, 0, err);
+    t.deepEqual([out, join(out, 's-1'), join(out, 's-1', 'genesis')].map(modeOf), [0o700, 0o755, 0o644]);
+  },
+);
