@@ -57,12 +57,15 @@ export type SlewVerdict =
 
 /** Never rejects, and does not wait for ever for a file that hangs. */
 export async function judgeSlew({
-  file = findChronyFile(),
+  file: named,
   rateErrorPpb = DEFAULT_RATE_ERROR_PPB,
 }: SlewSettings): Promise<SlewVerdict> {
-  if (file === undefined) return { kind: 'noFile' };
+  let file: string | undefined;
   let adjustments: ClockAdjustments;
   try {
+    // Under `node --permission`, even looking for a file throws.
+    file = named ?? findChronyFile();
+    if (file === undefined) return { kind: 'noFile' };
     adjustments = await readClockAdjustments(file, readInBackground);
   } catch (error) {
     return { kind: 'unreadable', detail: `chronyd's maxslewrate is not known: ${messageOf(error)}` };

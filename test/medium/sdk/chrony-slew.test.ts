@@ -1,9 +1,11 @@
 /** A client gives no permission while the host's chrony.conf allows a faster slew than its time bound covers. */
 
+import { execFileSync } from 'node:child_process';
 import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { HOUR, durNs } from '#base/time/types.js';
+import { findPackageRoot } from '#platform/files/package-root.js';
 import { judgeSlew } from '#sdk/chrony-slew.js';
 import type { ConnectOptions, TsaClient } from '#sdk/index.js';
 import { SlewWatch } from '#sdk/slew-watch.js';
@@ -212,3 +214,13 @@ test.serial('a chrony that is installed or purged while the client runs is notic
   const poll = watchFile(t, file, { file: undefined });
   t.deepEqual(await poll(null, FAST, FAST, null, null), ['slow', 'fast', 'slow']);
 });
+
+test.serial(
+  'a program that Node does not permit to look into /etc cannot read chrony’s file, and goes on',
+  (t) => {
+    const script = `const { judgeSlew } = await import(${JSON.stringify(import.meta.resolve('#sdk/chrony-slew.js'))});
+    console.log((await judgeSlew({})).kind);`;
+    const flags = ['--permission', `--allow-fs-read=${findPackageRoot()}`, '--input-type=module'];
+    t.is(execFileSync(process.execPath, [...flags, '--eval', script], { encoding: 'utf8' }), 'unreadable\n');
+  },
+);
