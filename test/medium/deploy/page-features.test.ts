@@ -6,8 +6,9 @@ import { join, resolve } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { directoryFor } from '../../support/directory-for.js';
 
-const { checkForBrowsers } = createRequire(import.meta.url)(resolve('scripts/pages.js')) as {
-  checkForBrowsers: (folder: string, files?: readonly string[]) => string[];
+const { checkForBrowsers, PAGES_PROJECT } = createRequire(import.meta.url)(resolve('scripts/pages.js')) as {
+  checkForBrowsers: (project: string) => string[];
+  PAGES_PROJECT: string;
 };
 
 /** The errors of a page that imports a module with this code. */
@@ -15,7 +16,9 @@ function errorsOf(t: ExecutionContext, code: string): string[] {
   const folder = directoryFor(t, 'page-', resolve('dist'));
   writeFileSync(join(folder, 'imported.ts'), `${code}\nexport {};\n`);
   writeFileSync(join(folder, 'page.ts'), "import './imported.js';\n");
-  return checkForBrowsers(folder, [join(folder, 'page.ts')]);
+  const project = join(folder, 'tsconfig.json');
+  writeFileSync(project, JSON.stringify({ extends: PAGES_PROJECT, include: ['page.ts'] }));
+  return checkForBrowsers(project);
 }
 
 test('a page may use ES2023', (t) => {

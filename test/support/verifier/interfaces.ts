@@ -187,7 +187,7 @@ export class Reader {
     return { answer, next: chooseNextStep(outcome.verdict, this.#now), overdue, setAside, banner };
   }
 
-  /** Takes the steps of check-page.js. */
+  /** Takes the steps of check-page.ts. */
   async #openPage(choices: readonly NamedFiles[]) {
     let files: readonly PageFile[] = [];
     for (const choice of choices) {

@@ -2,9 +2,11 @@
 
 import { fromBase64 } from '#base/base64.js';
 import { taiFromDate } from '#base/time/leap-table.js';
-import { DAY_MS } from '#base/time/types.js';
-import { joinSentences } from '#evidence/answer/text.js';
-import { bannerOfDocuments } from './banner/documents.js';
+import { DAY_MS, type TaiNs } from '#base/time/types.js';
+import { joinSentences, type Section } from '#evidence/answer/text.js';
+import type { CheckRecord } from '../../documents/record.js';
+import type { DocumentFile } from '../../documents/source.js';
+import { bannerOfDocuments } from '../banner/documents.js';
 import {
   checkWords,
   evidenceSection,
@@ -13,58 +15,85 @@ import {
   needsGenesis,
   progressHeadline,
   taaSection,
-} from './check-messages.js';
-import { checkOnPage, openPage } from './checking.js';
+} from '../check-messages.js';
+import { checkOnPage, openPage, type OpenedPage } from '../checking.js';
 import { documentOf, whenChosen } from './choosing.js';
-import { element, inLanguage, language, show } from './drawing.js';
-import { examine, mayBeDocument, subjectOf } from './outcome.js';
+import { element, inLanguage, language, requireElement, show } from './drawing.js';
+import { examine, mayBeDocument, subjectOf, type VerifyOutcome, type VerifyRequest } from '../outcome.js';
 import {
   findPrintedCertificate,
   isInFolder,
   readGivenFile,
   readRoots,
   withClaimedDocuments,
-} from './given-files.js';
-import { kindWords } from './input-messages.js';
+  type PageFile,
+} from '../given-files.js';
+import { kindWords } from '../input-messages.js';
 import { fetchLists, findFetchedList, stateOfLists } from './list-fetching.js';
-import { listsRequest } from './missing-lists.js';
-import { answerOf, fileHashSections } from './outcome-messages.js';
+import type { Headline } from '../markup.js';
+import { listsRequest } from '../missing-lists.js';
+import { answerOf, fileHashSections } from '../outcome-messages.js';
 import { showReport } from './report-drawing.js';
-import { withFiles } from './same-names.js';
+import { withFiles } from '../same-names.js';
 
 const PROGRESS_EVERY_MS = 500;
 /** The report names all documents. This list is only for removing a file, and shows further ones after a click. */
 const MAX_FILES_LISTED = 50;
 
-const byId = (id) => document.getElementById(id);
-const form = document.querySelector('form');
-const { chosen, folder, from, until, at, published, confirmed, outside, clear } = form.elements;
+interface Fields
+  extends
+    HTMLFormControlsCollection,
+    Record<'chosen' | 'folder' | 'from' | 'until' | 'at' | 'confirmed' | 'outside', HTMLInputElement> {
+  /** Only a page without a genesis of its own asks for the fingerprint. */
+  readonly published?: HTMLInputElement;
+  readonly clear: HTMLButtonElement;
+}
+
+/** The stricter checks that the visitor has asked for. */
+type Demand = Pick<VerifyRequest, 'confirmed' | 'outsideDateRoots'>;
+
+/** What one check has found so far. */
+interface Run {
+  readonly now: TaiNs;
+  headline: Headline & { readonly sections?: readonly Section[] };
+  sections: Section[];
+  record?: CheckRecord | null;
+  missingLists?: readonly string[];
+}
+
+const newRun = (headline: Headline, sections: Section[] = []): Run => ({
+  now: taiFromDate(Date.now()),
+  headline,
+  sections,
+});
+
+const form = requireElement('form') as HTMLFormElement;
+const { chosen, folder, from, until, at, published, confirmed, outside, clear } = form.elements as Fields;
 /** Only the page of a TSA that publishes its lists has this section. */
-const lists = byId('lists');
-const builtInFiles = (name) =>
-  document
-    .querySelector('main')
+const lists = document.getElementById('lists');
+const builtInFiles = (name: string): readonly Uint8Array[] | undefined =>
+  requireElement('main')
     .dataset[name]?.split(' ')
     .map((text) => fromBase64(text) ?? new Uint8Array(0));
 const builtIn = { genesis: builtInFiles('genesis'), evidence: builtInFiles('evidence')?.[0] };
-let files = [];
+let files: readonly PageFile[] = [];
 let isListComplete = false;
 /** Files are added one choice after the other, because each choice is compared with the earlier ones. */
 let adding = Promise.resolve();
 /** The state of the newest check. An older one ends when it sees that it was replaced. */
-let current = null;
+let current: Run | null = null;
 
 /** Days are those of the zone in which the table shows times. */
-function chosenPeriod() {
+function chosenPeriod(): { readonly from: TaiNs | null; readonly until: TaiNs | null } {
   const zone = language() === 'ja' ? (9 * DAY_MS) / 24 : 0;
   // While a year is being typed, the field holds one from before TAI.
-  const startOf = ({ value, valueAsNumber }, daysLater) =>
+  const startOf = ({ value, valueAsNumber }: HTMLInputElement, daysLater: number): TaiNs | null =>
     value === '' ? null : taiFromDate(Math.max(valueAsNumber, Date.UTC(1980)) + daysLater * DAY_MS - zone);
   return { from: startOf(from, 0), until: startOf(until, 1) };
 }
 
-async function check() {
-  const run = { headline: progressHeadline(0, files.length), sections: [], now: taiFromDate(Date.now()) };
+async function check(): Promise<void> {
+  const run = newRun(progressHeadline(0, files.length));
   current = run;
   try {
     await answer(run);
@@ -76,30 +105,34 @@ async function check() {
   }
 }
 
-async function answer(run) {
-  run.demand = {
+async function answer(run: Run): Promise<void> {
+  const rootFiles = Array.from(outside.files ?? [], documentOf);
+  const demand: Demand = {
     confirmed: confirmed.checked,
-    ...(outside.files.length > 0 && {
-      outsideDateRoots: await readRoots([...outside.files].map(documentOf)),
-    }),
+    ...(rootFiles.length > 0 && { outsideDateRoots: await readRoots(rootFiles) }),
   };
   const sorted = await withClaimedDocuments(files);
   const printed = await findPrintedCertificate(sorted);
   if (run !== current) return;
-  const page = openPage(builtIn, run.now, run.demand);
+  const page = openPage(builtIn, run.now, demand);
   form.hidden = page === null;
-  if (page === null) return report(run, headlines.damaged);
+  if (page === null) {
+    report(run, headlines.damaged);
+    return;
+  }
   run.sections = [
     page.evidence && evidenceSection(page.evidence, run.now, true),
     page.pools && taaSection(page.trusted),
   ].filter((section) => section !== null);
   const asksMoment =
     files.length > 0 && printed === null && subjectOf({ files: sorted, builtIn }) === 'audits';
-  byId('moment').hidden = !asksMoment;
-  for (const field of [from, until]) field.parentElement.hidden = asksMoment || printed !== null;
+  requireElement('#moment').hidden = !asksMoment;
+  for (const field of [from, until])
+    field.parentElement?.toggleAttribute('hidden', asksMoment || printed !== null);
   if (files.length === 0) {
     const lead = joinSentences(headlines.waiting.lead, page.pools === null ? needsGenesis : null);
-    return report(run, { ...headlines.waiting, lead });
+    report(run, { ...headlines.waiting, lead });
+    return;
   }
   const request = {
     files: sorted,
@@ -108,17 +141,24 @@ async function answer(run) {
     at: asksMoment ? at.value : '',
     published: published?.value ?? '',
   };
-  const outcome = examine({ ...request, ...run.demand }, run.now);
-  return outcome.is === 'documents'
-    ? checkDocuments(run, page, outcome)
-    : report(run, answerOf(outcome, run.now));
+  const outcome = examine({ ...request, ...demand }, run.now);
+  if (outcome.is === 'documents') await checkDocuments(run, demand, page, outcome);
+  else report(run, answerOf(outcome, run.now));
 }
 
-async function checkDocuments(run, { pools, evidence }, { trusted, distrust }) {
+async function checkDocuments(
+  run: Run,
+  demand: Demand,
+  { pools, evidence }: OpenedPage,
+  { trusted, distrust }: Extract<VerifyOutcome, { is: 'documents' }>,
+): Promise<void> {
   const period = chosenPeriod();
-  if ((period.from ?? -Infinity) >= (period.until ?? Infinity)) return report(run, headlines.wrongPeriod);
+  if ((period.from ?? -Infinity) >= (period.until ?? Infinity)) {
+    report(run, headlines.wrongPeriod);
+    return;
+  }
   let nextReport = 0;
-  const onProgress = (done, count) => {
+  const onProgress = (done: number, count: number): void => {
     if (run !== current) throw new Error('a newer check has replaced this one');
     if (performance.now() < nextReport) return;
     nextReport = performance.now() + PROGRESS_EVERY_MS;
@@ -132,7 +172,7 @@ async function checkDocuments(run, { pools, evidence }, { trusted, distrust }) {
     findList: findFetchedList,
     checkedAt: run.now,
     ...period,
-    ...run.demand,
+    ...demand,
     onProgress,
   });
   const { record, further, unfoundLists } = checked;
@@ -144,27 +184,27 @@ async function checkDocuments(run, { pools, evidence }, { trusted, distrust }) {
   run.missingLists = unfoundLists.filter((name) => name.startsWith(`${evidence?.device}.`));
   const state = lists === null ? null : stateOfLists(run.missingLists);
   const { headline, showsReport } = bannerOfDocuments(checked, distrust, state);
-  return report(run, headline, showsReport ? record : null);
+  report(run, headline, showsReport ? record : null);
 }
 
-function report(run, headline, record = null) {
+function report(run: Run, headline: Headline, record: CheckRecord | null = null): void {
   Object.assign(run, { headline, record });
-  if (run === current) draw();
+  if (run === current) draw(run);
 }
 
-function draw() {
-  const { headline, sections, record, missingLists = [] } = current;
-  show({ ...headline, sections: headline.sections?.length > 0 ? headline.sections : sections });
+function draw({ headline, sections, record = null, missingLists = [] }: Run): void {
+  const own = headline.sections ?? [];
+  show({ ...headline, sections: own.length > 0 ? own : sections });
   showReport(record);
   if (lists === null) return;
   const state = stateOfLists(missingLists);
   lists.hidden = state === null;
   if (state === null) return;
-  lists.querySelector('p').textContent = listsRequest(missingLists, state)[language()];
-  lists.querySelector('button').hidden = state === 'onDisk';
+  requireElement('p', lists).textContent = listsRequest(missingLists, state)[language()];
+  requireElement('button', lists).hidden = state === 'onDisk';
 }
 
-function rowOf(file, subject) {
+function rowOf(file: PageFile, subject: ReturnType<typeof subjectOf>): HTMLElement {
   const word = checkWords.remove[language()];
   const remove = element('button', { type: 'button', 'aria-label': `${word}: ${file.name}` }, word);
   remove.addEventListener('click', () => {
@@ -176,46 +216,46 @@ function rowOf(file, subject) {
   return element('li', {}, label, element('bdi', {}, file.name), remove);
 }
 
-function moreRow(count) {
+function moreRow(count: number): HTMLElement {
   const more = element('button', { type: 'button' }, moreFiles(count)[language()]);
   more.addEventListener('click', () => {
     isListComplete = true;
     drawFiles();
-    byId('files').querySelectorAll('button')[MAX_FILES_LISTED].focus();
+    requireElement('#files').querySelectorAll('button')[MAX_FILES_LISTED]?.focus();
   });
   return element('li', {}, more);
 }
 
-function drawFiles() {
+function drawFiles(): void {
   const listed = files.filter((file) => !isInFolder(file) || file.kind === 'genesis');
   const shown = isListComplete ? listed : listed.slice(0, MAX_FILES_LISTED);
   const subject = subjectOf({ files, builtIn });
-  const list = byId('files');
+  const list = requireElement('#files');
   list.replaceChildren();
   for (const file of shown) list.append(rowOf(file, subject));
   if (shown.length < listed.length) list.append(moreRow(listed.length - shown.length));
-  byId('given').hidden = listed.length === 0;
+  requireElement('#given').hidden = listed.length === 0;
   clear.hidden = files.length === 0;
 }
 
-function setFiles(next) {
+function setFiles(next: readonly PageFile[]): void {
   files = next;
   drawFiles();
   void check();
 }
 
 /** Adds to the files so far, because a token is often chosen after its document. */
-async function add(documents) {
+async function add(documents: readonly DocumentFile[]): Promise<void> {
   interrupt(progressHeadline(0, documents.length));
-  const added = [];
+  const added: PageFile[] = [];
   for (const file of documents) added.push(await readGivenFile(file));
   setFiles(await withFiles(files, added));
   // Files can be dropped anywhere on the page, and the answer is at its top.
   scrollTo(0, 0);
 }
 
-function interrupt(headline) {
-  current = { sections: current.sections };
+function interrupt(headline: Headline): void {
+  current = newRun(headline, current?.sections);
   report(current, headline);
 }
 
@@ -226,29 +266,30 @@ whenChosen(
   },
   () => interrupt(headlines.folderRefused),
 );
-form.addEventListener(
-  'change',
-  ({ target }) => (target.type !== 'file' || target === outside) && void check(),
-);
+form.addEventListener('change', ({ target }) => {
+  // `whenChosen` takes the files of those two.
+  if (target !== chosen && target !== folder) void check();
+});
 // An answer must not stay on the page beside a fingerprint for which it was not given.
 published?.addEventListener('input', () => void check());
 form.addEventListener('submit', (event) => {
   event.preventDefault();
   void check();
-  byId('verdict').scrollIntoView({ block: 'nearest' });
+  requireElement('#verdict').scrollIntoView({ block: 'nearest' });
 });
 clear.addEventListener('click', () => {
-  for (const field of form.querySelectorAll('input:not([type=checkbox])')) field.value = '';
+  for (const field of form.querySelectorAll<HTMLInputElement>('input:not([type=checkbox])')) field.value = '';
   isListComplete = false;
   confirmed.checked = false;
   setFiles([]);
   chosen.focus();
 });
-lists?.querySelector('button').addEventListener('click', () => {
+lists?.querySelector('button')?.addEventListener('click', () => {
   const run = current;
-  const names = current.missingLists;
+  if (run === null) return;
+  const names = run.missingLists ?? [];
   run.missingLists = [];
-  const onProgress = (done, count) => report(run, progressHeadline(done, count));
+  const onProgress = (done: number, count: number): void => report(run, progressHeadline(done, count));
   onProgress(0, names.length);
   void fetchLists(names, onProgress).then(check);
 });
@@ -256,5 +297,5 @@ inLanguage(checkWords, () => {
   drawFiles();
   // Another language has another zone, and so another period.
   if (current === null || from.value + until.value !== '') void check();
-  else draw();
+  else draw(current);
 });

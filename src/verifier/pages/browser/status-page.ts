@@ -1,0 +1,25 @@
+// The script of the status page. It shows only data that it has verified against the signature.
+
+import { fromBase64 } from '#base/base64.js';
+import { taiFromDate } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
+import { inLanguage, requireElement, show } from './drawing.js';
+import { examine } from '../outcome.js';
+import { answerOf } from '../outcome-messages.js';
+import { statusWords } from '../page-messages.js';
+
+const now = (): TaiNs => taiFromDate(Date.now());
+const { dataset } = requireElement('main');
+const fileOf = (name: string): Uint8Array => fromBase64(dataset[name] ?? '') ?? new Uint8Array(0);
+const finding = examine({
+  builtIn: { genesis: fileOf('genesis') },
+  files: [{ kind: 'status', bytes: fileOf('status') }],
+  at: '',
+  published: '',
+});
+const draw = (): void => show(answerOf(finding, now()));
+
+requireElement('footer').hidden = finding.is !== 'status';
+inLanguage(statusWords, draw);
+// Redraw regularly, because the status can go stale while the page is open.
+setInterval(draw, 1000);
