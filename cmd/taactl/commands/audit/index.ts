@@ -146,17 +146,18 @@ export async function withLog<T>(
     log: DirectoryLog,
     resolveDevice: (typed: string) => Promise<string>,
     names: () => Promise<DeviceNames>,
-    standingTimes: () => Promise<StandingTimes>,
+    standingTimes: (shown: readonly DecodedRecord[]) => Promise<StandingTimes>,
   ) => Promise<T>,
 ): Promise<T> {
   if (flags.dataDir !== undefined) {
     const { withDirectoryLog } = await import('#operations/auditor/offline/log.js');
+    const { readStandingTimes } = await import('#operations/auditor/standing-time-finder.js');
     return withDirectoryLog(flags.dataDir, (log) =>
       work(
         log,
         (typed) => Promise.resolve(selectDevice(log.devices, typed).device),
         () => Promise.resolve(namesOf(log.devices)),
-        () => Promise.resolve(NO_STANDING_TIMES),
+        (shown) => readStandingTimes(log, shown),
       ),
     );
   }
@@ -210,7 +211,7 @@ const tail = command(
       await follow(flags, session, beginning);
       return;
     }
-    await withLog(flags, session, async (log, resolveDevice, readNames, readStandingTimes) => {
+    await withLog(flags, session, async (log, resolveDevice, readNames, standingTimesOf) => {
       const size = await log.size();
       const start = beginning(size);
       const records: DecodedRecord[] = [];
@@ -225,7 +226,7 @@ const tail = command(
       }
       const document = { logSize: String(size), records: records.map(recordJson) };
       const names = await readNames();
-      const standing = await readStandingTimes();
+      const standing = await standingTimesOf(records);
       const shown = records.map((record) => ({ ...record, standing }));
       print(session, flags, document, () =>
         (hasFilter(flags) ? searchResultTable : recordTable)(shown, names),
@@ -278,21 +279,23 @@ async function follow(
   beginning: (size: number) => number,
 ): Promise<void> {
   const { LogReader } = await import('#operations/cluster-client/log-reader.js');
+  const { StandingTimeFinder } = await import('#operations/auditor/standing-time-finder.js');
   await withConnection(flags, session, async (connected) => {
     const { connection } = connected;
     await warnOfStaleLeapTable(connected, session);
     const size = await new LogReader(connection).size();
     const names = await fetchNames(connection);
-    await followLog(
-      connection,
-      beginning(size),
-      session.interrupted(),
-      (record) =>
-        printStreamed(session.stdout, flags.output, recordJson(decodeLeaf(record)), () =>
-          renderFitted(session, flags.output, () => lineOf(decodeLeaf(record), names)),
-        ),
-      { warn: warnerOf(session) },
-    );
+    const earlier = await fetchStandingTimes(connection);
+    const finder = new StandingTimeFinder();
+    const show = (leaf: Pick<DecodedRecord, 'index' | 'leaf'>): void => {
+      finder.add(leaf);
+      const record = decodeLeaf(leaf);
+      const standing = earlier.union(finder.times);
+      printStreamed(session.stdout, flags.output, recordJson(record), () =>
+        renderFitted(session, flags.output, () => lineOf({ ...record, standing }, names)),
+      );
+    };
+    await followLog(connection, beginning(size), session.interrupted(), show, { warn: warnerOf(session) });
   });
 }
 
@@ -349,8 +352,8 @@ const recordCsv = (records: readonly DecodedRecord[]): string =>
     ...records.map((record) => csvColumns.map(({ value }) => value(record))),
   ]);
 
-const lineOf = ({ index, leaf, view }: DecodedRecord, names: DeviceNames): string =>
-  `${index}  ${timeOf(view).replace(/\.\d+/, '')}  ${printable(`${textOf(view, 'type')}  ${recordText(index, leaf, names)}`)}\n`;
+const lineOf = ({ index, leaf, view, standing }: DecodedRecord, names: DeviceNames): string =>
+  `${index}  ${timeOf(view, 'time', utc, standing).replace(/\.\d+/, '')}  ${printable(`${textOf(view, 'type')}  ${recordText(index, leaf, names)}`)}\n`;
 
 const get = command(
   'get <leaf>',
@@ -372,7 +375,7 @@ const get = command(
   async (flags, session) => {
     const index = wholeNumber('LEAF', flags.leaf, 0);
     if (flags.raw !== undefined) await requireOutputFile('--raw', flags.raw, leafKind);
-    await withLog(flags, session, async (reader, _resolveDevice, _readNames, readStandingTimes) => {
+    await withLog(flags, session, async (reader, _resolveDevice, _readNames, standingTimesOf) => {
       const [leaf] = await reader.page(index, 1);
       if (leaf === undefined)
         throw new CliError(
@@ -395,7 +398,7 @@ const get = command(
         // A body may hold personal data, so an existing file, which others might read, is replaced instead of written to.
         for (const { file, body } of outputs) await replaceFile(file, body, 0o600);
       }
-      const standing = await readStandingTimes();
+      const standing = await standingTimesOf([record]);
       print(session, flags, recordJson(record), () =>
         renderFields([
           ['leaf', String(index)],

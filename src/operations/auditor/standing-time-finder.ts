@@ -1,0 +1,41 @@
+/** Finds the standing times among records where no node can be asked: in a stored log, or in records that have just arrived. */
+
+import { recordOf } from '#evidence/log/audit-records.js';
+import { ClockOutages } from '#reporting/history/clock-outages.js';
+import { firstAt, timeAt, type LogSource } from './evidence/receipt.js';
+
+interface Leaf {
+  readonly index: number;
+  readonly leaf: Uint8Array;
+}
+
+/** Takes consecutive records, from any place in the log. The records that show an outage bear its standing time themselves. */
+export class StandingTimeFinder {
+  readonly #outages = new ClockOutages();
+
+  add({ index, leaf }: Leaf): void {
+    this.#outages.add(index, recordOf(leaf) ?? new Map());
+  }
+
+  get times(): ReadonlySet<bigint> {
+    return new Set(this.#outages.upTo().map(({ standingTime }) => standingTime));
+  }
+}
+
+/** Reads only the part of a stored log that has the times of these records. @param shown in the order of the log */
+export async function readStandingTimes(
+  log: Pick<LogSource, 'size' | 'leaves'>,
+  shown: readonly Pick<Leaf, 'index'>[],
+): Promise<ReadonlySet<bigint>> {
+  const [first] = shown;
+  const last = shown.at(-1);
+  if (first === undefined || last === undefined) return new Set();
+  const size = await log.size();
+  const start = await firstAt(log, await timeAt(log, first.index), size);
+  const end = await firstAt(log, (await timeAt(log, last.index)) + 1n, size);
+  const finder = new StandingTimeFinder();
+  // The genesis bears the time at which it was written, which may be later than that of the next records.
+  for await (const leaf of log.leaves(Math.min(start, first.index), Math.max(end, last.index + 1)))
+    finder.add(leaf);
+  return finder.times;
+}

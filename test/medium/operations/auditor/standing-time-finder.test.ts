@@ -1,0 +1,29 @@
+/** A stored log has no node that could name its standing times. */
+
+import test from 'ava';
+import { readStandingTimes } from '#operations/auditor/standing-time-finder.js';
+import { LastHours, minute } from '../../../support/reporting/reports/last-hours.js';
+
+test('a record of a stored log is known to bear a standing time, although the clock’s failure is not among those shown', async (t) => {
+  const log = new LastHours();
+  log.synchronised('n1', minute(0.5));
+  log.audits(1, 3);
+  log.outOfTolerance('n1', minute(3.5));
+  const stop = { command: 'stopClient', device: log.device, reason: 'precaution' } as const;
+  const { leaves } = log.cluster;
+  const stopAt = leaves.length;
+  log.order(minute(3.5), stop);
+  const standingTime = log.cluster.steps.at(-1)?.time;
+  log.synchronised('n1', minute(5));
+  const releaseAt = leaves.length;
+  log.order(minute(6), { ...stop, command: 'releaseClient' });
+  const stored = {
+    size: () => Promise.resolve(leaves.length),
+    async *leaves(start: number, end: number) {
+      for (const [offset, leaf] of leaves.slice(start, end).entries())
+        yield await Promise.resolve({ index: start + offset, leaf });
+    },
+  };
+  t.deepEqual([...(await readStandingTimes(stored, [{ index: stopAt }]))], [standingTime]);
+  t.deepEqual([...(await readStandingTimes(stored, [{ index: releaseAt }]))], []);
+});
