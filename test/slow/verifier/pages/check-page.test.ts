@@ -253,7 +253,7 @@ test.serial(
     await page.clock.setFixedTime(Number(tsa.now / NS_PER_MS));
     writeFileSync(file, checkPage({ genesis: Object.values(tsa.geneses) }));
     await page.goto(pathToFileURL(file).href);
-    await says('The TAAs of this page');
+    await says('(TAAs) of this page');
     await give(files);
     await says('8 documents: 5 Yes, by audits; 3 Not shown');
     const taas = await page.locator('#rows td[data-title=TAA]').allTextContents();
