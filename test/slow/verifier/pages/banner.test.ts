@@ -67,6 +67,11 @@ const asInvoice = ({ document, token, proof }: Stamped['invoice']): Files => ({
 
 const ALTERED = bytesOf('another amount');
 
+const ordersOf = <Item>(items: readonly Item[]): readonly (readonly Item[])[] =>
+  items.length <= 1
+    ? [items]
+    : items.flatMap((first, i) => ordersOf(items.toSpliced(i, 1)).map((rest) => [first, ...rest]));
+
 async function openPage(t: ExecutionContext, nowMs: number, genesis?: Uint8Array) {
   t.timeout(4 * TIMEOUT_MS);
   const browser = await startBrowser();
@@ -250,4 +255,44 @@ test.serial('each of many files can be removed', async (t) => {
   await page.getByRole('button', { name: 'Show 2 more' }).click();
   await page.getByRole('button', { name: 'Remove: 151.txt' }).click();
   await shows('doubt', /51 documents/);
+});
+
+test.serial('files that come one at a time give the same banner in every order', async (t) => {
+  const { invoice, genesis, nowMs } = await stampDocuments(t);
+  const { page, give, shows, startAgain } = await openPage(t, nowMs, genesis);
+  const whole = asInvoice(invoice);
+  const cases = [
+    [whole, 'good', /Every document is unchanged/],
+    [{ 'invoice.txt': invoice.document, 'invoice.txt.proof': invoice.proof }, 'doubt', /Add the stamp file/],
+    [
+      { ...whole, 'invoice.tsr': invoice.token.subarray(0, 300) },
+      'doubt',
+      /invoice\.tsr.: This stamp file is empty/,
+    ],
+    [
+      { ...whole, 'invoice.txt.proof': invoice.proof.subarray(0, 300) },
+      'doubt',
+      /txt\.proof.: This file is empty/,
+    ],
+    [{ ...whole, 'invoice.txt': ALTERED }, 'bad', /Altered: .invoice\.txt/],
+  ] as const;
+  for (const [files, tone, words] of cases)
+    for (const order of ordersOf(Object.entries(files))) {
+      for (const [name, bytes] of order) {
+        await give({ [name]: bytes });
+        await page.locator('main').filter({ hasText: name }).waitFor();
+      }
+      await shows(tone, words);
+      await startAgain();
+    }
+});
+
+test.serial('a green banner does not outlast an edit of the fingerprint', async (t) => {
+  const { invoice, genesis, nowMs } = await stampDocuments(t);
+  const { page, give, type, shows } = await openPage(t, nowMs);
+  await give({ ...asInvoice(invoice), genesis });
+  await type(hashGenesisFile(genesis).fingerprint);
+  await shows('good', /Every document is unchanged/);
+  await page.locator('#published').fill(hashGenesisFile(new LongLog().genesisFile).fingerprint);
+  await shows('bad', /Not verified/);
 });
