@@ -73,6 +73,8 @@ export interface TokenFacts {
   readonly followsLeapSecond: boolean;
   /** The TAA closes at the end of the history. */
   readonly hasClosed?: boolean;
+  /** The TAA is recovered at some point. */
+  readonly hasRecovery?: boolean;
   /** One sound host has the unit throughout, and every bracket is of the token's time. */
   readonly isUneventful?: boolean;
   /** Cluster time stands still at some point: in an outage of the clocks, or at a recovery. */

@@ -301,6 +301,7 @@ export async function generateHistory(seed: number, programs: readonly Program[]
     facts: {
       followsLeapSecond: false,
       hasClosed,
+      hasRecovery: story.some((line) => line.endsWith(RECOVERED)),
       hasStandingTime: story.some((line) => line.endsWith(RECOVERED)),
     },
     token,

@@ -30,6 +30,7 @@ const latestBeginning = intend({
     { before: 'no', after: 'no' },
     { before: 'notShown', after: 'notShown' },
     { before: 'inDoubt', after: 'inDoubt' },
+    { before: 'altered', after: 'altered' },
   ],
   change: ({ current: { judgement } }) =>
     judgement?.ok === true &&
@@ -43,4 +44,26 @@ const latestBeginning = intend({
   ],
 });
 
-export const intendedDifferences: readonly IntendedDifference[] = [neverFinal, latestBeginning];
+const acrossRecovery = intend({
+  changelog: 'Evidence from before and after a recovery',
+  subject: 'answer',
+  circumstances: ({ facts, evidence }) => facts.hasRecovery === true && evidence.startsWith('early and '),
+  verdicts: [
+    { before: 'notShown', after: 'notShown' },
+    { before: 'notShown', after: 'inDoubt' },
+    { before: 'notShown', after: 'no' },
+    { before: 'notShown', after: 'altered' },
+  ],
+  change: ({ released: { judgement }, current }) =>
+    judgement?.ok === false &&
+    judgement.codes.join() === 'NOT_ONE_CHECKPOINT' &&
+    current.judgement?.ok === true,
+  example: { kind: 'histories', seed: 145 },
+  neighbours: [{ kind: 'histories', seed: 32 }],
+});
+
+export const intendedDifferences: readonly IntendedDifference[] = [
+  neverFinal,
+  acrossRecovery,
+  latestBeginning,
+];
