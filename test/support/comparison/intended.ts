@@ -62,6 +62,20 @@ const acrossRecovery = intend({
   neighbours: [{ kind: 'histories', seed: 32 }],
 });
 
+/** If two moments have the same bracket, the release took its second copy as a sign that the token's own files are among the files. */
+const copyCountsOnce = intend({
+  changelog: 'The same files give the same answer',
+  subject: 'answer',
+  circumstances: ({ facts, evidence }) => facts.isUneventful !== true && evidence === 'own and other',
+  verdicts: [{ before: 'notShown', after: 'notShown' }],
+  change: ({ released, current }) =>
+    changesBetween(released.judgement, current.judgement)
+      .map((change) => change.split(' -> ', 1).join())
+      .join() === 'askAgainAt: absent,isOfAnotherMoment: absent',
+  example: { kind: 'histories', seed: 50 },
+  neighbours: [{ kind: 'stories', title: 'nothing happens around it' }],
+});
+
 export const intendedDifferences: readonly IntendedDifference[] = [
   neverFinal,
   acrossRecovery,
