@@ -79,5 +79,6 @@ const copyCountsOnce = intend({
 export const intendedDifferences: readonly IntendedDifference[] = [
   neverFinal,
   acrossRecovery,
+  copyCountsOnce,
   latestBeginning,
 ];
