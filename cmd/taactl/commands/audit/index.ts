@@ -23,7 +23,13 @@ import { warnOfStaleLeapTable } from '../clock/answers.js';
 import { renderFitted } from '../../../shared/output/layout.js';
 import { requireOutputFile } from '../../cli/output-file.js';
 import { followLog } from '../../cli/follow.js';
-import { printDocument, printStreamed, replaceFile, type Json } from '../../../shared/output/output.js';
+import {
+  printDocument,
+  printStreamed,
+  replaceFile,
+  replaceSecretFile,
+  type Json,
+} from '../../../shared/output/output.js';
 import {
   warnerOf,
   print,
@@ -396,7 +402,7 @@ const get = command(
           outputs.push({ file, body });
         }
         // A body may hold personal data, so an existing file, which others might read, is replaced instead of written to.
-        for (const { file, body } of outputs) await replaceFile(file, body, 0o600);
+        for (const { file, body } of outputs) await replaceSecretFile(file, body);
       }
       const standing = await standingTimesOf([record]);
       print(session, flags, recordJson(record), () =>
