@@ -64,7 +64,7 @@ export interface TokenVerdict {
   readonly overdue?: Overdue;
   /** The answer would be No if the evidence were shown to lack no release, pass or move of the key. */
   readonly mayBeForbidden?: true;
-  /** The evidence is of a device that is not shown to have had the token's key, or its audits do not verify. */
+  /** The evidence is of a device that is not shown to have had the token's key, or its audits are of other moments or do not verify. */
   readonly isOfOtherDevice?: true;
   /** It is in doubt only by a proposal, about which people have yet to decide. */
   readonly awaitsDecision?: true;

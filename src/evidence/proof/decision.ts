@@ -55,7 +55,7 @@ export function decide(query: MomentQuery, sources: readonly Source[], context: 
   const published = query.token && byCoverage(query.token, all, isAccuracyJudged, context);
   const decided =
     byAudits === null || published === null
-      ? (byAudits ?? published)
+      ? (published ?? unlessOfOtherMoments(byAudits, sources))
       : bracketOrStatement(byAudits, published);
   const isByRefused = decided !== null && 'judged' in decided && byAudits?.judged.ok === false;
   if (isByRefused) refused.clear();
@@ -101,6 +101,16 @@ function withTheftsOf(
 
 /** Damaged evidence says nothing about the token, so it must neither make a document look altered nor fail its other stamps. */
 const SAYS_NOTHING = { answer: 'notShown', isOfOtherDevice: true } as const;
+
+/** Neither must the bracket of one stamp, if it lies loose beside a document with two. */
+function unlessOfOtherMoments(
+  candidate: BracketCandidate | null,
+  sources: readonly Source[],
+): BracketCandidate | null {
+  if (candidate?.verdict.answer !== 'notShown') return candidate;
+  const isUnasked = sources.every((one) => one.brackets.length === 0 || one.isOfOtherMoments === true);
+  return isUnasked ? { ...candidate, verdict: { ...candidate.verdict, ...SAYS_NOTHING } } : candidate;
+}
 
 /** @param refused receives each source whose brackets do not verify */
 function byBrackets(

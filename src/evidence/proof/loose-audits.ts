@@ -46,13 +46,18 @@ export function looseSourcesFor(files: readonly LooseAudits[], moment: TaiInterv
     files.length <= FEW_FILES ? files : groupedByLog(files).flatMap((own) => around(own, moment));
   const histories = new Set(chosen.flatMap(({ history }) => history ?? []));
   if (histories.size === 0 && chosen.length > 0) histories.add('');
+  const isOfOtherMoments = !chosen.some((file) => spans(file, moment));
   return [...histories].map((one) => ({
     ok: true,
+    isOfOtherMoments,
     brackets: chosen.filter(({ history }) => (history ?? one) === one).map(({ bracket }) => bracket),
     coverage: [],
     lists: [],
   }));
 }
+
+const spans = ({ passes }: LooseAudits, { earliest, latest }: TaiInterval): boolean =>
+  passes.some((time) => time <= latest) && passes.some((time) => time >= earliest);
 
 function groupedByLog(files: readonly LooseAudits[]): readonly (readonly LooseAudits[])[] {
   const groups = new Map<string, LooseAudits[]>();

@@ -42,6 +42,8 @@ export interface Source {
   readonly lists: readonly VerifiedTokenLists[];
   /** The program itself has just made some of these brackets from the log. */
   readonly isFetched?: boolean;
+  /** These brackets lie loose, and none of them spans the moment, so they may all have been fetched for other moments. */
+  readonly isOfOtherMoments?: boolean;
 }
 
 /** A proof file whose parts have been verified. */

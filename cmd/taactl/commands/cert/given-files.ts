@@ -7,6 +7,7 @@ import { openMomentFile } from '#evidence/moment/files.js';
 import { isDeviceId } from '#operations/cluster-client/device-lookup.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { readFileOf } from '#operations/operator/trust.js';
+import { kindByName } from '#verifier/documents/names.js';
 import { attachmentsOf, type AuditFile } from '#verifier/examination/audits.js';
 import { recognise, unarmoured } from '#verifier/examination/kinds.js';
 import { NO_EVIDENCE, readInputToVerify } from './files.js';
@@ -15,8 +16,6 @@ import type { PrintedInput } from './printed.js';
 export interface GivenFile extends AuditFile {
   readonly name: string;
   readonly origin: 'argument' | 'beside' | 'attachment';
-  /** What the reader was entitled to find in it, if its place says so. */
-  readonly expected?: 'supplement' | 'tokens' | 'doubts';
 }
 
 interface FileFlags {
@@ -26,14 +25,15 @@ interface FileFlags {
 }
 
 /** @throws CliError usage, with what is wrong with a file that holds no readable evidence */
-export function refuseUnreadable({ name, expected }: GivenFile): never {
+export function refuseUnreadable({ name, isDemanded }: GivenFile): never {
+  const expected = isDemanded === true ? 'doubts' : kindByName(name);
   if (expected === 'doubts')
     throw usageError(
       `${name} is not a doubts file, or it is damaged or of a newer version; fetch one with taactl cert get DEVICE --doubts-only --out NAME`,
     );
-  if (expected !== undefined)
+  if (expected === 'lists' || expected === 'supplement')
     throw usageError(
-      `${name} is not ${expected === 'tokens' ? 'a list file' : 'a supplement'}, or it is damaged or of a newer version; fetch the evidence again with taactl cert get`,
+      `${name} is not ${expected === 'lists' ? 'a list file' : 'a supplement'}, or it is damaged or of a newer version; fetch the evidence again with taactl cert get`,
     );
   readInputToVerify(name, undefined);
   throw usageError(`FILE: ${name} ${NO_EVIDENCE}`);
@@ -59,7 +59,7 @@ export function collectFiles(
   const audits = printed === null ? withReceipt(given, flags.receipt) : [...attachedFiles(printed), ...given];
   const all = [...audits, ...filesBeside(named, flags.token !== undefined)];
   if (flags.doubts !== undefined)
-    all.push({ ...readGiven(flags.doubts, 'argument', '--doubts'), expected: 'doubts', isDemanded: true });
+    all.push({ ...readGiven(flags.doubts, 'argument', '--doubts'), isDemanded: true });
   return [...all, ...doubtsBeside(all)];
 }
 
@@ -87,11 +87,11 @@ function filesBeside(named: readonly string[], isAboutToken: boolean): readonly 
   const isNew = (file: string): boolean => !named.some((one) => resolve(one) === resolve(file));
   const own = named.filter((file) => file.endsWith('.bracket'));
   const brackets = [...new Set([...own, ...(isAboutToken ? own.flatMap(groupBeside) : [])])];
-  const withEnding = (expected: 'supplement' | 'tokens'): readonly GivenFile[] =>
+  const withEnding = (ending: 'supplement' | 'tokens'): readonly GivenFile[] =>
     brackets
-      .map((file) => file.replace(/bracket$/, expected))
+      .map((file) => file.replace(/bracket$/, ending))
       .filter((file) => existsSync(file) && isNew(file))
-      .map((file) => ({ ...readGiven(file, 'beside'), expected }));
+      .map((file) => readGiven(file, 'beside'));
   return [
     ...brackets.filter(isNew).map((file) => readGiven(file, 'beside')),
     ...withEnding('supplement'),
@@ -123,8 +123,5 @@ function doubtsBeside(files: readonly GivenFile[]): readonly GivenFile[] {
     .map(({ name }) => parse(name))
     .flatMap(({ dir, name }) => ['doubts', 'new.doubts'].map((ending) => join(dir, `${name}.${ending}`)))
     .filter((name) => existsSync(name) && !files.some((file) => resolve(file.name) === resolve(name)));
-  return [...new Set(names)].map((name) => ({
-    ...readGiven(name, 'beside', '--doubts'),
-    expected: 'doubts',
-  }));
+  return [...new Set(names)].map((name) => readGiven(name, 'beside', '--doubts'));
 }

@@ -13,6 +13,7 @@ import type { Refusal } from '#evidence/answer/messages/refusal.js';
 import type { Asked } from '#evidence/moment/index.js';
 import type { SetAside } from '#evidence/proof/questions.js';
 import { TaaPools } from '#evidence/proof/taa-pools.js';
+import { readToken } from '#evidence/time-stamp-token.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { readFileOf } from '#operations/operator/trust.js';
 import { fileKinds } from '#platform/files/named-file.js';
@@ -176,6 +177,9 @@ function requireQuestion(files: readonly GivenFile[], asked: Asked | null, pdf: 
       `${misplaced.name} is an anchors file; give it with --anchors, beside a receipt or bracket`,
     );
   const audits = files.filter(isAudit);
+  // Without its flag, the token would be set aside, and the Yes of the certificate would seem to be that of the token.
+  const token = asked === null && audits.length > 0 ? files.find(isToken) : undefined;
+  if (token !== undefined) throw usageError(`${token.name} is a token; give it with --token`);
   const hasSubject = audits.length > 0 || files.some(({ kind }) => kind === 'certificate');
   const unreadable = files.find(({ kind }) => !['proof', 'evidence', 'lists', 'doubts'].includes(kind));
   const answersForToken = asked !== null && 'token' in asked && files.some(answersWithoutAudits);
@@ -190,6 +194,9 @@ function requireQuestion(files: readonly GivenFile[], asked: Asked | null, pdf: 
       'an evidence file or a proof file answers for tokens: put it beside its document, and run taactl check DOCUMENT --details; for a token alone, give --token FILE',
     );
 }
+
+const isToken = ({ kind, bytes }: GivenFile): boolean =>
+  (kind === 'token' || kind === 'certificate') && !('fault' in readToken(bytes));
 
 const answersWithoutAudits = ({ kind }: GivenFile): boolean => kind === 'proof' || kind === 'evidence';
 

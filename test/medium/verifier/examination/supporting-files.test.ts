@@ -76,6 +76,46 @@ test('a loose bracket and its doubts file give a document its Yes, and can be sa
   t.like(await scene.verifier().checkDocument({ ...document, proof }, scene.now), YES);
 });
 
+test('the loose bracket of one stamp does not fail a document that has another stamp', async (t) => {
+  const scene = new StampingTsa();
+  const stampAndWait = (): Uint8Array => {
+    const token = scene.stamp(invoice);
+    scene.settle();
+    return token;
+  };
+  const earlier = stampAndWait();
+  const token = stampAndWait();
+  const [bracket = invoice, doubts = invoice] = (await scene.fetch()).files;
+  const later = stampAndWait();
+  const reader = new Reader(scene.genesis, scene.now);
+  const own = { 'a.txt': invoice, 'a.tsr': token, 'a.bracket': bracket, 'a.doubts': doubts };
+  for (const other of [earlier, later]) {
+    const files = { ...own, 'a.txt.tsr': other };
+    t.like(await reader.check(files), { results: { 'a.txt': YES }, exitCode: 0 });
+    t.like(await reader.checkInVerifier(files), { results: { 'a.txt': YES } });
+  }
+});
+
+test('cert verify asks for --token, and does not answer for the certificate in place of the token', async (t) => {
+  const { reader, token, doubts, scene } = await goodInvoice();
+  const receipt = await receiptFromLog(scene.tsa.log(), scene.device, 1);
+  const files = { 'x.receipt': receipt, 'x.doubts': doubts, 'a.tsr': token };
+  const { code, err } = await reader.taactl(files, ['cert', 'verify', 'x.receipt', 'a.tsr']);
+  t.is(code, 2);
+  t.regex(err, /a\.tsr is a token; give it with --token/);
+});
+
+test('a doubts file that is cut off is named as that, with the command that fetches another', async (t) => {
+  const { reader, doubts, scene } = await goodInvoice();
+  const receipt = await receiptFromLog(scene.tsa.log(), scene.device, 1);
+  const files = { 'x.receipt': receipt, 'cut.doubts': doubts.subarray(0, -1) };
+  for (const named of [['cut.doubts'], ['x.receipt', 'cut.doubts']]) {
+    const { code, err } = await reader.taactl(files, ['cert', 'verify', ...named]);
+    t.is(code, 2);
+    t.regex(err, /cut\.doubts is not a doubts file, or it is damaged.*--doubts-only/);
+  }
+});
+
 test('among many loose brackets, those of the token are found', async (t) => {
   const scene = new StampingTsa();
   const others: Uint8Array[] = [];
