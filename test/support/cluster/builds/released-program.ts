@@ -89,7 +89,8 @@ function verifyEntryIn(directory: string): string {
 export function buildRelease(release: Release): string {
   const directory = join(cache, `taa-${release}`);
   makeOnce(directory, (scratch) => build(release, scratch));
-  makeOnce(join(directory, 'node_modules'), lendRocksdb);
+  if (ALL_RELEASES.indexOf(release) <= ALL_RELEASES.indexOf(RELEASE_0_15))
+    makeOnce(join(directory, 'node_modules'), lendRocksdb);
   return directory;
 }
 
