@@ -56,6 +56,8 @@ export class PublishingWorld {
     if (isEnrolledAtZero) {
       optIn(tsa);
       keyed.cluster.now = firstTime;
+      // The lists begin with the first record that has a time.
+      tsa.audit();
     }
     // After two days of audits, the first hourly lists are due.
     for (let hours = 0; hours < 49; hours++) {
