@@ -5,8 +5,8 @@
  * Messages live in off-heap buffers. The next young collection frees them, but they count against the old heap, which is small here: by
  * default every 32 MiB of messages caused a full collection. So under a heavy load the old heap may grow to four times its live size.
  *
- * Collection is single-threaded: for a heap of this size that beats several threads waking each other on busy processors. Each thread also
- * caches the memory that it frees, and it is the main thread that needs the next buffer.
+ * The young generation is collected, and pages are swept, on the heap's own thread. The young generation then shrinks soon after the start,
+ * and an idle node uses less processor time. Marking stays concurrent: without that, a node with 30 TSAs held 20 to 50 MiB more.
  */
 
 /**
@@ -17,12 +17,7 @@ export const SMALL_HEAP_FLAGS = ['--heap-growing-percent=30', '--semi-space-grow
 /** The flags for any process that handles many messages. */
 export const LARGE_HEAP_FLAGS = ['--heap-growing-percent=300', '--semi-space-growth-factor=2'];
 /** The further flags of a node, which it sets before the collector has begun any work on another thread. */
-export const SINGLE_THREAD_FLAGS = [
-  '--no-parallel-scavenge',
-  '--no-concurrent-sweeping',
-  '--no-concurrent-marking',
-  '--no-concurrent-array-buffer-sweeping',
-];
+export const SINGLE_THREAD_FLAGS = ['--no-parallel-scavenge', '--no-concurrent-sweeping'];
 
 /** About 33 audits a second. Collecting small heaps takes a further 4 % of the processor time, which a node at this rate may lack. */
 const HEAVY_RECORDS_PER_SECOND = 100;
