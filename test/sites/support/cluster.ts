@@ -17,7 +17,7 @@ export const TIME_SOURCE = {
 export const CHRONY_SOURCE = `server ${REFERENCE} minpoll 0 maxpoll 2`;
 
 export const install = async (machine: Machine, file: string): Promise<string> =>
-  machine.run(`sudo dpkg -i ./${await machine.receive(file)}`);
+  machine.run(`sudo apt-get install --yes --allow-downgrades --reinstall ./${await machine.receive(file)}`);
 
 /** Sets up the clock of a site by hand. */
 export async function startChrony(site: Machine): Promise<void> {
