@@ -93,7 +93,7 @@ export const agent: ProgramDescription = {
           describe: "only say whether chrony's file or the TSA's signer would stop tokens after a restart",
         },
       ],
-      examples: ['taa-agent check'],
+      examples: ['taa-agent check', 'taa-agent check --next-start'],
     }),
     simpleCommand('run', {
       heading: RUNNING,
