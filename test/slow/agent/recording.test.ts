@@ -232,7 +232,8 @@ test.serial(
     await released.kill();
     await tsa.start();
     await tsa.assertAllRecorded();
-    t.regex(await tsa.get('/metrics'), /^taa_agent_tokens_unconfirmed_total [1-9]/m);
+    // The release has stored its open comparisons, so this program still confirms the last tokens.
+    t.regex(await tsa.get('/metrics'), /^taa_agent_tokens_unconfirmed_total 0$/m);
     await until('an empty folder', () => readdirSync(journal).length === 0);
   },
 );
