@@ -5,6 +5,8 @@
  * every token of their TAA, whatever the index says later. The choice of the evidence file can then only cost a Yes.
  */
 
+import type { TaiNs } from '#base/time/types.js';
+import { MAX_DOUBTS_AGE } from '../answer/findings.js';
 import type { VerifiedEvidence } from '../coverage/file.js';
 import type { VerifiedDoubts } from '../doubts/file.js';
 import { mayReplaceEvidence } from '../doubts/replacement.js';
@@ -34,3 +36,14 @@ export function doubtsFilesToKeep(files: readonly KeptDoubts[]): readonly Uint8A
  */
 export const isEarlierVersion = (served: VerifiedEvidence, held: VerifiedEvidence): boolean =>
   mayReplaceEvidence(served, held) && !mayReplaceEvidence(held, served);
+
+export interface HeldCopy {
+  /** Of an evidence file, the date of its doubts. Of the index, which bears no date, when the server last gave or confirmed it. */
+  readonly knownAt: TaiNs;
+  /** The TAA has closed, so its files do not change any more. */
+  readonly isFinal: boolean;
+}
+
+/** Whether a held copy stands in for a file that the server has failed to give. */
+export const standsIn = (copy: HeldCopy | null, now: TaiNs): boolean =>
+  copy !== null && (copy.isFinal || now - copy.knownAt <= MAX_DOUBTS_AGE);
