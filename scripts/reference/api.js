@@ -105,6 +105,9 @@ export const verifyPage = () =>
     [
       'Verifier',
       'VerifierOptions',
+      'SeveralTaasOptions',
+      'TaaOptions',
+      'VerifierSettings',
       'SentDocument',
       'DocumentAnswer',
       'FileAnswer',

@@ -1,7 +1,7 @@
 /**
  * The public interface of `taa/verify`, the library with which other programs verify a TAA's evidence
  * offline: time-stamped documents, audit certificates, monthly reports and the log. The library needs no
- * server, and trusts only the TAA that the caller names. It reads no files, no network and no clock.
+ * server, and trusts only the TAAs that the caller names. It reads no files, no network and no clock.
  *
  * Begin with `Verifier`:
  *
@@ -14,7 +14,8 @@
 import '#base/node-version/throw-if-old.js';
 
 // The entry: may I rely on this document, or on this audit certificate?
-export { TrustError, Verifier, type AddedFile, type VerifierOptions } from './entry/verifier.js';
+export { TrustError, Verifier, type AddedFile } from './entry/verifier.js';
+export type { SeveralTaasOptions, TaaOptions, VerifierOptions, VerifierSettings } from './entry/options.js';
 export type { DocumentAnswer, FileAnswer, SentDocument } from './entry/document.js';
 export type { CertificateAnswer, SentCertificate } from './entry/certificate.js';
 export type { NextStep } from '#evidence/answer/next-step.js';

@@ -4,7 +4,7 @@
  */
 
 import type { SentDocument } from './document.js';
-import type { VerifierOptions } from './verifier.js';
+import { taasOf, type SeveralTaasOptions, type TaaOptions, type VerifierOptions } from './options.js';
 
 type Named = Readonly<Record<string, unknown>>;
 
@@ -36,14 +36,23 @@ export function requireDocument(document: SentDocument): void {
 }
 
 /** A missing fingerprint is a `TrustError`, which says where to get one. @throws TypeError */
-export function requireOptions(options: VerifierOptions): void {
+export function requireOptions(options: VerifierOptions | SeveralTaasOptions): void {
   requireObject({ options });
   const {
-    genesis,
+    taas,
+    fingerprint,
     confirmed,
     outsideDateRoots: roots,
-  }: Partial<Record<keyof VerifierOptions, unknown>> = options;
-  requireBytes({ genesis });
+  }: Partial<Record<keyof VerifierOptions | 'taas', unknown>> = options;
+  if ('taas' in options && !(Array.isArray(taas) && taas.length > 0))
+    throw new TypeError('taas must be an array of at least one TAA');
+  // A TAA that is silently left out could not object.
+  if ('taas' in options && fingerprint !== undefined)
+    throw new TypeError('taas must hold every TAA, so give no fingerprint beside it');
+  for (const taa of taasOf<TaaOptions>(options)) {
+    requireObject({ 'each of taas': taa });
+    requireBytes({ genesis: taa.genesis });
+  }
   if (confirmed !== undefined && typeof confirmed !== 'boolean')
     throw new TypeError('confirmed must be true or false');
   if (roots !== undefined && !(Array.isArray(roots) && roots.every(isBytes)))

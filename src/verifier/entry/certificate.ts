@@ -24,7 +24,7 @@ export interface SentCertificate {
 
 /** The result of `Verifier.checkCertificate`, as plain JSON. Times are in UTC. */
 export interface CertificateAnswer {
-  /** `no` means that the audit was not passed. `notVerified` is for a file that is no receipt of this TAA. */
+  /** `no` means that the audit was not passed. `notVerified` is for a file that is no receipt of a trusted TAA. */
   readonly answer: Answer | 'notVerified';
   /** What to do now. You may rely on the certificate if this is `none`. */
   readonly next: NextStep;

@@ -57,6 +57,8 @@ export interface FileAnswer {
   /** Two sites confirmed the time of that token. Otherwise people are shown a `yes` as "Yes, by audits". */
   readonly isConfirmed: boolean;
   readonly tsa: string | null;
+  /** The TAA whose evidence decides. `hash` is its fingerprint. */
+  readonly taa: { readonly name: string; readonly hash: string } | null;
   /** The answer says nothing of what became known after this. */
   readonly knownAt: string | null;
   /** Signs of an edit before the stamp, and the like. They change no answer. */
@@ -167,6 +169,7 @@ function answerOf(result: DocumentResult, givenName: SentFolder['givenName']): F
     clock: result.clock,
     isConfirmed: result.isConfirmed,
     tsa: result.tsa,
+    taa: result.taa ? { ...result.taa } : null,
     knownAt: utcOrNull(dates.length === 0 ? null : dates.reduce(min)),
     warnings: result.warnings.map(({ code, text }) => ({ code, text: plainText(text) })),
   };

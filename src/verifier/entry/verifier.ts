@@ -1,5 +1,5 @@
 /**
- * The entry of `taa/verify`. It holds the trust in one TAA and the caller's evidence, and answers for a document or an audit certificate.
+ * The entry of `taa/verify`. It holds the trust in one or several TAAs and the caller's evidence, and answers for a document or an audit certificate.
  * It has no rule of its own: `taactl` and the verification page reach their answers through the same examination.
  */
 
@@ -11,23 +11,12 @@ import type { EvidenceFileRefusal } from '#evidence/coverage/file.js';
 import type { EvidenceKind } from '#evidence/file-kinds.js';
 import { parseFingerprint, verifyNamedGenesis } from '#evidence/fingerprint.js';
 import type { GenesisErrorCode, VerifiedGenesis } from '#evidence/genesis.js';
-import { TaaPools } from '#evidence/proof/taa-pools.js';
+import { distinctGeneses, TaaPools } from '#evidence/proof/taa-pools.js';
 import { unarmoured } from '../examination/kinds.js';
 import { requireBytes, requireDocument, requireObject, requireOptions } from './arguments.js';
 import { answerCertificate, type CertificateAnswer, type SentCertificate } from './certificate.js';
 import { answerDocument, makeProof, type DocumentAnswer, type SentDocument } from './document.js';
-
-/** Whose evidence a `Verifier` trusts, and what it demands beyond a Yes. */
-export interface VerifierOptions {
-  /** The TAA's genesis file. It may come from anybody, because the fingerprint decides. */
-  readonly genesis: Uint8Array;
-  /** The 64 hexadecimal digits that the TAA publishes. Never take them from the sender of a document. */
-  readonly fingerprint: string;
-  /** Counts only confirmed stamps, as `taactl check --confirmed` does. */
-  readonly confirmed?: boolean | undefined;
-  /** DER root certificates of outside time-stamping services. Demands an outside date, as `taactl check --tsa-roots` does. */
-  readonly outsideDateRoots?: readonly Uint8Array[] | undefined;
-}
+import { taasOf, type SeveralTaasOptions, type TaaOptions, type VerifierOptions } from './options.js';
 
 /** What `Verifier.addEvidence` found in a file, or why it does not use the file. */
 export type AddedFile =
@@ -45,20 +34,21 @@ export class TrustError extends CodedError<'FINGERPRINT_INVALID' | 'OTHER_GENESI
  * A verifier may serve many checks, also at the same time. Of a sender's files it keeps only the verified doubts.
  */
 export class Verifier {
-  /** True if the TAA is a laboratory, whose answers prove no traceability to UTC(NICT). */
+  /** True if any of the TAAs is a laboratory, whose answers prove no traceability to UTC(NICT). */
   readonly isLaboratory: boolean;
   readonly #confirmed: boolean;
   /** Never asked itself. Each check asks a fork, which has the present time of that check. */
   readonly #pools: TaaPools;
 
   /** @throws TrustError */
-  constructor(options: VerifierOptions) {
+  constructor(options: VerifierOptions | SeveralTaasOptions) {
     requireOptions(options);
-    const { genesis, fingerprint, confirmed = false, outsideDateRoots } = options;
-    const named = requireNamedGenesis(genesis, fingerprint);
-    this.isLaboratory = named.genesis.lab;
+    const { confirmed = false, outsideDateRoots } = options;
+    const named = taasOf<TaaOptions>(options).map(requireNamedGenesis);
+    if (distinctGeneses(named).length < named.length) throw new TypeError('taas must name each TAA once');
+    this.isLaboratory = named.some(({ genesis }) => genesis.lab);
     this.#confirmed = confirmed;
-    this.#pools = new TaaPools([named], nodeVerifier, taiNs(0n), { outsideDateRoots });
+    this.#pools = new TaaPools(named, nodeVerifier, taiNs(0n), { outsideDateRoots });
   }
 
   /**
@@ -107,8 +97,8 @@ export class Verifier {
   }
 }
 
-/** @param typed callers in JavaScript may give anything, such as an environment variable that is not set */
-function requireNamedGenesis(genesis: Uint8Array, typed: unknown): VerifiedGenesis {
+function requireNamedGenesis({ genesis, fingerprint: typed }: TaaOptions): VerifiedGenesis {
+  // Callers in JavaScript may give anything, such as an environment variable that is not set.
   const fingerprint = typeof typed === 'string' ? parseFingerprint(typed) : null;
   if (fingerprint === null)
     throw new TrustError(

@@ -122,6 +122,9 @@ ${genesesIn({ genesis }).length === 0 ? `<div id="trust">${textField('published'
     hasLists,
   );
 
+/** The page for all TSAs of a published folder. Only the genesis is built in. */
+export const folderPage = (genesis: Uint8Array): string => checkPage({ genesis, hasLists: true });
+
 /** The report of `taactl check`. It has no script, and loads nothing. */
 export function reportPage(record: CheckRecord, language: Language): string {
   const style = readBundle('page.css');
