@@ -42,6 +42,7 @@ import { filesHolding, hourOf, listFileName } from '../moment/list-file.js';
 import { tokenHash, type TimeStampToken } from '../time-stamp-token.js';
 import type { Candidate } from './candidates.js';
 import { decide } from './decision.js';
+import { hourlyListIn } from './hourly-list.js';
 import { excerptsOfLists } from './list-excerpts.js';
 import { looseSourcesFor, type LooseAudits } from './loose-audits.js';
 import { PooledDoubts } from './pooled-doubts.js';
@@ -55,9 +56,6 @@ import {
   type OpenedProof,
   type Source,
 } from './sources.js';
-
-/** A year of hourly files can take gigabytes. Beyond this the oldest are dropped, and a verdict names them again when it needs them. */
-const MAX_HOURLY_BYTES = 1 << 27;
 
 /** What `EvidencePool.add` found in a file. */
 export type AddedEvidence =
@@ -92,12 +90,12 @@ export interface DetailedAnswer extends PoolAnswer {
   readonly replacedProofs: ReadonlyMap<OpenedProof, MomentRefusal>;
 }
 
-/** A file of any kind, or the result of the same pool's `openProof`. */
-export type FurtherEvidence = Uint8Array | OpenedProof;
+/** A file of any kind, or the result of the same pool's `openProof` or `openFile`. */
+export type FurtherEvidence = Uint8Array | OpenedProof | Source;
 
 const isOpened = (file: FurtherEvidence): file is OpenedProof => 'stamps' in file;
 
-/** Judges tokens offline by all the evidence that was added to it. No method throws, whatever the bytes. */
+/** Judges tokens offline by all the evidence that was added to it, and forgets none of it. No method throws, whatever the bytes. */
 export class EvidencePool {
   readonly #trust: BundleTrust;
   /** Without a cache, since a statement's judge verifies each token only once. */
@@ -106,7 +104,7 @@ export class EvidencePool {
   readonly #now: PresentOrFetched;
   readonly #options: PoolOptions;
   readonly #demand: OutsideDateDemand | undefined;
-  /** By the digest of the file, so that a file which is added again costs nothing. Hourly lists are not here, because they may be dropped. */
+  /** By the digest of the file, so that a file which is added again costs nothing. Hourly lists are kept apart. */
   readonly #added = new Map<string, AddedEvidence>();
   #general: Source[] = [];
   #loose: LooseAudits[] = [];
@@ -115,7 +113,7 @@ export class EvidencePool {
   /** The proofs of a token in the pool from which this one was forked. A copy of all proofs would slow each check of a large pool. */
   #inherited: (token: string) => readonly Source[] = () => [];
   /** By hour, and then by the digest of the file. */
-  #hourly = new Map<number, ReadonlyMap<string, Source & { readonly size: number }>>();
+  #hourly = new Map<number, ReadonlyMap<string, Source>>();
   #hourlyBytes = 0;
   #doubts = new PooledDoubts();
   readonly #keepDoubts: KeepDoubts = (doubts, bytes) => this.#doubts.keep(doubts, bytes);
@@ -177,7 +175,7 @@ export class EvidencePool {
     if (!opened.ok) return opened;
     if ('stamps' in opened) return this.#addProof(opened, digest);
     const hour = opened.lists[0]?.hour;
-    if (hour !== undefined) return this.#addHour(hour, { ...opened, size: file.length }, digest);
+    if (hour !== undefined) return this.#addHour(hour, opened, file.length, digest);
     // The doubts are kept apart, and a newer file replaces an older one there.
     if (isEmptySource(opened)) return { ok: true, kind: 'doubts' };
     this.#general.push(opened);
@@ -201,10 +199,23 @@ export class EvidencePool {
     return this.#opener.openProof(proof, this.#keepDoubts);
   }
 
+  /** Verifies an evidence file or a list file, and keeps only its doubts. Give the result to `judge` for as long as you keep it. */
+  openFile(file: Uint8Array): Source | EvidenceFileRefusal {
+    return recogniseEvidence(file) === null
+      ? refusalOfForeign(file)
+      : this.#opener.open(file, this.#keepDoubts);
+  }
+
+  /** False if the file is an hourly list that would take the added hourly lists beyond this size. The pool itself sets no limit. */
+  hasRoomFor(file: Uint8Array, maxHourlyBytes: number): boolean {
+    if (this.#hourlyBytes + file.length <= maxHourlyBytes) return true;
+    const list = hourlyListIn(file);
+    return list === null || this.#hourly.get(list.hour)?.has(contentKey(file)) === true;
+  }
+
   /** Changes whenever the evidence about this token may have changed. Until then, the same question at the same time gets the same answer. */
   revisionFor(token: TimeStampToken): string {
-    const hourly = this.#hourly.get(hourOf(token))?.keys() ?? [];
-    return [this.#added.size, this.#doubts.changes, ...hourly].join();
+    return [this.#added.size, this.#doubts.changes, this.#hourly.get(hourOf(token))?.size].join();
   }
 
   /**
@@ -269,11 +280,6 @@ export class EvidencePool {
   judgeCertificate(audit: VerifiedBundle, inLog: readonly Doubt[] = []): JudgedCertificate {
     const file = this.#doubts.of(audit.statement.audited.device);
     return certificateWithDoubts(audit, { file, inLog, now: timeOfAgeing(this.#now) });
-  }
-
-  /** Whether this hourly list of the token's hour was added, and has not been dropped since. @param digest its `contentKey` */
-  holdsList(token: TimeStampToken, digest: string): boolean {
-    return this.#hourly.get(hourOf(token))?.has(digest) === true;
   }
 
   /** The files that give the same answer for this token, for `encodeProofFile`. Empty if there is no evidence for it. */
@@ -361,16 +367,10 @@ export class EvidencePool {
     return added;
   }
 
-  #addHour(hour: number, source: Source & { readonly size: number }, digest: string): AddedEvidence {
+  #addHour(hour: number, source: Source, size: number, digest: string): AddedEvidence {
     const files = new Map(this.#hourly.get(hour));
-    if (!files.has(digest)) this.#hourlyBytes += source.size;
+    if (!files.has(digest)) this.#hourlyBytes += size;
     this.#hourly.set(hour, files.set(digest, source));
-    for (const [oldest, dropped] of this.#hourly) {
-      if (this.#hourlyBytes <= MAX_HOURLY_BYTES) break;
-      if (oldest === hour) continue;
-      this.#hourly.delete(oldest);
-      for (const { size } of dropped.values()) this.#hourlyBytes -= size;
-    }
     return { ok: true, kind: 'lists' };
   }
 
@@ -396,6 +396,10 @@ export class EvidencePool {
     ];
     const together: Uint8Array[] = [];
     for (const file of further) {
+      if ('coverage' in file) {
+        sources.push(file);
+        continue;
+      }
       if (!isOpened(file) && kindOfEvidence(file) !== 'proof') {
         together.push(file);
         continue;

@@ -22,7 +22,7 @@ import type { TimeStampToken } from '../time-stamp-token.js';
 import { checkpointOf, isSignedCheckpoint } from './checkpoints.js';
 import { decodeProofFile, proofWithParts } from './file.js';
 import { EvidencePool, type AddedEvidence, type PoolOptions } from './pool.js';
-import type { OpenedProof } from './sources.js';
+import type { OpenedProof, Source } from './sources.js';
 
 export interface TaaPool {
   readonly taa: TaaName;
@@ -32,12 +32,12 @@ export interface TaaPool {
   readonly hasSigned: (file: Uint8Array) => boolean;
 }
 
-export interface Sorted {
+export interface Sorted<T = AddedEvidence | OpenedProof> {
   /** `share` is the file itself, or a proof file with only the parts of that TAA. */
   readonly taken: readonly {
     readonly by: TaaPool;
     readonly share: Uint8Array;
-    readonly added: AddedEvidence | OpenedProof;
+    readonly added: T;
   }[];
   /** Why the file, or a part of it, is not used. */
   readonly refusal: EvidenceFileRefusal | null;
@@ -118,9 +118,42 @@ export class TaaPools {
 
   /** @param how `openProof` for a proof file that the caller gives to the pool again with its token */
   add(file: Uint8Array, how: 'add' | 'openProof' = 'add'): Sorted {
+    return this.#sort<AddedEvidence | OpenedProof>(file, (pool, share) => pool[how](share));
+  }
+
+  /** `EvidencePool.openFile` by the pool of the TAA that has signed the file. */
+  openFile(file: Uint8Array): Sorted<Source> {
+    return this.#sort<Source>(file, (pool, share) => pool.openFile(share));
+  }
+
+  /** `EvidencePool.hasRoomFor`. Each TAA has this much room, so that the lists of one TAA cannot keep out those of another. */
+  hasRoomFor(file: Uint8Array, maxHourlyBytes: number): boolean {
+    return this.all.every(({ pool, hasSigned }) => pool.hasRoomFor(file, maxHourlyBytes) || !hasSigned(file));
+  }
+
+  judge(token: TimeStampToken): TokenVerdict | null {
+    return this.combine(this.all.map(({ pool }) => pool.judge(token)));
+  }
+
+  /** @param verdicts of each pool about one token */
+  combine(verdicts: readonly (TokenVerdict | null)[]): TokenVerdict | null {
+    const key = keyAtStake(verdicts);
+    return combineAnswers(
+      this.all.map(({ taa, pool }, i) => ({
+        taa,
+        verdict: verdicts[i] ?? null,
+        theft: key && pool.theftOf(key),
+      })),
+    );
+  }
+
+  #sort<T extends { readonly ok: true }>(
+    file: Uint8Array,
+    give: (pool: EvidencePool, share: Uint8Array) => T | EvidenceFileRefusal,
+  ): Sorted<T> {
     const [first] = this.all as readonly [TaaPool];
-    const addAll = (shares: readonly (readonly [TaaPool, Uint8Array])[]): Sorted => {
-      const results = shares.map(([by, share]) => ({ by, share, added: by.pool[how](share) }));
+    const addAll = (shares: readonly (readonly [TaaPool, Uint8Array])[]): Sorted<T> => {
+      const results = shares.map(([by, share]) => ({ by, share, added: give(by.pool, share) }));
       return {
         taken: results.flatMap(({ added, ...rest }) => (added.ok ? { ...rest, added } : [])),
         refusal: results.flatMap(({ added }) => (added.ok ? [] : added))[0] ?? null,
@@ -142,22 +175,6 @@ export class TaaPools {
     if (foreign === undefined) return sorted;
     const cause = first.pool.withoutEvidence().add(foreign);
     return { ...sorted, refusal: { ...(!cause.ok && cause), ...this.#refusalOf(foreign) } };
-  }
-
-  judge(token: TimeStampToken): TokenVerdict | null {
-    return this.combine(this.all.map(({ pool }) => pool.judge(token)));
-  }
-
-  /** @param verdicts of each pool about one token */
-  combine(verdicts: readonly (TokenVerdict | null)[]): TokenVerdict | null {
-    const key = keyAtStake(verdicts);
-    return combineAnswers(
-      this.all.map(({ taa, pool }, i) => ({
-        taa,
-        verdict: verdicts[i] ?? null,
-        theft: key && pool.theftOf(key),
-      })),
-    );
   }
 
   #derive(poolFrom: (pool: EvidencePool) => EvidencePool): TaaPools {

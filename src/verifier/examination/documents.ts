@@ -18,6 +18,7 @@ import {
   type EvidenceRoles,
 } from '../documents/record.js';
 import type { DocumentFile } from '../documents/source.js';
+import { tokensIn } from '../documents/tokens.js';
 import type { FileEvidence, FilesOfTaa } from './file-evidence.js';
 import { sortFiles, type SortOptions } from './roles.js';
 
@@ -48,6 +49,7 @@ export interface DocumentsExamination extends Pick<TokenEvidence, 'partsFor'> {
 export async function examineDocuments(request: DocumentsRequest): Promise<DocumentsExamination> {
   const { evidence, withLog = (_taa: TaaPool, files: FilesOfTaa): TaaEvidence => files } = request;
   const { folder, renamed, unread, summaries } = await sortFiles(request.folder, evidence, request);
+  evidence.expect(() => tokensIn(folder));
   const { judge, partsFor } = combineTaas(evidence.pools.all.map((taa) => withLog(taa, evidence.of(taa))));
   /** The hexadecimal hash of each token, also of one that lies outside the period. */
   const tokens = new Set<string>();

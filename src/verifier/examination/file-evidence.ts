@@ -2,22 +2,22 @@
 
 import { hexOf } from '#base/bytes.js';
 import { contentKey, remembering } from '#base/caches/remember.js';
-import { CborKeyPicker } from '#base/cbor/pick.js';
 import { orNull } from '#base/cbor-reader.js';
 import type { TokenVerdict } from '#evidence/answer/token-verdict.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
 import type { FromLog } from '#evidence/moment/index.js';
-import { listFileName } from '#evidence/moment/list-file.js';
 import { decodeProofFile, MAX_PROOF_BYTES } from '#evidence/proof/file.js';
+import { hourlyListIn } from '#evidence/proof/hourly-list.js';
 import type { AddedEvidence, PoolAnswer } from '#evidence/proof/pool.js';
+import type { Source } from '#evidence/proof/sources.js';
 import type { Sorted, TaaPool, TaaPools } from '#evidence/proof/taa-pools.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { TaaEvidence } from '../documents/combine-judges.js';
 import { reworded } from '../documents/holder-terms.js';
-import { addTo } from '../documents/names.js';
 import type { RefusedEvidence } from '../documents/record.js';
 import { ReadError, withOpenFile, type DocumentFile } from '../documents/source.js';
 import { unarmoured } from './kinds.js';
+import { ListIndex, type OpenedList } from './list-index.js';
 import { ProofIndex } from './proof-index.js';
 import { ZipBudget } from './zip-budget.js';
 
@@ -28,8 +28,21 @@ const MAX_REPEATED_ANSWERS = 8_192;
 /** A document may have its proof, and an earlier one that was kept. */
 const PROOFS_OF_ONE_DOCUMENT = 2;
 
-/** Returns the places where the hourly list file of this name may be. */
-export type ListFinder = (name: string) => readonly DocumentFile[];
+/** Returns the places where the hourly list of this name may be, if no list that is known holds the token. Each place is read once. */
+export type ListFinder = (
+  name: string,
+  token: TimeStampToken,
+) => readonly DocumentFile[] | Promise<readonly DocumentFile[]>;
+
+/**
+ * Returns verified files for one token, from a reader that keeps such files for many checks.
+ * @param usefulLists empty at first. If hourly lists could change the answer, it is called again with their names
+ */
+export type PublishedFinder = (
+  taa: TaaPool,
+  token: TimeStampToken,
+  usefulLists: readonly string[],
+) => Promise<readonly Source[]>;
 
 /** `fromLog` has the files for this token from a log of the same TAA. */
 type AboutToken<T> = (token: TimeStampToken, bytes: Uint8Array, fromLog?: FromLog) => Promise<T>;
@@ -50,16 +63,22 @@ export class FileEvidence {
   /** The hourly lists that could change an answer, and that `findList` does not have. */
   readonly unfoundLists = new Set<string>();
   readonly #findList: ListFinder;
+  readonly #findPublished: PublishedFinder | undefined;
   readonly #proofs = new ProofIndex((file) => this.#read(file));
-  /** By their usual name, whatever name they bear. A pool may drop them, and then asks for them again. */
-  readonly #lists = new Map<string, DocumentFile[]>();
-  /** Of the hourly lists that were read, by the name that they bear. */
-  readonly #listDigests = new Map<string, string>();
+  readonly #lists = new ListIndex((file) => this.#reopenList(file));
+  /** The names of the files that have been read for `findList`, or among the documents. */
+  readonly #seenLists = new Set<string>();
   readonly #budgets = new Map<DocumentFile, ZipBudget>();
 
-  constructor(pools: TaaPools, findList: ListFinder = () => []) {
+  constructor(pools: TaaPools, findList: ListFinder = () => [], findPublished?: PublishedFinder) {
     this.pools = pools;
     this.#findList = findList;
+    this.#findPublished = findPublished;
+  }
+
+  /** Tells how to find the tokens that will be judged, so that one reading of an hourly list serves them all. No answer depends on it. */
+  expect(findTokens: () => AsyncIterable<TimeStampToken>): void {
+    this.#lists.expect(findTokens);
   }
 
   /**
@@ -70,15 +89,21 @@ export class FileEvidence {
   async add(file: DocumentFile, zip?: DocumentFile): Promise<AddedEvidence | null> {
     const bytes = await this.#read(file);
     if (bytes === null) return null;
-    const listName = usualNameOfList(bytes);
-    if (zip !== undefined && !this.#budgetOf(zip).admit(bytes, listName)) {
+    if (zip !== undefined && !this.#budgetOf(zip).admit(bytes)) {
       const reason = 'the ZIP file holds more evidence than fits into memory; unpack the ZIP file first';
       this.refused.set(file.name, { reason, isPartlyUsed: false, isUnreadable: true });
       return null;
     }
-    const added = this.#load(file, bytes);
-    if (added !== null && listName !== null) addTo(this.#lists, listName, file);
-    return added;
+    if (hourlyListIn(bytes) === null) return this.#load(file, bytes);
+    return this.addHourlyList(file, bytes).taken.length > 0 ? { ok: true, kind: 'lists' } : null;
+  }
+
+  /** Verifies the list, and keeps nothing of it. @param file is read again when a token of that hour is judged */
+  addHourlyList(file: DocumentFile, bytes: Uint8Array): Sorted<Source> {
+    const sorted = this.#noted(file.name, this.pools.openFile(bytes));
+    this.#seenLists.add(file.name);
+    for (const list of listsAmong(sorted)) this.#lists.note(file, list, contentKey(bytes));
+    return sorted;
   }
 
   /** Whether a trusted TAA has signed any part of these bytes. An empty proof file verifies too, but anybody can make one. */
@@ -89,16 +114,7 @@ export class FileEvidence {
 
   /** As `add`, for a file that stays in memory. */
   addBytes(name: string, bytes: Uint8Array, how?: 'openProof'): Sorted {
-    const sorted = this.pools.add(bytes, how);
-    const { taken, refusal } = sorted;
-    if (taken.length > 0) this.added.add(name);
-    if (refusal !== null)
-      this.refused.set(name, {
-        reason: reworded(refusal.message, 'en'),
-        isPartlyUsed: taken.length > 0,
-        ...(refusal.code === 'EVIDENCE_UNREADABLE' && { isUnreadable: true }),
-      });
-    return sorted;
+    return this.#noted(name, this.pools.add(bytes, how));
   }
 
   /** The names of the proof files that are for none of these tokens. @param tokens their hashes, in hexadecimal */
@@ -109,7 +125,7 @@ export class FileEvidence {
   of(taa: TaaPool): FilesOfTaa {
     const { pool } = taa;
     const keyOf = (token: TimeStampToken, bytes: Uint8Array, fromLog?: FromLog): string =>
-      questionKey(bytes, pool.revisionFor(token), fromLog);
+      questionKey(bytes, `${pool.revisionFor(token)} ${this.#lists.countFor(token)}`, fromLog);
     const repeated = remembering(
       async (token: TimeStampToken, _bytes: Uint8Array, fromLog?: FromLog) =>
         withoutSources(await this.#answer(taa, token, fromLog)),
@@ -132,30 +148,59 @@ export class FileEvidence {
     };
   }
 
-  /** Loads the hourly lists that the token needs, also if the pool has dropped them, or holds another list that lacks the token. */
+  /** Seeks further hourly lists if they could change the answer, also if another list of that name lacks the token. */
   async #answer(taa: TaaPool, token: TimeStampToken, fromLog?: FromLog): Promise<PoolAnswer> {
     const further = [...(await this.#proofs.openFor(token, taa)), ...(fromLog?.files ?? [])];
-    const first = taa.pool.answerFor(token, further, fromLog);
+    const answerWith = async (usefulLists: readonly string[]) => {
+      const published = (await this.#findPublished?.(taa, token, usefulLists)) ?? [];
+      const lists = await this.#lists.sourcesFor(token, taa);
+      return taa.pool.answerFor(token, [...published, ...lists, ...further], fromLog);
+    };
+    const first = await answerWith([]);
     for (const [proof, { message }] of first.replacedProofs)
       for (const { name } of this.#proofs.filesOf(proof))
         this.replaced.set(name, { reason: reworded(message, 'en'), isPartlyUsed: true });
-    const isHeld = ({ name }: DocumentFile): boolean =>
-      taa.pool.holdsList(token, this.#listDigests.get(name) ?? '');
-    const lists = first.usefulLists
-      .flatMap((name) => this.#listsNamed(name))
-      .filter((list) => !this.refused.has(list.name) && !isHeld(list));
-    for (const list of lists) {
-      const bytes = await this.#read(list);
-      if (bytes !== null) this.#load(list, bytes);
-    }
-    const { verdict, parts } = lists.length === 0 ? first : taa.pool.answerFor(token, further, fromLog);
+    const seen = this.#seenLists.size;
+    for (const name of first.usefulLists) await this.#seekList(name, token);
+    const mayBePublished = this.#findPublished !== undefined && first.usefulLists.length > 0;
+    const hasMore = mayBePublished || this.#seenLists.size > seen;
+    const { verdict, parts } = hasMore ? await answerWith(first.usefulLists) : first;
     return { verdict, parts };
   }
 
-  #listsNamed(name: string): readonly DocumentFile[] {
-    const found = this.#findList(name);
+  async #seekList(name: string, token: TimeStampToken): Promise<void> {
+    const found = await this.#findList(name, token);
     if (found.length === 0) this.unfoundLists.add(name);
-    return [...(this.#lists.get(name) ?? []), ...found];
+    for (const file of found) {
+      if (this.#seenLists.has(file.name) || this.refused.has(file.name)) continue;
+      this.#seenLists.add(file.name);
+      const bytes = await this.#read(file);
+      if (bytes === null) continue;
+      if (hourlyListIn(bytes) === null) this.#load(file, bytes);
+      else for (const list of this.#openList(file, bytes)) await this.#lists.put(file, list, token);
+    }
+  }
+
+  async #reopenList(file: DocumentFile): Promise<readonly OpenedList[]> {
+    const bytes = await this.#read(file);
+    return bytes === null ? [] : this.#openList(file, bytes);
+  }
+
+  #openList({ name }: DocumentFile, bytes: Uint8Array): readonly OpenedList[] {
+    return listsAmong(this.#noted(name, this.pools.openFile(bytes)));
+  }
+
+  /** Notes whether the pools have taken the file of this name. */
+  #noted<T>(name: string, sorted: Sorted<T>): Sorted<T> {
+    const { taken, refusal } = sorted;
+    if (taken.length > 0) this.added.add(name);
+    if (refusal !== null)
+      this.refused.set(name, {
+        reason: reworded(refusal.message, 'en'),
+        isPartlyUsed: taken.length > 0,
+        ...(refusal.code === 'EVIDENCE_UNREADABLE' && { isUnreadable: true }),
+      });
+    return sorted;
   }
 
   #budgetOf(zip: DocumentFile): ZipBudget {
@@ -169,9 +214,7 @@ export class FileEvidence {
     const { taken } = this.addBytes(file.name, bytes, isProof ? 'openProof' : undefined);
     for (const { by, share, added } of taken)
       if ('stamps' in added) this.#proofs.put({ file, by, share, isWhole: share === bytes }, added);
-    const added = taken[0]?.added ?? null;
-    if (added?.kind === 'lists') this.#listDigests.set(file.name, contentKey(bytes));
-    return added;
+    return taken[0]?.added ?? null;
   }
 
   async #read(file: DocumentFile): Promise<Uint8Array | null> {
@@ -189,18 +232,10 @@ export class FileEvidence {
   }
 }
 
-const listPicker = new CborKeyPicker(['device', 'hour']);
-/** Up to the year 9999, which a name can still write. */
-const MAX_HOUR = 70_000_000;
-
-/** Null unless the file says that it is an hourly list. */
-function usualNameOfList(file: Uint8Array): string | null {
-  const fields = kindOfEvidence(file) === 'lists' ? orNull(() => listPicker.pick(file)) : null;
-  const device = fields?.get('device');
-  const hour = fields?.get('hour');
-  const isHour = typeof hour === 'number' && hour >= 0 && hour < MAX_HOUR;
-  return typeof device === 'string' && isHour ? listFileName(device, hour) : null;
-}
+const listsAmong = ({ taken }: Sorted<Source>): readonly OpenedList[] =>
+  taken.flatMap(({ by, added }) =>
+    added.lists.flatMap((whole) => (whole.hour === undefined ? [] : { by, hour: whole.hour, whole })),
+  );
 
 /** Everything that the answer about a token depends on, apart from the proof files, which stay the same during a check. */
 function questionKey(token: Uint8Array, revision: string, fromLog?: FromLog): string {

@@ -8,17 +8,18 @@ import { decodedSize, MAX_DECODED_BYTES } from '#base/cbor/budget.js';
 import { orNull } from '#base/cbor-reader.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
 import { decodeProofFile } from '#evidence/proof/file.js';
+import { hourlyListIn } from '#evidence/proof/hourly-list.js';
 
 export class ZipBudget {
   readonly #seen = new Set<string>();
   /** Of the files that stay in the pool. */
   #kept = 0;
-  /** Of the files that are read when a token needs them, by the hash of that token or by the name of the hourly list. */
+  /** Of the files that are read when a token needs them, by the hash of that token or by the device and hour of the list. */
   readonly #onDemand = new Map<string, number>();
   #mostOnDemand = 0;
 
-  /** @param hourlyList its usual name, if the file is one @returns false if the file does not fit any more */
-  admit(file: Uint8Array, hourlyList: string | null): boolean {
+  /** @returns false if the file does not fit any more */
+  admit(file: Uint8Array): boolean {
     const kind = kindOfEvidence(file);
     // A pool keeps only the last doubts files of each device.
     if (kind === 'doubts') return true;
@@ -26,7 +27,8 @@ export class ZipBudget {
     if (this.#seen.has(digest)) return true;
     const proof = kind === 'proof' ? orNull(() => decodeProofFile(file)) : null;
     const size = (proof?.files ?? [file]).reduce((sum, part) => sum + decodedSize(part), 0);
-    const keys = proof === null ? [hourlyList ?? []].flat() : [...proof.stamps.keys()];
+    const list = hourlyListIn(file);
+    const keys = list === null ? [...(proof?.stamps.keys() ?? [])] : [`${list.device} ${list.hour}`];
     const sums = keys.map((key) => [key, (this.#onDemand.get(key) ?? 0) + size] as const);
     const kept = this.#kept + (keys.length === 0 ? size : 0);
     const mostOnDemand = Math.max(this.#mostOnDemand, ...sums.map(([, sum]) => sum));

@@ -103,6 +103,14 @@ export async function* signedRevisions(source: ByteSource): AsyncGenerator<Revis
   }
 }
 
+/** The stamps and signatures whose ranges fit, without hashing the document. @throws LimitError, ReadError */
+export async function findUncompared(source: ByteSource): Promise<readonly Found[]> {
+  const found: Found[] = [];
+  for await (const { contents } of signedRevisions(source))
+    found.push(...(await examineContents(contents, outcomes.contentMissing)));
+  return found;
+}
+
 /** For Horspool's search: how far the key can move on, by the byte under its end. */
 const shifts = new Uint8Array(256).fill(KEY.length);
 KEY.subarray(0, -1).forEach((byte, i) => (shifts[byte] = KEY.length - 1 - i));

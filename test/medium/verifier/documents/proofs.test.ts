@@ -2,7 +2,6 @@
 
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { mock } from 'node:test';
 import test, { type ExecutionContext } from 'ava';
 import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
@@ -10,10 +9,6 @@ import { answerForToken, examineNamed } from '../../../support/verifier/pages/na
 import { answerOf } from '#verifier/pages/outcome-messages.js';
 import { DAY, taiNs } from '#base/time/types.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
-import { verifyGenesis } from '#evidence/genesis.js';
-import { TaaPools } from '#evidence/proof/taa-pools.js';
-import { FileEvidence } from '#verifier/examination/file-evidence.js';
-import { bytesSource, nodeVerifier, type DocumentFile } from '#verifier/index.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { taactlOnFirstDay as taactl } from '../../../support/today.js';
 import { thefts } from '../../../support/evidence/stories/answer-stories.js';
@@ -211,24 +206,4 @@ test('verify.html answers for a token from its proof file, and asks for what is 
     t.regex(titleOf([proof, tsa.genesisFile]), /^Which document/);
   }
   t.regex(titleOf([...(await scene.files()), token, tsa.genesisFile]), /^Yes, by audits: .*on record since/);
-});
-
-test('a list that was given is read again if the pool has dropped it for lack of room', async (t) => {
-  const { scene, evidence, list } = await setUp(t);
-  const { tsa } = scene;
-  const newPools = (): TaaPools =>
-    new TaaPools([verifyGenesis(tsa.genesisFile, nodeVerifier)], nodeVerifier, taiNs(tsa.cluster.now));
-  const fileAt = (name: string): DocumentFile => ({
-    name,
-    open: () => Promise.resolve(bytesSource(readFileSync(name))),
-  });
-  const pools = newPools();
-  const files = new FileEvidence(pools);
-  await files.add(fileAt(evidence));
-  // A real drop takes 128 MiB of later lists. This list is accepted, and is then missing from the pool just the same.
-  mock.method(pools, 'add', (bytes: Uint8Array) => newPools().add(bytes), { times: 1 });
-  await files.add(fileAt(list));
-  const [taa] = pools.all;
-  if (taa === undefined) throw new Error('the genesis has no pool');
-  t.like(await files.of(taa).judge(scene.read, scene.token), { answer: 'yes', basis: 'recorded' });
 });

@@ -1,0 +1,132 @@
+/** A check reads an hourly list at most twice, and keeps only its own tokens' records. The tests count that work. */
+
+import { mock } from 'node:test';
+import test from 'ava';
+import { hexOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { taiNs } from '#base/time/types.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { decodeTokenListsFile, encodeTokenListsFile } from '#evidence/moment/list-file.js';
+import { splitByToken } from '#evidence/proof/hourly-list.js';
+import { TaaPools } from '#evidence/proof/taa-pools.js';
+import { readTimeStampToken, tokenHash } from '#evidence/time-stamp-token.js';
+import { openFolder } from '#verifier/documents/folder.js';
+import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
+import { examineDocuments } from '#verifier/examination/documents.js';
+import { FileEvidence, type ListFinder } from '#verifier/examination/file-evidence.js';
+import { busyHours, pathByCustomer } from '../../../support/evidence/busy-hours.js';
+import { zipOf } from '../../../support/verifier/documents/zip.js';
+
+const HOURS = 3;
+const CUSTOMERS = 4;
+const published = busyHours({ hours: HOURS, recordsOfHour: 60, customers: CUSTOMERS });
+const allYes = Array.from({ length: HOURS * CUSTOMERS }, () => 'yes');
+
+const fileOf = (name: string, bytes: Uint8Array) => ({
+  name,
+  open: mock.fn(() => Promise.resolve(bytesSource(bytes))),
+});
+
+async function setUp() {
+  const { tsa, evidence, lists, documents } = await published;
+  const now = taiNs(tsa.cluster.now);
+  const pools = new TaaPools([verifyGenesis(tsa.genesisFile, nodeVerifier)], nodeVerifier, now);
+  pools.add(evidence);
+  const listFiles = [...lists].map(([name, bytes]) => fileOf(name, bytes));
+  const byCustomer = documents
+    .map((one) => [pathByCustomer(one), one.bytes] as const)
+    .sort(([a], [b]) => a.localeCompare(b));
+  return {
+    pools,
+    lists: [...lists.values()],
+    listFiles,
+    byCustomer,
+    documentFiles: byCustomer.map(([name, bytes]) => fileOf(name, bytes)),
+    tokens: documents.flatMap(({ bytes }) => readTimeStampToken(bytes) ?? []),
+    findList: (name: string) => listFiles.filter((file) => file.name === name),
+    answersOf: async (files: readonly DocumentFile[], findList?: ListFinder) => {
+      const folder = await openFolder(files);
+      const { documents: checked } = await examineDocuments({
+        folder,
+        now,
+        evidence: new FileEvidence(pools, findList),
+      });
+      return Array.fromAsync(checked, ({ result }) => result?.answer);
+    },
+  };
+}
+
+test('a list that is found by its name is read once, although the documents are not in the order of time', async (t) => {
+  const { documentFiles, listFiles, findList, answersOf } = await setUp();
+  t.deepEqual(await answersOf(documentFiles, findList), allYes);
+  for (const { open } of listFiles) t.is(open.mock.callCount(), 1);
+});
+
+test('a list is read once for the documents in a ZIP file too', async (t) => {
+  const { byCustomer, listFiles, findList, answersOf } = await setUp();
+  t.deepEqual(await answersOf([fileOf('day.zip', zipOf(byCustomer))], findList), allYes);
+  for (const { open } of listFiles) t.is(open.mock.callCount(), 1);
+});
+
+test('a list among the documents is verified twice, and its copy is not searched', async (t) => {
+  const { pools, documentFiles, lists, listFiles, answersOf } = await setUp();
+  const openings = mock.method(pools, 'openFile').mock;
+  const copy = fileOf('copy.tokens', lists[0]!);
+  t.deepEqual(await answersOf([...documentFiles, ...listFiles, copy]), allYes);
+  t.is(openings.callCount(), 2 * HOURS + 1);
+  t.true(pools.hasRoomFor(lists[0]!, lists[0]!.length), 'the pool keeps no list');
+});
+
+test('a token that was not expected gets its record, and never "not on record"', async (t) => {
+  const { pools, tokens, findList } = await setUp();
+  const { judge } = new FileEvidence(pools, findList).of(pools.all[0]!);
+  for (const token of tokens) t.like(await judge(token, token.info), { answer: 'yes', basis: 'recorded' });
+});
+
+test('a list that is damaged between its two readings is named, and counts as missing', async (t) => {
+  const { pools, tokens, lists, listFiles } = await setUp();
+  const [file] = listFiles;
+  const evidence = new FileEvidence(pools);
+  await evidence.add(file!);
+  file!.open.mock.mockImplementation(() => Promise.resolve(bytesSource(lists[0]!.subarray(0, -1))));
+  const verdict = await evidence.of(pools.all[0]!).judge(tokens[0]!, tokens[0]!.info);
+  t.like(verdict, { answer: 'notShown', missingLists: [file!.name] });
+  t.deepEqual([...evidence.refused.keys()], [file!.name]);
+});
+
+test("of a list, only the token's record is kept, in memory of its own", async (t) => {
+  const { pools, tokens, lists } = await setUp();
+  const whole = pools.openFile(lists[0]!).taken[0]!.added.lists[0]!;
+  const recorded = hexOf(tokenHash(tokens[0]!));
+  const nearMiss = recorded.slice(0, 8).padEnd(64, '0');
+  const repeated = { ...whole, lists: [...whole.lists, ...whole.lists] };
+  const split = splitByToken(repeated, new Set([recorded, nearMiss]));
+  t.like(split.get(nearMiss), { hour: whole.hour, signedAt: whole.signedAt, lists: { length: 0 } });
+  const { lists: kept, checkpoint } = split.get(recorded)!;
+  t.is(kept.length, 1);
+  for (const { buffer } of [kept[0]!.hashes, kept[0]!.proof.leaf, checkpoint])
+    t.true(buffer.byteLength < lists[0]!.length / 4);
+});
+
+test('a pool tells when its hourly lists would pass a limit', async (t) => {
+  const { pools, lists } = await setUp();
+  const { evidence } = await published;
+  const [first, second] = lists as [Uint8Array, Uint8Array];
+  const limit = first.length + second.length - 1;
+  t.true(pools.hasRoomFor(first, limit));
+  pools.add(first);
+  t.false(pools.hasRoomFor(second, limit));
+  t.true(pools.hasRoomFor(second, limit + 1));
+  t.true(pools.hasRoomFor(first, 0), 'a list that was added takes no more room');
+  t.true(pools.hasRoomFor(evidence, 0));
+});
+
+test('a pool forgets no hourly list, even after 150 MiB of later lists', async (t) => {
+  const { pools, tokens, lists } = await setUp();
+  const [first, second] = lists as [Uint8Array, Uint8Array];
+  pools.add(first);
+  const later = decodeTokenListsFile(second);
+  for (let hours = 0, bytes = 0; bytes < 150 << 20; hours++, bytes += second.length)
+    t.is(pools.add(encodeTokenListsFile({ ...later, hour: later.hour! + hours })).refusal, null);
+  t.like(pools.judge(tokens[0]!), { answer: 'yes' });
+});
