@@ -5,7 +5,12 @@ import { sha256 } from '#base/crypto.js';
 import { DAY, HOUR, MINUTE, NS_PER_S } from '#base/time/types.js';
 import { HASH_BYTES } from '#evidence/log/merkle.js';
 import { encodeTokenListsFile, listFileName } from '#evidence/moment/list-file.js';
-import { readTimeStampToken, readUnitCertificate, tokenHash } from '#evidence/time-stamp-token.js';
+import {
+  readTimeStampToken,
+  readUnitCertificate,
+  tokenHash,
+  type TimeStampToken,
+} from '#evidence/time-stamp-token.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
@@ -54,7 +59,7 @@ export async function busyHours({ hours, recordsOfHour, customers }: Load) {
     const hashes = randomBytes(HASHES_OF_RECORD * HASH_BYTES).fill(0, 0, HASH_BYTES);
     const ask = (request: Uint8Array): Uint8Array => {
       const token = answerTimeStampRequest(request, unit, earliest - taiMinusUtc + NS_PER_S);
-      hashes.set(tokenHash(readTimeStampToken(token)!), HASH_BYTES);
+      hashes.set(tokenHash(readTimeStampToken(token) as TimeStampToken), HASH_BYTES);
       return token;
     };
     const customer = (record - 1) / (recordsOfHour / customers);

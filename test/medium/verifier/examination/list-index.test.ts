@@ -6,7 +6,11 @@ import { hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { taiNs } from '#base/time/types.js';
 import { verifyGenesis } from '#evidence/genesis.js';
-import { decodeTokenListsFile, encodeTokenListsFile } from '#evidence/moment/list-file.js';
+import {
+  decodeTokenListsFile,
+  encodeTokenListsFile,
+  type VerifiedTokenLists,
+} from '#evidence/moment/list-file.js';
 import { splitByToken } from '#evidence/proof/hourly-list.js';
 import { TaaPools } from '#evidence/proof/taa-pools.js';
 import { readTimeStampToken, tokenHash } from '#evidence/time-stamp-token.js';
@@ -21,6 +25,8 @@ const HOURS = 3;
 const CUSTOMERS = 4;
 const published = busyHours({ hours: HOURS, recordsOfHour: 60, customers: CUSTOMERS });
 const allYes = Array.from({ length: HOURS * CUSTOMERS }, () => 'yes');
+
+const first = <T>(items: readonly T[]): T => items[0] as T;
 
 const fileOf = (name: string, bytes: Uint8Array) => ({
   name,
@@ -71,62 +77,62 @@ test('a list is read once for the documents in a ZIP file too', async (t) => {
 test('a list among the documents is verified twice, and its copy is not searched', async (t) => {
   const { pools, documentFiles, lists, listFiles, answersOf } = await setUp();
   const openings = mock.method(pools, 'openFile').mock;
-  const copy = fileOf('copy.tokens', lists[0]!);
+  const copy = fileOf('copy.tokens', first(lists));
   t.deepEqual(await answersOf([...documentFiles, ...listFiles, copy]), allYes);
   t.is(openings.callCount(), 2 * HOURS + 1);
-  t.true(pools.hasRoomFor(lists[0]!, lists[0]!.length), 'the pool keeps no list');
+  t.true(pools.hasRoomFor(first(lists), first(lists).length), 'the pool keeps no list');
 });
 
 test('a token that was not expected gets its record, and never "not on record"', async (t) => {
   const { pools, tokens, findList } = await setUp();
-  const { judge } = new FileEvidence(pools, findList).of(pools.all[0]!);
+  const { judge } = new FileEvidence(pools, findList).of(first(pools.all));
   for (const token of tokens) t.like(await judge(token, token.info), { answer: 'yes', basis: 'recorded' });
 });
 
 test('a list that is damaged between its two readings is named, and counts as missing', async (t) => {
   const { pools, tokens, lists, listFiles } = await setUp();
-  const [file] = listFiles;
+  const file = first(listFiles);
   const evidence = new FileEvidence(pools);
-  await evidence.add(file!);
-  file!.open.mock.mockImplementation(() => Promise.resolve(bytesSource(lists[0]!.subarray(0, -1))));
-  const verdict = await evidence.of(pools.all[0]!).judge(tokens[0]!, tokens[0]!.info);
-  t.like(verdict, { answer: 'notShown', missingLists: [file!.name] });
-  t.deepEqual([...evidence.refused.keys()], [file!.name]);
+  await evidence.add(file);
+  file.open.mock.mockImplementation(() => Promise.resolve(bytesSource(first(lists).subarray(0, -1))));
+  const verdict = await evidence.of(first(pools.all)).judge(first(tokens), first(tokens).info);
+  t.like(verdict, { answer: 'notShown', missingLists: [file.name] });
+  t.deepEqual([...evidence.refused.keys()], [file.name]);
 });
 
 test("of a list, only the token's record is kept, in memory of its own", async (t) => {
   const { pools, tokens, lists } = await setUp();
-  const whole = pools.openFile(lists[0]!).taken[0]!.added.lists[0]!;
-  const recorded = hexOf(tokenHash(tokens[0]!));
+  const whole = first(first(pools.openFile(first(lists)).taken).added.lists);
+  const recorded = hexOf(tokenHash(first(tokens)));
   const nearMiss = recorded.slice(0, 8).padEnd(64, '0');
   const repeated = { ...whole, lists: [...whole.lists, ...whole.lists] };
   const split = splitByToken(repeated, new Set([recorded, nearMiss]));
   t.like(split.get(nearMiss), { hour: whole.hour, signedAt: whole.signedAt, lists: { length: 0 } });
-  const { lists: kept, checkpoint } = split.get(recorded)!;
+  const { lists: kept, checkpoint } = split.get(recorded) as VerifiedTokenLists;
   t.is(kept.length, 1);
-  for (const { buffer } of [kept[0]!.hashes, kept[0]!.proof.leaf, checkpoint])
-    t.true(buffer.byteLength < lists[0]!.length / 4);
+  for (const { buffer } of [first(kept).hashes, first(kept).proof.leaf, checkpoint])
+    t.true(buffer.byteLength < first(lists).length / 4);
 });
 
 test('a pool tells when its hourly lists would pass a limit', async (t) => {
   const { pools, lists } = await setUp();
   const { evidence } = await published;
-  const [first, second] = lists as [Uint8Array, Uint8Array];
-  const limit = first.length + second.length - 1;
-  t.true(pools.hasRoomFor(first, limit));
-  pools.add(first);
-  t.false(pools.hasRoomFor(second, limit));
-  t.true(pools.hasRoomFor(second, limit + 1));
-  t.true(pools.hasRoomFor(first, 0), 'a list that was added takes no more room');
+  const [earlier, later] = lists as [Uint8Array, Uint8Array];
+  const limit = earlier.length + later.length - 1;
+  t.true(pools.hasRoomFor(earlier, limit));
+  pools.add(earlier);
+  t.false(pools.hasRoomFor(later, limit));
+  t.true(pools.hasRoomFor(later, limit + 1));
+  t.true(pools.hasRoomFor(earlier, 0), 'a list that was added takes no more room');
   t.true(pools.hasRoomFor(evidence, 0));
 });
 
 test('a pool forgets no hourly list, even after 150 MiB of later lists', async (t) => {
   const { pools, tokens, lists } = await setUp();
-  const [first, second] = lists as [Uint8Array, Uint8Array];
-  pools.add(first);
-  const later = decodeTokenListsFile(second);
-  for (let hours = 0, bytes = 0; bytes < 150 << 20; hours++, bytes += second.length)
-    t.is(pools.add(encodeTokenListsFile({ ...later, hour: later.hour! + hours })).refusal, null);
-  t.like(pools.judge(tokens[0]!), { answer: 'yes' });
+  const [earlier, later] = lists as [Uint8Array, Uint8Array];
+  pools.add(earlier);
+  const model = decodeTokenListsFile(later);
+  for (let hours = 0, bytes = 0; bytes < 150 << 20; hours++, bytes += later.length)
+    t.is(pools.add(encodeTokenListsFile({ ...model, hour: (model.hour as number) + hours })).refusal, null);
+  t.like(pools.judge(first(tokens)), { answer: 'yes' });
 });
