@@ -341,6 +341,7 @@ Reason: {reason}
 
 Evidence that you fetched earlier does not show this. Please fetch it again with taactl cert get, and inform those who rely on it.
 Recorded time-stamps may be unaffected, so check each document with taactl check before you stamp it again.
+If you have only the tokens, run taactl check FOLDER --csv-file tokens.csv on a folder of them, and read the column "Clock right?".
 Monthly reports on this period will be corrected. You will hear from us if the period changes or the doubt is withdrawn.`,
   ),
   doubtCorrected: template(

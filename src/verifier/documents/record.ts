@@ -4,6 +4,7 @@ import { min } from '#base/time/arithmetic.js';
 import { hexOf } from '#base/bytes.js';
 import { safeText } from '#base/safe-text.js';
 import type { TaiNs } from '#base/time/types.js';
+import { shownAnswer } from '#evidence/answer/plain-yes.js';
 import {
   bilingual,
   instant,
@@ -154,6 +155,7 @@ export function warningsLine(record: CheckRecord): Bilingual | null {
 export const totalsLine = (record: CheckRecord): Bilingual =>
   joinSentences(
     totalsAfter(documentCount(record), shownTotalsOf(record.documents)),
+    loneTokensLine(record),
     warningsLine(record),
     knownOnLine(record),
   );
@@ -229,6 +231,20 @@ function outsideDateLines({ demandsOutsideDate, documents }: CheckRecord): reado
       '指定されたルート証明書では、どのタイムスタンプにも外部による日付の証明がありません。指定するのは、文書にタイムスタンプを付与した TSA のものではなく、TAA が利用する外部のタイムスタンプサービスのルート証明書です。通常の検証では、ルート証明書は指定しません。',
     ),
   ];
+}
+
+/** Each token alone counts as No document, so the totals would hide that a doubt hits some of them. */
+function loneTokensLine({ documents }: CheckRecord): Bilingual | null {
+  const totals: ShownTotals = {};
+  for (const { answer, clock, isConfirmed } of documents.flatMap(({ rows }) => rows)) {
+    const shown = answer === 'contentMissing' ? shownAnswer(clock, isConfirmed) : null;
+    if (shown !== null) totals[shown] = (totals[shown] ?? 0) + 1;
+  }
+  if (Object.keys(totals).length === 0) return null;
+  return totalsAfter(
+    bilingual('The clocks of the tokens without a document', '文書のないトークンの時計の判定'),
+    totals,
+  );
 }
 
 export function noteLines(record: CheckRecord): readonly Bilingual[] {

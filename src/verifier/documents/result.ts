@@ -21,7 +21,7 @@ import {
 } from './rows.js';
 import type { LaterRevisions } from './pdf/revisions.js';
 import { judgeClock, rowOf, type JudgedFinding } from './stamp-row.js';
-import { faultOf, isStamp, type StampFinding, type Found } from './stamp.js';
+import { faultOf, isStamp, isWithoutDocument, type StampFinding, type Found } from './stamp.js';
 import { gravestFirst, timeText } from './table.js';
 import { distinctWarnings, stolenKey, versionToCompare, warningsOfFinding } from './warnings.js';
 
@@ -217,6 +217,7 @@ async function withClock(finding: StampFinding, judge: TokenJudge, demandsConfir
     return { finding, clock: await judgeClock(finding, judge, demandsConfirmed, now) };
   } catch (error) {
     if (!(error instanceof JudgeNotReady) || !isStamp(finding)) throw error;
+    if (isWithoutDocument(finding)) return { finding: { ...finding, remark: error.reason }, clock: null };
     return {
       finding: { ...finding, fault: { answer: 'cannotTell', reason: error.reason } } as const,
       clock: null,

@@ -26,7 +26,7 @@ import {
 } from '#evidence/answer/token-verdict.js';
 import { algorithmNotJudged, outcomes } from './outcomes.js';
 import { isCovered, type CheckRow, type Integrity, type Outcome, type RowAnswer } from './rows.js';
-import { faultOf, isStamp, type StampFinding } from './stamp.js';
+import { faultOf, isStamp, isWithoutDocument, type StampFinding } from './stamp.js';
 
 export interface JudgedFinding {
   readonly row: Required<CheckRow>;
@@ -46,14 +46,17 @@ type ClockVerdict = Partial<Omit<DemandedVerdict, 'answer'>> & {
   readonly reason: Bilingual;
 };
 
-/** Null if the time does not matter, because the finding is no stamp of this document. */
+/** Null if the time does not matter, because the finding is no stamp, or does not match its document. */
 export async function judgeClock(
   finding: StampFinding,
   judge: TokenJudge,
   demandsConfirmed: boolean,
   now?: TaiNs,
 ): Promise<ClockVerdict | null> {
-  if (!isStamp(finding) || (finding.fault !== null && finding.fault.answer !== 'notShown')) return null;
+  if (!isStamp(finding)) return null;
+  const mayMatch =
+    finding.fault === null || finding.fault.answer === 'notShown' || isWithoutDocument(finding);
+  if (!mayMatch) return null;
   const judged = await judge(finding.token, finding.bytes);
   if (judged === null) return withoutEvidence(finding.token, judge);
   const current = withoutPassedDate(judged, now);
@@ -165,7 +168,9 @@ export function rowOf(
 ): JudgedFinding {
   const stamp = isStamp(finding) ? finding : undefined;
   const fault = documentFault(finding, hasGoodStamp);
-  const integrity = integrityOf(fault, clock);
+  // Whatever the clock of a token alone, its row says that no document was checked.
+  const deciding = isWithoutDocument(finding) ? null : clock;
+  const integrity = integrityOf(fault, deciding);
   const remarks = [fault?.reason, finding.remark, clock?.reason, stamp && additionsOf(stamp)].filter(
     (one) => one !== undefined,
   );
@@ -174,7 +179,7 @@ export function rowOf(
     ? undefined
     : stamp && carriedCertificates(stamp.token).find((one) => isNamed(stamp.token.signer, one));
   const certificateEnds = clock?.certificateEnds ?? carried?.notAfter;
-  const answer = answerOf(fault, clock);
+  const answer = answerOf(fault, deciding);
   const reason = withIntegrity(integrity, remarks);
   const row = {
     file: finding.stampFile ?? document,
@@ -207,5 +212,5 @@ export function rowOf(
     taa: clock?.taa ?? null,
     otherTaas: clock?.otherTaas ?? [],
   };
-  return { row, reason, remarks, isUnjudged: isUnjudged(finding, clock) };
+  return { row, reason, remarks, isUnjudged: isUnjudged(finding, deciding) };
 }

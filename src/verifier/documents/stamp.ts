@@ -72,6 +72,10 @@ export const isStamp = (finding: StampFinding): finding is StampFinding & FoundS
 /** Why the finding is no stamp of this document; null if it is one. */
 export const faultOf = (finding: StampFinding): Fault | null => (isStamp(finding) ? finding.fault : finding);
 
+/** Whether it is a stamp whose document is not here. Its clock is judged, because a TSA has its tokens but never the documents. */
+export const isWithoutDocument = (finding: StampFinding): boolean =>
+  isStamp(finding) && finding.fault?.answer === 'contentMissing';
+
 /** The bytes of the document, or why there are none to compare. */
 export type Subject = Content | Outcome;
 

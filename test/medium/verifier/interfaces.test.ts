@@ -155,6 +155,20 @@ for (const [title, { tell, isRecording = false, days = 0, expected }] of Object.
     if (days === 0) t.is(await askConsole(t, world, tsa), answer);
   });
 
+for (const [title, { tell, isRecording = false, days = 0, expected }] of Object.entries(stories))
+  test.serial(`without its document, ${title} gets the same clock, and stays No document`, async (t) => {
+    const [clock] = expected;
+    const tsa = new StampingTsa({ isRecording });
+    tell(tsa);
+    const { token } = tsa;
+    const proof = await tsa.proof();
+    const now = tsa.daysLater(days);
+    const alone = { answer: 'contentMissing', integrity: 'unchecked', clock, next: 'askSender' };
+    t.like(await tsa.verifier().checkDocument({ name: 'a.tsr', bytes: token, proof }, now), alone);
+    const reader = new Reader(t, tsa, { 'a.tsr': token, 'a.tsr.proof': proof }, now);
+    t.like(await reader.taactl('check a.tsr'), { exitCode: 6, documents: [alone], rows: [{ clock }] });
+  });
+
 const certificateStories: Readonly<Record<string, Story>> = {
   'current doubts': { tell: () => null, expected: ['yes', 'none', 0] },
   'doubts of last month': { tell: () => null, days: 30, expected: ['provisional', 'fetchEvidence', 6] },
