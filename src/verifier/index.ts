@@ -1,12 +1,12 @@
 /**
  * The public interface of `taa/verify`, the library with which other programs verify a TAA's evidence
  * offline: time-stamped documents, audit certificates, monthly reports and the log. The library needs no
- * server, and trusts only the TAAs that the caller names. It reads no files, no network and no clock.
+ * server, and trusts only the TAAs that the caller names. It opens no file and no connection itself, and reads no clock.
  *
  * Begin with `Verifier`:
  *
- *     const verifier = new Verifier({ genesis, fingerprint });
- *     const { answer, next } = await verifier.checkDocument({ name, bytes, proof }, new Date());
+ *     const verifier = await Verifier.open({ fingerprint, read: (name) => fetch(address + name) });
+ *     const { answer, next } = await verifier.checkDocument({ name, bytes }, new Date());
  *
  * The other exports are the parts of which it is made, for programs with other questions.
  */
@@ -14,8 +14,17 @@
 import '#base/node-version/throw-if-old.js';
 
 // The entry: may I rely on this document, or on this audit certificate?
-export { TrustError, Verifier, type AddedFile } from './entry/verifier.js';
-export type { SeveralTaasOptions, TaaOptions, VerifierOptions, VerifierSettings } from './entry/options.js';
+export { TrustError } from './entry/trust.js';
+export type { FailedRead } from './entry/published/visit.js';
+export { Verifier, type AddedFile } from './entry/verifier.js';
+export type {
+  PublishedTaa,
+  ReadPublished,
+  SeveralTaasOptions,
+  TaaOptions,
+  VerifierOptions,
+  VerifierSettings,
+} from './entry/options.js';
 export type { DocumentAnswer, FileAnswer, SentDocument } from './entry/document.js';
 export type { CertificateAnswer, SentCertificate } from './entry/certificate.js';
 export type { NextStep } from '#evidence/answer/next-step.js';

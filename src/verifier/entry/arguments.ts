@@ -4,12 +4,12 @@
  */
 
 import type { SentDocument } from './document.js';
-import { taasOf, type SeveralTaasOptions, type TaaOptions, type VerifierOptions } from './options.js';
+import { taasOf, type PublishedTaa, type SeveralTaasOptions, type VerifierSettings } from './options.js';
 
 type Named = Readonly<Record<string, unknown>>;
 
 /** A test runner may have a `Uint8Array` of its own, so `instanceof` would refuse too much. */
-const isBytes = (value: unknown): boolean =>
+export const isBytes = (value: unknown): value is Uint8Array =>
   ArrayBuffer.isView(value) && Object.prototype.toString.call(value) === '[object Uint8Array]';
 
 /** @throws TypeError */
@@ -36,23 +36,34 @@ export function requireDocument(document: SentDocument): void {
 }
 
 /** A missing fingerprint is a `TrustError`, which says where to get one. @throws TypeError */
-export function requireOptions(options: VerifierOptions | SeveralTaasOptions): void {
+export function requireTaas(options: PublishedTaa | SeveralTaasOptions<PublishedTaa>): void {
   requireObject({ options });
-  const {
-    taas,
-    fingerprint,
-    confirmed,
-    outsideDateRoots: roots,
-  }: Partial<Record<keyof VerifierOptions | 'taas', unknown>> = options;
+  const { taas, ...beside }: Partial<Record<keyof PublishedTaa | 'taas', unknown>> = options;
   if ('taas' in options && !(Array.isArray(taas) && taas.length > 0))
     throw new TypeError('taas must be an array of at least one TAA');
-  // A TAA that is silently left out could not object.
-  if ('taas' in options && fingerprint !== undefined)
-    throw new TypeError('taas must hold every TAA, so give no fingerprint beside it');
-  for (const taa of taasOf<TaaOptions>(options)) {
+  // A TAA that is silently left out, or is not asked, could not object.
+  if ('taas' in options && (beside.fingerprint ?? beside.read) !== undefined)
+    throw new TypeError('taas must hold every TAA, so give neither fingerprint nor read beside it');
+  for (const taa of taasOf<PublishedTaa>(options)) {
     requireObject({ 'each of taas': taa });
-    requireBytes({ genesis: taa.genesis });
+    const { genesis, read }: Partial<Record<keyof PublishedTaa, unknown>> = taa;
+    if (read !== undefined && typeof read !== 'function')
+      throw new TypeError('read must be a function, such as (name) => fetch(address + name)');
+    if (read === undefined || genesis != null) requireBytes({ genesis });
   }
+}
+
+/** @throws TypeError */
+export function requireSettings(settings: VerifierSettings): void {
+  const {
+    confirmed,
+    outsideDateRoots: roots,
+    cacheBytes,
+    maxListBytes,
+  }: Partial<Record<keyof VerifierSettings, unknown>> = settings;
+  for (const [name, size] of Object.entries({ cacheBytes, maxListBytes }))
+    if (size !== undefined && !(typeof size === 'number' && size >= 0))
+      throw new TypeError(`${name} must be a number of bytes`);
   if (confirmed !== undefined && typeof confirmed !== 'boolean')
     throw new TypeError('confirmed must be true or false');
   if (roots !== undefined && !(Array.isArray(roots) && roots.every(isBytes)))

@@ -18,6 +18,7 @@ import { gravestFirst } from '../documents/table.js';
 import { examineDocuments, type DocumentsExamination } from '../examination/documents.js';
 import { FileEvidence } from '../examination/file-evidence.js';
 import { plainText, utcOrNull } from './json.js';
+import type { FailedRead, FolderVisit } from './published/visit.js';
 import { layOut, resultWithoutStamp, type SentFolder } from './sent-folder.js';
 
 /** A document, with the files that came with it. */
@@ -77,11 +78,14 @@ export interface DocumentAnswer extends FileAnswer {
   readonly strayProofs: readonly string[];
   /** The sender's evidence that was not used, and why. */
   readonly refusedEvidence: readonly { readonly file: string; readonly reason: string }[];
+  /** The published files that `read` has failed to give. The answer then rests on cached copies, or `next` is `fetchEvidence`. */
+  readonly failedReads: readonly FailedRead[];
 }
 
 export interface DocumentContext {
   /** They get the sender's evidence, so they must serve no other check. */
   readonly pools: TaaPools;
+  readonly visit: FolderVisit;
   readonly now: TaiNs;
   readonly confirmed: boolean;
 }
@@ -93,10 +97,10 @@ interface CheckedFolder extends DocumentsExamination {
 
 async function checkSent(
   document: SentDocument,
-  { pools, now, confirmed }: DocumentContext,
+  { pools, visit, now, confirmed }: DocumentContext,
 ): Promise<CheckedFolder> {
   const sent = await layOut(document);
-  const evidence = new FileEvidence(pools);
+  const evidence = new FileEvidence(pools, undefined, visit.finder);
   const examination = await examineDocuments({ ...sent, evidence, now, confirmed, withHashes: true });
   const checked: CheckedDocument[] = [];
   for await (const one of examination.documents)
@@ -112,7 +116,7 @@ export async function answerDocument(
   const { sent, checked, folder, roles } = await checkSent(document, context);
   const { givenName } = sent;
   const { usedEvidence, strayProofs, refusedEvidence } = roles();
-  const results = checked.flatMap(({ result }) => result ?? []);
+  const results = checked.flatMap((one) => context.visit.resultOf(one) ?? []);
   const answers = results.map((result) => answerOf(result, givenName));
   const isZip = folder.zips.size > 0;
   const withRole = new Set([...checked.map(({ file }) => file), ...folder.evidence]);
@@ -126,6 +130,7 @@ export async function answerDocument(
     usedEvidence: usedEvidence.map(givenName),
     strayProofs: strayProofs.map(givenName),
     refusedEvidence: [...refusedEvidence].map(([file, { reason }]) => ({ file: givenName(file), reason })),
+    failedReads: context.visit.failedReads,
   };
 }
 

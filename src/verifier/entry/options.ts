@@ -1,4 +1,16 @@
-/** The options of a `Verifier`: which TAAs it trusts, and what it demands beyond a Yes. */
+/** The options of a `Verifier`: which TAAs it trusts, where they publish, and what it demands beyond a Yes. */
+
+/** The default of `cacheBytes` and of `maxListBytes`. The hourly list of a TSA that issues 100 tokens a second has 13 MB. */
+export const DEFAULT_BYTES = 1 << 28;
+
+/**
+ * Reads a file of the folder in which a TAA publishes its evidence. `name` is safe as it stands, both in a URL and in a path.
+ * Return the response of `fetch`, or the contents of the file, or null if there is no such file. Throw if the server fails.
+ * A check waits for this function, so give each request a time limit.
+ */
+export type ReadPublished = (
+  name: string,
+) => Promise<Response | Uint8Array | null> | Response | Uint8Array | null;
 
 /** A TAA that a `Verifier` trusts. */
 export interface TaaOptions {
@@ -6,6 +18,13 @@ export interface TaaOptions {
   readonly genesis: Uint8Array;
   /** The 64 hexadecimal digits that the TAA publishes. Never take them from the sender of a document. */
   readonly fingerprint: string;
+  /** With this function, the verifier asks for the published files that a document needs, even if the document has a proof file. */
+  readonly read?: ReadPublished | undefined;
+}
+
+/** A TAA for `Verifier.open`, which reads a missing genesis from the TAA's published folder. */
+export interface PublishedTaa extends Omit<TaaOptions, 'genesis'> {
+  readonly genesis?: Uint8Array | null | undefined;
 }
 
 /** The options of a `Verifier` that hold for all its TAAs. */
@@ -14,6 +33,10 @@ export interface VerifierSettings {
   readonly confirmed?: boolean | undefined;
   /** DER root certificates of outside time-stamping services. Demands an outside date, as `taactl check --tsa-roots` does. */
   readonly outsideDateRoots?: readonly Uint8Array[] | undefined;
+  /** The total size of the files from `read` that stay in memory. The file that was used longest ago goes first. By default 256 MiB. */
+  readonly cacheBytes?: number | undefined;
+  /** The total size of one TAA's hourly lists that `addEvidence` takes. By default 256 MiB. */
+  readonly maxListBytes?: number | undefined;
 }
 
 /** The options of a `Verifier` that trusts one TAA. */

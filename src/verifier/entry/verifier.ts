@@ -4,60 +4,104 @@
  */
 
 import { nodeVerifier } from '#base/crypto.js';
-import { CodedError } from '#base/errors.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import type { EvidenceFileRefusal } from '#evidence/coverage/file.js';
 import type { EvidenceKind } from '#evidence/file-kinds.js';
-import { parseFingerprint, verifyNamedGenesis } from '#evidence/fingerprint.js';
-import type { GenesisErrorCode, VerifiedGenesis } from '#evidence/genesis.js';
-import { distinctGeneses, TaaPools } from '#evidence/proof/taa-pools.js';
+import { TaaPools } from '#evidence/proof/taa-pools.js';
 import { unarmoured } from '../examination/kinds.js';
-import { requireBytes, requireDocument, requireObject, requireOptions } from './arguments.js';
+import { requireBytes, requireDocument, requireObject, requireSettings, requireTaas } from './arguments.js';
 import { answerCertificate, type CertificateAnswer, type SentCertificate } from './certificate.js';
 import { answerDocument, makeProof, type DocumentAnswer, type SentDocument } from './document.js';
-import { taasOf, type SeveralTaasOptions, type TaaOptions, type VerifierOptions } from './options.js';
+import {
+  DEFAULT_BYTES,
+  taasOf,
+  type PublishedTaa,
+  type SeveralTaasOptions,
+  type TaaOptions,
+  type VerifierOptions,
+  type VerifierSettings,
+} from './options.js';
+import { FileCache } from './published/cache.js';
+import { PublishedFolder } from './published/folder.js';
+import { FolderVisit } from './published/visit.js';
+import { requireNamedGenesis, withGenesis } from './trust.js';
 
 /** What `Verifier.addEvidence` found in a file, or why it does not use the file. */
 export type AddedFile =
   | { readonly ok: true; readonly kind: EvidenceKind }
-  | Omit<EvidenceFileRefusal, 'cause'>;
-
-/** Thrown by `new Verifier` if the genesis is not the one that the fingerprint names, or if either is malformed. */
-export class TrustError extends CodedError<'FINGERPRINT_INVALID' | 'OTHER_GENESIS' | GenesisErrorCode> {
-  override readonly name = 'TrustError';
-}
+  | {
+      readonly ok: false;
+      readonly code: EvidenceFileRefusal['code'] | 'TOO_MANY_LISTS';
+      readonly message: string;
+    };
 
 /**
  * Answers whether you may rely on a time-stamped document or on an audit certificate. No file of a sender makes a method throw.
  * An argument of a wrong type does: the method throws a `TypeError` before it judges.
  * A verifier may serve many checks, also at the same time. Of a sender's files it keeps only the verified doubts.
+ * It opens no connection itself. It calls `read` for what a document needs, and again once the index or an evidence file is an hour old.
  */
 export class Verifier {
   /** True if any of the TAAs is a laboratory, whose answers prove no traceability to UTC(NICT). */
   readonly isLaboratory: boolean;
+  /** The genesis file of each TAA, by its fingerprint. Store these files with your proofs, which cannot be verified without them. */
+  readonly geneses: ReadonlyMap<string, Uint8Array>;
   readonly #confirmed: boolean;
+  readonly #maxListBytes: number;
   /** Never asked itself. Each check asks a fork, which has the present time of that check. */
   readonly #pools: TaaPools;
+  /** Of the TAAs that have `read`, by their fingerprints. */
+  readonly #folders = new Map<string, PublishedFolder>();
 
   /** @throws TrustError */
   constructor(options: VerifierOptions | SeveralTaasOptions) {
-    requireOptions(options);
+    requireTaas(options);
+    requireSettings(options);
     const { confirmed = false, outsideDateRoots } = options;
-    const named = taasOf<TaaOptions>(options).map(requireNamedGenesis);
-    if (distinctGeneses(named).length < named.length) throw new TypeError('taas must name each TAA once');
+    const taas = taasOf<TaaOptions>(options);
+    for (const { genesis } of taas) requireBytes({ genesis });
+    const named = taas.map(requireNamedGenesis);
+    this.geneses = new Map(named.map(({ fingerprint, bytes }) => [fingerprint, new Uint8Array(bytes)]));
+    if (this.geneses.size < named.length) throw new TypeError('taas must name each TAA once');
     this.isLaboratory = named.some(({ genesis }) => genesis.lab);
     this.#confirmed = confirmed;
+    this.#maxListBytes = options.maxListBytes ?? DEFAULT_BYTES;
     this.#pools = new TaaPools(named, nodeVerifier, taiNs(0n), { outsideDateRoots });
+    const cache = new FileCache(options.cacheBytes ?? DEFAULT_BYTES);
+    for (const [i, pool] of this.#pools.all.entries()) {
+      const read = taas[i]?.read;
+      if (read !== undefined) this.#folders.set(pool.taa.hash, new PublishedFolder(pool, read, cache));
+    }
+  }
+
+  /**
+   * As the constructor, for a caller who has only the fingerprint and `read` of a TAA. It reads each missing genesis.
+   * @throws TrustError
+   */
+  static async open(
+    options: (PublishedTaa & VerifierSettings) | SeveralTaasOptions<PublishedTaa>,
+  ): Promise<Verifier> {
+    requireTaas(options);
+    const taas = await Promise.all(taasOf<PublishedTaa>(options).map(withGenesis));
+    return new Verifier(
+      'taas' in options ? { ...options, taas } : { ...options, ...(taas[0] as TaaOptions) },
+    );
   }
 
   /**
    * Adds an evidence file, an hourly list, a proof file, a doubts file or a bracket for all later checks. A file may be added again.
-   * A newer evidence file adds to the older one, so make a new verifier for each day's download.
+   * The verifier forgets no added file, and refuses hourly lists beyond `maxListBytes`. So give `read` to a verifier that runs for long,
+   * or make a new verifier for each day's download.
    */
   addEvidence(file: Uint8Array): AddedFile {
     requireBytes({ file });
-    const { taken, refusal } = this.#pools.add(unarmoured(new Uint8Array(file), true));
+    const bytes = unarmoured(new Uint8Array(file), true);
+    if (!this.#pools.hasRoomFor(bytes, this.#maxListBytes)) {
+      const message = `the added hourly lists would exceed ${this.#maxListBytes} bytes; give the verifier read, so that it asks for the lists that it needs, or raise maxListBytes`;
+      return { ok: false, code: 'TOO_MANY_LISTS', message };
+    }
+    const { taken, refusal } = this.#pools.add(bytes);
     if (refusal !== null) return { ok: false, code: refusal.code, message: refusal.message };
     return { ok: true, kind: taken[0]?.added.kind ?? 'proof' };
   }
@@ -71,7 +115,7 @@ export class Verifier {
   }
 
   /**
-   * Makes the proof file to store with a document, from the sender's proof and the added evidence.
+   * Makes the proof file to store with a document, from the sender's proof and the added or published evidence.
    * @returns null if the document is altered or has no stamp, if there is no evidence about its stamps, or for a ZIP file with
    *   more than 1,000 stamps
    */
@@ -80,7 +124,7 @@ export class Verifier {
   }
 
   /**
-   * Says whether an audit certificate is genuine, and whether it can still be relied on.
+   * Says whether an audit certificate is genuine, and whether it can still be relied on. It does not call `read`.
    * @param now the present time, against which the doubts age
    */
   checkCertificate(sent: SentCertificate, now: Date): CertificateAnswer {
@@ -93,24 +137,9 @@ export class Verifier {
   #contextFor(document: SentDocument, now: Date) {
     requireDocument(document);
     const present = parsePresent(now);
-    return { pools: this.#pools.forkAt(present), now: present, confirmed: this.#confirmed };
+    const visit = new FolderVisit(this.#folders, present);
+    return { pools: this.#pools.forkAt(present), visit, now: present, confirmed: this.#confirmed };
   }
-}
-
-function requireNamedGenesis({ genesis, fingerprint: typed }: TaaOptions): VerifiedGenesis {
-  // Callers in JavaScript may give anything, such as an environment variable that is not set.
-  const fingerprint = typeof typed === 'string' ? parseFingerprint(typed) : null;
-  if (fingerprint === null)
-    throw new TrustError(
-      'FINGERPRINT_INVALID',
-      'anybody can make a genesis, so give as fingerprint the 64 hexadecimal digits that the TAA publishes',
-    );
-  const named = verifyNamedGenesis(new Uint8Array(genesis), [fingerprint], nodeVerifier);
-  if (named.ok) return named;
-  throw new TrustError(
-    named.code,
-    `this is not the genesis of the TAA ${fingerprint}: ${named.message}; get the genesis from that TAA`,
-  );
 }
 
 /** @throws TypeError */

@@ -4,6 +4,7 @@ import test from 'ava';
 import { NS_PER_MS } from '#base/time/types.js';
 import { Verifier, type SentDocument } from '#verifier/index.js';
 import { bothSides, MovedTsa, wholeMove, type Side } from '../../../support/verifier/documents/moved-tsa.js';
+import { PublishedSite } from '../../../support/verifier/entry/published-site.js';
 
 const taaOf = (tsa: MovedTsa, side: Side) => ({
   genesis: tsa.geneses[side],
@@ -46,6 +47,27 @@ test("in a verifier, one TAA's report of a theft counts against the Yes of the o
   };
   t.like(await answerOf(['old']), { answer: 'yes' });
   t.like(await answerOf(bothSides), { answer: 'inDoubt', taa: { hash: tsa.fingerprint('new') } });
+});
+
+test('a verifier asks the folder of each TAA, and a Yes is not the last word while one TAA is not heard', async (t) => {
+  const tsa = new MovedTsa().join('old', 'ordinary').audits('old').stamp('before').audits('old');
+  await tsa.join('new', 'ordinary').audits('old', 'new').settle();
+  const published = await tsa.reportTheft('new').published();
+  const siteOf = (side: Side) =>
+    new PublishedSite(tsa.geneses[side]).publish({ tsa: published[`${side}.evidence`] as Uint8Array });
+  const sites = { old: siteOf('old'), new: siteOf('new') };
+  const verifier = await Verifier.open({
+    taas: bothSides.map((side) => ({ fingerprint: tsa.fingerprint(side), read: sites[side].read })),
+  });
+  const check = () => verifier.checkDocument(documentOf(tsa, 'before'), presentOf(tsa));
+  sites.new.isDown = true;
+  t.like(await check(), {
+    answer: 'yes',
+    next: 'fetchEvidence',
+    failedReads: [{ taa: tsa.fingerprint('new') }],
+  });
+  sites.new.isDown = false;
+  t.like(await check(), { answer: 'inDoubt', taa: { hash: tsa.fingerprint('new') } });
 });
 
 test('a verifier refuses a list of TAAs from which one could be lost', (t) => {

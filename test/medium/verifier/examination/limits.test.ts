@@ -96,6 +96,9 @@ test('Verifier throws a TypeError that names each argument of a wrong type', asy
   await t.throwsAsync(scene.verifier().checkDocument(null as never, now), naming('document'));
   for (const [name, value] of [
     ['genesis', view],
+    ['read', 'https://taa.example/'],
+    ['cacheBytes', '1 GB'],
+    ['maxListBytes', NaN],
     ['confirmed', 'false'],
     ['outsideDateRoots', null],
     ['outsideDateRoots', ['pem']],

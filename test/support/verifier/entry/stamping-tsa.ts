@@ -80,6 +80,13 @@ export class StampingTsa extends Scene {
     this.tsa.order({ command: 'compromiseKey', spki: this.#spki, since: null, uses, reason: 'stolen' });
   }
 
+  /** A doubt about the seconds around `token`. */
+  doubtLastToken(): void {
+    const { earliest, latest } = this.read.made;
+    const period = { since: taiNs(earliest - NS_PER_S), until: taiNs(latest + NS_PER_S) };
+    this.tsa.order({ command: 'addDoubt', device: this.device, ...period, reason: 'its log' });
+  }
+
   proof(): Promise<Uint8Array> {
     return proofOf(this);
   }

@@ -1,0 +1,62 @@
+/** The published folder of a TAA in memory, for the readers that ask for its files by name. */
+
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import type { ExecutionContext } from 'ava';
+import { nodeVerifier } from '#base/crypto.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import { verifyEvidenceFile } from '#evidence/coverage/file.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { encodeIndex } from '#evidence/published/index-file.js';
+
+export class PublishedSite {
+  /** A number is the HTTP status with which the request for that file fails. */
+  readonly files = new Map<string, Uint8Array | string | number>();
+  isDown = false;
+  #requests: string[] = [];
+  readonly #genesis: Uint8Array;
+
+  constructor(genesis: Uint8Array) {
+    this.#genesis = genesis;
+    this.files.set('genesis', genesis);
+  }
+
+  /** Writes these evidence files, by the names of their TSAs, and an index of only these TSAs. */
+  publish(evidence: Readonly<Record<string, Uint8Array>>, ...lists: { name: string; bytes: Uint8Array }[]) {
+    const { genesis, hash } = verifyGenesis(this.#genesis, nodeVerifier);
+    const tsas = Object.entries(evidence).map(([name, file]) => {
+      const verified = verifyEvidenceFile(file, trustOfGenesis(genesis), nodeVerifier);
+      if (!verified.ok) throw new Error(verified.message);
+      this.files.set(`${name}.evidence`, file);
+      return { name, device: verified.device, certificates: [...verified.certificates.values()] };
+    });
+    this.files.set('evidence.index', encodeIndex({ fingerprint: hash, tsas }));
+    for (const { name, bytes } of lists) this.files.set(name, bytes);
+    return this;
+  }
+
+  /** The names that were asked for since the last call. */
+  takeRequests(): readonly string[] {
+    return this.#requests.splice(0);
+  }
+
+  readonly read = (name: string): Response => {
+    this.#requests.push(name);
+    const file = this.isDown ? 503 : (this.files.get(name) ?? 404);
+    if (typeof file === 'number') return new Response(null, { status: file });
+    return new Response(typeof file === 'string' ? file : new Uint8Array(file));
+  };
+
+  /** Serves the folder on loopback. Like many servers, it lets a browser keep each file for a day. @returns its address */
+  async serve(t: ExecutionContext): Promise<string> {
+    const server = createServer(({ url = '' }, response) => {
+      const answer = url.startsWith('/taa/') ? this.read(url.slice(5)) : new Response(null, { status: 404 });
+      response.writeHead(answer.status, { 'cache-control': 'max-age=86400' });
+      void answer.bytes().then((bytes) => response.end(bytes));
+    }).listen(0, '127.0.0.1');
+    t.teardown(() => server.close().closeAllConnections());
+    await once(server, 'listening');
+    return `http://127.0.0.1:${(server.address() as AddressInfo).port}/taa/`;
+  }
+}
