@@ -30,6 +30,10 @@ export const checkWords = {
     'Your files stay on this computer. This page uses the network only when you ask it to.',
     'ファイルが外部に送信されることはありません。通信を行うのは、「一覧を取得」を押したときだけです。',
   ),
+  aboutFolder: bilingual(
+    'Your files stay on this computer. This page uses the network only when you ask it to.',
+    'ファイルが外部に送信されることはありません。通信を行うのは、「証拠を取得」を押したときだけです。',
+  ),
   drop: bilingual(
     'Drop documents, folders or ZIP files here, with their proof files (.proof) and stamp files (.tsr, .tst, .p7s) if they have any. Other evidence from the TAA works too.',
     '文書、フォルダ、ZIP ファイルをここにドロップしてください。証明ファイル（.proof）やタイムスタンプのファイル（.tsr、.tst、.p7s）があれば、あわせて指定してください。TAA から受け取ったほかの証拠も検証できます。',
@@ -66,6 +70,7 @@ export const checkWords = {
   print: bilingual('Print the report', '報告書を印刷'),
   clear: bilingual('Start again', '選択を解除'),
   fetchLists: bilingual('Fetch the lists', '一覧を取得'),
+  fetchEvidence: bilingual('Fetch the evidence', '証拠を取得'),
 } as const;
 
 export const headlines = {
@@ -111,6 +116,12 @@ export const headlines = {
   },
 } as const satisfies Record<string, Headline>;
 
+export const fetchingHeadline: Headline = {
+  tone: 'plain',
+  title: bilingual('Fetching the evidence …', '証拠を取得しています…'),
+  lead: untranslated(''),
+};
+
 export const progressHeadline = (done: number, total: number): Headline => ({
   tone: 'plain',
   title: bilingual('Checking …', '検証しています…'),
@@ -128,7 +139,17 @@ function spanText({ span }: EvidenceSummary): Bilingual {
   return bilingual(`${from.en} to ${to.en}`, `${from.ja} から ${to.ja} まで`);
 }
 
-export function evidenceSection(evidence: EvidenceSummary, now: TaiNs, isBuiltIn = false): Section {
+const evidenceHeadings = {
+  builtIn: bilingual('The evidence in this page', 'このページに含まれる証拠'),
+  added: bilingual('Evidence that you added', '追加された証拠'),
+  fetched: bilingual('Evidence that was fetched', '取得した証拠'),
+} as const;
+
+export function evidenceSection(
+  evidence: EvidenceSummary,
+  now: TaiNs,
+  origin: keyof typeof evidenceHeadings,
+): Section {
   const { tsa, device, knownAt, closed } = evidence;
   const isOld = closed === undefined && now - knownAt > MAX_DOUBTS_AGE;
   const old = bilingual(
@@ -136,9 +157,7 @@ export function evidenceSection(evidence: EvidenceSummary, now: TaiNs, isBuiltIn
     '（7 日以上前です。入手し直してください）',
   );
   return {
-    heading: isBuiltIn
-      ? bilingual('The evidence in this page', 'このページに含まれる証拠')
-      : bilingual('Evidence that you added', '追加された証拠'),
+    heading: evidenceHeadings[origin],
     lines: [
       { label: untranslated('TSA'), text: untranslated(safeText(tsa ?? '-')), exact: device },
       { label: bilingual('Published days', '公開済みの期間'), text: spanText(evidence) },

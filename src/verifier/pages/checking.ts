@@ -6,7 +6,9 @@ import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import { GenesisError, verifyGenesis, type VerifiedGenesis } from '#evidence/genesis.js';
 import type { PoolOptions } from '#evidence/proof/pool.js';
 import { distinctGeneses, TaaPools } from '#evidence/proof/taa-pools.js';
+import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { CheckOptions } from '../documents/check.js';
+import type { TaaEvidence } from '../documents/combine-judges.js';
 import { openFolder } from '../documents/folder.js';
 import { isGenesisName, systemFolderAround } from '../documents/names.js';
 import { trustedTaa, type CheckRecord, type Circumstances } from '../documents/record.js';
@@ -46,6 +48,8 @@ export interface PageCheck
   readonly files: readonly PageFile[];
   readonly trusted: readonly TrustedGenesis[];
   readonly findList?: ListFinder;
+  /** The evidence files that the page has fetched. */
+  readonly fetched?: readonly Uint8Array[] | undefined;
 }
 
 export interface CheckedOnPage {
@@ -54,6 +58,8 @@ export interface CheckedOnPage {
   readonly further: readonly EvidenceSummary[];
   /** The hourly lists that could change an answer, and that `findList` does not have. */
   readonly unfoundLists: readonly string[];
+  /** The tokens that were judged. Empty without `fetched`, since only a page that fetches needs them. */
+  readonly tokens: readonly TimeStampToken[];
 }
 
 /** @throws only what `onProgress` throws */
@@ -62,6 +68,7 @@ export async function checkOnPage({
   trusted,
   pools: ofPage,
   findList,
+  fetched,
   outsideDateRoots,
   ...options
 }: PageCheck): Promise<CheckedOnPage> {
@@ -78,7 +85,23 @@ export async function checkOnPage({
   const pools =
     (trusted.length > 0 ? ofPage : null) ?? new TaaPools(trusted, nodeVerifier, now, { outsideDateRoots });
   const evidence = new FileEvidence(pools, findList);
-  const examination = await examineDocuments({ ...options, folder, evidence, now, withHashes: true });
+  for (const file of trusted.length > 0 ? (fetched ?? []) : []) pools.add(file);
+  const tokens = new Set<TimeStampToken>();
+  const withLog = (_taa: unknown, ofFiles: TaaEvidence): TaaEvidence => ({
+    ...ofFiles,
+    judge: (token, bytes) => {
+      if (fetched !== undefined) tokens.add(token);
+      return ofFiles.judge(token, bytes);
+    },
+  });
+  const examination = await examineDocuments({
+    ...options,
+    folder,
+    evidence,
+    now,
+    withHashes: true,
+    withLog,
+  });
   const record = await recordExamination(examination, {
     ...options,
     geneses: trusted.map((one) => trustedTaa(one, true)),
@@ -86,5 +109,10 @@ export async function checkOnPage({
     demandsOutsideDate: outsideDateRoots !== undefined,
     demandsConfirmed: options.confirmed === true,
   });
-  return { record, further: examination.summaries, unfoundLists: [...evidence.unfoundLists].sort() };
+  return {
+    record,
+    further: examination.summaries,
+    unfoundLists: [...evidence.unfoundLists].sort(),
+    tokens: [...tokens],
+  };
 }

@@ -1,4 +1,4 @@
-/** What the page says while hourly lists of tokens are missing. That is the usual state of a good document, and no finding against it. */
+/** What the page says while hourly lists of tokens or evidence files are still to be fetched. That is the usual state of a good document, and no finding against it. */
 
 import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
 import {
@@ -18,10 +18,33 @@ export const awaitsList = ({ answer, integrity, rows }: DocumentResult): boolean
   integrity === 'matches' &&
   rows.every((row) => row.answer !== 'notShown' || (row.missingLists ?? []).length > 0);
 
+/** Whether the document matches its stamps, and the TAA's evidence files may give it an answer. */
+export const awaitsEvidence = ({ answer, integrity }: DocumentResult): boolean =>
+  integrity === 'matches' && (answer === 'noEvidence' || answer === 'notShown');
+
 /** `unpublished`: the server has none of the lists. `failed`: a download failed. `onDisk`: the page was saved, and has no server to ask. */
 export type ListsState = 'new' | 'unpublished' | 'failed' | 'onDisk';
 
-const steps = {
+/** What the button would fetch. The evidence files come first, because only they tell which lists are needed. */
+export type Offer =
+  | { readonly of: 'evidence'; readonly state: 'new' | 'failed' }
+  | { readonly of: 'lists'; readonly state: ListsState; readonly names: readonly string[] };
+
+export const awaits = (offer: Offer | null): ((result: DocumentResult) => boolean) =>
+  offer?.of === 'evidence' ? awaitsEvidence : awaitsList;
+
+const evidenceSteps = {
+  failed: bilingual(
+    'The download of the TAA’s evidence failed. Check your connection, and fetch the evidence again.',
+    'TAA の証拠のダウンロードに失敗しました。通信環境を確認して、もう一度取得してください。',
+  ),
+  new: bilingual(
+    'To check the date, fetch the TAA’s evidence.',
+    '日付を検証するには、TAA の証拠を取得してください。',
+  ),
+} as const;
+
+const listSteps = {
   failed: bilingual(
     'The download of the TSA’s list failed. Check your connection, and fetch the list again.',
     'TSA の一覧のダウンロードに失敗しました。通信環境を確認して、もう一度取得してください。',
@@ -37,27 +60,42 @@ const steps = {
 } as const;
 
 /**
- * Null if no list is missing, or if the check has found a problem, which this headline would hide.
- * @param state null if the page has no list to offer
+ * Null if nothing is missing, or if the check has found a problem, which this headline would hide.
+ * @param offer null if the page has nothing to fetch
  */
-export function oneMoreStep(record: CheckRecord, state: ListsState | null): Headline | null {
-  if (state === 'unpublished') return null;
+export function oneMoreStep(record: CheckRecord, offer: Offer | null): Headline | null {
+  if (offer?.state === 'unpublished') return null;
   const open = record.documents.filter(({ answer }) => !isCovered(answer));
-  if (open.length === 0 || !open.every(awaitsList)) return null;
+  if (open.length === 0 || !open.every(awaits(offer))) return null;
   if (contradictionLine(record) !== null || record.refusedEvidence.size > 0) return null;
   const found = bilingual(
     `${counted(open.length, 'document')} ${open.length === 1 ? 'matches its stamp' : 'match their stamps'}.`,
     `文書 ${open.length} 件は、タイムスタンプと一致しています。`,
   );
+  const step = offer?.of === 'evidence' ? evidenceSteps[offer.state] : listSteps[offer?.state ?? 'onDisk'];
   return {
     tone: 'plain',
     title: bilingual('One more step', '追加の操作が必要です'),
-    lead: joinSentences(found, steps[state ?? 'onDisk'], warningsLine(record), laboratoryLine(record)),
+    lead: joinSentences(found, step, warningsLine(record), laboratoryLine(record)),
   };
 }
 
+const evidenceRequests = {
+  new: bilingual(
+    'Fetching shows the server of this page the TSAs and the hours of your stamps. Your files and their names are not sent.',
+    '取得すると、タイムスタンプの発行元（TSA）と時間帯がこのページのサーバに伝わります。ファイルやその名前は送信されません。',
+  ),
+  failed: bilingual(
+    'The server has not given the current evidence, so a recent report of a fault or a theft may be missing.',
+    'サーバから最新の証拠を取得できませんでした。最近の異常や盗難の報告が反映されていない可能性があります。',
+  ),
+} as const;
+
 /** The text beside the button. */
-export function listsRequest(names: readonly string[], state: ListsState): Bilingual {
+export const offerText = (offer: Offer): Bilingual =>
+  offer.of === 'evidence' ? evidenceRequests[offer.state] : listsRequest(offer.names, offer.state);
+
+function listsRequest(names: readonly string[], state: ListsState): Bilingual {
   const listed = abridged(names);
   const need = bilingual(
     `Your stamps need ${names.length} of the TSA’s hourly lists.`,

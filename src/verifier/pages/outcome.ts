@@ -58,6 +58,8 @@ export interface BuiltIn {
   readonly genesis?: Uint8Array | readonly Uint8Array[] | undefined;
   /** The evidence file of one TSA. */
   readonly evidence?: Uint8Array | undefined;
+  /** The page serves all TSAs of a published folder, and fetches their evidence from there. */
+  readonly isOfFolder?: boolean | undefined;
 }
 
 export const genesesIn = (builtIn: BuiltIn | undefined): readonly Uint8Array[] =>
@@ -172,10 +174,12 @@ export function subjectOf({
   builtIn,
 }: Pick<VerifyRequest, 'files' | 'builtIn'>): 'documents' | 'token' | 'audits' {
   const hasProof = hasKind(files, 'proof', 'evidence') || builtIn?.evidence !== undefined;
+  // Only the check of documents gives each of several tokens a row, and only that check fetches evidence.
+  const isAboutTokens = ofKind(files, 'token').length > (builtIn?.isOfFolder === true ? 0 : 1);
   const isAboutDocuments =
     hasKind(files, 'document') ||
     (files.some(mayBeDocument) && (hasKind(files, 'token') || !hasAudits(files))) ||
-    (files.some(isBrokenToken) && !hasAudits(files));
+    ((isAboutTokens || files.some(isBrokenToken)) && !hasAudits(files));
   if (isAboutDocuments) return 'documents';
   return hasProof && !hasAudits(files) ? 'token' : 'audits';
 }
@@ -231,13 +235,11 @@ function readQuestion(
   { files, at, outsideDateRoots }: VerifyRequest,
   subject: 'token' | 'audits',
 ): Asked | NoAnswer | null {
-  const [token, second] = ofKind(files, 'token');
+  const [token] = ofKind(files, 'token');
   const unrecognised = files.filter(isUnrecognised);
   const isTyped = at.trim() !== '';
   if (subject === 'token')
-    return token === undefined || second !== undefined || isTyped
-      ? lacking('document')
-      : { token: token.bytes };
+    return token === undefined || isTyped ? lacking('document') : { token: token.bytes };
   if (!hasKind(files, 'receipt', 'bracket', 'supplement', 'certificate', 'status'))
     return unrecognised.length > 0 ? lacking('knownFiles', unrecognised) : lacking('evidence');
   const isCrowded = hasKind(files, 'status') && ofKind(files, 'status', 'genesis').length < files.length;

@@ -1,4 +1,4 @@
-/** Builds the public pages as self-contained HTML files, whose content security policy forbids network access, except for lists of tokens. */
+/** Builds the public pages as self-contained HTML files, whose content security policy forbids network access, except to the page's own server. */
 
 import { readFileSync } from 'node:fs';
 import { toBase64 } from '#base/base64.js';
@@ -84,7 +84,7 @@ const dayField = (name: 'from' | 'until'): string =>
 const textField = (name: 'at' | 'published'): string =>
   `<label for="${name}" data-words="${name}"></label><input id="${name}" aria-describedby="${name}-hint" autocomplete="off" spellcheck="false"><small id="${name}-hint" data-words="${name}Hint"></small>`;
 
-const dataAttribute = (name: keyof BuiltIn, files: readonly Uint8Array[]): string =>
+const dataAttribute = (name: 'genesis' | 'evidence', files: readonly Uint8Array[]): string =>
   files.length === 0
     ? ''
     : ` data-${name}="${files.map((bytes) => Buffer.from(bytes).toString('base64')).join(' ')}"`;
@@ -94,16 +94,24 @@ export interface CheckPageOptions extends BuiltIn {
   readonly hasLists?: boolean;
 }
 
+/** The words of a page that may fetch. */
+const fetchingWords = {
+  lists: { about: 'aboutLists', button: 'fetchLists' },
+  folder: { about: 'aboutFolder', button: 'fetchEvidence' },
+} as const;
+
 /** The page on which anybody checks documents, certificates and moments. Without options it is the same for all who have this version. */
-export const checkPage = ({ genesis, evidence, hasLists = false }: CheckPageOptions = {}): string =>
-  page(
+export function checkPage(options: CheckPageOptions = {}): string {
+  const { genesis, evidence, hasLists = false, isOfFolder = false } = options;
+  const fetching = hasLists || isOfFolder ? fetchingWords[isOfFolder ? 'folder' : 'lists'] : null;
+  return page(
     checkWords.title.en,
     'check-page.js',
-    `<p data-words="${hasLists ? 'aboutLists' : 'about'}"></p>\n<h1 class="printed" data-words="reportTitle"></h1>`,
-    `<main data-version="${packageVersion()}"${dataAttribute('evidence', evidence ? [evidence] : [])}${dataAttribute('genesis', genesesIn({ genesis }))}>
+    `<p data-words="${fetching?.about ?? 'about'}"></p>\n<h1 class="printed" data-words="reportTitle"></h1>`,
+    `<main data-version="${packageVersion()}"${dataAttribute('evidence', evidence ? [evidence] : [])}${dataAttribute('genesis', genesesIn({ genesis }))}${isOfFolder ? ' data-folder' : ''}>
 ${needsScript}
 <div id="verdict" role="status"></div>
-${hasLists ? '<section id="lists" hidden><button data-words="fetchLists"></button><p></p></section>' : ''}
+${fetching ? `<section id="lists" hidden><button data-words="${fetching.button}"></button><p></p></section>` : ''}
 <form autocomplete="off">
 <div class="drop"><p data-words="drop"></p><label class="choose"><span data-words="choose"></span><input id="chosen" type="file" multiple></label>
 <label class="choose"><span data-words="chooseFolder"></span><input id="folder" type="file" webkitdirectory></label>
@@ -119,11 +127,12 @@ ${genesesIn({ genesis }).length === 0 ? `<div id="trust">${textField('published'
 <div id="sections"></div>
 <section id="given" hidden><h3 data-words="files"></h3><ul id="files"></ul></section>
 </main>`,
-    hasLists,
+    fetching !== null,
   );
+}
 
 /** The page for all TSAs of a published folder. Only the genesis is built in. */
-export const folderPage = (genesis: Uint8Array): string => checkPage({ genesis, hasLists: true });
+export const folderPage = (genesis: Uint8Array): string => checkPage({ genesis, isOfFolder: true });
 
 /** The report of `taactl check`. It has no script, and loads nothing. */
 export function reportPage(record: CheckRecord, language: Language): string {

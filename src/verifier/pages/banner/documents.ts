@@ -6,7 +6,7 @@ import { resultHeadline } from '../check-report.js';
 import type { CheckedOnPage } from '../checking.js';
 import type { NoAnswer } from '../outcome.js';
 import type { Headline } from '../markup.js';
-import { awaitsList, oneMoreStep, type ListsState } from '../missing-lists.js';
+import { awaits, oneMoreStep, type Offer } from '../missing-lists.js';
 import { presentNoAnswer } from '../outcome-messages.js';
 import { adviceLine } from './advice.js';
 
@@ -23,12 +23,12 @@ const missingDocument = bilingual(
 
 /**
  * @param distrust why no TAA is trusted
- * @param lists null if the page has no list to offer
+ * @param offer null if the page has nothing to fetch
  */
 export function bannerOfDocuments(
   checked: CheckedOnPage,
   distrust: NoAnswer | undefined,
-  lists: ListsState | null,
+  offer: Offer | null,
 ): Banner {
   const { record } = checked;
   const { strayProofs = [], unreadEvidence = [] } = record;
@@ -36,13 +36,18 @@ export function bannerOfDocuments(
   const lacksOnlyGenesis = distrust?.is === 'lacking' && distrust.lack === 'genesis';
   if (distrust !== undefined && (unreadEvidence.length > 0 || !lacksOnlyGenesis))
     return withoutTrust(checked, distrust);
-  const step = strayProofs.length > 0 ? null : oneMoreStep(record, lists);
+  const step = strayProofs.length > 0 ? null : oneMoreStep(record, offer);
   if (step !== null) {
     const isOneClickAway =
-      lists === 'new' && record.documents.every((one) => awaitsList(one) && one.warnings.length === 0);
+      offer?.state === 'new' &&
+      record.documents.every((one) => awaits(offer)(one) && one.warnings.length === 0);
     return { headline: step, showsReport: !isOneClickAway };
   }
-  const headline = resultHeadline(record, adviceFor(record).map(adviceLine));
+  // Until the evidence is fetched, nobody knows whether a visitor must wait or ask for a file.
+  const advice = adviceFor(record).filter(
+    (one) => offer?.of !== 'evidence' || 'problem' in one || one.step === 'askSender',
+  );
+  const headline = resultHeadline(record, advice.map(adviceLine));
   const isFalselyGreen = headline.tone === 'good' && strayProofs.length > 0;
   return {
     headline: isFalselyGreen ? { ...headline, tone: 'doubt', title: missingDocument } : headline,

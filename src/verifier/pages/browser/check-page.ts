@@ -4,19 +4,21 @@ import { fromBase64 } from '#base/base64.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { DAY_MS, type TaiNs } from '#base/time/types.js';
 import { joinSentences, type Section } from '#evidence/answer/text.js';
+import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { CheckRecord } from '../../documents/record.js';
 import type { DocumentFile } from '../../documents/source.js';
 import { bannerOfDocuments } from '../banner/documents.js';
 import {
   checkWords,
   evidenceSection,
+  fetchingHeadline,
   headlines,
   moreFiles,
   needsGenesis,
   progressHeadline,
   taaSection,
 } from '../check-messages.js';
-import { checkOnPage, openPage, type OpenedPage } from '../checking.js';
+import { checkOnPage, openPage, type CheckedOnPage, type OpenedPage } from '../checking.js';
 import { documentOf, whenChosen } from './choosing.js';
 import { element, inLanguage, language, requireElement, show } from './drawing.js';
 import { examine, mayBeDocument, subjectOf, type VerifyOutcome, type VerifyRequest } from '../outcome.js';
@@ -29,9 +31,17 @@ import {
   type PageFile,
 } from '../given-files.js';
 import { kindWords } from '../input-messages.js';
-import { fetchLists, findFetchedList, stateOfLists } from './list-fetching.js';
+import {
+  downloadBytes,
+  fetchLists,
+  findFetchedList,
+  forgetLists,
+  isOnDisk,
+  stateOfLists,
+} from './fetching.js';
+import { FolderEvidence } from '../folder-evidence.js';
 import type { Headline } from '../markup.js';
-import { listsRequest } from '../missing-lists.js';
+import { offerText, type Offer } from '../missing-lists.js';
 import { answerOf, fileHashSections } from '../outcome-messages.js';
 import { showReport } from './report-drawing.js';
 import { withFiles } from '../same-names.js';
@@ -58,7 +68,8 @@ interface Run {
   headline: Headline & { readonly sections?: readonly Section[] };
   sections: Section[];
   record?: CheckRecord | null;
-  missingLists?: readonly string[];
+  offer?: Offer | null;
+  tokens?: readonly TimeStampToken[];
 }
 
 const newRun = (headline: Headline, sections: Section[] = []): Run => ({
@@ -69,13 +80,19 @@ const newRun = (headline: Headline, sections: Section[] = []): Run => ({
 
 const form = requireElement('form') as HTMLFormElement;
 const { chosen, folder, from, until, at, published, confirmed, outside, clear } = form.elements as Fields;
-/** Only the page of a TSA that publishes its lists has this section. */
+/** Only the page of a folder, or of a TSA that publishes its lists, has this section. */
 const lists = document.getElementById('lists');
 const builtInFiles = (name: string): readonly Uint8Array[] | undefined =>
   requireElement('main')
     .dataset[name]?.split(' ')
     .map((text) => fromBase64(text) ?? new Uint8Array(0));
-const builtIn = { genesis: builtInFiles('genesis'), evidence: builtInFiles('evidence')?.[0] };
+const builtIn = {
+  genesis: builtInFiles('genesis'),
+  evidence: builtInFiles('evidence')?.[0],
+  isOfFolder: 'folder' in requireElement('main').dataset,
+};
+/** Only on the page of a folder, once its genesis is verified. */
+let folderEvidence: FolderEvidence | undefined;
 let files: readonly PageFile[] = [];
 let isListComplete = false;
 /** Files are added one choice after the other, because each choice is compared with the earlier ones. */
@@ -92,17 +109,19 @@ function chosenPeriod(): { readonly from: TaiNs | null; readonly until: TaiNs | 
   return { from: startOf(from, 0), until: startOf(until, 1) };
 }
 
-async function check(): Promise<void> {
+/** @returns the run, which a newer one may have replaced */
+async function check(): Promise<Run> {
   const run = newRun(progressHeadline(0, files.length));
   current = run;
   try {
     await answer(run);
   } catch (error) {
-    if (run !== current) return;
+    if (run !== current) return run;
     // Replace the previous answer, which was about other files.
     report(run, headlines.failed);
     throw error;
   }
+  return run;
 }
 
 async function answer(run: Run): Promise<void> {
@@ -120,8 +139,10 @@ async function answer(run: Run): Promise<void> {
     report(run, headlines.damaged);
     return;
   }
+  const [taa] = page.trusted;
+  if (builtIn.isOfFolder && taa && !isOnDisk()) folderEvidence ??= new FolderEvidence(taa, downloadBytes);
   run.sections = [
-    page.evidence && evidenceSection(page.evidence, run.now, true),
+    page.evidence && evidenceSection(page.evidence, run.now, 'builtIn'),
     page.pools && taaSection(page.trusted),
   ].filter((section) => section !== null);
   const asksMoment =
@@ -170,21 +191,62 @@ async function checkDocuments(
     trusted,
     pools,
     findList: findFetchedList,
+    fetched: folderEvidence?.files,
     checkedAt: run.now,
     ...period,
     ...demand,
     onProgress,
   });
-  const { record, further, unfoundLists } = checked;
+  const { record, further } = checked;
+  const fetched = [...(folderEvidence?.summaries.values() ?? [])];
   run.sections.push(
-    ...further.map((summary) => evidenceSection(summary, run.now)),
+    ...fetched.map((summary) => evidenceSection(summary, run.now, 'fetched')),
+    ...further.map((summary) => evidenceSection(summary, run.now, 'added')),
     ...fileHashSections(trusted),
   );
-  // The server of this TSA's page is not told about the stamps of other TSAs.
-  run.missingLists = unfoundLists.filter((name) => name.startsWith(`${evidence?.device}.`));
-  const state = lists === null ? null : stateOfLists(run.missingLists);
-  const { headline, showsReport } = bannerOfDocuments(checked, distrust, state);
+  run.tokens = checked.tokens;
+  run.offer = lists === null ? null : offerAfter(checked, evidence?.device, run.now);
+  const { headline, showsReport } = bannerOfDocuments(checked, distrust, run.offer);
   report(run, headline, showsReport ? record : null);
+}
+
+/** @param ownDevice that of the evidence in the page */
+function offerAfter(
+  { tokens, unfoundLists }: CheckedOnPage,
+  ownDevice: string | undefined,
+  now: TaiNs,
+): Offer | null {
+  const ofEvidence = folderEvidence?.stateFor(tokens, now) ?? null;
+  if (ofEvidence !== null) return { of: 'evidence', state: ofEvidence };
+  // The server is not told about the stamps of TSAs that this page does not serve.
+  const devices = folderEvidence?.devices ?? [ownDevice];
+  const names = unfoundLists.filter((name) => devices.some((device) => name.startsWith(`${device}.`)));
+  const state = stateOfLists(names);
+  return state && { of: 'lists', state, names };
+}
+
+/** One click fetches the evidence files, and then the lists that the same files still need. Files that are added meanwhile need a click of their own. */
+async function fetchOffered(clicked: Run): Promise<void> {
+  let run = clicked;
+  let { offer } = run;
+  if (offer?.of === 'evidence') {
+    const clickedFiles = files;
+    run.offer = null;
+    report(run, fetchingHeadline);
+    const { tokens = [] } = run;
+    const now = taiFromDate(Date.now());
+    await folderEvidence?.fetchFor(tokens, now);
+    if (folderEvidence?.stateFor(tokens, now) === null) forgetLists();
+    run = await check();
+    if (run !== current || files !== clickedFiles) return;
+    offer = run.offer;
+  }
+  if (offer?.of !== 'lists') return;
+  run.offer = null;
+  const onProgress = (done: number, count: number): void => report(run, progressHeadline(done, count));
+  onProgress(0, offer.names.length);
+  await fetchLists(offer.names, onProgress);
+  await check();
 }
 
 function report(run: Run, headline: Headline, record: CheckRecord | null = null): void {
@@ -192,16 +254,15 @@ function report(run: Run, headline: Headline, record: CheckRecord | null = null)
   if (run === current) draw(run);
 }
 
-function draw({ headline, sections, record = null, missingLists = [] }: Run): void {
+function draw({ headline, sections, record = null, offer = null }: Run): void {
   const own = headline.sections ?? [];
   show({ ...headline, sections: own.length > 0 ? own : sections });
   showReport(record);
   if (lists === null) return;
-  const state = stateOfLists(missingLists);
-  lists.hidden = state === null;
-  if (state === null) return;
-  requireElement('p', lists).textContent = listsRequest(missingLists, state)[language()];
-  requireElement('button', lists).hidden = state === 'onDisk';
+  lists.hidden = offer === null;
+  if (offer === null) return;
+  requireElement('p', lists).textContent = offerText(offer)[language()];
+  requireElement('button', lists).hidden = offer.state === 'onDisk';
 }
 
 function rowOf(file: PageFile, subject: ReturnType<typeof subjectOf>): HTMLElement {
@@ -285,13 +346,7 @@ clear.addEventListener('click', () => {
   chosen.focus();
 });
 lists?.querySelector('button')?.addEventListener('click', () => {
-  const run = current;
-  if (run === null) return;
-  const names = run.missingLists ?? [];
-  run.missingLists = [];
-  const onProgress = (done: number, count: number): void => report(run, progressHeadline(done, count));
-  onProgress(0, names.length);
-  void fetchLists(names, onProgress).then(check);
+  if (current !== null) void fetchOffered(current);
 });
 inLanguage(checkWords, () => {
   drawFiles();

@@ -124,7 +124,7 @@ test('a token without its document keeps its answer beside a file that is set as
       verdict: { basis: 'recorded' },
       setAside: [{ name: 'a.doubts' }],
     });
-  t.like(outcomeWith([recogniseOnPage(read(fixture('tokens/rsa.tsr')))]), { lack: 'document' });
+  t.like(outcomeWith([recogniseOnPage(read(fixture('tokens/rsa.tsr')))]), { is: 'documents' });
   t.like(outcomeWith([], '2026-12-23 00:06:23'), { lack: 'document' });
 });
 

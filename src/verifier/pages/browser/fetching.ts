@@ -1,23 +1,24 @@
-// Fetches hourly lists of tokens from the folder of the page. This is the only request that a page ever makes, and only after a click.
+// Fetches published files from the folder of the page. These are the only requests that a page ever makes, and only after a click.
 
 import { blobSource, type DocumentFile } from '../../documents/source.js';
-import { MAX_TOKEN_LISTS_BYTES } from '#evidence/moment/list-file.js';
+import { limitedDownload } from '../../examination/download.js';
 import type { ListsState } from '../missing-lists.js';
 
 const TIMEOUT_MS = 60_000;
 const PARALLEL_REQUESTS = 4;
-/** An object store answers 403 for a missing file, unless it lets everybody list its files. */
-const NOT_THERE = [403, 404, 410];
 
-/** By name. Null if the server has no such file. */
+/** The hourly lists, by name. Null if the server has no such file. */
 const fetched = new Map<string, Blob | null>();
 /** The names whose last download failed, which says nothing about whether the list is published. */
 const failed = new Set<string>();
 
+/** A saved page has no server to ask. */
+export const isOnDisk = (): boolean => location.protocol === 'file:';
+
 /** Null if no list is needed. */
 export function stateOfLists(names: readonly string[]): ListsState | null {
   if (names.length === 0) return null;
-  if (location.protocol === 'file:') return 'onDisk';
+  if (isOnDisk()) return 'onDisk';
   if (names.some((name) => failed.has(name))) return 'failed';
   return names.every((name) => fetched.has(name)) ? 'unpublished' : 'new';
 }
@@ -29,6 +30,9 @@ export function findFetchedList(name: string): readonly DocumentFile[] {
   return blob ? [{ name: `./${name}`, open: () => Promise.resolve(blobSource(blob)) }] : [];
 }
 
+/** Nothing proves a list complete, so the lists are asked for again with the evidence. The browser downloads only those that have changed. */
+export const forgetLists = (): void => fetched.clear();
+
 export async function fetchLists(
   names: readonly string[],
   onProgress: (done: number, count: number) => void,
@@ -38,7 +42,7 @@ export async function fetchLists(
   const work = async (): Promise<void> => {
     for (const name of queue) {
       try {
-        fetched.set(name, await fetchList(name));
+        fetched.set(name, await download(name));
         failed.delete(name);
       } catch {
         failed.add(name);
@@ -49,23 +53,26 @@ export async function fetchLists(
   await Promise.all(Array.from({ length: PARALLEL_REQUESTS }, work));
 }
 
-async function fetchList(name: string): Promise<Blob | null> {
+/** A `Download`. A missing index or evidence file is a failure like any other, because a sound folder has them. */
+export async function downloadBytes(name: string): Promise<Uint8Array | null> {
+  try {
+    const blob = await download(name);
+    return blob && new Uint8Array(await blob.arrayBuffer());
+  } catch {
+    return null;
+  }
+}
+
+/** @returns null if the file is not published */
+async function download(name: string): Promise<Blob | null> {
   // Neither a name nor a redirect may lead out of the folder.
   const response = await fetch(`./${encodeURIComponent(name)}`, {
     redirect: 'error',
     credentials: 'omit',
     referrerPolicy: 'no-referrer',
+    // Otherwise the browser guesses how long its copy stays fresh, and would hide a new doubt for that long.
+    cache: 'no-cache',
     signal: AbortSignal.timeout(TIMEOUT_MS),
   });
-  if (NOT_THERE.includes(response.status)) return null;
-  if (!response.ok) throw new Error(`HTTP ${response.status}`);
-  let size = 0;
-  const limit = new TransformStream<Uint8Array, Uint8Array>({
-    transform(chunk, stream): void {
-      size += chunk.length;
-      if (size > MAX_TOKEN_LISTS_BYTES) stream.error();
-      else stream.enqueue(chunk);
-    },
-  });
-  return new Response(response.body?.pipeThrough(limit)).blob();
+  return (await limitedDownload(name, response))?.blob() ?? null;
 }
