@@ -1,26 +1,53 @@
 // The intake of a document service. It archives each document that can be relied on, and says what to do about every other one.
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Verifier } from 'taa/verify';
+import { idOf } from './archive.mjs';
 
 /** @typedef {import('taa/verify').SentDocument} SentDocument */
-/** @typedef {import('taa/verify').DocumentAnswer} DocumentAnswer */
+/** @typedef {import('./archive.mjs').Archive} Archive */
+
+const TIMEOUT_MS = 60_000;
+/** After a timeout, requests fail at once for this long. Otherwise each of 10,000 documents would wait for a server that hangs. */
+const PAUSE_MS = 300_000;
 
 /**
- * Reads the TAA's genesis, and the evidence files and hourly lists that a nightly job has downloaded from the TSAs.
- * @param {string} folder
- * @param {string} fingerprint as the TAA publishes it, from your own configuration
+ * @param {string} address of the folder in which the TAA publishes, or the path of a copy of that folder
+ * @returns {import('taa/verify').ReadPublished}
  */
-export function openVerifier(folder, fingerprint) {
-  const verifier = new Verifier({ genesis: readFileSync(join(folder, 'genesis')), fingerprint });
-  for (const name of readdirSync(folder).filter((file) => /\.(evidence|tokens)$/.test(file))) {
-    const added = verifier.addEvidence(readFileSync(join(folder, name)));
-    if (!added.ok) throw new Error(`${name}: ${added.message}`);
-  }
+function readerOf(address) {
+  if (!/^https?:/i.test(address)) return (name) => readFile(join(address, name));
+  const folder = address.endsWith('/') ? address : `${address}/`;
+  let pausedUntil = 0;
+  return (name) => {
+    if (performance.now() < pausedUntil) throw new Error('an earlier request has timed out');
+    const signal = AbortSignal.timeout(TIMEOUT_MS);
+    return fetch(folder + name, { signal }).catch((error) => {
+      if (signal.aborted) pausedUntil = performance.now() + PAUSE_MS;
+      throw error;
+    });
+  };
+}
+
+/**
+ * A service opens one verifier at its start, and keeps it.
+ * @param {{ address: string, fingerprint: string }[]} taas as each TAA publishes them, from your own configuration
+ * @param {Archive} archive
+ */
+export async function openVerifier(taas, archive) {
+  const verifier = await Verifier.open({
+    taas: taas.map(({ address, fingerprint }) => ({
+      fingerprint,
+      read: readerOf(address),
+      // With the stored genesis, the service also starts while the TAA's server is down.
+      genesis: archive.genesis(fingerprint),
+    })),
+  });
+  for (const [fingerprint, genesis] of verifier.geneses) archive.storeGenesis(fingerprint, genesis);
   return verifier;
 }
 
-/** What the service does for each next step. A pending document is taken in again after the next download. */
+/** What the service does for each next step. The nightly job takes each pending document in again. */
 const statuses = /** @type {const} */ ({
   none: 'accepted',
   wait: 'pending',
@@ -33,28 +60,18 @@ const statuses = /** @type {const} */ ({
 /**
  * @param {Verifier} verifier
  * @param {SentDocument} document
- * @param {string} archive the folder for accepted documents
+ * @param {Archive} archive
  * @param {Date} now
  */
 export async function takeIn(verifier, document, archive, now) {
   const result = await verifier.checkDocument(document, now);
   const status = statuses[result.next];
-  if (status === 'accepted') store(archive, document, await verifier.makeProof(document, now), result);
-  return { status, result };
-}
-
-/**
- * The sender chose the document's name, so no path is made of that name.
- * @param {string} archive
- * @param {SentDocument} document
- * @param {Uint8Array | null} proof
- * @param {DocumentAnswer} result
- */
-function store(archive, { bytes, token }, proof, result) {
-  const folder = join(archive, String(result.sha256));
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, 'document'), bytes);
-  if (token) writeFileSync(join(folder, 'document.tsr'), token);
-  if (proof) writeFileSync(join(folder, 'document.proof'), proof);
-  writeFileSync(join(folder, 'result.json'), `${JSON.stringify(result, null, 2)}\n`);
+  const id = idOf(document);
+  if (status === 'pending' && !archive.has('accepted', id)) archive.store(status, document, result, now);
+  if (status === 'accepted') {
+    const proof = (await verifier.makeProof(document, now)) ?? document.proof;
+    archive.store(status, { ...document, proof }, result, now);
+    archive.endPending(id);
+  }
+  return { status, id, result };
 }

@@ -1,35 +1,77 @@
-// Takes in the documents that the command line names. A document's token and proof file lie beside it, as NAME.tsr and NAME.proof.
-import { existsSync, readFileSync } from 'node:fs';
+// Takes in the documents that the command line names, or runs the nightly job. A document's token and proof file lie beside it, as NAME.tsr
+// and NAME.proof.
+import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
+import { TrustError } from 'taa/verify';
+import { Archive, readIfPresent } from './archive.mjs';
 import { openVerifier, takeIn } from './intake.mjs';
+import { runNightly } from './nightly.mjs';
 
-const { values, positionals } = parseArgs({
+const USAGE =
+  'usage: main.mjs (--taa ADDRESS --fingerprint HEX)... --archive FOLDER [--now DATE] (--nightly | DOCUMENT...)';
+const exitCodes = { usage: 2, withdrawn: 4, unchecked: 6 };
+
+const { values, positionals: paths } = parseArgs({
   allowPositionals: true,
   options: {
-    taa: { type: 'string' },
-    fingerprint: { type: 'string' },
+    taa: { type: 'string', multiple: true, default: [] },
+    fingerprint: { type: 'string', multiple: true, default: [] },
     archive: { type: 'string' },
+    nightly: { type: 'boolean', default: false },
     now: { type: 'string' },
   },
 });
-if (values.taa === undefined || values.fingerprint === undefined || values.archive === undefined) {
-  console.error('usage: main.mjs --taa FOLDER --fingerprint HEX --archive FOLDER [--now DATE] DOCUMENT...');
-  process.exit(2);
+const now = values.now === undefined ? new Date() : new Date(values.now);
+const hasTaas = values.taa.length > 0 && values.taa.length === values.fingerprint.length;
+const hasOneTask = values.nightly === (paths.length === 0);
+if (!hasTaas || !hasOneTask || values.archive === undefined || Number.isNaN(now.getTime())) {
+  console.error(USAGE);
+  process.exit(exitCodes.usage);
 }
 
-/** @param {string} path */
-const readIfPresent = (path) => (existsSync(path) ? readFileSync(path) : null);
+const archive = new Archive(values.archive);
+// A mistyped folder would otherwise pass for an archive in which nothing was withdrawn.
+if (values.nightly && !archive.exists) {
+  console.error(`${values.archive} is not the archive of an intake`);
+  process.exit(exitCodes.usage);
+}
+const taas = values.taa.map((address, i) => ({ address, fingerprint: values.fingerprint[i] }));
+const verifier = await openVerifier(taas, archive).catch((error) => {
+  if (!(error instanceof TrustError)) throw error;
+  console.error(error.message);
+  process.exit(error.code === 'GENESIS_UNAVAILABLE' ? exitCodes.unchecked : exitCodes.usage);
+});
 
-const verifier = openVerifier(values.taa, values.fingerprint);
-const now = values.now === undefined ? new Date() : new Date(values.now);
-for (const path of positionals) {
+const seenStatuses = new Set();
+const seenFailures = new Set();
+
+/** @param {import('./nightly.mjs').Finding} finding */
+function print({ status, id, result, error }) {
+  seenStatuses.add(status);
+  if (result === undefined) {
+    console.log(`${id}: ${status} (${error})`);
+    return;
+  }
+  // The sender chose the name, which may hold a line break.
+  const name = result.file.replaceAll(/\p{Cc}/gu, '?');
+  const place = status === 'withdrawn' ? ` in accepted/${id}` : '';
+  console.log(`${name}: ${status} (${result.answer}, next: ${result.next})${place}`);
+  for (const { taa, file, reason } of result.failedReads)
+    seenFailures.add(`${file} of the TAA ${taa} cannot be read: ${reason}`);
+}
+
+for (const path of paths) {
   const document = {
     name: basename(path),
     bytes: readFileSync(path),
     token: readIfPresent(`${path}.tsr`),
     proof: readIfPresent(`${path}.proof`),
   };
-  const { status, result } = await takeIn(verifier, document, values.archive, now);
-  console.log(`${result.file}: ${status} (${result.answer}, next: ${result.next})`);
+  print(await takeIn(verifier, document, archive, now));
 }
+if (values.nightly) for await (const finding of runNightly(verifier, archive, now)) print(finding);
+
+for (const failure of seenFailures) console.error(failure);
+if (seenStatuses.has('withdrawn')) process.exitCode = exitCodes.withdrawn;
+else if (seenStatuses.has('unchecked') || seenFailures.size > 0) process.exitCode = exitCodes.unchecked;

@@ -13,8 +13,10 @@ import { findPackageRoot } from '#platform/files/package-root.js';
 import { enrol } from '#sdk/index.js';
 import { blocksOf, guideText } from '../../sites/support/guides.js';
 import { npmEnvironment } from '../../support/cluster/builds/npm-environment.js';
+import { publishedEvidence } from '../../support/evidence/coverage.js';
 import { genesisFixture, signGenesis } from '../../support/evidence/genesis-fixture.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';
+import { PublishedSite } from '../../support/verifier/entry/published-site.js';
 import { StampingTsa } from '../../support/verifier/entry/stamping-tsa.js';
 
 const run = promisify(execFile);
@@ -88,8 +90,9 @@ test.before(async (t) => {
 for (const [name, project] of Object.entries({ 'taa-sdk': withSdk, taa: withTaa })) {
   test.serial(`the intake of ${name} prints what its README shows, and its test passes`, async (t) => {
     t.is(await project.type(project.command('intake/main.mjs')), blocksOf(project.readme, 'text')[0] ?? '');
-    t.is(readdirSync(join(project.path, 'archive')).length, 1);
-    t.regex(await project.type(project.command('intake.test.mjs')), / pass 8$/m);
+    const stdout = blocksOf(project.readme, 'text')[1];
+    t.like(await t.throwsAsync(project.type(project.command('--nightly'))), { code: 4, stdout });
+    t.regex(await project.type(project.command('intake.test.mjs')), / pass 10$/m);
   });
 
   test.serial(
@@ -118,40 +121,48 @@ test.serial('the examples agree with the types of the packed SDK', async (t) => 
   const programs = readdirSync(join(withSdk.path, 'examples'), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.mjs'))
     .map((name) => join('examples', name));
-  t.is(programs.length, 6);
+  t.is(programs.length, 8);
   t.is(await withSdk.compile('--noEmit', '--allowJs', '--checkJs', ...programs), '');
 });
 
 test.serial(
-  'ten lines of TypeScript check a document with its proof, and refuse another genesis',
+  'with an address and a fingerprint, ten lines get a recorded token its Yes without a proof file',
   async (t) => {
-    const tsa = new StampingTsa();
-    withSdk.write('genesis', tsa.genesis);
+    const tsa = new StampingTsa({ isRecording: true });
     withSdk.write('invoice.pdf', await tsa.stampPdf());
-    withSdk.write('invoice.pdf.proof', await tsa.settle().proof());
-    withSdk.write('audit.receipt', await receiptFromLog(tsa.tsa.log(), tsa.device, 1));
-    withSdk.write('audit.doubts', await tsa.tsa.doubtsFile());
+    const evidence = await publishedEvidence(tsa.tsa);
+    const site = new PublishedSite(tsa.genesis).publish({ tsa: evidence }, await tsa.hourlyList());
+    const address = await site.serve(t);
     const [english = [], japanese = []] = ['audit/other-verifiers.md', '../ja/audit/other-verifiers.md'].map(
       (guide) =>
         blocksOf(guideText(guide), 'ts').map((code) =>
-          code.replace(/ \/\/ .*/, '').replace('reason.ja', 'reason.en'),
+          code.replaceAll(/ \/\/ .*/g, '').replace('reason.ja', 'reason.en'),
         ),
     );
     t.deepEqual(japanese, english);
-    t.true((english[0] ?? '').trim().split('\n').length <= 10);
-    withSdk.write('check.mts', english.join('').replace('FINGERPRINT', tsa.fingerprint));
-    t.is(await withSdk.compile('check.mts'), '');
+    const [first = ''] = english;
+    t.true(first.trim().split('\n').length <= 10);
     // The log of the test has a fixed date.
     const clock = `import { mock } from 'node:test'; mock.timers.enable({ apis: ['Date'], now: ${tsa.now.getTime()} });`;
     withSdk.write('clock.mjs', clock);
-    const check = (): Promise<string> => withSdk.type('node --import ./clock.mjs check.mjs');
+    const check = (code: string): Promise<string> => {
+      withSdk.write('check.mts', code.replace('ADDRESS', address).replace('FINGERPRINT', tsa.fingerprint));
+      return withSdk.type('node --import ./clock.mjs check.mts');
+    };
+    t.regex(await check(first), /^yes none .*on record/);
 
-    t.regex(await check(), /^yes none .*\nyes none 2026-12-23T\S+Z\n$/);
+    tsa.tsa.audit();
+    withSdk.write('genesis', tsa.genesis);
+    withSdk.write('invoice.pdf.proof', await tsa.proof());
+    withSdk.write('audit.receipt', await receiptFromLog(tsa.tsa.log(), tsa.device, 1));
+    withSdk.write('audit.doubts', await tsa.tsa.doubtsFile());
+    t.regex(await check(english.join('')), /^yes none .*\nyes\nyes none 2026-12-23T\S+Z\n$/);
+    t.is(await withSdk.compile('--noEmit', 'check.mts'), '');
     withSdk.write('invoice.pdf', bytesOf('another invoice'));
-    t.regex(await check(), /^\w+ askSender /);
+    t.regex(await check(first), /^\w+ askSender /);
     const other = genesisFixture();
-    withSdk.write('genesis', signGenesis(other.genesis, other.admin));
-    await t.throwsAsync(check(), { message: /TrustError.*OTHER_GENESIS/s });
+    site.files.set('genesis', signGenesis(other.genesis, other.admin));
+    await t.throwsAsync(check(first), { message: /TrustError.*OTHER_GENESIS/s });
   },
 );
 
