@@ -16,7 +16,7 @@ import { npmEnvironment } from '../../support/cluster/builds/npm-environment.js'
 import { publishedEvidence } from '../../support/evidence/coverage.js';
 import { genesisFixture, signGenesis } from '../../support/evidence/genesis-fixture.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';
-import { PublishedSite } from '../../support/verifier/entry/published-site.js';
+import { MemoryFolder } from '../../support/verifier/entry/memory-folder.js';
 import { StampingTsa } from '../../support/verifier/entry/stamping-tsa.js';
 
 const run = promisify(execFile);
@@ -131,7 +131,7 @@ test.serial(
     const tsa = new StampingTsa({ isRecording: true });
     withSdk.write('invoice.pdf', await tsa.stampPdf());
     const evidence = await publishedEvidence(tsa.tsa);
-    const site = new PublishedSite(tsa.genesis).publish({ tsa: evidence }, await tsa.hourlyList());
+    const site = new MemoryFolder(tsa.genesis).publish({ tsa: evidence }, await tsa.hourlyList());
     const address = await site.serve(t);
     const [english = [], japanese = []] = ['audit/other-verifiers.md', '../ja/audit/other-verifiers.md'].map(
       (guide) =>

@@ -1,6 +1,6 @@
 /** Chooses the banner after a check of documents. It is green only if that covers every file that the visitor gave. */
 
-import { bilingual, joinSentences } from '#evidence/answer/text.js';
+import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
 import { adviceFor, stepsFor } from '../../examination/advice.js';
 import { resultHeadline } from '../check-report.js';
 import type { CheckedOnPage } from '../checking.js';
@@ -20,6 +20,8 @@ const missingDocument = bilingual(
   'The document of a proof file is missing',
   '対応する文書のない証明ファイルがあります',
 );
+
+const notFetched = bilingual('The current evidence could not be fetched', '最新の証拠を取得できませんでした');
 
 /**
  * @param distrust why no TAA is trusted
@@ -48,11 +50,14 @@ export function bannerOfDocuments(
     (one) => offer?.of !== 'evidence' || 'problem' in one || one.step === 'askSender',
   );
   const headline = resultHeadline(record, advice.map(adviceLine));
-  const isFalselyGreen = headline.tone === 'good' && strayProofs.length > 0;
-  return {
-    headline: isFalselyGreen ? { ...headline, tone: 'doubt', title: missingDocument } : headline,
-    showsReport: true,
-  };
+  const title = headline.tone === 'good' ? titleInPlaceOfGreen(strayProofs, offer) : null;
+  return { headline: title === null ? headline : { ...headline, tone: 'doubt', title }, showsReport: true };
+}
+
+function titleInPlaceOfGreen(strayProofs: readonly string[], offer: Offer | null): Bilingual | null {
+  if (strayProofs.length > 0) return missingDocument;
+  // The visitor has asked to hear the TAA, whose files may hold a doubt.
+  return offer?.of === 'evidence' && offer.state === 'failed' ? notFetched : null;
 }
 
 /** A change shows without any TAA, so the request to name one must not hide it. */

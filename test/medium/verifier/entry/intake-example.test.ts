@@ -8,7 +8,7 @@ import { bytesOf } from '#base/bytes.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { evidenceFileOf, publishedEvidence } from '../../../support/evidence/coverage.js';
-import { PublishedSite } from '../../../support/verifier/entry/published-site.js';
+import { MemoryFolder } from '../../../support/verifier/entry/memory-folder.js';
 import { StampingTsa } from '../../../support/verifier/entry/stamping-tsa.js';
 
 const program = join(findPackageRoot(), 'examples/intake/main.mjs');
@@ -25,7 +25,7 @@ async function startService(t: ExecutionContext, names = ['a.txt', 'b.txt', 'c.t
     writeFileSync(join(cwd, `${name}.tsr`), tokens[name]);
   }
   const evidence = await publishedEvidence(tsa.tsa);
-  const site = new PublishedSite(tsa.genesis).publish({ tsa: evidence }, await tsa.hourlyList());
+  const site = new MemoryFolder(tsa.genesis).publish({ tsa: evidence }, await tsa.hourlyList());
   // People leave out the last slash.
   const taa = ['--taa', (await site.serve(t)).slice(0, -1), '--fingerprint', tsa.fingerprint];
   const run = (...words: readonly string[]) =>

@@ -9,7 +9,7 @@ import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { close } from '../../../support/evidence/closing.js';
 import { evidenceFileOf, optIn, publishedEvidence } from '../../../support/evidence/coverage.js';
 import { zipOf } from '../../../support/verifier/documents/zip.js';
-import { PublishedSite } from '../../../support/verifier/entry/published-site.js';
+import { MemoryFolder } from '../../../support/verifier/entry/memory-folder.js';
 import { StampingTsa } from '../../../support/verifier/entry/stamping-tsa.js';
 
 const INDEX = 'evidence.index';
@@ -38,7 +38,7 @@ async function makeScene() {
   const { now } = tsa;
 
   function open(options: Partial<VerifierOptions> = {}) {
-    const site = new PublishedSite(tsa.genesis).publish(
+    const site = new MemoryFolder(tsa.genesis).publish(
       { other: ofOther, tsa: evidence },
       firstList,
       secondList,
@@ -142,7 +142,7 @@ test('an earlier version of an evidence file does not replace the cached one', a
   const tsa = new StampingTsa();
   const invoice = sent(tsa.stamp(bytes));
   const early = await evidenceFileOf(tsa.tsa);
-  const site = new PublishedSite(tsa.genesis).publish({ tsa: await publishedEvidence(tsa.tsa) });
+  const site = new MemoryFolder(tsa.genesis).publish({ tsa: await publishedEvidence(tsa.tsa) });
   const verifier = tsa.verifier({ read: site.read });
   t.like(await verifier.checkDocument(invoice, tsa.now), yes);
   site.publish({ tsa: early });
@@ -167,7 +167,7 @@ test('while the server fails, a verifier says so, and its cache answers for seve
 
 test('without a cached copy, no fault of the server lets a proof pass, or sends a document back', async (t) => {
   const { tsa, first, proof, evidence, ofOther, open } = await scene;
-  const foreign = new PublishedSite(new AuditedDevice().genesisFile).publish({}).files.get(INDEX);
+  const foreign = new MemoryFolder(new AuditedDevice().genesisFile).publish({}).files.get(INDEX);
   for (const [name, file, reason] of [
     [INDEX, 404, /no such file/],
     [INDEX, '<html>Log in', /not the index/],
@@ -285,7 +285,7 @@ test('the cached files of a TAA that has closed answer for ever', async (t) => {
   await publishedEvidence(tsa.tsa);
   const list = await tsa.hourlyList();
   await close(tsa.tsa);
-  const site = new PublishedSite(tsa.genesis).publish({ tsa: await evidenceFileOf(tsa.tsa) }, list);
+  const site = new MemoryFolder(tsa.genesis).publish({ tsa: await evidenceFileOf(tsa.tsa) }, list);
   const verifier = tsa.verifier({ read: site.read });
   await verifier.checkDocument(invoice, tsa.now);
   site.isDown = true;

@@ -4,7 +4,7 @@ import test from 'ava';
 import { NS_PER_MS } from '#base/time/types.js';
 import { Verifier, type SentDocument } from '#verifier/index.js';
 import { bothSides, MovedTsa, wholeMove, type Side } from '../../../support/verifier/documents/moved-tsa.js';
-import { PublishedSite } from '../../../support/verifier/entry/published-site.js';
+import { MemoryFolder } from '../../../support/verifier/entry/memory-folder.js';
 
 const taaOf = (tsa: MovedTsa, side: Side) => ({
   genesis: tsa.geneses[side],
@@ -54,7 +54,7 @@ test('a verifier asks the folder of each TAA, and a Yes is not the last word whi
   await tsa.join('new', 'ordinary').audits('old', 'new').settle();
   const published = await tsa.reportTheft('new').published();
   const siteOf = (side: Side) =>
-    new PublishedSite(tsa.geneses[side]).publish({ tsa: published[`${side}.evidence`] as Uint8Array });
+    new MemoryFolder(tsa.geneses[side]).publish({ tsa: published[`${side}.evidence`] as Uint8Array });
   const sites = { old: siteOf('old'), new: siteOf('new') };
   const verifier = await Verifier.open({
     taas: bothSides.map((side) => ({ fingerprint: tsa.fingerprint(side), read: sites[side].read })),

@@ -10,7 +10,7 @@ import { barriersOf, startBrowser } from '../../../support/browser.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { evidenceFileOf, optIn, publishedEvidence } from '../../../support/evidence/coverage.js';
-import { PublishedSite } from '../../../support/verifier/entry/published-site.js';
+import { MemoryFolder } from '../../../support/verifier/entry/memory-folder.js';
 import { StampingTsa } from '../../../support/verifier/entry/stamping-tsa.js';
 
 const TIMEOUT_MS = 100_000;
@@ -27,7 +27,7 @@ async function visitFolder(t: ExecutionContext) {
   const invoice = await tsa.stampPdf();
   const evidence = await publishedEvidence(tsa.tsa);
   const list = await tsa.hourlyList();
-  const site = new PublishedSite(tsa.genesis).publish(
+  const site = new MemoryFolder(tsa.genesis).publish(
     { other: await evidenceFileOf(other), tsa: evidence },
     list,
   );
@@ -95,9 +95,13 @@ test.serial(
     tsa.tsa.audit();
     await give({ 'invoice.pdf': invoice, 'invoice.pdf.proof': await tsa.proof() });
     await says('1 document: 1 Yes');
+    site.isDown = true;
+    await button.click();
+    await page.locator('#verdict.doubt').getByText('The current evidence could not be fetched').waitFor();
+    site.isDown = false;
     await button.click();
     await says('Evidence that was fetched');
-    t.deepEqual(site.takeRequests(), [INDEX, EVIDENCE]);
+    t.deepEqual(site.takeRequests(), [INDEX, INDEX, EVIDENCE]);
     tsa.doubtLastToken();
     for (const [i, file] of [await evidenceFileOf(tsa.tsa), evidence].entries()) {
       site.files.set(EVIDENCE, file);

@@ -6,7 +6,7 @@ import { bytesOf } from '#base/bytes.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { evidenceFileOf, publishedEvidence } from '../../evidence/coverage.js';
 import { stop, release } from '../../evidence/stories/token-stories.js';
-import { PublishedSite } from './published-site.js';
+import { MemoryFolder } from './memory-folder.js';
 import { StampingTsa } from './stamping-tsa.js';
 
 function write(name: string, bytes: Uint8Array): void {
@@ -15,7 +15,7 @@ function write(name: string, bytes: Uint8Array): void {
   writeFileSync(path, bytes, { flag: 'wx' });
 }
 
-function writeSite(folder: string, { files }: PublishedSite): void {
+function writeSite(folder: string, { files }: MemoryFolder): void {
   for (const [name, bytes] of files) write(`${folder}/${name}`, bytes as Uint8Array);
 }
 
@@ -43,7 +43,7 @@ write('documents/unstamped.txt', invoice(5, 10_000));
 const evidence = await publishedEvidence(tsa.tsa);
 tsa.tsa.audit();
 tsa.token = good;
-const site = new PublishedSite(tsa.genesis).publish({ tsa: evidence }, await tsa.hourlyList());
+const site = new MemoryFolder(tsa.genesis).publish({ tsa: evidence }, await tsa.hourlyList());
 writeSite('taa', site);
 write('documents/good.pdf.proof', await tsa.proof());
 write('documents/fresh.pdf', await tsa.stampPdf('fresh'));

@@ -10,7 +10,7 @@ import { verifyEvidenceFile } from '#evidence/coverage/file.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { encodeIndex } from '#evidence/published/index-file.js';
 
-export class PublishedSite {
+export class MemoryFolder {
   /** A number is the HTTP status with which the request for that file fails. */
   readonly files = new Map<string, Uint8Array | string | number>();
   isDown = false;
