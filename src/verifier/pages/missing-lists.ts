@@ -26,9 +26,10 @@ export const awaitsEvidence = ({ answer, integrity }: DocumentResult): boolean =
 export type ListsState = 'new' | 'unpublished' | 'failed' | 'onDisk';
 
 /** What the button would fetch. The evidence files come first, because only they tell which lists are needed. */
-export type Offer =
+export type Offer = { readonly lists: readonly string[] } & (
   | { readonly of: 'evidence'; readonly state: 'new' | 'failed' }
-  | { readonly of: 'lists'; readonly state: ListsState; readonly names: readonly string[] };
+  | { readonly of: 'lists'; readonly state: ListsState }
+);
 
 export const awaits = (offer: Offer | null): ((result: DocumentResult) => boolean) =>
   offer?.of === 'evidence' ? awaitsEvidence : awaitsList;
@@ -93,7 +94,7 @@ const evidenceRequests = {
 
 /** The text beside the button. */
 export const offerText = (offer: Offer): Bilingual =>
-  offer.of === 'evidence' ? evidenceRequests[offer.state] : listsRequest(offer.names, offer.state);
+  offer.of === 'evidence' ? evidenceRequests[offer.state] : listsRequest(offer.lists, offer.state);
 
 function listsRequest(names: readonly string[], state: ListsState): Bilingual {
   const listed = abridged(names);

@@ -216,13 +216,13 @@ function offerAfter(
   ownDevice: string | undefined,
   now: TaiNs,
 ): Offer | null {
-  const ofEvidence = folderEvidence?.stateFor(tokens, now) ?? null;
-  if (ofEvidence !== null) return { of: 'evidence', state: ofEvidence };
   // The server is not told about the stamps of TSAs that this page does not serve.
   const devices = folderEvidence?.devices ?? [ownDevice];
   const names = unfoundLists.filter((name) => devices.some((device) => name.startsWith(`${device}.`)));
+  const ofEvidence = folderEvidence?.stateFor(tokens, now) ?? null;
+  if (ofEvidence !== null) return { of: 'evidence', state: ofEvidence, lists: names };
   const state = stateOfLists(names);
-  return state && { of: 'lists', state, names };
+  return state && { of: 'lists', state, lists: names };
 }
 
 /** One click fetches the evidence files, and then the lists that the same files still need. Files that are added meanwhile need a click of their own. */
@@ -241,11 +241,13 @@ async function fetchOffered(clicked: Run): Promise<void> {
     if (run !== current || files !== clickedFiles) return;
     offer = run.offer;
   }
-  if (offer?.of !== 'lists') return;
+  // The failed evidence file of one TSA does not hold up the lists of the others.
+  const names = offer?.lists ?? [];
+  if (names.length === 0) return;
   run.offer = null;
   const onProgress = (done: number, count: number): void => report(run, progressHeadline(done, count));
-  onProgress(0, offer.names.length);
-  await fetchLists(offer.names, onProgress);
+  onProgress(0, names.length);
+  await fetchLists(names, onProgress);
   await check();
 }
 

@@ -5,11 +5,14 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
 import { bytesOf } from '#base/bytes.js';
+import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
 import { folderPage } from '#verifier/pages/pages.js';
 import { barriersOf, startBrowser } from '../../../support/browser.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
 import { evidenceFileOf, optIn, publishedEvidence } from '../../../support/evidence/coverage.js';
+import { requestFor } from '../../../support/verifier/documents/documents.js';
 import { MemoryFolder } from '../../../support/verifier/entry/memory-folder.js';
 import { StampingTsa } from '../../../support/verifier/entry/stamping-tsa.js';
 
@@ -22,7 +25,10 @@ async function visitFolder(t: ExecutionContext) {
   t.timeout(4 * TIMEOUT_MS);
   const tsa = new StampingTsa({ isRecording: true });
   const other = new AuditedDevice(9, undefined, tsa.tsa.keyed, 'other');
+  const unit = createUnit('Other TSA', { notBefore: 1e9, notAfter: 4e9 });
+  other.units([unit.certificate]);
   optIn(other);
+  const ofOther = answerTimeStampRequest(requestFor(bytesOf('a receipt')), unit, tsa.tsa.cluster.now);
   const token = tsa.stamp(bytesOf('a contract'));
   const invoice = await tsa.stampPdf();
   const evidence = await publishedEvidence(tsa.tsa);
@@ -50,7 +56,7 @@ async function visitFolder(t: ExecutionContext) {
     );
   const says = (words: string | RegExp) => page.locator('main').getByText(words).first().waitFor();
   const button = page.locator('#lists button');
-  return { tsa, token, invoice, evidence, list, site, page, give, says, button };
+  return { tsa, token, ofOther, invoice, evidence, list, site, page, give, says, button };
 }
 
 test.serial(
@@ -140,5 +146,19 @@ test.serial(
     t.false(await button.isVisible());
     await give({ [EVIDENCE]: evidence, [list.name]: list.bytes });
     await says('1 document: 1 Yes');
+  },
+);
+
+test.serial(
+  "on the folder's page, the failed file of one TSA does not cost another TSA's invoice its Yes",
+  async (t) => {
+    const { ofOther, invoice, list, site, give, says, button } = await visitFolder(t);
+    site.files.set('other.evidence', 500);
+    await give({ 'invoice.pdf': invoice, 'receipt.txt': bytesOf('a receipt'), 'receipt.txt.tsr': ofOther });
+    await says('One more step');
+    await button.click();
+    await says('on record since');
+    await says('The download of the TAA’s evidence failed');
+    t.deepEqual(site.takeRequests().toSorted(), [INDEX, 'other.evidence', EVIDENCE, list.name].toSorted());
   },
 );
