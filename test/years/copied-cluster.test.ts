@@ -72,7 +72,7 @@ class Story {
   async backdateInCopy(): Promise<void> {
     const cluster = this.#cluster;
     const logSize = async (): Promise<number> =>
-      Number(/"size": "(\d+)"/.exec((await cluster.run('taactl audit verify -o json')).out)?.[1]);
+      Number((await cluster.json<{ size: string }>('taactl audit verify')).size);
     const sizeOfOriginal = await logSize();
     await cluster.stop();
     await cluster.succeed('rm -r nodes agent; mv copy/* .');
@@ -110,8 +110,8 @@ class Story {
     await cluster.skipDays(32);
     await this.#await('taactl service close --reason ended --dry-run', /dry run:/);
     await this.#operator.type('taactl service close --reason ended');
-    const audits = await cluster.succeed('taactl cert get --token genuine/a.tsr --out case');
-    const idle = NODES.find((node) => !audits.includes(`by ${node}`));
+    const auditors = await this.#auditorsAround('genuine/a.tsr');
+    const idle = NODES.find((node) => !auditors.includes(node));
     const { members } = readGenesisFile(cluster.path('genesis')).genesis;
     const certificate = members.find(({ id }) => id === idle)?.issuingCertificate ?? new Uint8Array(0);
     writeFileSync(cluster.path('issuing.crt'), encodePem('CERTIFICATE', certificate));
@@ -145,6 +145,23 @@ class Story {
       'tsa',
     );
     await this.#expect(check, 0, /1 Yes/, 'holder');
+  }
+
+  /** The nodes that made the audits before and after a token. */
+  async #auditorsAround(token: string): Promise<readonly string[]> {
+    const cluster = this.#cluster;
+    const { moment } = await cluster.json<{ moment: { before: number; after: number } }>(
+      `taactl cert get --token ${token} --out case`,
+    );
+    const nodes = [];
+    for (const sequence of [moment.before, moment.after]) {
+      await cluster.succeed(`taactl cert get tsa-1 ${sequence} --out audit-${sequence}`);
+      const { statement } = await cluster.json<{ statement: { auditor: { node: string } } }>(
+        `taactl cert verify audit-${sequence}.receipt`,
+      );
+      nodes.push(statement.auditor.node);
+    }
+    return nodes;
   }
 
   /** Stamps a document in a new folder, well within the leases, and waits for the audit after the record. */

@@ -86,7 +86,9 @@ export async function untilCertified(): Promise<void> {
 }
 
 export async function leader(): Promise<Machine> {
-  const name = /^leader +([a-z]+)/m.exec(await outputOf('taactl status'))?.[1];
+  // The exit code is not 0 while a node is missing.
+  const { stdout } = await office.attempt('taactl status -o json');
+  const name = stdout === '' ? null : (JSON.parse(stdout) as { leader?: string | null }).leader;
   const site = sites.find((each) => each.name === name);
   if (site === undefined) throw new Error('the cluster has no leader');
   return site;

@@ -135,6 +135,11 @@ export class ProductionCluster {
     return out;
   }
 
+  /** The output of a command as JSON, from which a test takes the facts that it needs. */
+  async json<T>(line: string): Promise<T> {
+    return JSON.parse(await this.succeed(`${line} -o json`)) as T;
+  }
+
   /** Running clocks would rightly take the jump for a fault, so all programs are stopped meanwhile. */
   async skipDays(days: number): Promise<void> {
     await this.stop();
