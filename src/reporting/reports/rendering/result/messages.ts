@@ -48,8 +48,11 @@ const because = (cause: string): string =>
 const becauseJa = (cause: string): string => (cause === '' ? '' : `（${cause}）`);
 
 const CHECK_AGAIN_EN =
-  'Use taactl check, and stamp a document again if its answer is neither Yes nor Provisional.';
-const CHECK_AGAIN_JA = '判定が「はい」でも「暫定」でもない文書には、タイムスタンプを付け直してください。';
+  'Use taactl check, and stamp a document again if its answer is neither Yes nor Provisional. ' +
+  'If you have only the tokens, run taactl check FOLDER --csv-file tokens.csv on a folder of them, and read the column “Clock right?”.';
+const CHECK_AGAIN_JA =
+  '判定が「はい」でも「暫定」でもない文書には、タイムスタンプを付け直してください。' +
+  'トークンしかない場合は、トークンのフォルダに対して taactl check FOLDER --csv-file tokens.csv --language ja を実行し、「時計は正確か」の列を確認してください。';
 
 const english = {
   whatToDo: 'What to do',
