@@ -6,7 +6,7 @@
 import type { DeviceReport, ReportedConcern, Span, UnservedCause } from '../core/format.js';
 import type { RenderContext } from './context.js';
 import { cutOut, lengthOfSpans } from './service-end.js';
-import { blamedOnOrders } from './standing-time.js';
+import { timeWithoutClock } from './standing-time.js';
 
 /** The causes of time without service that the pages name. */
 export type ShownCause = UnservedCause | 'drill' | 'noClock';
@@ -19,9 +19,9 @@ export interface ShownAvailability {
 export const isOfDrill = ({ leaf }: ReportedConcern, { names }: RenderContext): boolean =>
   names.background?.drillRecords?.includes(leaf) === true;
 
-/** The TSA's time without service, in which drills, and outages of the clocks that the report blames on an order, have causes of their own. */
+/** The TSA's time without service, in which drills and outages of the TAA's clocks have causes of their own. */
 export function shownAvailability(tsa: DeviceReport, shown: RenderContext): ShownAvailability {
-  const outages = blamedOnOrders(tsa, shown);
+  const outages = timeWithoutClock(tsa, shown);
   const { totals, periods } = availabilityWithDrills(cutOut(tsa, outages), shown);
   if (outages.length === 0) return { totals, periods };
   const cause = 'noClock' as const;

@@ -1,10 +1,11 @@
 /**
- * Keeps the pages of a report from stating a standing cluster time as a fact. The report's bytes have the times as they were recorded, and its
- * background names the outages of the clocks (../../history/clock-outages.ts).
+ * Keeps the pages of a report from stating a standing cluster time as a fact, and from blaming others for an outage of the TAA's clocks. The
+ * report's bytes have the times as they were recorded, and its background names the outages of the clocks (../../history/clock-outages.ts).
  */
 
 import type { TaiNs } from '#base/time/types.js';
 import type { ClockOutage } from '../../history/clock-outages.js';
+import { TIME_TO_RESUME } from '../core/availability.js';
 import type { DeviceReport, Span, UnservedCause } from '../core/format.js';
 import { addSpan, intersectSpans, type Spans } from '../core/spans.js';
 import type { RenderContext } from './context.js';
@@ -30,13 +31,18 @@ const orderedBy: Readonly<Partial<Record<UnservedCause, readonly string[]>>> = {
   keySuspended: ['keySuspended', 'keyCompromised'],
 };
 
+/** The causes that send the reader to the TSA or to its network, and the one that names the TAA's clocks only vaguely. */
+const ofMissedAudits: readonly UnservedCause[] = ['noAudit', 'inconclusive', 'noToken', 'notCertified'];
+
 /**
- * The time without service that the report's bytes put down to an order which was given while no clock served. Such an order bears the time
- * at which the outage began, although the TAA could serve nobody until the outage ended.
+ * The TSA's time without service in which no clock of the TAA served, and which the report's bytes put down to something else:
+ *
+ * - To missed audits. The wait for the first audit after the outage belongs to the outage, as it does for the report's own causes.
+ * - To an order that was given in the outage. Such an order bears the time at which the outage began.
  */
-export function blamedOnOrders({ device, availability }: DeviceReport, shown: RenderContext): Spans {
+export function timeWithoutClock({ device, availability }: DeviceReport, shown: RenderContext): Spans {
   const { concerns, period: month } = shown.report.content;
-  const blamed: Span[] = [];
+  const spans: Span[] = [];
   for (const { standingTime, noClock } of shown.names.background?.clockOutages ?? []) {
     const outage = noClock && intersectSpans({ from: standingTime, to: noClock.until ?? month.to }, month);
     if (outage === null) continue;
@@ -45,9 +51,11 @@ export function blamedOnOrders({ device, availability }: DeviceReport, shown: Re
       .map(({ kind }) => kind);
     for (const period of availability.periods) {
       const part = intersectSpans(period, outage);
-      if (part !== null && orderedBy[period.cause]?.some((kind) => kinds.includes(kind)))
-        addSpan(blamed, part);
+      if (part === null) continue;
+      if (ofMissedAudits.includes(period.cause))
+        addSpan(spans, period.to - outage.to <= TIME_TO_RESUME ? { ...part, to: period.to } : part);
+      else if (orderedBy[period.cause]?.some((kind) => kinds.includes(kind))) addSpan(spans, part);
     }
   }
-  return blamed;
+  return spans;
 }

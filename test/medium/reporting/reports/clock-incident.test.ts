@@ -145,6 +145,8 @@ test('a loss that is under way when the month begins names an incident of the mo
 test('the advice speaks of incidents if several clocks have failed', async (t) => {
   const before: Step = (log) => {
     for (const node of ['n1', 'n2']) log.quarantined(node, minute(222));
+    // One clock is back before the loss, so the records do not prove its cause.
+    log.synchronised('n1', minute(222.5));
   };
   t.deepEqual(await adviceOf({ before }), [CLOCK_INCIDENT.replace('an incident', 'incidents'), CHECK_HOST]);
 });

@@ -1,6 +1,7 @@
 /**
  * Tells the subscriber that an incident of the TAA's clocks may have caused a loss. While those clocks fail, a sound TSA gets no audits, or
- * inconclusive ones. An incident proves no cause, so the advice about the TSA stays.
+ * inconclusive ones. An incident proves no cause, so the advice about the TSA stays. Time in which no clock served has its own
+ * cause (../standing-time.ts), and needs no such hint.
  */
 
 import { abs } from '#base/time/arithmetic.js';
@@ -9,6 +10,7 @@ import type { IncidentCause } from '#state-machine/register/kinds.js';
 import type { DeviceReport, ReportedConcern, Span } from '../../core/format.js';
 import { intersectSpans } from '../../core/spans.js';
 import type { RenderContext } from '../context.js';
+import { shownAvailability } from '../drills.js';
 import type { Phrases } from './phrases.js';
 
 const CLOCK_INCIDENT: IncidentCause = 'clockOutOfTolerance';
@@ -24,10 +26,11 @@ function mayHaveCaused({ since, reported, until }: ReportedConcern, loss: Span, 
 }
 
 /** One sentence for all such losses of the month, or none. */
-export function adviceAboutClockIncidents({ report }: RenderContext, phrases: Phrases): readonly string[] {
-  const { concerns, devices, period: month } = report.content;
+export function adviceAboutClockIncidents(shown: RenderContext, phrases: Phrases): readonly string[] {
+  const { concerns, devices, period: month } = shown.report.content;
+  const losses = new Map(devices.map((tsa) => [tsa, shownAvailability(tsa, shown).periods]));
   const fitsLoss = (incident: ReportedConcern, tsa: DeviceReport): boolean =>
-    tsa.availability.periods
+    (losses.get(tsa) ?? [])
       .filter(({ cause }) => cause === 'noAudit' || cause === 'inconclusive')
       .some((loss) => mayHaveCaused(incident, loss, month));
   const incidents = concerns
