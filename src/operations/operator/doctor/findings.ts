@@ -139,7 +139,8 @@ function impairmentFindings(status: Status): readonly DoctorFinding[] {
 function lifeOfAlarm(code: string): number {
   const lifetime = declarationOf(code)?.lifetime;
   if (lifetime?.kind === 'event') return lifetime.durationMs;
-  return lifetime?.kind === 'status' ? 0 : lifetime?.kind === 'check' ? Infinity : DAY_MS;
+  if (lifetime?.kind === 'status' || lifetime?.kind === 'setUp') return 0;
+  return lifetime?.kind === 'check' ? Infinity : DAY_MS;
 }
 
 /** @param shown the node's other findings, which may already say the same */

@@ -8,6 +8,7 @@ import {
   kept,
   note,
   problem,
+  setUp,
   status,
   type Texts,
   untilDismissed,
@@ -97,7 +98,8 @@ export const service = inArea('service', {
     ja: '台帳の文書がそろっていないノードがあります。ノードは自動的に取得します。続く場合は、ディスクの空き容量とノード間の回線を確認してください。',
   }),
   criteria: note(status, criteria),
-  COMPLIANCE: note(status, criteria),
+  // A cluster serves for months before it meets every criterion, and a note in each status would teach people to skip all notes.
+  COMPLIANCE: note(setUp, criteria),
   ENTRY_DUE: note(status, criteria),
   PRACTICE_OUTDATED: problem(check, {
     en: 'The published TAA policy differs from the settings in force. `taactl practice list` names the values. If the settings are right, get the text with `taactl practice draft --published`, and [publish it again](criteria.md#the-taa-policy-運用規程).',
