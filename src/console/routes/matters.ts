@@ -78,7 +78,8 @@ function matterOfConcern(
     devices: named([device], names),
     about: [...new Set([node, site])].filter((name) => name !== ''),
     reason,
-    ...periodOf(since, BigInt(concern.untilTaiNs), standing),
+    // What is only planned has the times of its order, and of no record.
+    ...periodOf(since, BigInt(concern.untilTaiNs), since > now ? NO_STANDING_TIMES : standing),
     status: open ? 'open' : withdrawn ? 'withdrawn' : since > now ? 'planned' : 'ended',
     deviceState: deviceStateByKind[kind],
   };

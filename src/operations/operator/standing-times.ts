@@ -4,17 +4,21 @@ import { taiNs, type TaiNs } from '#base/time/types.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { Connection } from '../cluster-client/connection.js';
 
-export type StandingTimes = ReadonlySet<bigint>;
+export type StandingTimes = Pick<ReadonlySet<bigint>, 'has'>;
 
 export const NO_STANDING_TIMES: StandingTimes = new Set();
 
-/** Empty if no node can tell, because the records themselves must be shown all the same. */
+/** "Not before" is true of every record, so that is all that a screen says while no node can tell which times are exact. */
+const ANY_TIME: StandingTimes = { has: () => true };
+
+/** Never fails for an error of the nodes, because the records themselves must be shown all the same. */
 export async function fetchStandingTimes(connection: Connection): Promise<StandingTimes> {
   try {
     return new Set((await connection.call('ListStandingTimes', {})).value.timesTaiNs.map(BigInt));
   } catch (error) {
-    if (error instanceof RpcError) return NO_STANDING_TIMES;
-    throw error;
+    if (!(error instanceof RpcError)) throw error;
+    // A release that lacks the method is sound, and its times are shown as that release shows them.
+    return error.reason === 'METHOD_UNKNOWN' ? NO_STANDING_TIMES : ANY_TIME;
   }
 }
 

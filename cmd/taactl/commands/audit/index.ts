@@ -296,7 +296,7 @@ async function follow(
     const show = (leaf: Pick<DecodedRecord, 'index' | 'leaf'>): void => {
       finder.add(leaf);
       const record = decodeLeaf(leaf);
-      const standing = earlier.union(finder.times);
+      const standing = { has: (time: bigint) => earlier.has(time) || finder.times.has(time) };
       printStreamed(session.stdout, flags.output, recordJson(record), () =>
         renderFitted(session, flags.output, () => lineOf({ ...record, standing }, names)),
       );
