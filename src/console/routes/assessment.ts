@@ -2,6 +2,7 @@
 
 import type { Device } from '#operations/cluster-client/device-summary.js';
 import {
+  hasLapsed,
   kindsOf,
   tallyOf,
   troublesOf,
@@ -27,7 +28,7 @@ import type {
   Overview,
   Verdict,
 } from '../view/overview/api.js';
-import { clockNowOf } from './clock-state.js';
+import { clockNowOf, clockOutageOf } from './clock-state.js';
 import { label } from './instants.js';
 import { nodeNames, type SurveyedNode, type Survey } from '#operations/cluster-client/survey.js';
 import type { DoubtWarning } from '#platform/wire/facts/findings.js';
@@ -65,6 +66,8 @@ export interface SubscriberOverviewFacts {
   readonly matters: readonly Matter[] | null;
   /** True if every open matter is a doubt. */
   readonly onlyDoubts: boolean;
+  /** The TAA is out of service. That explains silent nodes and ended leases, whose advice would send the subscriber to a sound network. */
+  readonly isWithoutService?: boolean;
 }
 
 export function assess(
@@ -86,13 +89,12 @@ export function assess(
     ...[...groups('problem'), ...groups('notChecked')].map(
       (group) => ({ kind: 'finding', ...group }) as const,
     ),
-    ...(staff?.interruptions.map(({ reason }) => ({ kind: 'interrupted', reason }) as const) ??
-      survey.silent.map(({ node }) => ({ kind: 'silent', node }) as const)),
-    ...(summary?.troubles ?? ownTroubles(devices, own?.matters ?? [])).map(deviceConcern),
+    ...(staff?.interruptions.map(({ reason }) => ({ kind: 'interrupted', reason }) as const) ?? []),
+    ...(summary?.troubles.map(deviceConcern) ?? []),
     ...(staff === null || staff.waitingOrders === 0
       ? []
       : [{ kind: 'orders', count: staff.waitingOrders } as const]),
-    ...('matters' in known ? ownConcerns(known) : recordedConcerns(known)),
+    ...('matters' in known ? ownConcerns(survey, devices, known) : recordedConcerns(known)),
   ];
   const { interlocked, byToken, isCountable } = tallyOf(devices);
   return {
@@ -103,7 +105,8 @@ export function assess(
     notes: groups('note'),
     now: survey.isTimeKnown ? label(now) : null,
     laboratory: best.laboratory,
-    verdict: summary === null ? ownVerdictOf(concerns, own?.onlyDoubts) : verdictOf(summary, concerns),
+    verdict: summary === null ? ownVerdictOf(concerns, own) : verdictOf(summary, concerns),
+    clockOutage: summary === null || summary.verdict === 'closed' ? null : clockOutageOf(survey),
     isIdle: summary?.isIdle ?? false,
     otherMatters: own?.matters?.filter(({ status }) => status !== 'open') ?? [],
     limits: staff?.limits ?? null,
@@ -114,10 +117,11 @@ export function assess(
   };
 }
 
-function ownVerdictOf(concerns: readonly Concern[], onlyDoubts = false): Verdict {
+function ownVerdictOf(concerns: readonly Concern[], own: SubscriberOverviewFacts | null): Verdict {
+  if (own?.isWithoutService) return 'ownNoService';
   if (concerns.length === 0) return 'ownWell';
   if (concerns.every(({ kind }) => kind === 'untold')) return 'ownUnknown';
-  return onlyDoubts && concerns.every(({ kind }) => kind === 'matter') ? 'ownDoubts' : 'ownAttention';
+  return own?.onlyDoubts && concerns.every(({ kind }) => kind === 'matter') ? 'ownDoubts' : 'ownAttention';
 }
 
 /** Only the console reads what the log holds open, and adds that to the verdict about a sound service. */
@@ -163,8 +167,20 @@ const summaryOf = (
 
 const asConcern = (matter: Matter): Concern => ({ kind: 'matter', matter });
 
-const ownConcerns = ({ matters }: SubscriberOverviewFacts): readonly Concern[] =>
-  matters?.filter(({ status }) => status === 'open').map(asConcern) ?? [{ kind: 'untold', what: 'own' }];
+function ownConcerns(
+  { silent }: Survey,
+  devices: readonly Device[],
+  { matters, isWithoutService = false }: SubscriberOverviewFacts,
+): readonly Concern[] {
+  const silentNodes = isWithoutService ? [] : silent;
+  const unexplained = isWithoutService ? devices.filter((one) => !hasLapsed(one)) : devices;
+  const open = matters?.filter(({ status }) => status === 'open').map(asConcern);
+  return [
+    ...silentNodes.map(({ node }) => ({ kind: 'silent', node }) as const),
+    ...ownTroubles(unexplained, matters ?? []).map(deviceConcern),
+    ...(open ?? [{ kind: 'untold', what: 'own' } as const]),
+  ];
+}
 
 /** Concerns that come from the log and the register rather than from a node's status. */
 function recordedConcerns(staff: StaffOverviewFacts): readonly Concern[] {

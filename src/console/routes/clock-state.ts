@@ -2,8 +2,16 @@
 
 import type { Connection } from '#operations/cluster-client/connection.js';
 import { clockStates } from '#platform/wire/mapping/common.js';
-import type { ClockLimits, ClockNow } from '../view/clock-state.js';
-import { servesTime, type Clock } from '#operations/cluster-client/survey.js';
+import type { ClockLimits, ClockNow, ClockOutage } from '../view/clock-state.js';
+import { outageCauses, waitsForPerson } from '#operations/cluster-client/clocks.js';
+import {
+  auditingNodes,
+  noAuditingClock,
+  servesTime,
+  type Clock,
+  type Survey,
+  type SurveyedNode,
+} from '#operations/cluster-client/survey.js';
 
 export function clockNowOf(clock: Clock): ClockNow {
   const { now } = clock;
@@ -13,7 +21,29 @@ export function clockNowOf(clock: Clock): ClockNow {
     sampleAgeS: clock.referenceAgeNs === '0' ? null : Number(clock.referenceAgeNs) / 1e9,
     isCarriedByStandard: clock.carriedBy === 'standard',
     state: clockStates.ours('state', clock.state),
+    waitsForPerson: waitsForPerson(clock),
     bound: isServed ? Number(BigInt(now.latestTaiNs) - BigInt(now.earliestTaiNs)) / 2 : null,
+  };
+}
+
+const namesOf = (nodes: readonly SurveyedNode[]): readonly string[] => nodes.map(({ node }) => node).sort();
+
+/** Null while a node that audits serves time. @param survey by staff, because a node tells a subscriber none of this */
+export function clockOutageOf(survey: Survey): ClockOutage | null {
+  if (!noAuditingClock(survey, servesTime)) return null;
+  const nodes = auditingNodes(survey);
+  const byCause = Map.groupBy(
+    nodes,
+    ({ clock }) => outageCauses.find(([, isTrueOf]) => isTrueOf(clock))?.[0],
+  );
+  const returning = nodes.filter(({ clock }) => !waitsForPerson(clock));
+  const seconds = returning.map(({ clock }) => Math.ceil(Number(clock.toSynchronisationNs) / 1e9));
+  return {
+    causes: outageCauses
+      .map(([cause]) => ({ cause, nodes: namesOf(byCause.get(cause) ?? []) }))
+      .filter((one) => one.nodes.length > 0),
+    waiting: namesOf(nodes.filter(({ clock }) => waitsForPerson(clock))),
+    returning: returning.length === 0 ? null : { nodes: namesOf(returning), inS: Math.max(1, ...seconds) },
   };
 }
 

@@ -1,9 +1,10 @@
 /** The server side of the Clocks page. */
 
+import { sourceName } from '#evidence/certificate/messages.js';
 import { jsonHandler, type ConsolePage } from '../route.js';
 import { clockHistory, clocks, type NodeClock, type ClockSourceView } from '../view/clocks/api.js';
 import { readClockHistory } from './clock-history.js';
-import { clockNowOf, limitsOf } from './clock-state.js';
+import { clockNowOf, clockOutageOf, limitsOf } from './clock-state.js';
 import { survey, type Clock } from '#operations/cluster-client/survey.js';
 
 export const clocksPage: ConsolePage = {
@@ -12,12 +13,18 @@ export const clocksPage: ConsolePage = {
   module: 'view/clocks/page.js',
   routes: [
     jsonHandler(clocks, async (_query, { connection }) => {
-      const { seen, silent } = await survey(connection);
+      const found = await survey(connection);
+      const { seen, silent } = found;
       const nodes = [
         ...seen.map(({ node, clock }) => ({ name: node, clock: clockOf(clock, connection.isOfSubscriber) })),
         ...silent.map(({ node }) => ({ name: node, clock: null })),
       ];
-      return { nodes: nodes.sort((a, b) => (a.name < b.name ? -1 : 1)), limits: await limitsOf(connection) };
+      const outage = clockOutageOf(found);
+      return {
+        nodes: nodes.sort((a, b) => (a.name < b.name ? -1 : 1)),
+        limits: await limitsOf(connection),
+        outage: outage !== null && connection.isOfSubscriber ? ('ofTaa' as const) : outage,
+      };
     }),
     jsonHandler(clockHistory, (query, { connection }) => readClockHistory(query, connection)),
   ],
@@ -25,7 +32,7 @@ export const clocksPage: ConsolePage = {
 
 const clockOf = (clock: Clock, isOfSubscriber: boolean): NodeClock => ({
   ...clockNowOf(clock),
-  sourceName: clock.sourceName,
+  sourceName: sourceName({ name: clock.sourceName }),
   sources: clock.sources.map((source) => sourceOf(source, isOfSubscriber)),
 });
 

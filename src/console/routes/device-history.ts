@@ -4,16 +4,20 @@ import { doubtsOfAudit, instantOf, reasonOf, resultOf } from '#reporting/history
 import type { Connection } from '#operations/cluster-client/connection.js';
 import { listDoubts } from '#operations/cluster-client/doubts.js';
 import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { fetchStandingTimes } from '#operations/operator/standing-times.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { commonOf } from '#state-machine/records/index.js';
 import { reportMessagesIn } from '#reporting/reports/rendering/messages.js';
 import { concernsDevice, isWithdrawn, type Doubt } from '#evidence/doubts/doubt.js';
 import type { TrendStep__Output } from '#platform/wire/gen/taa/v1/TrendStep.js';
 import type { PastAuditMessage } from '#platform/wire/past-audits.js';
 import type { RequestFields } from '../route.js';
 import { translate } from '../view/language.js';
-import type { Audit, DeviceHistory, LatestAudits } from '../view/tsas/api.js';
+import type { Audit, DeviceHistory } from '../view/tsas/api.js';
 import type { Window } from '../view/window.js';
 import { label, posixMs } from './instants.js';
 import { findLapses } from './lapses.js';
+import { readLatestAudits } from './latest-audits.js';
 import { matterOfDoubt } from './matters.js';
 import { survey } from '#operations/cluster-client/survey.js';
 import { gridOf, NS_PER_MS, periodOf, placeOf, slicesOf, trendOf, type Grid } from './trend.js';
@@ -28,7 +32,9 @@ export async function readDeviceHistory(
 ): Promise<DeviceHistory> {
   const device = query.text('device');
   const failed = query.flag('failed');
-  const { period, now } = periodOf(query, await survey(connection));
+  const found = await survey(connection);
+  const logSize = Number(found.best.logSize);
+  const { period, now } = periodOf(query, found);
   const grid = gridOf(period, 1);
   const slices: Slice[] = [];
   for (const slice of slicesOf(grid).toReversed())
@@ -36,7 +42,13 @@ export async function readDeviceHistory(
   const steps = slices.toReversed().flatMap((slice) => slice.steps);
   const newest = await newestAudits(connection, device, slices, false, MOST_EXAMINED);
   const rows = failed ? await newestAudits(connection, device, slices, true, MOST_ROWS) : newest;
-  const { lapses, secondsBefore } = findLapses(newest.toReversed(), period, newest.length < MOST_EXAMINED);
+  const stops = await stopsSince(connection, device, newest.at(-1)?.leaf ?? logSize, logSize);
+  const { lapses, secondsBefore } = findLapses(
+    newest.toReversed(),
+    stops,
+    period,
+    newest.length < MOST_EXAMINED,
+  );
   const listed = await listDoubts(connection);
   const doubts = listed?.doubts.filter((doubt) => !isWithdrawn(doubt) && concernsDevice(doubt, device)) ?? [];
   const shown = doubts.flatMap((doubt) => {
@@ -48,7 +60,7 @@ export async function readDeviceHistory(
   return {
     period,
     now,
-    latest: period.to < now ? null : latestOf(newest),
+    latest: period.to < now ? null : await readLatestAudits(connection, device, newest, logSize),
     lapses,
     doubts: shown.reverse(),
     areDoubtsKnown: listed?.complete === true,
@@ -68,16 +80,24 @@ export async function readDeviceHistory(
   };
 }
 
-/** @param audits consecutive audits up to the present, newest first */
-function latestOf(audits: readonly PastAuditMessage[]): LatestAudits {
-  const certified = audits.find(({ end }) => end?.kind === 'certified');
-  const later = certified === undefined ? audits : audits.slice(0, audits.indexOf(certified));
-  const firstFailed = later.findLast(({ verdict }) => verdict === 'fail');
-  const mayBeEarlier = certified === undefined && audits.at(-1)?.sequence !== 1;
-  return {
-    certified: certified === undefined ? null : label(instantOf(certified)),
-    failing: firstFailed === undefined ? null : { since: label(instantOf(firstFailed)), mayBeEarlier },
-  };
+/** The times of the device's stops, oldest first. A stop with a standing time is left out, because it may have come after the lease. */
+async function stopsSince(
+  connection: Connection,
+  device: string,
+  start: number,
+  end: number,
+): Promise<readonly bigint[]> {
+  const filter = { device, types: ['stopOrder'] };
+  const records = await new LogReader(connection).find({
+    filter,
+    start,
+    end,
+    limit: MOST_EXAMINED,
+    newest: true,
+  });
+  if (records.length === 0) return [];
+  const standing = await fetchStandingTimes(connection);
+  return records.map(({ leaf }) => commonOf(recordOf(leaf)).time ?? 0n).filter((time) => !standing.has(time));
 }
 
 type Slice = Grid & { readonly steps: readonly TrendStep__Output[] };

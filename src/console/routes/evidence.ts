@@ -62,7 +62,8 @@ export const evidenceRoutes = (genesis: Uint8Array | null, roots: Roots): readon
             genesis,
             roots,
           );
-    return 'ok' in result ? { name: source.name, refusal: describeRefusal(result).title } : result;
+    if ('ok' in result) return { name: source.name, refusal: describeRefusal(result).title };
+    return { ...result, hasProofFile: access.connection.possiblyOld === null };
   }),
   fileHandler(api.proofFile, async (query, access) => {
     const { connection } = access;

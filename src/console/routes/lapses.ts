@@ -2,6 +2,7 @@
 
 import type { Span } from '#reporting/reports/core/format.js';
 import { addSpan, endSpansAt, subtractSpans } from '#reporting/reports/core/spans.js';
+import { min } from '#base/time/arithmetic.js';
 import { taiNs } from '#base/time/types.js';
 import type { PastAuditMessage } from '#platform/wire/past-audits.js';
 import type { Period } from '../view/plot.js';
@@ -13,10 +14,12 @@ const secondsOf = ({ from, to }: Span): number => Number(to - from) / 1e9;
 /**
  * The search begins with the first certificate among the audits, or once a lease from before the period has surely ended.
  * @param audits consecutive audits up to the end of the period, oldest first
+ * @param stops when the device was ordered to stop, oldest first. Unit: TAI ns.
  * @param areAll whether the period has no earlier ones
  */
 export function findLapses(
   audits: readonly PastAuditMessage[],
+  stops: readonly bigint[],
   period: Period,
   areAll: boolean,
 ): { readonly lapses: Lapses | null; readonly secondsBefore: (audit: PastAuditMessage) => number } {
@@ -31,7 +34,9 @@ export function findLapses(
     if (lease === 0n) endSpansAt(expected, recorded);
     else if (verdict === 'fail') endSpansAt(leased, recorded);
     else if (end?.kind === 'certified') {
-      addSpan(leased, { from: end.recorded, to: taiNs((found?.earliest ?? recorded) + lease) });
+      const leaseEnd = (found?.earliest ?? recorded) + lease;
+      const stop = stops.find((time) => time >= end.recorded) ?? leaseEnd;
+      addSpan(leased, { from: end.recorded, to: taiNs(min(leaseEnd, stop)) });
       addSpan(expected, { from: end.recorded, to });
     }
   }

@@ -9,6 +9,7 @@ import { readSpan } from '#platform/files/written-instant.js';
 import { WrittenValueError } from '#platform/files/written-value.js';
 import type { Connection } from '#operations/cluster-client/connection.js';
 import { LogReader } from '#operations/cluster-client/log-reader.js';
+import { survey } from '#operations/cluster-client/survey.js';
 import { firstAt } from '#reporting/reports/scan.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
@@ -48,8 +49,9 @@ async function readFilterOptions(connection: Connection): Promise<FilterOptions>
 
 async function leafAt(connection: Connection, leaf: number): Promise<Uint8Array> {
   const log = new LogReader(connection);
+  // The tree of a published checkpoint would lack the records of an outage.
   const [bytes] = connection.isOfSubscriber
-    ? [(await log.inclusionProof(leaf, 0)).leaf]
+    ? [(await log.inclusionProof(leaf, leaf + 1)).leaf]
     : await log.page(leaf, 1);
   if (bytes === undefined) throw new Refusal('BEYOND_LOG', `there is no record ${leaf}`);
   return bytes;
@@ -116,7 +118,10 @@ export const logPage = (genesis: Uint8Array | null): ConsolePage => ({
     }),
     jsonHandler(proofOf, async (query, { connection }) => {
       const log = new LogReader(connection);
-      const { note, size, members } = await log.checkpoint(query.number('leaf') + 1);
+      // A cluster that can publish answers with a checkpoint of all its records. Waiting for this leaf would outlast every deadline in an outage.
+      const { note, size, members } = await log.checkpoint();
+      if (size <= query.number('leaf'))
+        return { unpublished: (await survey(connection)).isTimeKnown ? 'other' : 'noTime' } as const;
       const { path } = await log.inclusionProof(query.number('leaf'), size);
       return {
         genesis: toBase64(genesis ?? (await connection.call('GetGenesis', {})).value.genesis),

@@ -34,6 +34,7 @@ import {
   matterOfIncident,
   type DeviceNames,
 } from './matters.js';
+import { isWithoutService } from './no-service.js';
 import { survey } from '#operations/cluster-client/survey.js';
 
 /** For how long a disruption of a clock is shown. Unit: ns. */
@@ -46,13 +47,19 @@ export const overviewPage: ConsolePage = {
   title: { en: 'Overview', ja: '概要' },
   module: 'view/overview/page.js',
   routes: [
-    jsonHandler(overview, async (_query, { connection }) => {
+    jsonHandler(overview, async (_query, access) => {
+      // The warning about old data stands above every other page. Here it follows the verdict, which names the outage behind it.
+      const connection = access.connection.forTask();
       const found = await survey(connection);
       const clients = await listClients(connection, found);
+      const devices = await devicesOf(connection, clients, found);
       const known = connection.isOfSubscriber
-        ? await readSubscriberFacts(connection, clients, found.now)
+        ? {
+            ...(await readSubscriberFacts(connection, clients, found.now)),
+            isWithoutService: await isWithoutService(connection, found, devices),
+          }
         : await readStaffFacts(connection, deviceNames(clients), found.now, Number(found.best.logSize));
-      return assess(found, await devicesOf(connection, clients, found), known);
+      return { ...assess(found, devices, known), possiblyOld: connection.possiblyOld };
     }),
   ],
 };

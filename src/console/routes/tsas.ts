@@ -7,6 +7,7 @@ import { readDeviceHistory } from './device-history.js';
 import { evidenceRoutes } from './evidence.js';
 import { clientOf, listClients, deviceOf, devicesOf } from '#operations/cluster-client/devices.js';
 import { printedCertificateRoute } from './printed-certificate.js';
+import { isWithoutService } from './no-service.js';
 import { label } from './instants.js';
 import { SURVEY_TIMEOUT_MS, survey } from '#operations/cluster-client/survey.js';
 import { nameOf } from '#operations/cluster-client/device-lookup.js';
@@ -55,8 +56,10 @@ async function detailsOf(connection: Connection, device: string): Promise<api.De
   const connectedTo = sessions
     .filter((each) => 'value' in each && each.value.clients[0]?.connected)
     .map(({ node }) => node);
+  const summary = deviceOf(client, found, connectedTo.length > 0);
   return {
-    ...deviceOf(client, found, connectedTo.length > 0),
+    ...summary,
+    isWithoutService: connection.isOfSubscriber && (await isWithoutService(connection, found, [summary])),
     laboratory: found.best.laboratory,
     connectedTo,
     url: client.tokenAudit?.url ?? null,

@@ -10,7 +10,7 @@ import type { TimeAuditStatement } from './statement.js';
 const LABORATORY_SOURCE = 'laboratory, not UTC(NICT)';
 
 /** A source's name is the TAA's own text, so only the name that this software chooses has a translation. */
-export const sourceName = ({ name }: TimeAuditStatement['source']): Bilingual =>
+export const sourceName = ({ name }: Pick<TimeAuditStatement['source'], 'name'>): Bilingual =>
   bilingual(name, name === LABORATORY_SOURCE ? '実験環境（UTC(NICT) ではありません）' : name);
 
 export const recoveryLine = ({ node, reason, orderedBy, allowedBy }: RecoveredBoundary): Line => ({

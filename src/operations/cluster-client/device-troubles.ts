@@ -31,6 +31,10 @@ export type AlertState = (typeof alertStates)[number];
 export const isAlertState = (state: DeviceCondition): state is AlertState =>
   alertStates.some((troubled) => troubled === state);
 
+/** Whether the state says only that certificates are missing, as they are for every TSA in an outage of the TAA. */
+export const hasLapsed = ({ state }: Device): boolean =>
+  ['silent', 'expired', 'uncertified', 'outdated'].includes(state);
+
 /** The kinds among some devices. */
 export type DeviceKinds = readonly ('interlock' | 'byToken')[];
 

@@ -86,6 +86,10 @@ export const auditingNodes = ({ seen, best }: Pick<Survey, 'seen' | 'best'>): re
       !best.nodes.some((member) => member.node === node && ['witness', 'standby'].includes(member.kind)),
   );
 
+/** A witness or a standby may work without a clock, so its clock says nothing about the service. */
+export const noAuditingClock = (survey: Survey, holds: (clock: Clock) => boolean): boolean =>
+  auditingNodes(survey).length > 0 && !auditingNodes(survey).some(({ clock }) => holds(clock));
+
 /** The sorted names of the members and of any other endpoints. */
 export const nodeNames = ({ best, seen, silent }: Survey): readonly string[] =>
   [...new Set([...best.nodes, ...seen, ...silent].map(({ node }) => node))].sort();

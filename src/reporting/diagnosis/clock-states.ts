@@ -23,3 +23,25 @@ export const clockStateNames: Bilingual<Readonly<Record<string, string>>> = {
     quarantined: '隔離中',
   },
 };
+
+const englishCauses = {
+  referenceWrong: 'the reference is wrong',
+  referenceSuspected: 'the reference is suspected',
+  referenceJumped: 'the reference has jumped',
+  peerDisagrees: 'a peer disagrees',
+  referenceSilent: 'the reference is silent',
+};
+
+/** A fault that can keep a clock from serving time. */
+export type OutageCause = keyof typeof englishCauses;
+
+export const outageCauseNames: Bilingual<Readonly<Record<OutageCause, string>>> = {
+  en: englishCauses,
+  ja: {
+    referenceWrong: '基準時刻源の時刻が誤っています',
+    referenceSuspected: '基準時刻源の時刻に誤りの疑いがあります',
+    referenceJumped: '基準時刻源の時刻が飛びました',
+    peerDisagrees: 'ほかのノードの時計と食い違っています',
+    referenceSilent: '基準時刻源が応答しません',
+  },
+};

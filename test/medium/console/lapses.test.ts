@@ -7,14 +7,19 @@ import { auditTable, deviceStatus } from '#console/view/tsas/device.js';
 import { listView } from '#console/view/tsas/list.js';
 import { HOUR, MINUTE } from '#console/view/window.js';
 import { consoleOf, nodeOf } from '../../support/console/world.js';
+import { release, stop } from '../../support/evidence/stories/token-stories.js';
 import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 import { MS, S } from '../../support/state-machine/cluster.js';
 
-/** @param story seconds to wait, and audits between them */
-async function historyAfter(t: ExecutionContext, story: readonly (bigint | 'pass' | 'fail')[], span = HOUR) {
+/** A number is so many seconds to wait. */
+type Step = bigint | 'pass' | 'fail' | 'stop' | 'release';
+
+async function historyAfter(t: ExecutionContext, story: readonly Step[], span = HOUR) {
   const world = new TwoSubscribers();
   for (const step of story)
     if (typeof step === 'bigint') world.wait(step * S);
+    else if (step === 'stop') stop(world);
+    else if (step === 'release') release(world);
     else world.audit(step === 'fail' ? 700n * MS : 0n);
   const { ask } = await consoleOf(t, world, await nodeOf(t, world), 'subscriber');
   const history = await ask(tsas.deviceHistory, { device: world.device, span, end: 0, failed: false });
@@ -48,23 +53,29 @@ test.serial(
   },
 );
 
+test.serial('a stop ends the lease at once, so the whole stop counts as time without a lease', async (t) => {
+  const { seconds, audits } = await historyAfter(t, ['pass', 10n, 'stop', 18n, 'release', 2n, 'pass', 30n]);
+  t.deepEqual([seconds, Math.round(audits[0]?.afterLapseS ?? 0)], [20, 20]);
+});
+
 test.serial(
-  'a TSA fails since the first failed audit after its last certificate, or at least since the period began',
+  'a TSA fails since the first failed audit after its last certificate, whatever the period of the plot',
   async (t) => {
     const story = ['fail', 60n, 'pass', 60n, 'fail', 600n, 'fail', 60n, 'fail', 1n] as const;
-    const whole = await historyAfter(t, story);
-    const [, , firstFailed, passed] = whole.audits;
-    t.deepEqual(whole.latest, {
-      certified: passed?.label,
-      failing: { since: firstFailed?.label, mayBeEarlier: false },
-    });
-    const recent = await historyAfter(t, story, 5 * MINUTE);
-    t.deepEqual(recent.latest, {
-      certified: null,
-      failing: { since: recent.audits[1]?.label, mayBeEarlier: true },
-    });
-    t.like((await historyAfter(t, ['fail', 1n])).latest, { failing: { mayBeEarlier: false } });
-    t.like((await historyAfter(t, ['fail', 60n, 'pass', 1n])).latest, { failing: null });
+    // The table has the time of the measurement, which comes up to a second before that of its record.
+    const isAt = (label?: string | null, audit?: tsas.Audit): boolean =>
+      Math.abs(Date.parse(label ?? '') - Date.parse(audit?.label ?? '')) < 2_000;
+    const [, , firstFailed, passed] = (await historyAfter(t, story)).audits;
+    for (const span of [HOUR, 5 * MINUTE, MINUTE]) {
+      const { latest } = await historyAfter(t, story, span);
+      t.true(isAt(latest?.certified, passed));
+      t.true(isAt(latest?.failingSince, firstFailed));
+    }
+    const neverPassed = ['fail', 600n, 'fail', 1n] as const;
+    const [, first] = (await historyAfter(t, neverPassed)).audits;
+    t.true(isAt((await historyAfter(t, neverPassed, MINUTE)).latest?.failingSince, first));
+    t.is((await historyAfter(t, ['fail', 60n, 'pass', 120n], MINUTE)).latest?.failingSince, null);
+    t.is((await historyAfter(t, ['fail', 60n, 'pass', 1n])).latest?.failingSince, null);
   },
 );
 

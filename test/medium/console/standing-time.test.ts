@@ -7,6 +7,9 @@ import { findRecords, oneRecord } from '#console/view/log/api.js';
 import { describeProvenance } from '#console/view/log/sentences.js';
 import { overview } from '#console/view/overview/api.js';
 import { overviewView } from '#console/view/overview/page.js';
+import * as tsas from '#console/view/tsas/api.js';
+import { HOUR } from '#console/view/window.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { consoleOf, nodeOf } from '../../support/console/world.js';
 import { release, stop } from '../../support/evidence/stories/token-stories.js';
 import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
@@ -78,3 +81,37 @@ for (const role of ['auditor', 'subscriber'] as const)
     const record = await ask(oneRecord, { leaf: stops[1]?.leaf ?? 0 });
     t.regex(textOf(describeProvenance(record, null, 'en')), /brought it into the log not before/);
   });
+
+for (const [reason, marks] of [
+  ['DEADLINE_EXCEEDED', [true, true]],
+  ['CATCHING_UP', [true, true]],
+  ['METHOD_UNKNOWN', [undefined, undefined]],
+] as const)
+  test.serial(
+    `if the standing times fail with ${reason}, the Log states ${marks[0] ? 'no time as exact' : 'times as the older release does'}`,
+    async (t) => {
+      const world = stoppedTwice();
+      const node = await nodeOf(t, world);
+      node.node.backend.subscriberIndex.clockOutages = () => Promise.reject(new RpcError(reason));
+      const { ask } = await consoleOf(t, world, node, 'auditor');
+      const filter = { type: 'stopOrder', device: world.device, node: '', person: '', until: '', end: 0 };
+      const { records } = await ask(findRecords, filter);
+      t.deepEqual(
+        records.map(({ isStanding }) => isStanding),
+        [...marks],
+      );
+    },
+  );
+
+test.serial('a stop with a standing time proves no time without a lease', async (t) => {
+  const world = stoppedTwice();
+  const { ask } = await consoleOf(t, world, await nodeOf(t, world), 'subscriber');
+  const { lapses } = await ask(tsas.deviceHistory, {
+    device: world.device,
+    span: HOUR,
+    end: 0,
+    failed: false,
+  });
+  // The only audit was seven minutes ago, and gave a lease of three.
+  t.is(Math.round(lapses?.totalS ?? 0), 240);
+});

@@ -377,7 +377,7 @@ test('no line is drawn across a time without measurements', (t) => {
 });
 
 test('a subscriber, who sees no clock history, is referred to the reports', (t) => {
-  const view = clocksView({ nodes: [], limits: null }, '', null, () => 0, 'en');
+  const view = clocksView({ nodes: [], limits: null, outage: null }, '', null, () => 0, 'en');
   t.deepEqual(
     tagsIn(view).flatMap(({ attributes }) => attributes['href'] ?? []),
     ['#/reports'],
@@ -518,9 +518,9 @@ test('the page of the clocks gives the holdover of each clock that serves time',
   const stopped = seen('tokyo', {}, { state: 'CLOCK_STATE_OUT_OF_TOLERANCE', holdoverLeftNs: '1' });
   const nodes = [lasting('fukuoka', 49n), inOutage('osaka', 37n), stopped].map(({ node, clock }) => ({
     name: node,
-    clock: { ...clockNowOf(clock), sourceName: 'UTC(NICT)', sources: [] },
+    clock: { ...clockNowOf(clock), sourceName: { en: 'UTC(NICT)', ja: 'UTC(NICT)' }, sources: [] },
   }));
-  const said = textOf(clocksView({ nodes, limits: null }, '', null, () => 0, 'ja'));
+  const said = textOf(clocksView({ nodes, limits: null, outage: null }, '', null, () => 0, 'ja'));
   t.deepEqual(said.match(/\d+分(継続|で停止)|\d秒/g), ['49分継続', '37分で停止']);
 });
 

@@ -392,4 +392,9 @@ test.serial("the console answers for the TSA that had the key, on another TSA's 
   t.regex(shown.title.en, /not a token of .other./);
   const ofNobody = new LongLog().stamp(directoryFor(t), 'foreign', tsa.cluster.now - DAY);
   t.like(await ask(ofNobody), { answer: 'notShown' });
+
+  // A proof file is refused while no node is current, so the page must not offer one.
+  t.like(shown, { hasProofFile: true });
+  node.freshness = () => Promise.resolve({ logSize: 1, ageSeconds: 60, isWorthRetrying: false });
+  t.like(await ask(readFileSync(dispute.at('good.tsr'))), { hasProofFile: false });
 });

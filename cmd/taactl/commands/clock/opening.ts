@@ -3,9 +3,14 @@
 import { max } from '#base/time/arithmetic.js';
 import { formatMs } from '#base/time/duration-text.js';
 import { enumLabel } from '#operations/cluster-client/answers.js';
-import { boundOf, waitsForPerson, type ClockAnswer } from '#operations/cluster-client/clocks.js';
+import {
+  boundOf,
+  outageCauses,
+  waitsForPerson,
+  type ClockAnswer,
+} from '#operations/cluster-client/clocks.js';
 import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
-import { clockStateNames } from '#reporting/diagnosis/clock-states.js';
+import { clockStateNames, outageCauseNames } from '#reporting/diagnosis/clock-states.js';
 
 type Clock = GetClockResponse__Output;
 
@@ -13,20 +18,12 @@ const SYNCHRONISED = 'synchronised';
 
 /** What the tables can hold against a clock, whatever its state. The worst comes first. */
 const faults: readonly (readonly [text: string, isTrueOf: (clock: Clock) => boolean])[] = [
-  ['the reference is wrong', ({ anomaly }) => anomaly === 'confirmed'],
-  ['the reference is suspected', ({ anomaly }) => anomaly === 'suspected'],
-  ['the reference has jumped', ({ referenceJumpNs }) => referenceJumpNs !== '0'],
-  [
-    'a peer disagrees',
-    ({ peers, clockPeers }) =>
-      peers === 'disagree' || clockPeers.some(({ verdict }) => verdict === 'disagree'),
-  ],
+  ...outageCauses.map(([cause, isTrueOf]) => [outageCauseNames.en[cause], isTrueOf] as const),
   ['a peer is silent', ({ clockPeers }) => clockPeers.some(({ silent }) => silent)],
   [
     'no majority of the peers confirms the time',
     ({ peers, clockPeers }) => peers === 'unknown' && clockPeers.length > 0,
   ],
-  ['the reference is silent', ({ carriedBy }) => carriedBy === 'standard' || carriedBy === 'oscillator'],
   [
     'the next leap second is in doubt',
     ({ leap }) => ['infoStale', 'doubtful'].includes(enumLabel(leap) ?? ''),

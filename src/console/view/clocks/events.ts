@@ -9,7 +9,10 @@ type Sentences = Readonly<Record<string, readonly [en: string, ja: string]>>;
 export const transitionReasons = {
   firstSample: ['The reference answered for the first time.', '基準時刻源から最初の応答がありました。'],
   acquired: ['Enough samples of the reference agree.', '基準時刻源の測定値が十分にそろいました。'],
-  reacquiring: ['The clock is synchronising again.', '同期をやり直しています。'],
+  reacquiring: [
+    'The clock measures its reference anew, and serves no time yet.',
+    '基準時刻源の測定をやり直します。時刻はまだ提供しません。',
+  ],
   recovered: ['The uncertainty is within its limit again.', '不確かさが限度内に戻りました。'],
   noSamples: [
     'No usable sample of the reference has arrived for too long.',

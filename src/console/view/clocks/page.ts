@@ -1,11 +1,23 @@
 /** The Clocks page: current state, history, sources and events of all nodes or of one. */
 
-import { holdoverText, stateBadge, type ClockLimits } from '../clock-state.js';
+import { clockBadge, holdoverText, outageText, stateBadge, type ClockLimits } from '../clock-state.js';
 import { length, momentText, recordedTime, signed, span } from '../format.js';
 import { h, untrustedText, type Child, type Tag } from '../html.js';
 import { translate, type Language } from '../language.js';
-import { badge, card, choices, empty, heading, link, note, table, type TableColumn } from '../components.js';
+import {
+  badge,
+  banner,
+  card,
+  choices,
+  empty,
+  heading,
+  link,
+  note,
+  table,
+  type TableColumn,
+} from '../components.js';
 import { HistoryPanel, withGaps, type LabelledPlot } from '../history-panel.js';
+import { noServiceBanner } from '../no-service.js';
 import type { Visit } from '../visit.js';
 import {
   clockHistory,
@@ -46,7 +58,7 @@ export function open(visit: Visit): void {
 
 /** @param node the selected node, or empty for all */
 export function clocksView(
-  { nodes, limits }: Clocks,
+  { nodes, limits, outage }: Clocks,
   node: string,
   past: HistoryPanel<ClockHistory> | null,
   choose: (node: string) => void,
@@ -80,6 +92,7 @@ export function clocksView(
   );
   return [
     heading(say.title, say.lead, choices<string>(say.node, options, node, choose)),
+    outageBanner(outage, language),
     card(
       say.now,
       nodeTable(shown, language),
@@ -89,6 +102,13 @@ export function clocksView(
     sources.length > 0 && card(say.sources, sourceTable(sources, language)),
     past?.answer != null && card(say.events, eventTable(past.answer, language)),
   ];
+}
+
+function outageBanner(outage: Clocks['outage'], language: Language): Child {
+  if (outage === null) return null;
+  if (outage === 'ofTaa') return noServiceBanner(language);
+  const say = messages[language];
+  return banner('bad', say.noTime, outageText(outage, language), h('p', {}, link(say.remedy, 'overview')));
 }
 
 function nodeTable(nodes: Clocks['nodes'], language: Language): Tag {
@@ -103,9 +123,12 @@ function nodeTable(nodes: Clocks['nodes'], language: Language): Tag {
       { title: say.node, cell: ({ name }) => h('strong', { class: 'time' }, untrustedText(name)) },
       {
         title: say.state,
-        cell: ({ clock }) => (clock === null ? badge('bad', say.silent) : stateBadge(clock.state, language)),
+        cell: ({ clock }) => (clock === null ? badge('bad', say.silent) : clockBadge(clock, language)),
       },
-      { title: say.roles.reference, cell: ({ clock }) => clock !== null && untrustedText(clock.sourceName) },
+      {
+        title: say.roles.reference,
+        cell: ({ clock }) => clock !== null && untrustedText(clock.sourceName[language]),
+      },
       {
         title: say.bound,
         number: true,

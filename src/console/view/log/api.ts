@@ -37,6 +37,11 @@ export interface Proof {
   readonly path: readonly string[];
 }
 
+/** No published checkpoint covers the record. */
+export interface Unpublished {
+  readonly unpublished: 'noTime' | 'other';
+}
+
 export type ProofVerdict =
   | {
       readonly ok: true;
@@ -68,5 +73,5 @@ export const oneRecord = route<
   LogRecord & { readonly bytes: string; readonly years: number | null }
 >('log/record');
 
-export const proofOf = route<{ readonly leaf: number }, Proof>('log/proof');
+export const proofOf = route<{ readonly leaf: number }, Proof | Unpublished>('log/proof');
 export const proofFile = fileRoute<{ readonly leaf: number }>('log/proof-file');

@@ -91,6 +91,12 @@ export const messages = bilingual({
     refutedRemedy:
       'Check that the genesis is of this cluster; then verify the whole log: taactl audit verify.',
     unproven: 'There is no proof yet',
+    unpublished: {
+      noTime:
+        'No clock of the TAA serves time, so the nodes cannot date a checkpoint. The record gets its proof once the clocks are back.',
+      other:
+        'The nodes have not published a checkpoint with this record yet. If this lasts, see the Overview.',
+    },
     again: 'Try again',
     root: 'Root of the log',
     genesis: 'Fingerprint of the TAA',
@@ -179,6 +185,12 @@ export const messages = bilingual({
     refutedRemedy:
       'ジェネシスがこのクラスタのものか確認したうえで、taactl audit verify でログ全体を検証してください。',
     unproven: '証明をまだ取得できません',
+    unpublished: {
+      noTime:
+        'TAA の時計がいずれも時刻を提供していないため、チェックポイントを公開できません。時計が復帰すると、証明を取得できます。',
+      other:
+        'この記録を含むチェックポイントは、まだ公開されていません。続く場合は「概要」を確認してください。',
+    },
     again: '再試行',
     root: 'ログのルート',
     genesis: 'TAA の識別値',

@@ -21,6 +21,8 @@ async function check(visit: Visit, leaf: number, bytes: string): Promise<Checked
       visit.request(proofOf, { leaf }),
       import('./verifier.js'),
     ]);
+    if ('unpublished' in proof)
+      return { is: 'missing', why: messages[visit.language].unpublished[proof.unpublished] };
     return { is: 'judged', verdict: verifyRecord(leaf, bytes, proof), isOwnGenesis: proof.isOwnGenesis };
   } catch (error) {
     return { is: 'missing', why: error instanceof Error ? error.message : '' };

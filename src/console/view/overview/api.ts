@@ -2,9 +2,10 @@ import type { EvidenceGap } from '../../../state-machine/audits/conditions.js';
 import type { FindingGroup } from '../../../reporting/diagnosis/finding-group.js';
 import type { ServiceVerdict } from '../../../reporting/diagnosis/verdicts.js';
 import { route, type EmptyQuery } from '../api.js';
-import type { ClockLimits, ClockNow } from '../clock-state.js';
+import type { ClockLimits, ClockNow, ClockOutage } from '../clock-state.js';
 import type { DeviceKinds, ToldState } from '../../../operations/cluster-client/device-troubles.js';
 import type { Matter } from '../matters.js';
+import type { PossiblyOld } from '../possibly-old.js';
 
 export interface Member {
   readonly name: string;
@@ -77,6 +78,7 @@ export type Verdict =
   | ServiceVerdict
   | 'openMatters'
   | 'doubts'
+  | 'ownNoService'
   | 'ownAttention'
   | 'ownDoubts'
   | 'ownUnknown'
@@ -89,6 +91,8 @@ export interface Overview {
   readonly verdict: Verdict;
   /** No TSA may issue, although the verdict says that the service runs. */
   readonly isIdle: boolean;
+  /** Null while a clock serves time, and for a subscriber. */
+  readonly clockOutage: ClockOutage | null;
   readonly leader: string | null;
   readonly members: readonly Member[];
   /** Null for a subscriber. */
@@ -108,4 +112,6 @@ export interface Overview {
   readonly otherMatters: readonly Matter[];
 }
 
-export const overview = route<EmptyQuery, Overview>('overview');
+export const overview = route<EmptyQuery, Overview & { readonly possiblyOld: PossiblyOld | null }>(
+  'overview',
+);

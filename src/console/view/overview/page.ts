@@ -2,7 +2,7 @@
 
 import type { AlertState, ToldState } from '../../../operations/cluster-client/device-troubles.js';
 import type { FindingGroup } from '../../../reporting/diagnosis/finding-group.js';
-import { holdoverText, stateBadge, type ClockLimits } from '../clock-state.js';
+import { clockBadge, holdoverText, outageText, type ClockLimits } from '../clock-state.js';
 import { deviceAdvice, gapAdvice, gapMessages, deviceMessages, deviceTones } from '../devices.js';
 import { count, length, recordedTime, time } from '../format.js';
 import { h, untrustedText, type Child, type Tag } from '../html.js';
@@ -21,6 +21,8 @@ import {
   type Tone,
 } from '../components.js';
 import { legend } from '../plot.js';
+import { noServiceBanner } from '../no-service.js';
+import { possiblyOldBanner, type PossiblyOld } from '../possibly-old.js';
 import type { Visit } from '../visit.js';
 import {
   overview,
@@ -37,12 +39,12 @@ import { idleTexts } from '../../../reporting/diagnosis/verdicts.js';
 export function open(visit: Visit): void {
   visit.live(
     () => visit.request(overview, {}),
-    (answer) => overviewView(answer, visit.language),
+    (answer) => overviewView(answer, visit.language, answer.possiblyOld),
     2_000,
   );
 }
 
-const verdictTones: Readonly<Record<Verdict, Tone>> = {
+const verdictTones: Readonly<Record<Exclude<Verdict, 'ownNoService'>, Tone>> = {
   well: 'good',
   ownWell: 'good',
   attention: 'warn',
@@ -67,10 +69,17 @@ const verdictTones: Readonly<Record<Verdict, Tone>> = {
   noMajority: 'bad',
 };
 
-export function overviewView(shown: Overview, language: Language): Child {
+function verdictBanner({ verdict, isIdle, clockOutage }: Overview, language: Language): Tag {
+  if (verdict === 'ownNoService') return noServiceBanner(language);
+  const title = (isIdle ? idleTexts[language] : '') + messages[language].verdicts[verdict];
+  return clockOutage === null
+    ? banner(verdictTones[verdict], title)
+    : banner(verdictTones[verdict], title, outageText(clockOutage, language));
+}
+
+export function overviewView(shown: Overview, language: Language, old: PossiblyOld | null = null): Child {
   const say = messages[language];
-  const { verdict, members, links, devices, byToken, concerns, notes, otherMatters } = shown;
-  const idle = shown.isIdle ? idleTexts[language] : '';
+  const { members, links, devices, byToken, concerns, notes, otherMatters } = shown;
   const answering = members.filter(({ clock }) => clock !== null);
   const bounds = answering.flatMap(({ clock }) => clock?.bound ?? []);
   const tally = (some: number, all: number): string =>
@@ -87,7 +96,8 @@ export function overviewView(shown: Overview, language: Language): Child {
         ' · ',
       ),
     ),
-    h('div', { role: 'status' }, banner(verdictTones[verdict], idle + say.verdicts[verdict])),
+    h('div', { role: 'status' }, verdictBanner(shown, language)),
+    old !== null && possiblyOldBanner(old, language),
     figures([
       { name: say.issuing, value: tally(devices.issuing, devices.all) },
       ...(byToken.all === 0 ? [] : [{ name: say.byToken, value: tally(byToken.passing, byToken.all) }]),
@@ -312,7 +322,7 @@ function clockItem({ name, clock }: Member, limits: ClockLimits | null, language
     'li',
     { key: name, class: 'clock' },
     link(untrustedText(name), 'clocks', { node: name }),
-    clock === null ? badge('bad', messages[language].silent) : stateBadge(clock.state, language),
+    clock === null ? badge('bad', messages[language].silent) : h('span', {}, clockBadge(clock, language)),
     h('strong', {}, bound === null ? '–' : `±${length(bound)}`),
     limits !== null && gauge(bound, limits),
     clock !== null && clock.lastsS !== null && note(holdoverText(clock, language)),

@@ -26,6 +26,8 @@ export interface DeviceDetails extends ShownDevice {
   readonly interval: number;
   readonly lease: number;
   readonly stop: { readonly reason: string; readonly leaf: number; readonly acknowledged: boolean } | null;
+  /** For a subscriber: the TAA is out of service. */
+  readonly isWithoutService?: boolean;
   /** The cluster's time. */
   readonly now: string;
 }
@@ -59,7 +61,7 @@ export interface Audit {
   readonly afterLapseS: number;
 }
 
-/** The times without a lease, as far as the newest audits of a period prove them. A stop may have ended a lease sooner. */
+/** The times without a lease, as far as the newest audits of a period prove them. A suspended key may have ended a lease sooner. */
 export interface Lapses {
   /** The part of the period that those audits cover: its beginning and its length. */
   readonly since: string;
@@ -68,12 +70,12 @@ export interface Lapses {
   readonly periods: readonly Period[];
 }
 
-/** What the newest audits of a period that lasts until now say about the present. */
+/** What the history says about the present, whatever the length of the period. */
 export interface LatestAudits {
-  /** The time of the newest certified audit among them. */
+  /** The time of the newest certified audit. */
   readonly certified: string | null;
-  /** The first failed audit after that one. `mayBeEarlier`: the failures reach back to where the examined audits begin. */
-  readonly failing: { readonly since: string; readonly mayBeEarlier: boolean } | null;
+  /** The first failed audit after that one. */
+  readonly failingSince: string | null;
 }
 
 export interface DeviceHistory extends HistoryAnswer {

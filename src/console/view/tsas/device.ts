@@ -14,6 +14,7 @@ import {
 } from '../devices.js';
 import {
   gapToTell,
+  hasLapsed,
   isRemedyWaiting,
   kindsOf,
   stateToTell,
@@ -41,6 +42,7 @@ import {
   type TableColumn,
 } from '../components.js';
 import { HistoryPanel, withGaps } from '../history-panel.js';
+import { noServiceBanner } from '../no-service.js';
 import type { Plot } from '../plot.js';
 import type { OrderDialog, Visit } from '../visit.js';
 import * as api from './api.js';
@@ -123,11 +125,8 @@ function orderButton(visit: Visit, details: api.DeviceDetails, onDone: () => voi
   );
 }
 
-function failingText({ failing }: api.LatestAudits, language: Language): Child {
-  if (failing === null) return null;
-  const say = messages[language];
-  return h('p', {}, (failing.mayBeEarlier ? say.failingAtLeastSince : say.failingSince)(time(failing.since)));
-}
+const failingText = ({ failingSince }: api.LatestAudits, language: Language): Child =>
+  failingSince !== null && h('p', {}, messages[language].failingSince(time(failingSince)));
 
 /** @param latest what the loaded history knows beyond the few audits that the cluster's state remembers */
 export function deviceStatus(
@@ -137,12 +136,14 @@ export function deviceStatus(
   latest: api.LatestAudits | null = null,
 ): Child {
   const { state, stop, isHeld, found, byToken, recordedTokens } = details;
-  const alert = stateToTell(details);
+  const { isWithoutService = false } = details;
+  const alert = isWithoutService && hasLapsed(details) ? null : stateToTell(details);
   const evidenceGap = gapToTell(details);
   const say = messages[language];
   const certified = details.certificate === null ? (latest?.certified ?? null) : null;
   const reader = { isOfSubscriber, name: details.name, isRemedyWaiting: isRemedyWaiting(details) };
   return [
+    isWithoutService && noServiceBanner(language),
     alert !== null &&
       alert !== 'stopped' &&
       banner(

@@ -44,6 +44,11 @@ export interface EvidenceAudit {
   readonly sequence: number;
 }
 
+export interface TokenEvidence extends Evidence {
+  /** False while no node can prove that it is current, because the file could then lack a doubt. */
+  readonly hasProofFile: boolean;
+}
+
 /** The answer for a file that is no token, or whose token was altered. */
 export interface RefusedToken {
   readonly name: string;
@@ -51,7 +56,7 @@ export interface RefusedToken {
 }
 
 export const evidence = route<Moment, Evidence & { readonly moment: string }>('tsas/evidence');
-export const tokenEvidence = route<Token, Evidence | RefusedToken>('tsas/token-evidence');
+export const tokenEvidence = route<Token, TokenEvidence | RefusedToken>('tsas/token-evidence');
 export const proofFile = fileRoute<Token>('tsas/proof-file');
 export const evidenceFile = fileRoute<Moment>('tsas/evidence-file');
 export const supplementFile = fileRoute<Moment>('tsas/supplement-file');

@@ -46,6 +46,8 @@ const evidenceMessages = bilingual({
       'This answer is about a time. Anybody can write that time into a token, so check the token itself.',
     onlyToken: 'This answer is about the token. To learn whether a document matches it, use taactl check.',
     downloadProof: 'Download the proof file',
+    noProofFile:
+      'A proof file can be downloaded once the TAA is back in service. One that was made now could lack a doubt.',
     download: 'Download the evidence',
     downloadSupplement: 'Download the supplement',
     freeText: 'Whoever gets the files can read this reason: ',
@@ -70,6 +72,8 @@ const evidenceMessages = bilingual({
     onlyToken:
       'これはトークンについての判定です。文書がトークンと一致するかどうかは、taactl check で確認してください。',
     downloadProof: '証明ファイルをダウンロード',
+    noProofFile:
+      '証明ファイルは、TAA の復旧後にダウンロードできます。現在作成すると、疑義が漏れるおそれがあります。',
     download: '証拠をダウンロード',
     downloadSupplement: '補足ファイルをダウンロード',
     freeText: 'ファイルを受け取った人は、次の理由を読むことができます：',
@@ -198,13 +202,15 @@ export function openTokenEvidence(visit: Visit, token: Token): void {
       heading(
         own.ofToken,
         untrustedText(shown.name),
-        !('refusal' in shown) && button(own.downloadProof, () => visit.save(proofFile, token), 'primary'),
+        !('refusal' in shown) &&
+          shown.hasProofFile &&
+          button(own.downloadProof, () => visit.save(proofFile, token), 'primary'),
       ),
       'refusal' in shown
         ? [banner('bad', shown.refusal[language]), another]
         : answerView(
             shown,
-            [note(own.onlyToken), another],
+            [!shown.hasProofFile && note(own.noProofFile), note(own.onlyToken), another],
             'taactl check DOCUMENT --evidence FILE.proof --genesis GENESIS',
             language,
             printButtonOf(visit),

@@ -73,11 +73,6 @@ export const messages = bilingual({
       '.',
     ],
     failingSince: (since: Child): Child => ['It has been failing since ', since, '.'],
-    failingAtLeastSince: (since: Child): Child => [
-      'It has been failing at least since ',
-      since,
-      '. Earlier audits were not examined.',
-    ],
     lapse: 'No lease',
     afterLapse: (length: string) => `after ${length} without a lease`,
     inDoubt: 'In doubt',
@@ -178,11 +173,6 @@ export const messages = bilingual({
       ' 以降だけです。',
     ],
     failingSince: (since) => [since, ' から不合格が続いています。'],
-    failingAtLeastSince: (since) => [
-      '少なくとも ',
-      since,
-      ' から不合格が続いています。それより前の時刻監査は調べていません。',
-    ],
     lapse: 'リースなし',
     afterLapse: (length) => `直前の ${length}はリースなし`,
     inDoubt: '疑義あり',

@@ -92,7 +92,7 @@ const atOneNode: readonly (readonly [causes: readonly FindingName[], effects: re
   [['NO_QUORUM'], ['noLeaderAnswer', 'NOT_PUBLISHED', 'WORK_STALLED']],
   [['DISK_STALLED'], ['DISK_SLOW', 'NOT_PUBLISHED', 'WORK_STALLED']],
   [clockRefusals, ['clockState', 'quarantined', 'CLOCK_STATE']],
-  [['CLOCK_REFERENCE_JUMPED'], ['longHoldover']],
+  [['CLOCK_REFERENCE_JUMPED'], ['longHoldover', 'CLOCK_NOT_SYNCHRONISED', 'CLOCK_DISRUPTED']],
 ];
 
 const ofSameNode: Rule = (effect, cause) =>
@@ -128,6 +128,12 @@ const ofOutage: Rule = (effect, cause, { clocks }) =>
 const ofNoTime: Rule = (effect, cause, { clocks }) =>
   isOneOf(effect, 'SERVICE_LOST') && isOneOf(cause, ...clockRefusals) && !valuesOf(clocks).some(servesTime);
 
+/** Two clocks must date a checkpoint. The advice for a missing checkpoint, to check links and disks, would mislead without them. */
+const ofUndatedCheckpoint: Rule = (effect, cause, { clocks }) =>
+  isOneOf(effect, 'NOT_PUBLISHED') &&
+  isOneOf(cause, ...clockRefusals) &&
+  valuesOf(clocks).filter(servesTime).length < 2;
+
 /** The first rule that finds a cause wins. */
 const rules = [
   ofSilence,
@@ -138,6 +144,7 @@ const rules = [
   ofSameNode,
   ofOutage,
   ofNoTime,
+  ofUndatedCheckpoint,
   ofWeakVoter,
 ];
 

@@ -7,8 +7,8 @@ import { shutDownsIn } from '#platform/wire/facts/findings.js';
 import type { FindingName } from '#reporting/diagnosis/catalogue.js';
 import type { ServiceVerdict } from '#reporting/diagnosis/verdicts.js';
 import type { Device } from '../../cluster-client/device-summary.js';
-import { tallyOf, troublesOf, type DeviceTrouble } from '../../cluster-client/device-troubles.js';
-import { auditingNodes, servesTime, surveyOf, type Clock, type Survey } from '../../cluster-client/survey.js';
+import { hasLapsed, tallyOf, troublesOf, type DeviceTrouble } from '../../cluster-client/device-troubles.js';
+import { noAuditingClock, servesTime, surveyOf, type Survey } from '../../cluster-client/survey.js';
 import { byArea, found, isOneOf, stateOf, type DoctorFinding } from './finding.js';
 import { diagnose, valuesOf, type Observations } from './findings.js';
 import { fold, lostNode, votersIn, type Cause } from './folding.js';
@@ -51,9 +51,6 @@ export function leaderOf({ best, seen }: Survey): string | null {
   if (voters.length > 0 && 2 * voters.filter(hasNone).length >= voters.length) return null;
   return views.find(({ leader }) => leader !== '' && !hasNone(leader))?.leader ?? null;
 }
-
-const hasLapsed = ({ state }: Device): boolean =>
-  ['silent', 'expired', 'uncertified', 'outdated'].includes(state);
 
 /** Under these verdicts every lease ends, through no fault of a TSA. */
 const outages: readonly ServiceVerdict[] = ['minority', 'noMajority', 'closed', 'noTime', 'impaired'];
@@ -110,10 +107,15 @@ export function summarise(situation: Situation): Summary {
     verdict,
     isIdle: !stoppages.includes(verdict) && mayNoneIssue(devices),
     findings,
-    causes,
+    causes: outage === 'noTime' ? clocksFirst(causes) : causes,
     troubles: unexplainedTroubles(running, verdict, isLost),
   };
 }
+
+const clocksFirst = (causes: readonly Cause[]): readonly Cause[] => [
+  ...causes.filter(({ area }) => area === 'clocks'),
+  ...causes.filter(({ area }) => area !== 'clocks'),
+];
 
 /**
  * An outage explains why leases have ended, so nothing more is said about those TSAs. SERVICE_LOST only states that leases have ended.
@@ -137,10 +139,6 @@ function seesMinority({ seen, best }: Survey): boolean {
   const voters = votersIn(best);
   return voters.length > 0 && 2 * seen.filter(({ node }) => voters.includes(node)).length <= voters.length;
 }
-
-/** A witness or a standby may work without a clock, so its clock says nothing about the service. */
-const noAuditingClock = (survey: Survey, holds: (clock: Clock) => boolean): boolean =>
-  auditingNodes(survey).length > 0 && !auditingNodes(survey).some(({ clock }) => holds(clock));
 
 /** Null if the cluster has a leader, and knows the time or no longer needs it. */
 function outageOf(survey: Survey, situation: Situation, findings: readonly DoctorFinding[]): Outage | null {

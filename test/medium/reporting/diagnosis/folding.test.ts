@@ -322,6 +322,44 @@ test('a loss of service is a consequence of the clocks only if none of them serv
   t.true(isLossTold([withoutTime('fukuoka'), osaka, seen('tokyo', lossReported)]));
 });
 
+const unpublished = (node: string, more: GetStatusResponse = {}): SurveyedNode =>
+  seen(
+    node,
+    { impairments: ['CLOCK_NOT_SYNCHRONISED', 'NOT_PUBLISHED'], ...more },
+    { state: 'CLOCK_STATE_ACQUIRING' },
+  );
+
+test('a jump of the reference comes first, and explains the clocks and the missing checkpoint', (t) => {
+  const jumped = {
+    warnings: ['a peer is silent', 'it has jumped'],
+    warningSubjects: ['link', 'CLOCK_REFERENCE_JUMPED'],
+  };
+  const { causes } = summaryOf(names.map((node) => unpublished(node, jumped)));
+  t.deepEqual(
+    [...new Set(causes.filter(({ state }) => state === 'problem').map(({ code }) => code))],
+    ['CLOCK_REFERENCE_JUMPED', 'link'],
+  );
+});
+
+test('a missing checkpoint is a consequence of the clocks only if fewer than two serve time', (t) => {
+  const serving = (node: string): SurveyedNode => seen(node, { impairments: ['NOT_PUBLISHED'] });
+  const isTold = (answers: readonly Answer[]): boolean =>
+    summaryOf(answers).causes.some(({ code }) => code === 'NOT_PUBLISHED');
+  t.false(isTold([unpublished('fukuoka'), unpublished('osaka'), serving('tokyo')]));
+  t.true(isTold([unpublished('fukuoka'), serving('osaka'), serving('tokyo')]));
+});
+
+test('doctor counts the criteria without evidence, and status keeps its notes for what is due', (t) => {
+  const notes = ['COMPLIANCE', 'ENTRY_DUE'].map((subject) => ({ subject, message: subject }));
+  const alarms = [{ code: 'COMPLIANCE', ageSeconds: '60' }];
+  const summary = summaryOf([seen('fukuoka'), seen('osaka', { alarms }), seen('tokyo', { notes })]);
+  const textOf = (command: 'status' | 'doctor'): string =>
+    messageText(summary, command, { isWide: false, language: 'en' });
+  t.is(summary.verdict, 'well');
+  t.deepEqual(textOf('doctor').match(/COMPLIANCE|ENTRY_DUE/g), ['COMPLIANCE', 'ENTRY_DUE']);
+  t.deepEqual(textOf('status').match(/COMPLIANCE|ENTRY_DUE/g), ['ENTRY_DUE']);
+});
+
 for (const [when, status] of [
   ['before the nodes report it', {}],
   ['after the nodes have reported it', lossReported],

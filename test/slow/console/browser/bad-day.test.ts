@@ -164,6 +164,12 @@ test.serial(
       await open(page, 'overview');
       await sees(page, 'The time is not known');
       t.regex(await textOf(page), /TSAs that may issue\s+Not known/);
+      const opening =
+        page === staff ? /the reference has jumped[^]*wait for a person/ : /The fault is the TAA/;
+      t.regex(await page.locator('.banner').first().innerText(), opening);
+      await open(page, 'clocks');
+      t.regex(await page.locator('#page .banner').innerText(), opening);
+      t.deepEqual(await barriersOf(page), []);
       await open(page, 'tsas');
       t.regex(
         await page.locator('tr', { hasText: 'tsa-honest' }).innerText(),
@@ -171,7 +177,7 @@ test.serial(
       );
       t.notRegex(await textOf(page), /May issue| ago/);
       await openTsa(page, 'tsa-honest');
-      await sees(page, 'No node that answers serves time');
+      await sees(page, page === staff ? 'No node that answers serves time' : 'The TAA is out of service');
       t.is((await textOf(page)).includes('taactl clock status'), page === staff);
       t.deepEqual(await barriersOf(page), []);
     }

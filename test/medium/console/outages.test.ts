@@ -1,0 +1,157 @@
+/** In an outage of the TAA, every page leads with the cause for staff, and with the TAA's fault for a subscriber. */
+
+import test, { type ExecutionContext } from 'ava';
+import { assess } from '#console/routes/assessment.js';
+import { clockOutageOf } from '#console/routes/clock-state.js';
+import { clocks } from '#console/view/clocks/api.js';
+import { clocksView } from '#console/view/clocks/page.js';
+import { textOf } from '#console/view/html.js';
+import { oneRecord, proofOf } from '#console/view/log/api.js';
+import { overview } from '#console/view/overview/api.js';
+import { overviewView } from '#console/view/overview/page.js';
+import * as tsas from '#console/view/tsas/api.js';
+import { deviceStatus } from '#console/view/tsas/device.js';
+import type { Role } from '#evidence/identity.js';
+import { readMeasurementRecord } from '#evidence/log/audit-records.js';
+import { surveyOf } from '#operations/cluster-client/survey.js';
+import type { GetClockResponse } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import { names, seen, silent } from '../../support/console/surveyed.js';
+import { consoleOf, nodeOf } from '../../support/console/world.js';
+import type { FakeNode } from '../../support/rpc/fake-node.js';
+import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
+import { S } from '../../support/state-machine/cluster.js';
+
+const JUMPED = {
+  state: 'CLOCK_STATE_ACQUIRING',
+  referenceJumpNs: '200000000',
+  toSynchronisationNs: '-1',
+} as const;
+const STARTING = { state: 'CLOCK_STATE_ACQUIRING', toSynchronisationNs: '40000000000' } as const;
+const UNHEARD = {
+  ...STARTING,
+  state: 'CLOCK_STATE_OUT_OF_TOLERANCE',
+  sources: [{ role: 'reference', reach: 0, unanswered: '9' }],
+} as const satisfies GetClockResponse;
+
+const outageOf = (...all: readonly GetClockResponse[]) =>
+  clockOutageOf(
+    surveyOf(
+      names.map((name, i) => seen(name, {}, all[i])),
+      [],
+    ),
+  );
+
+test('an outage of the clocks names each cause, and tells the clocks that wait from those that return', (t) => {
+  t.deepEqual(outageOf(JUMPED, UNHEARD, JUMPED), {
+    causes: [
+      { cause: 'referenceJumped', nodes: ['fukuoka', 'tokyo'] },
+      { cause: 'referenceSilent', nodes: ['osaka'] },
+    ],
+    waiting: ['fukuoka', 'tokyo'],
+    returning: { nodes: ['osaka'], inS: 40 },
+  });
+  const justStarted = { ...STARTING, sources: [{ role: 'reference', reach: 0 }] };
+  t.like(outageOf(justStarted, STARTING, STARTING), { causes: [], waiting: [] });
+  t.is(outageOf(JUMPED, JUMPED, {}), null);
+});
+
+const OLD = { logSize: 1, ageSeconds: 60, isWorthRetrying: false };
+
+const faults = {
+  'a false reference': ({ backend: { admin } }: FakeNode): void => {
+    const clock = admin.clock();
+    admin.clock = () => ({ ...clock, ...JUMPED, sourceName: 'laboratory, not UTC(NICT)' });
+  },
+  'a lost majority': (node: FakeNode): void => {
+    node.freshness = () => Promise.resolve(OLD);
+  },
+  'a missing checkpoint': (node: FakeNode): void => {
+    node.freshness = (needsCheckpoint) => Promise.resolve(needsCheckpoint ? OLD : 'current');
+  },
+};
+
+/** The TSA's only audit was ten minutes ago. */
+async function consoleIn(t: ExecutionContext, fault: keyof typeof faults | null, role: Role) {
+  const world = new TwoSubscribers();
+  world.audit();
+  world.wait(600n * S);
+  const servers = await nodeOf(t, world);
+  if (fault !== null) faults[fault](servers.node);
+  return { ...(await consoleOf(t, world, servers, role)), world, node: servers.node };
+}
+
+test.serial(
+  'after a false reference, staff read first why, and that the clock waits for a person',
+  async (t) => {
+    const { ask } = await consoleIn(t, 'a false reference', 'auditor');
+    const why = 'Cause: the reference has jumped (n1).The clock of n1 waits for a person.';
+    t.true(textOf(overviewView(await ask(overview, {}), 'en')).includes(`vouch for the time.${why}`));
+    const shown = await ask(clocks, {});
+    const page = (language: 'en' | 'ja'): string => textOf(clocksView(shown, '', null, () => 0, language));
+    t.true(page('en').includes(`certifies nothing.${why}`));
+    t.regex(page('en'), /n1Waits for a person/);
+    t.regex(page('ja'), /原因：基準時刻源の時刻が飛びました.*担当者の対応待ち.*実験環境/);
+    t.notRegex(page('ja'), /laboratory/);
+  },
+);
+
+const NO_SERVICE = /The TAA is out of service.*The fault is the TAA’s/;
+
+for (const fault of Object.keys(faults) as (keyof typeof faults)[])
+  test.serial(`after ${fault}, a subscriber reads first that the fault is the TAA's`, async (t) => {
+    const { ask, world } = await consoleIn(t, fault, 'subscriber');
+    const shown = await ask(overview, {});
+    t.like(shown, { verdict: 'ownNoService', clockOutage: null, concerns: [] });
+    const page = textOf(overviewView(shown, 'en', shown.possiblyOld));
+    t.regex(page.split('This page may be out of date')[0] ?? '', NO_SERVICE);
+    t.is(page.includes('This page may be out of date'), fault === 'a lost majority');
+    const ofTsa = textOf(deviceStatus(await ask(tsas.device, { device: world.device }), 'en', true));
+    t.regex(ofTsa, NO_SERVICE);
+    t.notRegex(ofTsa, /Its owner checks|Check the network/);
+  });
+
+test.serial("a subscriber's page of the clocks gives no cause", async (t) => {
+  const { ask } = await consoleIn(t, 'a false reference', 'subscriber');
+  const page = textOf(clocksView(await ask(clocks, {}), '', null, () => 0, 'en'));
+  t.regex(page, NO_SERVICE);
+  t.notRegex(page, /jumped|for a person|by itself,/);
+});
+
+test.serial('a silent TSA of a sound TAA is still its owner’s affair', async (t) => {
+  const { ask, world } = await consoleIn(t, null, 'subscriber');
+  t.like(await ask(overview, {}), { verdict: 'ownAttention', concerns: [{ state: 'silent' }] });
+  t.false((await ask(tsas.device, { device: world.device })).isWithoutService);
+  t.is((await ask(clocks, {})).outage, null);
+});
+
+test('a subscriber is told of a silent node only while the other nodes serve', (t) => {
+  const survey = surveyOf([seen('fukuoka'), seen('osaka')], [silent('tokyo')]);
+  const concernsIf = (isWithoutService: boolean) =>
+    assess(survey, [], { matters: [], onlyDoubts: true, isWithoutService }).concerns;
+  t.deepEqual(concernsIf(false), [{ kind: 'silent', node: 'tokyo' }]);
+  t.deepEqual(concernsIf(true), []);
+});
+
+for (const role of ['auditor', 'subscriber'] as const)
+  for (const [fault, unpublished] of [
+    ['a false reference', 'noTime'],
+    ['a missing checkpoint', 'other'],
+  ] as const)
+    test.serial(`after ${fault}, the role ${role} sees a new record, and why it has no proof`, async (t) => {
+      const { ask, world, node } = await consoleIn(t, fault, role);
+      const { log } = node.backend;
+      const inclusionProof = log.inclusionProof.bind(log);
+      const leaf = world.cluster.leaves.findLastIndex((one) => readMeasurementRecord(one) !== null);
+      const published = { ...(await log.checkpoint(0, new AbortController().signal)), size: leaf };
+      const notYet = (): Promise<never> => Promise.reject(new RpcError('NOT_YET_PUBLISHED'));
+      Object.assign(log, {
+        checkpoint: (minSize: number) => (minSize > leaf ? notYet() : Promise.resolve(published)),
+        inclusionProof: (index: number, size: number) =>
+          size === 0 ? notYet() : inclusionProof(index, size),
+      });
+      t.is((await ask(oneRecord, { leaf })).type, 'measurement');
+      t.deepEqual(await ask(proofOf, { leaf }), { unpublished });
+      published.size += 1;
+      t.true('checkpoint' in (await ask(proofOf, { leaf })));
+    });
