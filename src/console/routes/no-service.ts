@@ -2,7 +2,8 @@
 
 import type { Connection } from '#operations/cluster-client/connection.js';
 import type { Device } from '#operations/cluster-client/device-summary.js';
-import type { Survey } from '#operations/cluster-client/survey.js';
+import { hasLapsed } from '#operations/cluster-client/device-troubles.js';
+import { servesTime, type Survey } from '#operations/cluster-client/survey.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 
 /**
@@ -11,11 +12,14 @@ import { RpcError } from '#platform/wire/rpc-error.js';
  */
 export async function isWithoutService(
   connection: Connection,
-  { isTimeKnown }: Survey,
+  { isTimeKnown, seen, silent }: Survey,
   devices: readonly Device[],
 ): Promise<boolean> {
   if (devices.every(({ retired }) => retired)) return false;
   if (!isTimeKnown || connection.possiblyOld !== null) return true;
+  // The question makes the nodes sign a checkpoint, so a page that shows nothing amiss does not ask it.
+  const areNodesSound = silent.length === 0 && seen.every(({ clock }) => servesTime(clock));
+  if (areNodesSound && !devices.some((device) => !device.retired && hasLapsed(device))) return false;
   // A late checkpoint must not mark the page's other data as old.
   const probe = connection.forTask();
   await probe.call('GetCheckpoint', {}).catch((error: unknown) => {
