@@ -42,7 +42,8 @@ export async function readDeviceHistory(
   const steps = slices.toReversed().flatMap((slice) => slice.steps);
   const newest = await newestAudits(connection, device, slices, false, MOST_EXAMINED);
   const rows = failed ? await newestAudits(connection, device, slices, true, MOST_ROWS) : newest;
-  const stops = await stopsSince(connection, device, newest.at(-1)?.leaf ?? logSize, logSize);
+  const end = period.to < now ? await new LogReader(connection).firstAt(grid.to, logSize, device) : null;
+  const stops = await stopsBetween(connection, device, newest.at(-1)?.leaf ?? logSize, end ?? logSize);
   const { lapses, secondsBefore } = findLapses(
     newest.toReversed(),
     stops,
@@ -80,8 +81,8 @@ export async function readDeviceHistory(
   };
 }
 
-/** The times of the device's stops, oldest first. A stop with a standing time is left out, because it may have come after the lease. */
-async function stopsSince(
+/** The times of the device's stops between two leaves, oldest first. A stop with a standing time is left out, because it may have come after the lease. */
+async function stopsBetween(
   connection: Connection,
   device: string,
   start: number,
