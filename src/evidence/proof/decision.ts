@@ -23,6 +23,7 @@ import {
   type Candidate,
   type StatementCandidate,
 } from './candidates.js';
+import { evidenceOfKey } from './evidence-of-key.js';
 import type { PooledDoubts } from './pooled-doubts.js';
 import { joined, type Source, type SourceOpener } from './sources.js';
 
@@ -69,7 +70,7 @@ function byCoverage(
   { doubts: pooled, now, tokenVerifier, cluster }: DecisionContext,
 ): StatementCandidate | null {
   const context = { lists, now, closed: pooled.closed, verifier: tokenVerifier, cluster, isAccuracyJudged };
-  const candidates = coverage.flatMap((evidence) => {
+  const candidates = evidenceOfKey(token, coverage, tokenVerifier).flatMap((evidence) => {
     const doubts = evidence.doubts.map((own): MergedDoubts => pooled.of(own.device) ?? own);
     const judge = (files: readonly MergedDoubts[]) =>
       judgeByCoverage({ ...evidence, doubts: files }, token, context);
