@@ -22,6 +22,7 @@
  * interval, and so must a no.
  */
 
+import { rememberingEach } from '#base/caches/remember.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import { min } from '#base/time/arithmetic.js';
 import type { TaiInterval, TaiNs } from '#base/time/types.js';
@@ -173,7 +174,9 @@ export type MomentJudge = (
  * each question in full. Files that anybody has sent go through a pool (../proof/pool.ts).
  */
 export function momentJudge(trust: BundleTrust, verifier: SignatureVerifier, now?: TaiNs): MomentJudge {
-  const checks = sharedChecks(trust, verifier);
+  const shared = sharedChecks(trust, verifier);
+  // The program gives the same arrays for many questions, and never changes them.
+  const checks = { ...shared, open: rememberingEach(shared.open) };
   return (files, query, inLog = []) => {
     const opened = files.map(checks.open);
     const lists: VerifiedTokenLists[] = [];

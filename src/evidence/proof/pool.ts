@@ -294,7 +294,7 @@ export class EvidencePool {
 
   /** A report in any of the doubts files that this key of a unit was stolen. @param key SHA-256 of its SubjectPublicKeyInfo */
   theftOf(key: Uint8Array): Theft | null {
-    for (const device of this.#doubts.devices) {
+    for (const { device } of this.#doubts.theftReports) {
       const known = this.#doubts.of(device);
       const doubt = known?.doubts.find((one) => isTheftOf(one, key));
       if (known && doubt) return { doubt, knownAt: known.asOf, files: this.#doubts.filesOf([device]) };

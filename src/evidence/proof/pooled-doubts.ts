@@ -14,6 +14,9 @@ import {
 export class PooledDoubts {
   /** By device, the files that no later one continues. */
   readonly #files = new Map<string, readonly (VerifiedDoubts & { readonly bytes: Uint8Array })[]>();
+  /** What every question derives from those files, until they change. */
+  readonly #merged = new Map<string, MergedDoubts>();
+  #theftReports: readonly VerifiedDoubts[] | undefined;
   #closed: Closing | null = null;
   #changes = 0;
 
@@ -33,9 +36,10 @@ export class PooledDoubts {
 
   /** The files that report the theft of any unit's key. */
   get theftReports(): readonly VerifiedDoubts[] {
-    return [...this.#files.values()]
+    this.#theftReports ??= [...this.#files.values()]
       .flat()
       .filter(({ doubts }) => doubts.some(({ cause }) => cause === 'unitKey'));
+    return this.#theftReports;
   }
 
   keep(doubts: VerifiedDoubts, bytes: Uint8Array): void {
@@ -44,15 +48,19 @@ export class PooledDoubts {
     const kept = lastOfEachHistory([...known, { ...doubts, bytes }]);
     if (kept.length === known.length && kept.every((one, i) => one === known[i])) return;
     this.#files.set(doubts.device, kept);
+    this.#merged.delete(doubts.device);
+    this.#theftReports = undefined;
     this.#changes += 1;
     if ((doubts.closed ?? this.#closed) !== null)
       this.#closed = closingAmong([...this.#files.values()].flat());
   }
 
   of(device: string): MergedDoubts | null {
-    const merged = mergeDoubts(this.#files.get(device) ?? []);
+    const merged = this.#merged.get(device) ?? mergeDoubts(this.#files.get(device) ?? []);
+    if (merged === null) return null;
+    this.#merged.set(device, merged);
     // The file of another device may show that the log was opened again.
-    return merged?.closed !== undefined && this.#closed === null ? { ...merged, closed: undefined } : merged;
+    return merged.closed !== undefined && this.#closed === null ? { ...merged, closed: undefined } : merged;
   }
 
   filesOf(devices: readonly string[]): readonly Uint8Array[] {

@@ -21,12 +21,15 @@ import { kindOfEvidence, looksLikeCborMap } from '../file-kinds.js';
 import type { MomentFile } from '../moment/files.js';
 import type { MomentRefusal } from '../moment/index.js';
 import type { VerifiedTokenLists } from '../moment/list-file.js';
-import { MAX_KEPT_FILE_BYTES, sharedChecks, type SharedChecks } from '../moment/shared-checks.js';
+import {
+  fitsInCache,
+  MAX_BRACKETS,
+  sharedChecks,
+  weightOfFile,
+  type SharedChecks,
+} from '../moment/shared-checks.js';
 import { decodeProofFile } from './file.js';
 import { bracketOfReceipt, looseAudits, type LooseAudits } from './loose-audits.js';
-
-/** A proof has the statements of one day, and a folder is often sorted by date. */
-const MAX_KEPT_EVIDENCE_FILES = 64;
 
 /** A bracket, a supplement or a receipt. Within a proof file, it is verified only with a question. */
 export interface Bracket {
@@ -106,10 +109,12 @@ export class SourceOpener {
   readonly #trust: BundleTrust;
   /** An entry lasts as long as `checks` or a source keeps the opened file. */
   readonly #parts = new WeakMap<MomentFile, Part | EvidenceFileRefusal>();
+  /** Opens a copy, because a part would keep its whole proof file in memory. */
   readonly #openAndKeepCoverage = remembering(
-    (file: Uint8Array) => this.#openCoverage(file),
+    (file: Uint8Array) => this.#openCoverage(new Uint8Array(file)),
     contentKey,
-    MAX_KEPT_EVIDENCE_FILES,
+    MAX_BRACKETS,
+    weightOfFile,
   );
 
   constructor(trust: BundleTrust, verifier: SignatureVerifier) {
@@ -157,7 +162,7 @@ export class SourceOpener {
 
   #partOf(file: Uint8Array): Part | EvidenceFileRefusal {
     if (kindOfEvidence(file) === 'evidence')
-      return file.length > MAX_KEPT_FILE_BYTES ? this.#openCoverage(file) : this.#openAndKeepCoverage(file);
+      return fitsInCache(file) ? this.#openAndKeepCoverage(file) : this.#openCoverage(file);
     const opened = this.checks.open(file);
     const part = this.#parts.get(opened) ?? this.#openOther(opened, file);
     this.#parts.set(opened, part);

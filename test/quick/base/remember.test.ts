@@ -31,3 +31,15 @@ test('a function of an object runs once for each object, also if its result is n
   t.deepEqual([named, unnamed, named, unnamed].map(nameOf), ['a', null, 'a', null]);
   t.is(runs, 2);
 });
+
+test('a heavy result displaces as many results as it weighs', (t) => {
+  const asked: string[] = [];
+  const note = remembering(
+    (name: string) => asked.push(name),
+    (name) => name,
+    4,
+    (name) => name.length,
+  );
+  for (const name of ['a', 'b', 'c', 'xyz', 'c', 'xyz', 'b', 'xyz', 'c']) note(name);
+  t.deepEqual(asked, ['a', 'b', 'c', 'xyz', 'b', 'c']);
+});

@@ -1,0 +1,49 @@
+/** What many proofs have in common is verified once, whatever its size and whatever the order of the proofs. The tests count that work. */
+
+import { mock } from 'node:test';
+import test from 'ava';
+import { bytesOf } from '#base/bytes.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { trustOfGenesis } from '#evidence/certificate/bundle.js';
+import { verifyGenesis } from '#evidence/genesis.js';
+import { SourceOpener, type KeepDoubts } from '#evidence/proof/sources.js';
+import { publishedEvidence } from '../../../support/evidence/coverage.js';
+import { addOldDoubts } from '../../../support/evidence/old-doubts.js';
+import { StampingTsa } from '../../../support/verifier/entry/stamping-tsa.js';
+
+const openerFor = ({ genesis }: StampingTsa): SourceOpener =>
+  new SourceOpener(trustOfGenesis(verifyGenesis(genesis, nodeVerifier).genesis), nodeVerifier);
+
+test('a file with 1,500 doubts is verified once for all proofs that hold it', async (t) => {
+  const stamping = new StampingTsa();
+  const { tsa } = stamping;
+  addOldDoubts(tsa, 1_500);
+  stamping.stamp(bytesOf('an invoice'));
+  for (const file of [await tsa.doubtsFile(), await publishedEvidence(tsa)]) {
+    const opener = openerFor(stamping);
+    const keep = mock.fn<KeepDoubts>();
+    for (let proof = 0; proof < 3; proof++) opener.open(new Uint8Array(file), keep);
+    const verified = new Set(keep.mock.calls.map((call) => call.arguments[0]));
+    t.like([...verified], [{ doubts: { length: 1_500 } }]);
+    t.is(verified.size, 1);
+    t.true(file.length > 128 * 1024);
+  }
+});
+
+test('a bracket is verified once, although a hundred other proofs lie between two proofs that hold it', async (t) => {
+  const stamping = new StampingTsa({ isRecording: true });
+  const proofs: Uint8Array[] = [];
+  for (let n = 0; n <= 100; n++) {
+    stamping.stamp(bytesOf(`invoice ${n}`));
+    proofs.push(await stamping.proof());
+  }
+  const opener = openerFor(stamping);
+  const verifiedAuditsOf = (proof: Uint8Array) => {
+    const opened = opener.openProof(new Uint8Array(proof), () => undefined);
+    const brackets = opened.ok ? [...opened.stamps.values()].flatMap((source) => source.brackets) : [];
+    return opener.checks.evidence(brackets.map((bracket) => bracket.opened));
+  };
+  const [first] = proofs.map(verifiedAuditsOf);
+  t.like(first, { ok: true });
+  t.true(verifiedAuditsOf(proofs[0] as Uint8Array) === first);
+});
