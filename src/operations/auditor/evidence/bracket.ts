@@ -10,7 +10,7 @@
 import { hexOf } from '#base/bytes.js';
 import { encode } from '#base/cbor.js';
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
-import { contentKey, remembering } from '#base/caches/remember.js';
+import { constantContentKey, contentKey, remembering } from '#base/caches/remember.js';
 import type { LogReader } from '../../cluster-client/log-reader.js';
 import type { TaiInterval } from '#base/time/types.js';
 import { taiOf, type UtcMoment } from '#evidence/answer/leap-seconds.js';
@@ -87,9 +87,9 @@ export class BracketBuilder {
   readonly lists: TokenListFinder;
   readonly #log: BracketSource;
   readonly #device: string;
-  readonly #decode = remembering(decodeLeaf, contentKey, MAX_RECORDS);
-  readonly #readStatement = remembering(statementIn, contentKey, MAX_BRACKETS);
-  readonly #readNote = remembering(readCheckpoint, contentKey, 1);
+  readonly #decode = remembering(decodeLeaf, constantContentKey, MAX_RECORDS);
+  readonly #readStatement = remembering(statementIn, constantContentKey, MAX_BRACKETS);
+  readonly #readNote = remembering(readCheckpoint, constantContentKey, 1);
   readonly #prove = memoize(
     (published: FetchedCheckpoint, selection: Selection) => prove(this.#log, published, selection),
     keyOfSelection,

@@ -4,6 +4,7 @@
  * so a binary search reads little of a long log.
  */
 
+import { rememberingEach } from '#base/caches/remember.js';
 import { commonOf } from '#state-machine/records/index.js';
 import { measurementIn } from '#evidence/log/audit-records.js';
 import { readRestrictionNumber } from '#evidence/moment/restriction.js';
@@ -55,8 +56,11 @@ export async function restrictionsUntil(
   return restrictions;
 }
 
+/** The searches for many tokens pass the same leaves. */
+const isRestriction = rememberingEach((leaf: Uint8Array) => readRestrictionNumber(leaf) !== null);
+
 const restricts = ({ leaf, record }: DecodedLeaf, { device }: DeviceSearch): boolean =>
-  commonOf(record).device === device && readRestrictionNumber(leaf) !== null;
+  commonOf(record).device === device && isRestriction(leaf);
 
 /** Restrictions until the next measurement that counts them. */
 async function readToMeasurement(

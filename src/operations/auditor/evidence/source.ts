@@ -5,7 +5,7 @@
 
 import { orNull } from '#base/cbor-reader.js';
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
-import { contentKey, remembering } from '#base/caches/remember.js';
+import { constantContentKey, remembering } from '#base/caches/remember.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { Connection } from '../../cluster-client/connection.js';
 import { fetchDoubtsFile, listDoubts } from '../../cluster-client/doubts.js';
@@ -270,8 +270,8 @@ export function sharedJudging(verifier: SignatureVerifier = nodeVerifier, now?: 
   };
   return {
     verifier,
-    under: remembering(under, contentKey, 1),
-    isComplete: remembering(isCompleteDoubtsFile, contentKey, MAX_DOUBTS_FILES),
+    under: remembering(under, constantContentKey, 1),
+    isComplete: remembering(isCompleteDoubtsFile, constantContentKey, MAX_DOUBTS_FILES),
   };
 }
 
