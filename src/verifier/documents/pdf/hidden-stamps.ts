@@ -18,8 +18,17 @@ export interface HiddenStamps {
   readonly unopened: Fault | null;
 }
 
-/** A name may spell a letter as #42. */
-const HIDING_PLACES = /\/(ObjStm|EmbeddedFile|FileAttachment|AF\b|UR3|[A-Za-z]{0,13}#[4-7])/;
+const HIDING_PLACES = /\/(ObjStm|EmbeddedFile|FileAttachment|AF\b|UR3)/;
+/** A name may spell a letter as #42. This pattern is tried only at each #, which is much rarer than a slash. */
+const ESCAPE_IN_NAME = /(?<=\/[A-Za-z]{0,13})#[4-7]/y;
+
+function mayHideStamps(text: string): boolean {
+  for (let at = text.indexOf('#'); at !== -1; at = text.indexOf('#', at + 1)) {
+    ESCAPE_IN_NAME.lastIndex = at;
+    if (ESCAPE_IN_NAME.test(text)) return true;
+  }
+  return HIDING_PLACES.test(text);
+}
 
 const unopenedAttachments = {
   none: null,
@@ -32,7 +41,7 @@ const unopenedAttachments = {
 export async function findHiddenStamps(source: ByteSource): Promise<HiddenStamps> {
   const signatures: Uint8Array[] = [];
   // A small file is scanned faster than it is parsed.
-  if (source.size <= CHUNK_BYTES && !(await mentions(source, HIDING_PLACES)))
+  if (source.size <= CHUNK_BYTES && !mayHideStamps(latin1.decode(await source.read(0, source.size))))
     return { signatures, usageRights: null, unopened: null };
   let unsearched = /\/(ObjStm|EmbeddedFile|FileAttachment)/;
   try {

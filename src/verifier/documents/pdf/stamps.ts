@@ -215,6 +215,11 @@ function readHexString(bytes: Uint8Array): { readonly value: Uint8Array; readonl
   if (bytes[0] !== 0x3c) return null;
   const value = new Uint8Array(bytes.length >> 1);
   for (let at = 1, digits = 0; at < bytes.length; at++) {
+    // Most of the string is the zeros that fill the reserved space, and `value` begins as zeros.
+    if (bytes[at] === 0x30 && at <= MAX_CONTENTS_DIGITS) {
+      digits++;
+      continue;
+    }
     const digit = digitValues[bytes[at] as number] as number;
     if (digit === OTHER)
       return bytes[at] === 0x3e ? { value: value.subarray(0, (digits + 1) >> 1), length: at + 1 } : null;
