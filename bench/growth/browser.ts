@@ -42,7 +42,7 @@ async function inBrowser(work: (page: Page) => Promise<number>): Promise<Cost> {
 }
 
 /** @param choose gives the page its files */
-async function checkOnPage(
+export async function checkOnPage(
   trial: Trial,
   options: Pages.CheckPageOptions,
   choose: (page: Page) => Promise<void>,

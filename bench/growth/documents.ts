@@ -6,6 +6,7 @@ import { builtinLeapTable, posixNsFromTai } from '#base/time/leap-table.js';
 import { DAY, NS_PER_MS, NS_PER_S, type TaiNs } from '#base/time/types.js';
 import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { TIMEOUT_MS, until } from '../../test/support/cluster/until.js';
+import { addOldDoubts } from '../../test/support/evidence/old-doubts.js';
 import { LongLog } from '../../test/support/evidence/long-log.js';
 import { requestFor } from '../../test/support/verifier/documents/documents.js';
 import { zipOf } from '../../test/support/verifier/documents/zip.js';
@@ -23,9 +24,9 @@ export interface Documents {
   readonly genesis: string;
 }
 
-/** Different documents, each with its token and its proof file. */
-export async function differentDocuments(trial: Trial, count: number): Promise<Documents> {
-  const folder = await stampedOnce(trial, count);
+/** Different documents, each with its token and its proof file. @param doubts about earlier times, which each proof file lists */
+export async function differentDocuments(trial: Trial, count: number, doubts = 0): Promise<Documents> {
+  const folder = await stampedOnce(trial, count, doubts);
   return { path: join(folder, 'documents'), genesis: join(folder, 'genesis') };
 }
 
@@ -44,11 +45,11 @@ export async function copiesOfDocument(trial: Trial, count: number): Promise<Doc
   return { path, genesis };
 }
 
-function stampedOnce(trial: Trial, count: number): Promise<string> {
-  return trial.input(`stamped-${count}`, async (folder) => {
+function stampedOnce(trial: Trial, count: number, doubts = 0): Promise<string> {
+  return trial.input(`stamped-${count}-${doubts}`, async (folder) => {
     const documents = join(folder, 'documents');
     const zipped = join(folder, 'zipped');
-    const log = stampInto(documents, count);
+    const log = stampInto(documents, count, doubts);
     const files = readdirSync(documents).map((name) => [name, readFileSync(join(documents, name))] as const);
     mkdirSync(zipped);
     writeFileSync(join(zipped, 'invoices.zip'), zipOf(files));
@@ -59,8 +60,9 @@ function stampedOnce(trial: Trial, count: number): Promise<string> {
 }
 
 /** A TSA that records its tokens stamps the documents, and three days pass. */
-function stampInto(folder: string, count: number): LongLog {
+function stampInto(folder: string, count: number, doubts: number): LongLog {
   const log = new LongLog();
+  addOldDoubts(log, doubts);
   log.registerUnit(true);
   log.audits(2);
   mkdirSync(folder);

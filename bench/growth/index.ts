@@ -12,10 +12,12 @@ import { workDirectory } from '../support/machine.js';
 import { optionError, optionsOf, positive } from '../support/options.js';
 import { print } from '../support/print.js';
 import { median, rounded } from '../support/statistics.js';
+import { PAIRS, type Pair } from './evidence.js';
 import { ROWS, type Row } from './rows.js';
 import { Trial, type Cost } from './trial.js';
 
-const USAGE = `--rows all (or beginnings of names, such as check,page, of ${ROWS.map(({ name }) => name).join(', ')}), --scale 1, --rounds 1, --beside CHECKOUT, --dir /var/tmp`;
+const NAMES = [...ROWS, ...PAIRS].map(({ name }) => name);
+const USAGE = `--rows all (or beginnings of names, such as check,page, of ${NAMES.join(', ')}), --scale 1, --rounds 1, --beside CHECKOUT, --dir /var/tmp`;
 /** Before it, a run of the size 1 lets `taactl` save its code cache, and the nodes load and compile what the feature needs. */
 const LEAST = 2;
 const GROWTH = 10;
@@ -35,7 +37,8 @@ export async function growth(args: readonly string[]): Promise<void> {
     { rows: 'all', scale: '1', rounds: '1', beside: '', dir: '/var/tmp' },
     USAGE,
   );
-  const rows = values.rows === 'all' ? ROWS : selectRows(values.rows.split(','));
+  const names = values.rows === 'all' ? NAMES : selectNames(values.rows.split(','));
+  const isSelected = ({ name }: Row | Pair): boolean => names.includes(name);
   const plan = {
     builds: buildsOf(values.beside),
     scale: positive('scale', values.scale, 0.001, USAGE),
@@ -43,18 +46,50 @@ export async function growth(args: readonly string[]): Promise<void> {
     directory: workDirectory(values.dir),
   };
   whenInterrupted(() => rmSync(plan.directory, { recursive: true, force: true }));
-  const tooSteep: string[] = [];
-  for (const row of rows) if ((await measureRow(row, plan)) > MAX_RATIO) tooSteep.push(row.name);
-  if (tooSteep.length > 0)
-    throw new BenchError(
-      `ten times the input costs more than ${MAX_RATIO} times as much: ${tooSteep.join()}`,
-    );
+  const misses: string[] = [];
+  for (const row of ROWS.filter(isSelected))
+    if ((await measureRow(row, plan)) > MAX_RATIO)
+      misses.push(`${row.name}: ten times the input costs more than ${MAX_RATIO} times as much`);
+  for (const pair of PAIRS.filter(isSelected))
+    // With fewer documents, the reading of the evidence itself outweighs them.
+    if ((await measurePair(pair, plan)) > pair.maxRatio && plan.scale >= 1)
+      misses.push(
+        `${pair.name}: "${pair.cases[1]}" costs more than ${pair.maxRatio} times "${pair.cases[0]}"`,
+      );
+  if (misses.length > 0) throw new BenchError(misses.join('; '));
 }
 
-function selectRows(beginnings: readonly string[]): readonly Row[] {
-  const unknown = beginnings.find((beginning) => !ROWS.some(({ name }) => name.startsWith(beginning)));
+function selectNames(beginnings: readonly string[]): readonly string[] {
+  const unknown = beginnings.find((beginning) => !NAMES.some((name) => name.startsWith(beginning)));
   if (unknown !== undefined) throw optionError(`no row begins with ${unknown}`, USAGE);
-  return ROWS.filter(({ name }) => beginnings.some((beginning) => name.startsWith(beginning)));
+  return NAMES.filter((name) => beginnings.some((beginning) => name.startsWith(beginning)));
+}
+
+/** Prints a result for each build. @returns the ratio of this build @throws BenchError if a run has not done all its work */
+async function measurePair(pair: Pair, { builds, scale, rounds, directory }: Plan): Promise<number> {
+  const { name, cases } = pair;
+  const documents = Math.max(LEAST, Math.round(pair.documents * scale));
+  const ratios: number[] = [];
+  for (const build of builds) {
+    const trial = new Trial(build, join(directory, 'inputs'), directory);
+    const measure = async (isCheap: boolean): Promise<Cost> => {
+      const cost = await pair.measure(trial, documents, isCheap);
+      if (cost.done === documents) return cost;
+      throw new BenchError(`${name} has done ${cost.done} of ${documents} documents in ${build.root}`);
+    };
+    // This run lets `taactl` save its code cache.
+    await measure(true);
+    const costs = await inTurns([true, false], rounds, measure);
+    const medians = (figure: 'cpuSeconds' | 'peakMiB'): number[] =>
+      [0, 1].map((at) => rounded(median(costs.map((round) => round[at]?.[figure] ?? NaN))));
+    const cpuSeconds = medians('cpuSeconds');
+    const [cheap = NaN, dear = NaN] = cpuSeconds;
+    const ratio = rounded(dear / cheap);
+    const figures = { cpuSeconds, ratio, peakMiB: medians('peakMiB') };
+    print({ bench: 'growth', of: name, build: build.name, documents, cases, ...figures });
+    ratios.push(ratio);
+  }
+  return ratios[0] ?? NaN;
 }
 
 /** Prints a result for each build. @returns the ratio of this build */

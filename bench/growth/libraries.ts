@@ -18,20 +18,17 @@ async function runProgram(trial: Trial, name: string, task: Intake | Tsa): Promi
   return { ...usage, done: Number(output) };
 }
 
+export function useVerifier(trial: Trial, task: Omit<Intake, 'library' | 'fingerprint'>): Promise<Cost> {
+  const library = join(trial.build.root, 'dist/src/verifier/index.js');
+  const { fingerprint } = hashGenesisFile(readFileSync(task.genesis));
+  return runProgram(trial, 'intake-program.js', { ...task, library, fingerprint });
+}
+
 export const useLibrary =
   (work: Intake['work']) =>
   async (trial: Trial, count: number): Promise<Cost> => {
     const { path, genesis } = await differentDocuments(trial, count);
-    const library = join(trial.build.root, 'dist/src/verifier/index.js');
-    const { fingerprint } = hashGenesisFile(readFileSync(genesis));
-    return runProgram(trial, 'intake-program.js', {
-      work,
-      count,
-      library,
-      folder: path,
-      genesis,
-      fingerprint,
-    });
+    return useVerifier(trial, { work, count, folder: path, genesis, evidence: [] });
   };
 
 export const useSdk =
