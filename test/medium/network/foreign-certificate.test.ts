@@ -12,7 +12,7 @@ import test, { type ExecutionContext } from 'ava';
 import { messageOf } from '#base/thrown.js';
 import { establishKeys } from '#clock/nts/key-establishment.js';
 import { LinkProxy } from '#lab/link-proxy.js';
-import { httpExchange } from '#node/runtime/delivery/http-client.js';
+import { httpExchange } from '#platform/wire/http/http-client.js';
 import { requestToken } from '#node/runtime/delivery/oauth2.js';
 import { SmtpClient } from '#node/runtime/delivery/smtp-client.js';
 import { encodePem } from '#platform/pki/pem.js';
@@ -151,11 +151,11 @@ const connections: Record<string, Record<string, readonly [Attempt, string]>> = 
     'mail with implicit TLS': [request('mail with implicit TLS'), 'notices.smtp.ca'],
   },
   'node/runtime/delivery/smtp-probe.ts': { 'the question about a recipient': [mailRecipient, 'certificate'] },
-  'node/runtime/delivery/http-client.ts': {
+  'platform/wire/http/http-client.ts': {
     'a webhook': [request('a webhook'), 'notices.webhook.ca'],
     'the OAuth endpoint of mail': [accessToken, 'notices.smtp.ca'],
   },
-  'node/runtime/delivery/proxy.ts': {
+  'platform/wire/http/proxy.ts': {
     'a webhook through a proxy': [request('a webhook through a proxy'), 'notices.webhook.ca'],
     'the connection to an HTTPS proxy': [httpsProxy, 'certificate'],
   },

@@ -3,8 +3,8 @@
 import { bytesOf } from '#base/bytes.js';
 import { unknownCaRemedy } from '#platform/wire/sockets/tls-client.js';
 import type { OAuth2Config } from '../config/notices.js';
-import { httpExchange, type HttpRequest } from './http-client.js';
-import { errorText, oneLine } from './network-errors.js';
+import { httpExchange, type HttpRequest } from '#platform/wire/http/http-client.js';
+import { errorText, oneLine } from '#platform/wire/http/network-errors.js';
 
 const TIMEOUT_MS = 30_000;
 const MAX_RESPONSE_BYTES = 65_536;

@@ -3,7 +3,7 @@
  * a corrected file needs no restart.
  */
 
-import { createSecureContext, rootCertificates, type SecureContext } from 'node:tls';
+import { rootCertificates } from 'node:tls';
 import type { FileGroup } from '#platform/files/file-watcher.js';
 import { fileKinds, readNamedFile, type FileKind, type ReadFile } from '#platform/files/named-file.js';
 import { textOf } from '#base/unicode.js';
@@ -11,7 +11,7 @@ import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js
 import { encodePem } from '#platform/pki/pem.js';
 import { ConfigError } from '#platform/program/config-section.js';
 import type { NoticeConfig, SmtpConfig } from '../config/notices.js';
-import { errorText } from './network-errors.js';
+import { errorText } from '#platform/wire/http/network-errors.js';
 
 export interface Roots {
   /** The public roots and those of a file, in PEM; undefined without a file. */
@@ -83,18 +83,6 @@ function trustedRoots(file: string | null, read: ReadFile): Roots['ca'] {
   const own = certificatesOf(bytes);
   if (own.length === 0) throw new ConfigError(`${file} ${explainWrongFile('certificate', file, bytes)}`);
   return [...rootCertificates, ...own.map((der) => encodePem('CERTIFICATE', der))];
-}
-
-/** By the roots in them. A new entry needs a changed CA file. */
-const contexts = new Map<string, SecureContext>();
-
-/** Parsing the public roots holds the node's thread for a tenth of a second, which is too long to repeat for each connection. */
-export function contextTrusting(roots: string[] | undefined): SecureContext | undefined {
-  if (roots === undefined) return undefined;
-  const key = roots.join('');
-  const context = contexts.get(key) ?? createSecureContext({ ca: roots });
-  contexts.set(key, context);
-  return context;
 }
 
 /** The encoding of a password is never guessed, because nobody could be shown the result. @throws NamedFileError, ConfigError */

@@ -10,11 +10,11 @@ import type * as Nodemailer from 'nodemailer';
 import type { SMTPTransportGetSocket } from 'nodemailer/lib/smtp-transport';
 import type { XOAuth2ProvisionCallback } from 'nodemailer/lib/xoauth2';
 import { dial } from '#platform/wire/sockets/dial.js';
-import { alwaysCheckServer } from '#platform/wire/sockets/tls-client.js';
+import { alwaysCheckServer, contextTrusting } from '#platform/wire/sockets/tls-client.js';
 import { senderAddress, senderName, type OAuth2Config, type SmtpConfig } from '../config/notices.js';
 import { requestToken, type AccessToken } from './oauth2.js';
-import type { EnvironmentVariables } from './proxy.js';
-import { contextTrusting, type MailSecrets, type SmtpAccess } from './secrets.js';
+import type { EnvironmentVariables } from '#platform/wire/http/proxy.js';
+import type { MailSecrets, SmtpAccess } from './secrets.js';
 import { probeEnvelope } from './smtp-probe.js';
 
 const TIMEOUTS = {

@@ -11,7 +11,7 @@ import { StalledReadError } from '#platform/files/read-lane.js';
 import { addressText } from '#platform/wire/host-port.js';
 import { ConfigError } from '#platform/program/config-section.js';
 import { senderAddress, type SmtpConfig } from '../config/notices.js';
-import { errorText, networkErrorSummary } from './network-errors.js';
+import { errorText, networkErrorSummary } from '#platform/wire/http/network-errors.js';
 import { TokenError } from './oauth2.js';
 import type { DeliveryAttempt } from './transport.js';
 

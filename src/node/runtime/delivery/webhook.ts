@@ -6,9 +6,9 @@
 import { bytesOf, concat } from '#base/bytes.js';
 import { StalledReadError } from '#platform/files/read-lane.js';
 import { unknownCaRemedy } from '#platform/wire/sockets/tls-client.js';
-import { httpExchange, type HttpResponse } from './http-client.js';
-import { errorText, networkErrorSummary } from './network-errors.js';
-import { ProxyError, type EnvironmentVariables } from './proxy.js';
+import { httpExchange, type HttpResponse } from '#platform/wire/http/http-client.js';
+import { errorText, networkErrorSummary } from '#platform/wire/http/network-errors.js';
+import { ProxyError, type EnvironmentVariables } from '#platform/wire/http/proxy.js';
 import type { Roots } from './secrets.js';
 import type { DeliveryAttempt, Envelope, Transport } from './transport.js';
 

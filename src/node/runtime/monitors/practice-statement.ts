@@ -15,8 +15,8 @@ import { findOutdatedVariables, type PracticeTerms } from '#reporting/practice/t
 import { decodeVersion, isComplete, type RegisteredVersion } from '#reporting/practice/version.js';
 import type { Entry } from '#state-machine/register/entry.js';
 import { promisifyCall } from '../../store/index.js';
-import { httpExchange } from '../delivery/http-client.js';
-import { errorText } from '../delivery/network-errors.js';
+import { httpExchange } from '#platform/wire/http/http-client.js';
+import { errorText } from '#platform/wire/http/network-errors.js';
 import { policyValue } from '#state-machine/policy.js';
 import { unknownCaRemedy } from '#platform/wire/sockets/tls-client.js';
 

@@ -3,8 +3,8 @@
 import { addressText } from '#platform/wire/host-port.js';
 import { ConfigError } from '#platform/program/config-section.js';
 import { readConfig } from '../config/index.js';
-import { httpExchange } from '../delivery/http-client.js';
-import { errorText } from '../delivery/network-errors.js';
+import { httpExchange } from '#platform/wire/http/http-client.js';
+import { errorText } from '#platform/wire/http/network-errors.js';
 
 const TIMEOUT_MS = 5_000;
 const MAX_RESPONSE_BYTES = 2 ** 24;

@@ -2,7 +2,7 @@
  * Sends a node's time-stamp requests to a TSA over HTTP or HTTPS (RFC 3161 §3.4), for audits by token and for anchors. The client
  * follows no redirect, limits size and time, and uses the credentials that are configured for exactly the requested URL.
  *
- * Connecting is a step of its own, unlike in ../delivery/http-client.ts, because an audit must send its request at a chosen instant.
+ * Connecting is a step of its own, unlike in src/platform/wire/http/http-client.ts, because an audit must send its request at a chosen instant.
  */
 
 import { once } from 'node:events';
@@ -22,7 +22,7 @@ import type { TsaFailure } from '#evidence/token/audit.js';
 import { ANSWERED_WITHOUT_TLS, isAnsweredWithoutTls } from '#platform/program/plain-http.js';
 import { dial, LookUpError } from '#platform/wire/sockets/dial.js';
 import { connectTls, unknownCaRemedy } from '#platform/wire/sockets/tls-client.js';
-import { errorText, networkErrorSummary } from '../delivery/network-errors.js';
+import { errorText, networkErrorSummary } from '#platform/wire/http/network-errors.js';
 import {
   addressOf,
   hostOf,
@@ -31,7 +31,7 @@ import {
   proxyFor,
   tlsNamesOf,
   type EnvironmentVariables,
-} from '../delivery/proxy.js';
+} from '#platform/wire/http/proxy.js';
 import type { CredentialSource, TsaCredentials } from './credentials.js';
 
 /** A response with a whole certificate chain has about 10 kB. */

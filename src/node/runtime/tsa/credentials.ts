@@ -18,8 +18,9 @@ import {
 } from '#platform/pki/validity.js';
 import { ConfigError } from '#platform/program/config-section.js';
 import type { TsaAccess } from '../config/tsa-access.js';
-import { errorText } from '../delivery/network-errors.js';
-import { contextTrusting, filesOfKind, readAccount, rootsIn, type Roots } from '../delivery/secrets.js';
+import { errorText } from '#platform/wire/http/network-errors.js';
+import { contextTrusting } from '#platform/wire/sockets/tls-client.js';
+import { filesOfKind, readAccount, rootsIn, type Roots } from '../delivery/secrets.js';
 
 export interface TsaCredentials {
   /** The HTTP headers that authenticate the node. */

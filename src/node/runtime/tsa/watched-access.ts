@@ -9,7 +9,8 @@ import { decideTakeOver, type PairRefusal } from '#platform/pki/take-over.js';
 import type { ValidityPeriod } from '#platform/pki/validity.js';
 import type { Logger } from '../../core/environment.js';
 import type { TsaAccess } from '../config/tsa-access.js';
-import { contextTrusting, rootsIn, type Roots } from '../delivery/secrets.js';
+import { contextTrusting } from '#platform/wire/sockets/tls-client.js';
+import { rootsIn, type Roots } from '../delivery/secrets.js';
 import { WatchedFiles } from '../watched-files.js';
 import {
   headersIn,

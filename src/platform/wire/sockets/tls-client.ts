@@ -3,7 +3,13 @@
  * test/medium/network/foreign-certificate.test.ts tries each kind of connection, and fails for a file that adds an untried kind.
  */
 
-import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
+import {
+  connect,
+  createSecureContext,
+  type ConnectionOptions,
+  type SecureContext,
+  type TLSSocket,
+} from 'node:tls';
 import { messageOf } from '#base/thrown.js';
 
 /**
@@ -14,6 +20,18 @@ export const alwaysCheckServer = { rejectUnauthorized: true } as const;
 
 export const connectTls = (options: ConnectionOptions): TLSSocket =>
   connect({ ...options, ...alwaysCheckServer });
+
+/** By the roots in them. A new entry needs a changed CA file. */
+const contexts = new Map<string, SecureContext>();
+
+/** Parsing the public roots holds the node's thread for a tenth of a second, which is too long to repeat for each connection. */
+export function contextTrusting(roots: string[] | undefined): SecureContext | undefined {
+  if (roots === undefined) return undefined;
+  const key = roots.join('');
+  const context = contexts.get(key) ?? createSecureContext({ ca: roots });
+  contexts.set(key, context);
+  return context;
+}
 
 /** Matches the message, because Nodemailer replaces the error's code. */
 export const UNKNOWN_CA = /self.signed certificate|unable to (get|verify).*certificate/;

@@ -10,7 +10,7 @@ import test, { type ExecutionContext } from 'ava';
 import type { LogEvent } from '#node/core/environment.js';
 import { MailAccountCheck } from '#node/runtime/delivery/account-check.js';
 import { sendTestMail } from '#node/runtime/delivery/mail-test.js';
-import type { EnvironmentVariables } from '#node/runtime/delivery/proxy.js';
+import type { EnvironmentVariables } from '#platform/wire/http/proxy.js';
 import { greetingOf, SmtpClient } from '#node/runtime/delivery/smtp-client.js';
 import { classifySmtpError, statusCodes } from '#node/runtime/delivery/smtp-errors.js';
 import { MAX_ATTACHED_BYTES, SmtpTransport } from '#node/runtime/delivery/smtp.js';

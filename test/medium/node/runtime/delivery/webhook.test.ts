@@ -2,7 +2,7 @@
 
 import { generateKeyPairSync, sign, verify } from 'node:crypto';
 import test from 'ava';
-import { proxyFor, type EnvironmentVariables } from '#node/runtime/delivery/proxy.js';
+import { proxyFor, type EnvironmentVariables } from '#platform/wire/http/proxy.js';
 import type { DeliveryAttempt } from '#node/runtime/delivery/transport.js';
 import { WebhookTransport } from '#node/runtime/delivery/webhook.js';
 import { freePorts } from '#lab/ports.js';

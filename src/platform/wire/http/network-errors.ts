@@ -2,7 +2,7 @@
 
 import { safeText } from '#base/safe-text.js';
 import { messageOf } from '#base/thrown.js';
-import { UNKNOWN_CA } from '#platform/wire/sockets/tls-client.js';
+import { UNKNOWN_CA } from '../sockets/tls-client.js';
 
 /** Matched against the error's code and message: nodemailer replaces the code, and keeps the message of Node or OpenSSL. */
 const summaries: readonly (readonly [RegExp, string])[] = [

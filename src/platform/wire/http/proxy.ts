@@ -1,5 +1,5 @@
 /**
- * Takes a node's HTTPS requests through a company's proxy. The variables HTTPS_PROXY and NO_PROXY say whether a URL needs the proxy, and a
+ * Takes HTTPS requests through a company's proxy. The variables HTTPS_PROXY and NO_PROXY say whether a URL needs the proxy, and a
  * CONNECT request opens a tunnel through it (RFC 9110 §9.3.6).
  */
 
@@ -7,17 +7,17 @@ import { request as httpRequest } from 'node:http';
 import { BlockList, isIP, type Socket } from 'node:net';
 import { unescape } from 'node:querystring';
 import type { ConnectionOptions } from 'node:tls';
-import type { HostPort } from '#platform/wire/host-port.js';
-import { dial, withLateHandshake } from '#platform/wire/sockets/dial.js';
-import { connectTls } from '#platform/wire/sockets/tls-client.js';
+import type { HostPort } from '../host-port.js';
+import { dial, withLateHandshake } from '../sockets/dial.js';
+import { connectTls } from '../sockets/tls-client.js';
 import { errorText, networkErrorSummary } from './network-errors.js';
-import type { DeliveryFailure } from './transport.js';
 
 export type EnvironmentVariables = Readonly<Record<string, string | undefined>>;
 
 /** The proxy failed, so the request never reached its server. The message never contains the proxy's password. */
-export class ProxyError extends Error implements Pick<DeliveryFailure, 'reply'> {
+export class ProxyError extends Error {
   override readonly name = 'ProxyError';
+  /** For the audit log: short, and without an address. */
   readonly reply: string;
   /** True if the failure lasts until the operator changes the variable or the proxy's rules. */
   readonly isPermanent: boolean;
@@ -62,7 +62,8 @@ export function proxyFor(target: URL, variables: EnvironmentVariables): URL | nu
   if (exceptions.split(/[\s,]+/).some((entry) => isExcepted(target, entry))) return null;
   const text = given.includes('://') ? given : `http://${given}`;
   if (URL.canParse(text) && /^https?:$/.test(new URL(text).protocol)) return new URL(text);
-  const remedy = 'write it as http://HOST:PORT or http://USER:PASSWORD@HOST:PORT, and restart the node';
+  const remedy =
+    'write it as http://HOST:PORT or http://USER:PASSWORD@HOST:PORT, and start the program again';
   throw new ProxyError('misconfigured', `HTTPS_PROXY is not the URL of an HTTP proxy; ${remedy}`, true);
 }
 

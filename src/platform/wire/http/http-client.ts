@@ -1,5 +1,5 @@
 /**
- * Makes one HTTP request for a node: to a webhook, an OAuth token endpoint or a page that the node watches. The request goes through the
+ * Makes one HTTP request: to a webhook, an OAuth token endpoint, a page that a node watches, or a folder of evidence. The request goes through the
  * proxy that the environment names, and follows no redirection. `fetch` is not used, because it takes no additional certificate authority,
  * and Node's own support of proxies knows no CIDR ranges in NO_PROXY.
  */
@@ -7,7 +7,7 @@
 import { request as httpRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { Socket } from 'node:net';
-import { dial } from '#platform/wire/sockets/dial.js';
+import { dial } from '../sockets/dial.js';
 import {
   addressOf,
   hostOf,
@@ -16,7 +16,7 @@ import {
   tlsForRequest,
   type EnvironmentVariables,
 } from './proxy.js';
-import { contextTrusting } from './secrets.js';
+import { contextTrusting } from '../sockets/tls-client.js';
 
 export interface HttpRequest {
   readonly method: 'GET' | 'POST';
@@ -24,6 +24,8 @@ export interface HttpRequest {
   readonly body?: Uint8Array;
   /** The rest of a longer response body is not read. */
   readonly maxResponseBytes: number;
+  /** Called for each part of the response body. */
+  readonly onData?: (bytes: number) => void;
   /** Aborts the whole exchange, from the connection to the last byte. */
   readonly signal: AbortSignal;
   /** Trusted roots in PEM; undefined for those of Node. */
@@ -40,7 +42,7 @@ export interface HttpResponse {
 
 /** Rejects with a ProxyError, with a LookUpError, with the reason of the signal, or with the error of the socket. */
 export async function httpExchange(url: URL, request: HttpRequest): Promise<HttpResponse> {
-  const { method, body, signal, maxResponseBytes } = request;
+  const { method, body, signal } = request;
   const headers = { 'User-Agent': 'taad', Host: url.host, Connection: 'close', ...request.headers };
   const socket = await connectTo(url, request);
   try {
@@ -53,7 +55,7 @@ export async function httpExchange(url: URL, request: HttpRequest): Promise<Http
         .end(body);
     });
     const { statusCode: status = 0 } = response;
-    return { status, headers: response.headers, body: await readUpTo(response, maxResponseBytes) };
+    return { status, headers: response.headers, body: await readUpTo(response, request) };
   } catch (error) {
     socket.destroy();
     signal.throwIfAborted();
@@ -71,13 +73,17 @@ async function connectTo(url: URL, { ca, signal, variables }: HttpRequest): Prom
   return url.protocol === 'https:' ? tlsForRequest(socket, hostOf(url), trust) : socket;
 }
 
-async function readUpTo(response: IncomingMessage, limit: number): Promise<Buffer> {
+async function readUpTo(
+  response: IncomingMessage,
+  { maxResponseBytes: limit, onData }: HttpRequest,
+): Promise<Buffer> {
   const parts: Buffer[] = [];
   let length = 0;
   if (limit > 0)
     for await (const part of response as AsyncIterable<Buffer>) {
       parts.push(part);
       length += part.length;
+      onData?.(part.length);
       if (length >= limit) break;
     }
   response.destroy();
