@@ -1,4 +1,7 @@
-/** Keeps a directory of public evidence up to date: a file and a page for each TSA that has opted in, and none for one that has opted out. */
+/**
+ * Keeps a directory of public evidence up to date: a file and a page for each TSA that has opted in, and none for one that has opted out.
+ * ./folder-publication.ts adds the files by which readers find those.
+ */
 
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -14,7 +17,7 @@ import type { Connection } from '../cluster-client/connection.js';
 import { nameOf } from '../cluster-client/device-lookup.js';
 import { fetchDoubtsFile } from '../cluster-client/doubts.js';
 import { LogReader } from '../cluster-client/log-reader.js';
-import { checkPage, isPublicPage } from '#verifier/pages/pages.js';
+import { checkPage } from '#verifier/pages/pages.js';
 import { HOUR } from '#base/time/types.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { verifyEvidenceFile } from '#evidence/coverage/file.js';
@@ -23,20 +26,22 @@ import type { Genesis } from '#evidence/genesis.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { listFilesOf, publishLists, type PublishedLists } from './list-publication.js';
 import {
+  attempt,
   EvidenceKept,
   filesOf,
-  foreignFileKept,
-  isForeignFile,
   notContinued,
   readPublished,
-} from './published-files.js';
-import {
-  removeWithdrawnFiles,
-  type ConsentSource,
   type NotUpdated,
-  type Withdrawals,
-} from './withdrawn-files.js';
-import { CliError } from '../cluster-client/errors.js';
+} from './published-files.js';
+import { publishFolderFiles } from './folder-publication.js';
+import {
+  fileOfAnotherTaaKept,
+  foreignFileKept,
+  isEvidenceOfAnotherTaa,
+  isForeignFile,
+  isForeignPage,
+} from './foreign-files.js';
+import { removeWithdrawnFiles, type ConsentSource, type Withdrawals } from './withdrawn-files.js';
 import type { PossiblyOld } from '../cluster-client/possibly-old.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { mayReplaceEvidence } from '#evidence/doubts/replacement.js';
@@ -125,11 +130,13 @@ export async function publishDevice(
   if (old !== null && !existsSync(evidence))
     throw new EvidenceKept(`${evidence} is not created from a state that may be old`);
   const held = await readPublished(evidence, genesis);
+  if (held === null && (await isEvidenceOfAnotherTaa(evidence, genesis)))
+    throw fileOfAnotherTaaKept(evidence);
   if (held !== null && !mayReplaceEvidence(held, verified))
     throw notContinued(evidence, held.doubts, verified.doubts, old);
   await writePublicFile(evidence, file);
   if (old === null) {
-    if (await isForeignFile(page, isPublicPage)) throw foreignFileKept(page);
+    if (await isForeignPage(page, genesis, 'ofTsa')) throw foreignFileKept(page);
     // Lists that are kept without a consent still give their holders a Yes.
     const hasLists = writesLists || (await listFilesOf(directory, device)).length > 0;
     const html = checkPage({ evidence: file, genesis: genesisFile, hasLists });
@@ -158,7 +165,7 @@ export async function publishDevice(
 
 export interface Publication extends Pick<Withdrawals, 'removed'> {
   readonly published: readonly PublishedCoverage[];
-  /** The TSAs of which some files stay as they were. */
+  /** The TSAs of which some files stay as they were, and such files of the whole folder. */
   readonly refused: readonly NotUpdated[];
   readonly possiblyOld: PossiblyOld | null;
   /** Every file holds the cluster's current state. */
@@ -176,16 +183,18 @@ export async function publishCoverage(connection: Connection, site: CoverageSite
   for (const client of source.clients) {
     if (source.choices.get(client.device)?.isPublic !== true) continue;
     const name = nameOf(client);
-    try {
-      published.push(await publishDevice(source, directory, client, client.publishesLists));
-    } catch (error) {
-      if (error instanceof CliError || error instanceof ProofError) refused.push({ name, error });
-      else if (error instanceof RpcError && connection.possiblyOld !== null)
-        refused.push({ name, error: new EvidenceKept(`the files of ${name} are kept: ${error.detail}`) });
-      else throw error;
-    }
+    const publish = async (): Promise<void> => {
+      try {
+        published.push(await publishDevice(source, directory, client, client.publishesLists));
+      } catch (error) {
+        if (!(error instanceof RpcError) || connection.possiblyOld === null) throw error;
+        throw new EvidenceKept(`the files of ${name} are kept: ${error.detail}`);
+      }
+    };
+    refused.push(...(await attempt(name, publish)));
   }
   const { possiblyOld } = connection;
+  if (possiblyOld === null) refused.push(...(await publishFolderFiles(source, directory)));
   // After an incomplete run the metric keeps its date, so that the alert about old evidence fires if this lasts.
   const isComplete = possiblyOld === null && refused.length === 0;
   if (isComplete) await writeMetrics(join(directory, 'metrics.txt'), published);

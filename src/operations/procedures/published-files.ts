@@ -9,14 +9,19 @@ import { verifyEvidenceFile, type VerifiedEvidence } from '#evidence/coverage/fi
 import type { VerifiedDoubts } from '#evidence/doubts/file.js';
 import { divergenceOf, type Divergence } from '#evidence/doubts/replacement.js';
 import type { Genesis } from '#evidence/genesis.js';
+import { EVIDENCE_ENDING, evidenceFileName } from '#evidence/published/names.js';
 import { readFileIfPresent } from '#node/store/backup/files.js';
-
-export const EVIDENCE_ENDING = '.evidence';
 
 export const filesOf = (directory: string, name: string): Readonly<Record<'page' | 'evidence', string>> => ({
   page: join(directory, `${name}.html`),
-  evidence: join(directory, name + EVIDENCE_ENDING),
+  evidence: join(directory, evidenceFileName(name)),
 });
+
+/** The names of the TSAs that have an evidence file among these files. */
+export const namesOfEvidence = (files: readonly string[]): readonly string[] =>
+  files
+    .filter((file) => file.endsWith(EVIDENCE_ENDING))
+    .map((file) => file.slice(0, -EVIDENCE_ENDING.length));
 
 /** Null if the file is missing, or does not verify with this genesis. */
 export async function readPublished(path: string, genesis: Genesis): Promise<VerifiedEvidence | null> {
@@ -25,6 +30,10 @@ export async function readPublished(path: string, genesis: Genesis): Promise<Ver
   return verified?.ok === true ? verified : null;
 }
 
+/** For a survey of the folder, which one unreadable file must not end. A TSA that is published reports its own file. */
+export const readPublishedOrNull = (path: string, genesis: Genesis): Promise<VerifiedEvidence | null> =>
+  readPublished(path, genesis).catch(() => null);
+
 /** A file was left as it is, because publishing could have taken a doubt or an answer away. */
 export class EvidenceKept extends CliError {
   constructor(message: string) {
@@ -32,19 +41,21 @@ export class EvidenceKept extends CliError {
   }
 }
 
-/**
- * Whether the path holds somebody else's file. The folder may belong to a company's web site, whose own `news.html` must survive a TSA
- * that is named "news".
- */
-export async function isForeignFile(path: string, isOurs: (text: string) => boolean): Promise<boolean> {
-  const file = await readFileIfPresent(path);
-  return file !== null && file.length > 0 && !isOurs(new TextDecoder().decode(file));
+export interface NotUpdated {
+  /** Of a TSA, or of a file of the whole folder. */
+  readonly name: string;
+  readonly error: Error;
 }
 
-export const foreignFileKept = (path: string): EvidenceKept =>
-  new EvidenceKept(
-    `${path} is kept, because taactl coverage publish did not write it. Move that file away, or publish into another folder`,
-  );
+/** Whatever goes wrong with one TSA or one file, the others must still be published, because their files may carry a new doubt. */
+export async function attempt(name: string, work: () => Promise<void>): Promise<readonly NotUpdated[]> {
+  try {
+    await work();
+    return [];
+  } catch (error) {
+    return [{ name, error: error as Error }];
+  }
+}
 
 const explanations: Readonly<Record<Divergence, string>> = {
   repeatedRecovery:

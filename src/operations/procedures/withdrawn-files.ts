@@ -5,6 +5,7 @@
  * be lost in a recovery, and the files may then be the only evidence of the lost period.
  */
 
+import { existsSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { listChoices, recordsOfType, type Choice } from '../auditor/coverage/records.js';
@@ -14,9 +15,17 @@ import type { LogReader } from '../cluster-client/log-reader.js';
 import type { VerifiedEvidence } from '#evidence/coverage/file.js';
 import type { Genesis } from '#evidence/genesis.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
-import { isPublicPage } from '#verifier/pages/pages.js';
+import { fileOfAnotherTaaKept, isEvidenceOfAnotherTaa, isForeignPage } from './foreign-files.js';
 import { listFilesByDevice } from './list-publication.js';
-import { EVIDENCE_ENDING, EvidenceKept, filesOf, isForeignFile, readPublished } from './published-files.js';
+import {
+  attempt,
+  EvidenceKept,
+  filesOf,
+  namesOfEvidence,
+  readPublished,
+  readPublishedOrNull,
+  type NotUpdated,
+} from './published-files.js';
 
 export interface ConsentSource {
   readonly connection: Pick<Connection, 'possiblyOld'>;
@@ -33,26 +42,20 @@ interface Removal {
   readonly files: 'evidence' | 'lists';
 }
 
-export interface NotUpdated {
-  readonly name: string;
-  readonly error: Error;
-}
-
 export interface Withdrawals {
   readonly removed: readonly Removal[];
   /** The files that stay without a consent, and are not updated. */
   readonly kept: readonly NotUpdated[];
 }
 
-/** The published files of one TSA that lack a consent, as paths. */
+/** A TSA that has published files, and lacks a consent to some of them. */
 interface Unconsented {
   readonly name: string;
   readonly device: string;
   readonly lacksCoverage: boolean;
   readonly lacksListConsent: boolean;
+  /** As paths. */
   readonly lists: readonly string[];
-  /** Its page and its evidence file, as far as they exist. */
-  readonly pages: readonly string[];
 }
 
 /** @throws RpcError */
@@ -61,26 +64,50 @@ export async function removeWithdrawnFiles(source: ConsentSource, directory: str
   const kept = [] as NotUpdated[];
   const tsas = await findUnconsented(source, directory);
   const consentsToLists = tsas.some((tsa) => tsa.lacksListConsent) ? await listChoices(source.log) : null;
-  for (const { name, device, lacksCoverage, lacksListConsent, lists, pages } of tsas) {
+  const decide = async ({
+    name,
+    device,
+    lacksCoverage,
+    lacksListConsent,
+    lists,
+  }: Unconsented): Promise<void> => {
     const { evidence } = filesOf(directory, name);
     const choice = source.choices.get(device);
     const held = await readPublished(evidence, source.genesis);
     const isWithdrawn = await withdraws(source.log, choice, held);
     const areListsWithdrawn =
       lacksListConsent && (await withdraws(source.log, consentsToLists?.get(device), held));
-    if (source.connection.possiblyOld !== null) break;
-    if (isWithdrawn || areListsWithdrawn) {
-      // The evidence file goes last, because its date lets the next run finish an interrupted removal.
-      for (const path of isWithdrawn ? [...lists, ...pages] : lists) await rm(path, { force: true });
-      removed.push({ name, files: isWithdrawn ? 'evidence' : 'lists' });
-    }
-    if (isWithdrawn) continue;
-    const isOfAnotherTaa = choice === undefined && held === null && pages.includes(evidence);
-    if (lacksCoverage && !isOfAnotherTaa) kept.push(keptWithoutConsent(name, 'files', 'coverage enable'));
+    if (source.connection.possiblyOld !== null) return;
+    const isOfAnotherTaa = await isEvidenceOfAnotherTaa(evidence, source.genesis);
+    const pages = await ownFilesOf(directory, name, source.genesis, isOfAnotherTaa);
+    // The evidence file goes last, because its date lets the next run finish an interrupted removal.
+    const withdrawn = isWithdrawn ? [...lists, ...pages] : areListsWithdrawn ? lists : [];
+    for (const path of withdrawn) await rm(path, { force: true });
+    if (withdrawn.length > 0) removed.push({ name, files: isWithdrawn ? 'evidence' : 'lists' });
+    // The subscriber expects that nothing of this name stays public.
+    if (isWithdrawn && isOfAnotherTaa) throw fileOfAnotherTaaKept(evidence);
+    if (isWithdrawn) return;
+    // Without any choice on record, a file that does not verify is not taken for a publication of this TAA.
+    const isStranger = choice === undefined && held === null && existsSync(evidence);
+    if (lacksCoverage && lists.length + pages.length > 0 && !isStranger)
+      kept.push(keptWithoutConsent(name, 'files', 'coverage enable'));
     if (lacksListConsent && !areListsWithdrawn)
       kept.push(keptWithoutConsent(name, 'token lists', 'client publish-lists'));
-  }
+  };
+  for (const tsa of tsas) kept.push(...(await attempt(tsa.name, () => decide(tsa))));
   return { removed, kept };
+}
+
+/** The page and the evidence file of a TSA, as far as they exist and are ours. */
+async function ownFilesOf(
+  directory: string,
+  name: string,
+  genesis: Genesis,
+  isEvidenceForeign: boolean,
+): Promise<readonly string[]> {
+  const { page, evidence } = filesOf(directory, name);
+  const isPageForeign = await isForeignPage(page, genesis, 'ofTsa');
+  return [...(isPageForeign ? [] : [page]), ...(isEvidenceForeign ? [] : [evidence])].filter(existsSync);
 }
 
 async function findUnconsented(source: ConsentSource, directory: string): Promise<readonly Unconsented[]> {
@@ -90,13 +117,12 @@ async function findUnconsented(source: ConsentSource, directory: string): Promis
   const unconsented: Unconsented[] = [];
   for (const { name, device, publishesLists } of await tsasIn(source, directory, names)) {
     const lists = (listsOf.get(device) ?? []).map((file) => join(directory, file));
-    const { page, evidence } = filesOf(directory, name);
-    if (present.has(page) && (await isForeignFile(page, isPublicPage))) present.delete(page);
-    const pages = [page, evidence].filter((path) => present.has(path));
-    const lacksCoverage = lists.length + pages.length > 0 && source.choices.get(device)?.isPublic !== true;
+    const hasFiles =
+      lists.length > 0 || Object.values(filesOf(directory, name)).some((path) => present.has(path));
+    const lacksCoverage = hasFiles && source.choices.get(device)?.isPublic !== true;
     const lacksListConsent = lists.length > 0 && !publishesLists;
     if (lacksCoverage || lacksListConsent)
-      unconsented.push({ name, device, lacksCoverage, lacksListConsent, lists, pages });
+      unconsented.push({ name, device, lacksCoverage, lacksListConsent, lists });
   }
   return unconsented;
 }
@@ -108,9 +134,8 @@ async function tsasIn({ clients, genesis }: ConsentSource, directory: string, fi
     return { name: nameOf(client), device, publishesLists };
   });
   const registered = new Set(tsas.map(({ name }) => name));
-  for (const file of files.filter((one) => one.endsWith(EVIDENCE_ENDING))) {
-    const name = file.slice(0, -EVIDENCE_ENDING.length);
-    const held = registered.has(name) ? null : await readPublished(join(directory, file), genesis);
+  for (const name of namesOfEvidence(files).filter((one) => !registered.has(one))) {
+    const held = await readPublishedOrNull(filesOf(directory, name).evidence, genesis);
     if (held !== null) tsas.push({ name, device: held.device, publishesLists: false });
   }
   return tsas;

@@ -31,6 +31,7 @@ import { publishCommand } from './publish.js';
 const consequences = {
   public: [
     ['becomes public', 'the name, id and unit certificates of the device, and which devices share a unit'],
+    ['', 'that it is audited by this TAA: an index lists every published TSA'],
     ['', 'every gap in which its tokens get no Yes, from today on, without the reason'],
     ['', 'all its doubts, past and future: stolen keys and wrong times, with their periods'],
     ['', 'for each day, whether its clock was found more than 1, 10, 100, 500 or 1,000 ms off'],

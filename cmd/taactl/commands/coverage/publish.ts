@@ -1,4 +1,4 @@
-/** `taactl coverage publish`: writes an evidence file and a page for each TSA that has opted in. */
+/** `taactl coverage publish`: writes an evidence file and a page for each TSA that has opted in, and the files by which readers find them. */
 
 import { exitCodes } from '#operations/cluster-client/errors.js';
 import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
@@ -13,14 +13,16 @@ export const publishCommand = command(
   {
     summary: 'Write the public evidence file and page of each TSA for a web server',
     details:
-      'Only TSAs that have opted in are published, and their hourly token lists only with a consent of their own. Run this command every few hours.',
+      "Only TSAs that have opted in are published, and their hourly token lists only with a consent of their own. A holder then needs only the folder's address and the TAA's fingerprint. Run this command every few hours.",
     examples: ['taactl coverage publish --genesis genesis --out /var/www/taa/evidence'],
     readsGenesis: true,
   },
   (sub) =>
     sub.option(
       'out',
-      requiredString('directory; NAME.html and NAME.evidence of each TSA in it are replaced'),
+      requiredString(
+        'directory; genesis, evidence.index, check.html, and NAME.html and NAME.evidence of each TSA in it are replaced',
+      ),
     ),
   async (flags, session) => {
     const { publishCoverage } = await import('#operations/procedures/coverage-publication.js');
@@ -44,10 +46,14 @@ export const publishCommand = command(
     );
     const { published, removed, refused, possiblyOld, isComplete } = publication;
     const failure = refused.find(({ error }) => !(error instanceof EvidenceKept))?.error;
-    for (const { error } of refused) if (error !== failure) warn(error.message);
+    for (const { name, error } of refused) {
+      if (error instanceof EvidenceKept) warn(error.message);
+      // The command ends with the message of its first failure.
+      else warn(`${name} is not up to date${error === failure ? '' : `: ${error.message}`}`);
+    }
     if (possiblyOld !== null)
       warn(
-        'a state that may be old writes no page and no token list, and removes no file; publish again through a node that is in touch with the majority',
+        'a state that may be old writes no page, no index and no token list, and removes no file; publish again through a node that is in touch with the majority',
       );
     if (failure !== undefined) throw failure;
     if (!isComplete) session.exitCode = exitCodes.notFullyChecked;

@@ -94,14 +94,16 @@ export const pageCommand = command(
 async function replaceFiles(directory: string, files: Readonly<Record<string, string>>): Promise<void> {
   await makePublicDirectory(directory);
   const { isPublicPage } = await import('#verifier/pages/pages.js');
+  const { hasBuiltInEvidence } = await import('#verifier/pages/built-in.js');
   const { isStatusFile } = await import('#verifier/pages/status.js');
-  // The folder may be the root of a company's web site, whose own index.html must stay.
+  // The folder may be the root of a company's web site, whose own index.html must stay. So must the page of a TSA named "index".
+  const isOwnPage = (page: string): boolean => isPublicPage(page) && !hasBuiltInEvidence(page);
   for (const name of Object.keys(files)) {
     await requireOutputFile('--out', join(directory, name), {
       name: 'a file of the status page',
       headBytes: fileKinds.evidence.most,
       recognises: (head) =>
-        name.endsWith('.html') ? isPublicPage(new TextDecoder().decode(head)) : isStatusFile(head),
+        name.endsWith('.html') ? isOwnPage(new TextDecoder().decode(head)) : isStatusFile(head),
     });
   }
   for (const [name, text] of Object.entries(files))

@@ -1,6 +1,7 @@
 /** The index of a published folder, and the names that a reader may ask for. */
 
 import { generateKeyPairSync, type KeyObject } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { nodeVerifier } from '#base/crypto.js';
 import { encodeIndex, readIndex, TsaFinder, type IndexedTsa } from '#evidence/published/index-file.js';
@@ -11,6 +12,7 @@ import {
   type TimeStampToken,
   type UnitCertificate,
 } from '#evidence/time-stamp-token.js';
+import { fixture } from '../../../support/evidence/fixtures.js';
 import { makeToken, unitCertificate, type TokenOptions } from '../../../support/evidence/token-maker.js';
 
 const newKey = () => generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey;
@@ -100,3 +102,9 @@ for (const [what, [key, options, found]] of Object.entries(lookUps))
       found,
     );
   });
+
+test('the golden index finds the evidence file of the golden token', (t) => {
+  const golden = (name: string) => new Uint8Array(readFileSync(fixture(`formats/coverage/${name}`)));
+  const finder = new TsaFinder({ tsas: readIndex(golden('evidence.index'))?.tsas ?? [] }, nodeVerifier);
+  t.like(finder.tsasOf(readTimeStampToken(golden('token.tst')) as TimeStampToken), [{ name: 'tsa' }]);
+});

@@ -23,7 +23,7 @@ test.serial('published evidence is readable for all under any umask, also when i
     const { code, err } = await taactl(['coverage', 'publish', '--out', site, ...auditor]);
     t.is(code, 0, err);
     const files = readdirSync(site).map((name) => join(site, name));
-    t.deepEqual([site, ...files].map(modeOf), [0o755, 0o644, 0o644, 0o644], run);
+    t.deepEqual([site, ...files].map(modeOf), [0o755, ...Array<number>(6).fill(0o644)], run);
     for (const file of files) chmodSync(file, 0o600);
   }
 });

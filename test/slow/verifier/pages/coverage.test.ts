@@ -146,7 +146,7 @@ test.serial('opting out removes the files, and opting in says what becomes publi
   t.timeout(TIMEOUT_MS);
   t.is((await run('coverage', 'disable', 'tsa-honest', '--reason', 'test')).code, 0);
   t.regex((await run('coverage', 'publish', '--out', site)).out, /No TSA has opted in/);
-  t.deepEqual(readdirSync(site), []);
+  t.deepEqual(readdirSync(site), ['check.html', 'evidence.index', 'genesis']);
   t.regex(
     (await run('coverage', 'enable', 'tsa-honest', '--reason', 'test', '--dry-run')).out,
     /every gap.*all its doubts/s,

@@ -31,8 +31,11 @@ interface Run {
 const listsIn = (folder: Folder): readonly string[] =>
   [...folder.keys()].filter((name) => name.endsWith('.tokens'));
 
+/** These are about no single TSA. */
+const OF_FOLDER = ['metrics.txt', 'genesis', 'evidence.index', 'check.html'];
+
 const needs = (file: string): readonly Consent[] =>
-  file.endsWith('.tokens') ? ['evidence', 'lists'] : file === 'metrics.txt' ? [] : ['evidence'];
+  file.endsWith('.tokens') ? ['evidence', 'lists'] : OF_FOLDER.includes(file) ? [] : ['evidence'];
 
 /** A withdrawal is void if the folder was published after it, and a recovery since may have lost a further consent. */
 function isWithdrawn({ state, shown }: Run, consent: Consent): boolean | 'unclear' {
@@ -99,6 +102,9 @@ function* faultsOf(run: Run): Generator<string> {
   const isRecovered = state.recoveries.length > (shown?.recoveries.length ?? 0);
   if (after.has(EVIDENCE) && !isRecovered && shown?.doubts.some((at) => !doubts.includes(at)))
     yield 'the evidence has lost a doubt';
+  const isListed = after.get('evidence.index')?.includes('tsa1') === true;
+  if (!run.isOld && isListed !== (after.has(EVIDENCE) && state.decisions.evidence?.agrees !== false))
+    yield isListed ? 'the index lists a TSA without a file or a consent' : 'the index lacks the TSA';
   const fetchesLists = (folder: Folder) => folder.get(PAGE)?.includes('<section id="lists"');
   if (listsIn(after).length > 0 && fetchesLists(before) === true && fetchesLists(after) === false)
     yield 'the page no longer fetches the lists';
