@@ -15,7 +15,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { createRequire } from 'node:module';
-import { userInfo } from 'node:os';
+import { homedir, userInfo } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
@@ -41,7 +41,22 @@ export function cacheFile(
 
 export function cacheFolder(environment: NodeJS.ProcessEnv, shell = loginShell()): string | null {
   // The home of a service account is its service's data. Code that the service can write must not run outside its sandbox, under sudo.
-  if (/\/(nologin|false)$/.test(shell)) return null;
+  return /\/(nologin|false)$/.test(shell) ? null : folderIn(environment);
+}
+
+/** For files that are verified whenever they are read, which a service account may keep too. Null if the home is missing or another user's. */
+export function dataCacheFolder(environment: NodeJS.ProcessEnv): string | null {
+  const folder = folderIn(environment);
+  // Windows has neither HOME nor owners by number.
+  if (process.platform === 'win32') return folder ?? join(homedir(), '.cache', 'taactl');
+  try {
+    return folder !== null && isOwnedByUser(join(folder, 'any')) ? folder : null;
+  } catch {
+    return null;
+  }
+}
+
+function folderIn(environment: NodeJS.ProcessEnv): string | null {
   const { XDG_CACHE_HOME: caches = '', HOME: home = '' } = environment;
   const folder = isAbsolute(caches) ? caches : join(home, '.cache');
   return isAbsolute(folder) ? join(folder, 'taactl') : null;

@@ -98,6 +98,7 @@ const modules = {
     'state-machine',
     'platform/pki',
   ],
+  'operations/fetching': [...foundation, 'platform/files', 'platform/wire'],
   'operations/operator': [
     ...foundation,
     'platform/files',

@@ -1,6 +1,6 @@
 /** Chooses the evidence of `taactl check` by its flags. The code that reads a log is loaded only when it is needed. */
 
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
@@ -25,15 +25,16 @@ import { trustedTaa, type Circumstances } from '#verifier/documents/record.js';
 import { isCovered } from '#verifier/documents/rows.js';
 import { isAboutKey, type Doubt } from '#evidence/doubts/doubt.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
+import { hourlyListIn } from '#evidence/proof/hourly-list.js';
 import { distinctGeneses, TaaPools, type TaaPool } from '#evidence/proof/taa-pools.js';
 import { requireSetting, resolveFlags, warnerOf, type Session } from '../../cli/settings.js';
 import { NAME_THE_TAA } from '../../cli/named-taa.js';
-import { globalFlagsOf, type GenesisFlags } from './geneses.js';
+import { globalFlagsOf, isAddress, type GenesisFlags } from './geneses.js';
 import type { OpenLog } from './logs.js';
+import type { PublishedSources } from './published.js';
 import { unlessPossiblyOld } from '#operations/auditor/evidence/possibly-old-judge.js';
 
 export interface EvidenceFlags extends GenesisFlags {
-  readonly evidence?: readonly string[] | undefined;
   readonly tsaRoots?: string | undefined;
   readonly saveProof: boolean;
 }
@@ -56,23 +57,30 @@ export interface ProofSource extends Pick<TokenEvidence, 'partsFor'>, Pick<OpenL
 /** The files to check, with whatever evidence lies among them, and how to check them. */
 type Request = Omit<DocumentsRequest, 'evidence' | 'withLog'>;
 
-/** @param pinned the geneses that the reader has named */
+/** What the reader has named, apart from logs. */
+export interface Named {
+  readonly pinned: readonly VerifiedGenesis[];
+  /** Null without an address. */
+  readonly published: PublishedSources | null;
+}
+
 export async function withEvidence(
   flags: EvidenceFlags,
   session: Session,
-  pinned: readonly VerifiedGenesis[],
+  { pinned, published }: Named,
   request: Request,
   work: (evidence: Evidence | (Evidence & ProofSource)) => Promise<void>,
 ): Promise<void> {
-  const { evidence: named = [], dataDir: directories = [] } = flags;
+  const { evidence = [], dataDir: directories = [] } = flags;
+  const named = evidence.filter((value) => !isAddress(value));
   const resolved = resolveFlags(globalFlagsOf(flags), session);
   const hasCluster = resolved.endpoints !== undefined;
-  const isNamed = named.length + directories.length > 0;
+  const isNamed = evidence.length + directories.length > 0;
   const roots =
     flags.tsaRoots === undefined
       ? undefined
       : (await import('../archive/shared.js')).readRoots(flags.tsaRoots);
-  if (named.length > 0 && pinned.length === 0)
+  if (named.length > 0 && pinned.length === 0 && published === null)
     requireSetting(resolved, 'genesis', 'it says whose evidence to trust');
   const withoutEvidence = ({ examination }: Evidence, warning: string, remedy: string): Promise<void> => {
     if (flags.saveProof) throw usageError(`--save-proof needs evidence; ${remedy}`);
@@ -85,7 +93,7 @@ export async function withEvidence(
       failure: null,
     });
   };
-  const withoutSources = () => new Sources(request, pinned, [], [], roots).open();
+  const withoutSources = () => new Sources(request, { pinned, published }, [], [], roots).open();
   if (directories.length > 0 && pinned.length === 0)
     return withoutEvidence(
       await withoutSources(),
@@ -107,7 +115,7 @@ export async function withEvidence(
   const withCluster = async (then: (log: OpenLog) => Promise<void>): Promise<void> =>
     (await import('./logs.js')).withCluster(globalFlagsOf(flags), session, then);
   const workWith = async (logs: readonly OpenLog[]): Promise<void> => {
-    const sources = new Sources(request, pinned, named, logs, roots);
+    const sources = new Sources(request, { pinned, published }, named, logs, roots);
     if (!hasCluster || !isNamed || sources.isNamedForEachTaa) return work(await sources.open());
     return withCluster(async (cluster) => work(await sources.open(cluster)));
   };
@@ -117,7 +125,7 @@ export async function withEvidence(
 
 const isOf = (log: OpenLog, { hash }: VerifiedGenesis): boolean => equalBytes(log.genesis.hash, hash);
 
-/** Sorts the files and logs that flags name by their TAA. Hourly lists are sought beside each evidence file. */
+/** Sorts the files, addresses and logs that flags name by their TAA. Hourly lists are sought beside each evidence file. */
 class Sources {
   readonly #geneses: readonly VerifiedGenesis[];
   readonly #isPinned: boolean;
@@ -126,13 +134,14 @@ class Sources {
   readonly #request: Request;
   readonly #pools: TaaPools;
   readonly #files: FileEvidence;
+  readonly #published: PublishedSources | null;
   readonly #withNamedFile = new Set<TaaPool>();
   #failure: CliError | null = null;
 
   /** @throws CliError usage if a named file is no evidence, or the logs do not go together */
   constructor(
     request: Request,
-    pinned: readonly VerifiedGenesis[],
+    { pinned, published }: Named,
     named: readonly string[],
     logs: readonly OpenLog[],
     outsideDateRoots: readonly Uint8Array[] | undefined,
@@ -148,19 +157,23 @@ class Sources {
     this.#outsideDateRoots = outsideDateRoots;
     this.#pools = new TaaPools(this.#geneses, nodeVerifier, request.now, { outsideDateRoots });
     const folders = [...new Set(named.map((path) => dirname(path)))];
-    this.#files = new FileEvidence(this.#pools, (name) =>
-      folders
+    this.#files = new FileEvidence(this.#pools, async (name, token) => [
+      ...folders
         .map((folder) => join(folder, basename(name)))
         .filter((path) => existsSync(path))
         .map(diskFile),
-    );
-    for (const path of named) this.#addNamed(path);
+      ...((await published?.findList(name, token)) ?? []),
+    ]);
+    this.#published = published;
+    if (this.#geneses.length > 0) for (const path of named) this.#addNamed(path);
   }
 
   /** With one TAA, even a file of another TAA shows that the user wants no connection. */
   get isNamedForEachTaa(): boolean {
     const isNamed = (pool: TaaPool, i: number): boolean =>
-      this.#withNamedFile.has(pool) || this.#logOf(i, this.#logs) !== undefined;
+      this.#withNamedFile.has(pool) ||
+      this.#published?.hasFolderOf(pool) === true ||
+      this.#logOf(i, this.#logs) !== undefined;
     return this.#geneses.length === 1 || this.#pools.all.every(isNamed);
   }
 
@@ -169,14 +182,18 @@ class Sources {
     const logs = [...this.#logs, ...(cluster ? [cluster] : [])];
     for (const log of logs) if (!this.#geneses.some((one) => isOf(log, one))) this.#refuseLog(log);
     const demand = this.#outsideDateRoots && new OutsideDateDemand(this.#outsideDateRoots, this.#request.now);
+    const published = this.#published;
     const examination = await examineDocuments({
       ...this.#request,
       evidence: files,
       withLog: (pool, own) => {
         const log = this.#logOf(this.#pools.all.indexOf(pool), logs);
-        return log === undefined ? own : withLog(own, pool, log, files.added.size > 0, demand);
+        const hasFiles = files.added.size > 0 || published !== null;
+        const evidence = log === undefined ? own : withLog(own, pool, log, hasFiles, demand);
+        return published?.around(evidence, files) ?? evidence;
       },
     });
+    await published?.addTo(files, examination.folder);
     return {
       examination,
       hasFiles: files.added.size > 0,
@@ -187,7 +204,7 @@ class Sources {
       refused: files.refused,
       geneses: this.#geneses.map((one) => trustedTaa(one, this.#isPinned)),
       hasGenesis: true,
-      failure: this.#failure,
+      failure: this.#failure ?? published?.failure ?? null,
     };
   }
 
@@ -196,12 +213,19 @@ class Sources {
   }
 
   #addNamed(path: string): void {
-    const bytes = readFileOf('--evidence', path, { name: 'an evidence file', most: MAX_EVIDENCE_BYTES });
-    const { taken, refusal } = this.#files.addBytes(path, unarmoured(bytes, true));
+    const file = readFileOf('--evidence', path, { name: 'an evidence file', most: MAX_EVIDENCE_BYTES });
+    const bytes = unarmoured(file, true);
+    // A list is read again instead of being kept, which a pipe does not allow.
+    const isList = hourlyListIn(bytes) !== null && statSync(path).isFile();
+    const { taken, refusal } = isList
+      ? this.#files.addHourlyList(diskFile(path), bytes)
+      : this.#files.addBytes(path, bytes);
     for (const { by } of taken) this.#withNamedFile.add(by);
     if (refusal === null) return;
     const message = `${taken.length > 0 ? 'a part of ' : ''}${path}: ${reworded(refusal.message, 'en')}`;
     if (refusal.code === 'EVIDENCE_UNREADABLE') throw new CliError(exitCodes.usage, refusal.code, message);
+    // The file may be of the TAA whose genesis could not be fetched.
+    if (this.#published?.lacksGenesis === true) return;
     this.#failure ??= new CliError(exitCodes.verificationFailed, refusal.code, message);
   }
 

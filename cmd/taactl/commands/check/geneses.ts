@@ -15,13 +15,19 @@ export interface GenesisFlags extends Omit<GlobalFlags, 'genesis'> {
   readonly genesis?: readonly string[] | undefined;
   readonly genesisHash?: readonly string[] | undefined;
   readonly dataDir?: readonly string[] | undefined;
+  readonly evidence?: readonly string[] | undefined;
 }
+
+/** Whether a value of `--evidence` is the address of a published folder, and not a path. */
+export const isAddress = (text: string): boolean => /^https?:\/\//i.test(text);
 
 export interface NamedTaas {
   /** Empty if the reader has named no TAA. */
   readonly geneses: readonly VerifiedGenesis[];
   /** The files from which they were read. */
   readonly paths: readonly string[];
+  /** The fingerprints whose genesis an address must give. */
+  readonly missing: readonly string[];
 }
 
 export const globalFlagsOf = (flags: GenesisFlags): GlobalFlags => ({
@@ -41,7 +47,7 @@ export function findNamedTaas(
 ): NamedTaas {
   const own = flags.genesis ?? [resolveFlags(globalFlagsOf(flags), session).genesis ?? []].flat();
   if (flags.genesisHash === undefined)
-    return { geneses: distinctGeneses(own.map(readGenesisFile)), paths: own };
+    return { geneses: distinctGeneses(own.map(readGenesisFile)), paths: own, missing: [] };
   const fingerprints = flags.genesisHash.map((typed) => parseGenesisHash(typed));
   // Each genesis that a flag brings must be named. Of the others, only the named ones are taken.
   const brought = [...(flags.genesis ?? []), ...(flags.dataDir ?? []).map(genesisIn)];
@@ -53,6 +59,7 @@ export function findNamedTaas(
   }));
   const geneses: VerifiedGenesis[] = [];
   const paths: string[] = [];
+  const missing: string[] = [];
   for (const fingerprint of fingerprints) {
     const before = geneses.length;
     for (const { path, bytes } of candidates) {
@@ -61,12 +68,14 @@ export function findNamedTaas(
       geneses.push(named);
       paths.push(path);
     }
-    if (geneses.length === before) throw usageError(noGenesisWith(fingerprint, enclosed));
+    if (geneses.length > before) continue;
+    if (flags.evidence?.some(isAddress) !== true) throw usageError(noGenesisWith(fingerprint, enclosed));
+    missing.push(fingerprint);
   }
-  return { geneses: distinctGeneses(geneses), paths };
+  return { geneses: distinctGeneses(geneses), paths, missing };
 }
 
-const noGenesisWith = (fingerprint: string, enclosed: readonly string[]): string =>
+export const noGenesisWith = (fingerprint: string, enclosed: readonly string[]): string =>
   enclosed.length === 0
     ? `no genesis here has the fingerprint ${fingerprint}; get that file from the TAA, and give it with --genesis`
     : `${enclosed.join(', ')} does not have the fingerprint ${fingerprint}; check that value, or get the genesis from the TAA and give it with --genesis`;

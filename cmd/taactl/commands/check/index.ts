@@ -12,7 +12,7 @@ import { fileLanguage, languageOption, terminalLanguage } from '../../cli/langua
 import { command } from '../../cli/options.js';
 import { periodOf } from '../../cli/period.js';
 import { withEvidence } from './evidence.js';
-import { findNamedTaas } from './geneses.js';
+import { findNamedTaas, isAddress } from './geneses.js';
 import { exitCodeOfCheck, printReport, progressPrinter } from './output.js';
 import { savingProofs, type SavedProof } from './proofs.js';
 import { requireCsvPath, requireReportPath, writeCsv, writeReport } from './result-files.js';
@@ -22,8 +22,9 @@ export const checkCommand = command(
   {
     summary: 'Check time-stamped PDFs and other documents, and the clock of their TSA',
     details:
-      "It says whether each document is unchanged and since when, and whether the TSA's clock was right. The evidence comes from the cluster, or offline from the proof files beside the documents, --evidence or --data-dir. For documents of several TAAs, give --genesis for each TAA.",
+      "It says whether each document is unchanged and since when, and whether the TSA's clock was right. Give the address at which the TAA publishes its evidence, and the TAA's fingerprint. The evidence can also come from the cluster, or offline from the proof files beside the documents, --evidence or --data-dir. For documents of several TAAs, name each TAA.",
     examples: [
+      'taactl check invoices --evidence https://taa.example.jp/evidence/ --genesis-hash FINGERPRINT',
       'taactl check contract.pdf --genesis genesis',
       'taactl check contract.pdf --genesis genesis --details',
       'taactl check invoices --save-proof --report report.html',
@@ -62,7 +63,7 @@ export const checkCommand = command(
       })
       .option('genesis-hash', {
         ...optionalStrings(
-          'trust only the TAA with this published fingerprint. Its genesis may then be the one in --data-dir or among the documents; may be given again',
+          'trust only the TAA with this published fingerprint. Its genesis may then be the one at the address of --evidence, in --data-dir or among the documents; may be given again',
         ),
         nargs: 1,
       })
@@ -74,7 +75,7 @@ export const checkCommand = command(
       })
       .option('evidence', {
         ...optionalStrings(
-          'take the evidence from this evidence file, proof file, doubts file or bracket, with --genesis; may be given again',
+          "fetch the evidence from this address of a TAA's published folder, or take it from this evidence file, proof file, doubts file or bracket; may be given again",
         ),
         nargs: 1,
       })
@@ -148,10 +149,18 @@ export const checkCommand = command(
       now: checkedAt,
       onProgress: progressPrinter(session, language),
     };
-    await withEvidence(flags, session, named.geneses, request, async (evidence) => {
+    const addresses = flags.evidence?.filter(isAddress) ?? [];
+    const published =
+      addresses.length === 0
+        ? null
+        : await (
+            await import('./published.js')
+          ).PublishedSources.open(addresses, named, { session, language, now: checkedAt });
+    const pinned = published?.geneses ?? named.geneses;
+    await withEvidence(flags, session, { pinned, published }, request, async (evidence) => {
       const { examination, geneses } = evidence;
       const proofs: SavedProof[] = [];
-      let checked = examination.documents;
+      let checked = published?.marking(examination.documents) ?? examination.documents;
       if (flags.saveProof && 'partsFor' in evidence)
         checked = savingProofs(checked, folder, evidence, (proof) => proofs.push(proof));
       const details = flags.details
@@ -168,7 +177,14 @@ export const checkCommand = command(
         demandsConfirmed: confirmed,
       };
       const record = await recordExamination(examination, circumstances, checked);
-      const result = { ...record, fileCount: files.filter(isAsked).length, proofs };
+      const result = {
+        ...record,
+        fileCount: files.filter(isAsked).length,
+        proofs,
+        fetchFailures: published?.failures,
+        unfetchedDocuments: published?.unfetchedDocuments,
+      };
+      published?.warn(session);
       printReport(session, csv ? 'csv' : output, language, result);
       details?.print();
       if (report !== undefined) await writeReport(report, record, fileLanguage(flags));

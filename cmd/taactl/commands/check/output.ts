@@ -5,6 +5,7 @@ import { posixLabel } from '#base/calendar.js';
 import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
 import { exitCodes } from '#operations/cluster-client/errors.js';
+import type { FetchFailure } from '#operations/fetching/cached-server.js';
 import { utc } from '#operations/operator/time-text.js';
 import type { TaiNs } from '#base/time/types.js';
 import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
@@ -31,6 +32,10 @@ export interface CheckReport extends CheckRecord {
   /** Of the files on the disk, whatever they hold. */
   readonly fileCount: number;
   readonly proofs: readonly SavedProof[];
+  /** Absent without an address, like the next field. */
+  readonly fetchFailures?: readonly FetchFailure[] | undefined;
+  /** The number of documents for which a server has failed, with no recent copy in the cache. */
+  readonly unfetchedDocuments?: number | undefined;
 }
 
 export function printReport(
@@ -62,10 +67,11 @@ export function printReport(
 
 /** @param isFinalNeeded whether every provisional result fails, and not only an overdue one */
 export function exitCodeOfCheck(
-  { documents, proofs }: CheckReport,
+  { documents, proofs, unfetchedDocuments = 0 }: CheckReport,
   isFinalNeeded: boolean,
 ): Session['exitCode'] {
-  const ok = proofs.every(({ failure }) => failure === null) ? exitCodes.ok : exitCodes.notFullyChecked;
+  const isWhole = unfetchedDocuments === 0 && proofs.every(({ failure }) => failure === null);
+  const ok = isWhole ? exitCodes.ok : exitCodes.notFullyChecked;
   const isOverdue = documents.some(({ overdue }) => overdue !== null);
   return {
     yes: ok,
@@ -81,10 +87,21 @@ function summaryOf(report: CheckReport): readonly Bilingual[] {
   const isNothingRead = documents.length > 0 && documents.every(({ answer }) => answer === 'unreadable');
   return [
     totalsLine(report),
+    ...unfetchedLines(report),
     ...periodLines(report),
     ...noteLines(report),
     ...proofs.map((proof) => proofLine(proof, report.checkedAt)),
     ...(isNothingRead ? [] : caveatsOf(report)),
+  ];
+}
+
+function unfetchedLines({ unfetchedDocuments: count = 0 }: CheckReport): readonly Bilingual[] {
+  if (count === 0) return [];
+  return [
+    bilingual(
+      `The TAA's evidence for ${count} ${count === 1 ? 'document' : 'documents'} could not be fetched, and the cache has no recent copy. Check the address, and check again.`,
+      `${count} 件の文書について、TAA の証拠を取得できず、キャッシュにも新しい写しがありません。アドレスを確認して、もう一度検証してください。`,
+    ),
   ];
 }
 
@@ -196,6 +213,7 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
     strayProofs: report.strayProofs ?? [],
     unreadEvidence: report.unreadEvidence ?? [],
     refusedEvidence: [...report.refusedEvidence].map(([file, refusal]) => ({ file, ...refusal })),
+    ...(report.fetchFailures && { fetchFailures: report.fetchFailures.map((failure) => ({ ...failure })) }),
     proofs: report.proofs.map((proof) => ({
       ...proof,
       failure: proof.failure?.[language] ?? null,

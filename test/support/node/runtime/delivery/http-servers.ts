@@ -22,7 +22,11 @@ export interface ReceivedRequest {
 
 export type Answer = readonly [status: number, headers?: Record<string, string>, body?: string];
 
-async function listen(t: ExecutionContext, tls: ServerIdentity | undefined, listener?: RequestListener) {
+export async function listen(
+  t: ExecutionContext,
+  tls: ServerIdentity | undefined,
+  listener?: RequestListener,
+) {
   const server: Server = tls === undefined ? createServer(listener) : createTlsServer(tls, listener);
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.teardown(() => server.close().closeAllConnections());

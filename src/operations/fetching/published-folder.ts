@@ -1,0 +1,171 @@
+/**
+ * The published folder of one TAA during one check. It fetches the evidence files that list a token's key, and the hourly lists that it is
+ * asked for, and each of them at most once.
+ */
+
+import { hexOf } from '#base/bytes.js';
+import { orNull } from '#base/cbor-reader.js';
+import { nodeVerifier } from '#base/crypto.js';
+import { trustOfGenesis, type BundleTrust } from '#evidence/certificate/bundle.js';
+import { verifyEvidenceFile, type VerifiedEvidence } from '#evidence/coverage/file.js';
+import { summaryOf } from '#evidence/coverage/judge.js';
+import type { VerifiedGenesis } from '#evidence/genesis.js';
+import {
+  decodeTokenListsFile,
+  filesHolding,
+  hourOf,
+  listFileName,
+  tokenListsVerifier,
+  type VerifiedTokenLists,
+} from '#evidence/moment/list-file.js';
+import { TsaFinder, type EvidenceIndex, type IndexedTsa } from '#evidence/published/index-file.js';
+import { evidenceFileName } from '#evidence/published/names.js';
+import { doubtsFilesIn, isEarlierVersion, standsIn } from '#evidence/published/versions.js';
+import type { TimeStampToken } from '#evidence/time-stamp-token.js';
+import { places } from './cache.js';
+import type { CachedServer, Obtained, Refusal, Wanted } from './cached-server.js';
+
+/** Takes a verified evidence file or doubts file into the check. */
+export type AddFile = (url: string, bytes: Uint8Array) => void;
+
+export interface FetchedList {
+  readonly url: string;
+  /** The server may be asked later in the same check, and give another version. */
+  readonly isFromCache: boolean;
+  /** @returns null if the file was read before, and the cache has not kept it */
+  readonly read: () => Promise<Uint8Array | null>;
+}
+
+interface EvidenceState {
+  /** The server has failed, and no copy stands in. */
+  readonly isLacking: boolean;
+  readonly isFinal: boolean;
+}
+
+const EARLIER_VERSION: Refusal = { refusal: 'the server gives an earlier version than it has given before' };
+const FEWER_RECORDS: Refusal = { refusal: 'the server gives fewer records than it has given before' };
+
+export class PublishedFolder {
+  readonly fingerprint: string;
+  readonly #server: CachedServer;
+  readonly #trust: BundleTrust;
+  readonly #index: Obtained<EvidenceIndex>;
+  readonly #tsas: readonly IndexedTsa[];
+  readonly #finder: TsaFinder;
+  readonly #verifyLists: ReturnType<typeof tokenListsVerifier>;
+  readonly #evidence = new Map<string, Promise<EvidenceState>>();
+  readonly #lists = new Map<string, 'fromCache' | 'asked' | 'failed'>();
+
+  constructor(server: CachedServer, { genesis, hash }: VerifiedGenesis, index: Obtained<EvidenceIndex>) {
+    this.fingerprint = hexOf(hash);
+    this.#server = server;
+    this.#trust = trustOfGenesis(genesis);
+    this.#index = index;
+    this.#tsas = index.file?.value.tsas ?? [];
+    this.#finder = new TsaFinder({ tsas: this.#tsas }, nodeVerifier);
+    this.#verifyLists = tokenListsVerifier(this.#trust, nodeVerifier);
+  }
+
+  /**
+   * Adds the evidence files for this token, unless an earlier token has needed them.
+   * @returns false if the server has failed to give what the token needs, and no copy stands in
+   */
+  async addEvidenceFor(token: TimeStampToken, add: AddFile): Promise<boolean> {
+    const states: EvidenceState[] = [];
+    for (const tsa of this.#finder.tsasOf(token))
+      states.push(await this.#evidence.getOrInsertComputed(tsa.name, () => this.#addEvidence(tsa, add)));
+    if (states.some(({ isLacking }) => isLacking)) return false;
+    const { file, hasFailed } = this.#index;
+    const isFinal = states.some((state) => state.isFinal);
+    return !hasFailed || standsIn(file && { knownAt: file.fetchedAt, isFinal }, this.#server.now);
+  }
+
+  /**
+   * An hourly list is written once, so a copy that holds the token needs no request. Nothing proves a list complete, so the server is asked
+   * again as soon as a token is not in the copy.
+   * @returns null if there is no version that the caller has not had yet
+   */
+  async findList(name: string, token: TimeStampToken): Promise<FetchedList | null> {
+    const state = this.#lists.get(name);
+    if (state === 'asked' || state === 'failed') return null;
+    // The server need not learn the hours of a TSA that it does not publish.
+    const tsa = this.#tsas.find(({ device }) => name === listFileName(device, hourOf(token)));
+    if (tsa === undefined) return null;
+    const wanted = this.#wantedList(tsa.device, hourOf(token));
+    const held = await this.#server.held(wanted);
+    if (held !== null && filesHolding([held.value], token).length > 0) {
+      this.#lists.set(name, 'fromCache');
+      return state === undefined ? this.#listOf(wanted, held.bytes, true) : null;
+    }
+    const { file, hasFailed } = await this.#server.refresh(wanted, held);
+    this.#lists.set(name, hasFailed ? 'failed' : 'asked');
+    if (file === null || (file === held && state === 'fromCache')) return null;
+    return this.#listOf(wanted, file.bytes, file === held);
+  }
+
+  hasListFailed(name: string): boolean {
+    return this.#lists.get(name) === 'failed';
+  }
+
+  async #addEvidence({ name, device }: IndexedTsa, add: AddFile): Promise<EvidenceState> {
+    const server = this.#server;
+    const url = server.address + evidenceFileName(name);
+    const wanted: Wanted<VerifiedEvidence> = {
+      name: evidenceFileName(name),
+      place: places.evidence(this.fingerprint, device),
+      verify: (bytes) => {
+        const value = verifyEvidenceFile(bytes, this.#trust, nodeVerifier);
+        if (!value.ok) return { refusal: value.message };
+        return value.device === device ? { value } : { refusal: 'it is of another TSA than the index says' };
+      },
+      admit: async (served, held) => {
+        // The doubts are kept first, so that neither a crash nor a later version loses them.
+        for (const doubts of [...(held === null ? [] : doubtsFilesIn(held)), ...doubtsFilesIn(served)]) {
+          await server.cache.keepDoubts(this.fingerprint, this.#trust, doubts);
+          add(url, doubts.bytes);
+        }
+        return held !== null && isEarlierVersion(served, held) ? EARLIER_VERSION : null;
+      },
+    };
+    const held = await server.held(wanted);
+    const { file, hasFailed } = await server.refresh(wanted, held);
+    if (file === null) return { isLacking: true, isFinal: false };
+    add(url, file.bytes);
+    const { knownAt, closed } = summaryOf(file.value);
+    const isFinal = closed !== undefined;
+    return { isLacking: hasFailed && !standsIn({ knownAt, isFinal }, server.now), isFinal };
+  }
+
+  #wantedList(device: string, hour: number): Wanted<VerifiedTokenLists> {
+    const name = listFileName(device, hour);
+    return {
+      name,
+      place: places.list(this.fingerprint, name),
+      isOptional: true,
+      verify: (bytes) => {
+        const file = orNull(() => decodeTokenListsFile(bytes));
+        if (file === null) return { refusal: 'this is not a list file, or it is incomplete' };
+        if (file.device !== device || file.hour !== hour)
+          return { refusal: 'it is the list of another TSA or hour' };
+        const value = this.#verifyLists(file);
+        return value.ok ? { value } : { refusal: value.message };
+      },
+      admit: (served, held) =>
+        Promise.resolve(held !== null && served.lists.length < held.lists.length ? FEWER_RECORDS : null),
+    };
+  }
+
+  /** A year of lists does not fit into memory, so the bytes are held only until they are read. */
+  #listOf(
+    { name, place }: Wanted<VerifiedTokenLists>,
+    bytes: Uint8Array | null,
+    isFromCache: boolean,
+  ): FetchedList {
+    const read = async (): Promise<Uint8Array | null> => {
+      const first = bytes;
+      bytes = null;
+      return first ?? (await this.#server.cache.read(place))?.bytes ?? null;
+    };
+    return { url: this.#server.address + name, isFromCache, read };
+  }
+}

@@ -1,0 +1,216 @@
+/** `taactl check --evidence ADDRESS` with a web server that fails, hangs, lies, redirects, cuts files off or serves old ones. */
+
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { DAY, HOUR } from '#base/time/types.js';
+import { encodeIndex, readIndex, type EvidenceIndex } from '#evidence/published/index-file.js';
+import { MAX_INDEX_BYTES } from '#evidence/published/names.js';
+import { publishedSite, serveFolder, type Fault } from '../../../../support/evidence/published-site.js';
+
+const UNFETCHED = { code: 6, next: 'fetchEvidence' };
+
+const serving =
+  (bytes: Uint8Array): Fault =>
+  (response) =>
+    response.end(bytes);
+
+const faults: Record<string, readonly [Fault, RegExp]> = {
+  'answers 500': [(response) => response.writeHead(500).end(), /HTTP 500/],
+  'resets the connection': [(response) => response.socket?.resetAndDestroy(), /ECONNRESET|socket hang up/],
+  'answers with a web page': [serving(Buffer.from('<h1>Maintenance</h1>')), /this is not/],
+  'cuts the file off': [
+    (response, file) => {
+      response.writeHead(200, { 'content-length': file.length });
+      response.write(file.subarray(0, 100), () => response.destroy());
+    },
+    /aborted/,
+  ],
+  'serves half a file as a whole one': [
+    (response, file) => response.end(file.subarray(0, 100)),
+    /incomplete/,
+  ],
+  redirects: [
+    (response) => response.writeHead(302, { location: '/evidence/elsewhere' }).end(),
+    /redirects to \/evidence\/elsewhere/,
+  ],
+};
+
+for (const [what, [fault, cause]] of Object.entries(faults))
+  test(`a server that ${what} is named, and the cache answers if it can`, async (t) => {
+    const site = await publishedSite(t, { records: true });
+    const server = await serveFolder(t, site.www);
+    for (const name of ['evidence.index', 'genesis', 'tsa1.evidence', site.list]) {
+      server.faults.clear();
+      server.faults.set(name, fault);
+      const result = await site.check(server.address);
+      t.like(result, { ...UNFETCHED, failed: [name] });
+      t.regex(result.err, name === 'genesis' ? /genesis could not be fetched/ : cause);
+    }
+    server.faults.clear();
+    await site.check(server.address);
+    server.faults.set('*', fault);
+    const cached = await site.check(server.address, 6n * DAY);
+    t.like(cached, { code: 0, answer: 'yes', next: 'none' });
+    t.regex(cached.err, /could not be fetched[^]*in the cache/);
+    t.like(await site.check(server.address, 8n * DAY), UNFETCHED);
+    t.false(server.requests.some((request) => request.startsWith('elsewhere')));
+  });
+
+const stalls: Record<string, Fault> = {
+  'stays silent': () => undefined,
+  'sends a byte now and then': (response) => {
+    const timer = setInterval(() => response.write('.'), 500);
+    response.on('close', () => clearInterval(timer));
+  },
+};
+
+for (const [what, stall] of Object.entries(stalls))
+  test(`a check ends although the server ${what}`, async (t) => {
+    t.timeout(120_000);
+    const site = await publishedSite(t);
+    const server = await serveFolder(t, site.www);
+    await site.check(server.address);
+    server.faults.set('evidence.index', stall);
+    const result = await site.check(server.address);
+    t.like(result, { code: 0, answer: 'yes' });
+    t.regex(result.err, /next to nothing for 15 s/);
+  });
+
+test('a server that does not answer at all is asked only once', async (t) => {
+  const site = await publishedSite(t);
+  const server = await serveFolder(t, site.www);
+  await site.check(server.address);
+  server.requests.length = 0;
+  server.faults.set('*', (response) => response.destroy());
+  t.like(await site.check(server.address), { code: 0, failed: ['evidence.index', 'tsa1.evidence'] });
+  t.deepEqual(server.requests, ['evidence.index fault']);
+});
+
+test('a file beyond its limit is not read to its end', async (t) => {
+  const site = await publishedSite(t);
+  const server = await serveFolder(t, site.www);
+  server.faults.set('evidence.index', (response) => response.write(Buffer.alloc(MAX_INDEX_BYTES + 1)));
+  const result = await site.check(server.address);
+  t.like(result, UNFETCHED);
+  t.regex(result.err, /larger than/);
+});
+
+test('a proof that says Yes does not give exit code 0 while the TAA cannot be heard', async (t) => {
+  const site = await publishedSite(t);
+  const server = await serveFolder(t, site.www);
+  await site.saveProof();
+  server.faults.set('tsa1.evidence', (response) => response.writeHead(404).end());
+  t.like(await site.check(server.address), { ...UNFETCHED, answer: 'yes' });
+
+  server.faults.clear();
+  await site.check(server.address);
+  server.stop();
+  site.scene.idle(8);
+  await site.saveProof();
+  t.like(await site.check(server.address), { ...UNFETCHED, answer: 'yes' });
+  const { out } = await site.run([
+    site.invoices,
+    '--evidence',
+    server.address,
+    '--genesis-hash',
+    site.fingerprint,
+  ]);
+  t.regex(out, /evidence for 1 document could not be fetched/);
+});
+
+test('an old index that does not list the token does not stand in for the server', async (t) => {
+  const site = await publishedSite(t);
+  const server = await serveFolder(t, site.www);
+  writeFileSync(join(site.www, 'evidence.index'), encodeIndex({ ...indexOf(site), tsas: [] }));
+  await site.check(server.address);
+  t.like(await site.check(server.address, 5n * DAY), { answer: 'noEvidence', next: 'askForProof' });
+  server.stop();
+  t.like(
+    await site.check(server.address, 11n * DAY),
+    { next: 'askForProof' },
+    'the server confirmed it on day 5',
+  );
+  t.like(await site.check(server.address, 13n * DAY), UNFETCHED);
+});
+
+test('an altered document is Altered without any server, and no proof is saved', async (t) => {
+  const site = await publishedSite(t);
+  const server = await serveFolder(t, site.www);
+  server.stop();
+  const named = ['--evidence', join(site.www, 'tsa1.evidence'), '--genesis-hash', site.fingerprint];
+  const saving = await site.run([
+    site.invoice,
+    '--evidence',
+    server.address,
+    ...named,
+    '--save-proof',
+    '--details',
+  ]);
+  t.is(saving.code, 6, saving.err);
+  t.deepEqual(readdirSync(site.invoices), ['invoice.txt', 'invoice.txt.tsr']);
+  writeFileSync(site.invoice, 'Amount: 90000 yen\n');
+  t.like(await site.check(server.address), { code: 4, answer: 'altered', next: 'askSender' });
+});
+
+const indexOf = (site: { read(name: string): Buffer }) =>
+  readIndex(site.read('evidence.index')) as EvidenceIndex;
+
+test('a server cannot take a doubt back', async (t) => {
+  const site = await publishedSite(t);
+  const stranger = await publishedSite(t);
+  const server = await serveFolder(t, site.www);
+  const earlier = site.read('tsa1.evidence');
+  await site.saveProof();
+  site.addDoubt();
+  await site.publish();
+  t.like(await site.check(server.address), { answer: 'inDoubt' });
+  const lies: Record<string, readonly [name: string, bytes: Uint8Array, failed: string[]]> = {
+    'an earlier file': ['tsa1.evidence', earlier, ['tsa1.evidence']],
+    'the file of another TSA': ['tsa1.evidence', site.read('other.evidence'), ['tsa1.evidence']],
+    'the file of another TAA': ['tsa1.evidence', stranger.read('tsa1.evidence'), ['tsa1.evidence']],
+    'the index of another TAA': ['evidence.index', stranger.read('evidence.index'), ['evidence.index']],
+    'an index without the TSA': ['evidence.index', encodeIndex({ ...indexOf(site), tsas: [] }), []],
+  };
+  for (const [lie, [name, bytes, failed]] of Object.entries(lies)) {
+    server.faults.clear();
+    server.faults.set(name, serving(bytes));
+    const result = await site.check(server.address);
+    t.like(result, { code: 6, answer: 'inDoubt' }, lie);
+    t.deepEqual(
+      result.failed.filter((file) => file !== 'genesis'),
+      failed,
+      lie,
+    );
+  }
+});
+
+test('a doubt that a recovery has lost goes on counting for the reader who has seen it', async (t) => {
+  const site = await publishedSite(t);
+  const server = await serveFolder(t, site.www);
+  const { tsa } = site.scene;
+  const restore = tsa.backup();
+  site.addDoubt();
+  await site.publish();
+  t.like(await site.check(server.address), { answer: 'inDoubt' });
+  restore();
+  tsa.recover(HOUR);
+  await site.publish();
+  for (const run of ['first', 'second'])
+    t.like(await site.check(server.address), { answer: 'inDoubt', failed: [] }, run);
+  const newReader = await site.check(server.address, 0n, { XDG_CACHE_HOME: join(site.root, 'new') });
+  t.not(newReader.answer, 'inDoubt');
+});
+
+test('a name in the index leads to no request and no file outside the folder', async (t) => {
+  const site = await publishedSite(t);
+  const server = await serveFolder(t, site.www);
+  const index = indexOf(site);
+  for (const field of ['name', 'device']) {
+    const tsas = index.tsas.map((tsa) => ({ ...tsa, [field]: '../outside' }));
+    server.faults.set('evidence.index', serving(encodeIndex({ ...index, tsas })));
+    t.like(await site.check(server.address), { ...UNFETCHED, failed: ['evidence.index'] });
+  }
+  t.deepEqual(server.requests, ['evidence.index fault', 'evidence.index fault']);
+  t.deepEqual(readdirSync(site.root), ['evidence', 'invoices']);
+});
