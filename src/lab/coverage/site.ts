@@ -1,4 +1,4 @@
-/** The web server on which the laboratory publishes the page and the evidence of its honest TSA, and the sample document. */
+/** The web server on which the laboratory serves its published folder and the sample document. `/` is the page of its honest TSA. */
 
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -12,13 +12,15 @@ import { nodeVerifier } from '#base/crypto.js';
 import { selectDevice } from '#operations/cluster-client/device-lookup.js';
 import { LogReader } from '#operations/cluster-client/log-reader.js';
 import { publishCoverage, type PublishedCoverage } from '#operations/procedures/coverage-publication.js';
+import { isListFileName } from '#operations/procedures/list-publication.js';
 import { MINUTE } from '#base/time/types.js';
 import { verifyGenesis } from '#evidence/genesis.js';
+import { FOLDER_PAGE_NAME, INDEX_NAME, maxBytesOfPublished } from '#evidence/published/names.js';
 import type { LabCluster } from '../lab-cluster.js';
 import type { LabTime } from '../lab-time.js';
 import { SAMPLE_PDF } from '../rfc3161/sample-pdf.js';
 
-/** A real TAA publishes by a timer, and serves plain files. The laboratory publishes only for a visitor, and at most this often. */
+/** A real TAA publishes by a timer, and serves plain files. The laboratory publishes only for a visitor, and for a page at most this often. */
 const PUBLISH_EVERY = MINUTE;
 /** A run writes the page first, and then a list for every hour, which takes long after a skipped month. */
 const MAX_WAIT_MS = 3_000;
@@ -124,14 +126,18 @@ export class LabSite {
 
   async #reply({ url = '' }: IncomingMessage): Promise<Reply> {
     if (url === `/${SAMPLE_PDF}`) return [200, 'application/pdf', await readFile(this.#path(SAMPLE_PDF))];
-    if (/^\/d-\w+\.[\dT-]+\.tokens$/.test(url))
-      return [200, 'application/octet-stream', await this.#published(url)];
-    const evidence = `${this.#tsa}.evidence`;
-    if (url !== '/' && url !== `/${evidence}`)
-      return plainReply(404, `This server has only /, /${evidence}, its token lists and /${SAMPLE_PDF}.`);
-    if (this.#running === 0 && this.#time.now() >= this.#dueAt) void this.publish().catch(() => null);
-    return url === '/'
-      ? [200, 'text/html; charset=utf-8', await this.#published(`${this.#tsa}.html`)]
-      : [200, 'application/octet-stream', await this.#published(evidence)];
+    const name = url === '/' ? `${this.#tsa}.html` : url.slice(1);
+    const isPage = [FOLDER_PAGE_NAME, `${this.#tsa}.html`].includes(name);
+    if (!isPage && maxBytesOfPublished(name) === null)
+      return plainReply(404, `This server has only /, the published evidence and /${SAMPLE_PDF}.`);
+    // A check begins with the index, and should see a doubt of a moment ago.
+    if (name === INDEX_NAME) this.outdate();
+    if (!isListFileName(name) && this.#running === 0 && this.#time.now() >= this.#dueAt)
+      void this.publish().catch(() => null);
+    return [
+      200,
+      isPage ? 'text/html; charset=utf-8' : 'application/octet-stream',
+      await this.#published(name),
+    ];
   }
 }

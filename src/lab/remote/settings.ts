@@ -2,14 +2,15 @@
 
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { hashGenesisFile } from '#evidence/fingerprint.js';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import type { Laboratory } from '../laboratory.js';
 
 export const settingsFile = (directory: string): string => join(directory, 'lab-settings.json');
 
-/** The variables that make taactl the laboratory's administrator, and the address of its TSA. */
-export function environmentOf({ cluster, gate }: Laboratory): Readonly<Record<string, string>> {
-  const { administrator, genesisFile } = cluster.files;
+/** The variables that make taactl the laboratory's administrator, the address of its TSA, and what a document's holder needs. */
+export function environmentOf({ cluster, gate, site }: Laboratory): Readonly<Record<string, string>> {
+  const { administrator, genesis, genesisFile } = cluster.files;
   return {
     TAACTL_ENDPOINTS: [...cluster.ports]
       .map(([name, ports]) => `${name}=127.0.0.1:${ports.administration}`)
@@ -19,6 +20,8 @@ export function environmentOf({ cluster, gate }: Laboratory): Readonly<Record<st
     TAACTL_KEY: administrator.files.key,
     TAACTL_GENESIS: genesisFile,
     TAA_LAB_TSA: gate.url,
+    TAA_LAB_EVIDENCE: site.url,
+    TAA_LAB_FINGERPRINT: hashGenesisFile(genesis).fingerprint,
   };
 }
 
