@@ -22,6 +22,9 @@ const TUTORIAL = 'guides/tutorial.md';
 /** The first word of each line. Ids, times and counts differ between runs, and these labels do not. */
 const labelsOf = (output: string): readonly string[] => output.match(/^[^\s…]+/gm) ?? [];
 
+/** A terminal also shows which file is being fetched. */
+const withoutProgress = (output: string): string => output.replaceAll(/^taactl: .*http.*\n/gm, '');
+
 test('the tutorial leads one invoice to a Yes that holds offline, with the output that it shows', async (t) => {
   t.timeout(300_000);
   const blocks = runnableBlocks(TUTORIAL);
@@ -46,8 +49,9 @@ test('the tutorial leads one invoice to a Yes that holds offline, with the outpu
   await until('the sample invoice', () => printed.includes('sample-invoice.pdf'));
 
   const variables = /export TAACTL_.*/.exec(printed)?.[0] ?? '';
-  const [stamp = '', ask = '', save = '', verify = '', alter = ''] = blocks;
-  const type = (block: string) => runInTerminal(`${variables}\n${block}`, data);
+  const [stamp = '', ask = '', fetch = '', save = '', verify = '', alter = ''] = blocks;
+  const cache = `export XDG_CACHE_HOME='${join(directory, 'cache')}'`;
+  const type = (block: string) => runInTerminal(`${variables}\n${cache}\n${block}`, data);
   const stamped = runInShell(`${variables}\n${stamp}`, directory);
   t.is(stamped.code, 0, stamped.err);
   let provisional = '';
@@ -61,26 +65,32 @@ test('the tutorial leads one invoice to a Yes that holds offline, with the outpu
   t.deepEqual(labelsOf(joined.out), labelsOf(block('tsa/joining.md', 'tsa-1.enrolment', 'text')));
 
   await pullLever(printed, 'skip-days');
+  const fetched = type(fetch);
+  t.is(fetched.code, 0, fetched.out);
   t.regex(type(save).out, /^1 document: 1 Yes\.[^]*^Saved mine\/invoice\.txt\.proof\.$/m);
-  type('cp sample-invoice.pdf invoice.pdf && taactl check invoice.pdf --save-proof');
+
+  // Both READMEs begin with such an answer.
+  type('cp sample-invoice.pdf invoice.pdf');
+  for (const name of ['README.md', 'README.ja.md']) {
+    const [sample = ''] = blocksOf(readFileSync(join(root, name), 'utf8'), 'text');
+    const [typed = '', ...shown] = sample.split('\n');
+    const command = typed
+      .replace('$ ', '')
+      .replace(/https:\S+ --genesis-hash \S+/, '"$TAA_LAB_EVIDENCE" --genesis-hash "$TAA_LAB_FINGERPRINT"');
+    const { code, out } = type(`unset TAACTL_ENDPOINTS TAACTL_GENESIS\n${command} --final`);
+    t.is(code, 0, out);
+    t.deepEqual(linesNotShown(shown.join('\n'), withoutProgress(out)), [], out);
+  }
+
   await stop();
   const offline = type(verify);
   t.is(offline.code, 0, offline.out);
   const altered = type(`unset TAACTL_ENDPOINTS\n${alter}`);
   t.is(altered.code, exitCodes.verificationFailed, altered.out);
 
-  // Both READMEs begin with such an answer.
-  for (const name of ['README.md', 'README.ja.md']) {
-    const [sample = ''] = blocksOf(readFileSync(join(root, name), 'utf8'), 'text');
-    const [typed = '', ...shown] = sample.split('\n');
-    const { code, out } = runInTerminal(`${typed.replace('$ ', '')} --final`, data);
-    t.is(code, 0, out);
-    t.deepEqual(linesNotShown(shown.join('\n'), out), [], out);
-  }
-
   const page = readFileSync(join(root, 'docs', TUTORIAL), 'utf8');
   const samples = [...page.matchAll(/```text\n([^`]*)```/g)].map(([, output = '']) => output);
-  const screens = [provisional, offline.out, altered.out];
+  const screens = [provisional, withoutProgress(fetched.out), offline.out, altered.out];
   t.deepEqual(
     samples.map((sample, i) => linesNotShown(sample, screens[i] ?? '')),
     screens.map(() => []),
