@@ -323,6 +323,9 @@ test.serial(
     await renewCertificates();
     await publish();
     await until('the renewed certificate to be in use', async () => (await expiry()) > before);
-    t.is(await server.run('ls -A /var/lib/taa-coverage'), 'metrics.txt\ntsa-1.evidence\ntsa-1.html\n');
+    t.is(
+      await server.run('ls -A /var/lib/taa-coverage'),
+      'check.html\nevidence.index\ngenesis\nmetrics.txt\ntsa-1.evidence\ntsa-1.html\n',
+    );
   },
 );

@@ -11,7 +11,7 @@ import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { genesisDocument, GenesisError, verifyGenesis, type Genesis } from '#evidence/genesis.js';
 import { checkpointsIn, isSignedCheckpoint } from '#evidence/proof/checkpoints.js';
 import { readFileIfPresent } from '#node/store/backup/files.js';
-import { builtInGeneses, hasBuiltInEvidence, isCutOff } from '#verifier/pages/built-in.js';
+import { builtInGeneses, hasBuiltInEvidence, isCutOff, isFolderPage } from '#verifier/pages/built-in.js';
 import { isPublicPage } from '#verifier/pages/pages.js';
 import { EvidenceKept } from './published-files.js';
 
@@ -46,7 +46,7 @@ export const isForeignPage = (path: string, genesis: Genesis, kind: 'ofTsa' | 'o
   isForeignFile(path, (page) => {
     if (!isPublicPage(page)) return false;
     if (isCutOff(page)) return true;
-    const isOfKind = hasBuiltInEvidence(page) === (kind === 'ofTsa');
+    const isOfKind = kind === 'ofTsa' ? hasBuiltInEvidence(page) : isFolderPage(page);
     return isOfKind && !builtInGeneses(page).some((file) => isGenesisOfAnotherTaa(file, genesis));
   });
 

@@ -153,9 +153,12 @@ test.serial(
     t.like(written(), { service: 'unreachable' });
 
     const homePage = '<!DOCTYPE html><title>Example Ltd</title>';
-    writeFileSync(join(out, 'index.html'), homePage);
-    t.is((await write(ours)).code, 2);
-    t.is(readFileSync(join(out, 'index.html'), 'utf8'), homePage);
+    const pageOfTsa = checkPage({ genesis: ours, evidence: bytesOf('of a TSA that is named "index"') });
+    for (const foreign of [homePage, pageOfTsa]) {
+      writeFileSync(join(out, 'index.html'), foreign);
+      t.is((await write(ours)).code, 2);
+      t.is(readFileSync(join(out, 'index.html'), 'utf8'), foreign);
+    }
   },
 );
 
