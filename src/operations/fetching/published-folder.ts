@@ -93,9 +93,9 @@ export class PublishedFolder {
     if (tsa === undefined) return null;
     const wanted = this.#wantedList(tsa.device, hourOf(token));
     const held = await this.#server.held(wanted);
-    if (held !== null && filesHolding([held.value], token).length > 0) {
+    if (state === undefined && held !== null && filesHolding([held.value], token).length > 0) {
       this.#lists.set(name, 'fromCache');
-      return state === undefined ? this.#listOf(wanted, held.bytes, true) : null;
+      return this.#listOf(wanted, held.bytes, true);
     }
     const { file, hasFailed } = await this.#server.refresh(wanted, held);
     this.#lists.set(name, hasFailed ? 'failed' : 'asked');

@@ -1,12 +1,13 @@
 /** What `taactl coverage publish` and `service export-final` leave in the folders for a web server. */
 
-import { chmodSync, readdirSync } from 'node:fs';
+import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { DAY } from '#base/time/types.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { CLOSE, prepareClosing, report } from '../../../support/evidence/closing.js';
-import { optIn } from '../../../support/evidence/coverage.js';
+import { AuditedDevice } from '../../../support/evidence/audited-device.js';
+import { evidenceFileOf, optIn } from '../../../support/evidence/coverage.js';
 import { LongLog } from '../../../support/evidence/long-log.js';
 import { modeOf, useUmask } from '../../../support/platform/file-modes.js';
 import { taactlOnFirstDay as taactl } from '../../../support/today.js';
@@ -45,5 +46,32 @@ test.serial(
     const { code, err } = await taactl(['service', 'export-final', '--out', out, ...auditor]);
     t.is(code, 0, err);
     t.deepEqual([out, join(out, 's-1'), join(out, 's-1', 'genesis')].map(modeOf), [0o700, 0o755, 0o644]);
+  },
+);
+
+test.serial(
+  'a former TAA’s evidence file gives exit code 6, and an unreadable one names its TSA',
+  async (t) => {
+    const folder = directoryFor(t);
+    const site = join(folder, 'site');
+    const log = new LongLog();
+    optIn(log);
+    log.audits(2);
+    const { auditor } = await log.listen(t, folder);
+    const publish = () => taactl(['coverage', 'publish', '--out', site, ...auditor]);
+    const file = join(site, `${log.name}.evidence`);
+    const former = Buffer.from(await evidenceFileOf(new AuditedDevice()));
+    mkdirSync(site);
+    writeFileSync(file, former);
+    const kept = await publish();
+    t.is(kept.code, 6, kept.err);
+    t.true(kept.err.includes(`${file} is kept, because it is of another TAA`), kept.err);
+    t.true(former.equals(readFileSync(file)));
+
+    rmSync(file);
+    mkdirSync(file);
+    const failed = await publish();
+    t.is(failed.code, 2, failed.err);
+    t.true(failed.err.includes(`${log.name} is not up to date`), failed.err);
   },
 );

@@ -129,8 +129,9 @@ test.serial(
     const ofOld = await (await node('old')).run(...publish);
     t.like(ofOld, { code: 6, out: 'No file was replaced.\n' });
     t.regex(ofOld.err, /writes no page, no index and no token list, and removes no file/);
-    t.deepEqual(readdirSync(at('site')), ['metrics.txt', 'tsa1.evidence', 'tsa1.html']);
+    const ofFolder = ['check.html', 'evidence.index', 'genesis'];
+    t.deepEqual(readdirSync(at('site')), [...ofFolder, 'metrics.txt', 'tsa1.evidence', 'tsa1.html']);
     t.regex((await (await node('current')).run(...publish)).out, /The files of tsa1 were removed/);
-    t.deepEqual(readdirSync(at('site')), []);
+    t.deepEqual(readdirSync(at('site')), ofFolder);
   },
 );
