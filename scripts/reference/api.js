@@ -35,6 +35,15 @@ function signatureOf(declaration, name) {
     .replaceAll(/^ +/gm, (indent) => indent.replaceAll('    ', '  '));
 }
 
+/** A class whose base is not exported is listed with the members that it inherits. */
+function withInherited(signature, declaration, checker, exportedNames) {
+  const base = ts.isClassDeclaration(declaration) && declaration.heritageClauses?.[0].types[0].expression;
+  const [inherited] = (base && checker.getTypeAtLocation(base).symbol?.declarations) || [];
+  if (inherited === undefined || exportedNames.has(inherited.name.text)) return signature;
+  const members = signatureOf(inherited, inherited.name.text).split('\n').slice(1, -1);
+  return signature.replace(/ extends \w+ \{/, () => [' {', ...members].join('\n'));
+}
+
 const tagTitles = { param: 'Parameter', returns: 'Returns', throws: 'Throws' };
 
 function tagLine({ name, text = [] }) {
@@ -46,8 +55,9 @@ function tagLine({ name, text = [] }) {
 export function exportsOf(name) {
   const checker = loadProgram().getTypeChecker();
   const module = checker.getSymbolAtLocation(loadProgram().getSourceFile(declarationsOf(name)));
-  return checker
-    .getExportsOfModule(module)
+  const all = checker.getExportsOfModule(module);
+  const names = new Set(all.map((exported) => exported.name));
+  return all
     .map((exported) => {
       const symbol = exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
       const isTypeOnly = exported.declarations.some(ts.isTypeOnlyExportDeclaration);
@@ -55,7 +65,9 @@ export function exportsOf(name) {
         name: exported.name,
         section: isTypeOnly ? 'Types' : Object.keys(sections).find((title) => symbol.flags & sections[title]),
         signature: symbol.declarations
-          .map((declaration) => signatureOf(declaration, exported.name))
+          .map((declaration) =>
+            withInherited(signatureOf(declaration, exported.name), declaration, checker, names),
+          )
           .join('\n'),
         comment: ts.displayPartsToString(symbol.getDocumentationComment(checker)),
         tags: symbol.getJsDocTags(checker).map(tagLine),

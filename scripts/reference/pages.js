@@ -2,6 +2,7 @@
 // test/quick/deploy/generated-pages.test.ts fails when one is out of date.
 import { commandsPage } from './commands.js';
 import { findingsPage } from './findings.js';
+import { reasonCodesPage } from './reason-codes.js';
 import { recordsPage } from './records.js';
 import { code, compiled, made, table } from './markdown.js';
 import { policy } from './policy.js';
@@ -242,6 +243,7 @@ export const referencePages = {
   'reference/commands.md': commandsPage,
   'reference/records.md': recordsPage,
   'reference/error-reasons.md': errorReasons,
+  'reference/reason-codes.md': reasonCodesPage,
   'reference/metrics.md': metrics,
   'reference/access.md': accessRules,
   'reference/policy.md': policy,

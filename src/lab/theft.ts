@@ -9,11 +9,12 @@ import type { Narration } from '#console/view/lab/api.js';
 import { writeFileAtomically } from '#platform/files/atomic-file.js';
 import { spkiOf } from '#platform/pki/signer.js';
 import { planReport, submitSteps } from '#operations/procedures/key-compromise.js';
-import { documentResults } from '#verifier/documents/check.js';
-import { isCovered, shownResult, type RowAnswer } from '#verifier/documents/rows.js';
+import { checkFolder } from '#verifier/documents/check.js';
+import { openFolder } from '#verifier/documents/folder.js';
+import { isCovered, type Shown } from '#evidence/answer/answer.js';
+import { shownResult, type RowAnswer } from '#verifier/documents/rows.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import { headwords } from '#verifier/documents/table.js';
-import type { Shown } from '#evidence/answer/plain-yes.js';
 import type { Laboratory } from './laboratory.js';
 import type { LabMessage } from './messages.js';
 import { answerTimeStampRequest } from './rfc3161/responder.js';
@@ -85,6 +86,6 @@ async function answerFor({ cluster, trust }: Laboratory, pdf: Uint8Array): Promi
     trust,
   );
   const file = { name: 'invoice.pdf', open: () => Promise.resolve(bytesSource(pdf)) };
-  const { value: result } = await documentResults([file], judge).next();
-  return result ? shownResult(result) : 'noStamp';
+  const { value: checked } = await checkFolder(await openFolder([file]), judge, {}).next();
+  return checked?.result ? shownResult(checked.result) : 'noStamp';
 }

@@ -28,6 +28,7 @@ export type {
 export type { DocumentAnswer, FileAnswer, SentDocument } from './entry/document.js';
 export type { CertificateAnswer, SentCertificate } from './entry/certificate.js';
 export type { NextStep } from '#evidence/answer/next-step.js';
+export type { ReasonCode } from '#evidence/reasons/reason.js';
 
 // Time-audit statements: what an audit certificate says, and whether its node signed it.
 export { decodeStatement, StatementError, type TimeAuditStatement } from '#evidence/certificate/statement.js';
@@ -103,7 +104,7 @@ export { decodeUnits, encodeUnits, type SaltedUnits, type Units } from '#evidenc
 export { answerOfRefusal, type Answer, type Judged, type Missing } from '#evidence/answer/answer.js';
 export type { Age, FormerAnswer, Overdue } from '#evidence/age/overdue.js';
 export type { Present, PresentSource } from '#evidence/age/present.js';
-export { basisNames } from '#evidence/answer/messages/basis.js';
+export { basisNames } from '#evidence/messages/sentences/covered.js';
 export type { JudgedCertificate } from '#evidence/answer/certificate.js';
 export { judgeCertificate } from '#evidence/proof/judges.js';
 export type { Findings } from '#evidence/answer/findings.js';
@@ -112,7 +113,7 @@ export {
   describeMoment,
   describeRefusal,
   type AnswerWords,
-} from '#evidence/answer/messages.js';
+} from '#evidence/messages/answers.js';
 export { doubtsAbout, type Doubt, type DoubtCause, type DoubtQuery } from '#evidence/doubts/doubt.js';
 export type { Closing } from '#evidence/doubts/closing.js';
 export type { Contradiction } from '#evidence/doubts/histories.js';
@@ -120,19 +121,19 @@ export { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from '#evidence
 
 // Time-stamped documents: whether each token is for its document, and the answer for it.
 export { checkDocuments, documentResults, type CheckOptions } from './documents/check.js';
-export { evidenceJudge, type EvidenceJudge, type EvidenceSummary } from '#evidence/coverage/judge.js';
+export { evidenceJudge, EvidencePool, type EvidenceJudge } from './entry/judges.js';
+export type { EvidenceSummary } from '#evidence/coverage/judge.js';
 export { encodeProofFile } from '#evidence/proof/file.js';
-export { EvidencePool, type AddedEvidence, type PoolOptions } from '#evidence/proof/pool.js';
+export type { AddedEvidence, PoolOptions } from '#evidence/proof/pool.js';
 export { combineJudges } from './documents/combine-judges.js';
 export type { Theft } from '#evidence/answer/several-taas.js';
-export type { Stance } from '#evidence/answer/stance.js';
 export {
   verdictOfMoment,
-  type OtherTaa,
-  type TaaName,
+  type Stance,
   type TokenJudge,
   type TokenVerdict,
-} from '#evidence/answer/token-verdict.js';
+} from '#evidence/messages/token-verdict.js';
+export type { OtherTaa, TaaName } from '#evidence/answer/token-verdict.js';
 export {
   countRow,
   overallResult,
@@ -157,7 +158,7 @@ export {
   type JudgedAnchors,
   type ProvingAnchor,
 } from '#evidence/moment/anchors.js';
-export { describeAnchors } from '#evidence/answer/messages/anchor.js';
+export { describeAnchors } from '#evidence/messages/details/anchor.js';
 
 // The log: checkpoints of a cluster, and proofs in its tree.
 export {

@@ -4,7 +4,7 @@ import type { LeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { Age } from '../age/overdue.js';
 import type { MomentParts } from '../moment/index.js';
-import { isCoveredAnswer, type Decision, type DeviceFacts } from '../moment/rules/device.js';
+import type { Decision, DeviceFacts } from '../moment/rules/device.js';
 import { deviceRules } from '../moment/rules/index.js';
 import { applyRules } from '../moment/rules/rule.js';
 import type { Findings } from './findings.js';
@@ -25,6 +25,22 @@ export type Answer =
   | 'notShown'
   /** A signature or a digest is wrong. */
   | 'altered';
+
+/** An answer as people read it. */
+export type Shown<Given> = Given | 'yesByAudits';
+
+/**
+ * Only a confirmed token gets a plain "Yes". Any other yes rests on audits of a clock, which miss an error that came and went between two of
+ * them, and so it says what it rests on. The `answer` that programs read is `yes` in both cases.
+ */
+export const shownAnswer = <Given>(answer: Given, isConfirmed: boolean | undefined): Shown<Given> =>
+  answer === 'yes' && isConfirmed !== true ? 'yesByAudits' : answer;
+
+export const isYes = (answer: string): boolean =>
+  answer === 'yes' || answer === 'yesByAudits' || answer === 'yesWithoutInterlock';
+
+/** A Yes, or an answer that can become one. */
+export const isCovered = (answer: string): boolean => isYes(answer) || answer === 'provisional';
 
 /** Why an answer is provisional. */
 export type Missing =
@@ -85,7 +101,7 @@ type Conclusion = Decision & Pick<Judged, 'covered' | 'withoutInterlock' | 'miss
 export function concludeFrom(facts: DeviceFacts, signedAt: TaiNs): Conclusion {
   const { doubts, missing, withoutInterlock } = facts;
   const decision = applyRules(deviceRules, facts);
-  const covered = isCoveredAnswer(decision.answer);
+  const covered = isCovered(decision.answer);
   const asOf = doubts.asOf ?? signedAt;
   // A "no" rests on the evidence, and an unproven doubt on the log. Both may be newer than the doubts file.
   const isByFile = covered || (decision.answer === 'inDoubt' && doubts.unproven.length === 0);

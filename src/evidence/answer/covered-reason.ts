@@ -3,19 +3,13 @@
  * answer. The first rule that applies decides. docs/reference/formats.md, "The answer", has the same list under the same names.
  */
 
-import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
-import { genuineEvidence, overdueCauses, overdueSteps } from '../age/messages.js';
-import { isOutdated } from '../age/overdue.js';
+import { isOutdated, type Outdated } from '../age/overdue.js';
 import { isConfirmed } from '../moment/recording.js';
 import { applyRules } from '../moment/rules/rule.js';
-import type { Judged } from './answer.js';
-import { afterClosing, asKnownAtClosing, theftUnreportable } from './messages/closing.js';
-import { missingNames } from './messages/findings.js';
-import { shownAnswer } from './plain-yes.js';
-import { checkAgain, prospectsOf, type Prospects } from './prospects.js';
-import { nextStep } from './reason.js';
-import { bilingual, joinClauses, wholeSecond, type Bilingual, type Clause } from './text.js';
+import type { Reason } from '../reasons/reason.js';
+import { shownAnswer, type Judged } from './answer.js';
+import { prospectReasons, type Prospects } from './prospects.js';
 
 export const reasonRules = [
   closedWithoutRecord,
@@ -34,47 +28,34 @@ export interface ReasonFacts extends Covered {
   readonly finalOn: TaiNs | null;
 }
 
-/** The reason of a Yes or Provisional, followed by the answer that a provisional one can become. */
-export function coveredReason(judged: Covered, finalOn: TaiNs | null = null): Bilingual {
-  const reason = applyRules(reasonRules, { ...judged, finalOn });
-  return joinClauses(...openingOf(judged), reason, ...prospectsOf(judged));
+/** The reasons of a Yes or Provisional, followed by the answer that a provisional one can become. */
+export function coveredReasons(judged: Covered, finalOn: TaiNs | null = null): readonly Reason[] {
+  const reasons = applyRules(reasonRules, { ...judged, finalOn });
+  return [...formerAnswerReasons(judged), ...reasons, ...prospectReasons(judged)];
 }
 
-/** Empty unless the answer is overdue. */
-const openingOf = ({ formerly, record = null }: Covered): readonly Bilingual[] =>
-  formerly === undefined
-    ? []
-    : [genuineEvidence(formerly, shownAnswer(formerly.answer, isConfirmed(record)))];
-
-export const yesReasons = {
-  yes: bilingual('the clock was vouched for', '時計は保証されていました'),
-  yesWithoutInterlock: bilingual('audits vouch for the clock', '時計は時刻監査で保証されていました'),
-  confirmed: bilingual('the time was checked and confirmed', '時刻は検査され、確認済みです'),
-} as const;
-
-export const stampAgainWithRecord = nextStep(
-  'have the document stamped again by a TSA that records its tokens',
-  'トークンを記録する TSA で、文書にタイムスタンプを付与し直してください',
-  'askSender',
-);
-
-export function checkAgainAfter(time: TaiNs): Clause {
-  const { en, ja } = wholeSecond(time, builtinLeapTable);
-  const step = nextStep(
-    `check again with newer evidence after ${en}`,
-    `${ja}以降に、新しい証拠で検証し直してください`,
-  );
-  return { ...step, afterAskAgainAt: checkAgain };
+/** Most readers of an overdue answer hold a good proof that has only grown old, so they first learn what it answered on its own date. */
+function formerAnswerReasons({ formerly, record = null }: Covered): readonly Reason[] {
+  if (formerly === undefined) return [];
+  const answer = shownAnswer(formerly.answer, isConfirmed(record));
+  return [{ code: 'EVIDENCE_GENUINE', at: formerly.at, answer }];
 }
+
+export const overdueReasons: Readonly<Record<Outdated, { readonly cause: Reason; readonly advice: Reason }>> =
+  {
+    unsettled: { cause: { code: 'EVIDENCE_UNSETTLED' }, advice: { code: 'GET_NEWER_EVIDENCE' } },
+    noDoubts: { cause: { code: 'DOUBTS_NOT_GIVEN' }, advice: { code: 'ADD_CURRENT_DOUBTS' } },
+    oldDoubts: { cause: { code: 'DOUBTS_TOO_OLD' }, advice: { code: 'ADD_CURRENT_DOUBTS' } },
+  };
 
 /**
  * After the TAA has closed, nobody can report the theft of a unit's key. Only a token on record is then safe.
  *
  * Example: a token of a unit that does not record is checked after the closing. The holder should have the document stamped again.
  */
-function closedWithoutRecord({ doubts: { closed }, missing }: ReasonFacts): Bilingual | null {
+function closedWithoutRecord({ doubts: { closed }, missing }: ReasonFacts): readonly Reason[] | null {
   if (closed === undefined || !missing.includes('record')) return null;
-  return joinClauses(stampAgainWithRecord, theftUnreportable(closed));
+  return [{ code: 'STAMP_AGAIN_WITH_RECORD' }, { code: 'THEFT_UNREPORTABLE', at: closed.at }];
 }
 
 /**
@@ -82,13 +63,15 @@ function closedWithoutRecord({ doubts: { closed }, missing }: ReasonFacts): Bili
  *
  * Example: a confirmed token is checked after three days. "The time was checked and confirmed."
  */
-function finalYes({ missing, withoutInterlock, doubts, record = null }: ReasonFacts): Bilingual | null {
+function finalYes({
+  missing,
+  withoutInterlock,
+  doubts,
+  record = null,
+}: ReasonFacts): readonly Reason[] | null {
   if (missing.length > 0) return null;
-  const byAudits = withoutInterlock ? yesReasons.yesWithoutInterlock : yesReasons.yes;
-  const reason = isConfirmed(record) ? yesReasons.confirmed : byAudits;
-  if (doubts.closed === undefined) return reason;
-  const { en, ja } = asKnownAtClosing(doubts.closed);
-  return bilingual(`${en}, ${reason.en}`, `${ja}と、${reason.ja}`);
+  const byAudits = withoutInterlock ? 'CLOCK_SPOT_CHECKED' : 'CLOCK_VOUCHED';
+  return [{ code: isConfirmed(record) ? 'TIME_CONFIRMED' : byAudits, closedAt: doubts.closed?.at ?? null }];
 }
 
 /**
@@ -96,12 +79,9 @@ function finalYes({ missing, withoutInterlock, doubts, record = null }: ReasonFa
  *
  * Example: the proof file of a recorded token was made on the token's day, and the TAA has closed since. The holder needs its final export.
  */
-function closedBeforeFinal({ doubts }: ReasonFacts): Bilingual | null {
+function closedBeforeFinal({ doubts }: ReasonFacts): readonly Reason[] | null {
   if (doubts.closed === undefined) return null;
-  return joinClauses(
-    afterClosing.finalEvidence,
-    bilingual('this evidence is too early for a final answer', 'この証拠は、判定が確定する前のものです'),
-  );
+  return [{ code: 'ADD_FINAL_EVIDENCE' }, { code: 'EVIDENCE_BEFORE_FINAL' }];
 }
 
 /**
@@ -109,8 +89,8 @@ function closedBeforeFinal({ doubts }: ReasonFacts): Bilingual | null {
  *
  * Example: a proof file gave Yes a month ago. The holder needs a list of doubts from the last seven days.
  */
-function overdueEvidence({ overdue }: ReasonFacts): Bilingual | null {
-  return isOutdated(overdue) ? joinClauses(overdueSteps[overdue], overdueCauses[overdue]) : null;
+function overdueEvidence({ overdue }: ReasonFacts): readonly Reason[] | null {
+  return isOutdated(overdue) ? [overdueReasons[overdue].advice, overdueReasons[overdue].cause] : null;
 }
 
 /**
@@ -118,10 +98,9 @@ function overdueEvidence({ overdue }: ReasonFacts): Bilingual | null {
  *
  * Example: a bracket from three days after the token is given with the doubts file of the token's day. The holder needs a newer one.
  */
-function awaitedDoubts({ missing }: ReasonFacts): Bilingual | null {
+function awaitedDoubts({ missing }: ReasonFacts): readonly Reason[] | null {
   if (!missing.every((one) => one === 'doubts')) return null;
-  const { en, ja } = missingNames.doubts;
-  return joinClauses(checkAgain, bilingual(`the answer awaits ${en}`, `判定は${ja}を待っています`));
+  return [{ code: 'CHECK_AGAIN' }, { code: 'AWAITS_DOUBTS' }];
 }
 
 /**
@@ -129,9 +108,9 @@ function awaitedDoubts({ missing }: ReasonFacts): Bilingual | null {
  *
  * Example: a token of 1 March is checked at once. The holder should check again after 3 March.
  */
-function awaitedSettlement({ missing, finalOn }: ReasonFacts): Bilingual | null {
+function awaitedSettlement({ missing, finalOn }: ReasonFacts): readonly Reason[] | null {
   const isUnsettled = missing.includes('settlement') || missing.includes('nextAudit');
-  return isUnsettled && finalOn !== null ? checkAgainAfter(finalOn) : null;
+  return isUnsettled && finalOn !== null ? [{ code: 'CHECK_AGAIN_AFTER', at: finalOn }] : null;
 }
 
 /**
@@ -139,9 +118,6 @@ function awaitedSettlement({ missing, finalOn }: ReasonFacts): Bilingual | null 
  *
  * Example: the TSA's units changed just after the token, and the supplement with that change is not given.
  */
-function awaitedEvidence(): Bilingual {
-  return joinClauses(
-    checkAgain,
-    bilingual('a final answer needs more evidence from the TAA', '確定には、TAA からの追加の証拠が必要です'),
-  );
+function awaitedEvidence(): readonly Reason[] {
+  return [{ code: 'CHECK_AGAIN' }, { code: 'NEEDS_MORE_EVIDENCE' }];
 }

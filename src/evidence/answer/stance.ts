@@ -3,11 +3,11 @@
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import { isAboutKey, isWithdrawn, type Doubt } from '../doubts/doubt.js';
-import { doubtReason } from './messages/findings.js';
-import type { Bilingual } from './text.js';
+import type { Reason } from '../reasons/reason.js';
+import { doubtReasons } from './doubt-reasons.js';
 
 /** What decides how much the answer of one TAA weighs against that of another. */
-export interface Stance {
+export interface Stance<Objection = readonly Reason[]> {
   /** SHA-256 of the registered key that signed the token. */
   readonly key: Uint8Array;
   /** The evidence proves that the TAA served the TSA at the time of the token. */
@@ -15,7 +15,7 @@ export interface Stance {
   /** The key records its tokens at this TAA, and the evidence does not show the record of this one. */
   readonly needsRecord: boolean;
   /** The reason of a no, also of a premature one, or of a doubt that no record can lift. */
-  readonly objection: Bilingual | null;
+  readonly objection: Objection | null;
   /** The date of the doubts file, which would report a theft; null without one. */
   readonly doubtsAsOf: TaiNs | null;
 }
@@ -34,7 +34,7 @@ export function objectionAmong(
   doubts: readonly Doubt[],
   key: Uint8Array,
   leapTable: LeapTable,
-): Bilingual | null {
+): readonly Reason[] | null {
   const doubt = doubts.find((one) => !isTheftOf(one, key));
-  return doubt === undefined ? null : doubtReason(doubt, leapTable);
+  return doubt === undefined ? null : doubtReasons(doubt, leapTable);
 }

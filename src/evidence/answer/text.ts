@@ -21,58 +21,20 @@ export const joinSentences = (...parts: readonly (Bilingual | null)[]): Bilingua
   return bilingual(given.map(({ en }) => en).join(' '), given.map(({ ja }) => ja).join(''));
 };
 
-/** What a clause tells the reader to do. ./next-step.ts explains the values, and gives them to programs. */
-export type Remedy = 'wait' | 'fetchEvidence' | 'askForProof' | 'askSender';
-
-/** A sentence without its capital letter and its final stop, so that it can also stand inside another sentence. */
-export interface Clause extends Bilingual {
-  /** The clause comes before all others, also before the next step. */
-  readonly isOpening?: true;
-  /** Present if the clause tells the reader what to do. ./reason.ts decides where such a clause goes. */
-  readonly remedy?: Remedy;
-  /** The clause says which answer a provisional one can become. It is true of no other answer, so ./reason.ts leaves it out there. */
-  readonly isProspect?: true;
-  /** Present if the clause tells the reader to wait for the `askAgainAt` of the verdict: what to say once that time has passed. */
-  readonly afterAskAgainAt?: Clause;
-}
-
-/** The result of `joinClauses`. It keeps its clauses, so that no code has to search the text for them. */
-interface JoinedClauses extends Bilingual {
-  readonly clauses: readonly Clause[];
-}
-
-/** A text that `joinClauses` did not make is one clause. */
-export const clausesOf = (text: Bilingual | JoinedClauses): readonly Clause[] =>
-  'clauses' in text ? text.clauses : [text];
-
-/** Joins clauses into one text without a final stop. A clause that is given twice, such as by two stamps of a document, is said once. */
-export function joinClauses(...texts: readonly Bilingual[]): Bilingual {
-  const clauses = [...new Map(texts.flatMap(clausesOf).map((clause) => [clause.en, clause])).values()];
-  const joined: JoinedClauses = {
-    en: clauses.map(({ en }) => en).join('; '),
-    ja: clauses.map(({ ja }) => ja).join('。'),
-    clauses,
-  };
-  return joined;
-}
-
-/** Gives a clause its capital letter and its final stop. A clause must not begin with a name, whose spelling would change. */
-export const asSentence = ({ en, ja }: Bilingual): Bilingual =>
-  bilingual(`${en.charAt(0).toUpperCase()}${en.slice(1)}.`, `${ja}。`);
-
 /**
- * Fits the command in a piece of advice to the question. Evidence knows a device only by its id. A question about a token gets `--token`,
- * because `--at` fetches neither the list of tokens nor the evidence of the devices that share the token's unit.
+ * Joins clauses into one. A clause is a sentence without its capital letter and its final stop, so that it can also stand inside another
+ * sentence.
  */
-export function adviceFor(
-  { en, ja }: Bilingual,
-  { device, signer = null }: { readonly device: string; readonly signer?: object | null },
-): Bilingual {
-  const question = signer === null ? '--at TIME' : '--token FILE';
-  const fitted = (text: string): string =>
-    text.replace('cert get DEVICE', () => `cert get ${device}`).replace('--at TIME', question);
-  return bilingual(fitted(en), fitted(ja));
-}
+export const joinClauses = (...clauses: readonly Bilingual[]): Bilingual =>
+  bilingual(clauses.map(({ en }) => en).join('; '), clauses.map(({ ja }) => ja).join('。'));
+
+/** A clause must not begin with a name, whose spelling would change. */
+export const capitalised = (clause: string): string => clause.charAt(0).toUpperCase() + clause.slice(1);
+
+/** Gives a clause its capital letter and its final stop. */
+export const asSentence = ({ en, ja }: Bilingual): Bilingual => bilingual(`${capitalised(en)}.`, `${ja}。`);
+
+export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 export type Tone = 'good' | 'doubt' | 'bad' | 'plain';
 

@@ -1,5 +1,5 @@
 /**
- * Shortens the answer about one token to what `taactl check` shows the holder of a document: the answer, its reason, and the facts that
+ * Shortens the answer about one token to what `taactl check` shows the holder of a document: the answer, its reasons, and the facts that
  * programs read. Every source of evidence gives its answers in this form.
  */
 
@@ -7,27 +7,23 @@ import type { PosixSeconds } from '#base/calendar.js';
 import { sha256 } from '#base/crypto.js';
 import type { TaiNs } from '#base/time/types.js';
 import { overdueLast, type Overdue } from '../age/overdue.js';
-import { answerOfRefusal, type Answer, type Judged } from './answer.js';
-import { qualifiersOf, type Grounds } from './messages/basis.js';
-import { afterClosing } from './messages/closing.js';
-import { contradictionClause } from './messages/contradiction.js';
-import { coveredReason } from './covered-reason.js';
 import type { Closing } from '../doubts/closing.js';
-import type { Contradiction } from '../doubts/histories.js';
 import type { AuditAnchor } from '../moment/anchors.js';
-import { settlementOf } from './messages/findings.js';
-import { momentReason } from './messages.js';
-import { checkAgain, prospectClause } from './prospects.js';
-import { nextStep } from './reason.js';
-import { refusalReason } from './messages/refusal.js';
-import { objectionAmong, theftAmong, type Stance } from './stance.js';
-import { bilingual, clausesOf, joinClauses, type Bilingual } from './text.js';
-import { tsaNameIn } from './tsa-name.js';
 import type { Basis } from '../moment/basis.js';
 import { countsRestrictions } from '../moment/facts.js';
 import type { JudgedMoment, MomentRefusal } from '../moment/index.js';
 import type { RecordAnswer } from '../moment/recording.js';
+import { settlementTime } from '../moment/settlement.js';
+import { distinctReasons, type Reason, type Refusal } from '../reasons/reason.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
+import { answerOfRefusal, type Answer, type Judged } from './answer.js';
+import { coveredReasons } from './covered-reason.js';
+import { contradictionReasons } from './doubt-reasons.js';
+import { groundReasons, momentCause, undecidedReasons, type Grounds } from './moment-reasons.js';
+import { bestProspect } from './prospects.js';
+import { decidingEvidenceFirst } from './rankings.js';
+import { objectionAmong, theftAmong, type Stance } from './stance.js';
+import { tsaNameIn } from './tsa-name.js';
 
 /** A TAA that a check trusts. */
 export interface TaaName {
@@ -44,11 +40,10 @@ export interface OtherTaa extends TaaName {
   readonly isServed: boolean;
 }
 
-/** The answer for one token, with its reason and the TSA that made it. */
-export interface TokenVerdict {
+/** The answer for one token, with its reasons and the TSA that made it. */
+export interface Verdict {
   readonly answer: Answer;
-  /** Clauses without a final stop. A check of documents shows them as sentences. */
-  readonly reason: Bilingual;
+  readonly reasons: readonly Reason[];
   readonly tsa: string | null;
   readonly device: string | null;
   readonly knownAt: TaiNs | null;
@@ -68,21 +63,13 @@ export interface TokenVerdict {
   readonly isOfOtherDevice?: true;
   /** It is in doubt only by a proposal, about which people have yet to decide. */
   readonly awaitsDecision?: true;
-  /** When the newest doubt in force about a wrong clock with this key was reported. Only with the basis `sampled`, `hostClock` or `unknown`. */
-  readonly wrongClockReportedAt?: TaiNs;
   /** When the key that signed the token was reported stolen. A token that is on record keeps its yes. */
   readonly theftReportedAt?: TaiNs;
   /** Present if the evidence shows that the TAA has closed. */
   readonly closed?: Closing;
-  /** The TAA has closed, and its final export or its archive can say more than this evidence. */
-  readonly needsFinalEvidence?: true;
-  /** Present if two doubts files contradict each other. The doubts of both then count. */
-  readonly contradiction?: Contradiction;
   /** By when an outside service saw the token's record. Present only if an outside date was demanded. */
   readonly outsideDate?: AuditAnchor;
   readonly isAccuracyDisproved?: true;
-  /** The token states an accuracy about which its coverage statement is too coarse to decide. A bracket can. */
-  readonly isAccuracyUnchecked?: true;
   /** When the registered certificate of its unit ends. */
   readonly certificateEnds?: PosixSeconds;
   /** The hourly list files that could show its record, and are not given. Empty if no evidence file says that there may be any. */
@@ -95,117 +82,79 @@ export interface TokenVerdict {
   readonly otherTaas?: readonly OtherTaa[];
 }
 
-/** A function that gives `checkDocuments` the answer for each token. */
-export interface TokenJudge {
-  /** Must verify the token's signature. @returns null if no unit in the evidence signed it */
-  (token: TimeStampToken, bytes: Uint8Array): TokenVerdict | null | Promise<TokenVerdict | null>;
+/** What a judge may offer beside its answers. */
+export interface JudgeHints {
   /** Whether a unit in the evidence signed the token. A slow judge offers this, and is then spared the tokens outside the period. */
   readonly knowsSigner?: (token: TimeStampToken) => Promise<boolean>;
   /** Announces the tokens that will be judged next, so that a judge can fetch their evidence together. No answer may depend on it. */
   readonly expect?: (tokens: readonly TimeStampToken[]) => void;
 }
 
-/** What the holder of a document can do about an answer that is not final. */
-const steps = {
-  fetchAgain: nextStep(
-    'get the evidence again from the TSA or its TAA',
-    'TSA または TAA から証拠を入手し直してください',
-    'askForProof',
-  ),
-  addList: nextStep(
-    "add the TSA's list of tokens for that hour",
-    'その時間帯の TSA のトークン一覧を追加してください',
-    'askForProof',
-  ),
-  askTsa: nextStep(
-    'ask the TSA whether it issued this token',
-    'このトークンを発行したかどうかを TSA に問い合わせてください',
-    'askSender',
-  ),
-} as const;
+/** Gives a check of documents the verdict for each token. */
+export interface Judge extends JudgeHints {
+  /** Must verify the token's signature. @returns null if no unit in the evidence signed it */
+  (token: TimeStampToken, bytes: Uint8Array): Verdict | null | Promise<Verdict | null>;
+}
 
 const unattributed = { tsa: null, device: null, knownAt: null } as const;
 
-export const forgedToken: TokenVerdict = {
+/** A verdict that names no TSA, because no evidence stands behind it. */
+export const bareVerdict = (answer: Answer, reasons: readonly Reason[]): Verdict => ({
   ...unattributed,
-  answer: 'altered',
-  reason: bilingual('the signature of the token is wrong', 'トークンの署名が正しくありません'),
-};
+  answer,
+  reasons,
+});
+
+export const forgedToken = bareVerdict('altered', [{ code: 'TOKEN_SIGNATURE_WRONG' }]);
+
+export const unverifiedEvidence = (refusal: Refusal, answer: Answer = 'notShown'): Verdict =>
+  bareVerdict(answer, [{ code: 'EVIDENCE_NOT_VERIFIED', refusal }, { code: 'GET_EVIDENCE_AGAIN' }]);
 
 /**
- * Why a subscriber gets no evidence for a token of a unit that it has removed, or registered only later. The words are the same whether or
+ * Why a subscriber gets no evidence for a token of a unit that it has removed, or registered only later. The reasons are the same whether or
  * not another subscriber had the unit at the token's time, so they reveal nothing about other subscribers.
  */
-export const unitNotHeld = joinClauses(
-  bilingual(
-    "this token is of a time-stamping unit that you have registered, but none of your TSAs had that unit at the token's time",
-    'このトークンは、登録したことのあるタイムスタンプユニットによるものですが、トークンの時点では、ご利用のどの TSA にもそのユニットは登録されていませんでした',
-  ),
-  nextStep(
-    'only the TAA sees all TSAs, so for the answer ask its staff to run taactl check on the document',
-    'すべての TSA を確認できるのは TAA だけです。判定が必要な場合は、この文書を taactl check で検証するよう TAA に依頼してください',
-    'askForProof',
-  ),
-  nextStep(
-    'if the token is a file of its own, taactl cert get DEVICE --token FILE proves that one TSA did not have the unit',
-    'トークンが単独のファイルであれば、特定の TSA にそのユニットがなかったことを taactl cert get DEVICE --token FILE で証明できます',
-    'askForProof',
-  ),
-);
+export const unitNotHeld: readonly Reason[] = [
+  { code: 'UNIT_NOT_HELD' },
+  { code: 'ASK_TAA_TO_CHECK' },
+  { code: 'PROVE_UNIT_NOT_HELD' },
+];
 
 /** Whether the evidence behind this verdict has nothing to do with the token. Any other evidence then knows more. */
 export const isUnrelated = (
-  verdict: Partial<Pick<TokenVerdict, 'isOfOtherDevice'>> & { readonly answer: string },
+  verdict: Partial<Pick<Verdict, 'isOfOtherDevice'>> & { readonly answer: string },
 ): boolean => verdict.answer === 'notShown' && verdict.isOfOtherDevice === true;
 
-/** What speaks against a token counts, whichever evidence shows it. Otherwise the evidence that shows the most counts. */
-const precedence: readonly Answer[] = [
-  'altered',
-  'no',
-  'inDoubt',
-  'yesWithoutInterlock',
-  'yes',
-  'provisional',
-  'notShown',
-];
+type Ranked = Pick<Verdict, 'answer' | 'overdue' | 'isConfirmed'>;
 
-export const confirmedFirst = (a: TokenVerdict, b: TokenVerdict): number =>
+export const confirmedFirst = (a: Ranked, b: Ranked): number =>
   Number(b.isConfirmed === true) - Number(a.isConfirmed === true);
 
-export const byPrecedence = (a: TokenVerdict, b: TokenVerdict): number =>
-  precedence.indexOf(a.answer) - precedence.indexOf(b.answer) || overdueLast(a, b) || confirmedFirst(a, b);
+/** Orders the verdicts of several pieces of evidence about one token. The first decides. */
+export const byPrecedence = (a: Ranked, b: Ranked): number =>
+  decidingEvidenceFirst(a.answer, b.answer) || overdueLast(a, b) || confirmedFirst(a, b);
 
-export const unverifiedEvidence = ({ en, ja }: Bilingual, answer: Answer = 'notShown'): TokenVerdict => ({
-  ...unattributed,
-  answer,
-  reason: joinClauses(
-    bilingual(
-      `the evidence does not verify: ${en.replace(/\.$/, '')}`,
-      `証拠を検証できません：${ja.replace(/。$/, '')}`,
-    ),
-    steps.fetchAgain,
-  ),
-});
-
-/** The evidence was made before the time that it tells the reader to wait for, but the reader may come after that time. */
-export function withoutPassedDate(verdict: TokenVerdict, now: TaiNs | undefined): TokenVerdict {
-  if (now === undefined || verdict.askAgainAt === undefined || now < verdict.askAgainAt) return verdict;
-  const clauses = clausesOf(verdict.reason).map((clause) => clause.afterAskAgainAt ?? clause);
-  return { ...verdict, reason: joinClauses(...clauses) };
-}
+/** The same verdict or outcome, with further reasons after its own. */
+export const withReasons = <T extends Outcome>(outcome: T, further: readonly Reason[]): T =>
+  further.length === 0 ? outcome : { ...outcome, reasons: distinctReasons([...outcome.reasons, ...further]) };
 
 /** Shortens the result of `judgeMoment` for a token to what fits a row. */
-export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerdict {
-  if (!judged.ok)
-    return unverifiedEvidence(refusalReason(judged), answerOfRefusal(judged.codes) ?? 'notShown');
+export function summariseMoment(judged: JudgedMoment | MomentRefusal): Verdict {
+  if (!judged.ok) return unverifiedEvidence(judged, answerOfRefusal(judged.codes) ?? 'notShown');
   const { device, knownAt, signer, doubts } = judged;
-  const reason = judged.covered ? coveredReason(judged, finalOn(judged)) : momentReason(judged);
-  const outcome = outcomeOf(judged, lacksEvidence(judged) ? joinClauses(reason, checkAgain) : reason);
+  const reasons = judged.covered
+    ? coveredReasons(judged, finalOn(judged))
+    : distinctReasons([...momentCause(judged), ...undecidedReasons(judged)]);
+  const outcome = summariseGrounds(judged, [
+    ...(lacksFinalEvidence(judged) ? [{ code: 'ADD_FINAL_EVIDENCE' } as const] : []),
+    ...reasons,
+    ...(lacksEvidence(judged) ? [{ code: 'CHECK_AGAIN' } as const] : []),
+  ]);
   // The outcome has a time of its own if the token's record may still be on its way.
   const askAgainAt = outcome.askAgainAt ?? nextEvidenceAt(judged);
-  const verdict = {
-    ...outcome,
-    ...stanceOf(judged, reason),
+  return {
+    ...withReasons(outcome, contradictionReasons(doubts.contradiction)),
+    ...findStance(judged, reasons),
     // An unrelated TSA must not be named as the maker of the token.
     tsa: judged.isOfOtherDevice ? null : tsaNameIn(judged),
     device,
@@ -215,10 +164,6 @@ export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerd
     ...(judged.isOfOtherDevice && { isOfOtherDevice: true as const }),
     ...(signer?.registered === true && { certificateEnds: signer.unit.notAfter }),
   };
-  return withContradiction(
-    lacksFinalEvidence(judged) ? withAdviceAfterClosing(verdict, 'finalEvidence') : verdict,
-    doubts.contradiction,
-  );
 }
 
 /** From when on new evidence can settle a provisional answer, or decide a premature No. A TAA that has closed makes no new evidence. */
@@ -226,7 +171,7 @@ function nextEvidenceAt(judged: JudgedMoment): TaiNs | undefined {
   const { missing, doubts, askAgainAt, overdue } = judged;
   if (doubts.closed !== undefined || overdue !== undefined) return undefined;
   const isUnsettled = missing.includes('settlement') || missing.includes('nextAudit');
-  return isUnsettled ? settlementOf(judged) : askAgainAt;
+  return isUnsettled ? settlementTime(judged) : askAgainAt;
 }
 
 /** Whether the answer is Not shown because a part of the evidence is missing, which a newer proof file may have. */
@@ -251,24 +196,10 @@ function lacksFinalEvidence({ doubts, missing, record, askAgainAt }: JudgedMomen
   );
 }
 
-export const withAdviceAfterClosing = <T extends Outcome>(
-  outcome: T,
-  advice: keyof typeof afterClosing,
-): T => ({
-  ...outcome,
-  reason: joinClauses(afterClosing[advice], outcome.reason),
-  needsFinalEvidence: true,
-});
-
-export const withContradiction = (
-  verdict: TokenVerdict,
-  contradiction: Contradiction | undefined,
-): TokenVerdict =>
-  contradiction === undefined
-    ? verdict
-    : { ...verdict, reason: joinClauses(verdict.reason, contradictionClause(contradiction)), contradiction };
-
-function stanceOf(judged: JudgedMoment, reason: Bilingual): Pick<TokenVerdict, 'stance' | 'theftReportedAt'> {
+function findStance(
+  judged: JudgedMoment,
+  reasons: readonly Reason[],
+): Pick<Verdict, 'stance' | 'theftReportedAt'> {
   const { answer, covered, group, record, leapTable } = judged;
   const all = [judged, ...group.flatMap((member) => member.judged ?? [])];
   const [unit] = all.flatMap(({ signer }) => (signer?.registered === true ? signer.unit : []));
@@ -288,7 +219,7 @@ function stanceOf(judged: JudgedMoment, reason: Bilingual): Pick<TokenVerdict, '
       key,
       isServed: all.some(({ isServed }) => isServed),
       needsRecord: record?.recorded === false,
-      objection: isAgainst ? reason : objectionAmong(doubts, key, leapTable),
+      objection: isAgainst ? reasons : objectionAmong(doubts, key, leapTable),
       doubtsAsOf: judged.doubts.asOf,
     },
   };
@@ -297,32 +228,36 @@ function stanceOf(judged: JudgedMoment, reason: Bilingual): Pick<TokenVerdict, '
 /** Null for audits of early versions, whose answer no later evidence makes final. */
 function finalOn(judged: JudgedMoment): TaiNs | null {
   const { withoutInterlock, inForce } = judged;
-  return withoutInterlock || (inForce !== null && countsRestrictions(inForce)) ? settlementOf(judged) : null;
+  return withoutInterlock || (inForce !== null && countsRestrictions(inForce))
+    ? settlementTime(judged)
+    : null;
 }
 
-export type Outcome = Omit<TokenVerdict, keyof typeof unattributed>;
+export type Outcome = Omit<Verdict, keyof typeof unattributed>;
 
 /** What a row says about an answer, whether it comes from a bracket or from a coverage statement. */
-export function outcomeOf(judged: Grounds & Pick<Judged, 'doubts' | 'overdue'>, reason: Bilingual): Outcome {
-  const { answer, basis, record, doubts, disprovedAccuracy, wrongClock, overdue } = judged;
+export function summariseGrounds(
+  judged: Grounds & Pick<Judged, 'doubts' | 'overdue'>,
+  reasons: readonly Reason[],
+): Outcome {
+  const { answer, basis, record, doubts, disprovedAccuracy, overdue } = judged;
   return {
     answer,
-    reason: joinClauses(reason, ...qualifiersOf(judged), ...stepsForRecord(judged)),
+    reasons: distinctReasons([...reasons, ...groundReasons(judged), ...adviceAboutRecord(judged)]),
     ...(basis !== null && { basis }),
     ...(overdue && { overdue }),
     ...(doubts.closed && { closed: doubts.closed }),
-    ...(wrongClock && { wrongClockReportedAt: wrongClock.reported }),
     ...(answer === 'inDoubt' && doubts.awaitsDecision && { awaitsDecision: true }),
     ...((disprovedAccuracy?.stated ?? 0n) > 0n && { isAccuracyDisproved: true }),
     ...(record && recordFields(record)),
   };
 }
 
-/** A token that is very new has its own step in `recordReason`. */
-function stepsForRecord({ answer, record }: Grounds): readonly Bilingual[] {
+/** A token that is very new has its own advice in `recordReasons`. */
+function adviceAboutRecord({ answer, record }: Grounds): readonly Reason[] {
   if (record?.recorded !== false || (answer !== 'notShown' && answer !== 'inDoubt')) return [];
-  if (record.because === 'LIST_NOT_GIVEN') return [steps.addList];
-  return record.because === 'NOT_ON_RECORD' && record.askAgainAt === undefined ? [steps.askTsa] : [];
+  if (record.because === 'LIST_NOT_GIVEN') return [{ code: 'ADD_LIST' }];
+  return record.because === 'NOT_ON_RECORD' && record.askAgainAt === undefined ? [{ code: 'ASK_TSA' }] : [];
 }
 
 function recordFields(record: RecordAnswer): Partial<Outcome> {
@@ -333,13 +268,10 @@ function recordFields(record: RecordAnswer): Partial<Outcome> {
 
 /**
  * Turns a Yes into a provisional answer.
- * @param reason includes the reason of the verdict, and a next step
+ * @param reasons include those of the verdict, and advice
  */
-export function asProvisional(verdict: TokenVerdict, reason: Bilingual): TokenVerdict {
-  if (verdict.answer === 'provisional') return { ...verdict, reason };
-  const prospect = prospectClause({
-    withoutInterlock: verdict.answer === 'yesWithoutInterlock',
-    isConfirmed: verdict.isConfirmed === true,
-  });
-  return { ...verdict, answer: 'provisional', reason: joinClauses(reason, prospect) };
+export function asProvisional(verdict: Verdict, reasons: readonly Reason[]): Verdict {
+  if (verdict.answer === 'provisional') return { ...verdict, reasons };
+  const prospect = bestProspect(verdict.answer === 'yesWithoutInterlock', verdict.isConfirmed === true);
+  return { ...verdict, answer: 'provisional', reasons: [...reasons, prospect] };
 }

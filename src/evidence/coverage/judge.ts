@@ -7,25 +7,20 @@ import { builtinLeapTable, taiMinusUtcAtPosix } from '#base/time/leap-table.js';
 import { beginningOf, monthAt } from '#base/time/month.js';
 import { DAY, NS_PER_MS, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '#base/time/types.js';
 import { ageOf, isOld } from '../age/overdue.js';
-import { readPresent, type PresentSource } from '../age/present.js';
 import { conclude, recordAnswer } from '../answer/answer.js';
-import { accuracyOfDay, recordReason } from '../answer/messages/basis.js';
-import { checkAgainAfter, coveredReason } from '../answer/covered-reason.js';
+import { coveredReasons } from '../answer/covered-reason.js';
+import { doubtReasons } from '../answer/doubt-reasons.js';
 import { findingsOf, type Findings } from '../answer/findings.js';
-import { doubtReason } from '../answer/messages/findings.js';
+import { recordReasons } from '../answer/parts.js';
 import { objectionAmong, theftAmong, type Stance } from '../answer/stance.js';
-import { nextStep } from '../answer/reason.js';
-import { checkAgain } from '../answer/prospects.js';
-import { bilingual, joinClauses, type Bilingual, type Clause } from '../answer/text.js';
-import { unitName } from '../answer/tsa-name.js';
-import type { BundleTrust } from '../certificate/bundle.js';
 import {
   forgedToken,
-  outcomeOf,
-  withAdviceAfterClosing,
+  summariseGrounds,
+  withReasons,
   type Outcome,
-  type TokenVerdict,
+  type Verdict,
 } from '../answer/token-verdict.js';
+import { unitName } from '../answer/tsa-name.js';
 import type { Closing } from '../doubts/closing.js';
 import { doubtsAbout } from '../doubts/doubt.js';
 import type { VerifiedDoubts } from '../doubts/file.js';
@@ -33,9 +28,10 @@ import { weakestBasis, type Basis, wrongClockBeside } from '../moment/basis.js';
 import { hourOf, listFileName, type VerifiedTokenLists } from '../moment/list-file.js';
 import { isConfirmed, judgeRecord, keyAtRisk, type RecordAnswer } from '../moment/recording.js';
 import { matchUnit, type UnitMatch } from '../moment/unit-match.js';
+import type { Reason } from '../reasons/reason.js';
 import { checkSignature, type TimeStampToken, type UnitCertificate } from '../time-stamp-token.js';
 import { judgeAccuracy } from './error-class.js';
-import { verifyEvidenceFile, type EvidenceFileRefusal, type VerifiedEvidence } from './file.js';
+import type { VerifiedEvidence } from './file.js';
 import {
   dayOf,
   dueAt,
@@ -61,34 +57,6 @@ export interface EvidenceSummary {
   readonly hasRecordingUnits: boolean;
   /** Present if the file is final, because its TAA has closed. */
   readonly closed?: Closing;
-}
-
-/** A verified public evidence file of one TSA, with a function that judges the TSA's tokens by it. */
-export interface EvidenceJudge extends EvidenceSummary {
-  readonly ok: true;
-  /** A `TokenJudge` for `checkDocuments`. */
-  readonly judge: (token: TimeStampToken) => TokenVerdict | null;
-}
-
-/**
- * Verifies an evidence file once, for any number of tokens. Never throws, whatever the bytes.
- * @param trust from `trustOfGenesis`
- * @param now decides whether the doubts in the file are recent enough. Give a function if the judge is kept
- */
-export function evidenceJudge(
-  file: Uint8Array,
-  trust: BundleTrust,
-  verifier: SignatureVerifier,
-  now: PresentSource,
-): EvidenceJudge | EvidenceFileRefusal {
-  const evidence = verifyEvidenceFile(file, trust, verifier);
-  if (!evidence.ok) return evidence;
-  const context = { verifier, cluster: trust.clusterId, lists: [] };
-  return {
-    ok: true,
-    judge: (token) => judgeByCoverage(evidence, token, { ...context, now: readPresent(now) }),
-    ...summaryOf(evidence),
-  };
 }
 
 export const summaryOf = (evidence: VerifiedEvidence): EvidenceSummary => ({
@@ -130,7 +98,7 @@ export function judgeByCoverage(
   evidence: VerifiedEvidence,
   token: TimeStampToken,
   context: CoverageContext,
-): TokenVerdict | null {
+): Verdict | null {
   const units = [...evidence.certificates.values()];
   const match = matchUnit(token.signer, token.seconds, units, context.verifier);
   const signature = match?.isNamed === true ? 'sound' : checkSignature(token, units);
@@ -294,10 +262,10 @@ function answerWithin(cover: Cover, query: Query): Outcome {
   const beside = wrongClockBeside(basis, [...group.values()].flat());
   const key = sha256(cover.certificate.spki);
   const objection = objectionAmong(doubts.standing, key, leapTable);
-  const outcome = (reason: Bilingual): Outcome => ({
-    ...outcomeOf(
+  const outcome = (reasons: readonly Reason[]): Outcome => ({
+    ...summariseGrounds(
       { ...judged, basis, record, leapTable, ...beside },
-      doubt ? doubtReason(doubt, leapTable) : reason,
+      doubt ? doubtReasons(doubt, leapTable) : reasons,
     ),
     stance: {
       key,
@@ -308,13 +276,14 @@ function answerWithin(cover: Cover, query: Query): Outcome {
     },
   });
   if (record?.recorded !== false) {
-    const found = outcome(coveredReason({ ...judged, record }));
-    return mayBeSparedByGapProof(doubts) ? withAdviceAfterClosing(found, 'gapProof') : found;
+    const found = outcome(coveredReasons({ ...judged, record }));
+    if (!mayBeSparedByGapProof(doubts)) return found;
+    return { ...found, reasons: [{ code: 'GET_GAP_PROOF' }, ...found.reasons] };
   }
   const missingLists = [...group.keys()]
     .filter((id) => !lists.some(({ device, hour }) => device === id && hour === hourOf(token)))
     .map((id) => listFileName(id, hourOf(token)));
-  return { ...outcome(recordReason(record, leapTable)), ...(missingLists.length > 0 && { missingLists }) };
+  return { ...outcome(recordReasons(record, leapTable)), ...(missingLists.length > 0 && { missingLists }) };
 }
 
 /** A bracket shows which node audited when, and so may show that a doubt about certificates does not concern the token. */
@@ -326,11 +295,8 @@ const mayBeSparedByGapProof = ({ closed, standing }: Findings): boolean =>
 function withAccuracy(outcome: Outcome, { unit }: Cover, { token, isAccuracyJudged }: Query): Outcome {
   const finding = judgeAccuracy(token.accuracy, unit.errorClass);
   if (finding === null || outcome.basis === undefined || isAccuracyJudged === true) return outcome;
-  return {
-    ...outcome,
-    reason: joinClauses(outcome.reason, accuracyOfDay[finding]),
-    ...(finding === 'disproved' ? { isAccuracyDisproved: true } : { isAccuracyUnchecked: true }),
-  };
+  if (finding === 'unchecked') return withReasons(outcome, [{ code: 'ACCURACY_UNCHECKED' }]);
+  return { ...withReasons(outcome, [{ code: 'ACCURACY_DISPROVED_THAT_DAY' }]), isAccuracyDisproved: true };
 }
 
 /** How strongly the findings speak against a yes. */
@@ -384,37 +350,20 @@ function isAfterLastStatement({ token: { made }, evidence }: Query): boolean {
   return !isTooLong(made) && (span === null || made.latest > span.latest);
 }
 
-const gaps = {
-  tooLong: bilingual('the token states an accuracy of more than 2 s', 'トークンの精度が 2 秒を超えています'),
-  notPublished: bilingual(
-    'the evidence for this time is not published yet, which takes up to four days',
-    'この時刻の証拠は未公開です（公開まで最長 4 日）',
-  ),
-  notCovered: bilingual(
-    'the token is not covered by the published periods',
-    'このトークンは、公開されている保証期間の対象外です',
-  ),
-} as const;
-
 function answerInGap(query: Query): Outcome {
-  const { token, evidence, cluster } = query;
+  const { token, evidence, cluster: taa } = query;
   const closed = evidence.doubts[0]?.closed ?? query.closed ?? null;
-  const gap = isTooLong(token.made) ? gaps.tooLong : gaps.notCovered;
+  const gap: Reason = { code: isTooLong(token.made) ? 'ACCURACY_TOO_WIDE' : 'NOT_COVERED' };
   if (closed !== null) {
-    const advice = hasStatementFor(evidence, token) ? 'gapProof' : 'finalEvidence';
-    return withAdviceAfterClosing<Outcome>({ answer: 'notShown', reason: gap, closed }, advice);
+    const advice = hasStatementFor(evidence, token) ? 'GET_GAP_PROOF' : 'ADD_FINAL_EVIDENCE';
+    return { answer: 'notShown', reasons: [{ code: advice }, gap], closed };
   }
-  const ask = bilingual(
-    `ask the TSA or its TAA (${cluster}) for a proof file`,
-    `TSA または TAA（${cluster}）に証明ファイルを請求してください`,
-  );
-  const askForProof = nextStep(ask.en, ask.ja, 'askForProof');
-  if (!isAfterLastStatement(query)) return { answer: 'notShown', reason: joinClauses(gap, askForProof) };
+  const askForProof: Reason = { code: 'ASK_FOR_PROOF', taa };
+  if (!isAfterLastStatement(query)) return { answer: 'notShown', reasons: [gap, askForProof] };
+  const notPublished: Reason = { code: 'NOT_PUBLISHED_YET' };
   const askAgainAt = publishedBy(token.made.latest);
   // A file from after that date would hold the statement, so waiting for the next file promises nothing.
-  if (knownAtOf(evidence) >= askAgainAt)
-    return { answer: 'notShown', reason: joinClauses(gaps.notPublished, askForProof) };
-  const orAsk = ({ en, ja }: Bilingual) => nextStep(`${en}, or ${ask.en}`, `${ja}。または、${ask.ja}`);
-  const advice: Clause = { ...orAsk(checkAgainAfter(askAgainAt)), afterAskAgainAt: orAsk(checkAgain) };
-  return { answer: 'notShown', reason: joinClauses(gaps.notPublished, advice), askAgainAt };
+  if (knownAtOf(evidence) >= askAgainAt) return { answer: 'notShown', reasons: [notPublished, askForProof] };
+  const advice: Reason = { code: 'CHECK_AGAIN_OR_ASK', at: askAgainAt, taa };
+  return { answer: 'notShown', reasons: [notPublished, advice], askAgainAt };
 }

@@ -10,6 +10,7 @@
  *   basis            [─ gate ─][── hostClock ──][─── gate ──]
  */
 
+import { isCovered } from '../answer/answer.js';
 import { max, min } from '#base/time/arithmetic.js';
 import { taiNs, type TaiInterval } from '#base/time/types.js';
 import { missingByDoubts, type Missing } from '../answer/answer.js';
@@ -19,7 +20,6 @@ import { doubtsOfDevice, findingsAbout, isOlderThan, judgeDevice } from './devic
 import type { JudgedMoment } from './index.js';
 import { settlesAt } from './issuing.js';
 import { evidenceNeededForNo, mayBeOfUnknownDevice } from './objections/premature-no.js';
-import { isCoveredAnswer } from './rules/device.js';
 import type { GivenMember, GroupDecision, GroupFacts } from './rules/group.js';
 import { groupRules, interlockRules, memberRules } from './rules/index.js';
 import type { Clearance, MemberFacts } from './rules/member.js';
@@ -50,7 +50,7 @@ export function judgeGroup(devices: readonly string[], cases: readonly DeviceCas
   const given = cases.filter(({ evidence }) => devices.includes(evidence.device));
   const facts = groupFactsOf(devices, given);
   const decision = applyRules(groupRules, facts);
-  const judged = isCoveredAnswer(decision.answer)
+  const judged = isCovered(decision.answer)
     ? withCoveredAnswer(decision, facts, given)
     : withOtherAnswer(decision, facts);
   return { ...judged, group: devices.map((device) => shownMember(device, facts)) };

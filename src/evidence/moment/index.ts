@@ -26,11 +26,11 @@ import { rememberingEach } from '#base/caches/remember.js';
 import type { SignatureVerifier } from '#base/crypto.js';
 import { min } from '#base/time/arithmetic.js';
 import type { TaiInterval, TaiNs } from '#base/time/types.js';
-import { ageOf } from '../age/overdue.js';
-import type { Answer, Judged } from '../answer/answer.js';
+import { ageOf, overdueLast } from '../age/overdue.js';
+import type { Judged } from '../answer/answer.js';
 import type { OtherDeviceRefusal } from '../answer/findings.js';
-import { settlementOf } from '../answer/messages/findings.js';
 import { utcMomentOf, type UtcMoment } from '../answer/leap-seconds.js';
+import { decidingDeviceFirst } from '../answer/rankings.js';
 import type { BundleRefusal, BundleTrust, VerifiedBundle } from '../certificate/bundle.js';
 import type { Doubt } from '../doubts/doubt.js';
 import type { DoubtsRefusal } from '../doubts/file.js';
@@ -44,14 +44,15 @@ import type { EvidenceRefusal, FailedAudit } from './evidence.js';
 import type { MomentFile } from './files.js';
 import { judgeGroup, type GroupMember } from './group.js';
 import type { IssuingAnswer } from './issuing.js';
-import { tokenFaults } from '../token/faults.js';
 import type { VerifiedTokenLists } from './list-file.js';
 import type { FromLog } from './cases/key-holder.js';
 import { readMakerFacts, readOneCase, type MomentContext } from './cases/read-cases.js';
+import { refuseToken, type MomentQueryRefusal } from './query-refusals.js';
 import { isConfirmed, type RecordAnswer } from './recording.js';
 import { makerRules } from './rules/index.js';
 import type { Candidate } from './rules/makers.js';
 import { applyRules } from './rules/rule.js';
+import { settlementTime } from './settlement.js';
 import { sharedChecks } from './shared-checks.js';
 import type { SignerAnswer } from './signer.js';
 
@@ -61,6 +62,7 @@ export type { GroupMember } from './group.js';
 export type { ClockAnswer } from './clock.js';
 export type { FailedAudit } from './evidence.js';
 export type { IssuingAnswer } from './issuing.js';
+export type { MomentQueryRefusal };
 export type { SignerAnswer } from './signer.js';
 
 /** The moment that the caller asks about. */
@@ -146,15 +148,6 @@ export interface JudgedMoment extends Judged, MomentParts {
   readonly explanation?: Explanation;
 }
 
-/** The question cannot be answered, whatever the evidence. */
-export interface MomentQueryRefusal {
-  readonly ok: false;
-  readonly codes: readonly ('TOKEN_UNREADABLE' | 'TOKEN_ALTERED' | 'NO_SUCH_SECOND')[];
-  readonly message: string;
-  /** `message` in Japanese. */
-  readonly messageJa: string;
-}
-
 /** Why `judgeMoment` could not answer from the given evidence. */
 export type MomentRefusal =
   | BundleRefusal
@@ -204,7 +197,7 @@ export function judgeFiles(
   const facts = readMakerFacts(opened, { ...query, token }, context);
   if ('ok' in facts) return facts;
   const candidates = applyRules(makerRules, facts);
-  return withProvenAccuracy(bestOf(candidates.map((one) => judgeCandidate(one, context.now))), token);
+  return withProvenAccuracy(chooseBest(candidates.map((one) => judgeCandidate(one, context.now))), token);
 }
 
 function judgeCandidate(candidate: Candidate, now: TaiNs | undefined): JudgedMoment {
@@ -214,7 +207,7 @@ function judgeCandidate(candidate: Candidate, now: TaiNs | undefined): JudgedMom
       : judgeGroup(candidate.devices, candidate.cases);
   const cases = candidate.kind === 'device' ? [candidate.asked] : candidate.cases;
   const dates = {
-    settlement: settlementOf(judged),
+    settlement: settlementTime(judged),
     signedAt: cases.map(({ evidence }) => evidence.signedAt).reduce(min),
     groupDoubts: judged.group.flatMap((member) => member.judged?.doubts ?? []),
   };
@@ -226,27 +219,15 @@ function judgeCandidate(candidate: Candidate, now: TaiNs | undefined): JudgedMom
   };
 }
 
-/**
- * The order in which the answers of several candidates are preferred. A no comes last, because a no for one
- * device says nothing against a token that another device made.
- */
-const bestFirst: readonly Answer[] = [
-  'altered',
-  'yes',
-  'yesWithoutInterlock',
-  'provisional',
-  'inDoubt',
-  'notShown',
-  'no',
-];
-
-/** The rank of an answer; lower is better. Of two equal answers, one that is not overdue is better, and then one for a confirmed token. */
-const rankOf = ({ answer, overdue, record }: JudgedMoment): number =>
-  4 * bestFirst.indexOf(answer) + 2 * Number(overdue !== undefined) + Number(!isConfirmed(record));
+/** Of two equal answers, one that is not overdue is better, and then one for a confirmed token. */
+const bestFirst = (a: JudgedMoment, b: JudgedMoment): number =>
+  decidingDeviceFirst(a.answer, b.answer) ||
+  overdueLast(a, b) ||
+  Number(isConfirmed(b.record)) - Number(isConfirmed(a.record));
 
 /** @param answers at least one answer. Each must hold without the evidence behind the others */
-const bestOf = (answers: readonly JudgedMoment[]): JudgedMoment =>
-  answers.reduce((a, b) => (rankOf(b) < rankOf(a) ? b : a));
+const chooseBest = (answers: readonly JudgedMoment[]): JudgedMoment =>
+  answers.reduce((a, b) => (bestFirst(b, a) < 0 ? b : a));
 
 export interface MomentQuery {
   readonly when: TaiInterval | UtcMoment;
@@ -259,19 +240,8 @@ export function readMomentQuery(asked: Asked): MomentQuery | MomentQueryRefusal 
   if ('at' in asked) return { when: asked.at, token: null };
   if ('atUtc' in asked) return { when: utcMomentOf(asked.atUtc, asked.isLeapSecond), token: null };
   const token = readToken(asked.token);
-  if ('fault' in token) {
-    const code = token.fault === 'altered' ? 'TOKEN_ALTERED' : 'TOKEN_UNREADABLE';
-    const { en, ja } = token === tokenFaults.pdf ? pdfAsToken : token;
-    return { ok: false, codes: [code], message: en, messageJa: ja };
-  }
-  return queryOfToken(token);
+  return 'fault' in token ? refuseToken(token) : queryOfToken(token);
 }
-
-/** The text of the fault is sealed, because the state machine can record it. A person who asks about a PDF needs this advice instead. */
-const pdfAsToken = {
-  en: 'the file is a PDF document, not a time-stamp token; to check the document and see the audits behind its time-stamps, run taactl check --details on the PDF',
-  ja: 'このファイルは PDF 文書であり、タイムスタンプトークンではありません。文書を検証し、タイムスタンプの根拠となる時刻監査を表示するには、この PDF に taactl check --details を実行してください',
-};
 
 export const queryOfToken = (token: TimeStampToken): MomentQuery => ({
   when: { read: token.made, posixSeconds: BigInt(token.seconds), isLeapSecond: false },

@@ -3,14 +3,14 @@
  * device, its date and its records. So a bracket that shows less must not displace a final Yes, which no choice of files can give.
  */
 
-import { accuracyDisproved } from '../answer/messages/basis.js';
-import { joinClauses } from '../answer/text.js';
-import { byPrecedence, isUnrelated, type TokenVerdict } from '../answer/token-verdict.js';
+import { isYes } from '../answer/answer.js';
+import { decidingBracketFirst } from '../answer/rankings.js';
+import { byPrecedence, isUnrelated, withReasons, type Verdict } from '../answer/token-verdict.js';
 import type { JudgedMoment, MomentRefusal } from '../moment/index.js';
 
 /** A verdict, and the files that give it, apart from doubts and lists. */
 export interface Candidate {
-  readonly verdict: TokenVerdict;
+  readonly verdict: Verdict;
   readonly devices: readonly string[];
   readonly files: () => readonly Uint8Array[];
 }
@@ -24,14 +24,12 @@ export interface StatementCandidate extends Candidate {
   readonly hasStatement: boolean;
 }
 
-const isYes = ({ answer }: TokenVerdict): boolean => answer === 'yes' || answer === 'yesWithoutInterlock';
-
 /** The answer of the brackets, unless the published evidence knows more. */
 export function bracketOrStatement(
   exact: BracketCandidate,
   published: StatementCandidate,
 ): Candidate | BracketCandidate {
-  if (knowsLess(exact, published)) return withAccuracyOf(exact, published);
+  if (knowsLess(exact, published)) return withDisprovedAccuracy(exact, published);
   const { missingLists } = published.verdict;
   return { ...exact, verdict: { ...exact.verdict, ...(missingLists && { missingLists }) } };
 }
@@ -43,30 +41,28 @@ function knowsLess({ judged, verdict }: BracketCandidate, published: StatementCa
   if (verdict.answer === 'inDoubt') return published.verdict.basis !== undefined;
   if (verdict.answer !== 'provisional' || !judged.ok) return false;
   const isUnsettled = judged.missing.some((missing) => missing !== 'doubts' && missing !== 'record');
-  return isYes(published.verdict) || (isUnsettled && published.hasStatement);
+  return isYes(published.verdict.answer) || (isUnsettled && published.hasStatement);
 }
 
 /** For brackets that cannot be read together, such as those from before and after a recovery. */
 export const bestAlone = (candidates: readonly BracketCandidate[]): BracketCandidate | undefined =>
-  candidates.toSorted((a, b) => rankAlone(a) - rankAlone(b) || byPrecedence(a.verdict, b.verdict))[0];
+  candidates.toSorted(bestAloneFirst)[0];
 
-/** The lowest rank counts. Any other answer about the token may rest on what a provisional one still awaits. */
-function rankAlone({ judged, verdict }: BracketCandidate): number {
-  if (!judged.ok) return 4;
-  if (isUnrelated(verdict)) return 3;
-  if (verdict.answer === 'provisional') return 2;
-  return verdict.answer === 'inDoubt' || verdict.answer === 'notShown' ? 1 : 0;
-}
+/** Brackets that do not verify come last, and before them those of another device. */
+const bestAloneFirst = (a: BracketCandidate, b: BracketCandidate): number =>
+  Number(b.judged.ok) - Number(a.judged.ok) ||
+  Number(isUnrelated(a.verdict)) - Number(isUnrelated(b.verdict)) ||
+  decidingBracketFirst(a.verdict.answer, b.verdict.answer) ||
+  byPrecedence(a.verdict, b.verdict);
 
 /** A statement holds no offsets, so a bracket that disproves the accuracy stays a part of the answer. */
-function withAccuracyOf(exact: Candidate, published: Candidate): Candidate {
+function withDisprovedAccuracy(exact: Candidate, published: Candidate): Candidate {
   const { verdict } = published;
   if (exact.verdict.isAccuracyDisproved !== true || verdict.basis === undefined) return published;
   return {
     ...published,
     verdict: {
-      ...verdict,
-      reason: joinClauses(verdict.reason, accuracyDisproved),
+      ...withReasons(verdict, [{ code: 'ACCURACY_DISPROVED' }]),
       isAccuracyDisproved: true,
     },
     files: () => [...exact.files(), ...published.files()],

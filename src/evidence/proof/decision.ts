@@ -2,12 +2,13 @@
 
 import type { SignatureVerifier } from '#base/crypto.js';
 import type { TaiNs } from '#base/time/types.js';
+import { contradictionReasons } from '../answer/doubt-reasons.js';
 import {
   byPrecedence,
   isUnrelated,
-  verdictOfMoment,
-  withContradiction,
-  type TokenVerdict,
+  summariseMoment,
+  withReasons,
+  type Verdict,
 } from '../answer/token-verdict.js';
 import { excerptOfEvidence } from '../coverage/file.js';
 import { hasStatementFor, judgeByCoverage } from '../coverage/judge.js';
@@ -15,6 +16,7 @@ import type { Doubt } from '../doubts/doubt.js';
 import type { MergedDoubts } from '../doubts/histories.js';
 import { theftsReportedElsewhere } from '../moment/cases/key-holder.js';
 import { judgeFiles, type MomentQuery, type MomentRefusal } from '../moment/index.js';
+import { areSameReasons } from '../reasons/reason.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
 import {
   bestAlone,
@@ -79,7 +81,8 @@ function byCoverage(
     const completed = first?.stance && withTheftsOf(first.stance.key, doubts, pooled);
     const covered = completed ? judge(completed) : first;
     if (covered === null) return [];
-    const verdict = withContradiction(covered, doubts.find((one) => one.contradiction)?.contradiction);
+    const contradiction = doubts.find((one) => one.contradiction)?.contradiction;
+    const verdict = withReasons(covered, contradictionReasons(contradiction));
     const devices = doubts.map(({ device }) => device);
     const files = () => [excerptOfEvidence(evidence, token.made)];
     return { verdict, devices, files, hasStatement: hasStatementFor(evidence, token) };
@@ -137,7 +140,7 @@ function byBrackets(
     const judged = judgeFiles(opened, { ...query, ...(isFetched === true && { fromLog }) }, context);
     if (!judged.ok && source !== all) refused.set(source, judged);
     const devices = [...new Set(opened.flatMap(({ device }) => device ?? []))];
-    const verdict: TokenVerdict = { ...verdictOfMoment(judged), ...(!judged.ok && SAYS_NOTHING) };
+    const verdict: Verdict = { ...summariseMoment(judged), ...(!judged.ok && SAYS_NOTHING) };
     return { judged, verdict, devices, files: () => brackets.map(({ bytes }) => bytes) };
   };
   const alone = sources.filter(({ brackets }) => brackets.length > 0);
@@ -150,10 +153,11 @@ function byBrackets(
     return saysNothing && refused.size === 0 ? { ...best, judged: together.judged } : best;
   }
   // One source is enough if it says the same, so that a proof does not grow each time that it is saved again.
-  const { answer, reason } = together.verdict;
+  const { answer, reasons } = together.verdict;
   for (const source of alone.toReversed()) {
     const candidate = judge(source);
-    if (candidate.verdict.answer === answer && candidate.verdict.reason.en === reason.en) return candidate;
+    if (candidate.verdict.answer === answer && areSameReasons(candidate.verdict.reasons, reasons))
+      return candidate;
   }
   return together;
 }

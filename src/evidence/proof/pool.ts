@@ -20,13 +20,12 @@ import type { TaiNs } from '#base/time/types.js';
 import { JUST_FETCHED, timeOfAgeing, type PresentOrFetched } from '../age/present.js';
 import { certificateWithDoubts, type JudgedCertificate } from '../answer/certificate.js';
 import { OutsideDateDemand } from '../answer/outside-date.js';
-import { refusalReason } from '../answer/messages/refusal.js';
 import type { Theft } from '../answer/several-taas.js';
 import { isTheftOf } from '../answer/stance.js';
 import type { BundleTrust, VerifiedBundle } from '../certificate/bundle.js';
 import type { EvidenceFileRefusal } from '../coverage/file.js';
 import { summaryOf, type EvidenceSummary } from '../coverage/judge.js';
-import { unverifiedEvidence, type TokenVerdict } from '../answer/token-verdict.js';
+import { unverifiedEvidence, type Verdict } from '../answer/token-verdict.js';
 import type { Doubt } from '../doubts/doubt.js';
 import { verifyDoubts } from '../doubts/file.js';
 import { kindOfEvidence, recogniseEvidence } from '../file-kinds.js';
@@ -73,7 +72,7 @@ export interface PoolOptions {
 
 /** The verdict about a token, and the files that give it. */
 export interface PoolAnswer {
-  readonly verdict: TokenVerdict | null;
+  readonly verdict: Verdict | null;
   /** For `encodeProofFile`. Empty if there is no evidence for the token. */
   readonly parts: () => readonly Uint8Array[];
 }
@@ -95,8 +94,8 @@ export type FurtherEvidence = Uint8Array | OpenedProof | Source;
 
 const isOpened = (file: FurtherEvidence): file is OpenedProof => 'stamps' in file;
 
-/** Judges tokens offline by all the evidence that was added to it, and forgets none of it. No method throws, whatever the bytes. */
-export class EvidencePool {
+/** The evidence of one TAA, and the answers that it gives. `EvidencePool` adds their words. No method throws, whatever the bytes. */
+export class PooledEvidence {
   readonly #trust: BundleTrust;
   /** Without a cache, since a statement's judge verifies each token only once. */
   readonly #tokenVerifier: SignatureVerifier;
@@ -143,7 +142,7 @@ export class EvidencePool {
    * A pool for one check at another present time, with all the evidence of this pool. A file that is added to either pool stays out of the
    * other, but its doubts count in both.
    */
-  forkAt(now: TaiNs): EvidencePool {
+  forkAt(now: TaiNs): this {
     const fork = this.withoutEvidence(this.#options, now);
     const added = this.#added.size;
     fork.#doubts = this.#doubts;
@@ -156,8 +155,9 @@ export class EvidencePool {
   }
 
   /** An empty pool with the same trust. It answers as a new pool does, but need not verify again what this pool has verified. */
-  withoutEvidence(options: PoolOptions = this.#options, now: PresentOrFetched = this.#now): EvidencePool {
-    const empty = new EvidencePool(this.#trust, this.#tokenVerifier, now, options);
+  withoutEvidence(options: PoolOptions = this.#options, now: PresentOrFetched = this.#now): this {
+    const OwnClass = this.constructor as typeof PooledEvidence;
+    const empty = new OwnClass(this.#trust, this.#tokenVerifier, now, options) as this;
     empty.#opener = this.#opener;
     return empty;
   }
@@ -218,19 +218,16 @@ export class EvidencePool {
     return [this.#added.size, this.#doubts.changes, this.#hourly.get(hourOf(token))?.size].join();
   }
 
+  /** Null if no unit in the evidence signed the token. */
+  verdictFor(token: TimeStampToken): Verdict | null {
+    return this.answerToken(token, []).verdict;
+  }
+
   /**
-   * A `TokenJudge` for `checkDocuments`. `further` are files of any kind for this token alone; only their doubts are kept.
+   * @param further files of any kind for this token alone; only their doubts are kept
    * @param fromLog for `taactl`, which has just made some of these files from the log
    */
-  readonly judge = (
-    token: TimeStampToken,
-    _bytes?: Uint8Array,
-    further: readonly FurtherEvidence[] = [],
-    fromLog?: FromLog,
-  ): TokenVerdict | null => this.answerFor(token, further, fromLog).verdict;
-
-  /** `judge` and `partsFor` in one step. */
-  answerFor(token: TimeStampToken, further: readonly FurtherEvidence[], fromLog?: FromLog): DetailedAnswer {
+  answerToken(token: TimeStampToken, further: readonly FurtherEvidence[], fromLog?: FromLog): DetailedAnswer {
     return this.answer({ ...queryOfToken(token), fromLog }, further);
   }
 
@@ -289,7 +286,7 @@ export class EvidencePool {
     further: readonly FurtherEvidence[] = [],
     fromLog?: FromLog,
   ): readonly Uint8Array[] {
-    return this.answerFor(token, further, fromLog).parts();
+    return this.answerToken(token, further, fromLog).parts();
   }
 
   /** A report in any of the doubts files that this key of a unit was stolen. @param key SHA-256 of its SubjectPublicKeyInfo */
@@ -331,7 +328,7 @@ export class EvidencePool {
     return [...files(), ...doubts, ...excerptsOfLists(lists, token)];
   }
 
-  #withOutsideDate(verdict: TokenVerdict, token: TimeStampToken, sources: readonly Source[]): TokenVerdict {
+  #withOutsideDate(verdict: Verdict, token: TimeStampToken, sources: readonly Source[]): Verdict {
     if (this.#demand === undefined) return verdict;
     const { lists, coverage } = joined(sources);
     const dated = this.#demand.applyTo(verdict, token, lists);
@@ -425,7 +422,7 @@ export class EvidencePool {
 }
 
 const refusedAnswer = (refusal: EvidenceFileRefusal): DetailedAnswer => ({
-  verdict: unverifiedEvidence(refusalReason({ ...refusal, codes: [refusal.code] })),
+  verdict: unverifiedEvidence({ codes: [refusal.code], message: refusal.message }),
   parts: () => [],
   byAudits: causeOfRefusal(refusal),
   isByAudits: true,

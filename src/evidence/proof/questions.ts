@@ -5,7 +5,7 @@
 
 import { orNull } from '#base/cbor-reader.js';
 import type { JudgedCertificate } from '../answer/certificate.js';
-import type { TokenVerdict } from '../answer/token-verdict.js';
+import type { Verdict } from '../answer/token-verdict.js';
 import type { VerifiedBundle } from '../certificate/bundle.js';
 import { decodeEvidenceFile, notProven, type EvidenceFileRefusal } from '../coverage/file.js';
 import type { Doubt } from '../doubts/doubt.js';
@@ -56,7 +56,7 @@ export interface MomentFinding<File>
   /** The TAA whose evidence decided. */
   readonly by: TaaPool;
   /** Of all TAAs together. Null if no evidence concerns the question. */
-  readonly verdict: TokenVerdict | null;
+  readonly verdict: Verdict | null;
 }
 
 /** @param by the TAA under whose trust `audit` was verified */
@@ -101,7 +101,7 @@ export function askAboutMoment<File extends SupportingFile>(
 }
 
 const needsOfAnswer = (
-  verdict: TokenVerdict,
+  verdict: Verdict,
   judged: JudgedMoment | null,
   used: readonly (EvidenceKind | null)[],
 ): readonly Need[] => (judged === null ? needsOfVerdict(verdict) : needsOfMoment(judged, used));

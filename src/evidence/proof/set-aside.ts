@@ -5,7 +5,7 @@
  */
 
 import type { Judged } from '../answer/answer.js';
-import type { TokenVerdict } from '../answer/token-verdict.js';
+import type { Verdict } from '../answer/token-verdict.js';
 import type { EvidenceKind } from '../file-kinds.js';
 import type { JudgedMoment } from '../moment/index.js';
 
@@ -30,7 +30,7 @@ export const couldSupply = (kind: EvidenceKind | null, needs: readonly Need[]): 
 export const needsOfCertificate = ({ doubts }: Judged): readonly Need[] =>
   doubts.state === 'missing' ? ['doubts'] : [];
 
-export const needsOfVerdict = ({ missingLists }: TokenVerdict): readonly Need[] =>
+export const needsOfVerdict = ({ missingLists }: Verdict): readonly Need[] =>
   missingLists === undefined ? [] : ['list'];
 
 /** @param used the kinds of the files that verify */

@@ -11,7 +11,7 @@ import { cachingVerifier } from '#base/caches/signature-cache.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import type { PresentOrFetched } from '../age/present.js';
 import { combineAnswers, keyAtStake } from '../answer/several-taas.js';
-import type { TaaName, TokenVerdict } from '../answer/token-verdict.js';
+import type { TaaName, Verdict } from '../answer/token-verdict.js';
 import { trustOfGenesis, type BundleTrust } from '../certificate/bundle.js';
 import type { EvidenceFileRefusal } from '../coverage/file.js';
 import { recogniseEvidence } from '../file-kinds.js';
@@ -21,13 +21,13 @@ import { logOrigin } from '../log/checkpoint-policy.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
 import { checkpointOf, isSignedCheckpoint } from './checkpoints.js';
 import { decodeProofFile, proofWithParts } from './file.js';
-import { EvidencePool, type AddedEvidence, type PoolOptions } from './pool.js';
+import { PooledEvidence, type AddedEvidence, type PoolOptions } from './pool.js';
 import type { OpenedProof, Source } from './sources.js';
 
 export interface TaaPool {
   readonly taa: TaaName;
   readonly trust: BundleTrust;
-  readonly pool: EvidencePool;
+  readonly pool: PooledEvidence;
   /** Whether the nodes of this TAA signed the checkpoint of a file that is no proof file. */
   readonly hasSigned: (file: Uint8Array) => boolean;
 }
@@ -63,7 +63,7 @@ function poolOfTaa(
   return {
     taa,
     trust,
-    pool: new EvidencePool(trust, verifier, now, options),
+    pool: new PooledEvidence(trust, verifier, now, options),
     hasSigned: (file) => isSignedCheckpoint(checkpointOf(file), signers),
   };
 }
@@ -106,12 +106,12 @@ export class TaaPools {
     return this.#all;
   }
 
-  /** `EvidencePool.forkAt` for each pool. */
+  /** `PooledEvidence.forkAt` for each pool. */
   forkAt(now: TaiNs): TaaPools {
     return this.#derive((pool) => pool.forkAt(now));
   }
 
-  /** `EvidencePool.withoutEvidence` for each pool. */
+  /** `PooledEvidence.withoutEvidence` for each pool. */
   withoutEvidence(options?: PoolOptions): TaaPools {
     return this.#derive((pool) => pool.withoutEvidence(options));
   }
@@ -121,22 +121,22 @@ export class TaaPools {
     return this.#sort<AddedEvidence | OpenedProof>(file, (pool, share) => pool[how](share));
   }
 
-  /** `EvidencePool.openFile` by the pool of the TAA that has signed the file. */
+  /** `PooledEvidence.openFile` by the pool of the TAA that has signed the file. */
   openFile(file: Uint8Array): Sorted<Source> {
     return this.#sort<Source>(file, (pool, share) => pool.openFile(share));
   }
 
-  /** `EvidencePool.hasRoomFor`. Each TAA has this much room, so that the lists of one TAA cannot keep out those of another. */
+  /** `PooledEvidence.hasRoomFor`. Each TAA has this much room, so that the lists of one TAA cannot keep out those of another. */
   hasRoomFor(file: Uint8Array, maxHourlyBytes: number): boolean {
     return this.all.every(({ pool, hasSigned }) => pool.hasRoomFor(file, maxHourlyBytes) || !hasSigned(file));
   }
 
-  judge(token: TimeStampToken): TokenVerdict | null {
-    return this.combine(this.all.map(({ pool }) => pool.judge(token)));
+  judge(token: TimeStampToken): Verdict | null {
+    return this.combine(this.all.map(({ pool }) => pool.verdictFor(token)));
   }
 
   /** @param verdicts of each pool about one token */
-  combine(verdicts: readonly (TokenVerdict | null)[]): TokenVerdict | null {
+  combine(verdicts: readonly (Verdict | null)[]): Verdict | null {
     const key = keyAtStake(verdicts);
     return combineAnswers(
       this.all.map(({ taa, pool }, i) => ({
@@ -149,7 +149,7 @@ export class TaaPools {
 
   #sort<T extends { readonly ok: true }>(
     file: Uint8Array,
-    give: (pool: EvidencePool, share: Uint8Array) => T | EvidenceFileRefusal,
+    give: (pool: PooledEvidence, share: Uint8Array) => T | EvidenceFileRefusal,
   ): Sorted<T> {
     const [first] = this.all as readonly [TaaPool];
     const addAll = (shares: readonly (readonly [TaaPool, Uint8Array])[]): Sorted<T> => {
@@ -177,7 +177,7 @@ export class TaaPools {
     return { ...sorted, refusal: { ...(!cause.ok && cause), ...this.#refusalOf(foreign) } };
   }
 
-  #derive(poolFrom: (pool: EvidencePool) => EvidencePool): TaaPools {
+  #derive(poolFrom: (pool: PooledEvidence) => PooledEvidence): TaaPools {
     // Without a genesis, the constructor makes no pool that could ask for the time.
     const derived = new TaaPools([], this.#verifier, taiNs(0n));
     derived.#origins = this.#origins;

@@ -1,7 +1,7 @@
 /** How `taactl` prints the closing of a cluster. */
 
 import { hexOf } from '#base/bytes.js';
-import { closingSentences } from '#evidence/answer/messages/closing.js';
+import { closingSentences } from '#evidence/messages/details/closing.js';
 import type { Closing } from '#evidence/doubts/closing.js';
 import { utc } from './time-text.js';
 

@@ -9,7 +9,7 @@ import type { LeapTable } from '#base/time/leap-table.js';
 import { formatNs } from '#base/time/duration-text.js';
 import { taiNs } from '#base/time/types.js';
 import { formatJst, formatUtc } from '#base/time/utc-label.js';
-import { tsaFailureTitles } from '#evidence/answer/messages/token-audit.js';
+import { tsaFailureTitles } from '#evidence/messages/details/token-audit.js';
 import { tsaFailures } from '#evidence/token/audit.js';
 import { oneLine } from './template.js';
 import type { Values } from './variables.js';

@@ -9,12 +9,15 @@
  */
 
 import type { TaiNs } from '#base/time/types.js';
+import { isCovered } from '#evidence/answer/answer.js';
+import type { Judge } from '#evidence/answer/token-verdict.js';
+import { readVerdict, type TokenJudge } from '#evidence/messages/token-verdict.js';
 import { examineFolder, type ExaminedFile } from './examine-folder.js';
 import { openFolder, type Folder } from './folder.js';
-import type { TokenJudge } from '#evidence/answer/token-verdict.js';
 import { lookAhead } from './look-ahead.js';
-import { judgeDocument } from './result.js';
-import { isCovered, type CheckRow, type DocumentResult } from './rows.js';
+import { wordResult } from './result-words.js';
+import { judgeDocument, type JudgedDocument } from './result.js';
+import type { CheckRow, DocumentResult } from './rows.js';
 import type { DocumentFile } from './source.js';
 import { isStamp, type StampFinding, type FoundStamp } from './stamp.js';
 
@@ -66,8 +69,18 @@ export async function* documentResults(
   judge: TokenJudge,
   options: CheckOptions = {},
 ): AsyncGenerator<DocumentResult, void> {
-  for await (const { result } of checkFolder(await openFolder(files), judge, options))
+  for await (const { result } of checkFolder(await openFolder(files), adaptJudge(judge), options))
     if (result !== null) yield result;
+}
+
+/** Lets a check of documents ask the judge that a caller of `taa/verify` has given. */
+export function adaptJudge(judge: TokenJudge): Judge {
+  const adapted: Judge = async (token, bytes) => {
+    const verdict = await judge(token, bytes);
+    return verdict && readVerdict(verdict);
+  };
+  const { knowsSigner, expect } = judge;
+  return Object.assign(adapted, knowsSigner && { knowsSigner }, expect && { expect });
 }
 
 export interface CheckedDocument {
@@ -85,7 +98,7 @@ export const deservesProof = ({ result }: CheckedDocument): boolean =>
 
 export async function* checkFolder(
   folder: Folder,
-  judge: TokenJudge,
+  judge: Judge,
   options: CheckOptions,
 ): AsyncGenerator<CheckedDocument, void> {
   const isOutside = (time: TaiNs): boolean =>
@@ -102,7 +115,7 @@ export async function* checkFolder(
       yield { file, stamps, stampsOfZip, result: null };
       continue;
     }
-    const result = await resultOf(examined, judge, options);
+    const result = wordResult(await judgeWithZip(examined, judge, options), options.now);
     const isHidden =
       result.integrity === 'unchanged' && result.time !== null
         ? datesOf(result.time, result.rows).every(isOutside)
@@ -115,11 +128,11 @@ export async function* checkFolder(
  * Judges one document. If its own stamps give no yes or provisional answer, or an overdue one, the stamp on the ZIP file that
  * contains the document may give one, just as a token beside the document would.
  */
-async function resultOf(
+async function judgeWithZip(
   examined: ExaminedFile,
-  judge: TokenJudge,
+  judge: Judge,
   { confirmed, now }: CheckOptions,
-): Promise<DocumentResult> {
+): Promise<JudgedDocument> {
   const { file, findings, stampsOfZip = [], contents } = examined;
   const own = await judgeDocument(file.name, examined, judge, confirmed, now);
   if (contents !== undefined) return { ...own, contents };
@@ -135,7 +148,7 @@ async function resultOf(
   return isBetter ? withZip : own;
 }
 
-const isAcceptable = ({ answer, overdue }: DocumentResult): boolean => isCovered(answer) && overdue === null;
+const isAcceptable = ({ answer, overdue }: JudgedDocument): boolean => isCovered(answer) && overdue === null;
 
 /**
  * Whether the evidence knows the TSA that signed this stamp. Anybody can write a date into a token, so only
@@ -164,7 +177,7 @@ const datesOf = (since: TaiNs, rows: readonly CheckRow[]): readonly TaiNs[] => [
  */
 async function needNoVerdict(
   stamps: readonly (StampFinding & FoundStamp)[],
-  { knowsSigner }: TokenJudge,
+  { knowsSigner }: Judge,
 ): Promise<boolean> {
   for (const { token, later } of stamps)
     if ((later !== undefined && later.verdict !== 'unchanged') || (await knowsSigner?.(token)) !== true)

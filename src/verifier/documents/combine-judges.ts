@@ -10,11 +10,12 @@ import {
 import {
   byPrecedence,
   type TaaName,
-  type TokenJudge,
-  type TokenVerdict,
+  type Judge,
+  type JudgeHints,
+  type Verdict,
 } from '#evidence/answer/token-verdict.js';
+import type { TokenJudge, TokenVerdict } from '#evidence/messages/token-verdict.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
-import { inHolderTerms } from './holder-terms.js';
 
 /** Makes one judge of several, for evidence about several TSAs. To add up evidence about one TSA, use an `EvidencePool`. */
 export const combineJudges =
@@ -29,7 +30,7 @@ export const combineJudges =
   };
 
 export interface TokenEvidence {
-  readonly judge: TokenJudge;
+  readonly judge: Judge;
   /** What a proof file must hold to give the same verdict. */
   readonly partsFor: (token: TimeStampToken, bytes: Uint8Array) => Promise<readonly Uint8Array[]>;
 }
@@ -43,8 +44,8 @@ export interface TaaEvidence extends TokenEvidence {
 
 /** Asks each TAA about each token. Every verdict names its TAA. */
 export function combineTaas(taas: readonly TaaEvidence[]): TokenEvidence {
-  const answersOf = async (token: TimeStampToken, bytes: Uint8Array) => {
-    const verdicts: (TokenVerdict | null)[] = [];
+  const askEach = async (token: TimeStampToken, bytes: Uint8Array) => {
+    const verdicts: (Verdict | null)[] = [];
     for (const { judge } of taas) verdicts.push(await judge(token, bytes));
     const key = keyAtStake(verdicts);
     const answers: (TaaAnswer & TaaEvidence)[] = [];
@@ -52,13 +53,9 @@ export function combineTaas(taas: readonly TaaEvidence[]): TokenEvidence {
       answers.push({ ...one, verdict: verdicts[i] ?? null, theft: key && (await one.theftOf(key)) });
     return answers;
   };
-  const judge: TokenJudge = async (token, bytes) => {
-    const verdict = combineAnswers(await answersOf(token, bytes));
-    // Even a yes may quote the reason of another TAA.
-    return verdict?.otherTaas === undefined ? verdict : { ...verdict, reason: inHolderTerms(verdict.reason) };
-  };
+  const judge: Judge = async (token, bytes) => combineAnswers(await askEach(token, bytes));
   const logs = taas.map((one) => one.judge).filter(({ knowsSigner }) => knowsSigner !== undefined);
-  const hints: Pick<TokenJudge, 'knowsSigner' | 'expect'> = {
+  const hints: JudgeHints = {
     knowsSigner: async (token) =>
       (await Promise.all(logs.map(async (log) => log.knowsSigner?.(token)))).includes(true),
     expect: (tokens) => {
@@ -66,7 +63,7 @@ export function combineTaas(taas: readonly TaaEvidence[]): TokenEvidence {
     },
   };
   const partsFor: TokenEvidence['partsFor'] = async (token, bytes) => {
-    const answers = await answersOf(token, bytes);
+    const answers = await askEach(token, bytes);
     const deciding = combineAnswers(answers)?.taa;
     const parts: Uint8Array[] = [];
     // A verifier that lacks one of the geneses warns about its parts, so a TAA that has no say is left out.

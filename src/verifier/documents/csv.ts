@@ -3,7 +3,7 @@
 import { csvOf } from '#base/csv.js';
 import { languages, type Language } from '#base/language.js';
 import type { TaiNs } from '#base/time/types.js';
-import { basisNames } from '#evidence/answer/messages/basis.js';
+import { basisNames } from '#evidence/messages/sentences/covered.js';
 import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
 import { hasSeveralTaas, laboratoryLine, type CheckRecord } from './record.js';
 import type { CheckRow, DocumentResult, StampKind } from './rows.js';

@@ -1,8 +1,8 @@
 /** Examines each document of a folder together with the stamp files that belong to it. */
 
 import { hexOf } from '#base/bytes.js';
-import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
-import type { TokenJudge } from '#evidence/answer/token-verdict.js';
+import type { Judge } from '#evidence/answer/token-verdict.js';
+import type { Reason } from '#evidence/reasons/reason.js';
 import { examineDocument, lacksOnlyStamp, type Examination, type Examined } from './examine.js';
 import { isAsked, type Folder } from './folder.js';
 import { MAX_SIGNATURES } from './limits.js';
@@ -12,11 +12,10 @@ import { copyFinder } from './pairing/copies.js';
 import type { Link } from './pairing/detached.js';
 import { findIgnoredOutsiders } from './pairing/outsiders.js';
 import { isFromOutside, pairFolder } from './pairing/pairs.js';
-import type { DocumentWarning, PackedFile } from './rows.js';
+import type { PackedFile } from './rows.js';
 import { withOpenFile, type DocumentFile } from './source.js';
 import { isStamp, type StampFinding } from './stamp.js';
-import { counted } from './table.js';
-import { notSearched, warningsOfContents } from './warnings.js';
+import { notSearched, warningsOfContents, type Warning } from './warnings.js';
 
 export interface ExaminedFile extends Examined {
   readonly file: DocumentFile;
@@ -38,7 +37,7 @@ interface Options {
  */
 export async function* examineFolder(
   folder: Folder,
-  judge: TokenJudge,
+  judge: Judge,
   { withHashes = false, onProgress }: Options,
 ): AsyncGenerator<ExaminedFile, void> {
   const { files, skipped, zips, containers } = folder;
@@ -121,10 +120,10 @@ export async function* examineFolder(
     entries: readonly DocumentFile[],
   ): Promise<readonly ExaminedFile[]> => {
     const outer = await examine(zip);
-    const stampsOfZip = outer.findings.filter(isStamp).map((stamp) => ({ ...stamp, remark: byStampOfZip }));
+    const stampsOfZip = outer.findings.filter(isStamp).map((stamp) => ({ ...stamp, remarks: byStampOfZip }));
     const contents: PackedFile[] = [];
     const lines: ExaminedFile[] = [];
-    const warnings: [file: string, DocumentWarning][] = [];
+    const warnings: [file: string, Warning][] = [];
     let isAnyUnread = false;
     for (const entry of entries) {
       const inner = documents.has(entry) ? await examine(entry) : undefined;
@@ -140,11 +139,11 @@ export async function* examineFolder(
       else if (!bareSignatures.has(entry))
         for (const warning of inner.warnings ?? []) warnings.push([path, warning]);
     }
-    const remark = contentsRemark(entries.length, isAnyUnread);
+    const remarks = remarksOnContents(entries.length, isAnyUnread);
     return [
       {
         ...outer,
-        findings: outer.findings.map((one) => ({ ...one, remark: one.remark ?? remark })),
+        findings: outer.findings.map((one) => ({ ...one, remarks: one.remarks ?? remarks })),
         warnings: [...(outer.warnings ?? []), ...warningsOfContents(warnings)],
         contents,
       },
@@ -165,7 +164,7 @@ export async function* examineFolder(
         ? examined
         : {
             ...examined,
-            findings: [zips.get(file) ?? { ...outcomes.noStamp, remark: pairs.remarks.get(file) }],
+            findings: [zips.get(file) ?? { ...outcomes.noStamp, remarks: pairs.remarks.get(file) }],
           };
     }
   }
@@ -181,17 +180,10 @@ function withFewOutsiders(links: readonly Link[], isOutsider: (link: Link) => bo
   return [...own, ...links.filter(isOutsider).slice(0, Math.max(0, MAX_SIGNATURES - own.length))];
 }
 
-const notUnpacked = notSearched(bilingual('a file that could not be unpacked', '展開できないファイル'));
-const byStampOfZip = bilingual(
-  'the answer is given by the stamp of its ZIP file',
-  'ZIP ファイルのタイムスタンプによります',
-);
+const notUnpacked = notSearched('packedFile');
+const byStampOfZip: readonly Reason[] = [{ code: 'STAMP_OF_ZIP' }];
 
-function contentsRemark(count: number, isAnyUnread: boolean): Bilingual {
-  const holds = bilingual(`it holds ${counted(count, 'file')}`, `${count} 個のファイルを含みます`);
-  const unread = bilingual(
-    'not all could be unpacked, for example because of a password',
-    'パスワードなどのため、展開していないものがあります',
-  );
-  return isAnyUnread ? joinClauses(holds, unread) : holds;
+function remarksOnContents(count: number, isAnyUnread: boolean): readonly Reason[] {
+  const contents: Reason = { code: 'ZIP_CONTENTS', count };
+  return isAnyUnread ? [contents, { code: 'ZIP_PARTLY_UNPACKED' }] : [contents];
 }

@@ -1,7 +1,7 @@
 /** Finds the time-stamps in and beside one document, and compares them with it. No evidence is needed for that. */
 
 import { hexOf, latin1Of } from '#base/bytes.js';
-import type { Bilingual } from '#evidence/answer/text.js';
+import type { UnsearchedPart } from '#evidence/reasons/table.js';
 import { revisionComparer } from './pdf/revisions.js';
 import { examineLink, examineStampFile, type Link } from './pairing/detached.js';
 import type { Digests } from './pairing/digests.js';
@@ -9,7 +9,7 @@ import { requireFewSignatures } from './limits.js';
 import { isPdfName, withoutExtension } from './names.js';
 import { containerNotOpened, outcomeOfError, outcomes, unlessUnreadable, unsupported } from './outcomes.js';
 import { examinePdf, hasPdfHeader } from './pdf/stamps.js';
-import type { DocumentWarning, Outcome } from './rows.js';
+import type { Outcome } from './rows.js';
 import {
   bytesSource,
   CHUNK_BYTES,
@@ -29,7 +29,7 @@ import {
   type StampFinding,
   type Found,
 } from './stamp.js';
-import { notSearched, warningsOfSignature } from './warnings.js';
+import { notSearched, warningsOfSignature, type Warning } from './warnings.js';
 
 /** A PDF has its header within this many bytes. */
 const HEAD_BYTES = 1_024;
@@ -52,7 +52,7 @@ export interface Examined {
   readonly findings: readonly StampFinding[];
   readonly signatures?: readonly BareSignature[];
   /** Those that do not come from `findings`. */
-  readonly warnings?: readonly DocumentWarning[];
+  readonly warnings?: readonly Warning[];
   readonly sha256: string | null;
   /** The bytes of the document could not be read. */
   readonly isUnread?: boolean;
@@ -95,7 +95,10 @@ export async function examineDocument(
       return {
         findings,
         signatures,
-        warnings: [...signatures.flatMap(warningsOfSignature), ...inner.flatMap(unopenedOf).map(notSearched)],
+        warnings: [
+          ...signatures.flatMap(warningsOfSignature),
+          ...inner.flatMap(unopenedParts).map(notSearched),
+        ],
         sha256: withHash ? hexOf(await digests.contentOf(file, source).digest('sha256')) : null,
       };
     });
@@ -127,7 +130,7 @@ export const lacksOnlyStamp = (finding: StampFinding): boolean =>
 
 const isUnopened = (finding: StampFinding): boolean => !isStamp(finding) && finding.answer === 'notOpened';
 
-const unopenedOf = (finding: StampFinding): readonly Bilingual[] =>
+const unopenedParts = (finding: StampFinding): readonly UnsearchedPart[] =>
   isStamp(finding) || finding.unopened === undefined ? [] : [finding.unopened];
 
 /** Also for a stamp that cannot be read, since damaging a stamp must not hide an edit after it. */
@@ -146,16 +149,13 @@ async function withLaterRevisions<T extends Found>(
 }
 
 const containers: readonly (readonly [RegExp, Outcome])[] = [
-  [/\.(eml|emlx|msg|mbox|pst)$/i, containerNotOpened('this e-mail', 'この電子メール')],
-  [/\.zip$/i, containerNotOpened('this ZIP file within another', 'ZIP ファイルの中の ZIP ファイル')],
-  [/\.(7z|rar|lzh|cab|tar|t?gz|bz2|xz|zst|iso)$/i, containerNotOpened('this archive', 'この圧縮ファイル')],
-  [
-    /\.(tsd|m7m)$/i,
-    containerNotOpened('this envelope of a document and its token', '文書とトークンをまとめたこのファイル'),
-  ],
+  [/\.(eml|emlx|msg|mbox|pst)$/i, containerNotOpened('email')],
+  [/\.zip$/i, containerNotOpened('innerZip')],
+  [/\.(7z|rar|lzh|cab|tar|t?gz|bz2|xz|zst|iso)$/i, containerNotOpened('archive')],
+  [/\.(tsd|m7m)$/i, containerNotOpened('envelope')],
 ];
 
-const signedFileNotOpened = containerNotOpened('the file within this signature', 'この署名の中のファイル');
+const signedFileNotOpened = containerNotOpened('signedFile');
 
 /** The file in a CAdES signature may have stamps and signatures of its own, which get no rows. */
 async function examineEnclosed(name: string, file: StampFile): Promise<readonly Outcome[]> {

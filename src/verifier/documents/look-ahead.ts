@@ -1,6 +1,6 @@
 /** Examines documents ahead of their judgement, so that a judge that asks a cluster can fetch the evidence of many tokens at once. */
 
-import type { TokenJudge } from '#evidence/answer/token-verdict.js';
+import type { Judge } from '#evidence/answer/token-verdict.js';
 import type { ExaminedFile } from './examine-folder.js';
 import { isStamp, type FoundStamp } from './stamp.js';
 
@@ -10,7 +10,7 @@ const BATCH_DOCUMENTS = 256;
 /** Yields the same documents in the same order. @param isWanted whether a stamp is likely to be judged */
 export async function* lookAhead(
   documents: AsyncIterable<ExaminedFile>,
-  { expect }: TokenJudge,
+  { expect }: Judge,
   isWanted: (stamp: FoundStamp) => boolean,
 ): AsyncGenerator<ExaminedFile, void> {
   if (expect === undefined) {

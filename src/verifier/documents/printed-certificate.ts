@@ -5,7 +5,7 @@
  * the attachments under a genesis that the reader trusts, and vouches for nothing that the PDF shows.
  */
 
-import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
+import type { Reason } from '#evidence/reasons/reason.js';
 import { examineDocument } from './examine.js';
 import { LimitError, PRINTED_LIMITS } from './limits.js';
 import { certificatePartOf, isReceiptName, type CertificatePart } from './names.js';
@@ -34,9 +34,16 @@ export interface PrintedEvidence {
 /** Why a PDF gives no evidence. It is no verdict on any certificate. */
 export interface PrintedFault {
   readonly ok: false;
-  readonly code: 'noCertificate' | 'severalCertificates' | 'encrypted' | 'limit' | 'unreadable' | 'changed';
-  /** Clauses without a final stop: the cause, and what to do. */
-  readonly reason: Bilingual;
+  readonly code:
+    | 'noCertificate'
+    | 'severalCertificates'
+    | 'encrypted'
+    | 'unusual'
+    | 'changed'
+    | 'limit'
+    | 'unreadable';
+  /** Which limit the PDF exceeds, or why it is unreadable. Empty for the other codes. */
+  readonly reasons: readonly Reason[];
 }
 
 export interface PrintedCertificate {
@@ -47,61 +54,11 @@ export interface PrintedCertificate {
   readonly holdsOnlyCertificate: boolean;
 }
 
-const askForOriginal = bilingual(
-  'ask the sender for the PDF as it was first written',
-  '作成時のままの PDF を、提供者から入手してください',
-);
-
-const fault = (code: PrintedFault['code'], cause: Bilingual, remedy = askForOriginal): PrintedFault => ({
+const fault = (code: PrintedFault['code'], ...reasons: readonly Reason[]): PrintedFault => ({
   ok: false,
   code,
-  reason: joinClauses(cause, remedy),
+  reasons,
 });
-
-const faults = {
-  noCertificate: fault(
-    'noCertificate',
-    bilingual(
-      'no audit certificate with its receipt is attached to the PDF',
-      'この PDF には、時刻差証明書とその受領証が添付されていません',
-    ),
-    bilingual(
-      'a scan or a reprint loses the attachments, so ask the sender for the original PDF; for a time-stamped document, run taactl check --details',
-      'スキャンや再印刷では添付ファイルが失われるため、元の PDF を提供者から入手してください。タイムスタンプ付きの文書は、taactl check --details で検証してください',
-    ),
-  ),
-  severalCertificates: fault(
-    'severalCertificates',
-    bilingual(
-      'the files of several audit certificates are attached to the PDF',
-      'この PDF には、複数の時刻差証明書のファイルが添付されています',
-    ),
-    bilingual('give one PDF for each certificate', '時刻差証明書ごとの PDF を、1 つずつ検証してください'),
-  ),
-  encrypted: fault(
-    'encrypted',
-    bilingual(
-      'the PDF needs a password, or is encrypted in an unusual way',
-      'この PDF は、パスワードか、一般的でない方式で暗号化されています',
-    ),
-    bilingual('give a copy without encryption', '暗号化されていない PDF を指定してください'),
-  ),
-  unusual: fault(
-    'unreadable',
-    bilingual(
-      'the PDF stores its attachments in an unusual way',
-      'この PDF の添付ファイルは、一般的でない方式で格納されています',
-    ),
-  ),
-  changed: fault(
-    'changed',
-    bilingual(
-      'the PDF has a time-stamp or a signature, and is not shown to be unchanged since then',
-      'この PDF にはタイムスタンプまたは署名があり、その後に変更されていないことを確認できません',
-    ),
-    bilingual('run taactl check on the PDF', 'taactl check でこの PDF を検証してください'),
-  ),
-} as const;
 
 /** Never throws, whatever the file holds. */
 export async function readPrintedCertificate(file: DocumentFile): Promise<PrintedCertificate> {
@@ -116,7 +73,7 @@ export async function readPrintedCertificate(file: DocumentFile): Promise<Printe
   const isStamped = !findings.every(isAboutAttachments);
   // An altered contract must not get a green answer because somebody has attached a genuine certificate to it.
   if ([...findings, ...signatures].some(mayBeChanged))
-    return { evidence: faults.changed, isStamped, holdsOnlyCertificate: false };
+    return { evidence: fault('changed'), isStamped, holdsOnlyCertificate: false };
   const holdsOnlyCertificate = names.every((name) => certificatePartOf(name) !== null || isPlainName(name));
   return { evidence, isStamped, holdsOnlyCertificate };
 }
@@ -147,9 +104,9 @@ async function readEvidence(
   const [receipt] = named('receipt');
   const [certificate] = named('p7m');
   const [genesis] = named('genesis');
-  if (receipt === undefined) return faults.noCertificate;
+  if (receipt === undefined) return fault('noCertificate');
   if (named('receipt').length > 1 || named('p7m').length > 1 || named('genesis').length > 1)
-    return faults.severalCertificates;
+    return fault('severalCertificates');
   if (named('doubts').length > PRINTED_LIMITS.doubtsFiles)
     throw new LimitError(`${PRINTED_LIMITS.doubtsFiles} attached doubts files`);
 
@@ -173,9 +130,9 @@ async function readEvidence(
 /** @throws the error itself unless the file caused it */
 function faultOfError(error: unknown): PrintedFault {
   if (!(error instanceof PdfError))
-    return fault(error instanceof LimitError ? 'limit' : 'unreadable', outcomeOfError(error).reason);
+    return fault(error instanceof LimitError ? 'limit' : 'unreadable', ...outcomeOfError(error).reasons);
   // The reasons of these two codes speak of comparing revisions, which nobody has asked for here.
-  if (error.code === 'encrypted') return faults.encrypted;
-  if (error.code === 'ambiguous') return faults.unusual;
+  if (error.code === 'encrypted') return fault('encrypted');
+  if (error.code === 'ambiguous') return fault('unusual');
   return fault(error.code === 'limit' ? 'limit' : 'unreadable', error.reason);
 }

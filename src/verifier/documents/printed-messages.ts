@@ -1,9 +1,9 @@
 /** What `taactl cert verify` and the verification page say about a printed audit certificate, beside the answer for its attachments. */
 
-import { describeGenuineCertificate, type AnswerWords } from '#evidence/answer/messages.js';
-import type { JudgedCertificate } from '#evidence/answer/certificate.js';
-import { contradictionClause } from '#evidence/answer/messages/contradiction.js';
-import { asSentences } from '#evidence/answer/reason.js';
+import { certifiedReason, type JudgedCertificate } from '#evidence/answer/certificate.js';
+import { contradictionReasons } from '#evidence/answer/doubt-reasons.js';
+import { describeGenuineCertificate, type AnswerWords } from '#evidence/messages/answers.js';
+import { asClauses, asSentences } from '#evidence/messages/render.js';
 import {
   bilingual,
   joinSentences,
@@ -14,6 +14,7 @@ import {
 } from '#evidence/answer/text.js';
 import { printedValues } from '#evidence/certificate/printed-values.js';
 import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
+import type { PrintedFault } from './printed-certificate.js';
 
 const onlyAttachments = bilingual(
   'This answer is about the attached certificate only. The printed text is not checked.',
@@ -57,12 +58,7 @@ const oneMeasurement = bilingual(
 );
 
 export function describeAttachedCertificate(judged: JudgedCertificate, envelope: Envelope): AnswerWords {
-  const { serial } = judged.audit.statement;
-  const subject = bilingual(
-    `the attached certificate no. ${serial}`,
-    `添付の時刻差証明書（第 ${serial} 号）`,
-  );
-  const words = aboutAttachments(describeGenuineCertificate(subject, judged), envelope);
+  const words = aboutAttachments(describeGenuineCertificate(judged, certifiedReason(judged, true)), envelope);
   return { ...words, scope: joinSentences(words.scope, oneMeasurement) };
 }
 
@@ -82,7 +78,9 @@ export const onlyAttachmentIsGenuine = (
       `添付の時刻差証明書（第 ${audit.statement.serial} 号）は真正ですが、誰でも任意の PDF に添付できます。書面の記載内容は検証していません。`,
     ),
     ...envelopeSentences(envelope),
-    doubts.contradiction === undefined ? null : asSentences(contradictionClause(doubts.contradiction)),
+    doubts.contradiction === undefined
+      ? null
+      : asSentences(contradictionReasons(doubts.contradiction), 'auditor'),
   );
 
 const howToCompare: Line = {
@@ -117,3 +115,57 @@ export function comparisonLines(statement: TimeAuditStatement): readonly Line[] 
     values.source,
   ];
 }
+
+const askForOriginal = bilingual(
+  'ask the sender for the PDF as it was first written',
+  '作成時のままの PDF を、提供者から入手してください',
+);
+
+const printedFaults: Readonly<
+  Record<Exclude<PrintedFault['code'], 'limit' | 'unreadable'>, readonly Bilingual[]>
+> = {
+  noCertificate: [
+    bilingual(
+      'no audit certificate with its receipt is attached to the PDF',
+      'この PDF には、時刻差証明書とその受領証が添付されていません',
+    ),
+    bilingual(
+      'a scan or a reprint loses the attachments, so ask the sender for the original PDF; for a time-stamped document, run taactl check --details',
+      'スキャンや再印刷では添付ファイルが失われるため、元の PDF を提供者から入手してください。タイムスタンプ付きの文書は、taactl check --details で検証してください',
+    ),
+  ],
+  severalCertificates: [
+    bilingual(
+      'the files of several audit certificates are attached to the PDF',
+      'この PDF には、複数の時刻差証明書のファイルが添付されています',
+    ),
+    bilingual('give one PDF for each certificate', '時刻差証明書ごとの PDF を、1 つずつ検証してください'),
+  ],
+  encrypted: [
+    bilingual(
+      'the PDF needs a password, or is encrypted in an unusual way',
+      'この PDF は、パスワードか、一般的でない方式で暗号化されています',
+    ),
+    bilingual('give a copy without encryption', '暗号化されていない PDF を指定してください'),
+  ],
+  unusual: [
+    bilingual(
+      'the PDF stores its attachments in an unusual way',
+      'この PDF の添付ファイルは、一般的でない方式で格納されています',
+    ),
+    askForOriginal,
+  ],
+  changed: [
+    bilingual(
+      'the PDF has a time-stamp or a signature, and is not shown to be unchanged since then',
+      'この PDF にはタイムスタンプまたは署名があり、その後に変更されていないことを確認できません',
+    ),
+    bilingual('run taactl check on the PDF', 'taactl check でこの PDF を検証してください'),
+  ],
+};
+
+/** Two clauses: why the PDF gives no evidence, and what to do. */
+export const describePrintedFault = ({ code, reasons }: PrintedFault): readonly Bilingual[] =>
+  code === 'limit' || code === 'unreadable'
+    ? [asClauses(reasons, 'holder'), askForOriginal]
+    : printedFaults[code];

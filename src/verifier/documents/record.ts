@@ -4,30 +4,30 @@ import { min } from '#base/time/arithmetic.js';
 import { hexOf } from '#base/bytes.js';
 import { safeText } from '#base/safe-text.js';
 import type { TaiNs } from '#base/time/types.js';
-import { shownAnswer } from '#evidence/answer/plain-yes.js';
+import { isCovered, shownAnswer } from '#evidence/answer/answer.js';
 import {
   bilingual,
+  counted,
   instant,
   joinSentences,
   laboratoryCaveat,
   type Bilingual,
 } from '#evidence/answer/text.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
+import { closingSentences } from '#evidence/messages/details/closing.js';
+import { contradictionWarning } from '#evidence/messages/details/contradiction.js';
 import type { CheckedDocument } from './check.js';
 import type { Folder } from './folder.js';
 import {
   countRow,
-  isCovered,
   shownResult,
   type CheckRow,
   type DocumentResult,
-  type Outcome,
+  type Explained,
   type ShownTotals,
   type Totals,
 } from './rows.js';
-import { counted, isExpired, timeText, totalsAfter } from './table.js';
-import { closingSentences } from '#evidence/answer/messages/closing.js';
-import { contradictionWarning } from '#evidence/answer/messages/contradiction.js';
+import { isExpired, timeText, totalsAfter } from './table.js';
 
 /** A TAA whose evidence was trusted. */
 export interface TrustedTaa {
@@ -109,7 +109,7 @@ export async function recordCheck(
   return { ...circumstances, documents, hidden, skipped: [...skipped].map(({ name }) => name) };
 }
 
-export function totalsOf(outcomes: readonly Outcome[]): Totals {
+export function totalsOf(outcomes: readonly Explained[]): Totals {
   const totals: Totals = {};
   for (const outcome of outcomes) countRow(totals, outcome);
   return totals;

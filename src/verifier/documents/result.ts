@@ -4,26 +4,38 @@
  */
 
 import type { TaiNs } from '#base/time/types.js';
+import { isCovered } from '#evidence/answer/answer.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import { chooseNextStep, type StepFacts } from '#evidence/answer/next-step.js';
-import { explainAnswer, withoutProspects } from '#evidence/answer/reason.js';
-import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
+import { gravestFirst } from '#evidence/answer/rankings.js';
+import type { Judge } from '#evidence/answer/token-verdict.js';
 import { applyRules } from '#evidence/moment/rules/rule.js';
+import { withoutProspects, type Reason } from '#evidence/reasons/reason.js';
 import type { Examined } from './examine.js';
-import type { TokenJudge } from '#evidence/answer/token-verdict.js';
+import type { LaterRevisions } from './pdf/revisions.js';
 import {
-  isCovered,
   isMatching,
-  type CheckRow,
   type DocumentResult,
+  type Explained,
   type Integrity,
+  type Outcome,
   type RowAnswer,
 } from './rows.js';
-import type { LaterRevisions } from './pdf/revisions.js';
-import { judgeClock, rowOf, type JudgedFinding } from './stamp-row.js';
+import { judgeClock, makeRow, type JudgedFinding, type JudgedRow } from './stamp-row.js';
 import { faultOf, isStamp, isWithoutDocument, type StampFinding, type Found } from './stamp.js';
-import { gravestFirst, timeText } from './table.js';
-import { distinctWarnings, stolenKey, versionToCompare, warningsOfFinding } from './warnings.js';
+import {
+  distinctWarnings,
+  stolenKey,
+  versionToCompare,
+  warningsOfFinding,
+  type Warning,
+} from './warnings.js';
+
+/** A `DocumentResult` before it has its sentences. */
+export interface JudgedDocument extends Omit<DocumentResult, keyof Explained | 'rows' | 'warnings'>, Outcome {
+  readonly rows: readonly JudgedRow[];
+  readonly warnings: readonly Warning[];
+}
 
 /**
  * Which finding decides the result of a document? The first rule that applies chooses it. docs/reference/check.md, "The result of a
@@ -127,12 +139,12 @@ const laterVerdict = ({ later }: StampFinding): LaterRevisions['verdict'] => lat
 export async function judgeDocument(
   file: string,
   { findings, signatures = [], warnings = [], sha256 }: Examined,
-  judge: TokenJudge,
+  judge: Judge,
   demandsConfirmed = false,
   now?: TaiNs,
-): Promise<DocumentResult> {
+): Promise<JudgedDocument> {
   const clocked = [];
-  for (const finding of findings) clocked.push(await withClock(finding, judge, demandsConfirmed, now));
+  for (const finding of findings) clocked.push(await withClock(finding, judge, demandsConfirmed));
   const hasGoodStamp = clocked.some(
     ({ finding, clock }) =>
       isStamp(finding) &&
@@ -142,7 +154,7 @@ export async function judgeDocument(
       isCovered(clock.answer),
   );
   const judged = clocked.map(({ finding, clock }) => ({
-    ...rowOf(file, finding, clock, hasGoodStamp),
+    ...makeRow(file, finding, clock, hasGoodStamp),
     finding,
     verdict: clock,
     later: laterVerdict(finding),
@@ -157,19 +169,19 @@ export async function judgeDocument(
   const thefts = clocked.flatMap(({ clock }) =>
     clock?.theftReportedAt !== undefined && isCovered(clock.answer) ? stolenKey(clock.theftReportedAt) : [],
   );
-  const answer = answerOf({ ...deciding.row, integrity });
-  const reason = joinClauses(
+  const answer = chooseAnswer({ ...deciding.row, integrity });
+  const reasons = [
     ...deciding.remarks,
     ...byTime.flatMap((other) => remarkOn(other, deciding)),
     ...(isMatching(integrity)
       ? visibleSignatureRemark([...byTime.map(({ finding }) => finding), ...signatures])
       : []),
-  );
+  ];
   return {
     file,
     sha256,
     answer,
-    reason: explainAnswer(answer, reason),
+    reasons,
     integrity,
     time,
     clock,
@@ -196,15 +208,15 @@ function decidingStep(
   byTime: readonly DocumentFinding[],
   integrity: Integrity,
 ): StepFacts {
-  if (isMatching(integrity)) return stepFactsOf(deciding);
+  if (isMatching(integrity)) return factsForStep(deciding);
   const covering = byTime.findLast(({ row }) => row.integrity === 'matches');
-  if (integrity === 'visibleSignature' && covering !== undefined) return stepFactsOf(covering);
-  // No evidence mends the document itself, so only a step in the reason of its fault counts.
-  return faultOf(deciding.finding) ?? { answer: integrity, reason: joinClauses() };
+  if (integrity === 'visibleSignature' && covering !== undefined) return factsForStep(covering);
+  // No evidence mends the document itself, so only the step of its fault counts.
+  return faultOf(deciding.finding) ?? { answer: integrity, reasons: [] };
 }
 
-const stepFactsOf = ({ verdict, row }: DocumentFinding): StepFacts =>
-  verdict ?? { answer: row.answer, reason: row.reason };
+const factsForStep = ({ verdict, row }: DocumentFinding): StepFacts =>
+  verdict ?? { answer: row.answer, reasons: [] };
 
 function stepAfter(facts: StepFacts, now: TaiNs | undefined): Pick<DocumentResult, 'next' | 'askAgainAt'> {
   const next = chooseNextStep(facts, now);
@@ -212,46 +224,37 @@ function stepAfter(facts: StepFacts, now: TaiNs | undefined): Pick<DocumentResul
 }
 
 /** A stamp that the judge cannot answer yet fails its document, because its answer may turn out to be No. */
-async function withClock(finding: StampFinding, judge: TokenJudge, demandsConfirmed: boolean, now?: TaiNs) {
+async function withClock(finding: StampFinding, judge: Judge, demandsConfirmed: boolean) {
   try {
-    return { finding, clock: await judgeClock(finding, judge, demandsConfirmed, now) };
+    return { finding, clock: await judgeClock(finding, judge, demandsConfirmed) };
   } catch (error) {
     if (!(error instanceof JudgeNotReady) || !isStamp(finding)) throw error;
-    if (isWithoutDocument(finding)) return { finding: { ...finding, remark: error.reason }, clock: null };
+    if (isWithoutDocument(finding)) return { finding: { ...finding, remarks: error.reasons }, clock: null };
     return {
-      finding: { ...finding, fault: { answer: 'cannotTell', reason: error.reason } } as const,
+      finding: { ...finding, fault: { answer: 'cannotTell', reasons: error.reasons } } as const,
       clock: null,
     };
   }
 }
 
 /** What is wrong with the document comes before what is wrong with the clock. */
-function answerOf({ answer, integrity }: Pick<Required<CheckRow>, 'answer' | 'integrity'>): RowAnswer {
+function chooseAnswer({ answer, integrity }: Pick<JudgedRow, 'answer' | 'integrity'>): RowAnswer {
   const isDescribedByRow = isMatching(integrity) || integrity === 'unchecked';
   return isDescribedByRow || answer === 'unstampedBytes' ? answer : integrity;
 }
 
 /** Names the first version that a visible signature followed. */
-function visibleSignatureRemark(found: readonly Found[]): readonly Bilingual[] {
+function visibleSignatureRemark(found: readonly Found[]): readonly Reason[] {
   const earlier = found.find(
     ({ later }) => later?.verdict === 'visibleSignature' && later.additions.includes('visibleSignature'),
   );
   if (earlier?.revisionEnd === undefined) return [];
-  const stamped = 'time' in earlier ? timeText(earlier.time) : null;
-  return [
-    bilingual(
-      `a visible signature was added after ${stamped ? `the earlier stamp of ${stamped.en}` : 'an earlier signature'}`,
-      `${stamped ? `${stamped.ja}のタイムスタンプ` : '先の署名'}の後に、可視署名が追加されています`,
-    ),
-    versionToCompare(earlier.revisionEnd),
-  ];
+  const after = 'time' in earlier ? earlier.time : null;
+  return [{ code: 'VISIBLE_SIGNATURE_ADDED', after }, versionToCompare(earlier.revisionEnd)];
 }
 
 /** Another finding is mentioned unless it says the same as the deciding one. */
-function remarkOn(
-  { row, reason: ownReason, isUnjudged }: JudgedFinding,
-  { row: deciding }: JudgedFinding,
-): readonly Bilingual[] {
+function remarkOn({ row, isUnjudged }: JudgedFinding, { row: deciding }: JudgedFinding): readonly Reason[] {
   const isSame =
     row.answer === deciding.answer &&
     row.clock === deciding.clock &&
@@ -260,24 +263,9 @@ function remarkOn(
     row.isAccuracyUnchecked === deciding.isAccuracyUnchecked;
   if (isSame || row.answer === 'signedLater') return [];
   // What the answer about another stamp can become is no prospect for the document.
-  const reason = withoutProspects(ownReason);
-  if (row.time === null && isUnjudged)
-    return [
-      bilingual(
-        `there is another stamp or signature (${reason.en})`,
-        `別のタイムスタンプまたは署名があります（${reason.ja}）`,
-      ),
-    ];
-  if (row.time === null) return [reason];
-  const { en, ja } = timeText(row.time);
+  const quoted = withoutProspects(row.reasons);
+  if (row.time === null) return isUnjudged ? [{ code: 'ANOTHER_SIGNATURE', quoted }] : quoted;
   if (row.integrity === 'unchanged' && deciding.integrity !== 'unchanged')
-    return [
-      bilingual(`the present version was stamped on ${en}`, `現在の版には ${ja}のタイムスタンプがあります`),
-    ];
-  return [
-    bilingual(
-      `there is another stamp, of ${en} (${reason.en})`,
-      `${ja}の別のタイムスタンプがあります（${reason.ja}）`,
-    ),
-  ];
+    return [{ code: 'PRESENT_VERSION_STAMPED', at: row.time }];
+  return [{ code: 'ANOTHER_STAMP', at: row.time, quoted }];
 }

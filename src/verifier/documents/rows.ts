@@ -2,14 +2,16 @@
 
 import type { TaiNs } from '#base/time/types.js';
 import type { Overdue } from '#evidence/age/overdue.js';
-import type { Answer } from '#evidence/answer/answer.js';
+import { isCovered, shownAnswer, type Answer, type Shown } from '#evidence/answer/answer.js';
 import type { NextStep } from '#evidence/answer/next-step.js';
-import { shownAnswer, type Shown } from '#evidence/answer/plain-yes.js';
 import type { Bilingual } from '#evidence/answer/text.js';
-import type { OtherTaa, TaaName, TokenVerdict } from '#evidence/answer/token-verdict.js';
+import type { OtherTaa, TaaName } from '#evidence/answer/token-verdict.js';
 import type { Closing } from '#evidence/doubts/closing.js';
 import type { Contradiction } from '#evidence/doubts/histories.js';
 import type { AuditAnchor } from '#evidence/moment/anchors.js';
+import type { Basis } from '#evidence/moment/basis.js';
+import type { Reason, ReasonCode } from '#evidence/reasons/reason.js';
+import type { UnsearchedPart } from '#evidence/reasons/table.js';
 
 /** What a time-stamp in or beside a document covers. */
 export type StampKind =
@@ -45,8 +47,16 @@ export type RowAnswer =
 
 export interface Outcome {
   readonly answer: RowAnswer;
-  /** Sentences in a `CheckRow` or a `DocumentResult`. In a finding that is not yet a row, clauses without a final stop. */
+  readonly reasons: readonly Reason[];
+}
+
+/** An answer with its reasons, for people and for programs. */
+export interface Explained {
+  readonly answer: RowAnswer;
+  /** Sentences for people. */
   readonly reason: Bilingual;
+  /** The same for programs, in the order of the sentences. The verdict of a caller's own judge adds no code. */
+  readonly reasonCodes?: readonly ReasonCode[];
 }
 
 /** What was found out without evidence. */
@@ -56,7 +66,7 @@ export interface Fault extends Outcome {
   /** The digest of the document was compared nevertheless. */
   readonly hidesNoEdit?: boolean;
   /** The part of the file in which no stamps were sought. */
-  readonly unopened?: Bilingual;
+  readonly unopened?: UnsearchedPart;
 }
 
 /** A sign that a document was edited before its stamp, a reason why such an edit would not be seen, or a stolen key. It changes no answer. */
@@ -100,7 +110,7 @@ export const isMatching = (integrity: Integrity): integrity is 'unchanged' | 'ma
   integrity === 'unchanged' || integrity === 'matches';
 
 /** One result of `checkDocuments`: the answer for a time-stamp, or a finding about a file. It sets the optional keys too. */
-export interface CheckRow extends Outcome {
+export interface CheckRow extends Explained {
   readonly file: string;
   /** The file beside `file` with which the stamp was compared. */
   readonly document: string | null;
@@ -124,7 +134,7 @@ export interface CheckRow extends Outcome {
   readonly serial?: string | null;
   /** When the certificate of the token's signer ends; null if neither token nor evidence holds it. */
   readonly certificateEnds?: TaiNs | null;
-  readonly basis?: Exclude<TokenVerdict['basis'], undefined> | null;
+  readonly basis?: Basis | null;
   /** Since when the token is on record. */
   readonly recordedAt?: TaiNs | null;
   /** When evidence that is still to come can be had. */
@@ -159,7 +169,7 @@ export interface PackedFile {
 }
 
 /** The one result of a document. `answer` is `clock` if the document is unchanged or matches its stamp, and otherwise says what is wrong with it. */
-export interface DocumentResult extends Outcome {
+export interface DocumentResult extends Required<Explained> {
   readonly file: string;
   /** In hexadecimal. Null unless `withHashes` was set and the file can be read. */
   readonly sha256: string | null;
@@ -198,12 +208,9 @@ export const shownResult = ({ answer, isConfirmed }: DocumentResult): Shown<RowA
   shownAnswer(answer, isConfirmed);
 
 /** Adds the answer of one row to `totals`, in place. */
-export function countRow(totals: Totals, { answer }: Outcome): void {
+export function countRow(totals: Totals, { answer }: Pick<Explained, 'answer'>): void {
   totals[answer] = (totals[answer] ?? 0) + 1;
 }
-
-export const isCovered = (answer: string): boolean =>
-  ['yes', 'yesByAudits', 'yesWithoutInterlock', 'provisional'].includes(answer);
 
 /** Sums up the totals of `documentResults`. A check without any document has shown nothing, and so is `incomplete`. */
 export function overallResult(totals: Totals): 'yes' | 'provisional' | 'incomplete' | 'altered' {

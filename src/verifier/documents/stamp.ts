@@ -2,11 +2,11 @@
 
 import { equalBytes } from '#base/bytes.js';
 import type { TaiNs } from '#base/time/types.js';
-import type { Bilingual } from '#evidence/answer/text.js';
-import type { LaterRevisions } from './pdf/revisions.js';
+import type { Reason } from '#evidence/reasons/reason.js';
 import { readToken, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { hashNameOf, mlDsaNamedBy, notJudged, SHAKE_256, tokenHashes } from '#evidence/token/algorithms.js';
 import { readTstInfo } from '#evidence/token/tst-info.js';
+import type { LaterRevisions } from './pdf/revisions.js';
 import { algorithmNotJudged, outcomeOfFault, outcomes } from './outcomes.js';
 import type { Fault, Outcome, StampKind } from './rows.js';
 import type { Content } from './source.js';
@@ -48,8 +48,8 @@ interface Place {
   readonly later?: LaterRevisions;
   /** The token file or detached signature in which it was found; absent if that was the document itself. */
   readonly stampFile?: string;
-  /** A clause on how that file was matched with the document. */
-  readonly remark?: Bilingual | undefined;
+  /** How that file was matched with the document. */
+  readonly remarks?: readonly Reason[] | undefined;
 }
 
 export type StampFinding = (FoundStamp | Fault) & Place;

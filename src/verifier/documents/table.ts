@@ -4,12 +4,16 @@ import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
-import { answers, type AnswerWords } from '#evidence/answer/messages.js';
-import { shownAnswer, type Shown } from '#evidence/answer/plain-yes.js';
-import { asSentences } from '#evidence/answer/reason.js';
+import { isCovered, shownAnswer, type Shown } from '#evidence/answer/answer.js';
+import { byGravity } from '#evidence/answer/rankings.js';
+import { answers } from '#evidence/messages/answer-words.js';
+import type { AnswerWords } from '#evidence/messages/answers.js';
+import { asSentences } from '#evidence/messages/render.js';
+import { reasonsBehind } from '#evidence/messages/token-verdict.js';
+import { distinctReasons } from '#evidence/reasons/reason.js';
 import {
   bilingual,
-  joinClauses,
+  counted,
   joinSentences,
   wholeSecond,
   type Bilingual,
@@ -17,7 +21,6 @@ import {
 } from '#evidence/answer/text.js';
 import { baseName, withoutExtension } from './names.js';
 import {
-  isCovered,
   isMatching,
   type CheckRow,
   type DocumentResult,
@@ -27,7 +30,6 @@ import {
   type Totals,
 } from './rows.js';
 
-/** From the least to the most grave. */
 export const headwords: Readonly<Record<Shown<RowAnswer>, readonly [AnswerWords['tone'], Bilingual]>> = {
   signedLater: ['good', bilingual('Signed later', '後から署名')],
   yes: answers.yes,
@@ -49,10 +51,6 @@ export const headwords: Readonly<Record<Shown<RowAnswer>, readonly [AnswerWords[
   changed: ['bad', bilingual('Changed after the stamp', '付与後に変更あり')],
   altered: answers.altered,
 };
-
-const gravity = Object.keys(headwords) as readonly Shown<RowAnswer>[];
-
-export const gravestFirst = (a: RowAnswer, b: RowAnswer): number => gravity.indexOf(b) - gravity.indexOf(a);
 
 export const integrityWords: Readonly<Record<Integrity, readonly [AnswerWords['tone'], Bilingual]>> = {
   unchanged: ['good', bilingual('Unchanged', '変更なし')],
@@ -140,7 +138,7 @@ export const warned = ['doubt', bilingual('Warning', '警告')] as const;
 
 /** Empty without warnings. */
 export const warningsText = ({ warnings }: DocumentResult): Bilingual =>
-  asSentences(joinClauses(...warnings.map(({ text }) => text)));
+  asSentences(distinctReasons(warnings.flatMap(({ text }) => reasonsBehind(text))), 'holder');
 
 /** The line of one document. Its result is the answer about the clock if the document matches its stamp, and otherwise its state. */
 export function documentCells(
@@ -180,21 +178,26 @@ export function documentCells(
   ];
 }
 
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
-
 /** Sums up a check of documents in one line, in English and Japanese. */
 export const totalsText = (totals: Totals, fileCount: number): Bilingual =>
   totalsAfter(bilingual(counted(fileCount, 'file'), `${fileCount} ファイル`), totals);
 
-/** The word of a result where no question stands before it, which はい would need. */
+/** In Japanese, はい needs a question before it. */
+const yesWithoutQuestion: Partial<Record<Shown<RowAnswer>, string>> = {
+  yes: '問題なし',
+  yesByAudits: '問題なし（監査による）',
+  yesWithoutInterlock: '問題なし（抜き取り検査）',
+};
+
+/** The word of a result where no question stands before it. */
 export function resultWord(answer: Shown<RowAnswer>): Bilingual {
   const { en, ja } = headwords[answer][1];
-  return bilingual(en, ja.replace('はい', '問題なし'));
+  return bilingual(en, yesWithoutQuestion[answer] ?? ja);
 }
 
 /** The answers that occur, from the least to the most grave. */
 export const countsOf = (totals: ShownTotals): readonly (readonly [Shown<RowAnswer>, number])[] =>
-  gravity.flatMap((answer) => (totals[answer] === undefined ? [] : [[answer, totals[answer]] as const]));
+  byGravity.flatMap((answer) => (totals[answer] === undefined ? [] : [[answer, totals[answer]] as const]));
 
 export function totalsAfter(subject: Bilingual, totals: ShownTotals): Bilingual {
   const counts = countsOf(totals).map(([answer, count]) => {

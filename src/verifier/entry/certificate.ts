@@ -2,15 +2,16 @@
 
 import type { Overdue } from '#evidence/age/overdue.js';
 import { answerOfRefusal, type Answer } from '#evidence/answer/answer.js';
-import { describeCertificate, describeRefusal } from '#evidence/answer/messages.js';
-import { nextStepOfCertificate, type NextStep } from '#evidence/answer/next-step.js';
-import type { Refusal } from '#evidence/answer/messages/refusal.js';
+import { summariseCertificate } from '#evidence/answer/certificate.js';
+import { describeCertificate, describeRefusal } from '#evidence/messages/answers.js';
+import { chooseNextStep, type NextStep } from '#evidence/answer/next-step.js';
+import { codeOfRefusal, listReasonCodes, type ReasonCode, type Refusal } from '#evidence/reasons/reason.js';
 import type { Bilingual } from '#evidence/answer/text.js';
 import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
 import type { TaaPools } from '#evidence/proof/taa-pools.js';
 import { examineAudits, type AuditFile } from '../examination/audits.js';
 import { unarmoured } from '../examination/kinds.js';
-import { plainText, utcOrNull } from './json.js';
+import { utcOrNull } from './json.js';
 
 /** An audit certificate, with the files that came with it. */
 export interface SentCertificate {
@@ -32,6 +33,8 @@ export interface CertificateAnswer {
   readonly overdue: Overdue | null;
   /** A sentence for people, in English and Japanese. */
   readonly reason: Bilingual;
+  /** Why the answer is what it is, for programs. */
+  readonly reasonCodes: readonly ReasonCode[];
   /** What the certificate says. Null unless it is genuine. */
   readonly audit: {
     readonly device: string;
@@ -63,11 +66,13 @@ export function answerCertificate(sent: SentCertificate, pools: TaaPools): Certi
   if (finding.is !== 'certificate') throw new Error('one receipt always asks about its certificate');
   const { judged } = finding;
   const { audited, sequence, measuredAt, verdict } = judged.audit.statement;
+  const summary = summariseCertificate(judged);
   return {
     answer: judged.answer,
-    next: nextStepOfCertificate(judged),
+    next: chooseNextStep(summary),
     overdue: judged.overdue ?? null,
-    reason: plainText(describeCertificate(judged).title),
+    reason: describeCertificate(judged).title,
+    reasonCodes: listReasonCodes(summary.answer, summary.reasons),
     audit: {
       device: audited.device,
       tsa: audited.distinguishedName,
@@ -84,7 +89,8 @@ const answerOfRefused = (refusal: Refusal): Omit<CertificateAnswer, 'refusedEvid
   answer: answerOfRefusal(refusal.codes) ?? 'notVerified',
   next: 'askSender',
   overdue: null,
-  reason: plainText(describeRefusal(refusal).title),
+  reason: describeRefusal(refusal).title,
+  reasonCodes: [codeOfRefusal(refusal)],
   audit: null,
   knownAt: null,
 });

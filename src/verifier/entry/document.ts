@@ -7,17 +7,18 @@ import type { TaiNs } from '#base/time/types.js';
 import type { Overdue } from '#evidence/age/overdue.js';
 import type { Answer } from '#evidence/answer/answer.js';
 import { mostUrgentFirst, type NextStep } from '#evidence/answer/next-step.js';
+import { gravestFirst } from '#evidence/answer/rankings.js';
 import { bidiIsolate, bilingual, type Bilingual } from '#evidence/answer/text.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
 import type { TaaPools } from '#evidence/proof/taa-pools.js';
+import type { ReasonCode } from '#evidence/reasons/reason.js';
 import { deservesProof, type CheckedDocument } from '../documents/check.js';
 import { MAX_STAMPS_OF_PROOF } from '../documents/limits.js';
 import { missingListsOf } from '../documents/record.js';
 import type { DocumentResult, DocumentWarning, Integrity, RowAnswer } from '../documents/rows.js';
-import { gravestFirst } from '../documents/table.js';
 import { examineDocuments, type DocumentsExamination } from '../examination/documents.js';
 import { FileEvidence } from '../examination/file-evidence.js';
-import { plainText, utcOrNull } from './json.js';
+import { utcOrNull } from './json.js';
 import type { FailedRead, FolderVisit } from './published/visit.js';
 import { layOut, resultWithoutStamp, type SentFolder } from './sent-folder.js';
 
@@ -50,6 +51,8 @@ export interface FileAnswer {
   readonly overdue: Overdue | null;
   /** Sentences for people, in English and Japanese. */
   readonly reason: Bilingual;
+  /** The same for programs, in the order of the sentences. For example, `TSA_KEY_STOLEN` tells a stolen key from `TSA_STOPPED`. */
+  readonly reasonCodes: readonly ReasonCode[];
   readonly integrity: Integrity;
   /** The time that the deciding stamp states. It is proven only with a Yes. */
   readonly time: string | null;
@@ -168,7 +171,8 @@ function answerOf(result: DocumentResult, givenName: SentFolder['givenName']): F
     askAgainAt: utcOrNull(result.askAgainAt),
     missingLists: missingListsOf(result.rows),
     overdue: result.overdue,
-    reason: plainText(result.reason),
+    reason: result.reason,
+    reasonCodes: result.reasonCodes,
     integrity: result.integrity,
     time: utcOrNull(result.time),
     clock: result.clock,
@@ -176,7 +180,7 @@ function answerOf(result: DocumentResult, givenName: SentFolder['givenName']): F
     tsa: result.tsa,
     taa: result.taa ? { ...result.taa } : null,
     knownAt: utcOrNull(dates.length === 0 ? null : dates.reduce(min)),
-    warnings: result.warnings.map(({ code, text }) => ({ code, text: plainText(text) })),
+    warnings: result.warnings,
   };
 }
 

@@ -3,10 +3,6 @@
 import { builtinLeapTable, type LeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
-import type { Bilingual } from '#evidence/answer/text.js';
 
 export const utcOrNull = (time: TaiNs | null, leapTable: LeapTable = builtinLeapTable): string | null =>
   time === null ? null : formatUtc(time, leapTable);
-
-/** Without the clauses that a joined text carries along. */
-export const plainText = ({ en, ja }: Bilingual): Bilingual => ({ en, ja });

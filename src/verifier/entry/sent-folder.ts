@@ -10,6 +10,7 @@ import { isSignedData } from '#evidence/file-kinds.js';
 import { openFolder, type Folder } from '../documents/folder.js';
 import { isSkippedName, PROOF_EXTENSION, withoutExtension } from '../documents/names.js';
 import { outcomes } from '../documents/outcomes.js';
+import { wordResult } from '../documents/result-words.js';
 import { judgeDocument } from '../documents/result.js';
 import type { DocumentResult } from '../documents/rows.js';
 import { bytesSource, type DocumentFile } from '../documents/source.js';
@@ -55,5 +56,7 @@ const endingOfToken = (token: Uint8Array): string =>
   isSignedData(token) || isSignedData(decodedText(token) ?? token) ? '.p7s' : '.tsr';
 
 /** For a file of which a check of the folder has nothing to say, such as a ZIP file that holds only system files. */
-export const resultWithoutStamp = ({ name, bytes }: SentDocument): Promise<DocumentResult> =>
-  judgeDocument(name, { findings: [outcomes.noStamp], sha256: hexOf(sha256(bytes)) }, () => null);
+export const resultWithoutStamp = async ({ name, bytes }: SentDocument): Promise<DocumentResult> =>
+  wordResult(
+    await judgeDocument(name, { findings: [outcomes.noStamp], sha256: hexOf(sha256(bytes)) }, () => null),
+  );

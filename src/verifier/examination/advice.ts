@@ -41,7 +41,7 @@ export interface StepAdvice {
 export type Advice = { readonly files: readonly string[] } & ({ readonly problem: FileProblem } | StepAdvice);
 
 /** The problems of files come first, and then the steps, the most urgent first. A document with a problem gets no step. */
-export function adviceFor(record: CheckRecord): readonly Advice[] {
+export function listAdvice(record: CheckRecord): readonly Advice[] {
   const { documents, strayProofs = [], refusedEvidence, checkedAt } = record;
   const problems = new Map<FileProblem, string[]>();
   const note = (problem: FileProblem, files: readonly string[]): void => {

@@ -7,8 +7,8 @@ import { equalBytes } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { answerOfRefusal } from '#evidence/answer/answer.js';
 import type { JudgedCertificate } from '#evidence/answer/certificate.js';
-import type { Refusal } from '#evidence/answer/messages/refusal.js';
-import type { TokenVerdict } from '#evidence/answer/token-verdict.js';
+import type { Refusal } from '#evidence/reasons/reason.js';
+import type { Verdict } from '#evidence/answer/token-verdict.js';
 import {
   verifyCertificateBundle,
   type BundleRefusal,
@@ -55,7 +55,7 @@ export type AuditFinding =
       readonly is: 'moment';
       readonly by: TaaPool;
       readonly judged: JudgedMoment;
-      readonly verdict: TokenVerdict;
+      readonly verdict: Verdict;
       readonly audit: VerifiedBundle | null;
       /** Null if a time was asked about. */
       readonly token: TimeStampToken | null;
@@ -65,7 +65,7 @@ export type AuditFinding =
       readonly is: 'token';
       readonly by: TaaPool;
       readonly token: TimeStampToken;
-      readonly verdict: TokenVerdict | null;
+      readonly verdict: Verdict | null;
     };
 
 /** If `unreplaced` is a file, its refusal stands in place of the finding. */

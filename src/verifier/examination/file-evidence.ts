@@ -3,7 +3,7 @@
 import { hexOf } from '#base/bytes.js';
 import { contentKey, remembering } from '#base/caches/remember.js';
 import { orNull } from '#base/cbor-reader.js';
-import type { TokenVerdict } from '#evidence/answer/token-verdict.js';
+import type { Verdict } from '#evidence/answer/token-verdict.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
 import type { FromLog } from '#evidence/moment/index.js';
 import { decodeProofFile, MAX_PROOF_BYTES } from '#evidence/proof/file.js';
@@ -13,7 +13,6 @@ import type { Source } from '#evidence/proof/sources.js';
 import type { Sorted, TaaPool, TaaPools } from '#evidence/proof/taa-pools.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { TaaEvidence } from '../documents/combine-judges.js';
-import { reworded } from '../documents/holder-terms.js';
 import type { RefusedEvidence } from '../documents/record.js';
 import { ReadError, withOpenFile, type DocumentFile } from '../documents/source.js';
 import { unarmoured } from './kinds.js';
@@ -48,7 +47,7 @@ export type PublishedFinder = (
 type AboutToken<T> = (token: TimeStampToken, bytes: Uint8Array, fromLog?: FromLog) => Promise<T>;
 
 export interface FilesOfTaa extends TaaEvidence {
-  readonly judge: AboutToken<TokenVerdict | null>;
+  readonly judge: AboutToken<Verdict | null>;
   readonly partsFor: AboutToken<readonly Uint8Array[]>;
 }
 
@@ -154,12 +153,12 @@ export class FileEvidence {
     const answerWith = async (usefulLists: readonly string[]) => {
       const published = (await this.#findPublished?.(taa, token, usefulLists)) ?? [];
       const lists = await this.#lists.sourcesFor(token, taa);
-      return taa.pool.answerFor(token, [...published, ...lists, ...further], fromLog);
+      return taa.pool.answerToken(token, [...published, ...lists, ...further], fromLog);
     };
     const first = await answerWith([]);
     for (const [proof, { message }] of first.replacedProofs)
       for (const { name } of this.#proofs.filesOf(proof))
-        this.replaced.set(name, { reason: reworded(message, 'en'), isPartlyUsed: true });
+        this.replaced.set(name, { reason: message, isPartlyUsed: true });
     const seen = this.#seenLists.size;
     for (const name of first.usefulLists) await this.#seekList(name, token);
     const mayBePublished = this.#findPublished !== undefined && first.usefulLists.length > 0;
@@ -196,7 +195,7 @@ export class FileEvidence {
     if (taken.length > 0) this.added.add(name);
     if (refusal !== null)
       this.refused.set(name, {
-        reason: reworded(refusal.message, 'en'),
+        reason: refusal.message,
         isPartlyUsed: taken.length > 0,
         ...(refusal.code === 'EVIDENCE_UNREADABLE' && { isUnreadable: true }),
       });

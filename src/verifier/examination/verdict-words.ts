@@ -1,27 +1,31 @@
 /** The words for a token whose answer rests on no single audits, for `taactl cert verify` and the page. */
 
 import type { TaiNs } from '#base/time/types.js';
-import type { AnswerWords } from '#evidence/answer/messages.js';
-import { shownAnswer } from '#evidence/answer/plain-yes.js';
-import { asSentences, explainAnswer } from '#evidence/answer/reason.js';
+import { isCovered, shownAnswer } from '#evidence/answer/answer.js';
 import { bidiIsolate, bilingual, instant, untranslated } from '#evidence/answer/text.js';
-import { withoutPassedDate, type TokenVerdict } from '#evidence/answer/token-verdict.js';
-import { inHolderTerms } from '../documents/holder-terms.js';
+import type { Verdict } from '#evidence/answer/token-verdict.js';
+import type { AnswerWords } from '#evidence/messages/answers.js';
+import { asSentences, explainAnswer } from '#evidence/messages/render.js';
 import { outcomes } from '../documents/outcomes.js';
-import { isCovered } from '../documents/rows.js';
 import { headwords, timeText, warned } from '../documents/table.js';
 import { stolenKey } from '../documents/warnings.js';
 
 /** @param verdict null without evidence @param genTime the time that the token states */
-export function describeVerdict(verdict: TokenVerdict | null, genTime: TaiNs, now: TaiNs): AnswerWords {
-  const found = verdict === null ? outcomes.noEvidence : withoutPassedDate(verdict, now);
+export function describeVerdict(verdict: Verdict | null, genTime: TaiNs, now: TaiNs): AnswerWords {
+  const found = verdict ?? outcomes.noEvidence;
   const [tone, word] = headwords[shownAnswer(found.answer, verdict?.isConfirmed)];
-  const reason = explainAnswer(found.answer, inHolderTerms(found.reason));
+  const reason = explainAnswer(found.answer, found.reasons, now);
   const lines = [
     { label: bilingual('Time in the token', 'トークンに記載の時刻'), text: instant(genTime) },
     { label: untranslated('TSA'), text: untranslated(bidiIsolate(verdict?.tsa ?? '-')) },
     ...(verdict?.theftReportedAt !== undefined && isCovered(verdict.answer)
-      ? [{ label: warned[1], tone: warned[0], text: asSentences(stolenKey(verdict.theftReportedAt).text) }]
+      ? [
+          {
+            label: warned[1],
+            tone: warned[0],
+            text: asSentences(stolenKey(verdict.theftReportedAt).reasons, 'holder'),
+          },
+        ]
       : []),
     ...(verdict?.knownAt == null
       ? []

@@ -13,7 +13,7 @@ import {
   type Line,
   type Section,
 } from '#evidence/answer/text.js';
-import { methodLine } from '#evidence/answer/messages/token-audit.js';
+import { methodLine } from '#evidence/messages/details/token-audit.js';
 import type { VerifiedBundle } from '#evidence/certificate/bundle.js';
 import { recoveryLine } from '#evidence/certificate/messages.js';
 import type { TimeAuditStatement } from '#evidence/certificate/statement.js';

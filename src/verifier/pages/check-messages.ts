@@ -12,12 +12,12 @@ import {
 } from '#evidence/answer/text.js';
 import { MAX_DOUBTS_AGE } from '#evidence/answer/findings.js';
 import type { EvidenceSummary } from '#evidence/coverage/judge.js';
-import { timeText } from '../documents/table.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
+import { closingLines } from '#evidence/messages/details/closing.js';
+import { timeText } from '../documents/table.js';
 import { reportTitle } from './check-report.js';
 import type { Headline } from './markup.js';
 import { fingerprintLabel } from './page-messages.js';
-import { closingLines } from '#evidence/answer/messages/closing.js';
 
 export const checkWords = {
   title: bilingual('Check time-stamped documents', 'タイムスタンプ付き文書の検証'),

@@ -2,6 +2,8 @@
 
 import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
+import { isCovered } from '#evidence/answer/answer.js';
+import { gravestFirst } from '#evidence/answer/rankings.js';
 import {
   bidiIsolate,
   bilingual,
@@ -28,12 +30,11 @@ import {
   withWarnings,
   type CheckRecord,
 } from '../documents/record.js';
-import { isCovered, overallResult, type DocumentResult } from '../documents/rows.js';
+import { overallResult, type DocumentResult } from '../documents/rows.js';
 import {
   countsOf,
   documentCells,
   documentTitles,
-  gravestFirst,
   headwords,
   isExpired,
   notJudgedNote,

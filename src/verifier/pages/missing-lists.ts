@@ -1,6 +1,7 @@
 /** What the page says while hourly lists of tokens or evidence files are still to be fetched. That is the usual state of a good document, and no finding against it. */
 
-import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
+import { isCovered } from '#evidence/answer/answer.js';
+import { bilingual, counted, joinSentences, type Bilingual } from '#evidence/answer/text.js';
 import {
   abridged,
   contradictionLine,
@@ -8,8 +9,7 @@ import {
   warningsLine,
   type CheckRecord,
 } from '../documents/record.js';
-import { isCovered, type DocumentResult } from '../documents/rows.js';
-import { counted } from '../documents/table.js';
+import type { DocumentResult } from '../documents/rows.js';
 import type { Headline } from './markup.js';
 
 /** Whether the document matches its stamps, and lacks an answer only because a list is missing. */

@@ -2,7 +2,9 @@
 
 import { hexOf } from '#base/bytes.js';
 import type { TaiNs } from '#base/time/types.js';
+import { chooseNextStep, type NextStep } from '#evidence/answer/next-step.js';
 import {
+  asSentence,
   bidiIsolate,
   joinSentences,
   laboratoryCaveat,
@@ -12,27 +14,26 @@ import {
   type Bilingual,
   type Section,
 } from '#evidence/answer/text.js';
-import { describeOutsideEvidence } from '#evidence/answer/messages/anchor.js';
-import type { JudgedCertificate } from '#evidence/answer/certificate.js';
-import type { Refusal } from '#evidence/answer/messages/refusal.js';
+import { describeOutsideEvidence } from '#evidence/messages/details/anchor.js';
+import { summariseCertificate, type JudgedCertificate } from '#evidence/answer/certificate.js';
+import type { Refusal } from '#evidence/reasons/reason.js';
 import {
   describeCertificate,
   describeMoment,
   describeRefusal,
   type AnswerWords,
-} from '#evidence/answer/messages.js';
-import { asSentences } from '#evidence/answer/reason.js';
+} from '#evidence/messages/answers.js';
 import { outcomes } from '../documents/outcomes.js';
 import {
   aboutAttachments,
   askToCompare,
   comparisonLines,
   describeAttachedCertificate,
+  describePrintedFault,
   onlyAttachmentIsGenuine,
   withoutGreen,
   type Envelope,
 } from '../documents/printed-messages.js';
-import { chooseNextStep, nextStepOfCertificate, type NextStep } from '#evidence/answer/next-step.js';
 import { pendingPublication, type StepAdvice } from '../examination/advice.js';
 import { describeVerdict } from '../examination/verdict-words.js';
 import { mayBeDocument, type InputProblem, type NoAnswer, type VerifyOutcome } from './outcome.js';
@@ -62,12 +63,15 @@ function presentOutcome(finding: VerifyOutcome, now: TaiNs): Presentation {
       return {
         tone: 'doubt',
         title: bilingual('The attached certificate cannot be read', '添付の時刻差証明書を読み取れません'),
-        lead: asSentences(finding.fault.reason),
+        lead: joinSentences(...describePrintedFault(finding.fault).map(asSentence)),
         sections: [],
       };
     case 'attachedCertificate':
       return withoutTicks(
-        withTaa(withStep(attachedAnswer(finding), nextStepOfCertificate(finding.judged)), finding.trusted),
+        withTaa(
+          withStep(attachedAnswer(finding), chooseNextStep(summariseCertificate(finding.judged))),
+          finding.trusted,
+        ),
       );
     case 'documents':
       return {
@@ -91,7 +95,7 @@ function presentOutcome(finding: VerifyOutcome, now: TaiNs): Presentation {
       return withTaa(statusAnswer(finding.status, now), finding.trusted);
     case 'certificate':
       return withTaa(
-        withStep(certificateAnswer(finding.judged), nextStepOfCertificate(finding.judged)),
+        withStep(certificateAnswer(finding.judged), chooseNextStep(summariseCertificate(finding.judged))),
         finding.trusted,
       );
     case 'moment': {

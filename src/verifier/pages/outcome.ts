@@ -8,9 +8,9 @@ import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { JudgedCertificate } from '#evidence/answer/certificate.js';
 import { parseTypedMoment } from '#evidence/answer/leap-seconds.js';
-import type { OutsideEvidence } from '#evidence/answer/messages/anchor.js';
-import type { Refusal } from '#evidence/answer/messages/refusal.js';
-import type { TokenVerdict } from '#evidence/answer/token-verdict.js';
+import type { OutsideEvidence } from '#evidence/messages/details/anchor.js';
+import type { Refusal } from '#evidence/reasons/reason.js';
+import type { Verdict } from '#evidence/answer/token-verdict.js';
 import type { VerifiedBundle } from '#evidence/certificate/bundle.js';
 import { parseFingerprints } from '#evidence/fingerprint.js';
 import { readAnchorsFile } from '#evidence/moment/anchors.js';
@@ -22,7 +22,7 @@ import { readToken } from '#evidence/time-stamp-token.js';
 import { readInstant } from '#platform/files/written-instant.js';
 import { WrittenValueError } from '#platform/files/written-value.js';
 import type { CheckOptions } from '../documents/check.js';
-import { demandConfirmed } from '../documents/confirmed.js';
+import { demandConfirmed, lacksConfirmation } from '../documents/confirmed.js';
 import { isGenesisName, isSkippedName } from '../documents/names.js';
 import type { PrintedEvidence, PrintedFault } from '../documents/printed-certificate.js';
 import type { Envelope } from '../documents/printed-messages.js';
@@ -123,13 +123,13 @@ export type VerifyOutcome =
   /** The caller checks the documents, which takes asynchronous reads. If no TAA is trusted, it finds only changes, and `distrust` says why. */
   | { readonly is: 'documents'; readonly trusted: readonly TrustedGenesis[]; readonly distrust?: NoAnswer }
   /** A token that coverage statements or several TAAs decide, or that lacks a demanded confirmation, so that there are no audits to show. */
-  | (Answered & { readonly is: 'token'; readonly genTime: TaiNs; readonly verdict: TokenVerdict | null })
+  | (Answered & { readonly is: 'token'; readonly genTime: TaiNs; readonly verdict: Verdict | null })
   | { readonly is: 'status'; readonly trusted: TrustedGenesis; readonly status: VerifiedStatus }
   | (Answered & { readonly is: 'certificate'; readonly judged: JudgedCertificate })
   | (Answered & {
       readonly is: 'moment';
       readonly judged: JudgedMoment;
-      readonly verdict: TokenVerdict;
+      readonly verdict: Verdict;
       /** Null if the moment was typed. */
       readonly genTime: TaiNs | null;
       readonly audit: VerifiedBundle | null;
@@ -208,7 +208,7 @@ function withConfirmation(outcome: VerifyOutcome): VerifyOutcome {
   if (outcome.is !== 'moment' || outcome.genTime === null) return lacking('tokenForConfirmed');
   const { trusted, setAside, genTime } = outcome;
   const verdict = demandConfirmed(outcome.verdict);
-  return verdict.lacksConfirmation ? { is: 'token', trusted, setAside, genTime, verdict } : outcome;
+  return lacksConfirmation(verdict) ? { is: 'token', trusted, setAside, genTime, verdict } : outcome;
 }
 
 function examineSubject(request: VerifyRequest, now: TaiNs): VerifyOutcome {

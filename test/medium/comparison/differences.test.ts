@@ -33,14 +33,14 @@ async function answerFieldsAfter(change: Change) {
 type Answers = Program['answers'];
 
 const withVerdict =
-  (change: Partial<ReturnType<Answers['verdict']['verdictOfMoment']>>): Change =>
+  (change: Partial<ReturnType<Answers['library']['verdictOfMoment']>>): Change =>
   (program) => {
-    const { verdict } = program.answers;
-    const verdictOfMoment: typeof verdict.verdictOfMoment = (judged) => ({
-      ...verdict.verdictOfMoment(judged),
+    const { library } = program.answers;
+    const verdictOfMoment: typeof library.verdictOfMoment = (judged) => ({
+      ...library.verdictOfMoment(judged),
       ...change,
     });
-    return { ...program, answers: { ...program.answers, verdict: { ...verdict, verdictOfMoment } } };
+    return { ...program, answers: { ...program.answers, library: { ...library, verdictOfMoment } } };
   };
 
 test('the comparison finds no difference between equal programs', async (t) => {

@@ -82,6 +82,8 @@ interface Story {
   /** The age of the files. The console asks a running cluster, so it has no answer for old files. */
   readonly days?: number;
   readonly expected: readonly [answer: Answer, next: NextStep, exitCode: number];
+  /** The reason codes, in their order. */
+  readonly codes: string;
 }
 
 const stamped = (tsa: StampingTsa): StampingTsa => {
@@ -90,21 +92,32 @@ const stamped = (tsa: StampingTsa): StampingTsa => {
 };
 
 const stories: Readonly<Record<string, Story>> = {
-  'a settled token': { tell: (tsa) => stamped(tsa).settle(), expected: ['yes', 'none', 0] },
-  'a fresh token': { tell: stamped, expected: ['provisional', 'wait', 0] },
+  'a settled token': {
+    tell: (tsa) => stamped(tsa).settle(),
+    expected: ['yes', 'none', 0],
+    codes: 'CLOCK_VOUCHED YES_BASIS',
+  },
+  'a fresh token': {
+    tell: stamped,
+    expected: ['provisional', 'wait', 0],
+    codes: 'CHECK_AGAIN_AFTER CAN_BECOME_YES YES_BASIS',
+  },
   'a settled token with a proof of last month': {
     tell: (tsa) => stamped(tsa).settle(),
     days: 30,
     expected: ['provisional', 'fetchEvidence', 6],
+    codes: 'EVIDENCE_GENUINE ADD_CURRENT_DOUBTS CAN_BECOME_YES DOUBTS_TOO_OLD YES_BASIS',
   },
   'a token with its first proof, three days later': {
     tell: stamped,
     days: 3,
     expected: ['provisional', 'fetchEvidence', 0],
+    codes: 'CHECK_AGAIN_AFTER CAN_BECOME_YES YES_BASIS',
   },
   'a token of a stolen key': {
     tell: (tsa) => stamped(tsa).settle().reportTheft(),
     expected: ['inDoubt', 'askSender', 6],
+    codes: 'TSA_KEY_STOLEN',
   },
   'a token during a stop': {
     tell: (tsa) => {
@@ -115,6 +128,7 @@ const stories: Readonly<Record<string, Story>> = {
       tsa.settle();
     },
     expected: ['no', 'askSender', 6],
+    codes: 'TSA_STOPPED',
   },
   'a token before a failed audit': {
     tell: (tsa) => {
@@ -123,6 +137,7 @@ const stories: Readonly<Record<string, Story>> = {
       tsa.settle();
     },
     expected: ['inDoubt', 'wait', 6],
+    codes: 'CLOCK_QUESTIONED DOUBT_AWAITS_DECISION',
   },
   'a token that is not on record': {
     isRecording: true,
@@ -132,10 +147,11 @@ const stories: Readonly<Record<string, Story>> = {
       tsa.settle();
     },
     expected: ['notShown', 'askSender', 6],
+    codes: 'ASK_TSA NOT_ON_RECORD',
   },
 };
 
-for (const [title, { tell, isRecording = false, days = 0, expected }] of Object.entries(stories))
+for (const [title, { tell, isRecording = false, days = 0, expected, codes }] of Object.entries(stories))
   test.serial(`every interface gives the same answer for ${title}`, async (t) => {
     const [answer, next, exitCode] = expected;
     const world = new TwoSubscribers();
@@ -147,9 +163,14 @@ for (const [title, { tell, isRecording = false, days = 0, expected }] of Object.
     const reader = new Reader(t, tsa, { 'a.txt': invoice, 'a.txt.tsr': token, 'a.txt.proof': proof }, now);
 
     const document = { name: 'a.txt', bytes: invoice, token, proof };
-    t.like(await tsa.verifier().checkDocument(document, now), { clock: answer, next });
-    t.like(await reader.taactl('check a.txt'), { documents: [{ clock: answer, next }], exitCode });
-    t.like(await reader.taactl('cert verify a.txt.proof --token a.txt.tsr'), { answer, next, exitCode });
+    const ofLibrary = await tsa.verifier().checkDocument(document, now);
+    const { reasonCodes } = ofLibrary;
+    t.like(ofLibrary, { clock: answer, next });
+    t.is(reasonCodes.join(' '), codes);
+    const documents = [{ clock: answer, next, reasonCodes }];
+    t.like(await reader.taactl('check a.txt'), { documents, exitCode });
+    const verified = await reader.taactl('cert verify a.txt.proof --token a.txt.tsr');
+    t.like(verified, { answer, next, exitCode, reasons: [], reasonCodes });
     t.is(await reader.page(), answer);
     t.is(await reader.page('a.txt'), answer);
     if (days === 0) t.is(await askConsole(t, world, tsa), answer);
@@ -170,12 +191,21 @@ for (const [title, { tell, isRecording = false, days = 0, expected }] of Object.
   });
 
 const certificateStories: Readonly<Record<string, Story>> = {
-  'current doubts': { tell: () => null, expected: ['yes', 'none', 0] },
-  'doubts of last month': { tell: () => null, days: 30, expected: ['provisional', 'fetchEvidence', 6] },
-  'a stolen key': { tell: ({ tsa }) => thefts.deviceKey(tsa), expected: ['inDoubt', 'askSender', 6] },
+  'current doubts': { tell: () => null, expected: ['yes', 'none', 0], codes: 'CERTIFIED_PASS' },
+  'doubts of last month': {
+    tell: () => null,
+    days: 30,
+    expected: ['provisional', 'fetchEvidence', 6],
+    codes: 'EVIDENCE_GENUINE ADD_CURRENT_DOUBTS CERTIFIED_PASS DOUBTS_TOO_OLD',
+  },
+  'a stolen key': {
+    tell: ({ tsa }) => thefts.deviceKey(tsa),
+    expected: ['inDoubt', 'askSender', 6],
+    codes: 'DEVICE_KEY_STOLEN',
+  },
 };
 
-for (const [title, { tell, days = 0, expected }] of Object.entries(certificateStories))
+for (const [title, { tell, days = 0, expected, codes }] of Object.entries(certificateStories))
   test.serial(`every interface gives the same answer for a certificate with ${title}`, async (t) => {
     const [answer, next, exitCode] = expected;
     const tsa = new StampingTsa();
@@ -186,7 +216,8 @@ for (const [title, { tell, days = 0, expected }] of Object.entries(certificateSt
     const now = tsa.daysLater(days);
     const reader = new Reader(t, tsa, { 'a.receipt': receipt, 'a.doubts': doubts }, now);
 
-    t.like(tsa.verifier().checkCertificate({ receipt, doubts }, now), { answer, next });
-    t.like(await reader.taactl('cert verify a.receipt'), { answer, next, exitCode });
+    const said = { answer, next, reasonCodes: codes.split(' ') };
+    t.like(tsa.verifier().checkCertificate({ receipt, doubts }, now), said);
+    t.like(await reader.taactl('cert verify a.receipt'), { ...said, exitCode });
     t.is(await reader.page(), answer);
   });

@@ -113,6 +113,11 @@ plant('src/base/third.ts', "import './first.js'; export const third = 3;", 'impo
 plant('src/base/typed.ts', "export type { Value } from './valued.js'; export const one = 1;", null);
 plant('src/base/valued.ts', "export { one } from './typed.js'; export type Value = 1;", null);
 
+for (const rule of ['src/evidence/moment/rule.ts', 'src/verifier/documents/rule.ts'])
+  for (const path of spellings(rule, 'evidence/messages/render.js'))
+    plant(beside(rule), `export { asClauses } from '${path}';`, 'taa(no-sentences)');
+plant('src/evidence/messages/words.ts', "export { asClauses } from './render.js';", null);
+
 const impurities: readonly (readonly [code: string, rule: string])[] = [
   ['export const at = Date.now();', 'eslint(no-restricted-properties)'],
   ['export const x = Math.random();', 'eslint(no-restricted-properties)'],

@@ -6,7 +6,7 @@ import { directorySource, evidenceOfMoment, sharedJudging } from '#operations/au
 import { orNull } from '#base/cbor-reader.js';
 import { taiNs } from '#base/time/types.js';
 import { clockAnswer, issuingAnswer, signerAnswer } from '#evidence/answer/answer.js';
-import { describeMoment } from '#evidence/answer/messages.js';
+import { describeMoment } from '#evidence/messages/answers.js';
 import { decodeBracket, encodeBracket, type LogExcerpt } from '#evidence/moment/bracket.js';
 import { readMomentQuery, type JudgedMoment, type MomentRefusal } from '#evidence/moment/index.js';
 import { judgeMoment } from '#evidence/proof/judges.js';

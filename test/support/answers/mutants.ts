@@ -512,7 +512,7 @@ export const answerMutants: readonly AnswerMutant[] = [
     bug: 'an unconfirmed token gets a plain Yes',
     property: 'no false Yes',
     traits: UNSEEN_PAUSE,
-    file: 'src/evidence/answer/plain-yes.js',
+    file: 'src/evidence/answer/answer.js',
     find: 'isConfirmed !== true',
     replace: 'false',
   },

@@ -96,7 +96,7 @@ export function judge(
 ): AnswerResult {
   const judgement = (choice === 'from the log' ? judgeFromLog : judgeFiles)(program, question, files);
   if (judgement === null) return { answer: 'noEvidence', reason: '', judgement };
-  const { answer, reason } = program.answers.verdict.verdictOfMoment(judgement);
+  const { answer, reason } = program.answers.library.verdictOfMoment(judgement);
   return { answer, reason: reason.en, judgement: withoutExplanation(judgement) };
 }
 
@@ -130,7 +130,7 @@ function judgeFiles(
   if (kindOfEvidence(first) !== 'proof')
     return answers.library.judgeMoment(files, { token }, trust, crypto.nodeVerifier);
   const now = taiNs(readToken(question).made.latest + AGE_OF_PROOF);
-  const pool = new answers.pool.EvidencePool(trust, crypto.nodeVerifier, now);
+  const pool = new answers.library.EvidencePool(trust, crypto.nodeVerifier, now);
   const added = pool.add(first);
   if (!added.ok) throw new Error(added.message);
   return pool.judgeMoment(token);

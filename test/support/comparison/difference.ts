@@ -1,7 +1,7 @@
 /** What two programs say about the same history, and where they differ. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { TokenVerdict } from '#evidence/answer/token-verdict.js';
+import type { TokenVerdict } from '#evidence/messages/token-verdict.js';
 import type { JudgedMoment, MomentRefusal } from '#evidence/moment/index.js';
 import type { Colour } from '#reporting/compliance/core/finding.js';
 import type { Finding } from '#reporting/reports/rendering/result/finding.js';

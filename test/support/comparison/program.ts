@@ -18,10 +18,8 @@ import type * as FindingsModule from '#reporting/reports/rendering/result/findin
 import type * as MessagesModule from '#reporting/reports/rendering/result/messages.js';
 import type * as PhrasesModule from '#reporting/reports/rendering/result/phrases.js';
 import type * as ScanModule from '#reporting/reports/scan.js';
-import type * as VerdictModule from '#evidence/answer/token-verdict.js';
 import type * as MomentModule from '#evidence/moment/index.js';
 import type * as ProofModule from '#evidence/proof/file.js';
-import type * as PoolModule from '#evidence/proof/pool.js';
 import type * as LibraryModule from '#verifier/index.js';
 import { builtPathIn, importFrom } from '../cluster/builds/other-builds.js';
 
@@ -39,9 +37,7 @@ export async function loadProgram(checkout: string) {
       source: await load<typeof SourceModule>('operations/auditor/evidence/source'),
       moment: await load<typeof MomentModule>('evidence/moment/index'),
       library: await load<typeof LibraryModule>('verifier/index'),
-      pool: await load<typeof PoolModule>('evidence/proof/pool'),
       proof: await load<typeof ProofModule>('evidence/proof/file'),
-      verdict: await load<typeof VerdictModule>('evidence/answer/token-verdict'),
     },
     reports: {
       scan: await load<typeof ScanModule>('reporting/reports/scan'),

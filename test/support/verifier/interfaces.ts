@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { taiFromDate } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
-import { chooseNextStep, nextStepOfCertificate } from '#evidence/answer/next-step.js';
+import { summariseCertificate } from '#evidence/answer/certificate.js';
+import { chooseNextStep } from '#evidence/answer/next-step.js';
 import { hashGenesisFile } from '#evidence/fingerprint.js';
 import { bytesSource, Verifier } from '#verifier/index.js';
 import { bannerOfDocuments } from '#verifier/pages/banner/documents.js';
@@ -180,7 +181,13 @@ export class Reader {
     const setAside = outcome.setAside.flatMap(({ name }) => name ?? []);
     if (!('verdict' in outcome)) {
       const { answer, overdue = null } = outcome.judged;
-      return { answer, next: nextStepOfCertificate(outcome.judged), overdue, setAside, banner };
+      return {
+        answer,
+        next: chooseNextStep(summariseCertificate(outcome.judged)),
+        overdue,
+        setAside,
+        banner,
+      };
     }
     if (outcome.verdict === null) return { ...refusal, banner };
     const { answer, overdue = null } = outcome.verdict;

@@ -6,18 +6,18 @@ import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
 import { JUST_FETCHED } from '#evidence/age/present.js';
-import { answerOfRefusal, type Judged } from '#evidence/answer/answer.js';
-import type { JudgedCertificate } from '#evidence/answer/certificate.js';
+import { answerOfRefusal, isCovered, type Judged } from '#evidence/answer/answer.js';
+import { summariseCertificate, type JudgedCertificate } from '#evidence/answer/certificate.js';
 import {
   describeCertificate,
   describeMoment,
   describeRefusal,
   type AnswerWords,
-} from '#evidence/answer/messages.js';
-import { describeOutsideEvidence, type OutsideEvidence } from '#evidence/answer/messages/anchor.js';
-import type { Refusal } from '#evidence/answer/messages/refusal.js';
-import { chooseNextStep, nextStepOfCertificate } from '#evidence/answer/next-step.js';
-import { verdictOfMoment, type TokenVerdict } from '#evidence/answer/token-verdict.js';
+} from '#evidence/messages/answers.js';
+import { describeOutsideEvidence, type OutsideEvidence } from '#evidence/messages/details/anchor.js';
+import { codeOfRefusal, listReasonCodes, type Refusal } from '#evidence/reasons/reason.js';
+import { chooseNextStep, type StepFacts } from '#evidence/answer/next-step.js';
+import { summariseMoment, type Verdict } from '#evidence/answer/token-verdict.js';
 import { trustOfGenesis, type VerifiedBundle } from '#evidence/certificate/bundle.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 import { verifyDoubts } from '#evidence/doubts/file.js';
@@ -26,7 +26,6 @@ import { readMomentQuery, type Asked, type FromLog, type JudgedMoment } from '#e
 import { judgeFetchedMoment } from '#evidence/proof/judges.js';
 import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { closingJson } from '#operations/operator/closing-text.js';
-import { isCovered } from '#verifier/documents/rows.js';
 import { describeVerdict } from '#verifier/examination/verdict-words.js';
 import type { Json } from '../../../shared/output/output.js';
 import { renderFields } from '../../../shared/output/table.js';
@@ -87,7 +86,7 @@ export function answerFetchedMoment(
   const context = { trust: trustOfGenesis(run.genesis), verifier: nodeVerifier, inLog, present } as const;
   const query = readMomentQuery(asked);
   const judged = 'ok' in query ? query : judgeFetchedMoment(files, { ...query, fromLog }, context);
-  if (judged.ok) printMoment(run, judged, verdictOfMoment(judged), details);
+  if (judged.ok) printMoment(run, judged, summariseMoment(judged), details);
   else printRefusal(run, judged, details);
 }
 
@@ -95,7 +94,7 @@ export function answerFetchedMoment(
 export function printMoment(
   run: Verification,
   judged: JudgedMoment,
-  verdict: TokenVerdict,
+  verdict: Verdict,
   details: AnswerDetails,
 ): void {
   const words = describeMoment(judged, details.names?.get(judged.device));
@@ -103,7 +102,7 @@ export function printMoment(
   const document = {
     ...details.document,
     ...verifiedJson(run, judged),
-    next: chooseNextStep(verdict, taiFromDate(Date.now())),
+    ...reasonsJson(verdict),
     ...groundsJson(judged),
     moment: momentJson(judged),
     group: groupJson(judged),
@@ -117,30 +116,29 @@ export function printMoment(
 /** For a token that a coverage statement decides. A statement names no single audits, so the fields about those are absent. */
 export function printVerdict(
   run: Verification,
-  verdict: TokenVerdict,
+  verdict: Verdict,
   genTime: TaiNs,
   details: AnswerDetails,
 ): void {
   const now = taiFromDate(Date.now());
   const { answer, knownAt, closed } = verdict;
-  const covered = isCovered(answer);
   const document = {
     ...details.document,
     ...verifiedJson(run),
     answer,
-    covered,
+    covered: isCovered(answer),
     overdue: verdict.overdue ?? null,
     knownAt: knownAt === null ? null : formatUtc(knownAt, builtinLeapTable),
     device: verdict.device,
     ...(closed && { closed: closingJson(closed) }),
-    next: chooseNextStep(verdict, now),
+    ...reasonsJson(verdict),
     basis: verdict.basis ?? null,
     isConfirmed: verdict.isConfirmed === true,
     missingLists: verdict.missingLists ?? [],
   };
   const words = describeVerdict(verdict, genTime, now);
   printAnswer(run.session, run.flags, words, document, [...details.fields, ...trustFields(run)]);
-  setExitCode(run, { ...verdict, covered });
+  setExitCode(run, verdict);
 }
 
 /** @param after the last fields */
@@ -152,7 +150,7 @@ export function printCertificate(
   words: TerminalAnswer = describeCertificate(judged),
 ): void {
   const { document, fields } = withAudit(run, judged.audit, details);
-  const answer = { ...document, ...verifiedJson(run, judged), next: nextStepOfCertificate(judged) };
+  const answer = { ...document, ...verifiedJson(run, judged), ...reasonsJson(summariseCertificate(judged)) };
   printAnswer(run.session, run.flags, words, answer, [...fields, ...trustFields(run), ...after]);
   setExitCode(run, judged);
 }
@@ -169,9 +167,15 @@ export function verifyDoubtsFile(run: Verification, file: Uint8Array): void {
   );
 }
 
+const reasonsJson = (facts: StepFacts) => ({
+  reasonCodes: listReasonCodes(facts.answer, facts.reasons),
+  next: chooseNextStep(facts, taiFromDate(Date.now())),
+});
+
 const verifiedJson = ({ genesis, hash, isTheirs }: Verification, judged?: Judged) => ({
   verified: true,
   reasons: [],
+  reasonCodes: [],
   ...(judged && answerJson(judged)),
   laboratory: genesis.lab,
   trustedGenesis: hash,
@@ -183,10 +187,10 @@ const trustFields = ({ genesis, hash, isTheirs, flags }: Verification): Fields =
 
 function setExitCode(
   { flags, session }: Verification,
-  { answer, covered, overdue }: Pick<Judged, 'answer' | 'covered' | 'overdue'>,
+  { answer, overdue }: Pick<Judged, 'answer' | 'overdue'>,
 ): void {
   if (answer === 'altered') session.exitCode = exitCodes.verificationFailed;
-  else if (!covered || overdue !== undefined || (answer === 'provisional' && flags.final === true))
+  else if (!isCovered(answer) || overdue !== undefined || (answer === 'provisional' && flags.final === true))
     session.exitCode = exitCodes.notFullyChecked;
 }
 
@@ -202,6 +206,7 @@ export function printRefusal(
   const document = {
     verified: false,
     reasons: codes,
+    reasonCodes: [codeOfRefusal(refusal)],
     message,
     answer,
     next: 'askSender',

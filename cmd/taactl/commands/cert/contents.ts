@@ -5,9 +5,9 @@ import { builtinLeapTable, type LeapTable } from '#base/time/leap-table.js';
 import { taiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
 import type { Language } from '#base/language.js';
-import { closingLines } from '#evidence/answer/messages/closing.js';
+import { closingLines } from '#evidence/messages/details/closing.js';
 import { bilingual, wholeSecond } from '#evidence/answer/text.js';
-import { doubtSentences } from '#evidence/answer/messages/findings.js';
+import { describeDoubt } from '#evidence/messages/details/findings.js';
 import { leapTableOf } from '#evidence/answer/leap-seconds.js';
 import { readMeasurementRecord, recordOf } from '#evidence/log/audit-records.js';
 import { posixLabel } from '#base/calendar.js';
@@ -136,7 +136,7 @@ export function describeDoubtsFile(
         'no: doubts from before state machine version 7 are unknown',
         '状態機械の版 7 より前の疑義は不明です',
       );
-  const entries = doubts.map((doubt) => detail(bilingual('doubt', '疑義'), doubtSentences(doubt, leapTable)));
+  const entries = doubts.map((doubt) => detail(bilingual('doubt', '疑義'), describeDoubt(doubt, leapTable)));
   const lines = [
     detail(bilingual('doubts file', '疑義ファイル'), subject),
     detail(bilingual('complete', '記載の範囲'), completeness),

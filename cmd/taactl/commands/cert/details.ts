@@ -1,7 +1,7 @@
 /** The details that `taactl cert verify` prints below an answer, in English and Japanese. Scripts read the English names. */
 
 import { leapTableOf } from '#evidence/answer/leap-seconds.js';
-import type { Refusal } from '#evidence/answer/messages/refusal.js';
+import type { Refusal } from '#evidence/reasons/reason.js';
 import { bilingual, instant, laboratoryCaveat, untranslated, type Line } from '#evidence/answer/text.js';
 import type { VerifiedBundle } from '#evidence/certificate/bundle.js';
 import { recoveryLine, sourceName } from '#evidence/certificate/messages.js';

@@ -9,7 +9,7 @@ import { hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import type { DeviceEvidence, FetchedDoubts } from '#operations/auditor/evidence/source.js';
 import { freeTextIn } from '#operations/auditor/evidence/free-text.js';
-import { describeRefusal } from '#evidence/answer/messages.js';
+import { describeRefusal } from '#evidence/messages/answers.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { isDoubtsFile, readMomentQuery, type Asked } from '#evidence/moment/index.js';
 import { readAnchorsFile } from '#evidence/moment/anchors.js';

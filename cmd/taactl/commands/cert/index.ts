@@ -7,7 +7,7 @@ import { nodeVerifier } from '#base/crypto.js';
 import type { Findings } from '#evidence/answer/findings.js';
 import { leapTableOf } from '#evidence/answer/leap-seconds.js';
 import type { Line } from '#evidence/answer/text.js';
-import { describeFindings } from '#evidence/answer/messages.js';
+import { describeFindings } from '#evidence/messages/answers.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { verifyGenesis } from '#evidence/genesis.js';
 import { jsonOf } from '../../cli/answers.js';

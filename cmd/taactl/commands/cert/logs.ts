@@ -4,6 +4,7 @@ import type { Language } from '#base/language.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import { joinClauses } from '#evidence/answer/text.js';
 import { unitNotHeld } from '#evidence/answer/token-verdict.js';
+import { asClauses } from '#evidence/messages/render.js';
 import type { MomentQuery } from '#evidence/moment/index.js';
 import type { EvidenceSource, MomentEvidence } from '#operations/auditor/evidence/source.js';
 import type { UnitHolders } from '#operations/auditor/evidence/unit-holders.js';
@@ -82,16 +83,16 @@ export async function fetchMoment(
     .evidenceFor(query.token)
     .catch((error: unknown) => throwWithAdvice(error, language));
   if (evidence !== null) return evidence;
-  if (holders.known(query.token).length > 0) throw notFoundError(unitNotHeld[language]);
+  if (holders.known(query.token).length > 0) throw notFoundError(asClauses(unitNotHeld, 'auditor')[language]);
   throw notFoundError(joinClauses(noDeviceFound, nameTheDevice)[language]);
 }
 
 /** The earlier units are needed only to find the device, so a user who knows the device can do without them. */
 function throwWithAdvice(error: unknown, language: Language): never {
   if (!(error instanceof JudgeNotReady)) throw error;
-  const { cause, reason } = error;
+  const { cause, reasons } = error;
   if (cause instanceof RpcError && cause.reason === 'CATCHING_UP')
     throw new RpcError('CATCHING_UP', `${cause.detail}; until then, ${nameTheDevice.en}`);
-  const message = joinClauses(reason, nameTheDevice)[language];
+  const message = joinClauses(asClauses(reasons, 'auditor'), nameTheDevice)[language];
   throw new CliError(exitCodeOf(cause), 'SCAN_FAILED', message, { cause });
 }

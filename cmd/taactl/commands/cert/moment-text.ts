@@ -9,7 +9,7 @@ import type { TaiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
 import type { Judged } from '#evidence/answer/answer.js';
 import type { Findings } from '#evidence/answer/findings.js';
-import { methodLine } from '#evidence/answer/messages/token-audit.js';
+import { methodLine } from '#evidence/messages/details/token-audit.js';
 import {
   bilingual,
   instant,
@@ -19,7 +19,7 @@ import {
   type Line,
   type Tone,
 } from '#evidence/answer/text.js';
-import type { AnswerWords } from '#evidence/answer/messages.js';
+import type { AnswerWords } from '#evidence/messages/answers.js';
 import { isOpenEnded, type Doubt, type DoubtPeriod } from '#evidence/doubts/doubt.js';
 import { posixLabel } from '#base/calendar.js';
 import type { JudgedAnchors } from '#evidence/moment/anchors.js';

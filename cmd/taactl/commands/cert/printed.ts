@@ -1,11 +1,12 @@
 /** `taactl cert verify FILE.pdf`: finds the printed certificate among the arguments, takes out its attachments, and words the answer. */
 
 import type { JudgedCertificate } from '#evidence/answer/certificate.js';
-import { bilingual, type Bilingual, type Line } from '#evidence/answer/text.js';
+import { bilingual, type Bilingual, type Line, joinClauses } from '#evidence/answer/text.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { readFileOf } from '#operations/operator/trust.js';
 import type { PrintedEvidence } from '#verifier/documents/printed-certificate.js';
 import {
+  describePrintedFault,
   comparisonLines,
   describeAttachedCertificate,
   withoutGreen,
@@ -63,7 +64,7 @@ export async function readPrintedInput(
     name: file,
     open: () => Promise.resolve(source),
   });
-  if (!evidence.ok) throw usageError(`${file}: ${evidence.reason[language]}`);
+  if (!evidence.ok) throw usageError(`${file}: ${joinClauses(...describePrintedFault(evidence))[language]}`);
   if ((at ?? token) !== undefined)
     throw usageError((token === undefined ? notForMoment : notForToken)[language]);
   if (receipt !== undefined || named.some((name) => name !== file && asksOwnQuestion(name)))

@@ -4,6 +4,7 @@ import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import { untranslated, type Line } from '#evidence/answer/text.js';
+import { asClauses } from '#evidence/messages/render.js';
 import { ProofError } from '#operations/auditor/evidence/leaf-proof.js';
 import { CliError } from '#operations/cluster-client/errors.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
@@ -107,7 +108,7 @@ export class DetailsPrinter {
       ofTaas = await this.#fetch(judged);
     } catch (error) {
       // The check may have its answer from a coverage statement, and so may never have met this failure.
-      if (error instanceof JudgeNotReady) return [linesOfFailure(error.reason)];
+      if (error instanceof JudgeNotReady) return [linesOfFailure(asClauses(error.reasons, 'holder'))];
       if (error instanceof RpcError || error instanceof CliError || error instanceof ProofError)
         return [linesOfFailure(untranslated(error.message))];
       throw error;

@@ -4,7 +4,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { max } from '#base/time/arithmetic.js';
 import type { TaiNs } from '#base/time/types.js';
-import type { Answer } from '#evidence/answer/answer.js';
+import { isCovered, type Answer } from '#evidence/answer/answer.js';
+import { leastGraveFirst } from '#evidence/answer/rankings.js';
 import { isBracket } from '#evidence/file-kinds.js';
 import { decodeProofFile } from '#evidence/proof/file.js';
 import type { TaaPools } from '#evidence/proof/taa-pools.js';
@@ -38,18 +39,12 @@ export function shownBy(
   });
 }
 
-/** For each answer that is worth keeping, the later answers that say at least as much. */
-const replacements: Partial<Record<Answer, readonly (Answer | null)[]>> = {
-  yes: ['yes'],
-  yesWithoutInterlock: ['yesWithoutInterlock', 'yes'],
-  provisional: ['provisional', 'yesWithoutInterlock', 'yes'],
-  no: ['no'],
-};
-
 export function isLoss(earlier: Shown, next: Shown): boolean {
   if (earlier.hasBracket && !next.hasBracket) return true;
-  const sufficient = earlier.answer === null ? undefined : replacements[earlier.answer];
-  return sufficient !== undefined && !sufficient.includes(next.answer);
+  if (earlier.answer === 'no') return next.answer !== 'no';
+  // Apart from a No, only a Yes and a provisional answer are worth keeping.
+  if (earlier.answer === null || !isCovered(earlier.answer)) return false;
+  return next.answer === null || leastGraveFirst(earlier.answer, next.answer) < 0;
 }
 
 /**

@@ -4,10 +4,19 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { equalBytes, hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
+import { isCovered } from '#evidence/answer/answer.js';
+import { OutsideDateDemand } from '#evidence/answer/outside-date.js';
+import type { Theft } from '#evidence/answer/several-taas.js';
+import { isTheftOf } from '#evidence/answer/stance.js';
+import { isUnrelated, type Judge } from '#evidence/answer/token-verdict.js';
+import { MAX_EVIDENCE_BYTES } from '#evidence/coverage/file.js';
+import { isAboutKey, type Doubt } from '#evidence/doubts/doubt.js';
+import type { VerifiedGenesis } from '#evidence/genesis.js';
+import { hourlyListIn } from '#evidence/proof/hourly-list.js';
+import { distinctGeneses, TaaPools, type TaaPool } from '#evidence/proof/taa-pools.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { diskFile } from './document-files.js';
 import { readFileOf } from '#operations/operator/trust.js';
-import { MAX_EVIDENCE_BYTES } from '#evidence/coverage/file.js';
 import type { TaaEvidence, TokenEvidence } from '#verifier/documents/combine-judges.js';
 import {
   examineDocuments,
@@ -16,17 +25,7 @@ import {
 } from '#verifier/examination/documents.js';
 import { FileEvidence, type FilesOfTaa } from '#verifier/examination/file-evidence.js';
 import { unarmoured } from '#verifier/examination/kinds.js';
-import { reworded } from '#verifier/documents/holder-terms.js';
-import { OutsideDateDemand } from '#evidence/answer/outside-date.js';
-import type { Theft } from '#evidence/answer/several-taas.js';
-import { isTheftOf } from '#evidence/answer/stance.js';
-import { isUnrelated, type TokenJudge } from '#evidence/answer/token-verdict.js';
 import { trustedTaa, type Circumstances } from '#verifier/documents/record.js';
-import { isCovered } from '#verifier/documents/rows.js';
-import { isAboutKey, type Doubt } from '#evidence/doubts/doubt.js';
-import type { VerifiedGenesis } from '#evidence/genesis.js';
-import { hourlyListIn } from '#evidence/proof/hourly-list.js';
-import { distinctGeneses, TaaPools, type TaaPool } from '#evidence/proof/taa-pools.js';
 import { requireSetting, resolveFlags, warnerOf, type Session } from '../../cli/settings.js';
 import { NAME_THE_TAA } from '../../cli/named-taa.js';
 import { globalFlagsOf, isAddress, type GenesisFlags } from './geneses.js';
@@ -222,7 +221,7 @@ class Sources {
       : this.#files.addBytes(path, bytes);
     for (const { by } of taken) this.#withNamedFile.add(by);
     if (refusal === null) return;
-    const message = `${taken.length > 0 ? 'a part of ' : ''}${path}: ${reworded(refusal.message, 'en')}`;
+    const message = `${taken.length > 0 ? 'a part of ' : ''}${path}: ${refusal.message}`;
     if (refusal.code === 'EVIDENCE_UNREADABLE') throw new CliError(exitCodes.usage, refusal.code, message);
     // The file may be of the TAA whose genesis could not be fetched.
     if (this.#published?.lacksGenesis === true) return;
@@ -247,7 +246,7 @@ function withLog(
 ): TaaEvidence {
   const log = opened.judgeWith(demand);
   let lacksDoubts: boolean | undefined;
-  const withFiles: TokenJudge = async (token, bytes) => {
+  const withFiles: Judge = async (token, bytes) => {
     const ofFiles = await files.judge(token, bytes);
     const isOnlyInLog = ofFiles === null || isUnrelated(ofFiles);
     if (isOnlyInLog && !(lacksDoubts ??= await knowsLess(opened, pool))) return log(token, bytes);

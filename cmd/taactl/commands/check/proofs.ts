@@ -10,6 +10,9 @@ import { writeKeepingMode } from '#platform/files/atomic-file.js';
 import type { TaiNs } from '#base/time/types.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
 import { bilingual, untranslated, type Bilingual } from '#evidence/answer/text.js';
+import { asClauses } from '#evidence/messages/render.js';
+import { cannotProveCurrent } from '#evidence/messages/sentences/covered.js';
+import { repeatedFields } from '#evidence/reasons/repeated-fields.js';
 import { deservesProof, type CheckedDocument } from '#verifier/documents/check.js';
 import type { Folder } from '#verifier/documents/folder.js';
 import { MAX_STAMPS_OF_PROOF } from '#verifier/documents/limits.js';
@@ -19,7 +22,6 @@ import type { FoundStamp } from '#verifier/documents/stamp.js';
 import { decodeProofFile, encodeProofFile } from '#evidence/proof/file.js';
 import { isLoss, keepEarlierProof, shownBy, type Shown } from './earlier-proof.js';
 import type { Evidence, ProofSource } from './evidence.js';
-import { possiblyOldReason } from '#operations/cluster-client/possibly-old.js';
 
 const READABLE_FOR_ALL = 0o644;
 
@@ -110,11 +112,11 @@ async function saveProof(
   try {
     for (const { token, bytes } of stamps) entries.push({ token, files: await partsFor(token, bytes) });
   } catch (error) {
-    if (error instanceof JudgeNotReady) return failed(error.reason);
+    if (error instanceof JudgeNotReady) return failed(asClauses(error.reasons, 'holder'));
     throw error;
   }
   const old = possiblyOld();
-  if (old !== null) return failed(possiblyOldReason(old));
+  if (old !== null) return failed(cannotProveCurrent(old.node));
   const proven = entries.filter(({ files }) => files.length > 0);
   if (proven.length === 0)
     return failed(
@@ -152,7 +154,9 @@ async function saveProof(
     return failed(untranslated(messageOf(error)));
   }
   const verdicts = proven.map(({ token }) => pools.judge(token));
-  const needsFinalEvidence = verdicts.some((verdict) => verdict?.needsFinalEvidence === true);
+  const needsFinalEvidence = verdicts.some(
+    (verdict) => repeatedFields(verdict?.reasons ?? []).needsFinalEvidence === true,
+  );
   const dates = verdicts.flatMap((verdict) => verdict?.askAgainAt ?? []);
   return {
     file,

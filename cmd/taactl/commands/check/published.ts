@@ -6,7 +6,7 @@ import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
 import type { TaiNs } from '#base/time/types.js';
 import { bilingual } from '#evidence/answer/text.js';
-import type { TokenJudge } from '#evidence/answer/token-verdict.js';
+import type { Judge } from '#evidence/answer/token-verdict.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { distinctGeneses, type TaaPool } from '#evidence/proof/taa-pools.js';
 import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
@@ -113,7 +113,7 @@ export class PublishedSources {
 
   /** Fetches for a token that `addTo` has missed, and notes whether a list is missing because its server has failed. */
   around(evidence: TaaEvidence, files: FileEvidence): TaaEvidence {
-    const judge: TokenJudge = async (token, bytes) => {
+    const judge: Judge = async (token, bytes) => {
       await this.#addEvidenceFor(token, files);
       const verdict = await evidence.judge(token, bytes);
       const hasFailed = (name: string): boolean => this.#folders.some((folder) => folder.hasListFailed(name));

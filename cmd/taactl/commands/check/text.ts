@@ -1,7 +1,7 @@
 /** The documents of a check, for people. No layout drops a cell, because each may hold an answer. */
 
 import type { Language } from '#base/language.js';
-import { shownAnswer } from '#evidence/answer/plain-yes.js';
+import { shownAnswer } from '#evidence/answer/answer.js';
 import { byName, hasSeveralTaas, type CheckRecord } from '#verifier/documents/record.js';
 import type { DocumentResult } from '#verifier/documents/rows.js';
 import { cellText, documentCells, documentTitles, resultWord, warned } from '#verifier/documents/table.js';

@@ -1,5 +1,9 @@
 /** `taactl client list` and `show`: the audited devices as the cluster knows them. */
 
+import { concernsDevice, isLasting, type Doubt } from '#evidence/doubts/doubt.js';
+import { interlockChecks } from '#evidence/interlock-report.js';
+import { basisNames } from '#evidence/messages/sentences/covered.js';
+import { statedBasis, type Basis } from '#evidence/moment/basis.js';
 import type { Device } from '#operations/cluster-client/device-summary.js';
 import type { AuditPolicy__Output } from '#platform/wire/gen/taa/v1/AuditPolicy.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
@@ -31,11 +35,7 @@ import { isRecordingKey, unitKeysOf } from '#operations/operator/recording-units
 import { fetchDisprovedAccuracy } from '#operations/cluster-client/stated-accuracy.js';
 import { messageOf } from '#base/thrown.js';
 import { hexOf } from '#base/bytes.js';
-import { statedBasis, type Basis } from '#evidence/moment/basis.js';
-import { interlockChecks } from '#evidence/interlock-report.js';
-import { basisNames } from '#evidence/answer/messages/basis.js';
 import { safeText } from '#base/safe-text.js';
-import { concernsDevice, isLasting, type Doubt } from '#evidence/doubts/doubt.js';
 import { listDoubts } from '#operations/cluster-client/doubts.js';
 import { someNames } from '#operations/operator/doctor/tsa-names.js';
 import { RpcError } from '#platform/wire/rpc-error.js';

@@ -12,8 +12,9 @@ import { caseOf, doubtsByDevice, type DeviceCase } from './device-case.js';
 import { casesThatCount, withTheftsReportedElsewhere } from './key-holder.js';
 import { isRecordingKey } from '../device-state.js';
 import type { MomentFile } from '../files.js';
-import type { MomentQuery, MomentQueryRefusal, MomentRefusal } from '../index.js';
+import type { MomentQuery, MomentRefusal } from '../index.js';
 import type { VerifiedTokenLists } from '../list-file.js';
+import { noSuchSecond } from '../query-refusals.js';
 import { judgeRecord } from '../recording.js';
 import type { MakerFacts } from '../rules/makers.js';
 import type { SharedChecks } from '../shared-checks.js';
@@ -155,11 +156,3 @@ const durationOf = ({ earliest, latest }: TaiInterval): bigint => latest - earli
 
 const isOfRecordingUnit = ({ evidence, tokenKey, isOfOtherDevice }: DeviceCase): boolean =>
   isOfOtherDevice !== true && tokenKey !== null && isRecordingKey(evidence.standings, sha256(tokenKey));
-
-const noSuchSecond: MomentQueryRefusal = {
-  ok: false,
-  codes: ['NO_SUCH_SECOND'],
-  message:
-    'the time names a second that does not exist: the audits show that no leap second was inserted then',
-  messageJa: '存在しない秒が指定されています。時刻監査によれば、そのときうるう秒は挿入されていません',
-};

@@ -147,6 +147,3 @@ export function coveredAnswer(missing: readonly Missing[], withoutInterlock: boo
   if (missing.length > 0) return 'provisional';
   return withoutInterlock ? 'yesWithoutInterlock' : 'yes';
 }
-
-export const isCoveredAnswer = (answer: Answer): boolean =>
-  answer === 'yes' || answer === 'yesWithoutInterlock' || answer === 'provisional';

@@ -7,19 +7,14 @@ import { orNull } from '#base/cbor-reader.js';
 import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
 import { constantContentKey, remembering } from '#base/caches/remember.js';
 import type { TaiNs } from '#base/time/types.js';
-import type { Connection } from '../../cluster-client/connection.js';
-import { fetchDoubtsFile, listDoubts } from '../../cluster-client/doubts.js';
-import { LogReader } from '../../cluster-client/log-reader.js';
-import { SubscriberLogReader } from '../../cluster-client/subscriber-log-reader.js';
-import { decodeBracket, encodeBracket } from '#evidence/moment/bracket.js';
 import { trustOfGenesis, type BundleTrust } from '#evidence/certificate/bundle.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
-import { addsToDoubts } from '#evidence/doubts/histories.js';
-import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import { decodeDoubtsFile, verifyDoubts } from '#evidence/doubts/file.js';
+import { addsToDoubts } from '#evidence/doubts/histories.js';
 import { readDoubtRootRecord } from '#evidence/doubts/lists.js';
-import { RpcError } from '#platform/wire/rpc-error.js';
 import { verifyGenesis, type Genesis } from '#evidence/genesis.js';
+import { cannotProveCurrent } from '#evidence/messages/sentences/covered.js';
+import { decodeBracket, encodeBracket } from '#evidence/moment/bracket.js';
 import {
   momentJudge,
   queryOfToken,
@@ -30,8 +25,14 @@ import {
   type MomentJudge,
   type MomentQuery,
 } from '#evidence/moment/index.js';
-import { judgeMoment } from '#evidence/proof/judges.js';
 import { decodeSupplement, encodeSupplement, MAX_SUPPLEMENT_LISTS } from '#evidence/moment/supplement.js';
+import { judgeMoment } from '#evidence/proof/judges.js';
+import type { TimeStampToken } from '#evidence/time-stamp-token.js';
+import type { Connection } from '../../cluster-client/connection.js';
+import { fetchDoubtsFile, listDoubts } from '../../cluster-client/doubts.js';
+import { LogReader } from '../../cluster-client/log-reader.js';
+import { SubscriberLogReader } from '../../cluster-client/subscriber-log-reader.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
 import { ListAnchors } from './lists/anchored-lists.js';
 import { anchorsFileFromLog } from './anchors.js';
 import { BracketBuilder, type BracketOptions, type BracketSource, type MomentFiles } from './bracket.js';
@@ -42,7 +43,6 @@ import { ReadAhead } from './read-ahead.js';
 import { receiptFromLog, receiptOf, type LogSource } from './receipt.js';
 import { indexRefusalOf } from './without-index.js';
 import { nameOf } from '../../cluster-client/device-lookup.js';
-import { possiblyOldReason } from '../../cluster-client/possibly-old.js';
 
 /** Without an index, a log is searched for doubts only if it can be read in about a minute. */
 const MAX_SEARCHED_LEAVES = 500_000;
@@ -66,7 +66,7 @@ function failedCall(error: unknown): FetchedDoubts {
 async function currentDoubtsFile(connection: Connection, device: string): Promise<FetchedDoubts> {
   const fetched = await fetchDoubtsFile(connection, device).catch(failedCall);
   if (connection.possiblyOld === null) return fetched;
-  const message = `The node ${possiblyOldReason(connection.possiblyOld).en}.`;
+  const message = `The node ${cannotProveCurrent(connection.possiblyOld.node).en}.`;
   const known = (await listDoubts(connection))?.doubts;
   return { ok: false, message, error: new RpcError('NO_QUORUM', message), ...(known && { known }) };
 }

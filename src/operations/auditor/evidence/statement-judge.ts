@@ -1,17 +1,19 @@
 /** Answers for tokens from the coverage statements in a cluster's log. That takes two calls for a day, where a bracket takes five for a token. */
 
-import { strictFieldsOf } from '#state-machine/records/index.js';
-import type { SignatureVerifier } from '#base/crypto.js';
-import { CliError } from '../../cluster-client/errors.js';
-import { fromHistory } from '../../cluster-client/log-reader.js';
+import { isYes } from '#evidence/answer/answer.js';
+import type { Verdict } from '#evidence/answer/token-verdict.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import { verifyEvidenceFile, type VerifiedEvidence } from '#evidence/coverage/file.js';
 import { judgeByCoverage } from '#evidence/coverage/judge.js';
 import { dayOf, dueAt, hasRecordingUnit } from '#evidence/coverage/statement.js';
-import type { TokenVerdict } from '#evidence/answer/token-verdict.js';
 import { recordOf } from '#evidence/log/audit-records.js';
 import type { VerifiedTokenLists } from '#evidence/moment/list-file.js';
+import { hasReason } from '#evidence/reasons/reason.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
+import { strictFieldsOf } from '#state-machine/records/index.js';
+import type { SignatureVerifier } from '#base/crypto.js';
+import { CliError } from '../../cluster-client/errors.js';
+import { fromHistory } from '../../cluster-client/log-reader.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import {
   assembleEvidence,
@@ -39,7 +41,7 @@ export function statementJudge(
   logOf: (device: string) => Promise<BracketSource | null>,
   trust: BundleTrust,
   verifier: SignatureVerifier,
-): (device: string, token: TimeStampToken) => Promise<TokenVerdict | null> {
+): (device: string, token: TimeStampToken) => Promise<Verdict | null> {
   const rootOf = rootFinder(log);
   const unitLists = memoize(() => unitListsIn(log));
   const fetchDay = async (device: string, day: number): Promise<VerifiedEvidence | null> => {
@@ -69,7 +71,7 @@ export function statementJudge(
     if (evidence === null) return null;
     const lists: VerifiedTokenLists[] = [];
     // The doubts were fetched in this run, so their age is not judged by this machine's clock.
-    const judge = (): TokenVerdict | null =>
+    const judge = (): Verdict | null =>
       judgeByCoverage(evidence, token, { lists, verifier, cluster: trust.clusterId });
     const mayBeRecorded = [...evidence.statements.values()].some(hasRecordingUnit);
     let verdict = mayBeRecorded ? null : judge();
@@ -79,8 +81,9 @@ export function statementJudge(
       verdict = judge();
       if (verdict?.missingLists === undefined) break;
     }
-    if (verdict === null || verdict.isAccuracyDisproved || verdict.isAccuracyUnchecked) return null;
-    return verdict.answer === 'yes' || verdict.answer === 'yesWithoutInterlock' ? verdict : null;
+    if (verdict === null || verdict.isAccuracyDisproved || hasReason(verdict.reasons, 'ACCURACY_UNCHECKED'))
+      return null;
+    return isYes(verdict.answer) ? verdict : null;
   };
 }
 

@@ -8,21 +8,22 @@ import { nodeVerifier } from '#base/crypto.js';
 import { cachingVerifier } from '#base/caches/signature-cache.js';
 import type { TaiNs } from '#base/time/types.js';
 import type { OutsideDateDemand } from '#evidence/answer/outside-date.js';
-import type { Bilingual } from '#evidence/answer/text.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import {
+  bareVerdict,
   forgedToken,
-  verdictOfMoment,
-  type TokenJudge,
-  type TokenVerdict,
+  summariseMoment,
+  type Judge,
+  type Verdict,
 } from '#evidence/answer/token-verdict.js';
 import type { FromLog } from '#evidence/moment/index.js';
 import { decodeTokenListsFile, verifyTokenLists } from '#evidence/moment/list-file.js';
+import type { Reason } from '#evidence/reasons/reason.js';
 import { checkSignature, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { indexProgressIn, isWorthRepeating } from '#platform/wire/missing-history.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { retrying, THROUGH_ELECTION, type RetryRule } from '../../cluster-client/retry.js';
-import { needsIndex, reasonOfGap } from './gaps.js';
+import { needsIndex, reasonsOfGap } from './gaps.js';
 import { anchoredLists, proofPartsOf, withPartners, type FoundLists } from './proof-parts.js';
 import { sharedJudging, type EvidenceSource, type FetchedDoubts, type MomentEvidence } from './source.js';
 import { statementJudge } from './statement-judge.js';
@@ -33,13 +34,13 @@ import { judgeEvidence, UnitHolders } from './unit-holders.js';
 const RETRY: RetryRule = {
   ...THROUGH_ELECTION,
   isPassing: (error) =>
-    isWorthRepeating(error) && reasonOfGap(error) === null && indexProgressIn(error) === null,
+    isWorthRepeating(error) && reasonsOfGap(error) === null && indexProgressIn(error) === null,
 };
 
 /** The details and the proof of a document need the evidence of its tokens again, just after the check. */
 const MAX_RECENT_TOKENS = 16;
 
-export interface LogJudge extends TokenJudge {
+export interface LogJudge extends Judge {
   /** The files that `taactl cert get --token` would write, and the lists under their anchors; none if the log has no evidence for the token. */
   readonly fetch: (token: TimeStampToken) => Promise<FromLog>;
 }
@@ -67,7 +68,7 @@ export function logJudge<Device>(
     return evidence;
   };
   let byStatement: ReturnType<typeof statementJudge> | undefined;
-  const judge = async (token: TimeStampToken): Promise<TokenVerdict | null> => {
+  const judge = async (token: TimeStampToken): Promise<Verdict | null> => {
     for (const source of holders.atFirst(token)) {
       if (source.indexedLog === null) break;
       byStatement ??= statementJudge(
@@ -82,7 +83,7 @@ export function logJudge<Device>(
     }
     const evidence = await evidenceFor(token);
     if (evidence === null) return checkSignature(token, holders.units) === 'wrong' ? forgedToken : null;
-    return verdictOfMoment(judgeEvidence(evidence, token, shared));
+    return summariseMoment(judgeEvidence(evidence, token, shared));
   };
   const judgeWithDemand: typeof judge = async (token) => {
     const verdict = await judge(token);
@@ -133,13 +134,13 @@ const doubtsOf = async (source: EvidenceSource, device: string): Promise<Fetched
 /** @param withoutEvidence gives the result if the log has no evidence for this one token */
 async function withRetries<T>(
   fetch: () => Promise<T>,
-  withoutEvidence: (reason: Bilingual) => T,
+  withoutEvidence: (reasons: readonly Reason[]) => T,
 ): Promise<T> {
   try {
     return await retrying(RETRY, fetch);
   } catch (error) {
-    const reason = reasonOfGap(error);
-    if (reason !== null) return withoutEvidence(reason);
+    const reasons = reasonsOfGap(error);
+    if (reasons !== null) return withoutEvidence(reasons);
     throw error instanceof RpcError && indexProgressIn(error) !== null ? needsIndex(error) : error;
   }
 }
@@ -169,10 +170,4 @@ function sourceCache(): (source: EvidenceSource) => EvidenceSource {
   };
 }
 
-const notShown = (reason: Bilingual): TokenVerdict => ({
-  answer: 'notShown',
-  reason,
-  tsa: null,
-  device: null,
-  knownAt: null,
-});
+const notShown = (reasons: readonly Reason[]): Verdict => bareVerdict('notShown', reasons);

@@ -3,6 +3,11 @@
  * the state. The earlier ones, such as a replaced or a stolen unit, must be sought in the log.
  */
 
+import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
+import { recordOf } from '#evidence/log/audit-records.js';
+import { matchUnit } from '#evidence/moment/unit-match.js';
+import { unitCertificatesIn } from '#evidence/moment/units.js';
+import type { TimeStampToken, UnitCertificate } from '#evidence/time-stamp-token.js';
 import { recordAs } from '#state-machine/records/index.js';
 import { hexOf } from '#base/bytes.js';
 import { encode } from '#base/cbor.js';
@@ -11,12 +16,6 @@ import { fetchClients } from '../../cluster-client/answers.js';
 import type { ClusterAccess } from '../../cluster-client/connection.js';
 import { LogReader } from '../../cluster-client/log-reader.js';
 import { retrying, THROUGH_ELECTION, type RetryRule } from '../../cluster-client/retry.js';
-import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
-import { bilingual } from '#evidence/answer/text.js';
-import { recordOf } from '#evidence/log/audit-records.js';
-import { unitCertificatesIn } from '#evidence/moment/units.js';
-import { matchUnit } from '#evidence/moment/unit-match.js';
-import type { TimeStampToken, UnitCertificate } from '#evidence/time-stamp-token.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import type { NamedDevice, StoredLog } from '../offline/log.js';
@@ -77,11 +76,6 @@ export interface ScanObserver {
   readonly onFailure: (error: unknown) => void;
 }
 
-const SCAN_FAILED = bilingual(
-  'this stamp may come from a removed unit, and a part of the log that could show this cannot be read; use another copy of the log',
-  '削除済みのユニットによるタイムスタンプの可能性がありますが、その確認に必要なログの一部を読み込めません。ログの別のコピーを指定してください',
-);
-
 /** An archive lists all units. A backup or a data directory has no index, so only a scan of its whole log finds the earlier ones. */
 export async function unitsInCopy(
   log: StoredLog,
@@ -101,7 +95,7 @@ export async function unitsInCopy(
     } catch (error) {
       // The tokens of the present units need only the records of their own time, which may be intact.
       observer?.onFailure(error);
-      return new JudgeNotReady(SCAN_FAILED, { cause: error });
+      return new JudgeNotReady([{ code: 'LOG_UNREADABLE' }], { cause: error });
     }
   };
   return { ...directory, withEarlierUnits: memoize(scan) };

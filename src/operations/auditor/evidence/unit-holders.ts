@@ -14,7 +14,7 @@ import { matchUnit } from '#evidence/moment/unit-match.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { usageError } from '../../cluster-client/errors.js';
-import { reasonOfGap } from './gaps.js';
+import { reasonsOfGap } from './gaps.js';
 import {
   evidenceOfMoment,
   sharedJudging,
@@ -151,7 +151,7 @@ async function conclusiveEvidence(
     return evidence !== null && devicesIn(evidence).every(({ namesGroup }) => namesGroup) ? evidence : null;
   } catch (error) {
     // Whatever the present holders cannot show, an earlier holder may.
-    if (reasonOfGap(error) === null) throw error;
+    if (reasonsOfGap(error) === null) throw error;
     return null;
   }
 }

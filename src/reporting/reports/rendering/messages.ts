@@ -1,6 +1,6 @@
 /** The report's messages in English and Japanese. Unknown codes are shown unchanged. */
 
-import { tsaFailureTitles } from '#evidence/answer/messages/token-audit.js';
+import { tsaFailureTitles } from '#evidence/messages/details/token-audit.js';
 import type { Results } from '../core/format.js';
 import type { ShownCause } from './drills.js';
 import { countText } from './figures.js';

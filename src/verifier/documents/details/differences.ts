@@ -3,13 +3,13 @@
  * `--confirmed` turns that into Not shown. Without this sentence, a reader would quote whichever of the two answers suits them.
  */
 
-import { shownAnswer } from '#evidence/answer/plain-yes.js';
-import { explainAnswer } from '#evidence/answer/reason.js';
+import { isCovered, shownAnswer } from '#evidence/answer/answer.js';
+import { gravestFirst } from '#evidence/answer/rankings.js';
 import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
-import type { TaaName, TokenVerdict } from '#evidence/answer/token-verdict.js';
-import { inHolderTerms } from '../holder-terms.js';
-import { isCovered, type CheckRow } from '../rows.js';
-import { gravestFirst, headwords } from '../table.js';
+import type { TaaName, Verdict } from '#evidence/answer/token-verdict.js';
+import { explainAnswer } from '#evidence/messages/render.js';
+import type { CheckRow } from '../rows.js';
+import { headwords } from '../table.js';
 
 /** What the user has demanded beyond a Yes. */
 export interface Demands {
@@ -18,7 +18,7 @@ export interface Demands {
 }
 
 /** The verdict of one TAA's evidence alone, without any demand. */
-type OwnVerdict = TokenVerdict & { readonly taa: TaaName };
+type OwnVerdict = Verdict & { readonly taa: TaaName };
 
 /** The answer about the clock of one stamp, as the table words it. */
 export const clockWord = ({ clock, isConfirmed }: Required<CheckRow>): Bilingual =>
@@ -38,15 +38,15 @@ export function explainDifference(
       `The check answers "${ofCheck.en}", although this evidence alone gives "${ofEvidence.en}".`,
       `この証拠だけによる判定は「${ofEvidence.ja}」ですが、検証の判定は「${ofCheck.ja}」です。`,
     ),
-    ...causesOf(row, alone, demands),
+    ...explainCause(row, alone, demands),
   );
 }
 
-function causesOf(row: Required<CheckRow>, alone: OwnVerdict, demands: Demands): readonly Bilingual[] {
+function explainCause(row: Required<CheckRow>, alone: OwnVerdict, demands: Demands): readonly Bilingual[] {
   if (row.taa !== null && row.taa.hash !== alone.taa.hash) return [decidedBy(row.taa), row.reason];
   const clock = row.clock ?? 'noEvidence';
   const isCheckBetter = isCovered(clock) && gravestFirst(alone.answer, clock) < 0;
-  if (isCheckBetter) return [checkHadMore, explainAnswer(alone.answer, inHolderTerms(alone.reason))];
+  if (isCheckBetter) return [checkHadMore, explainAnswer(alone.answer, alone.reasons)];
   const unmet = isCovered(alone.answer) ? unmetDemands(row, alone, demands) : [];
   return unmet.length > 0 ? unmet : [checkKnowsMore, row.reason];
 }

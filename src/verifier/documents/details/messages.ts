@@ -1,14 +1,13 @@
 /** The titles and lines of `taactl check --details`, in English and Japanese. */
 
-import { evidenceLines } from '#evidence/answer/messages.js';
-import { dateClause } from '#evidence/answer/outside-date.js';
-import { asSentences } from '#evidence/answer/reason.js';
-import { asSentence, bidiIsolate, bilingual, type Bilingual, type Line } from '#evidence/answer/text.js';
+import { outsideDateReason } from '#evidence/answer/outside-date.js';
+import { bidiIsolate, bilingual, counted, type Bilingual, type Line } from '#evidence/answer/text.js';
+import { evidenceLines } from '#evidence/messages/answers.js';
+import { asSentences } from '#evidence/messages/render.js';
 import type { JudgedMoment } from '#evidence/moment/index.js';
 import { checkSignature } from '#evidence/time-stamp-token.js';
-import { inHolderTerms } from '../holder-terms.js';
 import type { CheckRow } from '../rows.js';
-import { counted, headwords, timeText } from '../table.js';
+import { headwords, timeText } from '../table.js';
 import { clockWord } from './differences.js';
 import { isForDocument, type JudgedStamp, type TaaDetails } from './stamps.js';
 
@@ -44,12 +43,12 @@ const labels = {
 
 /** What the evidence of one TAA shows about a stamp. @param proofFile that of the document */
 export function linesOfDetails(judged: JudgedStamp, details: TaaDetails, proofFile: string): readonly Line[] {
-  const { taa, difference, reason, moment } = details;
+  const { taa, difference, reasons, moment } = details;
   const { row } = judged;
   const shown =
     typeof moment === 'string'
       ? [
-          line(labels.reason, asSentences(inHolderTerms(reason))),
+          line(labels.reason, asSentences(reasons, 'holder')),
           line(labels.audits, noAudits(moment, proofFile)),
         ]
       : linesOfMoment(moment);
@@ -58,12 +57,14 @@ export function linesOfDetails(judged: JudgedStamp, details: TaaDetails, proofFi
     ...(difference === null ? [] : [line(labels.difference, difference)]),
     ...coverLines(judged),
     ...shown,
-    ...(outsideDate === null ? [] : [line(labels.outsideDate, asSentence(dateClause(outsideDate)))]),
+    ...(outsideDate === null
+      ? []
+      : [line(labels.outsideDate, asSentences([outsideDateReason(outsideDate)], 'holder'))]),
   ];
 }
 
 function linesOfMoment(moment: JudgedMoment): readonly Line[] {
-  const lines = evidenceLines(moment).map((one) => ({ ...one, text: inHolderTerms(one.text) }));
+  const lines = evidenceLines(moment);
   // Silence about doubts would read as if there were none.
   return moment.doubts.state === 'current' ? lines : [...lines, line(labels.doubts, doubtsUnknown)];
 }

@@ -4,11 +4,12 @@
  * this evidence, so ./differences.ts says why the two differ.
  */
 
-import { verdictOfMoment, type TaaName } from '#evidence/answer/token-verdict.js';
+import { summariseMoment, type TaaName } from '#evidence/answer/token-verdict.js';
 import type { Bilingual } from '#evidence/answer/text.js';
 import type { JudgedMoment } from '#evidence/moment/index.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
 import type { TaaPools } from '#evidence/proof/taa-pools.js';
+import type { Reason } from '#evidence/reasons/reason.js';
 import type { CheckedDocument } from '../check.js';
 import { isMatching, type CheckRow } from '../rows.js';
 import type { FoundStamp } from '../stamp.js';
@@ -26,8 +27,8 @@ export interface TaaDetails {
   readonly taa: TaaName;
   /** Why this evidence alone gives another answer than the check; null if the answers are the same. */
   readonly difference: Bilingual | null;
-  /** The reason for the answer of this evidence alone, as clauses. */
-  readonly reason: Bilingual;
+  /** Why this evidence alone gives its answer. */
+  readonly reasons: readonly Reason[];
   /** The single audits with all that they show, or why there are none. */
   readonly moment: JudgedMoment | 'coverageStatement' | 'unverified';
 }
@@ -61,13 +62,13 @@ export function detailsOfStamp(
   const details: TaaDetails[] = [];
   for (const { taa, pool } of pools.all) {
     const judged = pool.judgeMoment(bytes);
-    const verdict = judged?.ok === true ? verdictOfMoment(judged) : pool.judge(token);
+    const verdict = judged?.ok === true ? summariseMoment(judged) : pool.verdictFor(token);
     if (verdict === null) continue;
     const withoutAudits = judged === null ? 'coverageStatement' : 'unverified';
     details.push({
       taa,
       difference: explainDifference(row, { ...verdict, taa }, demands),
-      reason: verdict.reason,
+      reasons: verdict.reasons,
       moment: judged?.ok === true ? judged : withoutAudits,
     });
   }

@@ -1,6 +1,6 @@
 /** Compares a token file or a detached signature with the document that it was paired with. */
 
-import { bilingual, type Bilingual } from '#evidence/answer/text.js';
+import type { Reason } from '#evidence/reasons/reason.js';
 import { examineSignatures } from '../signatures/cades.js';
 import type { Digests } from './digests.js';
 import { gravest, outcomeOfError, outcomes, unstampedBytes } from '../outcomes.js';
@@ -28,7 +28,7 @@ export interface Link {
   readonly isMatched?: true;
   /** It matches another file that was given under the same name. */
   readonly isOfTwin?: true;
-  readonly remark?: Bilingual | undefined;
+  readonly remarks?: readonly Reason[] | undefined;
 }
 
 export interface OpenDocument {
@@ -40,7 +40,7 @@ export interface OpenDocument {
 interface Comparison {
   readonly fault: Outcome | null;
   readonly revisionEnd?: number | undefined;
-  readonly remark?: Bilingual | undefined;
+  readonly remarks?: readonly Reason[] | undefined;
 }
 
 const read = async (file: DocumentFile): Promise<StampFile> =>
@@ -59,7 +59,7 @@ export async function examineLink(link: Link, document: OpenDocument | Outcome):
   return findings.map((finding) => ({
     ...finding,
     stampFile: link.stampFile.name,
-    remark: finding.remark ?? link.remark,
+    remarks: finding.remarks ?? link.remarks,
   }));
 }
 
@@ -90,12 +90,12 @@ async function examinePair(
 ): Promise<readonly Found[]> {
   if (file.is === 'unreadable') return [file.outcome];
   if (file.is === 'cades') {
-    const { content, fault, revisionEnd, remark } =
+    const { content, fault, revisionEnd, remarks } =
       (await signedContent(file.data, document)) ?? wholeOf(document);
     return (await examineStampFile(file, content, fault)).map((finding) => ({
       ...finding,
       revisionEnd,
-      remark,
+      remarks,
     }));
   }
   let comparison: Comparison = { fault: null };
@@ -113,14 +113,8 @@ async function compareToken(imprint: Imprint, document: OpenDocument): Promise<C
   if (part !== undefined) return { fault: part.fault ?? weakHash(imprint), revisionEnd: part.revisionEnd };
   const fault = await compareDigest(imprint, wholeOf(document).content);
   const lineEnd = await matchingLineEnd(imprint, document.source);
-  return lineEnd === null ? { fault } : { fault, remark: otherLineEnds(lineEnd) };
+  return lineEnd === null ? { fault } : { fault, remarks: [{ code: 'LINE_ENDS_DIFFER', lineEnd }] };
 }
-
-const otherLineEnds = (lineEnd: string): Bilingual =>
-  bilingual(
-    `only its line ends differ, which Git or a transfer as text may have changed; the stamped file has ${lineEnd}`,
-    `異なるのは改行コードだけです。Git やテキストモードの転送で変換された可能性があります。付与時の改行コードは ${lineEnd} です`,
-  );
 
 async function compareVia(imprint: Imprint, via: DocumentFile, document: OpenDocument): Promise<Comparison> {
   const part = await document.digests.match(imprint, via);
@@ -152,11 +146,6 @@ const wholeOf = ({ file, source, digests }: OpenDocument): SignedContent => ({
   fault: null,
 });
 
-const asText = bilingual(
-  'it was signed as text, so LF and CR LF count as the same',
-  'テキストとして署名されているため、改行コード（LF と CR LF）の違いは区別しません',
-);
-
 /** The form of the document that a detached signature signs; null if there is none. @throws DerError, LimitError, ReadError */
 export async function signedContent(data: SignedData, document: OpenDocument): Promise<SignedContent | null> {
   const { file, source, digests } = document;
@@ -175,6 +164,8 @@ export async function signedContent(data: SignedData, document: OpenDocument): P
   if (text === null || !(await isSigned(text))) return null;
   return {
     content: text.content,
-    ...(text.isText ? { fault: null, remark: asText } : { fault: outcomes.signedAsText }),
+    ...(text.isText
+      ? { fault: null, remarks: [{ code: 'SIGNED_AS_TEXT' }] }
+      : { fault: outcomes.signedAsText }),
   };
 }

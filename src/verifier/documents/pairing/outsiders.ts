@@ -7,7 +7,7 @@
  */
 
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
-import type { TokenJudge } from '#evidence/answer/token-verdict.js';
+import type { Judge } from '#evidence/answer/token-verdict.js';
 import type { Examined } from '../examine.js';
 import { judgeClock } from '../stamp-row.js';
 import { isStamp, type StampFinding } from '../stamp.js';
@@ -17,7 +17,7 @@ import type { Link } from './detached.js';
 export async function findIgnoredOutsiders(
   { findings }: Examined,
   outsiders: readonly Link[],
-  judge: TokenJudge,
+  judge: Judge,
 ): Promise<readonly Link[]> {
   const unsound = new Set<string | undefined>();
   const names = new Set<string | undefined>(outsiders.map(({ stampFile }) => stampFile.name));
@@ -28,7 +28,7 @@ export async function findIgnoredOutsiders(
 }
 
 /** Damage can also make a token unknown to the evidence, so Not shown does not count as sound either. */
-async function isSound(finding: StampFinding, judge: TokenJudge): Promise<boolean> {
+async function isSound(finding: StampFinding, judge: Judge): Promise<boolean> {
   if (!isStamp(finding) || finding.fault !== null) return false;
   try {
     const clock = await judgeClock(finding, judge, false);

@@ -12,7 +12,7 @@
  * Pairing proves nothing. Every pair is compared when its document is examined.
  */
 
-import { bilingual, type Bilingual } from '#evidence/answer/text.js';
+import type { Reason } from '#evidence/reasons/reason.js';
 import { hasStamps } from '../signatures/cades.js';
 import { signedContent, type Link } from './detached.js';
 import { Digests, type FileSearch } from './digests.js';
@@ -41,7 +41,7 @@ export interface Pairs {
   /** By document, the detached signatures that have no stamp or cannot be read. They date nothing, but may show an edit. */
   readonly bareLinks: ReadonlyMap<DocumentFile, readonly Link[]>;
   /** For a file that is named like a token which matches another file: a clause that says so. */
-  readonly remarks: ReadonlyMap<DocumentFile, Bilingual>;
+  readonly remarks: ReadonlyMap<DocumentFile, readonly Reason[]>;
   /** For a stamp file that matches no file: the document after which it is named, and which another stamp file matches. */
   readonly namedAfter: ReadonlyMap<DocumentFile, DocumentFile>;
   /** The token files and detached signatures. */
@@ -128,7 +128,7 @@ const givenNameOf = ({ name, givenName = name }: DocumentFile): string => givenN
 
 class Pairing {
   readonly links = new Map<DocumentFile, Link[]>();
-  readonly remarks = new Map<DocumentFile, Bilingual>();
+  readonly remarks = new Map<DocumentFile, readonly Reason[]>();
   readonly namedAfter = new Map<DocumentFile, DocumentFile>();
   readonly #folder: Pick<Folder, 'containers'>;
   readonly #files: readonly DocumentFile[];
@@ -173,10 +173,10 @@ class Pairing {
       matches = await this.#searchParts(imprint);
     const match = matches.find((file) => isAsked(file) && !this.#matched.has(file)) ?? matches[0];
     if (isFullName) {
-      const remark =
-        match &&
-        bilingual(`the file ${match.name} matches the stamp`, `${match.name} はタイムスタンプと一致します`);
-      for (const file of namesakes) addTo(this.links, file, { stampFile, remark });
+      const remarks: readonly Reason[] | undefined = match && [
+        { code: 'OTHER_FILE_MATCHES', file: match.name },
+      ];
+      for (const file of namesakes) addTo(this.links, file, { stampFile, remarks });
     }
     if (match !== undefined && (!isFullName || isAsked(match))) this.#link(stamp, match);
     return isFullName || match !== undefined;
@@ -309,13 +309,9 @@ class Pairing {
     if (!hasStamps) return;
     this.#matched.add(document);
     for (const other of this.#namesakesOf(stampFile.name).files.filter((file) => file !== document))
-      this.remarks.set(
-        other,
-        bilingual(
-          `the token ${baseName(stampFile.name)} is not for this file, but for ${document.name}`,
-          `${baseName(stampFile.name)} の対象は、このファイルではなく ${document.name} です`,
-        ),
-      );
+      this.remarks.set(other, [
+        { code: 'STAMP_OF_OTHER_FILE', stampFile: baseName(stampFile.name), file: document.name },
+      ]);
   }
 }
 

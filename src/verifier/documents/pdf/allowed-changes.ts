@@ -3,7 +3,8 @@
  * equal. A rule exempts a key of a dictionary, never an object: an object that the pages use is compared whoever else refers to it.
  */
 
-import { bilingual, type Bilingual } from '#evidence/answer/text.js';
+import type { Reason } from '#evidence/reasons/reason.js';
+import type { Addition } from '#evidence/reasons/table.js';
 import { GraphEquality, idOf, keysOf, type FormFonts } from './equality.js';
 import { ambiguous, requireWithin } from './errors.js';
 import {
@@ -22,17 +23,6 @@ import type { Revision } from './revision.js';
 import { readField, readStructure, type Structure } from './structure.js';
 
 /** What the later revisions of a PDF added, without changing the document. */
-export type Addition =
-  | 'stamp'
-  | 'signature'
-  | 'visibleSignature'
-  | 'visibleStamp'
-  /** It can draw on a page like a signature, but holds none that was compared with the document. */
-  | 'visibleField'
-  | 'signatureField'
-  | 'validationData'
-  | 'metadata';
-
 /** Whether an entry may change from the first value to the second. */
 type Rule = (a: Entry, b: Entry) => Promise<boolean> | boolean;
 
@@ -44,20 +34,6 @@ const SIGNING_RULES = Object.fromEntries(
 /** A field without any of these only reserves a place, in which a viewer invites its user to sign. */
 const DRAWING_KEYS = ['AP', 'MK', 'BS', 'Border'];
 
-const differences = {
-  page: (number: number) => bilingual(`page ${number} differs`, `${number} ページ目が異なります`),
-  pages: bilingual(
-    'the list of pages, or what they share, differs',
-    'ページの構成、またはページに共通の設定が異なります',
-  ),
-  form: bilingual('the form differs', 'フォームが異なります'),
-  encryption: bilingual('the encryption differs', '暗号化の設定が異なります'),
-  catalog: bilingual(
-    'attachments, layers, tags or other settings of the document differ',
-    '添付ファイル、レイヤー、タグなど、文書全体の設定が異なります',
-  ),
-};
-
 const numbersOf = (list: readonly Entry[]): Set<number> =>
   new Set(list.filter(isReference).map(({ number }) => number));
 
@@ -65,7 +41,7 @@ const numbersOf = (list: readonly Entry[]): Set<number> =>
  * Comes before any other comparison, because both revisions are read with the key of the last one. The first half of the `/ID` goes into
  * that key. @throws PdfError
  */
-export async function findEncryptionDifference(before: Revision, after: Revision): Promise<Bilingual | null> {
+export async function findEncryptionDifference(before: Revision, after: Revision): Promise<Reason | null> {
   const old = before.trailer.get('Encrypt');
   const current = after.trailer.get('Encrypt');
   if (old === undefined && current === undefined) return null;
@@ -75,7 +51,7 @@ export async function findEncryptionDifference(before: Revision, after: Revision
   const isSame =
     (await equality.areEqual(old, current, 'Encrypt')) &&
     (await equality.areEqual(await firstId(before), await firstId(after), null));
-  if (!isSame) return differences.encryption;
+  if (!isSame) return { code: 'ENCRYPTION_DIFFERS' };
   if (equality.uncertainty !== null) throw equality.uncertainty;
   return null;
 }
@@ -129,20 +105,22 @@ export class Comparison {
   }
 
   /** @returns the first difference that no rule allows, or null @throws PdfError */
-  async findDifference(): Promise<Bilingual | null> {
+  async findDifference(): Promise<Reason | null> {
     const old = this.#before.trailer;
     const current = this.#after.trailer;
     const { pages, pageNodes, extensibleFields } = this.#structure;
     const nodeRules = { ...this.#boxRules, ITXT: anyChange };
     const pageRules = { ...this.#boxRules, Annots: this.#gainsOnlySignatures };
-    for (const node of pageNodes) if (!(await this.#follows(nodeRules, node, node))) return differences.pages;
+    for (const node of pageNodes)
+      if (!(await this.#follows(nodeRules, node, node))) return { code: 'PAGE_TREE_DIFFERS' };
     for (const [i, page] of pages.entries())
-      if (!(await this.#follows(pageRules, page, page))) return differences.page(i + 1);
-    for (const field of extensibleFields) if (!(await this.#isAtMostSigned(field))) return differences.form;
+      if (!(await this.#follows(pageRules, page, page))) return { code: 'PAGE_DIFFERS', page: i + 1 };
+    for (const field of extensibleFields)
+      if (!(await this.#isAtMostSigned(field))) return { code: 'FORM_DIFFERS' };
     const root = old.get('Root');
     const [a, b] = await this.#dictionaries(root, current.get('Root'));
-    if (!isSameReference(a.get('Pages'), b.get('Pages'))) return differences.pages;
-    if (!(await this.#hasSameForm(a.get('AcroForm'), b.get('AcroForm')))) return differences.form;
+    if (!isSameReference(a.get('Pages'), b.get('Pages'))) return { code: 'PAGE_TREE_DIFFERS' };
+    if (!(await this.#hasSameForm(a.get('AcroForm'), b.get('AcroForm')))) return { code: 'FORM_DIFFERS' };
     const catalogRules = {
       AcroForm: anyChange,
       Extensions: anyChange,
@@ -152,10 +130,10 @@ export class Comparison {
       Metadata: this.#adds('metadata'),
     };
     await this.#adds('metadata')(old.get('Info'), current.get('Info'));
-    if (!(await this.#follows(catalogRules, root, current.get('Root')))) return differences.catalog;
+    if (!(await this.#follows(catalogRules, root, current.get('Root')))) return { code: 'CATALOG_DIFFERS' };
     // If the catalog has moved, links still lead to its old number.
     const hasMoved = !isSameReference(root, current.get('Root'));
-    return hasMoved && !(await this.#follows(catalogRules, root, root)) ? differences.catalog : null;
+    return hasMoved && !(await this.#follows(catalogRules, root, root)) ? { code: 'CATALOG_DIFFERS' } : null;
   }
 
   async #dictionaries(a: Entry, b: Entry): Promise<readonly [Dictionary, Dictionary]> {

@@ -1,55 +1,32 @@
-/** Why the reader gives up on a PDF, and its limits. No message repeats text from the file. */
+/** Why the reader gives up on a PDF, and its limits. No reason repeats text from the file. */
 
-import { bilingual, type Bilingual } from '#evidence/answer/text.js';
+import type { Reason } from '#evidence/reasons/reason.js';
 
 export class PdfError extends Error {
   readonly code: 'malformed' | 'encrypted' | 'limit' | 'ambiguous';
-  readonly reason: Bilingual;
+  readonly reason: Reason;
 
-  constructor(code: PdfError['code'], en: string, ja: string) {
-    super(en);
+  constructor(code: PdfError['code'], reason: Reason) {
+    super(JSON.stringify(reason));
     this.code = code;
-    this.reason = bilingual(en, ja);
+    this.reason = reason;
   }
 }
 
 export const malformed = (detail: string): PdfError =>
-  new PdfError('malformed', `the PDF is malformed (${detail})`, `PDF の形式が正しくありません（${detail}）`);
+  new PdfError('malformed', { code: 'PDF_MALFORMED', detail });
 
 export const ambiguous = (detail: string): PdfError =>
-  new PdfError(
-    'ambiguous',
-    `viewers may read the later revisions differently (${detail})`,
-    `後から追加された部分の解釈が、閲覧ソフトによって異なる可能性があります（${detail}）`,
-  );
+  new PdfError('ambiguous', { code: 'PDF_AMBIGUOUS', detail });
 
-export const needsPassword = (): PdfError =>
-  new PdfError(
-    'encrypted',
-    'the parts of the PDF that must be compared are encrypted with a password',
-    '比較が必要な部分が、パスワードで暗号化されています',
-  );
+export const needsPassword = (): PdfError => new PdfError('encrypted', { code: 'PDF_NEEDS_PASSWORD' });
 
-export const notDecrypted = (): PdfError =>
-  new PdfError(
-    'encrypted',
-    'the parts of the PDF that must be compared are encrypted in a way that is unusual or wrong',
-    '比較が必要な部分の暗号化が、一般的でない方式か、正しくありません',
-  );
+export const notDecrypted = (): PdfError => new PdfError('encrypted', { code: 'PDF_NOT_DECRYPTED' });
 
-export const sharedFontAdded = (): PdfError =>
-  new PdfError(
-    'ambiguous',
-    'a font was added to resources that the form and the pages share, so a page may use it',
-    'フォームとページが共有するリソースにフォントが追加されており、ページの表示に影響する可能性があります',
-  );
+export const sharedFontAdded = (): PdfError => new PdfError('ambiguous', { code: 'PDF_SHARED_FONT_ADDED' });
 
 export const unexplained = (offset: number): PdfError =>
-  new PdfError(
-    'malformed',
-    `the bytes from offset ${offset} on are not part of a revision`,
-    `オフセット ${offset} 以降に、PDF の版に属さないデータがあります`,
-  );
+  new PdfError('malformed', { code: 'PDF_STRAY_BYTES', offset });
 
 /** Each holds for one file, however many stamps it has. */
 export const limits = {
@@ -68,5 +45,5 @@ export const limits = {
 export function requireWithin(name: keyof typeof limits, count: number): void {
   if (count <= limits[name]) return;
   const limit = `${limits[name]} ${name}`;
-  throw new PdfError('limit', `the PDF exceeds the limit of ${limit}`, `上限（${limit}）を超えています`);
+  throw new PdfError('limit', { code: 'PDF_EXCEEDS_LIMIT', limit });
 }

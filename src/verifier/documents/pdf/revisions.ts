@@ -1,20 +1,19 @@
 /** Decides whether the document that a PDF shows today is the one that it showed at the end of an earlier revision. */
 
-import type { Bilingual } from '#evidence/answer/text.js';
+import type { Reason } from '#evidence/reasons/reason.js';
+import type { Addition } from '#evidence/reasons/table.js';
 import { CHUNK_BYTES, readBetween, type ByteSource } from '../source.js';
-import { Comparison, findEncryptionDifference, type Addition } from './allowed-changes.js';
+import { Comparison, findEncryptionDifference } from './allowed-changes.js';
 import { AppendedBytes, readRemainingObjects } from './appended-bytes.js';
 import { limits, PdfError } from './errors.js';
 import { PdfFile } from './file.js';
 import { latin1 } from './objects.js';
 import { Revision } from './revision.js';
 
-export type { Addition };
-
 /** What happened to a PDF after a revision. With `visibleSignature` nothing else changed, but such a signature can show anything. */
 export type LaterRevisions =
   | { readonly verdict: 'unchanged' | 'visibleSignature'; readonly additions: readonly Addition[] }
-  | { readonly verdict: 'changed' | 'cannotTell'; readonly reason: Bilingual };
+  | { readonly verdict: 'changed' | 'cannotTell'; readonly reason: Reason };
 
 /**
  * @param signedEnds where the revisions end whose signatures were examined

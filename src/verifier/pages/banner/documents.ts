@@ -1,7 +1,7 @@
 /** Chooses the banner after a check of documents. It is green only if that covers every file that the visitor gave. */
 
 import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
-import { adviceFor, stepsFor } from '../../examination/advice.js';
+import { listAdvice, stepsFor } from '../../examination/advice.js';
 import { resultHeadline } from '../check-report.js';
 import type { CheckedOnPage } from '../checking.js';
 import type { NoAnswer } from '../outcome.js';
@@ -46,7 +46,7 @@ export function bannerOfDocuments(
     return { headline: step, showsReport: !isOneClickAway };
   }
   // Until the evidence is fetched, nobody knows whether a visitor must wait or ask for a file.
-  const advice = adviceFor(record).filter(
+  const advice = listAdvice(record).filter(
     (one) => offer?.of !== 'evidence' || 'problem' in one || one.step === 'askSender',
   );
   const headline = resultHeadline(record, advice.map(adviceLine));

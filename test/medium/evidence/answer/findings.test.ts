@@ -4,7 +4,7 @@ import test from 'ava';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { DAY, taiNs } from '#base/time/types.js';
 import { conclude, type Judged, type PartAnswer } from '#evidence/answer/answer.js';
-import { doubtLines, doubtSentences, missingLines } from '#evidence/answer/messages/findings.js';
+import { doubtLines, describeDoubt, missingLines } from '#evidence/messages/details/findings.js';
 import { findingsOf, type DoubtSources, type Findings } from '#evidence/answer/findings.js';
 import { OPEN_END, type Doubt } from '#evidence/doubts/doubt.js';
 import type { VerifiedDoubts } from '#evidence/doubts/file.js';
@@ -108,5 +108,5 @@ test('the description of a doubt says what people have decided about it', (t) =>
     [{ ...confirmed, ...period(100, 180) }, /found to be wrong .* The TAA corrected the period/],
     [amended(wrongTime, 'withdrawn'), /found to be wrong .* The TAA withdrew this doubt/],
   ];
-  for (const [doubt, text] of descriptions) t.regex(doubtSentences(doubt, builtinLeapTable).en, text);
+  for (const [doubt, text] of descriptions) t.regex(describeDoubt(doubt, builtinLeapTable).en, text);
 });

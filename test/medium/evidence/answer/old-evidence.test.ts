@@ -1,6 +1,7 @@
 /** A No that assumes that no release or pass followed needs a record from after the moment, or a search of the log. */
 
 import test from 'ava';
+import { summariseMoment } from '#evidence/answer/token-verdict.js';
 import { combineAnswers } from '#evidence/answer/several-taas.js';
 import { directorySource, evidenceOfMoment } from '#operations/auditor/evidence/source.js';
 import {
@@ -63,11 +64,11 @@ for (const [title, [answer]] of Object.entries(oldEvidenceStories))
   if (/^(its evidence ends|a failure stands)(?!.*expired)/.test(title))
     test(`the Yes of another TAA does not count for a token if ${title}`, async (t) => {
       const other = new Scene().pass(-30, 30).idle(3);
-      const yes = { ...verdictOfMoment(judge(other, (await other.fetch()).files)), recordedAt: made.latest };
+      const yes = { ...summariseMoment(judge(other, (await other.fetch()).files)), recordedAt: made.latest };
       t.is(yes.answer, 'yes');
       const combined = combineAnswers([
         { taa: { name: 'A', hash: 'a' }, verdict: yes, theft: null },
-        { taa: { name: 'B', hash: 'b' }, verdict: verdictOfMoment(await answerIf(title)), theft: null },
+        { taa: { name: 'B', hash: 'b' }, verdict: summariseMoment(await answerIf(title)), theft: null },
       ]);
       t.like(combined, { answer, taa: { name: 'B' } });
     });

@@ -76,5 +76,8 @@ test('a check that has just fetched the bracket says No without a later record',
   const judge = logJudge(directory, (device) => directorySource(log, device), tsa.trust);
   const verdict = await judge(readTimeStampToken(scene.token) as TimeStampToken, scene.token);
   t.is(verdict?.answer, 'no');
-  t.regex(verdict?.reason.en ?? '', /^a stop order stood[^;]*$/);
+  t.deepEqual(
+    verdict?.reasons.map(({ code }) => code),
+    ['TSA_STOPPED'],
+  );
 });

@@ -1,9 +1,9 @@
 /** A provisional answer about a token names the answer that it will become. */
 
 import test from 'ava';
+import { wordVerdict } from '#evidence/messages/token-verdict.js';
 import { taiNs } from '#base/time/types.js';
-import { untranslated } from '#evidence/answer/text.js';
-import { asProvisional } from '#evidence/answer/token-verdict.js';
+import { asProvisional, summariseMoment } from '#evidence/answer/token-verdict.js';
 import {
   describeMoment,
   judgeMoment,
@@ -49,7 +49,7 @@ for (const [token, sceneOf, prospect, en, ja] of [
     const final = await answerOf(scene.idle(3));
     const { title } = describeMoment(final);
     t.true(title.en.startsWith(`${en}:`) && !title.en.includes('become'), title.en);
-    const held = asProvisional(verdictOfMoment(final), untranslated('the node is cut off'));
+    const held = wordVerdict(asProvisional(summariseMoment(final), [{ code: 'AWAIT_QUORUM' }]));
     for (const reason of [verdictOfMoment(early).reason, describeMoment(early).title, held.reason])
       t.true(reason.en.includes(prospect) && reason.ja.includes(`「${ja}」`), reason.en);
   });

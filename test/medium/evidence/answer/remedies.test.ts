@@ -569,6 +569,12 @@ const FOLDERS_OF_ANSWERS = [
   'cmd/taactl/commands/check',
 ];
 
+/** Writes out the commands that details/commands.ts fits to the question, and the auditor's word for a bracket. */
+const withInsertions = (source: string): string =>
+  source
+    .replaceAll(/\$\{(command|fetch\w+Command\(\w+\))\}/g, 'taactl cert get DEVICE')
+    .replaceAll('${bracket.en}', 'bracket');
+
 /** The texts of each source file that name a command, except for those of the help. */
 async function textsWithCommands(): Promise<readonly (readonly string[])[]> {
   const help = JSON.stringify(await describeProgram());
@@ -577,8 +583,8 @@ async function textsWithCommands(): Promise<readonly (readonly string[])[]> {
   return FOLDERS_OF_ANSWERS.flatMap((folder) =>
     readdirSync(join(findPackageRoot(), folder), { recursive: true, withFileTypes: true }),
   )
-    .filter(({ name }) => name.endsWith('.ts'))
-    .map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8'))
+    .filter(({ name }) => name.endsWith('.ts') && name !== 'commands.ts')
+    .map(({ parentPath, name }) => withInsertions(readFileSync(join(parentPath, name), 'utf8')))
     .filter((source) => /taactl|openssl/.test(source))
     .map((source) => textsOfSource(source).filter(isRemedy));
 }

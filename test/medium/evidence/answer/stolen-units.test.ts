@@ -10,7 +10,7 @@ import { generateKey, spkiOf } from '#platform/pki/signer.js';
 import { noEvidence, readLostRecords } from '#operations/procedures/recovery/kept-files.js';
 import { lostReports } from '#operations/procedures/recovery/lost-reports.js';
 import { DAY, HOUR, taiNs } from '#base/time/types.js';
-import { doubtLines, missingLines } from '#evidence/answer/messages/findings.js';
+import { doubtLines, missingLines } from '#evidence/messages/details/findings.js';
 import type { Asked } from '#evidence/moment/index.js';
 import { judgeMoment } from '#evidence/proof/judges.js';
 import {

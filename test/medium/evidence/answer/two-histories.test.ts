@@ -3,6 +3,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
+import { contradictionReasons } from '#evidence/answer/doubt-reasons.js';
+import { bareVerdict } from '#evidence/answer/token-verdict.js';
+import { asClauses } from '#evidence/messages/render.js';
 import { readSavedCheckpoints } from '#operations/auditor/saved-checkpoints.js';
 import { combineAnswers } from '#evidence/answer/several-taas.js';
 import { readCheckpoint } from '#evidence/log/checkpoint.js';
@@ -39,14 +42,12 @@ test('a contradiction is named in an answer from public evidence, and in the ans
   const verdict = pool.judge(scene.read);
   t.deepEqual([sound?.answer, verdict?.answer], ['yes', 'inDoubt']);
   t.regex(verdict?.reason.en ?? '', NAMED);
-  const besideYes =
-    sound && verdict?.contradiction ? { ...sound, contradiction: verdict.contradiction } : null;
-  const answers = [sound, besideYes].map((one, i) => ({
+  const answers = [[], contradictionReasons(verdict?.contradiction)].map((reasons, i) => ({
     taa: { name: `taa${i}`, hash: '' },
-    verdict: one,
+    verdict: bareVerdict('yes', reasons),
     theft: null,
   }));
-  t.regex(combineAnswers(answers)?.reason.en ?? '', /taa1, two lists of doubts/);
+  t.regex(asClauses(combineAnswers(answers)?.reasons ?? [], 'holder').en, /taa1, two lists of doubts/);
 });
 
 test('every output of check and cert verify names a contradiction, and a proof that is saved again keeps the doubt', async (t) => {

@@ -9,7 +9,7 @@ import { doubtSentence } from '#operations/operator/orders/doubt-changes.js';
 import { earlierWrongTimes } from '#operations/procedures/earlier-wrong-times.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { DAY, HOUR, taiNs } from '#base/time/types.js';
-import { doubtSentences } from '#evidence/answer/messages/findings.js';
+import { describeDoubt } from '#evidence/messages/details/findings.js';
 import {
   MAX_CLOCK_DOUBTS_EACH,
   MAX_PROPOSED_EACH,
@@ -156,7 +156,7 @@ test('doubts about absurd times can be stored and described', (t) => {
   reportWrongProbe(story.source, 1n, 5n);
   t.is(story.known.doubts.length, 3);
   for (const doubt of story.known.doubts) {
-    t.regex(doubtSentences(doubt, builtinLeapTable).en, /times from (19|21)\d\d-/);
+    t.regex(describeDoubt(doubt, builtinLeapTable).en, /times from (19|21)\d\d-/);
     t.regex(doubtSentence(doubt, builtinLeapTable), /wrote wrong times: since (19|21)\d\d-/);
   }
   t.deepEqual(faultsOfLog(story.source), []);

@@ -11,7 +11,7 @@ import { DAY, durNs, MINUTE, NS_PER_S as S, taiNs } from '#base/time/types.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { encodeWithinLimit } from '#reporting/reports/coverage/derive.js';
 import { decodeEvidenceFile, encodeEvidenceFile, type EvidenceFile } from '#evidence/coverage/file.js';
-import { evidenceJudge } from '#evidence/coverage/judge.js';
+import { evidenceJudge } from '#verifier/entry/judges.js';
 import {
   dayOf,
   decodeCoverageStatement,

@@ -7,7 +7,7 @@ import { nodeVerifier } from '#base/crypto.js';
 import { taiNs } from '#base/time/types.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { verifyGenesis } from '#evidence/genesis.js';
-import { EvidencePool } from '#evidence/proof/pool.js';
+import { EvidencePool } from '#verifier/entry/judges.js';
 import { readTimeStampToken, readUnitCertificate, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { readTimeStampResponse, withoutCertificates } from '#evidence/token/response.js';
 import { createUnit } from '#lab/rfc3161/unit.js';

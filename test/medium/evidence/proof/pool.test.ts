@@ -5,7 +5,7 @@ import { nodeVerifier, type SignatureVerifier } from '#base/crypto.js';
 import { taiNs } from '#base/time/types.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
-import { EvidencePool } from '#evidence/proof/pool.js';
+import { EvidencePool } from '#verifier/entry/judges.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
 import { manyRecordedTokens } from '../../../support/evidence/stories/many-tokens.js';

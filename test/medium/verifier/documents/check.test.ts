@@ -1,4 +1,5 @@
 import test from 'ava';
+import { wordVerdict } from '#evidence/messages/token-verdict.js';
 import { generateKeyPairSync, privateEncrypt } from 'node:crypto';
 import { createHasher, sha256 } from '#base/crypto.js';
 import { encode, Tag } from '#base/der.js';
@@ -295,7 +296,7 @@ test('among several judges a doubt outranks a yes, and a yes outranks a gap', as
   const judgeOf =
     (answer: Answer | null): TokenJudge =>
     () =>
-      answer && { ...forgedToken, answer };
+      answer && { ...wordVerdict(forgedToken), answer };
   const combined = (...answers: readonly (Answer | null)[]): Promise<string> =>
     answersOf({ 'a.pdf': pdf }, {}, combineJudges(answers.map(judgeOf)));
   t.is(await combined('yes', 'inDoubt', 'yes'), 'inDoubt');

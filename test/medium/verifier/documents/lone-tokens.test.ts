@@ -6,7 +6,6 @@ import test, { type ExecutionContext } from 'ava';
 import { bytesOf } from '#base/bytes.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
-import { bilingual } from '#evidence/answer/text.js';
 import { bytesSource, documentResults } from '#verifier/index.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { publishedEvidence } from '../../../support/evidence/coverage.js';
@@ -72,8 +71,8 @@ test.serial('the totals count the clocks of tokens alone, and the report shows n
 
 test('a token alone stays No document while the cluster cannot judge it, and its reason says so', async (t) => {
   const file = { name: 'a.tsr', open: () => Promise.resolve(bytesSource(tokenOver(bytesOf('a')))) };
-  const judge = () => Promise.reject(new JudgeNotReady(bilingual('the log is not ready', '準備中です')));
+  const judge = () => Promise.reject(new JudgeNotReady([{ code: 'AUDITS_NOT_PUBLISHED' }]));
   const [result] = await Array.fromAsync(documentResults([file], judge));
   t.like(result, { answer: 'contentMissing', clock: null });
-  t.regex(result?.reason.en ?? '', /The log is not ready\./);
+  t.regex(result?.reason.en ?? '', /No checkpoint covers its audits yet\./);
 });

@@ -106,7 +106,7 @@ test('a PDF without exactly one readable certificate gives the cause', async (t)
     [contractWith(parts).subarray(0, -20), 'unreadable'],
     // A doubts file that cannot be read is never left out.
     [contractWith({ ...parts, 'cert-6.doubts': stream('damaged', '/Filter /FlateDecode') }), 'unreadable'],
-    [contractWith({ ...parts, 'cert-6.doubts': stream('00>', '/Filter /ASCIIHexDecode') }), 'unreadable'],
+    [contractWith({ ...parts, 'cert-6.doubts': stream('00>', '/Filter /ASCIIHexDecode') }), 'unusual'],
     [contractWith({ ...parts, 'cert-6.doubts': 'null' }), 'unreadable'],
   ] as const;
   for (const [i, [pdf, code]] of cases.entries()) t.is(await contentsOf(pdf), code, `case ${i}`);

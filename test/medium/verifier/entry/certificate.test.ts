@@ -58,7 +58,7 @@ test('a file that is no genuine receipt of this TAA tells nothing about an audit
   const { tsa, receipt, doubts, now } = await scene;
   const check = (sent: Uint8Array, certificate?: Uint8Array) =>
     tsa.verifier().checkCertificate({ receipt: sent, certificate, doubts }, now);
-  const refused = { next: 'askSender', audit: null };
+  const refused = { next: 'askSender', audit: null, reasonCodes: ['EVIDENCE_NOT_VERIFIED'] };
   t.like(check(bytesOf('no receipt')), { ...refused, answer: 'notVerified' });
   t.like(check(readFileSync(fixture('formats/receipt-members.cbor'))), refused);
   t.like(check(receipt, bytesOf('another certificate')), refused);

@@ -23,7 +23,7 @@ async function setUp() {
   const [first] = stamps;
   if (taa === undefined || first === undefined) throw new Error('the scene has no pool or no stamp');
   const openings = mock.method(taa.pool, 'openProof').mock;
-  const answers = mock.method(taa.pool, 'answerFor').mock;
+  const answers = mock.method(taa.pool, 'answerToken').mock;
   const evidence = new FileEvidence(pools);
   const { judge, partsFor } = evidence.of(taa);
   return {
@@ -123,8 +123,8 @@ test('beyond its room, the index reads a proof again, and makes room for proofs 
   }
   const answersOf = async (own: typeof stamps) => {
     const answers = new Set();
-    for (const { token, bytes } of own)
-      answers.add(taa.pool.judge(token, bytes, await index.openFor(token, taa))?.answer);
+    for (const { token } of own)
+      answers.add(taa.pool.answerToken(token, await index.openFor(token, taa)).verdict?.answer);
     return [...answers];
   };
   t.deepEqual(await answersOf(stamps), ['yes']);

@@ -2,7 +2,8 @@
 
 import test from 'ava';
 import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
-import { doubtReason } from '#evidence/answer/messages/findings.js';
+import { doubtReasons } from '#evidence/answer/doubt-reasons.js';
+import { asClauses } from '#evidence/messages/render.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 
 const march = (day: number) => taiFromDate(Date.UTC(2026, 2, day));
@@ -19,7 +20,8 @@ const theft: Doubt = {
   amendment: null,
 };
 
-const periodOf = (doubt: Doubt): string => doubtReason(doubt, builtinLeapTable).ja.split('対象は ')[1] ?? '';
+const periodOf = (doubt: Doubt): string =>
+  asClauses(doubtReasons(doubt, builtinLeapTable), 'auditor').ja.split('対象は ')[1] ?? '';
 
 test('the Japanese period of a stolen key says which of its ends are known', (t) => {
   t.regex(periodOf(theft), /^開始時期不明～終期なし）$/);

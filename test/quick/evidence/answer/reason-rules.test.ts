@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { taiFromDate } from '#base/time/leap-table.js';
-import { coveredReason, reasonRules, type ReasonFacts } from '#evidence/answer/covered-reason.js';
+import { coveredReasons, reasonRules, type ReasonFacts } from '#evidence/answer/covered-reason.js';
 import type { Findings } from '#evidence/answer/findings.js';
 import { decidingRule, namesOf } from '../../../support/evidence/rules.js';
 
@@ -10,56 +10,57 @@ const MARCH_3 = taiFromDate(Date.UTC(2026, 2, 3));
 const current: Findings = { state: 'current', asOf: MARCH_3, standing: [], unproven: [], lifted: [] };
 const closed: Findings = { ...current, closed: { at: MARCH_3 } };
 
-const examples: readonly (readonly [rule: string, story: string, Partial<ReasonFacts>, reason: RegExp])[] = [
+const examples: readonly (readonly [rule: string, story: string, Partial<ReasonFacts>, codes: string])[] = [
   [
     'closedWithoutRecord',
     'a token without a record needs a new stamp after the closing',
     { doubts: closed, missing: ['settlement', 'record'] },
-    /^have the document stamped again/,
+    'STAMP_AGAIN_WITH_RECORD THEFT_UNREPORTABLE',
   ],
   [
     'finalYes',
     'a confirmed token is named as confirmed',
     { record: { recorded: true, confirmed: true, since: MARCH_3, leaf: 1, device: 'd-1' } },
-    /^the time was checked and confirmed$/,
+    'TIME_CONFIRMED',
   ],
   [
     'closedBeforeFinal',
     'an early proof file needs the final evidence of a TAA that has closed',
     { doubts: closed, missing: ['settlement'] },
-    /too early for a final answer/,
+    'ADD_FINAL_EVIDENCE EVIDENCE_BEFORE_FINAL CAN_BECOME_YES',
   ],
   [
     'overdueEvidence',
     'an old proof file needs a newer list of doubts',
     { doubts: { ...current, state: 'outdated', isStale: true }, missing: ['doubts'], overdue: 'oldDoubts' },
-    /more than seven days old/,
+    'ADD_CURRENT_DOUBTS DOUBTS_TOO_OLD CAN_BECOME_YES',
   ],
   [
     'awaitedDoubts',
     'a settled bracket with the doubts of an earlier day needs newer ones',
     { doubts: { ...current, state: 'outdated' }, missing: ['doubts'] },
-    /the answer awaits/,
+    'CHECK_AGAIN AWAITS_DOUBTS CAN_BECOME_YES',
   ],
   [
     'awaitedSettlement',
     'a new token gets the date of its final answer',
     { missing: ['settlement', 'doubts'] },
-    /^check again with newer evidence after 2026-03-03/,
+    'CHECK_AGAIN_AFTER CAN_BECOME_YES',
   ],
   [
     'awaitedEvidence',
     'a missing supplement gets no date, because waiting does not help',
     { missing: ['supplement'] },
-    /^check again with newer evidence; a final answer needs more evidence/,
+    'CHECK_AGAIN NEEDS_MORE_EVIDENCE CAN_BECOME_YES',
   ],
 ];
 
-for (const [rule, story, given, reason] of examples)
+for (const [rule, story, given, codes] of examples)
   test(`${rule}: ${story}`, (t) => {
     const facts = { doubts: current, missing: [], withoutInterlock: false, finalOn: MARCH_3, ...given };
     t.is(decidingRule(reasonRules, facts), rule);
-    t.regex(coveredReason(facts, facts.finalOn).en, reason);
+    const reasons = coveredReasons(facts, facts.finalOn);
+    t.is(reasons.map(({ code }) => code).join(' '), codes);
   });
 
 test('every rule for the reason has its example, in the order of the rules', (t) => {

@@ -5,6 +5,8 @@ import { DAY, taiNs } from '#base/time/types.js';
 import type { Answer } from '#evidence/answer/answer.js';
 import { combineAnswers, type TaaAnswer } from '#evidence/answer/several-taas.js';
 import { untranslated } from '#evidence/answer/text.js';
+import { asClauses } from '#evidence/messages/render.js';
+import { reasonsBehind } from '#evidence/messages/token-verdict.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 
 const key = new Uint8Array(32);
@@ -29,7 +31,7 @@ function answerOf(name: string, words: string): TaaAnswer {
   const [answer = '', ...facts] = words.split(' ');
   const verdict = {
     answer: answer as Answer,
-    reason: untranslated(name === 'A' ? 'so' : 'why'),
+    reasons: reasonsBehind(untranslated(name === 'A' ? 'so' : 'why')),
     tsa: 'TSA',
     device: 'd-1',
     knownAt: time,
@@ -39,7 +41,7 @@ function answerOf(name: string, words: string): TaaAnswer {
       key,
       isServed: !facts.includes('unserved'),
       needsRecord: facts.includes('unrecorded'),
-      objection: answer === 'no' || facts.includes('doubted') ? untranslated('why') : null,
+      objection: answer === 'no' || facts.includes('doubted') ? reasonsBehind(untranslated('why')) : null,
       doubtsAsOf: facts.includes('undated') ? null : taiNs(time - (facts.includes('old') ? 8n * DAY : 0n)),
     },
   };
@@ -91,7 +93,7 @@ for (const [a, b, result, reasonEnd] of table)
     const answers = [answerOf('A', a), answerOf('B', b)];
     for (const verdict of [answers, answers.toReversed()].map(combineAnswers)) {
       t.is(`${verdict?.answer} ${verdict?.taa?.name}`, result);
-      t.is(verdict?.reason.en.slice(-reasonEnd.length), reasonEnd);
+      t.is(asClauses(verdict?.reasons ?? [], 'holder').en.slice(-reasonEnd.length), reasonEnd);
     }
   });
 

@@ -4,8 +4,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { languages, type Language } from '#base/language.js';
-import { nextStep } from '#evidence/answer/reason.js';
-import { bilingual, joinClauses, type Bilingual } from '#evidence/answer/text.js';
+import { forgedToken } from '#evidence/answer/token-verdict.js';
+import { wordReasons, wordVerdict } from '#evidence/messages/token-verdict.js';
+import { bilingual } from '#evidence/answer/text.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { overallResult, type RowAnswer } from '#verifier/documents/rows.js';
 import { headwords, integrityWords } from '#verifier/documents/table.js';
@@ -15,41 +16,69 @@ import { rowsOf, tokenOver } from '../../../support/verifier/documents/documents
 
 const document = Buffer.from('an invoice');
 
-async function reasonOf(verdict: TokenVerdict): Promise<Bilingual | undefined> {
+const anonymous = { tsa: null, device: 'd-1', knownAt: null };
+
+async function rowFor(verdict: TokenVerdict) {
   const [row] = await rowsOf({ a: document, 'a.tsr': tokenOver(document) }, {}, () => verdict);
-  return row?.reason;
+  return row;
 }
 
-const cause = bilingual('the cause', '原因です');
-const step = nextStep('do this', 'こうしてください');
+const sentences: Readonly<Record<string, string>> = {
+  ASK_TSA: 'Ask the TSA whether it issued this token.',
+  SEEK_OTHER_PROOF: 'Look for other proof of the date, such as another time-stamp.',
+  DOCUMENT_UNCHANGED: 'The document is unchanged.',
+  DOCUMENT_MATCHES: 'The document matches its stamp.',
+  LAST_LEASE_ENDED:
+    'The last lease of the device had ended before the moment, so the TSA was not permitted to issue.',
+};
 
-for (const [answer, clauses, en] of [
-  ['provisional', [cause, step], 'Do this. The document is unchanged. The cause.'],
-  ['notShown', [cause, step], 'Do this. The cause. The document matches its stamp.'],
-  ['inDoubt', [step, cause], 'The cause. The document matches its stamp. Do this.'],
-  ['no', [cause, cause], 'The cause. The document matches its stamp.'],
+const cause = { code: 'LAST_LEASE_ENDED' } as const;
+const advice = { code: 'ASK_TSA' } as const;
+
+for (const [answer, reasons, codes] of [
+  ['provisional', [cause, advice], 'ASK_TSA DOCUMENT_UNCHANGED LAST_LEASE_ENDED'],
+  ['notShown', [cause, advice], 'ASK_TSA LAST_LEASE_ENDED DOCUMENT_MATCHES'],
+  ['notShown', [cause], 'SEEK_OTHER_PROOF LAST_LEASE_ENDED DOCUMENT_MATCHES'],
+  ['inDoubt', [advice, cause], 'LAST_LEASE_ENDED DOCUMENT_MATCHES ASK_TSA'],
+  ['no', [cause, { ...cause }], 'LAST_LEASE_ENDED DOCUMENT_MATCHES'],
 ] as const satisfies readonly (readonly [Answer, unknown, string])[])
-  test(`the reason of the answer ${answer} reads "${en}"`, async (t) => {
-    const reason = joinClauses(...clauses);
-    t.is((await reasonOf({ answer, reason, tsa: null, device: 'd-1', knownAt: null }))?.en, en);
+  test(`the answer ${answer} gives a sentence for each of ${codes}, in that order`, async (t) => {
+    const row = await rowFor({ answer, reason: wordReasons(reasons, 'auditor'), ...anonymous });
+    t.is(row?.reasonCodes?.join(' '), codes);
+    t.is(
+      row?.reason.en,
+      codes.replaceAll(/\w+/g, (code) => sentences[code] ?? code),
+    );
   });
 
-test('Not shown begins with a next step even if the evidence suggests none', async (t) => {
-  const reason = await reasonOf({
-    answer: 'notShown',
-    reason: cause,
-    tsa: null,
-    device: null,
-    knownAt: null,
+test('the verdict of a caller’s own judge keeps its sentence and its fields, and adds no code', async (t) => {
+  const reason = bilingual('our unit is in a bracket', 'ユニットの理由です');
+  const contradiction = { device: 'd-1', doubt: 1, earlierLeaf: 2, laterLeaf: 3 };
+  t.like(await rowFor({ answer: 'no', reason, contradiction, isAccuracyUnchecked: true, ...anonymous }), {
+    reason: {
+      en: 'Our unit is in a bracket. The document matches its stamp.',
+      ja: 'ユニットの理由です。文書はタイムスタンプと一致します。',
+    },
+    reasonCodes: ['DOCUMENT_MATCHES'],
+    contradiction,
+    isAccuracyUnchecked: true,
   });
-  t.regex(reason?.en ?? '', /^Look for other proof of the date, .*\. The cause\./);
+});
+
+test('a caller who replaces the reason of our verdict gets its own sentence, and none of our codes', async (t) => {
+  const ours = wordVerdict(forgedToken);
+  const row = await rowFor({ ...ours, reason: bilingual('we say so', '当社の判断です') });
+  t.deepEqual(
+    [ours.reasonCodes, row?.reasonCodes, row?.reason.en],
+    [['TOKEN_SIGNATURE_WRONG'], [], 'We say so.'],
+  );
 });
 
 test('a new confirmed token says when to check again, and what its answer can become', async (t) => {
   const scene = new RecordingScene().recording().pass(-30);
   scene.at(10).recordTokens([scene.token], 'confirmed');
   const { joint } = await scene.pass(30).fetch();
-  t.deepEqual(await reasonOf(verdictOfMoment(joint as JudgedMoment)), {
+  t.deepEqual((await rowFor(verdictOfMoment(joint as JudgedMoment)))?.reason, {
     en: 'Check again with newer evidence after 2026-12-25 00:06:28 UTC. The answer can then become Yes. The document is unchanged. The token has been on record since 2026-12-23 00:06:36 UTC.',
     ja: '2026-12-25 09:06:28（日本時間）以降に、新しい証拠で検証し直してください。その時点で、判定は最良で「はい」になります。文書に変更はありません。トークンは 2026-12-23 09:06:36（日本時間）から記録されています。',
   });

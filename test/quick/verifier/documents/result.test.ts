@@ -3,11 +3,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { untranslated } from '#evidence/answer/text.js';
+import type { Judge } from '#evidence/answer/token-verdict.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { documentRules, judgeDocument } from '#verifier/documents/result.js';
 import { examineToken, type StampFinding } from '#verifier/documents/stamp.js';
-import type { Answer, RowAnswer, TokenJudge } from '#verifier/index.js';
+import type { Answer, RowAnswer } from '#verifier/index.js';
 import { namesOf } from '../../../support/evidence/rules.js';
 import { april, tokenOver } from '../../../support/verifier/documents/documents.js';
 
@@ -104,14 +104,14 @@ const table: readonly (readonly [string, (stamps: readonly Stamp[]) => Result])[
   ],
 ];
 
-const why = untranslated('why');
+const why = { code: 'FORM_DIFFERS' } as const;
 
 const faults = {
-  altered: { answer: 'altered', reason: why },
-  foreign: { answer: 'notShown', reason: why },
-  unstampedBytes: { answer: 'unstampedBytes', reason: why },
-  malformed: { answer: 'unreadable', reason: why, isUnjudged: true },
-  overLimit: { answer: 'unreadable', reason: why },
+  altered: { answer: 'altered', reasons: [why] },
+  foreign: { answer: 'notShown', reasons: [why] },
+  unstampedBytes: { answer: 'unstampedBytes', reasons: [why] },
+  malformed: { answer: 'unreadable', reasons: [why], isUnjudged: true },
+  overLimit: { answer: 'unreadable', reasons: [why] },
 } as const;
 
 const tokenOf = (day: number): Promise<StampFinding> =>
@@ -127,11 +127,11 @@ function findingOf(stamp: Stamp, token: StampFinding): StampFinding {
 }
 
 const judgeOf =
-  (stamps: readonly Stamp[]): TokenJudge =>
+  (stamps: readonly Stamp[]): Judge =>
   ({ time }) => {
     const answer = stamps[time < april(2) ? 0 : 1]?.clock;
     if (answer === undefined) return null;
-    return { answer, reason: why, tsa: 'TSA', certificateEnds: 2e9, device: 'd-1', knownAt: null };
+    return { answer, reasons: [why], tsa: 'TSA', certificateEnds: 2e9, device: 'd-1', knownAt: null };
   };
 
 /** The cells of each row. */

@@ -1,6 +1,7 @@
 /** The one line of a document: whether it is unchanged and since when, and whether the clock was right. */
 
 import test from 'ava';
+import { adaptJudge } from '#verifier/documents/check.js';
 import { packageVersion } from '#platform/program/version.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { reportPage } from '#verifier/pages/pages.js';
@@ -295,7 +296,8 @@ test('a stamp whose imprint is not judged makes no visible signature good', asyn
   ] as const) {
     const third = await examineToken('token', tokenOver(pdf, 3), () => Promise.resolve(fault));
     t.is(
-      (await judgeDocument('a.pdf', { findings: [...findings, third], sha256: null }, judge)).rows[0]?.answer,
+      (await judgeDocument('a.pdf', { findings: [...findings, third], sha256: null }, adaptJudge(judge)))
+        .rows[0]?.answer,
       answer,
     );
   }

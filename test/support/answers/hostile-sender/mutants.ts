@@ -45,8 +45,8 @@ export const interfaceMutants: readonly InterfaceMutant[] = [
   {
     bug: 'Verifier knows evidence only by its name',
     file: 'src/verifier/entry/document.js',
-    find: 'new FileEvidence(pools)',
-    replace: 'Object.assign(new FileEvidence(pools), { isSigned: () => false })',
+    find: 'new FileEvidence(pools, undefined, visit.finder)',
+    replace: 'Object.assign(new FileEvidence(pools, undefined, visit.finder), { isSigned: () => false })',
   },
   {
     bug: 'a damaged token in a ZIP file counts against any document',

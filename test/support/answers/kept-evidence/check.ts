@@ -9,12 +9,12 @@ import { doubtsFileFromLog } from '#operations/auditor/evidence/doubts-from-log.
 import { directorySource } from '#operations/auditor/evidence/source.js';
 import { auditNode } from '#operations/auditor/node-audit.js';
 import { equalBytes } from '#base/bytes.js';
-import { isCovered } from '#verifier/documents/rows.js';
+import { isCovered } from '#evidence/answer/answer.js';
 import { newestDoubts } from '#evidence/answer/findings.js';
 import { verifyEvidenceFile } from '#evidence/coverage/file.js';
 import { kindOfEvidence } from '#evidence/file-kinds.js';
 import { checkpointsIn } from '#evidence/proof/checkpoints.js';
-import { EvidencePool } from '#evidence/proof/pool.js';
+import { EvidencePool } from '#verifier/entry/judges.js';
 import { readTimeStampToken } from '#evidence/time-stamp-token.js';
 import { runUntilCovered } from '../coverage.js';
 import { describeSeed, type Traits } from '../description.js';

@@ -8,9 +8,9 @@ import { answerTimeStampRequest } from '#lab/rfc3161/responder.js';
 import { createUnit } from '#lab/rfc3161/unit.js';
 import { taiFromDate } from '#base/time/leap-table.js';
 import { NS_PER_MS, type TaiNs } from '#base/time/types.js';
-import { checkFolder } from '#verifier/documents/check.js';
+import { adaptJudge, checkFolder } from '#verifier/documents/check.js';
 import { openFolder } from '#verifier/documents/folder.js';
-import { yesReasons } from '#evidence/answer/covered-reason.js';
+import { wordReasons } from '#evidence/messages/token-verdict.js';
 import { recordCheck, type CheckRecord } from '#verifier/documents/record.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import {
@@ -26,10 +26,12 @@ import { checkSignature } from '#evidence/time-stamp-token.js';
 export const documentsFolder = join(findPackageRoot(), 'test/fixtures/documents');
 export const sample = (name: string): Buffer => readFileSync(join(documentsFolder, name));
 
+const vouched = wordReasons([{ code: 'CLOCK_VOUCHED', closedAt: null }], 'auditor');
+
 /** Vouches for every TSA, so that only the readers stand between a file and a yes. */
 export const trustingJudge: TokenJudge = (token) =>
   checkSignature(token, []) === 'sound'
-    ? { answer: 'yes', reason: yesReasons.yes, tsa: null, device: 'd-1', knownAt: null }
+    ? { answer: 'yes', reason: vouched, tsa: null, device: 'd-1', knownAt: null }
     : null;
 
 export type Files = Readonly<Record<string, Uint8Array>>;
@@ -61,7 +63,7 @@ export async function recordOf(
 ): Promise<CheckRecord> {
   const folder = await openFolder(inMemory(files));
   const genesis = { name: 'example-taa', hash: 'ab'.repeat(32), laboratory: true, pinned: true };
-  return recordCheck(folder, checkFolder(folder, judge, options), {
+  return recordCheck(folder, checkFolder(folder, adaptJudge(judge), options), {
     checkedAt: april(30),
     from: null,
     until: null,

@@ -5,6 +5,7 @@
 
 import { mock } from 'node:test';
 import test from 'ava';
+import { asClauses } from '#evidence/messages/render.js';
 import { GraphEquality } from '#verifier/documents/pdf/equality.js';
 import { limits } from '#verifier/documents/pdf/errors.js';
 import { PdfFile } from '#verifier/documents/pdf/file.js';
@@ -27,7 +28,9 @@ const stamped = newPdf(contract);
 
 async function verdictOn(file: Uint8Array): Promise<string> {
   const result = await compared(stamped, file);
-  return 'reason' in result ? `${result.verdict}: ${result.reason.en}` : result.verdict;
+  return 'reason' in result
+    ? `${result.verdict}: ${asClauses([result.reason], 'holder').en}`
+    : result.verdict;
 }
 
 const exceeding = (limit: string): string => `cannotTell: the PDF exceeds the limit of ${limit}`;
@@ -109,7 +112,7 @@ for (const [work, run] of Object.entries(kindsOfWork))
       return run(await Revision.last(file));
     };
     await t.notThrowsAsync(withStepsLeft(100_000));
-    await t.throwsAsync(withStepsLeft(8_000), { code: 'limit', message: /limit of 50000000 steps/ });
+    await t.throwsAsync(withStepsLeft(8_000), { code: 'limit', message: /50000000 steps/ });
   });
 
 test('a new field that many parents share is examined once, and not for each path to it', async (t) => {

@@ -1,6 +1,7 @@
 /** Later revisions of PDFs that are encrypted, with or without a password. */
 
 import test from 'ava';
+import { asClauses } from '#evidence/messages/render.js';
 import * as ofNode from '#base/crypto.js';
 import * as ofBrowser from '#verifier/pages/crypto.js';
 import { bytesSource, CHUNK_BYTES } from '#verifier/documents/source.js';
@@ -27,7 +28,7 @@ import {
 
 async function summary(first: Uint8Array, file: Uint8Array): Promise<string> {
   const result = await compared(first, file);
-  return `${result.verdict}: ${'reason' in result ? result.reason.en : result.additions.join()}`;
+  return `${result.verdict}: ${'reason' in result ? asClauses([result.reason], 'holder').en : result.additions.join()}`;
 }
 
 interface Story extends RevisionOptions {

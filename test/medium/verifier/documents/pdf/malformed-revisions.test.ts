@@ -1,6 +1,7 @@
 /** Later revisions that viewers may read in different ways. The reader must not call any of them unchanged. */
 
 import test from 'ava';
+import { asClauses } from '#evidence/messages/render.js';
 import { replaced } from '../../../../support/verifier/documents/documents.js';
 import { compared, contract } from '../../../../support/verifier/documents/pdf-edits.js';
 import {
@@ -54,7 +55,7 @@ function pointingForward(file: Buffer): Buffer {
 
 async function doubtAbout(file: Uint8Array, revision: Uint8Array = stamped): Promise<string> {
   const result = await compared(revision, file);
-  return result.verdict === 'cannotTell' ? result.reason.en : result.verdict;
+  return result.verdict === 'cannotTell' ? asClauses([result.reason], 'holder').en : result.verdict;
 }
 
 test('a later revision that only adds an unused object changes nothing, in every format', async (t) => {

@@ -1,4 +1,5 @@
 import test from 'ava';
+import { asClauses } from '#evidence/messages/render.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import { revisionComparer, revisionEnds } from '#verifier/documents/pdf/revisions.js';
 import {
@@ -23,7 +24,7 @@ const stamped = newPdf(contract);
 
 async function summary(file: Uint8Array, first = stamped): Promise<string> {
   const result = await compared(first, file);
-  return `${result.verdict}: ${'reason' in result ? result.reason.en : result.additions.join()}`;
+  return `${result.verdict}: ${'reason' in result ? asClauses([result.reason], 'holder').en : result.additions.join()}`;
 }
 
 /** @param prepare what the author did before the stamp */

@@ -1,10 +1,9 @@
 import test from 'ava';
-import type { TokenJudge } from '#evidence/answer/token-verdict.js';
+import type { Judge } from '#evidence/answer/token-verdict.js';
 import { unlessPossiblyOld } from '#operations/auditor/evidence/possibly-old-judge.js';
 import type { PossiblyOld } from '#operations/cluster-client/possibly-old.js';
 
-const saying = (answer: string) =>
-  (() => Promise.resolve({ answer, reason: { en: '', ja: '' } })) as unknown as TokenJudge;
+const saying = (answer: string) => (() => Promise.resolve({ answer, reasons: [] })) as unknown as Judge;
 const old = { node: 'tokyo', logSize: 1, ageSeconds: 600 } as PossiblyOld;
 
 for (const [ofProof, ofLog, answer] of [
@@ -14,5 +13,5 @@ for (const [ofProof, ofLog, answer] of [
 ] as const)
   test(`a proof file with "${ofProof}" and an old state with "${ofLog}" give "${answer}"`, async (t) => {
     const judge = unlessPossiblyOld(saying(ofProof), saying(ofLog), () => old);
-    t.like(await judge({} as Parameters<TokenJudge>[0], new Uint8Array()), { answer });
+    t.like(await judge({} as Parameters<Judge>[0], new Uint8Array()), { answer });
   });

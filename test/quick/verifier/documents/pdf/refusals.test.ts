@@ -1,6 +1,7 @@
 /** Files that the reader of PDFs must not take for sound ones. Each differs from a sound file in one place. */
 
 import test from 'ava';
+import { asClauses } from '#evidence/messages/render.js';
 import { rowsOf, askOn, replaced, tokenOver } from '../../../../support/verifier/documents/documents.js';
 import { compared, contract, Draft } from '../../../../support/verifier/documents/pdf-edits.js';
 import {
@@ -92,5 +93,5 @@ for (const [what, from, to, reason] of wrongStreams)
     const update = replaced(updated.subarray(stamped.length), from, to);
     const result = await compared(stamped, Buffer.concat([stamped, update]));
     t.is(result.verdict, 'cannotTell');
-    t.regex('reason' in result ? result.reason.en : '', reason);
+    t.regex('reason' in result ? asClauses([result.reason], 'holder').en : '', reason);
   });

@@ -15,7 +15,7 @@ test('a stream is decoded with each predictor of PNG, within its limit and with 
   );
   const data = deflateSync(Uint8Array.of(0, 10, 20, 1, 5, 255, 2, 1, 2, 3, 1, 1, 4, 20, 1));
   t.deepEqual([...decodeStream(dictionary, data, 15)], [10, 20, 5, 4, 6, 6, 4, 6, 24, 25]);
-  t.throws(() => decodeStream(dictionary, data, 14), { message: /limit of \d+ inflated bytes/ });
+  t.throws(() => decodeStream(dictionary, data, 14), { message: /\d+ inflated bytes/ });
   t.throws(() => decodeStream(dictionary, data.fill(0, data.length - 2), 15), { message: /damaged/ });
 });
 

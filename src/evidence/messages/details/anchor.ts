@@ -9,14 +9,14 @@ import {
 } from '../../moment/anchors.js';
 import type { JudgedMoment } from '../../moment/index.js';
 import {
-  adviceFor,
   bidiIsolate,
   bilingual,
   joinSentences,
   wholeSecond,
   type Bilingual,
   type Line,
-} from '../text.js';
+} from '../../answer/text.js';
+import { fetchBracketCommand } from './commands.js';
 
 const line = (tone: NonNullable<Line['tone']>, text: Bilingual): Line => ({
   field: 'anchor',
@@ -53,7 +53,9 @@ export function describeOutsideEvidence(
   return {
     found,
     lines:
-      anchors === null ? [line('doubt', adviceFor(rootsWithoutAnchors, moment))] : describeAnchors(found),
+      anchors === null
+        ? [line('doubt', rootsWithoutAnchors(fetchBracketCommand(moment)))]
+        : describeAnchors(found),
   };
 }
 
@@ -115,7 +117,8 @@ const anchorsWithoutRoots: Line = line(
   ),
 );
 
-const rootsWithoutAnchors: Bilingual = bilingual(
-  'No anchors file is given. The TAA has one a day after the audits: taactl cert get DEVICE --at TIME --out NAME --tsa-roots ROOTS.',
-  'アンカーファイルが指定されていません。時刻監査の翌日以降に取得してください（taactl cert get DEVICE --at TIME --out NAME --tsa-roots ROOTS）。',
-);
+const rootsWithoutAnchors = (command: string): Bilingual =>
+  bilingual(
+    `No anchors file is given. The TAA has one a day after the audits: ${command} --tsa-roots ROOTS.`,
+    `アンカーファイルが指定されていません。時刻監査の翌日以降に取得してください（${command} --tsa-roots ROOTS）。`,
+  );

@@ -1,14 +1,23 @@
 /** The lines of the details that keep a reader from a wrong conclusion: whose evidence this is, what is only claimed, and what decides. */
 
-import { doubtSentences } from '../answer/messages/findings.js';
-import type { Part } from '../answer/messages/part.js';
-import { bidiIsolate, bilingual, instant, joinSentences, type Bilingual, type Line } from '../answer/text.js';
-import { tsaNameIn } from '../answer/tsa-name.js';
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { TaiInterval } from '#base/time/types.js';
-import { claimedMoment } from '../moment/accuracy.js';
-import type { JudgedMoment } from '../moment/index.js';
-import type { DoubtSetAside } from './set-aside.js';
+import type { Part } from '../../answer/parts.js';
+import {
+  bidiIsolate,
+  bilingual,
+  capitalised,
+  instant,
+  joinSentences,
+  type Bilingual,
+  type Line,
+} from '../../answer/text.js';
+import { tsaNameIn } from '../../answer/tsa-name.js';
+import type { DoubtSetAside } from '../../explanation/set-aside.js';
+import { claimedMoment } from '../../moment/accuracy.js';
+import type { JudgedMoment } from '../../moment/index.js';
+import type { Reader } from '../terms.js';
+import { describeDoubt } from './findings.js';
 
 export function tsaLine(judged: JudgedMoment): Line {
   const name = tsaNameIn(judged);
@@ -29,7 +38,9 @@ export function tsaLine(judged: JudgedMoment): Line {
 function intervalText({ earliest, latest }: TaiInterval, leapTable: LeapTable): Bilingual {
   const from = instant(earliest, leapTable);
   const to = instant(latest, leapTable);
-  return from.en === to.en ? to : bilingual(`between ${from.en} and ${to.en}`, `${from.ja}から ${to.ja}の間`);
+  return earliest === latest
+    ? to
+    : bilingual(`between ${from.en} and ${to.en}`, `${from.ja}から ${to.ja}の間`);
 }
 
 /** Whoever holds a TSA's key can write any time into a token, so that time is a claim until the other lines support it. */
@@ -37,7 +48,7 @@ export function momentLine(judged: JudgedMoment): Line {
   const { moment, signer, disprovedAccuracy, leapTable } = judged;
   const line = { field: 'moment', label: bilingual('Moment', '時点') };
   const whole = intervalText(moment, leapTable);
-  if (signer === null) return { ...line, text: bilingual(whole.en.replace(/^b/, 'B'), whole.ja) };
+  if (signer === null) return { ...line, text: bilingual(capitalised(whole.en), whole.ja) };
   const claimed = intervalText(claimedMoment(judged), leapTable);
   const claim = bilingual(
     `The token claims a time ${claimed.en}. That is only a claim, which the other lines test.`,
@@ -73,14 +84,14 @@ const whyNotCounted: Readonly<Record<DoubtSetAside['because'], Bilingual>> = {
   ),
 };
 
-export const setAsideLines = ({ explanation, leapTable }: JudgedMoment): readonly Line[] =>
+export const setAsideLines = ({ explanation, leapTable }: JudgedMoment, reader: Reader): readonly Line[] =>
   (explanation?.setAside ?? []).map(({ doubt, because }) => ({
     field: 'other doubt',
     label: bilingual('Other doubt', 'その他の疑義'),
-    text: joinSentences(doubtSentences(doubt, leapTable), whyNotCounted[because]),
+    text: joinSentences(describeDoubt(doubt, leapTable, reader), whyNotCounted[because]),
   }));
 
-const decidingParts: Readonly<Partial<Record<string, Bilingual>>> = {
+const decidingParts: Readonly<Record<Part['field'], Bilingual>> = {
   clock: bilingual('the audits of the clock', '時刻監査の結果'),
   issuing: bilingual('the permission to issue', '発行の許可'),
   signer: bilingual('the signer of the token', 'トークンの署名者'),
@@ -139,7 +150,7 @@ export function decidingPartLines(
   const hasDoubt = judged.doubts.standing.length > 0;
   const seemsOtherwise = hasDoubt ? judged.answer === 'no' : judged.clock.vouched && !judged.covered;
   if (!seemsOtherwise) return [];
-  const { en, ja } = decidingParts[deciding?.field ?? ''] ?? group;
+  const { en, ja } = deciding === undefined ? group : decidingParts[deciding.field];
   const text = joinSentences(
     hasDoubt ? doubtDoesNotDecide : clockIsNotEnough,
     bilingual(

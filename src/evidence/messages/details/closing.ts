@@ -3,36 +3,7 @@
 import { hexOf } from '#base/bytes.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { Closing } from '../../doubts/closing.js';
-import { nextStep } from '../reason.js';
-import { bilingual, joinSentences, wholeSecond, type Bilingual, type Line } from '../text.js';
-
-/** The words that follow every Yes of a closed TAA. */
-export function asKnownAtClosing({ at }: Closing): Bilingual {
-  const { en, ja } = wholeSecond(at, builtinLeapTable);
-  return bilingual(`as known when the TAA closed on ${en}`, `TAA が閉鎖した ${ja}時点の情報による`);
-}
-
-/** Why a token without a record is only provisional: a clause. */
-export function theftUnreportable({ at }: Closing): Bilingual {
-  const { en, ja } = wholeSecond(at, builtinLeapTable);
-  return bilingual(
-    `the TAA closed on ${en}, so nobody can report a stolen key any more, and this key does not record its tokens`,
-    `TAA が ${ja}に閉鎖したため鍵の盗難はもう報告できず、この鍵のトークンは記録されていません`,
-  );
-}
-
-/** The next steps of a holder who needs evidence that the closed TAA can no longer give. */
-export const afterClosing = {
-  finalEvidence: nextStep(
-    "add the TSA's final evidence file (NAME.evidence), because the TAA has closed, or get a new proof file from the TSA or from the keeper of the TAA's archive",
-    'TAA は閉鎖しているため、TSA の最終版の証拠ファイル（NAME.evidence）を追加するか、TSA または TAA のアーカイブの保管者から新しい証明ファイルを入手してください',
-  ),
-  gapProof: nextStep(
-    "get the exact answer as a proof file from the TSA (NAME.gaps.proof) or from the keeper of the TAA's archive, because the TAA has closed",
-    'TAA は閉鎖しているため、正確な判定には、TSA（NAME.gaps.proof）または TAA のアーカイブの保管者から証明ファイルを入手してください',
-    'askForProof',
-  ),
-} as const;
+import { bilingual, joinSentences, wholeSecond, type Bilingual, type Line } from '../../answer/text.js';
 
 export const fetchFromArchive = bilingual(
   'The TAA has closed, so the keeper of its archive must do that, with --data-dir ARCHIVE --genesis FILE.',

@@ -1,110 +1,19 @@
 /** Messages that describe doubts and missing evidence. */
 
 import type { LeapTable } from '#base/time/leap-table.js';
-import { taiNs, type TaiNs } from '#base/time/types.js';
-import {
-  amendmentKindOf,
-  isOpenEnded,
-  isWithdrawn,
-  type Doubt,
-  type DoubtPeriod,
-} from '../../doubts/doubt.js';
-import { claimedMoment } from '../../moment/accuracy.js';
+import type { Judged, Missing } from '../../answer/answer.js';
+import { doubtReasons } from '../../answer/doubt-reasons.js';
+import { bilingual, joinSentences, wholeSecond, type Bilingual, type Line } from '../../answer/text.js';
+import { amendmentKindOf, isOpenEnded, isWithdrawn, type Doubt } from '../../doubts/doubt.js';
 import { countsRestrictions } from '../../moment/facts.js';
 import type { JudgedMoment } from '../../moment/index.js';
-import { settlesAt } from '../../moment/issuing.js';
-import type { Judged, Missing } from '../answer.js';
+import { settlementTime } from '../../moment/settlement.js';
+import { asClauses } from '../render.js';
+import { periodText } from '../sentences/doubts.js';
+import type { Reader } from '../terms.js';
 import { closingLines, fetchFromArchive, missingRecord } from './closing.js';
+import { fetchBracketCommand, fetchDoubtsCommand } from './commands.js';
 import { contradictionLines } from './contradiction.js';
-import {
-  adviceFor,
-  joinClauses,
-  joinSentences,
-  bilingual,
-  wholeSecond,
-  type Line,
-  type Bilingual,
-} from '../text.js';
-
-/** Says what caused a doubt, and which period the doubt covers. The text has no final stop. */
-export function doubtReason(doubt: Doubt, leapTable: LeapTable): Bilingual {
-  if (doubt.proposed !== true) return causeOf(doubt, leapTable);
-  const { cause, node, reported } = doubt;
-  const on = wholeSecond(reported, leapTable);
-  const period = periodText(doubt, leapTable);
-  const clock =
-    node === null
-      ? bilingual("the TSA's clock", 'TSA の時計')
-      : bilingual(`the clock of node ${node}`, `ノード ${node} の時計`);
-  const report =
-    cause === 'wrongTime' || cause === 'clockFault'
-      ? bilingual(
-          `a report of ${on.en} questions ${clock.en} for the times ${period.en}`,
-          `${on.ja}の報告により、${period.ja}の時刻について、${clock.ja}の誤りが疑われています`,
-        )
-      : causeOf(doubt, leapTable);
-  return joinClauses(report, bilingual('the doubt awaits a decision', 'この疑義は TAA の判断を待っています'));
-}
-
-const beginningOf = (since: Doubt['since'], leapTable: LeapTable): string =>
-  since === null ? 'an unknown time' : wholeSecond(since, leapTable).en;
-
-/** @param until null for a period without an end */
-function periodJa(since: Doubt['since'], until: Bilingual | null, leapTable: LeapTable): string {
-  if (since === null) return `開始時期不明～${until?.ja ?? '終期なし'}`;
-  const from = wholeSecond(since, leapTable).ja;
-  return until === null ? `${from}以降` : `${from}から ${until.ja}まで`;
-}
-
-function periodText(period: DoubtPeriod, leapTable: LeapTable): Bilingual {
-  const from = beginningOf(period.since, leapTable);
-  const to = wholeSecond(period.until, leapTable);
-  return isOpenEnded(period)
-    ? bilingual(`from ${from} on`, periodJa(period.since, null, leapTable))
-    : bilingual(`from ${from} to ${to.en}`, periodJa(period.since, to, leapTable));
-}
-
-function causeOf(doubt: Doubt, leapTable: LeapTable): Bilingual {
-  const { cause, node, reported, since, until } = doubt;
-  const on = wholeSecond(reported, leapTable);
-  const to = wholeSecond(until, leapTable);
-  const from = beginningOf(since, leapTable);
-  const period = periodText({ since, until }, leapTable);
-  const stolen = (key: Bilingual): Bilingual =>
-    bilingual(
-      `${key.en} was reported stolen on ${on.en}, as of ${from}${until === reported ? '' : ` and until ${to.en}`}`,
-      `${key.ja}の盗難が ${on.ja}に報告されました（対象は ${periodJa(since, until === reported ? null : to, leapTable)}）`,
-    );
-  switch (cause) {
-    case 'deviceKey':
-      return stolen(bilingual('the key of the device', '機器の鍵'));
-    case 'unitKey':
-      return stolen(bilingual('the key of a time-stamping unit', 'タイムスタンプユニットの鍵'));
-    case 'nodeKey':
-      return stolen(bilingual(`the issuing key of node ${node}`, `ノード ${node} の発行鍵`));
-    case 'clockFault':
-      return bilingual(
-        `it was reported of node ${node} on ${on.en} that its clock was faulty, which concerns its certificates ${period.en}`,
-        `ノード ${node} の時計の異常が ${on.ja}に報告されました（対象は ${period.ja}の証明書）`,
-      );
-    case 'wrongTime':
-      // People may also have confirmed the report of a wrong signer, which showed no clock to be wrong.
-      if (doubt.amendment !== null && amendmentKindOf(doubt) === 'confirmed')
-        return bilingual(
-          `a confirmed report of ${on.en} questions the TSA's tokens with the times ${period.en}`,
-          `${on.ja}の報告（確認済み）により、${period.ja}の時刻を持つ TSA のトークンに疑義があります`,
-        );
-      return bilingual(
-        `the TSA's clock was found to be wrong on ${on.en}, and may have written the times ${period.en} into tokens that it made at other times`,
-        `TSA の時計の誤りが ${on.ja}に判明しました（${period.ja}の時刻が、別の時点に作られたトークンに書かれたおそれがあります）`,
-      );
-    case 'recovery':
-      return bilingual(
-        `the cluster was recovered on ${on.en}, and its records from ${from} to ${to.en} are lost`,
-        `クラスタが ${on.ja}に復旧され、${periodJa(since, to, leapTable)}の記録が失われています`,
-      );
-  }
-}
 
 const lastsUntilShownRight = bilingual(
   'The period has no end until the clock is shown to be right, or the TAA sets one.',
@@ -112,9 +21,9 @@ const lastsUntilShownRight = bilingual(
 );
 
 /** Describes a doubt with its record number, and the order that amended it, if any. */
-export function doubtSentences(doubt: Doubt, leapTable: LeapTable): Bilingual {
+export function describeDoubt(doubt: Doubt, leapTable: LeapTable, reader: Reader = 'auditor'): Bilingual {
   const { id, amendment } = doubt;
-  const reason = doubtReason(doubt, leapTable);
+  const reason = asClauses(doubtReasons(doubt, leapTable), reader);
   const first = bilingual(`Record ${id}: ${reason.en}.`, `記録 ${id}：${reason.ja}。`);
   if (amendment === null) return joinSentences(first, isOpenEnded(doubt) ? lastsUntilShownRight : null);
   const on = wholeSecond(amendment.time, leapTable);
@@ -173,7 +82,10 @@ const noDoubtOfCertificate = (date: Bilingual): Bilingual =>
     `${date.ja}時点で、本証明書に対する疑義の登録はありません。`,
   );
 
-export function doubtLines(judged: Judged & Partial<JudgedMoment>): readonly Line[] {
+export function doubtLines(
+  judged: Judged & Partial<JudgedMoment>,
+  reader: Reader = 'auditor',
+): readonly Line[] {
   const { doubts, knownAt, leapTable, record = null, stolenUnits = [], explanation } = judged;
   const date = wholeSecond(doubts.asOf ?? knownAt, leapTable);
   const { state, standing: inForce, unproven, lifted } = doubts;
@@ -192,13 +104,16 @@ export function doubtLines(judged: Judged & Partial<JudgedMoment>): readonly Lin
       field: 'doubt',
       label,
       tone: 'bad',
-      text: joinSentences(doubtSentences(doubt, leapTable), unproven.includes(doubt) ? onlyInLog : null),
+      text: joinSentences(
+        describeDoubt(doubt, leapTable, reader),
+        unproven.includes(doubt) ? onlyInLog : null,
+      ),
     })),
     ...(doubts.isSignerStolen === true && record === null ? [stolenSigner] : []),
     ...lifted.map((doubt) => ({
       field: 'former doubt',
       label: bilingual('Former doubt', '解消された疑義'),
-      text: doubtSentences(doubt, leapTable),
+      text: describeDoubt(doubt, leapTable, reader),
     })),
     ...closingLines(doubts.closed),
   ];
@@ -219,7 +134,7 @@ export const missingLines = (judged: Judged | JudgedMoment): readonly Line[] =>
     label: bilingual('Missing', '不足'),
     tone: 'doubt',
     text: joinSentences(
-      adviceFor(describeMissing(missing, judged), judged),
+      describeMissing(missing, judged),
       judged.doubts.closed === undefined || missing === 'record' ? null : fetchFromArchive,
     ),
   }));
@@ -227,27 +142,20 @@ export const missingLines = (judged: Judged | JudgedMoment): readonly Line[] =>
 function describeMissing(missing: Missing, judged: Judged | JudgedMoment): Bilingual {
   if (missing === 'doubts' || !('moment' in judged)) return missingDoubts(judged);
   if (missing === 'settlement') return missingSettlement(judged);
-  return { nextAudit: missingNextAudit, supplement: missingSupplement, record: missingRecord }[missing];
+  if (missing === 'nextAudit') return missingNextAudit(fetchBracketCommand(judged));
+  return missing === 'supplement' ? missingSupplement : missingRecord;
 }
 
-const missingNextAudit = bilingual(
-  'The next audit would show whether an audit failed or the TSA was stopped before the moment. Add its receipt, or fetch a bracket for this moment: taactl cert get DEVICE --at TIME --out NAME.',
-  'その時点までに時刻監査の不合格や停止がなかったことは、次の時刻監査で確認できます。その受領証を追加するか、この時点のブラケットを取得してください（taactl cert get DEVICE --at TIME --out NAME）。',
-);
+const missingNextAudit = (command: string): Bilingual =>
+  bilingual(
+    `The next audit would show whether an audit failed or the TSA was stopped before the moment. Add its receipt, or fetch a bracket for this moment: ${command}.`,
+    `その時点までに時刻監査の不合格や停止がなかったことは、次の時刻監査で確認できます。その受領証を追加するか、この時点のブラケットを取得してください（${command}）。`,
+  );
 
 const missingSupplement = bilingual(
   'Around the moment there are further audits that a doubt may concern, or changes of the time-stamping units. Add the file NAME.supplement, which taactl cert get writes beside the bracket.',
   'その時点の前後に、疑義の対象になりうる別の時刻監査か、タイムスタンプユニットの変更があります。taactl cert get がブラケットと同じ場所に書き出す NAME.supplement を追加してください。',
 );
-
-/** From when on evidence can settle the answer. */
-export const settlementOf = (judged: JudgedMoment): TaiNs =>
-  taiNs(
-    settlesAt(
-      claimedMoment(judged),
-      judged.withoutInterlock ? (judged.after?.statement.measuredAt ?? null) : null,
-    ),
-  );
 
 function missingSettlement(judged: JudgedMoment): Bilingual {
   const { inForce, withoutInterlock, leapTable } = judged;
@@ -256,17 +164,20 @@ function missingSettlement(judged: JudgedMoment): Bilingual {
       'The answer cannot become final: audits from before state machine version 6 do not show whether a stop was recorded late. Ask the TAA for its audit log.',
       '状態機械の版 6 より前の時刻監査では、後から記録された停止の有無がわからないため、確定できません。TAA に監査ログを請求してください。',
     );
-  const until = wholeSecond(settlementOf(judged), leapTable);
+  const until = wholeSecond(settlementTime(judged), leapTable);
+  const command = fetchBracketCommand(judged);
   const late = withoutInterlock
     ? bilingual('stop or failed audit', '停止や不合格')
     : bilingual('stop', '停止');
   return bilingual(
-    `The answer becomes final with an audit or a daily record of the device after ${until.en}, which shows that no ${late.en} was recorded late. Fetch the bracket after that: taactl cert get DEVICE --at TIME --out NAME.`,
-    `後から記録された${late.ja}がないことは、${until.ja}より後の時刻監査、または機器の日次の記録で確定します。その後にブラケットを取得してください（taactl cert get DEVICE --at TIME --out NAME）。`,
+    `The answer becomes final with an audit or a daily record of the device after ${until.en}, which shows that no ${late.en} was recorded late. Fetch the bracket after that: ${command}.`,
+    `後から記録された${late.ja}がないことは、${until.ja}より後の時刻監査、または機器の日次の記録で確定します。その後にブラケットを取得してください（${command}）。`,
   );
 }
 
-function missingDoubts({ doubts: { state, asOf, awaitsReview, isStale }, leapTable }: Judged): Bilingual {
+function missingDoubts(judged: Judged): Bilingual {
+  const { state, asOf, awaitsReview, isStale } = judged.doubts;
+  const command = fetchDoubtsCommand(judged);
   if (awaitsReview === true)
     return bilingual(
       'Doubts are unknown: the TAA has lost records, and has not yet confirmed which reports were among them. Fetch the doubts file again after its review.',
@@ -279,10 +190,10 @@ function missingDoubts({ doubts: { state, asOf, awaitsReview, isStale }, leapTab
     );
   if (asOf === null)
     return bilingual(
-      'A doubts file would show whether a key was reported stolen, a clock was faulty or records were lost. Fetch it: taactl cert get DEVICE --doubts-only --out NAME.',
-      '鍵の盗難、時計の異常、記録の喪失の有無は、疑義ファイルで確認できます。TAA から取得してください（taactl cert get DEVICE --doubts-only --out NAME）。',
+      `A doubts file would show whether a key was reported stolen, a clock was faulty or records were lost. Fetch it: ${command}.`,
+      `鍵の盗難、時計の異常、記録の喪失の有無は、疑義ファイルで確認できます。TAA から取得してください（${command}）。`,
     );
-  const date = wholeSecond(asOf, leapTable);
+  const date = wholeSecond(asOf, judged.leapTable);
   if (isStale === true)
     return bilingual(
       `The list of doubts of ${date.en} is more than seven days old. Add a current evidence file, proof file or doubts file of the TSA.`,
@@ -290,11 +201,11 @@ function missingDoubts({ doubts: { state, asOf, awaitsReview, isStale }, leapTab
     );
   if (state === 'current')
     return bilingual(
-      `The doubts file of ${date.en} is from less than two days after the moment, so it would not show a later report of a wrong clock. Fetch it again: taactl cert get DEVICE --doubts-only --out NAME.`,
-      `疑義ファイル（${date.ja}）は、判定が確定する時期（その時点の 2 日後）より前のもので、後から判明した時計の誤りが載っていない可能性があります。取得し直してください（taactl cert get DEVICE --doubts-only --out NAME）。`,
+      `The doubts file of ${date.en} is from less than two days after the moment, so it would not show a later report of a wrong clock. Fetch it again: ${command}.`,
+      `疑義ファイル（${date.ja}）は、判定が確定する時期（その時点の 2 日後）より前のもので、後から判明した時計の誤りが載っていない可能性があります。取得し直してください（${command}）。`,
     );
   return bilingual(
-    `The doubts file of ${date.en} is older than the moment, or than a compromise or recovery in the evidence. The TAA makes a new one at each change and daily: taactl cert get DEVICE --doubts-only --out NAME.`,
-    `疑義ファイル（${date.ja}）は、その時点、または証拠にある鍵の盗難や復旧より前のものです。TAA は変更のたびと毎日、新しいものを作成します（taactl cert get DEVICE --doubts-only --out NAME）。`,
+    `The doubts file of ${date.en} is older than the moment, or than a compromise or recovery in the evidence. The TAA makes a new one at each change and daily: ${command}.`,
+    `疑義ファイル（${date.ja}）は、その時点、または証拠にある鍵の盗難や復旧より前のものです。TAA は変更のたびと毎日、新しいものを作成します（${command}）。`,
   );
 }

@@ -1,32 +1,18 @@
 /** The messages that tell a reader what a Yes rests on, such as the token's record, and what the Yes does not say. */
 
-import type { LeapTable } from '#base/time/leap-table.js';
-import type { Doubt } from '../../doubts/doubt.js';
-import type { Basis } from '../../moment/basis.js';
-import type { JudgedMoment } from '../../moment/index.js';
-import { isConfirmed, type RecordAnswer } from '../../moment/recording.js';
-import { doubtSentences } from './findings.js';
-import { nextStep } from '../reason.js';
 import {
   bidiIsolate,
   bilingual,
-  joinClauses,
   joinSentences,
   length,
-  wholeSecond,
   type Bilingual,
   type Line,
-} from '../text.js';
-
-/** Each basis as a short clause, in English and Japanese. */
-export const basisNames: Readonly<Record<Basis, Bilingual>> = {
-  recorded: bilingual('the token is on record', 'トークンは記録されています'),
-  gate: bilingual('each token was checked', 'トークンは 1 件ごとに検査されていました'),
-  sdk: bilingual('the clock was checked before each token', '発行のたびに時計が検査されていました'),
-  sampled: bilingual('the TSA was sampled by token', 'TSA はトークンの抜き取りで検査されていました'),
-  hostClock: bilingual("only its host's clock was audited", '時刻監査の対象はホストの時計だけです'),
-  unknown: bilingual('checks of its tokens are unknown', 'トークンの検査の有無は不明です'),
-};
+} from '../../answer/text.js';
+import type { Basis } from '../../moment/basis.js';
+import type { JudgedMoment } from '../../moment/index.js';
+import { isConfirmed } from '../../moment/recording.js';
+import type { Reader } from '../terms.js';
+import { describeDoubt } from './findings.js';
 
 const basisDetails: Readonly<Record<Basis | 'confirmed', Bilingual>> = {
   confirmed: bilingual(
@@ -58,85 +44,6 @@ const basisDetails: Readonly<Record<Basis | 'confirmed', Bilingual>> = {
     '不明です。トークンが検査されていたかどうかは、時刻監査の記録に記載されていません。',
   ),
 };
-
-const recordGaps = {
-  LIST_NOT_GIVEN: bilingual(
-    "the list that would show the token's record is not given",
-    'トークンの記録を示す一覧が指定されていません',
-  ),
-  NOT_ON_RECORD: bilingual(
-    'the token is not on record, although its unit records every token',
-    'このユニットはすべてのトークンを記録しますが、このトークンは記録されていません',
-  ),
-  LIST_IN_DOUBT: bilingual(
-    'the token was recorded with a key of the device that may have been stolen by then',
-    'トークンの記録に使われた機器の鍵は、その時点で盗まれていたおそれがあります',
-  ),
-  OUTSIDE_WINDOW: bilingual(
-    'the token was recorded too long before or after the time that it claims',
-    'トークンが記録された時刻は、記載された時刻から離れすぎています',
-  ),
-} as const;
-
-/** Says since when the token is on record, or why it is not. The text has no final stop. */
-export function recordReason(record: RecordAnswer, leapTable: LeapTable): Bilingual {
-  if (record.recorded) {
-    const { en, ja } = wholeSecond(record.since, leapTable);
-    return bilingual(`the token has been on record since ${en}`, `トークンは ${ja}から記録されています`);
-  }
-  if (record.askAgainAt === undefined) return recordGaps[record.because];
-  const { en, ja } = wholeSecond(record.askAgainAt, leapTable);
-  return joinClauses(
-    bilingual(
-      'the token is not on record yet, but its time is so recent that its record may still be on its way',
-      'トークンはまだ記録されていませんが、示す時刻がごく最近のため、記録がこれから届く可能性があります',
-    ),
-    nextStep(`check again with evidence from ${en} or later`, `${ja}以降の証拠で検証し直してください`),
-  );
-}
-
-export const accuracyDisproved = bilingual(
-  'the stated accuracy is disproved',
-  '記載された精度は時刻監査の結果と矛盾します',
-);
-
-/** What a coverage statement can say about it. */
-export const accuracyOfDay = {
-  disproved: bilingual(
-    'the stated accuracy is disproved by an audit of that day',
-    '記載された精度は、その日の時刻監査の結果と矛盾します',
-  ),
-  unchecked: bilingual('the stated accuracy is not checked', '記載された精度は確認していません'),
-} as const;
-
-export type Grounds = Pick<
-  JudgedMoment,
-  'answer' | 'basis' | 'record' | 'leapTable' | 'disprovedAccuracy' | 'wrongClock'
->;
-
-function wrongClockClause({ reported }: Doubt, leapTable: LeapTable): Bilingual {
-  const { en, ja } = wholeSecond(reported, leapTable);
-  return bilingual(`a wrong clock was reported on ${en}`, `${ja}に時計の誤りが報告されています`);
-}
-
-/** The clauses that follow the reason in a first line or a row. */
-export function qualifiersOf({
-  answer,
-  basis,
-  record,
-  leapTable,
-  disprovedAccuracy,
-  wrongClock,
-}: Grounds): readonly Bilingual[] {
-  // The record could lift the doubt of a stolen unit, so the reader must learn why it does not.
-  if (basis === null)
-    return answer === 'inDoubt' && record?.recorded === false ? [recordReason(record, leapTable)] : [];
-  return [
-    ...(basis === 'unknown' ? [] : [record === null ? basisNames[basis] : recordReason(record, leapTable)]),
-    ...(wrongClock === undefined ? [] : [wrongClockClause(wrongClock, leapTable)]),
-    ...((disprovedAccuracy?.stated ?? 0n) > 0n ? [accuracyDisproved] : []),
-  ];
-}
 
 export function basisLines({ basis, record }: JudgedMoment): readonly Line[] {
   if (basis === null) return [];
@@ -171,7 +78,10 @@ export function accuracyLines({ disprovedAccuracy }: JudgedMoment): readonly Lin
 }
 
 /** What does not speak against this answer, but would against that for a token, or for a token without a record. */
-export function caveatLines({ stolenUnits, partners, signer, leapTable }: JudgedMoment): readonly Line[] {
+export function caveatLines(
+  { stolenUnits, partners, signer, leapTable }: JudgedMoment,
+  reader: Reader,
+): readonly Line[] {
   const consequence =
     signer === null
       ? bilingual(
@@ -186,7 +96,7 @@ export function caveatLines({ stolenUnits, partners, signer, leapTable }: Judged
     field: 'stolen unit',
     label: bilingual('Stolen unit', '盗まれたユニット'),
     tone: signer === null ? 'doubt' : 'plain',
-    text: joinSentences(doubtSentences(doubt, leapTable), consequence),
+    text: joinSentences(describeDoubt(doubt, leapTable, reader), consequence),
   }));
   if (signer !== null || partners.length === 0) return lines;
   const names = partners.map(bidiIsolate);

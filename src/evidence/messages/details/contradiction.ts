@@ -1,14 +1,7 @@
 /** Messages about doubts files that contradict each other (../../doubts/histories.ts). */
 
 import type { Contradiction } from '../../doubts/histories.js';
-import { bilingual, joinSentences, type Bilingual, type Line } from '../text.js';
-
-/** The clause that every answer carries, also a yes. */
-export const contradictionClause = ({ doubt }: Contradiction): Bilingual =>
-  bilingual(
-    `two lists of doubts from the TAA contradict each other about doubt ${doubt}`,
-    `TAA の 2 つの疑義の一覧が、疑義 ${doubt} について矛盾しています`,
-  );
+import { bilingual, joinSentences, type Line } from '../../answer/text.js';
 
 export const contradictionWarning = bilingual(
   "The TAA has signed lists of doubts that contradict each other, so its log was rewritten or holds a false record. The doubts of both lists count. Keep all these files, and give them to the TAA's auditor.",

@@ -6,7 +6,7 @@ import type { TokenAudit } from '../../certificate/token-audit.js';
 import { isFromTwoSites } from '../../moment/facts.js';
 import type { JudgedMoment } from '../../moment/index.js';
 import type { TsaFailure } from '../../token/audit.js';
-import { bidiIsolate, bilingual, length, type Bilingual, type Line } from '../text.js';
+import { bidiIsolate, bilingual, length, type Line } from '../../answer/text.js';
 
 /** Why a TSA gave no usable token, in the few words that notices, reports and the console show. */
 export const tsaFailureTitles: Readonly<Record<Language, Readonly<Record<TsaFailure, string>>>> = {
@@ -50,16 +50,6 @@ export const methodLine = ({ resolution, unit }: TokenAudit, tokens: number): Li
   ),
   exact: hexOf(unit),
 });
-
-/** The reason in the first line of an answer that covers the moment. */
-export function vouchedByTokens(judged: JudgedMoment): Bilingual {
-  const sites =
-    isFromTwoSites(judged) === true ? bilingual('two sites', '2 つの') : bilingual('one site', '1 つの');
-  return bilingual(
-    `the clock was vouched for by audits from ${sites.en} before and after the moment`,
-    `その時点の前後に ${sites.ja}拠点から行った時刻監査により、時計は保証されていました`,
-  );
-}
 
 export const tokenAuditLines = (judged: JudgedMoment): readonly Line[] => [
   noInterlockLine,

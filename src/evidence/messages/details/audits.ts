@@ -9,9 +9,15 @@ import {
   type Bilingual,
   type Line,
   type Tone,
-} from '../answer/text.js';
-import type { JudgedMoment } from '../moment/index.js';
-import type { AbsentAudits, AuditOutcome, FoldedAudits, ListedAudits, RecordedAudit } from './audits.js';
+} from '../../answer/text.js';
+import type { JudgedMoment } from '../../moment/index.js';
+import type {
+  AbsentAudits,
+  AuditOutcome,
+  FoldedAudits,
+  ListedAudits,
+  RecordedAudit,
+} from '../../explanation/audits.js';
 
 type Side = 'before' | 'after' | null;
 

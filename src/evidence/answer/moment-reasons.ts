@@ -1,0 +1,109 @@
+/** Finds why the single audits give their answer about a moment: which device decides, and which of its parts (./parts.ts). */
+
+import { claimedMoment } from '../moment/accuracy.js';
+import { isFromTwoSites } from '../moment/facts.js';
+import type { JudgedMoment } from '../moment/index.js';
+import { isConfirmed } from '../moment/recording.js';
+import { hasReason, type Reason } from '../reasons/reason.js';
+import { doubtReasons } from './doubt-reasons.js';
+import { listParts, recordReasons, signerReasons, type Part } from './parts.js';
+
+/** In a group, the parts describe one device, and so does what they lack. */
+export const decidingDevice = (judged: JudgedMoment): JudgedMoment =>
+  judged.group.find(({ device }) => device === judged.device)?.judged ?? {
+    ...judged,
+    moment: claimedMoment(judged),
+  };
+
+/** The cause of the answer, for the whole group if the token's unit serves several devices. */
+export function momentCause(judged: JudgedMoment): readonly Reason[] {
+  const { group, answer, device, record, leapTable, mayBeForbidden, isOfOtherDevice } = judged;
+  const because = deviceCause(decidingDevice(judged));
+  const count = group.length;
+  if (count === 0 || (answer !== 'no' && answer !== 'notShown')) return because;
+  const absent = group.filter(({ state }) => state === 'notGiven').map((member) => member.device);
+  if (absent.length > 0) return [{ code: 'GROUP_EVIDENCE_MISSING', count, absent }];
+  if (isOfOtherDevice) return because;
+  if (answer === 'notShown' && !mayBeForbidden && record?.recorded === false)
+    return recordReasons(record, leapTable);
+  return [{ code: answer === 'no' ? 'NO_DEVICE_PERMITTED' : 'DEVICE_UNKNOWN', count, device, because }];
+}
+
+/** The cause of the answer of one device. */
+export function deviceCause(judged: JudgedMoment): readonly Reason[] {
+  const [doubt] = judged.answer === 'inDoubt' ? judged.doubts.standing : [];
+  if (doubt !== undefined) return doubtReasons(doubt, judged.leapTable);
+  if (judged.isOfOtherDevice) return otherDeviceCause(judged);
+  const unproven = findUnprovenNo(judged);
+  if (unproven !== undefined) return [{ code: 'OTHER_DEVICE_POSSIBLE', quoted: unproven.reasons }];
+  const decisive = findDecisivePart(judged);
+  if (decisive !== undefined) return decisive.reasons;
+  if (isConfirmed(judged.record)) return [{ code: 'DEVICE_CONFIRMED' }];
+  if (!judged.withoutInterlock) return [{ code: 'DEVICE_VOUCHED' }];
+  return [{ code: 'DEVICE_SPOT_CHECKED', isFromTwoSites: isFromTwoSites(judged) === true }];
+}
+
+/** For evidence of a device that is not shown to have had the token's key. */
+const otherDeviceCause = ({ signer }: JudgedMoment): readonly Reason[] =>
+  signer?.registered === false && signer.because !== 'NO_AUDIT_BEFORE'
+    ? signerReasons(signer)
+    : [{ code: 'KEY_NOT_SHOWN' }];
+
+const mayHaveEnded = ({ reasons }: Part): boolean => hasReason(reasons, 'PROHIBITION_MAY_HAVE_ENDED');
+
+/** The part that gives the answer of one device; undefined if the answer is covered, or no part gives it. */
+export function findDecisivePart(judged: JudgedMoment): Part | undefined {
+  const parts = judged.covered ? [] : listParts(judged).filter(({ answer }) => answer === judged.answer);
+  // The signer comes before the clock: this TSA's clock is irrelevant if another TSA signed the token.
+  return parts.find(mayHaveEnded) ?? parts.find(({ field }) => field === 'signer') ?? parts[0];
+}
+
+/** The part that says No although the device's answer does not, because the evidence may hide another device with the same key. */
+export const findUnprovenNo = (judged: JudgedMoment): Part | undefined =>
+  judged.mayBeForbidden ? listParts(judged).find(({ answer }) => answer === 'no') : undefined;
+
+/** Which other evidence could decide. Empty unless this evidence is of another device, or may lack a record that would take back a No. */
+export function undecidedReasons(judged: JudgedMoment): readonly Reason[] {
+  const { answer, mayBeForbidden, signer } = judged;
+  const hasOtherSigner =
+    signer?.registered === false && ['ANOTHER_SIGNER', 'NO_AUDIT_BEFORE'].includes(signer.because);
+  if (judged.isOfOtherDevice)
+    return answer === 'notShown' && hasOtherSigner ? [{ code: 'GET_EVIDENCE_OF_SIGNER' }] : [];
+  if (!mayBeForbidden) return [];
+  const own = decidingDevice(judged);
+  const prohibition = [own, ...judged.group.flatMap((member) => member.judged ?? [])]
+    .flatMap(listParts)
+    .find((part) => mayHaveEnded(part) || part.answer === 'no');
+  // The cause of In doubt is the doubt, so the prohibition has not been named yet.
+  const unnamed = answer === 'inDoubt' ? (prohibition?.reasons ?? []) : [];
+  return [...unnamed, { code: 'MAY_BE_FORBIDDEN' }, ...adviceToDecide(judged, own)];
+}
+
+function adviceToDecide(judged: JudgedMoment, own: JudgedMoment): readonly Reason[] {
+  const { askAgainAt, isOfAnotherMoment, signer, leapTable } = judged;
+  // No date can be named, because a stopped TSA may get no further record until its release.
+  if (askAgainAt === undefined) return [{ code: 'CHECK_AGAINST_LOG' }];
+  if (!isOfAnotherMoment) return [{ code: 'CHECK_WITH_LATER_EVIDENCE', at: askAgainAt, leapTable }];
+  const bracket: Reason = { code: 'GET_OWN_BRACKET', subject: signer === null ? 'moment' : 'token' };
+  // Changes of units and partners are in the supplement, so even the token's own bracket may skip them.
+  return findUnprovenNo(own) === undefined ? [bracket] : [bracket, { code: 'INCLUDE_SUPPLEMENT' }];
+}
+
+export type Grounds = Pick<
+  JudgedMoment,
+  'answer' | 'basis' | 'record' | 'leapTable' | 'disprovedAccuracy' | 'wrongClock'
+>;
+
+/** What follows the cause: what a Yes rests on, and what it does not say. */
+export function groundReasons(grounds: Grounds): readonly Reason[] {
+  const { answer, basis, record, leapTable, disprovedAccuracy, wrongClock } = grounds;
+  // The record could lift the doubt of a stolen unit, so the reader must learn why it does not.
+  if (basis === null)
+    return answer === 'inDoubt' && record?.recorded === false ? recordReasons(record, leapTable) : [];
+  const reasons: Reason[] = [];
+  if (basis !== 'unknown' && record === null) reasons.push({ code: 'YES_BASIS', basis });
+  if (basis !== 'unknown' && record !== null) reasons.push(...recordReasons(record, leapTable));
+  if (wrongClock) reasons.push({ code: 'WRONG_CLOCK_REPORTED', at: wrongClock.reported, leapTable });
+  if ((disprovedAccuracy?.stated ?? 0n) > 0n) reasons.push({ code: 'ACCURACY_DISPROVED' });
+  return reasons;
+}

@@ -1,0 +1,82 @@
+/** Every order of the answers. The orders differ because each settles another kind of disagreement. */
+
+import type { Answer } from './answer.js';
+
+/**
+ * How bad an answer is for the holder, from the least to the most grave, with the findings about a document among the answers.
+ *
+ * Of the stamps of one document, and of the files in a ZIP file, the gravest decides. Of several TAAs that do not object, the least grave
+ * decides, because the TSA may have been with another TAA when one of them says No.
+ */
+export const byGravity = [
+  'signedLater',
+  'yes',
+  'yesByAudits',
+  'yesWithoutInterlock',
+  'provisional',
+  'noStamp',
+  'noEvidence',
+  'notShown',
+  'notOpened',
+  'unsupported',
+  'contentMissing',
+  'unreadable',
+  'unstampedBytes',
+  'cannotTell',
+  'visibleSignature',
+  'inDoubt',
+  'no',
+  'changed',
+  'altered',
+] as const;
+
+/**
+ * Several pieces of evidence about the same device and token. What speaks against the token counts, whichever evidence shows it. Otherwise
+ * the evidence that shows the most counts.
+ */
+const ofEvidence: readonly Answer[] = [
+  'altered',
+  'no',
+  'inDoubt',
+  'yesWithoutInterlock',
+  'yes',
+  'provisional',
+  'notShown',
+];
+
+/** Several devices that may each have made the token. A No comes last, because it says nothing against a token of another device. */
+const ofDevices: readonly Answer[] = [
+  'altered',
+  'yes',
+  'yesWithoutInterlock',
+  'provisional',
+  'inDoubt',
+  'notShown',
+  'no',
+];
+
+/**
+ * Brackets that cannot be read together, such as those from before and after a recovery. A provisional answer comes last, because any other
+ * answer may rest on the very records that it still awaits.
+ */
+const ofSeparateBrackets: Readonly<Record<Answer, number>> = {
+  altered: 0,
+  no: 0,
+  yes: 0,
+  yesWithoutInterlock: 0,
+  inDoubt: 1,
+  notShown: 1,
+  provisional: 2,
+};
+
+const inOrderOf =
+  <T>(order: readonly T[]) =>
+  (a: T, b: T): number =>
+    order.indexOf(a) - order.indexOf(b);
+
+export const leastGraveFirst = inOrderOf(byGravity);
+export const gravestFirst = inOrderOf(byGravity.toReversed());
+export const decidingEvidenceFirst = inOrderOf(ofEvidence);
+export const decidingDeviceFirst = inOrderOf(ofDevices);
+export const decidingBracketFirst = (a: Answer, b: Answer): number =>
+  ofSeparateBrackets[a] - ofSeparateBrackets[b];

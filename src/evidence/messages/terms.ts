@@ -1,0 +1,33 @@
+/** The terms that depend on the reader. Auditors and operators register units and set up interlocks, and the holder of a document knows neither. */
+
+import { bilingual, type Bilingual } from '../answer/text.js';
+
+export type Reader = 'holder' | 'auditor';
+
+const ofAuditor = {
+  stampingUnit: bilingual('time-stamping unit', 'タイムスタンプユニット'),
+  unit: bilingual('unit', 'ユニット'),
+  keyOfUnit: bilingual('the key of a time-stamping unit', 'タイムスタンプユニットの鍵'),
+  /** What puts a token on record. */
+  recorder: bilingual('its unit', 'このユニットは'),
+  withoutInterlock: bilingual('without interlock', 'インターロックのない'),
+  bracket: bilingual('bracket', 'ブラケット'),
+  listFile: bilingual('list file', '一覧'),
+};
+
+export type Terms = Readonly<Record<keyof typeof ofAuditor, Bilingual>>;
+
+const signingKey = bilingual('signing key', '署名鍵');
+
+export const termsFor: Readonly<Record<Reader, Terms>> = {
+  auditor: ofAuditor,
+  holder: {
+    stampingUnit: signingKey,
+    unit: signingKey,
+    keyOfUnit: bilingual('a signing key of the TSA', 'TSA の署名鍵'),
+    recorder: bilingual('its TSA', 'この TSA は'),
+    withoutInterlock: bilingual('under spot checks', '抜き取り検査の'),
+    bracket: bilingual('proof file', '証明ファイル'),
+    listFile: bilingual('list of tokens', '一覧'),
+  },
+};

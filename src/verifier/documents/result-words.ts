@@ -1,0 +1,45 @@
+/** Gives the result of a document (./result.ts) its sentences, and its reason codes for programs. */
+
+import type { TaiNs } from '#base/time/types.js';
+import { explainAnswer } from '#evidence/messages/render.js';
+import { wordReasons } from '#evidence/messages/token-verdict.js';
+import { listReasonCodes } from '#evidence/reasons/reason.js';
+import type { JudgedDocument } from './result.js';
+import type { CheckRow, DocumentResult, Explained, Outcome } from './rows.js';
+import type { JudgedRow } from './stamp-row.js';
+
+const explain = ({ answer, reasons }: Outcome, now: TaiNs | undefined): Required<Explained> => ({
+  answer,
+  reason: explainAnswer(answer, reasons, now),
+  reasonCodes: listReasonCodes(answer, reasons),
+});
+
+function wordRow({ answer, reasons, ...row }: JudgedRow, now: TaiNs | undefined): Required<CheckRow> {
+  const { file, document, kind, time, tsa, device, knownAt, ...details } = row;
+  return {
+    file,
+    document,
+    kind,
+    time,
+    tsa,
+    device,
+    knownAt,
+    ...explain({ answer, reasons }, now),
+    ...details,
+  };
+}
+
+export function wordResult(judged: JudgedDocument, now?: TaiNs): DocumentResult {
+  const { file, sha256, answer, reasons, rows, warnings, ...details } = judged;
+  return {
+    file,
+    sha256,
+    ...explain({ answer, reasons }, now),
+    ...details,
+    rows: rows.map((row) => wordRow(row, now)),
+    warnings: warnings.map((warning) => ({
+      code: warning.code,
+      text: wordReasons(warning.reasons, 'holder'),
+    })),
+  };
+}
