@@ -1,0 +1,33 @@
+/** A proof file is saved from as few sources as give the same answer for the same reasons. */
+
+import test from 'ava';
+import { findPackageRoot } from '#platform/files/package-root.js';
+import {
+  encodeProofFile,
+  EvidencePool,
+  nodeVerifier,
+  readTimeStampToken,
+  type TimeStampToken,
+} from '#verifier/index.js';
+import { choicesOfEvidence } from '../../../support/comparison/answers.js';
+import { generateHistory } from '../../../support/comparison/histories.js';
+import { loadProgram } from '../../../support/comparison/program.js';
+
+// In these histories, the bracket of another moment gives the same answer as the token's own, but for other reasons.
+for (const seed of [1, 5])
+  test(`two proofs give the same reasons in either order, and so does the proof that is saved from them, in history ${seed}`, async (t) => {
+    const program = await loadProgram(findPackageRoot());
+    const question = await generateHistory(seed, [program]);
+    const { own, other } = await choicesOfEvidence(program, question);
+    const token = readTimeStampToken(question.token) as TimeStampToken;
+    const poolOf = (...proofs: readonly (readonly Uint8Array[])[]) => {
+      const pool = new EvidencePool(question.trust, nodeVerifier, token.made.latest);
+      for (const files of proofs) pool.add(encodeProofFile([{ token, files }]));
+      return pool;
+    };
+    const [first, second] = [poolOf(own, other), poolOf(other, own)];
+    const expected = first.judge(token)?.reasonCodes;
+    t.truthy(expected);
+    for (const pool of [second, poolOf(first.partsFor(token))])
+      t.deepEqual(pool.judge(token)?.reasonCodes, expected);
+  });
