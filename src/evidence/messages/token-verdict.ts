@@ -8,7 +8,6 @@ import { listReasonCodes, type Reason, type ReasonCode } from '../reasons/reason
 import { repeatedFields, type RepeatedFields } from '../reasons/repeated-fields.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
 import { asClauses } from './render.js';
-import type { Reader } from './terms.js';
 
 /** What decides how much the answer of one TAA weighs against that of another. */
 export interface Stance extends Omit<StanceWith, 'objection'> {
@@ -24,6 +23,8 @@ export interface TokenVerdict extends Omit<Verdict, 'reasons' | 'stance'>, Repea
   readonly reasonCodes?: readonly ReasonCode[];
   /** Present if a registered unit signed the token. */
   readonly stance?: Stance;
+  /** Lets a check of documents word our own `reason` for a holder. It has no effect once `reason` is replaced. */
+  readonly origin?: { readonly reason: Bilingual; readonly reasons: readonly Reason[] };
 }
 
 /** A function that gives `checkDocuments` the answer for each token. */
@@ -32,28 +33,16 @@ export interface TokenJudge extends JudgeHints {
   (token: TimeStampToken, bytes: Uint8Array): TokenVerdict | null | Promise<TokenVerdict | null>;
 }
 
-/** A caller may hand one of our texts back, or put its own in that place. Only our own texts are found here. */
-const reasonsOfTexts = new WeakMap<Bilingual, readonly Reason[]>();
-
-/** Clauses for a released type that has no field for the reasons. `reasonsBehind` gives the reasons back. */
-export function wordReasons(reasons: readonly Reason[], reader: Reader): Bilingual {
-  const text = asClauses(reasons, reader);
-  reasonsOfTexts.set(text, reasons);
-  return text;
-}
-
-/** @param fields that the caller has set beside a text of its own */
-export const reasonsBehind = (text: Bilingual, fields: RepeatedFields = {}): readonly Reason[] =>
-  reasonsOfTexts.get(text) ?? [{ code: 'SENTENCE_OF_CALLER', text, fields }];
-
 export function wordVerdict({ reasons, stance, ...verdict }: Verdict): TokenVerdict {
+  const reason = asClauses(reasons, 'auditor');
   return {
     ...verdict,
     ...repeatedFields(reasons),
-    reason: wordReasons(reasons, 'auditor'),
+    reason,
+    origin: { reason, reasons },
     reasonCodes: listReasonCodes(verdict.answer, reasons),
     ...(stance && {
-      stance: { ...stance, objection: stance.objection && wordReasons(stance.objection, 'auditor') },
+      stance: { ...stance, objection: stance.objection && asClauses(stance.objection, 'auditor') },
     }),
   };
 }
@@ -64,8 +53,10 @@ export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerd
 }
 
 /** The stance is left out, because it only serves to combine TAAs, which a caller's judge has done already. */
-export function readVerdict({ reason, stance: _stance, ...verdict }: TokenVerdict): Verdict {
+export function readVerdict({ reason, origin, stance: _stance, ...verdict }: TokenVerdict): Verdict {
+  // Both name one object even after `structuredClone`, so a verdict from a worker thread keeps its reasons.
+  if (origin?.reason === reason) return { ...verdict, reasons: origin.reasons };
   const { wrongClockReportedAt, needsFinalEvidence, contradiction, isAccuracyUnchecked } = verdict;
   const fields = { wrongClockReportedAt, needsFinalEvidence, contradiction, isAccuracyUnchecked };
-  return { ...verdict, reasons: reasonsBehind(reason, fields) };
+  return { ...verdict, reasons: [{ code: 'SENTENCE_OF_CALLER', text: reason, fields }] };
 }

@@ -7,7 +7,7 @@ import { basisNames } from '#evidence/messages/sentences/covered.js';
 import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
 import { hasSeveralTaas, laboratoryLine, type CheckRecord } from './record.js';
 import type { CheckRow, DocumentResult, StampKind } from './rows.js';
-import { headwords, integrityWords, notJudgedNote, resultWord, timeText, warningsText } from './table.js';
+import { headwords, integrityWords, notJudgedNote, resultWord, timeText } from './table.js';
 
 const kindNames: Readonly<Record<StampKind, Bilingual>> = {
   document: bilingual('document time-stamp', '文書タイムスタンプ'),
@@ -63,7 +63,7 @@ const columns: readonly Column[] = [
   ],
   ['Caveats', '注意事項', (_row, _result, record) => joinSentences(laboratoryLine(record), notJudgedNote)],
   ['Result of the document', '文書の総合判定', (_, { answer }) => resultWord(answer)],
-  ['Warning', '警告', (_, result) => warningsText(result)],
+  ['Warning', '警告', (_, result) => result.warningsText],
 ];
 
 const taaColumn: Column = ['TAA', 'TAA', ({ taa }) => taa?.name ?? null];

@@ -1,9 +1,8 @@
 /** Gives the result of a document (./result.ts) its sentences, and its reason codes for programs. */
 
 import type { TaiNs } from '#base/time/types.js';
-import { explainAnswer } from '#evidence/messages/render.js';
-import { wordReasons } from '#evidence/messages/token-verdict.js';
-import { listReasonCodes } from '#evidence/reasons/reason.js';
+import { asClauses, asSentences, explainAnswer } from '#evidence/messages/render.js';
+import { distinctReasons, listReasonCodes } from '#evidence/reasons/reason.js';
 import type { JudgedDocument } from './result.js';
 import type { CheckRow, DocumentResult, Explained, Outcome } from './rows.js';
 import type { JudgedRow } from './stamp-row.js';
@@ -39,7 +38,8 @@ export function wordResult(judged: JudgedDocument, now?: TaiNs): DocumentResult 
     rows: rows.map((row) => wordRow(row, now)),
     warnings: warnings.map((warning) => ({
       code: warning.code,
-      text: wordReasons(warning.reasons, 'holder'),
+      text: asClauses(warning.reasons, 'holder'),
     })),
+    warningsText: asSentences(distinctReasons(warnings.flatMap((warning) => warning.reasons)), 'holder'),
   };
 }

@@ -32,7 +32,8 @@ import {
 } from './warnings.js';
 
 /** A `DocumentResult` before it has its sentences. */
-export interface JudgedDocument extends Omit<DocumentResult, keyof Explained | 'rows' | 'warnings'>, Outcome {
+export interface JudgedDocument
+  extends Omit<DocumentResult, keyof Explained | 'rows' | 'warnings' | 'warningsText'>, Outcome {
   readonly rows: readonly JudgedRow[];
   readonly warnings: readonly Warning[];
 }

@@ -194,6 +194,8 @@ export interface DocumentResult extends Required<Explained> {
   readonly rows: readonly Required<CheckRow>[];
   /** At most one of each kind. Empty unless the document is unchanged or matches its stamp. */
   readonly warnings: readonly DocumentWarning[];
+  /** All warnings as sentences. Empty without warnings. */
+  readonly warningsText: Bilingual;
   /** Only for a stamped ZIP file: all files in it. */
   readonly contents?: readonly PackedFile[];
 }

@@ -8,9 +8,6 @@ import { isCovered, shownAnswer, type Shown } from '#evidence/answer/answer.js';
 import { byGravity } from '#evidence/answer/rankings.js';
 import { answers } from '#evidence/messages/answer-words.js';
 import type { AnswerWords } from '#evidence/messages/answers.js';
-import { asSentences } from '#evidence/messages/render.js';
-import { reasonsBehind } from '#evidence/messages/token-verdict.js';
-import { distinctReasons } from '#evidence/reasons/reason.js';
 import {
   bilingual,
   counted,
@@ -136,10 +133,6 @@ export const isExpired = (
 export const expired = ['doubt', bilingual('Expired', '期限切れ')] as const;
 export const warned = ['doubt', bilingual('Warning', '警告')] as const;
 
-/** Empty without warnings. */
-export const warningsText = ({ warnings }: DocumentResult): Bilingual =>
-  asSentences(distinctReasons(warnings.flatMap(({ text }) => reasonsBehind(text))), 'holder');
-
 /** The line of one document. Its result is the answer about the clock if the document matches its stamp, and otherwise its state. */
 export function documentCells(
   result: DocumentResult,
@@ -174,7 +167,7 @@ export function documentCells(
     ...(withTaa ? [cell(result.taa?.name ?? '-')] : []),
     result.warnings.length === 0
       ? cell(reason[language])
-      : cell(bilingual(': ', '：')[language] + joinSentences(warningsText(result), reason)[language], warned),
+      : cell(bilingual(': ', '：')[language] + joinSentences(result.warningsText, reason)[language], warned),
   ];
 }
 

@@ -194,7 +194,7 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
     checkedAt: utc(checkedAt),
     documentTotals,
     documentsWithWarnings: withWarnings(report).length,
-    documents: documents.map(({ contents, taa, ...result }) => ({
+    documents: documents.map(({ contents, taa, warningsText: _text, ...result }) => ({
       ...result,
       taa: taa ? { ...taa } : null,
       time: utcOrNull(result.time),

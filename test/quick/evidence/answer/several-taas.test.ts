@@ -6,8 +6,9 @@ import type { Answer } from '#evidence/answer/answer.js';
 import { combineAnswers, type TaaAnswer } from '#evidence/answer/several-taas.js';
 import { untranslated } from '#evidence/answer/text.js';
 import { asClauses } from '#evidence/messages/render.js';
-import { reasonsBehind } from '#evidence/messages/token-verdict.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
+
+const saying = (text: string) => [{ code: 'SENTENCE_OF_CALLER', text: untranslated(text) }] as const;
 
 const key = new Uint8Array(32);
 const time = taiNs(1_800_000_000n * 10n ** 9n);
@@ -31,7 +32,7 @@ function answerOf(name: string, words: string): TaaAnswer {
   const [answer = '', ...facts] = words.split(' ');
   const verdict = {
     answer: answer as Answer,
-    reasons: reasonsBehind(untranslated(name === 'A' ? 'so' : 'why')),
+    reasons: saying(name === 'A' ? 'so' : 'why'),
     tsa: 'TSA',
     device: 'd-1',
     knownAt: time,
@@ -41,7 +42,7 @@ function answerOf(name: string, words: string): TaaAnswer {
       key,
       isServed: !facts.includes('unserved'),
       needsRecord: facts.includes('unrecorded'),
-      objection: answer === 'no' || facts.includes('doubted') ? reasonsBehind(untranslated('why')) : null,
+      objection: answer === 'no' || facts.includes('doubted') ? saying('why') : null,
       doubtsAsOf: facts.includes('undated') ? null : taiNs(time - (facts.includes('old') ? 8n * DAY : 0n)),
     },
   };

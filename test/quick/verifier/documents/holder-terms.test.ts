@@ -1,8 +1,9 @@
 /** The holder of a document meets none of the terms of auditors and operators. */
 
 import test from 'ava';
+import { bareVerdict } from '#evidence/answer/token-verdict.js';
 import { asClauses } from '#evidence/messages/render.js';
-import { wordReasons } from '#evidence/messages/token-verdict.js';
+import { wordVerdict } from '#evidence/messages/token-verdict.js';
 import { headwords } from '#verifier/documents/table.js';
 import type { TokenJudge } from '#verifier/index.js';
 import { legendOf } from '#verifier/pages/check-legend.js';
@@ -34,15 +35,14 @@ test('every reason has plain words for a holder', (t) => {
 
 test('a row gives its reason in plain words, but leaves what people wrote and how they named a node', async (t) => {
   const bytes = Buffer.from('a');
-  const reason = wordReasons(
-    [
-      { code: 'ANOTHER_SIGNER' },
-      stopBecauseOf('the unit is open'),
-      { code: 'NODE_POSSIBLY_OLD', node: 'unit-1' },
-    ],
-    'auditor',
-  );
-  const judge: TokenJudge = () => ({ answer: 'no', reason, tsa: null, device: 'd-1', knownAt: null });
+  const judge: TokenJudge = () =>
+    wordVerdict(
+      bareVerdict('no', [
+        { code: 'ANOTHER_SIGNER' },
+        stopBecauseOf('the unit is open'),
+        { code: 'NODE_POSSIBLY_OLD', node: 'unit-1' },
+      ]),
+    );
   const [row] = await rowsOf({ a: bytes, 'a.tsr': tokenOver(bytes) }, {}, judge);
   t.regex(row?.reason.en ?? '', /^No registered signing key .*the unit is open.* The node unit-1 cannot/);
 });

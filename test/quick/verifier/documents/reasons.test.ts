@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { languages, type Language } from '#base/language.js';
 import { forgedToken } from '#evidence/answer/token-verdict.js';
-import { wordReasons, wordVerdict } from '#evidence/messages/token-verdict.js';
+import { wordVerdict } from '#evidence/messages/token-verdict.js';
 import { bilingual } from '#evidence/answer/text.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { overallResult, type RowAnswer } from '#verifier/documents/rows.js';
@@ -43,7 +43,7 @@ for (const [answer, reasons, codes] of [
   ['no', [cause, { ...cause }], 'LAST_LEASE_ENDED DOCUMENT_MATCHES'],
 ] as const satisfies readonly (readonly [Answer, unknown, string])[])
   test(`the answer ${answer} gives a sentence for each of ${codes}, in that order`, async (t) => {
-    const row = await rowFor({ answer, reason: wordReasons(reasons, 'auditor'), ...anonymous });
+    const row = await rowFor(wordVerdict({ answer, reasons, ...anonymous }));
     t.is(row?.reasonCodes?.join(' '), codes);
     t.is(
       row?.reason.en,
@@ -72,6 +72,15 @@ test('a caller who replaces the reason of our verdict gets its own sentence, and
     [ours.reasonCodes, row?.reasonCodes, row?.reason.en],
     [['TOKEN_SIGNATURE_WRONG'], [], 'We say so.'],
   );
+});
+
+test('our verdict keeps its reasons on the way from a worker thread', async (t) => {
+  const verdict = wordVerdict({ answer: 'notShown', reasons: [cause, advice], ...anonymous });
+  t.deepEqual((await rowFor(structuredClone(verdict)))?.reasonCodes, [
+    'ASK_TSA',
+    'LAST_LEASE_ENDED',
+    'DOCUMENT_MATCHES',
+  ]);
 });
 
 test('a new confirmed token says when to check again, and what its answer can become', async (t) => {

@@ -10,7 +10,7 @@ import { taiFromDate } from '#base/time/leap-table.js';
 import { NS_PER_MS, type TaiNs } from '#base/time/types.js';
 import { adaptJudge, checkFolder } from '#verifier/documents/check.js';
 import { openFolder } from '#verifier/documents/folder.js';
-import { wordReasons } from '#evidence/messages/token-verdict.js';
+import { wordVerdict } from '#evidence/messages/token-verdict.js';
 import { recordCheck, type CheckRecord } from '#verifier/documents/record.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import {
@@ -26,13 +26,16 @@ import { checkSignature } from '#evidence/time-stamp-token.js';
 export const documentsFolder = join(findPackageRoot(), 'test/fixtures/documents');
 export const sample = (name: string): Buffer => readFileSync(join(documentsFolder, name));
 
-const vouched = wordReasons([{ code: 'CLOCK_VOUCHED', closedAt: null }], 'auditor');
+const vouched = wordVerdict({
+  answer: 'yes',
+  reasons: [{ code: 'CLOCK_VOUCHED', closedAt: null }],
+  tsa: null,
+  device: 'd-1',
+  knownAt: null,
+});
 
 /** Vouches for every TSA, so that only the readers stand between a file and a yes. */
-export const trustingJudge: TokenJudge = (token) =>
-  checkSignature(token, []) === 'sound'
-    ? { answer: 'yes', reason: vouched, tsa: null, device: 'd-1', knownAt: null }
-    : null;
+export const trustingJudge: TokenJudge = (token) => (checkSignature(token, []) === 'sound' ? vouched : null);
 
 export type Files = Readonly<Record<string, Uint8Array>>;
 
