@@ -13,6 +13,7 @@ const unreachable: readonly ErrorReason[] = [
   'DEADLINE_EXCEEDED',
   'NOT_LEADER',
   'NO_QUORUM',
+  'NOT_PUBLISHED',
   'SHUTTING_DOWN',
 ];
 /** Error codes that are about a file named by the operator. */

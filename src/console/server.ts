@@ -34,6 +34,7 @@ function failureOf(error: unknown): Failure {
 
 function kindOf(error: Error, code: string): FailureKind {
   if (unreachable.includes(code)) return 'unreachable';
+  if (code === 'NOT_PUBLISHED') return 'unpublished';
   const isDenied =
     code === 'ROLE_NOT_ALLOWED' || (error instanceof RpcError && denials.includes(error.status));
   return isDenied ? 'denied' : 'failed';

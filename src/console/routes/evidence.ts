@@ -102,10 +102,17 @@ export const evidenceRoutes = (genesis: Uint8Array | null, roots: Roots): readon
   }),
 ];
 
+async function sourceOf(connection: Connection, device: string): Promise<EvidenceSource> {
+  const client = await clientOf(connection, device);
+  // This read shows an outage to the connection, so that no later read waits for a checkpoint that cannot come.
+  await connection.call('GetCheckpoint', {});
+  return clusterSource(connection, client);
+}
+
 async function readTimeQuery(query: RequestFields<api.Moment>, connection: Connection) {
   const question = parseTypedMoment(query.text('at'), (text) => readInstant(text, builtinLeapTable));
   const when = utcMomentOf(question.atUtc, question.isLeapSecond);
-  const source = clusterSource(connection, await clientOf(connection, query.text('device')));
+  const source = await sourceOf(connection, query.text('device'));
   const label = labelOf(when);
   // All files have one name, so that `taactl cert verify` finds the others beside the bracket.
   return {
@@ -117,7 +124,7 @@ async function readTimeQuery(query: RequestFields<api.Moment>, connection: Conne
 }
 
 async function readTokenQuery(query: RequestFields<api.Token>, connection: Connection) {
-  const source = clusterSource(connection, await clientOf(connection, query.text('device')));
+  const source = await sourceOf(connection, query.text('device'));
   return { source, question: { token: new Uint8Array(Buffer.from(query.text('token'), 'base64')) } };
 }
 

@@ -57,9 +57,11 @@ async function detailsOf(connection: Connection, device: string): Promise<api.De
     .filter((each) => 'value' in each && each.value.clients[0]?.connected)
     .map(({ node }) => node);
   const summary = deviceOf(client, found, connectedTo.length > 0);
+  const isDown = connection.isOfSubscriber && (await isWithoutService(connection, found, [summary]));
   return {
-    ...summary,
-    isWithoutService: connection.isOfSubscriber && (await isWithoutService(connection, found, [summary])),
+    // A subscriber sees no impairments of the nodes, and a TSA that nobody could audit is not silent.
+    ...(isDown ? deviceOf(client, { ...found, isImpaired: true }) : summary),
+    isWithoutService: isDown,
     laboratory: found.best.laboratory,
     connectedTo,
     url: client.tokenAudit?.url ?? null,

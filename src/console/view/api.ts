@@ -35,7 +35,7 @@ export interface OrderResult {
 export const orderRoute = <Asked extends FlatJson>(name: string): Route<Asked, OrderResult> => ({ name });
 
 /** `closed` means that the console is no longer running; `stranger` means that it rejected the token. */
-export type FailureKind = 'unreachable' | 'denied' | 'failed' | 'closed' | 'stranger';
+export type FailureKind = 'unreachable' | 'unpublished' | 'denied' | 'failed' | 'closed' | 'stranger';
 
 export interface Failure {
   readonly kind: FailureKind;

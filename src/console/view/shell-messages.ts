@@ -35,6 +35,11 @@ export const shellMessages = bilingual({
         remedy:
           'The console goes on trying. If this lasts, check the network of this computer. Staff of the TAA then run taactl doctor.',
       },
+      unpublished: {
+        title: 'The TAA cannot prove this yet',
+        remedy:
+          'It needs records that the TAA cannot publish while it is out of service. Try again once the Overview shows that the TAA is back.',
+      },
       denied: {
         title: 'You are not permitted to do this',
         remedy: 'The console has the rights of your certificate, like taactl.',
@@ -87,6 +92,11 @@ export const shellMessages = bilingual({
         title: 'クラスタが応答しません',
         remedy:
           '接続を試み続けています。続く場合は、この端末のネットワークを確認してください。TAA の担当者は、次に taactl doctor --language ja を実行します。',
+      },
+      unpublished: {
+        title: '証拠をまだ取得できません',
+        remedy:
+          'TAA のサービスが停止しているため、必要な記録がまだ公開されていません。「概要」で復旧を確認してから、もう一度お試しください。',
       },
       denied: {
         title: 'この操作の権限がありません',

@@ -94,6 +94,6 @@ export function failureBanner(
     title,
     sentences !== '' && h('p', {}, sentences),
     message !== '' && h('p', { class: 'note', lang: 'en' }, untrustedText(message)),
-    onRetry !== null && kind === 'failed' && button(say.retry, onRetry),
+    onRetry !== null && (kind === 'failed' || kind === 'unpublished') && button(say.retry, onRetry),
   );
 }

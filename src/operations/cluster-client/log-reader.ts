@@ -76,11 +76,18 @@ export class LogReader {
     this.#connection = connection;
   }
 
-  /** The newest published checkpoint that covers `minSize` leaves. */
+  /** The newest published checkpoint that covers `minSize` leaves. @throws RpcError NOT_PUBLISHED in a known outage, if none does */
   async checkpoint(
     minSize = 0,
   ): Promise<{ readonly note: Uint8Array; readonly size: number; readonly members: Uint8Array }> {
-    const { value } = await this.#connection.call('GetCheckpoint', { minSize });
+    // In an outage each node would wait for that checkpoint until the deadline, and so seem not to answer.
+    const isOutage = this.#connection.possiblyOld != null;
+    const { value } = await this.#connection.call('GetCheckpoint', { minSize: isOutage ? 0 : minSize });
+    if (isOutage && Number(value.size) < minSize)
+      throw new RpcError(
+        'NOT_PUBLISHED',
+        `the nodes have not published a checkpoint with leaf ${minSize - 1}`,
+      );
     return checkpointIn(value);
   }
 

@@ -11,13 +11,14 @@ import { overview } from '#console/view/overview/api.js';
 import { overviewView } from '#console/view/overview/page.js';
 import * as tsas from '#console/view/tsas/api.js';
 import { deviceStatus } from '#console/view/tsas/device.js';
+import { evidence } from '#console/view/tsas/evidence-api.js';
 import type { Role } from '#evidence/identity.js';
 import { readMeasurementRecord } from '#evidence/log/audit-records.js';
 import { surveyOf } from '#operations/cluster-client/survey.js';
 import type { GetClockResponse } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { names, seen, silent } from '../../support/console/surveyed.js';
-import { consoleOf, nodeOf } from '../../support/console/world.js';
+import { consoleOf, nodeOf, refusalOf } from '../../support/console/world.js';
 import type { FakeNode } from '../../support/rpc/fake-node.js';
 import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 import { S } from '../../support/state-machine/cluster.js';
@@ -108,7 +109,7 @@ for (const fault of Object.keys(faults) as (keyof typeof faults)[])
     t.is(page.includes('This page may be out of date'), fault === 'a lost majority');
     const ofTsa = textOf(deviceStatus(await ask(tsas.device, { device: world.device }), 'en', true));
     t.regex(ofTsa, NO_SERVICE);
-    t.notRegex(ofTsa, /Its owner checks|Check the network/);
+    t.notRegex(ofTsa, /Silent|Its owner checks|Check the network/);
   });
 
 test.serial("a subscriber's page of the clocks gives no cause", async (t) => {
@@ -155,3 +156,19 @@ for (const role of ['auditor', 'subscriber'] as const)
       published.size += 1;
       t.true('checkpoint' in (await ask(proofOf, { leaf })));
     });
+
+for (const role of ['auditor', 'subscriber'] as const)
+  test.serial(
+    `evidence that needs an unpublished record is refused at once for the role ${role}`,
+    async (t) => {
+      const { ask, world, node } = await consoleIn(t, 'a missing checkpoint', role);
+      const { log } = node.backend;
+      const published = { ...(await log.checkpoint(0, new AbortController().signal)), size: 1 };
+      // A real node would wait until the caller gives up.
+      const checkpoint = (minSize: number) =>
+        minSize > 1 ? Promise.reject(new RpcError('DEADLINE_EXCEEDED')) : Promise.resolve(published);
+      Object.assign(log, { checkpoint });
+      const { now } = await ask(tsas.device, { device: world.device });
+      t.is(await refusalOf(ask(evidence, { device: world.device, at: now })), 'unpublished NOT_PUBLISHED');
+    },
+  );
