@@ -3,7 +3,8 @@
 import type { Connection } from '#operations/cluster-client/connection.js';
 import { clockStates } from '#platform/wire/mapping/common.js';
 import type { ClockLimits, ClockNow, ClockOutage } from '../view/clock-state.js';
-import { outageCauses, waitsForPerson } from '#operations/cluster-client/clocks.js';
+import { waitsForPerson } from '#operations/cluster-client/clocks.js';
+import { outageCauses } from '#operations/operator/doctor/outage-causes.js';
 import {
   auditingNodes,
   noAuditingClock,

@@ -2,10 +2,9 @@
 
 import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import type { LeapStatus__Output } from '#platform/wire/gen/taa/v1/LeapStatus.js';
-import type { OutageCause } from '#reporting/diagnosis/clock-states.js';
 import type { ClusterAccess } from './connection.js';
 import type { NodeAnswer } from './answers.js';
-import { servesTime, type Clock } from './survey.js';
+import { servesTime } from './survey.js';
 
 export type ClockAnswer = NodeAnswer<GetClockResponse__Output>;
 
@@ -36,28 +35,6 @@ export function boundOf({ now }: Pick<GetClockResponse__Output, 'now'>): bigint 
 /** Whether the clock serves no time, and will not return by itself. A node does not tell this to a subscriber. */
 export const waitsForPerson = (clock: GetClockResponse__Output): boolean =>
   !servesTime(clock) && clock.toSynchronisationNs === '-1';
-
-function isReferenceSilent(clock: Clock): boolean {
-  if (servesTime(clock)) return clock.carriedBy === 'standard' || clock.carriedBy === 'oscillator';
-  const references = clock.sources.filter(({ role }) => role === 'reference');
-  // A node that has just started has not missed an answer yet.
-  return (
-    references.length > 0 && references.every(({ reach, unanswered }) => reach === 0 && unanswered !== '0')
-  );
-}
-
-/** How each cause shows in a node's answer to staff. The worst comes first. */
-export const outageCauses: readonly (readonly [OutageCause, isTrueOf: (clock: Clock) => boolean])[] = [
-  ['referenceWrong', ({ anomaly }) => anomaly === 'confirmed'],
-  ['referenceSuspected', ({ anomaly }) => anomaly === 'suspected'],
-  ['referenceJumped', ({ referenceJumpNs }) => referenceJumpNs !== '0'],
-  [
-    'peerDisagrees',
-    ({ peers, clockPeers }) =>
-      peers === 'disagree' || clockPeers.some(({ verdict }) => verdict === 'disagree'),
-  ],
-  ['referenceSilent', isReferenceSilent],
-];
 
 /** The error bounds of the clocks that answer and know the time. */
 export async function fetchClockBounds(connected: ClusterAccess): Promise<readonly bigint[]> {

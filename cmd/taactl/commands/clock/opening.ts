@@ -3,12 +3,8 @@
 import { max } from '#base/time/arithmetic.js';
 import { formatMs } from '#base/time/duration-text.js';
 import { enumLabel } from '#operations/cluster-client/answers.js';
-import {
-  boundOf,
-  outageCauses,
-  waitsForPerson,
-  type ClockAnswer,
-} from '#operations/cluster-client/clocks.js';
+import { boundOf, waitsForPerson, type ClockAnswer } from '#operations/cluster-client/clocks.js';
+import { outageCauses } from '#operations/operator/doctor/outage-causes.js';
 import type { GetClockResponse__Output } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import { clockStateNames, outageCauseNames } from '#reporting/diagnosis/clock-states.js';
 

@@ -1,0 +1,26 @@
+/** The faults that can keep a clock from serving time, for `taactl clock status` and the console. */
+
+import type { OutageCause } from '#reporting/diagnosis/clock-states.js';
+import { servesTime, type Clock } from '../../cluster-client/survey.js';
+
+function isReferenceSilent(clock: Clock): boolean {
+  if (servesTime(clock)) return clock.carriedBy === 'standard' || clock.carriedBy === 'oscillator';
+  const references = clock.sources.filter(({ role }) => role === 'reference');
+  // A node that has just started has not missed an answer yet.
+  return (
+    references.length > 0 && references.every(({ reach, unanswered }) => reach === 0 && unanswered !== '0')
+  );
+}
+
+/** How each cause shows in a node's answer to staff. The worst comes first. */
+export const outageCauses: readonly (readonly [OutageCause, isTrueOf: (clock: Clock) => boolean])[] = [
+  ['referenceWrong', ({ anomaly }) => anomaly === 'confirmed'],
+  ['referenceSuspected', ({ anomaly }) => anomaly === 'suspected'],
+  ['referenceJumped', ({ referenceJumpNs }) => referenceJumpNs !== '0'],
+  [
+    'peerDisagrees',
+    ({ peers, clockPeers }) =>
+      peers === 'disagree' || clockPeers.some(({ verdict }) => verdict === 'disagree'),
+  ],
+  ['referenceSilent', isReferenceSilent],
+];
