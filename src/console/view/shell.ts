@@ -93,7 +93,8 @@ export function failureBanner(
     kind === 'unreachable' || kind === 'failed' ? 'bad' : 'warn',
     title,
     sentences !== '' && h('p', {}, sentences),
-    message !== '' && h('p', { class: 'note', lang: 'en' }, untrustedText(message)),
+    // The error's own remedy is about nodes that do not sign, which would mislead in an outage of the clocks.
+    message !== '' && kind !== 'unpublished' && h('p', { class: 'note', lang: 'en' }, untrustedText(message)),
     onRetry !== null && (kind === 'failed' || kind === 'unpublished') && button(say.retry, onRetry),
   );
 }
