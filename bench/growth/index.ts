@@ -77,9 +77,10 @@ async function measurePair(pair: Pair, { builds, scale, rounds, directory }: Pla
       if (cost.done === documents) return cost;
       throw new BenchError(`${name} has done ${cost.done} of ${documents} documents in ${build.root}`);
     };
-    // This run lets `taactl` save its code cache.
-    await measure(true);
-    const costs = await inTurns([true, false], rounds, measure);
+    // The first run lets `taactl` save its code cache.
+    const costs = await measure(true)
+      .then(() => inTurns([true, false], rounds, measure))
+      .finally(() => trial.close());
     const medians = (figure: 'cpuSeconds' | 'peakMiB'): number[] =>
       [0, 1].map((at) => rounded(median(costs.map((round) => round[at]?.[figure] ?? NaN))));
     const cpuSeconds = medians('cpuSeconds');
