@@ -1,7 +1,7 @@
 // The lint rule that keeps sentences out of the rules which decide an answer. Those rules return reasons (src/evidence/reasons/table.ts).
 import { onImports } from './imports.js';
 
-const RENDERER = /^src\/(evidence\/(messages\/|answer\/text\.)|verifier\/documents\/output\/)/;
+const RENDERER = /^src\/(evidence\/messages|verifier\/documents\/output)\//;
 
 export const noSentences = {
   create: (context) =>

@@ -14,7 +14,7 @@ import { openFolder } from '#verifier/documents/folder.js';
 import { isCovered, type Shown } from '#evidence/answer/answer.js';
 import { shownResult, type RowAnswer } from '#verifier/documents/rows.js';
 import { bytesSource } from '#verifier/documents/source.js';
-import { headwords } from '#verifier/documents/table.js';
+import { headwords } from '#verifier/documents/output/table.js';
 import type { Laboratory } from './laboratory.js';
 import type { LabMessage } from './messages.js';
 import { answerTimeStampRequest } from './rfc3161/responder.js';

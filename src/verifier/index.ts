@@ -147,7 +147,7 @@ export {
   type Totals,
 } from './documents/rows.js';
 export { blobSource, bytesSource, type ByteSource, type DocumentFile } from './documents/source.js';
-export { columnTitles, notJudgedNote, rowCells, totalsText } from './documents/table.js';
+export { columnTitles, notJudgedNote, rowCells, totalsText } from './documents/output/table.js';
 
 // Anchors: outside time-stamps that show since when the audits behind an answer have existed. They are
 // verified under roots that the caller trusts.

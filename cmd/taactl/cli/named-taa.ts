@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import type { Language } from '#base/language.js';
-import { bilingual } from '#evidence/answer/text.js';
+import { bilingual } from '#evidence/messages/text.js';
 import { parseFingerprint } from '#evidence/fingerprint.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { usageError } from '#operations/cluster-client/errors.js';

@@ -1,6 +1,6 @@
 /** The server side of the Clocks page. */
 
-import { sourceName } from '#evidence/certificate/messages.js';
+import { sourceName } from '#evidence/messages/certificate.js';
 import { jsonHandler, type ConsolePage } from '../route.js';
 import { clockHistory, clocks, type NodeClock, type ClockSourceView } from '../view/clocks/api.js';
 import { readClockHistory } from './clock-history.js';

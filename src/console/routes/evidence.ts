@@ -10,7 +10,7 @@ import {
 import { unitsInCluster } from '#operations/auditor/evidence/unit-directory.js';
 import { UnitHolders } from '#operations/auditor/evidence/unit-holders.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
-import { bidiIsolate, bilingual, joinSentences } from '#evidence/answer/text.js';
+import { bidiIsolate, bilingual, joinSentences } from '#evidence/messages/text.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { readInstant } from '#platform/files/written-instant.js';
 import type { ClusterAccess, Connection } from '#operations/cluster-client/connection.js';

@@ -1,7 +1,7 @@
 /** The word and the colour of each answer. */
 
 import type { Answer, Shown } from '../answer/answer.js';
-import { bilingual, type Bilingual, type Tone } from '../answer/text.js';
+import { bilingual, type Bilingual, type Tone } from './text.js';
 
 export const answers: Readonly<Record<Shown<Answer>, readonly [Exclude<Tone, 'plain'>, Bilingual]>> = {
   yes: ['good', bilingual('Yes', 'はい')],

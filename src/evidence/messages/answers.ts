@@ -37,7 +37,7 @@ import {
   type Bilingual,
   type Line,
   type Tone,
-} from '../answer/text.js';
+} from './text.js';
 import { tsaNameIn } from '../answer/tsa-name.js';
 import type { JudgedMoment } from '../moment/index.js';
 import { isConfirmed } from '../moment/recording.js';

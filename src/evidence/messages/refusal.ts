@@ -1,6 +1,6 @@
 /** Messages that explain to a lay reader why evidence does not verify. */
 
-import { bilingual, capitalised, type Bilingual } from '../answer/text.js';
+import { bilingual, capitalised, type Bilingual } from './text.js';
 import type { Refusal, RefusalCode } from '../reasons/reason.js';
 import { termsFor, type Terms } from './terms.js';
 

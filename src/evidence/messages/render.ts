@@ -1,7 +1,7 @@
 /** The one place where reasons (../reasons/table.ts) become sentences, for a reader and at a present time. */
 
 import type { TaiNs } from '#base/time/types.js';
-import { asSentence, joinClauses, joinSentences, type Bilingual } from '../answer/text.js';
+import { asSentence, joinClauses, joinSentences, type Bilingual } from './text.js';
 import { inReadingOrder, type Reason } from '../reasons/reason.js';
 import { adviceSentences } from './sentences/advice.js';
 import { auditSentences } from './sentences/audits.js';

@@ -1,6 +1,6 @@
 /** The terms that depend on the reader. Auditors and operators register units and set up interlocks, and the holder of a document knows neither. */
 
-import { bilingual, type Bilingual } from '../answer/text.js';
+import { bilingual, type Bilingual } from './text.js';
 
 export type Reader = 'holder' | 'auditor';
 

@@ -1,7 +1,7 @@
 /** The verdict about a token as `taa/verify` exports it: with its reasons in words. A caller's own judge gives verdicts of this type too. */
 
 import type { Stance as StanceWith } from '../answer/stance.js';
-import type { Bilingual } from '../answer/text.js';
+import type { Bilingual } from './text.js';
 import { summariseMoment, type JudgeHints, type Verdict } from '../answer/token-verdict.js';
 import type { JudgedMoment, MomentRefusal } from '../moment/index.js';
 import { listReasonCodes, type Reason, type ReasonCode } from '../reasons/reason.js';

@@ -15,7 +15,7 @@ import { readVerdict, type TokenJudge } from '#evidence/messages/token-verdict.j
 import { examineFolder, type ExaminedFile } from './examine-folder.js';
 import { openFolder, type Folder } from './folder.js';
 import { lookAhead } from './look-ahead.js';
-import { wordResult } from './result-words.js';
+import { wordResult } from './output/result-words.js';
 import { judgeDocument, type JudgedDocument } from './result.js';
 import type { CheckRow, DocumentResult } from './rows.js';
 import type { DocumentFile } from './source.js';

@@ -4,7 +4,7 @@ import type { TaiNs } from '#base/time/types.js';
 import type { Overdue } from '#evidence/age/overdue.js';
 import { isCovered, shownAnswer, type Answer, type Shown } from '#evidence/answer/answer.js';
 import type { NextStep } from '#evidence/answer/next-step.js';
-import type { Bilingual } from '#evidence/answer/text.js';
+import type { Bilingual } from '#evidence/messages/text.js';
 import type { OtherTaa, TaaName } from '#evidence/answer/token-verdict.js';
 import type { Closing } from '#evidence/doubts/closing.js';
 import type { Contradiction } from '#evidence/doubts/histories.js';

@@ -6,7 +6,7 @@ import { summariseCertificate } from '#evidence/answer/certificate.js';
 import { describeCertificate, describeRefusal } from '#evidence/messages/answers.js';
 import { chooseNextStep, type NextStep } from '#evidence/answer/next-step.js';
 import { codeOfRefusal, listReasonCodes, type ReasonCode, type Refusal } from '#evidence/reasons/reason.js';
-import type { Bilingual } from '#evidence/answer/text.js';
+import type { Bilingual } from '#evidence/messages/text.js';
 import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
 import type { TaaPools } from '#evidence/proof/taa-pools.js';
 import { examineAudits, type AuditFile } from '../examination/audits.js';

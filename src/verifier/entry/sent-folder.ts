@@ -10,7 +10,7 @@ import { isSignedData } from '#evidence/file-kinds.js';
 import { openFolder, type Folder } from '../documents/folder.js';
 import { isSkippedName, PROOF_EXTENSION, withoutExtension } from '../documents/names.js';
 import { outcomes } from '../documents/outcomes.js';
-import { wordResult } from '../documents/result-words.js';
+import { wordResult } from '../documents/output/result-words.js';
 import { judgeDocument } from '../documents/result.js';
 import type { DocumentResult } from '../documents/rows.js';
 import { bytesSource, type DocumentFile } from '../documents/source.js';

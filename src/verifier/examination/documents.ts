@@ -16,7 +16,7 @@ import {
   type CheckRecord,
   type Circumstances,
   type EvidenceRoles,
-} from '../documents/record.js';
+} from '../documents/output/record.js';
 import type { DocumentFile } from '../documents/source.js';
 import { tokensIn } from '../documents/tokens.js';
 import type { FileEvidence, FilesOfTaa } from './file-evidence.js';

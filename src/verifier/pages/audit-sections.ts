@@ -12,10 +12,10 @@ import {
   type Bilingual,
   type Line,
   type Section,
-} from '#evidence/answer/text.js';
+} from '#evidence/messages/text.js';
 import { methodLine } from '#evidence/messages/details/token-audit.js';
 import type { VerifiedBundle } from '#evidence/certificate/bundle.js';
-import { recoveryLine } from '#evidence/certificate/messages.js';
+import { recoveryLine } from '#evidence/messages/certificate.js';
 import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
 
 export function auditSection(audit: VerifiedBundle): Section {

@@ -9,12 +9,12 @@ import {
   untranslated,
   type Bilingual,
   type Section,
-} from '#evidence/answer/text.js';
+} from '#evidence/messages/text.js';
 import { MAX_DOUBTS_AGE } from '#evidence/answer/findings.js';
 import type { EvidenceSummary } from '#evidence/coverage/judge.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { closingLines } from '#evidence/messages/details/closing.js';
-import { timeText } from '../documents/table.js';
+import { timeText } from '../documents/output/table.js';
 import { reportTitle } from './check-report.js';
 import type { Headline } from './markup.js';
 import { fingerprintLabel } from './page-messages.js';

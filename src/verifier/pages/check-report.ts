@@ -13,7 +13,7 @@ import {
   type Bilingual,
   type Line,
   type Section,
-} from '#evidence/answer/text.js';
+} from '#evidence/messages/text.js';
 import {
   byName,
   contradictionLine,
@@ -29,7 +29,7 @@ import {
   warningsLine,
   withWarnings,
   type CheckRecord,
-} from '../documents/record.js';
+} from '../documents/output/record.js';
 import { overallResult, type DocumentResult } from '../documents/rows.js';
 import {
   countsOf,
@@ -42,7 +42,7 @@ import {
   timeText,
   warned,
   type Cell,
-} from '../documents/table.js';
+} from '../documents/output/table.js';
 import { legendOf } from './check-legend.js';
 import { sectionMarkup, tag, type Headline, type Markup, type Tag } from './markup.js';
 

@@ -1,6 +1,6 @@
 /** Messages that explain to a lay reader why the page cannot answer yet. */
 
-import { bilingual, type Bilingual } from '#evidence/answer/text.js';
+import { bilingual, type Bilingual } from '#evidence/messages/text.js';
 import type { FileKind, InputProblem } from './outcome.js';
 
 export const kindWords: Readonly<Record<FileKind, Bilingual>> = {

@@ -2,7 +2,7 @@
 
 import type { Language } from '#base/language.js';
 import { escapeHtml } from '#base/safe-text.js';
-import type { Line, Presentation, Section, Tone } from '#evidence/answer/text.js';
+import type { Line, Presentation, Section, Tone } from '#evidence/messages/text.js';
 import { toneMarks } from './page-messages.js';
 
 export interface Tag {

@@ -1,14 +1,14 @@
 /** What the page says while hourly lists of tokens or evidence files are still to be fetched. That is the usual state of a good document, and no finding against it. */
 
 import { isCovered } from '#evidence/answer/answer.js';
-import { bilingual, counted, joinSentences, type Bilingual } from '#evidence/answer/text.js';
+import { bilingual, counted, joinSentences, type Bilingual } from '#evidence/messages/text.js';
 import {
   abridged,
   contradictionLine,
   laboratoryLine,
   warningsLine,
   type CheckRecord,
-} from '../documents/record.js';
+} from '../documents/output/record.js';
 import type { DocumentResult } from '../documents/rows.js';
 import type { Headline } from './markup.js';
 

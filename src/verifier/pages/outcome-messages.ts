@@ -13,7 +13,7 @@ import {
   type Presentation,
   type Bilingual,
   type Section,
-} from '#evidence/answer/text.js';
+} from '#evidence/messages/text.js';
 import { describeOutsideEvidence } from '#evidence/messages/details/anchor.js';
 import { summariseCertificate, type JudgedCertificate } from '#evidence/answer/certificate.js';
 import type { Refusal } from '#evidence/reasons/reason.js';
@@ -33,9 +33,9 @@ import {
   onlyAttachmentIsGenuine,
   withoutGreen,
   type Envelope,
-} from '../documents/printed-messages.js';
+} from '../documents/output/printed-messages.js';
 import { pendingPublication, type StepAdvice } from '../examination/advice.js';
-import { describeVerdict } from '../examination/verdict-words.js';
+import { describeVerdict } from '../documents/output/verdict-words.js';
 import { mayBeDocument, type InputProblem, type NoAnswer, type VerifyOutcome } from './outcome.js';
 import { aboutFiles, problemWords, stepText } from './banner/advice.js';
 import { auditSection, listedAuditSection } from './audit-sections.js';

@@ -25,7 +25,7 @@ import type { CheckOptions } from '../documents/check.js';
 import { demandConfirmed, lacksConfirmation } from '../documents/confirmed.js';
 import { isGenesisName, isSkippedName } from '../documents/names.js';
 import type { PrintedEvidence, PrintedFault } from '../documents/printed-certificate.js';
-import type { Envelope } from '../documents/printed-messages.js';
+import type { Envelope } from '../documents/output/printed-messages.js';
 import {
   attachmentsOf,
   examineAudits,

@@ -1,6 +1,6 @@
 /** The static messages of the status page, and what all pages share. */
 
-import { bilingual } from '#evidence/answer/text.js';
+import { bilingual } from '#evidence/messages/text.js';
 
 export const statusWords = {
   title: bilingual('Service status', '稼働状況'),

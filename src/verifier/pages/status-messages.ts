@@ -12,7 +12,7 @@ import {
   type Line,
   type Bilingual,
   type Tone,
-} from '#evidence/answer/text.js';
+} from '#evidence/messages/text.js';
 import type { PublicStatus, ServiceState, SiteState, VerifiedStatus } from './status.js';
 
 /** How far a visitor's clock may be slow before the page warns about it. */

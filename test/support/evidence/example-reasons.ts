@@ -1,7 +1,7 @@
 /** An example of every reason, for tests of all sentences. */
 
 import { builtinLeapTable, taiFromDate } from '#base/time/leap-table.js';
-import { untranslated } from '#evidence/answer/text.js';
+import { untranslated } from '#evidence/messages/text.js';
 import type { Reason } from '#evidence/reasons/reason.js';
 import { reasonTable } from '#evidence/reasons/table.js';
 

@@ -26,7 +26,7 @@ import { readMomentQuery, type Asked, type FromLog, type JudgedMoment } from '#e
 import { judgeFetchedMoment } from '#evidence/proof/judges.js';
 import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { closingJson } from '#operations/operator/closing-text.js';
-import { describeVerdict } from '#verifier/examination/verdict-words.js';
+import { describeVerdict } from '#verifier/documents/output/verdict-words.js';
 import type { Json } from '../../../shared/output/output.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { jsonOf } from '../../cli/answers.js';

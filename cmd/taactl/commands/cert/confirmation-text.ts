@@ -1,7 +1,7 @@
 /** Describes how the measuring clock was confirmed, for a reader who has only the certificate. */
 
-import { bilingual, type Bilingual, type Line } from '#evidence/answer/text.js';
-import { outageLine } from '#evidence/certificate/messages.js';
+import { bilingual, type Bilingual, type Line } from '#evidence/messages/text.js';
+import { outageLine } from '#evidence/messages/certificate.js';
 import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
 import { detail } from './moment-text.js';
 

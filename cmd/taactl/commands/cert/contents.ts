@@ -6,7 +6,7 @@ import { taiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
 import type { Language } from '#base/language.js';
 import { closingLines } from '#evidence/messages/details/closing.js';
-import { bilingual, wholeSecond } from '#evidence/answer/text.js';
+import { bilingual, wholeSecond } from '#evidence/messages/text.js';
 import { describeDoubt } from '#evidence/messages/details/findings.js';
 import { leapTableOf } from '#evidence/answer/leap-seconds.js';
 import { readMeasurementRecord, recordOf } from '#evidence/log/audit-records.js';

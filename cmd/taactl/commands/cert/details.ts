@@ -2,9 +2,9 @@
 
 import { leapTableOf } from '#evidence/answer/leap-seconds.js';
 import type { Refusal } from '#evidence/reasons/reason.js';
-import { bilingual, instant, laboratoryCaveat, untranslated, type Line } from '#evidence/answer/text.js';
+import { bilingual, instant, laboratoryCaveat, untranslated, type Line } from '#evidence/messages/text.js';
 import type { VerifiedBundle } from '#evidence/certificate/bundle.js';
-import { recoveryLine, sourceName } from '#evidence/certificate/messages.js';
+import { recoveryLine, sourceName } from '#evidence/messages/certificate.js';
 import { midpoint } from '#evidence/certificate/statement.js';
 import type { RecoveredBoundary } from '#evidence/members/membership-chain.js';
 import { recoveryText } from '../recovery/answers.js';

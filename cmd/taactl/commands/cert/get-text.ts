@@ -1,6 +1,6 @@
 /** What `taactl cert get` says about the files that it writes or cannot write, in English and Japanese. Scripts read the English names. */
 
-import { bilingual, type Line } from '#evidence/answer/text.js';
+import { bilingual, type Line } from '#evidence/messages/text.js';
 import { detail } from './moment-text.js';
 
 const labels = {

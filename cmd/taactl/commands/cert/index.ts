@@ -6,7 +6,7 @@ import type { LaterFacts } from '#operations/auditor/evidence/later-facts.js';
 import { nodeVerifier } from '#base/crypto.js';
 import type { Findings } from '#evidence/answer/findings.js';
 import { leapTableOf } from '#evidence/answer/leap-seconds.js';
-import type { Line } from '#evidence/answer/text.js';
+import type { Line } from '#evidence/messages/text.js';
 import { describeFindings } from '#evidence/messages/answers.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { verifyGenesis } from '#evidence/genesis.js';

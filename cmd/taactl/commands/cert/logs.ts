@@ -2,7 +2,7 @@
 
 import type { Language } from '#base/language.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
-import { joinClauses } from '#evidence/answer/text.js';
+import { joinClauses } from '#evidence/messages/text.js';
 import { unitNotHeld } from '#evidence/answer/token-verdict.js';
 import { asClauses } from '#evidence/messages/render.js';
 import type { MomentQuery } from '#evidence/moment/index.js';

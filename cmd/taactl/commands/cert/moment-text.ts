@@ -18,7 +18,7 @@ import {
   type Bilingual,
   type Line,
   type Tone,
-} from '#evidence/answer/text.js';
+} from '#evidence/messages/text.js';
 import type { AnswerWords } from '#evidence/messages/answers.js';
 import { isOpenEnded, type Doubt, type DoubtPeriod } from '#evidence/doubts/doubt.js';
 import { posixLabel } from '#base/calendar.js';

@@ -1,7 +1,7 @@
 /** `taactl cert verify FILE.pdf`: finds the printed certificate among the arguments, takes out its attachments, and words the answer. */
 
 import type { JudgedCertificate } from '#evidence/answer/certificate.js';
-import { bilingual, type Bilingual, type Line, joinClauses } from '#evidence/answer/text.js';
+import { bilingual, type Bilingual, type Line, joinClauses } from '#evidence/messages/text.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { readFileOf } from '#operations/operator/trust.js';
 import type { PrintedEvidence } from '#verifier/documents/printed-certificate.js';
@@ -10,7 +10,7 @@ import {
   comparisonLines,
   describeAttachedCertificate,
   withoutGreen,
-} from '#verifier/documents/printed-messages.js';
+} from '#verifier/documents/output/printed-messages.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import { isAudit } from '#verifier/examination/audits.js';
 import { recognise } from '#verifier/examination/kinds.js';

@@ -3,7 +3,7 @@
 import { nodeVerifier } from '#base/crypto.js';
 import type { Language } from '#base/language.js';
 import type { RefusalCode } from '#evidence/reasons/reason.js';
-import { bilingual, type Bilingual } from '#evidence/answer/text.js';
+import { bilingual, type Bilingual } from '#evidence/messages/text.js';
 import { verifyNamedGenesis } from '#evidence/fingerprint.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { usageError } from '#operations/cluster-client/errors.js';

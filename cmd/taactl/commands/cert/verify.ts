@@ -17,7 +17,7 @@ import { readToken } from '#evidence/time-stamp-token.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { readFileOf } from '#operations/operator/trust.js';
 import { fileKinds } from '#platform/files/named-file.js';
-import { aboutAttachments } from '#verifier/documents/printed-messages.js';
+import { aboutAttachments } from '#verifier/documents/output/printed-messages.js';
 import {
   examineAudits,
   isAudit,

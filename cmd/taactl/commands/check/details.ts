@@ -3,7 +3,7 @@
 import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
-import { untranslated, type Line } from '#evidence/answer/text.js';
+import { untranslated, type Line } from '#evidence/messages/text.js';
 import { asClauses } from '#evidence/messages/render.js';
 import { ProofError } from '#operations/auditor/evidence/leaf-proof.js';
 import { CliError } from '#operations/cluster-client/errors.js';
@@ -17,16 +17,16 @@ import {
   linesWithoutGenesis,
   stampTitle,
   withoutDetailsLine,
-} from '#verifier/documents/details/messages.js';
+} from '#verifier/documents/output/details/messages.js';
 import {
   detailsOfStamp,
   isForDocument,
   judgedStamps,
   type JudgedStamp,
   type TaaDetails,
-} from '#verifier/documents/details/stamps.js';
+} from '#verifier/documents/output/details/stamps.js';
 import type { Folder } from '#verifier/documents/folder.js';
-import { byName } from '#verifier/documents/record.js';
+import { byName } from '#verifier/documents/output/record.js';
 import { isMatching } from '#verifier/documents/rows.js';
 import { renderFitted } from '../../../shared/output/layout.js';
 import { renderFields } from '../../../shared/output/table.js';

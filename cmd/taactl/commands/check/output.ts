@@ -8,8 +8,8 @@ import { exitCodes } from '#operations/cluster-client/errors.js';
 import type { FetchFailure } from '#operations/fetching/cached-server.js';
 import { utc } from '#operations/operator/time-text.js';
 import type { TaiNs } from '#base/time/types.js';
-import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
-import { csvOfCheck } from '#verifier/documents/csv.js';
+import { bilingual, joinSentences, type Bilingual } from '#evidence/messages/text.js';
+import { csvOfCheck } from '#verifier/documents/output/csv.js';
 import {
   laboratoryLine,
   noteLines,
@@ -18,9 +18,9 @@ import {
   totalsOf,
   withWarnings,
   type CheckRecord,
-} from '#verifier/documents/record.js';
+} from '#verifier/documents/output/record.js';
 import { overallResult } from '#verifier/documents/rows.js';
-import { isExpired, notJudgedNote, timeText } from '#verifier/documents/table.js';
+import { isExpired, notJudgedNote, timeText } from '#verifier/documents/output/table.js';
 import { printDocument, type Json, type OutputFormat } from '../../../shared/output/output.js';
 import { isSized, columnsOf, renderFitted } from '../../../shared/output/layout.js';
 import { documentCard, documentTable } from './text.js';

@@ -9,7 +9,7 @@ import { codeOf, messageOf } from '#base/thrown.js';
 import { writeKeepingMode } from '#platform/files/atomic-file.js';
 import type { TaiNs } from '#base/time/types.js';
 import { JudgeNotReady } from '#evidence/answer/judge-not-ready.js';
-import { bilingual, untranslated, type Bilingual } from '#evidence/answer/text.js';
+import { bilingual, untranslated, type Bilingual } from '#evidence/messages/text.js';
 import { asClauses } from '#evidence/messages/render.js';
 import { cannotProveCurrent } from '#evidence/messages/sentences/covered.js';
 import { repeatedFields } from '#evidence/reasons/repeated-fields.js';

@@ -5,7 +5,7 @@ import { hexOf } from '#base/bytes.js';
 import type { Language } from '#base/language.js';
 import { safeText } from '#base/safe-text.js';
 import type { TaiNs } from '#base/time/types.js';
-import { bilingual } from '#evidence/answer/text.js';
+import { bilingual } from '#evidence/messages/text.js';
 import type { Judge } from '#evidence/answer/token-verdict.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { distinctGeneses, type TaaPool } from '#evidence/proof/taa-pools.js';

@@ -2,9 +2,15 @@
 
 import type { Language } from '#base/language.js';
 import { shownAnswer } from '#evidence/answer/answer.js';
-import { byName, hasSeveralTaas, type CheckRecord } from '#verifier/documents/record.js';
+import { byName, hasSeveralTaas, type CheckRecord } from '#verifier/documents/output/record.js';
 import type { DocumentResult } from '#verifier/documents/rows.js';
-import { cellText, documentCells, documentTitles, resultWord, warned } from '#verifier/documents/table.js';
+import {
+  cellText,
+  documentCells,
+  documentTitles,
+  resultWord,
+  warned,
+} from '#verifier/documents/output/table.js';
 import { wrapProse } from '../../../shared/output/prose.js';
 import { printable, renderFields, renderTable, widthOf, withMaxWidth } from '../../../shared/output/table.js';
 

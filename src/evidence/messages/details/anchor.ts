@@ -8,14 +8,7 @@ import {
   type ProvingAnchor,
 } from '../../moment/anchors.js';
 import type { JudgedMoment } from '../../moment/index.js';
-import {
-  bidiIsolate,
-  bilingual,
-  joinSentences,
-  wholeSecond,
-  type Bilingual,
-  type Line,
-} from '../../answer/text.js';
+import { bidiIsolate, bilingual, joinSentences, wholeSecond, type Bilingual, type Line } from '../text.js';
 import { fetchBracketCommand } from './commands.js';
 
 const line = (tone: NonNullable<Line['tone']>, text: Bilingual): Line => ({

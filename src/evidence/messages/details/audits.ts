@@ -1,15 +1,7 @@
 /** The lines that list the audits around a moment, in English and Japanese. */
 
 import type { LeapTable } from '#base/time/leap-table.js';
-import {
-  bilingual,
-  instant,
-  joinSentences,
-  length,
-  type Bilingual,
-  type Line,
-  type Tone,
-} from '../../answer/text.js';
+import { bilingual, instant, joinSentences, length, type Bilingual, type Line, type Tone } from '../text.js';
 import type { JudgedMoment } from '../../moment/index.js';
 import type {
   AbsentAudits,

@@ -1,13 +1,6 @@
 /** The messages that tell a reader what a Yes rests on, such as the token's record, and what the Yes does not say. */
 
-import {
-  bidiIsolate,
-  bilingual,
-  joinSentences,
-  length,
-  type Bilingual,
-  type Line,
-} from '../../answer/text.js';
+import { bidiIsolate, bilingual, joinSentences, length, type Bilingual, type Line } from '../text.js';
 import type { Basis } from '../../moment/basis.js';
 import type { JudgedMoment } from '../../moment/index.js';
 import { isConfirmed } from '../../moment/recording.js';

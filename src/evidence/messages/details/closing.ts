@@ -3,7 +3,7 @@
 import { hexOf } from '#base/bytes.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import type { Closing } from '../../doubts/closing.js';
-import { bilingual, joinSentences, wholeSecond, type Bilingual, type Line } from '../../answer/text.js';
+import { bilingual, joinSentences, wholeSecond, type Bilingual, type Line } from '../text.js';
 
 export const fetchFromArchive = bilingual(
   'The TAA has closed, so the keeper of its archive must do that, with --data-dir ARCHIVE --genesis FILE.',

@@ -1,7 +1,7 @@
 /** Messages about doubts files that contradict each other (../../doubts/histories.ts). */
 
 import type { Contradiction } from '../../doubts/histories.js';
-import { bilingual, joinSentences, type Line } from '../../answer/text.js';
+import { bilingual, joinSentences, type Line } from '../text.js';
 
 export const contradictionWarning = bilingual(
   "The TAA has signed lists of doubts that contradict each other, so its log was rewritten or holds a false record. The doubts of both lists count. Keep all these files, and give them to the TAA's auditor.",

@@ -11,7 +11,7 @@ import {
   joinSentences,
   type Bilingual,
   type Line,
-} from '../../answer/text.js';
+} from '../text.js';
 import { tsaNameIn } from '../../answer/tsa-name.js';
 import type { DoubtSetAside } from '../../explanation/set-aside.js';
 import { claimedMoment } from '../../moment/accuracy.js';

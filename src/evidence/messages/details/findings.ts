@@ -3,7 +3,7 @@
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { Judged, Missing } from '../../answer/answer.js';
 import { doubtReasons } from '../../answer/doubt-reasons.js';
-import { bilingual, joinSentences, wholeSecond, type Bilingual, type Line } from '../../answer/text.js';
+import { bilingual, joinSentences, wholeSecond, type Bilingual, type Line } from '../text.js';
 import { amendmentKindOf, isOpenEnded, isWithdrawn, type Doubt } from '../../doubts/doubt.js';
 import { countsRestrictions } from '../../moment/facts.js';
 import type { JudgedMoment } from '../../moment/index.js';

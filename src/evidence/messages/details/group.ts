@@ -1,7 +1,7 @@
 /** What the answer says about a token whose time-stamping unit serves several devices. */
 
 import { deviceCause } from '../../answer/moment-reasons.js';
-import { bidiIsolate, bilingual, joinSentences, type Bilingual, type Line } from '../../answer/text.js';
+import { bidiIsolate, bilingual, joinSentences, type Bilingual, type Line } from '../text.js';
 import type { GroupMember, JudgedMoment } from '../../moment/index.js';
 import { asClauses } from '../render.js';
 import { termsFor, type Reader } from '../terms.js';

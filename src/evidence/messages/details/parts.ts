@@ -3,7 +3,7 @@
 import { hexOf } from '#base/bytes.js';
 import { sha256 } from '#base/crypto.js';
 import { auditNumber, leaseEnd, type Part } from '../../answer/parts.js';
-import { bidiIsolate, bilingual, length, type Bilingual } from '../../answer/text.js';
+import { bidiIsolate, bilingual, length, type Bilingual } from '../text.js';
 import { distinguishedName } from '../../answer/tsa-name.js';
 import type { VerifiedBundle } from '../../certificate/bundle.js';
 import { widestLimit } from '../../moment/facts.js';

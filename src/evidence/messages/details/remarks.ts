@@ -1,7 +1,7 @@
 /** The sentence that follows the reason of a part in the details, for auditors: what to fetch, or what to keep in mind. */
 
 import { taiNs } from '#base/time/types.js';
-import { bilingual, instant, type Bilingual } from '../../answer/text.js';
+import { bilingual, instant, type Bilingual } from '../text.js';
 import type { JudgedMoment } from '../../moment/index.js';
 import type { Reason, ReasonCode } from '../../reasons/reason.js';
 import type { Terms } from '../terms.js';

@@ -6,7 +6,7 @@ import type { TokenAudit } from '../../certificate/token-audit.js';
 import { isFromTwoSites } from '../../moment/facts.js';
 import type { JudgedMoment } from '../../moment/index.js';
 import type { TsaFailure } from '../../token/audit.js';
-import { bidiIsolate, bilingual, length, type Line } from '../../answer/text.js';
+import { bidiIsolate, bilingual, length, type Line } from '../text.js';
 
 /** Why a TSA gave no usable token, in the few words that notices, reports and the console show. */
 export const tsaFailureTitles: Readonly<Record<Language, Readonly<Record<TsaFailure, string>>>> = {

@@ -1,7 +1,7 @@
 /** The sentences that tell the reader what to do. */
 
 import type { TaiNs } from '#base/time/types.js';
-import { bilingual, type Bilingual } from '../../answer/text.js';
+import { bilingual, type Bilingual } from '../text.js';
 import { dateText, type Sentences } from './sentence.js';
 
 const checkAgain = bilingual('check again with newer evidence', '新しい証拠で検証し直してください');

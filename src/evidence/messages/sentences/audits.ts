@@ -5,7 +5,7 @@
 
 import type { LeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
-import { bidiIsolate, bilingual, instant, length, type Bilingual } from '../../answer/text.js';
+import { bidiIsolate, bilingual, instant, length, type Bilingual } from '../text.js';
 import { MAX_INTERVALS_APART } from '../../moment/audits.js';
 import type { Restriction } from '../../moment/restriction.js';
 import type { Prohibited } from '../../reasons/table.js';

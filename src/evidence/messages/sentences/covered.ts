@@ -2,7 +2,7 @@
 
 import type { TaiNs } from '#base/time/types.js';
 import type { Answer, Shown } from '../../answer/answer.js';
-import { bilingual, type Bilingual } from '../../answer/text.js';
+import { bilingual, type Bilingual } from '../text.js';
 import type { Basis } from '../../moment/basis.js';
 import type { ReasonWith } from '../../reasons/reason.js';
 import { answerWord } from '../answer-words.js';

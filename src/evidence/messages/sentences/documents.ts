@@ -1,6 +1,6 @@
 /** The sentences that say whether a document is the one that was stamped. */
 
-import { bidiIsolate, bilingual, counted } from '../../answer/text.js';
+import { bidiIsolate, bilingual, counted } from '../text.js';
 import { dateText, type Sentences } from './sentence.js';
 
 export const documentSentences = {

@@ -1,7 +1,7 @@
 /** The sentences about doubts. */
 
 import type { LeapTable } from '#base/time/leap-table.js';
-import { bilingual, type Bilingual } from '../../answer/text.js';
+import { bilingual, type Bilingual } from '../text.js';
 import { isOpenEnded, type Doubt, type DoubtPeriod } from '../../doubts/doubt.js';
 import type { Reported } from '../../reasons/table.js';
 import { dateText, type Sentences } from './sentence.js';

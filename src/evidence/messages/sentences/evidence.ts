@@ -2,7 +2,7 @@
 
 import { taiFromDate } from '#base/time/leap-table.js';
 import type { Answer } from '../../answer/answer.js';
-import { bidiIsolate, bilingual, capitalised, type Bilingual } from '../../answer/text.js';
+import { bidiIsolate, bilingual, capitalised, type Bilingual } from '../text.js';
 import type { AuditAnchor } from '../../moment/anchors.js';
 import { answerWord } from '../answer-words.js';
 import { refusalText } from '../refusal.js';

@@ -1,6 +1,6 @@
 /** The sentences about files that cannot be checked. */
 
-import { bilingual, type Bilingual } from '../../answer/text.js';
+import { bilingual, type Bilingual } from '../text.js';
 import type { UnsearchedPart } from '../../reasons/table.js';
 import type { Sentences } from './sentence.js';
 

@@ -1,6 +1,6 @@
 /** The sentences about what later revisions did to a PDF. None repeats text from the file. */
 
-import { bilingual, type Bilingual } from '../../answer/text.js';
+import { bilingual, type Bilingual } from '../text.js';
 import type { Addition } from '../../reasons/table.js';
 import { dateText, type Sentences } from './sentence.js';
 

@@ -2,7 +2,7 @@
 
 import { builtinLeapTable, type LeapTable } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
-import { wholeSecond, type Bilingual } from '../../answer/text.js';
+import { wholeSecond, type Bilingual } from '../text.js';
 import type { Reason, ReasonCode, ReasonWith } from '../../reasons/reason.js';
 import type { Terms } from '../terms.js';
 

@@ -1,6 +1,6 @@
 /** The sentences about who made a token: its signer, its record, and the devices that share its key. */
 
-import { bidiIsolate, bilingual } from '../../answer/text.js';
+import { bidiIsolate, bilingual } from '../text.js';
 import type { Sentences } from './sentence.js';
 
 export const signerSentences = {

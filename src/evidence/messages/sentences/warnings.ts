@@ -1,6 +1,6 @@
 /** The sentences whose codes programs do not get: the warnings about a document, and the text of a caller's own judge. */
 
-import { bidiIsolate, bilingual, counted } from '../../answer/text.js';
+import { bidiIsolate, bilingual, counted } from '../text.js';
 import { partNames } from './files.js';
 import { dateText, type Sentences } from './sentence.js';
 

@@ -1,8 +1,8 @@
 /** The words for the advice of an examination: which file is wrong or missing, and whom to ask for what. */
 
-import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
-import { abridged } from '../../documents/record.js';
-import { timeText } from '../../documents/table.js';
+import { bilingual, joinSentences, type Bilingual } from '#evidence/messages/text.js';
+import { abridged } from '../../documents/output/record.js';
+import { timeText } from '../../documents/output/table.js';
 import type { Advice, FileProblem, StepAdvice } from '../../examination/advice.js';
 import { someNames } from '../check-report.js';
 

@@ -1,6 +1,6 @@
 /** Chooses the banner after a check of documents. It is green only if that covers every file that the visitor gave. */
 
-import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
+import { bilingual, joinSentences, type Bilingual } from '#evidence/messages/text.js';
 import { listAdvice, stepsFor } from '../../examination/advice.js';
 import { resultHeadline } from '../check-report.js';
 import type { CheckedOnPage } from '../checking.js';

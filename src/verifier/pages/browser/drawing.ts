@@ -1,7 +1,7 @@
 // Renders answers into the page. Strings only ever become text nodes, so file contents cannot inject markup.
 
 import { languages, type Bilingual, type Language } from '#base/language.js';
-import type { Presentation } from '#evidence/answer/text.js';
+import type { Presentation } from '#evidence/messages/text.js';
 import { headlineMarkup, sectionMarkup, type Markup, type Tag } from '../markup.js';
 
 /** The first match of the selector, which the markup of the page always has. */

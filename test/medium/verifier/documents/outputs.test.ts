@@ -10,7 +10,7 @@ import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { reportMarkup, resultHeadline } from '#verifier/pages/check-report.js';
 import { htmlOf, tag } from '#verifier/pages/markup.js';
 import { reportPage } from '#verifier/pages/pages.js';
-import { untranslated } from '#evidence/answer/text.js';
+import { untranslated } from '#evidence/messages/text.js';
 import type { TokenJudge } from '#verifier/index.js';
 import {
   april,

@@ -3,9 +3,9 @@
 import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import test from 'ava';
-import { csvOfCheck } from '#verifier/documents/csv.js';
-import { totalsLine } from '#verifier/documents/record.js';
-import { cellText, documentCells } from '#verifier/documents/table.js';
+import { csvOfCheck } from '#verifier/documents/output/csv.js';
+import { totalsLine } from '#verifier/documents/output/record.js';
+import { cellText, documentCells } from '#verifier/documents/output/table.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { resultHeadline } from '#verifier/pages/check-report.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
@@ -13,7 +13,7 @@ import { answerForToken, examineNamed } from '../../../support/verifier/pages/na
 import { answerOf } from '#verifier/pages/outcome-messages.js';
 import { reportPage } from '#verifier/pages/pages.js';
 import { taiNs } from '#base/time/types.js';
-import { untranslated } from '#evidence/answer/text.js';
+import { untranslated } from '#evidence/messages/text.js';
 import {
   combineJudges,
   describeMoment,

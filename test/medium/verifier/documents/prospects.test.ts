@@ -1,7 +1,7 @@
 /** The result of a document names only a prospect that can come true for that document, and only advice that fits its token. */
 
 import test from 'ava';
-import type { Bilingual } from '#evidence/answer/text.js';
+import type { Bilingual } from '#evidence/messages/text.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { verdictOfMoment, type JudgedMoment, type TokenVerdict } from '#verifier/index.js';
 import { RecordingScene } from '../../../support/evidence/stories/recording-stories.js';

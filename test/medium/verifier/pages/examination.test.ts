@@ -7,7 +7,7 @@ import { bracketFromLog } from '#operations/auditor/evidence/bracket.js';
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
 import { encodePem } from '#platform/pki/pem.js';
-import type { Presentation } from '#evidence/answer/text.js';
+import type { Presentation } from '#evidence/messages/text.js';
 import { readGivenFile, recogniseOnPage } from '#verifier/pages/given-files.js';
 import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { withFiles } from '#verifier/pages/same-names.js';

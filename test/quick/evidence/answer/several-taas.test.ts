@@ -4,7 +4,7 @@ import test from 'ava';
 import { DAY, taiNs } from '#base/time/types.js';
 import type { Answer } from '#evidence/answer/answer.js';
 import { combineAnswers, type TaaAnswer } from '#evidence/answer/several-taas.js';
-import { untranslated } from '#evidence/answer/text.js';
+import { untranslated } from '#evidence/messages/text.js';
 import { asClauses } from '#evidence/messages/render.js';
 import type { Doubt } from '#evidence/doubts/doubt.js';
 

@@ -4,7 +4,7 @@ import test from 'ava';
 import { bareVerdict } from '#evidence/answer/token-verdict.js';
 import { asClauses } from '#evidence/messages/render.js';
 import { wordVerdict } from '#evidence/messages/token-verdict.js';
-import { headwords } from '#verifier/documents/table.js';
+import { headwords } from '#verifier/documents/output/table.js';
 import type { TokenJudge } from '#verifier/index.js';
 import { legendOf } from '#verifier/pages/check-legend.js';
 import { checkWords, headlines } from '#verifier/pages/check-messages.js';

@@ -5,15 +5,15 @@ import { adaptJudge } from '#verifier/documents/check.js';
 import { packageVersion } from '#platform/program/version.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { reportPage } from '#verifier/pages/pages.js';
-import { untranslated } from '#evidence/answer/text.js';
-import { csvOfCheck } from '#verifier/documents/csv.js';
-import { noteLines, totalsOf } from '#verifier/documents/record.js';
+import { untranslated } from '#evidence/messages/text.js';
+import { csvOfCheck } from '#verifier/documents/output/csv.js';
+import { noteLines, totalsOf } from '#verifier/documents/output/record.js';
 import { examineDocument } from '#verifier/documents/examine.js';
 import { algorithmNotJudged } from '#verifier/documents/outcomes.js';
 import { Digests } from '#verifier/documents/pairing/digests.js';
 import { judgeDocument } from '#verifier/documents/result.js';
 import { examineToken } from '#verifier/documents/stamp.js';
-import { cellText, documentCells } from '#verifier/documents/table.js';
+import { cellText, documentCells } from '#verifier/documents/output/table.js';
 import {
   bytesSource,
   overallResult,

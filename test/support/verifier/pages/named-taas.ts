@@ -1,7 +1,7 @@
 /** The page as it answers a visitor who has typed the fingerprint of each genesis among the files. */
 
 import type { TaiNs } from '#base/time/types.js';
-import { bilingual, type Bilingual, type Presentation } from '#evidence/answer/text.js';
+import { bilingual, type Bilingual, type Presentation } from '#evidence/messages/text.js';
 import { hashGenesisFile } from '#evidence/fingerprint.js';
 import { examine, type VerifyOutcome, type VerifyRequest } from '#verifier/pages/outcome.js';
 import { FIRST_DAY } from '../../today.js';

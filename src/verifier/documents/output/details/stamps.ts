@@ -5,14 +5,14 @@
  */
 
 import { summariseMoment, type TaaName } from '#evidence/answer/token-verdict.js';
-import type { Bilingual } from '#evidence/answer/text.js';
+import type { Bilingual } from '#evidence/messages/text.js';
 import type { JudgedMoment } from '#evidence/moment/index.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
 import type { TaaPools } from '#evidence/proof/taa-pools.js';
 import type { Reason } from '#evidence/reasons/reason.js';
-import type { CheckedDocument } from '../check.js';
-import { isMatching, type CheckRow } from '../rows.js';
-import type { FoundStamp } from '../stamp.js';
+import type { CheckedDocument } from '../../check.js';
+import { isMatching, type CheckRow } from '../../rows.js';
+import type { FoundStamp } from '../../stamp.js';
 import { explainDifference, type Demands } from './differences.js';
 
 export interface JudgedStamp {

@@ -1,10 +1,10 @@
 /** Describes the circumstances of an audit certificate in English and Japanese: its time source, an outage of that source, and recoveries. */
 
 import { MINUTE, NS_PER_S } from '#base/time/types.js';
-import { bidiIsolate, bilingual, type Bilingual, type Line } from '../answer/text.js';
+import { bidiIsolate, bilingual, type Bilingual, type Line } from './text.js';
 import type { RecoveredBoundary } from '../members/membership-chain.js';
-import type { StatedOutage } from './outage.js';
-import type { TimeAuditStatement } from './statement.js';
+import type { StatedOutage } from '../certificate/outage.js';
+import type { TimeAuditStatement } from '../certificate/statement.js';
 
 /** The name that a laboratory's policy gives its time source. */
 const LABORATORY_SOURCE = 'laboratory, not UTC(NICT)';

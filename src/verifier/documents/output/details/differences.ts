@@ -5,10 +5,10 @@
 
 import { isCovered, shownAnswer } from '#evidence/answer/answer.js';
 import { gravestFirst } from '#evidence/answer/rankings.js';
-import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
+import { bilingual, joinSentences, type Bilingual } from '#evidence/messages/text.js';
 import type { TaaName, Verdict } from '#evidence/answer/token-verdict.js';
 import { explainAnswer } from '#evidence/messages/render.js';
-import type { CheckRow } from '../rows.js';
+import type { CheckRow } from '../../rows.js';
 import { headwords } from '../table.js';
 
 /** What the user has demanded beyond a Yes. */

@@ -4,9 +4,9 @@ import { csvOf } from '#base/csv.js';
 import { languages, type Language } from '#base/language.js';
 import type { TaiNs } from '#base/time/types.js';
 import { basisNames } from '#evidence/messages/sentences/covered.js';
-import { bilingual, joinSentences, type Bilingual } from '#evidence/answer/text.js';
+import { bilingual, joinSentences, type Bilingual } from '#evidence/messages/text.js';
 import { hasSeveralTaas, laboratoryLine, type CheckRecord } from './record.js';
-import type { CheckRow, DocumentResult, StampKind } from './rows.js';
+import type { CheckRow, DocumentResult, StampKind } from '../rows.js';
 import { headwords, integrityWords, notJudgedNote, resultWord, timeText } from './table.js';
 
 const kindNames: Readonly<Record<StampKind, Bilingual>> = {

@@ -6,17 +6,9 @@
 import { safeText } from '#base/safe-text.js';
 import { abs } from '#base/time/arithmetic.js';
 import { leapTableOf } from '../answer/leap-seconds.js';
-import {
-  bilingual,
-  instant,
-  length,
-  untranslated,
-  wholeSecond,
-  type Bilingual,
-  type Line,
-} from '../answer/text.js';
-import { sourceName } from './messages.js';
-import { midpoint, type Difference, type TimeAuditStatement } from './statement.js';
+import { bilingual, instant, length, untranslated, wholeSecond, type Bilingual, type Line } from './text.js';
+import { sourceName } from './certificate.js';
+import { midpoint, type Difference, type TimeAuditStatement } from '../certificate/statement.js';
 
 /** One link of the chain of traceability, or the sum of the links. */
 export interface PrintedDifference {

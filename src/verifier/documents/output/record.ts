@@ -12,12 +12,12 @@ import {
   joinSentences,
   laboratoryCaveat,
   type Bilingual,
-} from '#evidence/answer/text.js';
+} from '#evidence/messages/text.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { closingSentences } from '#evidence/messages/details/closing.js';
 import { contradictionWarning } from '#evidence/messages/details/contradiction.js';
-import type { CheckedDocument } from './check.js';
-import type { Folder } from './folder.js';
+import type { CheckedDocument } from '../check.js';
+import type { Folder } from '../folder.js';
 import {
   countRow,
   shownResult,
@@ -26,7 +26,7 @@ import {
   type Explained,
   type ShownTotals,
   type Totals,
-} from './rows.js';
+} from '../rows.js';
 import { isExpired, timeText, totalsAfter } from './table.js';
 
 /** A TAA whose evidence was trusted. */

@@ -3,9 +3,9 @@
 import type { TaiNs } from '#base/time/types.js';
 import { asClauses, asSentences, explainAnswer } from '#evidence/messages/render.js';
 import { distinctReasons, listReasonCodes } from '#evidence/reasons/reason.js';
-import type { JudgedDocument } from './result.js';
-import type { CheckRow, DocumentResult, Explained, Outcome } from './rows.js';
-import type { JudgedRow } from './stamp-row.js';
+import type { JudgedDocument } from '../result.js';
+import type { CheckRow, DocumentResult, Explained, Outcome } from '../rows.js';
+import type { JudgedRow } from '../stamp-row.js';
 
 const explain = ({ answer, reasons }: Outcome, now: TaiNs | undefined): Required<Explained> => ({
   answer,

@@ -2,13 +2,13 @@
 
 import type { TaiNs } from '#base/time/types.js';
 import { isCovered, shownAnswer } from '#evidence/answer/answer.js';
-import { bidiIsolate, bilingual, instant, untranslated } from '#evidence/answer/text.js';
+import { bidiIsolate, bilingual, instant, untranslated } from '#evidence/messages/text.js';
 import type { Verdict } from '#evidence/answer/token-verdict.js';
 import type { AnswerWords } from '#evidence/messages/answers.js';
 import { asSentences, explainAnswer } from '#evidence/messages/render.js';
-import { outcomes } from '../documents/outcomes.js';
-import { headwords, timeText, warned } from '../documents/table.js';
-import { stolenKey } from '../documents/warnings.js';
+import { outcomes } from '../outcomes.js';
+import { headwords, timeText, warned } from './table.js';
+import { stolenKey } from '../warnings.js';
 
 /** @param verdict null without evidence @param genTime the time that the token states */
 export function describeVerdict(verdict: Verdict | null, genTime: TaiNs, now: TaiNs): AnswerWords {

@@ -11,10 +11,10 @@ import {
   type Bilingual,
   type Line,
   type Tone,
-} from '#evidence/answer/text.js';
-import { printedValues } from '#evidence/certificate/printed-values.js';
+} from '#evidence/messages/text.js';
+import { printedValues } from '#evidence/messages/printed-values.js';
 import type { TimeAuditStatement } from '#evidence/certificate/statement.js';
-import type { PrintedFault } from './printed-certificate.js';
+import type { PrintedFault } from '../printed-certificate.js';
 
 const onlyAttachments = bilingual(
   'This answer is about the attached certificate only. The printed text is not checked.',

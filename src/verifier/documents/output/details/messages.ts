@@ -1,12 +1,12 @@
 /** The titles and lines of `taactl check --details`, in English and Japanese. */
 
 import { outsideDateReason } from '#evidence/answer/outside-date.js';
-import { bidiIsolate, bilingual, counted, type Bilingual, type Line } from '#evidence/answer/text.js';
+import { bidiIsolate, bilingual, counted, type Bilingual, type Line } from '#evidence/messages/text.js';
 import { evidenceLines } from '#evidence/messages/answers.js';
 import { asSentences } from '#evidence/messages/render.js';
 import type { JudgedMoment } from '#evidence/moment/index.js';
 import { checkSignature } from '#evidence/time-stamp-token.js';
-import type { CheckRow } from '../rows.js';
+import type { CheckRow } from '../../rows.js';
 import { headwords, timeText } from '../table.js';
 import { clockWord } from './differences.js';
 import { isForDocument, type JudgedStamp, type TaaDetails } from './stamps.js';

@@ -15,8 +15,8 @@ import {
   wholeSecond,
   type Bilingual,
   type Tone,
-} from '#evidence/answer/text.js';
-import { baseName, withoutExtension } from './names.js';
+} from '#evidence/messages/text.js';
+import { baseName, withoutExtension } from '../names.js';
 import {
   isMatching,
   type CheckRow,
@@ -25,7 +25,7 @@ import {
   type RowAnswer,
   type ShownTotals,
   type Totals,
-} from './rows.js';
+} from '../rows.js';
 
 export const headwords: Readonly<Record<Shown<RowAnswer>, readonly [AnswerWords['tone'], Bilingual]>> = {
   signedLater: ['good', bilingual('Signed later', '後から署名')],
