@@ -59,18 +59,18 @@ export interface EvidenceSummary {
   readonly closed?: Closing;
 }
 
-export const summaryOf = (evidence: VerifiedEvidence): EvidenceSummary => ({
+export const summariseEvidence = (evidence: VerifiedEvidence): EvidenceSummary => ({
   device: evidence.device,
   tsa: unitName([...evidence.certificates.values()].at(-1)),
-  span: spanOf(evidence),
-  knownAt: knownAtOf(evidence),
+  span: publishedSpan(evidence),
+  knownAt: oldestDoubtsDate(evidence),
   hasRecordingUnits: [...evidence.statements.values()].some(hasRecordingUnit),
   ...(evidence.doubts[0]?.closed && { closed: evidence.doubts[0].closed }),
 });
 
-const knownAtOf = ({ doubts }: VerifiedEvidence): TaiNs => doubts.map(({ asOf }) => asOf).reduce(min);
+const oldestDoubtsDate = ({ doubts }: VerifiedEvidence): TaiNs => doubts.map(({ asOf }) => asOf).reduce(min);
 
-function spanOf({ statements }: VerifiedEvidence): TaiInterval | null {
+function publishedSpan({ statements }: VerifiedEvidence): TaiInterval | null {
   const days = [...statements.keys()];
   return days.length === 0
     ? null
@@ -117,7 +117,7 @@ export function judgeByCoverage(
     ),
     tsa: unitName(unit),
     device: evidence.device,
-    knownAt: knownAtOf(evidence),
+    knownAt: oldestDoubtsDate(evidence),
     certificateEnds: unit.notAfter,
   };
 }
@@ -147,7 +147,7 @@ function findCover(query: Query): Cover | null {
   for (const statement of [nominal, nominal + 1, nominal - 1].flatMap(
     (day) => evidence.statements.get(day) ?? [],
   )) {
-    const moment = momentOf(token, statement);
+    const moment = momentInStatement(token, statement);
     if (moment === null || isTooLong(moment)) continue;
     for (const unit of statement.units) {
       const period = unit.periods.find(
@@ -163,7 +163,10 @@ function findCover(query: Query): Cover | null {
 }
 
 /** If the audits disagree about TAI − UTC in the token's month, the moment covers every value. Null if they state none. */
-function momentOf({ made, seconds }: TimeStampToken, { offsets }: CoverageStatement): TaiInterval | null {
+function momentInStatement(
+  { made, seconds }: TimeStampToken,
+  { offsets }: CoverageStatement,
+): TaiInterval | null {
   const month = Number(beginningOf(monthAt(BigInt(seconds))));
   const builtIn = taiMinusUtcAtPosix(BigInt(seconds), builtinLeapTable);
   const shifts = offsets
@@ -237,13 +240,13 @@ function recordAndFindings(
     return own?.recorded === true ? judge(file, own) : [];
   });
   // As with brackets, a confirmed list comes first among equal answers.
-  const rankOf = ({ doubts, record }: (typeof holders)[number]): number =>
-    2 * severityOf(doubts, query) + Number(!isConfirmed(record));
-  if (holders.length > 0) return holders.reduce((a, b) => (rankOf(b) < rankOf(a) ? b : a));
+  const rankHolder = ({ doubts, record }: (typeof holders)[number]): number =>
+    2 * weighFindings(doubts, query) + Number(!isConfirmed(record));
+  if (holders.length > 0) return holders.reduce((a, b) => (rankHolder(b) < rankHolder(a) ? b : a));
   const record = recordAmong(files);
   return files
     .map((file) => judge(file, record))
-    .reduce((a, b) => (severityOf(b.doubts, query) > severityOf(a.doubts, query) ? b : a));
+    .reduce((a, b) => (weighFindings(b.doubts, query) > weighFindings(a.doubts, query) ? b : a));
 }
 
 function answerWithin(cover: Cover, query: Query): Outcome {
@@ -300,7 +303,7 @@ function withAccuracy(outcome: Outcome, { unit }: Cover, { token, isAccuracyJudg
 }
 
 /** How strongly the findings speak against a yes. */
-function severityOf(findings: Findings, { now }: Query): number {
+function weighFindings(findings: Findings, { now }: Query): number {
   if (findings.standing.length > 0) return findings.awaitsDecision ? 3 : 4;
   if (now !== undefined && isOld(findings, now)) return 2;
   return Number(findings.state !== 'current');
@@ -338,7 +341,7 @@ function stanceInGap({ evidence, token: { made }, match }: Query): Stance {
       periods.some(({ latest }) => latest >= made.earliest),
     needsRecord: units.some(({ recording }) => recording),
     objection: objectionAmong(doubts, key, builtinLeapTable),
-    doubtsAsOf: knownAtOf(evidence),
+    doubtsAsOf: oldestDoubtsDate(evidence),
   };
 }
 
@@ -346,7 +349,7 @@ function stanceInGap({ evidence, token: { made }, match }: Query): Stance {
 export const publishedBy = (time: TaiNs): TaiNs => taiNs(windowOf(dayOf(time)).latest + 3n * DAY);
 
 function isAfterLastStatement({ token: { made }, evidence }: Query): boolean {
-  const span = spanOf(evidence);
+  const span = publishedSpan(evidence);
   return !isTooLong(made) && (span === null || made.latest > span.latest);
 }
 
@@ -363,7 +366,8 @@ function answerInGap(query: Query): Outcome {
   const notPublished: Reason = { code: 'NOT_PUBLISHED_YET' };
   const askAgainAt = publishedBy(token.made.latest);
   // A file from after that date would hold the statement, so waiting for the next file promises nothing.
-  if (knownAtOf(evidence) >= askAgainAt) return { answer: 'notShown', reasons: [notPublished, askForProof] };
+  if (oldestDoubtsDate(evidence) >= askAgainAt)
+    return { answer: 'notShown', reasons: [notPublished, askForProof] };
   const advice: Reason = { code: 'CHECK_AGAIN_OR_ASK', at: askAgainAt, taa };
   return { answer: 'notShown', reasons: [notPublished, advice], askAgainAt };
 }

@@ -48,7 +48,7 @@ export interface GroupMember {
 /** @param cases at least one of the devices @returns the answer for all, with the parts of the member that decides it */
 export function judgeGroup(devices: readonly string[], cases: readonly DeviceCase[]): JudgedMoment {
   const given = cases.filter(({ evidence }) => devices.includes(evidence.device));
-  const facts = groupFactsOf(devices, given);
+  const facts = gatherGroupFacts(devices, given);
   const decision = applyRules(groupRules, facts);
   const judged = isCovered(decision.answer)
     ? withCoveredAnswer(decision, facts, given)
@@ -57,14 +57,14 @@ export function judgeGroup(devices: readonly string[], cases: readonly DeviceCas
 }
 
 /** @param given the cases of those devices whose evidence is given */
-export function groupFactsOf(devices: readonly string[], given: readonly DeviceCase[]): GroupFacts {
+export function gatherGroupFacts(devices: readonly string[], given: readonly DeviceCase[]): GroupFacts {
   const answers = given.map((asked) => ({ asked, judged: judgeDevice(asked) }));
   const isSettled = answers.some(({ judged }) => judged.issuing.settled === true);
   const members = answers
     .map(({ asked, judged }, position): GivenMember => ({
       device: judged.device,
       judged,
-      ...applyRules(memberRules, memberFactsOf(asked, judged, isSettled)),
+      ...applyRules(memberRules, gatherMemberFacts(asked, judged, isSettled)),
       neededForNo: () => evidenceNeededForNo(asked),
       mayBeOfUnknownDevice: mayBeOfUnknownDevice(asked),
       position,
@@ -79,11 +79,11 @@ export function groupFactsOf(devices: readonly string[], given: readonly DeviceC
 }
 
 /** @param isSettled the evidence of the group is from after the settlement, so the member's doubts file must be too */
-export function memberFactsOf(asked: DeviceCase, judged: JudgedMoment, isSettled: boolean): MemberFacts {
+export function gatherMemberFacts(asked: DeviceCase, judged: JudgedMoment, isSettled: boolean): MemberFacts {
   const doubts = findingsAbout(asked, []);
   const missingDoubts = [...missingByDoubts(doubts)];
   if (isSettled && isOlderThan(doubts, settlesAt(asked.moment, null))) missingDoubts.push('doubts');
-  const periods = judged.covered ? [] : periodsOf(asked).map((period) => judgePeriod(asked, period));
+  const periods = judged.covered ? [] : divideMoment(asked).map((period) => judgePeriod(asked, period));
   return { judged, doubts, missingDoubts, periods };
 }
 
@@ -96,7 +96,7 @@ function judgePeriod(asked: DeviceCase, period: TaiInterval): Clearance {
 }
 
 /** The moment, divided where the interlock may have opened or closed, so that a host that starts or ends does not spoil the others' tokens. */
-export function periodsOf({ evidence, moment: { earliest, latest } }: DeviceCase): readonly TaiInterval[] {
+export function divideMoment({ evidence, moment: { earliest, latest } }: DeviceCase): readonly TaiInterval[] {
   const edges = evidence.passes.flatMap(({ issued, leaseEnd, tokenAudit }) =>
     tokenAudit === null ? [issued, leaseEnd + 1n] : [],
   );

@@ -78,7 +78,7 @@ function byCoverage(
       judgeByCoverage({ ...evidence, doubts: files }, token, context);
     const first = judge(doubts);
     // The first answer tells which key has signed the token.
-    const completed = first?.stance && withTheftsOf(first.stance.key, doubts, pooled);
+    const completed = first?.stance && addTheftsFromOtherDevices(first.stance.key, doubts, pooled);
     const covered = completed ? judge(completed) : first;
     if (covered === null) return [];
     const contradiction = doubts.find((one) => one.contradiction)?.contradiction;
@@ -93,7 +93,7 @@ function byCoverage(
 }
 
 /** Null unless only the files of other devices report the theft of this key. */
-function withTheftsOf(
+function addTheftsFromOtherDevices(
   key: Uint8Array,
   files: readonly MergedDoubts[],
   { theftReports }: PooledDoubts,

@@ -24,7 +24,7 @@ import type { Theft } from '../answer/several-taas.js';
 import { isTheftOf } from '../answer/stance.js';
 import type { BundleTrust, VerifiedBundle } from '../certificate/bundle.js';
 import type { EvidenceFileRefusal } from '../coverage/file.js';
-import { summaryOf, type EvidenceSummary } from '../coverage/judge.js';
+import { summariseEvidence, type EvidenceSummary } from '../coverage/judge.js';
 import { unverifiedEvidence, type Verdict } from '../answer/token-verdict.js';
 import type { Doubt } from '../doubts/doubt.js';
 import { verifyDoubts } from '../doubts/file.js';
@@ -183,7 +183,7 @@ export class PooledEvidence {
     const added: AddedEvidence =
       evidence === undefined
         ? { ok: true, kind: 'lists' }
-        : { ok: true, kind: 'evidence', ...summaryOf(evidence) };
+        : { ok: true, kind: 'evidence', ...summariseEvidence(evidence) };
     this.#added.set(digest, added);
     return added;
   }

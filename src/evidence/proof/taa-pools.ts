@@ -169,7 +169,7 @@ export class TaaPools {
     const sorted = addAll(
       this.all
         .filter(({ hasSigned }) => parts.some(hasSigned))
-        .map((by) => [by, parts.every(by.hasSigned) ? file : shareOf(by, file)] as const),
+        .map((by) => [by, parts.every(by.hasSigned) ? file : keepPartsSignedBy(by, file)] as const),
     );
     const foreign = parts.find((part) => !this.all.some(({ hasSigned }) => hasSigned(part)));
     if (foreign === undefined) return sorted;
@@ -198,5 +198,5 @@ export class TaaPools {
 }
 
 /** The proof file with only the parts of this TAA. Bytes that are no proof file stay as they are, so that the pool refuses them. */
-export const shareOf = ({ hasSigned }: TaaPool, proof: Uint8Array): Uint8Array =>
+export const keepPartsSignedBy = ({ hasSigned }: TaaPool, proof: Uint8Array): Uint8Array =>
   orNull(() => proofWithParts(proof, hasSigned)) ?? proof;

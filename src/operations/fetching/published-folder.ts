@@ -8,7 +8,7 @@ import { orNull } from '#base/cbor-reader.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { trustOfGenesis, type BundleTrust } from '#evidence/certificate/bundle.js';
 import { verifyEvidenceFile, type VerifiedEvidence } from '#evidence/coverage/file.js';
-import { summaryOf } from '#evidence/coverage/judge.js';
+import { summariseEvidence } from '#evidence/coverage/judge.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import {
   decodeTokenListsFile,
@@ -131,7 +131,7 @@ export class PublishedFolder {
     const { file, hasFailed } = await server.refresh(wanted, held);
     if (file === null) return { isLacking: true, isFinal: false };
     add(url, file.bytes);
-    const { knownAt, closed } = summaryOf(file.value);
+    const { knownAt, closed } = summariseEvidence(file.value);
     const isFinal = closed !== undefined;
     return { isLacking: hasFailed && !standsIn({ knownAt, isFinal }, server.now), isFinal };
   }

@@ -118,7 +118,7 @@ export async function* checkFolder(
     const result = wordResult(await judgeWithZip(examined, judge, options), options.now);
     const isHidden =
       result.integrity === 'unchanged' && result.time !== null
-        ? datesOf(result.time, result.rows).every(isOutside)
+        ? datesForPeriod(result.time, result.rows).every(isOutside)
         : areAllOutside && isDated(result);
     yield { file, stamps, stampsOfZip, result: isHidden ? null : result };
   }
@@ -166,7 +166,7 @@ const isDated = ({ integrity, rows }: DocumentResult): boolean =>
  * in May draws on a page. The PDF is then unchanged only since May, but must still appear in the report for
  * March.
  */
-const datesOf = (since: TaiNs, rows: readonly CheckRow[]): readonly TaiNs[] => [
+const datesForPeriod = (since: TaiNs, rows: readonly CheckRow[]): readonly TaiNs[] => [
   since,
   ...rows.flatMap((row) => (row.time !== null && row.time < since && isOfKnownTsa(row) ? [row.time] : [])),
 ];

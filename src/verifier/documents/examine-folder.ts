@@ -109,7 +109,7 @@ export async function* examineFolder(
     return { file, ...examined, findings, ...(isClosedZip && { warnings: [notUnpacked] }) };
   };
 
-  const hashOf = async (file: DocumentFile): Promise<string | null> => {
+  const hashIfAsked = async (file: DocumentFile): Promise<string | null> => {
     const digest = withHashes ? await digests.digestOf(file, 'sha256') : undefined;
     return digest === undefined ? null : hexOf(digest);
   };
@@ -127,7 +127,7 @@ export async function* examineFolder(
     let isAnyUnread = false;
     for (const entry of entries) {
       const inner = documents.has(entry) ? await examine(entry) : undefined;
-      const sha256 = inner === undefined ? await hashOf(entry) : inner.sha256;
+      const sha256 = inner === undefined ? await hashIfAsked(entry) : inner.sha256;
       const path = entry.name.slice(zip.name.length + 1);
       contents.push({ file: path, sha256 });
       if (inner === undefined) continue;

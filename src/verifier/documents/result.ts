@@ -22,7 +22,7 @@ import {
   type RowAnswer,
 } from './rows.js';
 import { judgeClock, makeRow, type JudgedFinding, type JudgedRow } from './stamp-row.js';
-import { faultOf, isStamp, isWithoutDocument, type StampFinding, type Found } from './stamp.js';
+import { findFault, isStamp, isWithoutDocument, type StampFinding, type Found } from './stamp.js';
 import {
   distinctWarnings,
   stolenKey,
@@ -213,7 +213,7 @@ function decidingStep(
   const covering = byTime.findLast(({ row }) => row.integrity === 'matches');
   if (integrity === 'visibleSignature' && covering !== undefined) return factsForStep(covering);
   // No evidence mends the document itself, so only the step of its fault counts.
-  return faultOf(deciding.finding) ?? { answer: integrity, reasons: [] };
+  return findFault(deciding.finding) ?? { answer: integrity, reasons: [] };
 }
 
 const factsForStep = ({ verdict, row }: DocumentFinding): StepFacts =>

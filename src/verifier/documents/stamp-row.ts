@@ -24,7 +24,7 @@ import {
 import { demandConfirmed, lacksConfirmation } from './confirmed.js';
 import { algorithmNotJudged, outcomes } from './outcomes.js';
 import type { CheckRow, Explained, Integrity, Outcome, RowAnswer } from './rows.js';
-import { faultOf, isStamp, isWithoutDocument, type StampFinding } from './stamp.js';
+import { findFault, isStamp, isWithoutDocument, type StampFinding } from './stamp.js';
 
 /** A `CheckRow` before it has its sentences. */
 export type JudgedRow = Omit<Required<CheckRow>, keyof Explained> & Outcome;
@@ -63,9 +63,9 @@ export async function judgeClock(
 function isUnjudged(finding: StampFinding, clock: ClockVerdict | null): boolean {
   if (clock?.answer === 'noEvidence') return true;
   if (clock !== null && speaksAgainst(clock)) return false;
-  if (faultOf(finding)?.isUnjudged === true) return true;
+  if (findFault(finding)?.isUnjudged === true) return true;
   // Otherwise a sender could fail a good document by adding any TSA's bracket for its second stamp.
-  if (clock !== null && (lacksConfirmation(clock) || isUnrelated(clock))) return faultOf(finding) === null;
+  if (clock !== null && (lacksConfirmation(clock) || isUnrelated(clock))) return findFault(finding) === null;
   return (
     isStamp(finding) && clock?.answer === 'notShown' && typeof checkSignature(finding.token, []) === 'object'
   );
@@ -90,7 +90,7 @@ const remarkOnAdditions = ({ later }: StampFinding): readonly Reason[] =>
 
 /** What speaks against the document that people see; null if it is the stamped one. */
 function documentFault(finding: StampFinding, hasGoodStamp: boolean): Outcome | null {
-  const fault = faultOf(finding);
+  const fault = findFault(finding);
   const { later } = finding;
   if (later === undefined || later.verdict === 'unchanged') return fault;
   if ('reason' in later) return { answer: later.verdict, reasons: [later.reason] };

@@ -65,12 +65,13 @@ export const isBareSignature = (found: Found): found is BareSignature => 'compar
 export const isFinding = (found: Found): found is StampFinding => !isBareSignature(found);
 /** Whether the bytes that a stamp or a signature covers do not match it. */
 export const isAltered = (found: Found): boolean =>
-  isFinding(found) ? faultOf(found)?.answer === 'altered' : found.comparison === 'differs';
+  isFinding(found) ? findFault(found)?.answer === 'altered' : found.comparison === 'differs';
 
 export const isStamp = (finding: StampFinding): finding is StampFinding & FoundStamp => 'token' in finding;
 
 /** Why the finding is no stamp of this document; null if it is one. */
-export const faultOf = (finding: StampFinding): Fault | null => (isStamp(finding) ? finding.fault : finding);
+export const findFault = (finding: StampFinding): Fault | null =>
+  isStamp(finding) ? finding.fault : finding;
 
 /** Whether it is a stamp whose document is not here. Its clock is judged, because a TSA has its tokens but never the documents. */
 export const isWithoutDocument = (finding: StampFinding): boolean =>

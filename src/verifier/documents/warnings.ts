@@ -9,7 +9,7 @@ import type { Reason } from '#evidence/reasons/reason.js';
 import type { UnsearchedPart } from '#evidence/reasons/table.js';
 import { addTo } from './names.js';
 import type { DocumentWarning } from './rows.js';
-import { faultOf, isStamp, type BareSignature, type StampFinding } from './stamp.js';
+import { findFault, isStamp, type BareSignature, type StampFinding } from './stamp.js';
 
 export interface Warning {
   readonly code: DocumentWarning['code'];
@@ -61,7 +61,7 @@ export function warningsOfSignature(signature: BareSignature): readonly Warning[
 
 /** For a finding that does not fail its document. */
 export function warningsOfFinding(finding: StampFinding): readonly Warning[] {
-  const fault = faultOf(finding);
+  const fault = findFault(finding);
   return [
     ...(fault === null || fault.hidesNoEdit === true ? [] : [notCompared]),
     ...warnOfPictures(finding, isStamp(finding) ? finding.time : null),

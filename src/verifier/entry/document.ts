@@ -14,7 +14,7 @@ import type { TaaPools } from '#evidence/proof/taa-pools.js';
 import type { ReasonCode } from '#evidence/reasons/reason.js';
 import { deservesProof, type CheckedDocument } from '../documents/check.js';
 import { MAX_STAMPS_OF_PROOF } from '../documents/limits.js';
-import { missingListsOf } from '../documents/output/record.js';
+import { collectMissingLists } from '../documents/output/record.js';
 import type { DocumentResult, DocumentWarning, Integrity, RowAnswer } from '../documents/rows.js';
 import { examineDocuments, type DocumentsExamination } from '../examination/documents.js';
 import { FileEvidence } from '../examination/file-evidence.js';
@@ -120,11 +120,11 @@ export async function answerDocument(
   const { givenName } = sent;
   const { usedEvidence, strayProofs, refusedEvidence } = roles();
   const results = checked.flatMap((one) => context.visit.resultOf(one) ?? []);
-  const answers = results.map((result) => answerOf(result, givenName));
+  const answers = results.map((result) => toFileAnswer(result, givenName));
   const isZip = folder.zips.size > 0;
   const withRole = new Set([...checked.map(({ file }) => file), ...folder.evidence]);
   return {
-    ...(answers[0] ?? answerOf(await resultWithoutStamp(document), (name) => name)),
+    ...(answers[0] ?? toFileAnswer(await resultWithoutStamp(document), (name) => name)),
     ...(isZip && sumUpZip(document, answers)),
     contents: isZip ? answers : [],
     skipped: [...folder.skipped]
@@ -161,7 +161,7 @@ function sumUpZip({ name, bytes }: SentDocument, answers: readonly FileAnswer[])
   };
 }
 
-function answerOf(result: DocumentResult, givenName: SentFolder['givenName']): FileAnswer {
+function toFileAnswer(result: DocumentResult, givenName: SentFolder['givenName']): FileAnswer {
   const dates = result.rows.flatMap(({ knownAt }) => knownAt ?? []);
   return {
     file: givenName(result.file),
@@ -169,7 +169,7 @@ function answerOf(result: DocumentResult, givenName: SentFolder['givenName']): F
     answer: result.answer,
     next: result.next,
     askAgainAt: utcOrNull(result.askAgainAt),
-    missingLists: missingListsOf(result.rows),
+    missingLists: collectMissingLists(result.rows),
     overdue: result.overdue,
     reason: result.reason,
     reasonCodes: result.reasonCodes,

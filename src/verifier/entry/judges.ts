@@ -4,7 +4,7 @@ import type { SignatureVerifier } from '#base/crypto.js';
 import { readPresent, type PresentSource } from '#evidence/age/present.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import { verifyEvidenceFile, type EvidenceFileRefusal } from '#evidence/coverage/file.js';
-import { judgeByCoverage, summaryOf, type EvidenceSummary } from '#evidence/coverage/judge.js';
+import { judgeByCoverage, summariseEvidence, type EvidenceSummary } from '#evidence/coverage/judge.js';
 import { wordVerdict, type TokenVerdict } from '#evidence/messages/token-verdict.js';
 import type { FromLog } from '#evidence/moment/index.js';
 import { PooledEvidence, type FurtherEvidence } from '#evidence/proof/pool.js';
@@ -37,7 +37,7 @@ export function evidenceJudge(
       const verdict = judgeByCoverage(evidence, token, { ...context, now: readPresent(now) });
       return verdict && wordVerdict(verdict);
     },
-    ...summaryOf(evidence),
+    ...summariseEvidence(evidence),
   };
 }
 

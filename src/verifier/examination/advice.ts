@@ -8,7 +8,7 @@ import type { TaiNs } from '#base/time/types.js';
 import { mostUrgentFirst, type NextStep } from '#evidence/answer/next-step.js';
 import { publishedBy } from '#evidence/coverage/judge.js';
 import { isTokenName, PROOF_EXTENSION } from '../documents/names.js';
-import { missingListsOf, type CheckRecord, type RefusedEvidence } from '../documents/output/record.js';
+import { collectMissingLists, type CheckRecord, type RefusedEvidence } from '../documents/output/record.js';
 import type { DocumentResult } from '../documents/rows.js';
 
 export type FileProblem =
@@ -104,7 +104,7 @@ export function stepsFor(documents: readonly DocumentResult[], now: TaiNs): read
       step,
       askAgainAt: dates.length === 0 ? null : dates.reduce(max),
       publishedAt: times.length === 0 ? null : pendingPublication(times.reduce(max), now),
-      missingLists: missingListsOf(own.flatMap(({ rows }) => rows)),
+      missingLists: collectMissingLists(own.flatMap(({ rows }) => rows)),
     };
   });
 }

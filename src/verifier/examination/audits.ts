@@ -164,7 +164,7 @@ export const isAudit = ({ kind }: Pick<AuditFile, 'kind'>): boolean =>
   ['receipt', 'bracket', 'supplement'].includes(kind);
 
 /** The files of a printed certificate. Its genesis is not among them, because the reader decides whom to trust. */
-export const attachmentsOf = ({
+export const listAttachments = ({
   certificate,
   receipt,
   doubts,

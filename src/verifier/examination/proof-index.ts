@@ -7,7 +7,7 @@ import { hexOf } from '#base/bytes.js';
 import { contentKey } from '#base/caches/remember.js';
 import type { FurtherEvidence } from '#evidence/proof/pool.js';
 import type { OpenedProof } from '#evidence/proof/sources.js';
-import { shareOf, type TaaPool } from '#evidence/proof/taa-pools.js';
+import { keepPartsSignedBy, type TaaPool } from '#evidence/proof/taa-pools.js';
 import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import { addTo } from '../documents/names.js';
 import type { DocumentFile } from '../documents/source.js';
@@ -114,7 +114,7 @@ export class ProofIndex {
     for (const { file, isWhole } of copies) {
       const bytes = await this.#read(file);
       if (bytes === null) continue;
-      const share = isWhole ? bytes : shareOf(by, bytes);
+      const share = isWhole ? bytes : keepPartsSignedBy(by, bytes);
       const opened = by.pool.openProof(share);
       return opened.ok ? opened : share;
     }

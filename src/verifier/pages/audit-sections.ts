@@ -93,7 +93,7 @@ function proofLines({ statement, checkpoint, lines, recoveries }: VerifiedBundle
     ...(statement.tokenAudit ? [methodLine(statement.tokenAudit, statement.legs.tsaMinusTaa.samples)] : []),
     {
       label: bilingual('The clock that measured', '測定に使用した TAA 時計'),
-      text: confirmationOf(statement),
+      text: describeConfirmation(statement),
     },
     {
       label: bilingual('Evidence', '証拠の有効期間'),
@@ -140,7 +140,7 @@ const confirmations = {
   ),
 } as const;
 
-const confirmationOf = ({ clock, confirmation }: TimeAuditStatement): Bilingual =>
+const describeConfirmation = ({ clock, confirmation }: TimeAuditStatement): Bilingual =>
   confirmation === null
     ? bilingual('What confirmed it is not stated.', '確認方法は記載されていません。')
     : joinSentences(

@@ -23,16 +23,16 @@ import {
   laboratoryLine,
   noteLines,
   hiddenLine,
-  shownTotalsOf,
+  countShownAnswers,
   totalsLine,
-  totalsOf,
+  countAnswers,
   warningsLine,
   withWarnings,
   type CheckRecord,
 } from '../documents/output/record.js';
 import { overallResult, type DocumentResult } from '../documents/rows.js';
 import {
-  countsOf,
+  listCounts,
   documentCells,
   documentTitles,
   headwords,
@@ -94,10 +94,10 @@ const results = {
 /** More kinds of results than this make a sentence that nobody reads. The table of totals has them all. */
 const MAX_RESULTS_IN_SENTENCE = 2;
 
-function summaryOf(record: CheckRecord): Bilingual {
+function summariseCheck(record: CheckRecord): Bilingual {
   const { documents } = record;
   const open = documents.filter(({ answer }) => !isCovered(answer)).length;
-  if (open === 0 || countsOf(shownTotalsOf(documents)).length <= MAX_RESULTS_IN_SENTENCE)
+  if (open === 0 || listCounts(countShownAnswers(documents)).length <= MAX_RESULTS_IN_SENTENCE)
     return totalsLine(record);
   const { en, ja } = documentCount(record);
   return joinSentences(
@@ -132,7 +132,7 @@ function namesLine(word: Bilingual, documents: readonly DocumentResult[]): Bilin
 /** Names the documents with the gravest results, and those with warnings. */
 function attentionLines(record: CheckRecord): readonly (Bilingual | null)[] {
   const { documents } = record;
-  const failures = countsOf(totalsOf(documents))
+  const failures = listCounts(countAnswers(documents))
     .filter(([answer]) => !isCovered(answer))
     .slice(-MAX_NAMES)
     .reverse()
@@ -145,8 +145,8 @@ function attentionLines(record: CheckRecord): readonly (Bilingual | null)[] {
   return [...failures, namesLine(warned[1], withWarnings(record)), contradictionLine(record)];
 }
 
-function titleOf(record: CheckRecord): keyof typeof results {
-  const totals = totalsOf(record.documents);
+function chooseTitle(record: CheckRecord): keyof typeof results {
+  const totals = countAnswers(record.documents);
   const result = overallResult(totals);
   if (result === 'incomplete' && 'changed' in totals) return 'changed';
   const hasWarning = withWarnings(record).length > 0 || contradictionLine(record) !== null;
@@ -162,13 +162,13 @@ export function resultHeadline(record: CheckRecord, advice: readonly Bilingual[]
     '下記の TAA の識別値が、公表されたものと一致することが前提です。',
   );
   const summary = joinSentences(
-    summaryOf(record),
+    summariseCheck(record),
     record.geneses.some(({ pinned }) => !pinned) ? condition : null,
     laboratoryLine(record),
   );
   const lines = [...attentionLines(record), ...advice, summary].filter((line) => line !== null);
   return {
-    ...results[titleOf(record)],
+    ...results[chooseTitle(record)],
     lead: bilingual(lines.map(({ en }) => en).join('\n'), lines.map(({ ja }) => ja).join('\n')),
   };
 }
@@ -197,7 +197,7 @@ function periodText({ from, until }: CheckRecord): Bilingual {
   return end ? bilingual(`Before ${end.en}`, `${end.ja}の直前まで`) : bilingual('All dates', '指定なし');
 }
 
-function circumstancesOf(record: CheckRecord, version: string): Section {
+function circumstancesSection(record: CheckRecord, version: string): Section {
   return {
     heading: bilingual('About this check', '検証の条件'),
     lines: [
@@ -214,7 +214,7 @@ function totalsMarkup(record: CheckRecord, language: Language): Tag {
   const warnings = withWarnings(record).length;
   const row = (title: Markup, count: number): Tag =>
     tag('tr', {}, tag('th', { scope: 'row' }, title), tag('td', {}, count.toLocaleString('en')));
-  const rows = countsOf(shownTotalsOf(documents)).map(([answer, count]) =>
+  const rows = listCounts(countShownAnswers(documents)).map(([answer, count]) =>
     row(tag('strong', { class: headwords[answer][0] }, resultWord(answer)[language]), count),
   );
   return tag(
@@ -369,13 +369,13 @@ export function reportMarkup(
   const words = new Set(
     lines.flatMap(({ cells }) => cells.flatMap(({ answers }) => answers.map(([, word]) => word))),
   );
-  const circumstances = sectionMarkup(circumstancesOf(record, version), language);
+  const circumstances = sectionMarkup(circumstancesSection(record, version), language);
   return [
     tag('div', { class: 'summary' }, circumstances, totalsMarkup(record, language)),
     notesMarkup(record, language),
     ...(lines.length === 0 ? [] : [table]),
     sectionMarkup(
-      legendOf((word) => words.has(word[language]), shownTotalsOf(documents)),
+      legendOf((word) => words.has(word[language]), countShownAnswers(documents)),
       language,
     ),
   ];

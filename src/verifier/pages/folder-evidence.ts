@@ -8,7 +8,7 @@ import { nodeVerifier } from '#base/crypto.js';
 import type { TaiNs } from '#base/time/types.js';
 import { trustOfGenesis } from '#evidence/certificate/bundle.js';
 import { verifyEvidenceFile } from '#evidence/coverage/file.js';
-import { summaryOf, type EvidenceSummary } from '#evidence/coverage/judge.js';
+import { summariseEvidence, type EvidenceSummary } from '#evidence/coverage/judge.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { isIndexOf, readIndex, TsaFinder, type IndexedTsa } from '#evidence/published/index-file.js';
 import { evidenceFileName, INDEX_NAME } from '#evidence/published/names.js';
@@ -89,7 +89,7 @@ export class FolderEvidence {
     const evidence = verifyEvidenceFile(bytes, trustOfGenesis(this.#taa.genesis), nodeVerifier);
     if (!evidence.ok || evidence.device !== device) return false;
     this.#files.set(contentKey(bytes), bytes);
-    this.summaries.set(device, summaryOf(evidence));
+    this.summaries.set(device, summariseEvidence(evidence));
     return true;
   }
 }

@@ -17,7 +17,7 @@ import {
 import { readBetween, withOpenFile, type ByteSource, type DocumentFile } from '../documents/source.js';
 import { certificatesIn, recognise } from '../examination/kinds.js';
 import { claimedDocuments } from '../examination/roles.js';
-import { mayBeDocument, subjectOf, type FileKind, type GivenFile } from './outcome.js';
+import { mayBeDocument, findSubject, type FileKind, type GivenFile } from './outcome.js';
 import { isStatusFile } from './status.js';
 
 /** The same limit as `taactl` sets for a genesis and for a token. */
@@ -78,7 +78,7 @@ async function recogniseIn(name: string, source: ByteSource): Promise<GivenFile>
 /** A file that a token matches or is named after is a document, whatever it holds. Never throws. */
 export async function withClaimedDocuments(files: readonly PageFile[]): Promise<readonly PageFile[]> {
   // The check of documents sorts the files itself.
-  if (subjectOf({ files }) === 'documents') return files;
+  if (findSubject({ files }) === 'documents') return files;
   // People name the certificate and the roots of a token after that token.
   const sorted = files.filter(({ kind }) => kind !== 'certificate' && kind !== 'roots');
   const folder = await openFolder(sorted);

@@ -44,7 +44,7 @@ import { fingerprintLabel } from './page-messages.js';
 import { statusAnswer } from './status-messages.js';
 import type { TrustedGenesis } from './trust.js';
 
-export function answerOf(outcome: VerifyOutcome, now: TaiNs): Presentation {
+export function presentAnswer(outcome: VerifyOutcome, now: TaiNs): Presentation {
   const answer = presentOutcome(outcome, now);
   const setAside = 'setAside' in outcome ? outcome.setAside : [];
   if (setAside.length === 0) return answer;
@@ -107,7 +107,7 @@ function presentOutcome(finding: VerifyOutcome, now: TaiNs): Presentation {
 
 /** The lead begins with the files that are the cause. */
 export function presentNoAnswer(outcome: NoAnswer): Presentation {
-  const shown = outcome.is === 'refused' ? refusalOf(outcome) : problemOf(outcome.lack);
+  const shown = outcome.is === 'refused' ? presentRefusal(outcome) : presentProblem(outcome.lack);
   const { files = [] } = outcome;
   if (files.length === 0) return shown;
   const lead = outcome.is === 'refused' ? stepAfterRefusal(outcome) : shown.lead;
@@ -125,12 +125,12 @@ const stepAfterRefusal = ({ codes }: Refusal): Bilingual =>
         'このファイルを外し、提供者か TAA から入手し直してください。',
       );
 
-function problemOf(problem: InputProblem): Presentation {
+function presentProblem(problem: InputProblem): Presentation {
   const [title, lead] = inputProblemMessages[problem];
   return { tone: 'plain', title, lead, sections: [] };
 }
 
-export function refusalOf(refusal: Refusal & { readonly attachedTo?: Envelope }): Presentation {
+export function presentRefusal(refusal: Refusal & { readonly attachedTo?: Envelope }): Presentation {
   const { codes, message } = refusal;
   const words = describeRefusal(refusal);
   const { tone, title, scope } = refusal.attachedTo ? aboutAttachments(words, refusal.attachedTo) : words;

@@ -27,7 +27,7 @@ import { isGenesisName, isSkippedName } from '../documents/names.js';
 import type { PrintedEvidence, PrintedFault } from '../documents/printed-certificate.js';
 import type { Envelope } from '../documents/output/printed-messages.js';
 import {
-  attachmentsOf,
+  listAttachments,
   examineAudits,
   refusalOfFile,
   type AuditFile,
@@ -139,12 +139,12 @@ export type VerifyOutcome =
 const lacking = (lack: InputProblem, files: readonly GivenFile[] = []): NoAnswer => ({
   is: 'lacking',
   lack,
-  ...(files.length > 0 && { files: namesOf(files) }),
+  ...(files.length > 0 && { files: listNames(files) }),
 });
 
 const refused = (refusal: Refusal): NoAnswer => ({ ...refusal, is: 'refused' });
 
-const namesOf = (files: readonly Pick<AuditFile, 'name'>[]): readonly string[] =>
+const listNames = (files: readonly Pick<AuditFile, 'name'>[]): readonly string[] =>
   files.flatMap(({ name }) => name ?? []);
 
 const ofKind = (files: readonly GivenFile[], ...kinds: readonly FileKind[]): readonly GivenFile[] =>
@@ -169,7 +169,7 @@ export const mayBeDocument = (file: GivenFile): boolean =>
  * What the visitor asks about. A file of no known kind is a document, unless it lies beside single audits without any token. For example,
  * beside a receipt it may be a doubts file that was cut off.
  */
-export function subjectOf({
+export function findSubject({
   files,
   builtIn,
 }: Pick<VerifyRequest, 'files' | 'builtIn'>): 'documents' | 'token' | 'audits' {
@@ -184,7 +184,7 @@ export function subjectOf({
   return hasProof && !hasAudits(files) ? 'token' : 'audits';
 }
 
-function trustOf({ builtIn, files, published }: VerifyRequest): TrustedGeneses | NoAnswer {
+function findTrust({ builtIn, files, published }: VerifyRequest): TrustedGeneses | NoAnswer {
   const own = genesesIn(builtIn);
   const given = ofKind(files, 'genesis');
   if (own.length > 0) return trustBuiltIn(own, given);
@@ -215,16 +215,16 @@ function examineSubject(request: VerifyRequest, now: TaiNs): VerifyOutcome {
   const { files, printed } = request;
   if (request.outsideDateRoots?.length === 0) return lacking('readableRoots');
   if (printed != null) return examinePrinted(request, printed, now);
-  const subject = subjectOf(request);
+  const subject = findSubject(request);
   if (subject === 'documents') {
-    const trusted = trustOf(request);
+    const trusted = findTrust(request);
     return 'is' in trusted
       ? { is: 'documents', trusted: [], distrust: trusted }
       : { is: 'documents', trusted };
   }
   const asked = readQuestion(request, subject);
   if (asked !== null && 'is' in asked) return asked;
-  const trusted = trustOf(request);
+  const trusted = findTrust(request);
   if ('is' in trusted) return findAlteredToken(asked) ?? trusted;
   const [status] = ofKind(files, 'status');
   return status === undefined ? examineFiles(request, trusted, asked, now) : examineStatus(status, trusted);
@@ -289,10 +289,10 @@ function examinePrinted(
     if (parseFingerprints(request.published)?.length === 0) return lacking('fingerprintForPrinted');
     files.push({ kind: 'genesis', bytes: printed.genesis });
   }
-  const trusted = trustOf({ ...request, files });
+  const trusted = findTrust({ ...request, files });
   if ('is' in trusted) return trusted;
   const outcome = examineFiles(
-    { ...request, files: [...attachmentsOf(printed), ...files] },
+    { ...request, files: [...listAttachments(printed), ...files] },
     trusted,
     null,
     now,
@@ -333,7 +333,7 @@ function examineFiles(
 function outcomeOfUnreplaced(unreplaced: SetAside<ExaminedFile>, files: readonly ExaminedFile[]): NoAnswer {
   const { given } = unreplaced.file;
   if (isUnrecognised(given)) return lacking('knownFiles', [given]);
-  return { ...refused(refusalOfFile(unreplaced, files)), files: namesOf([given]) };
+  return { ...refused(refusalOfFile(unreplaced, files)), files: listNames([given]) };
 }
 
 function outcomeOfFinding(

@@ -19,7 +19,7 @@ import {
 } from '#verifier/pages/given-files.js';
 import type { Headline } from '#verifier/pages/markup.js';
 import { examine } from '#verifier/pages/outcome.js';
-import { answerOf } from '#verifier/pages/outcome-messages.js';
+import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { withFiles } from '#verifier/pages/same-names.js';
 import { taactl } from '../taactl/run.js';
 import { onDate } from '../today.js';
@@ -163,7 +163,7 @@ export class Reader {
   async checkOnPage(...choices: readonly NamedFiles[]): Promise<SaidAboutDocuments> {
     const { files, outcome } = await this.#openPage(choices);
     if (outcome.is !== 'documents')
-      return { results: {}, named: [], setAside: [], banner: answerOf(outcome, this.#now) };
+      return { results: {}, named: [], setAside: [], banner: presentAnswer(outcome, this.#now) };
     const period = { checkedAt: this.#now, from: null, until: null };
     const checked = await checkOnPage({ files, trusted: outcome.trusted, pools: null, ...period });
     const { record } = checked;
@@ -175,7 +175,7 @@ export class Reader {
   /** For a token or a certificate. The answer is `documents` if the page takes one of the files for a document. */
   async askPage(files: NamedFiles): Promise<SaidAboutOne & { readonly banner: Headline }> {
     const { outcome } = await this.#openPage([files]);
-    const banner = answerOf(outcome, this.#now);
+    const banner = presentAnswer(outcome, this.#now);
     if (outcome.is === 'documents') return { ...refusal, answer: 'documents', banner };
     if (!('setAside' in outcome)) return { ...refusal, banner };
     const setAside = outcome.setAside.flatMap(({ name }) => name ?? []);

@@ -8,7 +8,7 @@ import { isDeviceId } from '#operations/cluster-client/device-lookup.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { readFileOf } from '#operations/operator/trust.js';
 import { kindByName } from '#verifier/documents/names.js';
-import { attachmentsOf, type AuditFile } from '#verifier/examination/audits.js';
+import { listAttachments, type AuditFile } from '#verifier/examination/audits.js';
 import { recognise, unarmoured } from '#verifier/examination/kinds.js';
 import { NO_EVIDENCE, readInputToVerify } from './files.js';
 import type { PrintedInput } from './printed.js';
@@ -64,7 +64,7 @@ export function collectFiles(
 }
 
 const attachedFiles = (printed: PrintedInput): readonly GivenFile[] =>
-  attachmentsOf(printed).map((file) => ({ ...file, name: printed.file, origin: 'attachment' }));
+  listAttachments(printed).map((file) => ({ ...file, name: printed.file, origin: 'attachment' }));
 
 /** With --receipt, the first file that is no supporting file supplies the certificate, even if it is a receipt itself. */
 function withReceipt(files: readonly GivenFile[], receiptName: string | undefined): readonly GivenFile[] {

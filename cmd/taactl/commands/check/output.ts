@@ -15,7 +15,7 @@ import {
   noteLines,
   periodLines,
   totalsLine,
-  totalsOf,
+  countAnswers,
   withWarnings,
   type CheckRecord,
 } from '#verifier/documents/output/record.js';
@@ -78,7 +78,7 @@ export function exitCodeOfCheck(
     provisional: isFinalNeeded || isOverdue ? exitCodes.notFullyChecked : ok,
     incomplete: exitCodes.notFullyChecked,
     altered: exitCodes.verificationFailed,
-  }[overallResult(totalsOf(documents))];
+  }[overallResult(countAnswers(documents))];
 }
 
 function summaryOf(report: CheckReport): readonly Bilingual[] {
@@ -162,13 +162,13 @@ const utcOrNull = (time: TaiNs | null): string | null => (time === null ? null :
 function jsonOfReport(report: CheckReport, language: Language): Json {
   const { documents, checkedAt } = report;
   const rows = documents.flatMap((result) => result.rows);
-  const documentTotals = totalsOf(documents);
+  const documentTotals = countAnswers(documents);
   const geneses = report.geneses.map((one) => ({ ...one }));
   let nextRow = 0;
   return {
     result: overallResult(documentTotals),
     files: report.fileCount,
-    totals: totalsOf(rows),
+    totals: countAnswers(rows),
     from: utcOrNull(report.from),
     until: utcOrNull(report.until),
     genesis: geneses[0] ?? null,

@@ -60,7 +60,7 @@ export function describeAnchors({ audits, refused }: JudgedAnchors): readonly Li
     groups.set(key, [...(groups.get(key) ?? []), audit]);
   }
   return [
-    ...[...groups.values()].map((group) => describeGroup(namesOf(group), group[0]?.anchor ?? null)),
+    ...[...groups.values()].map((group) => describeGroup(nameAudits(group), group[0]?.anchor ?? null)),
     ...[...new Set(refused)]
       .map(bidiIsolate)
       .map((why) =>
@@ -75,7 +75,7 @@ export function describeAnchors({ audits, refused }: JudgedAnchors): readonly Li
   ];
 }
 
-function namesOf(audits: JudgedAnchors['audits']): Bilingual {
+function nameAudits(audits: JudgedAnchors['audits']): Bilingual {
   const numbers = audits.map(({ sequence }) => sequence);
   const en =
     numbers.length === 1

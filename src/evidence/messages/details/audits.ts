@@ -23,20 +23,20 @@ const labels = {
 
 export function auditLines(judged: JudgedMoment): readonly Line[] {
   const audits = judged.explanation?.audits ?? [];
-  const sides = audits.map((audit) => sideOf(audit, judged));
+  const sides = audits.map((audit) => findSide(audit, judged));
   return audits.map((audit, position) => {
     const label = labelAt(position, audits, sides);
     return {
       field: label.en.toLowerCase(),
       label,
-      tone: toneOf(audit),
-      text: textOf(audit, judged.leapTable),
+      tone: chooseTone(audit),
+      text: describeListed(audit, judged.leapTable),
     };
   });
 }
 
 /** Null for an audit within the moment, and for audits whose times are not listed. */
-function sideOf(audit: ListedAudits, { moment, before, after }: JudgedMoment): Side {
+function findSide(audit: ListedAudits, { moment, before, after }: JudgedMoment): Side {
   if (audit.kind !== 'recorded' || audit.time === null) return null;
   if (audit.sequence === before?.statement.sequence) return 'before';
   if (audit.sequence === after?.statement.sequence) return 'after';
@@ -57,13 +57,13 @@ function labelAt(position: number, audits: readonly ListedAudits[], sides: reado
 }
 
 /** A passed audit gets no tick of its own, because only the line about the clock weighs it. */
-function toneOf(audit: ListedAudits): Tone {
+function chooseTone(audit: ListedAudits): Tone {
   if (audit.kind === 'absent')
     return audit.known === 'failed' || audit.known === 'wrongSigner' ? 'bad' : 'plain';
   return audit.outcome === 'fail' || audit.outcome === 'wrongSigner' ? 'bad' : 'plain';
 }
 
-function textOf(audit: ListedAudits, leapTable: LeapTable): Bilingual {
+function describeListed(audit: ListedAudits, leapTable: LeapTable): Bilingual {
   if (audit.kind === 'recorded') return recordedText(audit, leapTable);
   return audit.kind === 'absent' ? absentText(audit) : foldedText(audit);
 }
@@ -82,7 +82,7 @@ const outcomes: Readonly<Record<AuditOutcome, Bilingual>> = {
 function recordedText(audit: RecordedAudit, leapTable: LeapTable): Bilingual {
   const { sequence, outcome, node } = audit;
   const { en, ja } = outcomes[outcome];
-  const when = timeOf(audit, leapTable);
+  const when = describeTime(audit, leapTable);
   return joinSentences(
     bilingual(
       `Audit ${sequence} ${en}, ${when.en}, by node ${node}.`,
@@ -92,7 +92,7 @@ function recordedText(audit: RecordedAudit, leapTable: LeapTable): Bilingual {
   );
 }
 
-function timeOf({ time, began }: RecordedAudit, leapTable: LeapTable): Bilingual {
+function describeTime({ time, began }: RecordedAudit, leapTable: LeapTable): Bilingual {
   if (time === null) return bilingual('at an unknown time', '日時不明');
   const at = instant(time, leapTable);
   if (began === undefined) return bilingual(`at ${at.en}`, at.ja);

@@ -12,7 +12,7 @@ import { weakestBasis, type Basis } from '#evidence/moment/basis.js';
 import { devicesLinkedTo, type DeviceCase } from '#evidence/moment/cases/device-case.js';
 import { judgeDevice, reliedAudits } from '#evidence/moment/device.js';
 import type { Evidence } from '#evidence/moment/evidence.js';
-import { judgeGroup, periodsOf } from '#evidence/moment/group.js';
+import { judgeGroup, divideMoment } from '#evidence/moment/group.js';
 import type { JudgedMoment } from '#evidence/moment/index.js';
 import { deviceStatesDuring, type DeviceStateRecord } from '#evidence/moment/device-state.js';
 import type { UnitCertificate } from '#evidence/time-stamp-token.js';
@@ -197,7 +197,7 @@ function auditTimes(asked: DeviceCase, judged: JudgedMoment): readonly TaiInterv
   const { passes } = asked.evidence;
   // Another device made the token, and this one is vouched for only while its interlock was open.
   if (!judged.covered)
-    return periodsOf(asked).flatMap((moment) => {
+    return divideMoment(asked).flatMap((moment) => {
       const part = { ...asked, moment, signer: null };
       const ofPart = judgeDevice(part);
       return ofPart.covered ? auditTimes(part, ofPart) : [];

@@ -109,13 +109,13 @@ export async function recordCheck(
   return { ...circumstances, documents, hidden, skipped: [...skipped].map(({ name }) => name) };
 }
 
-export function totalsOf(outcomes: readonly Explained[]): Totals {
+export function countAnswers(outcomes: readonly Explained[]): Totals {
   const totals: Totals = {};
   for (const outcome of outcomes) countRow(totals, outcome);
   return totals;
 }
 
-export function shownTotalsOf(documents: readonly DocumentResult[]): ShownTotals {
+export function countShownAnswers(documents: readonly DocumentResult[]): ShownTotals {
   const totals: ShownTotals = {};
   for (const shown of documents.map(shownResult)) totals[shown] = (totals[shown] ?? 0) + 1;
   return totals;
@@ -154,7 +154,7 @@ export function warningsLine(record: CheckRecord): Bilingual | null {
 
 export const totalsLine = (record: CheckRecord): Bilingual =>
   joinSentences(
-    totalsAfter(documentCount(record), shownTotalsOf(record.documents)),
+    totalsAfter(documentCount(record), countShownAnswers(record.documents)),
     loneTokensLine(record),
     warningsLine(record),
     knownOnLine(record),
@@ -178,7 +178,7 @@ export function periodLines(record: CheckRecord): readonly Bilingual[] {
   ].filter((line) => line != null);
 }
 
-export const missingListsOf = (rows: readonly CheckRow[]): readonly string[] =>
+export const collectMissingLists = (rows: readonly CheckRow[]): readonly string[] =>
   [...new Set(rows.flatMap(({ missingLists }) => missingLists ?? []))].sort();
 
 const MAX_NAMES = 10;
@@ -251,7 +251,7 @@ export function noteLines(record: CheckRecord): readonly Bilingual[] {
   const { documents, skipped, skippedFolders = [], checkedAt, refusedEvidence } = record;
   const { renamedEvidence = [], strayProofs = [] } = record;
   const expired = documents.filter((result) => isExpired(result, checkedAt)).length;
-  const lists = abridged(missingListsOf(documents.flatMap(({ rows }) => rows)));
+  const lists = abridged(collectMissingLists(documents.flatMap(({ rows }) => rows)));
   return [
     contradictionLine(record) ?? false,
     record.demandsConfirmed === true &&

@@ -189,11 +189,11 @@ export function resultWord(answer: Shown<RowAnswer>): Bilingual {
 }
 
 /** The answers that occur, from the least to the most grave. */
-export const countsOf = (totals: ShownTotals): readonly (readonly [Shown<RowAnswer>, number])[] =>
+export const listCounts = (totals: ShownTotals): readonly (readonly [Shown<RowAnswer>, number])[] =>
   byGravity.flatMap((answer) => (totals[answer] === undefined ? [] : [[answer, totals[answer]] as const]));
 
 export function totalsAfter(subject: Bilingual, totals: ShownTotals): Bilingual {
-  const counts = countsOf(totals).map(([answer, count]) => {
+  const counts = listCounts(totals).map(([answer, count]) => {
     const { en, ja } = resultWord(answer);
     return bilingual(`${count} ${en}`, `${ja} ${count} 件`);
   });

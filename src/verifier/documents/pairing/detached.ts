@@ -91,7 +91,7 @@ async function examinePair(
   if (file.is === 'unreadable') return [file.outcome];
   if (file.is === 'cades') {
     const { content, fault, revisionEnd, remarks } =
-      (await signedContent(file.data, document)) ?? wholeOf(document);
+      (await signedContent(file.data, document)) ?? wholeDocument(document);
     return (await examineStampFile(file, content, fault)).map((finding) => ({
       ...finding,
       revisionEnd,
@@ -111,7 +111,7 @@ async function examinePair(
 async function compareToken(imprint: Imprint, document: OpenDocument): Promise<Comparison> {
   const part = await document.digests.match(imprint, document.file);
   if (part !== undefined) return { fault: part.fault ?? weakHash(imprint), revisionEnd: part.revisionEnd };
-  const fault = await compareDigest(imprint, wholeOf(document).content);
+  const fault = await compareDigest(imprint, wholeDocument(document).content);
   const lineEnd = await matchingLineEnd(imprint, document.source);
   return lineEnd === null ? { fault } : { fault, remarks: [{ code: 'LINE_ENDS_DIFFER', lineEnd }] };
 }
@@ -121,7 +121,7 @@ async function compareVia(imprint: Imprint, via: DocumentFile, document: OpenDoc
   const file = await read(via);
   if (part === undefined) return { fault: outcomes.documentChanged };
   if (file.is === 'cades') {
-    const { content, fault, ...rest } = (await signedContent(file.data, document)) ?? wholeOf(document);
+    const { content, fault, ...rest } = (await signedContent(file.data, document)) ?? wholeDocument(document);
     const ofSignature = await signatureFault(
       file.data,
       readSignerInfo(file.data.signers[part.signer ?? 0]),
@@ -141,7 +141,7 @@ interface SignedContent extends Comparison {
   readonly content: Content;
 }
 
-const wholeOf = ({ file, source, digests }: OpenDocument): SignedContent => ({
+const wholeDocument = ({ file, source, digests }: OpenDocument): SignedContent => ({
   content: digests.contentOf(file, source),
   fault: null,
 });
@@ -156,7 +156,7 @@ export async function signedContent(data: SignedData, document: OpenDocument): P
         ? compareDigest(imprint, content)
         : signatureFault(data, readSignerInfo(data.signers[0]), content))
     )?.answer !== 'altered';
-  if (await isSigned(wholeOf(document))) return wholeOf(document);
+  if (await isSigned(wholeDocument(document))) return wholeDocument(document);
   const { kind, revisionEnd = 0 } = (imprint && (await digests.match(imprint, file))) ?? {};
   if (kind === 'revision')
     return { content: new Content([sliceOf(source, 0, revisionEnd)]), fault: null, revisionEnd };

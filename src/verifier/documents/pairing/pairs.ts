@@ -320,15 +320,15 @@ function followChains(
   links: ReadonlyMap<DocumentFile, readonly Link[]>,
   stamps: readonly Detached[],
 ): Pairs['links'] {
-  const stampOf = new Map(stamps.map((stamp) => [stamp.file, stamp]));
+  const stampsByFile = new Map(stamps.map((stamp) => [stamp.file, stamp]));
   const result = new Map<DocumentFile, Link[]>();
   const followed = new Set<Link>();
-  const isStamped = ({ stampFile }: Link): boolean => stampOf.get(stampFile)?.hasStamps !== false;
+  const isStamped = ({ stampFile }: Link): boolean => stampsByFile.get(stampFile)?.hasStamps !== false;
   for (const [document, direct] of links)
-    for (const link of stampOf.has(document) ? [] : direct) {
+    for (const link of stampsByFile.has(document) ? [] : direct) {
       if (isStamped(link)) addTo(result, document, link);
       for (const outer of links.get(link.stampFile) ?? []) {
-        if (outer.isMatched !== true || stampOf.get(outer.stampFile)?.isSignature !== false) continue;
+        if (outer.isMatched !== true || stampsByFile.get(outer.stampFile)?.isSignature !== false) continue;
         addTo(result, document, { ...link, stampFile: outer.stampFile, via: link.stampFile });
         followed.add(outer);
       }

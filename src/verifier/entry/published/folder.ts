@@ -9,7 +9,7 @@ import { hexOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { MINUTE, type TaiNs } from '#base/time/types.js';
 import type { VerifiedEvidence } from '#evidence/coverage/file.js';
-import { summaryOf } from '#evidence/coverage/judge.js';
+import { summariseEvidence } from '#evidence/coverage/judge.js';
 import { listFileName } from '#evidence/moment/list-file.js';
 import type { Source } from '#evidence/proof/sources.js';
 import type { TaaPool } from '#evidence/proof/taa-pools.js';
@@ -167,7 +167,7 @@ export class PublishedFolder {
     if (!source.ok) return source.message;
     const [evidence] = source.coverage;
     if (evidence?.device !== device) return 'this is not the evidence file that the index names';
-    const { knownAt, closed } = summaryOf(evidence);
+    const { knownAt, closed } = summariseEvidence(evidence);
     this.#hasClosed = closed !== undefined;
     return { source, evidence, knownAt, isFinal: closed !== undefined };
   }

@@ -8,7 +8,7 @@ import type { TaaPool } from '#evidence/proof/taa-pools.js';
 import { evidenceFileName, INDEX_NAME } from '#evidence/published/names.js';
 import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { CheckedDocument } from '../../documents/check.js';
-import { missingListsOf } from '../../documents/output/record.js';
+import { collectMissingLists } from '../../documents/output/record.js';
 import type { DocumentResult } from '../../documents/rows.js';
 import { withEvidenceUnfetched } from '../../documents/unfetched.js';
 import type { PublishedFinder } from '../../examination/file-evidence.js';
@@ -70,7 +70,7 @@ export class FolderVisit {
     if (result === null || this.failedReads.length === 0) return result;
     const isUnfetched =
       [...stamps, ...stampsOfZip].some(({ token }) => this.#unfetched.has(hexOf(tokenHash(token)))) ||
-      missingListsOf(result.rows).some((name) => this.#failedLists.has(name));
+      collectMissingLists(result.rows).some((name) => this.#failedLists.has(name));
     return isUnfetched ? withEvidenceUnfetched(result) : result;
   }
 

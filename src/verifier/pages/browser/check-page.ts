@@ -21,7 +21,7 @@ import {
 import { checkOnPage, openPage, type CheckedOnPage, type OpenedPage } from '../checking.js';
 import { documentOf, whenChosen } from './choosing.js';
 import { element, inLanguage, language, requireElement, show } from './drawing.js';
-import { examine, mayBeDocument, subjectOf, type VerifyOutcome, type VerifyRequest } from '../outcome.js';
+import { examine, mayBeDocument, findSubject, type VerifyOutcome, type VerifyRequest } from '../outcome.js';
 import {
   findPrintedCertificate,
   isInFolder,
@@ -42,7 +42,7 @@ import {
 import { FolderEvidence } from '../folder-evidence.js';
 import type { Headline } from '../markup.js';
 import { offerText, type Offer } from '../missing-lists.js';
-import { answerOf, fileHashSections } from '../outcome-messages.js';
+import { presentAnswer, fileHashSections } from '../outcome-messages.js';
 import { showReport } from './report-drawing.js';
 import { withFiles } from '../same-names.js';
 
@@ -146,7 +146,7 @@ async function answer(run: Run): Promise<void> {
     page.pools && taaSection(page.trusted),
   ].filter((section) => section !== null);
   const asksMoment =
-    files.length > 0 && printed === null && subjectOf({ files: sorted, builtIn }) === 'audits';
+    files.length > 0 && printed === null && findSubject({ files: sorted, builtIn }) === 'audits';
   requireElement('#moment').hidden = !asksMoment;
   for (const field of [from, until])
     field.parentElement?.toggleAttribute('hidden', asksMoment || printed !== null);
@@ -164,7 +164,7 @@ async function answer(run: Run): Promise<void> {
   };
   const outcome = examine({ ...request, ...demand }, run.now);
   if (outcome.is === 'documents') await checkDocuments(run, demand, page, outcome);
-  else report(run, answerOf(outcome, run.now));
+  else report(run, presentAnswer(outcome, run.now));
 }
 
 async function checkDocuments(
@@ -267,7 +267,7 @@ function draw({ headline, sections, record = null, offer = null }: Run): void {
   requireElement('button', lists).hidden = offer.state === 'onDisk';
 }
 
-function rowOf(file: PageFile, subject: ReturnType<typeof subjectOf>): HTMLElement {
+function rowOf(file: PageFile, subject: ReturnType<typeof findSubject>): HTMLElement {
   const word = checkWords.remove[language()];
   const remove = element('button', { type: 'button', 'aria-label': `${word}: ${file.name}` }, word);
   remove.addEventListener('click', () => {
@@ -292,7 +292,7 @@ function moreRow(count: number): HTMLElement {
 function drawFiles(): void {
   const listed = files.filter((file) => !isInFolder(file) || file.kind === 'genesis');
   const shown = isListComplete ? listed : listed.slice(0, MAX_FILES_LISTED);
-  const subject = subjectOf({ files, builtIn });
+  const subject = findSubject({ files, builtIn });
   const list = requireElement('#files');
   list.replaceChildren();
   for (const file of shown) list.append(rowOf(file, subject));

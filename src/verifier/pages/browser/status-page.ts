@@ -5,7 +5,7 @@ import { taiFromDate } from '#base/time/leap-table.js';
 import type { TaiNs } from '#base/time/types.js';
 import { inLanguage, requireElement, show } from './drawing.js';
 import { examine } from '../outcome.js';
-import { answerOf } from '../outcome-messages.js';
+import { presentAnswer } from '../outcome-messages.js';
 import { statusWords } from '../page-messages.js';
 
 const now = (): TaiNs => taiFromDate(Date.now());
@@ -17,7 +17,7 @@ const finding = examine({
   at: '',
   published: '',
 });
-const draw = (): void => show(answerOf(finding, now()));
+const draw = (): void => show(presentAnswer(finding, now()));
 
 requireElement('footer').hidden = finding.is !== 'status';
 inLanguage(statusWords, draw);

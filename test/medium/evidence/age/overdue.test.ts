@@ -16,7 +16,7 @@ import {
 } from '#verifier/index.js';
 import type { BuiltIn } from '#verifier/pages/outcome.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
-import { answerOf } from '#verifier/pages/outcome-messages.js';
+import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { ArchivedLog } from '../../../support/archive/archived-log.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { close } from '../../../support/evidence/closing.js';
@@ -243,7 +243,7 @@ test('a reader is told to wait for a date only until that date', async (t) => {
       recogniseOnPage(readFileSync(at(name))),
     );
     const now = taiNs(log.cluster.now);
-    return [unpublished.out, answerOf(examineNamed({ files, at: '' }, now), now).title.en];
+    return [unpublished.out, presentAnswer(examineNamed({ files, at: '' }, now), now).title.en];
   };
   for (const text of await advice())
     t.regex(text, /Check again with newer evidence after 20\S+ \S+ UTC, or ask/);

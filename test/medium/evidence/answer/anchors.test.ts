@@ -8,7 +8,7 @@ import { anchorsFileFromLog } from '#operations/auditor/evidence/anchors.js';
 import { bytesOf } from '#base/bytes.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
-import { answerOf } from '#verifier/pages/outcome-messages.js';
+import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { HOUR, taiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
@@ -100,7 +100,10 @@ test('cert verify and verify.html name the same outside time-stamp, and ask for 
   const verify = (...more: string[]) => taactl(['cert', 'verify', ...evidence, ...more]);
   const page = (...more: Uint8Array[]): string =>
     JSON.stringify(
-      answerOf(examineNamed({ files: [genesisFile, ...files, ...more].map(recogniseOnPage), at }), taiNs(0n)),
+      presentAnswer(
+        examineNamed({ files: [genesisFile, ...files, ...more].map(recogniseOnPage), at }),
+        taiNs(0n),
+      ),
     );
   const trusting = ['--tsa-roots', write('roots.pem', roots)];
 

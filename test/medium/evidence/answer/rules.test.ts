@@ -8,7 +8,7 @@ import { taiNs } from '#base/time/types.js';
 import { devicesLinkedTo, type DeviceCase } from '#evidence/moment/cases/device-case.js';
 import { examineDevice, judgeDevice } from '#evidence/moment/device.js';
 import { openMomentFile } from '#evidence/moment/files.js';
-import { groupFactsOf, memberFactsOf, type GroupMember } from '#evidence/moment/group.js';
+import { gatherGroupFacts, gatherMemberFacts, type GroupMember } from '#evidence/moment/group.js';
 import {
   deviceRules,
   groupRules,
@@ -378,7 +378,7 @@ for (const [rule, story, expected, tell] of interlockExamples)
 for (const [rule, story, expected, tell] of memberExamples)
   test(`${rule}: ${story}`, async (t) => {
     const partner = await partnerIn(tell);
-    const facts = memberFactsOf(partner, judgeDevice(partner), false);
+    const facts = gatherMemberFacts(partner, judgeDevice(partner), false);
     t.is(decidingRule(memberRules, facts), rule);
     t.is(applyRules(memberRules, facts).state, expected);
   });
@@ -388,7 +388,7 @@ for (const [rule, story, expected, tell] of groupExamples)
     const scene = new RecordingScene();
     const files = await tell(scene);
     const { cases } = makerFactsOf(scene, files, fromLogFor(rule, files));
-    t.is(decidingRule(groupRules, groupFactsOf(devicesLinkedTo(scene.device, cases), cases)), rule);
+    t.is(decidingRule(groupRules, gatherGroupFacts(devicesLinkedTo(scene.device, cases), cases)), rule);
     t.like(judge(scene, files, rule), expected);
   });
 

@@ -14,7 +14,7 @@ import { bytesSource } from '#verifier/documents/source.js';
 import { type VerifyOutcome, type VerifyRequest } from '#verifier/pages/outcome.js';
 import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { findPrintedCertificate, readGivenFile } from '#verifier/pages/given-files.js';
-import { answerOf } from '#verifier/pages/outcome-messages.js';
+import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { runTaactl } from '../../../../cmd/taactl/program.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { AuditedDevice } from '../../../support/evidence/audited-device.js';
@@ -223,7 +223,7 @@ test.serial(
         genesis,
       };
       const [firstLine = ''] = (await verify(t, files, 'contract.pdf --genesis genesis')).out.split('\n');
-      const { tone, title, lead } = answerOf(await onPage(files), taiNs(0n));
+      const { tone, title, lead } = presentAnswer(await onPage(files), taiNs(0n));
       t.is(tone, 'bad');
       for (const text of [firstLine, `${title.en} ${lead.en}`]) {
         t.regex(text, verdict);
@@ -241,7 +241,7 @@ test.serial(
     const invoice = contractWith({ 'cert-6.receipt': own.receipt, 'cert-6.doubts': own.clean });
     for (const pdf of [sheet, invoice]) {
       const files = { 'a.pdf': pdf, genesis };
-      const { tone, title, lead, sections } = answerOf(
+      const { tone, title, lead, sections } = presentAnswer(
         await onPage({ 'a.pdf': pdf }, { builtIn: { genesis } }),
         taiNs(0n),
       );
@@ -288,7 +288,10 @@ test.serial(
 
 test.serial('a provisional certificate stays amber on the page, which asks to compare too', async (t) => {
   const { own, genesis } = await stories();
-  const { tone, title, lead } = answerOf(await onPage({ 'a.pdf': await own.print([]), genesis }), taiNs(0n));
+  const { tone, title, lead } = presentAnswer(
+    await onPage({ 'a.pdf': await own.print([]), genesis }),
+    taiNs(0n),
+  );
   t.is(tone, 'doubt');
   t.regex(title.en, /^Compare the printed values/);
   t.regex(lead.en, /^Provisional: the attached certificate/);
@@ -302,7 +305,7 @@ test.serial(
     if (outcome.is !== 'attachedCertificate') throw new Error(outcome.is);
     const contradiction = { device: outcome.judged.device, doubt: 7, earlierLeaf: 8, laterLeaf: 9 };
     const judged = { ...outcome.judged, doubts: { ...outcome.judged.doubts, contradiction } };
-    t.regex(answerOf({ ...outcome, judged }, taiNs(0n)).lead.en, /contradict each other about doubt 7/);
+    t.regex(presentAnswer({ ...outcome, judged }, taiNs(0n)).lead.en, /contradict each other about doubt 7/);
   },
 );
 
@@ -316,7 +319,7 @@ test.serial('both verifiers name the number of pages if there are several', asyn
     const files = { 'a.pdf': pdf, genesis };
     const { json } = await verify(t, files, 'a.pdf --genesis genesis -o json');
     t.like(json(), { answer: 'yes', attachedTo: { pages } });
-    for (const text of [String(json()['summary']), answerOf(await onPage(files), taiNs(0n)).lead.en])
+    for (const text of [String(json()['summary']), presentAnswer(await onPage(files), taiNs(0n)).lead.en])
       t.is(/The PDF has \d+ page[^.]*\./.exec(text)?.[0], sentence);
   }
 });
@@ -345,7 +348,7 @@ testWithPoppler(
     const bare = (text: string): string => text.replace(/\s/g, '');
     const files = { 'sheet.pdf': await own.print([own.clean], 'ja'), genesis };
     const { out } = await verify(t, files, 'sheet.pdf --genesis genesis --language ja');
-    const onThePage = JSON.stringify(answerOf(await onPage(files), taiNs(0n)));
+    const onThePage = JSON.stringify(presentAnswer(await onPage(files), taiNs(0n)));
     for (const text of [pagesOf(files['sheet.pdf']).join(''), out, onThePage]) {
       t.regex(bare(text), /時点で、本証明書に対する疑義の登録はありません。/);
       t.notRegex(bare(text), /時計の異常/);
@@ -360,7 +363,7 @@ testWithPoppler('both verifiers show the values to compare as the sheet prints t
     const files = { 'sheet.pdf': await own.print([own.clean], language), genesis };
     const printed = bare(pagesOf(files['sheet.pdf']).join(''));
     const { out } = await verify(t, files, `sheet.pdf --genesis genesis --language ${language}`);
-    const [, ...values] = answerOf(await onPage(files), taiNs(0n)).sections[0]?.lines ?? [];
+    const [, ...values] = presentAnswer(await onPage(files), taiNs(0n)).sections[0]?.lines ?? [];
     t.true(values.length >= 12);
     for (const { label, text } of values) {
       const row = bare(label[language] + text[language]);

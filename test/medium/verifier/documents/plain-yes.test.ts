@@ -10,7 +10,7 @@ import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { resultHeadline } from '#verifier/pages/check-report.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
 import { answerForToken, examineNamed } from '../../../support/verifier/pages/named-taas.js';
-import { answerOf } from '#verifier/pages/outcome-messages.js';
+import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { reportPage } from '#verifier/pages/pages.js';
 import { taiNs } from '#base/time/types.js';
 import { untranslated } from '#evidence/messages/text.js';
@@ -172,7 +172,7 @@ for (const [kind, en, ja, jaAtClosing] of [
     const titleOf = (given: readonly Uint8Array[], confirmed: boolean, at = ''): string => {
       const files = [scene.tsa.genesisFile, ...given].map(recogniseOnPage);
       const outcome = examineNamed({ files, at, confirmed }, now);
-      return outcome.is === 'documents' ? '' : answerForToken(answerOf(outcome, now)).en;
+      return outcome.is === 'documents' ? '' : answerForToken(presentAnswer(outcome, now)).en;
     };
     for (const evidence of [parts, [await proofOf(scene)], published]) {
       t.regex(titleOf([scene.token, ...evidence], false), new RegExp(`^${en}: `));

@@ -8,7 +8,7 @@ import { bytesSource } from '#verifier/documents/source.js';
 import { checkOnPage, openPage } from '#verifier/pages/checking.js';
 import { examine, type BuiltIn } from '#verifier/pages/outcome.js';
 import { readGivenFile, recogniseOnPage } from '#verifier/pages/given-files.js';
-import { answerOf } from '#verifier/pages/outcome-messages.js';
+import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { HOUR, NS_PER_MS, NS_PER_S, taiNs } from '#base/time/types.js';
 import { decodeProofFile } from '#evidence/proof/file.js';
 import { ArchivedLog } from '../../../support/archive/archived-log.js';
@@ -38,8 +38,8 @@ async function onPage(
     ),
   );
   const outcome = examine({ files, builtIn, at: '', published }, now);
-  if (outcome.is !== 'documents') return answerOf(outcome, now).title.en;
-  if (outcome.distrust !== undefined) return answerOf(outcome.distrust, now).title.en;
+  if (outcome.is !== 'documents') return presentAnswer(outcome, now).title.en;
+  if (outcome.distrust !== undefined) return presentAnswer(outcome.distrust, now).title.en;
   const pools = openPage(builtIn, now)?.pools ?? null;
   const period = { checkedAt: now, from: null, until: null };
   return (await checkOnPage({ files, trusted: outcome.trusted, pools, ...period })).record;
@@ -175,7 +175,7 @@ test('a page with two geneses answers for a token alone, and for the bracket of 
     const now = taiNs(tsa.now);
     const builtIn = { genesis: Object.values(tsa.geneses) };
     const request = { builtIn, files: [token, ...files].map(recogniseOnPage), at: '', published: '' };
-    const { title, lead, sections } = answerOf(examine(request, now), now);
+    const { title, lead, sections } = presentAnswer(examine(request, now), now);
     const fingerprint = sections.at(-1)?.lines.at(-1)?.exact;
     return `${bothSides.find((side) => tsa.fingerprint(side) === fingerprint)} ${title.en} ${lead.en}`;
   };

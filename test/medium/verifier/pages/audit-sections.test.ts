@@ -4,7 +4,7 @@ import test from 'ava';
 import { taiNs } from '#base/time/types.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { recogniseOnPage } from '#verifier/pages/given-files.js';
-import { answerOf } from '#verifier/pages/outcome-messages.js';
+import { presentAnswer } from '#verifier/pages/outcome-messages.js';
 import { Scene } from '../../../support/evidence/stories/token-stories.js';
 import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
 
@@ -12,7 +12,7 @@ import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
 function pageFor({ tsa }: Scene, given: readonly Uint8Array[]) {
   const now = taiNs(tsa.cluster.now);
   const files = [tsa.genesisFile, ...given].map((file) => recogniseOnPage(file));
-  const { sections } = answerOf(examineNamed({ files, at: '', builtIn: {} }, now), now);
+  const { sections } = presentAnswer(examineNamed({ files, at: '', builtIn: {} }, now), now);
   const texts = sections.flatMap(({ lines }) => lines.map(({ text }) => text.en));
   return {
     headings: sections.map(({ heading }) => heading.en),

@@ -11,7 +11,7 @@ import type { Presentation } from '#evidence/messages/text.js';
 import { readGivenFile, recogniseOnPage } from '#verifier/pages/given-files.js';
 import { examineNamed } from '../../../support/verifier/pages/named-taas.js';
 import { withFiles } from '#verifier/pages/same-names.js';
-import { answerOf, fileHashSections } from '#verifier/pages/outcome-messages.js';
+import { presentAnswer, fileHashSections } from '#verifier/pages/outcome-messages.js';
 import { builtinLeapTable } from '#base/time/leap-table.js';
 import { taiNs } from '#base/time/types.js';
 import { formatUtc } from '#base/time/utc-label.js';
@@ -102,7 +102,7 @@ test('a certificate holds with its own receipt only, also beside other evidence'
 
 test('a genesis that is not built in gives no answer until its fingerprint is typed', (t) => {
   const hash = hexOf(verifyGenesis(genesis, nodeVerifier).hash);
-  const shown = (published: string) => answerOf(findingOf([genesis, first], { published }), taiNs(0n));
+  const shown = (published: string) => presentAnswer(findingOf([genesis, first], { published }), taiNs(0n));
   for (const files of [[first], [bracket, token]])
     t.like(findingOf([genesis, ...files], { published: '' }), { is: 'lacking', lack: 'fingerprint' });
   t.like(findingOf([genesis, first], { published: hash.toUpperCase().replace(/../g, '$&:') }), {
@@ -119,7 +119,7 @@ test('a genesis that is not built in gives no answer until its fingerprint is ty
 test('the SHA-256 of the genesis file is accepted and explained, and that of any other file is refused', (t) => {
   const fingerprint = hexOf(verifyGenesis(genesis, nodeVerifier).hash);
   const fileHash = hexOf(sha256(genesis));
-  const shown = (published: string) => answerOf(findingOf([genesis, first], { published }), taiNs(0n));
+  const shown = (published: string) => presentAnswer(findingOf([genesis, first], { published }), taiNs(0n));
   const explained = shown(fileHash.toUpperCase());
   t.deepEqual({ ...explained, sections: [] }, { ...shown(fingerprint), sections: [] });
   t.like(explained.sections.at(-1)?.lines.at(-1), { tone: 'good', exact: fingerprint });
@@ -229,7 +229,7 @@ test('the page and taactl give the same answer for each moment of a story', asyn
     const at = formatUtc(taiNs(moment), builtinLeapTable);
     writeFileSync(file, evidence);
     t.is((await taactl(['cert', 'verify', file, '--genesis', genesisFile, '--at', at])).code, 6);
-    const answer = answerOf(findingOf([evidence, tsa.genesisFile], { at }), taiNs(0n));
+    const answer = presentAnswer(findingOf([evidence, tsa.genesisFile], { at }), taiNs(0n));
     t.is(answer.tone, tone);
     t.regex(wordsOf(answer, 'en'), en);
     t.regex(wordsOf(answer, 'ja'), ja);

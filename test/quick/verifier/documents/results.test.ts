@@ -7,7 +7,7 @@ import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { reportPage } from '#verifier/pages/pages.js';
 import { untranslated } from '#evidence/messages/text.js';
 import { csvOfCheck } from '#verifier/documents/output/csv.js';
-import { noteLines, totalsOf } from '#verifier/documents/output/record.js';
+import { noteLines, countAnswers } from '#verifier/documents/output/record.js';
 import { examineDocument } from '#verifier/documents/examine.js';
 import { algorithmNotJudged } from '#verifier/documents/outcomes.js';
 import { Digests } from '#verifier/documents/pairing/digests.js';
@@ -266,7 +266,7 @@ for (const [title, steps, answers, expectedRows, result, line] of stories)
     const { documents } = await recordOf(files, {}, judge);
     const rows = documents.flatMap((one) => one.rows);
     t.is(rows.map(({ answer }) => answer).join(' '), expectedRows);
-    t.is<string, string>(overallResult(totalsOf(documents)), result);
+    t.is<string, string>(overallResult(countAnswers(documents)), result);
     t.regex(await linesOf(files, judge), line);
   });
 
