@@ -285,6 +285,8 @@ export const reasonTable = {
   /// The evidence
   /** No evidence about the token's TSA is given. */
   NO_EVIDENCE: cause('askForProof'),
+  /** The TAA's server has failed, and no recent copy stands in. `next` is then `fetchEvidence`, even after a Yes, unless the document is at fault or gets No. */
+  EVIDENCE_NOT_FETCHED: cause(),
   /** The evidence does not verify. */
   EVIDENCE_NOT_VERIFIED: cause<{ readonly refusal: Refusal }>(),
   /** The evidence for the token's day is not published yet. */

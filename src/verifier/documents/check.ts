@@ -17,9 +17,10 @@ import { openFolder, type Folder } from './folder.js';
 import { lookAhead } from './look-ahead.js';
 import { wordResult } from './output/result-words.js';
 import { judgeDocument, type JudgedDocument } from './result.js';
-import type { CheckRow, DocumentResult } from './rows.js';
+import { collectMissingLists, type CheckRow, type DocumentResult } from './rows.js';
 import type { DocumentFile } from './source.js';
 import { isStamp, type StampFinding, type FoundStamp } from './stamp.js';
+import { withEvidenceUnfetched, type IsUnfetched } from './unfetched.js';
 
 /** The options of `checkDocuments`: the period whose stamps are checked, which stamps count, and a callback for progress. */
 export interface CheckOptions {
@@ -100,6 +101,7 @@ export async function* checkFolder(
   folder: Folder,
   judge: Judge,
   options: CheckOptions,
+  isUnfetched?: IsUnfetched,
 ): AsyncGenerator<CheckedDocument, void> {
   const isOutside = (time: TaiNs): boolean =>
     time < (options.from ?? -Infinity) || time >= (options.until ?? Infinity);
@@ -115,7 +117,10 @@ export async function* checkFolder(
       yield { file, stamps, stampsOfZip, result: null };
       continue;
     }
-    const result = wordResult(await judgeWithZip(examined, judge, options), options.now);
+    const judged = await judgeWithZip(examined, judge, options);
+    const tokens = [...stamps, ...stampsOfZip].map(({ token }) => token);
+    const lacksFiles = isUnfetched?.(tokens, collectMissingLists(judged.rows)) === true;
+    const result = wordResult(lacksFiles ? withEvidenceUnfetched(judged) : judged, options.now);
     const isHidden =
       result.integrity === 'unchanged' && result.time !== null
         ? datesForPeriod(result.time, result.rows).every(isOutside)

@@ -221,3 +221,6 @@ export function overallResult(totals: Totals): 'yes' | 'provisional' | 'incomple
   if (answers.length === 0 || !answers.every(isCovered)) return 'incomplete';
   return answers.includes('provisional') ? 'provisional' : 'yes';
 }
+
+export const collectMissingLists = (rows: readonly Pick<CheckRow, 'missingLists'>[]): readonly string[] =>
+  [...new Set(rows.flatMap(({ missingLists }) => missingLists ?? []))].sort();

@@ -1,12 +1,18 @@
 /** What a reader does about a document when the web server of a TAA has failed, and no recent copy stands in for its files. */
 
-import { isMatching, type DocumentResult } from './rows.js';
+import type { TimeStampToken } from '#evidence/time-stamp-token.js';
+import type { JudgedDocument } from './result.js';
+import { isMatching } from './rows.js';
+
+/** Whether a server has failed to give the evidence of any of these judged tokens, or one of the hourly lists that they lack. */
+export type IsUnfetched = (tokens: readonly TimeStampToken[], missingLists: readonly string[]) => boolean;
 
 /**
  * The answer stands, because the other files prove it. But the reader has asked to hear the TAA, whose files may hold a doubt, so even a Yes
  * is not the last word. Fetching mends neither a changed document nor a No.
  */
-export const withEvidenceUnfetched = (result: DocumentResult): DocumentResult =>
-  isMatching(result.integrity) && result.answer !== 'no'
-    ? { ...result, next: 'fetchEvidence', askAgainAt: null }
-    : result;
+export function withEvidenceUnfetched(judged: JudgedDocument): JudgedDocument {
+  const told: JudgedDocument = { ...judged, reasons: [...judged.reasons, { code: 'EVIDENCE_NOT_FETCHED' }] };
+  const canHelp = isMatching(judged.integrity) && judged.answer !== 'no';
+  return canHelp ? { ...told, next: 'fetchEvidence', askAgainAt: null } : told;
+}

@@ -14,8 +14,13 @@ import type { TaaPools } from '#evidence/proof/taa-pools.js';
 import type { ReasonCode } from '#evidence/reasons/reason.js';
 import { deservesProof, type CheckedDocument } from '../documents/check.js';
 import { MAX_STAMPS_OF_PROOF } from '../documents/limits.js';
-import { collectMissingLists } from '../documents/output/record.js';
-import type { DocumentResult, DocumentWarning, Integrity, RowAnswer } from '../documents/rows.js';
+import {
+  collectMissingLists,
+  type DocumentResult,
+  type DocumentWarning,
+  type Integrity,
+  type RowAnswer,
+} from '../documents/rows.js';
 import { examineDocuments, type DocumentsExamination } from '../examination/documents.js';
 import { FileEvidence } from '../examination/file-evidence.js';
 import { utcOrNull } from './json.js';
@@ -104,7 +109,8 @@ async function checkSent(
 ): Promise<CheckedFolder> {
   const sent = await layOut(document);
   const evidence = new FileEvidence(pools, undefined, visit.finder);
-  const examination = await examineDocuments({ ...sent, evidence, now, confirmed, withHashes: true });
+  const options = { now, confirmed, withHashes: true, isUnfetched: visit.isUnfetched };
+  const examination = await examineDocuments({ ...sent, evidence, ...options });
   const checked: CheckedDocument[] = [];
   for await (const one of examination.documents)
     // A token that is for another file gets a result of its own, about which nobody has asked.
@@ -119,7 +125,7 @@ export async function answerDocument(
   const { sent, checked, folder, roles } = await checkSent(document, context);
   const { givenName } = sent;
   const { usedEvidence, strayProofs, refusedEvidence } = roles();
-  const results = checked.flatMap((one) => context.visit.resultOf(one) ?? []);
+  const results = checked.flatMap(({ result }) => result ?? []);
   const answers = results.map((result) => toFileAnswer(result, givenName));
   const isZip = folder.zips.size > 0;
   const withRole = new Set([...checked.map(({ file }) => file), ...folder.evidence]);

@@ -8,8 +8,8 @@ import type { TaiNs } from '#base/time/types.js';
 import { mostUrgentFirst, type NextStep } from '#evidence/answer/next-step.js';
 import { publishedBy } from '#evidence/coverage/judge.js';
 import { isTokenName, PROOF_EXTENSION } from '../documents/names.js';
-import { collectMissingLists, type CheckRecord, type RefusedEvidence } from '../documents/output/record.js';
-import type { DocumentResult } from '../documents/rows.js';
+import type { CheckRecord, RefusedEvidence } from '../documents/output/record.js';
+import { collectMissingLists, type DocumentResult } from '../documents/rows.js';
 
 export type FileProblem =
   /** A document has no stamp, and a proof file has no token. The token was probably forgotten. */

@@ -19,6 +19,7 @@ import {
 } from '../documents/output/record.js';
 import type { DocumentFile } from '../documents/source.js';
 import { tokensIn } from '../documents/tokens.js';
+import type { IsUnfetched } from '../documents/unfetched.js';
 import type { FileEvidence, FilesOfTaa } from './file-evidence.js';
 import { sortFiles, type SortOptions } from './roles.js';
 
@@ -30,6 +31,8 @@ export interface DocumentsRequest extends CheckOptions, SortOptions {
   readonly now: TaiNs;
   /** Joins a TAA's files with its log, for a reader who has a cluster or a copy of the log. */
   readonly withLog?: (taa: TaaPool, files: FilesOfTaa) => TaaEvidence;
+  /** For a reader who fetches published files. */
+  readonly isUnfetched?: IsUnfetched | undefined;
 }
 
 export interface FileRoles extends EvidenceRoles, Pick<Circumstances, 'refusedEvidence'> {}
@@ -54,7 +57,7 @@ export async function examineDocuments(request: DocumentsRequest): Promise<Docum
   /** The hexadecimal hash of each token, also of one that lies outside the period. */
   const tokens = new Set<string>();
   async function* documents(): AsyncGenerator<CheckedDocument, void> {
-    for await (const document of checkFolder(folder, judge, request)) {
+    for await (const document of checkFolder(folder, judge, request, request.isUnfetched)) {
       for (const { token } of document.stamps) tokens.add(hexOf(tokenHash(token)));
       yield document;
     }

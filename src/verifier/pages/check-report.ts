@@ -23,14 +23,16 @@ import {
   laboratoryLine,
   noteLines,
   hiddenLine,
+  sumUpCheck,
   countShownAnswers,
   totalsLine,
   countAnswers,
+  unfetchedLine,
   warningsLine,
   withWarnings,
   type CheckRecord,
 } from '../documents/output/record.js';
-import { overallResult, type DocumentResult } from '../documents/rows.js';
+import type { DocumentResult } from '../documents/rows.js';
 import {
   listCounts,
   documentCells,
@@ -142,12 +144,17 @@ function attentionLines(record: CheckRecord): readonly (Bilingual | null)[] {
         documents.filter((one) => one.answer === answer),
       ),
     );
-  return [...failures, namesLine(warned[1], withWarnings(record)), contradictionLine(record)];
+  return [
+    ...failures,
+    namesLine(warned[1], withWarnings(record)),
+    contradictionLine(record),
+    unfetchedLine(record),
+  ];
 }
 
 function chooseTitle(record: CheckRecord): keyof typeof results {
   const totals = countAnswers(record.documents);
-  const result = overallResult(totals);
+  const result = sumUpCheck(record);
   if (result === 'incomplete' && 'changed' in totals) return 'changed';
   const hasWarning = withWarnings(record).length > 0 || contradictionLine(record) !== null;
   if (result !== 'yes') return result;

@@ -185,6 +185,7 @@ class Sources {
     const examination = await examineDocuments({
       ...this.#request,
       evidence: files,
+      isUnfetched: published?.isUnfetched,
       withLog: (pool, own) => {
         const log = this.#logOf(this.#pools.all.indexOf(pool), logs);
         const hasFiles = files.added.size > 0 || published !== null;

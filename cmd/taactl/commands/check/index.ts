@@ -160,7 +160,7 @@ export const checkCommand = command(
     await withEvidence(flags, session, { pinned, published }, request, async (evidence) => {
       const { examination, geneses } = evidence;
       const proofs: SavedProof[] = [];
-      let checked = published?.marking(examination.documents) ?? examination.documents;
+      let checked = examination.documents;
       if (flags.saveProof && 'partsFor' in evidence)
         checked = savingProofs(checked, folder, evidence, (proof) => proofs.push(proof));
       const details = flags.details
@@ -182,9 +182,8 @@ export const checkCommand = command(
         fileCount: files.filter(isAsked).length,
         proofs,
         fetchFailures: published?.failures,
-        unfetchedDocuments: published?.unfetchedDocuments,
       };
-      published?.warn(session);
+      published?.warn(session, record);
       printReport(session, csv ? 'csv' : output, language, result);
       details?.print();
       if (report !== undefined) await writeReport(report, record, fileLanguage(flags));

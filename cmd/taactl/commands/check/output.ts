@@ -14,12 +14,13 @@ import {
   laboratoryLine,
   noteLines,
   periodLines,
+  sumUpCheck,
   totalsLine,
   countAnswers,
+  unfetchedLine,
   withWarnings,
   type CheckRecord,
 } from '#verifier/documents/output/record.js';
-import { overallResult } from '#verifier/documents/rows.js';
 import { isExpired, notJudgedNote, timeText } from '#verifier/documents/output/table.js';
 import { printDocument, type Json, type OutputFormat } from '../../../shared/output/output.js';
 import { isSized, columnsOf, renderFitted } from '../../../shared/output/layout.js';
@@ -32,10 +33,8 @@ export interface CheckReport extends CheckRecord {
   /** Of the files on the disk, whatever they hold. */
   readonly fileCount: number;
   readonly proofs: readonly SavedProof[];
-  /** Absent without an address, like the next field. */
+  /** Absent without an address. */
   readonly fetchFailures?: readonly FetchFailure[] | undefined;
-  /** The number of documents for which a server has failed, with no recent copy in the cache. */
-  readonly unfetchedDocuments?: number | undefined;
 }
 
 export function printReport(
@@ -66,19 +65,16 @@ export function printReport(
 }
 
 /** @param isFinalNeeded whether every provisional result fails, and not only an overdue one */
-export function exitCodeOfCheck(
-  { documents, proofs, unfetchedDocuments = 0 }: CheckReport,
-  isFinalNeeded: boolean,
-): Session['exitCode'] {
-  const isWhole = unfetchedDocuments === 0 && proofs.every(({ failure }) => failure === null);
-  const ok = isWhole ? exitCodes.ok : exitCodes.notFullyChecked;
+export function exitCodeOfCheck(report: CheckReport, isFinalNeeded: boolean): Session['exitCode'] {
+  const { documents, proofs } = report;
+  const ok = proofs.every(({ failure }) => failure === null) ? exitCodes.ok : exitCodes.notFullyChecked;
   const isOverdue = documents.some(({ overdue }) => overdue !== null);
   return {
     yes: ok,
     provisional: isFinalNeeded || isOverdue ? exitCodes.notFullyChecked : ok,
     incomplete: exitCodes.notFullyChecked,
     altered: exitCodes.verificationFailed,
-  }[overallResult(countAnswers(documents))];
+  }[sumUpCheck(report)];
 }
 
 function summaryOf(report: CheckReport): readonly Bilingual[] {
@@ -87,22 +83,12 @@ function summaryOf(report: CheckReport): readonly Bilingual[] {
   const isNothingRead = documents.length > 0 && documents.every(({ answer }) => answer === 'unreadable');
   return [
     totalsLine(report),
-    ...unfetchedLines(report),
+    unfetchedLine(report),
     ...periodLines(report),
     ...noteLines(report),
     ...proofs.map((proof) => proofLine(proof, report.checkedAt)),
     ...(isNothingRead ? [] : caveatsOf(report)),
-  ];
-}
-
-function unfetchedLines({ unfetchedDocuments: count = 0 }: CheckReport): readonly Bilingual[] {
-  if (count === 0) return [];
-  return [
-    bilingual(
-      `The TAA's evidence for ${count} ${count === 1 ? 'document' : 'documents'} could not be fetched, and the cache has no recent copy. Check the address, and check again.`,
-      `${count} 件の文書について、TAA の証拠を取得できず、キャッシュにも新しい写しがありません。アドレスを確認して、もう一度検証してください。`,
-    ),
-  ];
+  ].filter((line) => line !== null);
 }
 
 function caveatsOf(report: CheckReport): readonly Bilingual[] {
@@ -166,7 +152,7 @@ function jsonOfReport(report: CheckReport, language: Language): Json {
   const geneses = report.geneses.map((one) => ({ ...one }));
   let nextRow = 0;
   return {
-    result: overallResult(documentTotals),
+    result: sumUpCheck(report),
     files: report.fileCount,
     totals: countAnswers(rows),
     from: utcOrNull(report.from),

@@ -17,12 +17,12 @@ import { openPublishedFolder } from '#operations/fetching/open-folder.js';
 import type { FetchedList, PublishedFolder } from '#operations/fetching/published-folder.js';
 import { parseFolderAddress, WebServer, type WebOptions } from '#operations/fetching/web-server.js';
 import { sizeText } from '#platform/files/named-file.js';
-import type { CheckedDocument } from '#verifier/documents/check.js';
 import type { TaaEvidence } from '#verifier/documents/combine-judges.js';
 import type { Folder } from '#verifier/documents/folder.js';
+import { unfetchedLine, type CheckRecord } from '#verifier/documents/output/record.js';
 import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
 import { tokensIn } from '#verifier/documents/tokens.js';
-import { withEvidenceUnfetched } from '#verifier/documents/unfetched.js';
+import type { IsUnfetched } from '#verifier/documents/unfetched.js';
 import type { FileEvidence, ListFinder } from '#verifier/examination/file-evidence.js';
 import { NAME_THE_TAA } from '../../cli/named-taa.js';
 import { warnerOf, type Session } from '../../cli/settings.js';
@@ -40,8 +40,6 @@ export class PublishedSources {
   failure: CliError | null = null;
   /** A fingerprint has no genesis, because a server has failed. */
   lacksGenesis = false;
-  /** The number of documents for which a server has failed to give the evidence. */
-  unfetchedDocuments = 0;
   readonly #cache: EvidenceCache;
   readonly #servers: CachedServer[] = [];
   readonly #folders: PublishedFolder[] = [];
@@ -111,40 +109,27 @@ export class PublishedSources {
     return files;
   };
 
-  /** Fetches for a token that `addTo` has missed, and notes whether a list is missing because its server has failed. */
+  /** Fetches for a token that `addTo` has missed. */
   around(evidence: TaaEvidence, files: FileEvidence): TaaEvidence {
     const judge: Judge = async (token, bytes) => {
       await this.#addEvidenceFor(token, files);
-      const verdict = await evidence.judge(token, bytes);
-      const hasFailed = (name: string): boolean => this.#folders.some((folder) => folder.hasListFailed(name));
-      if (verdict?.missingLists?.some(hasFailed) === true) this.#unfetched.add(hexOf(tokenHash(token)));
-      return verdict;
+      return evidence.judge(token, bytes);
     };
     return { ...evidence, judge: Object.assign(judge, evidence.judge) };
   }
 
-  /** Passes the documents on, and tells those whose evidence could not be fetched to fetch it. */
-  async *marking(documents: AsyncIterable<CheckedDocument>): AsyncGenerator<CheckedDocument, void> {
-    for await (const document of documents) {
-      const { stamps, stampsOfZip, result } = document;
-      const isUnfetched = [...stamps, ...stampsOfZip].some(
-        ({ token }) => !this.#areAllOpen || this.#unfetched.has(hexOf(tokenHash(token))),
-      );
-      if (isUnfetched && result !== null) this.unfetchedDocuments += 1;
-      yield isUnfetched && result !== null
-        ? { ...document, result: withEvidenceUnfetched(result) }
-        : document;
-    }
-  }
+  readonly isUnfetched: IsUnfetched = (tokens, missingLists) =>
+    tokens.some((token) => !this.#areAllOpen || this.#unfetched.has(hexOf(tokenHash(token)))) ||
+    missingLists.some((name) => this.#folders.some((folder) => folder.hasListFailed(name)));
 
-  warn(session: Session): void {
+  warn(session: Session, record: CheckRecord): void {
     const warn = warnerOf(session);
     const { failures } = this;
     for (const { url, reason } of failures.slice(0, MAX_WARNINGS))
       warn(safeText(`${url} could not be fetched: ${reason}`));
     if (failures.length > MAX_WARNINGS)
       warn(`${failures.length - MAX_WARNINGS} more files could not be fetched`);
-    if (failures.length > 0 && this.unfetchedDocuments === 0)
+    if (failures.length > 0 && unfetchedLine(record) === null)
       warn('the answers rest on the files that are in the cache or were fetched');
     const { fault } = this.#cache;
     if (fault !== null)

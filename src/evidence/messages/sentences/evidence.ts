@@ -28,6 +28,8 @@ function otherTaaAnswers(taa: string, answer: Answer): Bilingual {
 export const evidenceSentences = {
   NO_EVIDENCE: () =>
     bilingual('there is no evidence here about this TSA', 'この TSA についての証拠がありません'),
+  EVIDENCE_NOT_FETCHED: () =>
+    bilingual("the TAA's current evidence could not be fetched", 'TAA の最新の証拠を取得できませんでした'),
   EVIDENCE_NOT_VERIFIED: ({ refusal }, terms) => {
     const { en, ja } = refusalText(refusal, terms);
     const why = 'messageJa' in refusal ? en : capitalised(en);

@@ -5,7 +5,7 @@ import { languages, type Language } from '#base/language.js';
 import type { TaiNs } from '#base/time/types.js';
 import { basisNames } from '#evidence/messages/sentences/covered.js';
 import { bilingual, joinSentences, type Bilingual } from '#evidence/messages/text.js';
-import { hasSeveralTaas, laboratoryLine, type CheckRecord } from './record.js';
+import { hasSeveralTaas, laboratoryLine, unfetchedLine, type CheckRecord } from './record.js';
 import type { CheckRow, DocumentResult, StampKind } from '../rows.js';
 import { headwords, integrityWords, notJudgedNote, resultWord, timeText } from './table.js';
 
@@ -61,7 +61,12 @@ const columns: readonly Column[] = [
     'TAA の識別値（ジェネシスのハッシュ）',
     (row, _result, record) => (hasSeveralTaas(record) ? row.taa : record.geneses[0])?.hash ?? null,
   ],
-  ['Caveats', '注意事項', (_row, _result, record) => joinSentences(laboratoryLine(record), notJudgedNote)],
+  [
+    'Caveats',
+    '注意事項',
+    (_row, result, record) =>
+      joinSentences(unfetchedLine({ documents: [result] }), laboratoryLine(record), notJudgedNote),
+  ],
   ['Result of the document', '文書の総合判定', (_, { answer }) => resultWord(answer)],
   ['Warning', '警告', (_, result) => result.warningsText],
 ];

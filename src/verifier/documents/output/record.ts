@@ -20,8 +20,9 @@ import type { CheckedDocument } from '../check.js';
 import type { Folder } from '../folder.js';
 import {
   countRow,
+  collectMissingLists,
+  overallResult,
   shownResult,
-  type CheckRow,
   type DocumentResult,
   type Explained,
   type ShownTotals,
@@ -178,9 +179,6 @@ export function periodLines(record: CheckRecord): readonly Bilingual[] {
   ].filter((line) => line != null);
 }
 
-export const collectMissingLists = (rows: readonly CheckRow[]): readonly string[] =>
-  [...new Set(rows.flatMap(({ missingLists }) => missingLists ?? []))].sort();
-
 const MAX_NAMES = 10;
 
 export const abridged = (names: readonly string[]): string =>
@@ -244,6 +242,24 @@ function loneTokensLine({ documents }: CheckRecord): Bilingual | null {
   return totalsAfter(
     bilingual('The clocks of the tokens without a document', '文書のないトークンの時計の判定'),
     totals,
+  );
+}
+
+const isUnfetched = ({ reasonCodes }: DocumentResult): boolean =>
+  reasonCodes.includes('EVIDENCE_NOT_FETCHED');
+
+/** For all documents together. A Yes is not the last word while the TAA's files, which may hold a doubt, could not be fetched. */
+export function sumUpCheck({ documents }: CheckRecord): ReturnType<typeof overallResult> {
+  const result = overallResult(countAnswers(documents));
+  return result !== 'altered' && documents.some(isUnfetched) ? 'incomplete' : result;
+}
+
+export function unfetchedLine({ documents }: Pick<CheckRecord, 'documents'>): Bilingual | null {
+  const count = documents.filter(isUnfetched).length;
+  if (count === 0) return null;
+  return bilingual(
+    `The TAA's evidence for ${counted(count, 'document')} could not be fetched, and the cache has no recent copy. Check the address, and check again.`,
+    `${count} 件の文書について、TAA の証拠を取得できず、キャッシュにも新しい写しがありません。アドレスを確認して、もう一度検証してください。`,
   );
 }
 

@@ -7,10 +7,7 @@ import { joined, type Source } from '#evidence/proof/sources.js';
 import type { TaaPool } from '#evidence/proof/taa-pools.js';
 import { evidenceFileName, INDEX_NAME } from '#evidence/published/names.js';
 import { tokenHash, type TimeStampToken } from '#evidence/time-stamp-token.js';
-import type { CheckedDocument } from '../../documents/check.js';
-import { collectMissingLists } from '../../documents/output/record.js';
-import type { DocumentResult } from '../../documents/rows.js';
-import { withEvidenceUnfetched } from '../../documents/unfetched.js';
+import type { IsUnfetched } from '../../documents/unfetched.js';
 import type { PublishedFinder } from '../../examination/file-evidence.js';
 import type { Fetched, PublishedFolder } from './folder.js';
 
@@ -65,14 +62,10 @@ export class FolderVisit {
     return [...evidence, ...(await this.#listsFor(token, taa, folder, names))];
   };
 
-  /** The result of a document, with the step that a failed server makes necessary. */
-  resultOf({ result, stamps, stampsOfZip }: CheckedDocument): DocumentResult | null {
-    if (result === null || this.failedReads.length === 0) return result;
-    const isUnfetched =
-      [...stamps, ...stampsOfZip].some(({ token }) => this.#unfetched.has(hexOf(tokenHash(token)))) ||
-      collectMissingLists(result.rows).some((name) => this.#failedLists.has(name));
-    return isUnfetched ? withEvidenceUnfetched(result) : result;
-  }
+  readonly isUnfetched: IsUnfetched = (tokens, missingLists) =>
+    this.failedReads.length > 0 &&
+    (tokens.some((token) => this.#unfetched.has(hexOf(tokenHash(token)))) ||
+      missingLists.some((name) => this.#failedLists.has(name)));
 
   /** Nothing proves a list complete, so the cached lists are read again if they lack the token. */
   async #listsFor(

@@ -182,7 +182,9 @@ test('without a cached copy, no fault of the server lets a proof pass, or sends 
     const { site, check } = open();
     const sound = site.files.get(name) as Uint8Array;
     site.files.set(name, file);
-    t.like(await check({ ...first, proof }), { answer: 'yes', next: 'fetchEvidence' });
+    const withProof = await check({ ...first, proof });
+    t.like(withProof, { answer: 'yes', next: 'fetchEvidence' });
+    t.is(withProof.reasonCodes.at(-1), 'EVIDENCE_NOT_FETCHED');
     const { next, failedReads } = await check(first);
     t.like(
       { next, failedReads },

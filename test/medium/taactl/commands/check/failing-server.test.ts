@@ -1,6 +1,6 @@
 /** `taactl check --evidence ADDRESS` with a web server that fails, hangs, lies, redirects, cuts files off or serves old ones. */
 
-import { readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { DAY, HOUR } from '#base/time/types.js';
@@ -132,6 +132,28 @@ test('an old index that does not list the token does not stand in for the server
     'the server confirmed it on day 5',
   );
   t.like(await site.check(server.address, 13n * DAY), UNFETCHED);
+});
+
+test('the report, the CSV file and the JSON all say that the TAA was not heard', async (t) => {
+  const site = await publishedSite(t);
+  const server = await serveFolder(t, site.www);
+  await site.saveProof();
+  const report = join(site.root, 'report.html');
+  const csv = join(site.root, 'result.csv');
+  const source = ['--evidence', server.address, '--genesis-hash', site.fingerprint];
+  const flags = [site.invoices, ...source, '--report', report, '--csv-file', csv, '--language', 'en'];
+
+  server.faults.set('tsa1.evidence', (response) => response.writeHead(500).end());
+  t.like((await site.run([...flags, '-o', 'json'])).json(), {
+    result: 'incomplete',
+    documents: [{ answer: 'yes', reasonCodes: ['CLOCK_VOUCHED', 'YES_BASIS', 'EVIDENCE_NOT_FETCHED'] }],
+  });
+  t.regex(readFileSync(report, 'utf8'), /Not everything could be confirmed[^]*could not be fetched/);
+  t.regex(readFileSync(csv, 'utf8'), /could not be fetched/);
+
+  server.faults.clear();
+  t.like((await site.run([...flags, '-o', 'json'])).json(), { result: 'yes' });
+  for (const file of [report, csv]) t.notRegex(readFileSync(file, 'utf8'), /could not be fetched/);
 });
 
 test('an altered document is Altered without any server, and no proof is saved', async (t) => {
