@@ -109,13 +109,15 @@ export class PublishedSources {
     return files;
   };
 
-  /** Fetches for a token that `addTo` has missed. */
-  around(evidence: TaaEvidence, files: FileEvidence): TaaEvidence {
+  /** Fetches for a token that `addTo` has missed, and spares the server the hourly lists of documents outside the period. */
+  around(evidence: TaaEvidence, { pool }: TaaPool, files: FileEvidence): TaaEvidence {
     const judge: Judge = async (token, bytes) => {
       await this.#addEvidenceFor(token, files);
       return evidence.judge(token, bytes);
     };
-    return { ...evidence, judge: Object.assign(judge, evidence.judge) };
+    const knowsSigner = async (token: TimeStampToken): Promise<boolean> =>
+      pool.verdictFor(token)?.stance !== undefined || (await evidence.judge.knowsSigner?.(token)) === true;
+    return { ...evidence, judge: Object.assign(judge, evidence.judge, { knowsSigner }) };
   }
 
   readonly isUnfetched: IsUnfetched = (tokens, missingLists) =>

@@ -309,3 +309,17 @@ test('HTTPS_PROXY carries the requests unless NO_PROXY names the server, whose c
   t.deepEqual(await failuresWith({}), []);
   t.is(proxy.tunnels.length, 3);
 });
+
+test('no hourly list is fetched for a document outside the period, and a forged stamp there is still Altered', async (t) => {
+  const site = await publishedSite(t, { records: true });
+  const server = await serveFolder(t, site.www);
+  const source = ['--evidence', server.address, '--genesis-hash', site.fingerprint];
+  const flags = [site.invoices, ...source, '--until', '2020-01-01', '-o', 'json'];
+  t.like((await site.run(flags)).json(), { documents: [], hidden: { documents: 1 } });
+  t.deepEqual(server.requests, ['evidence.index 200', 'genesis 200', 'tsa1.evidence 200']);
+
+  const forged = Buffer.from(site.scene.token);
+  forged.writeUInt8(forged.readUInt8(forged.length - 1) ^ 1, forged.length - 1);
+  writeFileSync(`${site.invoice}.tsr`, forged);
+  t.like((await site.run(flags)).json(), { documents: [{ answer: 'altered' }] });
+});
