@@ -26,9 +26,11 @@ import { readMomentQuery, type Asked, type FromLog, type JudgedMoment } from '#e
 import { judgeFetchedMoment } from '#evidence/proof/judges.js';
 import { exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { closingJson } from '#operations/operator/closing-text.js';
+import { overallResult } from '#verifier/documents/rows.js';
 import { describeVerdict } from '#verifier/documents/output/verdict-words.js';
 import type { Json } from '../../../shared/output/output.js';
 import { renderFields } from '../../../shared/output/table.js';
+import { exitCodeOfResult } from '../../cli/answer-exit-code.js';
 import { jsonOf } from '../../cli/answers.js';
 import { print, type Session } from '../../cli/settings.js';
 import { recoveryJson } from '../recovery/answers.js';
@@ -185,13 +187,16 @@ const verifiedJson = ({ genesis, hash, isTheirs }: Verification, judged?: Judged
 const trustFields = ({ genesis, hash, isTheirs, flags }: Verification): Fields =>
   lineFields([verifiedLine(genesis.lab, isTheirs), fingerprintLine(hash, isTheirs)], flags.language);
 
+/** A good answer leaves the exit code as it is. */
 function setExitCode(
   { flags, session }: Verification,
   { answer, overdue }: Pick<Judged, 'answer' | 'overdue'>,
 ): void {
-  if (answer === 'altered') session.exitCode = exitCodes.verificationFailed;
-  else if (!isCovered(answer) || overdue !== undefined || (answer === 'provisional' && flags.final === true))
-    session.exitCode = exitCodes.notFullyChecked;
+  const code = exitCodeOfResult(
+    overallResult({ [answer]: 1 }),
+    flags.final === true || overdue !== undefined,
+  );
+  if (code !== exitCodes.ok) session.exitCode = code;
 }
 
 export function printRefusal(

@@ -25,6 +25,7 @@ import { isExpired, notJudgedNote, timeText } from '#verifier/documents/output/t
 import { printDocument, type Json, type OutputFormat } from '../../../shared/output/output.js';
 import { isSized, columnsOf, renderFitted } from '../../../shared/output/layout.js';
 import { documentCard, documentTable } from './text.js';
+import { exitCodeOfResult } from '../../cli/answer-exit-code.js';
 import type { Session } from '../../cli/settings.js';
 import type { SavedProof } from './proofs.js';
 import { closingJson } from '#operations/operator/closing-text.js';
@@ -67,14 +68,10 @@ export function printReport(
 /** @param isFinalNeeded whether every provisional result fails, and not only an overdue one */
 export function exitCodeOfCheck(report: CheckReport, isFinalNeeded: boolean): Session['exitCode'] {
   const { documents, proofs } = report;
-  const ok = proofs.every(({ failure }) => failure === null) ? exitCodes.ok : exitCodes.notFullyChecked;
   const isOverdue = documents.some(({ overdue }) => overdue !== null);
-  return {
-    yes: ok,
-    provisional: isFinalNeeded || isOverdue ? exitCodes.notFullyChecked : ok,
-    incomplete: exitCodes.notFullyChecked,
-    altered: exitCodes.verificationFailed,
-  }[sumUpCheck(report)];
+  const code = exitCodeOfResult(sumUpCheck(report), isFinalNeeded || isOverdue);
+  const lacksProof = proofs.some(({ failure }) => failure !== null);
+  return code === exitCodes.ok && lacksProof ? exitCodes.notFullyChecked : code;
 }
 
 function summaryOf(report: CheckReport): readonly Bilingual[] {

@@ -1,0 +1,17 @@
+/** The exit code of the answers about documents, a token or a certificate, for `taactl check` and `taactl cert`. */
+
+import { exitCodes } from '#operations/cluster-client/errors.js';
+import type { overallResult } from '#verifier/documents/rows.js';
+import type { Session } from './settings.js';
+
+/** @param cannotWait a provisional answer is overdue, or the reader demands a final one */
+export const exitCodeOfResult = (
+  result: ReturnType<typeof overallResult>,
+  cannotWait: boolean,
+): Session['exitCode'] =>
+  ({
+    yes: exitCodes.ok,
+    provisional: cannotWait ? exitCodes.notFullyChecked : exitCodes.ok,
+    incomplete: exitCodes.notFullyChecked,
+    altered: exitCodes.verificationFailed,
+  })[result];
