@@ -81,7 +81,7 @@ const unreadable: EvidenceFileRefusal = {
   ok: false,
   code: 'EVIDENCE_UNREADABLE',
   message:
-    'this is not an evidence file, a proof file or a list file, or it is incomplete or of a newer version',
+    'this is not an evidence file, a proof file or a list of tokens, or it is incomplete or of a newer version',
 };
 
 export const tooManyItems: EvidenceFileRefusal = {

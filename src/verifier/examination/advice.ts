@@ -8,7 +8,7 @@ import type { TaiNs } from '#base/time/types.js';
 import { mostUrgentFirst, type NextStep } from '#evidence/answer/next-step.js';
 import { publishedBy } from '#evidence/coverage/judge.js';
 import { isTokenName, PROOF_EXTENSION } from '../documents/names.js';
-import type { CheckRecord, RefusedEvidence } from '../documents/output/record.js';
+import type { CheckRecord, RefusedEvidence } from '../documents/record.js';
 import { collectMissingLists, type DocumentResult } from '../documents/rows.js';
 
 export type FileProblem =

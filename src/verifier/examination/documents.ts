@@ -16,7 +16,7 @@ import {
   type CheckRecord,
   type Circumstances,
   type EvidenceRoles,
-} from '../documents/output/record.js';
+} from '../documents/record.js';
 import type { DocumentFile } from '../documents/source.js';
 import { tokensIn } from '../documents/tokens.js';
 import type { IsUnfetched } from '../documents/unfetched.js';

@@ -13,7 +13,7 @@ import type { Source } from '#evidence/proof/sources.js';
 import type { Sorted, TaaPool, TaaPools } from '#evidence/proof/taa-pools.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
 import type { TaaEvidence } from '../documents/combine-judges.js';
-import type { RefusedEvidence } from '../documents/output/record.js';
+import type { RefusedEvidence } from '../documents/record.js';
 import { ReadError, withOpenFile, type DocumentFile } from '../documents/source.js';
 import { unarmoured } from './kinds.js';
 import { ListIndex, type OpenedList } from './list-index.js';

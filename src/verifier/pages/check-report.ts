@@ -17,21 +17,21 @@ import {
 import {
   byName,
   contradictionLine,
+  countAnswers,
+  countShownAnswers,
   documentCount,
   hasSeveralTaas,
+  hiddenLine,
   knownOnLine,
   laboratoryLine,
   noteLines,
-  hiddenLine,
   sumUpCheck,
-  countShownAnswers,
   totalsLine,
-  countAnswers,
   unfetchedLine,
   warningsLine,
   withWarnings,
-  type CheckRecord,
-} from '../documents/output/record.js';
+} from '../documents/output/summary.js';
+import type { CheckRecord } from '../documents/record.js';
 import type { DocumentResult } from '../documents/rows.js';
 import {
   listCounts,

@@ -11,7 +11,7 @@ import type { CheckOptions } from '../documents/check.js';
 import type { TaaEvidence } from '../documents/combine-judges.js';
 import { openFolder } from '../documents/folder.js';
 import { isGenesisName, systemFolderAround } from '../documents/names.js';
-import { trustedTaa, type CheckRecord, type Circumstances } from '../documents/output/record.js';
+import { trustedTaa, type CheckRecord, type Circumstances } from '../documents/record.js';
 import { examineDocuments, recordExamination } from '../examination/documents.js';
 import { FileEvidence, type ListFinder } from '../examination/file-evidence.js';
 import type { PageFile } from './given-files.js';

@@ -2,13 +2,8 @@
 
 import { isCovered } from '#evidence/answer/answer.js';
 import { bilingual, counted, joinSentences, type Bilingual } from '#evidence/messages/text.js';
-import {
-  abridged,
-  contradictionLine,
-  laboratoryLine,
-  warningsLine,
-  type CheckRecord,
-} from '../documents/output/record.js';
+import { abridged, contradictionLine, laboratoryLine, warningsLine } from '../documents/output/summary.js';
+import type { CheckRecord } from '../documents/record.js';
 import type { DocumentResult } from '../documents/rows.js';
 import type { Headline } from './markup.js';
 

@@ -7,7 +7,7 @@ import { sha256 } from '#base/crypto.js';
 import { languages, type Language } from '#base/language.js';
 import { packageVersion } from '#platform/program/version.js';
 import { joinSentences } from '#evidence/messages/text.js';
-import type { CheckRecord } from '../documents/output/record.js';
+import type { CheckRecord } from '../documents/record.js';
 import { checkWords } from './check-messages.js';
 import { reportMarkup, reportTitle, resultHeadline } from './check-report.js';
 import { genesesIn, type BuiltIn } from './outcome.js';

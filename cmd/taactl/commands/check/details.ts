@@ -26,7 +26,7 @@ import {
   type TaaDetails,
 } from '#verifier/documents/output/details/stamps.js';
 import type { Folder } from '#verifier/documents/folder.js';
-import { byName } from '#verifier/documents/output/record.js';
+import { byName } from '#verifier/documents/output/summary.js';
 import { isMatching } from '#verifier/documents/rows.js';
 import { renderFitted } from '../../../shared/output/layout.js';
 import { renderFields } from '../../../shared/output/table.js';

@@ -25,7 +25,7 @@ import {
 } from '#verifier/examination/documents.js';
 import { FileEvidence, type FilesOfTaa } from '#verifier/examination/file-evidence.js';
 import { unarmoured } from '#verifier/examination/kinds.js';
-import { trustedTaa, type Circumstances } from '#verifier/documents/output/record.js';
+import { trustedTaa, type Circumstances } from '#verifier/documents/record.js';
 import { requireSetting, resolveFlags, warnerOf, type Session } from '../../cli/settings.js';
 import { NAME_THE_TAA } from '../../cli/named-taa.js';
 import { globalFlagsOf, isAddress, type GenesisFlags } from './geneses.js';

@@ -11,16 +11,16 @@ import type { TaiNs } from '#base/time/types.js';
 import { bilingual, joinSentences, type Bilingual } from '#evidence/messages/text.js';
 import { csvOfCheck } from '#verifier/documents/output/csv.js';
 import {
+  countAnswers,
   laboratoryLine,
   noteLines,
   periodLines,
   sumUpCheck,
   totalsLine,
-  countAnswers,
   unfetchedLine,
   withWarnings,
-  type CheckRecord,
-} from '#verifier/documents/output/record.js';
+} from '#verifier/documents/output/summary.js';
+import type { CheckRecord } from '#verifier/documents/record.js';
 import { isExpired, notJudgedNote, timeText } from '#verifier/documents/output/table.js';
 import { printDocument, type Json, type OutputFormat } from '../../../shared/output/output.js';
 import { isSized, columnsOf, renderFitted } from '../../../shared/output/layout.js';

@@ -19,7 +19,8 @@ import { parseFolderAddress, WebServer, type WebOptions } from '#operations/fetc
 import { sizeText } from '#platform/files/named-file.js';
 import type { TaaEvidence } from '#verifier/documents/combine-judges.js';
 import type { Folder } from '#verifier/documents/folder.js';
-import { unfetchedLine, type CheckRecord } from '#verifier/documents/output/record.js';
+import { unfetchedLine } from '#verifier/documents/output/summary.js';
+import type { CheckRecord } from '#verifier/documents/record.js';
 import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
 import { tokensIn } from '#verifier/documents/tokens.js';
 import type { IsUnfetched } from '#verifier/documents/unfetched.js';

@@ -4,7 +4,7 @@ import { bytesOf } from '#base/bytes.js';
 import type { Language } from '#base/language.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { csvOfCheck, isCsvOfCheck } from '#verifier/documents/output/csv.js';
-import type { CheckRecord } from '#verifier/documents/output/record.js';
+import type { CheckRecord } from '#verifier/documents/record.js';
 import { replaceFile } from '../../../shared/output/output.js';
 import { requireOutputFile } from '../../cli/output-file.js';
 

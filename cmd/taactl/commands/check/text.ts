@@ -2,7 +2,8 @@
 
 import type { Language } from '#base/language.js';
 import { shownAnswer } from '#evidence/answer/answer.js';
-import { byName, hasSeveralTaas, type CheckRecord } from '#verifier/documents/output/record.js';
+import { byName, hasSeveralTaas } from '#verifier/documents/output/summary.js';
+import type { CheckRecord } from '#verifier/documents/record.js';
 import type { DocumentResult } from '#verifier/documents/rows.js';
 import {
   cellText,

@@ -5,7 +5,8 @@ import { languages, type Language } from '#base/language.js';
 import type { TaiNs } from '#base/time/types.js';
 import { basisNames } from '#evidence/messages/sentences/covered.js';
 import { bilingual, joinSentences, type Bilingual } from '#evidence/messages/text.js';
-import { hasSeveralTaas, laboratoryLine, unfetchedLine, type CheckRecord } from './record.js';
+import { hasSeveralTaas, laboratoryLine, unfetchedLine } from './summary.js';
+import type { CheckRecord } from '../record.js';
 import type { CheckRow, DocumentResult, StampKind } from '../rows.js';
 import { headwords, integrityWords, notJudgedNote, resultWord, timeText } from './table.js';
 

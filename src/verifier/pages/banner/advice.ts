@@ -1,7 +1,7 @@
 /** The words for the advice of an examination: which file is wrong or missing, and whom to ask for what. */
 
 import { bilingual, joinSentences, type Bilingual } from '#evidence/messages/text.js';
-import { abridged } from '../../documents/output/record.js';
+import { abridged } from '../../documents/output/summary.js';
 import { timeText } from '../../documents/output/table.js';
 import type { Advice, FileProblem, StepAdvice } from '../../examination/advice.js';
 import { someNames } from '../check-report.js';

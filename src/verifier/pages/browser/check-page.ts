@@ -5,7 +5,7 @@ import { taiFromDate } from '#base/time/leap-table.js';
 import { DAY_MS, type TaiNs } from '#base/time/types.js';
 import { joinSentences, type Section } from '#evidence/messages/text.js';
 import type { TimeStampToken } from '#evidence/time-stamp-token.js';
-import type { CheckRecord } from '../../documents/output/record.js';
+import type { CheckRecord } from '../../documents/record.js';
 import type { DocumentFile } from '../../documents/source.js';
 import { bannerOfDocuments } from '../banner/documents.js';
 import {

@@ -1,7 +1,7 @@
 // Shows the record of a check on the page, and lets the visitor print it or save it as CSV.
 
 import { csvOfCheck } from '../../documents/output/csv.js';
-import type { CheckRecord } from '../../documents/output/record.js';
+import type { CheckRecord } from '../../documents/record.js';
 import { reportMarkup } from '../check-report.js';
 import { element, language, nodeOf, requireElement } from './drawing.js';
 

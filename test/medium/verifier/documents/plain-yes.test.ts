@@ -4,7 +4,7 @@ import { rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import test from 'ava';
 import { csvOfCheck } from '#verifier/documents/output/csv.js';
-import { totalsLine } from '#verifier/documents/output/record.js';
+import { totalsLine } from '#verifier/documents/output/summary.js';
 import { cellText, documentCells } from '#verifier/documents/output/table.js';
 import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { resultHeadline } from '#verifier/pages/check-report.js';

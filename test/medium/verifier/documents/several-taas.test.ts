@@ -3,7 +3,8 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { noteLines, type CheckRecord } from '#verifier/documents/output/record.js';
+import { noteLines } from '#verifier/documents/output/summary.js';
+import type { CheckRecord } from '#verifier/documents/record.js';
 import { bytesSource } from '#verifier/documents/source.js';
 import { checkOnPage, openPage } from '#verifier/pages/checking.js';
 import { examine, type BuiltIn } from '#verifier/pages/outcome.js';

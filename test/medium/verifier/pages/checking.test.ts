@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';
 import { bytesOf } from '#base/bytes.js';
 import { taiFromDate } from '#base/time/leap-table.js';
-import type { CheckRecord } from '#verifier/documents/output/record.js';
+import type { CheckRecord } from '#verifier/documents/record.js';
 import { bytesSource, type DocumentFile } from '#verifier/documents/source.js';
 import { checkOnPage, openPage } from '#verifier/pages/checking.js';
 import type { GivenFile } from '#verifier/pages/outcome.js';

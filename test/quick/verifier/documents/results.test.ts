@@ -7,7 +7,7 @@ import { stampedPdf } from '#lab/rfc3161/sample-pdf.js';
 import { reportPage } from '#verifier/pages/pages.js';
 import { untranslated } from '#evidence/messages/text.js';
 import { csvOfCheck } from '#verifier/documents/output/csv.js';
-import { noteLines, countAnswers } from '#verifier/documents/output/record.js';
+import { countAnswers, noteLines } from '#verifier/documents/output/summary.js';
 import { examineDocument } from '#verifier/documents/examine.js';
 import { algorithmNotJudged } from '#verifier/documents/outcomes.js';
 import { Digests } from '#verifier/documents/pairing/digests.js';

@@ -11,7 +11,7 @@ import { NS_PER_MS, type TaiNs } from '#base/time/types.js';
 import { adaptJudge, checkFolder } from '#verifier/documents/check.js';
 import { openFolder } from '#verifier/documents/folder.js';
 import { wordVerdict } from '#evidence/messages/token-verdict.js';
-import { recordCheck, type CheckRecord } from '#verifier/documents/output/record.js';
+import { recordCheck, type CheckRecord } from '#verifier/documents/record.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import {
   bytesSource,

@@ -1,7 +1,6 @@
-/** The record of one check: its results and its circumstances. The table, the CSV file, the report and the page are made from it. */
+/** Sums up a check below its table: the totals, the period, and the notes about its evidence. */
 
 import { min } from '#base/time/arithmetic.js';
-import { hexOf } from '#base/bytes.js';
 import { safeText } from '#base/safe-text.js';
 import type { TaiNs } from '#base/time/types.js';
 import { isCovered, shownAnswer } from '#evidence/answer/answer.js';
@@ -13,11 +12,9 @@ import {
   laboratoryCaveat,
   type Bilingual,
 } from '#evidence/messages/text.js';
-import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { closingSentences } from '#evidence/messages/details/closing.js';
 import { contradictionWarning } from '#evidence/messages/details/contradiction.js';
-import type { CheckedDocument } from '../check.js';
-import type { Folder } from '../folder.js';
+import type { CheckRecord } from '../record.js';
 import {
   countRow,
   collectMissingLists,
@@ -29,86 +26,6 @@ import {
   type Totals,
 } from '../rows.js';
 import { isExpired, timeText, totalsAfter } from './table.js';
-
-/** A TAA whose evidence was trusted. */
-export interface TrustedTaa {
-  readonly name: string;
-  /** Of its genesis, in hexadecimal. People know it as the fingerprint of the TAA. */
-  readonly hash: string;
-  readonly laboratory: boolean;
-  /** Unless the user has pinned the genesis, it came with the evidence. */
-  readonly pinned: boolean;
-}
-
-export const trustedTaa = ({ genesis, hash }: VerifiedGenesis, pinned: boolean): TrustedTaa => ({
-  name: genesis.clusterId,
-  hash: hexOf(hash),
-  laboratory: genesis.lab,
-  pinned,
-});
-
-/** Why a file or a log was not used as evidence. */
-export interface RefusedEvidence {
-  readonly reason: string;
-  /** It is a proof file, and its parts of trusted TAAs were used. */
-  readonly isPartlyUsed: boolean;
-  /** It is empty, cut off, too large or no evidence at all. Otherwise it was altered, or is of another TAA. */
-  readonly isUnreadable?: true;
-}
-
-export interface Circumstances {
-  readonly checkedAt: TaiNs;
-  readonly from: TaiNs | null;
-  /** The period ends before this. */
-  readonly until: TaiNs | null;
-  /** Empty without evidence. */
-  readonly geneses: readonly TrustedTaa[];
-  /** By name. */
-  readonly refusedEvidence: ReadonlyMap<string, RefusedEvidence>;
-  readonly demandsOutsideDate?: boolean;
-  readonly demandsConfirmed?: boolean;
-  /** The system's own folders and recycle bins, whose files were left out. */
-  readonly skippedFolders?: readonly string[];
-}
-
-/** The names of the files that are neither documents nor stamp files, and that were not refused. */
-export interface EvidenceRoles {
-  readonly usedEvidence: readonly string[];
-  /** Those of `usedEvidence` that count by their contents, although their names say nothing of evidence. */
-  readonly renamedEvidence: readonly string[];
-  /** Proof files that are for none of the stamps. Only their doubts count. */
-  readonly strayProofs: readonly string[];
-  /** No TAA is trusted, so these were not read. */
-  readonly unreadEvidence: readonly string[];
-}
-
-export interface CheckRecord extends Circumstances, Partial<EvidenceRoles> {
-  readonly documents: readonly DocumentResult[];
-  /** What lies outside the period. */
-  readonly hidden: { readonly documents: number; readonly stamps: number };
-  /** The names of the files that are neither documents nor evidence. */
-  readonly skipped: readonly string[];
-}
-
-export async function recordCheck(
-  folder: Folder,
-  checked: AsyncIterable<CheckedDocument>,
-  circumstances: Circumstances,
-): Promise<CheckRecord> {
-  const documents: DocumentResult[] = [];
-  const hidden = { documents: 0, stamps: 0 };
-  const skipped = new Set(folder.skipped);
-  for (const file of folder.evidence) skipped.delete(file);
-  for await (const { file, stamps, result } of checked) {
-    skipped.delete(file);
-    if (result !== null) documents.push(result);
-    else {
-      hidden.documents++;
-      hidden.stamps += stamps.length;
-    }
-  }
-  return { ...circumstances, documents, hidden, skipped: [...skipped].map(({ name }) => name) };
-}
 
 export function countAnswers(outcomes: readonly Explained[]): Totals {
   const totals: Totals = {};
