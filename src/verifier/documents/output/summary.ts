@@ -2,7 +2,6 @@
 
 import { min } from '#base/time/arithmetic.js';
 import { safeText } from '#base/safe-text.js';
-import type { TaiNs } from '#base/time/types.js';
 import { isCovered, shownAnswer } from '#evidence/answer/answer.js';
 import {
   bilingual,

@@ -25,7 +25,8 @@ for (const seed of [1, 5])
       for (const files of proofs) pool.add(encodeProofFile([{ token, files }]));
       return pool;
     };
-    const [first, second] = [poolOf(own, other), poolOf(other, own)];
+    const first = poolOf(own, other);
+    const second = poolOf(other, own);
     const expected = first.judge(token)?.reasonCodes;
     t.truthy(expected);
     for (const pool of [second, poolOf(first.partsFor(token))])
