@@ -21,6 +21,9 @@ export interface GenesisFlags extends Omit<GlobalFlags, 'genesis'> {
 /** Whether a value of `--evidence` is the address of a published folder, and not a path. */
 export const isAddress = (text: string): boolean => /^https?:\/\//i.test(text);
 
+/** People also copy an address without its scheme, and that counts as a file. */
+const OR_ADDRESS = ". Or give the address of the TAA's evidence with --evidence, beginning with https://";
+
 export interface NamedTaas {
   /** Empty if the reader has named no TAA. */
   readonly geneses: readonly VerifiedGenesis[];
@@ -69,7 +72,8 @@ export function findNamedTaas(
       paths.push(path);
     }
     if (geneses.length > before) continue;
-    if (flags.evidence?.some(isAddress) !== true) throw usageError(noGenesisWith(fingerprint, enclosed));
+    if (flags.evidence?.some(isAddress) !== true)
+      throw usageError(noGenesisWith(fingerprint, enclosed) + OR_ADDRESS);
     missing.push(fingerprint);
   }
   return { geneses: distinctGeneses(geneses), paths, missing };

@@ -93,6 +93,19 @@ test('a check connects to no address before it knows whom to trust, and to none 
   t.deepEqual(requests, []);
 });
 
+test('an address without its scheme gets a message that names the scheme', async (t) => {
+  const site = await publishedSite(t);
+  const ran = await site.run([
+    site.invoices,
+    '--evidence',
+    'taa.example.jp/evidence/',
+    '--genesis-hash',
+    site.fingerprint,
+  ]);
+  t.is(ran.code, 2);
+  t.regex(ran.err, /beginning\s+with\s+https:\/\//);
+});
+
 test('a check without an address neither connects nor reads the cache', async (t) => {
   const site = await publishedSite(t);
   const { address, requests } = await serveFolder(t, site.www);
