@@ -150,7 +150,10 @@ export async function joinTsa(): Promise<void> {
   const $FINGERPRINT = /[\da-f]{64}/.exec(request)?.[0] ?? 'none';
   // This TSA has no gate.
   const enrolled = await order(
-    filled(block('tsa/joining.md', '--certificate'), { $FINGERPRINT, '--record-tokens': '--no-record-tokens' }),
+    filled(block('tsa/joining.md', '--certificate'), {
+      $FINGERPRINT,
+      '--record-tokens': '--no-record-tokens',
+    }),
   );
   await writeYaml(office, 'change.yaml', { audit: { interval: '2s' } });
   await order('taactl policy change change.yaml --based-on 1');
