@@ -13,7 +13,7 @@ import type { Basis } from '../moment/basis.js';
 import { countsRestrictions } from '../moment/facts.js';
 import type { JudgedMoment, MomentRefusal } from '../moment/index.js';
 import type { RecordAnswer } from '../moment/recording.js';
-import { settlementTime } from '../moment/settlement.js';
+import { settlementTime } from '../age/settlement.js';
 import { distinctReasons, type Reason, type Refusal } from '../reasons/reason.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
 import { answerOfRefusal, type Answer, type Judged } from './answer.js';

@@ -47,12 +47,12 @@ import type { IssuingAnswer } from './issuing.js';
 import type { VerifiedTokenLists } from './list-file.js';
 import type { FromLog } from './cases/key-holder.js';
 import { readMakerFacts, readOneCase, type MomentContext } from './cases/read-cases.js';
-import { refuseToken, type MomentQueryRefusal } from './query-refusals.js';
+import { refuseToken, type MomentQueryRefusal } from '../answer/query-refusals.js';
 import { isConfirmed, type RecordAnswer } from './recording.js';
 import { makerRules } from './rules/index.js';
 import type { Candidate } from './rules/makers.js';
 import { applyRules } from './rules/rule.js';
-import { settlementTime } from './settlement.js';
+import { settlementTime } from '../age/settlement.js';
 import { sharedChecks } from './shared-checks.js';
 import type { SignerAnswer } from './signer.js';
 

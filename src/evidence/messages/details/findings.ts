@@ -7,7 +7,7 @@ import { bilingual, joinSentences, wholeSecond, type Bilingual, type Line } from
 import { amendmentKindOf, isOpenEnded, isWithdrawn, type Doubt } from '../../doubts/doubt.js';
 import { countsRestrictions } from '../../moment/facts.js';
 import type { JudgedMoment } from '../../moment/index.js';
-import { settlementTime } from '../../moment/settlement.js';
+import { settlementTime } from '../../age/settlement.js';
 import { asClauses } from '../render.js';
 import { periodText } from '../sentences/doubts.js';
 import type { Reader } from '../terms.js';

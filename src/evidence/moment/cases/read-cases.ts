@@ -14,7 +14,7 @@ import { isRecordingKey } from '../device-state.js';
 import type { MomentFile } from '../files.js';
 import type { MomentQuery, MomentRefusal } from '../index.js';
 import type { VerifiedTokenLists } from '../list-file.js';
-import { noSuchSecond } from '../query-refusals.js';
+import { noSuchSecond } from '../../answer/query-refusals.js';
 import { judgeRecord } from '../recording.js';
 import type { MakerFacts } from '../rules/makers.js';
 import type { SharedChecks } from '../shared-checks.js';
