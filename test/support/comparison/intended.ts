@@ -34,8 +34,9 @@ const latestBeginning = intend({
   ],
   change: ({ current: { judgement } }) =>
     judgement?.ok === true &&
-    !judgement.issuing.permitted &&
-    judgement.issuing.restriction?.undated !== undefined,
+    [judgement, ...judgement.group.flatMap((member) => member.judged ?? [])].some(
+      ({ issuing }) => !issuing.permitted && issuing.restriction?.undated !== undefined,
+    ),
   example: { kind: 'histories', seed: 1018 },
   // Both have a stop while time runs.
   neighbours: [
@@ -53,6 +54,9 @@ const acrossRecovery = intend({
     { before: 'notShown', after: 'inDoubt' },
     { before: 'notShown', after: 'no' },
     { before: 'notShown', after: 'altered' },
+    // The token's own evidence gives these answers in both releases, as in the histories 544 and 1361.
+    { before: 'notShown', after: 'provisional' },
+    { before: 'notShown', after: 'yes' },
   ],
   change: ({ released: { judgement }, current }) =>
     judgement?.ok === false &&
