@@ -93,6 +93,7 @@ test('an intended difference covers no answer that it does not name, before or a
     fields: ['answer'],
     released: { answer: released, reason: '', judgement: null },
     current: { answer: current, reason: '', judgement: null },
+    releasedWith: () => released,
   });
   t.true(covers(change('no', 'notShown')));
   t.false(covers(change('altered', 'notShown')));

@@ -48,13 +48,26 @@ export async function compareAnswers(
     const { story, facts } = question;
     const ofRelease = await choicesOfEvidence(programs.released, question);
     const ofTree = await choicesOfEvidence(programs.current, question);
+    const judgeReleased = (evidence: EvidenceChoice): AnswerResult =>
+      judge(programs.released, question, ofRelease[evidence], evidence);
+    const releasedWith = (evidence: EvidenceChoice): AnswerResult['answer'] => judgeReleased(evidence).answer;
     for (const evidence of evidenceChoices) {
-      const released = judge(programs.released, question, ofRelease[evidence], evidence);
+      const released = judgeReleased(evidence);
       const current = judge(programs.current, question, ofTree[evidence], evidence);
       verdicts.push(current.answer);
       const fields = differingFields(released, current);
       if (fields.length > 0)
-        differences.push({ subject: 'answer', replay, story, facts, evidence, fields, released, current });
+        differences.push({
+          subject: 'answer',
+          replay,
+          story,
+          facts,
+          evidence,
+          fields,
+          released,
+          current,
+          releasedWith,
+        });
     }
   }
   return { verdicts, differences };

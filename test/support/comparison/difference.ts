@@ -101,7 +101,11 @@ export interface RowSituation {
 
 export type Situation = AnswerSituation | ReportSituation | RowSituation;
 
-export type AnswerDifference = Compared<AnswerResult> & AnswerSituation;
+export interface AnswerDifference extends Compared<AnswerResult>, AnswerSituation {
+  /** The answer of the release about the same token, with another choice of its evidence. */
+  readonly releasedWith: (evidence: EvidenceChoice) => AnswerResult['answer'];
+}
+
 export type ReportDifference = Compared<ReportResult> & ReportSituation;
 export type RowDifference = Compared<RowResult> & RowSituation & { readonly row: string };
 export type Difference = AnswerDifference | ReportDifference | RowDifference;

@@ -3,7 +3,7 @@
  * the parts of an entry. The commit that moves `LAST_RELEASE` empties this list.
  */
 
-import { changesBetween } from './difference.js';
+import { changesBetween, type AnswerDifference } from './difference.js';
 import { intend, type IntendedDifference } from './intended-difference.js';
 
 /** The release that the list is about. */
@@ -45,6 +45,13 @@ const latestBeginning = intend({
   ],
 });
 
+/** Joining two parts must not invent a good answer: one part alone gave that answer in the release, and neither part spoke against it. */
+function isSupportedByParts({ evidence, current, releasedWith }: AnswerDifference): boolean {
+  if (current.answer !== 'yes' && current.answer !== 'provisional') return true;
+  const ofParts = [releasedWith('early'), releasedWith(evidence === 'early and other' ? 'other' : 'own')];
+  return ofParts.includes(current.answer) && !ofParts.includes('no') && !ofParts.includes('inDoubt');
+}
+
 const acrossRecovery = intend({
   changelog: 'Evidence from before and after a recovery',
   subject: 'answer',
@@ -58,10 +65,11 @@ const acrossRecovery = intend({
     { before: 'notShown', after: 'provisional' },
     { before: 'notShown', after: 'yes' },
   ],
-  change: ({ released: { judgement }, current }) =>
-    judgement?.ok === false &&
-    judgement.codes.join() === 'NOT_ONE_CHECKPOINT' &&
-    current.judgement?.ok === true,
+  change: (difference) =>
+    difference.released.judgement?.ok === false &&
+    difference.released.judgement.codes.join() === 'NOT_ONE_CHECKPOINT' &&
+    difference.current.judgement?.ok === true &&
+    isSupportedByParts(difference),
   example: { kind: 'histories', seed: 145 },
   neighbours: [{ kind: 'histories', seed: 32 }],
 });
