@@ -204,7 +204,8 @@ async function slowTsa(): Promise<void> {
   const stampedAt = cluster.hostClock().now() ?? 0n;
   await until('a later round', () => (tsa.state()?.probing.trustedAt ?? 0n) > stampedAt + 8n * NS_PER_S);
   await tsa.stamp(`http://${listen}`, 'just-before.txt', 'inDoubt');
-  tsa.setClock('-60');
+  // With a shorter step, the wrong clock of a slow run would reach the time of the first token, which is then rightly in doubt.
+  tsa.setClock(`-${TIMEOUT_MS / 1000}`);
   await Promise.all([sleep(5_000), agent.logged('TSA_CLOCK_WRONG').then(() => sleep(2_000))]);
   tsa.setClock('+0');
   await tsa.stamp(`http://${listen}`, 'after.txt', 'yes');

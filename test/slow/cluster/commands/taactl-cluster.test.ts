@@ -54,8 +54,11 @@ test.after.always(async () => {
 });
 
 test.serial('status, node list and clock status each print one table, or one JSON document', async (t) => {
-  const table = await asAdmin('status');
-  t.is(table.code, 0, table.err);
+  const table = await settled(
+    () => asAdmin('status'),
+    (ran) => ran.code === 0,
+  );
+  t.is(table.code, 0, table.out + table.err);
   t.regex(table.out, /^NODE +SITE +ROLE/m);
   t.regex(table.out, /laboratory: not UTC\(NICT\)/);
   const withOneLeader = await settled(
