@@ -34,7 +34,7 @@ import {
   matterOfIncident,
   type DeviceNames,
 } from './matters.js';
-import { isWithoutService } from './no-service.js';
+import { checkService } from '#operations/operator/subscribers/no-service.js';
 import { survey } from '#operations/cluster-client/survey.js';
 
 /** For how long a disruption of a clock is shown. Unit: ns. */
@@ -56,7 +56,7 @@ export const overviewPage: ConsolePage = {
       const known = connection.isOfSubscriber
         ? {
             ...(await readSubscriberFacts(connection, clients, found.now)),
-            isWithoutService: await isWithoutService(connection, found, devices),
+            isWithoutService: (await checkService(connection, found, clients)).isWithoutService,
           }
         : await readStaffFacts(connection, deviceNames(clients), found.now, Number(found.best.logSize));
       return { ...assess(found, devices, known), possiblyOld: connection.possiblyOld };

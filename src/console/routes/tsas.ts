@@ -7,7 +7,7 @@ import { readDeviceHistory } from './device-history.js';
 import { evidenceRoutes } from './evidence.js';
 import { clientOf, listClients, deviceOf, devicesOf } from '#operations/cluster-client/devices.js';
 import { printedCertificateRoute } from './printed-certificate.js';
-import { isWithoutService } from './no-service.js';
+import { checkService } from '#operations/operator/subscribers/no-service.js';
 import { label } from './instants.js';
 import { SURVEY_TIMEOUT_MS, survey } from '#operations/cluster-client/survey.js';
 import { nameOf } from '#operations/cluster-client/device-lookup.js';
@@ -32,8 +32,11 @@ export const tsasPage = (
   routes: [
     jsonHandler(api.devices, async (_query, { connection }) => {
       const found = await survey(connection);
-      const devices = await devicesOf(connection, await listClients(connection, found), found);
-      return devices.map((device) => ({ ...device, laboratory: found.best.laboratory }));
+      const clients = await listClients(connection, found);
+      const checked = await checkService(connection, found, clients);
+      const { isWithoutService } = checked;
+      const devices = await devicesOf(connection, clients, checked);
+      return devices.map((device) => ({ ...device, isWithoutService, laboratory: found.best.laboratory }));
     }),
     jsonHandler(api.device, (query, { connection }) => detailsOf(connection, query.text('device'))),
     jsonHandler(api.deviceHistory, (query, { connection }) => readDeviceHistory(query, connection)),
@@ -56,12 +59,10 @@ async function detailsOf(connection: Connection, device: string): Promise<api.De
   const connectedTo = sessions
     .filter((each) => 'value' in each && each.value.clients[0]?.connected)
     .map(({ node }) => node);
-  const summary = deviceOf(client, found, connectedTo.length > 0);
-  const isDown = connection.isOfSubscriber && (await isWithoutService(connection, found, [summary]));
+  const checked = await checkService(connection, found, [client]);
   return {
-    // A subscriber sees no impairments of the nodes, and a TSA that nobody could audit is not silent.
-    ...(isDown ? deviceOf(client, { ...found, isImpaired: true }) : summary),
-    isWithoutService: isDown,
+    ...deviceOf(client, checked, connectedTo.length > 0),
+    isWithoutService: checked.isWithoutService,
     laboratory: found.best.laboratory,
     connectedTo,
     url: client.tokenAudit?.url ?? null,

@@ -1,5 +1,7 @@
 /** In an outage of the TAA, every page leads with the cause for staff, and with the TAA's fault for a subscriber. */
 
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { assess } from '#console/routes/assessment.js';
 import { clockOutageOf } from '#console/routes/clock-state.js';
@@ -12,16 +14,20 @@ import { overviewView } from '#console/view/overview/page.js';
 import * as tsas from '#console/view/tsas/api.js';
 import { deviceStatus } from '#console/view/tsas/device.js';
 import { evidence } from '#console/view/tsas/evidence-api.js';
+import { listView } from '#console/view/tsas/list.js';
 import type { Role } from '#evidence/identity.js';
 import { readMeasurementRecord } from '#evidence/log/audit-records.js';
 import { surveyOf } from '#operations/cluster-client/survey.js';
+import { encodePem } from '#platform/pki/pem.js';
 import type { GetClockResponse } from '#platform/wire/gen/taa/v1/GetClockResponse.js';
 import { RpcError } from '#platform/wire/rpc-error.js';
 import { names, seen, silent } from '../../support/console/surveyed.js';
 import { consoleOf, nodeOf, refusalOf } from '../../support/console/world.js';
-import type { FakeNode } from '../../support/rpc/fake-node.js';
+import { directoryFor } from '../../support/directory-for.js';
+import { cluster, type FakeNode, type TestServers } from '../../support/rpc/fake-node.js';
 import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
 import { S } from '../../support/state-machine/cluster.js';
+import { taactl } from '../../support/taactl/run.js';
 
 const JUMPED = {
   state: 'CLOCK_STATE_ACQUIRING',
@@ -79,8 +85,33 @@ async function consoleIn(t: ExecutionContext, fault: keyof typeof faults | null,
   world.wait(600n * S);
   const servers = await nodeOf(t, world);
   if (fault !== null) faults[fault](servers.node);
-  return { ...(await consoleOf(t, world, servers, role)), world, node: servers.node };
+  return { ...(await consoleOf(t, world, servers, role)), world, servers, node: servers.node };
 }
+
+function clientListOfSubscriber(
+  t: ExecutionContext,
+  { person }: TwoSubscribers,
+  { servers, node }: TestServers,
+) {
+  const { admin } = node.backend;
+  const status = admin.status();
+  // Only a laboratory accepts a key that is not encrypted.
+  admin.status = () => ({ ...status, laboratory: true });
+  const directory = directoryFor(t);
+  const file = (name: string, contents: string | Uint8Array): string => {
+    writeFileSync(join(directory, name), contents, { mode: 0o600 });
+    return join(directory, name);
+  };
+  return taactl([
+    ...['client', 'list', '--endpoints', `n1=127.0.0.1:${servers.ports.clients}`],
+    ...['--ca', file('ca.crt', encodePem('CERTIFICATE', cluster.rootDer))],
+    ...['--cert', file('own.crt', person.chain.map((der) => encodePem('CERTIFICATE', der)).join(''))],
+    ...['--key', file('own.key', person.key)],
+  ]);
+}
+
+const listText = (all: readonly tsas.ShownDevice[]): string =>
+  textOf(listView(all, { text: '', state: '', page: 0 }, () => 0, 'en'));
 
 test.serial(
   'after a false reference, staff read first why, and that the clock waits for a person',
@@ -105,11 +136,22 @@ for (const fault of Object.keys(faults) as (keyof typeof faults)[])
     const shown = await ask(overview, {});
     t.like(shown, { verdict: 'ownNoService', clockOutage: null, concerns: [] });
     const page = textOf(overviewView(shown, 'en', shown.possiblyOld));
-    t.regex(page.split('This page may be out of date')[0] ?? '', NO_SERVICE);
-    t.is(page.includes('This page may be out of date'), fault === 'a lost majority');
+    t.regex(page, NO_SERVICE);
+    t.is(page.match(/newer stops and doubts may be missing/g)?.length, 1);
     const ofTsa = textOf(deviceStatus(await ask(tsas.device, { device: world.device }), 'en', true));
     t.regex(ofTsa, NO_SERVICE);
     t.notRegex(ofTsa, /Silent|Its owner checks|Check the network/);
+  });
+
+for (const fault of Object.keys(faults) as (keyof typeof faults)[])
+  test.serial(`after ${fault}, a subscriber's lists name the outage, and call no TSA silent`, async (t) => {
+    const { ask, world, servers } = await consoleIn(t, fault, 'subscriber');
+    const { err, out, code } = await clientListOfSubscriber(t, world, servers);
+    t.is(code, 0);
+    for (const list of [listText(await ask(tsas.devices, {})), err + out]) {
+      t.regex(list, NO_SERVICE);
+      t.notRegex(list, /silent|Its owner checks/i);
+    }
   });
 
 test.serial("a subscriber's page of the clocks gives no cause", async (t) => {
@@ -120,7 +162,12 @@ test.serial("a subscriber's page of the clocks gives no cause", async (t) => {
 });
 
 test.serial('a silent TSA of a sound TAA is still its owner’s affair', async (t) => {
-  const { ask, world } = await consoleIn(t, null, 'subscriber');
+  const { ask, world, servers } = await consoleIn(t, null, 'subscriber');
+  const { err, out } = await clientListOfSubscriber(t, world, servers);
+  for (const list of [listText(await ask(tsas.devices, {})), err + out]) {
+    t.notRegex(list, NO_SERVICE);
+    t.regex(list, /silent/i);
+  }
   t.like(await ask(overview, {}), { verdict: 'ownAttention', concerns: [{ state: 'silent' }] });
   t.false((await ask(tsas.device, { device: world.device })).isWithoutService);
   t.is((await ask(clocks, {})).outage, null);

@@ -16,6 +16,8 @@ import {
   foundText,
 } from '#console/view/devices.js';
 import { span, count } from '#console/view/format.js';
+import { noServiceMessages } from '#console/view/no-service.js';
+import { checkService } from '#operations/operator/subscribers/no-service.js';
 import { isAlertState, troublesOf } from '#operations/cluster-client/device-troubles.js';
 import { rememberNames } from '../../cli/known-names.js';
 import { troubleLine } from '../doctor/lines.js';
@@ -80,11 +82,14 @@ async function fetchClientsWithState(
   typed: string,
   session: Session,
 ): Promise<readonly ClientWithState[]> {
-  const [present, clients, doubts] = await Promise.all([
+  const [surveyed, clients, doubts] = await Promise.all([
     survey(connected.connection),
     fetchClientsWithSessions(connected, typed),
     fetchLastingDoubts(connected, session),
   ]);
+  const present = await checkService(connected.connection, surveyed, clients);
+  if (present.isWithoutService)
+    warnerOf(session)(`${noServiceMessages.en.title} ${noServiceMessages.en.text}`);
   rememberNames(session.environment, {
     cluster: connected.connection.cluster,
     kind: 'device',

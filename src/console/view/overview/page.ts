@@ -97,7 +97,7 @@ export function overviewView(shown: Overview, language: Language, old: PossiblyO
       ),
     ),
     h('div', { role: 'status' }, verdictBanner(shown, language)),
-    old !== null && possiblyOldBanner(old, language),
+    old !== null && shown.verdict !== 'ownNoService' && possiblyOldBanner(old, language),
     figures([
       { name: say.issuing, value: tally(devices.issuing, devices.all) },
       ...(byToken.all === 0 ? [] : [{ name: say.byToken, value: tally(byToken.passing, byToken.all) }]),

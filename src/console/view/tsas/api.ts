@@ -9,6 +9,8 @@ import type { Window } from '../window.js';
 export interface ShownDevice extends Device {
   /** Its offset is from the laboratory's own reference, and not from UTC(NICT). */
   readonly laboratory?: boolean;
+  /** For a subscriber: the TAA is out of service. */
+  readonly isWithoutService?: boolean;
 }
 
 export const devices = route<EmptyQuery, readonly ShownDevice[]>('tsas');
@@ -26,8 +28,6 @@ export interface DeviceDetails extends ShownDevice {
   readonly interval: number;
   readonly lease: number;
   readonly stop: { readonly reason: string; readonly leaf: number; readonly acknowledged: boolean } | null;
-  /** For a subscriber: the TAA is out of service. */
-  readonly isWithoutService?: boolean;
   /** The cluster's time. */
   readonly now: string;
 }

@@ -194,6 +194,20 @@ test.serial(
   },
 );
 
+test.serial('without a majority, the pages of a subscriber’s TSAs open with the outage', async (t) => {
+  const { page } = await consoleOf(t, subscriber);
+  await pull('stop-node');
+  await pull('cut-link');
+  await openTsa(page, 'tsa-honest');
+  await page.locator('#possibly-old .banner').waitFor({ state: 'attached' });
+  await sees(page, 'The TAA is out of service');
+  t.regex(await page.locator('.banner:visible').first().innerText(), /^The TAA is out of service/);
+  await pull('mend-link');
+  await pull('start-node');
+  await page.locator('.no-service').waitFor({ state: 'detached' });
+  await sees(page, 'May issue');
+});
+
 test.serial('an open Reports page shows a new report', async (t) => {
   const { page } = await consoleOf(t, subscriber);
   await open(page, 'reports');

@@ -1,0 +1,47 @@
+/** Finds out whether a subscriber is without service through the TAA's fault. A node tells a subscriber neither its leader nor its faults. */
+
+import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
+import { RpcError } from '#platform/wire/rpc-error.js';
+import type { Connection } from '../../cluster-client/connection.js';
+import { hasLapsed } from '../../cluster-client/device-troubles.js';
+import { deviceOf } from '../../cluster-client/devices.js';
+import { servesTime, type Survey } from '../../cluster-client/survey.js';
+
+export interface CheckedSurvey extends Survey {
+  /** The TAA is out of service. Always false for staff, who see the cause itself. */
+  readonly isWithoutService: boolean;
+}
+
+/**
+ * Adds to a survey what staff read from the nodes' impairments, so that a TSA that nobody could audit is not called silent.
+ * @param clients as this connection has just listed them
+ */
+export async function checkService(
+  connection: Connection,
+  survey: Survey,
+  clients: readonly Client__Output[],
+): Promise<CheckedSurvey> {
+  const isDown = connection.isOfSubscriber && (await isWithoutService(connection, survey, clients));
+  return { ...survey, isImpaired: survey.isImpaired || isDown, isWithoutService: isDown };
+}
+
+/** An audit needs a clock, a majority, and a checkpoint. A read of the checkpoint is current only if the cluster has the last two. */
+async function isWithoutService(
+  connection: Connection,
+  survey: Survey,
+  clients: readonly Client__Output[],
+): Promise<boolean> {
+  const { isTimeKnown, seen, silent } = survey;
+  const owedService = clients.filter(({ retired }) => !retired);
+  if (owedService.length === 0) return false;
+  if (!isTimeKnown || connection.possiblyOld !== null) return true;
+  // The question makes the nodes sign a checkpoint, so a page that shows nothing amiss does not ask it.
+  const areNodesSound = silent.length === 0 && seen.every(({ clock }) => servesTime(clock));
+  if (areNodesSound && !owedService.some((client) => hasLapsed(deviceOf(client, survey)))) return false;
+  // A late checkpoint must not mark the page's other data as old.
+  const probe = connection.forTask();
+  await probe.call('GetCheckpoint', {}).catch((error: unknown) => {
+    if (!(error instanceof RpcError)) throw error;
+  });
+  return probe.possiblyOld !== null;
+}
