@@ -26,7 +26,7 @@ import { consoleOf, nodeOf, refusalOf } from '../../support/console/world.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { cluster, type FakeNode, type TestServers } from '../../support/rpc/fake-node.js';
 import { TwoSubscribers } from '../../support/rpc/two-subscribers.js';
-import { S } from '../../support/state-machine/cluster.js';
+import { MS, S } from '../../support/state-machine/cluster.js';
 import { taactl } from '../../support/taactl/run.js';
 
 const JUMPED = {
@@ -63,6 +63,11 @@ test('an outage of the clocks names each cause, and tells the clocks that wait f
   t.is(outageOf(JUMPED, JUMPED, {}), null);
 });
 
+test('the time until the clocks return is that of the slowest', (t) => {
+  const slow = { ...STARTING, toSynchronisationNs: '300000000000' };
+  t.is(outageOf(STARTING, slow, STARTING)?.returning?.inS, 300);
+});
+
 const OLD = { logSize: 1, ageSeconds: 60, isWorthRetrying: false };
 
 const faults = {
@@ -78,10 +83,10 @@ const faults = {
   },
 };
 
-/** The TSA's only audit was ten minutes ago. */
-async function consoleIn(t: ExecutionContext, fault: keyof typeof faults | null, role: Role) {
+/** The TSA's only audit was ten minutes ago. @param offset of the TSA's clock at that audit */
+async function consoleIn(t: ExecutionContext, fault: keyof typeof faults | null, role: Role, offset = 0n) {
   const world = new TwoSubscribers();
-  world.audit();
+  world.audit(offset);
   world.wait(600n * S);
   const servers = await nodeOf(t, world);
   if (fault !== null) faults[fault](servers.node);
@@ -153,6 +158,18 @@ for (const fault of Object.keys(faults) as (keyof typeof faults)[])
       t.notRegex(list, /silent|Its owner checks/i);
     }
   });
+
+test.serial('an outage does not hide from a subscriber that the TSA has failed its audit', async (t) => {
+  const { ask, world } = await consoleIn(t, 'a lost majority', 'subscriber', 700n * MS);
+  t.like(await ask(overview, {}), { verdict: 'ownNoService', concerns: [{ state: 'failed' }] });
+  const ofTsa = textOf(deviceStatus(await ask(tsas.device, { device: world.device }), 'en', true));
+  t.regex(ofTsa, /The fault is the TAA’s.*The clock is outside the limit/);
+});
+
+test.serial("staff get no subscriber's banner in place of the advice about the clocks", async (t) => {
+  const { ask, world } = await consoleIn(t, 'a false reference', 'auditor');
+  t.false((await ask(tsas.device, { device: world.device })).isWithoutService);
+});
 
 test.serial("a subscriber's page of the clocks gives no cause", async (t) => {
   const { ask } = await consoleIn(t, 'a false reference', 'subscriber');

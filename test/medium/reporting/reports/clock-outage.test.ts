@@ -56,3 +56,16 @@ test('a TSA that was off before the outage, or long after it, keeps that time an
   t.deepEqual(after.causes, [`${NO_AUDIT}: 20 min`, `${NO_CLOCK}: 2 min`]);
   t.true(after.advice.includes(CHECK_HOST));
 });
+
+test('a TSA whose clock had failed before the outage keeps that cause', async (t) => {
+  const log = new LastHours();
+  for (const node of NODES) log.synchronised(node, minute(0.5));
+  log.audits(1, 109);
+  log.audits(110, 110, 700n);
+  for (const node of NODES) log.outOfTolerance(node, minute(110.5));
+  for (const node of NODES) log.synchronised(node, minute(112));
+  log.audits(112.25, 239.5);
+  const { text } = await novemberPages(log);
+  t.regex(text, /^clock outside the limit: 2 min/m);
+  t.false(text.includes(NO_CLOCK));
+});
