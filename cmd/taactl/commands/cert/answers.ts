@@ -14,7 +14,11 @@ import {
   describeRefusal,
   type AnswerWords,
 } from '#evidence/messages/answers.js';
-import { describeOutsideEvidence, type OutsideEvidence } from '#evidence/messages/details/anchor.js';
+import {
+  anchorsWithoutAudits,
+  describeOutsideEvidence,
+  type OutsideEvidence,
+} from '#evidence/messages/details/anchor.js';
 import { codeOfRefusal, listReasonCodes, type Refusal } from '#evidence/reasons/reason.js';
 import { chooseNextStep, type StepFacts } from '#evidence/answer/next-step.js';
 import { summariseMoment, type Verdict } from '#evidence/answer/token-verdict.js';
@@ -139,7 +143,11 @@ export function printVerdict(
     missingLists: verdict.missingLists ?? [],
   };
   const words = describeVerdict(verdict, genTime, now);
-  printAnswer(run.session, run.flags, words, document, [...details.fields, ...trustFields(run)]);
+  const lines = details.outside?.roots == null ? words.lines : [...words.lines, anchorsWithoutAudits];
+  printAnswer(run.session, run.flags, { ...words, lines }, document, [
+    ...details.fields,
+    ...trustFields(run),
+  ]);
   setExitCode(run, verdict);
 }
 

@@ -58,9 +58,16 @@ export function collectFiles(
   const given = named.filter((name) => name !== printed?.file).map((name) => readGiven(name, 'argument'));
   const audits = printed === null ? withReceipt(given, flags.receipt) : [...attachedFiles(printed), ...given];
   const all = [...audits, ...filesBeside(named, flags.token !== undefined)];
-  if (flags.doubts !== undefined)
-    all.push({ ...readGiven(flags.doubts, 'argument', '--doubts'), isDemanded: true });
+  if (flags.doubts !== undefined) all.push(readDemandedDoubts(flags.doubts));
   return [...all, ...doubtsBeside(all)];
+}
+
+/** A sound file of another kind, such as a bracket, would verify, and an older doubts file beside the evidence would then decide. */
+function readDemandedDoubts(name: string): GivenFile {
+  const file = { ...readGiven(name, 'argument', '--doubts'), isDemanded: true };
+  // The examination says what is wrong with a file of no known kind.
+  if (!['doubts', 'evidence', 'proof', 'unknown'].includes(file.kind)) refuseUnreadable(file);
+  return file;
 }
 
 const attachedFiles = (printed: PrintedInput): readonly GivenFile[] =>

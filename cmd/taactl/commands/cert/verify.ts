@@ -17,6 +17,7 @@ import { readToken } from '#evidence/time-stamp-token.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
 import { readFileOf } from '#operations/operator/trust.js';
 import { fileKinds } from '#platform/files/named-file.js';
+import { namesakeFinder } from '#verifier/documents/names.js';
 import { aboutAttachments } from '#verifier/documents/output/printed-messages.js';
 import {
   examineAudits,
@@ -136,6 +137,7 @@ export const verifyCommand = command(
       );
     const files = collectFiles(named, flags, printed);
     requireQuestion(files, asked, pdf);
+    if (flags.token !== undefined) refuseDocument(files, flags.token);
     if (files.every(({ kind }) => kind === 'doubts')) {
       if (asked !== null || named.length > 1 || flags.final)
         throw usageError(
@@ -198,6 +200,19 @@ function requireQuestion(files: readonly GivenFile[], asked: Asked | null, pdf: 
 const isToken = ({ kind, bytes }: GivenFile): boolean =>
   (kind === 'token' || kind === 'certificate') && !('fault' in readToken(bytes));
 
+/**
+ * The file after which the token is named would be set aside, and the Yes of the token would seem to say that this file is unchanged.
+ * @throws CliError usage
+ */
+function refuseDocument(files: readonly GivenFile[], tokenName: string): void {
+  const others = files.filter(({ kind, isDemanded }) => kind === 'unknown' && isDemanded !== true);
+  const [document] = namesakeFinder(others)(tokenName).files;
+  if (document !== undefined)
+    throw usageError(
+      `${document.name} is no evidence, and this command compares no document with its token; leave that file out, and check it as a document`,
+    );
+}
+
 const answersWithoutAudits = ({ kind }: GivenFile): boolean => kind === 'proof' || kind === 'evidence';
 
 /** Names the files that were used although the command did not name them, the doubts files, and those that were set aside. */
@@ -211,7 +226,7 @@ function detailsOfFiles(
     ({ origin }) => origin !== 'attachment',
   );
   const suppliesDoubts = (file: GivenFile): boolean =>
-    file.kind === 'doubts' || (answersWithoutAudits(file) && files.some(isAudit));
+    file.kind === 'doubts' || file.isDemanded === true || (answersWithoutAudits(file) && files.some(isAudit));
   const namesOf = (some: readonly GivenFile[]): readonly string[] => [
     ...new Set(some.map(({ name }) => name)),
   ];

@@ -110,6 +110,15 @@ const anchorsWithoutRoots: Line = line(
   ),
 );
 
+/** Anchors date single audits, and a coverage statement names none. */
+export const anchorsWithoutAudits: Line = line(
+  'doubt',
+  bilingual(
+    'Not verified, because the published evidence gives this answer, and names no single audits. Outside time-stamps date only single audits.',
+    '検証していません。この判定は、個々の時刻監査を含まない公開の証拠に基づいています。外部タイムスタンプの対象は、個々の時刻監査です。',
+  ),
+);
+
 const rootsWithoutAnchors = (command: string): Bilingual =>
   bilingual(
     `No anchors file is given. The TAA has one a day after the audits: ${command} --tsa-roots ROOTS.`,

@@ -6,6 +6,7 @@ import { nodeVerifier } from '#base/crypto.js';
 import { HOUR, MINUTE, taiNs } from '#base/time/types.js';
 import { decodeTokenListsFile, encodeTokenListsFile } from '#evidence/moment/list-file.js';
 import { encodeProofFile } from '#evidence/proof/file.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
 import { momentFilesFromLog } from '#operations/auditor/evidence/bracket.js';
 import { receiptFromLog } from '#operations/auditor/evidence/receipt.js';
 import { printCertificate } from '#operations/auditor/printed-certificate.js';
@@ -103,6 +104,51 @@ test('cert verify asks for --token, and does not answer for the certificate in p
   const { code, err } = await reader.taactl(files, ['cert', 'verify', 'x.receipt', 'a.tsr']);
   t.is(code, 2);
   t.regex(err, /a\.tsr is a token; give it with --token/);
+});
+
+test('cert verify gives no Yes beside a document, which it does not compare with the token', async (t) => {
+  const { reader, token, evidence } = await goodInvoice();
+  const files = { 'tsa.evidence': evidence, 'a.tsr': token, 'a.txt': bytesOf('another invoice') };
+  const { code, err } = await reader.taactl(files, [
+    'cert',
+    'verify',
+    'tsa.evidence',
+    'a.txt',
+    '--token',
+    'a.tsr',
+  ]);
+  t.is(code, 2);
+  t.regex(err, /a\.txt is no evidence.*compares no document/);
+});
+
+test('--doubts refuses sound evidence that holds no doubts, and names the file that does', async (t) => {
+  const { reader, token, bracket, doubts, evidence, scene } = await goodInvoice();
+  const files = {
+    'a.tsr': token,
+    'x.bracket': bracket,
+    'x.doubts': doubts,
+    'x.proof': encodeProofFile([{ token: scene.read, files: [bracket, doubts] }]),
+    'today.bracket': bracket,
+    'today.receipt': await receiptFromLog(scene.tsa.log(), scene.device, 1),
+    'tsa.evidence': evidence,
+  };
+  const verify = (file: string, doubtsFile: string) =>
+    reader.taactl(files, ['cert', 'verify', file, '--token', 'a.tsr', '--doubts', doubtsFile]);
+  for (const name of ['today.bracket', 'today.receipt']) {
+    const { code, err } = await verify('x.bracket', name);
+    t.is(code, 2, name);
+    t.true(err.includes(`${name} is not a doubts file`), err);
+  }
+  t.regex((await verify('x.proof', 'tsa.evidence')).out, /doubts file +\S*tsa\.evidence/);
+});
+
+test('cert verify says that --tsa-roots has verified nothing if published evidence gives the answer', async (t) => {
+  const { reader, token, evidence } = await goodInvoice();
+  const files = { 'tsa.evidence': evidence, 'a.tsr': token, 'root.cer': createUnit('Outside').root };
+  const words = ['cert', 'verify', 'tsa.evidence', '--token', 'a.tsr'];
+  const { out } = await reader.taactl(files, [...words, '--tsa-roots', 'root.cer']);
+  t.regex(out, /^anchor +Not verified/m);
+  t.notRegex((await reader.taactl(files, words)).out, /Not verified/);
 });
 
 test('a doubts file that is cut off is named as that, with the command that fetches another', async (t) => {
