@@ -7,13 +7,14 @@
 
 import { existsSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { listChoices, recordsOfType, type Choice } from '../auditor/coverage/records.js';
 import type { Connection } from '../cluster-client/connection.js';
 import { nameOf } from '../cluster-client/device-lookup.js';
 import type { LogReader } from '../cluster-client/log-reader.js';
 import type { VerifiedEvidence } from '#evidence/coverage/file.js';
 import type { Genesis } from '#evidence/genesis.js';
+import { TEMPORARY_SUFFIX } from '#platform/files/atomic-file.js';
 import type { Client__Output } from '#platform/wire/gen/taa/v1/Client.js';
 import { fileOfAnotherTaaKept, isEvidenceOfAnotherTaa, isForeignPage } from './foreign-files.js';
 import { listFilesByDevice } from './list-publication.js';
@@ -71,7 +72,7 @@ export async function removeWithdrawnFiles(source: ConsentSource, directory: str
     lacksListConsent,
     lists,
   }: Unconsented): Promise<void> => {
-    const { evidence } = filesOf(directory, name);
+    const { page, evidence } = filesOf(directory, name);
     const choice = source.choices.get(device);
     const held = await readPublished(evidence, source.genesis);
     const isWithdrawn = await withdraws(source.log, choice, held);
@@ -82,7 +83,11 @@ export async function removeWithdrawnFiles(source: ConsentSource, directory: str
     const pages = await ownFilesOf(directory, name, source.genesis, isOfAnotherTaa);
     // The evidence file goes last, because its date lets the next run finish an interrupted removal.
     const withdrawn = isWithdrawn ? [...lists, ...pages] : areListsWithdrawn ? lists : [];
-    for (const path of withdrawn) await rm(path, { force: true });
+    // A killed run leaves a temporary file, which the web server serves too, and which no later run would replace.
+    const leftovers = (isWithdrawn ? [...lists, page, evidence] : withdrawn).map(
+      (path) => path + TEMPORARY_SUFFIX,
+    );
+    for (const path of [...leftovers, ...withdrawn]) await rm(path, { force: true });
     if (withdrawn.length > 0) removed.push({ name, files: isWithdrawn ? 'evidence' : 'lists' });
     // The subscriber expects that nothing of this name stays public.
     if (isWithdrawn && isOfAnotherTaa) throw fileOfAnotherTaaKept(evidence);
@@ -111,7 +116,8 @@ async function ownFilesOf(
 }
 
 async function findUnconsented(source: ConsentSource, directory: string): Promise<readonly Unconsented[]> {
-  const names = await readdir(directory);
+  // The temporary file of a killed run counts as the file that it was to become.
+  const names = [...new Set((await readdir(directory)).map((name) => basename(name, TEMPORARY_SUFFIX)))];
   const present = new Set(names.map((name) => join(directory, name)));
   const listsOf = listFilesByDevice(names);
   const unconsented: Unconsented[] = [];

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { taiNs } from '#base/time/types.js';
 import { hashGenesisFile } from '#evidence/fingerprint.js';
+import { listFileName } from '#evidence/moment/list-file.js';
 import { readIndex } from '#evidence/published/index-file.js';
 import { checkPage } from '#verifier/pages/pages.js';
 import { activeStaff } from '#state-machine/orders/release-held.js';
@@ -77,6 +78,21 @@ test('the files of a TSA that is no longer registered follow its consent', async
     'metrics.txt',
     'of-another-taa.evidence',
   ]);
+});
+
+test('a withdrawal also removes what a killed run has left of the files', async (t) => {
+  const world = await PublishingWorld.start(t);
+  const directory = directoryFor(t);
+  world.changeMind('evidence');
+  await world.publish(directory);
+  const list = listFileName(world.tsa.device, 500_000);
+  rmSync(join(directory, 'tsa1.html'));
+  for (const name of ['tsa1.html', 'tsa1.evidence', list, 'news.html'])
+    writeFileSync(join(directory, `${name}.new`), '');
+
+  world.changeMind('evidence');
+  t.like(await world.publish(directory), { isComplete: true, removed: [{ name: 'tsa1' }] });
+  t.deepEqual(readdirSync(directory), ['check.html', 'evidence.index', 'genesis', 'news.html.new']);
 });
 
 test('a publication neither replaces nor removes the files of the web site that shares its folder', async (t) => {
