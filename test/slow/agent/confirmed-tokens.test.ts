@@ -426,11 +426,12 @@ step(
     standby.setClocks({ hostErrorMs: -3_000, bootMs: Math.floor(1000 * uptime()) - 1000 });
     const second = standby.start();
     const doubt = async () => /^.*plain-b.*$/m.exec((await operator('doubt', 'list')).out)?.[0] ?? '';
-    await until('the doubt', async () => (await doubt()) !== '');
-    t.regex(await doubt(), /open +in force/);
+    // The doubt is only proposed while one site alone has found the error.
+    await until('the doubt', async () => /open +in force/.test(await doubt()));
     standby.setClocks({ hostErrorMs: 0 });
     await second.logged('OPEN');
     await until('the end of the doubt', async () => /Z +in force/.test(await doubt()));
+    t.notRegex((await operator('doubt', 'list')).out, /plain-b.*proposed/);
     await Promise.all([stop(agent), stop(second)]);
   },
 );
