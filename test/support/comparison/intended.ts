@@ -47,7 +47,7 @@ const latestBeginning = intend({
 
 /** Joining two parts must not invent a good answer: one part alone gave that answer in the release, and neither part spoke against it. */
 function isSupportedByParts({ evidence, current, releasedWith }: AnswerDifference): boolean {
-  if (current.answer !== 'yes' && current.answer !== 'provisional') return true;
+  if (!['yes', 'yesWithoutInterlock', 'provisional'].includes(current.answer)) return true;
   const ofParts = [releasedWith('early'), releasedWith(evidence === 'early and other' ? 'other' : 'own')];
   return ofParts.includes(current.answer) && !ofParts.includes('no') && !ofParts.includes('inDoubt');
 }
@@ -61,9 +61,10 @@ const acrossRecovery = intend({
     { before: 'notShown', after: 'inDoubt' },
     { before: 'notShown', after: 'no' },
     { before: 'notShown', after: 'altered' },
-    // The token's own evidence gives these answers in both releases, as in the histories 544 and 1361.
+    // The token's own evidence gives these answers in both releases, as in the histories 544 and 1361, and in world 90.
     { before: 'notShown', after: 'provisional' },
     { before: 'notShown', after: 'yes' },
+    { before: 'notShown', after: 'yesWithoutInterlock' },
   ],
   change: (difference) =>
     difference.released.judgement?.ok === false &&
