@@ -11,6 +11,7 @@ import test, { type ExecutionContext } from 'ava';
 import { findPackageRoot } from '#platform/files/package-root.js';
 import { LabCluster } from '#lab/lab-cluster.js';
 import { freePorts } from '#lab/ports.js';
+import { createUnit } from '#lab/rfc3161/unit.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { readTimeStampResponse } from '#evidence/token/response.js';
 import { AgentProcess, agentProgram, post, writeAgentFiles } from '../../support/agent/setup.js';
@@ -47,20 +48,26 @@ test.after.always(async () => {
 /** @param isRecording the TSA's unit records its tokens, so the gate needs its disk */
 async function startHost(t: ExecutionContext, name: string, isRecording: boolean) {
   const [tsaPort = 0, gate = 0, status = 0] = await freePorts(3);
-  const unitFile = join(directory, `${name}.crt`);
+  const unit = createUnit(name);
+  const unitFolder = mkdtempSync(join(directory, 'unit-'));
+  const unitFile = join(unitFolder, 'unit.crt');
+  writeFileSync(unitFile, unit.certificate);
+  writeFileSync(join(unitFolder, 'root.crt'), unit.root);
+  writeFileSync(join(unitFolder, 'unit.key'), unit.key.export({ type: 'pkcs8', format: 'pem' }));
   const hangFile = join(directory, `${name}.hangs`);
   const startTsa = async (): Promise<ChildProcess> => {
-    const tsa = fork(join(import.meta.dirname, '../../support/agent/tsa-main.js'), [String(tsaPort)]);
+    const tsa = fork(join(import.meta.dirname, '../../support/agent/tsa-main.js'), [
+      String(tsaPort),
+      unitFolder,
+    ]);
     t.teardown(() => void tsa.kill('SIGKILL'));
-    const [certificate] = (await once(tsa, 'message')) as [string];
-    writeFileSync(unitFile, certificate, 'base64');
+    await once(tsa, 'message');
     return tsa;
   };
   const [tsa, { pem }] = await Promise.all([startTsa(), cluster.register(name)]);
-  if (isRecording) {
-    const { code, err } = await commandLine(cluster)('client', 'add-unit', name, unitFile, '--record-tokens');
-    t.is(code, 0, err);
-  }
+  const recording = isRecording ? '--record-tokens' : '--no-record-tokens';
+  const { code, err } = await commandLine(cluster)('client', 'add-unit', name, unitFile, recording);
+  t.is(code, 0, err);
   const config = writeAgentFiles(
     join(directory, name),
     { trust: cluster.files.genesis, tls: pem, endpoints: cluster.clientEndpoints() },

@@ -1,16 +1,25 @@
 /**
- * A TSA in a process that a test can kill or freeze: `node tsa-main.js PORT`. It signs one request after the other, and answers HTTP status
- * 500 to the path /bad. Once it listens, it sends its parent the certificate of its unit, in Base64.
+ * A TSA in a process that a test can kill or freeze: `node tsa-main.js PORT FOLDER`. It signs one request after the other, and answers HTTP
+ * status 500 to the path /bad. The folder holds its unit, so that a restart keeps the unit. Once it listens, it sends its parent a message.
  * Its parent can send it the milliseconds that each token takes; it then refuses requests beyond a queue of four.
  */
 
+import { createPrivateKey } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readWall } from '#platform/files/wall-clock.js';
 import { timeStampListener } from '#lab/rfc3161/server.js';
-import { createUnit } from '#lab/rfc3161/unit.js';
 
-const settings = { unit: createUnit('TSU'), now: readWall, offsetNs: 0n };
+const [port, folder = ''] = process.argv.slice(2);
+const read = (name: string): Buffer => readFileSync(join(folder, name));
+const unit = {
+  root: read('root.crt'),
+  certificate: read('unit.crt'),
+  key: createPrivateKey(read('unit.key')),
+};
+const settings = { unit, now: readWall, offsetNs: 0n };
 const sign = timeStampListener(() => settings);
 const queue = { signingMs: 0, length: 0, last: Promise.resolve() };
 
@@ -27,6 +36,4 @@ createServer((request, response) => {
       sign(request, response);
     });
   }
-}).listen(Number(process.argv[2]), '127.0.0.1', () =>
-  process.send?.(Buffer.from(settings.unit.certificate).toString('base64')),
-);
+}).listen(Number(port), '127.0.0.1', () => process.send?.('listening'));
