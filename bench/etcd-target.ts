@@ -10,9 +10,11 @@ import { dirname, join } from 'node:path';
 import type { ChannelCredentials, ServiceClientConstructor, ServiceError } from '@grpc/grpc-js';
 import { credentials, loadPackageDefinition, makeClientConstructor } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
+import type { Identity } from '#evidence/identity.js';
 import type { LabCluster } from '#lab/lab-cluster.js';
 import { freePorts } from '#lab/ports.js';
 import { findPackageRoot } from '#platform/files/package-root.js';
+import { channelOptions } from '#platform/pki/tls.js';
 import { until } from '../test/support/cluster/until.js';
 import { Batcher } from './support/batcher.js';
 import type { Done, Target } from './support/closed-loop.js';
@@ -66,6 +68,8 @@ export interface TlsFiles {
 export interface EtcdTls {
   readonly member: TlsFiles;
   readonly client: TlsFiles;
+  /** Whom the members' certificate names. Node refuses an IP address as the name of a TLS server. */
+  readonly server: Identity;
 }
 
 export interface EtcdOptions {
@@ -139,7 +143,7 @@ export class EtcdTarget implements Target {
       await target.#connect(
         ports.slice(0, MEMBERS).map((port) => `127.0.0.1:${port}`),
         connections,
-        credentialsOf(tls.client),
+        tls,
       );
     } catch (error) {
       await target.stop();
@@ -216,10 +220,10 @@ export class EtcdTarget implements Target {
   }
 
   /** Connects to the leader, which is the fastest way into the cluster. */
-  async #connect(addresses: readonly string[], connections: number, as: ChannelCredentials): Promise<void> {
-    this.#direct = addresses.map((address) => openClient(address, as));
+  async #connect(addresses: readonly string[], connections: number, tls: EtcdTls): Promise<void> {
+    this.#direct = addresses.map((address) => openClient(address, tls));
     const leader = addresses[await this.agreedLeader()] as string;
-    this.#clients = Array.from({ length: connections }, () => openClient(leader, as));
+    this.#clients = Array.from({ length: connections }, () => openClient(leader, tls));
     this.#batchers = this.#clients.map((client) => new Batcher((batch) => this.#send(client, batch)));
   }
 }
@@ -227,11 +231,12 @@ export class EtcdTarget implements Target {
 /** The certificates of this cluster, for etcd as well. */
 export function tlsLike({ files }: LabCluster): EtcdTls {
   const { administrator, authorityFile: authority, configurations } = files;
-  const [configuration] = configurations.values();
-  const node = dirname(configuration as string);
+  const [name, configuration] = configurations.entries().next().value as [string, string];
+  const node = dirname(configuration);
   return {
     member: { certificate: join(node, 'tls.crt'), key: join(node, 'keys', 'tls.key'), authority },
     client: administrator.files,
+    server: { clusterId: files.plan.clusterId, role: 'node', name },
   };
 }
 
@@ -245,7 +250,7 @@ function tlsArguments({ certificate, key, authority }: TlsFiles): readonly strin
 const credentialsOf = ({ certificate, key, authority }: TlsFiles): ChannelCredentials =>
   credentials.createSsl(readFileSync(authority), readFileSync(key), readFileSync(certificate));
 
-function openClient(address: string, as: ChannelCredentials): Client {
+function openClient(address: string, { client, server }: EtcdTls): Client {
   const definition = loadSync(join(findPackageRoot(), 'bench', 'etcd.proto'), {
     longs: String,
     keepCase: true,
@@ -260,9 +265,7 @@ function openClient(address: string, as: ChannelCredentials): Client {
   // One client class with the methods of both services, so that they share a connection.
   const service = { ...KV.service, ...Maintenance.service };
   const Constructor = makeClientConstructor(service, 'etcd');
-  return new Constructor(address, as, {
-    'grpc.use_local_subchannel_pool': 1,
-  }) as unknown as Client;
+  return new Constructor(address, credentialsOf(client), channelOptions(server)) as unknown as Client;
 }
 
 /** Null while the member does not run. */
