@@ -58,7 +58,8 @@ export async function followLog(
       const task = connection.forTask();
       const { node } = await task.call('GetStatus', {}, undefined, 'current');
       ended.throwIfAborted();
-      if (task.possiblyOld !== null && !isOld) warn(possiblyOldWarning(task.possiblyOld));
+      if (task.possiblyOld !== null && !isOld)
+        warn(possiblyOldWarning(task.possiblyOld, connection.isOfSubscriber));
       if (task.possiblyOld === null && isOld) warn(`${node} is current, and the log is followed there`);
       isOld = task.possiblyOld !== null;
       failed.clear();

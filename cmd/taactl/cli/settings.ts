@@ -345,7 +345,7 @@ export async function withConnection<T>(
       isOfSubscriber,
       isReadOnly: flags.dryRun === true,
       isLocal: readsLocally(flags._ ?? []),
-      onPossiblyOld: (old) => warnerOf(session)(possiblyOldWarning(old)),
+      onPossiblyOld: (old) => warnerOf(session)(possiblyOldWarning(old, isOfSubscriber)),
       signal,
       vainWaits,
       onMissingHistory: (detail) => {

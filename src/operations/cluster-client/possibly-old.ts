@@ -11,9 +11,11 @@ export interface PossiblyOld {
   readonly ageSeconds: number | null;
 }
 
-export function possiblyOldWarning({ node, ageSeconds }: PossiblyOld): string {
+/** @param isOfSubscriber true if the reader is a subscriber's person, who may not run `taactl status` */
+export function possiblyOldWarning({ node, ageSeconds }: PossiblyOld, isOfSubscriber: boolean): string {
   const age = ageSeconds === null ? 'of unknown age' : `${formatRoughly(BigInt(ageSeconds) * NS_PER_S)} old`;
-  return `this may be out of date: ${node} cannot prove that it is current, and its state is ${age}; taactl status says why`;
+  const warning = `this may be out of date: ${node} cannot prove that it is current, and its state is ${age}`;
+  return isOfSubscriber ? warning : `${warning}; taactl status says why`;
 }
 
 /** @param what is refused, such as `no proof file is made` @throws CliError unless `old` is null */

@@ -159,6 +159,13 @@ for (const fault of Object.keys(faults) as (keyof typeof faults)[])
     }
   });
 
+test.serial('in an outage, a subscriber is not sent to a command that is only for staff', async (t) => {
+  const { world, servers } = await consoleIn(t, 'a lost majority', 'subscriber');
+  const { err, out } = await clientListOfSubscriber(t, world, servers);
+  t.regex(err, /this may be out of date/);
+  t.notRegex(err + out, /taactl (status|doctor)/);
+});
+
 test.serial('an outage does not hide from a subscriber that the TSA has failed its audit', async (t) => {
   const { ask, world } = await consoleIn(t, 'a lost majority', 'subscriber', 700n * MS);
   t.like(await ask(overview, {}), { verdict: 'ownNoService', concerns: [{ state: 'failed' }] });

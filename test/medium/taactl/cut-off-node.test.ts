@@ -125,5 +125,9 @@ test('every list warns if no node can prove that it is current', async (t) => {
     'expiry',
     'policy show',
   ])
-    t.regex((await ask(...command.split(' '))).err, /this may be out of date/, command);
+    t.regex(
+      (await ask(...command.split(' '))).err,
+      /this may be out of date.*taactl status says why/,
+      command,
+    );
 });
