@@ -148,7 +148,9 @@ test('a TSA moves to a second TAA, the first TAA closes, and ten years later eve
   t.deepEqual(await check('forged', ofFirst), { recording: 'notShown', plain: 'provisional' });
 
   // The TSA reports the theft to the TAA that is left.
-  await second.succeed(`taactl key compromise ${first.path('unit.crt')} --reason stolen`);
+  await second.succeed(
+    `taactl key compromise ${first.path('unit.crt')} --reason stolen --out ${second.path('.')}`,
+  );
   await second.succeed(
     `taactl check ${['after', 'during'].map((name) => first.path(`documents/${name}.txt`)).join(' ')} --save-proof`,
   );
