@@ -25,17 +25,21 @@ test.serial('check takes wildcards and Japanese names, and writes its CSV, repor
   desktop.write('請求書/明細.txt.tsr', ask(requestFor(text)));
   desktop.write('請求書/昨年/改ざん.pdf', replaced(pdf, '10000', '90000'));
   const evidence = '--evidence tsa.evidence --genesis genesis';
+  const check = (line: string) => desktop.run(TAACTL, 'check', ...line.split(' '));
+  // The evidence has a fixed date. Once it is a week old, its Yes is a Provisional that is overdue.
+  const assertAllGood = ({ code, output }: Awaited<ReturnType<typeof check>>, count: number): void => {
+    t.regex(output, new RegExp(`^${count} documents?: ${count} (Yes|Provisional)\\.`, 'm'));
+    t.is(code, output.includes(`${count} Yes.`) ? 0 : 6, output);
+  };
 
   const files = '--csv-file 結果.csv --report 報告.html --save-proof';
-  const checked = await desktop.taactl(`check ${typed('請求書', '*.pdf')} ${evidence} ${files}`);
-  t.regex(checked, /^2 documents: 2 (Yes|Provisional)\./m);
+  assertAllGood(await check(`${typed('請求書', '*.pdf')} ${evidence} ${files}`), 2);
   const written = (name: string): string => readFileSync(join(desktop.folder, name), 'utf8');
   t.regex(written('結果.csv'), /^\ufeff.*請求書.四月\.pdf,/s);
   t.regex(written('報告.html'), /五月\.PDF/);
-  const byProof = await desktop.taactl(`check ${typed('請求書', '四月.pdf')} --genesis genesis`);
-  t.regex(byProof, /^1 document: 1 (Yes|Provisional)\./m);
+  assertAllGood(await check(`${typed('請求書', '四月.pdf')} --genesis genesis`), 1);
 
-  const { code, output } = await desktop.run(TAACTL, 'check', '請求書', ...evidence.split(' '));
+  const { code, output } = await check(`請求書 ${evidence}`);
   t.regex(output, /^4 documents: 3 (Yes|Provisional); 1 Altered\./m);
   t.is(code, 4);
 });
