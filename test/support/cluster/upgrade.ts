@@ -18,10 +18,8 @@ import { commandLine, connection } from './command-line.js';
 import { wholeLog } from './one-node.js';
 import { missingPaths } from './json-paths.js';
 import { setTiming } from './builds/other-builds.js';
-import { nodeBinary, runBy } from './builds/node-binary.js';
 import {
   LAST_RELEASE,
-  NODE_OF_LAST_RELEASE,
   releasedProgram,
   RELEASES,
   type Release,
@@ -116,8 +114,6 @@ async function startRelease(
   const cluster = await released.lab.LabCluster[isFirst ? 'start' : 'prepare']({
     directory,
     policy: released.laboratory.LAB_POLICY,
-    // The packages of the last release bring this Node along, so the upgrade changes the program and Node at once.
-    ...(release === LAST_RELEASE && { process: { wrapper: runBy(nodeBinary(NODE_OF_LAST_RELEASE)) } }),
   });
   ends.push(() => cluster.close());
   if (!isFirst) {

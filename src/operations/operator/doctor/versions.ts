@@ -6,7 +6,7 @@ import type { Status } from '../../cluster-client/survey.js';
 import { found, inAreas, restatingTitle, type DoctorFinding } from './finding.js';
 
 /** The release before this one. The test of the upgrade from the last release fails if this number falls behind. */
-export const OLDEST_SUPPORTED_RELEASE = '0.16.0';
+export const OLDEST_SUPPORTED_RELEASE = '0.17.0';
 
 /** Such a node lacks checks that this program expects, so its silence about an area proves nothing. */
 export function tooOldFindings({ node, version }: Status): readonly DoctorFinding[] {

@@ -1,4 +1,4 @@
-/** The agent and the SDK of the last release, under their oldest Node, with the nodes of this program. */
+/** The agent and the SDK of the last release, with the nodes of this program. */
 
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -12,12 +12,7 @@ import { startTimeStampServer } from '#lab/rfc3161/server.js';
 import { encodeTimeStampRequest } from '#evidence/token/request.js';
 import { AgentProcess, post, writeAgentFiles } from '../../../support/agent/setup.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
-import { nodeBinary } from '../../../support/cluster/builds/node-binary.js';
-import {
-  LAST_RELEASE,
-  OLDEST_NODE_OF_LAST_RELEASE,
-  releasedProgram,
-} from '../../../support/cluster/builds/released-program.js';
+import { LAST_RELEASE, releasedProgram } from '../../../support/cluster/builds/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
@@ -54,7 +49,7 @@ test.serial('the agent of the last release passes tokens that are covered, and o
     { trust: cluster.files.genesis, tls, endpoints: cluster.clientEndpoints() },
     { gate: { listen: `127.0.0.1:${port}`, tsa: tsa.url } },
   );
-  const agent = new AgentProcess(config, { command: [nodeBinary(OLDEST_NODE_OF_LAST_RELEASE), program] });
+  const agent = new AgentProcess(config, { command: [process.execPath, program] });
   t.teardown(() => agent.kill());
   await agent.logged('OPEN');
 
@@ -77,7 +72,7 @@ const { genesisFile, ...options } = JSON.parse(process.argv[1]);
 const client = connect({ ...options, trust: readFileSync(genesisFile) });
 const { sequence } = await client.permitted(120_000);
 await client.close();
-console.log(JSON.stringify({ node: parseInt(process.versions.node), isCertified: sequence > 0 }));`;
+console.log(JSON.stringify({ isCertified: sequence > 0 }));`;
 
 test.serial('a program with the SDK of the last release gets a certificate', async (t) => {
   t.timeout(600_000);
@@ -98,9 +93,9 @@ test.serial('a program with the SDK of the last release gets a certificate', asy
     store: join(directory, 'store'),
   };
   const { stdout } = await promisify(execFile)(
-    nodeBinary(OLDEST_NODE_OF_LAST_RELEASE),
+    process.execPath,
     ['--input-type=module', '--eval', TSA_PROGRAM, JSON.stringify(options)],
     { cwd: released.directory },
   );
-  t.deepEqual(JSON.parse(stdout), { node: OLDEST_NODE_OF_LAST_RELEASE, isCertified: true });
+  t.deepEqual(JSON.parse(stdout), { isCertified: true });
 });

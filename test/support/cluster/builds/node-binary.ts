@@ -1,4 +1,4 @@
-/** Older versions of Node, for earlier releases and for the refusal of such a Node. npm has the official binaries, so nothing is installed. */
+/** Older versions of Node, for the refusal of such a Node. npm has the official binaries, so nothing is installed. */
 
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -33,12 +33,3 @@ export function folderOfNode(parent: string, executable: string): string {
   );
   return folder;
 }
-
-/** For `wrapper` of a process: the command after it runs with this executable instead of its own. */
-export const runBy = (executable: string): readonly string[] => [
-  '/bin/sh',
-  '-c',
-  'node=$1; shift 2; exec "$node" "$@"',
-  'sh',
-  executable,
-];

@@ -41,10 +41,8 @@ export const RELEASE_0_12 = 'a4db64ff4';
 export const RELEASE_0_13 = '3bc185b7b';
 export const RELEASE_0_14 = '15b83e358';
 export const RELEASE_0_15 = '7401b28cf';
-export const LAST_RELEASE = '260876f72';
-/** The major version of Node in the packages of the last release, and the oldest one under which that release runs. */
-export const NODE_OF_LAST_RELEASE = 24;
-export const OLDEST_NODE_OF_LAST_RELEASE = 20;
+export const RELEASE_0_16 = '260876f72';
+export const LAST_RELEASE = '49ea5bf64';
 export const ALL_RELEASES = [
   ...Object.values(RELEASES),
   RELEASE_0_8,
@@ -55,6 +53,7 @@ export const ALL_RELEASES = [
   RELEASE_0_13,
   RELEASE_0_14,
   RELEASE_0_15,
+  RELEASE_0_16,
   LAST_RELEASE,
 ] as const;
 export type ReleasedVersion = keyof typeof RELEASES;
