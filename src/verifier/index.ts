@@ -26,6 +26,9 @@ export type {
   VerifierSettings,
 } from './entry/options.js';
 export type { DocumentAnswer, FileAnswer, SentDocument } from './entry/document.js';
+export type { FilesCheck, FilesOptions, FilesSummary } from './entry/files.js';
+export type { FileToCheck, OpenFile } from './entry/given-files.js';
+export type { TimeAnswer, TimeQuestion } from './entry/time.js';
 export type { CertificateAnswer, SentCertificate } from './entry/certificate.js';
 export type { NextStep } from '#evidence/answer/next-step.js';
 export type { ReasonCode } from '#evidence/reasons/reason.js';

@@ -6,6 +6,7 @@ import type { VerifiedGenesis } from '#evidence/genesis.js';
 import type { CheckedDocument } from './check.js';
 import type { Folder } from './folder.js';
 import type { DocumentResult } from './rows.js';
+import type { DocumentFile } from './source.js';
 
 /** A TAA whose evidence was trusted. */
 export interface TrustedTaa {
@@ -67,22 +68,38 @@ export interface CheckRecord extends Circumstances, Partial<EvidenceRoles> {
   readonly skipped: readonly string[];
 }
 
+/** Collects the record while the documents are judged. It keeps the results, and none of the tokens. */
+export class CheckRecorder {
+  readonly #documents: DocumentResult[] = [];
+  readonly #hidden = { documents: 0, stamps: 0 };
+  readonly #skipped: Set<DocumentFile>;
+
+  constructor(folder: Folder) {
+    this.#skipped = new Set(folder.skipped);
+    for (const file of folder.evidence) this.#skipped.delete(file);
+  }
+
+  add({ file, stamps, result }: CheckedDocument): void {
+    this.#skipped.delete(file);
+    if (result !== null) this.#documents.push(result);
+    else {
+      this.#hidden.documents++;
+      this.#hidden.stamps += stamps.length;
+    }
+  }
+
+  record(circumstances: Circumstances & Partial<EvidenceRoles>): CheckRecord {
+    const skipped = [...this.#skipped].map(({ name }) => name);
+    return { ...circumstances, documents: this.#documents, hidden: this.#hidden, skipped };
+  }
+}
+
 export async function recordCheck(
   folder: Folder,
   checked: AsyncIterable<CheckedDocument>,
   circumstances: Circumstances,
 ): Promise<CheckRecord> {
-  const documents: DocumentResult[] = [];
-  const hidden = { documents: 0, stamps: 0 };
-  const skipped = new Set(folder.skipped);
-  for (const file of folder.evidence) skipped.delete(file);
-  for await (const { file, stamps, result } of checked) {
-    skipped.delete(file);
-    if (result !== null) documents.push(result);
-    else {
-      hidden.documents++;
-      hidden.stamps += stamps.length;
-    }
-  }
-  return { ...circumstances, documents, hidden, skipped: [...skipped].map(({ name }) => name) };
+  const recorder = new CheckRecorder(folder);
+  for await (const document of checked) recorder.add(document);
+  return recorder.record(circumstances);
 }

@@ -3,8 +3,13 @@
  * the sender's fault.
  */
 
+import { taiFromDate } from '#base/time/leap-table.js';
+import type { TaiNs } from '#base/time/types.js';
 import type { SentDocument } from './document.js';
+import type { FilesOptions } from './files.js';
+import type { FileToCheck } from './given-files.js';
 import { taasOf, type PublishedTaa, type SeveralTaasOptions, type VerifierSettings } from './options.js';
+import type { TimeQuestion } from './time.js';
 
 type Named = Readonly<Record<string, unknown>>;
 
@@ -33,6 +38,65 @@ export function requireDocument(document: SentDocument): void {
   if (typeof name !== 'string')
     throw new TypeError('name must be the file name of the document, as a string');
   requireBytes({ bytes }, { token, proof });
+}
+
+/** @throws TypeError */
+export function requireFiles(given: Iterable<FileToCheck>): readonly FileToCheck[] {
+  const example = '{ name: path, open: () => openAsBlob(path) }';
+  const list: unknown = given;
+  if (typeof list !== 'object' || list === null || !(Symbol.iterator in list))
+    throw new TypeError(`files must be an array, such as [${example}]`);
+  const files = [...given];
+  const names = new Set<string>();
+  for (const file of files) {
+    const { name, open, token, proof }: Partial<Record<keyof FileToCheck, unknown>> = Object(file) as object;
+    if (typeof name !== 'string' || typeof open !== 'function')
+      throw new TypeError(`each of files must have a name and a function open, as in ${example}`);
+    if ([token, proof].some((one) => one != null && typeof one !== 'function'))
+      throw new TypeError('token and proof must be functions, as open is');
+    // Answers name their files, so two files of one name could not be told apart.
+    if (names.has(name))
+      throw new TypeError(`two files are named ${name}; put a folder or an id before each name`);
+    names.add(name);
+  }
+  return files;
+}
+
+/** Null unless it is a valid `Date`. A test runner may have a `Date` of its own, so `instanceof` would refuse too much. */
+export function dateInMs(value: unknown): number | null {
+  const isDate = Object.prototype.toString.call(value) === '[object Date]';
+  const posixMs = isDate ? (value as Date).getTime() : NaN;
+  return Number.isNaN(posixMs) ? null : posixMs;
+}
+
+/** @throws TypeError with this message */
+export function parseDate(value: unknown, message: string): TaiNs {
+  const posixMs = dateInMs(value);
+  if (posixMs === null) throw new TypeError(message);
+  return taiFromDate(posixMs);
+}
+
+/** @throws TypeError */
+export function parsePeriod(options: FilesOptions): Record<'from' | 'until', TaiNs | null> {
+  requireObject({ options });
+  // The flag of `taactl check` has this name, and a period that is silently ignored would give a report of all dates.
+  if ('since' in options) throw new TypeError('the start of the period is named from');
+  const parseBound = (name: 'from' | 'until'): TaiNs | null =>
+    options[name] == null
+      ? null
+      : parseDate(options[name], `${name} must be a Date, such as new Date('2026-10-01T00:00+09:00')`);
+  const from = parseBound('from');
+  const until = parseBound('until');
+  if (from !== null && until !== null && from >= until) throw new TypeError('until must be later than from');
+  return { from, until };
+}
+
+/** @throws TypeError */
+export function requireTimeQuestion(question: TimeQuestion): void {
+  requireObject({ question });
+  const { evidence }: Partial<Record<keyof TimeQuestion, unknown>> = question;
+  if (!(Array.isArray(evidence) && evidence.every(isBytes)))
+    throw new TypeError('evidence must be an array of files, each a Uint8Array or a Buffer');
 }
 
 /** A missing fingerprint is a `TrustError`, which says where to get one. @throws TypeError */

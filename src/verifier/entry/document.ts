@@ -66,6 +66,11 @@ export interface FileAnswer {
   /** Two sites confirmed the time of that token. Otherwise people are shown a `yes` as "Yes, by audits". */
   readonly isConfirmed: boolean;
   readonly tsa: string | null;
+  /**
+   * When the TSA's certificate of the newest stamp ends. Have the document stamped again before then, or other validators may refuse it.
+   * Null if neither the token nor the evidence holds that certificate.
+   */
+  readonly certificateEnds: string | null;
   /** The TAA whose evidence decides. `hash` is its fingerprint. */
   readonly taa: { readonly name: string; readonly hash: string } | null;
   /** The answer says nothing of what became known after this. */
@@ -126,11 +131,11 @@ export async function answerDocument(
   const { givenName } = sent;
   const { usedEvidence, strayProofs, refusedEvidence } = roles();
   const results = checked.flatMap(({ result }) => result ?? []);
-  const answers = results.map((result) => toFileAnswer(result, givenName));
+  const answers = results.map((result) => ({ ...toFileAnswer(result), file: givenName(result.file) }));
   const isZip = folder.zips.size > 0;
   const withRole = new Set([...checked.map(({ file }) => file), ...folder.evidence]);
   return {
-    ...(answers[0] ?? toFileAnswer(await resultWithoutStamp(document), (name) => name)),
+    ...(answers[0] ?? toFileAnswer(await resultWithoutStamp(document))),
     ...(isZip && sumUpZip(document, answers)),
     contents: isZip ? answers : [],
     skipped: [...folder.skipped]
@@ -163,14 +168,22 @@ function sumUpZip({ name, bytes }: SentDocument, answers: readonly FileAnswer[])
     askAgainAt: next === 'wait' ? (waits.at(-1) ?? null) : null,
     missingLists: [...new Set(answers.flatMap(({ missingLists }) => missingLists))].sort(),
     reason: bilingual(`${about}: ${gravest.reason.en}`, `${about}：${gravest.reason.ja}`),
+    certificateEnds: certificateEndsOfZip(name, answers),
     warnings: answers.flatMap(({ warnings }) => warnings),
   };
 }
 
-function toFileAnswer(result: DocumentResult, givenName: SentFolder['givenName']): FileAnswer {
+/** A stamp on the ZIP file renews the stamps in it. Without one, the ZIP file is due when the first of its documents is. */
+function certificateEndsOfZip(name: string, answers: readonly FileAnswer[]): string | null {
+  const ofZip = answers.find(({ file }) => file === name)?.certificateEnds;
+  const [first] = answers.flatMap(({ certificateEnds }) => certificateEnds ?? []).sort();
+  return ofZip ?? first ?? null;
+}
+
+export function toFileAnswer(result: DocumentResult): FileAnswer {
   const dates = result.rows.flatMap(({ knownAt }) => knownAt ?? []);
   return {
-    file: givenName(result.file),
+    file: result.file,
     sha256: result.sha256,
     answer: result.answer,
     next: result.next,
@@ -184,6 +197,7 @@ function toFileAnswer(result: DocumentResult, givenName: SentFolder['givenName']
     clock: result.clock,
     isConfirmed: result.isConfirmed,
     tsa: result.tsa,
+    certificateEnds: utcOrNull(result.certificateEnds),
     taa: result.taa ? { ...result.taa } : null,
     knownAt: utcOrNull(dates.length === 0 ? null : dates.reduce(min)),
     warnings: result.warnings,

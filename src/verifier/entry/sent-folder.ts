@@ -52,7 +52,7 @@ function documentName(name: string): string {
 }
 
 /** A signature is read only under the name of one. Under that name a bare token is read too, but not a TSA's response. */
-const endingOfToken = (token: Uint8Array): string =>
+export const endingOfToken = (token: Uint8Array): string =>
   isSignedData(token) || isSignedData(decodedText(token) ?? token) ? '.p7s' : '.tsr';
 
 /** For a file of which a check of the folder has nothing to say, such as a ZIP file that holds only system files. */

@@ -1,18 +1,36 @@
 /**
- * The entry of `taa/verify`. It holds the trust in one or several TAAs and the caller's evidence, and answers for a document or an audit certificate.
- * It has no rule of its own: `taactl` and the verification page reach their answers through the same examination.
+ * The entry of `taa/verify`. It holds the trust in one or several TAAs and the caller's evidence, and answers for documents, audit
+ * certificates and times. It has no rule of its own: `taactl` and the verification page reach their answers through the same examination.
  */
 
 import { nodeVerifier } from '#base/crypto.js';
-import { taiFromDate } from '#base/time/leap-table.js';
 import { taiNs, type TaiNs } from '#base/time/types.js';
 import type { EvidenceFileRefusal } from '#evidence/coverage/file.js';
 import type { EvidenceKind } from '#evidence/file-kinds.js';
 import { TaaPools } from '#evidence/proof/taa-pools.js';
+import { trustedTaa, type TrustedTaa } from '../documents/record.js';
 import { unarmoured } from '../examination/kinds.js';
-import { requireBytes, requireDocument, requireObject, requireSettings, requireTaas } from './arguments.js';
+import {
+  parseDate,
+  parsePeriod,
+  requireBytes,
+  requireDocument,
+  requireFiles,
+  requireObject,
+  requireSettings,
+  requireTaas,
+  requireTimeQuestion,
+} from './arguments.js';
 import { answerCertificate, type CertificateAnswer, type SentCertificate } from './certificate.js';
-import { answerDocument, makeProof, type DocumentAnswer, type SentDocument } from './document.js';
+import {
+  answerDocument,
+  makeProof,
+  type DocumentAnswer,
+  type DocumentContext,
+  type SentDocument,
+} from './document.js';
+import { RunningCheck, type FilesCheck, type FilesOptions } from './files.js';
+import type { FileToCheck } from './given-files.js';
 import {
   DEFAULT_BYTES,
   taasOf,
@@ -25,6 +43,7 @@ import {
 import { FileCache } from './published/cache.js';
 import { PublishedFolder } from './published/folder.js';
 import { FolderVisit } from './published/visit.js';
+import { answerTime, type TimeAnswer, type TimeQuestion } from './time.js';
 import { requireNamedGenesis, withGenesis } from './trust.js';
 
 /** What `Verifier.addEvidence` found in a file, or why it does not use the file. */
@@ -37,8 +56,8 @@ export type AddedFile =
     };
 
 /**
- * Answers whether you may rely on a time-stamped document or on an audit certificate. No file of a sender makes a method throw.
- * An argument of a wrong type does: the method throws a `TypeError` before it judges.
+ * Answers whether you may rely on time-stamped documents, on an audit certificate, or on a TSA's clock at a time.
+ * No file of a sender makes a method throw. An argument of a wrong type does: the method throws a `TypeError` before it judges.
  * A verifier may serve many checks, also at the same time. Of a sender's files it keeps only the verified doubts.
  * It opens no connection itself. It calls `read` for what a document needs, and again once the index or an evidence file is an hour old.
  */
@@ -47,7 +66,9 @@ export class Verifier {
   readonly isLaboratory: boolean;
   /** The genesis file of each TAA, by its fingerprint. Store these files with your proofs, which cannot be verified without them. */
   readonly geneses: ReadonlyMap<string, Uint8Array>;
+  readonly #taas: readonly TrustedTaa[];
   readonly #confirmed: boolean;
+  readonly #demandsOutsideDate: boolean;
   readonly #maxListBytes: number;
   /** Never asked itself. Each check asks a fork, which has the present time of that check. */
   readonly #pools: TaaPools;
@@ -65,7 +86,9 @@ export class Verifier {
     this.geneses = new Map(named.map(({ fingerprint, bytes }) => [fingerprint, new Uint8Array(bytes)]));
     if (this.geneses.size < named.length) throw new TypeError('taas must name each TAA once');
     this.isLaboratory = named.some(({ genesis }) => genesis.lab);
+    this.#taas = named.map((one) => trustedTaa(one, true));
     this.#confirmed = confirmed;
+    this.#demandsOutsideDate = outsideDateRoots !== undefined;
     this.#maxListBytes = options.maxListBytes ?? DEFAULT_BYTES;
     this.#pools = new TaaPools(named, nodeVerifier, taiNs(0n), { outsideDateRoots });
     const cache = new FileCache(options.cacheBytes ?? DEFAULT_BYTES);
@@ -111,7 +134,22 @@ export class Verifier {
    * @param now the present time, against which evidence ages
    */
   async checkDocument(document: SentDocument, now: Date): Promise<DocumentAnswer> {
-    return answerDocument(document, this.#contextFor(document, now));
+    requireDocument(document);
+    return answerDocument(document, this.#contextAt(now));
+  }
+
+  /**
+   * Checks many files, as `taactl check` checks a folder. It reads all evidence among the files and pairs each token with its document
+   * before the first answer, so a doubt in any file counts for every document. It keeps the answers, and no document's bytes.
+   * @param now the present time, against which evidence ages
+   */
+  checkFiles(files: Iterable<FileToCheck>, now: Date, options: FilesOptions = {}): FilesCheck {
+    return new RunningCheck(requireFiles(files), {
+      ...this.#contextAt(now),
+      ...parsePeriod(options),
+      geneses: this.#taas,
+      demandsOutsideDate: this.#demandsOutsideDate,
+    });
   }
 
   /**
@@ -120,7 +158,8 @@ export class Verifier {
    *   more than 1,000 stamps
    */
   async makeProof(document: SentDocument, now: Date): Promise<Uint8Array | null> {
-    return makeProof(document, this.#contextFor(document, now));
+    requireDocument(document);
+    return makeProof(document, this.#contextAt(now));
   }
 
   /**
@@ -134,8 +173,18 @@ export class Verifier {
     return answerCertificate(sent, this.#pools.forkAt(parsePresent(now)));
   }
 
-  #contextFor(document: SentDocument, now: Date) {
-    requireDocument(document);
+  /**
+   * Says whether a TSA's clock was right at a time, and whether the TSA was allowed to issue then, as `taactl cert verify --at` does.
+   * Of the added evidence only the doubts count, and the two demands for stamps do not apply. It does not call `read`.
+   * @param now the present time, against which evidence ages
+   */
+  checkTime(question: TimeQuestion, now: Date): TimeAnswer {
+    requireTimeQuestion(question);
+    const present = parsePresent(now);
+    return answerTime(question, this.#pools.forkAt(present), present);
+  }
+
+  #contextAt(now: Date): DocumentContext {
     const present = parsePresent(now);
     const visit = new FolderVisit(this.#folders, present);
     return { pools: this.#pools.forkAt(present), visit, now: present, confirmed: this.#confirmed };
@@ -143,9 +192,4 @@ export class Verifier {
 }
 
 /** @throws TypeError */
-function parsePresent(now: Date | undefined): TaiNs {
-  // A test runner may have a `Date` of its own, so `instanceof` would refuse too much.
-  const posixMs = typeof now?.getTime === 'function' ? now.getTime() : NaN;
-  if (Number.isNaN(posixMs)) throw new TypeError('now must be the present time, as in new Date()');
-  return taiFromDate(posixMs);
-}
+const parsePresent = (now: Date): TaiNs => parseDate(now, 'now must be the present time, as in new Date()');
