@@ -12,6 +12,7 @@ import { ProofError } from '../auditor/evidence/leaf-proof.js';
 import { bytesOf } from '#base/bytes.js';
 import { nodeVerifier } from '#base/crypto.js';
 import { makePublicDirectory, writePublicFile } from '#platform/files/atomic-file.js';
+import { withTemporaryLock } from '#node/store/directory-lock.js';
 import { fetchClosing, type ClosedCluster } from '../cluster-client/closing.js';
 import type { Connection } from '../cluster-client/connection.js';
 import { nameOf } from '../cluster-client/device-lookup.js';
@@ -48,6 +49,8 @@ import { mayReplaceEvidence } from '#evidence/doubts/replacement.js';
 
 /** Nodes need minutes. This still leaves half a day before a token is four days old. */
 const OVERDUE_AFTER = 6n * HOUR;
+/** No name of a TSA begins with a dot. */
+const LOCK_NAME = '.lock';
 
 export interface CoverageSite {
   readonly directory: string;
@@ -172,11 +175,20 @@ export interface Publication extends Pick<Withdrawals, 'removed'> {
   readonly isComplete: boolean;
 }
 
-/** @throws RpcError; ProofError; EvidenceKept if only the metrics could not be written */
+/**
+ * Two runs would share their temporary files, and the slower one would write the older state. So the folder is locked before the log is read.
+ * @throws RpcError; ProofError; StoreError DIRECTORY_LOCKED; EvidenceKept if only the metrics could not be written
+ */
 export async function publishCoverage(connection: Connection, site: CoverageSite): Promise<Publication> {
   const { directory } = site;
-  const source = await coverageSourceOf(connection, site);
   await makePublicDirectory(directory);
+  const busy = `another run is publishing into ${directory}`;
+  return withTemporaryLock(join(directory, LOCK_NAME), busy, () => publishLocked(connection, site));
+}
+
+async function publishLocked(connection: Connection, site: CoverageSite): Promise<Publication> {
+  const { directory } = site;
+  const source = await coverageSourceOf(connection, site);
   const published: PublishedCoverage[] = [];
   const { removed, kept } = await removeWithdrawnFiles(source, directory);
   const refused = [...kept];

@@ -1,5 +1,6 @@
 /** Keeps the hourly token lists of a device beside its public evidence file. An hour is written once, when no list can be added to it. */
 
+import { statSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ListAnchors } from '../auditor/evidence/lists/anchored-lists.js';
@@ -93,7 +94,7 @@ export class HourlyLists {
 }
 
 /**
- * Writes every settled hour that has no file, also one without tokens, whose file shows that none is on record.
+ * Writes every settled hour that has no file, or one of 0 bytes. An hour without tokens gets a file too, which shows that none is on record.
  * @param endedAt of a closed cluster, when its service ended. Every hour until then is settled, because no list can follow
  * @throws RpcError; ProofError
  */
@@ -120,7 +121,7 @@ export async function publishLists(
   // The hour before covers the difference between TAI and UTC.
   for (let hour = Number(since / HOUR) - 1; isHourSettled(hour, now, windowStart); hour++) {
     const name = listFileName(device, hour);
-    if (existing.has(name)) continue;
+    if (existing.has(name) && statSync(join(directory, name)).size > 0) continue;
     const { isOversized } = await lists.write(directory, device, hour);
     result.newLists += 1;
     if (isOversized) result.oversizedLists.push(name);

@@ -8,7 +8,6 @@
 
 import { rename, rm, rmdir, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { bytesOf, equalBytes } from '#base/bytes.js';
 import { codeOf } from '#base/thrown.js';
 import {
@@ -19,7 +18,7 @@ import {
 } from '#platform/files/atomic-file.js';
 import { isDiskFull } from '#platform/files/disk-full.js';
 import { isSystemEntry, listDirectory, removeSaltedFiles } from '../backup/files.js';
-import { withLock } from '../directory-lock.js';
+import { withTemporaryLock } from '../directory-lock.js';
 import { StoreError } from '../errors.js';
 import { enclosures } from './enclosures.js';
 import {
@@ -59,7 +58,10 @@ export class ArchiveWriter {
   static async withWriter<T>(path: string, work: (writer: ArchiveWriter) => Promise<T>): Promise<T> {
     try {
       await prepareTarget(path);
-      return await withTemporaryLock(path, () => work(new ArchiveWriter(new Archive(path))));
+      const busy = `another process is writing to ${path}`;
+      return await withTemporaryLock(join(path, LOCK), busy, () =>
+        work(new ArchiveWriter(new Archive(path))),
+      );
     } catch (error) {
       if (!isDiskFull(error)) throw error;
       const remedy = 'Free some space and run this again: it continues where it stopped';
@@ -166,28 +168,6 @@ export class ArchiveWriter {
       await rmdir(dirname(path)).catch((error: unknown) => {
         if (!['ENOENT', 'ENOTEMPTY'].includes(codeOf(error))) throw error;
       });
-    }
-  }
-}
-
-/**
- * The lock is a database, and an archive holds only plain files. Its files are removed while it is held, so they are never those of the
- * next writer. FUSE and NFS keep an open file under a hidden name until shortly after it is closed, and only then can the folder go. A
- * folder that stays is harmless.
- */
-async function withTemporaryLock<T>(path: string, work: () => Promise<T>): Promise<T> {
-  const lock = join(path, LOCK);
-  const removal = { isPending: false };
-  const remove = () => rm(lock, { recursive: true, force: true }).catch(() => (removal.isPending = true));
-  try {
-    return await withLock(lock, `another process is writing to ${path}`, () => work().finally(remove));
-  } finally {
-    for (let attempt = 0; removal.isPending && attempt < 10; attempt++) {
-      await delay(20 * attempt);
-      removal.isPending = await rmdir(lock).then(
-        () => false,
-        () => true,
-      );
     }
   }
 }

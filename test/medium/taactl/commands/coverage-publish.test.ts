@@ -1,5 +1,7 @@
 /** What `taactl coverage publish` and `service export-final` leave in the folders for a web server. */
 
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
@@ -75,3 +77,55 @@ test.serial(
     t.true(failed.err.includes(`${log.name} is not up to date`), failed.err);
   },
 );
+
+test.serial('a second run is refused while one publishes, and a killed run leaves no lock', async (t) => {
+  t.timeout(120_000);
+  const folder = directoryFor(t);
+  const site = join(folder, 'site');
+  const log = new LongLog();
+  optIn(log);
+  log.audits(2);
+  const { auditor, backend } = await log.listen(t, folder);
+  const args = ['coverage', 'publish', '--out', site, ...auditor];
+  const soundDoubts = backend.doubts.file;
+  const { promise: isPublishing, resolve } = Promise.withResolvers<null>();
+  backend.doubts.file = () => new Promise(() => resolve(null));
+  const first = spawn(process.execPath, ['dist/cmd/taactl.js', ...args], {
+    env: { HOME: folder },
+    stdio: 'ignore',
+  });
+  t.teardown(() => first.kill('SIGKILL'));
+  await isPublishing;
+  backend.doubts.file = soundDoubts;
+
+  const second = await taactl(args);
+  t.is(second.code, 1);
+  t.regex(second.err, /another run is publishing into/);
+  t.deepEqual(readdirSync(site), ['.lock']);
+
+  first.kill('SIGKILL');
+  await once(first, 'exit');
+  const third = await taactl(args);
+  t.is(third.code, 0, third.err);
+  t.false(readdirSync(site).includes('.lock'));
+});
+
+test.serial('an hourly list of 0 bytes is written again, and no other list is', async (t) => {
+  const folder = directoryFor(t);
+  const site = join(folder, 'site');
+  const log = new LongLog();
+  log.registerUnit(true);
+  optIn(log);
+  log.order({ command: 'setListPublication', device: log.device, choice: 'public', reason: 'consent' });
+  log.audits(2);
+  log.wait(3n * DAY);
+  log.audits(2);
+  const { auditor } = await log.listen(t, folder);
+  const publish = () => taactl(['coverage', 'publish', '--out', site, '-o', 'json', ...auditor]);
+  await publish();
+  const list = join(site, readdirSync(site).find((name) => name.endsWith('.tokens')) ?? '');
+  const sound = readFileSync(list);
+  writeFileSync(list, '');
+  t.like((await publish()).json(), { published: [{ newLists: 1 }] });
+  t.deepEqual(readFileSync(list), sound);
+});
