@@ -60,12 +60,16 @@ export function proxyFor(target: URL, variables: EnvironmentVariables): URL | nu
   if (given === '' || target.protocol !== 'https:') return null;
   const exceptions = variable(variables, 'NO_PROXY').toLowerCase();
   if (exceptions.split(/[\s,]+/).some((entry) => isExcepted(target, entry))) return null;
-  const text = given.includes('://') ? given : `http://${given}`;
-  if (URL.canParse(text) && /^https?:$/.test(new URL(text).protocol)) return new URL(text);
+  const proxy = URL.parse(given.includes('://') ? given : `http://${given}`);
+  if (proxy !== null && /^https?:$/.test(proxy.protocol) && !isCutInPassword(proxy)) return proxy;
   const remedy =
-    'write it as http://HOST:PORT or http://USER:PASSWORD@HOST:PORT, and start the program again';
+    'write it as http://HOST:PORT or http://USER:PASSWORD@HOST:PORT, with %23, %2F and %3F for #, / and ? in the password, and start the program again';
   throw new ProxyError('misconfigured', `HTTPS_PROXY is not the URL of an HTTP proxy; ${remedy}`, true);
 }
+
+/** In `http://me:80#x@proxy`, the host ends at the `#`, so the user name and a part of the password would be dialled and printed. */
+const isCutInPassword = ({ pathname, search, hash }: URL): boolean =>
+  (pathname + search + hash).includes('@');
 
 /** An entry is `*`, a domain with its subdomains, an IP address or a CIDR range. A domain or address may name a port. */
 function isExcepted(target: URL, entry: string): boolean {

@@ -169,6 +169,15 @@ test('a failure of the proxy never refuses a notice, and never shows its passwor
     [`http://other:hidden@127.0.0.1:${await answering(200)}`, 'blocked', 'proxy 407'],
     [`taa:hidden@127.0.0.1:${closed}`, 'deferred', 'proxy connection refused'],
     [`socks5://taa:hidden@127.0.0.1:${closed}`, 'blocked', 'proxy misconfigured'],
+    // A URL's host ends at these characters, so each of these reads like the address of a proxy.
+    ...['#', '/', '?', '\\'].map(
+      (mark) =>
+        [
+          `http://127.0.0.1:${closed}${mark}hidden@127.0.0.1:${closed}`,
+          'blocked',
+          'proxy misconfigured',
+        ] as const,
+    ),
   ] as const) {
     const attempt = await send(`https://127.0.0.1:${closed}/200`, null, { https_proxy: proxy });
     t.like(attempt, { kind, reply });
