@@ -44,13 +44,18 @@ export function cacheFolder(environment: NodeJS.ProcessEnv, shell = loginShell()
   return /\/(nologin|false)$/.test(shell) ? null : folderIn(environment);
 }
 
-/** For files that are verified whenever they are read, which a service account may keep too. Null if the home is missing or another user's. */
-export function dataCacheFolder(environment: NodeJS.ProcessEnv): string | null {
+/**
+ * For files that are verified whenever they are read. A service account may keep them too, and so may a volume that another user owns.
+ * Null if the home is missing, or if root would leave its files in another user's folder, as under sudo.
+ */
+export function dataCacheFolder(environment: NodeJS.ProcessEnv, user = process.geteuid?.()): string | null {
   const folder = folderIn(environment);
   // Windows has neither HOME nor owners by number.
   if (process.platform === 'win32') return folder ?? join(homedir(), '.cache', 'taactl');
+  if (folder === null) return null;
   try {
-    return folder !== null && isOwnedByUser(join(folder, 'any')) ? folder : null;
+    const owner = ownerAround(folder);
+    return user === 0 && owner !== 0 ? null : folder;
   } catch {
     return null;
   }
@@ -112,11 +117,10 @@ function readCachedCode(cache: string, sumOf: Sum): Buffer | undefined {
   }
 }
 
-/** Avoids creating a missing home directory, and writing into another user's home under sudo. */
-function isOwnedByUser(cache: string): boolean {
-  const caches = dirname(dirname(cache));
-  const there = statSync(caches, { throwIfNoEntry: false }) ?? statSync(dirname(caches));
-  return there.uid === process.geteuid?.();
+/** The owner of the folder of all caches, or else of the home. @throws if both are missing */
+function ownerAround(folder: string): number {
+  const caches = dirname(folder);
+  return (statSync(caches, { throwIfNoEntry: false }) ?? statSync(dirname(caches))).uid;
 }
 
 function write(cache: string, code: Buffer, sumOf: Sum): void {
@@ -129,7 +133,8 @@ function write(cache: string, code: Buffer, sumOf: Sum): void {
 export function writeCacheFile(cache: string, contents: Uint8Array | string): void {
   const unfinished = `${cache}.${process.pid}`;
   try {
-    if (!isOwnedByUser(cache)) return;
+    // Avoids creating a missing home directory, and writing into another user's home under sudo.
+    if (ownerAround(dirname(cache)) !== process.geteuid?.()) return;
     mkdirSync(dirname(cache), { recursive: true, mode: 0o700 });
     try {
       writeFileSync(unfinished, contents, { mode: 0o600, flag: 'wx' });

@@ -16,6 +16,8 @@ export const MAX_INDEX_BYTES = 1 << 24;
 
 const LIST_NAME = /^(.*)\.\d{4}-\d\d-\d\dT\d\d\.tokens$/;
 
+export const isListName = (name: string): boolean => LIST_NAME.test(name);
+
 export const evidenceFileName = (tsa: string): string => tsa + EVIDENCE_ENDING;
 
 /**

@@ -6,26 +6,28 @@
  *   FINGERPRINT/DEVICE.evidence
  *   FINGERPRINT/lists/DEVICE.HOUR.tokens
  *   FINGERPRINT/doubts/HASH.HASH       the doubts files that no later one continues, by device and contents
+ *   unfinished/                        the files that are being written
  *
  * Several checks may share the cache without a lock. Each file is replaced in one step. A doubts file is named by its contents, so it is
  * never replaced, and is removed only after a file that continues it has been written.
  */
 
 import { randomUUID } from 'node:crypto';
-import { readdir, readFile, rename, rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { bytesOf, hexOf } from '#base/bytes.js';
 import { encode } from '#base/cbor.js';
 import { decodeFile } from '#base/cbor/budget.js';
 import { orNull, type CborReader } from '#base/cbor-reader.js';
 import { nodeVerifier, sha256 } from '#base/crypto.js';
 import { messageOf } from '#base/thrown.js';
-import { taiNs, type TaiNs } from '#base/time/types.js';
+import { DAY_MS, taiNs, type TaiNs } from '#base/time/types.js';
 import type { BundleTrust } from '#evidence/certificate/bundle.js';
 import { MAX_EVIDENCE_BYTES } from '#evidence/coverage/file.js';
 import { verifyDoubts } from '#evidence/doubts/file.js';
+import { isListName } from '#evidence/published/names.js';
 import { doubtsFilesToKeep, type KeptDoubts } from '#evidence/published/versions.js';
-import { makeDirectory, writeFileAtomically } from '#platform/files/atomic-file.js';
+import { makeDirectory, syncDirectory } from '#platform/files/atomic-file.js';
 import type { Validators } from './web-server.js';
 
 /** A file as a server gave it. */
@@ -52,6 +54,10 @@ const doubtsFolderOf = (fingerprint: string): string => join(fingerprint, 'doubt
 /** The id of a device is only signed text, so its hash stands for it. */
 const prefixOf = (device: string): string => `${digestOf(bytesOf(device)).slice(0, 16)}.`;
 const DOUBTS_NAME = /^[\da-f]{16}\.[\da-f]{64}$/;
+const UNFINISHED = 'unfinished';
+
+/** A list that a power cut has damaged is fetched again, and a sync for each of a year's lists would take longer than their download. */
+const needsSync = (place: string): boolean => !isListName(basename(place));
 
 /** No method rejects: a check that has the server needs no cache. */
 export class EvidenceCache {
@@ -76,6 +82,16 @@ export class EvidenceCache {
 
   async write(place: string, { bytes, url, fetchedAt, etag, lastModified }: Copy): Promise<void> {
     await this.#write(place, encode({ v: 1, bytes, url, fetchedAt, etag, lastModified }));
+  }
+
+  /** Removes what killed checks have left. A younger file may belong to a check that still runs. */
+  async removeLeftovers(): Promise<void> {
+    for (const name of await this.#list(UNFINISHED)) {
+      const path = this.#pathOf(join(UNFINISHED, name));
+      const found = await stat(path).catch(() => null);
+      const isOld = found !== null && found.mtimeMs < performance.timeOrigin - DAY_MS;
+      if (isOld) await rm(path).catch(() => undefined);
+    }
   }
 
   /** The kept doubts files of a TAA, unverified. */
@@ -129,17 +145,28 @@ export class EvidenceCache {
   /** @returns whether the file is kept */
   async #write(place: string, bytes: Uint8Array): Promise<boolean> {
     try {
-      const path = this.#pathOf(place);
-      // Two checks must not write into one temporary file.
-      const own = `${path}.${randomUUID()}`;
-      await makeDirectory(dirname(path));
-      await writeFileAtomically(own, bytes);
-      await rename(own, path);
+      await this.#replace(place, bytes);
       return true;
     } catch (error) {
       this.#fault ??= messageOf(error);
       return false;
     }
+  }
+
+  async #replace(place: string, bytes: Uint8Array): Promise<void> {
+    const path = this.#pathOf(place);
+    // Two checks must not write into one temporary file.
+    const own = this.#pathOf(join(UNFINISHED, randomUUID()));
+    await makeDirectory(dirname(own));
+    await makeDirectory(dirname(path));
+    try {
+      await writeFile(own, bytes, { flag: 'wx', mode: 0o600, flush: needsSync(place) });
+      await rename(own, path);
+    } catch (error) {
+      await rm(own, { force: true }).catch(() => undefined);
+      throw error;
+    }
+    if (needsSync(place)) await syncDirectory(dirname(path));
   }
 
   #pathOf(place: string): string {

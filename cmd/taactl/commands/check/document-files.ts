@@ -138,8 +138,9 @@ export interface FoundFiles {
 /**
  * Expands wildcards, follows links, and enters each folder once. A system's own folder is entered only if it is named. What cannot be read is
  * listed as a file, so that it gets a row with the cause.
+ * @param ownFolders those that the check itself uses, such as its cache. They count as folders of the system
  */
-export function documentFiles(paths: readonly string[]): FoundFiles {
+export function documentFiles(paths: readonly string[], ownFolders: readonly string[] = []): FoundFiles {
   const files = new Map<string, DiskFile>();
   const add = (file: DiskFile, isNeighbour = false): void => {
     const key = normalize(file.rawPath);
@@ -148,20 +149,22 @@ export function documentFiles(paths: readonly string[]): FoundFiles {
   };
   const visited = new Set<string>();
   const systemFolders: DiskFile[] = [];
-  const walk = (file: DiskFile): void => {
-    const id = folderId(file);
+  const own = new Set(ownFolders.flatMap((path) => folderId(new DiskFile(path)) ?? []));
+  const walk = (file: DiskFile, id: string | null): void => {
     if (id !== null && visited.has(id)) return;
     if (id !== null) visited.add(id);
     const entries = id === null ? null : entriesOf(file);
     if (entries === null) add(file);
     for (const entry of entries ?? []) {
+      const entryId = folderId(entry);
       // Windows does not even tell of some of its folders that they are folders.
-      if (isSystemFolder(basename(entry.name)) && !isRegularFile(entry)) systemFolders.push(entry);
-      else walk(entry);
+      const isOfSystem = isSystemFolder(basename(entry.name)) && !isRegularFile(entry);
+      if (isOfSystem || (entryId !== null && own.has(entryId))) systemFolders.push(entry);
+      else walk(entry, entryId);
     }
   };
   const named = filesNamed(expandWildcards(paths).map(normalize));
-  named.forEach(walk);
+  for (const file of named) walk(file, folderId(file));
   const namedFiles = named.filter((file) => folderId(file) === null);
   const names = new Set(namedFiles.map(({ name }) => name));
   const folders = new Map(namedFiles.map(folderAround).map((folder) => [folder.rawPath, folder]));

@@ -15,6 +15,7 @@ import type { VerifiedGenesis } from '#evidence/genesis.js';
 import { hourlyListIn } from '#evidence/proof/hourly-list.js';
 import { distinctGeneses, TaaPools, type TaaPool } from '#evidence/proof/taa-pools.js';
 import { CliError, exitCodes, usageError } from '#operations/cluster-client/errors.js';
+import { evidenceFilesIn, isFolder } from './copied-folder.js';
 import { diskFile } from './document-files.js';
 import { readFileOf } from '#operations/operator/trust.js';
 import type { TaaEvidence, TokenEvidence } from '#verifier/documents/combine-judges.js';
@@ -71,7 +72,9 @@ export async function withEvidence(
   work: (evidence: Evidence | (Evidence & ProofSource)) => Promise<void>,
 ): Promise<void> {
   const { evidence = [], dataDir: directories = [] } = flags;
-  const named = evidence.filter((value) => !isAddress(value));
+  const named = evidence
+    .filter((value) => !isAddress(value))
+    .flatMap((path) => (isFolder(path) ? evidenceFilesIn(path) : path));
   const resolved = resolveFlags(globalFlagsOf(flags), session);
   const hasCluster = resolved.endpoints !== undefined;
   const isNamed = evidence.length + directories.length > 0;

@@ -10,6 +10,7 @@ import { fileKinds } from '#platform/files/named-file.js';
 import { isGenesisName } from '#verifier/documents/names.js';
 import { genesisIn, parseGenesisHash } from '../../cli/named-taa.js';
 import { resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { genesesInFolders, isFolder } from './copied-folder.js';
 
 export interface GenesisFlags extends Omit<GlobalFlags, 'genesis'> {
   readonly genesis?: readonly string[] | undefined;
@@ -55,7 +56,10 @@ export function findNamedTaas(
   // Each genesis that a flag brings must be named. Of the others, only the named ones are taken.
   const brought = [...(flags.genesis ?? []), ...(flags.dataDir ?? []).map(genesisIn)];
   for (const path of brought) readNamedGenesis(path, fingerprints);
-  const enclosed = documents.filter(isGenesisName);
+  const enclosed = [
+    ...documents.filter(isGenesisName),
+    ...genesesInFolders(flags.evidence?.filter(isFolder) ?? []),
+  ];
   const candidates = [...brought, ...own, ...enclosed].map((path) => ({
     path,
     bytes: readFileOf('--genesis-hash', path, fileKinds.genesis),

@@ -11,6 +11,7 @@ import { flag, optionalString, optionalStrings } from '../../../shared/options.j
 import { fileLanguage, languageOption, terminalLanguage } from '../../cli/language.js';
 import { command } from '../../cli/options.js';
 import { periodOf } from '../../cli/period.js';
+import { dataCacheFolder } from '../../code-cache.js';
 import { withEvidence } from './evidence.js';
 import { findNamedTaas, isAddress } from './geneses.js';
 import { exitCodeOfCheck, printReport, progressPrinter } from './output.js';
@@ -75,7 +76,7 @@ export const checkCommand = command(
       })
       .option('evidence', {
         ...optionalStrings(
-          "fetch the evidence from this address of a TAA's published folder, or take it from this evidence file, proof file, doubts file or bracket; may be given again",
+          "fetch the evidence from this address of a TAA's published folder, or take it from this copy of such a folder, evidence file, proof file, doubts file or bracket; may be given again",
         ),
         nargs: 1,
       })
@@ -120,7 +121,8 @@ export const checkCommand = command(
     );
     // Each file leaves only short-lived garbage. In a long run V8 would let its young generation grow by 30 MB for it.
     setFlagsFromString('--semi-space-growth-factor=1');
-    const { files, skippedFolders } = documentFiles(paths);
+    const ownFolders = [dataCacheFolder(session.environment) ?? [], flags.evidence ?? []].flat();
+    const { files, skippedFolders } = documentFiles(paths, ownFolders);
     const named = findNamedTaas(
       flags,
       session,

@@ -72,6 +72,7 @@ export class PublishedSources {
       named.geneses,
       new EvidenceCache(folder && join(folder, 'evidence')),
     );
+    await sources.#cache.removeLeftovers();
     const options = { variables: session.environment, onProgress: progressPrinter(session, language) };
     const found = new Set<string>();
     for (const url of urls.values()) {

@@ -1,7 +1,7 @@
 /** `taactl check --evidence ADDRESS` with a sound web server. */
 
 import { execFile } from 'node:child_process';
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { hexOf } from '#base/bytes.js';
@@ -335,4 +335,45 @@ test('no hourly list is fetched for a document outside the period, and a forged 
   forged.writeUInt8(forged.readUInt8(forged.length - 1) ^ 1, forged.length - 1);
   writeFileSync(`${site.invoice}.tsr`, forged);
   t.like((await site.run(flags)).json(), { documents: [{ answer: 'altered' }] });
+});
+
+test('a cache among the documents is skipped', async (t) => {
+  const site = await publishedSite(t, { records: true });
+  const { address } = await serveFolder(t, site.www);
+  const inside = { XDG_CACHE_HOME: join(site.invoices, '.cache') };
+  for (const run of ['first', 'second']) t.deepEqual(await site.check(address, 0n, inside), YES, run);
+});
+
+test('a check removes what a killed check has left in the cache, once that is a day old', async (t) => {
+  const site = await publishedSite(t);
+  const { address } = await serveFolder(t, site.www);
+  await site.check(address);
+  const unfinished = join(site.cache, '..', 'unfinished');
+  for (const [name, hours] of Object.entries({ abandoned: 48, inUse: 12 })) {
+    const written = new Date(Date.now() - hours * 3_600_000);
+    writeFileSync(join(unfinished, name), '');
+    utimesSync(join(unfinished, name), written, written);
+  }
+  await site.check(address);
+  t.deepEqual(readdirSync(unfinished), ['inUse']);
+});
+
+test('a copy of the published folder gives the Yes, also if it lies among the documents', async (t) => {
+  const site = await publishedSite(t, { records: true });
+  const fromCopy = ['--evidence', site.www, '--genesis-hash', site.fingerprint, '--final'];
+  for (const documents of [site.invoices, site.root]) {
+    const { code, out, err } = await site.run([documents, ...fromCopy]);
+    t.is(code, 0, out + err);
+  }
+  const unnamed = await site.run([site.invoices, '--evidence', site.www]);
+  t.is(unnamed.code, 2, 'the genesis in the copy does not count by itself');
+  const empty = await site.run([
+    site.invoice,
+    '--evidence',
+    site.invoices,
+    '--genesis',
+    join(site.www, 'genesis'),
+  ]);
+  t.is(empty.code, 2);
+  t.regex(empty.err, /holds no file named/);
 });
