@@ -31,7 +31,8 @@ The first of these rules that applies gives \`next\`:
    advice, the step of a cause counts, and without that, \`askSender\`.
 
 \`fetchEvidence\` reads \`wait\` until \`askAgainAt\`. If the document itself fails, the codes about its clock give no step. A reader that
-[cannot reach the TAA's web server](check.md) says \`fetchEvidence\` even beside a Yes.`;
+[cannot reach the TAA's web server](check.md) says \`fetchEvidence\` even beside a Yes. A
+[sign of an edit](check.md#warnings) turns \`none\` and \`wait\` into \`review\`.`;
 
 export async function reasonCodesPage() {
   const { reasonTable } = await compiled('evidence/reasons/table.js');

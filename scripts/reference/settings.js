@@ -297,7 +297,7 @@ const exitMeanings = {
   verificationFailed: 'The evidence does not verify: it is altered, damaged or from another cluster.',
   denied: 'Your certificate or role does not permit this.',
   notFullyChecked:
-    'Nothing is altered, but the result is not a full yes: data is missing, part of the work was left out, or [the answer](answers.md#the-answer) is no, in doubt, not shown, or provisional and overdue.',
+    'Nothing is altered, but the result is not a full yes: data is missing, part of the work was left out, a document shows [signs of an edit](check.md#warnings), or [the answer](answers.md#the-answer) is no, in doubt, not shown, or provisional and overdue.',
   waiting:
     'The order is recorded, and takes effect when [enough people have approved it](../guides/people.md#approving-an-order).',
 };

@@ -23,6 +23,7 @@ const byUrgency: readonly NextStep[] = [
   'fetchLists',
   'askForProof',
   'fetchEvidence',
+  'review',
   'wait',
   'none',
 ];

@@ -6,6 +6,8 @@ export type NextStep =
   | 'none'
   /** The evidence does not exist yet. Check again with newer evidence: after `askAgainAt`, or the next day if that is null. */
   | 'wait'
+  /** The document shows a sign of an edit before its stamp, which `warnings` names. Let a person look before you rely on the document. */
+  | 'review'
   /** Newer evidence should exist by now. Fetch the TSA's evidence file, or a new proof file or doubts file. */
   | 'fetchEvidence'
   /** Fetch the hourly lists that `missingLists` names. They are published beside the TSA's evidence file. */

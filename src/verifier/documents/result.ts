@@ -15,6 +15,7 @@ import type { Examined } from './examine.js';
 import type { LaterRevisions } from './pdf/revisions.js';
 import {
   isMatching,
+  needsReview,
   type DocumentResult,
   type Explained,
   type Integrity,
@@ -178,6 +179,13 @@ export async function judgeDocument(
       ? visibleSignatureRemark([...byTime.map(({ finding }) => finding), ...signatures])
       : []),
   ];
+  const shownWarnings = isMatching(integrity)
+    ? distinctWarnings([
+        ...byTime.flatMap(({ finding }) => warningsOfFinding(finding)),
+        ...warnings,
+        ...thefts,
+      ])
+    : [];
   return {
     file,
     sha256,
@@ -190,16 +198,10 @@ export async function judgeDocument(
     overdue: answer === 'provisional' ? deciding.row.overdue : null,
     tsa,
     taa,
-    ...stepAfter(decidingStep(deciding, byTime, integrity), now),
+    ...stepAfter(decidingStep(deciding, byTime, integrity), shownWarnings, now),
     certificateEnds: byTime.at(-1)?.row.certificateEnds ?? null,
     rows: judged.map(({ row }) => row),
-    warnings: isMatching(integrity)
-      ? distinctWarnings([
-          ...byTime.flatMap(({ finding }) => warningsOfFinding(finding)),
-          ...warnings,
-          ...thefts,
-        ])
-      : [],
+    warnings: shownWarnings,
   };
 }
 
@@ -219,8 +221,15 @@ function decidingStep(
 const factsForStep = ({ verdict, row }: DocumentFinding): StepFacts =>
   verdict ?? { answer: row.answer, reasons: [] };
 
-function stepAfter(facts: StepFacts, now: TaiNs | undefined): Pick<DocumentResult, 'next' | 'askAgainAt'> {
+function stepAfter(
+  facts: StepFacts,
+  warnings: readonly Warning[],
+  now: TaiNs | undefined,
+): Pick<DocumentResult, 'next' | 'askAgainAt'> {
   const next = chooseNextStep(facts, now);
+  // No wait ends a sign of an edit. Any other step comes first, because a document without a date is not worth a person's time.
+  if ((next === 'none' || next === 'wait') && needsReview({ warnings }))
+    return { next: 'review', askAgainAt: null };
   return { next, askAgainAt: next === 'wait' ? (facts.askAgainAt ?? null) : null };
 }
 

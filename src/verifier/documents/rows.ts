@@ -90,6 +90,15 @@ export interface DocumentWarning {
   readonly text: Bilingual;
 }
 
+const signsOfEdit: readonly DocumentWarning['code'][] = ['signatureMismatch', 'changedAfterSignature'];
+
+/** Whether a warning shows that the document is not what somebody signed. Only a person can tell an honest cause from a forgery. */
+export const needsReview = ({
+  warnings,
+}: {
+  readonly warnings: readonly Pick<DocumentWarning, 'code'>[];
+}): boolean => warnings.some(({ code }) => signsOfEdit.includes(code));
+
 /** Whether a document is the one that was stamped. */
 export type Integrity =
   /** Since a stamp whose answer is yes or provisional. */
@@ -185,7 +194,7 @@ export interface DocumentResult extends Required<Explained> {
   readonly tsa: string | null;
   /** The TAA whose evidence decided `clock`. */
   readonly taa?: TaaName | null;
-  /** Whether to wait, to fetch something or to ask the sender. */
+  /** Whether to wait, to let a person look, to fetch something or to ask the sender. */
   readonly next: NextStep;
   /** When the wait ends. Null unless `next` is `wait`, and a date is known. */
   readonly askAgainAt: TaiNs | null;

@@ -75,7 +75,7 @@ export interface FileAnswer {
   readonly taa: { readonly name: string; readonly hash: string } | null;
   /** The answer says nothing of what became known after this. */
   readonly knownAt: string | null;
-  /** Signs of an edit before the stamp, and the like. They change no answer. */
+  /** Signs of an edit before the stamp, and the like. They change no answer, but a sign of an edit makes `next` `review`. */
   readonly warnings: readonly DocumentWarning[];
 }
 

@@ -32,7 +32,7 @@ import {
   withWarnings,
 } from '../documents/output/summary.js';
 import type { CheckRecord } from '../documents/record.js';
-import type { DocumentResult } from '../documents/rows.js';
+import { needsReview, type DocumentResult } from '../documents/rows.js';
 import {
   listCounts,
   documentCells,
@@ -71,6 +71,10 @@ const results = {
       'The TAA vouches for every date, but read the warnings',
       '時刻はすべて TAA が保証していますが、警告のある文書があります',
     ),
+  },
+  review: {
+    tone: 'doubt',
+    title: bilingual('A document shows signs of an edit', '編集の形跡がある文書があります'),
   },
   provisional: { tone: 'doubt', title: bilingual('The result is provisional', '結果は暫定です') },
   incomplete: {
@@ -156,6 +160,7 @@ function chooseTitle(record: CheckRecord): keyof typeof results {
   const totals = countAnswers(record.documents);
   const result = sumUpCheck(record);
   if (result === 'incomplete' && 'changed' in totals) return 'changed';
+  if (result === 'incomplete' && record.documents.some(needsReview)) return 'review';
   const hasWarning = withWarnings(record).length > 0 || contradictionLine(record) !== null;
   if (result !== 'yes') return result;
   if (hasWarning) return 'warnings';

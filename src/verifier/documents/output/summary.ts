@@ -17,6 +17,7 @@ import type { CheckRecord } from '../record.js';
 import {
   countRow,
   collectMissingLists,
+  needsReview,
   overallResult,
   shownResult,
   type DocumentResult,
@@ -63,9 +64,18 @@ export const withWarnings = ({ documents }: CheckRecord): readonly DocumentResul
 export function warningsLine(record: CheckRecord): Bilingual | null {
   const { length } = withWarnings(record);
   if (length === 0) return null;
-  return bilingual(
-    `${counted(length, 'document')} ${length === 1 ? 'has' : 'have'} a warning.`,
-    `警告のある文書は ${length} 件です。`,
+  const edited = record.documents.filter(needsReview).length;
+  return joinSentences(
+    bilingual(
+      `${counted(length, 'document')} ${length === 1 ? 'has' : 'have'} a warning.`,
+      `警告のある文書は ${length} 件です。`,
+    ),
+    edited === 0
+      ? null
+      : bilingual(
+          `${counted(edited, 'document')} ${edited === 1 ? 'shows' : 'show'} signs of an edit, and must be reviewed.`,
+          `そのうち ${edited} 件には編集の形跡があり、目視での確認が必要です。`,
+        ),
   );
 }
 
@@ -164,10 +174,14 @@ function loneTokensLine({ documents }: CheckRecord): Bilingual | null {
 const isUnfetched = ({ reasonCodes }: DocumentResult): boolean =>
   reasonCodes.includes('EVIDENCE_NOT_FETCHED');
 
-/** For all documents together. A Yes is not the last word while the TAA's files, which may hold a doubt, could not be fetched. */
+/**
+ * For all documents together. A Yes is not the last word while the TAA's files, which may hold a doubt, could not be fetched, or while a
+ * person has yet to look at a sign of an edit.
+ */
 export function sumUpCheck({ documents }: CheckRecord): ReturnType<typeof overallResult> {
   const result = overallResult(countAnswers(documents));
-  return result !== 'altered' && documents.some(isUnfetched) ? 'incomplete' : result;
+  const isOpen = documents.some(isUnfetched) || documents.some(needsReview);
+  return result !== 'altered' && isOpen ? 'incomplete' : result;
 }
 
 export function unfetchedLine({ documents }: Pick<CheckRecord, 'documents'>): Bilingual | null {

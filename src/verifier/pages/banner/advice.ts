@@ -72,6 +72,10 @@ const steps: Readonly<Record<StepAdvice['step'], Bilingual>> = {
     'Newer evidence is needed. Ask the sender or the TSA for a new proof file, or get the TSA’s current evidence file, and add it here.',
     '新しい証拠が必要です。新しい証明ファイルを提供者か TSA に請求するか、TSA の最新の証拠ファイルを入手して、ここに追加してください。',
   ),
+  review: bilingual(
+    'Read the warning, and compare the document with the version that you expect. Rely on the document only if the sender can explain the difference.',
+    '警告を読み、本来の内容と見比べてください。違いの理由を提供者に確認できるまで、この文書を信頼しないでください。',
+  ),
   wait: bilingual(
     'Then ask the sender or the TSA for a new proof file, or get the TSA’s current evidence file, and add it here.',
     'その後、新しい証明ファイルを提供者か TSA に請求するか、TSA の最新の証拠ファイルを入手して、ここに追加してください。',

@@ -47,7 +47,7 @@ export function bannerOfDocuments(
   }
   // Until the evidence is fetched, nobody knows whether a visitor must wait or ask for a file.
   const advice = listAdvice(record).filter(
-    (one) => offer?.of !== 'evidence' || 'problem' in one || one.step === 'askSender',
+    (one) => offer?.of !== 'evidence' || 'problem' in one || ['askSender', 'review'].includes(one.step),
   );
   const headline = resultHeadline(record, advice.map(adviceLine));
   const title = headline.tone === 'good' ? titleInPlaceOfGreen(strayProofs, offer) : null;
