@@ -11,7 +11,8 @@ import { recordDigest, type ForeignHash, type TokenHash } from '#base/crypto.js'
 import { context, DerError, DerReader, encode, integer, octetString, oid, sequence, Tag } from '#base/der.js';
 import { oids } from '#base/oids.js';
 import { foreignHashIds, hashNameOf } from '../token/algorithms.js';
-import { listOf, readOutsideToken, refusal, type OutsideToken, type Refusal } from './outside-token.js';
+import { listOf } from '../validity/signed.js';
+import { readOutsideToken, refusal, type OutsideToken, type Refusal } from './outside-token.js';
 import { compareBytes, toDer } from './to-der.js';
 
 export type RecordHash = TokenHash | ForeignHash;

@@ -59,7 +59,9 @@ export function verifyEvidenceRecord(
   const refusals: Refusal[] = [];
   let stamps: VerifiedStamp[] = [];
   for (const [at, { stamp, before }] of linked.entries()) {
-    const issuer = linkFault(stamp, before) ?? verifyStamp(stamp, stamps.at(-1), roots);
+    // If the next time-stamp is refused, this one is dropped with it.
+    const renewedAt = linked[at + 1]?.stamp.token.seconds ?? null;
+    const issuer = linkFault(stamp, before) ?? verifyStamp(stamp, stamps.at(-1), roots, renewedAt);
     if ('cause' in issuer) {
       refusals.push(refusal(issuer.cause, `time-stamp ${at + 1} ${issuer.reason}`));
       if (issuer.cause === 'damaged') return { verified: null, refusals };
@@ -83,8 +85,9 @@ function verifyStamp(
   { token, hash }: ArchiveTimeStamp,
   previous: VerifiedStamp | undefined,
   roots: readonly Uint8Array[] | null,
+  renewedAt: PosixSeconds | null,
 ): TokenIssuer | Refusal {
-  const issuer = verifyOutsideToken(token, roots);
+  const issuer = verifyOutsideToken(token, roots, renewedAt);
   if ('cause' in issuer) return refusal(issuer.cause, `is refused: ${issuer.reason}`);
   if (token.hash === null)
     return refusal('unsupported', `has the hash algorithm ${hash}, which is not accepted`);

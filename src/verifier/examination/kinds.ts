@@ -14,6 +14,7 @@ import {
 import { decodeSignedGenesis, GenesisError } from '#evidence/genesis.js';
 import { readAnchorsFile } from '#evidence/moment/anchors.js';
 import { readUnitCertificate } from '#evidence/time-stamp-token.js';
+import { crlsBeside } from '#evidence/validity/containers.js';
 
 export type FileKind = EvidenceKind | 'genesis' | 'anchors' | 'roots' | 'certificate' | 'token' | 'unknown';
 
@@ -63,11 +64,17 @@ export function recognise(file: Uint8Array, isMeantAsEvidence = false): Recognis
 }
 
 /** The X.509 certificates of a PEM file, or the one of a DER file. */
-export function certificatesIn(file: Uint8Array): readonly Uint8Array[] {
+function certificatesIn(file: Uint8Array): readonly Uint8Array[] {
   const blocks = pemContents(textOf(file), 'CERTIFICATE');
   const all = blocks.length > 0 ? blocks : [file];
   return all.filter((der) => readUnitCertificate(der) !== null);
 }
+
+/** What a file of roots for outside dates gives: its certificates, and the CRLs beside them. */
+export const rootsIn = (file: Uint8Array): readonly Uint8Array[] => [
+  ...certificatesIn(file),
+  ...crlsBeside(file),
+];
 
 function isGenesis(bytes: Uint8Array): boolean {
   try {

@@ -15,7 +15,7 @@ import {
   type PrintedFault,
 } from '../documents/printed-certificate.js';
 import { readBetween, withOpenFile, type ByteSource, type DocumentFile } from '../documents/source.js';
-import { certificatesIn, recognise } from '../examination/kinds.js';
+import { rootsIn, recognise } from '../examination/kinds.js';
 import { claimedDocuments } from '../examination/roles.js';
 import { mayBeDocument, findSubject, type FileKind, type GivenFile } from './outcome.js';
 import { isStatusFile } from './status.js';
@@ -104,5 +104,5 @@ export async function findPrintedCertificate(
 /** The certificates in the files that were chosen for an outside date. Empty if one of them has none, so that no file is silently ignored. */
 export async function readRoots(files: readonly DocumentFile[]): Promise<readonly Uint8Array[]> {
   const read = await Promise.all(files.map(readGivenFile));
-  return read.every(({ kind }) => kind === 'roots') ? read.flatMap(({ bytes }) => certificatesIn(bytes)) : [];
+  return read.every(({ kind }) => kind === 'roots') ? read.flatMap(({ bytes }) => rootsIn(bytes)) : [];
 }

@@ -33,7 +33,7 @@ import {
   type AuditFile,
   type AuditFinding,
 } from '../examination/audits.js';
-import { certificatesIn, type FileKind as RecognisedKind } from '../examination/kinds.js';
+import { rootsIn, type FileKind as RecognisedKind } from '../examination/kinds.js';
 import { verifyStatus, type VerifiedStatus } from './status.js';
 import { trustBuiltIn, trustTyped, type TrustedGeneses, type TrustedGenesis } from './trust.js';
 
@@ -382,6 +382,6 @@ function outsideEvidenceIn(files: readonly GivenFile[]): OutsideEvidence {
   const roots = ofKind(files, 'roots');
   return {
     anchors: anchors.length === 0 ? null : anchors.flatMap(({ bytes }) => readAnchorsFile(bytes) ?? []),
-    roots: roots.length === 0 ? null : roots.flatMap(({ bytes }) => certificatesIn(bytes)),
+    roots: roots.length === 0 ? null : roots.flatMap(({ bytes }) => rootsIn(bytes)),
   };
 }

@@ -17,7 +17,7 @@ import { leafHash, nodeHash, verifyInclusion } from '#evidence/log/merkle.js';
 import { MAX_NOTE_BYTES } from '#evidence/log/note.js';
 import { formatTlogProof, parseTlogProof } from '#evidence/log/tlog-proof.js';
 import { PeerRefusedError, serverRefusal } from '#evidence/peer.js';
-import { listOf } from '#evidence/renewal/outside-token.js';
+import { listOf } from '#evidence/validity/signed.js';
 import { assembleSigned, certificateToBeSigned, encodeName } from '#platform/pki/certificate-encoding.js';
 import { generateKey, softwareSigner, spkiOf } from '#platform/pki/signer.js';
 import { judgeMoment, readTimeStampToken, verifyReport } from '#verifier/index.js';

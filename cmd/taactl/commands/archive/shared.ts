@@ -6,6 +6,7 @@ import { posixLabel } from '#base/calendar.js';
 import { fileKinds } from '#platform/files/named-file.js';
 import { usageError } from '#operations/cluster-client/errors.js';
 import { readFileOf, readGenesisFile } from '#operations/operator/trust.js';
+import { crlsBeside } from '#evidence/validity/containers.js';
 import { certificatesOf, explainWrongFile } from '#platform/pki/foreign-files.js';
 import type { VerifiedGenesis } from '#evidence/genesis.js';
 import type { VerifiedRecord } from '#evidence/renewal/verify-record.js';
@@ -24,12 +25,12 @@ export type TargetFlags = GlobalFlags & Target;
 
 export const posixNow = (): number => Math.floor(Date.now() / 1000);
 
-/** @throws CliError usage */
+/** @returns the certificates of the file, and the CRLs beside them @throws CliError usage */
 export function readRoots(file: string): readonly Uint8Array[] {
   const bytes = readFileOf('--tsa-roots', file, fileKinds.pem);
   const roots = certificatesOf(bytes);
   if (roots.length === 0) throw usageError(`--tsa-roots: ${explainWrongFile('certificate', file, bytes)}`);
-  return roots;
+  return [...roots, ...crlsBeside(bytes)];
 }
 
 export function trustedGenesisOf(flags: GlobalFlags, session: Session): VerifiedGenesis | null {

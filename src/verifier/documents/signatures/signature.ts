@@ -4,9 +4,9 @@
  */
 
 import { berReader } from '#base/ber.js';
-import { concat, equalBytes, hexOf } from '#base/bytes.js';
+import { concat, equalBytes } from '#base/bytes.js';
 import { holdsDigestInfo, tokenDigest } from '#base/crypto.js';
-import { DerError, DerReader, encode, octetString, oid, sequence, Tag } from '#base/der.js';
+import { DerError, encode, octetString, oid, sequence, Tag } from '#base/der.js';
 import { oids } from '#base/oids.js';
 import { toDer } from '#evidence/renewal/to-der.js';
 import {
@@ -18,13 +18,13 @@ import {
 import {
   hashNameOf,
   isSignedWith,
-  partsOf,
   schemeOf,
   SHA_1,
   unjudgedKey,
   type SignatureScheme,
 } from '#evidence/token/algorithms.js';
 import { unlessMalformed } from '#evidence/token/tst-info.js';
+import { isRsaWithUsualExponent } from '#evidence/validity/keys.js';
 import { LimitError, MAX_CADES_BYTES } from '../limits.js';
 import { algorithmNotJudged, gravest, outcomes } from '../outcomes.js';
 import type { Outcome } from '../rows.js';
@@ -106,14 +106,6 @@ const isSignedWithoutNull = (
       signature,
     ),
   );
-
-function isRsaWithUsualExponent(spki: Uint8Array): boolean {
-  const { id, bits } = partsOf(spki);
-  if (id === oids.ecPublicKey) return false;
-  const numbers = DerReader.whole(bits, Tag.sequence);
-  numbers.skip(Tag.integer);
-  return hexOf(numbers.element(Tag.integer).content) === '010001';
-}
 
 /** The certificate whose hash is among the signed attributes (RFC 5035), as CAdES and PAdES demand. */
 async function coveredCertificate(

@@ -1,0 +1,120 @@
+/** Reads OCSP responses (RFC 6960 §4.2). ./revocation.ts decides whether the CA stands behind one. */
+
+import { equalBytes } from '#base/bytes.js';
+import { contentKey, remembering } from '#base/caches/remember.js';
+import type { PosixSeconds } from '#base/calendar.js';
+import { createHasher, type HashName } from '#base/crypto.js';
+import { context, DerError, DerReader, Tag } from '#base/der.js';
+import { hashNameOf, partsOf } from '../token/algorithms.js';
+import { paddedInteger, unlessMalformed } from '../token/tst-info.js';
+import { readForeignCertificate, type ForeignCertificate } from './certificate.js';
+import { Extensions, listOf, readSigned, readTime, type Signed } from './signed.js';
+import { INVALIDITY_DATE, readRevocation, type Status } from './status.js';
+
+export interface OcspResponse extends Signed {
+  /** Equal for equal bytes. */
+  readonly id: string;
+  readonly producedAt: PosixSeconds;
+  /** They are not signed. */
+  readonly certificates: readonly ForeignCertificate[];
+  readonly statusesOf: (certificate: ForeignCertificate, issuer: ForeignCertificate) => readonly Status[];
+}
+
+interface SingleResponse {
+  readonly hash: HashName | undefined;
+  readonly issuerNameHash: Uint8Array;
+  readonly issuerKeyHash: Uint8Array;
+  readonly serial: bigint;
+  readonly status: Status;
+}
+
+const BASIC_RESPONSE = '1.3.6.1.5.5.7.48.1.1';
+const NONCE = '1.3.6.1.5.5.7.48.1.2';
+const CertStatus = { good: context(0, false), revoked: context(1, true) } as const;
+
+/** Real responses have a few kilobytes. */
+const MAX_RESPONSE_BYTES = 262_144;
+const MAX_REMEMBERED = 256;
+
+const readOnce = remembering(
+  // A copy, because a view would keep a whole document in memory.
+  (der: Uint8Array, id: string) => unlessMalformed(() => parse(new Uint8Array(der), id)),
+  (_der, id) => id,
+  MAX_REMEMBERED,
+);
+
+/** @param der an OCSPResponse, or the BasicOCSPResponse in it, as CAdES stores it @returns null for anything else; never throws */
+export const readOcspResponse = (der: Uint8Array): OcspResponse | null =>
+  der.length > MAX_RESPONSE_BYTES ? null : readOnce(der, contentKey(der));
+
+function openBasicResponse(der: Uint8Array): DerReader {
+  const outer = DerReader.whole(der, Tag.sequence);
+  if (outer.optional(Tag.enumerated) === undefined) return outer;
+  const typed = outer.into(context(0, true)).into(Tag.sequence);
+  if (typed.oid() !== BASIC_RESPONSE) throw new DerError('it is not a basic response');
+  return DerReader.whole(typed.octets(), Tag.sequence);
+}
+
+function parse(der: Uint8Array, id: string): OcspResponse {
+  const basic = openBasicResponse(der);
+  const { signed, body } = readSigned(basic);
+  const carried = basic.intoOptional(context(0, true))?.into(Tag.sequence);
+  body.optional(context(0, true));
+  // The responder's name is a mere hint, because its key is tried anyway.
+  if (body.optional(context(1, true)) === undefined) body.skip(context(2, true));
+  const producedAt = readTime(body);
+  const list = body.into(Tag.sequence);
+  const extensions = new Extensions(body.intoOptional(context(1, true))?.into(Tag.sequence));
+  const isUnderstood = extensions.unknownCritical([NONCE]) === null;
+  const singles = listOf(list, () => readSingle(list.into(Tag.sequence), isUnderstood));
+  const certificates = carried && listOf(carried, () => readForeignCertificate(carried.any().bytes));
+  return {
+    ...signed,
+    id,
+    producedAt,
+    certificates: certificates?.filter((one) => one !== null) ?? [],
+    statusesOf: (certificate, issuer) =>
+      singles.filter((single) => isAbout(single, certificate, issuer)).map(({ status }) => status),
+  };
+}
+
+function readSingle(single: DerReader, isUnderstood: boolean): SingleResponse {
+  const id = single.into(Tag.sequence);
+  const { tag, content } = single.any();
+  const thisUpdate = readTime(single);
+  const next = single.intoOptional(context(0, true));
+  const extensions = new Extensions(single.intoOptional(context(1, true))?.into(Tag.sequence));
+  const info = tag === CertStatus.revoked ? new DerReader(content) : null;
+  const isKnown = tag === CertStatus.good || tag === CertStatus.revoked;
+  return {
+    hash: hashNameOf(id.into(Tag.sequence).oid()),
+    issuerNameHash: id.octets(),
+    issuerKeyHash: id.octets(),
+    serial: paddedInteger(id.element(Tag.integer).content),
+    status: {
+      thisUpdate,
+      nextUpdate: next === undefined ? null : readTime(next),
+      revocation: info && readRevocation(readTime(info), info.intoOptional(context(0, true)), extensions),
+      isComplete: isKnown && isUnderstood && extensions.unknownCritical([INVALIDITY_DATE]) === null,
+    },
+  };
+}
+
+/** The hashes only select among the certificates of the CA that has signed, so SHA-1 does no harm here. */
+function isAbout(
+  single: SingleResponse,
+  certificate: ForeignCertificate,
+  issuer: ForeignCertificate,
+): boolean {
+  const { hash, serial, issuerNameHash, issuerKeyHash } = single;
+  if (hash === undefined || serial !== certificate.serial) return false;
+  const digestOf = (bytes: Uint8Array): Uint8Array => {
+    const hasher = createHasher(hash);
+    hasher.update(bytes);
+    return hasher.digest();
+  };
+  return (
+    equalBytes(issuerNameHash, digestOf(certificate.issuer)) &&
+    equalBytes(issuerKeyHash, digestOf(partsOf(issuer.spki).bits))
+  );
+}

@@ -1,0 +1,191 @@
+/**
+ * Validates a time-stamp token under the reader's roots: its path, the key usage of RFC 3161 §2.3, and revocation by RFC 3161 §4. This says
+ * who made the token, and nothing about that TSA's clock.
+ */
+
+import type { PosixSeconds } from '#base/calendar.js';
+import { oids } from '#base/oids.js';
+import { isTokenOf, type TimeStampToken } from '../time-stamp-token.js';
+import { allows, isSelfIssued, Usage, type ForeignCertificate } from './certificate.js';
+import { CertificateGraph, endOf, findDateFault, findPathFault, type Path, type PathFault } from './path.js';
+import { currentUntil, findIssuers, standingOf, type Standing } from './revocation.js';
+import { isCompromise, type Revocation, type Status } from './status.js';
+import { joinData, NO_DATA, type ValidationData } from './validation-data.js';
+
+export interface RevokedCertificate extends Revocation {
+  /** The label of its subject. */
+  readonly name: string;
+}
+
+export type StampValidity =
+  /** `until`: when the first certificate of the path ends. */
+  | { readonly is: 'valid'; readonly until: PosixSeconds }
+  /** No certificate at hand is the signer's. */
+  | { readonly is: 'noCertificate' }
+  | { readonly is: 'future' }
+  /** No path to a root was valid at the token's own time. */
+  | { readonly is: 'untrusted'; readonly fault: PathFault }
+  | { readonly is: 'revoked'; readonly revoked: RevokedCertificate }
+  | { readonly is: 'expired'; readonly name: string; readonly at: PosixSeconds }
+  /** `askAgainAt`: the data is current, but older than the token, and its CA has promised newer data by then. */
+  | { readonly is: 'unknown'; readonly name: string; readonly askAgainAt: PosixSeconds | null };
+
+/** How far the clock of a CA or a TSA may be ahead of the reader's. */
+const CLOCK_SKEW_S = 5 * 60;
+const ANY_PURPOSE = '2.5.29.37.0';
+
+/** The certificates that the token names, and whose key has signed it. */
+export const findSigners = (token: TimeStampToken, data: ValidationData): readonly ForeignCertificate[] =>
+  data.certificates.filter((certificate) => isTokenOf(token, certificate));
+
+const isForTimeStamping = (signer: ForeignCertificate): boolean =>
+  signer.arePurposesCritical &&
+  signer.purposes?.length === 1 &&
+  signer.purposes[0] === oids.timeStamping &&
+  allows(signer, Usage.digitalSignature | Usage.nonRepudiation);
+
+/** A public root also has CAs that are limited to web servers or e-mail, and these must not appoint a TSA. */
+const mayAppointTsa = ({ purposes }: ForeignCertificate): boolean =>
+  purposes === null || purposes.includes(oids.timeStamping) || purposes.includes(ANY_PURPOSE);
+
+/** @returns null if the path lets its first certificate sign time-stamps at that time */
+export function findSignerFault(path: Path, at: PosixSeconds): PathFault | null {
+  const unfit = path.find((one, height) => !(height === 0 ? isForTimeStamping(one) : mayAppointTsa(one)));
+  return unfit === undefined ? findPathFault(path, at) : { fault: 'purpose', name: unfit.subjectName.label };
+}
+
+/** Whether this status rules out a revocation up to `at` that would touch what was signed at `signedAt`. */
+export const isCurrent = (
+  report: Status,
+  signedAt: PosixSeconds,
+  at: PosixSeconds,
+  now: PosixSeconds,
+): boolean =>
+  signedAt <= report.thisUpdate && report.thisUpdate <= now + CLOCK_SKEW_S && at <= currentUntil(report);
+
+/** When a token is shown to have existed, and whether only the reader's possession shows that. */
+interface Sighting {
+  readonly at: PosixSeconds;
+  readonly isNow: boolean;
+}
+
+/** Of the results for several paths and times, the first in this order counts. A thief would add a path whose revocation is unknown. */
+const byPrecedence: readonly StampValidity['is'][] = ['valid', 'revoked', 'unknown', 'expired', 'untrusted'];
+
+export class StampValidator {
+  readonly #data: ValidationData;
+  readonly #graph: CertificateGraph;
+
+  constructor(roots: readonly ForeignCertificate[], data: ValidationData) {
+    this.#data = joinData({ ...NO_DATA, certificates: roots }, data);
+    this.#graph = new CertificateGraph(roots, data.certificates);
+  }
+
+  /** @param coveredAt the times of the later stamps that cover this one, and that are good themselves */
+  validate(token: TimeStampToken, coveredAt: readonly PosixSeconds[], now: PosixSeconds): StampValidity {
+    const signers = findSigners(token, this.#data);
+    if (signers.length === 0) return { is: 'noCertificate' };
+    const paths = this.findPaths(signers, token.seconds);
+    if ('fault' in paths) return { is: 'untrusted', fault: paths };
+    if (token.seconds > now + CLOCK_SKEW_S) return { is: 'future' };
+    const sightings = [{ at: now, isNow: true }, ...coveredAt.map((at) => ({ at, isNow: false }))];
+    const results = paths.flatMap((path) =>
+      sightings.map((seen) => this.#validateAt(path, token, seen, now)),
+    );
+    const rank = ({ is }: StampValidity): number => byPrecedence.indexOf(is);
+    const end = (result: StampValidity): number => (result.is === 'valid' ? result.until : 0);
+    return results.sort((a, b) => rank(a) - rank(b) || end(b) - end(a))[0] as StampValidity;
+  }
+
+  /** @param signers at least one @returns the paths that were valid at that time, or why there is none */
+  findPaths(signers: readonly ForeignCertificate[], at: PosixSeconds): readonly Path[] | PathFault {
+    const paths = signers.flatMap((signer) => this.#graph.pathsFrom(signer));
+    const faults = paths.map((path) => findSignerFault(path, at));
+    const valid = paths.filter((_path, i) => faults[i] === null);
+    if (valid.length > 0) return valid;
+    return faults[0] ?? this.#graph.explainMissingPath(signers[0] as ForeignCertificate);
+  }
+
+  /**
+   * The revocation that counts against a token of this path. A TSA that merely gave up its certificate keeps its earlier tokens. After any
+   * other revocation, only a token that is shown to have existed before it remains.
+   * @param existedAt the time of a good stamp that covers the token
+   */
+  findRevoked(path: Path, signedAt: PosixSeconds, existedAt: PosixSeconds | null): RevokedCertificate | null {
+    for (const [height, certificate] of path.entries()) {
+      const counts = (revocation: Revocation): boolean =>
+        revocation.at <= (height === 0 && !isCompromise(revocation) ? signedAt : (existedAt ?? Infinity));
+      const own = this.#standingIn(path, height)?.revocations ?? [];
+      const found = [...own, ...(height === 0 ? this.#compromisesOfKey(certificate) : [])].find(counts);
+      if (found !== undefined) return { ...found, name: certificate.subjectName.label };
+    }
+    return null;
+  }
+
+  /**
+   * The first certificate of the path that nothing clears up to `at`. The data about a CA may be older than the token, because a root
+   * issues its CRL only about once a year.
+   */
+  findUncleared(
+    path: Path,
+    signedAt: PosixSeconds,
+    at: PosixSeconds,
+    now: PosixSeconds,
+  ): StampValidity | null {
+    for (const [height, { subjectName }] of path.entries()) {
+      const reports = this.#standingIn(path, height)?.reports;
+      const since = height === 0 ? signedAt : -Infinity;
+      if (reports === undefined || reports.some((report) => isCurrent(report, since, at, now))) continue;
+      const promises = reports.filter((report) => isCurrent(report, -Infinity, now, now)).map(currentUntil);
+      const askAgainAt = promises.length === 0 ? null : Math.min(...promises);
+      return { is: 'unknown', name: subjectName.label, askAgainAt };
+    }
+    return null;
+  }
+
+  /** The certificates whose CRLs a verdict about the token needs. Each leads to a root, so no stranger has chosen its addresses. */
+  certificatesToClear(token: TimeStampToken): readonly ForeignCertificate[] {
+    const signers = findSigners(token, this.#data);
+    const paths = signers.length === 0 ? [] : this.findPaths(signers, token.seconds);
+    if ('fault' in paths) return [];
+    return [...new Set(paths.flatMap((path) => path.slice(0, Math.max(1, path.length - 1))))];
+  }
+
+  /** The certificates of this key that lead to a root. */
+  certificatesOfKey(spki: Uint8Array): readonly ForeignCertificate[] {
+    return this.#graph.certificatesOfKey(spki);
+  }
+
+  /** @param certificate is known to be genuine. Anybody can issue himself a certificate for a TSA's key, and revoke that. */
+  standingOf(certificate: ForeignCertificate): Standing {
+    const certified = this.#graph.issuersOf(certificate);
+    const issuers = certified.length > 0 ? certified : findIssuers(certificate, this.#data);
+    const standings = issuers.map((issuer) => standingOf(certificate, issuer, this.#data));
+    return {
+      revocations: standings.flatMap(({ revocations }) => revocations).sort((a, b) => a.at - b.at),
+      reports: standings.flatMap(({ reports }) => reports),
+    };
+  }
+
+  #validateAt(path: Path, { seconds }: TimeStampToken, seen: Sighting, now: PosixSeconds): StampValidity {
+    const revoked = this.findRevoked(path, seconds, seen.isNow ? null : seen.at);
+    if (revoked !== null) return { is: 'revoked', revoked };
+    const ended = findDateFault(path, seen.at);
+    if (ended?.fault === 'expired') return { is: 'expired', name: ended.name, at: ended.at };
+    return this.findUncleared(path, seconds, seen.at, now) ?? { is: 'valid', until: endOf(path) };
+  }
+
+  /** Null for a root, which nobody can revoke. A TSA's own certificate among the roots still has a CA, unless it is self-signed. */
+  #standingIn(path: Path, height: number): Standing | null {
+    const certificate = path[height] as ForeignCertificate;
+    const issuer = path[height + 1];
+    if (issuer !== undefined) return standingOf(certificate, issuer, this.#data);
+    return height === 0 && !isSelfIssued(certificate) ? this.standingOf(certificate) : null;
+  }
+
+  #compromisesOfKey({ spki }: ForeignCertificate): readonly Revocation[] {
+    return this.certificatesOfKey(spki).flatMap((one) =>
+      this.standingOf(one).revocations.filter(isCompromise),
+    );
+  }
+}
